@@ -75,6 +75,7 @@ var Floors = []Package{
 	{Path: "integration", Floor: 7, Says: "Real processes, real ports, real clients."},
 	{Path: "internal/faultfs", Floor: 7, Says: "A mounted filesystem that fails on command."},
 	{Path: "internal/mutants", Floor: 7, Says: "Takes rules out of the code to see that a test notices."},
+	{Path: "internal/prereq", Floor: 1, Says: "What happens to a test whose prerequisite is missing."},
 	{Path: "internal/testport", Floor: 1, Says: "Ports for the nodes that tests start."},
 	{Path: "internal/tidy", Floor: 7, Says: "The house rules as a test."},
 }
