@@ -73,6 +73,7 @@ var Floors = []Package{
 	{Path: "drill", Floor: 7, Says: "Jobs with their runners in one goroutine under faults, held to their rules."},
 	{Path: "thrash", Floor: 7, Says: "A real cluster under load with faults, every answer held to what was written."},
 	{Path: "integration", Floor: 7, Says: "Real processes, real ports, real clients."},
+	{Path: "internal/compat", Floor: 7, Says: "Finds what a release provides that a later build lacks."},
 	{Path: "internal/faultfs", Floor: 7, Says: "A mounted filesystem that fails on command."},
 	{Path: "internal/mutants", Floor: 7, Says: "Takes rules out of the code to see that a test notices."},
 	{Path: "internal/prereq", Floor: 1, Says: "What happens to a test whose prerequisite is missing."},
