@@ -32,6 +32,15 @@ type folderClient struct {
 	getFile func(ctx context.Context, bucket, name, file string) error
 	check   func(ctx context.Context, dir, bucket, prefix string) error // its own comparison, if it has one
 	cannot  func(fileName string) bool                                  // it cannot carry such a name as it is
+	program string                                                      // the installed program that it runs, if any
+}
+
+// require ends the test if the client's program is not installed.
+func (c folderClient) require(t testing.TB) {
+	t.Helper()
+	if c.program != "" {
+		requireProgram(t, c.program)
+	}
 }
 
 func folderClients(t *testing.T, n *node) map[string]folderClient {
@@ -59,6 +68,7 @@ func TestClients(t *testing.T) {
 	c := newRaw(n)
 	for name, client := range folderClients(t, n) {
 		t.Run(name, func(t *testing.T) {
+			client.require(t)
 			bucket := "clients-" + name
 			c.makeBucket(t, bucket)
 			lap := newLap(t)
@@ -104,12 +114,12 @@ func newLap(t *testing.T) func(what string) {
 
 // tool runs an installed client; what it says is in the error.
 func tool(ctx context.Context, env []string, name string, args ...string) error {
-	path := "/usr/bin/" + name
-	if _, err := os.Stat(path); err != nil {
+	path, err := findProgram(name)
+	if err != nil {
 		return fmt.Errorf("%w (make tools installs it)", err)
 	}
 	cmd := exec.CommandContext(ctx, path, args...)
-	cmd.Env = append(environment(), env...)
+	cmd.Env = append(programEnvironment(path), env...)
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("%s %.300q: %w: %s", name, args, err, out[max(0, len(out)-2000):])
@@ -134,6 +144,7 @@ func s3cmd(t *testing.T, n *node) folderClient {
 		return tool(ctx, nil, "s3cmd", append([]string{"--config=" + file, "--quiet"}, args...)...)
 	}
 	return folderClient{
+		program: "s3cmd",
 		putDir: func(ctx context.Context, dir, bucket, prefix string) error {
 			return run(ctx, "sync", dir+"/", "s3://"+bucket+"/"+prefix+"/")
 		},
@@ -157,6 +168,7 @@ func awscli(t *testing.T, n *node) folderClient {
 		return tool(ctx, env, "aws", append([]string{"--endpoint-url", n.url(), "s3"}, args...)...)
 	}
 	return folderClient{
+		program: "aws",
 		putDir: func(ctx context.Context, dir, bucket, prefix string) error {
 			return run(ctx, "cp", "--recursive", "--only-show-errors", dir, "s3://"+bucket+"/"+prefix)
 		},
@@ -180,6 +192,7 @@ func rclone(t *testing.T, n *node) folderClient {
 		return tool(ctx, nil, "rclone", append([]string{"--config", file, "--transfers", "8", "--checkers", "8", "--retries", "1", "--no-unicode-normalization"}, args...)...)
 	}
 	return folderClient{
+		program: "rclone",
 		putDir: func(ctx context.Context, dir, bucket, prefix string) error {
 			return run(ctx, "copy", dir, "r:"+bucket+"/"+prefix)
 		},
@@ -377,6 +390,7 @@ func aisFolders(n *node) folderClient {
 
 // TestClientRestic backs a tree up, checks the repository, and restores it.
 func TestClientRestic(t *testing.T) {
+	requireProgram(t, "restic")
 	n := startNode(t)
 	newRaw(n).makeBucket(t, "restic")
 	env := []string{"AWS_ACCESS_KEY_ID=" + rootKey, "AWS_SECRET_ACCESS_KEY=" + rootSecret, "RESTIC_PASSWORD=secret",
@@ -395,9 +409,8 @@ func TestClientRestic(t *testing.T) {
 
 // TestClientS3FS mounts a bucket and uses it as files.
 func TestClientS3FS(t *testing.T) {
-	if _, err := os.Stat("/dev/fuse"); err != nil {
-		t.Fatalf("s3fs needs /dev/fuse to mount: %v", err)
-	}
+	requireProgram(t, "s3fs")
+	requireFUSE(t)
 	n := startNode(t)
 	c := newRaw(n)
 	c.makeBucket(t, "s3fs-bucket")

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/internal/prereq"
 )
 
 // lan is a network of this machine's own: a bridge, and behind it a network namespace for each host. The
@@ -27,11 +28,13 @@ type lan struct {
 	t      testing.TB
 	prefix string // of the addresses
 	name   string // of the namespaces
+	ipPath string // of the program ip
 }
 
 func newLAN(t testing.TB, hosts int) *lan {
 	t.Helper()
-	l := &lan{t: t}
+	prereq.Root(t, "to create network namespaces")
+	l := &lan{t: t, ipPath: requireProgram(t, "ip")}
 	eventually(t, 5*time.Second, "there is a bridge", func() error { // some numbers may be taken, by another run or one that was killed
 		number := rand.IntN(250)
 		l.prefix, l.name = fmt.Sprintf("10.213.%d", number), fmt.Sprintf("aist%d", number)
@@ -68,7 +71,7 @@ func (l *lan) ip(args ...string) {
 }
 
 func (l *lan) try(args ...string) error {
-	out, err := exec.Command("/sbin/ip", args...).CombinedOutput()
+	out, err := exec.Command(l.ipPath, args...).CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("ip %s: %w: %s (iproute2, run as root)", strings.Join(args, " "), err, out)
 	}
@@ -106,7 +109,7 @@ func startFleetIn(t testing.TB, l *lan, count int) *fleet {
 	f := &fleet{t: t, whole: t, ids: map[*node]string{}}
 	for i := range count {
 		n := f.layOut("--advertise", l.address(i))
-		n.host, n.port, n.wrap = l.address(i), 20000, []string{"/sbin/ip", "netns", "exec", l.host(i)}
+		n.host, n.port, n.wrap = l.address(i), 20000, []string{l.ipPath, "netns", "exec", l.host(i)}
 		n.args = append(joinArgs(f.nodes[:i]), "--advertise", l.address(i))
 		if i == 0 {
 			n.start()

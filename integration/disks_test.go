@@ -23,6 +23,7 @@ type shelf struct {
 
 func startShelf(t *testing.T, count int) *shelf {
 	t.Helper()
+	requireFUSE(t)
 	s := &shelf{}
 	var args []string
 	for range count {

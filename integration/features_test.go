@@ -24,6 +24,7 @@ func TestClientFeatures(t *testing.T) {
 // is written to, the other asked: they may be the same.
 func features(t *testing.T, to, from *node) {
 	t.Run("boto3", func(t *testing.T) {
+		requireProgram(t, "python3")
 		env := []string{"AWS_ACCESS_KEY_ID=" + rootKey, "AWS_SECRET_ACCESS_KEY=" + rootSecret}
 		if err := tool(t.Context(), env, "python3", "testdata/features.py", to.url(), from.url(), "boto3"); err != nil {
 			t.Fatal(err)

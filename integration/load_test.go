@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/ais/ais/internal/prereq"
 )
 
 // memoryMax bounds the node's resident set, whatever clients do.
@@ -101,7 +103,7 @@ func TestConnections(t *testing.T) {
 	if need := uint64(idle + 2*slow + 500); limit.Cur < need {
 		limit.Cur, limit.Max = need, max(limit.Max, need)
 		if err := syscall.Setrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
-			t.Fatalf("this test needs %d open files: %v", need, err)
+			prereq.Missing(t, fmt.Sprintf("a limit of %d open files (%v)", need, err))
 		}
 	}
 	n := startNode(t)

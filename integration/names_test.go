@@ -371,6 +371,7 @@ func TestNamesAsFiles(t *testing.T) {
 	c := newRaw(n)
 	for client, via := range folderClients(t, n) {
 		t.Run(client, func(t *testing.T) {
+			via.require(t)
 			dir, back := t.TempDir(), t.TempDir()
 			var want []string
 			for _, name := range hostileNames() {

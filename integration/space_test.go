@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"bytes"
 	"fmt"
 	"net/http"
 	"os"
@@ -11,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/ais/ais/internal/prereq"
 )
 
 // TestFullDisk fills a small file system: writes end with 507 and nothing that was acknowledged is
@@ -108,7 +111,7 @@ func fill(t *testing.T, c *raw, bucket string) (all []value) {
 	return all
 }
 
-func checkAll(t *testing.T, c *raw, bucket string, values []value) {
+func checkAll(t testing.TB, c *raw, bucket string, values []value) {
 	t.Helper()
 	for _, v := range values {
 		if err := c.checkValue(t.Context(), bucket, v); err != nil {
@@ -133,10 +136,13 @@ func freeSpace(t *testing.T, dir string) int64 {
 	return int64(s.Bavail) * s.Bsize
 }
 
-func mountTmpfs(t *testing.T, dir string, size int64) {
+// mountFailed is how inNamespace recognizes that its child process may not mount.
+const mountFailed = "mount a small file system"
+
+func mountTmpfs(t testing.TB, dir string, size int64) {
 	t.Helper()
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, fmt.Sprintf("size=%d", size)); err != nil {
-		t.Fatalf("mount a small file system: %v", err)
+		t.Fatalf("%s: %v", mountFailed, err)
 	}
 	t.Cleanup(func() {
 		if err := syscall.Unmount(dir, syscall.MNT_DETACH); err != nil {
@@ -156,7 +162,10 @@ func inNamespace(t *testing.T) {
 		GidMappings: []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getgid(), Size: 1}},
 	}
 	out, err := cmd.CombinedOutput()
-	if err != nil {
+	if cmd.Process == nil || bytes.Contains(out, []byte(mountFailed)) {
+		prereq.Missing(t, "root or a user namespace to mount a tmpfs")
+	}
+	if err != nil || !bytes.Contains(out, []byte("--- PASS: "+t.Name())) {
 		t.Fatalf("as root of a namespace: %v\n%s", err, out)
 	}
 	t.Logf("as root of a namespace:\n%s", out)

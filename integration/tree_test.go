@@ -33,7 +33,10 @@ func sourceTree(t testing.TB, count int) string {
 	if err != nil {
 		t.Fatalf("go env GOROOT: %v", err)
 	}
-	src := filepath.Join(strings.TrimSpace(string(out)), "src")
+	src, err := filepath.EvalSymlinks(filepath.Join(strings.TrimSpace(string(out)), "src")) // a link in Debian's Go
+	if err != nil {
+		t.Fatal(err)
+	}
 	files := regularFiles(t, src)
 	need := count - len(odd)
 	if len(files) < need {
