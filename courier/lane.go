@@ -40,11 +40,11 @@ type lane struct {
 	away    bool          // the log says that there is no stream
 }
 
-// load is bytes to be sent: a chunk of small parcels, which may still grow, or a caller's record.
+// load is bytes to be sent: a chunk of small parcels, which may still grow, or one large record.
 type load struct {
 	bytes  []byte
-	shared bool   // the caller's: not appended to, not used again
-	lastID uint64 // of the newest item that ends in it; 0: none does
+	pooled *[]byte // set for a large record: not appended to, returned to Courier.records once sent
+	lastID uint64  // of the newest item that ends in it; 0: none does
 }
 
 // item is a parcel that is not answered.
@@ -63,7 +63,7 @@ type waiter struct {
 // Bounds of a lane beside those of Config.
 const (
 	chunkMost  = 256 << 10 // bytes of small parcels that go as one frame
-	shareFrom  = 32 << 10  // a record from so many bytes on is not copied
+	largeFrom  = 32 << 10  // a record of at least this size is a load of its own
 	spareMost  = 4
 	brokenMost = 1024
 	// reopenAfter is the pause after a stream could not be opened, or broke. What comes meanwhile waits.
@@ -201,7 +201,7 @@ func (l *lane) add(size int, within time.Duration, done func(error)) (id uint64)
 // chunk gives the load to append a parcel of so many bytes to. l.mu is held.
 func (l *lane) chunk(size int) *load {
 	if n := len(l.queue); n > 0 {
-		if last := &l.queue[n-1]; !last.shared && len(last.bytes)+size <= chunkMost {
+		if last := &l.queue[n-1]; last.pooled == nil && len(last.bytes)+size <= chunkMost {
 			return last
 		}
 	}
@@ -351,7 +351,9 @@ func (l *lane) sendLoad(ctx context.Context, s transport.Stream, x *load) error 
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.sentID = max(l.sentID, x.lastID)
-	if !x.shared && cap(x.bytes) <= 2*chunkMost && len(l.spare) < spareMost {
+	if x.pooled != nil {
+		l.c.records.Put(x.pooled)
+	} else if cap(x.bytes) <= 2*chunkMost && len(l.spare) < spareMost {
 		l.spare = append(l.spare, x.bytes[:0])
 	}
 	return nil

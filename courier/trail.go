@@ -19,6 +19,7 @@ type trail struct {
 // extent sends one extent.
 func (l *lane) extent(ctx context.Context, x *replica.Extent) error {
 	size := parcelHead + extentHead + len(x.Record)
+	large := l.c.copyLarge(x.Record) // before the lock, which the carrier needs
 	l.mu.Lock()
 	if x.Drop {
 		defer l.mu.Unlock()
@@ -39,7 +40,7 @@ func (l *lane) extent(ctx context.Context, x *replica.Extent) error {
 	if x.Last {
 		last = make(chan error, 1)
 	}
-	l.queueExtent(x, size, last)
+	l.queueExtent(x, large, size, last)
 	l.mu.Unlock()
 	if !x.Last {
 		return nil
@@ -67,8 +68,21 @@ func (l *lane) drop(x *replica.Extent, size int) error {
 	return nil
 }
 
-// queueExtent puts an extent in the queue; large records are not copied. l.mu is held.
-func (l *lane) queueExtent(x *replica.Extent, size int, last chan<- error) {
+// copyLarge copies a large record into a pooled buffer. It returns nil for a small one, which is copied into a chunk.
+func (c *Courier) copyLarge(record []byte) *[]byte {
+	if len(record) < largeFrom {
+		return nil
+	}
+	b, ok := c.records.Get().(*[]byte)
+	if !ok {
+		b = new([]byte)
+	}
+	*b = append((*b)[:0], record...)
+	return b
+}
+
+// queueExtent puts an extent in the queue and keeps no reference to it; large is from copyLarge. l.mu is held.
+func (l *lane) queueExtent(x *replica.Extent, large *[]byte, size int, last chan<- error) {
 	t := l.trails[x.Write]
 	if t == nil {
 		t = &trail{}
@@ -79,11 +93,12 @@ func (l *lane) queueExtent(x *replica.Extent, size int, last chan<- error) {
 	if x.Last {
 		within = l.c.config.LastAnswer
 	}
-	id := l.add(size, within, func(err error) { l.extentDone(x.Write, t, err, last) })
+	write := x.Write
+	id := l.add(size, within, func(err error) { l.extentDone(write, t, err, last) })
 	chunk := l.chunk(parcelHead + extentHead)
 	chunk.bytes = x.AppendHead(appendHead(chunk.bytes, parcelExtent, id, size-parcelHead))
-	if len(x.Record) >= shareFrom {
-		l.queue = append(l.queue, load{bytes: x.Record, shared: true, lastID: id})
+	if large != nil {
+		l.queue = append(l.queue, load{bytes: *large, pooled: large, lastID: id})
 	} else {
 		chunk.bytes = append(chunk.bytes, x.Record...)
 		chunk.lastID = id

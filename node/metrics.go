@@ -116,10 +116,19 @@ func resilverDescs() [3]*prometheus.Desc {
 	}
 }
 
+// resendDescs describe the results of target.Target.Resends.
+func resendDescs() (payloads, bytes *prometheus.Desc) {
+	return prometheus.NewDesc("ais_replication_resends_total", "Payloads sent from disk because a replica did not receive them during the upload.", nil, nil),
+		prometheus.NewDesc("ais_replication_resent_bytes_total", "Bytes sent from disk because a replica did not receive them during the upload.", nil, nil)
+}
+
 // Describe implements prometheus.Collector.
 func (storeMetrics) Describe(ch chan<- *prometheus.Desc) {
 	ch <- servingDesc()
 	ch <- stateDesc()
+	resends, resentBytes := resendDescs()
+	ch <- resends
+	ch <- resentBytes
 	for _, d := range resilverDescs() {
 		ch <- d
 	}
@@ -136,6 +145,10 @@ func (storeMetrics) Describe(ch chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (s storeMetrics) Collect(ch chan<- prometheus.Metric) {
+	resends, resentBytes := resendDescs()
+	payloads, bytes := s.target.Resends()
+	ch <- prometheus.MustNewConstMetric(resends, prometheus.CounterValue, float64(payloads))
+	ch <- prometheus.MustNewConstMetric(resentBytes, prometheus.CounterValue, float64(bytes))
 	r := s.target.Resilver()
 	for i, v := range [...]int64{int64(r.SlotsTotal - r.SlotsDone), r.Objects, r.Bytes} {
 		ch <- prometheus.MustNewConstMetric(resilverDescs()[i], prometheus.GaugeValue, float64(v))

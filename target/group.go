@@ -540,28 +540,6 @@ func plain(records []replica.Record) [][]byte {
 	return b
 }
 
-// givePayload sends a copy the extents that records refer to and it lacks.
-func (t *Target) givePayload(ctx context.Context, slot ais.Slot, tn *tenure, to member, from *volume.Store, records []replica.Record) error {
-	for _, r := range records {
-		writes, err := volume.CommitWrites(r)
-		if err != nil {
-			return err
-		}
-		for _, x := range writes {
-			for seq := range x.Extents {
-				rec, err := from.ReadExtent(ctx, x.Write, seq, false)
-				if err != nil {
-					return err
-				}
-				if err := t.giveExtent(ctx, slot, tn, to, &replica.Extent{Write: x.Write, Record: rec, Last: seq == x.Extents-1}); err != nil {
-					return err
-				}
-			}
-		}
-	}
-	return nil
-}
-
 func (t *Target) giveExtent(ctx context.Context, slot ais.Slot, tn *tenure, to member, x *replica.Extent) error {
 	if to.at != nil {
 		st, err := to.at.serving()

@@ -101,6 +101,7 @@ type Target struct {
 	packs     packing
 	answers   answers
 	stuck     chan *write // writes whose clients do not wait any more
+	resends   resendCount
 	hurts     chan hurt
 	inspected inspecting
 	steady    stables
