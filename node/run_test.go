@@ -29,12 +29,12 @@ const (
 )
 
 // freePort gives an address on which nothing listens, nor will before t ends.
-func freePort(t *testing.T) string {
+func freePort(t testing.TB) string {
 	return net.JoinHostPort("127.0.0.1", strconv.Itoa(testport.Take(t, 1)))
 }
 
 // testConfig is a node in dir with two mountpaths and the test's root key.
-func testConfig(t *testing.T, dir string) Config {
+func testConfig(t testing.TB, dir string) Config {
 	c := Default()
 	c.Dir, c.Listen, c.Cluster, c.Gossip, c.Admin = dir, freePort(t), freePort(t), freePort(t), freePort(t)
 	c.Mountpaths = []string{dir + "/m0", dir + "/m1"}

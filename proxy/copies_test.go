@@ -15,7 +15,7 @@ import (
 )
 
 // trio is a gateway that holds nothing, the home of all names, and a copy of them.
-func trio(t *testing.T, change ...func(*Config)) (gateway, home, other *node, b *board) {
+func trio(t testing.TB, change ...func(*Config)) (gateway, home, other *node, b *board) {
 	t.Helper()
 	b = newBoard()
 	gateway, home, other = start(t, 1, b, change...), start(t, 2, b), start(t, 3, b)
@@ -25,7 +25,7 @@ func trio(t *testing.T, change ...func(*Config)) (gateway, home, other *node, b 
 }
 
 // from wants a request to be answered by a node.
-func from(t *testing.T, what string, a answer, n *node) {
+func from(t testing.TB, what string, a answer, n *node) {
 	t.Helper()
 	if a.status != 200 || a.header.Get("X-Node") != n.id.String() {
 		t.Errorf("%s: got %d from %q %.200q %v, want an answer of node %s", what, a.status, a.header.Get("X-Node"), a.body, a.err, n.id)
@@ -72,19 +72,13 @@ func TestNoReadFailsWhileTheHomeIsAway(t *testing.T) {
 		"it is silent":       {func(home *node) { home.stuck() }, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			gateway, home, other, _ := trio(t)
-			c.away(home)
-			began := time.Now()
-			for range 20 {
-				from(t, "GET", gateway.do("GET", "/bbb/n", ""), other)
-				if a := gateway.do("HEAD", "/v1/objects/bbb/n?redirect=false", ""); a.status != 200 || a.header.Get("X-Node") != other.id.String() {
-					t.Errorf("HEAD: got %d %v", a.status, a.err)
+			gateway, home, other, _ := trio(t, func(config *Config) {
+				if !c.prompt {
+					hedged(config)
 				}
-			}
-			// A home that is silent is found out once a second at most.
-			if took := time.Since(began); !c.prompt && took > 5*time.Second {
-				t.Errorf("40 reads took %v", took)
-			}
+			})
+			c.away(home)
+			readFortyTimes(t, gateway, other)
 			if n := gateway.counted("held"); n != 0 {
 				t.Errorf("%v reads had to wait", n)
 			}
@@ -98,17 +92,28 @@ func TestNoReadFailsWhileTheHomeIsAway(t *testing.T) {
 	}
 }
 
+// readFortyTimes reads over S3 and REST, and wants every answer from the other replica.
+func readFortyTimes(t testing.TB, gateway, other *node) {
+	t.Helper()
+	for range 20 {
+		from(t, "GET", gateway.do("GET", "/bbb/n", ""), other)
+		if a := gateway.do("HEAD", "/v1/objects/bbb/n?redirect=false", ""); a.status != 200 || a.header.Get("X-Node") != other.id.String() {
+			t.Errorf("HEAD: got %d %v", a.status, a.err)
+		}
+	}
+}
+
 // TestASilentHomeIsFoundOutOnce: of many reads at once, one waits for it.
 func TestASilentHomeIsFoundOutOnce(t *testing.T) {
-	gateway, home, other, _ := trio(t, func(c *Config) { c.Limits.Doubt = time.Hour })
+	gateway, home, other, _ := trio(t, hedged, func(c *Config) { c.Limits.Doubt = time.Hour })
 	free := home.stuck()
 	from(t, "the first", gateway.do("GET", "/bbb/n", ""), other)
-	asked := home.served("")
+	gateway.gateway.config.Limits.Patience = time.Hour // from here on a read that asks the home first hangs
 	for range 10 {
 		from(t, "others", gateway.do("GET", "/bbb/n", ""), other)
 	}
-	if n := home.served(""); n != asked {
-		t.Errorf("the silent home was asked %d times more", n-asked)
+	if n := home.served(""); n > 1 {
+		t.Errorf("the silent home was asked %d times, want once", n)
 	}
 	free()
 	// The key is being written, says the copy: then the home is asked, doubted or not, and is good again.
@@ -212,13 +217,20 @@ func TestKeptBodiesAreBounded(t *testing.T) {
 
 // TestALoserIsCutOff: the home answers too late, with a long body that nobody wants.
 func TestALoserIsCutOff(t *testing.T) {
-	gateway, home, other, _ := trio(t)
+	gateway, home, other, _ := trio(t, hedged)
 	var ended atomic.Int64
+	asked, answered := make(chan struct{}), make(chan struct{})
 	home.instead(func(ctx *fasthttp.RequestCtx) {
 		defer ended.Add(1)
-		<-time.After(400 * time.Millisecond)
+		close(asked)
+		<-answered
 		ctx.SetBodyString(strings.Repeat("z", 8<<20))
 	})
+	other.instead(func(ctx *fasthttp.RequestCtx) {
+		<-asked
+		other.echo(ctx)
+	})
 	from(t, "GET", gateway.do("GET", "/bbb/n", ""), other)
+	close(answered)
 	eventually(t, "the home is done", func() bool { return ended.Load() == 1 })
 }

@@ -114,7 +114,7 @@ const testTicketKey = "0123456789abcdef0123456789abcdef"
 
 // node is a gateway behind a public port, and a port for other nodes, with doors that tell what they see.
 type node struct {
-	t       *testing.T
+	t       testing.TB
 	id      ais.NodeID
 	gateway *Gateway
 	board   *board
@@ -136,11 +136,15 @@ type node struct {
 func quick() Limits {
 	l := DefaultLimits()
 	l.Retry, l.Longer = 5*time.Millisecond, 20*time.Millisecond
+	l.Patience = time.Hour // a busy machine must not change which node answers
 	return l
 }
 
+// hedged lets a read go to the next replica when the first one is silent.
+func hedged(c *Config) { c.Limits.Patience = DefaultLimits().Patience }
+
 // start runs a node that sees b; change may alter its configuration.
-func start(t *testing.T, id ais.NodeID, b *board, change ...func(*Config)) *node {
+func start(t testing.TB, id ais.NodeID, b *board, change ...func(*Config)) *node {
 	t.Helper()
 	n := &node{t: t, id: id, board: b}
 	n.ready.Store(true)
@@ -202,7 +206,7 @@ func start(t *testing.T, id ais.NodeID, b *board, change ...func(*Config)) *node
 	return n
 }
 
-func listen(t *testing.T, address string) net.Listener {
+func listen(t testing.TB, address string) net.Listener {
 	t.Helper()
 	ln, err := net.Listen("tcp", address)
 	if err != nil {
@@ -415,7 +419,7 @@ func (n *node) request(method, target, body string, header ...string) *http.Requ
 	return r
 }
 
-func sign(t *testing.T, r *http.Request) *http.Request {
+func sign(t testing.TB, r *http.Request) *http.Request {
 	t.Helper()
 	if err := auth.NewSigner(testCredential, "us-east-1").SignHTTP(r, "", time.Now()); err != nil {
 		t.Fatal(err)

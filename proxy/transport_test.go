@@ -38,7 +38,7 @@ func TestOverTransport(t *testing.T) {
 }
 
 // overTransport reports whether a test is run by TestOverTransport.
-func overTransport(t *testing.T) bool { return strings.HasPrefix(t.Name(), "TestOverTransport/") }
+func overTransport(t testing.TB) bool { return strings.HasPrefix(t.Name(), "TestOverTransport/") }
 
 // tlsPort is a node's end of the real network.
 type tlsPort struct {
@@ -93,7 +93,7 @@ func (n *node) openTransport(address string) {
 	n.mu.Unlock()
 }
 
-func (b *board) authority(t *testing.T) *authority.Authority {
+func (b *board) authority(t testing.TB) *authority.Authority {
 	t.Helper()
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -217,7 +217,7 @@ func (b *bench) settled() {
 }
 
 // shown is all that a store shows of the test bucket.
-func shown(t *testing.T, s *Store) string {
+func shown(t testing.TB, s *Store) string {
 	t.Helper()
 	var out bytes.Buffer
 	seen := map[nameKey]*modelName{}

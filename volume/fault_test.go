@@ -17,7 +17,7 @@ import (
 )
 
 // settled waits until the store's own goroutines have brought about what ok asks for.
-func settled(t *testing.T, what string, ok func() bool) {
+func settled(t testing.TB, what string, ok func() bool) {
 	t.Helper()
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()

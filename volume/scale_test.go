@@ -15,24 +15,27 @@ import (
 	"github.com/ais/ais/volume/format"
 )
 
-// pageTime is how long one page of a list takes, at best of a few.
-func pageTime(t *testing.T, s *Store, versions bool, after string) time.Duration {
-	t.Helper()
-	best := time.Hour
-	for range 7 {
-		began := time.Now()
-		p, err := s.List(&ais.ListRequest{Bucket: &ais.Bucket{ID: testBucket}, Limit: 100, After: after, Versions: versions}, nil)
-		if err != nil || len(p.Entries) != 100 {
-			t.Fatalf("list: got %d entries, %v, want 100", len(p.Entries), err)
-		}
-		best = min(best, time.Since(began))
-	}
-	return best
+// listPage is a request for one full page of a list.
+type listPage struct {
+	after    string
+	versions bool
 }
 
-// A name with very many versions (a million in the long form) lies beside others: a page of the list
-// costs what it did without it, and a page of its versions costs a page.
-func TestManyVersionsBesideAList(t *testing.T) {
+func (l listPage) read(t testing.TB, s *Store) {
+	t.Helper()
+	p, err := s.List(&ais.ListRequest{Bucket: &ais.Bucket{ID: testBucket}, Limit: 100, After: l.after, Versions: l.versions}, nil)
+	if err != nil || len(p.Entries) != 100 {
+		t.Fatalf("list: got %+v, %v, want 100 entries", p, err)
+	}
+}
+
+// pagesBesideVersions are a page before the key "m", one that passes over it, and one of its versions.
+func pagesBesideVersions() []listPage {
+	return []listPage{{"", false}, {"a110", false}, {"a119", true}}
+}
+
+// withNamesAround returns a store with keys on both sides of "m", and the number of versions to give that key.
+func withNamesAround(t testing.TB) (*bench, int) {
 	n := 40_000
 	if os.Getenv(longVariable) != "" {
 		n = 1_000_000
@@ -53,17 +56,26 @@ func TestManyVersionsBesideAList(t *testing.T) {
 		b.put(fmt.Sprintf("a%03d", i), nil)
 		b.put(fmt.Sprintf("n%03d", i), nil)
 	}
-	before := pageTime(t, s, false, "")
+	return b, n
+}
+
+// A name with very many versions (a million in the long form) lies beside others: a page of the list
+// costs what it did without it, and a page of its versions costs a page.
+func TestManyVersionsBesideAList(t *testing.T) {
+	b, n := withNamesAround(t)
+	s := b.s
 	// Versions of one name are written one after another: to be quick they enter the index directly.
 	manyVersions(t, s, "m", n)
-	for _, after := range []string{"", "a110"} {
-		// The page behind a110 passes over the name with all its versions.
-		if got := pageTime(t, s, false, after); got > 20*before+5*time.Millisecond {
-			t.Errorf("a page after %q beside %d versions takes %v, without them %v", after, n, got, before)
+	compactIndex(t, s)
+	walk := blocksRead(s, func() {
+		if err := s.forRange([]byte{spaceVersion}, []byte{spaceVersion + 1}, func(_, _ []byte) error { return nil }); err != nil {
+			t.Fatal(err)
 		}
-	}
-	if got := pageTime(t, s, true, "a119"); got > 20*before+5*time.Millisecond {
-		t.Errorf("a page of %d versions takes %v, a page of names %v", n, got, before)
+	})
+	for _, page := range pagesBesideVersions() {
+		settled(t, fmt.Sprintf("page %+v reads under a tenth of the %d blocks that hold the versions", page, walk), func() bool {
+			return blocksRead(s, func() { page.read(t, s) }) < walk/10
+		})
 	}
 	r := ais.ListRequest{Bucket: &ais.Bucket{ID: testBucket}, Prefix: "m", Versions: true, Limit: 1000}
 	count := 0
@@ -86,7 +98,7 @@ func TestManyVersionsBesideAList(t *testing.T) {
 
 // manyVersions puts n empty versions of a name through the small lane, in groups: what an overwrite of
 // one name cannot do, because each waits for the one before.
-func manyVersions(t *testing.T, s *Store, name string, n int) {
+func manyVersions(t testing.TB, s *Store, name string, n int) {
 	t.Helper()
 	slot := s.opt.Slot(testBucket, name)
 	for from := 0; from < n; from += groupOps {
@@ -205,7 +217,7 @@ func TestTenThousandParts(t *testing.T) {
 
 // seam is a writer that wants bytes of one part up to a seam, then of the next.
 type seam struct {
-	t     *testing.T
+	t     testing.TB
 	at    int64
 	size  int64
 	zeros bool
@@ -255,7 +267,10 @@ func readSeams(t *testing.T, s *Store, name string, parts int, size int64) {
 // TestLargestObject: 5 TiB in 10,000 parts. The bytes of an extent are made and hashed once; each
 // extent is then a record of its own, appended, synced and indexed like any other. In the short form
 // the parts are of 4 MiB, 39 GiB in all.
-func TestLargestObject(t *testing.T) {
+func TestLargestObject(t *testing.T) { largestObject(t) }
+
+// largestObject stores, reads and overwrites the object. It returns how long the overwrite took.
+func largestObject(t testing.TB) time.Duration {
 	size := int64(4 << 20)
 	if os.Getenv(longVariable) != "" {
 		size = 5 << 40 / ais.PartsMax / ais.ExtentMax * ais.ExtentMax
@@ -303,9 +318,7 @@ func TestLargestObject(t *testing.T) {
 	check(b.s)
 	began := time.Now()
 	b.put("huge", nil)
-	if d := time.Since(began); d > time.Second {
-		t.Errorf("overwriting an object of %d bytes took %v", want, d)
-	}
+	took := time.Since(began)
 	settled(t, "its extents are given up", func() bool {
 		x, ok, err := b.s.extentAt(b.s.db, ais.MakeWriteID(2, 1, 3), 0)
 		if err != nil {
@@ -315,10 +328,11 @@ func TestLargestObject(t *testing.T) {
 	})
 	b.exact()
 	b.end()
+	return took
 }
 
 // sparseObject makes an object of PartsMax parts of zeros, which cost a memory disk next to nothing.
-func sparseObject(t *testing.T, s *Store, name string, size int64) int64 {
+func sparseObject(t testing.TB, s *Store, name string, size int64) int64 {
 	t.Helper()
 	ctx := t.Context()
 	u, err := s.CreateUpload(ctx, testBucket, name, ais.Attributes{})

@@ -18,12 +18,11 @@ import (
 
 // bench is a store under test: it runs, can be stopped, crashed and opened again.
 type bench struct {
-	t      *testing.T
+	t      testing.TB
 	fs     disk.FS
 	epoch  ais.Epoch
 	config Config
 	now    atomic.Int64
-	events []Event
 	log    *slog.Logger
 	mapped ais.MapVersion // what the target has applied
 
@@ -40,7 +39,7 @@ func testConfig() Config {
 	return c
 }
 
-func newBench(t *testing.T, fs disk.FS) *bench {
+func newBench(t testing.TB, fs disk.FS) *bench {
 	t.Helper()
 	if err := fs.MkdirAll("/mp/.ais"); err != nil {
 		t.Fatal(err)
@@ -57,7 +56,7 @@ func (b *bench) options() Options {
 	return Options{FS: b.fs, Dir: "/mp/.ais", Cluster: 1, Target: 2, Mountpath: 3, Clock: NewClock(2, b.epoch, 1, 1),
 		Slot:   func(id ais.BucketID, name string) ais.Slot { return cmap.SlotOf(7, id, name) },
 		Copies: func(ais.BucketID) uint8 { return 1 }, MapVersion: b.mapped, Config: b.config, Logger: b.log,
-		Events: func(e Event) { b.events = append(b.events, e) }, Now: func() int64 { return b.now.Add(1) }}
+		Events: func(Event) {}, Now: func() int64 { return b.now.Add(1) }}
 }
 
 // start opens the store as the next process life, and runs it.
