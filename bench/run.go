@@ -102,7 +102,7 @@ func (l *load) prepare(ctx context.Context, workers []*worker) error {
 func (l *load) phase(ctx context.Context, workers []*worker, d time.Duration, count bool) time.Duration {
 	began := time.Now()
 	together(ctx, workers, func(w *worker) bool {
-		return time.Since(began) < d && w.step(ctx, count)
+		return w.step(ctx, count) && time.Since(began) < d // at least one operation, however late the worker starts
 	})
 	return time.Since(began)
 }

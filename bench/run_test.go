@@ -114,6 +114,9 @@ func TestRunCountsEveryOperation(t *testing.T) {
 			s, url := newMemoryStore(t)
 			p := testPlan(url, op)
 			p.Prepare = op != Put
+			if op == Delete {
+				p.Duration = time.Hour // it ends with the last key
+			}
 			p.PIDs = []int{os.Getpid()}
 			r, err := Run(t.Context(), p)
 			if err != nil {

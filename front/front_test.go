@@ -31,6 +31,15 @@ type port struct {
 // handler says "api".
 func serve(t *testing.T, change func(*front.Config), h fasthttp.RequestHandler) *port {
 	t.Helper()
+	ln, _, err := front.Listen(t.Context(), "127.0.0.1:0", "")
+	if err != nil {
+		t.Fatalf("listen: %v", err)
+	}
+	return serveOn(t, ln, change, h)
+}
+
+func serveOn(t *testing.T, ln net.Listener, change func(*front.Config), h fasthttp.RequestHandler) *port {
+	t.Helper()
 	config := front.Default()
 	if change != nil {
 		change(&config)
@@ -46,10 +55,6 @@ func serve(t *testing.T, change func(*front.Config), h fasthttp.RequestHandler) 
 		S3:  func(ctx *fasthttp.RequestCtx) { p.reached.Add(1); h(ctx) },
 		API: func(ctx *fasthttp.RequestCtx) { p.reached.Add(1); ctx.SetBodyString("api") },
 	}, slog.New(slog.NewTextHandler(&p.log, nil)))
-	ln, _, err := front.Listen(t.Context(), "127.0.0.1:0", "")
-	if err != nil {
-		t.Fatalf("listen: %v", err)
-	}
 	p.address = ln.Addr().String()
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
@@ -77,7 +82,7 @@ func echo(ctx *fasthttp.RequestCtx) {
 // client is one raw connection.
 type client struct {
 	t *testing.T
-	*net.TCPConn
+	net.Conn
 	r *bufio.Reader
 }
 
@@ -91,7 +96,7 @@ func (p *port) dial(t *testing.T) *client {
 	if err := c.SetDeadline(time.Now().Add(20 * time.Second)); err != nil {
 		t.Fatal(err)
 	}
-	return &client{t, c.(*net.TCPConn), bufio.NewReader(c)}
+	return &client{t, c, bufio.NewReader(c)}
 }
 
 func (c *client) say(s string) *client {

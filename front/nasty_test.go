@@ -151,7 +151,7 @@ func TestTruncatedBody(t *testing.T) {
 				}
 				errs <- err
 			})
-			if err := p.dial(t).say("PUT / HTTP/1.1\r\nHost: h\r\n" + send).CloseWrite(); err != nil {
+			if err := p.dial(t).say("PUT / HTTP/1.1\r\nHost: h\r\n" + send).Conn.(*net.TCPConn).CloseWrite(); err != nil {
 				t.Fatal(err)
 			}
 			if err := <-errs; err != io.ErrUnexpectedEOF {
@@ -301,35 +301,40 @@ func TestPipelining(t *testing.T) {
 func TestSilentClients(t *testing.T) {
 	const short = 60 * time.Millisecond
 	errs := make(chan error, 1)
-	p := serve(t, func(c *front.Config) {
-		c.HeaderTimeout, c.IdleTimeout, c.BodyTimeout = short, short, short
-	}, func(ctx *fasthttp.RequestCtx) {
+	impatient := func(c *front.Config) { c.HeaderTimeout, c.IdleTimeout, c.BodyTimeout = short, short, short }
+	handler := func(ctx *fasthttp.RequestCtx) {
 		_, err := io.ReadAll(front.RequestBody(ctx))
 		errs <- err
 		ctx.SetStatusCode(408)
-	})
-	t.Run("idle", func(t *testing.T) { p.dial(t).wantClosed() })
-	t.Run("header", func(t *testing.T) {
-		c := p.dial(t).say("GET / HTTP/1.1\r\nHo")
+	}
+	// On the real clock a timeout could pass before the client has sent its first bytes.
+	simulate := func(name string, test func(*testing.T, *client)) {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(t *testing.T) { test(t, servePipe(t, impatient, handler)) })
+		})
+	}
+	t.Run("idle", func(t *testing.T) { serve(t, impatient, handler).dial(t).wantClosed() })
+	simulate("header", func(t *testing.T, c *client) {
+		c.say("GET / HTTP/1.1\r\nHo")
 		if status, _, _ := c.reply(); status != 408 {
 			t.Errorf("got %d, want 408", status)
 		}
 		c.wantClosed()
 	})
-	t.Run("header that dribbles", func(t *testing.T) {
-		c := p.dial(t)
+	simulate("header that dribbles", func(t *testing.T, c *client) {
 		go func() {
-			for {
+			for ; ; <-time.After(short / 4) {
 				if _, err := io.WriteString(c, "X"); err != nil {
 					return
 				}
 			}
 		}()
-		if status, _, _ := c.reply(); status != 408 && status != 431 {
-			t.Errorf("got %d, want 408 or 431", status)
+		if status, _, _ := c.reply(); status != 408 {
+			t.Errorf("got %d, want 408", status)
 		}
 	})
 	t.Run("body", func(t *testing.T) {
+		p := serve(t, func(c *front.Config) { c.BodyTimeout = short }, handler)
 		c := p.dial(t).say("PUT / HTTP/1.1\r\nHost: h\r\nContent-Length: 10\r\n\r\nabc")
 		if err := <-errs; ais.KindOf(err) != ais.Canceled {
 			t.Errorf("body: got %v, want kind Canceled", err)
@@ -342,9 +347,11 @@ func TestSilentClients(t *testing.T) {
 }
 
 // TestSlowBodyIsNotSilent sends a body that takes many times the body timeout, with a byte now and then.
-func TestSlowBodyIsNotSilent(t *testing.T) {
-	p := serve(t, func(c *front.Config) { c.BodyTimeout = 100 * time.Millisecond }, nil)
-	c := p.dial(t).say("PUT / HTTP/1.1\r\nHost: h\r\nContent-Length: 30\r\n\r\n")
+func TestSlowBodyIsNotSilent(t *testing.T) { inBubble(t, slowBodyIsNotSilent) }
+
+func slowBodyIsNotSilent(t *testing.T) {
+	c := servePipe(t, func(c *front.Config) { c.BodyTimeout = 100 * time.Millisecond }, nil)
+	c.say("PUT / HTTP/1.1\r\nHost: h\r\nContent-Length: 30\r\n\r\n")
 	tick := time.NewTicker(15 * time.Millisecond)
 	defer tick.Stop()
 	for range 30 {
@@ -363,7 +370,7 @@ func TestClientThatDoesNotRead(t *testing.T) {
 		front.SendObject(ctx, object, 0, int64(len(object.data)))
 	})
 	c := p.dial(t)
-	if err := c.SetReadBuffer(4 << 10); err != nil {
+	if err := c.Conn.(*net.TCPConn).SetReadBuffer(4 << 10); err != nil {
 		t.Fatal(err)
 	}
 	c.say("GET / HTTP/1.1\r\nHost: h\r\n\r\n")

@@ -165,7 +165,7 @@ func TestSendToClientThatLeaves(t *testing.T) {
 	if _, err := c.r.Peek(1000); err != nil {
 		t.Fatal(err)
 	}
-	if err := c.SetLinger(0); err != nil {
+	if err := c.Conn.(*net.TCPConn).SetLinger(0); err != nil {
 		t.Fatal(err)
 	}
 	c.Close()

@@ -259,16 +259,25 @@ func against(t *testing.T, lie string) (*Report, *liar) {
 	defer r.client.close()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	var clients sync.WaitGroup
+	var workers []*worker
 	for i := range o.Clients {
-		w := newWorker(r, i+1)
-		clients.Go(func() {
-			for range 250 {
-				w.once(ctx)
-			}
-		})
+		workers = append(workers, newWorker(r, i+1))
 	}
-	clients.Wait()
+	if lie == "" || lie == "unavailable" {
+		var clients sync.WaitGroup
+		for _, w := range workers {
+			clients.Go(func() {
+				for range 250 {
+					w.once(ctx)
+				}
+			})
+		}
+		clients.Wait()
+	} else { // the order of requests decides whether a lie is seen, so the clients take turns
+		for i := range 250 * len(workers) {
+			workers[i%len(workers)].once(ctx)
+		}
+	}
 	for h := r.names.next(); h != nil; h = r.names.next() {
 		newWorker(r, 9).retire(ctx, h)
 		r.names.retire(h)

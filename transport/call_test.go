@@ -203,7 +203,7 @@ func TestCancel(t *testing.T) {
 			<-leave
 			return nil, nil
 		})
-		gone := make(chan error, 1)
+		gone := make(chan error, 32)
 		mux.Handle("/deadline", transport.Rule{}, func(ctx context.Context, _ transport.Peer, _ []byte) ([]byte, error) {
 			<-ctx.Done()
 			gone <- ctx.Err()
@@ -216,10 +216,16 @@ func TestCancel(t *testing.T) {
 		_, err := a.Call(ctx, transport.Address{Host: host}, "/hang", nil)
 		wantKind(t, "canceled call", err, ais.Canceled)
 		close(leave)
-		ctx, cancel = context.WithTimeout(t.Context(), 30*time.Millisecond)
-		defer cancel()
-		_, err = a.Call(ctx, transport.Address{Host: host}, "/deadline", nil)
-		wantKind(t, "call past its deadline", err, ais.Unavailable)
+		// On a busy machine a deadline can pass before the call reaches the handler.
+		for limit := 30 * time.Millisecond; len(gone) == 0; limit *= 2 {
+			if limit > time.Minute {
+				t.Fatal("no deadline ended the handler's ctx")
+			}
+			ctx, cancel = context.WithTimeout(t.Context(), limit)
+			defer cancel()
+			_, err = a.Call(ctx, transport.Address{Host: host}, "/deadline", nil)
+			wantKind(t, "call past its deadline", err, ais.Unavailable)
+		}
 		if err := <-gone; !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("the handler's ctx: got %v, want a deadline", err)
 		}

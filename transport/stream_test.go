@@ -8,6 +8,7 @@ import (
 	"io"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ais/ais"
@@ -239,8 +240,8 @@ func TestStreamServerStops(t *testing.T) {
 
 // TestQuietStream: a stream on which nothing is said stays; waiting ends with the ctx.
 func TestQuietStream(t *testing.T) {
-	networks(t, func(t *testing.T, n network) {
-		near, far, _ := streamPair(t, n, func(c *transport.Config) { c.KeepAlive = 20 * time.Millisecond })
+	quiet := func(t *testing.T, n network, keepAlive time.Duration) {
+		near, far, _ := streamPair(t, n, func(c *transport.Config) { c.KeepAlive = keepAlive })
 		ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 		defer cancel()
 		_, _, err := near.Receive(ctx)
@@ -249,7 +250,12 @@ func TestQuietStream(t *testing.T) {
 			t.Fatal(err)
 		}
 		if header, _, err := near.Receive(t.Context()); err != nil || string(header) != "still here" {
-			t.Errorf("after 15 intervals of silence: got %q, %v", header, err)
+			t.Errorf("after the silence: got %q, %v", header, err)
 		}
+	}
+	t.Run("tls", func(t *testing.T) { quiet(t, newTLSNetwork(t), time.Minute) })
+	// Only a simulated clock guarantees that 15 keepalives in a row are sent in time.
+	t.Run("memory", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) { quiet(t, &memoryNetwork{memory: transport.NewMemory()}, 20*time.Millisecond) })
 	})
 }
