@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/ais/ais/internal/prereq"
 )
 
 // TestMain runs the tests as root of a namespace where they do not run as root: who mounts must be.
@@ -23,6 +25,12 @@ func TestMain(m *testing.M) {
 		Cloneflags:  syscall.CLONE_NEWUSER | syscall.CLONE_NEWNS,
 		UidMappings: []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getuid(), Size: 1}},
 		GidMappings: []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getgid(), Size: 1}},
+	}
+	// Without access to FUSE or to user namespaces, each test reports that it needs root.
+	probe := exec.Command("/bin/sh", "-c", "test -w /dev/fuse && mount --make-rprivate /")
+	probe.SysProcAttr = cmd.SysProcAttr
+	if probe.Run() != nil {
+		os.Exit(m.Run())
 	}
 	if err := cmd.Run(); err != nil {
 		os.Exit(1)
@@ -40,6 +48,7 @@ func check(t testing.TB, err error) {
 // mount gives a filesystem with the file "a" of 10,000 bytes, and the directory below.
 func mount(t testing.TB) (f *FS, at, below string) {
 	t.Helper()
+	prereq.Root(t, "to mount a FUSE filesystem")
 	at, below = t.TempDir(), t.TempDir()
 	f, err := Mount(below, at)
 	check(t, err)
@@ -194,6 +203,7 @@ func TestHangingProcessAndOpenFile(t *testing.T) {
 
 // The mount goes with its process, however that ends.
 func TestGuard(t *testing.T) {
+	prereq.Root(t, "to mount a FUSE filesystem")
 	if at := os.Getenv("FAULTFS_MOUNT"); at != "" {
 		_, err := Mount(os.TempDir(), at)
 		check(t, err)
