@@ -32,6 +32,7 @@ type citizen struct {
 	at          int         // the state that it goes by
 	dead        bool
 	paused      bool
+	stalled     bool // applies no new maps, but keeps serving
 	target      *Target
 	epoch       ais.Epoch
 	died        chan struct{}
@@ -115,7 +116,7 @@ func (c *citizen) start() {
 		BucketOpen: func(ais.BucketID) error { return nil },
 		Buckets:    func() []*ais.Bucket { return w.bucket },
 		Copies:     w.copies,
-		Peers:      carrier,
+		Peers:      linkedPeers{carrier, w, c.id},
 		Lease:      func() error { return c.leased(died) },
 		LeaseMost:  func() time.Duration { return townLife },
 		Clock:      func() ais.Instant { return ais.Instant(time.Since(began)) },
@@ -210,7 +211,7 @@ func (c *citizen) followOne() bool {
 	w := c.w
 	w.mu.Lock()
 	next := c.at + 1
-	if c.paused || next >= len(w.states) || c.due[next].After(time.Now()) {
+	if c.paused || c.stalled || next >= len(w.states) || c.due[next].After(time.Now()) {
 		w.mu.Unlock()
 		return false
 	}

@@ -18,7 +18,7 @@ import (
 
 // A town is real targets on crashable disks, joined by real couriers over a network in memory, in one bubble of
 // testing/synctest. An oracle plays the primary: it tells the truth, late, and to each at another time. A seed
-// repeats the faults and the choices, not the order in which goroutines run.
+// fixes the random numbers, not the order in which goroutines run, so a run does not replay exactly.
 type town struct {
 	t      testing.TB
 	net    *transport.Memory
@@ -29,6 +29,7 @@ type town struct {
 	few    []ais.Slot
 	bucket []*ais.Bucket
 	logger *slog.Logger
+	links  links
 
 	mu      sync.Mutex // guards what follows; taken before that of a target's slot
 	rng     *rand.Rand

@@ -1,0 +1,149 @@
+package target
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/replica"
+)
+
+// messageKind names a method of Peers that a test can intercept.
+type messageKind string
+
+const (
+	writeMessages messageKind = "write"
+	scanMessages  messageKind = "scan"
+	wordsMessages messageKind = "words"
+)
+
+// link is the flow of one kind of message from one target to another.
+type link struct {
+	kind     messageKind
+	from, to ais.NodeID
+}
+
+// links records the links that a test has blocked. The zero value blocks none.
+type links struct {
+	mu      sync.Mutex
+	blocked map[link]*blockage
+}
+
+// blockage drops or holds the messages of one link.
+type blockage struct {
+	link
+	links  *links
+	holds  bool
+	lifted chan struct{}
+	last   any // the latest message intercepted; guarded by links.mu
+}
+
+// drop makes every message on a link fail without reaching the receiver.
+func (l *links) drop(kind messageKind, from, to ais.NodeID) *blockage {
+	return l.block(link{kind, from, to}, false)
+}
+
+// hold delays every message on a link until the blockage is lifted.
+func (l *links) hold(kind messageKind, from, to ais.NodeID) *blockage {
+	return l.block(link{kind, from, to}, true)
+}
+
+func (l *links) block(on link, holds bool) *blockage {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.blocked == nil {
+		l.blocked = map[link]*blockage{}
+	}
+	b := &blockage{link: on, links: l, holds: holds, lifted: make(chan struct{})}
+	l.blocked[on] = b
+	return b
+}
+
+// intercept returns the blockage that stops a message, or nil.
+func (l *links) intercept(on link, message func() any) *blockage {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	b := l.blocked[on]
+	if b != nil {
+		b.last = message()
+	}
+	return b
+}
+
+// lift reopens the link and sends the held messages.
+func (b *blockage) lift() {
+	b.links.mu.Lock()
+	defer b.links.mu.Unlock()
+	delete(b.links.blocked, b.link)
+	close(b.lifted)
+}
+
+// latest returns the latest message intercepted, or nil.
+func (b *blockage) latest() any {
+	b.links.mu.Lock()
+	defer b.links.mu.Unlock()
+	return b.last
+}
+
+// wait returns nil when an intercepted message may be sent, and an error if it is lost.
+func (b *blockage) wait(ctx context.Context) error {
+	if b.holds {
+		select {
+		case <-b.lifted:
+			return nil
+		case <-ctx.Done():
+		}
+	}
+	return ais.Errorf(ais.Unavailable, "the test dropped a %s message from node %d to node %d", b.kind, b.from, b.to)
+}
+
+// linkedPeers passes a target's outgoing messages through the links of its town.
+type linkedPeers struct {
+	Peers
+	town *town
+	self ais.NodeID
+}
+
+func (p linkedPeers) Write(to ais.NodeID, w *replica.Write, done func(error)) {
+	var kept replica.Write
+	b := p.town.links.intercept(link{writeMessages, p.self, to}, func() any {
+		kept, kept.Records = *w, nil
+		for _, r := range w.Records { // the sender reuses its buffers
+			kept.Records = append(kept.Records, slices.Clone(r))
+		}
+		return kept
+	})
+	if b == nil {
+		p.Peers.Write(to, w, done)
+		return
+	}
+	p.town.all.Go(func() {
+		if err := b.wait(p.town.ctx); err != nil {
+			done(err)
+			return
+		}
+		p.Peers.Write(to, &kept, done)
+	})
+}
+
+func (p linkedPeers) Scan(ctx context.Context, to ais.NodeID, q *replica.Scan) (*replica.Scanned, error) {
+	if err := p.admit(ctx, scanMessages, to, q); err != nil {
+		return nil, err
+	}
+	return p.Peers.Scan(ctx, to, q)
+}
+
+func (p linkedPeers) Words(ctx context.Context, to ais.NodeID, q *replica.Words) (*replica.Worded, error) {
+	if err := p.admit(ctx, wordsMessages, to, q); err != nil {
+		return nil, err
+	}
+	return p.Peers.Words(ctx, to, q)
+}
+
+func (p linkedPeers) admit(ctx context.Context, kind messageKind, to ais.NodeID, request any) error {
+	if b := p.town.links.intercept(link{kind, p.self, to}, func() any { return request }); b != nil {
+		return b.wait(ctx)
+	}
+	return nil
+}
