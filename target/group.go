@@ -28,6 +28,7 @@ type write struct {
 	t       *Target
 	s       *slotState
 	tn      *tenure // in which it is counted; guarded by s.mu
+	former  *tenure // in which it is also counted while it is handed to a new home; guarded by s.mu
 	keys    nameKey
 	lead    *volume.Store // where it is pending
 	pending *volume.Pending
@@ -243,6 +244,9 @@ func (w *write) forget() {
 	w.round.Store(-1)
 	w.s.writes = slices.DeleteFunc(w.s.writes, func(x *write) bool { return x == w })
 	w.s.leave(w.tn)
+	if w.former != nil {
+		w.s.leave(w.former)
+	}
 }
 
 // members are those that must have the write, beside the lead store. s.mu is held.
@@ -341,7 +345,13 @@ func (w *write) follow() bool {
 	moved := now != w.tn
 	if moved {
 		now.ops++
-		w.s.leave(w.tn)
+		if home == w.t.opt.Self {
+			w.s.leave(w.tn)
+		} else {
+			// The seal must wait for the handoff. Until it ends the record is in no index here, so
+			// the new home would take over and backfill without it.
+			w.former = w.tn
+		}
 		w.tn = now
 	}
 	if !w.sameLives() || moved {
