@@ -140,7 +140,8 @@ func (t *Target) newestHere(o *operation, since ais.Stamp) (bool, error) {
 				newest = it.Created
 			}
 		case volume.ItemTombstone:
-			if o.bucket.Versioning == ais.VersioningOff && newest.Less(it.Modified) {
+			// Without the latch, this may be a tombstone that writeAnew has not yet replicated.
+			if o.tx != nil && o.bucket.Versioning == ais.VersioningOff && newest.Less(it.Modified) {
 				newest = it.Modified
 			}
 		}

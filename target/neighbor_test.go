@@ -1,0 +1,94 @@
+package target
+
+import (
+	"testing"
+
+	"github.com/ais/ais/cmap"
+)
+
+// These tests cover get-from-neighbor: how a home that is not in sync answers a read.
+
+// Node 2 was in sync before it died, but only node 1 knows what was written afterwards.
+func TestFormerReplicaIsNoWitnessOfLaterWrites(t *testing.T) {
+	runScript(t, 2, 1, func(s *script) {
+		s.kill(2)
+		s.wantAcknowledged(s.startPut(1, "new"))
+		s.kill(1)
+		s.revive(2)
+		s.wantReadRefused(2)
+		s.revive(1)
+		s.wantValue("new", 2)
+	})
+}
+
+// strandWrite leaves an unacknowledged write on node 2 alone and moves the slot from [2 1] to [4 3],
+// neither of which is in sync.
+func (s *script) strandWrite(value string) {
+	s.fill(false)
+	s.links.drop(writeMessages, 2, 1)
+	s.links.drop(writeMessages, 2, 3)
+	s.startPut(2, value)
+	s.addNode()
+	s.addNode()
+}
+
+// Once a client has read an unacknowledged write, the write must survive the nodes that served it.
+func TestNeighborReadReplicatesWhatItReturns(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		s.strandWrite("new")
+		s.wantValue("new", 4)
+		s.kill(4, 2)
+		s.wantValue("new", 3)
+	})
+}
+
+// readDuringRestamp checks that a second read does not see a record that the first is still replicating.
+func readDuringRestamp(t *testing.T, value string) {
+	runScript(t, 2, 2, func(s *script) {
+		s.strandWrite(value)
+		held := s.links.hold(writeMessages, 4, 3)
+		s.startGet(4)
+		s.intercepted(held)
+		second := s.startGet(4)
+		s.kill(4, 2)
+		s.wantNoStaleRead(second, 3)
+	})
+}
+
+func TestReadWaitsForRestampedWrite(t *testing.T)  { readDuringRestamp(t, "new") }
+func TestReadWaitsForRestampedDelete(t *testing.T) { readDuringRestamp(t, absent) }
+
+// abandonWrite leaves an unacknowledged write on node 2 and takes that node out of service. Node 1
+// then moves its commit watermark past the write.
+func (s *script) abandonWrite() {
+	s.t.Helper()
+	s.fill(false)
+	lost := s.links.drop(writeMessages, 2, 1)
+	s.startPut(2, "unacknowledged")
+	s.setState(cmap.Maintenance, 2)
+	lost.lift()
+	s.wantConverged("old", 1)
+}
+
+func TestNeighborReadTrustsInSyncReplica(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		s.abandonWrite()
+		s.setState(cmap.Alive, 2)
+		s.wantValue("old", 2, 1)
+	})
+}
+
+// With no replica in sync, node 2 has to keep its record. Node 1 backfills from its commit watermark,
+// so it finds the record only under a new version.
+func TestRecordIsRestampedWithoutInSyncReplica(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		s.abandonWrite()
+		s.setState(cmap.Maintenance, 1)
+		s.setState(cmap.Alive, 2)
+		s.wantValue("unacknowledged", 2)
+		s.awaitBackfill(2)
+		s.setState(cmap.Alive, 1)
+		s.settleMap()
+		s.wantConverged("unacknowledged", 2, 1)
+	})
+}
