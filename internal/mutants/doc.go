@@ -1,11 +1,12 @@
-// Package mutants shows that the tests of the replication protocol can fail: it takes one rule after the other out
-// of the code and runs the tests, which must notice.
+// Package mutants checks that every safety rule of replication in its table has a test that fails when the
+// rule is removed. It consists of tests only.
 //
-// It is all test, and no part of the product. In a plain run it only holds its table to the code: each text that it
-// would change is there, once. `make mutants` takes the rules out; each costs a build. No file of the tree is changed:
-// the changed ones are laid over it, by `go test -overlay`.
+// A plain run checks that the table still matches the source. `make mutants` also runs the mutants:
 //
-//	table ─► old text of a file, once ─► new text, in a temporary directory ─► go test -overlay ─► must fail
+//	table ─► overlay with all mutants ─► one test binary per package ─► no mutant active: each test must pass
+//	                                                                 └► one mutant active: its test must fail
 //
-// It has one goroutine, takes no lock, and leaves nothing behind.
+// Each mutated function gets a copy of its body with the edit applied, which an environment variable
+// selects at run time. A mutant therefore costs one test run and no build. The changed files reach the
+// compiler through `go test -overlay`; the source tree is never modified.
 package mutants
