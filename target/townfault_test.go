@@ -300,6 +300,12 @@ func townKeys(n int) (keys []string) {
 }
 
 func runTown(t *testing.T, seed uint64, disks bool) {
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Logf("seed %d does not replay exactly, because goroutine order varies. Repeat it until it fails:\n"+
+				"AIS_TOWN_SEEDS=%[1]d-%[1]d AIS_TOWN_LOG=1 go test ./target -run '^%[2]s$' -count=50 -failfast", seed, strings.Split(t.Name(), "/")[0])
+		}
+	})
 	var h *history
 	synctest.Test(t, func(t *testing.T) {
 		rng := rand.New(rand.NewPCG(seed, 9))
