@@ -71,7 +71,12 @@ func signedHead(name, want string, half bool, k call, body string, extra ...stri
 // TestBadInput sends what must be refused. Every refusal has its status and code, and the bucket is
 // afterwards what it was before.
 func TestBadInput(t *testing.T) {
-	n := startNode(t)
+	// A connection that the node closes after a timeout must not count as a refusal.
+	f := startFleet(t, 1)
+	f.set(map[string]string{"limits.header_timeout": "24h", "limits.body_timeout": "24h", "limits.idle_timeout": "24h"})
+	n := f.nodes[0]
+	n.stop()
+	n.start()
 	c := newRaw(n)
 	c.makeBucket(t, badBucket)
 	c.put(t, badBucket, keptName, []byte("kept as it is"))

@@ -135,14 +135,19 @@ func (f *fleet) inspected(t testing.TB, n *node) (found int64) {
 
 // TestClusterCoded: what is packed into coded sets is served whatever is lost of them, within what parity makes good, and comes back whole.
 func TestClusterCoded(t *testing.T) {
+	t.Parallel() // it mostly waits
+	damageCodedSets(t, testLease)
+}
+
+func damageCodedSets(t testing.TB, lease string) {
 	f := startFleet(t, 3)
-	f.set(map[string]string{"cluster.lease": "2s", "ec.set_size": "16MiB"})
+	f.set(map[string]string{"cluster.lease": lease, "ec.set_size": "16MiB"})
 	f.awaitSettled(agreeMax)
 	asked := newRaw(f.nodes[0])
 	if err := asked.rest(t.Context(), "POST", "/v1/buckets", api.BucketCreate{Name: "cold", Policy: "copies=2"}, nil); err != nil {
 		t.Fatal(err)
 	}
-	policy := func(t *testing.T, to string) {
+	policy := func(t testing.TB, to string) {
 		t.Helper()
 		if err := asked.rest(t.Context(), "PATCH", "/v1/buckets/cold", map[string]string{"policy": to}, nil); err != nil {
 			t.Fatal(err)
@@ -157,13 +162,13 @@ func TestClusterCoded(t *testing.T) {
 	for _, v := range values {
 		asked.putValue(t, "cold", v)
 	}
-	all := func(t *testing.T, nodes ...*node) {
+	all := func(t testing.TB, nodes ...*node) {
 		t.Helper()
 		for _, n := range nodes {
 			readValues(t, n, "cold", values)
 		}
 	}
-	whole := func(t *testing.T, want int) {
+	whole := func(t testing.TB, want int) {
 		t.Helper()
 		eventually(t, jobWait, "all coded sets are whole", func() error {
 			c, err := cluster(t.Context(), f.nodes[0])
@@ -183,7 +188,7 @@ func TestClusterCoded(t *testing.T) {
 	}
 	shards := 0
 
-	f.run(t, "they are packed", func(t *testing.T) {
+	f.step(t, "they are packed", func(t testing.TB) {
 		policy(t, "ec=2+1")
 		x := f.startJob(f.nodes[0], api.XactionStart{Kind: "ec", Bucket: "cold"})
 		x = f.awaitJob(f.nodes[0], x.ID, "is done", completed)
@@ -193,10 +198,12 @@ func TestClusterCoded(t *testing.T) {
 		all(t, f.nodes...)
 	})
 
-	f.run(t, "a node has lost its shards", func(t *testing.T) {
+	f.step(t, "a node has lost its shards", func(t testing.TB) {
 		n := f.nodes[1]
 		n.kill()
-		all(t, f.nodes[0])
+		for _, v := range values {
+			awaitValue(t, asked, "cold", v)
+		}
 		for _, file := range shardsOf(t, n) {
 			if err := os.Remove(file); err != nil {
 				t.Fatal(err)
@@ -207,7 +214,7 @@ func TestClusterCoded(t *testing.T) {
 		whole(t, shards)
 	})
 
-	f.run(t, "a node is damaged while it runs", func(t *testing.T) {
+	f.step(t, "a node is damaged while it runs", func(t testing.TB) {
 		for _, file := range shardsOf(t, f.nodes[1]) {
 			info, err := os.Stat(file)
 			if err != nil {
@@ -217,15 +224,19 @@ func TestClusterCoded(t *testing.T) {
 		}
 		all(t, f.nodes...)
 	})
-	if !long() {
-		return
-	}
 
-	f.run(t, "a thousand places of a node are damaged", func(t *testing.T) {
-		hot := storeMany(t, asked, "hot", 2000)
+	f.step(t, "many places of a node are damaged", func(t testing.TB) {
+		objects, flips := 300, 100
+		if long() {
+			objects, flips = 2000, 1000
+		}
+		hot := storeMany(t, asked, "hot", objects)
 		whole(t, shards)
 		hurt := f.nodes[1]
-		flipAnywhere(t, hurt, 1000)
+		f.awaitSettled(hangMax)
+		hurt.pauseProcess() // or a repair may remove a file between two flips
+		flipAnywhere(t, hurt, flips)
+		hurt.resume()
 		for _, n := range f.nodes {
 			readValues(t, n, "hot", hot)
 		}
@@ -245,7 +256,7 @@ func TestClusterCoded(t *testing.T) {
 		all(t, hurt)
 	})
 
-	f.run(t, "more is away than parity makes good", func(t *testing.T) {
+	f.step(t, "more is away than parity makes good", func(t testing.TB) {
 		whole(t, shards)
 		away := f.nodes[1:]
 		var dirs []string
@@ -289,7 +300,7 @@ func TestClusterCoded(t *testing.T) {
 		all(t, f.nodes...)
 	})
 
-	f.run(t, "they are to lie in copies again", func(t *testing.T) {
+	f.step(t, "they are to lie in copies again", func(t testing.TB) {
 		policy(t, "copies=2")
 		whole(t, 0)
 		all(t, f.nodes...)

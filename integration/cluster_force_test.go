@@ -8,27 +8,13 @@ import (
 	"time"
 )
 
-// forcedMax is how soon a survivor serves again: after a full lease of 6 s, in which those that are lost
-// might still have served; before that it drains and says goodbye to nobody, at most 3 s.
-const forcedMax = 15 * time.Second
-
 // TestClusterForceNew loses a majority for ever. The survivor goes on in a new generation; what comes back
 // of the old one is fenced off, and taken in again.
 func TestClusterForceNew(t *testing.T) {
 	t.Parallel() // it mostly waits
 	t.Run("online", func(t *testing.T) {
-		f, survivor := lostMajority(t)
-		began := time.Now()
-		// It is refused while the survivor still takes a dead node for the primary.
-		eventually(t, 5*time.Second, "force-new is taken", func() error {
-			_, err := runAIS(t.Context(), survivor, nil, "cluster", "force-new", "--yes")
-			return err
-		})
-		f.aloneAgain(t, survivor, began)
-		f.nodes[1].forgetData() // one comes back empty, the other as it was
-		delete(f.ids, f.nodes[1])
-		f.begin(f.nodes[0], f.nodes[1])
-		f.allAgain(t)
+		t.Parallel()
+		forceOnline(t)
 	})
 	t.Run("while a majority is up", func(t *testing.T) {
 		f := startFleet(t, 3)
@@ -37,22 +23,44 @@ func TestClusterForceNew(t *testing.T) {
 		}
 	})
 	t.Run("offline, and the old majority comes back", func(t *testing.T) {
-		f, survivor := lostMajority(t)
-		survivor.kill()
-		began := time.Now()
-		if _, err := runAIS(t.Context(), survivor, nil, "cluster", "force-new", "--yes", "--dir", filepath.Join(survivor.dir, "data"),
-			"--listen", survivor.address()); err != nil {
-			t.Fatal(err)
-		}
-		survivor.start()
-		f.aloneAgain(t, survivor, began)
-		f.begin(f.nodes[0], f.nodes[1]) // two of the three that voted in the old generation
-		f.allAgain(t)
+		t.Parallel()
+		forceOffline(t)
 	})
 }
 
+func forceOnline(t testing.TB) {
+	f, survivor := lostMajority(t)
+	began := time.Now()
+	// It is refused while the survivor still takes a dead node for the primary.
+	timed(t, "accepted-s", func() {
+		eventually(t, hangMax, "force-new is taken", func() error {
+			_, err := runAIS(t.Context(), survivor, nil, "cluster", "force-new", "--yes")
+			return err
+		})
+	})
+	f.aloneAgain(t, survivor, began)
+	f.nodes[1].forgetData() // one comes back empty, the other as it was
+	delete(f.ids, f.nodes[1])
+	f.begin(f.nodes[0], f.nodes[1])
+	f.allAgain(t)
+}
+
+func forceOffline(t testing.TB) {
+	f, survivor := lostMajority(t)
+	survivor.kill()
+	began := time.Now()
+	if _, err := runAIS(t.Context(), survivor, nil, "cluster", "force-new", "--yes", "--dir", filepath.Join(survivor.dir, "data"),
+		"--listen", survivor.address()); err != nil {
+		t.Fatal(err)
+	}
+	survivor.start()
+	f.aloneAgain(t, survivor, began)
+	f.begin(f.nodes[0], f.nodes[1]) // two of the three that voted in the old generation
+	f.allAgain(t)
+}
+
 // lostMajority makes a cluster of three with some buckets and kills two of its nodes.
-func lostMajority(t *testing.T) (f *fleet, survivor *node) {
+func lostMajority(t testing.TB) (f *fleet, survivor *node) {
 	t.Helper()
 	f = startFleet(t, 3)
 	f.awaitVoters(agreeMax, f.nodes[0], 3)
@@ -74,16 +82,12 @@ func before() (names []string) {
 }
 
 // aloneAgain wants the survivor to take changes again, and to have all it had.
-func (f *fleet) aloneAgain(t *testing.T, survivor *node, began time.Time) {
+func (f *fleet) aloneAgain(t testing.TB, survivor *node, began time.Time) {
 	t.Helper()
-	eventually(t, 2*forcedMax, "the survivor takes changes", func() error {
+	eventually(t, hangMax, "the survivor takes changes", func() error {
 		return makeBucket(t.Context(), quick(survivor, tryMax), "after")
 	})
-	took := time.Since(began)
-	t.Logf("the survivor takes changes after %v", took.Round(time.Millisecond))
-	if took > forcedMax {
-		t.Errorf("the survivor takes changes after %v, want at most %v", took, forcedMax)
-	}
+	recordSince(t, "forced-s", began)
 	eventually(t, agreeMax, "the survivor has the buckets", func() error { return hasBuckets(t.Context(), survivor, before()) })
 	m, err := mapOf(t.Context(), survivor)
 	if err != nil || m.Generation() != 2 {
@@ -92,7 +96,7 @@ func (f *fleet) aloneAgain(t *testing.T, survivor *node, began time.Time) {
 }
 
 // allAgain wants all nodes to be of the new generation, and to agree.
-func (f *fleet) allAgain(t *testing.T) {
+func (f *fleet) allAgain(t testing.TB) {
 	t.Helper()
 	f.agree(agreeMax)
 	f.everywhere(agreeMax, "the new generation", func(n *node) error {
@@ -110,7 +114,7 @@ func (f *fleet) allAgain(t *testing.T) {
 		t.Error("the log of a node that comes back says nothing of the newer generation")
 	}
 	for i, n := range f.nodes {
-		if err := makeBucket(t.Context(), quick(n, tryMax), fmt.Sprintf("again-%d", i)); err != nil {
+		if err := makeBucket(t.Context(), quick(n, hangMax), fmt.Sprintf("again-%d", i)); err != nil {
 			t.Errorf("a change by the node at %s: %v", n.address(), err)
 		}
 	}

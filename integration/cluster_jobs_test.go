@@ -2,8 +2,10 @@ package integration
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"net/http"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -12,14 +14,18 @@ import (
 )
 
 // jobWait is how long a job may take whose runner is lost: that has to be noticed first.
-const jobWait = 2 * time.Minute
+const jobWait = hangMax
 
 // startJob asks a node for a job.
 func (f *fleet) startJob(asked *node, s api.XactionStart) *api.Xaction {
 	f.t.Helper()
 	x := &api.Xaction{}
-	eventually(f.t, 20*time.Second, "a job is taken", func() error {
-		return quick(asked, 10*time.Second).rest(f.t.Context(), "POST", "/v1/xactions", s, x)
+	if s.Key == "" {
+		s.Key = rand.Text() // a repeated request returns the same job
+	}
+	defer recordSince(f.t, "job-start-s", time.Now())
+	eventually(f.t, hangMax, "a job is taken", func() error {
+		return quick(asked, hangMax).rest(f.t.Context(), "POST", "/v1/xactions", s, x)
 	})
 	return x
 }
@@ -28,12 +34,16 @@ func (f *fleet) startJob(asked *node, s api.XactionStart) *api.Xaction {
 func (f *fleet) awaitJob(asked *node, id, what string, ok func(*api.Xaction) bool) *api.Xaction {
 	f.t.Helper()
 	x := &api.Xaction{}
+	defer recordSince(f.t, "job-s", time.Now())
 	eventually(f.t, jobWait, "job "+id+" "+what, func() error {
 		*x = api.Xaction{}
-		if err := quick(asked, 5*time.Second).rest(f.t.Context(), "GET", "/v1/xactions/"+id, nil, x); err != nil {
+		if err := quick(asked, hangMax).rest(f.t.Context(), "GET", "/v1/xactions/"+id, nil, x); err != nil {
 			return err
 		}
 		if !ok(x) {
+			if completed(x) || x.State == "failed" {
+				f.t.Fatalf("job %s ended before it %s: %+v", id, what, x)
+			}
 			return fmt.Errorf("it is %s on %q with %d objects: %s", x.State, x.Node, x.Objects, x.Error)
 		}
 		return nil
@@ -47,10 +57,11 @@ func completed(x *api.Xaction) bool { return x.State == "completed" }
 func (f *fleet) fillBucket(bucket string, count int) {
 	f.t.Helper()
 	newRaw(f.nodes[0]).makeBucket(f.t, bucket)
+	serving := slices.DeleteFunc(f.up(), func(n *node) bool { return slices.Contains(n.args, "worker") })
 	var all sync.WaitGroup
 	for w := range 16 {
 		all.Go(func() {
-			c := newRaw(f.nodes[w%len(f.nodes)])
+			c := newRaw(serving[w%len(serving)])
 			for i := w; i < count; i += 16 {
 				if r, err := c.do(f.t.Context(), call{method: "PUT", path: fmt.Sprintf("/%s/a/%05d", bucket, i), body: fmt.Appendf(nil, "body %d", i)}); err != nil || r.status != http.StatusOK {
 					f.t.Errorf("put %d: %v, %v", i, r.status, err)
@@ -88,87 +99,72 @@ func namesIn(ctx context.Context, n *node, bucket string) (count int, err error)
 // TestClusterJobs: jobs are done whatever becomes of the nodes that do them; a worker needs an address and the secret to
 // take part.
 func TestClusterJobs(t *testing.T) {
-	count := 400
-	if long() {
-		count = 20_000
-	}
+	t.Parallel() // it mostly waits
+	disturbJobs(t, testLease)
+}
+
+func disturbJobs(t testing.TB, lease string) {
 	f := startFleet(t, 3)
-	f.set(map[string]string{"cluster.lease": "2s"})
-	f.fillBucket("photos", count)
-	newRaw(f.nodes[0]).makeBucket(t, "copies")
+	f.set(map[string]string{"cluster.lease": lease})
+	f.fillBucket("photos", 400)
 	f.awaitSettled(agreeMax)
-	copied := api.XactionStart{Kind: "copy-bucket", Bucket: "photos", Parameters: map[string]string{"to": "copies"}}
 
-	f.run(t, "damage is inspected", f.inspectDamage)
+	f.step(t, "damage is inspected", f.inspectDamage)
 
-	f.run(t, "a runner is killed", func(t *testing.T) {
-		asked := f.nodes[0]
-		x := f.startJob(asked, copied)
-		x = f.awaitJob(asked, x.ID, "has a runner", func(x *api.Xaction) bool { return x.Node != "" || completed(x) })
-		killed := f.byID(x.Node)
-		killed.kill()
-		asked = f.up()[0]
-		done := f.awaitJob(asked, x.ID, "is done without it", completed)
-		if n, err := namesIn(t.Context(), asked, "copies"); err != nil || n != count+1 {
-			t.Errorf("%d objects were copied (%v), want %d; the job is %+v", n, err, count+1, done)
-		}
-		killed.start()
-		f.agree(agreeMax)
+	f.step(t, "a runner is killed", func(t testing.TB) {
+		f.interruptRunner(t, "killed", (*node).kill, (*node).start)
 	})
 
-	f.run(t, "a worker joins", func(t *testing.T) {
+	f.step(t, "a worker joins", func(t testing.TB) {
 		f.set(map[string]string{"jobs.tasks": "0"}) // for the targets
+		f.awaitNoWorkerSlots(t)
 		began := time.Now()
 		w := f.add("--roles", "worker")
 		id := f.id(w)
-		if err := quick(f.nodes[0], 10*time.Second).rest(t.Context(), "PATCH", "/v1/nodes/"+id+"/config", map[string]string{"jobs.tasks": "2"}, nil); err != nil {
+		if err := quick(f.nodes[0], hangMax).rest(t.Context(), "PATCH", "/v1/nodes/"+id+"/config", map[string]string{"jobs.tasks": "2"}, nil); err != nil {
 			t.Fatal(err)
 		}
-		x := f.startJob(f.nodes[0], api.XactionStart{Kind: "delete-prefix", Bucket: "copies", Parameters: map[string]string{"prefix": "a/"}})
+		x := f.startJob(f.nodes[0], api.XactionStart{Kind: "delete-prefix", Bucket: "photos", Parameters: map[string]string{"prefix": "a/"}})
 		x = f.awaitJob(f.nodes[0], x.ID, "is given to the worker", func(x *api.Xaction) bool { return x.Node == id })
 		t.Logf("the worker had its first job %v after it was started", time.Since(began).Round(time.Millisecond))
 		f.awaitJob(f.nodes[0], x.ID, "is done", completed)
-		if n, err := namesIn(t.Context(), f.nodes[0], "copies"); err != nil || n != 1 {
-			t.Errorf("%d objects are left (%v), want one", n, err)
-		}
+		wantKeyCount(t, f.nodes[0], "photos", 1)
 	})
-	if !long() {
-		return
-	}
 	f.set(map[string]string{"jobs.tasks": "2"})
 
-	f.run(t, "a runner is stopped, and awakes", func(t *testing.T) {
-		x := f.startJob(f.nodes[0], copied)
-		x = f.awaitJob(f.nodes[0], x.ID, "is under way", func(x *api.Xaction) bool { return x.Objects > 0 })
-		stopped := f.byID(x.Node)
-		stopped.pauseProcess()
-		asked := f.others(stopped)[0]
-		f.awaitJob(asked, x.ID, "is done by another", func(now *api.Xaction) bool { return completed(now) && now.Node != x.Node })
-		stopped.resume()
-		f.agree(agreeMax)
-		if n, err := namesIn(t.Context(), asked, "copies"); err != nil || n != count+1 {
-			t.Errorf("%d objects were copied (%v), want %d", n, err, count+1)
-		}
+	f.step(t, "a runner is stopped, and awakes", func(t testing.TB) {
+		f.interruptRunner(t, "stopped", (*node).pauseProcess, (*node).resume)
 	})
 
-	f.run(t, "the primary is killed", func(t *testing.T) {
-		x := f.startJob(f.nodes[0], api.XactionStart{Kind: "delete-prefix", Bucket: "copies", Parameters: map[string]string{"prefix": "a/"}})
-		f.awaitJob(f.nodes[0], x.ID, "is under way", func(x *api.Xaction) bool { return x.Objects > 0 })
-		primary := f.primary(agreeMax, f.nodes[0])
-		primary.kill()
-		asked, began := f.others(primary)[0], time.Now()
-		next := f.startJob(asked, api.XactionStart{Kind: "delete-prefix", Bucket: "photos", Parameters: map[string]string{"prefix": "a/0000"}})
-		if took := time.Since(began); took > 5*time.Second {
-			t.Errorf("another job was taken after %v, want 5 s at most", took)
+	f.step(t, "the primary is killed", f.interruptPrimary)
+}
+
+// awaitNoWorkerSlots waits until the scheduler has learned that no node takes jobs.
+func (f *fleet) awaitNoWorkerSlots(t testing.TB) {
+	t.Helper()
+	eventually(t, hangMax, "no node takes jobs", func() error {
+		c, err := cluster(t.Context(), f.nodes[0])
+		if err != nil {
+			return err
 		}
-		f.awaitJob(asked, x.ID, "is done", completed)
-		f.awaitJob(asked, next.ID, "is done", completed)
-		primary.start()
+		for _, n := range c.Nodes {
+			if n.Runner == nil || n.Runner.Tasks != 0 {
+				return fmt.Errorf("node %s reports %+v", n.ID, n.Runner)
+			}
+		}
+		return nil
 	})
 }
 
+func wantKeyCount(t testing.TB, n *node, bucket string, want int) {
+	t.Helper()
+	if got, err := namesIn(t.Context(), n, bucket); err != nil || got != want {
+		t.Fatalf("bucket %s: got %d objects, error %v, want %d", bucket, got, err, want)
+	}
+}
+
 // inspectDamage damages volumes of one node, has clients read what lies there, and then has the node inspect itself.
-func (f *fleet) inspectDamage(t *testing.T) {
+func (f *fleet) inspectDamage(t testing.TB) {
 	newRaw(f.nodes[0]).makeBucket(t, "rotten")
 	values := storeValues(t, newRaw(f.nodes[0]), "rotten", "one")
 	hurt, flipped := f.nodes[1], 0
@@ -189,7 +185,7 @@ func (f *fleet) inspectDamage(t *testing.T) {
 		t.Error("nothing was found")
 	}
 	a := &api.Audit{}
-	if err := quick(f.nodes[0], 30*time.Second).rest(t.Context(), "GET", "/v1/cluster/audit?deep=true", nil, a); err != nil {
+	if err := quick(f.nodes[0], hangMax).rest(t.Context(), "GET", "/v1/cluster/audit?deep=true", nil, a); err != nil {
 		t.Fatal(err)
 	}
 	for _, finding := range a.Findings {

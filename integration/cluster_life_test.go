@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/ais/ais/api"
 )
@@ -16,6 +15,7 @@ import (
 // TestClusterLife takes a cluster through what happens to clusters: it forms, grows, loses nodes in every
 // planned and unplanned way, and gets them back; what was acknowledged stays.
 func TestClusterLife(t *testing.T) {
+	t.Parallel() // it mostly waits
 	f := startFleet(t, 3)
 	first := f.nodes[0]
 	if got := voters(f.agree(agreeMax)); got != 3 {
@@ -51,12 +51,7 @@ func TestClusterLife(t *testing.T) {
 		kept(t)
 	})
 	f.run(t, "graceful leave", func(t *testing.T) {
-		n := f.nodes[2]
-		id := f.id(n)
-		n.stop()
-		f.awaitState(2*time.Second, first, id, "down") // at once: long before its lease would have run out
-		n.start()
-		f.agree(agreeMax)
+		leaveGracefully(t, f)
 		kept(t)
 	})
 	f.run(t, "decommission", func(t *testing.T) { decommission(t, f) })
@@ -94,6 +89,7 @@ func TestClusterLife(t *testing.T) {
 	f.run(t, "wiped", func(t *testing.T) {
 		n := f.nodes[2]
 		before := f.id(n)
+		f.awaitSettled(hangMax) // until then it may hold the only in-sync replica of a slot
 		n.kill()
 		n.forgetData()
 		delete(f.ids, n)
@@ -115,6 +111,19 @@ func TestClusterLife(t *testing.T) {
 	})
 }
 
+// leaveGracefully restarts a node with SIGTERM. It is marked down because it returns its lease, not because that expires.
+func leaveGracefully(t testing.TB, f *fleet) {
+	first, n := f.nodes[0], f.nodes[2]
+	f.makePrimary(first) // only the primary that marked the node down knows the reason
+	n.stop()
+	timed(t, "leave-s", func() { f.awaitState(hangMax, first, f.id(n), "down") })
+	if got, want := identityOf(f, first, n).Why, "gave its lease back"; got != want {
+		t.Errorf("reason why the node is down: got %q, want %q", got, want)
+	}
+	n.start()
+	f.agree(agreeMax)
+}
+
 // identityOf is a node as the map has it.
 func identityOf(f *fleet, asked, n *node) api.Node {
 	f.t.Helper()
@@ -130,7 +139,7 @@ func identityOf(f *fleet, asked, n *node) api.Node {
 }
 
 // seenOnAll makes buckets and a setting through each node, by both dialects, and wants them on all.
-func seenOnAll(t *testing.T, f *fleet) {
+func seenOnAll(t testing.TB, f *fleet) {
 	var made []string
 	for i, n := range f.nodes {
 		byS3, byREST := fmt.Sprintf("by-s3-%d", i), fmt.Sprintf("by-rest-%d", i)
@@ -143,28 +152,34 @@ func seenOnAll(t *testing.T, f *fleet) {
 		if err := newRaw(n).rest(t.Context(), "PATCH", "/v1/config", api.SettingsChange{"volume.size": &size}, nil); err != nil {
 			t.Fatal(err)
 		}
-		f.everywhere(5*time.Second, "the setting is there", func(n *node) error {
-			var all api.Settings
-			if err := newRaw(n).rest(t.Context(), "GET", "/v1/config", nil, &all); err != nil {
-				return err
-			}
-			for _, s := range all.Settings {
-				if s.Name == "volume.size" && s.Value == size {
-					return nil
+		timed(t, "visible-s", func() {
+			f.everywhere(hangMax, "the setting is there", func(n *node) error {
+				var all api.Settings
+				if err := newRaw(n).rest(t.Context(), "GET", "/v1/config", nil, &all); err != nil {
+					return err
 				}
-			}
-			return fmt.Errorf("volume.size is not %s", size)
+				for _, s := range all.Settings {
+					if s.Name == "volume.size" && s.Value == size {
+						return nil
+					}
+				}
+				return fmt.Errorf("volume.size is not %s", size)
+			})
 		})
 	}
-	f.everywhere(5*time.Second, "the buckets are there", func(n *node) error { return hasBuckets(t.Context(), n, made) })
+	timed(t, "visible-s", func() {
+		f.everywhere(hangMax, "the buckets are there", func(n *node) error { return hasBuckets(t.Context(), n, made) })
+	})
 	if err := newRaw(f.nodes[1]).rest(t.Context(), "DELETE", "/v1/buckets/"+made[0], nil, nil); err != nil {
 		t.Fatal(err)
 	}
-	f.everywhere(5*time.Second, "the bucket is gone", func(n *node) error {
-		if hasBuckets(t.Context(), n, made[:1]) == nil {
-			return fmt.Errorf("bucket %s is still there", made[0])
-		}
-		return nil
+	timed(t, "visible-s", func() {
+		f.everywhere(hangMax, "the bucket is gone", func(n *node) error {
+			if hasBuckets(t.Context(), n, made[:1]) == nil {
+				return fmt.Errorf("bucket %s is still there", made[0])
+			}
+			return nil
+		})
 	})
 }
 
@@ -173,6 +188,8 @@ func seenOnAll(t *testing.T, f *fleet) {
 func decommission(t *testing.T, f *fleet) {
 	id := f.id(f.nodes[0])
 	asked := f.nodes[1]
+	f.awaitSettled(hangMax)
+	f.set(map[string]string{"rebalance.enabled": "false"}) // or the node may be drained and removed before the checks
 	if err := verb(t.Context(), asked, id, api.Forget); err == nil {
 		t.Errorf("a node that is alive was forgotten")
 	}
@@ -187,6 +204,7 @@ func decommission(t *testing.T, f *fleet) {
 		t.Fatal(err)
 	}
 	f.agree(agreeMax)
+	f.set(map[string]string{"rebalance.enabled": "true"})
 }
 
 // damagedState flips bits in every file of a node's control log, at its beginning, its middle and its end.
@@ -232,6 +250,7 @@ func damagedState(t *testing.T, f *fleet) {
 // TestClusterSecondProxy: with two proxies one votes, for two could not lose either; the second votes
 // when a third has come.
 func TestClusterSecondProxy(t *testing.T) {
+	t.Parallel() // it mostly waits
 	f := startFleet(t, 2)
 	f.awaitVoters(agreeMax, f.nodes[0], 1)
 	newRaw(f.nodes[1]).makeBucket(t, "two")
@@ -244,7 +263,7 @@ func TestClusterSecondProxy(t *testing.T) {
 	f.awaitVoters(agreeMax, f.nodes[0], 3)
 	f.nodes[0].kill() // the one that voted alone: two of three go on
 	eventually(t, agreeMax, "two of three take a change", func() error {
-		return makeBucket(t.Context(), quick(f.nodes[1], 5*time.Second), "three")
+		return makeBucket(t.Context(), quick(f.nodes[1], hangMax), "three")
 	})
 	f.everywhere(agreeMax, "all buckets are there", func(n *node) error {
 		return hasBuckets(t.Context(), n, []string{"two", "alone", "three"})

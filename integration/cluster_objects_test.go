@@ -21,6 +21,7 @@ type keeper struct {
 	loader
 	mu   sync.Mutex
 	kept []value
+	err  error     // that ended it
 	last time.Time // when the newest acknowledged write began
 }
 
@@ -28,6 +29,16 @@ func (k *keeper) acknowledged() ([]value, time.Time) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return slices.Clone(k.kept), k.last
+}
+
+// wantRunning fails the test if an error has ended the keeper: waiting for it would hang.
+func (k *keeper) wantRunning(t testing.TB) {
+	t.Helper()
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.err != nil {
+		t.Fatalf("writer %d: %v", k.number, k.err)
+	}
 }
 
 func (k *keeper) run(ctx context.Context) error {
@@ -76,6 +87,9 @@ func (f *fleet) keep(bucket string, count int) *keepers {
 		ks.all = append(ks.all, k)
 		working.Go(func() {
 			if err := k.run(ctx); err != nil {
+				k.mu.Lock()
+				k.err = err
+				k.mu.Unlock()
 				errs <- err
 			}
 		})
@@ -100,19 +114,21 @@ func (ks *keepers) awaitAll(t testing.TB, limit time.Duration, moment time.Time)
 	t.Helper()
 	eventually(t, limit, "all writers write", func() error {
 		for _, k := range ks.all {
+			k.wantRunning(t)
 			if _, last := k.acknowledged(); last.Before(moment) {
 				return fmt.Errorf("writer %d does not", k.number)
 			}
 		}
 		return nil
 	})
+	recordSince(t, "writes-resume-s", moment)
 	return time.Since(moment)
 }
 
 // await waits until so many objects have been acknowledged.
 func (ks *keepers) await(t testing.TB, count int) {
 	t.Helper()
-	eventually(t, 30*time.Second, fmt.Sprintf("%d objects are written", count), func() error {
+	eventually(t, hangMax, fmt.Sprintf("%d objects are written", count), func() error {
 		if n := len(ks.values()); n < count {
 			return fmt.Errorf("%d are", n)
 		}
@@ -132,10 +148,10 @@ func (ks *keepers) values() (all []value) {
 func (f *fleet) haveObjects(n *node, bucket string, values []value) {
 	f.t.Helper()
 	l := &loader{bucket: bucket}
-	lost := 0
+	c, lost := newRaw(n), 0
 	for _, v := range values {
 		eventually(f.t, agreeMax, "read "+v.key, func() error {
-			status, err := l.get(f.t.Context(), newRaw(n), v)
+			status, err := l.get(f.t.Context(), c, v)
 			if err == nil && status == http.StatusNotFound {
 				lost++
 				return nil
@@ -162,7 +178,7 @@ func (f *fleet) audited(limit time.Duration, asked *node, deep bool) {
 	f.t.Helper()
 	eventually(f.t, limit, "an audit proves all copies", func() error {
 		a := new(api.Audit)
-		if err := quick(asked, 20*time.Second).rest(f.t.Context(), "GET", "/v1/cluster/audit?deep="+strconv.FormatBool(deep), nil, a); err != nil {
+		if err := quick(asked, hangMax).rest(f.t.Context(), "GET", "/v1/cluster/audit?deep="+strconv.FormatBool(deep), nil, a); err != nil {
 			return err
 		}
 		if !a.Proven || a.Deep != deep || len(a.Findings) > 0 && a.Findings[0].Severity == "wrong" {
@@ -193,9 +209,14 @@ func (f *fleet) set(values map[string]string) {
 
 // TestClusterObjects is what a cluster is for: objects outlive the nodes they lie on. Nobody operates it.
 func TestClusterObjects(t *testing.T) {
+	t.Parallel() // it mostly waits
+	outliveNodes(t, testLease)
+}
+
+func outliveNodes(t testing.TB, lease string) {
 	f := startFleet(t, 4)
 	f.awaitVoters(agreeMax, f.nodes[0], 3) // an odd number votes
-	f.set(map[string]string{"cluster.lease": "2s", "cluster.out_after": "1m"})
+	f.set(map[string]string{"cluster.lease": lease, "cluster.out_after": "1m"})
 	c := newRaw(f.nodes[0])
 	c.makeBucket(t, "two")
 	if err := c.rest(t.Context(), "POST", "/v1/buckets", api.BucketCreate{Name: "three", Policy: "copies=3"}, nil); err != nil {
@@ -208,37 +229,38 @@ func TestClusterObjects(t *testing.T) {
 		c.must(t, call{method: "PUT", path: "/three/" + v.key, body: v.bytes()})
 		three = append(three, v)
 	}
-	ks.await(t, 100)
+	timed(t, "100-objects-s", func() { ks.await(t, 100) })
 
-	f.run(t, "a home is killed under load, and comes back", func(t *testing.T) {
+	f.step(t, "a home is killed under load, and comes back", func(t testing.TB) {
 		n := f.nodes[2]
+		f.awaitSettled(hangMax) // until then some slots need every node
 		n.kill()
-		t.Logf("all writers write again after %v", ks.awaitAll(t, 20*time.Second, time.Now()).Round(10*time.Millisecond))
+		t.Logf("all writers write again after %v", ks.awaitAll(t, hangMax, time.Now()).Round(10*time.Millisecond))
 		n.start()
 		f.agree(agreeMax)
-		ks.awaitAll(t, 20*time.Second, time.Now())
+		ks.awaitAll(t, hangMax, time.Now())
 	})
-	f.run(t, "a node joins under load", func(t *testing.T) {
+	f.step(t, "a node joins under load", func(t testing.TB) {
 		f.add()
 		f.agree(agreeMax)
-		ks.awaitAll(t, 20*time.Second, time.Now())
+		ks.awaitAll(t, hangMax, time.Now())
 	})
-	f.run(t, "one leaves for good", func(t *testing.T) {
+	f.step(t, "one leaves for good", func(t testing.TB) {
 		leaves := f.nodes[1]
 		id := f.id(leaves)
 		if err := verb(t.Context(), f.nodes[0], id, api.Decommission); err != nil {
 			t.Fatal(err)
 		}
-		f.awaitSettled(30 * time.Second) // nearly all slots are empty: one by one they took 40 s
+		timed(t, "settle-s", func() { f.awaitSettled(hangMax) }) // nearly all slots are empty: one by one they took 40 s
 		leaves.kill()
-		ks.awaitAll(t, 20*time.Second, time.Now())
+		ks.awaitAll(t, hangMax, time.Now())
 	})
 	if err := ks.stop(); err != nil {
 		t.Errorf("a read failed: %v", err)
 	}
 	values := ks.values()
 	t.Logf("%d objects were acknowledged", len(values))
-	f.run(t, "all are killed and started again", func(t *testing.T) {
+	f.step(t, "all are killed and started again", func(t testing.TB) {
 		up := f.up()
 		for _, n := range up {
 			n.kill()
@@ -247,14 +269,14 @@ func TestClusterObjects(t *testing.T) {
 		f.agreeOn(agreeMax, up)
 		f.haveObjects(up[0], "two", values)
 		f.haveObjects(up[0], "three", three)
-		f.proven(time.Minute, up[0])
+		timed(t, "proven-s", func() { f.proven(hangMax, up[0]) })
 	})
-	f.run(t, "one is lost for good: its copies are made anew", func(t *testing.T) {
+	f.step(t, "one is lost for good: its copies are made anew", func(t testing.TB) {
 		f.set(map[string]string{"cluster.out_after": "1s"})
 		up := f.up()
 		up[1].kill()
 		f.awaitState(agreeMax, up[0], f.id(up[1]), "out")
-		f.proven(time.Minute, up[0])
+		timed(t, "proven-s", func() { f.proven(hangMax, up[0]) })
 		f.haveObjects(up[0], "two", values)
 		f.haveObjects(up[2], "three", three)
 	})

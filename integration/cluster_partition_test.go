@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ais/ais/api"
 	"github.com/ais/ais/internal/prereq"
 )
 
@@ -35,7 +34,7 @@ func newLAN(t testing.TB, hosts int) *lan {
 	t.Helper()
 	prereq.Root(t, "to create network namespaces")
 	l := &lan{t: t, ipPath: requireProgram(t, "ip")}
-	eventually(t, 5*time.Second, "there is a bridge", func() error { // some numbers may be taken, by another run or one that was killed
+	eventually(t, hangMax, "there is a bridge", func() error { // some numbers may be taken, by another run or one that was killed
 		number := rand.IntN(250)
 		l.prefix, l.name = fmt.Sprintf("10.213.%d", number), fmt.Sprintf("aist%d", number)
 		return l.try("link", "add", l.name, "type", "bridge")
@@ -128,19 +127,24 @@ type partition struct {
 	writers  *writers
 	versions *versions
 	object   value
+	quiet    time.Duration // before each cut
 }
 
 // TestClusterPartition cuts the primary off from the others: both ways, one way, the other way, and again
 // and again. The majority goes on; who is cut off serves nothing; all is well soon after the network is.
 func TestClusterPartition(t *testing.T) {
 	t.Parallel() // it mostly waits
+	partitionPrimary(t, 0)
+}
+
+func partitionPrimary(t testing.TB, quiet time.Duration) {
 	rounds := 1
 	if long() {
 		rounds = 10
 	}
 	const hosts = 3
 	l := newLAN(t, hosts)
-	p := &partition{fleet: startFleetIn(t, l, hosts), lan: l, object: value{"there", 1, 50_000}}
+	p := &partition{fleet: startFleetIn(t, l, hosts), lan: l, quiet: quiet, object: value{"there", 1, 50_000}}
 	p.awaitVoters(agreeMax, p.nodes[0], 3)
 	newRaw(p.nodes[0]).makeBucket(t, "partition")
 	newRaw(p.nodes[0]).putValue(t, "partition", p.object)
@@ -167,11 +171,11 @@ func TestClusterPartition(t *testing.T) {
 				}
 			}},
 		} {
-			p.run(t, way.name, func(t *testing.T) { p.primaryAlone(t, 1+round%2, way.cut, long() || way.name == "both ways") })
+			p.step(t, way.name, func(t testing.TB) { p.primaryAlone(t, 1+round%2, way.cut, long() || way.name == "both ways") })
 		}
-		p.run(t, "flapping", p.flapping)
+		p.step(t, "flapping", p.flapping)
 	}
-	p.writers.stop()
+	p.writers.finish(t)
 	p.versions.check(t)
 	p.haveAll(p.writers)
 	for _, w := range p.writers.all {
@@ -179,64 +183,50 @@ func TestClusterPartition(t *testing.T) {
 	}
 }
 
-// cutMax is how soon a majority takes control writes after the primary is cut off. It is more than after a
-// kill: who still hears the primary waits until that steps down, because it hears no majority.
-const cutMax = 5 * time.Second
-
-// toldMax is how long a copy may not know yet that what it has is on all of them, and must be served by it alone: its home
-// tells it once a second.
-const toldMax = 2 * time.Second
+// leaseEnd is the time after a cut by which the isolated node's lease has expired. It holds at any speed.
+const leaseEnd = 15 * time.Second
 
 // primaryAlone makes a node the primary and cuts it off, until its lease has run out if it is to be long.
 // The first node, which holds the objects, stays with the majority.
-func (p *partition) primaryAlone(t *testing.T, i int, cut func(alone int), long bool) {
+func (p *partition) primaryAlone(t testing.TB, i int, cut func(alone int), long bool) {
 	alone := p.nodes[i]
-	if p.primary(agreeMax, p.nodes[0]) != alone {
-		if err := verb(t.Context(), p.nodes[0], p.id(alone), api.MakePrimary); err != nil {
-			t.Fatal(err)
-		}
-	}
-	p.awaitSettled(time.Minute) // until then some slots need every node
-	if err := pause(t.Context(), toldMax); err != nil {
+	p.makePrimary(alone)
+	p.awaitSettled(hangMax) // until then some slots need every node
+	if err := pause(t.Context(), p.quiet); err != nil {
 		t.Fatal(err)
 	}
 	cut(i)
 	defer p.lan.heal(len(p.nodes))
 	began, majority := time.Now(), p.others(alone)
-	eventually(t, 20*time.Second, "the majority takes control writes", func() error {
+	eventually(t, hangMax, "the majority takes control writes", func() error {
 		return makeBucket(t.Context(), quick(majority[0], tryMax), fmt.Sprintf("round-%d", began.UnixNano()))
 	})
-	took := time.Since(began)
-	t.Logf("control writes are taken by the majority after %v", took.Round(time.Millisecond))
-	if took > cutMax {
-		t.Errorf("control writes of the majority: taken after %v, want at most %v", took, cutMax)
-	}
+	recordSince(t, "failover-s", began)
 	for _, n := range majority {
-		if err := quick(n, 5*time.Second).checkValue(t.Context(), "partition", p.object); err != nil {
-			t.Errorf("an object that the majority holds: %v", err)
-		}
+		timed(t, "majority-read-s", func() { awaitValue(t, quick(n, hangMax), "partition", p.object) })
 	}
+	next := p.awaitSuccessor(majority[0], alone)
 	if long {
-		p.loseLease(t, alone)
+		p.loseLease(t, alone, began)
 	}
-	healed := time.Now()
 	p.lan.heal(len(p.nodes))
-	state := p.agree(15 * time.Second)
-	t.Logf("all agree %v after the network was whole", time.Since(healed).Round(time.Millisecond))
-	if state.Primary == p.id(alone) {
-		t.Errorf("the node that was cut off is primary again, at once")
-	}
+	timed(t, "heal-s", func() { checkSuccessor(t, next, p.agree(hangMax)) })
 }
 
 // loseLease waits until the last lease of a node that is cut off has run out: from then on it serves nothing.
-func (p *partition) loseLease(t *testing.T, alone *node) {
+func (p *partition) loseLease(t testing.TB, alone *node, cut time.Time) {
 	t.Helper()
-	eventually(t, 15*time.Second, "the node that is cut off has no lease", func() error {
+	eventually(t, hangMax, "the node that is cut off has no lease", func() error {
+		asked := time.Since(cut)
 		if alone.ready() == nil {
+			if asked > leaseEnd {
+				t.Fatalf("the node is still ready %v after it was cut off", asked)
+			}
 			return fmt.Errorf("the node at %s is ready", alone.address())
 		}
 		return nil
 	})
+	defer recordSince(t, "refusal-s", time.Now())
 	if err := refuses(t.Context(), alone, p.object.key); err != nil {
 		t.Errorf("the node that is cut off serves: %v", err)
 	}
@@ -249,7 +239,7 @@ func refuses(ctx context.Context, n *node, key string) error {
 	answers := make(chan error, len(paths))
 	for _, path := range paths {
 		go func() {
-			r, err := quick(n, 30*time.Second).do(ctx, call{method: "GET", path: path})
+			r, err := quick(n, hangMax).do(ctx, call{method: "GET", path: path})
 			if err == nil && r.status != http.StatusServiceUnavailable {
 				err = fmt.Errorf("GET %s: %v", path, r)
 			}
@@ -267,7 +257,7 @@ func refuses(ctx context.Context, n *node, key string) error {
 
 // flapping cuts off whichever node is primary, again and again, for shorter and longer than an election
 // takes.
-func (p *partition) flapping(t *testing.T) {
+func (p *partition) flapping(t testing.TB) {
 	for i := range 5 {
 		p.lan.isolate(i%len(p.nodes), len(p.nodes))
 		if err := pause(t.Context(), time.Duration(200+rand.IntN(900))*time.Millisecond); err != nil {
@@ -279,10 +269,10 @@ func (p *partition) flapping(t *testing.T) {
 		}
 	}
 	healed := time.Now()
-	p.agree(20 * time.Second)
-	p.writers.awaitWrite(t, 15*time.Second, healed)
+	timed(t, "flap-heal-s", func() { p.agree(hangMax) })
+	timed(t, "flap-write-s", func() { p.writers.awaitWrite(t, hangMax, healed) })
 	t.Logf("all agree %v after the network was whole", time.Since(healed).Round(time.Millisecond))
 	p.everywhere(agreeMax, "the object is served", func(n *node) error {
-		return quick(n, 5*time.Second).checkValue(t.Context(), "partition", p.object)
+		return quick(n, hangMax).checkValue(t.Context(), "partition", p.object)
 	})
 }

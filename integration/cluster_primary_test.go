@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -15,15 +16,14 @@ import (
 	"github.com/ais/ais/cmap"
 )
 
-// How soon control writes are taken again after the primary is gone.
-const (
-	electedTypical = 1500 * time.Millisecond // half of the times
-	electedMax     = 3 * time.Second         // of a hundred times, ninety-nine
-)
-
 // TestClusterKillPrimary kills the primary with SIGKILL again and again while clients want changes of the
-// control state: others take over soon, and every change that was acknowledged stays.
+// control state: others take over, and every change that was acknowledged stays.
 func TestClusterKillPrimary(t *testing.T) {
+	t.Parallel() // it mostly waits
+	killPrimary(t)
+}
+
+func killPrimary(t testing.TB) {
 	kills := 12
 	if long() {
 		kills = 100
@@ -32,24 +32,16 @@ func TestClusterKillPrimary(t *testing.T) {
 	f.awaitVoters(agreeMax, f.nodes[0], 3)
 	ws := startWriters(t, "kill", 3, f.nodes)
 	setter := startSetter(t, f.nodes)
-	var took []time.Duration
 	for i := range kills {
 		primary := f.primary(agreeMax, f.nodes[i%3])
 		primary.kill()
-		took = append(took, ws.awaitWrite(t, 20*time.Second, time.Now()))
+		took := ws.awaitWrite(t, hangMax, time.Now()).Seconds()
+		record(t, "failover-s", took)
 		primary.start()
 		f.agree(agreeMax)
 	}
-	ws.stop()
+	ws.finish(t)
 	setter.stop()
-	t.Logf("%d kills: control writes were taken again after %v (median), %v (99 of 100), each: %v", kills,
-		percentile(took, 50).Round(time.Millisecond), percentile(took, 99).Round(time.Millisecond), rounded(took))
-	if got := percentile(took, 50); got > electedTypical {
-		t.Errorf("median: got %v, want at most %v", got, electedTypical)
-	}
-	if got := percentile(took, 99); got > electedMax {
-		t.Errorf("99 of 100: got %v, want at most %v", got, electedMax)
-	}
 	f.haveAll(ws)
 	f.everywhere(agreeMax, "the last setting is there", func(n *node) error { return setter.check(t.Context(), n) })
 	for _, w := range ws.all {
@@ -57,18 +49,11 @@ func TestClusterKillPrimary(t *testing.T) {
 	}
 }
 
-func rounded(all []time.Duration) (out []time.Duration) {
-	for _, d := range all {
-		out = append(out, d.Round(10*time.Millisecond))
-	}
-	return out
-}
-
 // haveAll wants every bucket that was acknowledged on every node.
 func (f *fleet) haveAll(ws *writers) {
 	f.t.Helper()
 	made := ws.made()
-	if len(made) < 20 {
+	if len(made) < bucketsLeast {
 		f.t.Errorf("only %d changes were acknowledged: this proves little", len(made))
 	}
 	f.everywhere(agreeMax, fmt.Sprintf("all %d buckets are there", len(made)), func(n *node) error { return hasBuckets(f.t.Context(), n, made) })
@@ -120,7 +105,7 @@ func startSetter(t testing.TB, nodes []*node) *setter {
 // check reports whether a node has the last value that was acknowledged, or a later one that was tried.
 func (s *setter) check(ctx context.Context, n *node) error {
 	var all api.Settings
-	if err := quick(n, 5*time.Second).rest(ctx, "GET", "/v1/config", nil, &all); err != nil {
+	if err := quick(n, hangMax).rest(ctx, "GET", "/v1/config", nil, &all); err != nil {
 		return err
 	}
 	for _, set := range all.Settings {
@@ -191,6 +176,10 @@ func (v *versions) check(t testing.TB) {
 // long replaced it: nothing that it says then counts, and to clients it tells nothing that is over.
 func TestClusterStopPrimary(t *testing.T) {
 	t.Parallel() // it mostly waits
+	stopPrimary(t)
+}
+
+func stopPrimary(t testing.TB) {
 	stopped := 15 * time.Second
 	if long() {
 		stopped = time.Minute
@@ -199,13 +188,8 @@ func TestClusterStopPrimary(t *testing.T) {
 	f.awaitVoters(agreeMax, f.nodes[0], 3)
 	newRaw(f.nodes[0]).makeBucket(t, "changed")
 	// The first node holds the objects: it goes on.
-	if err := verb(t.Context(), f.nodes[0], f.id(f.nodes[1]), api.MakePrimary); err != nil {
-		t.Fatal(err)
-	}
-	old := f.primary(agreeMax, f.nodes[0])
-	if old != f.nodes[1] {
-		t.Fatalf("primary: got the node at %s, want that at %s", old.address(), f.nodes[1].address())
-	}
+	old := f.nodes[1]
+	f.makePrimary(old)
 	others := f.others(old)
 	versions := watchVersions(t, f.nodes)
 	ws := startWriters(t, "stop", 3, f.nodes)
@@ -214,37 +198,31 @@ func TestClusterStopPrimary(t *testing.T) {
 	began := time.Now()
 	old.pauseProcess()
 	defer old.resume()
-	took := ws.awaitWrite(t, 20*time.Second, began)
-	t.Logf("control writes were taken again %v after the primary stood still", took.Round(time.Millisecond))
-	if took > electedMax {
-		t.Errorf("control writes after the primary stood still: got %v, want at most %v", took, electedMax)
-	}
-	if err := makeBucket(t.Context(), quick(others[0], tryMax), "new"); err != nil {
+	record(t, "failover-s", ws.awaitWrite(t, hangMax, began).Seconds())
+	f.awaitSuccessor(others[0], old)
+	if err := makeBucket(t.Context(), quick(others[0], hangMax), "new"); err != nil {
 		t.Fatal(err)
 	}
 	one := 1
-	if err := quick(others[1], tryMax).rest(t.Context(), "PATCH", "/v1/buckets/changed", api.BucketChange{MinCopies: &one}, nil); err != nil {
+	if err := quick(others[1], hangMax).rest(t.Context(), "PATCH", "/v1/buckets/changed", api.BucketChange{MinCopies: &one}, nil); err != nil {
 		t.Fatal(err)
 	}
 	answers := askStopped(t, old, 20)
 	if err := pause(t.Context(), stopped-time.Since(began)); err != nil {
 		t.Fatal(err)
 	}
-	next := f.primary(agreeMax, others[0])
+	next := f.awaitSuccessor(others[0], old)
 	old.resume()
 	if err := answers(); err != nil {
 		t.Error(err)
 	}
-	state := f.agree(agreeMax)
-	if state.Primary != f.id(next) {
-		t.Errorf("primary after the old one went on: got %s, want %s still", state.Primary, f.id(next))
-	}
-	ws.stop()
+	checkSuccessor(t, next, f.agree(agreeMax))
+	ws.finish(t)
 	versions.check(t)
 	f.haveAll(ws)
 	f.everywhere(agreeMax, "what was changed stays so", func(n *node) error {
 		var b api.Bucket
-		if err := quick(n, tryMax).rest(t.Context(), "GET", "/v1/buckets/changed", nil, &b); err != nil {
+		if err := quick(n, hangMax).rest(t.Context(), "GET", "/v1/buckets/changed", nil, &b); err != nil {
 			return err
 		}
 		if b.MinCopies != 1 {
@@ -254,10 +232,38 @@ func TestClusterStopPrimary(t *testing.T) {
 	})
 }
 
+// awaitSuccessor waits until another node than old serves as primary, and returns the cluster's state.
+func (f *fleet) awaitSuccessor(asked, old *node) (state *api.Cluster) {
+	f.t.Helper()
+	eventually(f.t, hangMax, "another node is primary", func() (err error) {
+		state, err = cluster(f.t.Context(), asked)
+		if err == nil && (state.Primary == f.id(old) || state.Term.State != "serving") {
+			err = fmt.Errorf("primary %q, term %+v", state.Primary, state.Term)
+		}
+		return err
+	})
+	return state
+}
+
+// checkSuccessor compares the states before and after a former primary returned: leadership changes only with a
+// later term. A late heartbeat can start one at any time, so only the benchmarks require the same primary.
+func checkSuccessor(t testing.TB, before, after *api.Cluster) {
+	t.Helper()
+	changes := int64(0)
+	if after.Primary != before.Primary {
+		changes = 1
+	}
+	if after.Term.Number < before.Term.Number+changes {
+		t.Errorf("primary %s of term %d follows %s of term %d", after.Primary, after.Term.Number, before.Primary, before.Term.Number)
+	}
+	record(t, "primary-changes", float64(changes))
+}
+
 // askStopped sends requests to a process that stands still: it answers when it goes on, and the answers
 // must not be of the time before. Bucket new was made, and bucket changed was changed, meanwhile.
 func askStopped(t testing.TB, n *node, count int) (answers func() error) {
 	var asks sync.WaitGroup
+	var unanswered atomic.Int64
 	errs := make(chan error, 2*count)
 	ctx, cancel := context.WithCancel(t.Context())
 	t.Cleanup(cancel)
@@ -268,8 +274,11 @@ func askStopped(t testing.TB, n *node, count int) (answers func() error) {
 				if ask.path == "/new" {
 					k.query = url.Values{"location": {""}}
 				}
-				r, err := quick(n, 2*time.Minute).do(ctx, k)
+				r, err := quick(n, hangMax).do(ctx, k)
 				told := r.status == http.StatusOK && strings.Contains(strings.ReplaceAll(string(r.body), " ", ""), ask.want)
+				if err != nil {
+					unanswered.Add(1)
+				}
 				if err == nil && !told && r.status != http.StatusServiceUnavailable {
 					errs <- fmt.Errorf("the node that stood still answers %s with %v: want %s or 503", ask.path, r, ask.want)
 				}
@@ -278,6 +287,9 @@ func askStopped(t testing.TB, n *node, count int) (answers func() error) {
 	}
 	return func() error {
 		asks.Wait()
+		if unanswered.Load() == int64(2*count) {
+			return fmt.Errorf("the resumed node answered none of %d requests", 2*count)
+		}
 		if len(errs) > 0 {
 			return <-errs
 		}

@@ -33,6 +33,7 @@ type loader struct {
 // load is workers that work on a cluster.
 type load struct {
 	workers []*loader
+	errs    chan error // of workers that have failed
 	// stop ends the work, and gives what was counted and the first error.
 	stop func() (requests, retries int64, err error)
 }
@@ -49,7 +50,10 @@ func (l *load) answered() (n int64) {
 func (l *load) more(t testing.TB, count int64) {
 	t.Helper()
 	want := l.answered() + count
-	eventually(t, 30*time.Second, fmt.Sprintf("%d requests are answered", want), func() error {
+	eventually(t, hangMax, fmt.Sprintf("%d requests are answered", want), func() error {
+		if len(l.errs) > 0 {
+			t.Fatalf("a request failed: %v", <-l.errs)
+		}
 		if got := l.answered(); got < want {
 			return fmt.Errorf("%d are", got)
 		}
@@ -76,7 +80,7 @@ func (f *fleet) startLoad(t testing.TB, bucket string, workers int) *load {
 		})
 	}
 	t.Cleanup(cancel)
-	l := &load{workers: all}
+	l := &load{workers: all, errs: errs}
 	l.stop = func() (requests, retries int64, err error) {
 		cancel()
 		working.Wait()
@@ -173,6 +177,10 @@ func (w *loader) twice(ctx context.Context, send func(*raw) (int, error)) error 
 // TestClusterRollingRestart restarts one node after the other under load: no request fails that is sent a
 // second time.
 func TestClusterRollingRestart(t *testing.T) {
+	restartRolling(t)
+}
+
+func restartRolling(t testing.TB) {
 	rounds := 1
 	if long() {
 		rounds = 10
@@ -186,7 +194,7 @@ func TestClusterRollingRestart(t *testing.T) {
 			n.stop()
 			n.start()
 			f.agree(agreeMax)
-			l.more(t, 100) // of a cluster in which it counts again
+			timed(t, "100-requests-s", func() { l.more(t, 100) }) // of a cluster in which it counts again
 		}
 	}
 	requests, retries, err := l.stop()
@@ -199,6 +207,10 @@ func TestClusterRollingRestart(t *testing.T) {
 // TestClusterUpgrade takes a cluster from one version to the next, node by node and under load: what only
 // the newer one knows is not used until all nodes know it.
 func TestClusterUpgrade(t *testing.T) {
+	upgradeToNext(t)
+}
+
+func upgradeToNext(t testing.TB) {
 	newer := buildNext(t)
 	f := startFleet(t, 3)
 	f.awaitVoters(agreeMax, f.nodes[0], 3)
@@ -213,16 +225,19 @@ func TestClusterUpgrade(t *testing.T) {
 		n.bin = newer
 		n.start()
 		f.agree(agreeMax)
+		l.more(t, 100)
 		want := uint32(2)
 		if i == len(f.nodes)-1 {
 			want = 3
 		}
 		for _, asked := range f.nodes {
-			eventually(t, 10*time.Second, fmt.Sprintf("level %d with %d nodes upgraded", want, i+1), func() error {
-				if got := levelOf(t, asked); got != want {
-					return fmt.Errorf("the node at %s has level %d", asked.address(), got)
-				}
-				return nil
+			timed(t, "level-s", func() {
+				eventually(t, hangMax, fmt.Sprintf("level %d with %d nodes upgraded", want, i+1), func() error {
+					if got := levelOf(t, asked); got != want {
+						return fmt.Errorf("the node at %s has level %d", asked.address(), got)
+					}
+					return nil
+				})
 			})
 		}
 	}
@@ -231,7 +246,7 @@ func TestClusterUpgrade(t *testing.T) {
 	if err != nil {
 		t.Errorf("a request failed: %v", err)
 	}
-	ws.stop()
+	ws.finish(t)
 	f.haveAll(ws)
 
 	// There is no way back: the older one does not know what the state may hold now, and says so.
@@ -250,7 +265,7 @@ func TestClusterUpgrade(t *testing.T) {
 }
 
 // buildNext builds the program as the next version: it knows one kind of command more.
-func buildNext(t *testing.T) string {
+func buildNext(t testing.TB) string {
 	t.Helper()
 	name := filepath.Join(t.TempDir(), "ais-next")
 	build := exec.CommandContext(t.Context(), "go", "build", "-tags", "ais_next", "-buildvcs=false", "-trimpath", "-o", name, "../cmd/ais")
@@ -262,7 +277,7 @@ func buildNext(t *testing.T) string {
 }
 
 // levelOf is the level of commands that a node's control state has.
-func levelOf(t *testing.T, n *node) uint32 {
+func levelOf(t testing.TB, n *node) uint32 {
 	t.Helper()
 	var state struct{ Level uint32 }
 	if err := json.Unmarshal(exportOf(t, n), &state); err != nil || state.Level == 0 {
@@ -272,9 +287,9 @@ func levelOf(t *testing.T, n *node) uint32 {
 }
 
 // exportOf is the control state that a node exports, as JSON.
-func exportOf(t *testing.T, n *node) []byte {
+func exportOf(t testing.TB, n *node) []byte {
 	t.Helper()
-	r := quick(n, 10*time.Second).must(t, call{method: "GET", path: "/v1/cluster/export"})
+	r := quick(n, hangMax).must(t, call{method: "GET", path: "/v1/cluster/export"})
 	file, err := raftlog.DecodeFile(r.body)
 	if err != nil {
 		t.Fatal(err)

@@ -20,6 +20,10 @@ func TestClusterRoom(t *testing.T) {
 		inNamespace(t)
 		return
 	}
+	copyWithoutRoom(t)
+}
+
+func copyWithoutRoom(t testing.TB) {
 	const small, large = 256 << 20, 512 << 20
 	var disks []string
 	for range 3 {
@@ -50,7 +54,9 @@ func TestClusterRoom(t *testing.T) {
 	checkAll(t, c, "photos", photos)
 	for i := range 12 { // a client hears at once that some copy has no room
 		v := value{fmt.Sprintf("more/%d", i), uint64(i), 4 << 20}
-		r, err := quick(f.nodes[i%3], 5*time.Second).do(t.Context(), call{method: "PUT", path: "/photos/" + v.key, stream: v.reader(), size: v.size})
+		sent := time.Now()
+		r, err := quick(f.nodes[i%3], hangMax).do(t.Context(), call{method: "PUT", path: "/photos/" + v.key, stream: v.reader(), size: v.size})
+		recordSince(t, "put-s", sent)
 		if err != nil || r.status != http.StatusOK && r.status != http.StatusInsufficientStorage {
 			t.Errorf("PUT beside full disks: got %v, %v, want 200 or 507", r, err)
 		}

@@ -24,7 +24,10 @@ import (
 const (
 	clusterSecret = "integration secret of a cluster"
 	// agreeMax is how long a cluster may take until all its nodes say the same, once nothing changes.
-	agreeMax = 30 * time.Second
+	agreeMax = hangMax
+	// testLease shortens failovers. Nodes renew once a second, so it survives a stall of almost 3 s; the minimum
+	// of 2 s, which the benchmarks use, expires after a stall of 0.9 s.
+	testLease = "4s"
 )
 
 // fleet is the nodes of one cluster, each a process of its own.
@@ -88,6 +91,16 @@ func (f *fleet) run(t *testing.T, name string, part func(t *testing.T)) {
 	}
 }
 
+// step is run for a scenario that a benchmark shares. A benchmark runs the part directly.
+func (f *fleet) step(t testing.TB, name string, part func(t testing.TB)) {
+	t.Helper()
+	if test, ok := t.(*testing.T); ok {
+		f.run(test, name, func(t *testing.T) { part(t) })
+	} else {
+		part(t)
+	}
+}
+
 func (f *fleet) in(t testing.TB) {
 	f.t = t
 	for _, n := range f.nodes {
@@ -134,6 +147,7 @@ func (f *fleet) begin(nodes ...*node) {
 // awaitReady waits until a launched node serves.
 func (n *node) awaitReady() {
 	n.t.Helper()
+	defer recordSince(n.t, "ready-s", time.Now())
 	eventually(n.t, readyMax, "the node at "+n.address()+" is ready", func() error {
 		if !n.running() {
 			n.t.Fatalf("the node ended before it was ready (%v):\n%s", n.cmd.ProcessState, n.logTail(40))
@@ -186,10 +200,11 @@ func (f *fleet) id(n *node) string {
 	if id := f.ids[n]; id != "" {
 		return id
 	}
-	text, err := n.askAdmin(f.t.Context(), "/readyz")
-	if err != nil {
-		f.t.Fatal(err)
-	}
+	var text string
+	eventually(f.t, hangMax, "the node at "+n.address()+" is ready", func() (err error) {
+		text, err = n.askAdmin(f.t.Context(), "/readyz")
+		return err
+	})
 	var health struct{ ID string }
 	if err := json.Unmarshal([]byte(text), &health); err != nil || health.ID == "" {
 		f.t.Fatalf("/readyz of the node at %s tells no id: %q, %v", n.address(), text, err)
@@ -256,13 +271,13 @@ func (e *statusError) Error() string { return e.text }
 // mapOf is the map that a node goes by.
 func mapOf(ctx context.Context, n *node) (*cmap.Map, error) {
 	m := &cmap.Map{}
-	return m, quick(n, 3*time.Second).rest(ctx, "GET", "/v1/cluster/map", nil, m)
+	return m, quick(n, hangMax).rest(ctx, "GET", "/v1/cluster/map", nil, m)
 }
 
 // cluster is the state of the cluster as a node sees it.
 func cluster(ctx context.Context, n *node) (*api.Cluster, error) {
 	c := new(api.Cluster)
-	return c, quick(n, 5*time.Second).rest(ctx, "GET", "/v1/cluster", nil, c)
+	return c, quick(n, hangMax).rest(ctx, "GET", "/v1/cluster", nil, c)
 }
 
 // agree waits until all nodes that run are alive in one and the same map, and a primary serves; it gives
@@ -274,6 +289,7 @@ func (f *fleet) agree(limit time.Duration) *api.Cluster {
 
 func (f *fleet) agreeOn(limit time.Duration, nodes []*node) (state *api.Cluster) {
 	f.t.Helper()
+	defer recordSince(f.t, "agree-s", time.Now())
 	for _, n := range nodes {
 		f.id(n)
 	}
@@ -305,7 +321,14 @@ func (f *fleet) agreeOn(limit time.Duration, nodes []*node) (state *api.Cluster)
 // awaitSettled waits until the newest map is settled: every copy is whole, and no answer needs more than one of them.
 func (f *fleet) awaitSettled(limit time.Duration) {
 	f.t.Helper()
+	report := time.NewTicker(30 * time.Second)
+	defer report.Stop()
 	eventually(f.t, limit, "the newest map is settled", func() error {
+		select {
+		case <-report.C:
+			f.logBackfill()
+		default:
+		}
 		m, err := mapOf(f.t.Context(), f.nodes[0])
 		if err != nil {
 			return err
@@ -315,6 +338,18 @@ func (f *fleet) awaitSettled(limit time.Duration) {
 		}
 		return nil
 	})
+}
+
+// logBackfill logs how many slots each node lacks, which tells a slow backfill from a stuck one.
+func (f *fleet) logBackfill() {
+	c, err := cluster(f.t.Context(), f.nodes[0])
+	if err != nil {
+		f.t.Logf("backfill progress is unknown: %v", err)
+		return
+	}
+	for _, n := range c.Nodes {
+		f.t.Logf("node %s (%s): map %d, in sync under map %d, lacks %d slots", n.ID, n.State, n.Map, n.Whole, n.Lacking)
+	}
 }
 
 func shownNode(c *api.Cluster, id string) *api.Node {
@@ -383,9 +418,23 @@ func (f *fleet) primary(limit time.Duration, asked *node) (primary *node) {
 	return primary
 }
 
+// makePrimary hands leadership to a node, unless it has it.
+func (f *fleet) makePrimary(n *node) {
+	f.t.Helper()
+	eventually(f.t, hangMax, "the node at "+n.address()+" is primary", func() error {
+		if f.primary(hangMax, f.nodes[0]) == n {
+			return nil
+		}
+		if err := verb(f.t.Context(), f.nodes[0], f.id(n), api.MakePrimary); err != nil {
+			f.t.Fatal(err)
+		}
+		return errors.New("another node is")
+	})
+}
+
 // verb asks a node to do something about another one.
 func verb(ctx context.Context, asked *node, id string, what api.NodeVerb) error {
-	return quick(asked, 25*time.Second).rest(ctx, "POST", "/v1/cluster/nodes/"+id+"/"+string(what), nil, nil)
+	return quick(asked, hangMax).rest(ctx, "POST", "/v1/cluster/nodes/"+id+"/"+string(what), nil, nil)
 }
 
 // hasBuckets reports which of the buckets a node does not have.
@@ -394,7 +443,7 @@ func hasBuckets(ctx context.Context, n *node, want []string) error {
 	path := "/v1/buckets"
 	query := map[string][]string{"limit": {"1000"}}
 	for {
-		r, err := quick(n, 10*time.Second).do(ctx, call{method: "GET", path: path, query: query})
+		r, err := quick(n, hangMax).do(ctx, call{method: "GET", path: path, query: query})
 		if err != nil {
 			return err
 		}
@@ -527,6 +576,22 @@ func (ws *writers) awaitWrite(t testing.TB, limit time.Duration, moment time.Tim
 	return time.Since(moment)
 }
 
+// finish stops the writers once they have made enough buckets for haveAll.
+func (ws *writers) finish(t testing.TB) {
+	t.Helper()
+	record(t, "buckets", float64(len(ws.made())))
+	eventually(t, hangMax, "enough buckets are made", func() error {
+		if got := len(ws.made()); got < bucketsLeast {
+			return fmt.Errorf("%d are", got)
+		}
+		return nil
+	})
+	ws.stop()
+}
+
+// bucketsLeast is how many acknowledged changes make a check for lost ones meaningful.
+const bucketsLeast = 20
+
 // made is what was acknowledged.
 func (ws *writers) made() (names []string) {
 	for _, w := range ws.all {
@@ -549,7 +614,7 @@ func makeBucket(ctx context.Context, c *raw, name string) error {
 }
 
 // percentile gives the value that p of 100 do not exceed.
-func percentile(all []time.Duration, p int) time.Duration {
+func percentile[T time.Duration | float64](all []T, p int) T {
 	if len(all) == 0 {
 		return 0
 	}

@@ -11,7 +11,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 )
 
 // errFault is a reply that says honestly that the node cannot give the object: 5xx, or a connection
@@ -46,7 +45,7 @@ func readHonestly(ctx context.Context, c *raw, bucket string, v value) error {
 }
 
 // readAll reads all values and gives the keys of those that the node said it cannot give.
-func readAll(t *testing.T, c *raw, bucket string, values []value) (faults []string) {
+func readAll(t testing.TB, c *raw, bucket string, values []value) (faults []string) {
 	t.Helper()
 	for _, v := range values {
 		if err := readHonestly(t.Context(), c, bucket, v); errors.Is(err, errFault) {
@@ -59,7 +58,7 @@ func readAll(t *testing.T, c *raw, bucket string, values []value) (faults []stri
 }
 
 // storeValues puts small and large objects whose names begin with prefix.
-func storeValues(t *testing.T, c *raw, bucket, prefix string) (all []value) {
+func storeValues(t testing.TB, c *raw, bucket, prefix string) (all []value) {
 	t.Helper()
 	for i := range 60 {
 		all = append(all, value{fmt.Sprintf("%s/small-%d", prefix, i), uint64(i), 500 + int64(i)*131})
@@ -97,7 +96,7 @@ func findVolume(t *testing.T, n *node, v value, offset int64) (path string, at i
 	return path, at
 }
 
-func lookForVolume(t *testing.T, n *node, v value, offset int64) (path string, at int64, ok bool) {
+func lookForVolume(t testing.TB, n *node, v value, offset int64) (path string, at int64, ok bool) {
 	t.Helper()
 	want := v.bytes()[offset : offset+64]
 	for _, name := range regularFiles(t, n.mountpath()) {
@@ -255,7 +254,7 @@ func TestDamageIndex(t *testing.T) {
 	}
 	n.start()
 	all := append(first, second...)
-	eventually(t, time.Minute, "every object is served from a new index", func() error {
+	eventually(t, hangMax, "every object is served from a new index", func() error {
 		if faults := readAll(t, c, "damage", all); len(faults) > 0 {
 			return fmt.Errorf("%d objects are not served", len(faults))
 		}

@@ -72,7 +72,7 @@ func (s *shelf) serves(i int) (bool, error) {
 func (s *shelf) wantServing(i int) {
 	s.t.Helper()
 	serves := false
-	eventually(s.t, time.Minute, "the node tells of its disks", func() (err error) {
+	eventually(s.t, hangMax, "the node tells of its disks", func() (err error) {
 		serves, err = s.serves(i)
 		return err
 	})
@@ -94,7 +94,7 @@ func TestDisksFail(t *testing.T) {
 	s.disks[1].Set(faultfs.Fault{Ops: faultfs.All, Hang: true})
 	s.disks[2].Set(faultfs.Fault{Ops: faultfs.All, Delay: 400 * time.Millisecond})
 	for i := range 3 {
-		eventually(t, 2*time.Minute, s.paths[i]+" is out of service", func() error {
+		eventually(t, hangMax, s.paths[i]+" is out of service", func() error {
 			serves, err := s.serves(i)
 			if err == nil && serves {
 				err = fmt.Errorf("it serves")

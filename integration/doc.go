@@ -13,6 +13,9 @@
 // wipe and upgrade them; the network between them is one of namespaces where it is to be cut. The one that
 // attacks a cluster knows more than users do: the wire, and the authority's key.
 //
+// Tests assert outcomes and wait on conditions; their deadline, hangMax, only detects hangs. Limits on time and
+// memory are in the benchmarks of timing_test.go, which run the same scenarios (`make timings`).
+//
 // AIS_BIN names a binary to test in place of a fresh build. AIS_LONG=1 chooses the long forms.
 // A node is started by a test, belongs to it, and is ended with it; nothing else is ever killed.
 package integration

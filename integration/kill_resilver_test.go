@@ -61,18 +61,23 @@ func TestKillResilver(t *testing.T) {
 	}
 	// The first two disks stay; the third comes and goes.
 	verbs := []api.MountpathVerb{api.AttachMountpath, api.DisableMountpath, api.EnableMountpath, api.DetachMountpath}
-	hit := 0
-	for k := range kills {
+	// A resilver may finish before the kill. If too many do, further kills follow without a delay.
+	hit, hitsLeast, k := 0, max(1, kills/4), 0
+	for ; k < kills || hit < hitsLeast && k < kills+20*hitsLeast; k++ {
 		verb := verbs[k%len(verbs)]
-		eventually(t, time.Minute, fmt.Sprintf("%s is taken", verb), func() error {
+		eventually(t, hangMax, fmt.Sprintf("%s is taken", verb), func() error {
 			return c.rest(t.Context(), "POST", "/v1/nodes/"+f.id(n)+"/mountpaths/"+string(verb), api.MountpathChange{Path: paths[2]}, nil)
 		})
-		stormUntil(t, n, workers, time.Duration(random.IntN(1500))*time.Millisecond, false)
+		life := time.Duration(random.IntN(1500)) * time.Millisecond
+		if k >= kills {
+			life = 0
+		}
+		stormUntil(t, n, workers, life, 1, false)
 		n.start()
 		if moving, err := f.moving(n); err == nil && moving > 0 {
 			hit++
 		}
-		eventually(t, time.Minute, "the node lists again", func() error { // it takes over each slot before
+		eventually(t, hangMax, "the node lists again", func() error { // it takes over each slot before
 			_, err := c.tryList(t.Context(), "kill", true, 1000)
 			return err
 		})
@@ -86,11 +91,11 @@ func TestKillResilver(t *testing.T) {
 		if faults := readAll(t, c, "still", still); len(faults) > 0 {
 			t.Fatalf("after kill %d, in %s: %d objects cannot be read: %.300q", k, verb, len(faults), faults)
 		}
-		f.audited(time.Minute, n, true)
+		f.audited(hangMax, n, true)
 	}
-	t.Logf("%d of %d kills hit a resilver", hit, kills)
-	if hit < kills/4 {
-		t.Errorf("only %d of %d kills hit a resilver: this proves little", hit, kills)
+	t.Logf("%d of %d kills hit a resilver", hit, k)
+	if hit < hitsLeast {
+		t.Errorf("only %d of %d kills hit a resilver: this proves little", hit, k)
 	}
 }
 
@@ -108,7 +113,7 @@ func (f *fleet) moving(n *node) (slots int64, err error) {
 
 func (f *fleet) awaitResilvered(n *node) {
 	f.t.Helper()
-	eventually(f.t, 2*time.Minute, "all slots lie where they are to lie", func() error {
+	eventually(f.t, hangMax, "all slots lie where they are to lie", func() error {
 		slots, err := f.moving(n)
 		if err == nil && slots > 0 {
 			err = fmt.Errorf("%d do not", slots)

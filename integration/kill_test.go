@@ -16,9 +16,13 @@ import (
 //
 // AIS_SEED repeats the choices of a run; the moments of the kills are the machine's own.
 func TestKill(t *testing.T) {
-	kills, limit, keys := 40, 45*time.Second, 30
+	killUnderLoad(t)
+}
+
+func killUnderLoad(t testing.TB) {
+	kills, keys := 40, 30
 	if long() {
-		kills, limit, keys = 100, time.Hour, 400
+		kills, keys = 100, 400
 	}
 	seed := rand.Uint64()
 	if s := os.Getenv("AIS_SEED"); s != "" {
@@ -37,34 +41,38 @@ func TestKill(t *testing.T) {
 	for i := range 8 {
 		workers = append(workers, newWorker(c, "kill", i, keys, seed))
 	}
-	began, done, killed := time.Now(), 0, 0
-	for killed < kills && time.Since(began) < limit {
+	began, inTime, killed := time.Now(), int64(0), 0
+	for killed < kills {
+		if killed == 19 {
+			recordSince(t, "20th-life-s", began)
+		}
 		life := time.Duration(50+random.IntN(600)) * time.Millisecond
 		gentle := random.IntN(10) == 0 // SIGTERM at times: what it drains must be there as well
-		stormUntil(t, n, workers, life, gentle)
 		killed++
+		inTime += stormUntil(t, n, workers, life, 10*int64(killed), gentle)
 		n.start()
 		if err := verifyAll(t.Context(), c, workers); err != nil {
 			t.Fatalf("after end %d (gentle: %v) of a life of %v: %v", killed, gentle, life, err)
 		}
 	}
-	for _, w := range workers {
-		done += w.done
-	}
-	t.Logf("%d ends in %v, %d acknowledged requests", killed, time.Since(began).Round(time.Second), done)
-	if killed < 20 {
-		t.Errorf("ended the node %d times in %v, want at least 20", killed, limit)
-	}
-	if done < 100*killed/10 {
-		t.Errorf("only %d requests were acknowledged over %d lives: this proves little", done, killed)
-	}
+	t.Logf("%d ends in %v, %d acknowledged requests", killed, time.Since(began).Round(time.Second), requestsDone(workers))
+	record(t, "requests/life", float64(inTime)/float64(killed))
 }
 
-// stormUntil lets the workers work, then ends the node under them.
-func stormUntil(t *testing.T, n *node, workers []*worker, life time.Duration, gentle bool) {
+func requestsDone(workers []*worker) (total int64) {
+	for _, w := range workers {
+		total += w.done.Load()
+	}
+	return total
+}
+
+// stormUntil lets the workers work for life, and longer until requestsDone reaches least, then ends the node under
+// them. It returns how many requests were acknowledged within life.
+func stormUntil(t testing.TB, n *node, workers []*worker, life time.Duration, least int64, gentle bool) int64 {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
+	earlier := requestsDone(workers)
 	var wg sync.WaitGroup
 	for _, w := range workers {
 		wg.Go(func() {
@@ -76,6 +84,13 @@ func stormUntil(t *testing.T, n *node, workers []*worker, life time.Duration, ge
 	if err := pause(ctx, life); err != nil {
 		t.Fatal(err)
 	}
+	inTime := requestsDone(workers) - earlier
+	eventually(t, hangMax, "enough requests are acknowledged", func() error {
+		if done := requestsDone(workers); done < least && !t.Failed() {
+			return fmt.Errorf("%d of %d are", done, least)
+		}
+		return nil
+	})
 	if gentle {
 		n.stop()
 	} else {
@@ -86,6 +101,7 @@ func stormUntil(t *testing.T, n *node, workers []*worker, life time.Duration, ge
 	if t.Failed() {
 		t.FailNow()
 	}
+	return inTime
 }
 
 // verifyAll holds every key, the listing and the model to each other.

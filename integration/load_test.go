@@ -15,14 +15,15 @@ import (
 	"github.com/ais/ais/internal/prereq"
 )
 
-// memoryMax bounds the node's resident set, whatever clients do.
-const memoryMax = 400 << 20
+// TestConcurrentUploads has 64 clients upload 1 GiB each at once. The short form cuts them off: the node keeps
+// nothing of them, and goes on.
+func TestConcurrentUploads(t *testing.T) {
+	uploadConcurrently(t, 12<<20) // together six times limits.uploads_memory
+}
 
-// TestMemory has 64 clients upload 1 GiB each at once, and cuts most of them off: the node stays
-// small, keeps nothing of what was cut off, and goes on.
-func TestMemory(t *testing.T) {
+// uploadConcurrently cuts each upload off after sent bytes, except in the long form.
+func uploadConcurrently(t testing.TB, sent int64) {
 	const clients, size = 64, int64(1 << 30)
-	sent := int64(48 << 20)
 	if long() {
 		sent = size
 	}
@@ -62,11 +63,7 @@ func TestMemory(t *testing.T) {
 	if err := c.checkValue(t.Context(), "memory", v); err != nil {
 		t.Error(err)
 	}
-	peak := n.peakMemory()
-	t.Logf("peak resident set: %d MiB", peak>>20)
-	if peak > memoryMax {
-		t.Errorf("peak resident set: got %d MiB, want at most %d", peak>>20, int64(memoryMax>>20))
-	}
+	recordMiB(t, "peak-MiB", n.peakMemory())
 }
 
 // cutBody gives bytes and pulls the plug when cutAfter of them are read.
@@ -95,6 +92,10 @@ func (b *cutBody) Read(p []byte) (int, error) {
 // more, and is served meanwhile as if they were not there. Slow heads are ended by the node.
 func TestConnections(t *testing.T) {
 	t.Parallel() // it mostly waits
+	holdConnections(t)
+}
+
+func holdConnections(t testing.TB) {
 	const idle, slow = 10_000, 100
 	var limit syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
@@ -139,11 +140,10 @@ func TestConnections(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if took := time.Since(began); took > 10*time.Second {
-		t.Errorf("100 requests beside idle connections took %v, want at most 10 s", took)
-	}
+	recordSince(t, "100-requests-s", began)
+	served := time.Now()
 	// The limit for one head is 30 s by default.
-	deadline := time.NewTimer(50 * time.Second)
+	deadline := time.NewTimer(hangMax)
 	defer deadline.Stop()
 	for i := range slow {
 		select {
@@ -152,14 +152,11 @@ func TestConnections(t *testing.T) {
 				t.Fatal(err)
 			}
 		case <-deadline.C:
-			t.Fatalf("%d of %d slow heads were not ended in 50 s", slow-i, slow)
+			t.Fatalf("%d of %d slow heads were not ended in %v", slow-i, slow, hangMax)
 		}
 	}
-	if peak := n.peakMemory(); peak > memoryMax {
-		t.Errorf("peak resident set: got %d MiB, want at most %d", peak>>20, int64(memoryMax>>20))
-	} else {
-		t.Logf("peak resident set: %d MiB", peak>>20)
-	}
+	recordSince(t, "slow-headers-s", served)
+	recordMiB(t, "peak-MiB", n.peakMemory())
 	if got := len(c.list(t, "connections", true, 1000)); got != 50 {
 		t.Errorf("got %d objects, want the 50 that were put", got)
 	}

@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"sync/atomic"
 )
 
 // outcome is what a key may hold: the value of one write, or nothing.
@@ -58,7 +59,7 @@ type worker struct {
 	keys   []string
 	random *rand.Rand
 	model  *model
-	done   int // requests acknowledged
+	done   atomic.Int64 // requests acknowledged
 }
 
 func newWorker(c *raw, bucket string, index, keys int, seed uint64) *worker {
@@ -80,7 +81,7 @@ func (w *worker) run(ctx context.Context) error {
 		if !answered {
 			return nil
 		}
-		w.done++
+		w.done.Add(1)
 	}
 	return nil
 }

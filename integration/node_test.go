@@ -25,8 +25,10 @@ const (
 	rootSecret = "integration/secret+of=forty+characters00"
 	region     = "us-east-1"
 
-	readyMax = 30 * time.Second // from start to ready, replay included
-	drainMax = 30 * time.Second // from SIGTERM to the end
+	// hangMax is the deadline of every wait and request. It only detects hangs: limits on speed are in the benchmarks.
+	hangMax  = 5 * time.Minute
+	readyMax = hangMax // from start to ready, replay included
+	drainMax = hangMax // from SIGTERM to the end
 )
 
 // program is the program under test; TestMain sets it once before any test runs.
@@ -108,6 +110,7 @@ func (n *node) start() {
 		}
 		return n.ready()
 	})
+	recordSince(n.t, "ready-s", began)
 	n.t.Logf("node %d ready after %v", n.cmd.Process.Pid, time.Since(began).Round(time.Millisecond))
 }
 
@@ -153,6 +156,7 @@ func (n *node) kill() {
 // stop is SIGTERM: drain and end with 0.
 func (n *node) stop() {
 	n.t.Helper()
+	defer recordSince(n.t, "drain-s", time.Now())
 	if err := n.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		n.t.Fatalf("signal the node: %v", err)
 	}
@@ -177,7 +181,7 @@ func (n *node) running() bool {
 }
 
 func (n *node) ready() error {
-	ctx, cancel := context.WithTimeout(n.t.Context(), 2*time.Second)
+	ctx, cancel := context.WithTimeout(n.t.Context(), hangMax)
 	defer cancel()
 	_, err := n.askAdmin(ctx, "/readyz")
 	return err
@@ -261,7 +265,7 @@ func environment() []string {
 }
 
 // plain is for unsigned requests.
-var plain = &http.Client{Timeout: 10 * time.Second}
+var plain = &http.Client{Timeout: hangMax}
 
 // eventually waits until try gives no error; after limit it fails the test with the last one.
 func eventually(t testing.TB, limit time.Duration, what string, try func() error) {

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/xml"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -35,7 +36,7 @@ func newRaw(n *node) *raw {
 	transport := &http.Transport{MaxIdleConnsPerHost: 256, DisableCompression: true}
 	n.t.Cleanup(transport.CloseIdleConnections)
 	return &raw{url: n.url(), key: rootKey, secret: rootSecret, region: region, now: time.Now,
-		client: &http.Client{Transport: transport, Timeout: 5 * time.Minute,
+		client: &http.Client{Transport: transport, Timeout: hangMax,
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}}
 }
 
@@ -171,9 +172,26 @@ func (c *raw) checkValue(ctx context.Context, bucket string, v value) error {
 	defer got.Body.Close()
 	if got.StatusCode != http.StatusOK {
 		r, _ := readReply(got)
-		return fmt.Errorf("GET %q: %v", v.key, r)
+		return &statusError{r.status, fmt.Sprintf("GET %q: %v", v.key, r)}
 	}
 	return v.check(got.Body)
+}
+
+// awaitValue reads an object during a failover. It repeats the request only after a 503: a replica may refuse until
+// it has learned the commit watermark or taken over the slot. Any other error fails the test.
+func awaitValue(t testing.TB, c *raw, bucket string, v value) {
+	t.Helper()
+	refusals := 0.0
+	eventually(t, hangMax, v.key+" is served", func() error {
+		err := c.checkValue(t.Context(), bucket, v)
+		if e, ok := errors.AsType[*statusError](err); ok && e.status == http.StatusServiceUnavailable {
+			refusals++
+		} else if err != nil {
+			t.Fatal(err)
+		}
+		return err
+	})
+	record(t, "refused-reads", refusals)
 }
 
 // listed is one name of a listing.

@@ -11,7 +11,6 @@ import (
 	"sync"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/ais/ais/internal/prereq"
 )
@@ -53,7 +52,7 @@ func TestFullDisk(t *testing.T) {
 		c.must(t, call{method: "DELETE", path: "/full/" + v.key})
 		gone += v.size
 	}
-	eventually(t, 2*time.Minute, "half of what was deleted can be written again", func() error {
+	eventually(t, hangMax, "half of what was deleted can be written again", func() error {
 		v := value{fmt.Sprintf("again/%d", len(kept)), 9, 1 << 20}
 		r, err := c.do(t.Context(), call{method: "PUT", path: "/full/" + v.key, stream: v.reader(), size: v.size})
 		if err == nil && r.status == http.StatusOK {

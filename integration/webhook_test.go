@@ -9,13 +9,16 @@ import (
 	"slices"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/ais/ais/api"
 )
 
 // TestWebhookAfterCrash: what was acknowledged is told, though the node is killed right after, and the webhook was not there.
 func TestWebhookAfterCrash(t *testing.T) {
+	notifyAfterCrash(t)
+}
+
+func notifyAfterCrash(t testing.TB) {
 	var mu sync.Mutex
 	up, got := false, map[string]bool{}
 	hook := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -38,12 +41,14 @@ func TestWebhookAfterCrash(t *testing.T) {
 	c.makeBucket(t, "told")
 	rules := []byte(`<NotificationConfiguration><QueueConfiguration><Queue>arn:ais:sqs::orders:webhook</Queue><Event>s3:ObjectCreated:*</Event>` +
 		`<Event>s3:ObjectRemoved:*</Event></QueueConfiguration></NotificationConfiguration>`)
-	eventually(t, 5*time.Second, "the configuration is taken", func() error {
-		r, err := c.do(t.Context(), call{method: "PUT", path: "/told", query: url.Values{"notification": {""}}, body: rules})
-		if err == nil && r.status != http.StatusOK {
-			err = fmt.Errorf("%d: %s", r.status, r.body)
-		}
-		return err
+	timed(t, "configured-s", func() {
+		eventually(t, hangMax, "the configuration is taken", func() error {
+			r, err := c.do(t.Context(), call{method: "PUT", path: "/told", query: url.Values{"notification": {""}}, body: rules})
+			if err == nil && r.status != http.StatusOK {
+				err = fmt.Errorf("%d: %s", r.status, r.body)
+			}
+			return err
+		})
 	})
 	var want []string
 	for i := range 20 {
@@ -58,12 +63,14 @@ func TestWebhookAfterCrash(t *testing.T) {
 	up = true
 	mu.Unlock()
 	n.start()
-	eventually(t, 20*time.Second, "all is told", func() error {
-		mu.Lock()
-		defer mu.Unlock()
-		if i := slices.IndexFunc(want, func(e string) bool { return !got[e] }); i >= 0 {
-			return fmt.Errorf("%d of %d events came, %s has not", len(got), len(want), want[i])
-		}
-		return nil
+	timed(t, "delivered-s", func() {
+		eventually(t, hangMax, "all is told", func() error {
+			mu.Lock()
+			defer mu.Unlock()
+			if i := slices.IndexFunc(want, func(e string) bool { return !got[e] }); i >= 0 {
+				return fmt.Errorf("%d of %d events came, %s has not", len(got), len(want), want[i])
+			}
+			return nil
+		})
 	})
 }

@@ -21,13 +21,13 @@ import (
 // wire sends bytes as they are on a connection of its own, and reads one reply. With half it closes
 // its side after sending. A connection that ends without a reply is status 0.
 func wire(ctx context.Context, address string, sent []byte, half bool) (reply, error) {
-	dialer := net.Dialer{Timeout: 5 * time.Second}
+	dialer := net.Dialer{Timeout: hangMax}
 	conn, err := dialer.DialContext(ctx, "tcp", address)
 	if err != nil {
 		return reply{}, err
 	}
 	defer conn.Close()
-	if err := conn.SetDeadline(time.Now().Add(20 * time.Second)); err != nil {
+	if err := conn.SetDeadline(time.Now().Add(hangMax)); err != nil {
 		return reply{}, err
 	}
 	wrote := make(chan struct{})
@@ -43,7 +43,7 @@ func wire(ctx context.Context, address string, sent []byte, half bool) (reply, e
 		conn.Close()
 		<-wrote
 		if ne, ok := err.(net.Error); ok && ne.Timeout() {
-			return reply{}, fmt.Errorf("no reply and no end in 20 s: %w", err)
+			return reply{}, fmt.Errorf("no reply and no end in %v: %w", hangMax, err)
 		}
 		return reply{}, nil
 	}
