@@ -1,0 +1,198 @@
+package integration
+
+import (
+	"encoding/json"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/ais/ais/api"
+	"github.com/ais/ais/internal/compat"
+)
+
+// publicInterface is what programs can use of one build.
+type publicInterface struct {
+	facts map[string]compat.Inventory // by category
+	rest  *compat.API
+}
+
+// TestCompatInterface checks that every name of every release still exists.
+func TestCompatInterface(t *testing.T) {
+	var current *publicInterface
+	forEachRelease(t, func(t *testing.T, source string) {
+		released := readInterface(t, source)
+		if current == nil {
+			current = readInterface(t, workingTree)
+		}
+		for category, facts := range released.facts {
+			t.Logf("%s: %d facts", category, len(facts))
+			if err := compat.Check(facts, current.facts[category]); err != nil {
+				t.Errorf("%s: %v", category, err)
+			}
+		}
+		if err := compat.CheckInputs(released.rest, current.rest); err != nil {
+			t.Errorf("REST: %v", err)
+		}
+	})
+}
+
+// TestCompatDetectsRemovals edits the source of the first release and checks that each lost name is reported.
+func TestCompatDetectsRemovals(t *testing.T) {
+	edits := []struct {
+		category, fact string
+		file, from, to string
+		compatible     bool
+	}{
+		{"commands", "ais sim", "cli/cli.go", "newSim(s), ", "", false},
+		{"commands", "ais audit", "cli/audit.go", `"audit",`, `"verify", Aliases: []string{"audit"}, Hidden: true,`, true},
+		{"flags", "ais ls --no-headers", "cli/globals.go", `"no-headers"`, `"bare"`, false},
+		{"flags", "ais ls -d", "cli/ls.go", `"d",`, `"",`, false},
+		{"flags", "ais audit --deep", "cli/audit.go", "return c\n", `c.Flags().MarkDeprecated("deep", "old"); return c` + "\n", true},
+		{"environment", "AIS_CONFIG", "cli/node.go", `"AIS_CONFIG"`, `"AIS_FILE"`, false},
+		{"environment", "AIS_ZONE", "node/settings.go", `"zone"`, `"rack"`, false},
+		{"node config", "log-format", "node/settings.go", `"log-format"`, `"log-style"`, false},
+		{"cluster config", "ec.idle", "control/settings.go", `"ec.idle"`, `"ec.idle_time"`, false},
+		{"REST", "POST /v1/tokens", "api/openapi.yaml", "/v1/tokens:", "/v1/sessions:", false},
+		{"REST", "GET /v1/cluster/audit query deep", "api/openapi.yaml", "name: deep", "name: full", false},
+		{"REST", "POST /v1/buckets request application/json $.min_copies", "api/openapi.yaml", "min_copies", "quorum", false},
+		{"JSON names", "cli latest", "cli/remote.go", `json:"latest`, `json:"newest`, false},
+		{"metrics", "ais_events_failed_total", "node/notify.go", "ais_events_failed_total", "ais_events_errors_total", false},
+		{"metrics", "ais_nodes label state", "node/clustermetrics.go", `[]string{"state"}`, `[]string{"status"}`, false},
+	}
+	source := extractRelease(t, releasedCommits(t)[0])
+	released := readInterface(t, source)
+	for _, e := range edits {
+		writeFile(t, filepath.Join(source, e.file), editedSource(t, filepath.Join(source, e.file), e.from, e.to))
+	}
+	edited := readInterface(t, source)
+	for _, e := range edits {
+		if !released.facts[e.category][e.fact] {
+			t.Errorf("%s: the inventory of the release lacks %q", e.category, e.fact)
+		}
+		err := compat.Check(released.facts[e.category], edited.facts[e.category])
+		if reported := err != nil && slices.Contains(strings.Split(err.Error(), "\n"), e.fact); reported == e.compatible {
+			t.Errorf("%s: %q reported as removed: got %t, want %t", e.category, e.fact, reported, !e.compatible)
+		}
+	}
+}
+
+// editedSource returns the content of a file with a text replaced. The text must occur in it.
+func editedSource(t *testing.T, path, from, to string) *strings.Reader {
+	t.Helper()
+	text := sourceText(t, path)
+	if !strings.Contains(text, from) {
+		t.Fatalf("%s does not contain %q", path, from)
+	}
+	return strings.NewReader(strings.ReplaceAll(text, from, to))
+}
+
+// buildInstrumented builds ais with the files of testdata/compat, without changing the source directory.
+func buildInstrumented(t *testing.T, source string) string {
+	t.Helper()
+	probes, err := filepath.Abs("testdata/compat")
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	patched, overlay := filepath.Join(dir, "run.go"), filepath.Join(dir, "overlay.json")
+	writeFile(t, patched, editedSource(t, filepath.Join(source, "node/run.go"), "prometheus.NewRegistry()", "compatRegistry()"))
+	text, err := json.Marshal(map[string]map[string]string{"Replace": {
+		"cli/compat_probe.go":  filepath.Join(probes, "cli.go"),
+		"node/compat_probe.go": filepath.Join(probes, "node.go"),
+		"node/run.go":          patched,
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	writeFile(t, overlay, strings.NewReader(string(text)))
+	return buildSource(t, source, "-overlay", overlay)
+}
+
+// readInterface builds a source directory and queries the binary and a node that runs it.
+func readInterface(t *testing.T, source string) *publicInterface {
+	t.Helper()
+	bin, p := buildInstrumented(t, source), &publicInterface{}
+	err := json.Unmarshal(outputIn(t, source, bin, "compat-inventory"), &p.facts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	n := startFleetOf(t, bin, 1).nodes[0]
+	defer n.kill()
+	c := newRaw(n)
+	if p.rest, err = compat.ParseAPI(compatCall("GET /v1/openapi.yaml", "").must(t, c).body); err != nil {
+		t.Fatal(err)
+	}
+	p.facts["REST"] = p.rest.Facts
+	p.facts["cluster config"] = clusterConfigKeys(t, c)
+	p.facts["metrics"] = registeredMetrics(n)
+	p.facts["JSON names"] = jsonNames(t, source)
+	return p
+}
+
+func clusterConfigKeys(t *testing.T, c *raw) compat.Inventory {
+	t.Helper()
+	var all api.Settings
+	if err := json.Unmarshal(compatCall("GET /v1/config", "").must(t, c).body, &all); err != nil {
+		t.Fatal(err)
+	}
+	keys := compat.Inventory{}
+	for _, s := range all.Settings {
+		keys[s.Name] = true
+		keys.Addf("%s type %s", s.Name, s.Type)
+		if s.Scope == "node" {
+			keys.Addf("%s can be set per node", s.Name)
+		}
+	}
+	return keys
+}
+
+// registeredMetrics reads the descriptors that testdata/compat/node.go exports.
+func registeredMetrics(n *node) compat.Inventory {
+	descriptor := regexp.MustCompile(`fqName: \\"(ais_\w+).*variableLabels: \{(.*?)\}`)
+	metrics := compat.Inventory{}
+	for _, m := range descriptor.FindAllStringSubmatch(n.metrics(), -1) {
+		metrics[m[1]] = true
+		for label := range strings.FieldsFuncSeq(m[2], func(r rune) bool { return r == ',' }) {
+			metrics.Addf("%s label %s", m[1], label)
+		}
+	}
+	return metrics
+}
+
+// jsonNames lists the struct tags behind output that has no OpenAPI schema, such as --json and webhook events.
+func jsonNames(t *testing.T, source string) compat.Inventory {
+	t.Helper()
+	tag := regexp.MustCompile("`json:\"(\\w[^\",]*)")
+	found := compat.Inventory{}
+	for _, subsystem := range []string{"admin", "bench", "cli", "cmap", "notify"} {
+		for _, file := range regularFiles(t, filepath.Join(source, subsystem)) {
+			if filepath.Ext(file) != ".go" || strings.HasSuffix(file, "_test.go") {
+				continue
+			}
+			for _, m := range tag.FindAllStringSubmatch(sourceText(t, source, subsystem, file), -1) {
+				found.Addf("%s %s", subsystem, m[1])
+			}
+		}
+	}
+	return found
+}
+
+// TestCompatFormatTable checks that the last documented version of each format is the one in the code.
+func TestCompatFormatTable(t *testing.T) {
+	row := regexp.MustCompile("(?m)^\\| ([^|]+) \\| (\\d+) \\| `[0-9a-f]{7,40}` \\| `(\\w+)` in `(\\S+)` \\|$")
+	newest := map[string][]string{}
+	for _, m := range row.FindAllStringSubmatch(sourceText(t, workingTree, "docs/compatibility.md"), -1) {
+		newest[m[1]] = m[2:]
+	}
+	if len(newest) == 0 {
+		t.Fatal("docs/compatibility.md lists no format versions")
+	}
+	for format, cells := range newest {
+		version, constant, file := cells[0], cells[1], cells[2]
+		if !regexp.MustCompile(`\b` + constant + ` += ` + version + `\b`).MatchString(sourceText(t, workingTree, file)) {
+			t.Errorf("%s: %s in %s is not %s: update docs/compatibility.md", format, constant, file, version)
+		}
+	}
+}

@@ -1,0 +1,128 @@
+package integration
+
+import (
+	"bytes"
+	"context"
+	"crypto/md5"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+)
+
+// compatWait limits every wait of the compatibility tests. It detects a hang and is no speed requirement.
+const compatWait = 3 * time.Minute
+
+// compatRequest is a request that can be repeated through any node.
+type compatRequest struct {
+	line      string // "GET /bucket/key?query"
+	body      string
+	headers   []string // name, value, name, value
+	accessKey string   // "" for root
+}
+
+func compatCall(line, body string, headers ...string) compatRequest {
+	return compatRequest{line: line, body: body, headers: headers}
+}
+
+// as signs the request with a user's access key.
+func (q compatRequest) as(accessKey string) compatRequest {
+	q.accessKey = accessKey
+	return q
+}
+
+func compatSecret(accessKey string) string { return "secret-key-of-" + accessKey }
+
+func md5Base64(text string) string {
+	digest := md5.Sum([]byte(text))
+	return base64Of(digest[:])
+}
+
+// send tries the clients in turn. It retries only after a connection error or a 503, so a wrong
+// response is never hidden by a correct one that follows it.
+func (q compatRequest) send(ctx context.Context, clients ...*raw) (r reply, retries int, err error) {
+	method, target, _ := strings.Cut(q.line, " ")
+	u, err := url.Parse(target)
+	if err != nil {
+		return r, 0, err
+	}
+	k := call{method: method, path: u.Path, query: u.Query(), body: []byte(q.body), header: http.Header{}}
+	if strings.HasPrefix(u.Path, "/v1/") {
+		k.header.Set("Content-Type", "application/json")
+	} else if q.body != "" {
+		k.header.Set("Content-Md5", md5Base64(q.body))
+	}
+	for i := 0; i < len(q.headers); i += 2 {
+		k.header.Set(q.headers[i], q.headers[i+1])
+	}
+	ctx, cancel := context.WithTimeout(ctx, compatWait)
+	defer cancel()
+	for ; ; retries++ {
+		c := *clients[retries%len(clients)]
+		if q.accessKey != "" {
+			c.key, c.secret = q.accessKey, compatSecret(q.accessKey)
+		}
+		if r, err = c.do(ctx, k); err == nil && r.status != http.StatusServiceUnavailable {
+			return r, retries, nil
+		}
+		if pause(ctx, 50*time.Millisecond) != nil {
+			return r, retries, fmt.Errorf("%w after %d retries: last response %v, error %v", ctx.Err(), retries, r, err)
+		}
+	}
+}
+
+// must fails the test unless the request succeeds. A conflict on a retry means that an earlier attempt did.
+func (q compatRequest) must(t *testing.T, c *raw) reply {
+	t.Helper()
+	r, retries, err := q.send(t.Context(), c)
+	applied := r.status < 300 || retries > 0 && r.status == http.StatusConflict
+	if err != nil || !applied {
+		t.Fatalf("%s: got %v, error %v, want success", q.line, r, err)
+	}
+	return r
+}
+
+// compatCheck is a request with a test of its response.
+type compatCheck struct {
+	request compatRequest
+	test    func(reply) error
+}
+
+func (c compatCheck) run(ctx context.Context, clients ...*raw) (retries int, err error) {
+	r, retries, err := c.request.send(ctx, clients...)
+	if err == nil {
+		err = c.test(r)
+	}
+	if err != nil {
+		err = fmt.Errorf("%s: %w", strings.TrimSpace(c.request.accessKey+" "+c.request.line), err)
+	}
+	return retries, err
+}
+
+// wantStatus expects a status and optionally an S3 error code, such as "403 AccessDenied".
+func (q compatRequest) wantStatus(want string) compatCheck {
+	return compatCheck{q, func(r reply) error {
+		if !refused(r, want) {
+			return fmt.Errorf("got %v, want %s", r, want)
+		}
+		return nil
+	}}
+}
+
+// wantContent expects exactly the bytes of the parts.
+func (q compatRequest) wantContent(parts ...value) compatCheck {
+	return compatCheck{q, func(r reply) error {
+		if r.status != http.StatusOK && r.status != http.StatusPartialContent {
+			return fmt.Errorf("got %v, want the object", r)
+		}
+		var want []io.Reader
+		for _, p := range parts {
+			want = append(want, p.reader())
+		}
+		_, err := sameBytes(bytes.NewReader(r.body), io.MultiReader(want...))
+		return err
+	}}
+}

@@ -1,0 +1,146 @@
+package integration
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+)
+
+// TestCompatRollingUpgrade upgrades a released cluster node by node under load and verifies it after each node.
+func TestCompatRollingUpgrade(t *testing.T) {
+	forEachRelease(t, func(t *testing.T, source string) {
+		d := storeReleaseData(t, buildSource(t, source))
+		f := d.fleet
+		d.verify("before the upgrade")
+		for i, n := range f.nodes {
+			l := d.startUpgradeLoad(fmt.Sprintf("load-%d", i))
+			l.advance(1)
+			n.stop()
+			l.advance(2) // the second round starts with the node down
+			n.bin = program
+			n.start()
+			f.agree(compatWait)
+			f.awaitSettled(compatWait)
+			l.advance(2) // the second round starts with the upgraded node in service
+			l.finish()
+			if i == len(f.nodes)-1 {
+				d.finishOpenUploads()
+			}
+			d.verify(fmt.Sprintf("%d of %d nodes upgraded", i+1, len(f.nodes)))
+		}
+	})
+}
+
+// TestCompatOfflineUpgrade kills a released cluster and starts the current build on its disks.
+// In a rolling upgrade, repair from the other replicas could hide that a node cannot read its old files.
+func TestCompatOfflineUpgrade(t *testing.T) {
+	forEachRelease(t, func(t *testing.T, source string) {
+		d := storeReleaseData(t, buildSource(t, source))
+		f := d.fleet
+		for _, n := range f.nodes {
+			n.kill()
+			n.bin = program
+		}
+		f.begin(f.nodes...)
+		d.verify("after crash recovery")
+		d.verifyParity()
+
+		// A new index version is migrated by a rebuild, so the released volumes must be sufficient.
+		for _, n := range f.nodes {
+			n.stop()
+			if err := os.Rename(filepath.Join(n.mountpath(), ".ais", "index"), filepath.Join(n.dir, "old-index")); err != nil {
+				t.Fatal(err)
+			}
+		}
+		f.begin(f.nodes...)
+		d.finishOpenUploads()
+		// After a rebuild, vacuum may move objects from shards back to replicas. Their bytes are still verified.
+		d.packedBytes = 0
+		d.verify("after rebuilding the indexes")
+	})
+}
+
+func (d *releaseData) finishOpenUploads() {
+	for _, u := range d.uploads {
+		d.finishUpload(u)
+	}
+	d.uploads = nil
+}
+
+// verify runs all checks through every node, then a deep audit.
+func (d *releaseData) verify(stage string) {
+	d.t.Helper()
+	f, checks := d.fleet, slices.Clone(d.checks)
+	for _, u := range d.uploads {
+		checks = append(checks,
+			compatCall("GET "+u.path+u.query, "", u.headers...).wantStatus("200"),
+			compatCall("GET "+u.path, "", u.headers...).wantStatus("404 NoSuchKey"))
+	}
+	d.t.Logf("%s: %d checks through each node", stage, len(checks)+len(d.packed))
+	f.agree(compatWait)
+	f.awaitSettled(compatWait)
+	for _, n := range f.nodes {
+		d.runChecks(n, checks)
+		eventually(d.t, compatWait, "erasure-coded objects are read from shards", func() error { return d.readFromShards(n) })
+	}
+	f.audited(compatWait, f.nodes[0], true)
+}
+
+// runChecks reports every check that fails through a node, and then ends the test.
+func (d *releaseData) runChecks(n *node, checks []compatCheck) {
+	d.t.Helper()
+	client := newRaw(n)
+	for _, c := range checks {
+		if retries, err := c.run(d.t.Context(), client); err != nil {
+			d.t.Errorf("node at %s: %v", n.address(), err)
+			if retries > 0 {
+				break // each further check could take as long as compatWait
+			}
+		}
+	}
+	if d.t.Failed() {
+		d.t.FailNow()
+	}
+}
+
+// readPacked verifies the erasure-coded objects through a node and returns how much a counter rose in the cluster.
+func (d *releaseData) readPacked(through *node, counter string) (increase float64) {
+	d.t.Helper()
+	for _, n := range d.fleet.up() {
+		increase -= n.counter(counter)
+	}
+	d.runChecks(through, d.packed)
+	for _, n := range d.fleet.up() {
+		increase += n.counter(counter)
+	}
+	return increase
+}
+
+// readFromShards returns an error if the erasure-coded objects are served from replicas instead of shards.
+func (d *releaseData) readFromShards(through *node) error {
+	d.t.Helper()
+	if got := int64(d.readPacked(through, "ais_coded_read_bytes_total")); got < d.packedBytes {
+		return fmt.Errorf("%d of %d bytes were read from shards", got, d.packedBytes)
+	}
+	return nil
+}
+
+// verifyParity reads with a node stopped, which needs the parity that the release computed.
+// Shard placement is random: if the node holds only parity, the next node is tried.
+func (d *releaseData) verifyParity() {
+	d.t.Helper()
+	f := d.fleet
+	for _, n := range f.nodes {
+		n.stop()
+		reconstructed := d.readPacked(f.others(n)[0], "ais_coded_reads_rebuilt_total")
+		n.start()
+		f.agree(compatWait)
+		f.awaitSettled(compatWait)
+		if reconstructed > 0 {
+			return
+		}
+	}
+	d.t.Error("no read was reconstructed from parity")
+}
