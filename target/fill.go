@@ -270,7 +270,7 @@ func (f *filledSlots) settle(ctx context.Context, least int) {
 // compare finds the slots for which there is nothing to fetch: nobody else held them, or a whole copy holds the
 // same. The others it gives back.
 func (t *Target) compare(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet, marks *marking) (rest []ais.Slot) {
-	classes := t.classes()
+	most, classes := t.copiesMost(), t.classes()
 	byNode := map[ais.NodeID]*ais.SlotSet{}
 	var same []ais.Slot
 	for slot := range lacking.All() {
@@ -278,7 +278,7 @@ func (t *Target) compare(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet,
 			same = append(same, slot)
 			continue
 		}
-		st := replica.Stand(m, slot, t.copiesMost())
+		st := replica.Stand(m, slot, most)
 		asked := false
 		for _, id := range st.Group() {
 			if id == t.opt.Self || st.Home() != t.opt.Self && st.Home() != id {

@@ -158,6 +158,8 @@ type candidate struct {
 	// states are what the other members have said; whole are those whose copies are whole for all that they hold.
 	states map[ais.NodeID][]replica.SlotState
 	whole  []ais.NodeID
+	// oneClass is set if all buckets had the same copy count when the members had answered.
+	oneClass bool
 	// own reports what this home has stamped in its tenure, which it serves already: that is on its way by itself.
 	own func(*replica.Item) bool
 }
@@ -260,6 +262,10 @@ func (t *Target) askStates(ctx context.Context, m *cmap.Map, all []*candidate) {
 		})
 	}
 	wg.Wait()
+	oneClass := len(t.classes()) <= 1 // once for all slots: it visits every bucket
+	for _, c := range all {
+		c.oneClass = oneClass
+	}
 }
 
 // settleCandidates makes those slots ready of which all has been said, and returns how many.
@@ -424,7 +430,7 @@ func (t *Target) statesOf(c *candidate, class int, mounts []*mount) (all []repli
 // mayBeWhole reports whether a member may be whole for some count of copies, as it says itself or as it is asked: one
 // that lacks the slot for one count may have all for another.
 func (t *Target) mayBeWhole(c *candidate, id ais.NodeID) bool {
-	return slices.Contains(c.whole, id) || len(t.classes()) > 1
+	return slices.Contains(c.whole, id) || !c.oneClass
 }
 
 // mend puts all that a whole copy holds above what is stable there on all copies of the group.
