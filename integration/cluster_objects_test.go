@@ -222,6 +222,7 @@ func outliveNodes(t testing.TB, lease string) {
 	if err := c.rest(t.Context(), "POST", "/v1/buckets", api.BucketCreate{Name: "three", Policy: "copies=3"}, nil); err != nil {
 		t.Fatal(err)
 	}
+	f.awaitSettled(hangMax) // until then some slots need every node
 	ks := f.keep("two", 4)
 	var three []value
 	for i := range uint64(40) {
@@ -233,7 +234,6 @@ func outliveNodes(t testing.TB, lease string) {
 
 	f.step(t, "a home is killed under load, and comes back", func(t testing.TB) {
 		n := f.nodes[2]
-		f.awaitSettled(hangMax) // until then some slots need every node
 		n.kill()
 		t.Logf("all writers write again after %v", ks.awaitAll(t, hangMax, time.Now()).Round(10*time.Millisecond))
 		n.start()

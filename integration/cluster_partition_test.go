@@ -148,6 +148,7 @@ func partitionPrimary(t testing.TB, quiet time.Duration) {
 	p.awaitVoters(agreeMax, p.nodes[0], 3)
 	newRaw(p.nodes[0]).makeBucket(t, "partition")
 	newRaw(p.nodes[0]).putValue(t, "partition", p.object)
+	p.awaitSettled(hangMax)
 	p.versions = watchVersions(t, p.nodes)
 	p.writers = startWriters(t, "partition", 3, p.nodes)
 	for round := range rounds {

@@ -177,10 +177,10 @@ func (w *loader) twice(ctx context.Context, send func(*raw) (int, error)) error 
 // TestClusterRollingRestart restarts one node after the other under load: no request fails that is sent a
 // second time.
 func TestClusterRollingRestart(t *testing.T) {
-	restartRolling(t)
+	restartRolling(t, true)
 }
 
-func restartRolling(t testing.TB) {
+func restartRolling(t testing.TB, settle bool) {
 	rounds := 1
 	if long() {
 		rounds = 10
@@ -191,7 +191,7 @@ func restartRolling(t testing.TB) {
 	l := f.startLoad(t, "rolling", 6)
 	for range rounds {
 		for _, n := range f.nodes {
-			n.stop()
+			f.stopForRestart(n, settle)
 			n.start()
 			f.agree(agreeMax)
 			timed(t, "100-requests-s", func() { l.more(t, 100) }) // of a cluster in which it counts again
@@ -204,13 +204,23 @@ func restartRolling(t testing.TB) {
 	}
 }
 
+// stopForRestart stops a node, if settle is set only once the map is settled. Before that the node may hold the only
+// in-sync replica of a slot, and requests succeed only if it is back within the 10 s for which a proxy holds them.
+func (f *fleet) stopForRestart(n *node, settle bool) {
+	f.t.Helper()
+	if settle {
+		f.awaitSettled(hangMax)
+	}
+	n.stop()
+}
+
 // TestClusterUpgrade takes a cluster from one version to the next, node by node and under load: what only
 // the newer one knows is not used until all nodes know it.
 func TestClusterUpgrade(t *testing.T) {
-	upgradeToNext(t)
+	upgradeToNext(t, true)
 }
 
-func upgradeToNext(t testing.TB) {
+func upgradeToNext(t testing.TB, settle bool) {
 	newer := buildNext(t)
 	f := startFleet(t, 3)
 	f.awaitVoters(agreeMax, f.nodes[0], 3)
@@ -221,7 +231,7 @@ func upgradeToNext(t testing.TB) {
 		t.Fatalf("level of the old version: got %d, want 2", got)
 	}
 	for i, n := range f.nodes {
-		n.stop()
+		f.stopForRestart(n, settle)
 		n.bin = newer
 		n.start()
 		f.agree(agreeMax)

@@ -77,12 +77,13 @@ func BenchmarkTimingCoded(b *testing.B) {
 	measure(b, func(t testing.TB) { damageCodedSets(t, timingLease) }, atMost("refused-reads", 0))
 }
 
+// Nodes restart without waiting for backfill, so each must be back before a held request is refused twice.
 func BenchmarkTimingRollingRestart(b *testing.B) {
-	measure(b, restartRolling, atMost("100-requests-s", 30))
+	measure(b, func(t testing.TB) { restartRolling(t, false) }, atMost("100-requests-s", 30))
 }
 
 func BenchmarkTimingUpgrade(b *testing.B) {
-	measure(b, upgradeToNext, atMost("level-s", 10))
+	measure(b, func(t testing.TB) { upgradeToNext(t, false) }, atMost("level-s", 10))
 }
 
 func BenchmarkTimingRoom(b *testing.B) {
