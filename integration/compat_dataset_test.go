@@ -23,8 +23,8 @@ type releaseData struct {
 	writes uint64 // makes the content of each write unique
 
 	checks      []compatCheck
-	packed      []compatCheck   // reads of the erasure-coded objects
-	packedBytes int64           // how many of their bytes must be read from shards
+	packed      []compatCheck // reads of the erasure-coded objects
+	packedBytes int64
 	uploads     []*compatUpload // left open by the release
 }
 
@@ -32,12 +32,12 @@ type releaseData struct {
 func storeReleaseData(t *testing.T, bin string) *releaseData {
 	f := startFleetOf(t, bin, 3)
 	d := &releaseData{t: t, fleet: f, client: newRaw(f.nodes[0])}
-	d.storeConfig()
 	d.storePacked()
 	d.storeObjects()
 	d.storeVersions()
 	d.storeLocks()
 	d.storeAccess()
+	d.storeConfig()
 	return d
 }
 
@@ -119,7 +119,7 @@ func responseFacts(r reply) (compat.Inventory, error) {
 func (d *releaseData) storeConfig() {
 	for _, c := range []struct{ path, key, value string }{
 		{"/v1/config", "ec.set_size", "16MiB"},
-		{"/v1/config", "vacuum.garbage", "90%"}, // keeps vacuum from moving erasure-coded objects back to replicas
+		{"/v1/config", "vacuum.garbage", "100%"}, // otherwise vacuum may move erasure-coded objects back to replicas
 		{"/v1/nodes/" + d.fleet.id(d.fleet.nodes[1]) + "/config", "ec.idle", "2h"},
 	} {
 		d.configure("PATCH "+c.path, fmt.Sprintf("{%q: %q}", c.key, c.value))

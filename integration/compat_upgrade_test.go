@@ -56,7 +56,7 @@ func TestCompatOfflineUpgrade(t *testing.T) {
 		}
 		f.begin(f.nodes...)
 		d.finishOpenUploads()
-		// After a rebuild, vacuum may move objects from shards back to replicas. Their bytes are still verified.
+		// After a rebuild, some erasure-coded objects may be served from replicas. Their bytes are still verified.
 		d.packedBytes = 0
 		d.verify("after rebuilding the indexes")
 	})
