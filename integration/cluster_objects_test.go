@@ -80,7 +80,7 @@ func (f *fleet) keep(bucket string, count int) *keepers {
 	var working sync.WaitGroup
 	errs := make(chan error, count)
 	for i := range count {
-		k := &keeper{loader: loader{bucket: bucket, number: i}}
+		k := &keeper{loader: loader{bucket: bucket, number: i, strict: measured(f.whole)}}
 		for j := range f.nodes {
 			k.nodes = append(k.nodes, newRaw(f.nodes[(i+j)%len(f.nodes)]))
 		}

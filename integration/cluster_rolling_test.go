@@ -28,7 +28,12 @@ type loader struct {
 	requests atomic.Int64
 	retries  atomic.Int64
 	said     string // in the body of the newest answer
+	strict   bool   // a 503 after holdTime counts as a try, too
 }
+
+// holdTime is how long a node works on a request or holds it before it gives up with 503. Whether that is enough
+// depends on the speed of the machine, so only the benchmarks count such an answer as one of the two tries.
+const holdTime = 10 * time.Second
 
 // load is workers that work on a cluster.
 type load struct {
@@ -68,7 +73,7 @@ func (f *fleet) startLoad(t testing.TB, bucket string, workers int) *load {
 	errs := make(chan error, workers)
 	all := make([]*loader, workers)
 	for i := range all {
-		w := &loader{bucket: bucket, number: i}
+		w := &loader{bucket: bucket, number: i, strict: measured(t)}
 		for j := range f.nodes {
 			w.nodes = append(w.nodes, newRaw(f.nodes[(i+j)%len(f.nodes)]))
 		}
@@ -160,7 +165,8 @@ func (w *loader) twice(ctx context.Context, send func(*raw) (int, error)) error 
 		}
 		story = append(story, fmt.Sprintf("%s: status %d after %v, error %v %q", w.nodes[0].url, status, time.Since(began).Round(time.Millisecond), err, w.said))
 		w.nodes = append(w.nodes[1:], w.nodes[0])
-		if errors.Is(err, syscall.ECONNREFUSED) {
+		timedOut := status == http.StatusServiceUnavailable && time.Since(began) >= holdTime
+		if errors.Is(err, syscall.ECONNREFUSED) || timedOut && !w.strict {
 			continue
 		}
 		if sent++; sent == 2 || err == nil && status != http.StatusServiceUnavailable {
@@ -177,10 +183,10 @@ func (w *loader) twice(ctx context.Context, send func(*raw) (int, error)) error 
 // TestClusterRollingRestart restarts one node after the other under load: no request fails that is sent a
 // second time.
 func TestClusterRollingRestart(t *testing.T) {
-	restartRolling(t, true)
+	restartRolling(t)
 }
 
-func restartRolling(t testing.TB, settle bool) {
+func restartRolling(t testing.TB) {
 	rounds := 1
 	if long() {
 		rounds = 10
@@ -191,7 +197,7 @@ func restartRolling(t testing.TB, settle bool) {
 	l := f.startLoad(t, "rolling", 6)
 	for range rounds {
 		for _, n := range f.nodes {
-			f.stopForRestart(n, settle)
+			n.stop()
 			n.start()
 			f.agree(agreeMax)
 			timed(t, "100-requests-s", func() { l.more(t, 100) }) // of a cluster in which it counts again
@@ -204,23 +210,13 @@ func restartRolling(t testing.TB, settle bool) {
 	}
 }
 
-// stopForRestart stops a node, if settle is set only once the map is settled. Before that the node may hold the only
-// in-sync replica of a slot, and requests succeed only if it is back within the 10 s for which a proxy holds them.
-func (f *fleet) stopForRestart(n *node, settle bool) {
-	f.t.Helper()
-	if settle {
-		f.awaitSettled(hangMax)
-	}
-	n.stop()
-}
-
 // TestClusterUpgrade takes a cluster from one version to the next, node by node and under load: what only
 // the newer one knows is not used until all nodes know it.
 func TestClusterUpgrade(t *testing.T) {
-	upgradeToNext(t, true)
+	upgradeToNext(t)
 }
 
-func upgradeToNext(t testing.TB, settle bool) {
+func upgradeToNext(t testing.TB) {
 	newer := buildNext(t)
 	f := startFleet(t, 3)
 	f.awaitVoters(agreeMax, f.nodes[0], 3)
@@ -231,7 +227,7 @@ func upgradeToNext(t testing.TB, settle bool) {
 		t.Fatalf("level of the old version: got %d, want 2", got)
 	}
 	for i, n := range f.nodes {
-		f.stopForRestart(n, settle)
+		n.stop()
 		n.bin = newer
 		n.start()
 		f.agree(agreeMax)

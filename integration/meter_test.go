@@ -15,6 +15,12 @@ type meter struct {
 	samples map[string][]float64
 }
 
+// measured reports whether a benchmark runs the scenario.
+func measured(t testing.TB) bool {
+	_, ok := t.(*meter)
+	return ok
+}
+
 // record adds a sample to a figure, whose name ends in its unit. In a test it does nothing.
 func record(t testing.TB, figure string, sample float64) {
 	if m, ok := t.(*meter); ok {

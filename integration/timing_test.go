@@ -77,13 +77,13 @@ func BenchmarkTimingCoded(b *testing.B) {
 	measure(b, func(t testing.TB) { damageCodedSets(t, timingLease) }, atMost("refused-reads", 0))
 }
 
-// Nodes restart without waiting for backfill, so each must be back before a held request is refused twice.
+// Here, as in the benchmarks of objects and of the upgrade, a request may not time out twice: see holdTime.
 func BenchmarkTimingRollingRestart(b *testing.B) {
-	measure(b, func(t testing.TB) { restartRolling(t, false) }, atMost("100-requests-s", 30))
+	measure(b, restartRolling, atMost("100-requests-s", 30))
 }
 
 func BenchmarkTimingUpgrade(b *testing.B) {
-	measure(b, func(t testing.TB) { upgradeToNext(t, false) }, atMost("level-s", 10))
+	measure(b, upgradeToNext, atMost("level-s", 10))
 }
 
 func BenchmarkTimingRoom(b *testing.B) {
