@@ -22,6 +22,7 @@ const identityBase = "tls"
 
 // startReplica starts this node's part in the agreement of the cluster.
 func (n *node) startReplica(g *group) (err error) {
+	n.wired = make(chan struct{})
 	n.network = &lateNetwork{}
 	n.book = newBook(func() *cmap.Map {
 		if n.replica == nil {

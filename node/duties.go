@@ -65,6 +65,11 @@ func (n *node) serveFence(ctx context.Context, from transport.Peer, request []by
 
 // servePrimary is what a primary does beside its machine while it serves.
 func (n *node) servePrimary(ctx context.Context, _ ais.Term) {
+	select {
+	case <-n.wired: // a sole voter can win its election earlier
+	case <-ctx.Done():
+		return
+	}
 	var work sync.WaitGroup
 	work.Go(func() { n.recoverDeletes(ctx) })
 	work.Go(func() { n.registerRebalances(ctx) })

@@ -73,6 +73,7 @@ func (n *node) openCluster(g *group) error {
 	if err := n.openGateway(g); err != nil {
 		return err
 	}
+	close(n.wired)
 	n.showCluster()
 	certified := n.certified()
 	if certified {

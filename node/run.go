@@ -137,6 +137,7 @@ type node struct {
 	committed  ais.ControlIndex // what the log knew to be agreed on when it was opened
 
 	group     *group
+	wired     chan struct{} // closed once the parts that the primary's duties use exist
 	network   *lateNetwork
 	book      *book
 	postman   *consensus.Postman
