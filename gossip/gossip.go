@@ -102,8 +102,9 @@ func (g *Gossip) Run(ctx context.Context) error {
 	}
 	close(g.ready)
 
+	own := g.list.LocalNode().Address() // not later: UpdateNode rewrites the node that this points to
 	var joining sync.WaitGroup
-	joining.Go(func() { g.keepJoining(ctx) })
+	joining.Go(func() { g.keepJoining(ctx, own) })
 	g.keepMeta(ctx)
 	g.port.hangUp() // joining ends
 	joining.Wait()
@@ -177,10 +178,10 @@ func (g *Gossip) encodedMeta() []byte {
 }
 
 // keepJoining looks for others: with growing pauses while this node is alone, seldom when it is not.
-func (g *Gossip) keepJoining(ctx context.Context) {
+func (g *Gossip) keepJoining(ctx context.Context, own string) {
 	delay, told := joinDelayMin, time.Now()
 	for {
-		err := g.join(ctx)
+		err := g.join(ctx, own)
 		wait := lookRoundEvery
 		if g.alone() {
 			delay = min(delay*2, joinDelayMax)
@@ -217,14 +218,13 @@ func (g *Gossip) pause(ctx context.Context, wait time.Duration) bool {
 }
 
 // join asks a few of the seeds that are not known to be there.
-func (g *Gossip) join(ctx context.Context) error {
+func (g *Gossip) join(ctx context.Context, own string) error {
 	if g.config.Seeds == nil {
 		return nil
 	}
 	g.mu.Lock()
 	known := g.mu.roster.present()
 	g.mu.Unlock()
-	own := g.list.LocalNode().Address()
 	seeds := g.config.Seeds()
 	var last error
 	asked := 0
