@@ -19,6 +19,7 @@ const (
 	fillLater   = time.Second            // it is looked again whether fills are allowed
 	marksEvery  = 256                    // slots that are marked whole by one record
 	fillStates  = 4096                   // slots that one question compares
+	fillBatch   = 512                    // slots filled one by one before the next bulk comparison
 	fillWorkers = 4                      // slots filled side by side, for each unit of rebalance.multiplier
 )
 
@@ -209,7 +210,7 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 	marks.flush(ctx)
 	filled := filledSlots{t: t, m: m, marks: marks}
 	defer filled.settle(ctx, 0)
-	sideBySide(ctx, fillWorkers*max(1, t.opt.Filling().Multiplier), rest, func(ctx context.Context, slot ais.Slot) error {
+	fillOne := func(ctx context.Context, slot ais.Slot) error {
 		if f := t.opt.Filling(); !f.Enabled && !t.trivial(m) {
 			cancel()
 			return nil
@@ -225,7 +226,21 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 		filled.add(slot, above)
 		filled.settle(ctx, filledAtOnce)
 		return nil
-	})
+	}
+	for batch := range slices.Chunk(rest, fillBatch) {
+		if ctx.Err() != nil {
+			return
+		}
+		if len(rest) > fillBatch {
+			// The first comparison leaves every slot over if a peer was slow or the takeover was not done.
+			again := &ais.SlotSet{}
+			for _, slot := range batch {
+				again.Add(slot)
+			}
+			batch = t.compare(ctx, m, again, marks)
+		}
+		sideBySide(ctx, fillWorkers*max(1, t.opt.Filling().Multiplier), batch, fillOne)
+	}
 }
 
 // filledAtOnce is how many filled slots are brought in line with the other copies at once: that takes a question to each of

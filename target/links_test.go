@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
@@ -26,6 +27,8 @@ type link struct {
 
 // links records the links that a test has blocked. The zero value blocks none.
 type links struct {
+	scans atomic.Int64 // scan requests, blocked or not
+
 	mu      sync.Mutex
 	blocked map[link]*blockage
 }
@@ -128,6 +131,7 @@ func (p linkedPeers) Write(to ais.NodeID, w *replica.Write, done func(error)) {
 }
 
 func (p linkedPeers) Scan(ctx context.Context, to ais.NodeID, q *replica.Scan) (*replica.Scanned, error) {
+	p.town.links.scans.Add(1)
 	if err := p.admit(ctx, scanMessages, to, q); err != nil {
 		return nil, err
 	}
