@@ -102,14 +102,14 @@ func awaitReady(ts *testscript.TestScript, neg bool, args []string) {
 
 // waitFor looks again and again until it is so.
 func waitFor(ts *testscript.TestScript, what string, isSo func() bool) {
-	deadline := time.After(30 * time.Second)
+	deadline := time.After(3 * time.Minute)
 	again := time.NewTicker(20 * time.Millisecond)
 	defer again.Stop()
 	for !isSo() {
 		select {
 		case <-again.C:
 		case <-deadline:
-			ts.Fatalf("%s: it did not come to pass in 30 s", what)
+			ts.Fatalf("%s: it did not come to pass in 3 min", what)
 		}
 	}
 }

@@ -140,6 +140,7 @@ func TestServeEndsBeforeTheTermDoes(t *testing.T) {
 		r.probe(3, func(e Event) { d.note("%T %v", e, e) })
 		r.take(Duty{Kind: DutyEnd, Term: 5})
 		<-time.After(10 * time.Second)
+		synctest.Wait() // the machine starts the next term only after it has received Ended
 		// Between terms nobody is probed; the next term is another.
 		r.probe(3, func(Event) { t.Error("probed between two terms") })
 		r.take(Duty{Kind: DutyServe, Term: 6})

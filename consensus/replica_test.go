@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -24,7 +25,7 @@ type fleet struct {
 	t      *testing.T
 	memory *transport.Memory
 	nodes  map[ais.NodeID]*process
-	drawn  uint64
+	drawn  atomic.Uint64
 }
 
 // process is a node and its present process.
@@ -86,8 +87,7 @@ func testBook(id ais.NodeID) (string, bool) { return host(id), true }
 func testClock() ais.Instant { return ais.Instant(time.Now().UnixNano()) }
 
 func (f *fleet) newID() control.ProposalID {
-	f.drawn++
-	return newID(f.drawn)
+	return newID(f.drawn.Add(1))
 }
 
 // lossy is a forwarder whose calls and replies may get lost.

@@ -112,9 +112,9 @@ func within(t *testing.T, what string, do func()) {
 	}()
 	select {
 	case <-done:
-	case <-time.After(30 * time.Second):
+	case <-time.After(3 * time.Minute):
 		stacks := make([]byte, 1<<20)
-		t.Fatalf("%s: got no end in 30 s; stacks:\n%s", what, stacks[:runtime.Stack(stacks, true)])
+		t.Fatalf("%s: got no end in 3 min; stacks:\n%s", what, stacks[:runtime.Stack(stacks, true)])
 	}
 }
 

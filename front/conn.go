@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/valyala/fasthttp"
-	"golang.org/x/sys/unix"
 )
 
 // conn is one connection. It stands between the socket and fasthttp: it cuts the byte stream into
@@ -203,11 +202,11 @@ func (c *conn) readReady(fd uintptr) bool {
 		c.buf = c.server.buffers.take()
 	}
 	for {
-		n, err := unix.Read(int(fd), *c.buf)
+		n, err := syscall.Read(int(fd), *c.buf) // unlike unix.Read, the race detector orders it after writes to a net.Conn
 		switch err {
-		case unix.EINTR:
+		case syscall.EINTR:
 			continue
-		case unix.EAGAIN:
+		case syscall.EAGAIN:
 			c.release()
 			return false
 		}

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/ais/ais"
@@ -81,9 +82,10 @@ func TestSendObject(t *testing.T) {
 		"large, bare socket": {data: big, step: 64 << 10, bare: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			var current *object
+			var latest atomic.Pointer[object]
 			p := serve(t, nil, func(ctx *fasthttp.RequestCtx) {
-				current = &object{data: o.data, inline: o.inline, step: o.step, bare: o.bare, closed: make(chan struct{})}
+				current := &object{data: o.data, inline: o.inline, step: o.step, bare: o.bare, closed: make(chan struct{})}
+				latest.Store(current)
 				off, size := int64(0), int64(len(o.data))
 				if len(ctx.Request.Header.Peek("Range")) > 0 {
 					off, size = 3, 5
@@ -96,7 +98,7 @@ func TestSendObject(t *testing.T) {
 				if status, body, r := c.say("GET / HTTP/1.1\r\nHost: h\r\n\r\n").reply(); status != 200 || body != string(o.data) || r.ContentLength != int64(len(o.data)) {
 					t.Fatalf("got %d, %d bytes, Content-Length %d; want 200 and %d equal bytes", status, len(body), r.ContentLength, len(o.data))
 				}
-				<-current.closed
+				<-latest.Load().closed
 			}
 			if len(o.data) > 8 {
 				if status, body, _ := c.say("GET / HTTP/1.1\r\nHost: h\r\nRange: bytes=3-7\r\n\r\n").reply(); status != 206 || body != string(o.data[3:8]) {
@@ -108,7 +110,7 @@ func TestSendObject(t *testing.T) {
 			if err != nil || r.ContentLength != int64(len(o.data)) {
 				t.Fatalf("HEAD: got %+v, %v; want Content-Length %d", r, err, len(o.data))
 			}
-			<-current.closed
+			<-latest.Load().closed
 			if status, _, _ := c.say("GET / HTTP/1.1\r\nHost: h\r\n\r\n").reply(); status != 200 {
 				t.Fatalf("after HEAD: got %d, want 200", status)
 			}

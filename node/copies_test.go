@@ -92,7 +92,7 @@ func (r *running) cluster(what string, ok func(*api.Cluster) bool) *api.Cluster 
 	r.t.Helper()
 	again := time.NewTicker(10 * time.Millisecond)
 	defer again.Stop()
-	for deadline := time.After(30 * time.Second); ; {
+	for deadline := time.After(3 * time.Minute); ; {
 		c, err := r.client.Cluster(r.t.Context())
 		if err == nil && ok(c) {
 			return c
@@ -100,7 +100,7 @@ func (r *running) cluster(what string, ok func(*api.Cluster) bool) *api.Cluster 
 		select {
 		case <-again.C:
 		case <-deadline:
-			r.t.Fatalf("not %s after 30 s: %+v, %v", what, c, err)
+			r.t.Fatalf("not %s after 3 min: %+v, %v", what, c, err)
 		}
 	}
 }

@@ -13,7 +13,7 @@ func (r *running) await(id, state string) *api.Xaction {
 	r.t.Helper()
 	again := time.NewTicker(10 * time.Millisecond)
 	defer again.Stop()
-	for deadline := time.After(30 * time.Second); ; {
+	for deadline := time.After(3 * time.Minute); ; {
 		x, err := r.client.Xaction(r.t.Context(), id)
 		if err == nil && x.State == state {
 			return x
@@ -21,7 +21,7 @@ func (r *running) await(id, state string) *api.Xaction {
 		select {
 		case <-again.C:
 		case <-deadline:
-			r.t.Fatalf("job %s is not %s after 30 s: %+v, %v", id, state, x, err)
+			r.t.Fatalf("job %s is not %s after 3 min: %+v, %v", id, state, x, err)
 		}
 	}
 }

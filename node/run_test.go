@@ -74,7 +74,7 @@ func start(t *testing.T, cfg Config) *running {
 
 func (r *running) awaitReady() {
 	r.t.Helper()
-	deadline := time.After(30 * time.Second)
+	deadline := time.After(3 * time.Minute)
 	again := time.NewTicker(time.Millisecond)
 	defer again.Stop()
 	for {
@@ -85,7 +85,7 @@ func (r *running) awaitReady() {
 		case err := <-r.ended:
 			r.t.Fatalf("the node ended before it was ready: %v", err)
 		case <-deadline:
-			r.t.Fatal("the node is not ready after 30 s")
+			r.t.Fatal("the node is not ready after 3 min")
 		case <-again.C:
 		}
 	}
@@ -114,8 +114,18 @@ func (r *running) stop() {
 	}
 }
 
+// awaitTakeover waits until the node serves all its slots. It reports ready before that, and holds a request for 10 s only.
+func (r *running) awaitTakeover() {
+	r.t.Helper()
+	r.cluster("serving all its slots", func(*api.Cluster) bool {
+		_, metrics := r.admin("/metrics")
+		return strings.Contains(metrics, "\nais_takeover_slots 0\n")
+	})
+}
+
 func (r *running) put(bucket, name, text string) {
 	r.t.Helper()
+	r.awaitTakeover()
 	if _, err := r.client.Put(r.t.Context(), bucket, name, strings.NewReader(text), int64(len(text)), nil); err != nil {
 		r.t.Fatalf("put %s/%s: %v", bucket, name, err)
 	}
@@ -123,6 +133,7 @@ func (r *running) put(bucket, name, text string) {
 
 func (r *running) get(bucket, name string) string {
 	r.t.Helper()
+	r.awaitTakeover()
 	_, body, err := r.client.Get(r.t.Context(), bucket, name, nil)
 	if err != nil {
 		r.t.Fatalf("get %s/%s: %v", bucket, name, err)

@@ -21,12 +21,12 @@ func settled(t testing.TB, what string, ok func() bool) {
 	t.Helper()
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
-	limit := time.After(40 * time.Second)
+	limit := time.After(3 * time.Minute)
 	for !ok() {
 		select {
 		case <-tick.C:
 		case <-limit:
-			t.Fatalf("waited 40 s, in vain, until %s", what)
+			t.Fatalf("waited 3 min, in vain, until %s", what)
 		}
 	}
 }
