@@ -4,6 +4,10 @@ SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help
 export CGO_ENABLED := 0
+# With one set of flags, the binary, the tests and the tools share compiled packages.
+export GOFLAGS := $(GOFLAGS) -trimpath
+# RAPID_SEED fixes the inputs of the property tests; 0 draws new ones.
+export RAPID_SEED ?= 1
 
 # Version control stamps the binary where it works; a source archive builds as well.
 vcs := $(shell git rev-parse HEAD >/dev/null 2>&1 && echo auto || echo false)
@@ -44,9 +48,30 @@ tools: ## install the S3 clients that the tests run (by apt, as root)
 	@.ci/tools
 
 .PHONY: test
-test: tools ## run all tests: units, crashes, fuzz corpora, real clients against a real node
-	go test -timeout 15m $(packages)
-	go test -timeout 15m -count=1 ./integration
+test: tools ## run all tests; for an ordinary user, list those that need root or a missing program
+	.ci/tool gotestsum --format pkgname -- -timeout 60m -count=1 -vet=off ./integration $(packages)
+
+.PHONY: race
+race: ## run the tests of all packages, then a cluster under faults, with the race detector
+	.ci/race all
+
+.PHONY: race-short
+race-short: ## the same for the data path only, as in CI
+	.ci/race short
+
+.PHONY: timings
+timings: tools ## check the limits on failover time, latency and memory; needs a quiet machine
+	go test -p 1 -timeout 3h -run '^$$' -bench '^BenchmarkTiming' -benchtime 1x \
+		$$(grep -rl --include='*_test.go' '^func BenchmarkTiming' . | xargs dirname | sort -u)
+
+.PHONY: compat
+compat: ## check the Go API, the interfaces and an upgrade against every release
+	.ci/apidiff
+	go test -timeout 30m -count=1 -v -run '^TestCompat' ./integration
+
+.PHONY: lint
+lint: ## run golangci-lint on the files added after the first release
+	.ci/lint
 
 .PHONY: check
 check: ## vet, gofmt, and the house rules
