@@ -202,9 +202,11 @@ func (r *run) audit(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, auditMax)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, r.Program, "audit")
-	cmd.Env = append(r.fleet.environment(), "AIS_ENDPOINT=http://"+running[0].listen(publicPort), "AIS_ACCESS_KEY="+r.fleet.access, "AIS_SECRET_KEY="+r.fleet.secret)
-	out, err := cmd.CombinedOutput()
+	out, err := auditAfterReclaim(ctx, func() ([]byte, error) {
+		cmd := exec.CommandContext(ctx, r.Program, "audit")
+		cmd.Env = append(r.fleet.environment(), "AIS_ENDPOINT=http://"+running[0].listen(publicPort), "AIS_ACCESS_KEY="+r.fleet.access, "AIS_SECRET_KEY="+r.fleet.secret)
+		return cmd.CombinedOutput()
+	})
 	if err != nil {
 		r.ledger.violation(&Violation{Kind: Audit, Message: fmt.Sprintf("ais audit: %v: %s", err, out[max(0, len(out)-4000):])})
 		return
