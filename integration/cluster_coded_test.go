@@ -2,6 +2,7 @@ package integration
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
@@ -35,6 +36,16 @@ func shardsOf(t testing.TB, n *node) (files []string) {
 		files = append(files, all...)
 	}
 	return files
+}
+
+// moveFiles moves the entries of a directory into another, which may exist, and removes the first.
+func moveFiles(from, to string) error {
+	entries, err := os.ReadDir(from)
+	err = errors.Join(err, os.MkdirAll(to, 0o700))
+	for _, e := range entries {
+		err = errors.Join(err, os.Rename(filepath.Join(from, e.Name()), filepath.Join(to, e.Name())))
+	}
+	return errors.Join(err, os.Remove(from))
 }
 
 // readValues reads all values from a node.
@@ -296,7 +307,8 @@ func damageCodedSets(t testing.TB, lease string) {
 		if refused.Load() == 0 {
 			t.Error("no object was refused")
 		}
-		restart(func(dir string) error { return os.Rename(dir+".aside", dir) })
+		restart(func(dir string) error { return moveFiles(dir+".aside", dir) }) // a repair may have created dir again
+		f.awaitSettled(hangMax)
 		all(t, f.nodes...)
 	})
 

@@ -66,6 +66,19 @@ func (l *load) more(t testing.TB, count int64) {
 	})
 }
 
+// restart restarts a node once the map is settled, as the manual requires. The stop and the return may each fail a
+// request once, so every worker finishes its request between the two.
+func (l *load) restart(t testing.TB, f *fleet, n *node) {
+	t.Helper()
+	f.awaitSettled(hangMax)
+	for _, change := range []func(){n.stop, n.start} {
+		for _, w := range l.workers {
+			(&load{workers: []*loader{w}, errs: l.errs}).more(t, 1)
+		}
+		change()
+	}
+}
+
 // startLoad has workers work on the cluster.
 func (f *fleet) startLoad(t testing.TB, bucket string, workers int) *load {
 	ctx, cancel := context.WithCancel(t.Context())
@@ -194,11 +207,11 @@ func restartRolling(t testing.TB) {
 	f := startFleet(t, 3)
 	f.awaitVoters(agreeMax, f.nodes[0], 3)
 	newRaw(f.nodes[0]).makeBucket(t, "rolling")
+	f.awaitSettled(hangMax)
 	l := f.startLoad(t, "rolling", 6)
 	for range rounds {
 		for _, n := range f.nodes {
-			n.stop()
-			n.start()
+			l.restart(t, f, n)
 			f.agree(agreeMax)
 			timed(t, "100-requests-s", func() { l.more(t, 100) }) // of a cluster in which it counts again
 		}
@@ -221,15 +234,15 @@ func upgradeToNext(t testing.TB) {
 	f := startFleet(t, 3)
 	f.awaitVoters(agreeMax, f.nodes[0], 3)
 	newRaw(f.nodes[0]).makeBucket(t, "upgrade")
+	f.awaitSettled(hangMax)
 	ws := startWriters(t, "upgrade", 2, f.nodes)
 	l := f.startLoad(t, "upgrade", 4)
 	if got := levelOf(t, f.nodes[0]); got != 2 {
 		t.Fatalf("level of the old version: got %d, want 2", got)
 	}
 	for i, n := range f.nodes {
-		n.stop()
 		n.bin = newer
-		n.start()
+		l.restart(t, f, n)
 		f.agree(agreeMax)
 		l.more(t, 100)
 		want := uint32(2)
