@@ -49,7 +49,7 @@ tools: ## install the S3 clients that the tests run (by apt, as root)
 
 .PHONY: test
 test: tools ## run all tests; for an ordinary user, list those that need root or a missing program
-	.ci/tool gotestsum --format pkgname -- -timeout 60m -count=1 -vet=off ./integration $(packages)
+	@.ci/tool gotestsum --format pkgname-and-test-fails -- -timeout 60m -count=1 -vet=off ./integration $(packages)
 
 .PHONY: race
 race: ## run the tests of all packages, then a cluster under faults, with the race detector

@@ -56,6 +56,9 @@ func TestPacketBombs(t *testing.T) {
 		}
 	}
 	eventually(t, settle, "both kinds counted", func() bool {
+		// The kernel drops most of a burst if the receiver is not scheduled, so keep sending.
+		_, _ = conn.Write(garbage[:100])
+		_, _ = conn.Write(append(label(), garbage[:100]...))
 		s := a.Stats()
 		return s.PacketsForeign > 50 && s.PacketsRefused > 10
 	})

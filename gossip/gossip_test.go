@@ -79,7 +79,7 @@ func TestLeaveIsToldFromLoss(t *testing.T) {
 
 func TestJoinsWhenSeedComesLate(t *testing.T) {
 	r := &rig{t: t}
-	a := r.start(1, nil)
+	a := r.start(1, func(c *Config) { c.Seeds = nil }) // otherwise a could find b first
 	var told []string
 	r.mu.Lock()
 	told, r.seeds = r.seeds, []string{"127.0.0.1:1", "no-port", "name.invalid:1"}

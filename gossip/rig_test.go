@@ -15,7 +15,10 @@ import (
 	"github.com/ais/ais"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+// A probe of memberlist may outlive Run by a second (see doc.go), which is longer than goleak waits.
+func TestMain(m *testing.M) {
+	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"))
+}
 
 const testCluster ais.ClusterID = 0xc1
 

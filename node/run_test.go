@@ -174,7 +174,8 @@ func TestANodeKeepsWhatItWasGiven(t *testing.T) {
 // No node leaves a goroutine behind, however it ends. fasthttp keeps one in the process for the Date
 // header.
 func TestMain(m *testing.M) {
-	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"))
+	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"),
+		goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode")) // may outlive gossip by a second
 }
 
 func TestManyNodesInOneProcess(t *testing.T) {
