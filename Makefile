@@ -5,7 +5,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 export CGO_ENABLED := 0
 # With one set of flags, the binary, the tests and the tools share compiled packages.
-export GOFLAGS := $(GOFLAGS) -trimpath
+export GOFLAGS := $(shell go env GOFLAGS) -trimpath
 # RAPID_SEED fixes the inputs of the property tests; 0 draws new ones.
 export RAPID_SEED ?= 1
 

@@ -435,9 +435,11 @@ func TestReadsDoNotUndoWritesBesideThem(t *testing.T) {
 				x := *s
 				x.c = s.client(i, 7)
 				x.c.lag = 0
+				reader := s.client(i, 8) // a client belongs to one goroutine
+				reader.lag = 0
 				wg.Go(func() {
 					called := s.history.now()
-					if v, err := x.c.read(s.b, "k0"); err == nil {
+					if v, err := reader.read(s.b, "k0"); err == nil {
 						s.history.add(i, act{key: "b1/k0", kind: "get"}, called, told{value: v})
 					}
 				})
