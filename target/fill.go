@@ -604,7 +604,7 @@ func (t *Target) fillSlot(ctx context.Context, m *cmap.Map, slot ais.Slot) (abov
 		whole := t.whole(s, class)
 		tn := s.tenure(class)
 		s.mu.Unlock()
-		f := slotFill{t: t, s: s, m: m, tn: tn, st: tn.st, class: class, mounts: t.locals(m, slot, class)}
+		f := slotFill{t: t, s: s, m: m, tn: tn, st: tn.standing(), class: class, mounts: t.locals(m, slot, class)}
 		var err error
 		switch {
 		case whole:

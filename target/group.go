@@ -109,7 +109,7 @@ func (t *Target) mayWrite(s *slotState, b *ais.Bucket) error {
 	}
 	copies := t.opt.Copies(b.ID)
 	tn := s.tenure(copies)
-	have := len(tn.st.Group()) - 1 + len(t.locals(s.m, s.slot, copies))
+	have := len(tn.standing().Group()) - 1 + len(t.locals(s.m, s.slot, copies))
 	if want := minCopies(b, copies); have < want && have < t.possible(s, copies) {
 		return ais.Errorf(ais.Unavailable, "slot %d has %d copies in reach, bucket %s wants %d for a write", s.slot, have, b.Name, want)
 	}
@@ -218,7 +218,7 @@ func (w *write) sameLives() bool {
 	}
 	same := true
 	lives := map[ais.NodeID]ais.Epoch{}
-	for _, id := range w.tn.st.Group() {
+	for _, id := range w.tn.standing().Group() {
 		if n, ok := w.s.m.Node(id); ok {
 			lives[id] = n.Epoch
 			if was, known := w.lives[id]; known && was != n.Epoch {
@@ -251,12 +251,12 @@ func (w *write) forget() {
 
 // members are those that must have the write, beside the lead store. s.mu is held.
 func (w *write) members() (all []member) {
-	for _, id := range w.tn.st.Group() {
+	for _, id := range w.tn.standing().Group() {
 		if id != w.t.opt.Self {
 			all = append(all, member{node: id})
 		}
 	}
-	if w.tn.st.Has(w.t.opt.Self) {
+	if w.tn.standing().Has(w.t.opt.Self) {
 		for _, mount := range w.t.locals(w.s.m, w.s.slot, w.tn.copies()) {
 			if mount.store.Load() != w.lead {
 				all = append(all, member{at: mount})
@@ -270,7 +270,7 @@ func (w *write) members() (all []member) {
 func (w *write) send() (all []member) {
 	w.s.mu.Lock()
 	all = w.members()
-	msg := replica.Write{Slot: w.s.slot, Copies: uint8(w.tn.copies()), Epoch: w.tn.st.Epoch(), Incarnation: w.t.clock.Epoch(),
+	msg := replica.Write{Slot: w.s.slot, Copies: uint8(w.tn.copies()), Epoch: w.tn.standing().Epoch(), Incarnation: w.t.clock.Epoch(),
 		Stable: w.t.stableAtHome(w.lead, w.s.slot, w.tn.copies()), Records: w.records}
 	w.s.mu.Unlock()
 	now := time.Now()
@@ -377,7 +377,7 @@ func (w *write) complete(all []member) bool {
 	if home != w.t.opt.Self || !w.s.ready || w.s.tenure(w.tn.copies()) != w.tn || w.s.m != w.m {
 		return false // there is a newer map: all is looked at again
 	}
-	w.tn.open = w.tn.open || w.t.mayTakeOver(w.tn.st)
+	w.tn.open = w.tn.open || w.t.mayTakeOver(w.tn.standing())
 	return w.tn.open
 }
 
@@ -461,7 +461,7 @@ func (w *write) handOn(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, handOnMost)
 	defer cancel()
 	w.s.mu.Lock()
-	group, epoch, copies := slices.Clone(w.tn.st.Group()), w.tn.st.Epoch(), w.tn.copies()
+	group, epoch, copies := slices.Clone(w.tn.standing().Group()), w.tn.standing().Epoch(), w.tn.copies()
 	next := w.t.nextHome(w.s, w.pending.Modified())
 	w.s.mu.Unlock()
 	lost := ais.Errorf(ais.Unavailable, "slot %d has a new home; whether the write stands is open", w.s.slot)
@@ -488,7 +488,7 @@ func (w *write) handOn(ctx context.Context) error {
 	w.s.mu.Lock()
 	w.t.refresh(w.s)
 	// Whoever may still answer by an older group has the write, too.
-	sure := w.s.tenure(copies) == w.tn && w.t.mayTakeOver(w.tn.st, group...)
+	sure := w.s.tenure(copies) == w.tn && w.t.mayTakeOver(w.tn.standing(), group...)
 	w.s.mu.Unlock()
 	if !sure {
 		return lost

@@ -332,7 +332,7 @@ func (t *Target) listable(h *homed, lacks *ais.SlotSet, copies int, replies []ra
 		s := t.slots.at(slot)
 		s.mu.Lock()
 		t.refresh(s)
-		st := s.tenure(copies).st
+		st := s.tenure(copies).standing()
 		s.mu.Unlock()
 		inquiry := replica.NewInquiry(st)
 		inquiry.Answer(t.opt.Self, t.ownWords(st, t.locals(st.Map, slot, st.Copies)))

@@ -61,7 +61,7 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 		return nil, nil
 	}
 	tn, since := o.s.tenure(o.copies), o.s.since
-	st := tn.st
+	st := tn.standing()
 	o.s.mu.Unlock()
 	if o.newest {
 		if own, err := t.newestHere(o, since); own || err != nil {
@@ -429,7 +429,7 @@ func (t *Target) dropName(ctx context.Context, from ais.NodeID, slot ais.Slot, m
 // name's latch, which the caller may have: else the new stamp could outdo a write that was acknowledged meanwhile.
 func (t *Target) writeAnew(ctx context.Context, s *slotState, tn *tenure, mounts []*mount, it *replica.Item, latched bool) error {
 	if !latched {
-		lead, err := t.leadOf(tn.st.Map, s.slot, tn.copies())
+		lead, err := t.leadOf(tn.standing().Map, s.slot, tn.copies())
 		if err != nil {
 			return err
 		}

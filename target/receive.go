@@ -88,14 +88,14 @@ func (t *Target) mayReceive(s *slotState, from ais.NodeID, w *replica.Write) err
 		t.opt.Behind(w.Epoch)
 		return ais.Errorf(ais.Unavailable, "this target does not know map %d yet", w.Epoch)
 	case w.Epoch < tn.first:
-		return ais.Errorf(ais.StaleMap, "a write of epoch %d to slot %d, which is in epoch %d", w.Epoch, s.slot, tn.st.Epoch())
+		return ais.Errorf(ais.StaleMap, "a write of epoch %d to slot %d, which is in epoch %d", w.Epoch, s.slot, tn.standing().Epoch())
 	case !ok || w.Incarnation < node.Epoch:
 		return ais.Errorf(ais.StaleMap, "a write of incarnation %d of node %s, which is gone", w.Incarnation, from)
-	case !tn.st.Has(t.opt.Self):
+	case !tn.standing().Has(t.opt.Self):
 		return ais.Errorf(ais.StaleMap, "slot %d is not held here", s.slot)
-	case !w.HandedOn && tn.st.Home() != from:
+	case !w.HandedOn && tn.standing().Home() != from:
 		return ais.Errorf(ais.StaleMap, "node %s is not the home of slot %d", from, s.slot)
-	case w.HandedOn && tn.st.Home() == t.opt.Self && (s.ready || t.mayTakeOver(replica.Stand(s.m, s.slot, t.copiesMost()))):
+	case w.HandedOn && tn.standing().Home() == t.opt.Self && (s.ready || t.mayTakeOver(replica.Stand(s.m, s.slot, t.copiesMost()))):
 		return ais.Errorf(ais.StaleMap, "slot %d is served here already", s.slot)
 	}
 	return nil
@@ -133,7 +133,7 @@ func (t *Target) Stable(from ais.NodeID, l *replica.Stable) {
 		s.mu.Lock()
 		t.refresh(s)
 		tn := s.tenure(int(x.Copies))
-		ok := tn.st.Home() == from && tn.st.Has(t.opt.Self) && x.Epoch >= tn.first && x.Epoch <= s.m.Version() && t.whole(s, int(x.Copies))
+		ok := tn.standing().Home() == from && tn.standing().Has(t.opt.Self) && x.Epoch >= tn.first && x.Epoch <= s.m.Version() && t.whole(s, int(x.Copies))
 		mounts := t.locals(s.m, x.Slot, int(x.Copies))
 		s.mu.Unlock()
 		if ok {
@@ -187,7 +187,7 @@ func (t *Target) word(slot ais.Slot, copies int) (replica.Word, []*mount) {
 	t.refresh(s)
 	tn := s.tenure(copies)
 	mounts := t.locals(s.m, slot, copies)
-	w := replica.Word{Map: s.m.Version(), Cut: s.m.Cut(), Groups: t.ownWords(tn.st, mounts)}
+	w := replica.Word{Map: s.m.Version(), Cut: s.m.Cut(), Groups: t.ownWords(tn.standing(), mounts)}
 	home, _ := s.home()
 	w.Home = home == t.opt.Self && s.ready
 	w.Whole = t.whole(s, copies) && t.index(s) < copies && allServe(mounts)

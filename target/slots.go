@@ -55,7 +55,9 @@ const lookedMax = 4096
 
 // tenure is the time in which the group of a slot stays the same, for one count of copies.
 type tenure struct {
-	st    *replica.Standing
+	// latest is replaced by each map that keeps the group. Operations read it without s.mu.
+	latest atomic.Pointer[replica.Standing]
+
 	first ais.MapVersion // the epoch with which it began, however the chain is cut later
 	ops   int            // under way
 	// open: nobody answers for the slot by an older group any more. Only then a write that the group has is
@@ -64,7 +66,15 @@ type tenure struct {
 	ended chan struct{} // of a retired one: closed when ops is 0
 }
 
-func (tn *tenure) copies() int { return tn.st.Copies }
+func newTenure(st *replica.Standing) *tenure {
+	tn := &tenure{first: st.Epoch()}
+	tn.latest.Store(st)
+	return tn
+}
+
+func (tn *tenure) standing() *replica.Standing { return tn.latest.Load() }
+
+func (tn *tenure) copies() int { return tn.standing().Copies }
 
 // receipt is a write of a home that is being applied.
 type receipt struct {
@@ -97,15 +107,15 @@ func (t *Target) refresh(s *slotState) {
 	}
 	for i, tn := range s.tenures {
 		st := replica.Stand(m, s.slot, tn.copies())
-		if tn.st.Same(st) {
-			tn.st = st
+		if tn.standing().Same(st) {
+			tn.latest.Store(st)
 			continue
 		}
 		if tn.ops > 0 {
 			tn.ended = make(chan struct{})
 			s.retired = append(s.retired, tn)
 		}
-		s.tenures[i] = &tenure{st: st, first: st.Epoch()}
+		s.tenures[i] = newTenure(st)
 	}
 }
 
@@ -132,8 +142,7 @@ func (s *slotState) tenure(copies int) *tenure {
 			return tn
 		}
 	}
-	st := replica.Stand(s.m, s.slot, copies)
-	tn := &tenure{st: st, first: st.Epoch()}
+	tn := newTenure(replica.Stand(s.m, s.slot, copies))
 	s.tenures = append(s.tenures, tn)
 	return tn
 }

@@ -196,14 +196,14 @@ func (t *Target) tellStables() {
 			continue
 		}
 		t.setStable(mounts, k.slot, uint8(k.copies), v)
-		for _, id := range tn.st.Group() {
+		for _, id := range tn.standing().Group() {
 			if id == t.opt.Self {
 				continue
 			}
 			if byNode[id] == nil {
 				byNode[id] = &replica.Stable{}
 			}
-			byNode[id].Slots = append(byNode[id].Slots, replica.SlotStamp{Slot: k.slot, Copies: uint8(k.copies), Epoch: tn.st.Epoch(), Stamp: v})
+			byNode[id].Slots = append(byNode[id].Slots, replica.SlotStamp{Slot: k.slot, Copies: uint8(k.copies), Epoch: tn.standing().Epoch(), Stamp: v})
 		}
 	}
 	for id, l := range byNode {

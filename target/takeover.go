@@ -464,7 +464,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 		}
 	}
 	for id := range c.states {
-		if !tn.st.Has(id) || !t.mayBeWhole(c, id) {
+		if !tn.standing().Has(id) || !t.mayBeWhole(c, id) {
 			continue
 		}
 		var after ais.Stamp
@@ -534,7 +534,7 @@ func (t *Target) spread(ctx context.Context, slot ais.Slot, tn *tenure, mounts [
 	if err != nil || len(records) == 0 {
 		return err // none: something newer is here, and on its way or there
 	}
-	msg := &replica.Write{Slot: slot, Copies: uint8(tn.copies()), Epoch: tn.st.Epoch(), Incarnation: t.clock.Epoch(), Records: records}
+	msg := &replica.Write{Slot: slot, Copies: uint8(tn.copies()), Epoch: tn.standing().Epoch(), Incarnation: t.clock.Epoch(), Records: records}
 	for _, m := range mounts {
 		st, err := m.serving()
 		if err != nil {
@@ -547,7 +547,7 @@ func (t *Target) spread(ctx context.Context, slot ais.Slot, tn *tenure, mounts [
 			return err
 		}
 	}
-	for _, id := range tn.st.Group() {
+	for _, id := range tn.standing().Group() {
 		if id == t.opt.Self {
 			continue
 		}

@@ -99,7 +99,7 @@ func (t *Target) inquiries(m *cmap.Map, slot ais.Slot, classes []int) (all []inq
 		mounts := t.locals(m, slot, class)
 		if home != t.opt.Self {
 			if !t.whole(s, class) {
-				all = append(all, inquired{slot, class, s.tenure(class).st, nil})
+				all = append(all, inquired{slot, class, s.tenure(class).standing(), nil})
 			}
 			continue
 		}
@@ -107,7 +107,7 @@ func (t *Target) inquiries(m *cmap.Map, slot ais.Slot, classes []int) (all []inq
 			return nil, false
 		}
 		if !t.whole(s, class) {
-			st := s.tenure(class).st
+			st := s.tenure(class).standing()
 			q := replica.NewInquiry(st)
 			q.Answer(t.opt.Self, t.ownWords(st, mounts))
 			all = append(all, inquired{slot, class, st, q})
