@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 	"strconv"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -66,9 +67,9 @@ type world struct {
 	rate    float64 // of changes at which a crash is tried
 	snaps   []*disk.Mem
 	failed  error
-	swap    bool // a new index is being made and put in the place of the old one
+	swap    atomic.Bool // a new index is being made and put in the place of the old one
 	renamed atomic.Bool
-	busy    bool // a crash is being judged: what it does is not crashed again
+	hooks   sync.Mutex // held by each hook: the store calls them from several goroutines
 	steps   int
 }
 
@@ -95,7 +96,9 @@ func (w *world) run(steps int) error {
 		switch {
 		case op.Kind.Changes() && isVolume(op.Name):
 			w.change(op)
-		case w.swap && w.swaps(op) && !w.busy:
+		case w.swap.Load() && w.swaps(op):
+			w.hooks.Lock()
+			defer w.hooks.Unlock()
 			w.crashAt(op.Kind.String()+" "+op.Name, -1)
 		}
 		return nil
@@ -132,9 +135,9 @@ func (w *world) restart() error {
 	}
 	rebuild := w.rng.IntN(4) == 0
 	w.renamed.Store(false)
-	w.swap = rebuild
+	w.swap.Store(rebuild)
 	err := w.open(rebuild)
-	w.swap = false
+	w.swap.Store(false)
 	if err != nil {
 		return err
 	}
@@ -165,7 +168,9 @@ const snapsMax = 8
 
 // sawBatch keeps the index as it is after this batch, sometimes.
 func (w *world) sawBatch(s *Store) {
-	if w.busy || w.pick.IntN(3) > 0 {
+	w.hooks.Lock()
+	defer w.hooks.Unlock()
+	if w.pick.IntN(3) > 0 {
 		return
 	}
 	if err := s.fuse.Check(s.db.Flush()); err != nil {
@@ -181,9 +186,8 @@ func (w *world) sawBatch(s *Store) {
 
 // sawFlush: no index older than this one can be left by a crash.
 func (w *world) sawFlush(*Store) {
-	if w.busy {
-		return
-	}
+	w.hooks.Lock()
+	defer w.hooks.Unlock()
 	w.snaps = []*disk.Mem{w.mem.Clone()}
 	if w.pick.IntN(4) == 0 {
 		w.crash("flush")
@@ -191,7 +195,9 @@ func (w *world) sawFlush(*Store) {
 }
 
 func (w *world) change(op disk.Op) {
-	if w.busy || w.failed != nil {
+	w.hooks.Lock()
+	defer w.hooks.Unlock()
+	if w.failed != nil {
 		return
 	}
 	rate := w.rate
@@ -213,8 +219,6 @@ func (w *world) crashAt(where string, from int) {
 	if w.failed != nil {
 		return
 	}
-	w.busy = true
-	defer func() { w.busy = false }()
 	w.points++
 	mode := []disk.CrashMode{disk.LoseAll, disk.KeepAll, disk.Random, disk.Random}[w.pick.IntN(4)]
 	left := w.mem.Clone().Crash(rand.New(rand.NewPCG(w.pick.Uint64(), 3)), mode)
@@ -285,7 +289,7 @@ func (w *world) branch(mem *disk.Mem, m *model) *world {
 // judge opens the store on what a crash left and holds it to the model.
 func (w *world) judge(left *disk.Mem) error {
 	c := w.branch(left, w.m.clone())
-	c.halfIndex = w.swap
+	c.halfIndex = w.swap.Load()
 	if err := c.open(false); err != nil {
 		return err
 	}
