@@ -32,7 +32,7 @@ BENCH ?=
 
 .PHONY: help
 help: ## list the targets
-	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sort | while IFS= read -r line; do \
+	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | LC_ALL=C sort -t: -k1,1 | while IFS= read -r line; do \
 		printf '  %-14s %s\n' "$${line%%:*}" "$${line##*## }"; done
 
 .PHONY: build
@@ -44,7 +44,7 @@ dev: build ## run ais on this machine and show how to use it; Ctrl-C stops it
 	$(binary) dev
 
 .PHONY: tools
-tools: ## install the S3 clients that the tests run (by apt, as root)
+tools: ## install the S3 clients and other programs that the tests run (by apt, as root)
 	@.ci/tools
 
 .PHONY: test
@@ -52,11 +52,11 @@ test: tools ## run all tests; for an ordinary user, list those that need root or
 	@.ci/tool gotestsum --format pkgname-and-test-fails -- -timeout 60m -count=1 -vet=off ./integration $(packages)
 
 .PHONY: race
-race: ## run the tests of all packages, then a cluster under faults, with the race detector
+race: ## run the unit tests, then a cluster under faults, with the race detector
 	.ci/race all
 
 .PHONY: race-short
-race-short: ## the same for the data path only, as in CI
+race-short: ## run the unit tests of the data path with the race detector, as CI does
 	.ci/race short
 
 .PHONY: timings
