@@ -32,12 +32,13 @@ func forceOnline(t testing.TB) {
 	f, survivor := lostMajority(t)
 	began := time.Now()
 	// It is refused while the survivor still takes a dead node for the primary.
-	timed(t, "accepted-s", func() {
-		eventually(t, hangMax, "force-new is taken", func() error {
-			_, err := runAIS(t.Context(), survivor, nil, "cluster", "force-new", "--yes")
-			return err
-		})
+	var accepted time.Duration // until the successful command starts; it returns only after the restart
+	eventually(t, hangMax, "force-new is taken", func() error {
+		accepted = time.Since(began)
+		_, err := runAIS(t.Context(), survivor, nil, "cluster", "force-new", "--yes")
+		return err
 	})
+	record(t, "accepted-s", accepted.Seconds())
 	f.aloneAgain(t, survivor, began)
 	f.nodes[1].forgetData() // one comes back empty, the other as it was
 	delete(f.ids, f.nodes[1])

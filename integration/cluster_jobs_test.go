@@ -57,6 +57,7 @@ func completed(x *api.Xaction) bool { return x.State == "completed" }
 func (f *fleet) fillBucket(bucket string, count int) {
 	f.t.Helper()
 	newRaw(f.nodes[0]).makeBucket(f.t, bucket)
+	f.awaitSettled(hangMax) // a PUT may get 503 while slots change their home
 	serving := slices.DeleteFunc(f.up(), func(n *node) bool { return slices.Contains(n.args, "worker") })
 	var all sync.WaitGroup
 	for w := range 16 {
