@@ -216,6 +216,8 @@ type PutRequest struct {
 	Seal      func() (Attributes, error)
 	Condition Condition
 	Origin    Origin
+	// Forwarded is set by the store if another target committed the write, under its own lease.
+	Forwarded bool
 }
 
 // Origin is how the bytes of an object came, for those who are told of it.
@@ -324,6 +326,8 @@ type PartRequest struct {
 	Begin func(WriteID)
 	Body  io.Reader
 	Seal  func() (ETag, Checksum, error)
+	// Forwarded is set by the store if another target committed the write, under its own lease.
+	Forwarded bool
 }
 
 // CompletedPart is one line of a completion: what the client believes the part to be.

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"net/http"
@@ -24,7 +25,7 @@ func (h *Handler) show(b *ais.Bucket) Bucket {
 	}
 	return Bucket{ID: strconv.FormatUint(uint64(b.ID), 10), Name: b.Name, Created: time.UnixMilli(b.CreatedUnix).UTC(),
 		Owner: b.Owner, Policy: policy, Versioning: versioningNames[b.Versioning], MinCopies: b.MinCopies,
-		ObjectLock: b.Properties[ais.PropertyObjectLock], Region: b.Region}
+		ObjectLock: b.Properties[ais.PropertyObjectLock], Region: b.Region, Converting: h.config.State.View().Converting(b)}
 }
 
 // versioningNames are the states of versioning.
@@ -43,7 +44,7 @@ func (h *Handler) listBuckets(w http.ResponseWriter, r *http.Request) error {
 	if err := h.allow(r, "s3:ListAllMyBuckets", nil); err != nil {
 		return err
 	}
-	u := askedOf(r).identity.User
+	u, tolerances := askedOf(r).identity.User, h.recentTolerances(r.Context())
 	for _, b := range h.config.Buckets.Buckets() {
 		if b.Name <= after || !u.Root && b.Owner != u.ID && !u.Lists(b.Name) {
 			continue
@@ -54,7 +55,9 @@ func (h *Handler) listBuckets(w http.ResponseWriter, r *http.Request) error {
 			}
 			break
 		}
-		page.Buckets = append(page.Buckets, h.show(b))
+		shown := h.show(b)
+		shown.Tolerance = showTolerance(tolerances, b.ID)
+		page.Buckets = append(page.Buckets, shown)
 	}
 	return answer(w, http.StatusOK, page)
 }
@@ -81,6 +84,7 @@ func (h *Handler) createBucket(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	warn(w, policyLimits(h.config.State.View(), b)...)
 	w.Header().Set("Location", bucketPath(b.Name))
 	return answer(w, http.StatusCreated, h.show(b))
 }
@@ -105,7 +109,9 @@ func (h *Handler) getBucket(w http.ResponseWriter, r *http.Request) error {
 	if err := h.allow(r, "s3:ListBucket", b); err != nil {
 		return err
 	}
-	return answer(w, http.StatusOK, h.show(b))
+	shown := h.show(b)
+	shown.Tolerance = showTolerance(h.recentTolerances(r.Context()), b.ID)
+	return answer(w, http.StatusOK, shown)
 }
 
 // changeTries is how often a change is begun again that another one has overtaken.
@@ -124,7 +130,7 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err := h.allow(r, "ais:ChangeBucket", old); err != nil {
 			return err
 		}
-		b := *old
+		b, view := *old, h.config.State.View()
 		if in.Name != nil {
 			if err := ais.CheckBucketName(*in.Name); err != nil {
 				return err
@@ -132,7 +138,7 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 			b.Name = *in.Name
 		}
 		if in.Policy != nil {
-			b.Policy = *in.Policy
+			b.Policy = view.FullPolicy(cmp.Or(*in.Policy, view.Config().Get(control.BucketPolicy).String()))
 		}
 		if in.MinCopies != nil {
 			b.MinCopies = *in.MinCopies
@@ -143,8 +149,13 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err := in.versions(&b); err != nil {
 			return err
 		}
+		warnings, err := policyCost(view, old, &b, in.Force)
+		if err != nil {
+			return err
+		}
 		changed, err := h.config.Buckets.UpdateBucket(r.Context(), b)
 		if err == nil {
+			warn(w, warnings...)
 			return answer(w, http.StatusOK, h.show(changed))
 		}
 		if !ais.IsKind(err, ais.Precondition) || try == changeTries {

@@ -27,6 +27,7 @@ type Client struct {
 	http     *http.Client
 	signer   *auth.Signer
 	now      func() time.Time
+	warnings io.Writer
 }
 
 // ClientOptions is what a Client needs.
@@ -37,6 +38,7 @@ type ClientOptions struct {
 	Region    string            // "us-east-1" if empty
 	Trust     *x509.CertPool    // by whose certificates an https endpoint is believed; nil: the system's
 	Transport http.RoundTripper // nil: one of its own, without compression and without a proxy
+	Warnings  io.Writer         // gets a line for each HeaderWarning of a response; nil discards them
 }
 
 // NewClient makes a client; it connects to nothing yet.
@@ -63,7 +65,7 @@ func NewClient(o ClientOptions) (*Client, error) {
 	if o.Region == "" {
 		o.Region = "us-east-1"
 	}
-	return &Client{
+	return &Client{warnings: o.Warnings,
 		endpoint: u,
 		http: &http.Client{Transport: o.Transport,
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}, // see follow
@@ -204,6 +206,11 @@ func (c *Client) request(ctx context.Context, k *call) (*http.Request, *sentBody
 func (c *Client) exchange(r *http.Request, k *call, sent *sentBody) (*http.Response, error) {
 	resp, err := c.http.Do(r)
 	if err == nil {
+		for _, text := range resp.Header.Values(HeaderWarning) {
+			if c.warnings != nil {
+				_, _ = fmt.Fprintln(c.warnings, "warning:", text) // the request has been carried out either way
+			}
+		}
 		return resp, nil
 	}
 	if r.Context().Err() != nil {

@@ -33,8 +33,13 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	view := h.config.State.View()
-	s := h.survey(r.Context(), view.Map())
-	return answer(w, http.StatusOK, s.cluster(view))
+	var out *Cluster
+	var asking sync.WaitGroup
+	asking.Go(func() { out = h.survey(r.Context(), view.Map()).cluster(view) })
+	tolerances := h.tolerances(r.Context(), 0)
+	asking.Wait()
+	out.addTolerances(view, tolerances, askedOf(r).identity.Root)
+	return answer(w, http.StatusOK, out)
 }
 
 // survey is what the nodes have said.
@@ -95,7 +100,7 @@ func (s *survey) cluster(view *control.View) *Cluster {
 		shown := s.show(n)
 		shown.Runner = s.showRunner(view, n.ID)
 		for _, p := range shown.Mountpaths {
-			healthy = healthy && p.State != StateLost && p.Missed == 0 && p.Failed == 0
+			healthy = healthy && p.State != StateLost && p.Missed == 0 && p.Failed == 0 && !p.Full
 		}
 		out.Nodes = append(out.Nodes, shown)
 	}
@@ -181,7 +186,7 @@ func (s *survey) notes(view *control.View) []string {
 	if m.Settled() == 0 {
 		note("nothing is settled yet in generation %d, which an operator began", m.Generation())
 	}
-	return append(append(notes, s.settling(view)...), s.copies(view)...)
+	return append(notes, slices.Concat(s.settling(view), s.copies(view), s.soleVoter(m))...)
 }
 
 func plural(n int, word string) string {

@@ -23,6 +23,7 @@ type Config struct {
 	State       State
 	Peers       Peers
 	Jobs        Jobs
+	Redundancy  Redundancy // optional; without it no tolerance is reported
 	Operator    Operator
 	Joiner      Joiner
 	Verifier    Verifier
@@ -100,7 +101,7 @@ func (h *Handler) route(ctx *fasthttp.RequestCtx, path, query []byte) error {
 		Host:          ctx.Request.Header.Host(),
 		ContentLength: front.RequestBody(ctx).Size(),
 		Headers:       &ctx.Request.Header,
-		Now:           ctx.Time(),
+		Now:           front.Began(ctx),
 	})
 	if err != nil {
 		return err

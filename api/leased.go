@@ -64,6 +64,9 @@ func (h *Handler) startLeased(w http.ResponseWriter, r *http.Request, in *Xactio
 	if err != nil {
 		return err
 	}
+	if b, ok := h.config.State.View().Bucket(in.Bucket); ok && in.Kind == xact.EC {
+		warn(w, policyLimits(h.config.State.View(), b)...)
+	}
 	return answer(w, status, out)
 }
 

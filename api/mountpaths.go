@@ -66,6 +66,9 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 	if err != nil {
 		return err
 	}
+	if verb == DetachMountpath || verb == DisableMountpath {
+		warn(w, diskCost(h.config.State.View(), id, all)...)
+	}
 	return answer(w, http.StatusOK, Mountpaths{Mountpaths: append([]Mountpath{}, all...)})
 }
 
@@ -74,6 +77,9 @@ func (m *Mountpath) note() string {
 	var says []string
 	if m.State == StateLost && m.Error != "" {
 		says = append(says, m.Error)
+	}
+	if m.Full {
+		says = append(says, "it is full, and writes are refused for lack of space")
 	}
 	if m.Missed > 0 {
 		says = append(says, fmt.Sprintf("of %s it held what no other disk of the node has whole yet", plural(int(m.Missed), "slot")))

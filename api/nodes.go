@@ -86,6 +86,7 @@ func (h *Handler) maintainNode(w http.ResponseWriter, r *http.Request) error {
 		if err := checkSpared(m, n); err != nil {
 			return err
 		}
+		warn(w, h.absenceCost(r, n)...)
 		return h.setState(r, n, cmap.Maintenance)
 	})
 }
@@ -109,6 +110,11 @@ func (h *Handler) decommissionNode(w http.ResponseWriter, r *http.Request) error
 				return err
 			}
 		}
+		warnings, err := h.decommissionCost(r, n, force)
+		if err != nil {
+			return err
+		}
+		warn(w, warnings...)
 		return h.setState(r, n, cmap.Decommission)
 	})
 }
@@ -172,9 +178,15 @@ func (h *Handler) forgetNode(w http.ResponseWriter, r *http.Request) error {
 	}
 	return h.changeNodeAsked(w, r, func(_ *cmap.Map, n *cmap.Node) error {
 		if mountpath := query.Get("mountpath"); mountpath != "" { // a disk of it alone
+			warn(w, h.forgetCost(r, 0)...)
 			_, err := h.config.Operator.ChangeMountpath(r.Context(), n.ID, ForgetMountpath, MountpathChange{Path: mountpath, Force: force})
 			return err
 		}
+		losses := h.forgetCost(r, n.ID)
+		if err := h.checkUnneeded(r, n, losses); err != nil {
+			return err
+		}
+		warn(w, losses...)
 		switch {
 		case n.ID == h.config.State.View().Primary().Node:
 			return ais.Errorf(ais.Precondition, "node %s is the primary: make another one the primary first", n.ID)
@@ -182,6 +194,9 @@ func (h *Handler) forgetNode(w http.ResponseWriter, r *http.Request) error {
 			return h.propose(r, control.NodeForget{ID: n.ID})
 		case n.State != cmap.Out && n.State != cmap.Decommission:
 			return ais.Errorf(ais.Precondition, "node %s is %s: decommission it first, and wait until what it holds has moved", n.ID, n.State)
+		}
+		if n.IsTarget() && len(losses) > 0 {
+			return ais.Errorf(ais.Precondition, "node %s may hold objects that no other node has (--force gives them up)", n.ID)
 		}
 		err := h.propose(r, control.NodeRemove{ID: n.ID})
 		if n.IsTarget() && ais.IsKind(err, ais.Precondition) {

@@ -1104,6 +1104,8 @@ components:
         object_lock: {type: string, description: "`enabled`, or the retention that new versions get; absent where versions cannot be locked.", example: "governance 30 days"}
         min_copies: {type: integer, description: Copies that must be alive for writes; 0 is what the policy implies.}
         region: {type: string}
+        converting: {type: boolean, description: Stored objects do not follow a changed policy yet.}
+        tolerance: {$ref: "#/components/schemas/Tolerance"}
     BucketCreate:
       type: object
       additionalProperties: false
@@ -1112,6 +1114,29 @@ components:
         name: {type: string, description: 3 to 63 characters of a-z 0-9 - and .}
         policy: {type: string, description: "`copies=N`, `ec=K+M`, or `ec=K+M,copies=N` where new objects have other than M+1 copies; empty is the cluster's default."}
         min_copies: {type: integer, minimum: 0, maximum: 16}
+    Tolerance:
+      description: >-
+        How many nodes, or else how many disks, may fail now without making any of a bucket unreadable. An operation
+        that lowers it states the cost in Ais-Warning response headers.
+      type: object
+      additionalProperties: false
+      required: [nodes, disks, promised_nodes, promised_disks]
+      properties:
+        nodes: {type: integer}
+        disks: {type: integer}
+        promised_nodes: {type: integer}
+        promised_disks: {type: integer}
+        unreadable_slots: {type: integer}
+        unreadable_sets: {type: integer}
+        unreadable_objects: {type: integer}
+    BucketTolerance:
+      type: object
+      additionalProperties: false
+      required: [bucket, policy, tolerance]
+      properties:
+        bucket: {type: string}
+        policy: {type: string}
+        tolerance: {$ref: "#/components/schemas/Tolerance"}
     BucketChange:
       type: object
       additionalProperties: false
@@ -1121,6 +1146,7 @@ components:
         min_copies: {type: integer, minimum: 0, maximum: 16}
         versioning: {type: string, enum: [enabled, suspended]}
         object_lock: {type: string, description: "`enabled`, or a mode and a time: `governance 30 days`, `compliance 2 years`. Needs versioning, and stays for good."}
+        force: {type: boolean, description: Allows a policy without redundancy.}
     BucketPage:
       type: object
       additionalProperties: false
@@ -1183,6 +1209,7 @@ components:
             estimated_end: {type: string, format: date-time}
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
         notes: {type: array, items: {type: string}, description: What the operator should know.}
+        buckets: {type: array, items: {$ref: "#/components/schemas/BucketTolerance"}, description: Shown to root keys only.}
     MapSummary:
       type: object
       additionalProperties: false
@@ -1366,6 +1393,7 @@ components:
         xactions: {type: array, items: {$ref: "#/components/schemas/Xaction"}}
         map: {$ref: "#/components/schemas/MapSummary"}
         candidates: {type: array, items: {$ref: "#/components/schemas/Candidate"}, description: "If asked for; the most urgent first."}
+        caught_up: {type: boolean, description: "With kind=rebalance: a target is away, and the others have nothing left to move."}
     Candidate:
       type: object
       description: Work that was found, and that no job does yet.
@@ -1486,7 +1514,7 @@ components:
             required: [severity, rule, text]
             properties:
               severity: {type: string, enum: [wrong, open, remark], description: "A rule is broken; it is not proven; nothing is wrong."}
-              rule: {type: string, enum: [settled, asked, copies, digest, placement, reclaim, disks, records]}
+              rule: {type: string, enum: [settled, asked, copies, digest, placement, reclaim, disks, records, tolerance]}
               node: {type: string}
               text: {type: string}
         began: {type: string, format: date-time}
@@ -1499,6 +1527,7 @@ components:
         volumes: {type: integer, format: int64}
         records: {type: integer, format: int64, description: Read and verified.}
         bytes: {type: integer, format: int64, description: Of these records.}
+        buckets: {type: array, items: {$ref: "#/components/schemas/BucketTolerance"}, description: Shown to root keys only.}
     Mountpath:
       type: object
       additionalProperties: false
@@ -1521,6 +1550,7 @@ components:
         failed: {type: integer, format: int64, description: "Of these, slots that could not be moved; they are tried again."}
         missed: {type: integer, format: int64, description: Slots of which a lost disk held what no other disk of the node has whole.}
         inspection: {$ref: "#/components/schemas/Inspection"}
+        full: {type: boolean, description: Writes are refused for lack of space.}
     Inspection:
       type: object
       description: How far what lies on a mountpath was read and verified. Absent where the mountpath does not serve.

@@ -36,6 +36,17 @@ type NodeReport struct {
 	Rebalance *RebalanceStatus `json:"rebalance,omitempty"`
 	Resilver  *ResilverStatus  `json:"resilver,omitempty"` // the newest run; nil if there was none in this life
 	Shards    *Shards          `json:"shards,omitempty"`
+	// CaughtUp is the map version under which the target has nothing to backfill, or 0. Older releases omit it.
+	CaughtUp *ais.MapVersion `json:"caught_up,omitempty"`
+	Writing  bool            `json:"writing,omitempty"` // uploads are in progress there
+}
+
+// CaughtUpWith reports whether a target has nothing to backfill under a map version.
+func (r *NodeReport) CaughtUpWith(v ais.MapVersion) bool {
+	if r.CaughtUp != nil {
+		return *r.CaughtUp == v
+	}
+	return r.Map == v && (r.Whole == v || r.Rebalance != nil && !r.Rebalance.End.IsZero() && !r.Rebalance.Aborted)
 }
 
 // PrimaryReport is what the primary says of its term and of the other nodes. It travels as JSON.

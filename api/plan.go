@@ -104,8 +104,11 @@ func (h *Handler) audit(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	view, tolerances := h.config.State.View(), h.tolerances(r.Context(), 0)
+	auditTolerances(view, tolerances, v)
 	p := &v.Proof
-	out := Audit{Map: summary(m), Proven: !audit.Failed(v.Findings), Deep: deep, Findings: []AuditFinding{}, Began: askedOf(r).at.UTC(), Ended: time.Now().UTC(),
+	out := Audit{Buckets: toleranceRows(view, tolerances),
+		Map: summary(m), Proven: !audit.Failed(v.Findings), Deep: deep, Findings: []AuditFinding{}, Began: askedOf(r).at.UTC(), Ended: time.Now().UTC(),
 		Targets: int64(p.Targets), Slots: int64(p.Slots), Copies: p.Copies, Entries: p.Entries, Compared: int64(p.Compared),
 		Volumes: int64(p.Volumes), Records: p.Records, Bytes: p.Bytes}
 	for _, f := range v.Findings {

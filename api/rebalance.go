@@ -96,6 +96,9 @@ func (s *survey) copies(view *control.View) (notes []string) {
 	case asked && mountpaths < wanted:
 		notes = append(notes, fmt.Sprintf("%s in all, so an object has %s, whatever the policy%s (%s) says",
 			plural(mountpaths, "mountpath"), plural(mountpaths, "copy"), who, policy))
+	case alive < len(m.Members()):
+		notes = append(notes, fmt.Sprintf("%s alive, so only new objects get further copies on other disks of a node, whatever the policy%s (%s) says",
+			isAre(alive, "target"), who, policy))
 	default:
 		notes = append(notes, fmt.Sprintf("%s alive, so copies of an object lie on several disks of one node, whatever the policy%s (%s) says",
 			isAre(alive, "target"), who, policy))

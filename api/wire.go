@@ -16,6 +16,9 @@ type Bucket struct {
 	MinCopies  int       `json:"min_copies"`            // 0: what the policy implies
 	ObjectLock string    `json:"object_lock,omitempty"` // "enabled", "governance 30 days"; "": versions cannot be locked
 	Region     string    `json:"region,omitempty"`
+	// Converting is set until stored objects follow a changed policy. Tolerance is set when buckets are read or listed.
+	Converting bool       `json:"converting,omitempty"`
+	Tolerance  *Tolerance `json:"tolerance,omitempty"`
 }
 
 // BucketCreate asks for a new bucket.
@@ -32,6 +35,7 @@ type BucketChange struct {
 	MinCopies  *int    `json:"min_copies,omitempty"`
 	Versioning *string `json:"versioning,omitempty"`  // "enabled" or "suspended"
 	ObjectLock *string `json:"object_lock,omitempty"` // as Bucket has it; it stays for good
+	Force      bool    `json:"force,omitempty"`       // allows a policy without redundancy
 }
 
 // BucketPage is buckets in name order. Next is set where there are more: ask again with after=Next.
@@ -67,7 +71,7 @@ type ObjectPage struct {
 // Cluster is the state of the cluster as the node that answers sees it.
 type Cluster struct {
 	ID      string     `json:"id"`
-	State   string     `json:"state"`   // "ok"; "degraded" where a node or part of one is out of service
+	State   string     `json:"state"`   // "ok"; "degraded" where a node or part of one is out of service or full, or a bucket is below its promise
 	Version string     `json:"version"` // of the program of the node that answers
 	Primary string     `json:"primary"` // node id; "" where none answers
 	Term    Term       `json:"term"`
@@ -76,6 +80,7 @@ type Cluster struct {
 	Rebalance *RebalanceSummary `json:"rebalance,omitempty"`
 	Nodes     []Node            `json:"nodes"`
 	Notes     []string          `json:"notes"` // what the operator should know
+	Buckets   []BucketTolerance `json:"buckets,omitempty"`
 }
 
 // Term is the time of one primary.
@@ -161,6 +166,7 @@ type Mountpath struct {
 	// Used is what volumes and index of the mountpath take.
 	Used     int64 `json:"used"`
 	Reserved int64 `json:"reserved,omitempty"` // what writes of clients leave free
+	Full     bool  `json:"full,omitempty"`     // writes are refused for lack of space
 	// Leaving is how many slots lie there and are to lie elsewhere. Of these, Waiting lack something that other nodes may
 	// have, and move later; Failed could not be moved.
 	Leaving int64 `json:"leaving,omitempty"`
@@ -251,6 +257,8 @@ type Xaction struct {
 type Xactions struct {
 	Xactions []Xaction  `json:"xactions"`
 	Map      MapSummary `json:"map"` // the newest that the node which answers knows
+	// CaughtUp is set in a list of rebalances if a target is away and the others have nothing left to move.
+	CaughtUp bool `json:"caught_up,omitempty"`
 	// Candidates, if they were asked for, is the work that was found and waits for a runner, the most urgent first.
 	Candidates []Candidate `json:"candidates,omitempty"`
 }

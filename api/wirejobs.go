@@ -117,6 +117,8 @@ type BucketLoss struct {
 
 // Audit is what an audit has found.
 type Audit struct {
+	Buckets []BucketTolerance `json:"buckets,omitempty"`
+
 	Map      MapSummary     `json:"map"` // the one under which everybody was asked
 	Proven   bool           `json:"proven"`
 	Deep     bool           `json:"deep"` // every record was read and verified

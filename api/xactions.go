@@ -54,6 +54,7 @@ func (h *Handler) getXactions(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	out := Xactions{Xactions: []Xaction{}, Map: summary(view.Map())}
+	out.CaughtUp = query.Get("kind") == xact.Rebalance && h.config.Redundancy != nil && h.config.Redundancy.CaughtUp(r.Context(), view.Map())
 	for _, x := range h.showXactions(r.Context(), view, wanted, now) {
 		if node == "" || concerns(&x, node) {
 			out.Xactions = append(out.Xactions, x)

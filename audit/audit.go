@@ -70,6 +70,7 @@ const (
 	RuleReclaim   = "reclaim"   // nothing that was given up is still there
 	RuleDisks     = "disks"     // every mountpath serves, every volume can be read
 	RuleRecords   = "records"   // every record is what was written
+	RuleTolerance = "tolerance" // every bucket survives the failures that its policy promises
 )
 
 // Finding is one thing that an audit found.

@@ -31,6 +31,7 @@ every mountpath serves. It fails, with a line for each thing that is wrong or co
 				err = printJSON(s.Stdout, a)
 			} else {
 				printAudit(s, g, a)
+				err = printTolerances(s, a.Buckets)
 			}
 			if err != nil || a.Proven {
 				return err

@@ -78,19 +78,22 @@ func listBuckets(ctx context.Context, s Surroundings, g *globals, r *remote) err
 	if g.json {
 		return printJSON(s.Stdout, append([]api.Bucket{}, buckets...)) // [] where there is none, not null
 	}
-	t := table{headers: []string{"NAME", "POLICY", "CREATED"}}
+	t := table{headers: []string{"NAME", "POLICY", "CREATED", "NODE TOLERANCE", "DISK TOLERANCE"}}
 	for _, b := range buckets {
-		t.add(b.Name, b.Policy, moment(b.Created))
+		nodes, disks := toleranceCells(b.Tolerance)
+		t.add(b.Name, b.Policy, moment(b.Created), nodes, disks)
 	}
 	return t.print(s.Stdout, !g.noHeaders)
 }
 
 func newBucketProps(s Surroundings, g *globals) *cobra.Command {
+	var force bool
 	c := &cobra.Command{
 		Use:   "props BUCKET [KEY=VALUE…]",
 		Short: "Show or change the properties of a bucket",
 		Long: "Show the properties of a bucket, or change name, policy (empty: the cluster's default), min_copies,\n" +
-			"versioning (enabled or suspended) and object_lock (enabled, or what new versions get: 'governance 30 days'; it stays for good).",
+			"versioning (enabled or suspended) and object_lock (enabled, or what new versions get: 'governance 30 days'; it stays for good).\n" +
+			"A new policy is applied to stored objects by a convert job: see 'ais show job convert'.",
 		Example: "  ais bucket props photos\n  ais bucket props photos policy=copies=3\n  ais bucket props photos versioning=enabled\n  ais bucket props photos name=pictures",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -108,6 +111,7 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
 			} else {
 				var change api.BucketChange
 				if change, err = parseBucketChange(args[1:]); err == nil {
+					change.Force = force
 					b, err = r.ChangeBucket(c.Context(), name, change)
 				}
 			}
@@ -120,6 +124,7 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
 			return printBucket(s, g, b)
 		},
 	}
+	c.Flags().BoolVar(&force, "force", false, "allow a policy without redundancy (copies=1)")
 	c.ValidArgsFunction = completeArgs(g, completeBucket)
 	return c
 }
@@ -160,6 +165,9 @@ func printBucket(s Surroundings, g *globals, b *api.Bucket) error {
 	t.add("versioning", b.Versioning)
 	t.add("object_lock", orDash(b.ObjectLock))
 	t.add("region", orDash(b.Region))
+	if b.Converting {
+		t.add("converting", "yes; see 'ais show job convert'")
+	}
 	return t.print(s.Stdout, !g.noHeaders)
 }
 

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -20,10 +21,13 @@ type canned struct {
 	t       *testing.T
 	replies map[string]any
 	asked   []string
+	mu      sync.Mutex // a command may send requests concurrently
 }
 
 func (c *canned) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	key := r.Method + " " + r.URL.RequestURI()
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	c.asked = append(c.asked, key)
 	reply, ok := c.replies[key]
 	if err, failed := reply.(error); failed || !ok {

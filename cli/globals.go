@@ -12,6 +12,7 @@ type globals struct {
 	json      bool
 	noHeaders bool
 	units     units
+	warnings  io.Writer
 
 	endpoint             string
 	caCert               string // file; "": the system's authorities
@@ -22,7 +23,7 @@ type globals struct {
 const defaultEndpoint = "http://127.0.0.1:8080"
 
 func newGlobals(s Surroundings, f *pflag.FlagSet) *globals {
-	g := &globals{units: unitsIEC, accessKey: s.Getenv("AIS_ACCESS_KEY"), secretKey: s.Getenv("AIS_SECRET_KEY")}
+	g := &globals{units: unitsIEC, warnings: s.Stderr, accessKey: s.Getenv("AIS_ACCESS_KEY"), secretKey: s.Getenv("AIS_SECRET_KEY")}
 	endpoint := s.Getenv("AIS_ENDPOINT")
 	if endpoint == "" {
 		endpoint = defaultEndpoint

@@ -23,7 +23,7 @@ func (g *globals) connect() (*remote, error) {
 	if err != nil {
 		return nil, usageError{err}
 	}
-	c, err := api.NewClient(api.ClientOptions{Endpoint: g.endpoint, AccessKey: g.accessKey, Secret: g.secretKey, Trust: trust})
+	c, err := api.NewClient(api.ClientOptions{Endpoint: g.endpoint, AccessKey: g.accessKey, Secret: g.secretKey, Trust: trust, Warnings: g.warnings})
 	if err != nil {
 		return nil, usageError{err}
 	}

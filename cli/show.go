@@ -68,7 +68,10 @@ func printCluster(s Surroundings, g *globals, cluster *api.Cluster) error {
 	if err := t.print(s.Stdout, !g.noHeaders); err != nil || g.noHeaders {
 		return err // scripts read one table
 	}
-	return printRunners(s, g, cluster.Nodes)
+	if err := printRunners(s, g, cluster.Nodes); err != nil {
+		return err
+	}
+	return printTolerances(s, cluster.Buckets)
 }
 
 // printRunners says who does jobs, and how.

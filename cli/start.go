@@ -87,6 +87,9 @@ func usageOf(k *xact.Kind) string {
 	if k.Scope == xact.OfTarget {
 		return k.Name + " [NODE [PATH]]"
 	}
+	if k.Scope == xact.OfBucket && len(k.Parameters) == 0 {
+		return k.Name + " BUCKET"
+	}
 	for _, p := range k.Parameters {
 		switch {
 		case p.Name == xact.ParameterPrefix && p.Required:

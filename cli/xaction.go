@@ -172,7 +172,7 @@ func waitRebalance(ctx context.Context, s Surroundings, g *globals, r *remote) (
 			switch m := all.Map; {
 			case m.Settled == m.Version:
 				return newest, fmt.Sprintf("map version %d is settled", m.Version), nil
-			case m.Cut == m.Version:
+			case m.Cut == m.Version, all.CaughtUp && (newest == nil || newest.State != "running"):
 				return newest, fmt.Sprintf("every copy that there can be is whole (map version %d); it settles when no target is down or in maintenance", m.Version), nil
 			case m.Version != version:
 				same, version = 0, m.Version

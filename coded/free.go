@@ -10,12 +10,12 @@ import (
 	"github.com/ais/ais/cmap"
 )
 
-// free removes what is here of those of some sets that nobody needs, and gives the others. Nobody needs a set if every target that is not
-// out says so, under a settled map that is the newest before and after they were asked, while the shards here are marked as
+// free removes what is here of those of some sets that nobody needs, and gives the others. Nobody needs a set if every target says
+// so, or is away and has no entry for it, under a map that is the newest before and after they were asked, while the shards here are marked as
 // leaving. A store that is about to need the set has noted so before it asks whether the shards stay (Confirm): so either it is heard
 // here, or it hears of the mark.
 func (s *Sets) free(ctx context.Context, m *cmap.Map, sets []ais.SetID) (needed []ais.SetID, err error) {
-	if m.Settled() != m.Version() || !s.newest(m) {
+	if m.Settled() == 0 || !s.newest(m) {
 		return sets, nil
 	}
 	// First without marks: nearly all sets are needed, and their stores are not to be disturbed.
@@ -82,10 +82,10 @@ func (s *Sets) tellHurt(ctx context.Context, by map[ais.NodeID][]ais.SetID) (fai
 
 // newest reports whether a map is the newest of the cluster.
 func (s *Sets) newest(m *cmap.Map) bool {
-	return s.opt.Map().Version() == m.Version() && s.opt.Lease() == nil
+	return s.opt.Map().Version() == m.Version() && s.opt.Map().Settled() == m.Settled() && s.opt.Lease() == nil
 }
 
-// idle are those of some sets that no target needs. One that does not answer may need all.
+// idle are those of some sets that no target needs.
 func (s *Sets) idle(ctx context.Context, m *cmap.Map, sets []ais.SetID) []ais.SetID {
 	if len(sets) == 0 {
 		return nil
@@ -107,12 +107,14 @@ func (s *Sets) idle(ctx context.Context, m *cmap.Map, sets []ais.SetID) []ais.Se
 		}
 		return nil
 	})
-	if len(silent) > 0 {
-		return nil
+	for _, n := range m.Targets() {
+		if n.State == cmap.Out && m.WasMember(n.ID) { // its entries count until a map settles without it
+			silent = append(silent, n.ID)
+		}
 	}
 	var idle []ais.SetID
 	for i, set := range sets {
-		if !needed[i] {
+		if !needed[i] && !s.awayMayNeed(ctx, m, silent, set) {
 			idle = append(idle, set)
 		}
 	}

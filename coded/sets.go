@@ -1,6 +1,7 @@
 package coded
 
 import (
+	"context"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -35,6 +36,9 @@ type Options struct {
 	Lease func() error
 	// Home is nil on a node that is no target.
 	Home Home
+	// MayRefer reads a set whose shards have a body of that size, and reports whether one of the targets may have
+	// entries for its records. If it is nil, no set is freed while a target cannot be asked.
+	MayRefer func(ctx context.Context, m *cmap.Map, targets []ais.NodeID, set ais.SetID, size int64) (bool, error)
 	// Bandwidth is how many bytes a second Tend brings to other places at most; 0 is no bound. Nil is none either.
 	Bandwidth func() int64
 	Logger    *slog.Logger // nil logs nothing

@@ -82,6 +82,11 @@ func (m *Machine) receiveRaft(from ais.NodeID, msg *raftpb.Message) {
 	}
 	fromPrimary := ais.Term(msg.GetTerm()) >= m.term &&
 		(kind == raftpb.MsgApp || kind == raftpb.MsgHeartbeat || kind == raftpb.MsgSnap)
+	if fromPrimary && kind == raftpb.MsgHeartbeat && msg.GetCommit() > max(m.logged(), m.raft.BasicStatus().GetCommit()) {
+		// A heartbeat commits only what this member has acknowledged, and so had on disk.
+		m.fail(LogRolledBackError{})
+		return
+	}
 	if err := m.raft.Step(msg); err != nil {
 		m.refuse("refused by raft")
 		return
@@ -194,4 +199,17 @@ func (m *Machine) receivePull(from ais.NodeID, p *Pull) {
 	}
 	kind, to, lead, now := raftpb.MsgSnap, uint64(p.Seat), uint64(m.leader), uint64(m.term)
 	m.send(Message{To: from, Raft: &raftpb.Message{Type: &kind, To: &to, From: &lead, Term: &now, Snapshot: snapshot}})
+}
+
+// LogRolledBackError stops a member whose log lacks entries that it has acknowledged. It must join again without it.
+type LogRolledBackError struct{}
+
+func (LogRolledBackError) Error() string {
+	return "the control log lacks entries that this node has acknowledged"
+}
+
+// logged returns the index of the last durable entry.
+func (m *Machine) logged() uint64 {
+	last, _ := m.storage.LastIndex() // a log in memory does not fail
+	return last
 }

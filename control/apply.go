@@ -156,6 +156,9 @@ func (c BucketUpdate) apply(next *View, at ais.ControlIndex) (Result, error) {
 	if b.Versioning == ais.VersioningOff && old.Versioning != ais.VersioningOff {
 		return Result{}, ais.NounErrorf(ais.Invalid, ais.NounBucket, "bucket %q: versioning can be suspended, not switched off", old.Name)
 	}
+	if err := next.notePolicy(old, b.Policy, at); err != nil {
+		return Result{}, err
+	}
 	if c.Rename != "" && c.Rename != old.Name {
 		i, found := searchName(next.byName, c.Rename)
 		if found {
@@ -194,6 +197,7 @@ func (c BucketDeleted) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	same := func(x *ais.Bucket) bool { return x == b }
 	next.byName = slices.DeleteFunc(slices.Clone(next.byName), same)
 	next.byID = slices.DeleteFunc(slices.Clone(next.byID), same)
+	next.setHistory(b.ID, nil)
 	next.endDeletion(b.ID)
 	return Result{}, nil
 }

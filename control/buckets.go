@@ -72,18 +72,21 @@ func (b *Buckets) CreateBucket(ctx context.Context, bucket ais.Bucket) (*ais.Buc
 	if bucket.Policy == "" {
 		bucket.Policy = b.state.View().Config().Get(BucketPolicy).String()
 	}
+	bucket.Policy = b.state.View().FullPolicy(bucket.Policy)
 	_, result, err := b.state.Propose(ctx, BucketCreate{Bucket: bucket})
 	return result.Bucket, err
 }
 
 // UpdateBucket replaces what may change of a bucket: name, policy, versioning, min_copies, properties. The
 // caller has changed a copy of what Bucket gave; if the bucket was changed by another meanwhile, the
-// error is of kind Precondition, and the caller begins again. So it is if the number of copies would change. One that gets erasure
-// coding keeps hot data in as many copies as before, unless the policy says how many.
+// error is of kind Precondition, and the caller begins again. The convert job applies a new policy to stored objects. Until
+// every node has that job, the number of copies stays as it is.
 func (b *Buckets) UpdateBucket(ctx context.Context, bucket ais.Bucket) (*ais.Bucket, error) {
+	view := b.state.View()
+	bucket.Policy = view.FullPolicy(bucket.Policy)
 	update := BucketUpdate{Bucket: bucket}
 	if old, ok := b.state.View().BucketByID(bucket.ID); ok {
-		if p, err := ais.ParsePolicy(bucket.Policy); err == nil && p.Data > 0 && p.Copies == p.Parity+1 {
+		if p, err := ais.ParsePolicy(bucket.Policy); err == nil && p.Data > 0 && p.Copies == p.Parity+1 && view.level < convertLevel {
 			p.Copies = copiesOf(old.Policy)
 			update.Bucket.Policy = p.String()
 		}

@@ -52,6 +52,7 @@ var knownKinds = [...]kindRow{
 	{KindPolicyDelete, 2, 1, true, decodeAs[PolicyDelete]},
 	{KindClusterSeal, 2, 1, true, decodeAs[ClusterSeal]},
 	{KindRootPut, 2, 1, true, decodeAs[RootPut]},
+	{KindBucketConvert, convertLevel, 1, true, decodeAs[BucketConvert]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {

@@ -10,16 +10,16 @@ import (
 
 // Level is the command level after the one in level.go. An ais built with the tag ais_next stands for
 // the next version in tests that run two versions in one cluster.
-const Level = 3
+const Level = 4
 
-// KindClusterNote is the one kind that level 3 adds.
+// KindClusterNote is the one kind that level 4 adds.
 const KindClusterNote Kind = "cluster.note"
 
 // noteMax is the limit of a note, in bytes.
 const noteMax = 1 << 10
 
 func nextKinds() []kindRow {
-	return []kindRow{{KindClusterNote, 3, 1, false, decodeAs[ClusterNote]}}
+	return []kindRow{{KindClusterNote, Level, 1, false, decodeAs[ClusterNote]}}
 }
 
 // nextState is what those kinds keep in the state.

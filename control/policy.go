@@ -9,8 +9,13 @@ import (
 const copiesUnsaid = 2
 
 // Copies is how many copies a bucket's objects have; of a policy with erasure coding, how many they have
-// until they are coded. It never changes while the bucket is there.
-func (v *View) Copies(b *ais.Bucket) int { return copiesOf(b.Policy) }
+// until they are coded. During a policy change it is the lowest count that any record may have.
+func (v *View) Copies(b *ais.Bucket) int {
+	if h := v.histories[b.ID]; h != nil {
+		return h.Least()
+	}
+	return copiesOf(b.Policy)
+}
 
 // Policy is how a bucket's objects are protected.
 func (v *View) Policy(b *ais.Bucket) ais.Policy {
@@ -42,13 +47,13 @@ func (v *View) MinCopies(b *ais.Bucket) int {
 func (v *View) CopiesMost() int {
 	most := v.config.Get(BucketPolicy).Policy().Copies
 	for _, b := range v.byName {
-		most = max(most, v.Copies(b))
+		most = max(most, copiesOf(b.Policy))
 	}
 	return most
 }
 
 // CheckState reports why c must not be proposed in the state of v, though the state could take it. A bucket
-// keeps the number of its copies: what it holds lies, and is compared, by that number. It keeps its object lock, too, and
+// keeps the number of its copies until every node can convert it. It keeps its object lock, too, and
 // then its versions.
 func CheckState(v *View, c Command) error {
 	update, ok := c.(BucketUpdate)
@@ -64,8 +69,8 @@ func CheckState(v *View, c Command) error {
 			return ais.NounErrorf(ais.Invalid, ais.NounLock, "bucket %q has object lock: that stays, and so does versioning", old.Name)
 		}
 	}
-	if was, is := copiesOf(old.Policy), copiesOf(update.Bucket.Policy); was != is {
-		return ais.NounErrorf(ais.Precondition, ais.NounBucket, "bucket %q has %d copies: their number cannot be changed to %d while it is there; copy its objects to a new bucket",
+	if was, is := copiesOf(old.Policy), copiesOf(update.Bucket.Policy); was != is && v.level < convertLevel {
+		return ais.NounErrorf(ais.Precondition, ais.NounBucket, "bucket %q has %d copies: their number cannot be changed to %d until every node has been upgraded",
 			old.Name, was, is)
 	}
 	return nil

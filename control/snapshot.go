@@ -33,6 +33,8 @@ type snapshot struct {
 	LeaseMost  int64             `json:"lease_most,omitempty"` // see View.LeaseMost; nanoseconds
 	Xactions   []*Xaction        `json:"xactions"`
 	Recent     []*outcome        `json:"recent"` // by index
+
+	Histories map[ais.BucketID]*ais.CopyHistory `json:"copy_histories,omitempty"`
 	nextState
 }
 
@@ -70,6 +72,7 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 		LeaseMost:  int64(v.leaseMost),
 		Xactions:   append([]*Xaction{}, v.xactions...),
 		Recent:     append([]*outcome{}, v.recent...),
+		Histories:  v.histories,
 		nextState:  v.next,
 	}
 	if s.Config == nil {
@@ -136,7 +139,7 @@ func (s *snapshot) view() (*View, error) {
 		config:     newConfig(s.Config[""]),
 		next:       s.nextState,
 	}
-	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.accessKeys, s.people, s.rootKeys, s.register, s.proposals} {
+	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.register, s.proposals} {
 		if err := fill(v); err != nil {
 			return nil, err
 		}

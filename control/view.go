@@ -34,6 +34,8 @@ type View struct {
 
 	deletions []Deletion // by bucket: of those that are being deleted, which node asked
 
+	histories map[ais.BucketID]*ais.CopyHistory // of buckets whose policy has changed
+
 	xactions []*Xaction // in the order of creation; ids and keys are unique
 	recent   []*outcome // of the last proposals, by index; ids are unique; at most recentMax
 

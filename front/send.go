@@ -18,6 +18,9 @@ import (
 // client gets an error in its dialect instead; later, the connection is cut, so that a short body
 // never looks whole.
 func SendObject(ctx *fasthttp.RequestCtx, r ais.ObjectReader, offset, size int64) {
+	if r, ok := ctx.UserValue(resumptionKey{}).(Resumption); ok && r.Skip <= size {
+		offset, size = offset+r.Skip, size-r.Skip
+	}
 	s := &sendStream{}
 	if c, ok := ctx.Conn().(*conn); ok && c.send.object == nil {
 		s = &c.send

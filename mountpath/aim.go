@@ -69,6 +69,7 @@ func (id *identity) aimed(before []ais.MountpathID) {
 
 // moved notes that slots lie where they are to lie.
 func (id *identity) moved(slots *ais.SlotSet) {
+	id.Mirrored = 0
 	all := id.lyings()
 	for i := range all {
 		for w := range all[i].slots {
@@ -83,7 +84,12 @@ func (id *identity) moved(slots *ais.SlotSet) {
 func (id *identity) lose(m ais.MountpathID, held *ais.SlotSet, since ais.MapVersion) {
 	r := id.member(m)
 	r.State = Lost
+	first := len(r.Held) == 0
 	r.hold(held, since)
+	if r.Mirrored = 0; first && len(r.Held) > 0 && len(id.Earlier) == 0 {
+		r.Mirrored = id.Mirrored
+	}
+	id.Mirrored = 0
 	all := id.lyings()
 	for i := range all {
 		all[i].members = slices.DeleteFunc(slices.Clone(all[i].members), func(x ais.MountpathID) bool { return x == m })
@@ -135,7 +141,7 @@ func (r *memberRecord) recovered(slots *ais.SlotSet) {
 		held[w] &^= slots[w]
 	}
 	if r.Held = held.AppendTo(nil); len(r.Held) == 0 {
-		r.Held, r.Since = nil, 0
+		r.Held, r.Since, r.Mirrored = nil, 0, 0
 	}
 }
 

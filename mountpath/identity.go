@@ -12,25 +12,27 @@ import (
 )
 
 // formatVersion is the newest format of identity files and of target.json. A file has the lowest that can hold
-// what it says: 2 brought states, layouts of before, and revisions.
-const formatVersion = 2
+// what it says: 2 brought states, layouts of before, and revisions; 3 added mirroring and forgotten slots.
+const formatVersion = 3
 
 // membersMax bounds a set: the slot table has a byte per slot.
 const membersMax = 255
 
 // identity is the content of <mountpath>/.ais/identity, and (without Mountpath) of target.json.
 type identity struct {
-	Format     int             `json:"format"`
-	Cluster    ais.ClusterID   `json:"cluster"`
-	Target     ais.TargetID    `json:"target"`
-	Mountpath  ais.MountpathID `json:"mountpath,omitempty"`
-	Epoch      ais.Epoch       `json:"epoch"`              // of the last life that wrote this
-	Revision   uint64          `json:"revision,omitempty"` // counts the changes within an epoch
-	Forming    bool            `json:"forming,omitempty"`  // only in target.json: members may lack their identity
-	Mountpaths []memberRecord  `json:"mountpaths"`         // the set; slots are to be dealt among those that are enabled
-	Earlier    []earlierRecord `json:"earlier,omitempty"`  // by which layouts some slots lie still
-	Detached   []string        `json:"detached,omitempty"` // places that were taken out by command, though a start may name them
-	Checksum   string          `json:"crc32c"`             // of the file with "crc32c": "", 8 hexadecimal digits
+	Format     int               `json:"format"`
+	Cluster    ais.ClusterID     `json:"cluster"`
+	Target     ais.TargetID      `json:"target"`
+	Mountpath  ais.MountpathID   `json:"mountpath,omitempty"`
+	Epoch      ais.Epoch         `json:"epoch"`              // of the last life that wrote this
+	Revision   uint64            `json:"revision,omitempty"` // counts the changes within an epoch
+	Forming    bool              `json:"forming,omitempty"`  // only in target.json: members may lack their identity
+	Mountpaths []memberRecord    `json:"mountpaths"`         // the set; slots are to be dealt among those that are enabled
+	Earlier    []earlierRecord   `json:"earlier,omitempty"`  // by which layouts some slots lie still
+	Detached   []string          `json:"detached,omitempty"` // places that were taken out by command, though a start may name them
+	Mirrored   ais.MapVersion    `json:"mirrored,omitempty"` // see Set.Mirroring
+	Forgotten  []forgottenRecord `json:"forgotten,omitempty"`
+	Checksum   string            `json:"crc32c"` // of the file with "crc32c": "", 8 hexadecimal digits
 }
 
 // memberRecord is one mountpath of the set. Id and weight are for ever: slots are dealt by them.
@@ -44,6 +46,8 @@ type memberRecord struct {
 	Held []byte `json:"held,omitempty"`
 	// Since is the newest map, as volume.Mark counts them, when it was lost; 0: nobody has said yet.
 	Since ais.MapVersion `json:"since,omitempty"`
+	// Mirrored is identity.Mirrored at the time of the loss.
+	Mirrored ais.MapVersion `json:"mirrored,omitempty"`
 }
 
 // earlierRecord is a layout of before: some slots lie by rendezvous among these mountpaths.
@@ -69,6 +73,9 @@ func (id identity) encode() ([]byte, error) {
 
 // needs is the lowest format that can hold an identity.
 func (id *identity) needs() int {
+	if id.Mirrored != 0 || len(id.Forgotten) > 0 || slices.ContainsFunc(id.Mountpaths, func(m memberRecord) bool { return m.Mirrored != 0 }) {
+		return 3
+	}
 	if id.Revision != 0 || len(id.Earlier) > 0 || len(id.Detached) > 0 {
 		return 2
 	}
@@ -137,6 +144,9 @@ func (id *identity) check() error {
 		if _, err := ais.ReadSlotSet(m.Held); err != nil || m.State >= states || len(m.Held) == 0 && m.Since != 0 {
 			return ais.Errorf(ais.Corrupt, "identity cannot be: mountpath %s is %s, and held %d bytes of slots", m.ID, m.State, len(m.Held))
 		}
+	}
+	if _, err := id.forgotten(); err != nil {
+		return err
 	}
 	if err := id.checkEarlier(); err != nil {
 		return err

@@ -40,6 +40,10 @@ type Arrangement struct {
 	Earlier []Earlier
 	// Missed are the slots of which lost mountpaths held what nobody else here has had whole since.
 	Missed []Missed
+	// Forgotten are losses that are final. They name no mountpath, and are kept until Set.Settled.
+	Forgotten []Missed
+	// Mirrored is what Set.Mirroring has recorded, or 0.
+	Mirrored ais.MapVersion
 
 	losses int // how many times Lose was called in this life
 }
@@ -57,6 +61,10 @@ type Missed struct {
 	// Since: whatever came under a later map than this came to the others. The highest number there is where
 	// nobody has said yet.
 	Since ais.MapVersion
+	// Mirrored: writes that were mirrored under later maps than this are on the slot's next mountpath. 0 is unknown.
+	Mirrored ais.MapVersion
+	// Restored: the remaining mountpaths are outdated too.
+	Restored bool
 }
 
 // LayoutOf is the layout by which a slot lies.

@@ -179,6 +179,9 @@ func (s *Set) Lose(ctx context.Context, lost map[ais.MountpathID]*ais.SlotSet, s
 			}
 			next.Epoch++
 		}
+		if len(lost) > 1 {
+			next.Mirrored = 0 // the mirror may be among them
+		}
 		for _, id := range slices.Sorted(maps.Keys(lost)) {
 			r, err := next.known(id)
 			if err != nil {
@@ -219,6 +222,7 @@ func (s *Set) Forget(ctx context.Context, id ais.MountpathID) error {
 			return ais.Errorf(ais.Precondition, "mountpath %s is %s: detach it", r.Path, r.State)
 		}
 		empty = r.State == Disabled && !slices.ContainsFunc(s.Arrangement().Missed, func(m Missed) bool { return m.Mountpath == id })
+		next.forget(r)
 		next.remove(id)
 		return nil
 	})

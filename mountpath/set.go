@@ -101,11 +101,13 @@ func (s *Set) arrange(paths []*Path) {
 		if since == 0 {
 			since = ^ais.MapVersion(0)
 		}
-		a.Missed = append(a.Missed, Missed{Mountpath: r.ID, Slots: slots, Since: since})
+		a.Missed = append(a.Missed, Missed{Mountpath: r.ID, Slots: slots, Since: since, Mirrored: r.Mirrored})
 	}
 	for _, l := range s.id.lyings() {
 		a.Earlier = append(a.Earlier, Earlier{Layout: s.layout(l.members, &made), Slots: l.slots})
 	}
+	a.Forgotten, _ = s.id.forgotten() // check has read them
+	a.Mirrored = s.id.Mirrored
 	s.now.Store(a)
 }
 

@@ -61,6 +61,7 @@ func (k knownBuckets) UpdateBucket(ctx context.Context, bucket ais.Bucket) (*ais
 	b, err := k.buckets.UpdateBucket(ctx, bucket)
 	if err == nil {
 		k.node.spread(ctx, b.Revision)
+		k.node.awaitConvertJob(ctx, b)
 	}
 	return b, err
 }

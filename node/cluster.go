@@ -71,6 +71,9 @@ func (n *node) startEndpoint(g *group) error {
 	if err != nil {
 		return err
 	}
+	if err := n.recall(g.ctx); err != nil {
+		return err
+	}
 	var lc net.ListenConfig
 	port, err := lc.Listen(g.ctx, "tcp", n.cfg.Cluster)
 	if err != nil {
@@ -93,6 +96,7 @@ func (n *node) routes() *transport.Mux {
 	m.Handle(consensus.RoutePropose, transport.Rule{MaxBytes: consensus.ProposeBytesMax}, n.member(n.replica.ServePropose))
 	m.Handle(routeJoin, transport.Rule{}, n.serveJoin)
 	m.Handle(routeGeneration, transport.Rule{}, n.serveGeneration)
+	m.Handle(routeRecall, transport.Rule{}, n.serveRecall)
 	m.Handle(routeReport, transport.Rule{}, n.member(n.serveReport))
 	m.Handle(routePrimary, transport.Rule{}, n.member(n.servePrimaryReport))
 	m.Handle(routeIndex, transport.Rule{}, n.member(n.serveIndex))
@@ -112,6 +116,9 @@ func (n *node) routes() *transport.Mux {
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		n.courier.Serve(m, receiver{n})
 		m.Handle(routeEmpty, transport.Rule{}, n.member(n.serveEmpty))
+		m.Handle(routeConvert, transport.Rule{MaxBytes: commitBytesMax}, n.member(n.serveConvert))
+		m.Handle(routeHoldings, transport.Rule{}, n.member(n.serveHoldings))
+		m.Handle(routeCommit, transport.Rule{Roles: ais.RoleTarget, MaxBytes: commitBytesMax, InFlight: passedMax}, n.serveCommit)
 		m.Handle(routePack, transport.Rule{}, n.member(n.servePack))
 		m.Handle(routeCommitPack, transport.Rule{}, n.member(n.serveCommitPack))
 	}

@@ -71,7 +71,7 @@ func (n *node) makeDoors(c *control.Config) (*doors, error) {
 		return nil, err
 	}
 	d.api, err = api.New(api.Config{Objects: objects, Uploads: objects, Buckets: known, State: n.replica,
-		Peers: peers{n}, Jobs: jobs{n}, Operator: operator{n}, Joiner: joiner{n}, Verifier: d.verifier, Credentials: n.people,
+		Peers: peers{n}, Jobs: jobs{n}, Redundancy: &n.redundancy, Operator: operator{n}, Joiner: joiner{n}, Verifier: d.verifier, Credentials: n.people,
 		Judge: judge, Users: n.people, Secrets: n.sealing, Encryption: d.s3, Log: n.log})
 	return d, err
 }

@@ -74,6 +74,7 @@ func (n *node) servePrimary(ctx context.Context, _ ais.Term) {
 	work.Go(func() { n.recoverDeletes(ctx) })
 	work.Go(func() { n.registerRebalances(ctx) })
 	work.Go(func() { n.scheduleJobs(ctx) })
+	work.Go(func() { n.redundancy.completeRebalances(ctx) })
 	work.Go(func() { n.sender.Run(ctx) })
 	work.Wait()
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -34,17 +35,30 @@ type packOrder struct {
 	Set    ais.SetID    `json:"set"`
 	Bucket ais.BucketID `json:"bucket"`
 	Cold   bool         `json:"cold"`
+	Below  int          `json:"below,omitempty"` // see target.PackRequest
+	Round  string       `json:"round,omitempty"` // tells apart several passes of one job
+
+	optional bool // end the pass rather than wait for nodes that are away
 }
 
 // pack does a job of kind ec: home by home, set by set, until nothing of the bucket is left to be packed.
 func (n *node) pack(ctx context.Context, t *runner.Task) error {
 	cold := t.Job.Parameters[parameterCold] != ""
-	for _, home := range n.replica.View().Map().Members() {
-		if home.Still() {
-			continue // whoever has its slots now packs them
-		}
+	if err := n.convert(ctx, t); err != nil { // entries must be as redundant as the sets they will point into
+		return err
+	}
+	return n.packHomes(ctx, t, packOrder{Cold: cold, optional: cold})
+}
+
+// packHomes makes one pass over all homes. A new map may move slots to a home that has had its turn, and starts another.
+func (n *node) packHomes(ctx context.Context, t *runner.Task, order packOrder) error {
+	m := n.replica.View().Map()
+	for _, home := range m.Members() {
 		for {
-			more, err := n.packSet(ctx, t, home.ID, cold)
+			more, err := n.packSet(ctx, t, home.ID, order)
+			if ais.IsKind(err, ais.StaleMap) {
+				more, err = true, wait(ctx, convertAgain)
+			}
 			if err != nil {
 				return err
 			}
@@ -53,15 +67,19 @@ func (n *node) pack(ctx context.Context, t *runner.Task) error {
 			}
 		}
 	}
+	if now := n.replica.View().Map(); now.Placed() > m.Version() && !order.Cold {
+		order.Round += "+"
+		return n.packHomes(ctx, t, order)
+	}
 	return nil
 }
 
 // packSet makes one coded set of what a home has; false if there is nothing.
-func (n *node) packSet(ctx context.Context, t *runner.Task, home ais.NodeID, cold bool) (more bool, err error) {
-	if err := n.await(ctx, func(v *control.View) bool { return v.Map().Settled() == v.Map().Version() }); err != nil {
-		return false, err
-	}
+func (n *node) packSet(ctx context.Context, t *runner.Task, home ais.NodeID, order packOrder) (more bool, err error) {
 	view := n.replica.View()
+	if away(view.Map(), home) {
+		return false, nil // whoever has its slots now packs them
+	}
 	b, ok := view.BucketByID(t.Job.Scope.Bucket)
 	if !ok {
 		return false, ais.NounErrorf(ais.NotFound, ais.NounBucket, "the bucket does not exist any more")
@@ -71,10 +89,16 @@ func (n *node) packSet(ctx context.Context, t *runner.Task, home ais.NodeID, col
 		return false, ais.NounErrorf(ais.Precondition, ais.NounBucket, "the policy of bucket %q is %s: it is not packed", b.Name, policy)
 	}
 	set := n.coded.NewSet(policy.Data, policy.Parity)
+	if away(view.Map(), view.Map().Holders(set)...) {
+		if order.optional {
+			return false, nil
+		}
+		return false, ais.Errorf(ais.Unavailable, "too few targets are alive for coded sets of %d+%d: objects stay in copies until one returns", policy.Data, policy.Parity)
+	}
 	if err := n.hasRoom(ctx, view.Map(), set); err != nil {
 		return false, err
 	}
-	order := packOrder{Pass: t.Pass(), Set: set, Bucket: b.ID, Cold: cold}
+	order.Pass, order.Set, order.Bucket = t.Pass(), set, b.ID
 	plan, err := n.orderPack(ctx, home, &order)
 	if err != nil || plan.Size == 0 {
 		return false, err
@@ -94,6 +118,11 @@ func (n *node) packSet(ctx context.Context, t *runner.Task, home ais.NodeID, col
 	t.Done(int64(plan.Records), plan.Bytes-told)
 	t.Reached(set.String())
 	return true, nil
+}
+
+// away reports whether any of the nodes is not alive.
+func away(m *cmap.Map, nodes ...ais.NodeID) bool {
+	return slices.ContainsFunc(nodes, func(id ais.NodeID) bool { n, ok := m.Node(id); return !ok || n.State != cmap.Alive })
 }
 
 // hasRoom says why a set would not be safe: its shards lie on mountpaths of their own, and the loss of a node is no more than parity makes
@@ -155,7 +184,8 @@ func (n *node) planPack(ctx context.Context, o *packOrder) (*target.PackPlan, er
 	}
 	defer leave()
 	c := n.configured()
-	return t.Pack(ctx, target.PackRequest{Run: fmt.Sprintf("%s/%d", o.Pass.Job, o.Pass.Token), Bucket: o.Bucket, Set: o.Set, Size: c.Get(control.ECSetSize).Size(), Idle: c.Get(control.ECIdle).Duration(), All: !o.Cold})
+	return t.Pack(ctx, target.PackRequest{Run: fmt.Sprintf("%s/%d/%s", o.Pass.Job, o.Pass.Token, o.Round), Below: o.Below,
+		Bucket: o.Bucket, Set: o.Set, Size: c.Get(control.ECSetSize).Size(), Idle: c.Get(control.ECIdle).Duration(), All: !o.Cold})
 }
 
 // commitPack points rows to a set, once all its shards are there for good.
@@ -211,11 +241,11 @@ func (n *node) coldBuckets(t *target.Target, now time.Time) (found []xact.Candid
 	defer f.mu.Unlock()
 	since := map[ais.BucketID]int64{}
 	for _, b := range view.Buckets() {
-		if b.Deleting || view.Policy(b).Data == 0 {
+		if b.Deleting || view.Policy(b).Data == 0 || view.Converting(b) {
 			continue
 		}
 		volumes, bytes := t.Packable(b.ID, idle)
-		if volumes == 0 {
+		if p := view.Policy(b); volumes == 0 || away(view.Map(), view.Map().Holders(n.coded.NewSet(p.Data, p.Parity))...) {
 			continue
 		}
 		if since[b.ID] = f.since[b.ID]; since[b.ID] == 0 {

@@ -43,7 +43,7 @@ func (n *node) scheduleJobs(ctx context.Context) {
 	for ctx.Err() == nil {
 		changed, view := n.replica.Changed(), n.replica.View()
 		f.mu.Lock()
-		f.s.Found(expirations(view, time.Now()))
+		f.s.Found(append(expirations(view, time.Now()), conversions(view, time.Now())...))
 		c := f.s.Next(consensus.BootClock(), time.Now().UnixMilli(), view)
 		f.mu.Unlock()
 		if c != nil {

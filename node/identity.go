@@ -108,13 +108,20 @@ func (n *node) mountpaths() mountpath.Options {
 
 // beginEpoch makes the number of this start durable, on the mountpaths of a target or in the record.
 func (n *node) beginEpoch(ctx context.Context) error {
+	used, err := n.readRestored()
+	if err != nil {
+		return err
+	}
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		if err := n.openDisks(ctx); err != nil {
 			return err
 		}
+		if err := n.disks.SkipEpochs(ctx, used); err != nil {
+			return err
+		}
 		n.record.Epoch = n.disks.Epoch()
 	} else {
-		n.record.Epoch++
+		n.record.Epoch = max(n.record.Epoch, used) + 1
 	}
 	id := n.record.Node.String()
 	n.health.id.Store(&id)

@@ -90,7 +90,7 @@ func (n *node) reportRebalance(view *control.View, r *api.NodeReport) {
 	if t == nil {
 		return
 	}
-	r.Whole = t.WholeUnder()
+	r.Whole, r.CaughtUp, r.Writing = t.WholeUnder(), new(t.CaughtUp()), t.Writing()
 	s, ok := n.newestRebalance(view)
 	if !ok { // it may lack something without: a first target, whose slots nobody had
 		s, ok = n.rebalance(view, view.Map().Version())

@@ -50,6 +50,9 @@ func (l leasedStore) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, e
 		return nil, err
 	}
 	o, err := l.store.Put(ctx, r)
+	if r.Forwarded {
+		return o, err
+	}
 	return checked(l.lease, o, err)
 }
 
@@ -98,6 +101,9 @@ func (l leasedStore) PutPart(ctx context.Context, r *ais.PartRequest) (ais.PartI
 		return ais.PartInfo{}, err
 	}
 	p, err := l.store.PutPart(ctx, r)
+	if r.Forwarded {
+		return p, err
+	}
 	return checked(l.lease, p, err)
 }
 

@@ -65,9 +65,10 @@ func (n *node) useStore(ctx context.Context, i int, view *control.View, clock *v
 	p, seed := n.disks.Paths()[i], uint64(view.Cluster().HashSeed)
 	st, err := volume.Open(ctx, volume.Options{
 		FS: p.FS, Dir: p.Data(), Cluster: n.disks.Cluster(), Target: n.disks.Target(), Mountpath: p.ID, Clock: clock,
-		Slot:   func(b ais.BucketID, name string) ais.Slot { return cmap.SlotOf(seed, b, name) },
-		Copies: func(ais.BucketID) uint8 { return 1 },
-		Config: volumeConfig(view.ConfigOf(n.record.Node.String())), Logger: n.log, Rebuild: rebuild,
+		Slot:     func(b ais.BucketID, name string) ais.Slot { return cmap.SlotOf(seed, b, name) },
+		Copies:   func(b ais.BucketID) uint8 { return uint8(view.CopiesAt(b, view.Map().Version())) },
+		CopiesAt: func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(view.CopiesAt(b, v)) },
+		Config:   volumeConfig(view.ConfigOf(n.record.Node.String())), Logger: n.log, Rebuild: rebuild,
 		Now: func() int64 { return time.Now().UnixMilli() },
 	})
 	if err != nil {

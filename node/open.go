@@ -107,6 +107,7 @@ func (n *node) openCluster(g *group) error {
 		return err
 	}
 	g.start("other nodes", controlPhase, n.followPeers)
+	g.start("incarnation", controlPhase, n.followIncarnation)
 	g.start("generation", controlPhase, n.followGeneration)
 	g.start("deletes of buckets", leavePhase, n.endDeletes)
 	n.openPeople(g)
@@ -185,6 +186,11 @@ func (n *node) openObjects(g *group) error {
 		if err := n.openTarget(g.ctx); err != nil {
 			return err
 		}
+	}
+	if err := n.finishRestore(g.ctx); err != nil {
+		g.fail(err) // the target still runs for a moment, to close its stores
+	}
+	if n.disks != nil {
 		g.start("target", storePhase, n.target.Run)              // from here on: it is Run that closes the stores
 		g.start("health of the disks", leavePhase, n.checkDisks) // ends before the stores do
 		g.start("mountpaths of coded sets", leavePhase, n.followShards)

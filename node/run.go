@@ -28,6 +28,7 @@ import (
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/notify"
 	"github.com/ais/ais/proxy"
+	"github.com/ais/ais/replica"
 	"github.com/ais/ais/runner"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/transport"
@@ -49,8 +50,10 @@ type Surroundings struct {
 // or the operator starts one here) stops and starts again within Run.
 func Run(ctx context.Context, cfg Config, s Surroundings) error {
 	for {
-		err, newer := runOnce(ctx, cfg, s), outdated{}
+		err, newer, restored := runOnce(ctx, cfg, s), outdated{}, restoredError{}
 		switch {
+		case errors.As(err, &restored), errors.Is(err, consensus.LogRolledBackError{}):
+			err = rejoinRestored(cfg, s, restored.epoch)
 		case errors.Is(err, errForceNew):
 			err = ForceNew(ctx, cfg, s, "")
 		case errors.As(err, &newer):
@@ -67,6 +70,7 @@ func Run(ctx context.Context, cfg Config, s Surroundings) error {
 // runOnce runs a node until it stops, for whatever reason.
 func runOnce(ctx context.Context, cfg Config, s Surroundings) (err error) {
 	n := &node{cfg: cfg, surroundings: s, log: s.Log, metrics: newRegistry(s.Version), began: time.Now()}
+	n.redundancy.n = n
 	defer func() { err = errors.Join(err, n.close()) }()
 	if err := n.lock(); err != nil {
 		return err
@@ -133,8 +137,10 @@ type node struct {
 	logOptions raftlog.Options
 	raftLog    *raftlog.Log
 	boot       *raftlog.Boot
-	logOwned   bool             // the replica closes the log
-	committed  ais.ControlIndex // what the log knew to be agreed on when it was opened
+	logOwned   bool                // the replica closes the log
+	committed  ais.ControlIndex    // what the log knew to be agreed on when it was opened
+	restored   bool                // an earlier start found that the node was restored
+	confirmed  []replica.SlotStamp // what peers know this target to have stored
 
 	group     *group
 	wired     chan struct{} // closed once the parts that the primary's duties use exist
@@ -158,6 +164,8 @@ type node struct {
 	outbox     *notify.Outbox
 	sender     *notify.Sender
 	roots      roots
+	redundancy redundancy
+	applying   atomic.Pointer[control.View] // the state whose map the target has, or is about to get
 
 	guard   atomic.Pointer[xact.Guard] // says which runners of jobs may change what lies here
 	foreman foreman

@@ -35,7 +35,7 @@ func (n *node) startRunner(g *group) {
 		return
 	}
 	names := runner.Names{Objects: n.everywhere, State: n.replica}
-	works := map[string]runner.Work{xact.DeletePrefix: names.DeletePrefix, xact.CopyBucket: names.CopyBucket, xact.Expire: names.Expire, xact.EC: n.pack}
+	works := map[string]runner.Work{xact.DeletePrefix: names.DeletePrefix, xact.CopyBucket: names.CopyBucket, xact.Expire: names.Expire, xact.EC: n.pack, xact.Convert: n.convert}
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		works[xact.Vacuum], works[xact.Inspect], works[xact.Rebuild] = n.vacuum, n.inspect, n.rebuild
 	}

@@ -24,7 +24,7 @@ func (n *node) openCoded() {
 	o := coded.Options{Self: n.record.Node, Network: n.network, Find: n.book.find, Map: func() *cmap.Map { return n.replica.View().Map() },
 		Lease: n.leased, Bandwidth: func() int64 { return n.configured().Get(control.RebalanceBandwidth).Size() }, Logger: n.log}
 	if n.cfg.Roles.Has(ais.RoleTarget) {
-		o.Home = codedHome{n}
+		o.Home, o.MayRefer = codedHome{n}, n.mayRefer
 	}
 	n.coded = coded.New(o)
 	n.metrics.MustRegister(codedMetrics{n.coded})

@@ -18,12 +18,16 @@ func (n *node) openTarget(ctx context.Context) (err error) {
 	n.openShards()
 	events := newStoreEvents()
 	view := n.replica.View()
+	n.applying.CompareAndSwap(nil, view)
 	n.target, err = target.Open(ctx, target.Options{
 		Self: n.record.Node, Disks: n.disks, Seed: uint64(view.Cluster().HashSeed), Map: view.Map(),
 		BucketOpen:  n.bucketOpen,
 		Bucket:      func(id ais.BucketID) (*ais.Bucket, bool) { return n.replica.View().BucketByID(id) },
 		Buckets:     func() []*ais.Bucket { return n.replica.View().Buckets() },
 		Copies:      n.copiesOf,
+		Histories:   func() map[ais.BucketID]*ais.CopyHistory { return n.applying.Load().CopyHistories() },
+		Forward:     n.forward,
+		SetGone:     n.setGone,
 		Peers:       n.courier,
 		Lease:       n.leased,
 		LeaseMost:   func() time.Duration { return n.replica.View().LeaseMost() },
@@ -88,8 +92,8 @@ func (n *node) standing() consensus.Stands {
 	}
 	life := n.epoch() // what is said below may be of a later life, which is told then
 	s := consensus.Stands{Whole: t.WholeUnder(), Sealed: t.Sealed(), Life: life, Weight: n.weighs.Load()}
-	if me, ok := n.replica.View().Map().Node(n.record.Node); ok && me.State == cmap.Decommission && !n.coded.Vacant() {
-		s.Sealed = 0 // it is needed until its shards of coded sets have moved, too
+	if me, ok := n.replica.View().Map().Node(n.record.Node); ok && me.State == cmap.Decommission && (!n.coded.Vacant() || t.Writing()) {
+		s.Sealed = 0 // it is needed until its shards of coded sets have moved, too, and its uploads have ended
 	}
 	return s
 }
@@ -143,6 +147,9 @@ func (n *node) bucketOpen(id ais.BucketID) error {
 // applied gives the target each newer version of the map, before any lease under it, and ends what is done here for jobs
 // that are not their runner's any more.
 func (n *node) applied(v *control.View) {
+	for old := n.applying.Load(); old == nil || old.Index() < v.Index(); old = n.applying.Load() {
+		n.applying.CompareAndSwap(old, v)
+	}
 	if g := n.guard.Load(); g != nil {
 		g.Changed(v)
 	}

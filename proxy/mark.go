@@ -1,6 +1,7 @@
 package proxy
 
 import (
+	"fmt"
 	"net/url"
 	"strings"
 
@@ -31,6 +32,8 @@ type mark struct {
 	ask    bool   // only whether it would be served
 	expect bool   // the client sent Expect: 100-continue
 	form   string // the name that is in the body; "" if it is in the path
+	// Of a resumed download: the bytes already sent, and when the request arrived, in Unix seconds.
+	skip, began int64
 }
 
 func (m mark) String() string {
@@ -44,6 +47,9 @@ func (m mark) String() string {
 	}
 	if m.form != "" {
 		s += " form=" + url.PathEscape(m.form)
+	}
+	if m.began != 0 {
+		s += fmt.Sprintf(" resume=%d,%d", m.skip, m.began)
 	}
 	return s
 }
@@ -62,6 +68,11 @@ func parseMark(text string) (m mark, err error) {
 	for _, field := range fields[2:] {
 		if name, ok := strings.CutPrefix(field, "form="); ok {
 			if m.form, ok = unescape(name); !ok {
+				return bad()
+			}
+		}
+		if at, ok := strings.CutPrefix(field, "resume="); ok {
+			if _, err := fmt.Sscanf(at, "%d,%d", &m.skip, &m.began); err != nil || m.skip < 0 {
 				return bad()
 			}
 		}

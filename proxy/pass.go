@@ -271,7 +271,10 @@ func (p *passage) give(r *reply) {
 		r.drop()
 		return
 	}
-	r.left = size
+	if r.left = size; p.resumable(r) {
+		to.SetBodyStream(&download{p: *p, source: r, size: size}, size)
+		return
+	}
 	to.SetBodyStream(r, size)
 }
 

@@ -3,6 +3,7 @@ package proxy
 import (
 	"net"
 	"slices"
+	"time"
 
 	"github.com/valyala/fasthttp"
 
@@ -46,6 +47,9 @@ func (g *Gateway) Receive(ctx *fasthttp.RequestCtx) {
 	}
 	if m.expect {
 		header.Set("Expect", "100-continue")
+	}
+	if m.began != 0 && ctx.IsGet() {
+		front.Resume(ctx, front.Resumption{Skip: m.skip, Began: time.Unix(m.began, 0)})
 	}
 	g.local(ctx, m.door)
 	if unserved(ctx) {

@@ -132,7 +132,7 @@ type Scanned struct {
 type Fetch struct {
 	Slot  ais.Slot
 	Items []Item // as Scan or Look gave them
-	Bytes int    // stop after so many bytes of records, at least one is given
+	Bytes int    // stop after so many bytes of records, at least one is given; 0 asks for the head of one item, without payload
 	// References: of what is packed the place will do, for whoever stores it.
 	References bool
 }

@@ -170,13 +170,15 @@ type Inquiry struct {
 	standing *Standing
 	heard    []bool              // by group: a witness has spoken
 	all      map[ais.NodeID]bool // of the first group of a generation: who has spoken
+
+	answered, waived []ais.NodeID
 }
 
 // NewInquiry begins one under a standing.
 func NewInquiry(s *Standing) *Inquiry {
 	q := &Inquiry{standing: s, heard: make([]bool, len(s.Chain))}
 	for i := range s.Chain {
-		if len(s.Chain[i].Nodes) == 0 {
+		if len(s.Chain[i].Nodes) == 0 && !s.Map.HasForgotten() {
 			q.heard[i] = true // nobody could acknowledge anything
 		}
 		if s.Chain[i].Version == 0 {
@@ -188,6 +190,10 @@ func NewInquiry(s *Standing) *Inquiry {
 
 // Answer notes the words of a copy of a node.
 func (q *Inquiry) Answer(from ais.NodeID, words []bool) {
+	q.answered = append(q.answered, from)
+	if len(words) > len(q.heard) && words[len(q.heard)] {
+		q.waived = append(q.waived, from)
+	}
 	for i := range q.heard {
 		if i >= len(words) || !words[i] {
 			continue
@@ -201,8 +207,10 @@ func (q *Inquiry) Answer(from ais.NodeID, words []bool) {
 	}
 }
 
-// Final reports whether a witness of each group has spoken.
-func (q *Inquiry) Final() bool { return !slices.Contains(q.heard, false) }
+// Final reports whether a witness of each group has spoken, or salvage is complete.
+func (q *Inquiry) Final() bool {
+	return !slices.Contains(q.heard, false) || q.salvaging() && len(q.unasked()) == 0
+}
 
 // Ask are the nodes that may say what is missing, the likeliest first: those of the newest group that nobody
 // has spoken for, the home before the others. Nodes that are down in the map come last: they may be back
@@ -233,5 +241,13 @@ func (q *Inquiry) Ask(self ais.NodeID) (nodes []ais.NodeID) {
 			nodes = append(nodes, id)
 		}
 	}
-	return append(nodes, away...)
+	nodes = append(nodes, away...)
+	if slices.Contains(q.heard, false) && (len(q.waived) > 0 || q.standing.Map.HasForgotten()) {
+		for _, id := range q.unasked() {
+			if id != self && !slices.Contains(nodes, id) {
+				nodes = append(nodes, id)
+			}
+		}
+	}
+	return nodes
 }

@@ -256,5 +256,5 @@ func (r *request) now() time.Time {
 	if now := r.h.config.Now; now != nil {
 		return now()
 	}
-	return r.ctx.Time()
+	return front.Began(r.ctx)
 }

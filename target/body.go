@@ -200,12 +200,7 @@ type relay struct {
 
 func (t *Target) newRelay(ctx context.Context, o *operation) *relay {
 	r := &relay{ctx: ctx, t: t, slot: o.s.slot, failed: map[member]bool{}}
-	o.s.mu.Lock()
-	t.refresh(o.s)
-	r.tn = o.s.tenure(o.copies)
-	w := write{t: t, s: o.s, tn: r.tn, lead: o.lead}
-	r.to = w.members()
-	o.s.mu.Unlock()
+	r.tn, r.to = t.receivers(o, t.opt.copiesAt(o.bucket.ID, t.cluster.Load().Version()))
 	return r
 }
 

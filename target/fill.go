@@ -33,6 +33,11 @@ func (t *Target) runFill(ctx context.Context) {
 		if lacking > 0 {
 			t.fills.lose()
 		}
+		if lacking >= 0 && due.Count() == 0 {
+			t.fills.caughtUp.Store(uint64(m.Version()))
+		} else {
+			t.fills.caughtUp.Store(0)
+		}
 		how := t.opt.Filling()
 		switch {
 		case lacking < 0:
@@ -74,6 +79,15 @@ func (t *Target) trivial(m *cmap.Map) bool { return len(m.Targets()) <= 1 }
 // WholeUnder is the newest map under which everything that this target is to hold is here; 0 if there is none.
 func (t *Target) WholeUnder() ais.MapVersion { return t.fills.whole() }
 
+// CaughtUp returns the current map version if this target serves its slots and has nothing left to backfill under it,
+// and 0 otherwise. Unlike WholeUnder it ignores the slots for which it only stands in for a node that is away.
+func (t *Target) CaughtUp() ais.MapVersion {
+	if v := ais.MapVersion(t.fills.caughtUp.Load()); v == t.cluster.Load().Version() && t.AllReady() && !t.unborn.Load() {
+		return v
+	}
+	return 0
+}
+
 // lackingSlots counts the slots that are not whole here as far as this target is to hold them; less than 0 if the
 // map changes meanwhile. due are those of them that are to be filled: what this target holds only as long as
 // another is down is not, for that one comes back, or is put out.
@@ -99,6 +113,9 @@ func (t *Target) lackingSlots(m *cmap.Map) (lacking int, due *ais.SlotSet) {
 			}
 		}
 		s.mu.Unlock()
+	}
+	if lacking == 0 && t.mirrors(m) && slices.ContainsFunc(m.Members(), func(n *cmap.Node) bool { return n.State != cmap.Alive }) {
+		return 1, due // the history must not be trimmed: after a disk failure it names the node that has the older records
 	}
 	return lacking, due
 }
@@ -148,7 +165,7 @@ func (t *Target) widowed(s *slotState, classes []int) int {
 // fillable reports whether there is anything of a slot that lacks and that somebody knows. s.mu is held, and the slot
 // fresh.
 func (t *Target) fillable(s *slotState, classes []int) bool {
-	gone := t.widowed(s, classes)
+	gone := t.unfilled(s, classes)
 	if gone == 0 {
 		return true
 	}
@@ -182,7 +199,7 @@ func (t *Target) rankOf(m *cmap.Map, slot ais.Slot) int {
 
 // fillAll fills slots under one map: those that need nothing first, then side by side.
 func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet) {
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(inBackground(ctx))
 	defer cancel()
 	var watch sync.WaitGroup
 	defer watch.Wait()
@@ -274,7 +291,7 @@ func (f *filledSlots) settle(ctx context.Context, least int) {
 	}
 	f.slots, f.above = nil, nil
 	f.mu.Unlock()
-	done := f.t.alike(ctx, f.m, slots)
+	done := f.t.alike(ctx, f.m, slots, above)
 	for i, slot := range slots {
 		if since, ok := done[slot]; ok {
 			f.marks.add(ctx, slot, since, above[i])
@@ -329,7 +346,7 @@ func (t *Target) compare(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet,
 	empty, rest := t.sift(ctx, m, rest)
 	same = append(same, empty...)
 	for part := range slices.Chunk(same, statesAtOnce) {
-		done := t.alike(ctx, m, part)
+		done := t.alike(ctx, m, part, nil)
 		for _, slot := range part {
 			if since, ok := done[slot]; ok {
 				marks.add(ctx, slot, since, 0)
@@ -465,123 +482,6 @@ func (t *Target) holdsSame(m *cmap.Map, slot ais.Slot, classes []int, id ais.Nod
 	return true
 }
 
-// marking gathers slots that have become whole.
-type marking struct {
-	t     *Target
-	m     *cmap.Map
-	mu    sync.Mutex
-	slots ais.SlotSet
-	since map[ais.Slot]ais.Stamp // of the home's: in which tenure it was filled
-	above map[ais.Slot]int       // up to which count of copies nobody knows any more what it held; not there: all is known
-	// ground is that of the fill's beginning: of a slot that others hold now nothing is known.
-	ground *ground
-	// lost is what stores had lost of the slots when the fill began, by slot and mountpath: of a slot of which more was
-	// lost since, what was filled may be gone again.
-	lost map[ais.Slot][]ais.MapVersion
-	n    int
-}
-
-func newMarking(t *Target, m *cmap.Map, lacking *ais.SlotSet) *marking {
-	k := &marking{t: t, m: m, since: map[ais.Slot]ais.Stamp{}, above: map[ais.Slot]int{}, ground: t.ground.Load(), lost: map[ais.Slot][]ais.MapVersion{}}
-	for slot := range lacking.All() {
-		k.lost[slot] = t.lostOf(slot)
-	}
-	return k
-}
-
-// lostOf is up to which map something may be lost of a slot, on each of its mountpaths.
-func (t *Target) lostOf(slot ais.Slot) (lost []ais.MapVersion) {
-	for _, mount := range t.heldOn(t.cluster.Load(), slot) {
-		v := ^ais.MapVersion(0)
-		if st := mount.store.Load(); st != nil {
-			v = st.Since(slot)
-		}
-		lost = append(lost, v)
-	}
-	return lost
-}
-
-func (k *marking) add(ctx context.Context, slot ais.Slot, since ais.Stamp, above int) {
-	k.mu.Lock()
-	k.slots.Add(slot)
-	if k.since[slot] = since; above > 0 {
-		k.above[slot] = above
-	}
-	k.n++
-	full := k.n%marksEvery == 0 && k.n < 4*marksEvery || k.n%(16*marksEvery) == 0
-	k.mu.Unlock()
-	if full {
-		k.flush(ctx)
-	}
-}
-
-// flush writes the marks. Whatever is marked is durable here, as of the map.
-func (k *marking) flush(ctx context.Context) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.slots.Count() == 0 {
-		return
-	}
-	t := k.t
-	most := t.copiesMost()
-	type markOn struct {
-		mount *mount
-		above int
-	}
-	sets := map[markOn]*ais.SlotSet{}
-	for slot := range k.slots.All() {
-		index := replica.PlaceOf(t.opt.Self)(cmap.Group{Nodes: k.m.Group(slot, ais.CopiesMax)})
-		lost, locals := t.lostOf(slot), t.locals(k.m, slot, most)
-		if !slices.Equal(t.localsOn(k.ground, k.m, slot, most), locals) {
-			continue
-		}
-		for j, mount := range locals {
-			if j >= len(lost) || j >= len(k.lost[slot]) || lost[j] != k.lost[slot][j] {
-				continue
-			}
-			above := index
-			if j > 0 {
-				above = k.m.LocalPlace(slot, t.opt.Self, j)
-			}
-			if above = max(above, k.above[slot]); k.says(slot, j, mount, above) {
-				continue
-			}
-			key := markOn{mount, above}
-			if sets[key] == nil {
-				sets[key] = &ais.SlotSet{}
-			}
-			sets[key].Add(slot)
-		}
-	}
-	moment := ais.MapVersion(replica.MomentOf(k.m.Generation(), k.m.Version()))
-	for key, slots := range sets {
-		st, err := key.mount.serving()
-		if err == nil {
-			err = st.SetMarks(context.WithoutCancel(ctx), volume.Mark{Version: moment, Above: uint8(key.above)}, slots)
-		}
-		if err != nil {
-			t.opt.Logger.Warn("slots that are whole are not marked", "mountpath", key.mount.path.Dir, "err", err)
-		}
-	}
-	t.fills.done(k.slots.Count())
-	t.marks.Add(1)
-	t.recovered(ctx, &k.slots)
-	classes := t.classes()
-	for slot := range k.slots.All() {
-		t.advance(slot, classes, k.since[slot])
-	}
-	clear(k.since)
-	clear(k.above)
-	k.slots, k.n = ais.SlotSet{}, 0
-}
-
-// says reports whether the mark of local copy j says already that it is whole for counts of copies above one. It stays then: it may
-// speak for smaller counts, too, and nobody but this target may know what a group of before had of those.
-func (k *marking) says(slot ais.Slot, j int, on *mount, above int) bool {
-	st := on.store.Load()
-	return st != nil && k.t.mountReach(k.m, k.m.Groups(slot, ais.CopiesMax), slot, j, on, st) <= above
-}
-
 // fillSlot brings here all of a slot that this target is to hold and lacks, for the counts of copies above the one that
 // it gives: of that and those below nobody knows any more what there was.
 func (t *Target) fillSlot(ctx context.Context, m *cmap.Map, slot ais.Slot) (above int, err error) {
@@ -591,34 +491,59 @@ func (t *Target) fillSlot(ctx context.Context, m *cmap.Map, slot ais.Slot) (abov
 	t.refresh(s)
 	fresh := s.m == m
 	index := t.index(s)
-	above = t.widowed(s, classes)
+	above = t.unfilled(s, classes)
 	s.mu.Unlock()
 	if !fresh {
 		return 0, ais.Errorf(ais.StaleMap, "there is a newer map")
 	}
+	fillOf := func(class int) *slotFill {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		tn := s.tenure(class)
+		return &slotFill{t: t, s: s, m: m, tn: tn, st: tn.standing(), class: class, mounts: t.locals(m, slot, class)}
+	}
+	var failed error
+	var filled []int
 	for _, class := range classes {
 		if class <= max(index, above) {
 			continue
 		}
 		s.mu.Lock()
 		whole := t.whole(s, class)
-		tn := s.tenure(class)
 		s.mu.Unlock()
-		f := slotFill{t: t, s: s, m: m, tn: tn, st: tn.standing(), class: class, mounts: t.locals(m, slot, class)}
+		f := fillOf(class)
 		var err error
 		switch {
-		case whole:
+		case whole || slices.Contains(filled, class):
 		case f.st.Home() == t.opt.Self:
-			err = f.fromWitnesses(ctx)
+			h := homeFill{}
+			for _, c := range t.withMixed(class) {
+				h.fills, filled = append(h.fills, fillOf(c)), append(filled, c)
+			}
+			err = h.run(ctx)
 		default:
 			err = f.fromHome(ctx)
 		}
 		if err == nil {
 			err = f.acrossMounts(ctx)
 		}
-		if err != nil {
-			return 0, err
+		failed = cmp.Or(failed, err) // buckets with other counts are still replicated
+	}
+	return above, failed
+}
+
+// unfilled returns the highest count of copies that is not backfilled here, or 0: its records are lost, or this target
+// only stands in for a node that is away. s.mu is held, and the slot fresh.
+func (t *Target) unfilled(s *slotState, classes []int) int {
+	above := t.widowed(s, classes)
+	if s.m.Everyone() != nil {
+		return above
+	}
+	index, rank := t.index(s), t.rankOf(s.m, s.slot)
+	for _, c := range classes {
+		if index < c && c <= rank && !t.whole(s, c) {
+			above = max(above, c)
 		}
 	}
-	return above, nil
+	return above
 }

@@ -102,6 +102,9 @@ func (g *ground) missed(slot ais.Slot) (since ais.MapVersion, ok bool) {
 // outdated reports whether a mark of a slot says how a mountpath stood before it was lost, which was not brought together
 // with what has come since.
 func (g *ground) outdated(m *mount, slot ais.Slot, mark volume.Mark) bool {
+	if mark.Version <= g.restoredAt() {
+		return true
+	}
 	for i := range g.arrangement.Missed {
 		if x := &g.arrangement.Missed[i]; x.Mountpath == m.path.ID && x.Slots.Has(slot) {
 			return mark.Version <= x.Since

@@ -45,6 +45,7 @@ type write struct {
 	lives  map[ais.NodeID]ais.Epoch // the processes of the group: what a former one had, the next may have lost
 	local  bool                     // it is durable in lead
 	full   bool                     // a copy has no room
+	resent bool                     // a copy was sent the payload
 }
 
 // member is one that must have a write: a node, or further local copies of this one.
@@ -88,7 +89,7 @@ func (t *Target) stamping(ctx context.Context, o *operation) (moved bool, err er
 	if moved || err != nil {
 		return moved, err
 	}
-	o.tn = s.tenure(o.copies)
+	o.tn = s.tenure(t.opt.copiesAt(o.bucket.ID, s.m.Version()))
 	o.tn.ops++
 	return false, nil
 }
@@ -177,9 +178,7 @@ func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p
 		return err
 	}
 	w.local = true
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), writePatience)
-	defer cancel()
-	done, err := w.drive(ctx)
+	done, err := w.drivePatiently(context.WithoutCancel(ctx))
 	if ais.IsKind(err, ais.StaleMap) { // which would say that nothing was done
 		err = ais.Errorf(ais.Unavailable, "whether the write stands is open: %w", err)
 	}
@@ -204,6 +203,9 @@ func (w *write) enlist() error {
 	stamped := replica.MomentOf(ais.Generation(stamp.Generation()), ais.MapVersion(stamp.MapVersion()))
 	if home, _ := w.s.home(); home != w.t.opt.Self || !w.s.ready || stamped > replica.MomentOf(m.Generation(), m.Version()) {
 		return ais.Errorf(ais.StaleMap, "slot %d has moved meanwhile", w.s.slot)
+	}
+	if w.tn.copies() != w.t.opt.copiesAt(w.keys.bucket, m.Version()) {
+		return ais.Errorf(ais.StaleMap, "the copy count of the bucket has changed")
 	}
 	w.s.writes = append(w.s.writes, w)
 	w.sameLives()
@@ -257,7 +259,7 @@ func (w *write) members() (all []member) {
 		}
 	}
 	if w.tn.standing().Has(w.t.opt.Self) {
-		for _, mount := range w.t.locals(w.s.m, w.s.slot, w.tn.copies()) {
+		for _, mount := range w.t.writeOn(w.s.m, w.s.slot, w.tn.copies()) {
 			if mount.store.Load() != w.lead {
 				all = append(all, member{at: mount})
 			}
@@ -270,7 +272,7 @@ func (w *write) members() (all []member) {
 func (w *write) send() (all []member) {
 	w.s.mu.Lock()
 	all = w.members()
-	msg := replica.Write{Slot: w.s.slot, Copies: uint8(w.tn.copies()), Epoch: w.tn.standing().Epoch(), Incarnation: w.t.clock.Epoch(),
+	msg := replica.Write{Slot: w.s.slot, Copies: uint8(w.tn.copies()), Epoch: w.t.epochFor(w.tn.standing(), w.keys.bucket), Incarnation: w.t.clock.Epoch(),
 		Stable: w.t.stableAtHome(w.lead, w.s.slot, w.tn.copies()), Records: w.records}
 	w.s.mu.Unlock()
 	now := time.Now()
@@ -383,6 +385,11 @@ func (w *write) complete(all []member) bool {
 
 // release makes the write visible and ends it.
 func (w *write) release() error {
+	for to := range w.held {
+		if to.node != 0 {
+			w.t.confirmed.note(to.node, replica.SlotStamp{Slot: w.s.slot, Copies: uint8(w.tn.copies()), Stamp: w.pending.Modified()})
+		}
+	}
 	err := w.pending.Release()
 	w.s.mu.Lock()
 	w.forget()
@@ -425,6 +432,7 @@ func (w *write) answered(ctx context.Context, a ack) error {
 	if ais.IsKind(a.err, ais.Precondition) && ais.NounOf(a.err) == ais.NounPayload {
 		err := w.t.givePayload(ctx, w.s.slot, w.tn, a.from, w.lead, w.records)
 		if err == nil {
+			w.resent = true
 			return nil // and it is sent again
 		}
 		if ais.IsKind(err, ais.Exhausted) {
@@ -452,72 +460,6 @@ func (w *write) nextTry() (d time.Duration, ok bool) {
 		}
 	}
 	return d, ok
-}
-
-// handOn gives the write to the new group of its slot. The new home goes first: once it serves it takes nothing
-// that was stamped before, and then nobody else of the group may get it either.
-func (w *write) handOn(ctx context.Context) error {
-	defer w.giveIn()
-	ctx, cancel := context.WithTimeout(ctx, handOnMost)
-	defer cancel()
-	w.s.mu.Lock()
-	group, epoch, copies := slices.Clone(w.tn.standing().Group()), w.tn.standing().Epoch(), w.tn.copies()
-	next := w.t.nextHome(w.s, w.pending.Modified())
-	w.s.mu.Unlock()
-	lost := ais.Errorf(ais.Unavailable, "slot %d has a new home; whether the write stands is open", w.s.slot)
-	if len(group) == 0 || group[0] == w.t.opt.Self || !next || !w.local {
-		return lost
-	}
-	msg := replica.Write{Slot: w.s.slot, Copies: uint8(copies), Epoch: epoch, Incarnation: w.t.clock.Epoch(), HandedOn: true, Records: w.records}
-	for i := 0; i < len(group); {
-		if group[i] == w.t.opt.Self {
-			i++
-			continue
-		}
-		err := w.t.deliver(ctx, group[i], &msg)
-		if ais.IsKind(err, ais.Precondition) && ais.NounOf(err) == ais.NounPayload {
-			if w.t.givePayload(ctx, w.s.slot, w.tn, member{node: group[i]}, w.lead, w.records) == nil {
-				continue
-			}
-		}
-		if err != nil {
-			return lost
-		}
-		i++
-	}
-	w.s.mu.Lock()
-	w.t.refresh(w.s)
-	// Whoever may still answer by an older group has the write, too.
-	sure := w.s.tenure(copies) == w.tn && w.t.mayTakeOver(w.tn.standing(), group...)
-	w.s.mu.Unlock()
-	if !sure {
-		return lost
-	}
-	return nil
-}
-
-// nextHome reports whether the home of a slot is the first one after this target, which stamped an entry as its home: nobody
-// has evaluated a condition without knowing of the entry. s.mu is held.
-func (t *Target) nextHome(s *slotState, stamp ais.Stamp) bool {
-	homes := 0
-	var last ais.NodeID
-	if s.ranks[0].Version > ais.MapVersion(stamp.MapVersion()) {
-		return false // what was between is not known
-	}
-	for i := range s.ranks {
-		if i+1 < len(s.ranks) && s.ranks[i+1].Version <= ais.MapVersion(stamp.MapVersion()) {
-			continue // it was over before
-		}
-		var home ais.NodeID
-		if len(s.ranks[i].Nodes) > 0 {
-			home = s.ranks[i].Nodes[0]
-		}
-		if home != last {
-			homes++
-			last = home
-		}
-	}
-	return homes == 2
 }
 
 // deliver sends one write and waits for the answer.
@@ -568,7 +510,11 @@ func takeExtent(ctx context.Context, st *volume.Store, x *replica.Extent) error 
 		st.DropWrite(x.Write)
 		return nil
 	}
-	if len(x.Record) > 0 {
+	if volume.IsReference(x.Record) {
+		if err := st.Take(ctx, [][]byte{x.Record}, volume.TakeOptions{}); err != nil {
+			return err
+		}
+	} else if len(x.Record) > 0 {
 		if err := st.AdoptExtent(ctx, x.Write, x.Record, false); err != nil {
 			return err
 		}

@@ -152,7 +152,7 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 // holders are those who may have what a mountpath has lost of a slot, the nearest first. Each brings what it has.
 func (t *Target) holders(on *mount, slot ais.Slot, lost []volume.Item) (all []func(context.Context, []volume.Item) error) {
 	m := t.cluster.Load()
-	for _, other := range t.heldOn(m, slot) {
+	for _, other := range t.keptBy(t.ground.Load(), m, slot) {
 		if other != on {
 			all = append(all, func(ctx context.Context, items []volume.Item) error { return t.healFrom(ctx, other, on, items) })
 		}

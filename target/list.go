@@ -190,6 +190,9 @@ func (t *Target) pages(ctx context.Context, h *homed, r *ais.ListRequest) (pages
 		if err != nil {
 			return nil, err
 		}
+		if err := complete(st, r.Bucket.ID); err != nil {
+			return nil, err
+		}
 		p, err := st.List(r, on[i].Has)
 		if err != nil {
 			return nil, err
@@ -257,6 +260,7 @@ func (t *Target) bringNames(ctx context.Context, h *homed, lacks *ais.SlotSet, b
 		if err != nil {
 			return err
 		}
+		o.brief = true
 		found, err := t.look(ctx, o)
 		if err != nil || found == nil || r == nil {
 			return err
@@ -351,6 +355,8 @@ func (t *Target) listable(h *homed, lacks *ais.SlotSet, copies int, replies []ra
 			if i, ok := slices.BinarySearchFunc(r.list.Words, slot, func(w replica.SlotWord, slot ais.Slot) int { return int(w.Slot) - int(slot) }); ok &&
 				r.list.Words[i].Word.Cut == st.Map.Cut() {
 				inquiry.Answer(r.from, r.list.Words[i].Word.Groups)
+			} else if !ok {
+				inquiry.Answer(r.from, nil) // no witness, but its keys are in the list
 			}
 		}
 		if !inquiry.Final() {
@@ -405,6 +411,13 @@ func (t *Target) rawNames(ctx context.Context, h *homed, lacks *ais.SlotSet, q *
 	wg.Wait()
 	if err := t.listable(h, lacks, t.opt.Copies(q.Bucket), replies, last); err != nil {
 		return nil, err
+	}
+	if t.ground.Load().restoredAt() != 0 { // keys that only this target has may have been deleted since the snapshot
+		own, err := t.ListRaw(ctx, t.opt.Self, q)
+		if err != nil {
+			return nil, err
+		}
+		replies = append(replies, rawReply{t.opt.Self, own})
 	}
 	var names []string
 	for _, r := range replies {
@@ -491,6 +504,9 @@ func (t *Target) ListRaw(ctx context.Context, _ ais.NodeID, q *replica.ListRaw) 
 		st := mount.store.Load()
 		if st == nil {
 			continue
+		}
+		if err := complete(st, q.Bucket); err != nil {
+			return nil, err
 		}
 		keep := func(slot ais.Slot) bool { return q.Slots.Has(slot) && slices.Contains(t.heldOn(m, slot), mount) }
 		entries, next, more, err := st.ListRaw(volume.RawListRequest{Bucket: q.Bucket, Prefix: q.Prefix, After: q.After, Versions: q.Versions,

@@ -43,6 +43,9 @@ type foundRow struct {
 // serves: what else is left on copies that were away was never acknowledged. Where none is whole, whatever may
 // not be on every copy is written anew by this home before anybody hears of it.
 func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
+	if err := complete(o.lead, o.bucket.ID); err != nil {
+		return nil, err
+	}
 	key := nameKey{o.bucket.ID, o.name}
 	o.s.mu.Lock()
 	t.refresh(o.s)
@@ -88,6 +91,9 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 	}
 	l := looking{t: t, o: o, tn: tn, st: st, mounts: mounts, own: own, since: since}
 	if err := l.ask(ctx); err != nil {
+		if o.newest && l.currentHere(ctx) {
+			return nil, nil
+		}
 		return nil, err
 	}
 	if err := o.s.bringing(); err != nil {
@@ -116,7 +122,7 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 	if o.s.tenure(o.copies) != tn || !o.s.ready {
 		return nil, ais.Errorf(ais.Unavailable, "slot %d has moved meanwhile", o.s.slot)
 	}
-	if found == nil {
+	if found == nil && !l.partial {
 		if len(o.s.looked) >= lookedMax || o.s.looked == nil || o.s.lookedIn != o.lead {
 			o.s.looked, o.s.lookedIn = map[nameKey]struct{}{}, o.lead
 		}
@@ -191,6 +197,7 @@ type looking struct {
 	answers []lookAnswer
 	whole   int // index of the answer of a whole copy; -1: none
 	remote  []remoteItem
+	partial bool // parts of uploads were left where they are
 }
 
 type lookAnswer struct {
@@ -263,33 +270,6 @@ func (t *Target) nobodyKnows(slot ais.Slot) error {
 	return ais.Errorf(ais.Unavailable, "nobody who is there knows all of slot %d", slot)
 }
 
-// ownWords is for which groups of a chain the copies here may speak.
-func (t *Target) ownWords(st *replica.Standing, mounts []*mount) []bool {
-	words := make([]bool, len(st.Chain))
-	since, missed := t.ground.Load().missed(st.Slot)
-	for j, m := range mounts {
-		store := m.store.Load()
-		if store == nil {
-			continue
-		}
-		c := t.copyOn(m, store, st.Slot)
-		if j > 0 {
-			ranks := st.Map.Groups(st.Slot, ais.CopiesMax)
-			if replica.Reach(st.Map, ranks, c, t.placeOf(ranks, j)) < st.Copies {
-				for i := range words {
-					words[i] = true
-				}
-			}
-			continue
-		}
-		c.Since = max(c.Since, replica.Moment(since))
-		for i, w := range st.Words(t.opt.Self, c) {
-			words[i] = words[i] || w && !(missed && st.Chain[i].Version == 0)
-		}
-	}
-	return words
-}
-
 // ownTenure reports whether this target has stamped an item, or brought it here, since it is the home.
 func (l *looking) ownTenure(it *replica.Item) bool {
 	return it.Modified.Epoch() == l.t.clock.Epoch() && l.since.Less(it.Modified)
@@ -333,7 +313,7 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 		}
 		for j := range a.held.Items {
 			it := &a.held.Items[j]
-			consider(a.from, it, !a.held.Word.Stable.Less(it.Modified))
+			consider(a.from, it, int(it.Copies) == l.o.copies && !a.held.Word.Stable.Less(it.Modified))
 		}
 	}
 	if len(stale) > 0 {
@@ -341,7 +321,11 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 	}
 	for k, b := range best {
 		sure := stable[k]
-		if b.from != 0 && (!sure || b.item.Size <= adoptMost || b.item.Kind != replica.ItemEntry) {
+		if b.from != 0 && l.o.brief && b.item.Kind == replica.ItemPart {
+			l.partial = true
+			continue
+		}
+		if b.from != 0 && (!sure || b.item.Size <= adoptMost && !l.o.brief || b.item.Kind != replica.ItemEntry) {
 			switch _, err := l.t.pull(ctx, b.from, l.o.s.slot, []replica.Item{b.item}, l.mounts, false); {
 			case ais.IsKind(err, ais.Exhausted) && sure && b.item.Kind == replica.ItemEntry:
 				l.remote = append(l.remote, b) // it is read where it lies
@@ -379,7 +363,7 @@ func (l *looking) dropStale(ctx context.Context, stale []replica.Item) error {
 			upTo = stale[i].Modified
 		}
 	}
-	return l.t.dropName(ctx, a.from, l.o.s.slot, l.mounts, a.held.Items, func(st *volume.Store, records [][]byte) error {
+	return l.t.dropName(ctx, a.from, l.o.s.slot, l.t.writeOn(l.st.Map, l.o.s.slot, l.o.copies), a.held.Items, func(st *volume.Store, records [][]byte) error {
 		if st == l.o.lead { // whose latch this look has
 			return l.o.tx.DropName(upTo, records)
 		}
@@ -508,7 +492,11 @@ func (l *looking) found(ctx context.Context) (*finding, error) {
 		return nil, err
 	}
 	for _, r := range l.remote {
-		reply, err := l.t.opt.Peers.Fetch(ctx, r.from, &replica.Fetch{Slot: l.o.s.slot, Items: []replica.Item{r.item}, Bytes: fetchBytes})
+		q := &replica.Fetch{Slot: l.o.s.slot, Items: []replica.Item{r.item}, Bytes: fetchBytes}
+		if l.o.brief {
+			q.Bytes = 0
+		}
+		reply, err := l.t.opt.Peers.Fetch(ctx, r.from, q)
 		if err != nil {
 			return nil, err
 		}

@@ -28,7 +28,10 @@ func (t *Target) Attach(ctx context.Context, dir string) (ais.MountpathID, error
 	if err != nil {
 		return 0, err
 	}
-	return p.ID, t.admit(ctx, p)
+	if err := t.admit(ctx, p); err != nil {
+		return p.ID, err
+	}
+	return p.ID, t.welcome(ctx, t.ground.Load().mountOf(p.ID))
 }
 
 // admit opens the store of a mountpath that the set has taken in, and runs it. One that cannot be opened is lost again.
@@ -225,6 +228,10 @@ func (t *Target) runLosses(ctx context.Context) {
 				}
 			}
 		}
+		if err := t.clearLosses(ctx); err != nil && ctx.Err() == nil {
+			t.opt.Logger.Error("cannot record that lost mountpaths are no longer needed", "err", err)
+			wait = true
+		}
 		if wait {
 			t.pause(ctx, fillLater)
 			continue
@@ -281,6 +288,9 @@ func (t *Target) lose(ctx context.Context) error {
 	for _, l := range lost {
 		held[l.path.ID] = t.heldAlone(m, l, lost, classes)
 	}
+	if err := t.noteMirroring(ctx); err != nil {
+		return err
+	}
 	t.unborn.Store(true) // nobody writes anything here before others know
 	epoch, err := t.opt.Disks.Lose(ctx, held, t.clock.Moment(), true)
 	if err != nil {
@@ -290,6 +300,7 @@ func (t *Target) lose(ctx context.Context) error {
 	t.clock.Renew(epoch)
 	t.fills.lose()
 	t.rearrange(t.mounts())
+	t.arrangedAt = t.clock.Moment()
 	if err := t.enterClean(ctx, m, before); err != nil {
 		return err
 	}
@@ -346,8 +357,8 @@ func (t *Target) heldAlone(m *cmap.Map, on *mount, lost []*mount, classes []int)
 func (t *Target) enterClean(ctx context.Context, m *cmap.Map, before *ground) error {
 	entered := map[*mount]*ais.SlotSet{}
 	for _, slot := range t.scope {
-		was := t.heldBy(before, m, slot)
-		for _, mount := range t.heldOn(m, slot) {
+		was := t.keptBy(before, m, slot)
+		for _, mount := range t.keptBy(t.ground.Load(), m, slot) {
 			if !slices.Contains(was, mount) {
 				if entered[mount] == nil {
 					entered[mount] = &ais.SlotSet{}
@@ -404,7 +415,7 @@ func (t *Target) sweep(ctx context.Context, m *cmap.Map) error {
 		}
 		stray := st.Occupied()
 		for slot := range stray.All() {
-			if slices.Contains(t.heldOn(m, slot), mount) {
+			if slices.Contains(t.keptBy(g, m, slot), mount) {
 				stray.Remove(slot)
 			}
 		}

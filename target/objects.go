@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/ais/ais"
@@ -23,6 +24,7 @@ type operation struct {
 	since  ais.Stamp  // and of what tenure, as a home
 	staged bool       // its body lies on the mountpath of lead
 	newest bool       // it is about the current version alone
+	brief  bool       // it needs metadata only
 
 	begin func(ais.WriteID) // ais.PartRequest.Begin
 }
@@ -102,7 +104,9 @@ func (t *Target) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error
 	if err != nil {
 		return nil, err
 	}
-	return t.put(ctx, o, &r.Condition, volume.Entry{Attributes: attributes, ModifiedUnix: t.opt.Now().UnixMilli(), Payload: p.inline, Staged: p.staged}, p.taken)
+	done, forwarded, err := t.store(ctx, o, Received{Attributes: attributes, Condition: r.Condition}, &p)
+	r.Forwarded = forwarded
+	return done.Object, err
 }
 
 // orders says why this target may not order writes of a name now: before a body is read for nothing.
@@ -226,6 +230,7 @@ func (t *Target) Stat(ctx context.Context, b *ais.Bucket, name string, v *ais.Ve
 		return nil, err
 	}
 	o.newest = v == nil
+	o.brief = true
 	for tried := false; ; {
 		found, err := t.answer(ctx, o)
 		if err != nil {
@@ -291,7 +296,7 @@ const (
 
 // stand finds the role of this target for a name now.
 func (t *Target) stand(o *operation) error {
-	if err := t.beginning(); err != nil {
+	if err := cmp.Or(t.beginning(), complete(o.lead, o.bucket.ID)); err != nil {
 		return err
 	}
 	o.s.mu.Lock()
@@ -322,8 +327,8 @@ func (t *Target) unwritten(o *operation) error {
 	if err != nil {
 		return err
 	}
-	stable := o.lead.Stable(o.s.slot, uint8(o.copies))
 	for i := range items {
+		stable := o.lead.Stable(o.s.slot, items[i].Copies)
 		if stable.Less(items[i].Modified) {
 			return ais.Errorf(ais.StaleMap, "a write of this name may be under way: its home knows")
 		}
@@ -386,6 +391,7 @@ func (t *Target) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteRe
 	// Where not all is here, or something is under way, the tombstone is needed to outdo what is not seen.
 	always := r.Ordered || !t.whole(o.s, o.copies) || len(o.s.writes) > 0 || o.s.m.Settled() != o.s.m.Version()
 	o.s.mu.Unlock()
+	always = always || complete(o.lead, o.bucket.ID) != nil
 	p, existed, err := tx.PrepareDelete(version, always, now)
 	if err != nil || p == nil {
 		t.drop(o)

@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -23,6 +24,7 @@ type PackRequest struct {
 	Size   int64         // the most bytes of all data shards together
 	Idle   time.Duration // for how long volumes have had to lie still
 	All    bool          // whatever there is: open volumes are sealed for it
+	Below  int           // if not 0, only slots with lower numbers are packed
 }
 
 // PackPlan is what a home has planned. Size is the bytes of each data shard; 0: nothing is left to be packed.
@@ -158,7 +160,7 @@ func (p *packing) ahead(w *walk, v volumeOn) bool {
 // Packable is how many live bytes lie in idle volumes that may have something of a bucket to be packed, and in how many.
 func (t *Target) Packable(bucket ais.BucketID, idle time.Duration) (volumes int, bytes int64) {
 	m := t.cluster.Load()
-	if m.Settled() != m.Version() {
+	if t.CaughtUp() != m.Version() { // slots that are being backfilled would be passed over
 		return 0, 0
 	}
 	p := &t.packs
@@ -182,8 +184,8 @@ func (t *Target) Packable(bucket ais.BucketID, idle time.Duration) (volumes int,
 // Pack plans a set of what is cold in a bucket, of slots whose home this target is.
 func (t *Target) Pack(ctx context.Context, r PackRequest) (*PackPlan, error) {
 	m := t.cluster.Load()
-	if m.Settled() != m.Version() {
-		return nil, ais.Errorf(ais.Unavailable, "map %d is not settled: nothing is packed before", m.Version())
+	if t.CaughtUp() != m.Version() {
+		return nil, ais.Errorf(ais.StaleMap, "node %s is still backfilling under map %d", t.opt.Self, m.Version())
 	}
 	data, _, ok := r.Set.Shape()
 	if !ok {
@@ -224,9 +226,10 @@ func (t *Target) planNext(ctx context.Context, w *walk, r *PackRequest, m *cmap.
 		if err != nil {
 			continue
 		}
-		missed := &missedPacks{t: t, m: m, copies: t.opt.Copies(r.Bucket), on: st, by: map[ais.NodeID][]replica.Record{}}
+		missed := &missedPacks{t: t, m: m, on: st, by: map[ais.NodeID][]replica.Record{}}
 		slots := t.homeOn(m, mount, t.opt.Copies(r.Bucket))
-		plan, looked, err := st.Plan(ctx, volume.PlanOptions{Set: r.Set, Bucket: r.Bucket, Body: r.Size / int64(data), Idle: r.Idle, All: r.All, Want: slots.Has,
+		plan, looked, err := st.Plan(ctx, volume.PlanOptions{Set: r.Set, Bucket: r.Bucket, Body: r.Size / int64(data), Idle: r.Idle, All: r.All,
+			Want:  func(slot ais.Slot) bool { return slots.Has(slot) && (r.Below == 0 || int(slot) < r.Below) },
 			Other: func(slot ais.Slot, reference []byte) { missed.note(ctx, slot, reference) },
 			Skip:  func(v ais.VolumeID) bool { return !t.packs.ahead(w, volumeOn{mount.path.ID, v}) }})
 		if err != nil {
@@ -283,15 +286,17 @@ func (t *Target) extendWalk(ctx context.Context, w *walk, r *PackRequest, moved 
 // missedPacks collects records of which other copies here have no hot one any more, perhaps: who was away when they were packed has not heard of
 // it. Their home says where they lie.
 type missedPacks struct {
-	t      *Target
-	m      *cmap.Map
-	copies int
-	on     *volume.Store
-	by     map[ais.NodeID][]replica.Record
+	t  *Target
+	m  *cmap.Map
+	on *volume.Store
+	by map[ais.NodeID][]replica.Record
 }
 
 func (x *missedPacks) note(ctx context.Context, slot ais.Slot, reference []byte) {
-	home := x.m.Group(slot, x.copies)[0]
+	home, ok := x.m.Home(slot)
+	if !ok {
+		return
+	}
 	if x.by[home] = append(x.by[home], reference); len(x.by[home]) == packedBatch {
 		x.ask(ctx, home)
 	}
@@ -385,7 +390,7 @@ func (t *Target) Refers(sets []ais.SetID) []bool {
 	for _, m := range t.mounts() {
 		st, err := m.serving()
 		if err != nil {
-			unknown = true
+			unknown = unknown || m.path.State().Readable() // what a retired one holds no longer counts
 			continue
 		}
 		for i, yes := range st.Refers(sets) {
@@ -412,7 +417,7 @@ func (t *Target) CommitPack(ctx context.Context, set ais.SetID) error {
 		own := make([]replica.Record, len(all))
 		for i, x := range all {
 			own[i] = x.Reference
-			for _, id := range m.Group(x.Slot, t.opt.Copies(plan.Bucket())) {
+			for _, id := range m.Group(x.Slot, t.opt.copiesAt(plan.Bucket(), m.Version())) {
 				if id != t.opt.Self {
 					others[id] = append(others[id], x.Reference)
 				}
@@ -461,7 +466,7 @@ func (t *Target) Packed(ctx context.Context, _ ais.NodeID, q *replica.Packed) (*
 	var mu sync.Mutex // guards first
 	for st, refs := range to {
 		all.Go(func() {
-			if err := st.Take(ctx, refs, volume.TakeOptions{Held: true}); err != nil {
+			if err := cmp.Or(st.Take(ctx, refs, volume.TakeOptions{Held: true}), st.Flush()); err != nil {
 				mu.Lock()
 				defer mu.Unlock()
 				first = err

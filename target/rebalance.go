@@ -36,6 +36,8 @@ type filling struct {
 	newest  ais.MapVersion
 	wholeAt ais.MapVersion
 
+	caughtUp atomic.Uint64 // the map version under which no backfill is due, or 0
+
 	foreground atomic.Int64 // when a client's operation was served last: Unix nanoseconds
 	spent      int64        // bytes taken out of the allowance
 	spentFrom  time.Time
@@ -188,9 +190,19 @@ func (t *Target) clientsServed() bool {
 	return time.Now().UnixNano()-t.fills.foreground.Load() < int64(busyFor)
 }
 
+type backgroundKey struct{}
+
+// inBackground marks work for which no client waits. Only such work is throttled by pace.
+func inBackground(ctx context.Context) context.Context {
+	return context.WithValue(ctx, backgroundKey{}, true)
+}
+
 // pace makes a fill wait: as long as its last step took while clients are served, so that half of what the disks and
 // the network can do is theirs; and for the allowance of bytes.
 func (t *Target) pace(ctx context.Context) error {
+	if ctx.Value(backgroundKey{}) == nil {
+		return nil
+	}
 	now := time.Now()
 	if t.clientsServed() {
 		t.pause(ctx, min(time.Duration(t.fills.lastBatch.Load()), restMost))

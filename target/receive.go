@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -30,7 +31,7 @@ func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 	tn.ops++
 	r := &receipt{from: from, incarnation: w.Incarnation, ended: make(chan struct{})}
 	s.received = append(s.received, r)
-	mounts := t.locals(s.m, w.Slot, int(w.Copies))
+	mounts := t.writeOn(s.m, w.Slot, int(w.Copies))
 	whole := t.whole(s, int(w.Copies))
 	s.mu.Unlock()
 	if whole && !w.HandedOn {
@@ -110,7 +111,7 @@ func (t *Target) Extent(ctx context.Context, _ ais.NodeID, x *replica.Extent) er
 	if x.Copies == 0 || x.Copies > ais.CopiesMax {
 		return ais.Errorf(ais.Invalid, "an extent for %d copies", x.Copies)
 	}
-	for _, mount := range t.locals(m, x.Slot, int(x.Copies)) {
+	for _, mount := range t.writeOn(m, x.Slot, int(x.Copies)) {
 		st, err := mount.serving()
 		if err != nil {
 			return err
@@ -134,10 +135,13 @@ func (t *Target) Stable(from ais.NodeID, l *replica.Stable) {
 		t.refresh(s)
 		tn := s.tenure(int(x.Copies))
 		ok := tn.standing().Home() == from && tn.standing().Has(t.opt.Self) && x.Epoch >= tn.first && x.Epoch <= s.m.Version() && t.whole(s, int(x.Copies))
-		mounts := t.locals(s.m, x.Slot, int(x.Copies))
+		mounts := t.writeOn(s.m, x.Slot, int(x.Copies))
 		s.mu.Unlock()
 		if ok {
 			t.setStable(mounts, x.Slot, x.Copies, x.Stamp)
+		}
+		if ok && i < confirmedMax/8 {
+			t.noteCommitted(from, mounts[0], x)
 		}
 	}
 }
@@ -228,7 +232,7 @@ func (t *Target) Look(ctx context.Context, _ ais.NodeID, q *replica.Look) (*repl
 				continue
 			}
 			items, err := st.NameItems(q.Bucket, q.Name)
-			if err != nil {
+			if err = cmp.Or(err, complete(st, q.Bucket)); err != nil {
 				return nil, err
 			}
 			lists = append(lists, itemsOf(items))
@@ -257,6 +261,7 @@ func (t *Target) Scan(ctx context.Context, _ ais.NodeID, q *replica.Scan) (*repl
 	defer t.switching.RUnlock()
 	before, _ := t.word(q.Slot, int(q.Copies))
 	limit := max(1, min(q.Limit, replica.ScanMax))
+	incomplete := t.incomplete(t.heldOn(t.cluster.Load(), q.Slot), int(q.Copies))
 	out := &replica.Scanned{}
 	var all []replica.Item
 	var upTo ais.Stamp
@@ -293,7 +298,9 @@ func (t *Target) Scan(ctx context.Context, _ ais.NodeID, q *replica.Scan) (*repl
 		return nil, ais.Errorf(ais.Unavailable, "slot %d is changing", q.Slot)
 	}
 	after.Stable = before.Stable
-	out.Word = after
+	if out.Word = after; incomplete {
+		out.Word.Groups, out.Word.Home = nil, false
+	}
 	if q.Bytes > 0 {
 		out.Records, _ = t.give(ctx, q.Slot, out.Items, min(q.Bytes, scanBytes), true) // why one cannot be read Fetch will tell
 	}
@@ -304,6 +311,13 @@ func (t *Target) Scan(ctx context.Context, _ ais.NodeID, q *replica.Scan) (*repl
 func (t *Target) Fetch(ctx context.Context, _ ais.NodeID, q *replica.Fetch) (*replica.Fetched, error) {
 	t.switching.RLock()
 	defer t.switching.RUnlock()
+	if q.Bytes == 0 && len(q.Items) == 1 {
+		if st := t.mountsOf(q.Slot)[0].store.Load(); st != nil {
+			if head, _ := st.ReadHead(volumeItem(&q.Items[0])); head != nil { // otherwise give tries all local copies
+				return &replica.Fetched{Records: [][]replica.Record{{head}}}, nil
+			}
+		}
+	}
 	records, err := t.give(ctx, q.Slot, q.Items, q.Bytes, q.References)
 	if err != nil {
 		return nil, err
@@ -394,7 +408,7 @@ func (t *Target) States(ctx context.Context, from ais.NodeID, q *replica.States)
 			}
 		}
 		out.States = t.appendStates(out.States, m, slot)
-		if !allServe(t.heldOn(m, slot)) {
+		if held := t.heldOn(m, slot); !allServe(held) || t.incomplete(held, 0) {
 			out.Lacking.Add(slot)
 		}
 	}

@@ -95,7 +95,7 @@ func (r *remoteReader) WriteRange(ctx context.Context, w io.Writer, offset, size
 func (r *remoteReader) writePart(ctx context.Context, w io.Writer, p *volume.RecordPart, offset, size int64) error {
 	for size > 0 {
 		seq := offset / p.ExtentSize
-		x, err := r.t.opt.Peers.FetchExtent(ctx, r.from, &replica.FetchExtent{Slot: r.slot, Write: p.Write, Sequence: uint32(seq)})
+		x, err := r.fetch(ctx, &replica.FetchExtent{Slot: r.slot, Write: p.Write, Sequence: uint32(seq)})
 		if ais.IsKind(err, ais.NotFound) { // of the object that is no word
 			err = ais.Errorf(ais.Unavailable, "node %s does not hold the object any more: %w", r.from, err)
 		}
@@ -117,4 +117,30 @@ func (r *remoteReader) writePart(ctx context.Context, w io.Writer, p *volume.Rec
 		offset, size = offset+n, size-n
 	}
 	return nil
+}
+
+// fetch reads an extent from the last source, or else from any target that may hold the slot, this one included.
+func (r *remoteReader) fetch(ctx context.Context, q *replica.FetchExtent) (*replica.FetchedExtent, error) {
+	ask := func(id ais.NodeID) (*replica.FetchedExtent, error) {
+		if id == r.t.opt.Self {
+			return r.t.FetchExtent(ctx, id, q)
+		}
+		call, cancel := context.WithTimeout(ctx, healPatience)
+		defer cancel()
+		return r.t.opt.Peers.FetchExtent(call, id, q)
+	}
+	x, err := ask(r.from)
+	if err == nil {
+		return x, nil
+	}
+	for _, id := range replica.Stand(r.t.cluster.Load(), r.slot, r.t.opt.Copies(r.object.Bucket)).Holders() {
+		if id == r.from {
+			continue
+		}
+		if x, err := ask(id); err == nil {
+			r.from = id
+			return x, nil
+		}
+	}
+	return nil, err
 }

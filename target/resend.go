@@ -2,6 +2,7 @@ package target
 
 import (
 	"context"
+	"errors"
 	"sync/atomic"
 
 	"github.com/ais/ais"
@@ -19,26 +20,81 @@ func (t *Target) Resends() (payloads, bytes int64) {
 	return t.resends.payloads.Load(), t.resends.bytes.Load()
 }
 
-// givePayload sends a copy the extents that records refer to and it lacks.
+// givePayload sends a copy the extents that records refer to and it lacks. A large payload may take longer than any
+// deadline of the write, so only a stall, a cancellation or a new map ends the transfer.
 func (t *Target) givePayload(ctx context.Context, slot ais.Slot, tn *tenure, to member, from *volume.Store, records []replica.Record) error {
 	t.resends.payloads.Add(1)
+	version := t.cluster.Load().Version()
+	x := transfer{t: t, slot: slot, tn: tn, from: from, to: to, sent: func(n int) error {
+		t.resends.bytes.Add(int64(n))
+		if errors.Is(ctx.Err(), context.Canceled) || ctx.Err() != nil && t.Sealed() < t.cluster.Load().Version() || t.cluster.Load().Version() != version {
+			return ais.Errorf(ais.Unavailable, "sending a payload of slot %d was interrupted", slot)
+		}
+		return nil
+	}}
 	for _, r := range records {
 		writes, err := volume.CommitWrites(r)
+		if err == nil {
+			err = x.send(context.WithoutCancel(ctx), writes)
+		}
 		if err != nil {
 			return err
 		}
-		for _, x := range writes {
-			for seq := range x.Extents {
-				rec, err := from.ReadExtent(ctx, x.Write, seq, false)
-				if err != nil {
-					return err
-				}
-				if err := t.giveExtent(ctx, slot, tn, to, &replica.Extent{Write: x.Write, Record: rec, Last: seq == x.Extents-1}); err != nil {
-					return err
-				}
-				t.resends.bytes.Add(int64(len(rec)))
+	}
+	return nil
+}
+
+// drivePatiently is drive for a waiting client. The time starts again when it was spent on sending a payload.
+func (w *write) drivePatiently(ctx context.Context) (done bool, err error) {
+	for range ais.CopiesMax {
+		w.resent = false
+		turn, cancel := context.WithTimeout(ctx, writePatience)
+		done, err = w.drive(turn)
+		cancel()
+		if done || !w.resent || w.full {
+			break
+		}
+	}
+	return done, err
+}
+
+// transfer sends stored extents to one member of a replica set.
+type transfer struct {
+	t          *Target
+	slot       ais.Slot
+	tn         *tenure
+	from       *volume.Store
+	to         member
+	references bool                  // erasure-coded extents are sent as their locations
+	sent       func(bytes int) error // optional; called after each extent, and an error ends the transfer
+}
+
+func (x *transfer) send(ctx context.Context, writes []volume.WriteRange) error {
+	for _, w := range writes {
+		for seq := range w.Extents {
+			record, err := x.from.ReadExtent(ctx, w.Write, seq, x.references)
+			if err != nil {
+				return err
+			}
+			call, cancel := context.WithTimeout(ctx, writePatience)
+			err = x.t.giveExtent(call, x.slot, x.tn, x.to, &replica.Extent{Write: w.Write, Record: record, Last: seq == w.Extents-1})
+			cancel()
+			if err == nil && x.sent != nil {
+				err = x.sent(len(record))
+			}
+			if err != nil {
+				return err
 			}
 		}
 	}
 	return nil
+}
+
+// receivers returns the current tenure of a copy count and its members other than the operation's lead store.
+func (t *Target) receivers(o *operation, copies int) (*tenure, []member) {
+	o.s.mu.Lock()
+	defer o.s.mu.Unlock()
+	t.refresh(o.s)
+	w := write{t: t, s: o.s, tn: o.s.tenure(copies), lead: o.lead}
+	return w.tn, w.members()
 }

@@ -97,11 +97,19 @@ func (t *Target) Apply(m *cmap.Map) error {
 	}
 	var err error
 	if t.begun.Load() {
-		err = t.giveUp(t.life, m)
+		t.tellStables() // a new home has to copy whatever is not known to be committed
+err = t.giveUp(t.life, m)
 	}
 	t.clock.SetMap(uint16(m.Generation()), uint64(m.Version()))
 	t.seal.note(t.opt.Clock(), m)
+	histories := len(t.opt.histories()) > 0
+	if histories {
+		t.BucketsChanged() // the map may begin an era
+	}
 	t.cluster.Store(m)
+	if histories {
+		t.BucketsChanged() // or end one
+	}
 	if me, ok := m.Node(t.opt.Self); ok && me.Epoch >= t.clock.Epoch() {
 		t.unborn.Store(false)
 	}
@@ -185,18 +193,20 @@ func (t *Target) giveUpOn(ctx context.Context, mount *mount, st *volume.Store, m
 		held[h.Slot] |= 1 << h.Copies
 	}
 	whole := &ais.SlotSet{}
-	some := map[uint32]*ais.SlotSet{} // by the counts of copies that go
+	some := map[int]*ais.SlotSet{} // by the highest count of copies that goes
+	rewritten := t.opt.leastRewritten(replica.Moment(st.LastSettled()).Version(), m.Settled())
 	for slot, classes := range held {
-		gone := classes &^ t.settledHere(m, slot, mount, classes)
+		place := t.settledPlace(m, slot, mount)
+		gone := classes & (1<<(place+1) - 1)
 		switch {
-		case gone == 0:
+		case gone == 0 && place < rewritten:
 		case gone == classes:
 			whole.Add(slot)
 		default:
-			if some[gone] == nil {
-				some[gone] = &ais.SlotSet{}
+			if some[place] == nil {
+				some[place] = &ais.SlotSet{}
 			}
-			some[gone].Add(slot)
+			some[place].Add(slot)
 		}
 	}
 	if whole.Count() > 0 {
@@ -204,8 +214,8 @@ func (t *Target) giveUpOn(ctx context.Context, mount *mount, st *volume.Store, m
 			return err
 		}
 	}
-	for gone, slots := range some {
-		buckets := t.opt.bucketsOf(gone)
+	for place, slots := range some {
+		buckets := t.opt.bucketsUpTo(place, m.Settled(), m.Settled())
 		if len(buckets) == 0 {
 			continue // of buckets that are no more: vacuum takes them
 		}
@@ -216,22 +226,15 @@ func (t *Target) giveUpOn(ctx context.Context, mount *mount, st *volume.Store, m
 	return st.SetSettled(ctx, settled)
 }
 
-// settledHere are those of some counts of copies for which a mountpath holds a slot under the settled map.
-func (t *Target) settledHere(m *cmap.Map, slot ais.Slot, on *mount, classes uint32) (kept uint32) {
-	group := m.SettledGroup(slot, ais.CopiesMax)
-	place := replica.PlaceOf(t.opt.Self)(cmap.Group{Nodes: group})
-	members := len(m.SettledHomes())
-	for c := uint32(1); c <= ais.CopiesMax; c++ {
-		if classes&(1<<c) == 0 || place >= int(c) {
-			continue
-		}
-		for j, mount := range t.mountsOf(slot) {
-			if mount == on && place+j*members < int(c) {
-				kept |= 1 << c
-			}
-		}
+// settledPlace returns the place of a mountpath among the copies of a slot under the settled map. It holds the buckets
+// that have more copies than that.
+func (t *Target) settledPlace(m *cmap.Map, slot ais.Slot, on *mount) int {
+	j := slices.Index(t.mountsOf(slot), on)
+	if j < 0 {
+		return ais.CopiesMax
 	}
-	return kept
+	place := replica.PlaceOf(t.opt.Self)(cmap.Group{Nodes: m.SettledGroup(slot, ais.CopiesMax)})
+	return min(place+j*len(m.SettledHomes()), ais.CopiesMax)
 }
 
 // runSeal waits for the end of what began under older maps, and says so.

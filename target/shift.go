@@ -86,7 +86,7 @@ func (t *Target) plan(m *cmap.Map, g *ground, slot ais.Slot, classes []int) *shi
 		whole = !t.lacks(x.s, classes) && (whole || index <= x.places[0])
 	}
 	x.s.mu.Unlock()
-	if !x.back && !whole {
+	if !x.back && !whole || t.incomplete(g.mounts, 0) {
 		return nil
 	}
 	x.lacks = t.lacksOf(x)
@@ -306,6 +306,7 @@ func (t *Target) shiftTogether(ctx context.Context, batch []*shift) int {
 	t.rearrange(t.mounts())
 	t.switching.Unlock()
 	t.regained.add(gains)
+	t.arrangedAt = t.clock.Moment()
 	t.leaveOld(context.WithoutCancel(ctx), all)
 	t.resilver.moved(slots)
 	return len(all)
@@ -471,8 +472,8 @@ func (t *Target) nobodyElse(x *shift) bool {
 func (t *Target) leaveOld(ctx context.Context, all []*shift) {
 	whole := map[*mount]*ais.SlotSet{}
 	type some struct {
-		mount   *mount
-		classes uint32
+		mount *mount
+		place int
 	}
 	parts := map[some]*ais.SlotSet{}
 	add := func(sets map[*mount]*ais.SlotSet, m *mount, slot ais.Slot) {
@@ -498,10 +499,7 @@ func (t *Target) leaveOld(ctx context.Context, all []*shift) {
 			if x.back || x.places[j] <= x.places[k] {
 				continue
 			}
-			gone := some{mount: from}
-			for class := x.places[k] + 1; class <= x.places[j] && class <= ais.CopiesMax; class++ {
-				gone.classes |= 1 << class
-			}
+			gone := some{from, x.places[j]}
 			if parts[gone] == nil {
 				parts[gone] = &ais.SlotSet{}
 			}
@@ -524,7 +522,7 @@ func (t *Target) leaveOld(ctx context.Context, all []*shift) {
 		}
 	}
 	for gone, slots := range parts {
-		buckets := t.opt.bucketsOf(gone.classes)
+		buckets := t.opt.bucketsUpTo(gone.place, t.cluster.Load().Settled(), ^ais.MapVersion(0))
 		st, err := gone.mount.serving()
 		if err == nil && len(buckets) > 0 {
 			err = st.GiveUp(ctx, slots, buckets, t.clock.Moment())

@@ -104,6 +104,9 @@ func (f *slotFill) scan(ctx context.Context, from ais.NodeID) error {
 		}
 		f.t.fills.received(g, time.Since(began))
 		if err != nil {
+			if len(lack) > 1 && !ais.IsKind(err, ais.Exhausted) {
+				f.pullReadable(ctx, from, lack)
+			}
 			return err
 		}
 		for i := range lack { // only now it is here: another source is asked for what did not come
@@ -146,7 +149,7 @@ func (f *slotFill) dropExtra(ctx context.Context, from ais.NodeID, doubtful func
 			continue
 		}
 		// It may have come since the scan: the answer below is newer than what was read here.
-		held, err := f.t.opt.Peers.Look(ctx, from, &replica.Look{Map: f.m.Version(), Slot: f.s.slot, Copies: uint8(f.class), Bucket: it.Bucket, Name: it.Name})
+		held, err := f.t.opt.Peers.Look(ctx, from, &replica.Look{Map: f.m.Version(), Slot: f.s.slot, Copies: uint8(min(f.class, f.t.opt.Copies(it.Bucket))), Bucket: it.Bucket, Name: it.Name})
 		if err != nil {
 			return err
 		}
@@ -159,7 +162,7 @@ func (f *slotFill) dropExtra(ctx context.Context, from ais.NodeID, doubtful func
 		if known {
 			continue
 		}
-		if err := f.t.dropName(ctx, from, f.s.slot, f.mounts, held.Items, func(st *volume.Store, records [][]byte) error {
+		if err := f.t.dropName(ctx, from, f.s.slot, f.t.writeOn(f.m, f.s.slot, f.class), held.Items, func(st *volume.Store, records [][]byte) error {
 			return st.DropName(ctx, it.Bucket, it.Name, it.Modified, records)
 		}); err != nil {
 			return err
@@ -168,74 +171,18 @@ func (f *slotFill) dropExtra(ctx context.Context, from ais.NodeID, doubtful func
 	return nil
 }
 
-// fromWitnesses fills the home's copy: from a whole one, or else from one witness of each group. What may not be on
-// every copy it puts there.
-func (f *slotFill) fromWitnesses(ctx context.Context) error {
-	if err := f.begin(); err != nil {
-		return err
-	}
-	q := replica.NewInquiry(f.st)
-	q.Answer(f.t.opt.Self, f.t.ownWords(f.st, f.mounts))
-	f.s.mu.Lock()
-	since := f.s.since
-	ready := f.s.ready
-	f.s.mu.Unlock()
-	if !ready {
-		return ais.Errorf(ais.Unavailable, "slot %d is being taken over", f.s.slot)
-	}
-	l := looking{t: f.t, since: since}
-	asked := map[ais.NodeID]bool{}
-	stable, whole := map[itemKey]bool{}, ais.NodeID(0)
-	var last error
-	for !q.Final() {
-		next := ais.NodeID(0)
-		for _, id := range q.Ask(f.t.opt.Self) {
-			if !asked[id] {
-				next = id
-				break
+// pullReadable fetches items one by one after a bulk fetch has failed, so that damaged objects do not keep the others
+// from being replicated. It skips the rest of a bucket after a few failures.
+func (f *slotFill) pullReadable(ctx context.Context, from ais.NodeID, items []replica.Item) {
+	const failuresMax = 3
+	failures := map[ais.BucketID]int{}
+	for i := 0; i < len(items) && ctx.Err() == nil; i++ {
+		if failures[items[i].Bucket] < failuresMax {
+			if _, err := f.t.pull(ctx, from, f.s.slot, items[i:i+1], f.mounts, true); err != nil {
+				failures[items[i].Bucket]++
 			}
 		}
-		if next == 0 {
-			if last == nil {
-				last = f.t.nobodyKnows(f.s.slot)
-			}
-			return ais.Errorf(ais.Unavailable, "slot %d cannot be filled: %w", f.s.slot, last)
-		}
-		asked[next] = true
-		f.first, f.seen = replica.Word{}, map[itemKey]ais.Stamp{}
-		if err := f.scan(ctx, next); err != nil {
-			last = err
-			continue
-		}
-		q.Answer(next, f.first.Groups)
-		for k, at := range f.seen {
-			stable[k] = stable[k] || !f.first.Stable.Less(at)
-		}
-		if f.first.Whole {
-			whole = next
-			break
-		}
 	}
-	if whole != 0 {
-		if err := f.dropExtra(ctx, whole, func(it *replica.Item) bool { return !l.ownTenure(it) }); err != nil {
-			return err
-		}
-	}
-	for k, it := range f.have {
-		if stable[k] || l.ownTenure(it) {
-			continue
-		}
-		if whole != 0 {
-			if err := f.t.spread(ctx, f.s.slot, f.tn, f.mounts, it); err != nil {
-				return err
-			}
-			continue
-		}
-		if err := f.t.writeAnew(ctx, f.s, f.tn, f.mounts, it, false); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // acrossMounts brings what one mountpath of this target has to the others that are to hold it, too.
@@ -246,6 +193,9 @@ func (f *slotFill) acrossMounts(ctx context.Context) error {
 	lead, err := f.t.leadOf(f.m, f.s.slot, f.class)
 	if err != nil {
 		return err
+	}
+	if f.t.incomplete(f.mounts, f.class) {
+		return ais.Errorf(ais.Unavailable, "slot %d may have keys in a coded set that is unreadable", f.s.slot)
 	}
 	var items map[itemKey]*replica.Item
 	for _, m := range f.mounts {

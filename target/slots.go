@@ -187,6 +187,9 @@ func (t *Target) alone(s *slotState, copies int) bool {
 	if _, missed := t.ground.Load().missed(s.slot); missed {
 		return false // a mountpath was lost with what nobody else knows
 	}
+	if _, forgotten := t.ground.Load().forgotten(s.slot); s.m.Cut() != s.m.Settled() && (forgotten || s.m.HasForgotten()) && !t.trivial(s.m) {
+		return false // a target that the trimmed history omits may have what was lost
+	}
 	for _, m := range t.locals(s.m, s.slot, copies) {
 		if m.store.Load() == nil {
 			return false // it can say nothing at all

@@ -184,7 +184,7 @@ func (t *Target) tellStables() {
 		s.mu.Lock()
 		t.refresh(s)
 		tn := s.tenure(k.copies)
-		mounts := t.locals(s.m, k.slot, k.copies)
+		mounts := t.writeOn(s.m, k.slot, k.copies)
 		lead, err := t.leadOf(s.m, k.slot, k.copies)
 		if err != nil {
 			s.mu.Unlock()
@@ -208,106 +208,5 @@ func (t *Target) tellStables() {
 	}
 	for id, l := range byNode {
 		t.opt.Peers.Stable(id, l)
-	}
-}
-
-// Rhythm of purges. What is purged was stable at least one round before: a message that was under way then has
-// arrived, or its connection is gone.
-const purgeEvery = 60 * time.Second
-
-// idleMost is how long payload of which no record has come is kept. It is far longer than any write waits for copies.
-const idleMost = 24 * time.Hour
-
-// runPurge lets tombstones go. They are needed by nobody once every copy is whole and has them, and nobody else
-// holds anything of the slot: the map is settled.
-func (t *Target) runPurge(ctx context.Context) {
-	tick := time.NewTicker(purgeEvery)
-	defer tick.Stop()
-	before := map[slotClass]ais.Stamp{}
-	var under ais.MapVersion
-	for {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
-		}
-		for _, mount := range t.mounts() {
-			if st := mount.store.Load(); st != nil {
-				st.DropIdleWrites(idleMost.Milliseconds())
-			}
-		}
-		m := t.cluster.Load()
-		if m.Settled() != m.Version() || t.WholeUnder() != m.Version() || t.opt.Lease() != nil {
-			clear(before)
-			continue
-		}
-		if under == m.Version() {
-			t.purge(ctx, before)
-		}
-		t.stableNow(m)
-		under = m.Version()
-		clear(before)
-		for _, mount := range t.mounts() {
-			if st := mount.store.Load(); st != nil {
-				for _, h := range st.HeldSlots() {
-					k := slotClass{h.Slot, int(h.Copies)}
-					if v := st.Stable(h.Slot, h.Copies); before[k].IsZero() || v.Less(before[k]) {
-						before[k] = v
-					}
-				}
-			}
-		}
-	}
-}
-
-// stableNow makes the slots of this home at which nothing is under way stable up to this moment: whatever they get
-// is stamped later. Tombstones leave a volume together, so what was not written to for long must not hold them up.
-func (t *Target) stableNow(m *cmap.Map) {
-	for _, mount := range t.mounts() {
-		st := mount.store.Load()
-		if st == nil || st.Tombstones() == 0 {
-			continue
-		}
-		for _, h := range st.HeldSlots() {
-			if home, ok := m.Home(h.Slot); !ok || home != t.opt.Self {
-				continue
-			}
-			s := t.slots.at(h.Slot)
-			s.mu.Lock()
-			t.refresh(s)
-			if s.m == m && s.ready && len(s.writes) == 0 && !s.busy() && t.whole(s, int(h.Copies)) {
-				now := t.clock.Stamp()
-				t.setStable(t.locals(m, h.Slot, int(h.Copies)), h.Slot, h.Copies, now)
-				t.steady.moved(h.Slot, int(h.Copies))
-			}
-			s.mu.Unlock()
-		}
-	}
-}
-
-func (t *Target) purge(ctx context.Context, upTo map[slotClass]ais.Stamp) {
-	for _, mount := range t.mounts() {
-		st := mount.store.Load()
-		if st == nil || st.Tombstones() == 0 {
-			continue
-		}
-		least := map[ais.Slot]ais.Stamp{} // of all counts of copies
-		for k, v := range upTo {
-			if old, ok := least[k.slot]; !ok || v.Less(old) {
-				least[k.slot] = v
-			}
-		}
-		var list []volume.SlotStamp
-		for slot, v := range least {
-			if !v.IsZero() {
-				list = append(list, volume.SlotStamp{Slot: slot, UpTo: v})
-			}
-		}
-		if len(list) == 0 {
-			continue
-		}
-		if err := st.Purge(ctx, list); err != nil && ctx.Err() == nil && st.Err() == nil {
-			t.opt.Logger.Error("agreeing on a purge", "err", err)
-		}
 	}
 }

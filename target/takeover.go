@@ -20,18 +20,6 @@ const (
 	statePatience = 3 * time.Second
 )
 
-// classes are the counts of copies that buckets have, lowest first. Of other counts there is nothing to hold: a
-// bucket is known here before a map is that was made later than the bucket.
-func (t *Target) classes() (all []int) {
-	for _, b := range t.opt.Buckets() {
-		if c := t.opt.Copies(b.ID); !slices.Contains(all, c) {
-			all = append(all, c)
-		}
-	}
-	slices.Sort(all)
-	return all
-}
-
 // copiesMost is the highest count of copies of any bucket, at least 1.
 func (t *Target) copiesMost() int {
 	most := 1
@@ -63,16 +51,6 @@ func (t *Target) wholeFor(s *slotState, classes []int) bool {
 		}
 	}
 	return true
-}
-
-// bucketsOf are the buckets whose count of copies is in a set of bits.
-func (o *Options) bucketsOf(classes uint32) (ids []ais.BucketID) {
-	for _, b := range o.Buckets() {
-		if classes&(1<<o.Copies(b.ID)) != 0 {
-			ids = append(ids, b.ID)
-		}
-	}
-	return ids
 }
 
 // runTakeover makes this target ready to serve the slots it is the home of.
@@ -309,13 +287,14 @@ func (t *Target) settleCandidates(ctx context.Context, all []*candidate) (n int)
 
 // alike brings slots that this target has just filled, as their home, in line with all other copies: what another whole
 // copy holds and is not known to be on every one comes here, and goes to all. It gives the slots of which that is done,
-// with the tenures in which it was: of what is not served yet, none, for then the takeover does it.
-func (t *Target) alike(ctx context.Context, m *cmap.Map, slots []ais.Slot) map[ais.Slot]ais.Stamp {
+// with the tenures in which it was: of what is not served yet, none, for then the takeover does it. If above is set,
+// each slot was filled only for the counts of copies above its element.
+func (t *Target) alike(ctx context.Context, m *cmap.Map, slots []ais.Slot, above []int) map[ais.Slot]ais.Stamp {
 	done := map[ais.Slot]ais.Stamp{}
 	most, classes := t.copiesMost(), t.classes()
 	since := map[*candidate]ais.Stamp{}
 	var all []*candidate
-	for _, slot := range slots {
+	for i, slot := range slots {
 		s := t.slots.at(slot)
 		s.mu.Lock()
 		t.refresh(s)
@@ -325,6 +304,9 @@ func (t *Target) alike(ctx context.Context, m *cmap.Map, slots []ais.Slot) map[a
 			done[slot] = ais.Stamp{}
 		default:
 			c := &candidate{s: s, m: m, st: replica.Stand(m, slot, most), classes: classes}
+			for above != nil && len(c.classes) > 0 && c.classes[0] <= above[i] {
+				c.classes = c.classes[1:]
+			}
 			l := looking{t: t, since: s.since}
 			c.own, since[c] = l.ownTenure, s.since
 			all = append(all, c)
@@ -368,7 +350,7 @@ func (t *Target) equalEverywhere(c *candidate) bool {
 		if !slices.Contains(group, t.opt.Self) {
 			continue
 		}
-		mounts := t.locals(c.m, c.s.slot, class)
+		mounts := t.writeOn(c.m, c.s.slot, class)
 		all, err := t.statesOf(c, class, mounts)
 		if err != nil {
 			return false
@@ -452,7 +434,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 	if !fresh {
 		return ais.Errorf(ais.StaleMap, "there is a newer map")
 	}
-	mounts := t.locals(c.m, c.s.slot, class)
+	mounts := t.writeOn(c.m, c.s.slot, class)
 	have := map[itemKey]*replica.Item{}
 	for _, mount := range mounts {
 		st, err := mount.serving()
@@ -534,8 +516,13 @@ func (t *Target) spread(ctx context.Context, slot ais.Slot, tn *tenure, mounts [
 	if err != nil || len(records) == 0 {
 		return err // none: something newer is here, and on its way or there
 	}
-	msg := &replica.Write{Slot: slot, Copies: uint8(tn.copies()), Epoch: tn.standing().Epoch(), Incarnation: t.clock.Epoch(), Records: records}
-	for _, m := range mounts {
+	if t.opt.histories()[it.Bucket] != nil {
+		if tn, err = t.tenureBeside(t.slots.at(slot), tn, t.opt.copiesAt(it.Bucket, ais.MapVersion(it.Modified.MapVersion()))); err != nil {
+			return err
+		}
+	}
+	msg := &replica.Write{Slot: slot, Copies: uint8(tn.copies()), Epoch: t.epochFor(tn.standing(), it.Bucket), Incarnation: t.clock.Epoch(), Records: records}
+	for _, m := range t.writeOn(tn.standing().Map, slot, tn.copies()) {
 		st, err := m.serving()
 		if err != nil {
 			return err

@@ -31,9 +31,16 @@ type Options struct {
 	Bucket func(ais.BucketID) (*ais.Bucket, bool)
 	// Buckets gives all of them.
 	Buckets func() []*ais.Bucket
-	// Copies is how many copies a bucket is to have; asked while replaying, too.
+	// Copies is how many replicas hold every record of a bucket; asked while replaying, too.
 	Copies func(ais.BucketID) int
-	Peers  Peers
+	// Histories returns those of the buckets whose policy has changed. They must be at least as new as any map that is
+	// passed to Apply. May be nil.
+	Histories func() map[ais.BucketID]*ais.CopyHistory
+	Peers     Peers
+	// Forward calls Commit on another target. If it is nil, an upload fails when its slot moves.
+	Forward func(context.Context, ais.NodeID, *Received) (Committed, error)
+	// SetGone reports whether a coded set can never be read again. If it is nil, unreadable shards delay Open.
+	SetGone func(context.Context, ais.SetID) bool
 	// Lease is nil while this target may answer; asked when an answer is ready. LeaseMost is the longest that
 	// any lease of the cluster may last.
 	Lease     func() error
@@ -81,6 +88,7 @@ type Target struct {
 	life         context.Context // of what no caller ends
 	stores       context.Context // of the stores, once they run
 	arranging    turn            // one change of the mountpaths at a time
+	arrangedAt   ais.MapVersion  // the last map under which slots changed mountpaths; guarded by arranging
 	turning      turn            // held while slots are turned over to other mountpaths; taken after arranging
 	switching    sync.RWMutex    // held for writing while slots change their mountpaths; by who reads several together
 	unborn       atomic.Bool     // the map does not know this life of the target yet, and something was lost before it
@@ -102,6 +110,8 @@ type Target struct {
 	answers   answers
 	stuck     chan *write // writes whose clients do not wait any more
 	resends   resendCount
+	confirmed confirmations
+	survey    slotSurvey
 	hurts     chan hurt
 	inspected inspecting
 	steady    stables
@@ -139,6 +149,9 @@ func Open(ctx context.Context, opt Options) (*Target, error) {
 	}
 	t.cluster.Store(opt.Map)
 	t.marks.Store(1)
+	if t.arrangedAt = opt.Disks.Arrangement().Mirrored; t.arrangedAt == 0 {
+		t.arrangedAt = t.clock.Moment()
+	}
 	t.news.init()
 	t.seal.init(opt.Clock(), opt.Map)
 	t.fills.init()
@@ -191,8 +204,9 @@ func (t *Target) openStore(ctx context.Context, m *mount, rebuild bool) (*volume
 	o := volume.Options{
 		FS: m.path.FS, Dir: m.path.Data(), Cluster: t.opt.Disks.Cluster(), Target: t.opt.Disks.Target(), Mountpath: m.path.ID,
 		Clock: t.clock, Slot: t.slotOf, Copies: func(b ais.BucketID) uint8 { return uint8(t.opt.Copies(b)) }, Config: *config,
-		MapVersion: madeAt, Shards: t.opt.Shards, Hot: t.opt.Hot,
-		Logger: t.opt.Logger, Rebuild: rebuild, Now: func() int64 { return t.opt.Now().UnixMilli() },
+		MapVersion: madeAt, Shards: t.opt.Shards, Hot: t.opt.Hot, DeferShards: t.opt.SetGone != nil,
+		CopiesAt: func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(t.opt.copiesAt(b, v)) },
+		Logger:   t.opt.Logger, Rebuild: rebuild, Now: func() int64 { return t.opt.Now().UnixMilli() },
 		Events: func(e volume.Event) {
 			switch e.Kind { // what was marked whole may be so no more
 			case volume.EventDamage, volume.EventCorruptRead, volume.EventMissing, volume.EventPoisoned:
@@ -252,7 +266,9 @@ func (t *Target) Run(ctx context.Context) error {
 	t.arranging.Unlock()
 	t.begin(ctx)
 	var wg sync.WaitGroup
-	for _, f := range []func(context.Context){t.runSeal, t.runAsking, t.runTakeover, t.runFill, t.runStables, t.runStuck, t.runPurge, t.runLosses, t.runResilver, t.runHeal} {
+	restored := t.ground.Load().restoredAt() != 0
+	wg.Go(func() { t.runLostShards(ctx, restored) })
+	for _, f := range []func(context.Context){t.runSeal, t.runAsking, t.runTakeover, t.runFill, t.runStables, t.runStuck, t.runPurge, t.runLosses, t.runResilver, t.runHeal, t.runMirrors} {
 		wg.Go(func() { f(ctx) })
 	}
 	wg.Wait()

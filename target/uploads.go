@@ -58,14 +58,15 @@ func (t *Target) PutPart(ctx context.Context, r *ais.PartRequest) (ais.PartInfo,
 	if err := t.orders(o); err != nil {
 		return none, err
 	}
+	o.brief = true
 	for moved := true; moved; { // where the slot does not lie any more there is no upload either
-		if _, err := t.look(ctx, o); err != nil {
-			return none, err
+		if _, err := t.answer(ctx, o); err != nil {
+			return none, notDone(err)
 		}
 		_, err = o.lead.Upload(r.Bucket.ID, r.Name, r.Upload)
 		var e error
-		if moved, e = t.moved(o); e != nil {
-			return none, e
+		if moved, e = t.still(o); e != nil {
+			return none, notDone(e)
 		}
 	}
 	if err != nil {
@@ -81,20 +82,30 @@ func (t *Target) PutPart(ctx context.Context, r *ais.PartRequest) (ais.PartInfo,
 	if err != nil {
 		return none, err
 	}
+	done, forwarded, err := t.store(ctx, o, Received{Upload: r.Upload, Part: r.Number, Attributes: ais.Attributes{ETag: tag, Checksum: sum}}, &p)
+	r.Forwarded = forwarded
+	return done.Part, err
+}
+
+// putPart commits a part whose body is staged.
+func (t *Target) putPart(ctx context.Context, o *operation, r *Received, p *payload) (ais.PartInfo, error) {
 	tx, err := t.latch(ctx, o)
 	if err != nil {
-		return none, err
+		return ais.PartInfo{}, err
 	}
 	defer tx.End()
-	pending, info, err := tx.PreparePart(r.Upload, r.Number, p.staged, tag, sum)
+	o.tx, o.brief = tx, true
+	// The slot may be on another disk or node than when the body began, and the upload may not have followed yet.
+	if _, err := t.look(ctx, o); err != nil {
+		t.drop(o)
+		return ais.PartInfo{}, notDone(err)
+	}
+	pending, info, err := tx.PreparePart(r.Upload, r.Part, p.staged, r.Attributes.ETag, r.Attributes.Checksum)
 	if err != nil {
 		t.drop(o)
-		return none, err
+		return ais.PartInfo{}, err
 	}
-	if err := t.commit(ctx, o, o.lead, pending, p.taken); err != nil {
-		return none, err
-	}
-	return info, nil
+	return info, t.commit(ctx, o, o.lead, pending, p.taken)
 }
 
 // ListParts gives the parts of an open upload with numbers above after.
@@ -145,7 +156,7 @@ func (t *Target) hold(ctx context.Context, o *operation) (*volume.Tx, *finding, 
 	if err != nil {
 		t.drop(o)
 		tx.End()
-		return nil, nil, err
+		return nil, nil, notDone(err)
 	}
 	return tx, found, nil
 }

@@ -188,10 +188,11 @@ func (t *Target) Words(ctx context.Context, _ ais.NodeID, q *replica.Words) (*re
 	}
 	t.switching.RLock()
 	defer t.switching.RUnlock()
-	out := &replica.Worded{Empty: &ais.SlotSet{}}
+	out, classes := &replica.Worded{Empty: &ais.SlotSet{}}, t.withMixed(int(q.Copies))
 	for slot := range q.Slots.All() {
 		before, _ := t.word(slot, int(q.Copies))
-		nothing := t.holdsNothing(t.heldOn(t.cluster.Load(), slot), slot, int(q.Copies))
+		held := t.heldOn(t.cluster.Load(), slot)
+		nothing := !slices.ContainsFunc(classes, func(c int) bool { return t.incomplete(held, c) || !t.holdsNothing(held, slot, c) })
 		after, _ := t.word(slot, int(q.Copies))
 		if !sameWord(&before, &after) {
 			continue

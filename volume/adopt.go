@@ -147,7 +147,7 @@ func (s *Store) wireOp(b []byte) (*op, error) {
 	if err := s.clear(rec.Slot); err != nil {
 		return nil, err
 	}
-	o := &op{rec: rec, copies: s.opt.Copies(rec.Bucket), adopted: true}
+	o := &op{rec: rec, copies: s.copiesOf(&rec), adopted: true}
 	if o.meta, err = format.DecodeMeta(rec.Meta); err != nil {
 		return nil, err
 	}
@@ -230,7 +230,7 @@ func (s *Store) ranks(o *op) (int, error) {
 		if err != nil || !ok || u.State == uploadUnknown {
 			return 1, err
 		}
-		if u.State == uploadOpen && s.lost(u.Place) {
+		if u.State == uploadOpen && (s.lost(u.Place) || u.Modified.Less(rec.Modified)) {
 			return 1, nil
 		}
 		return 0, nil // it is open here, or closed

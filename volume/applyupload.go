@@ -115,7 +115,11 @@ func (b *batch) applyUpload(r *format.Record, m *format.Meta, p place, copies ui
 		b.enlive(p, false, ais.Stamp{})
 		return nil
 	}
-	if ok && u.State != uploadUnknown {
+	if ok && u.State == uploadOpen && u.Modified.Less(r.Modified) { // the record was rewritten
+		u.Shadows += b.s.shade(u.Place)
+		b.unlive(u.Place, false)
+		b.unlogUploadItem(u.Slot, u.Copies, id, 0, u.Modified)
+	} else if ok && u.State != uploadUnknown {
 		if u.Place != p {
 			u.Shadows++
 			b.putUpload(id, &u)
@@ -181,7 +185,9 @@ func (b *batch) applyPart(r *format.Record, m *format.Meta, p place, copies uint
 		}
 		x.Shadows = old.Shadows + b.s.shade(old.Place)
 		b.unlive(old.Place, false)
-		b.unlogUploadItem(r.Slot, u.Copies, id, m.PartNumber, old.Modified)
+		if err := b.unlogPart(&u, id, m.PartNumber, old.Modified); err != nil {
+			return err
+		}
 		if old.Write != x.Write {
 			if err := b.dropWrite(writeOf{old.Write, extentsOf(old.Size)}, old.Write, true); err != nil {
 				return err
@@ -193,7 +199,7 @@ func (b *batch) applyPart(r *format.Record, m *format.Meta, p place, copies uint
 	b.val = x.append(b.val[:0])
 	b.set()
 	b.enlive(p, false, ais.Stamp{})
-	b.logUploadItem(r.Slot, u.Copies, id, m.PartNumber, x.Modified)
+	b.logUploadItem(r.Slot, copies, id, m.PartNumber, x.Modified)
 	return nil
 }
 
@@ -214,7 +220,9 @@ func (b *batch) closeUpload(id ais.WriteID, u uploadRow, state uploadState, name
 	err := b.s.forParts(b.r, id, 0, func(number uint32, p *partRow) bool {
 		closed.Shadows += 1 + p.Shadows
 		b.unlive(p.Place, false)
-		b.unlogUploadItem(u.Slot, u.Copies, id, number, p.Modified)
+		if failed = b.unlogPart(&u, id, number, p.Modified); failed != nil {
+			return false
+		}
 		b.key = partKey(b.key[:0], id, number)
 		b.del()
 		switch {
@@ -306,6 +314,7 @@ func (b *batch) applyUploadTomb(r *format.Record, m *format.Meta, p place, copie
 		b.key = logKey(b.key[:0], u.Slot, u.Copies, u.Modified)
 		b.del()
 	}
+	u.Copies = copies
 	u.State, u.Place, u.LSN, u.Modified, u.Unix = state, p, r.LSN, r.Modified, m.ModifiedUnix
 	b.putUpload(id, &u)
 	b.enlive(p, true, r.Modified)

@@ -154,7 +154,7 @@ type taken struct {
 // takePlaces applies what a list names: as it came with the list, or, in a replay, as it is read off the shard.
 func (b *batch) takePlaces(y *format.System, lsn ais.LSN) error {
 	if b.replay {
-		return b.s.readPlaces(y, lsn, func(_ *window, x *taken) error { return b.take(x, false) })
+		return b.replayPlaces(y, lsn)
 	}
 	for i := range b.taken {
 		if err := b.take(&b.taken[i], b.held); err != nil {
@@ -255,7 +255,7 @@ func (s *Store) readPlaces(y *format.System, lsn ais.LSN, fn func(w *window, x *
 		if err != nil {
 			return err
 		}
-		x := &taken{rec: rec, copies: s.opt.Copies(rec.Bucket)}
+		x := &taken{rec: rec, copies: s.copiesOf(&rec)}
 		x.rec.LSN, x.rec.Key, x.rec.Meta = lsn, slices.Clone(rec.Key), slices.Clone(rec.Meta)
 		if x.meta, err = format.DecodeMeta(x.rec.Meta); err != nil {
 			return err
@@ -271,6 +271,9 @@ func (s *Store) readPlaces(y *format.System, lsn ais.LSN, fn func(w *window, x *
 // unpack empties a data shard as far as it is held here: what is live is copied to volumes of the store's own, list by
 // list. Then the store does not refer to it any more.
 func (s *Store) unpack(ctx context.Context, f *file) error {
+	if s.deferred.hasShard(f.id) {
+		return ais.Errorf(ais.Unavailable, "shard %s has not been readable since recovery", f.id)
+	}
 	s.placing.Lock() // from now on nothing more of it is listed
 	f.leaving.Store(true)
 	s.placing.Unlock()
@@ -295,7 +298,13 @@ func (s *Store) unpack(ctx context.Context, f *file) error {
 		if err := ctx.Err(); err != nil {
 			return ais.Errorf(ais.Canceled, "unpacking shard %s: %w", f.id, err)
 		}
-		if err := s.unpackList(ctx, f, key); err != nil {
+		var err error
+		if row, _ := f.known(); row.Count == 0 && f.bad.Load() != nil { // the shard is lost, and all of it was replaced
+			err = s.commitFunc(func(b *batch) error { return b.dropSystem(key) })
+		} else {
+			err = s.unpackList(ctx, f, key)
+		}
+		if err != nil {
 			return fmt.Errorf("shard %s: %w", f.id, err)
 		}
 	}

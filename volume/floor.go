@@ -442,7 +442,9 @@ func (s *Store) loggedAt(r pebble.Reader, v []byte) (l logged, ok bool, err erro
 		l.bucket, l.name = l.upload.Bucket, l.upload.Name
 		if v[0] == logPart {
 			l.number = binary.BigEndian.Uint32(v[17:])
-			l.part, ok, err = s.partAt(r, l.id, l.number)
+			if l.part, ok, err = s.partAt(r, l.id, l.number); ok {
+				l.upload.Copies, err = s.partCopies(r, &l.upload, l.part.Modified)
+			}
 			return l, ok, err
 		}
 		return l, ok && (l.upload.State == uploadOpen) == (v[0] == logUpload), nil
@@ -498,7 +500,10 @@ func (b *batch) dropRow(slot ais.Slot, l *logged) error {
 	case logPart:
 		x := &l.part
 		b.unlive(x.Place, false)
-		b.unlogUploadItem(slot, l.upload.Copies, l.id, l.number, x.Modified)
+		l.upload.Slot = slot
+		if err := b.unlogPart(&l.upload, l.id, l.number, x.Modified); err != nil {
+			return err
+		}
 		b.key = partKey(b.key[:0], l.id, l.number)
 		b.del()
 		return b.dropWrite(writeOf{x.Write, extentsOf(x.Size)}, x.Write, true)

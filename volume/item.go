@@ -152,3 +152,31 @@ func (s *Store) corruptAt(p place, message string, args ...any) error {
 	s.event(Event{Kind: EventCorruptRead, Volume: p.Volume, Offset: p.Off, Err: err})
 	return err
 }
+
+// ReadHead returns the record of an item without its payload, which is enough for RecordObject. It returns nil if a
+// newer record has replaced the item.
+func (s *Store) ReadHead(it Item) ([]byte, error) {
+	if err := s.enter(); err != nil {
+		return nil, err
+	}
+	defer s.leave()
+	if err := s.clear(s.opt.Slot(it.Bucket, it.Name)); err != nil {
+		return nil, err
+	}
+	for tries := 0; ; tries++ {
+		p, ok, err := s.itemPlace(&it)
+		if err != nil || !ok {
+			return nil, s.readError(err)
+		}
+		_, rec, err := s.reference(p)
+		if errors.Is(err, errMoved) && tries < movesMax {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		head := format.AppendHead(nil, &rec)
+		format.Place(head, 0, 0, 0)
+		return head, nil
+	}
+}

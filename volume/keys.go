@@ -26,6 +26,7 @@ const (
 	spaceDropping byte = 0x42 // LSN of a floor → slot from which on rows below it may be left
 	spaceVolume   byte = 0x50 // volume id → row of a volume
 	spaceSystem   byte = 0x51 // system kind, subject → a system record and its place
+	spaceDeferred byte = 0x52 // key of a list of places → nothing: recovery could not read its shard
 )
 
 // appendEscaped appends name so that it can be followed by more key: a zero byte becomes 00 FF, and

@@ -2,6 +2,7 @@ package volume
 
 import (
 	"bytes"
+	"cmp"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -189,10 +190,14 @@ func (s *Store) uploadRows(r pebble.Reader, kind byte, id ais.WriteID, l *[]logg
 	if kind == logClosed {
 		return nil
 	}
-	return s.forParts(r, id, 0, func(number uint32, p *partRow) bool {
-		*l = append(*l, logged{kind: logPart, bucket: u.Bucket, name: u.Name, id: id, upload: u, number: number, part: *p})
-		return true
+	var failed error
+	err = s.forParts(r, id, 0, func(number uint32, p *partRow) bool {
+		part := logged{kind: logPart, bucket: u.Bucket, name: u.Name, id: id, upload: u, number: number, part: *p}
+		part.upload.Copies, failed = s.partCopies(r, &u, p.Modified)
+		*l = append(*l, part)
+		return failed == nil
 	})
+	return cmp.Or(err, failed)
 }
 
 // forPrefix calls fn for every key that begins with prefix.

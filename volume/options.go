@@ -84,6 +84,10 @@ type Options struct {
 	// Copies gives the copy count of a bucket: slot logs and digests are kept apart by it. It is asked
 	// while replaying as well as while writing.
 	Copies func(ais.BucketID) uint8
+	// CopiesAt, if set, overrides Copies for records stamped under a map version.
+	CopiesAt func(ais.BucketID, ais.MapVersion) uint8
+	// DeferShards lets Open succeed while shards are unreadable. The caller then uses Incomplete and ReplayDeferred.
+	DeferShards bool
 	// MapVersion is the newest cluster map that the target has applied.
 	MapVersion ais.MapVersion
 	Config     Config

@@ -46,7 +46,7 @@ func (t *Tx) form(o *op, mayUseReserve bool) error {
 	if !s.take(o) {
 		return ais.Errorf(ais.Unavailable, "bytes of %q are being given up", t.name)
 	}
-	o.rec.Modified = s.slots.stamp(slotKey{t.slot, o.copies}, s.opt.Clock)
+	s.stamp(o)
 	o.stamped = true
 	o.rec.LSN = s.opt.Clock.LSN()
 	o.seal()

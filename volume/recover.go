@@ -238,7 +238,7 @@ func (s *Store) loadIndex() error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(s.loadSystem(), s.loadDrops()); err != nil {
+	if err := errors.Join(s.loadSystem(), s.loadDrops(), s.loadDeferred()); err != nil {
 		return err
 	}
 	err = s.forRange([]byte{spaceDigest}, []byte{spaceDigest + 1}, func(k, v []byte) error {
@@ -633,9 +633,9 @@ func (r *replayer) apply(f *file, x *found) error {
 	}
 	p := place{Volume: f.id, Off: x.at.From, Size: x.at.To - x.at.From, HeadLen: rec.HeadLen()}
 	if x.torn && rec.Flags&format.FlagUploadCompleted != 0 {
-		err = r.b.ignoreCompletion(rec, &m, s.opt.Copies(rec.Bucket))
+		err = r.b.ignoreCompletion(rec, &m, s.copiesOf(rec))
 	} else {
-		err = r.b.apply(rec, &m, x.payload, p, s.opt.Copies(rec.Bucket), writes)
+		err = r.b.apply(rec, &m, x.payload, p, s.copiesOf(rec), writes)
 	}
 	if err != nil {
 		return err

@@ -3,6 +3,7 @@ package volume
 import (
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	"github.com/ais/ais"
 )
@@ -12,6 +13,7 @@ type space struct {
 	total, free atomic.Int64 // bytes, at the last look
 	since       atomic.Int64 // bytes appended since then
 	index       atomic.Int64 // bytes of the index, at the last look
+	refusing    atomic.Int64 // Unix milliseconds until which Stats.Refusing is set
 }
 
 // lookEvery is how many appended bytes pass between two looks at the filesystem.
@@ -38,7 +40,13 @@ func (s *Store) reserve() int64 {
 }
 
 // admit refuses a client's write of n bytes that would eat into the reserve.
-func (s *Store) admit(n int64) error { return s.admitAbove(n, s.reserve()) }
+func (s *Store) admit(n int64) error {
+	err := s.admitAbove(n, s.reserve())
+	if ais.IsKind(err, ais.Exhausted) {
+		s.space.refusing.Store(s.opt.Now() + time.Minute.Milliseconds())
+	}
+	return err
+}
 
 // admitAbove refuses a write of n bytes that would leave less than `leave` bytes.
 func (s *Store) admitAbove(n, leave int64) error {

@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"cmp"
 	"context"
 	"io"
 
@@ -251,3 +252,25 @@ func (h *payloadHasher) finish(p []byte) uint64 {
 
 // Write is the id under which the payload is staged.
 func (g *Staged) Write() ais.WriteID { return g.write }
+
+// Restage returns the payload of a write whose extents another target has sent. If some are missing, the error is of
+// kind Precondition with the noun payload. The caller ends it with Taken.
+func (s *Store) Restage(bucket ais.BucketID, name string, write ais.WriteID, size int64) (*Staged, error) {
+	g := &Staged{s: s, write: write, bucket: bucket, slot: s.opt.Slot(bucket, name), size: size, sequence: extentsOf(size)}
+	if err := s.enter(); err != nil {
+		return nil, err
+	}
+	missing := ais.NounErrorf(ais.Precondition, ais.NounPayload, "the payload of %q is incomplete on this mountpath", name)
+	if !s.writes.use(g.uses()) {
+		s.leave()
+		return nil, missing
+	}
+	if here, _, err := s.isHere(writeOf{write, g.sequence}); err != nil || !here {
+		g.Taken()
+		return nil, cmp.Or(err, missing)
+	}
+	return g, nil
+}
+
+// Range names the staged extents.
+func (g *Staged) Range() WriteRange { return WriteRange{g.write, g.sequence} }

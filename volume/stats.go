@@ -4,6 +4,7 @@ package volume
 type Stats struct {
 	Total, Free, Reserve int64 // of the filesystem
 	Index                int64
+	Refusing             bool // a client's write was refused for lack of space within the last minute
 	Volumes              int
 	Quarantined, Missing int
 	Records              int64
@@ -17,7 +18,7 @@ type Stats struct {
 
 // Stats sums up the volumes.
 func (s *Store) Stats() Stats {
-	x := Stats{Total: s.space.total.Load(), Free: s.space.free.Load(), Reserve: s.reserve(), Index: s.space.index.Load(),
+	x := Stats{Refusing: s.opt.Now() < s.space.refusing.Load(), Total: s.space.total.Load(), Free: s.space.free.Load(), Reserve: s.reserve(), Index: s.space.index.Load(),
 		Vacuumed: s.counters.vacuumed.Load(), Reclaimed: s.counters.reclaimed.Load(),
 		Torn: s.counters.torn.Load(), Damaged: s.counters.damaged.Load(), Failed: s.failed.Load()}
 	for _, f := range s.fileList() {

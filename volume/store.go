@@ -38,6 +38,8 @@ type Store struct {
 	placing sync.RWMutex
 	taking  atomic.Int64 // calls of Take: no tombstone may leave unless it could be seen by them
 
+	deferred deferredLists // each counts in taking
+
 	systemMu sync.RWMutex
 	system   systemState
 	drops    *drops

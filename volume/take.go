@@ -89,7 +89,7 @@ func (s *Store) referred(b []byte) (x taken, err error) {
 	if err != nil {
 		return x, err
 	}
-	x = taken{rec: rec, copies: s.opt.Copies(rec.Bucket)}
+	x = taken{rec: rec, copies: s.copiesOf(&rec)}
 	x.rec.Type, x.rec.Stored, x.rec.PayloadHash = to.Type, to.Stored, to.PayloadHash
 	x.at = place{Volume: to.Volume, Off: to.Offset, Size: to.Size, HeadLen: rec.HeadLen()}
 	x.meta, err = format.DecodeMeta(rec.Meta)

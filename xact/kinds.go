@@ -12,6 +12,7 @@ import (
 const (
 	Rebalance    = control.KindRebalance
 	Resilver     = control.KindResilver
+	Convert      = "convert"
 	CopyBucket   = "copy-bucket"
 	DeletePrefix = "delete-prefix"
 	Expire       = "expire"
@@ -92,6 +93,8 @@ type Kind struct {
 
 // kinds is the table. Nobody writes to it.
 var kinds = [...]Kind{
+	{Name: Convert, Says: "Apply a changed bucket policy to the stored objects", Way: Leased, Scope: OfBucket, Startable: true,
+		Tries: 10, Step: 2 * time.Minute, Batch: 1, Memory: 64 << 20, Kept: 100},
 	{Name: CopyBucket, Says: "Copy the objects of a bucket, or those below a prefix, to another bucket", Way: Leased, Scope: OfBucket, Startable: true,
 		Parameters: []Parameter{
 			{Name: ParameterTo, Says: "the bucket that gets them", Required: true, Bucket: true},

@@ -35,6 +35,7 @@ var Floors = []Package{
 	{Path: "judge", Floor: 2, Says: "Which nodes are down, out, or back."},
 	{Path: "term", Floor: 2, Says: "The life of one primary's term."},
 	{Path: "access", Floor: 2, Says: "Who may do what, by all that says so."},
+	{Path: "internal/tolerance", Floor: 2, Says: "How many failures a bucket survives, by what the targets hold."},
 	{Path: "replica", Floor: 2, Says: "What the copies of a slot must know of each other for an answer to be final."},
 	{Path: "shard", Floor: 2, Says: "The files of shards of coded sets on one mountpath."},
 	{Path: "volume", Floor: 2, Says: "Objects on one disk: volumes, index, slot logs, recovery, vacuum."},

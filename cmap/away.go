@@ -1,0 +1,35 @@
+package cmap
+
+import (
+	"slices"
+
+	"github.com/ais/ais"
+)
+
+// FewestAlive returns the lowest number of live members in any map, from the settled one up to version v, in which
+// some but not all members were away. It returns RanksMax if there is no such map or the number is higher.
+func (m *Map) FewestAlive(v ais.MapVersion) int {
+	fewest := RanksMax
+	for i := range m.chain.points[:m.chain.at(v)+1] {
+		members, alive := m.chain.points[i].members, 0
+		for k := 0; k < len(members) && alive < fewest; k++ {
+			if members[k].Alive {
+				alive++
+			}
+		}
+		if alive > 0 && alive < len(members) {
+			fewest = alive
+		}
+	}
+	return fewest
+}
+
+// HasForgotten reports whether an operator has forgotten a member since the settled map.
+func (m *Map) HasForgotten() bool {
+	return slices.ContainsFunc(m.chain.points, func(p point) bool {
+		return slices.ContainsFunc(p.members, func(x member) bool { return x.Lost })
+	})
+}
+
+// WasMember reports whether a node may have been a member at any time since the settled map.
+func (m *Map) WasMember(id ais.NodeID) bool { return m.cut != m.settled || m.chain.has(id) }

@@ -1,0 +1,108 @@
+package tolerance
+
+import (
+	"reflect"
+	"slices"
+	"sync"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+)
+
+// Survey is the reports of all targets that answered under one map.
+type Survey struct {
+	Map     *cmap.Map
+	Reports []*Report
+}
+
+// Bucket is the tolerance of one bucket.
+type Bucket struct {
+	Now, Promised Failures // never negative
+	// Slots, Sets and Objects count what is unreadable.
+	Slots, Sets, Objects int
+	Coded                bool // some of the data is in coded sets
+}
+
+// Unreadable reports whether some of the bucket cannot be read.
+func (b *Bucket) Unreadable() bool { return b.Slots+b.Sets+b.Objects > 0 }
+
+// Degraded reports whether the bucket is less safe than its policy promises.
+func (b *Bucket) Degraded() bool { return b.Unreadable() || b.Now.Min(b.Promised) != b.Promised }
+
+// Without returns the survey as it would be if a node did not answer.
+func (s Survey) Without(id ais.NodeID) Survey {
+	s.Reports = slices.DeleteFunc(slices.Clone(s.Reports), func(r *Report) bool { return r.Node == id })
+	return s
+}
+
+// Assessor assesses surveys. It remembers its last results, because a pass over all slots takes tens of milliseconds
+// and reports rarely change. The zero value is ready for concurrent use.
+type Assessor struct {
+	mu     sync.Mutex
+	passes []pass
+}
+
+type pass struct {
+	m        *cmap.Map
+	copies   int
+	replicas [][]Replicas
+	result   Result
+}
+
+const passesMax = 2 * ais.CopiesMax
+
+func (a *Assessor) ofSlots(s Survey, copies int) Result {
+	p := pass{m: s.Map, copies: copies}
+	for _, r := range s.Reports {
+		p.replicas = append(p.replicas, r.Replicas)
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.passes = slices.DeleteFunc(a.passes, func(old pass) bool { return old.m != p.m })
+	for _, old := range a.passes {
+		if old.copies == copies && reflect.DeepEqual(old.replicas, p.replicas) {
+			return old.result
+		}
+	}
+	var all ais.SlotSet
+	for i := range all {
+		all[i] = ^uint64(0)
+	}
+	p.result = OfSlots(s.Map, s.Reports, copies, &all)
+	a.passes = append(a.passes[max(0, len(a.passes)+1-passesMax):], p)
+	return p.result
+}
+
+// Assess returns a function that gives the tolerance of a bucket of which so many replicas hold every entry. Nodes in
+// maintenance may be switched off at any time, so they add no tolerance.
+func (a *Assessor) Assess(s Survey) func(id ais.BucketID, policy ais.Policy, copies int) Bucket {
+	staying, disks := s, 0
+	for _, r := range s.Reports {
+		if n, ok := s.Map.Node(r.Node); !ok || n.State == cmap.Maintenance {
+			staying = staying.Without(r.Node)
+		}
+		disks += len(r.Shards)
+	}
+	shards, slots, alone := Locate(staying.Reports), map[int]Result{}, len(s.Map.Members()) == 1
+	return func(id ais.BucketID, policy ais.Policy, copies int) Bucket {
+		entries, known := slots[copies]
+		if !known {
+			if entries = a.ofSlots(staying, copies); entries.Unreadable > 0 {
+				entries.Unreadable = a.ofSlots(s, copies).Unreadable
+			}
+			slots[copies] = entries
+		}
+		sets := SetsOf(s.Reports, id)
+		coded := shards.OfSets(sets)
+		now := entries.Min(coded.Failures)
+		b := Bucket{Now: Failures{max(now.Nodes, 0), max(now.Disks, 0)}, Promised: Failures{Promise(policy), Promise(policy)},
+			Slots: entries.Unreadable, Sets: coded.Unreadable, Coded: len(sets) > 0}
+		if alone { // a single machine promises what its disks can give
+			b.Promised = b.Promised.Min(Failures{0, max(disks-1, 0)})
+		}
+		for _, r := range s.Reports {
+			b.Objects = max(b.Objects, r.Lost[id])
+		}
+		return b
+	}
+}

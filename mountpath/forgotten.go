@@ -1,0 +1,79 @@
+package mountpath
+
+import (
+	"context"
+	"slices"
+
+	"github.com/ais/ais"
+)
+
+// forgottenRecord is a loss that is final: a forgotten mountpath, or the writes undone by restoring a snapshot.
+type forgottenRecord struct {
+	Slots    []byte         `json:"slots"` // ais.SlotSet.AppendTo
+	Since    ais.MapVersion `json:"since"`
+	Restored bool           `json:"restored,omitempty"`
+}
+
+func (id *identity) forgotten() (all []Missed, err error) {
+	for _, r := range id.Forgotten {
+		slots, err := ais.ReadSlotSet(r.Slots)
+		if err != nil {
+			return nil, ais.Errorf(ais.Corrupt, "identity has an invalid list of forgotten slots: %w", err)
+		}
+		all = append(all, Missed{Slots: slots, Since: r.Since, Restored: r.Restored})
+	}
+	return all, nil
+}
+
+// forget keeps what a mountpath that is being removed held.
+func (id *identity) forget(r *memberRecord) {
+	if len(r.Held) == 0 {
+		return
+	}
+	since := r.Since
+	if since == 0 {
+		since = ^ais.MapVersion(0)
+	}
+	id.Forgotten = append(slices.Clip(id.Forgotten), forgottenRecord{Slots: r.Held, Since: since})
+}
+
+func (s *Set) update(f func(*identity)) error {
+	s.changing.Lock()
+	defer s.changing.Unlock()
+	return s.change(nil, func(next *identity) error { f(next); return nil })
+}
+
+// Restored records that all mountpaths may lack writes made up to a map, as volume.Mark counts maps.
+func (s *Set) Restored(_ context.Context, since ais.MapVersion) error {
+	var all ais.SlotSet
+	for slot := range ais.Slots {
+		all.Add(ais.Slot(slot))
+	}
+	return s.update(func(id *identity) {
+		id.Forgotten = append(slices.Clip(id.Forgotten), forgottenRecord{Slots: all.AppendTo(nil), Since: since, Restored: true})
+	})
+}
+
+// Mirroring records that no slot has changed its mountpaths after a map. Lose and Moved clear the record.
+func (s *Set) Mirroring(_ context.Context, after ais.MapVersion) error {
+	return s.update(func(id *identity) { id.Mirrored = after })
+}
+
+// Settled clears all records of losses and of mirroring, because every replica is in sync again.
+func (s *Set) Settled(_ context.Context) error {
+	return s.update(func(id *identity) {
+		id.Forgotten, id.Mirrored = nil, 0
+		for i := range id.Mountpaths {
+			r := &id.Mountpaths[i]
+			r.Held, r.Since, r.Mirrored = nil, 0, 0
+		}
+	})
+}
+
+// SkipEpochs raises the epoch of this start above one that an earlier process has used.
+func (s *Set) SkipEpochs(_ context.Context, used ais.Epoch) error {
+	if s.Epoch() > used {
+		return nil
+	}
+	return s.update(func(id *identity) { id.Epoch = used + 1 })
+}

@@ -1,0 +1,227 @@
+package node
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/api"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/tolerance"
+	"github.com/ais/ais/transport"
+)
+
+// routeHoldings takes a control index and returns a tolerance.Report made at or after it.
+const routeHoldings = "/target/holdings"
+
+const (
+	holdingsLevel = 3               // the command level of the first release that has routeHoldings
+	surveyMax     = 2 * time.Second // the wait for all targets
+	surveyTries   = 3               // a survey is repeated if the map changes meanwhile
+	surveyReuse   = 5 * time.Second // see api.Redundancy.RecentTolerances
+	caughtUpEvery = 500 * time.Millisecond
+)
+
+// redundancy implements api.Redundancy, and prometheus.Collector for the same figures.
+type redundancy struct {
+	n        *node
+	assessor tolerance.Assessor
+
+	surveying sync.Mutex // lets concurrent callers of RecentTolerances share one survey
+	last      atomic.Pointer[measured]
+}
+
+type measured struct {
+	at      time.Time
+	index   ais.ControlIndex
+	buckets map[ais.BucketID]tolerance.Bucket
+}
+
+// askTargets asks all targets that are neither down nor out. Those that do not answer in time have a nil result.
+func askTargets[T any](ctx context.Context, m *cmap.Map, ask func(context.Context, ais.NodeID) (*T, error)) map[ais.NodeID]*T {
+	ctx, cancel := context.WithTimeout(ctx, surveyMax)
+	defer cancel()
+	answers := map[ais.NodeID]*T{}
+	var mu sync.Mutex
+	var asks sync.WaitGroup
+	for _, t := range m.Targets() {
+		if t.State == cmap.Down || t.State == cmap.Out {
+			continue
+		}
+		asks.Go(func() {
+			if answer, err := ask(ctx, t.ID); err == nil {
+				mu.Lock()
+				defer mu.Unlock()
+				answers[t.ID] = answer
+			}
+		})
+	}
+	asks.Wait()
+	return answers
+}
+
+func (n *node) holdings() (*tolerance.Report, error) {
+	t, err := n.holds()
+	if err != nil {
+		return nil, err
+	}
+	r := t.Holdings()
+	r.Shards = n.coded.Intact()
+	return r, nil
+}
+
+func (n *node) serveHoldings(ctx context.Context, from transport.Peer, request []byte) ([]byte, error) {
+	if _, err := n.serveReach(ctx, from, request); err != nil {
+		return nil, err
+	}
+	r, err := n.holdings()
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(r)
+}
+
+// survey collects the reports under a state's map. It returns false if a target has a newer map.
+func (n *node) survey(ctx context.Context, view *control.View) (s tolerance.Survey, current bool) {
+	s.Map, current = view.Map(), true
+	reports := askTargets(ctx, s.Map, func(ctx context.Context, id ais.NodeID) (*tolerance.Report, error) {
+		if id == n.record.Node {
+			return n.holdings()
+		}
+		r := &tolerance.Report{}
+		return r, n.question(ctx, id, routeHoldings, view.Index(), r)
+	})
+	for _, t := range s.Map.Targets() {
+		switch r := reports[t.ID]; {
+		case r == nil:
+		case r.Map != s.Map.Version() || r.Cut != s.Map.Cut():
+			current = false
+		default:
+			s.Reports = append(s.Reports, r)
+		}
+	}
+	return s, current && n.replica.View().Map() == s.Map
+}
+
+// Tolerances implements api.Redundancy.
+func (r *redundancy) Tolerances(ctx context.Context, without ais.NodeID) map[ais.BucketID]tolerance.Bucket {
+	older := func(n *cmap.Node) bool { return n.State == cmap.Alive && n.Versions.Command < holdingsLevel }
+	for try := 1; ; try++ {
+		view := r.n.replica.View()
+		if len(view.Buckets()) == 0 || slices.ContainsFunc(view.Map().Targets(), older) {
+			return nil
+		}
+		s, current := r.n.survey(ctx, view)
+		if !current && try < surveyTries && wait(ctx, handoverAgain) == nil {
+			continue
+		}
+		assess, all := r.assessor.Assess(s.Without(without)), map[ais.BucketID]tolerance.Bucket{}
+		for _, b := range view.Buckets() {
+			all[b.ID] = assess(b.ID, view.Policy(b), view.Copies(b))
+		}
+		if without == 0 && ctx.Err() == nil {
+			r.last.Store(&measured{time.Now(), view.Index(), all})
+		}
+		return all
+	}
+}
+
+// RecentTolerances implements api.Redundancy.
+func (r *redundancy) RecentTolerances(ctx context.Context) map[ais.BucketID]tolerance.Bucket {
+	index := r.n.replica.View().Index()
+	r.surveying.Lock()
+	defer r.surveying.Unlock()
+	if last := r.last.Load(); last != nil && last.index >= index && time.Since(last.at) < surveyReuse {
+		return last.buckets
+	}
+	return r.Tolerances(ctx, 0)
+}
+
+func someAway(m *cmap.Map) bool {
+	return slices.ContainsFunc(m.Members(), func(n *cmap.Node) bool { return n.State != cmap.Alive })
+}
+
+// CaughtUp implements api.Redundancy.
+func (r *redundancy) CaughtUp(ctx context.Context, m *cmap.Map) bool {
+	if !someAway(m) {
+		return false // the map will settle
+	}
+	reports, alive := askTargets(ctx, m, peers{r.n}.Node), false
+	for _, t := range m.Targets() {
+		switch report := reports[t.ID]; {
+		case t.State == cmap.Alive:
+			if alive = true; report == nil || !report.CaughtUpWith(m.Version()) {
+				return false
+			}
+		case report != nil && report.Writing: // the operator is about to stop it
+			return false
+		case report != nil && t.State == cmap.Decommission && report.Shards != nil && report.Shards.Shards > 0:
+			return false
+		}
+	}
+	return alive
+}
+
+// completeRebalances ends the rebalance of a map that cannot settle because a target is away. The primary runs it.
+func (r *redundancy) completeRebalances(ctx context.Context) {
+	for wait(ctx, caughtUpEvery) == nil {
+		view := r.n.replica.View()
+		id, _ := view.Rebalance()
+		x, ok := view.Xaction(id)
+		if !ok || x.State != control.XactionRunning || !r.CaughtUp(ctx, view.Map()) {
+			continue
+		}
+		done := control.XactionUpdate{ID: x.ID, Revision: x.Revision, Time: time.Now().UnixMilli(), State: control.XactionCompleted}
+		if _, _, err := r.n.replica.Propose(ctx, done); err != nil && ctx.Err() == nil {
+			r.n.log.Debug("cannot complete the rebalance yet", "job", id, "err", err)
+		}
+	}
+}
+
+func toleranceDescs() (now, promised, unreadable *prometheus.Desc) {
+	return prometheus.NewDesc("ais_bucket_tolerance", "Nodes or disks that may fail now without making any of the bucket unreadable.", []string{"bucket", "unit"}, nil),
+		prometheus.NewDesc("ais_bucket_tolerance_promised", "Nodes or disks whose failure the bucket's policy is meant to survive.", []string{"bucket", "unit"}, nil),
+		prometheus.NewDesc("ais_bucket_unreadable", "Slots, coded sets or objects of the bucket that cannot be read.", []string{"bucket", "unit"}, nil)
+}
+
+// Describe implements prometheus.Collector.
+func (r *redundancy) Describe(ch chan<- *prometheus.Desc) {
+	now, promised, unreadable := toleranceDescs()
+	ch <- now
+	ch <- promised
+	ch <- unreadable
+}
+
+// Collect implements prometheus.Collector. Only voters export the figures, which bounds the number of surveys.
+func (r *redundancy) Collect(ch chan<- prometheus.Metric) {
+	if !r.n.health.ready.Load() || !slices.Contains(r.n.replica.Status().VoterSeats, r.n.boot.Seat) {
+		return
+	}
+	now, promised, unreadable := toleranceDescs()
+	all := r.RecentTolerances(r.n.group.ctx)
+	for _, b := range r.n.replica.View().Buckets() {
+		t, ok := all[b.ID]
+		if !ok {
+			continue
+		}
+		gauge := func(d *prometheus.Desc, unit string, value int) {
+			ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, float64(value), b.Name, unit)
+		}
+		gauge(now, "nodes", t.Now.Nodes)
+		gauge(now, "disks", t.Now.Disks)
+		gauge(promised, "nodes", t.Promised.Nodes)
+		gauge(promised, "disks", t.Promised.Disks)
+		gauge(unreadable, "slots", t.Slots)
+		gauge(unreadable, "sets", t.Sets)
+		gauge(unreadable, "objects", t.Objects)
+	}
+}
+
+var _ api.Redundancy = (*redundancy)(nil)

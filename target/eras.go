@@ -1,0 +1,128 @@
+package target
+
+import (
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/replica"
+)
+
+// While a bucket's copy count changes, its records belong to several eras (ais.CopyHistory). Each record is
+// replicated with the count of its own era. Reads use the lowest count, because a smaller replica set is a prefix
+// of a larger one and so holds the records of both.
+
+func (o *Options) histories() map[ais.BucketID]*ais.CopyHistory {
+	if o.Histories == nil {
+		return nil
+	}
+	return o.Histories()
+}
+
+// copiesAt returns the copy count of a bucket's records that are stamped under a map version.
+func (o *Options) copiesAt(b ais.BucketID, v ais.MapVersion) int {
+	if h := o.histories()[b]; h != nil {
+		return h.At(v)
+	}
+	return o.Copies(b)
+}
+
+// countsOf returns a bit for each copy count that a bucket has had in use between two map versions.
+func (o *Options) countsOf(b ais.BucketID, from, to ais.MapVersion) (counts uint32) {
+	h := o.histories()[b]
+	if h == nil {
+		return 1 << o.Copies(b)
+	}
+	for i, era := range h.Live(from) {
+		if i == 0 || era.Since <= to {
+			counts |= 1 << era.Copies
+		}
+	}
+	return counts
+}
+
+// liveCounts is countsOf since the settled map: until the next one, a returning replica may hold older records.
+func (t *Target) liveCounts(b ais.BucketID) uint32 {
+	return t.opt.countsOf(b, t.cluster.Load().Settled(), ^ais.MapVersion(0))
+}
+
+// classes returns the copy counts in use, lowest first. A bucket is known here before any later map is.
+func (t *Target) classes() []int {
+	counts := uint32(0)
+	for _, b := range t.opt.Buckets() {
+		counts |= t.liveCounts(b.ID)
+	}
+	return countList(counts)
+}
+
+func countList(counts uint32) (all []int) {
+	for c := 1; c <= ais.CopiesMax; c++ {
+		if counts&(1<<c) != 0 {
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// mixedClasses returns the copy counts between which records are moving, lowest first.
+func (t *Target) mixedClasses() []int {
+	counts, settled := uint32(0), t.cluster.Load().Settled()
+	for id, h := range t.opt.histories() {
+		if len(h.Live(settled)) > 1 {
+			counts |= t.liveCounts(id)
+		}
+	}
+	return countList(counts)
+}
+
+// withMixed returns class and the higher counts whose records may replace its records or be replaced by them.
+func (t *Target) withMixed(class int) []int {
+	mixed := t.mixedClasses()
+	if i := slices.Index(mixed, class); i >= 0 {
+		return mixed[i:]
+	}
+	return []int{class}
+}
+
+// epochFor returns the epoch for a write. It is never before the bucket's era, so that a replica accepts the record
+// only once it knows which copy count to replay it with.
+func (t *Target) epochFor(st *replica.Standing, b ais.BucketID) ais.MapVersion {
+	if h := t.opt.histories()[b]; h != nil {
+		return max(st.Epoch(), min(h.Last().Since, st.Map.Version()))
+	}
+	return st.Epoch()
+}
+
+// tenureBeside returns the tenure of another copy count, provided that tn has not ended.
+func (t *Target) tenureBeside(s *slotState, tn *tenure, copies int) (*tenure, error) {
+	if copies == tn.copies() {
+		return tn, nil
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if t.refresh(s); s.tenure(tn.copies()) != tn {
+		return nil, ais.Errorf(ais.Unavailable, "the replica set of slot %d has changed", s.slot)
+	}
+	return s.tenure(copies), nil
+}
+
+// bucketsUpTo returns the buckets that use no more than so many copies between two map versions.
+func (o *Options) bucketsUpTo(copies int, from, to ais.MapVersion) (ids []ais.BucketID) {
+	for _, b := range o.Buckets() {
+		if o.countsOf(b.ID, from, to)>>(copies+1) == 0 {
+			ids = append(ids, b.ID)
+		}
+	}
+	return ids
+}
+
+// leastRewritten returns the lowest copy count to which a bucket was rewritten after one settled map and up to
+// another, or CopiesMax. Replicas beyond that count still hold the bucket's outdated records.
+func (o *Options) leastRewritten(after, upTo ais.MapVersion) int {
+	least := ais.CopiesMax
+	for _, h := range o.histories() {
+		if era := h.Live(upTo)[0]; era.Done > after {
+			least = min(least, era.Copies)
+		}
+	}
+	return least
+}

@@ -1,0 +1,159 @@
+package target
+
+import (
+	"context"
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/volume"
+)
+
+// A body can take hours to arrive, and the client cannot send it again. If its slot has moved by then, the target
+// that received it sends the extents to the new replica set and asks the new home to commit them.
+
+// forwardTries bounds the wait for a home, in pauses of askAgain.
+const forwardTries = int(writePatience / askAgain)
+
+// Received is an object or part whose body has arrived and has been verified.
+type Received struct {
+	Bucket     ais.BucketID
+	Name       string
+	Attributes ais.Attributes // of a part only ETag and Checksum
+	Condition  ais.Condition
+	Upload     ais.WriteID // zero unless it is a part
+	Part       int
+
+	Inline []byte
+	Write  ais.WriteID // of the extents; zero if the body is Inline
+	Size   int64
+}
+
+// Committed is the result of committing a Received: an object or a part.
+type Committed struct {
+	Object *ais.Object
+	Part   ais.PartInfo
+}
+
+// Commit stores a body that another target has received. After an error of kind StaleMap, or one with the noun
+// payload, nothing has been written.
+func (t *Target) Commit(ctx context.Context, b *ais.Bucket, r *Received) (Committed, error) {
+	if err := t.enter(b.ID); err != nil {
+		return Committed{}, err
+	}
+	defer t.leave(b.ID)
+	o, err := t.operate(b, r.Name)
+	if err == nil {
+		err = t.orders(o)
+	}
+	if err != nil {
+		return Committed{}, notDone(err)
+	}
+	p := payload{t: t, inline: r.Inline, named: true} // the sender drops the extents if this fails
+	defer p.release()
+	if !r.Write.IsZero() {
+		if err := t.stage(ctx, o); err != nil {
+			return Committed{}, notDone(err)
+		}
+		p.on = o
+		if p.staged, err = o.lead.Restage(b.ID, r.Name, r.Write, r.Size); err != nil {
+			return Committed{}, err
+		}
+	}
+	done, err := t.commitHere(ctx, o, r, &p)
+	if lease := t.opt.Lease(); lease != nil && !ais.IsKind(err, ais.StaleMap) {
+		return Committed{}, lease
+	}
+	return done, err
+}
+
+func (t *Target) commitHere(ctx context.Context, o *operation, r *Received, p *payload) (done Committed, err error) {
+	if r.Upload.IsZero() {
+		entry := volume.Entry{Attributes: r.Attributes, ModifiedUnix: t.opt.Now().UnixMilli(), Payload: p.inline, Staged: p.staged}
+		done.Object, err = t.put(ctx, o, &r.Condition, entry, p.taken)
+	} else {
+		done.Part, err = t.putPart(ctx, o, r, p)
+	}
+	return done, err
+}
+
+// store commits a body that this target has received, here or at the slot's new home.
+func (t *Target) store(ctx context.Context, o *operation, r Received, p *payload) (done Committed, forwarded bool, err error) {
+	if t.opt.Forward == nil || p.relay == nil || p.relay.current(o) {
+		if done, err = t.commitHere(ctx, o, &r, p); t.opt.Forward == nil || p.named || !ais.IsKind(err, ais.StaleMap) {
+			return done, false, err
+		}
+	}
+	done, err = t.forward(ctx, o, r, p)
+	return done, true, err
+}
+
+// current reports whether the extents went to the replica set that the slot has now.
+func (r *relay) current(o *operation) bool {
+	tn, _ := r.t.receivers(o, r.t.opt.copiesAt(o.bucket.ID, r.t.cluster.Load().Version()))
+	return tn == r.tn
+}
+
+func (t *Target) forward(ctx context.Context, o *operation, r Received, p *payload) (done Committed, err error) {
+	r.Bucket, r.Name, r.Inline = o.bucket.ID, o.name, p.inline
+	if p.staged != nil {
+		r.Write, r.Size = p.staged.Write(), p.staged.Size()
+	}
+	for try := 0; try < forwardTries && ctx.Err() == nil; try++ {
+		tn, members := t.receivers(o, t.opt.copiesAt(o.bucket.ID, t.cluster.Load().Version()))
+		switch err = p.sendMissing(ctx, o, tn, members); {
+		case err != nil:
+			err = notDone(err)
+		case tn.standing().Home() == 0:
+			err = ais.Errorf(ais.StaleMap, "slot %d has no home", o.s.slot)
+		case tn.standing().Home() == t.opt.Self:
+			done, err = t.Commit(ctx, o.bucket, &r)
+		default:
+			done, err = t.opt.Forward(ctx, tn.standing().Home(), &r)
+			if ais.IsKind(err, ais.StaleMap) && ais.NounOf(err) == ais.NounNode {
+				return done, err // the home runs an older release
+			}
+		}
+		if p.relay != nil && ais.NounOf(err) == ais.NounPayload {
+			p.relay.failed[member{node: tn.standing().Home()}] = true
+			err = ais.Errorf(ais.StaleMap, "%v", err)
+		}
+		if !ais.IsKind(err, ais.StaleMap) {
+			// Releasing the payload drops only extents that no entry names. After an unknown outcome one may follow.
+			p.named = ais.IsKind(err, ais.Unavailable) || ais.IsKind(err, ais.Canceled)
+			return done, err
+		}
+		t.pause(ctx, askAgain)
+	}
+	if err == nil {
+		err = ais.Errorf(ais.Canceled, "forwarding %q: %w", o.name, ctx.Err())
+	}
+	return done, err
+}
+
+// sendMissing sends the staged extents to those members that have not received them.
+func (p *payload) sendMissing(ctx context.Context, o *operation, tn *tenure, members []member) error {
+	r := p.relay
+	if r == nil {
+		return nil
+	}
+	for _, to := range members {
+		if !slices.Contains(r.to, to) {
+			r.to, r.failed[to] = append(r.to, to), true
+		}
+		if r.failed[to] {
+			x := transfer{t: p.t, slot: o.s.slot, tn: tn, from: o.lead, to: to}
+			if err := x.send(ctx, []volume.WriteRange{p.staged.Range()}); err != nil {
+				return err
+			}
+			r.failed[to] = false
+		}
+	}
+	return nil
+}
+
+// Writing reports whether any client write is in progress on this target.
+func (t *Target) Writing() bool {
+	t.writes.mu.Lock()
+	defer t.writes.mu.Unlock()
+	return len(t.writes.open) > 0
+}

@@ -1,0 +1,147 @@
+package target
+
+import (
+	"context"
+	"maps"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/replica"
+	"github.com/ais/ais/volume"
+)
+
+// Rhythm of purges. What is purged was stable at least one round before: a message that was under way then has
+// arrived, or its connection is gone.
+const purgeEvery = 60 * time.Second
+
+// idleMost is how long payload of which no record has come is kept. It is far longer than any write waits for copies.
+const idleMost = 24 * time.Hour
+
+// runPurge lets tombstones go. They are needed by nobody once every copy is whole and has them, and nobody else
+// holds anything of the slot: see purgeable.
+func (t *Target) runPurge(ctx context.Context) {
+	tick := time.NewTicker(purgeEvery)
+	defer tick.Stop()
+	before := map[slotClass]ais.Stamp{}
+	var under ais.MapVersion
+	for {
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return
+		}
+		for _, mount := range t.mounts() {
+			if st := mount.store.Load(); st != nil {
+				st.DropIdleWrites(idleMost.Milliseconds())
+			}
+		}
+		m := t.cluster.Load()
+		allowed := t.purgeable(ctx, m)
+		if allowed.Count() == 0 || t.cluster.Load() != m || t.opt.Lease() != nil {
+			clear(before)
+			continue
+		}
+		maps.DeleteFunc(before, func(k slotClass, _ ais.Stamp) bool { return !allowed.Has(k.slot) })
+		if under == m.Version() {
+			t.purge(ctx, before)
+		}
+		t.stableNow(m)
+		under = m.Version()
+		clear(before)
+		for _, mount := range t.mounts() {
+			if st := mount.store.Load(); st != nil {
+				for _, h := range st.HeldSlots() {
+					k := slotClass{h.Slot, int(h.Copies)}
+					if v := st.Stable(h.Slot, h.Copies); allowed.Has(h.Slot) && (before[k].IsZero() || v.Less(before[k])) {
+						before[k] = v
+					}
+				}
+			}
+		}
+	}
+}
+
+// purgeable returns the slots in which no disk can hold a record without also holding its committed tombstone. That
+// is so if the replica set has not changed since the settled map, which emptied all other nodes, and all its members
+// are in sync. While a bucket's copy count changes, nodes outside its new replica sets keep outdated records.
+func (t *Target) purgeable(ctx context.Context, m *cmap.Map) *ais.SlotSet {
+	allowed := &ais.SlotSet{}
+	if m.Cut() != m.Settled() || len(t.mixedClasses()) > 0 {
+		return allowed
+	}
+	settled, classes := m.Settled() == m.Version() && t.WholeUnder() == m.Version(), t.classes()
+	var unchanged []*candidate
+	for _, slot := range t.scope {
+		if settled {
+			allowed.Add(slot)
+			continue
+		}
+		s, st := t.slots.at(slot), replica.Stand(m, slot, mostOf(classes))
+		s.mu.Lock()
+		t.refresh(s)
+		if len(st.Chain) == 1 && len(st.Group()) == st.Copies && st.Has(t.opt.Self) && !t.lacks(s, classes) {
+			unchanged = append(unchanged, &candidate{s: s, m: m, st: st})
+		}
+		s.mu.Unlock()
+	}
+	t.askStates(ctx, m, unchanged)
+	for _, c := range unchanged {
+		if len(c.whole) == c.st.Copies-1 {
+			allowed.Add(c.s.slot)
+		}
+	}
+	return allowed
+}
+
+// stableNow makes the slots of this home at which nothing is under way stable up to this moment: whatever they get
+// is stamped later. Tombstones leave a volume together, so what was not written to for long must not hold them up.
+func (t *Target) stableNow(m *cmap.Map) {
+	for _, mount := range t.mounts() {
+		st := mount.store.Load()
+		if st == nil || st.Tombstones() == 0 {
+			continue
+		}
+		for _, h := range st.HeldSlots() {
+			if home, ok := m.Home(h.Slot); !ok || home != t.opt.Self {
+				continue
+			}
+			s := t.slots.at(h.Slot)
+			s.mu.Lock()
+			t.refresh(s)
+			if s.m == m && s.ready && len(s.writes) == 0 && !s.busy() && t.whole(s, int(h.Copies)) {
+				now := t.clock.Stamp()
+				t.setStable(t.locals(m, h.Slot, int(h.Copies)), h.Slot, h.Copies, now)
+				t.steady.moved(h.Slot, int(h.Copies))
+			}
+			s.mu.Unlock()
+		}
+	}
+}
+
+func (t *Target) purge(ctx context.Context, upTo map[slotClass]ais.Stamp) {
+	for _, mount := range t.mounts() {
+		st := mount.store.Load()
+		if st == nil || st.Tombstones() == 0 {
+			continue
+		}
+		least := map[ais.Slot]ais.Stamp{} // of all counts of copies
+		for k, v := range upTo {
+			if old, ok := least[k.slot]; !ok || v.Less(old) {
+				least[k.slot] = v
+			}
+		}
+		var list []volume.SlotStamp
+		for slot, v := range least {
+			if !v.IsZero() {
+				list = append(list, volume.SlotStamp{Slot: slot, UpTo: v})
+			}
+		}
+		if len(list) == 0 {
+			continue
+		}
+		if err := st.Purge(ctx, list); err != nil && ctx.Err() == nil && st.Err() == nil {
+			t.opt.Logger.Error("agreeing on a purge", "err", err)
+		}
+	}
+}

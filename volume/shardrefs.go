@@ -1,0 +1,60 @@
+package volume
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/volume/format"
+)
+
+// ShardRef is a data shard that holds live records of a store.
+type ShardRef struct {
+	Volume ais.VolumeID
+	Bucket ais.BucketID
+	Live   int64 // bytes
+}
+
+// ShardRefs lists the data shards that the store's objects depend on.
+func (s *Store) ShardRefs() (refs []ShardRef) {
+	for _, f := range s.codedList() {
+		row, _ := f.known()
+		s.systemMu.RLock()
+		bucket, ok := s.system.packed[f.id]
+		s.systemMu.RUnlock()
+		if ok && (row.Count > 0 || s.deferred.hasShard(f.id)) {
+			refs = append(refs, ShardRef{f.id, bucket, row.Live})
+		}
+	}
+	return refs
+}
+
+// ShardLost marks all records in a data shard as damaged, so that LostItems lists them for repair.
+func (s *Store) ShardLost(v ais.VolumeID) {
+	if f := s.file(v); f != nil {
+		s.hurt(f, span{0, 1 << 62})
+	}
+}
+
+// WalkShard calls visit with the slot and stamp of each record in a data shard whose body has the given size, until
+// visit returns false. Extents have a zero stamp.
+func WalkShard(shards Shards, v ais.VolumeID, size int64, visit func(ais.Slot, ais.Stamp) bool) error {
+	f := newFile(nil, "", v, v, format.ClassShard)
+	f.reading.Store(&handle{shardFile{shards: shards, id: v}})
+	w := &window{f: f, to: headerEnd + size, size: windowSize, strict: true}
+	for off := int64(headerEnd); off < w.to; {
+		rec, _, err := w.record(off, false)
+		if errors.Is(err, errNoRecord) {
+			padding := make([]byte, format.Align)
+			if err = f.readFull(padding, off); err == nil && slices.Max(padding) != 0 {
+				err = ais.Errorf(ais.Corrupt, "shard %s: no record at offset %d", v, off)
+			}
+			return err
+		}
+		if err != nil || !visit(rec.Slot, rec.Modified) {
+			return err
+		}
+		off += rec.Size()
+	}
+	return nil
+}
