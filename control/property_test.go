@@ -116,6 +116,8 @@ func drawCommand(t *rapid.T, v *View) Command {
 		return PolicyPut{PolicyDocument{Name: fmt.Sprint("policy-", small("policy")), Document: looks}}
 	case KindPolicyDelete:
 		return PolicyDelete{Name: fmt.Sprint("policy-", small("policy"))}
+	case KindBucketConvert:
+		return BucketConvert{ID: ais.BucketID(small("bucket")), Change: ais.ControlIndex(1 + small("change")), Step: ConvertSwitch}
 	case KindRootPut:
 		return RootPut{Root{Number: uint32(small("root")), Wrapped: []byte{1}}}
 	case KindClusterSeal:

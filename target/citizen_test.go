@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
@@ -47,6 +48,9 @@ type citizen struct {
 	cancel context.CancelFunc
 	life   sync.WaitGroup
 	paths  *mountpath.Set
+
+	policy   atomic.Pointer[histories] // of the state that it goes by
+	restored bool                      // the next start is from a snapshot
 }
 
 // grant is a lease: usable up to a moment, once a state is applied.
@@ -66,6 +70,9 @@ func newCitizen(w *town, id ais.NodeID) *citizen {
 		mem: disk.NewMem(disk.Options{Seed: uint64(id)}), rng: rand.New(rand.NewPCG(w.rng.Uint64(), 2)), mayReturn: time.Now()}
 	if w.disks {
 		c.mounts = []string{"/mnt/a", "/mnt/b", "/mnt/c"}
+	}
+	if w.mounts != nil {
+		c.mounts = w.mounts
 	}
 	for _, dir := range append([]string{"/node"}, c.mounts...) {
 		if err := errors.Join(c.mem.MkdirAll(dir), c.mem.SyncDir("/")); err != nil {
@@ -102,8 +109,12 @@ func (c *citizen) start() {
 		Logger: slog.New(slog.DiscardHandler), AllowSharedFilesystem: true, NewID: c.newID})
 	fail(err)
 	w.mu.Lock()
-	known := w.states[c.at]
+	known, used := w.states[c.at], c.epoch
+	c.policy.Store(new(w.policies[c.at]))
 	w.mu.Unlock()
+	if c.restored {
+		fail(paths.SkipEpochs(w.ctx, used))
+	}
 	ctx, cancel := context.WithCancel(w.ctx)
 	mux := transport.NewMux()
 	end, err := w.net.Endpoint(c.host, transport.Peer{Node: c.id, Roles: ais.RoleTarget, Cluster: 1}, transport.Options{Config: transport.Default(), Mux: mux})
@@ -111,11 +122,12 @@ func (c *citizen) start() {
 	carrier, err := courier.New(courier.Default(), end, func(id ais.NodeID) (string, bool) { return fmt.Sprintf("node%d:1", id), true }, nil)
 	fail(err)
 	began, epoch, died := time.Now(), paths.Epoch(), make(chan struct{})
-	target, err := Open(ctx, Options{Self: c.id, Disks: paths, Seed: townSeed, Map: known, Volume: townConfig(), few: w.few,
+	options := Options{Self: c.id, Disks: paths, Seed: townSeed, Map: known, Volume: townConfig(), few: w.few,
 		Logger:     w.logger.With("node", c.id),
 		BucketOpen: func(ais.BucketID) error { return nil },
 		Buckets:    func() []*ais.Bucket { return w.bucket },
-		Copies:     w.copies,
+		Copies:     c.copies,
+		Histories:  func() histories { return *c.policy.Load() },
 		Peers:      linkedPeers{carrier, w, c.id},
 		Lease:      func() error { return c.leased(died) },
 		LeaseMost:  func() time.Duration { return townLife },
@@ -136,8 +148,16 @@ func (c *citizen) start() {
 				w.asked()
 			}
 			return w.filling
-		}})
+		}}
+	if w.equip != nil {
+		w.equip(c, &options, mux, end)
+	}
+	target, err := Open(ctx, options)
 	fail(err)
+	if c.restored {
+		c.restored = false
+		fail(target.Restored(ctx, known.Version()))
+	}
 	carrier.Serve(mux, target)
 	port, err := w.net.Listen(c.host)
 	fail(err)
@@ -221,6 +241,7 @@ func (c *citizen) followOne() bool {
 		}
 	}
 	m := w.states[next]
+	c.policy.Store(new(w.policies[next]))
 	w.mu.Unlock()
 	if err := c.target.Apply(m); err != nil {
 		w.note("node %d applies map %d: %v", c.id, m.Version(), err)
@@ -254,7 +275,7 @@ func (c *citizen) renewOnce(ctx context.Context) {
 	w := c.w
 	sent := time.Now()
 	w.mu.Lock()
-	said := report{epoch: c.epoch, whole: c.target.WholeUnder(), sealed: c.target.Sealed()}
+	said := report{epoch: c.epoch, whole: c.target.Settleable(), sealed: c.target.Sealed()}
 	there, back := time.Duration(c.rng.Int64N(int64(30*time.Millisecond))), time.Duration(c.rng.Int64N(int64(30*time.Millisecond)))
 	paused := c.paused
 	w.mu.Unlock()

@@ -114,9 +114,6 @@ func (t *Target) lackingSlots(m *cmap.Map) (lacking int, due *ais.SlotSet) {
 		}
 		s.mu.Unlock()
 	}
-	if lacking == 0 && t.mirrors(m) && slices.ContainsFunc(m.Members(), func(n *cmap.Node) bool { return n.State != cmap.Alive }) {
-		return 1, due // the history must not be trimmed: after a disk failure it names the node that has the older records
-	}
 	return lacking, due
 }
 

@@ -115,7 +115,7 @@ func (t *Target) forward(ctx context.Context, o *operation, r Received, p *paylo
 		}
 		if p.relay != nil && ais.NounOf(err) == ais.NounPayload {
 			p.relay.failed[member{node: tn.standing().Home()}] = true
-			err = ais.Errorf(ais.StaleMap, "%v", err)
+			err = ais.Errorf(ais.StaleMap, "%w", err)
 		}
 		if !ais.IsKind(err, ais.StaleMap) {
 			// Releasing the payload drops only extents that no entry names. After an unknown outcome one may follow.

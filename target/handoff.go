@@ -78,10 +78,13 @@ func (t *Target) nextHome(s *slotState, stamp ais.Stamp) bool {
 	return homes == 2
 }
 
+// nounMap marks the error of a receiver that has not applied the sender's map yet.
+const nounMap = "map"
+
 // deliverHandedOn is deliver for a receiver that may not have applied the new map yet.
 func (t *Target) deliverHandedOn(ctx context.Context, to ais.NodeID, w *replica.Write) error {
 	for {
-		if err := t.deliver(ctx, to, w); !ais.IsKind(err, ais.Unavailable) || ctx.Err() != nil {
+		if err := t.deliver(ctx, to, w); ais.NounOf(err) != nounMap || ctx.Err() != nil {
 			return err
 		}
 		t.pause(ctx, resendFirst)

@@ -39,7 +39,7 @@ func (t *Target) runHeal(ctx context.Context) {
 	}
 }
 
-// healed reports whether an operation that found damage may be tried again: what was damaged has come from another copy.
+// healed reports whether an operation that found damage may be tried again: what was damaged may have come from another copy.
 func (t *Target) healed(ctx context.Context, o *operation, err error) bool {
 	if !ais.IsKind(err, ais.Corrupt) {
 		return false
@@ -50,8 +50,8 @@ func (t *Target) healed(ctx context.Context, o *operation, err error) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, healPatience)
 	defer cancel()
-	n, _ := t.healRead(ctx, t.mounts()[on], o.s.slot) // what else is lost in the slot is another's affair
-	return n > 0 && ctx.Err() == nil
+	_, _ = t.healRead(ctx, t.mounts()[on], o.s.slot) // the next attempt tells: runHeal or another reader may have been faster
+	return ctx.Err() == nil
 }
 
 // healRead is heal because of a read, not of an inspection.

@@ -37,6 +37,17 @@ func (t *Target) mirrors(m *cmap.Map) bool {
 	return len(t.mountsOf(0)) > 1 && m.FewestAlive(m.Version()) < int(t.classesKnown.Load())
 }
 
+// Settleable returns the map version at which this target lets the primary settle the map or trim its history, or 0.
+// That is WholeUnder, except while mirrors stand in for an absent node: after a disk failure the history must still
+// name that node as the source of the older records.
+func (t *Target) Settleable() ais.MapVersion {
+	whole, m := t.WholeUnder(), t.cluster.Load()
+	if t.mirrors(m) && slices.ContainsFunc(m.Members(), func(n *cmap.Node) bool { return n.State != cmap.Alive }) {
+		return 0
+	}
+	return whole
+}
+
 // noteMirroring records since when the mirrors have missed no write. t.arranging is held.
 func (t *Target) noteMirroring(ctx context.Context) error {
 	if !t.mirrors(t.cluster.Load()) || t.opt.Disks.Arrangement().Mirrored != 0 {

@@ -298,10 +298,12 @@ func (t *Target) lose(ctx context.Context) error {
 		return err
 	}
 	t.clock.Renew(epoch)
+	t.unborn.Store(true) // a map applied meanwhile still had the old life
 	t.fills.lose()
+	// Clean first: once the new order is in use, backfills write to the same mountpaths.
+	err = t.enterClean(ctx, m, before, newGround(t.opt.Disks.Arrangement(), t.mounts(), before))
 	t.rearrange(t.mounts())
-	t.arrangedAt = t.clock.Moment()
-	if err := t.enterClean(ctx, m, before); err != nil {
+	if t.arrangedAt = t.clock.Moment(); err != nil {
 		return err
 	}
 	for slot := range ais.Slots {
@@ -354,11 +356,11 @@ func (t *Target) heldAlone(m *cmap.Map, on *mount, lost []*mount, classes []int)
 
 // enterClean gives up whatever mountpaths hold of slots that they did not hold before, in whatever way it came there: it
 // is of a time that is over.
-func (t *Target) enterClean(ctx context.Context, m *cmap.Map, before *ground) error {
+func (t *Target) enterClean(ctx context.Context, m *cmap.Map, before, after *ground) error {
 	entered := map[*mount]*ais.SlotSet{}
 	for _, slot := range t.scope {
 		was := t.keptBy(before, m, slot)
-		for _, mount := range t.keptBy(t.ground.Load(), m, slot) {
+		for _, mount := range t.keptBy(after, m, slot) {
 			if !slices.Contains(was, mount) {
 				if entered[mount] == nil {
 					entered[mount] = &ais.SlotSet{}
@@ -368,7 +370,7 @@ func (t *Target) enterClean(ctx context.Context, m *cmap.Map, before *ground) er
 		}
 	}
 	for mount, slots := range entered {
-		for _, missed := range t.ground.Load().arrangement.Missed {
+		for _, missed := range after.arrangement.Missed {
 			if missed.Mountpath == mount.path.ID { // it was back, and has what may lie nowhere else
 				for w := range slots {
 					slots[w] &^= missed.Slots[w]

@@ -87,7 +87,7 @@ func (t *Target) mayReceive(s *slotState, from ais.NodeID, w *replica.Write) err
 	switch {
 	case w.Epoch > s.m.Version() || ok && w.Incarnation > node.Epoch:
 		t.opt.Behind(w.Epoch)
-		return ais.Errorf(ais.Unavailable, "this target does not know map %d yet", w.Epoch)
+		return ais.NounErrorf(ais.Unavailable, nounMap, "this target does not know map %d yet", w.Epoch)
 	case w.Epoch < tn.first:
 		return ais.Errorf(ais.StaleMap, "a write of epoch %d to slot %d, which is in epoch %d", w.Epoch, s.slot, tn.standing().Epoch())
 	case !ok || w.Incarnation < node.Epoch:

@@ -31,21 +31,28 @@ type town struct {
 	logger *slog.Logger
 	links  links
 
-	mu      sync.Mutex // guards what follows; taken before that of a target's slot
-	rng     *rand.Rand
-	states  []*cmap.Map // what was agreed on, oldest first: maps, and their settled and cut forms
-	when    []time.Time // of states
-	nodes   map[ais.NodeID]*citizen
-	seats   ais.SeatID
-	filling Filling
-	parted  map[[2]ais.NodeID]bool
-	slow    map[[2]ais.NodeID]time.Duration
-	lagMost time.Duration // from an agreement to its application
-	frozen  bool          // nobody is judged
-	waits   bool          // a map is not settled, nor cut
-	disks   bool          // targets have three mountpaths each
-	asked   func()        // called when a target asks how to fill, if it is set
-	history history
+	mu       sync.Mutex // guards what follows; taken before that of a target's slot
+	rng      *rand.Rand
+	states   []*cmap.Map // what was agreed on, oldest first: maps, and their settled and cut forms
+	when     []time.Time // of states
+	policies []histories // of states
+	policy   histories   // for the next state
+	nodes    map[ais.NodeID]*citizen
+	seats    ais.SeatID
+	filling  Filling
+	parted   map[[2]ais.NodeID]bool
+	slow     map[[2]ais.NodeID]time.Duration
+	lagMost  time.Duration // from an agreement to its application
+	frozen   bool          // nobody is judged
+	waits    bool          // a map is not settled, nor cut
+	keeps    bool          // decommissioned nodes are not removed
+	disks    bool          // targets have three mountpaths each
+	asked    func()        // called when a target asks how to fill, if it is set
+	history  history
+
+	// Set before the first node joins:
+	mounts []string                                                      // of every target, if not nil
+	equip  func(*citizen, *Options, *transport.Mux, *transport.Endpoint) // adds to a target that starts
 }
 
 // Times of a town.
@@ -134,7 +141,11 @@ func (w *town) agree(m *cmap.Map, err error) bool {
 	if err != nil {
 		return false
 	}
+	if len(w.states) == 0 || m != w.newest() {
+		m = withKnownRanks(m)
+	}
 	w.states, w.when = append(w.states, m), append(w.when, time.Now())
+	w.policies = append(w.policies, w.policy)
 	for _, c := range w.nodes {
 		c.due = append(c.due, time.Now().Add(time.Duration(w.rng.Int64N(int64(w.lagMost)))))
 	}
@@ -176,7 +187,9 @@ func (w *town) govern() {
 		if !w.waits {
 			w.settle()
 		}
-		w.drain()
+		if !w.keeps {
+			w.drain()
+		}
 		w.mu.Unlock()
 	}
 }
@@ -355,4 +368,16 @@ func (w *town) picture() string {
 		text += "\n"
 	}
 	return text
+}
+
+// knownRanks has a map for each membership that a town has had. Ranking all slots costs more than most towns do.
+var knownRanks sync.Map
+
+func withKnownRanks(m *cmap.Map) *cmap.Map {
+	key := ""
+	for _, n := range m.Members() {
+		key += fmt.Sprint(n.ID, n.Weight, n.Zone, ";")
+	}
+	known, _ := knownRanks.LoadOrStore(key, m)
+	return m.Reuse(known.(*cmap.Map))
 }

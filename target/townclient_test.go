@@ -309,7 +309,7 @@ func (c *client) read(b *ais.Bucket, name string) (value string, err error) {
 	ctx, cancel := context.WithTimeout(c.w.ctx, gatewayHolds)
 	defer cancel()
 	for ctx.Err() == nil {
-		group := c.view().Group(cmap.SlotOf(townSeed, b.ID, name), c.w.copies(b.ID))
+		group := c.view().Group(cmap.SlotOf(townSeed, b.ID, name), max(c.w.copies(b.ID), c.w.agreedCopies(b.ID)))
 		if len(group) > 1 && c.rng.IntN(3) == 0 {
 			group[0], group[1] = group[1], group[0]
 		}

@@ -266,7 +266,7 @@ func (w *town) finalReads() {
 	m := w.Newest()
 	for _, b := range w.bucket {
 		for _, name := range w.keys {
-			for _, id := range m.Group(cmap.SlotOf(townSeed, b.ID, name), w.copies(b.ID)) {
+			for _, id := range m.Group(cmap.SlotOf(townSeed, b.ID, name), w.agreedCopies(b.ID)) {
 				called := w.history.now()
 				value, err := w.readAt(w.ctx, id, b, name)
 				for n := 0; err != nil && n < 100; n++ { // stables are told once a second
@@ -299,7 +299,7 @@ func townKeys(n int) (keys []string) {
 	return keys
 }
 
-func runTown(t *testing.T, seed uint64, disks bool) {
+func runTown(t *testing.T, seed uint64, disks bool, extras ...func(*town, *rand.Rand) func()) {
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("seed %d does not replay exactly, because goroutine order varies. Repeat it until it fails:\n"+
@@ -318,6 +318,10 @@ func runTown(t *testing.T, seed uint64, disks bool) {
 		}
 		defer w.end()
 		w.disks = disks
+		var besides []func()
+		for _, extra := range extras {
+			besides = append(besides, extra(w, rand.New(rand.NewPCG(seed, 11))))
+		}
 		for range 2 + rng.IntN(2) - min(rng.IntN(4), boolInt(disks)) { // few targets with many disks hold more than one copy
 
 			w.join()
@@ -333,10 +337,14 @@ func runTown(t *testing.T, seed uint64, disks bool) {
 			clients.Go(func() { w.client(i, seed).run(x.rests/8, done) })
 		}
 		evil.Go(func() { x.run(14) })
+		for _, beside := range besides {
+			evil.Go(beside)
+		}
 		evil.Wait()
 		close(done)
 		clients.Wait()
 		w.calm()
+		w.finishConversions()
 		w.audit()
 		w.finalReads()
 	})

@@ -3,6 +3,7 @@ package thrash
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -143,72 +144,38 @@ func (s *scheduler) discard(m *member) {
 	}
 }
 
-// lose takes a node's data away for ever while every copy is whole. It comes back as a new node.
-func (s *scheduler) lose(c chance) func(load, whole context.Context) {
-	if !s.settles {
-		s.skipped(c.nemesis)
-		return nil
+// lose takes a node's data away for ever. It comes back as a new node. Half of the time the old one is forgotten as soon
+// as it is down.
+func (s *scheduler) lose(load, whole context.Context, c chance, m *member) error {
+	s.ledger.event("%s loses all it has", m.name())
+	s.fleet.end(whole, m, syscall.SIGKILL, time.Minute)
+	old := s.fleet.idOf(m)
+	s.discard(m)
+	pause(load, c.span)
+	if err := s.launch(whole, m); err != nil {
+		s.ledger.event("%v", err)
 	}
-	m := s.take(c, true)
-	if m == nil {
-		s.skipped(c.nemesis)
-		return nil
-	}
-	s.mu.Lock()
-	s.mu.lonely = true
-	s.mu.Unlock()
-	return func(load, whole context.Context) {
-		defer func() {
-			s.mu.Lock()
-			s.mu.lonely = false
-			s.mu.Unlock()
-			s.giveBack(m, true)
-		}()
-		if err := s.certain(load); err != nil {
-			s.skipped(c.nemesis)
-			return
+	return s.until(whole, wholeMax, m.name()+" has left", func(cluster *api.Cluster) error {
+		if c.flavour < 50 {
+			_ = s.operate(whole, func(client *api.Client) error { _, err := client.ForceForget(whole, old); return err }) // refused until it is down
 		}
-		s.ledger.event("%s loses all it has", m.name())
-		s.fleet.end(whole, m, syscall.SIGKILL, time.Minute)
-		old := s.fleet.idOf(m)
-		s.discard(m)
-		pause(load, c.span)
-		if err := s.launch(whole, m); err != nil {
-			s.ledger.event("%v", err)
-		}
-		began := time.Now()
-		err := s.until(whole, wholeMax, "every copy is whole after the loss of "+m.name(), func(c *api.Cluster) error {
-			if err := hasLeft(c, old); err != nil {
-				return err
-			}
-			return settled(c)
-		})
-		if err != nil && whole.Err() == nil {
-			s.ledger.violation(&Violation{Kind: Unhealed, Message: err.Error()})
-		}
-		s.ledger.event("every copy is whole %v after the loss", round(time.Since(began)))
-		s.done(c.nemesis)
-	}
+		return hasLeft(cluster, old)
+	})
 }
 
-// certain has no error if every copy is whole, and all nodes are alive, now and a moment ago.
+// certain waits a while until all nodes are alive and the cluster survives a failure, now and a moment ago.
 func (s *scheduler) certain(ctx context.Context) error {
-	for range 2 {
-		c, err := s.cluster(ctx)
-		if err != nil {
+	since := time.Now()
+	return s.until(ctx, certainMax, "full redundancy", func(c *api.Cluster) error {
+		if err := errors.Join(s.protected(c), allAlive(c, len(s.fleet.members()))); err != nil {
+			since = time.Now()
 			return err
 		}
-		if err := settled(c); err != nil {
-			return err
+		if time.Since(since) < certainFor {
+			return errors.New("it has only just been reached")
 		}
-		if err := allAlive(c, len(s.fleet.members())); err != nil {
-			return err
-		}
-		if !pause(ctx, certainFor) {
-			return ctx.Err()
-		}
-	}
-	return nil
+		return nil
+	})
 }
 
 func (r *run) verb(ctx context.Context, id string, verb api.NodeVerb) error {
@@ -246,6 +213,9 @@ func (s *scheduler) handOver(load context.Context, c chance) {
 
 // abort stops the rebalance that runs, and starts it again later.
 func (s *scheduler) abort(load, whole context.Context, c chance) {
+	if s.overtime.Load() {
+		_, _ = s.post(load, "/v1/xactions", map[string]string{"kind": "rebalance"}) // if it fails there is nothing to abort
+	}
 	id, err := s.rebalance(load)
 	if err != nil || id == "" {
 		s.skipped(c.nemesis)

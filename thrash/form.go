@@ -46,6 +46,9 @@ func (r *run) form(ctx context.Context) error {
 	policy := "copies=2"
 	if slices.Contains(r.Nemeses, nemesisPack) {
 		policy = "ec=2+1" // two copies, until it is packed
+		if r.Nodes < 3 {
+			policy = "ec=1+1"
+		}
 	}
 	err := r.operate(ctx, func(c *api.Client) error {
 		_, err := c.CreateBucket(ctx, api.BucketCreate{Name: r.bucket, Policy: policy})

@@ -41,6 +41,9 @@ func (r *run) judge(ctx context.Context) error {
 		r.ledger.mu.Unlock()
 		r.ledger.event("settled %v after the last fault", time.Since(healed).Round(100*time.Millisecond))
 	}
+	if r.settles {
+		r.awaitConversion(ctx)
+	}
 	r.readAll(ctx)
 	r.listAll(ctx)
 	r.audit(ctx)

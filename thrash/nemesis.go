@@ -23,6 +23,12 @@ const (
 	nemesisUnmount   = "unmount"   // the directory of one of a node's disks is moved away, and back
 	nemesisDamage    = "damage"    // volumes of a node are damaged while it runs, and repaired by an inspection
 	nemesisPack      = "pack"      // what lies in the bucket is packed into coded sets, or a node inspects all that it has
+
+	nemesisMaintenance = "maintenance" // a node is put into maintenance, restarted and activated
+	nemesisOut         = "out"         // a node stays off until it is out, and returns with its data
+	nemesisForget      = "forget"      // a disk is destroyed, forgotten and replaced
+	nemesisPolicy      = "policy"      // the bucket gets another policy
+	nemesisRollback    = "rollback"    // a node is restored from a snapshot
 )
 
 // weights say how often each comes, among those that were asked for.
@@ -33,6 +39,7 @@ var weights = [...]struct {
 	{nemesisKill, 6}, {nemesisStop, 4}, {nemesisPartition, 4}, {nemesisSlow, 2}, {nemesisLossy, 2}, {nemesisFull, 2},
 	{nemesisJoin, 2}, {nemesisLeave, 2}, {nemesisLose, 1}, {nemesisAbort, 3}, {nemesisPrimary, 1},
 	{nemesisDisks, 2}, {nemesisUnmount, 2}, {nemesisDamage, 2}, {nemesisPack, 4},
+	{nemesisMaintenance, 2}, {nemesisOut, 1}, {nemesisForget, 1}, {nemesisPolicy, 2}, {nemesisRollback, 1},
 }
 
 // Nemeses are the names of all faults.

@@ -23,6 +23,7 @@ const (
 	Undecided   Wrong = "undecided"   // a history could not be checked in time
 	Unhealed    Wrong = "unhealed"    // after all faults the cluster did not come right
 	Audit       Wrong = "audit"       // ais audit found something
+	Untested    Wrong = "untested"    // a requested fault never fired; it is no row of the table
 )
 
 // Wrongs are all kinds, in the order of the table.

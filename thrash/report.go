@@ -217,7 +217,7 @@ func (r *Report) Print(w io.Writer) error {
 // Summary is a report in a line.
 func (r *Report) Summary() string {
 	var said []string
-	for _, kind := range Wrongs {
+	for _, kind := range append(Wrongs[:], Untested) {
 		if n := r.Wrongs[kind]; n > 0 {
 			said = append(said, fmt.Sprintf("%d %s", n, kind))
 		}

@@ -3,7 +3,9 @@ package thrash
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 )
@@ -14,9 +16,10 @@ import (
 // whole just before, and nothing else is away until it is so again.
 type scheduler struct {
 	*run
-	rooms   *rooms
-	chances *chances
-	busy    sync.WaitGroup
+	rooms    *rooms
+	chances  *chances
+	busy     sync.WaitGroup
+	overtime atomic.Bool // only kinds of faults that have not fired are still wanted
 
 	mu struct {
 		sync.Mutex
@@ -39,12 +42,16 @@ func (s *scheduler) schedule(load, whole context.Context) {
 	if s.chances.total == 0 {
 		return
 	}
-	for {
-		c := s.chances.next()
+	for skipped := false; ; {
+		c := s.draw()
+		if skipped {
+			c.after = min(c.after, askEvery)
+		}
 		if !pause(load, c.after) {
 			break
 		}
-		if fault := s.fault(c); fault != nil {
+		fault := s.fault(c)
+		if skipped = fault == nil; !skipped {
 			s.busy.Go(func() { fault(load, whole) })
 		}
 	}
@@ -54,7 +61,24 @@ func (s *scheduler) schedule(load, whole context.Context) {
 
 // fault prepares a fault: what it needs is taken when it is returned. nil: it cannot be now.
 func (s *scheduler) fault(c chance) func(load, whole context.Context) {
+	s.mu.Lock()
+	lonely := s.mu.lonely
+	s.mu.Unlock()
+	if lonely && !slices.Contains([]string{nemesisSlow, nemesisPack, nemesisDisks, nemesisPrimary}, c.nemesis) { // the map has to settle
+		s.skipped(c.nemesis)
+		return nil
+	}
 	switch c.nemesis {
+	case nemesisMaintenance:
+		return s.onNode(c, true, s.maintenance)
+	case nemesisOut:
+		return s.alone(c, s.out)
+	case nemesisForget:
+		return s.alone(c, s.forget)
+	case nemesisRollback:
+		return s.alone(c, s.rollback)
+	case nemesisPolicy:
+		return func(load, _ context.Context) { s.policy(load, c) }
 	case nemesisKill:
 		if c.flavour < 8 {
 			return s.killAll(c)
@@ -77,7 +101,7 @@ func (s *scheduler) fault(c chance) func(load, whole context.Context) {
 	case nemesisLeave:
 		return s.leave(c)
 	case nemesisLose:
-		return s.lose(c)
+		return s.alone(c, s.lose)
 	case nemesisDisks:
 		return s.onNode(c, false, s.disks)
 	case nemesisUnmount:

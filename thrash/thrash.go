@@ -18,6 +18,7 @@ type Options struct {
 	Duration time.Duration // of load and faults; healing and the last checks come after
 	Nodes    int           // to begin with
 	Clients  int
+	Faults   int      // the load goes on after Duration until so many have fired
 	Disks    int      // of each node; 0: one, or two where a nemesis takes one away
 	Nemeses  []string // names of Nemeses; "all" is all of them; none: no faults
 	Dir      string   // for the nodes' data; "" is a new one in the system's folder for such
@@ -38,19 +39,22 @@ func (o *Options) Validate() error {
 		return fmt.Errorf("nodes: %d: want 1 to %d", o.Nodes, nodesMax-2)
 	case o.Clients < 1 || o.Clients > 1000:
 		return fmt.Errorf("clients: %d: want 1 to 1000", o.Clients)
+	case o.Faults < 0 || o.Faults > 0 && len(o.Nemeses) == 0:
+		return fmt.Errorf("faults: %d: want 0 or more, and some nemeses", o.Faults)
 	case o.Duration < time.Second:
 		return fmt.Errorf("duration: %v: want at least 1s", o.Duration)
 	}
 	if slices.Contains(o.Nemeses, "all") {
-		o.Nemeses = Nemeses()
+		o.Nemeses = nemesesFor(o.Nodes)
 	}
+	losesDisks := slices.Contains(o.Nemeses, nemesisUnmount) || slices.Contains(o.Nemeses, nemesisForget)
 	if o.Disks == 0 {
-		if o.Disks = 1; slices.Contains(o.Nemeses, nemesisUnmount) {
+		if o.Disks = 1; losesDisks {
 			o.Disks = 2
 		}
 	}
-	if o.Disks < 1 || o.Disks > disksMax || o.Disks == 1 && slices.Contains(o.Nemeses, nemesisUnmount) {
-		return fmt.Errorf("mountpaths: %d: want 1 to %d, and 2 at least with nemesis %s", o.Disks, disksMax, nemesisUnmount)
+	if o.Disks < 1 || o.Disks > disksMax || o.Disks == 1 && losesDisks {
+		return fmt.Errorf("mountpaths: %d: want 1 to %d, and 2 at least with nemesis %s or %s", o.Disks, disksMax, nemesisUnmount, nemesisForget)
 	}
 	for _, n := range o.Nemeses {
 		if !slices.Contains(Nemeses(), n) {
@@ -148,12 +152,13 @@ func (r *run) all(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
+	r.ledger.requireFired(&r.Options)
 	return r.judge(ctx)
 }
 
 // storm is the load with the faults.
 func (r *run) storm(ctx context.Context) {
-	load, end := context.WithTimeout(ctx, r.Duration)
+	load, end := context.WithCancel(ctx)
 	defer end()
 	aside, stop := context.WithCancel(ctx)
 	var clients, others sync.WaitGroup
@@ -163,7 +168,10 @@ func (r *run) storm(ctx context.Context) {
 	others.Go(func() { r.tell(aside) })
 	others.Go(func() { r.watch(aside) })
 	others.Go(func() { r.lookAfter(aside) })
-	others.Go(func() { newScheduler(r, &r.rooms).schedule(load, ctx) })
+	s := newScheduler(r, &r.rooms)
+	others.Go(func() { s.schedule(load, ctx) })
+	s.awaitFaults(ctx)
+	end()
 	clients.Wait()
 	stop()
 	others.Wait()

@@ -39,6 +39,11 @@ func (s *Store) SetMarks(ctx context.Context, m Mark, slots *ais.SlotSet) error 
 func (s *Store) Mark(slot ais.Slot) (m Mark, ok bool) {
 	s.systemMu.RLock()
 	defer s.systemMu.RUnlock()
+	return s.mark(slot)
+}
+
+// mark is Mark for a caller that holds systemMu.
+func (s *Store) mark(slot ais.Slot) (m Mark, ok bool) {
 	f := s.system.marks.get(slot)
 	if f == nil {
 		return Mark{}, false

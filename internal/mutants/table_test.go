@@ -25,6 +25,20 @@ func table() []mutation {
 		{"the lease is checked before a read is answered", "node", "TestReadIsNotAnsweredAfterLeaseExpiry",
 			"node/leased.go", edits{"r, err := l.store.Open(ctx, b, name, v)": "r, err := l.store.Open(ctx, b, name, v); return r, err"}},
 
+		// Lost disks, absent nodes and policy changes.
+		{"writes are mirrored while too few nodes are alive", "target", "TestWriteIsMirroredWhileANodeIsAway",
+			"target/mirror.go", edits{"1+copies-m.FewestAlive(m.Version())": "1"}},
+		{"the history keeps an absent node while mirrors stand in for it", "target", "TestReturningReplicaIsUsedAfterADiskLoss",
+			"target/mirror.go", edits{"if t.mirrors(m) && slices": "if false && slices"}},
+		{"a forgotten disk makes its node no witness", "target", "TestForgettingADiskKeepsTheAbsentReplica",
+			"target/witness.go", edits{"replica.Moment(forgottenAt))": "0*replica.Moment(forgottenAt))"}},
+		{"tombstones stay while a former replica may hold the record", "target", "TestPurgeWaitsForAFormerStandIn",
+			"target/purge.go", edits{"len(st.Chain) == 1 &&": ""}},
+		{"surplus replicas drop a bucket that has fewer copies", "target", "TestFewerCopiesLeaveNoOutdatedRecord",
+			"target/seal.go", edits{"gone == 0 && place < rewritten:": "gone == 0 && rewritten > 0:"}},
+		{"restored disks are not in sync", "target", "TestRestoredDisksAreNotTrusted",
+			"target/ground.go", edits{"if mark.Version <= g.restoredAt() {": "if false {"}},
+
 		// Fencing.
 		{"records are fenced by the epoch of the slot", "target", "TestWriteFromEarlierEpochIsFenced",
 			"target/receive.go", edits{"case w.Epoch < tn.first:": "case false:"}},
@@ -50,7 +64,7 @@ func table() []mutation {
 		{"a seal waits for handoffs", "target", "TestSealWaitsForRunningWrites",
 			"target/group.go", edits{"w.former = w.tn": "w.s.leave(w.tn)"}},
 		{"only the next home is given a handoff", "target", "TestHandoffSkipsNoHome",
-			"target/group.go", edits{"return homes == 2": "return true"}},
+			"target/handoff.go", edits{"return homes == 2": "return true"}},
 		{"a home reconciles the replicas before it serves", "target", "TestTakeoverReconcilesReplicas",
 			"target/takeover.go", edits{"if t.equalEverywhere(c) {": "if true {"}},
 		{"a replica that left the replica set is no longer in sync", "target", "TestReturningHomeIsNotInSync",
@@ -92,6 +106,6 @@ func table() []mutation {
 		{"a former replica discards the slot when the map is settled", "target", "TestFormerReplicaDiscardsSettledSlot",
 			"target/seal.go", edits{"if m.Settled() == 0 {": "if true {"}},
 		{"tombstones are kept while a replica is away", "target", "TestTombstoneOutlastsAbsentReplica",
-			"target/stable.go", edits{"m.Settled() != m.Version() || t.WholeUnder() != m.Version() || ": ""}},
+			"target/purge.go", edits{"m.Settled() == m.Version() && t.WholeUnder() == m.Version(),": "true,"}},
 	}
 }

@@ -1,0 +1,96 @@
+package target
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/coded"
+	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/shard"
+	"github.com/ais/ais/transport"
+)
+
+// townCoder is a citizen's part in coded sets, for one process life. It is wired as package node does it, but it
+// maintains its shards only when the test says so.
+type townCoder struct {
+	*coded.Sets
+	c     *citizen
+	disks *mountpath.Set
+
+	mu      sync.Mutex
+	folders map[*mountpath.Path]*shard.Folder
+}
+
+func newTownCoder(c *citizen, o *Options, mux *transport.Mux, end *transport.Endpoint) *townCoder {
+	x := &townCoder{c: c, disks: o.Disks, folders: map[*mountpath.Path]*shard.Folder{}}
+	x.Sets = coded.New(coded.Options{Self: c.id, Network: end, Lease: o.Lease, Home: x, Map: c.w.Newest,
+		Find: func(id ais.NodeID) (string, bool) { return fmt.Sprintf("node%d:1", id), true }})
+	x.Serve(mux, func(transport.Peer) error { return nil })
+	x.arrange()
+	o.Shards = townShards{x}
+	return x
+}
+
+func (x *townCoder) arrange() (byDisk map[ais.MountpathID][]ais.VolumeID) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	var shelves []coded.Shelf
+	byDisk = map[ais.MountpathID][]ais.VolumeID{}
+	for _, p := range x.disks.Paths() {
+		if !p.State().Readable() || p.Err() != nil {
+			continue
+		}
+		if x.folders[p] == nil {
+			f, err := shard.Open(shard.Options{FS: p.FS, Dir: p.Data(), Cluster: 1, Reserve: func(int64) int64 { return 0 }})
+			if err != nil {
+				panic(err)
+			}
+			x.folders[p] = f
+		}
+		shelves, byDisk[p.ID] = append(shelves, coded.Shelf{Mountpath: p.ID, Weight: 1, Folder: x.folders[p]}), x.folders[p].List()
+	}
+	x.Arrange(shelves)
+	return byDisk
+}
+
+func (x *townCoder) ReadPlanned(set ais.SetID, i int, p []byte, off int64) error {
+	return x.c.now().ReadPlanned(set, i, p, off)
+}
+
+func (x *townCoder) Refers(sets []ais.SetID) []bool {
+	if t := x.c.now(); t != nil {
+		return t.Refers(sets)
+	}
+	return slices.Repeat([]bool{true}, len(sets))
+}
+
+// pack erasure-codes the objects of which the citizen is the home, as far as the cluster can take the sets.
+func (x *townCoder) pack(ctx context.Context, b ais.BucketID, p ais.Policy) {
+	t, run := x.c.now(), time.Now().String()
+	for {
+		set := x.NewSet(p.Data, p.Parity)
+		plan, err := t.Pack(ctx, PackRequest{Run: run, Bucket: b, Set: set, Size: 4 << 20, All: true})
+		if err != nil || plan.Size == 0 {
+			return
+		}
+		if x.Encode(ctx, coded.Plan{Set: set, Home: x.c.id, Size: plan.Size}, nil) != nil || t.CommitPack(ctx, set) != nil {
+			t.DropPack(set)
+			return
+		}
+	}
+}
+
+type townShards struct{ x *townCoder }
+
+func (s townShards) ReadShard(v ais.VolumeID, p []byte, off int64) error {
+	return s.x.ReadShard(s.x.c.w.ctx, v, p, off)
+}
+
+func (s townShards) Hold(ctx context.Context, set ais.SetID) error {
+	data, _, _ := set.Shape()
+	return s.x.Confirm(ctx, set, data)
+}

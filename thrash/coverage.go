@@ -1,0 +1,76 @@
+package thrash
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// overtimeMax is how long a run goes on past its duration without coming closer to the faults that were asked for.
+const overtimeMax = 5 * time.Minute
+
+// nemesesFor returns the faults that a cluster can have without changing its size, if it has fewer than three nodes.
+func nemesesFor(nodes int) []string {
+	threeNodes := []string{nemesisJoin, nemesisLeave, nemesisPrimary, nemesisLose, nemesisOut}
+	twoNodes := []string{nemesisMaintenance, nemesisRollback}
+	return slices.DeleteFunc(Nemeses(), func(n string) bool {
+		return nodes < 3 && slices.Contains(threeNodes, n) || nodes < 2 && slices.Contains(twoNodes, n)
+	})
+}
+
+// fired returns the number of faults so far, and those of the requested kinds that have not occurred.
+func (l *ledger) fired(requested []string) (total int, never []string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, name := range requested {
+		if f := l.mu.report.Faults[name]; f != nil && f.Done > 0 {
+			total += f.Done
+		} else {
+			never = append(never, name)
+		}
+	}
+	return total, never
+}
+
+// requireFired fails a run that did not test what it was asked to.
+func (l *ledger) requireFired(o *Options) {
+	switch total, never := l.fired(o.Nemeses); {
+	case len(never) > 0:
+		l.violation(&Violation{Kind: Untested, Message: "requested faults never fired: " + strings.Join(never, ", ")})
+	case total < o.Faults:
+		l.violation(&Violation{Kind: Untested, Message: fmt.Sprintf("%d of %d requested faults fired", total, o.Faults)})
+	}
+}
+
+// awaitFaults returns when the duration has passed and the requested faults have fired, or no longer seem likely to.
+func (s *scheduler) awaitFaults(ctx context.Context) {
+	pause(ctx, s.Duration)
+	for least, since := -1, time.Now(); time.Since(since) < overtimeMax; {
+		total, never := s.ledger.fired(s.Nemeses)
+		if s.rooms.why != nil {
+			never = slices.DeleteFunc(never, func(n string) bool { return n == nemesisFull })
+		}
+		missing := len(never) + max(s.Faults-total, 0)
+		if missing != least {
+			least, since = missing, time.Now()
+		}
+		s.overtime.Store(total >= s.Faults)
+		if missing == 0 || !pause(ctx, askEvery) {
+			return
+		}
+	}
+}
+
+// draw returns the next fault. In overtime it is of a kind that has not fired yet, or one that makes such a fault possible.
+func (s *scheduler) draw() chance {
+	c := s.chances.next()
+	if _, never := s.ledger.fired(s.Nemeses); s.overtime.Load() && len(never) > 0 {
+		c.nemesis = never[int(c.other%uint32(len(never)))]
+		if c.nemesis == nemesisLeave && len(s.fleet.members()) <= max(3, s.Nodes-1) {
+			c.nemesis = nemesisJoin
+		}
+	}
+	return c
+}
