@@ -101,7 +101,11 @@ drills: ## jobs under faults, each scenario with 1,000 seeds; a failing one is r
 
 .PHONY: towns
 towns: ## targets on crashing disks, under faults, held to the rules of objects, for TOWNS (1-500)
-	AIS_TOWN_SEEDS=$(TOWNS) go test -count=1 -timeout 2h -run '^TestTown$$' ./target
+	AIS_TOWN_SEEDS=$(TOWNS) go test -count=1 -timeout 2h -run '^TestTown(OfPolicies)?$$' ./target
+
+.PHONY: small-clusters
+small-clusters: ## every sequence of up to three faults on 1 to 4 nodes; SAMPLE=k/n runs every n-th from the k-th
+	AIS_SAMPLE=$(or $(SAMPLE),0/1) go test -count=1 -timeout 6h -run '^TestSmallClusters$$' ./target
 
 .PHONY: mutants
 mutants: ## take the rules of replication out of the code, one at a time: a test must notice each

@@ -1112,7 +1112,7 @@ components:
       required: [name]
       properties:
         name: {type: string, description: 3 to 63 characters of a-z 0-9 - and .}
-        policy: {type: string, description: "`copies=N`, `ec=K+M`, or `ec=K+M,copies=N` where new objects have other than M+1 copies; empty is the cluster's default."}
+        policy: {type: string, description: "`copies=N`, `ec=K+M`, or `ec=K+M,copies=N` where new objects have more than M+1 copies; empty is the cluster's default."}
         min_copies: {type: integer, minimum: 0, maximum: 16}
     Tolerance:
       description: >-
@@ -1142,7 +1142,7 @@ components:
       additionalProperties: false
       properties:
         name: {type: string, description: The bucket's new name; its objects stay where they are.}
-        policy: {type: string, description: "`copies=N`, `ec=K+M`, or `ec=K+M,copies=N` where new objects have other than M+1 copies; empty goes back to the cluster's default."}
+        policy: {type: string, description: "`copies=N`, `ec=K+M`, or `ec=K+M,copies=N` where new objects have more than M+1 copies; empty goes back to the cluster's default."}
         min_copies: {type: integer, minimum: 0, maximum: 16}
         versioning: {type: string, enum: [enabled, suspended]}
         object_lock: {type: string, description: "`enabled`, or a mode and a time: `governance 30 days`, `compliance 2 years`. Needs versioning, and stays for good."}

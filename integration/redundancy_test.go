@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/ais/ais/api"
@@ -110,9 +111,15 @@ func TestPolicyChangesKeepObjects(t *testing.T) {
 		policy, warning string
 		nodes           int
 	}{{"copies=3", "", 2}, {"ec=2+1", "drops from 2 failures to 1", 1}, {"ec=1+2", "", 2}, {"copies=2", "drops", 1}} {
+		var changes sync.WaitGroup
 		for _, b := range buckets {
-			wantCLI(t, n, step.warning, "bucket", "props", b.Name, "policy="+step.policy)
+			changes.Go(func() {
+				if out, err := tryCLI(t, n, "bucket", "props", b.Name, "policy="+step.policy); err != nil || !strings.Contains(out, step.warning) {
+					t.Errorf("%s to %s: %v\n%s", b.Name, step.policy, err, out)
+				}
+			})
 		}
+		changes.Wait()
 		if i == 0 { // the jobs resume, and finish while a node is away
 			f.nodes[2].kill()
 			awaitTolerance(t, n, "objects", 1)

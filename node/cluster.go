@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"math/rand/v2"
 	"net"
 	"time"
@@ -48,7 +49,11 @@ func (n *node) startReplica(g *group) (err error) {
 	n.buckets = control.NewBuckets(n.replica, emptiness{n}, time.Now)
 	n.buckets.RunAs(n.record.Node, func() ais.Epoch { return n.epoch() })
 	g.start("post", controlPhase, n.postman.Run)
-	g.start("control state", controlPhase, n.replica.Run)
+	g.start("control state", controlPhase, func(ctx context.Context) error {
+		err := n.replica.Run(ctx)
+		n.logRolledBack = errors.Is(err, consensus.LogRolledBackError{})
+		return err
+	})
 	return nil
 }
 

@@ -137,6 +137,11 @@ func (n *node) cutOff(ctx *fasthttp.RequestCtx, kind ais.Kind, errorBody func(st
 	if err == nil || ctx.Response.IsBodyStream() {
 		return false
 	}
+	if kind != ais.StaleMap && (ctx.IsPut() || len(ctx.Request.Header.MultipartFormBoundary()) > 0) && ctx.Response.StatusCode() < 400 {
+		if me, ok := n.replica.View().Map().Node(n.record.Node); ok && me.Planned() {
+			return false // an upload that outlasted this node's service was committed under the new home's lease
+		}
+	}
 	front.SetFailure(ctx, ais.Errorf(kind, "%w", err))
 	contentType, body := errorBody(fasthttp.StatusServiceUnavailable, err.Error(), string(front.RequestID(ctx)))
 	ctx.Response.SetStatusCode(fasthttp.StatusServiceUnavailable)

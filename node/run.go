@@ -52,7 +52,7 @@ func Run(ctx context.Context, cfg Config, s Surroundings) error {
 	for {
 		err, newer, restored := runOnce(ctx, cfg, s), outdated{}, restoredError{}
 		switch {
-		case errors.As(err, &restored), errors.Is(err, consensus.LogRolledBackError{}):
+		case errors.As(err, &restored):
 			err = rejoinRestored(cfg, s, restored.epoch)
 		case errors.Is(err, errForceNew):
 			err = ForceNew(ctx, cfg, s, "")
@@ -89,7 +89,9 @@ func runOnce(ctx context.Context, cfg Config, s Surroundings) (err error) {
 	if err := n.openAndServe(g); err != nil {
 		g.fail(err)
 	}
-	err = g.wait()
+	if err = g.wait(); n.logRolledBack { // parts that watch the control state may have failed first
+		err = restoredError{}
+	}
 	n.log.Info("stopped", "dir", cfg.Dir)
 	return err
 }
@@ -130,17 +132,18 @@ type node struct {
 	began        time.Time
 	health       health
 
-	record     record        // who this node is
-	life       atomic.Uint32 // the epoch that began while the process ran; 0: none
-	weighs     atomic.Uint32 // what the map is to know of the target's weight; 0: what it said at the start
-	secret     []byte        // what joins are proved by
-	logOptions raftlog.Options
-	raftLog    *raftlog.Log
-	boot       *raftlog.Boot
-	logOwned   bool                // the replica closes the log
-	committed  ais.ControlIndex    // what the log knew to be agreed on when it was opened
-	restored   bool                // an earlier start found that the node was restored
-	confirmed  []replica.SlotStamp // what peers know this target to have stored
+	record        record        // who this node is
+	life          atomic.Uint32 // the epoch that began while the process ran; 0: none
+	weighs        atomic.Uint32 // what the map is to know of the target's weight; 0: what it said at the start
+	secret        []byte        // what joins are proved by
+	logOptions    raftlog.Options
+	raftLog       *raftlog.Log
+	boot          *raftlog.Boot
+	logOwned      bool                // the replica closes the log
+	committed     ais.ControlIndex    // what the log knew to be agreed on when it was opened
+	restored      bool                // an earlier start found that the node was restored
+	logRolledBack bool                // set when the replica has stopped for that reason
+	confirmed     []replica.SlotStamp // what peers know this target to have stored
 
 	group     *group
 	wired     chan struct{} // closed once the parts that the primary's duties use exist

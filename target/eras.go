@@ -74,11 +74,10 @@ func (t *Target) mixedClasses() []int {
 	return countList(counts)
 }
 
-// withMixed returns class and the higher counts whose records may replace its records or be replaced by them.
+// withMixed returns class and the counts whose records may replace its records or be replaced by them.
 func (t *Target) withMixed(class int) []int {
-	mixed := t.mixedClasses()
-	if i := slices.Index(mixed, class); i >= 0 {
-		return mixed[i:]
+	if mixed := t.mixedClasses(); slices.Contains(mixed, class) {
+		return mixed
 	}
 	return []int{class}
 }

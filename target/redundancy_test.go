@@ -180,6 +180,22 @@ func TestFewerCopiesLeaveNoOutdatedRecord(t *testing.T) {
 	}, 3)
 }
 
+func TestOutdatedRecordOfAnEarlierEraIsNotRevived(t *testing.T) {
+	runScript(t, 3, 2, func(s *script) {
+		s.setState(cmap.Maintenance, 2)
+		s.wantAcknowledged(s.startPut(3, "outdated"))
+		s.convert(s.b, 1, 0, townLife)
+		s.wantAcknowledged(s.startPut(3, "new"))
+		s.kill(3)
+		s.setState(cmap.Out, 3) // node 1 backfills for two copies, and cannot for one
+		s.sleep(2 * townLife)
+		s.revive(3)
+		s.setState(cmap.Alive, 2)
+		s.settleMap()
+		s.wantValue("new", 3)
+	})
+}
+
 func TestRestoredDisksAreNotTrusted(t *testing.T) {
 	runScript(t, 2, 2, func(s *script) {
 		node := s.nodes[2]

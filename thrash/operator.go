@@ -41,14 +41,14 @@ func (s *scheduler) maintenance(load, whole context.Context, c chance, m *member
 	if err == nil {
 		s.fleet.end(whole, m, syscall.SIGTERM, time.Minute)
 		pause(load, c.span)
-		err = s.restart(whole, m)
+		err = s.fleet.start(m, false) // it is not ready before it is activated
 	} else {
 		pause(whole, verbLateMax) // it may still take effect
 	}
 	return errors.Join(err, s.retry(whole, func(ctx context.Context, c *api.Client) error {
 		_, err := c.ChangeNode(ctx, id, api.Activate)
 		return err
-	}))
+	}), s.fleet.awaitReady(whole, m, readyMax))
 }
 
 // out keeps a node off until its slots are assigned to the others, and then starts it with its old data.

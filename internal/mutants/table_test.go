@@ -36,6 +36,8 @@ func table() []mutation {
 			"target/purge.go", edits{"len(st.Chain) == 1 &&": ""}},
 		{"surplus replicas drop a bucket that has fewer copies", "target", "TestFewerCopiesLeaveNoOutdatedRecord",
 			"target/seal.go", edits{"gone == 0 && place < rewritten:": "gone == 0 && rewritten > 0:"}},
+		{"a backfill covers all copy counts of a bucket", "target", "TestOutdatedRecordOfAnEarlierEraIsNotRevived",
+			"target/fill.go", edits{"range t.withMixed(class)": "range []int{class}"}},
 		{"restored disks are not in sync", "target", "TestRestoredDisksAreNotTrusted",
 			"target/ground.go", edits{"if mark.Version <= g.restoredAt() {": "if false {"}},
 
