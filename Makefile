@@ -104,7 +104,7 @@ towns: ## targets on crashing disks, under faults, held to the rules of objects,
 	AIS_TOWN_SEEDS=$(TOWNS) go test -count=1 -timeout 2h -run '^TestTown(OfPolicies)?$$' ./target
 
 .PHONY: small-clusters
-small-clusters: ## every sequence of up to three faults on 1 to 4 nodes; SAMPLE=k/n runs every n-th from the k-th
+small-clusters: ## every sequence of up to three faults on 1 to 4 nodes; SAMPLE (k/n) runs every n-th from the k-th
 	AIS_SAMPLE=$(or $(SAMPLE),0/1) go test -count=1 -timeout 6h -run '^TestSmallClusters$$' ./target
 
 .PHONY: mutants

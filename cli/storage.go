@@ -119,15 +119,14 @@ func forgetMountpath(ctx context.Context, s Surroundings, r *remote, n *api.Node
 	if i < 0 {
 		return nil, ais.Errorf(ais.NotFound, "node %s has no mountpath %q; 'ais show storage %s' lists them", n.ID, path, n.ID)
 	}
-	m := &all[i]
-	if m.Missed > 0 {
+	if m := &all[i]; m.Missed > 0 {
 		notice(s.Stderr, "of %d slots mountpath %s held what no other disk of the node has whole yet", m.Missed, m.Path)
+		if !force {
+			notice(s.Stderr, "'ais show cluster' names the buckets that are unreadable without it; what other nodes have is kept in any case")
+			return nil, ais.Errorf(ais.Precondition, "mountpath %s may hold objects that nobody else has: nothing was done (--force gives them up)", m.Path)
+		}
 	}
-	changed, err := r.ForgetMountpath(ctx, n.ID, m.ID, force) // its warnings name the affected buckets, also if it is refused
-	if m.Missed > 0 && !force && ais.IsKind(err, ais.Precondition) {
-		return nil, ais.Errorf(ais.Precondition, "mountpath %s may hold objects that nobody else has: nothing was done (--force gives them up)", m.Path)
-	}
-	return changed, err
+	return r.ForgetMountpath(ctx, n.ID, all[i].ID, force)
 }
 
 func newAdvanced(s Surroundings, g *globals) *cobra.Command {

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ais/ais/control"
 	"github.com/ais/ais/control/raftlog"
 )
 
@@ -237,17 +238,17 @@ func upgradeToNext(t testing.TB) {
 	f.awaitSettled(hangMax)
 	ws := startWriters(t, "upgrade", 2, f.nodes)
 	l := f.startLoad(t, "upgrade", 4)
-	if got := levelOf(t, f.nodes[0]); got != 2 {
-		t.Fatalf("level of the old version: got %d, want 2", got)
+	if got := levelOf(t, f.nodes[0]); got != control.Level {
+		t.Fatalf("level of the old version: got %d, want %d", got, control.Level)
 	}
 	for i, n := range f.nodes {
 		n.bin = newer
 		l.restart(t, f, n)
 		f.agree(agreeMax)
 		l.more(t, 100)
-		want := uint32(2)
+		want := uint32(control.Level)
 		if i == len(f.nodes)-1 {
-			want = 3
+			want++
 		}
 		for _, asked := range f.nodes {
 			timed(t, "level-s", func() {

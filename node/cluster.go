@@ -25,6 +25,7 @@ const identityBase = "tls"
 func (n *node) startReplica(g *group) (err error) {
 	n.wired = make(chan struct{})
 	n.network = &lateNetwork{}
+	n.redundancy.n = n
 	n.book = newBook(func() *cmap.Map {
 		if n.replica == nil {
 			return nil
@@ -101,7 +102,7 @@ func (n *node) routes() *transport.Mux {
 	m.Handle(consensus.RoutePropose, transport.Rule{MaxBytes: consensus.ProposeBytesMax}, n.member(n.replica.ServePropose))
 	m.Handle(routeJoin, transport.Rule{}, n.serveJoin)
 	m.Handle(routeGeneration, transport.Rule{}, n.serveGeneration)
-	m.Handle(routeRecall, transport.Rule{}, n.serveRecall)
+	m.Handle(routeRecall, transport.Rule{}, n.member(n.serveRecall))
 	m.Handle(routeReport, transport.Rule{}, n.member(n.serveReport))
 	m.Handle(routePrimary, transport.Rule{}, n.member(n.servePrimaryReport))
 	m.Handle(routeIndex, transport.Rule{}, n.member(n.serveIndex))

@@ -70,7 +70,6 @@ func Run(ctx context.Context, cfg Config, s Surroundings) error {
 // runOnce runs a node until it stops, for whatever reason.
 func runOnce(ctx context.Context, cfg Config, s Surroundings) (err error) {
 	n := &node{cfg: cfg, surroundings: s, log: s.Log, metrics: newRegistry(s.Version), began: time.Now()}
-	n.redundancy.n = n
 	defer func() { err = errors.Join(err, n.close()) }()
 	if err := n.lock(); err != nil {
 		return err

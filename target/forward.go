@@ -3,6 +3,7 @@ package target
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/volume"
@@ -11,8 +12,8 @@ import (
 // A body can take hours to arrive, and the client cannot send it again. If its slot has moved by then, the target
 // that received it sends the extents to the new replica set and asks the new home to commit them.
 
-// forwardTries bounds the wait for a home, in pauses of askAgain.
-const forwardTries = int(writePatience / askAgain)
+// forwardSmall is how long a body in memory waits for a home. The gateway can usually send such a body again.
+const forwardSmall = 5 * time.Second
 
 // Received is an object or part whose body has arrived and has been verified.
 type Received struct {
@@ -95,12 +96,18 @@ func (r *relay) current(o *operation) bool {
 
 func (t *Target) forward(ctx context.Context, o *operation, r Received, p *payload) (done Committed, err error) {
 	r.Bucket, r.Name, r.Inline = o.bucket.ID, o.name, p.inline
+	patience := forwardSmall
 	if p.staged != nil {
+		patience = writePatience
 		r.Write, r.Size = p.staged.Write(), p.staged.Size()
 	}
-	for try := 0; try < forwardTries && ctx.Err() == nil; try++ {
+	for {
+		began := time.Now()
 		tn, members := t.receivers(o, t.opt.copiesAt(o.bucket.ID, t.cluster.Load().Version()))
-		switch err = p.sendMissing(ctx, o, tn, members); {
+		if err = p.sendMissing(ctx, o, tn, members); err == nil {
+			began = time.Now()
+		}
+		switch {
 		case err != nil:
 			err = notDone(err)
 		case tn.standing().Home() == 0:
@@ -122,12 +129,11 @@ func (t *Target) forward(ctx context.Context, o *operation, r Received, p *paylo
 			p.named = ais.IsKind(err, ais.Unavailable) || ais.IsKind(err, ais.Canceled)
 			return done, err
 		}
+		if patience -= time.Since(began) + askAgain; patience < 0 || ctx.Err() != nil || ais.NounOf(err) == ais.NounLost {
+			return done, err
+		}
 		t.pause(ctx, askAgain)
 	}
-	if err == nil {
-		err = ais.Errorf(ais.Canceled, "forwarding %q: %w", o.name, ctx.Err())
-	}
-	return done, err
 }
 
 // sendMissing sends the staged extents to those members that have not received them.

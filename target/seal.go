@@ -98,7 +98,7 @@ func (t *Target) Apply(m *cmap.Map) error {
 	var err error
 	if t.begun.Load() {
 		t.tellStables() // a new home has to copy whatever is not known to be committed
-err = t.giveUp(t.life, m)
+		err = t.giveUp(t.life, m)
 	}
 	t.clock.SetMap(uint16(m.Generation()), uint64(m.Version()))
 	t.seal.note(t.opt.Clock(), m)

@@ -396,7 +396,7 @@ func (w *world) deleteAll() error {
 			n = w.m.name(k).clone()
 		}
 	}
-	w.now += 2 * uploadKept
+	atomic.AddInt64(&w.now, 2*uploadKept)
 	for round := 0; ; round++ {
 		done, err := w.emptyAll()
 		if err != nil || done {

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
@@ -84,7 +85,7 @@ func (l *life) options(rebuild bool) Options {
 				l.damage = append(l.damage, e)
 			}
 		},
-		Shards: l.shelf, Now: func() int64 { return l.now }, Rebuild: rebuild, watch: l.watch}
+		Shards: l.shelf, Now: func() int64 { return atomic.LoadInt64(&l.now) }, Rebuild: rebuild, watch: l.watch}
 }
 
 // open opens the store in a new process life; nothing of it runs.
@@ -503,7 +504,7 @@ func (l *life) someName() nameKey {
 
 // step does one thing that a store does in its life.
 func (l *life) step() error {
-	l.now += 1000
+	atomic.AddInt64(&l.now, 1000)
 	l.shelf.free(l.s)
 	switch l.rng.IntN(29) {
 	case 25, 26:
@@ -529,7 +530,7 @@ func (l *life) step() error {
 		l.records = nil // they could bring back what is purged
 		return l.s.Purge(l.ctx, everySlot(l.s.opt.Clock.Stamp()))
 	case 8:
-		l.now += uploadKept
+		atomic.AddInt64(&l.now, uploadKept)
 		return l.s.flushIndex()
 	case 9:
 		return l.giveUpBody()

@@ -8,6 +8,7 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -218,7 +219,7 @@ func runFault(t *testing.T, seed uint64, x faultCase, after int) (fired bool) {
 // faultyStep does a job of the store, or one operation on a name. After an operation that failed either
 // state of its name is right, so that the name is left alone from then on.
 func (w *world) faultyStep() error {
-	w.now += 1000
+	atomic.AddInt64(&w.now, 1000)
 	switch w.rng.IntN(8) {
 	case 0:
 		last := time.Now()

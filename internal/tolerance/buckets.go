@@ -83,7 +83,7 @@ func (a *Assessor) Assess(s Survey) func(id ais.BucketID, policy ais.Policy, cop
 		}
 		disks += len(r.Shards)
 	}
-	shards, slots, alone := Locate(staying.Reports), map[int]Result{}, len(s.Map.Members()) == 1
+	shards, slots, alone := Locate(staying.Reports), map[int]Result{}, len(s.Map.Targets()) == 1
 	return func(id ais.BucketID, policy ais.Policy, copies int) Bucket {
 		entries, known := slots[copies]
 		if !known {
