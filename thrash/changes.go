@@ -26,6 +26,8 @@ const (
 	startAgain  = 8 * time.Second // after an abort, at most
 	refusalWait = 2 * time.Second
 	verbLateMax = 15 * time.Second // a change of the cluster without an answer may still come
+
+	leaveUnderFaults = 30 * time.Second
 )
 
 // join starts a new node; it stays.
@@ -93,7 +95,13 @@ func (s *scheduler) leave(c chance) func(load, whole context.Context) {
 		began := time.Now()
 		s.ledger.event("%s leaves", m.name())
 		// It is waited for beyond the load: what has begun to leave must be able to end it.
-		err := s.until(whole, leaveMax, m.name()+" is gone", func(c *api.Cluster) error { return hasLeft(c, id) })
+		gone := func(c *api.Cluster) error { return hasLeft(c, id) }
+		err := s.until(whole, leaveUnderFaults, m.name()+" is gone", gone)
+		if err != nil { // a node leaves only when a map settles, which a steady stream of faults can prevent
+			s.overdue.Add(1)
+			err = s.until(whole, leaveMax, m.name()+" is gone", gone)
+			s.overdue.Add(-1)
+		}
 		if err != nil {
 			if whole.Err() == nil {
 				s.ledger.violation(&Violation{Kind: Unhealed, Message: fmt.Sprintf("decommission: %v", err)})

@@ -19,7 +19,8 @@ type scheduler struct {
 	rooms    *rooms
 	chances  *chances
 	busy     sync.WaitGroup
-	overtime atomic.Bool // only kinds of faults that have not fired are still wanted
+	overdue  atomic.Int64 // decommissions that other faults have held up for leaveUnderFaults
+	overtime atomic.Bool  // only kinds of faults that have not fired are still wanted
 
 	mu struct {
 		sync.Mutex
@@ -62,7 +63,7 @@ func (s *scheduler) schedule(load, whole context.Context) {
 // fault prepares a fault: what it needs is taken when it is returned. nil: it cannot be now.
 func (s *scheduler) fault(c chance) func(load, whole context.Context) {
 	s.mu.Lock()
-	lonely := s.mu.lonely
+	lonely := s.mu.lonely || s.overdue.Load() > 0
 	s.mu.Unlock()
 	if lonely && !slices.Contains([]string{nemesisSlow, nemesisPack, nemesisDisks, nemesisPrimary}, c.nemesis) { // the map has to settle
 		s.skipped(c.nemesis)
