@@ -79,7 +79,7 @@ func newWait(s Surroundings, g *globals) *cobra.Command {
 		Short: "Wait for the end of a job; for 'rebalance', until the newest map is settled or its run has ended",
 		Long: `Wait for the end of a job. 'ais wait rebalance' returns when the newest map is settled, or when every
 copy is whole that can be; it fails if the run was stopped, or cannot begin. 'ais wait resilver' returns when no
-resilver runs, nor begins within two seconds.`,
+resilver runs, nor begins within two seconds. 'ais wait convert' returns when no bucket is changing its policy.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			r, err := g.connect()
@@ -99,6 +99,8 @@ resilver runs, nor begins within two seconds.`,
 				x, said, err = waitRebalance(ctx, s, g, r)
 			case resilver:
 				x, said, err = waitResilver(ctx, s, g, r)
+			case convert:
+				x, said, err = waitConvert(ctx, s, g, r)
 			default:
 				x, said, err = waitJobs(ctx, s, g, r, args[0])
 			}
