@@ -34,7 +34,7 @@ func (s *scheduler) disks(load, whole context.Context, c chance, m *member) erro
 	if err := s.disk(whole, m, api.EnableMountpath, m.mountpath()); err != nil {
 		return err
 	}
-	if c.flavour < 70 {
+	if c.flavour < 70 || m.grown.Swap(true) {
 		return s.disk(whole, m, api.DetachMountpath, fresh)
 	}
 	return nil

@@ -16,6 +16,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 )
@@ -48,7 +49,8 @@ type member struct {
 	dir   string
 	host  string // that others are told; "" is that on which it listens
 
-	gateway bool // it holds no objects
+	gateway bool        // it holds no objects
+	grown   atomic.Bool // it has kept an added disk; further ones are detached again
 
 	// guarded by fleet.mu
 	id     string // "" until it was ready once

@@ -3,7 +3,6 @@ package thrash
 import (
 	"context"
 	"fmt"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -45,7 +44,7 @@ func (s *scheduler) schedule(load, whole context.Context) {
 	}
 	for skipped := false; ; {
 		c := s.draw()
-		if skipped {
+		if skipped && s.overtime.Load() {
 			c.after = min(c.after, askEvery)
 		}
 		if !pause(load, c.after) {
@@ -65,7 +64,7 @@ func (s *scheduler) fault(c chance) func(load, whole context.Context) {
 	s.mu.Lock()
 	lonely := s.mu.lonely || s.overdue.Load() > 0
 	s.mu.Unlock()
-	if lonely && !slices.Contains([]string{nemesisSlow, nemesisPack, nemesisDisks, nemesisPrimary}, c.nemesis) { // the map has to settle
+	if lonely && c.nemesis != nemesisSlow { // the map has to settle
 		s.skipped(c.nemesis)
 		return nil
 	}
