@@ -10,7 +10,9 @@ import (
 
 func TestBackfillDoesNotTakeSlotForEmpty(t *testing.T) {
 	runScript(t, 1, 1, func(s *script) {
+		s.fill(false) // until both nodes have the map, so that the first round gets an answer
 		s.addNode()
+		s.sleep(townLife)
 		s.settleMap()
 		s.wantValue("old", 2)
 	})

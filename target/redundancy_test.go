@@ -67,6 +67,10 @@ func TestForgettingADiskKeepsTheAbsentReplica(t *testing.T) {
 		}
 		s.sleep(townLife)
 		s.wantReadRefused(1)
+		s.kill(1)
+		s.revive(1)
+		s.sleep(townLife)
+		s.wantReadRefused(1)
 		s.revive(2)
 		s.settleMap()
 		s.wantConverged("old", 1, 2)

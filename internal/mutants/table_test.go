@@ -30,8 +30,11 @@ func table() []mutation {
 			"target/mirror.go", edits{"1+copies-m.FewestAlive(m.Version())": "1"}},
 		{"the history keeps an absent node while mirrors stand in for it", "target", "TestReturningReplicaIsUsedAfterADiskLoss",
 			"target/mirror.go", edits{"if t.mirrors(m) && slices": "if false && slices"}},
+		// The disk that takes over a slot also records from when it has it, so the mutant removes both bounds.
 		{"a forgotten disk makes its node no witness", "target", "TestForgettingADiskKeepsTheAbsentReplica",
-			"target/witness.go", edits{"replica.Moment(forgottenAt))": "0*replica.Moment(forgottenAt))"}},
+			"target/witness.go", edits{"max(c.Since, replica.Moment(missedAt), replica.Moment(forgottenAt))": "max(replica.Moment(missedAt), 0*replica.Moment(forgottenAt))"}},
+		{"a forgotten disk waives only its own copy", "target", "TestForgettingADiskKeepsTheAbsentReplica",
+			"target/witness.go", edits{"replica.Waive(words)": "slices.Repeat([]bool{true}, len(words))"}},
 		{"tombstones stay while a former replica may hold the record", "target", "TestPurgeWaitsForAFormerStandIn",
 			"target/purge.go", edits{"len(st.Chain) == 1 &&": ""}},
 		{"surplus replicas drop a bucket that has fewer copies", "target", "TestFewerCopiesLeaveNoOutdatedRecord",
