@@ -159,6 +159,6 @@ func (s *survey) soleVoter(m *cmap.Map) []string {
 	if len(proxies) == 1 {
 		fix = "a second and a third proxy fix this, and need"
 	}
-	return []string{fmt.Sprintf("node %s is the only voter: losing it stops all service; %s no disks ('ais node --roles proxy --join %s')",
+	return []string{fmt.Sprintf("node %s is the only voter: losing it stops all service; %s no disks ('ais node --roles proxy --dir DIR --join %s')",
 		voter.ID, fix, voter.Addresses.Public)}
 }
