@@ -76,7 +76,8 @@ func newDecommission(s Surroundings, g *globals) *cobra.Command {
 		`Plan a node out: it is dealt no slots any more, and what it holds moves to the others. 'ais wait
 rebalance' returns when that is done, and the node leaves the map by itself; until then 'ais cluster
 maintenance stop' takes the decision back. It is refused if fewer targets would be left than some bucket has
-copies, or if what the node holds does not fit on them, unless it is forced.`, api.Decommission, decommissioned)
+copies, if a bucket would survive no node failure, or if what the node holds does not fit on the others,
+unless it is forced.`, api.Decommission, decommissioned)
 	do := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if !dry && !force {

@@ -6,14 +6,13 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/xact"
 )
-
-const convert = "convert"
 
 // waitConvert waits until no bucket is changing its policy. The buckets decide, because a short job can end before the wait begins.
 func waitConvert(ctx context.Context, s Surroundings, g *globals, r *remote) (last *api.Xaction, said string, err error) {
 	for idle := 1; ; idle++ {
-		switch job, _, err := waitJobs(ctx, s, g, r, convert); {
+		switch job, _, err := waitJobs(ctx, s, g, r, xact.Convert); {
 		case err == nil:
 			last, idle = job, 0
 		case !ais.IsKind(err, ais.NotFound):

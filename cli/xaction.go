@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/xact"
 )
 
 func newStop(s Surroundings, g *globals) *cobra.Command {
@@ -99,7 +100,7 @@ resilver runs, nor begins within two seconds. 'ais wait convert' returns when no
 				x, said, err = waitRebalance(ctx, s, g, r)
 			case resilver:
 				x, said, err = waitResilver(ctx, s, g, r)
-			case convert:
+			case xact.Convert:
 				x, said, err = waitConvert(ctx, s, g, r)
 			default:
 				x, said, err = waitJobs(ctx, s, g, r, args[0])
