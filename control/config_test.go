@@ -144,6 +144,7 @@ func TestConfigProposalsAreChecked(t *testing.T) {
 		{ConfigSet{Values: map[string]string{"s3.domain": "a..b"}}, "s3.domain"},
 		{ConfigSet{Values: map[string]string{"s3.domain": strings.Repeat("a.", 127) + "aa"}}, "at most 253"},
 		{ConfigSet{Values: map[string]string{"net.tcp_congestion": "rm -rf"}}, "net.tcp_congestion"},
+		{ConfigSet{Values: map[string]string{"net.trusted_proxies": "10.0.0.0/8,10.0.0.1"}}, `"10.0.0.1" is not a CIDR range`},
 		{ConfigSet{Node: testNode.String(), Values: map[string]string{"s3.region": "eu"}}, "whole cluster"},
 		{ConfigSet{Node: "\xff", Values: map[string]string{"volume.size": "1GiB"}}, "16 hexadecimal digits"},
 		{ConfigUnset{Node: "n1", Names: []string{"volume.size"}}, "16 hexadecimal digits"},
@@ -161,6 +162,7 @@ func TestConfigProposalsAreChecked(t *testing.T) {
 	for _, good := range []Command{
 		ConfigSet{Values: map[string]string{"s3.domain": "s3.example.com", "net.tcp_congestion": "cubic", "vacuum.min_age": "0"}},
 		ConfigSet{Values: map[string]string{"s3.domain": "", "net.tcp_congestion": ""}},
+		ConfigSet{Values: map[string]string{"net.trusted_proxies": "10.0.0.0/8, ::1/128", "s3.signature_v2": "false"}},
 		ConfigSet{Node: testNode.String(), Values: map[string]string{"volume.size": "64GiB", "rebalance.bandwidth": "100MB"}},
 	} {
 		if err := good.check(); err != nil {

@@ -1,6 +1,7 @@
 package control
 
 import (
+	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -38,6 +39,7 @@ const (
 	MountpathProbe         Name = "mountpath.probe"
 	MountpathSlow          Name = "mountpath.slow"
 	NetTCPCongestion       Name = "net.tcp_congestion"
+	NetTrustedProxies      Name = "net.trusted_proxies"
 	InspectBandwidth       Name = "inspect.bandwidth"
 	InspectPeriod          Name = "inspect.period"
 	NotifyWebhooks         Name = "notify.webhooks"
@@ -53,6 +55,7 @@ const (
 	S3KMSKeys              Name = "s3.kms_keys"
 	S3Ownership            Name = "s3.ownership"
 	S3Region               Name = "s3.region"
+	S3SignatureV2          Name = "s3.signature_v2"
 	S3WebsiteDomain        Name = "s3.website_domain"
 	VacuumGarbage          Name = "vacuum.garbage"
 	VacuumMinAge           Name = "vacuum.min_age"
@@ -143,6 +146,8 @@ var settings = [...]Setting{
 		Help: "A mountpath whose disk is so many times slower than those of its peers for long is disabled; 0 disables none for that."},
 	{Name: NetTCPCongestion, Type: TypeText, Default: "", Scope: ScopeNode, Restart: true, check: checkCongestion,
 		Help: "TCP congestion control of a node's connections, such as cubic or reno; empty is the system's default."},
+	{Name: NetTrustedProxies, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkTrustedProxies,
+		Help: "Comma-separated CIDR ranges of reverse proxies whose forwarded scheme and client address are trusted; empty trusts none."},
 	{Name: NotifyWebhooks, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkWebhooks,
 		Help: "Webhooks that buckets may have told of their events: NAME=URL, with blanks between them."},
 	{Name: RebalanceBandwidth, Type: TypeSize, Default: "0", Scope: ScopeNode,
@@ -168,7 +173,9 @@ var settings = [...]Setting{
 	{Name: S3Ownership, Type: TypeText, Default: "auto", Scope: ScopeCluster, check: checkOwnership,
 		Help: "Object ownership of buckets that say nothing: BucketOwnerEnforced (ACLs are off), auto (they are off until the owner sets one), BucketOwnerPreferred, ObjectWriter or none."},
 	{Name: S3Region, Type: TypeText, Default: "us-east-1", Scope: ScopeCluster, check: checkRegion,
-		Help: "Region that S3 clients sign for and that bucket locations name."},
+		Help: "Region that S3 clients sign for and that bucket locations name; while it is not set, any region is accepted."},
+	{Name: S3SignatureV2, Type: TypeBool, Default: "true", Scope: ScopeCluster,
+		Help: "Whether S3 requests signed with AWS Signature Version 2 are accepted."},
 	{Name: S3WebsiteDomain, Type: TypeText, Default: "", Scope: ScopeCluster, Restart: true, check: checkDomain,
 		Help: "Domain under which buckets are read as web sites (bucket.s3-website.example.com); empty is none."},
 	{Name: VacuumGarbage, Type: TypePercent, Default: "30%", Scope: ScopeNode, min: "1%", max: "100%",
@@ -253,6 +260,27 @@ func checkCongestion(s string) error {
 		return ais.Errorf(ais.Invalid, "%q is not the name of a congestion control, such as cubic", s)
 	}
 	return nil
+}
+
+// ParseTrustedProxies parses a value of NetTrustedProxies. Spaces around a range are ignored.
+func ParseTrustedProxies(s string) ([]netip.Prefix, error) {
+	if s == "" {
+		return nil, nil
+	}
+	var ranges []netip.Prefix
+	for text := range strings.SplitSeq(s, ",") {
+		p, err := netip.ParsePrefix(strings.TrimSpace(text))
+		if err != nil || p.Addr().Is4In6() {
+			return nil, ais.Errorf(ais.Invalid, "%q is not a CIDR range, such as 10.0.0.0/8 or fd00::1/128", text)
+		}
+		ranges = append(ranges, p.Masked())
+	}
+	return ranges, nil
+}
+
+func checkTrustedProxies(s string) error {
+	_, err := ParseTrustedProxies(s)
+	return err
 }
 
 // checkSlow refuses factors by which healthy disks differ.
