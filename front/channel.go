@@ -24,6 +24,9 @@ type channelKey struct{}
 // ChannelOf is the channel by which the client sent the request.
 func ChannelOf(ctx *fasthttp.RequestCtx) Channel {
 	if c, ok := ctx.Conn().(*conn); ok {
+		if o := &c.request.origin; o.proxied {
+			return o.channel
+		}
 		return channelOf(c.Conn)
 	}
 	c, _ := ctx.UserValue(channelKey{}).(Channel)

@@ -1,6 +1,7 @@
 package front
 
 import (
+	"net/netip"
 	"time"
 
 	"github.com/ais/ais"
@@ -11,6 +12,8 @@ type Config struct {
 	// Domains are those under which virtual-host requests come ("s3.example.com"): a request whose
 	// Host is <bucket>.<one of them> is always S3. None: only path style is known.
 	Domains []string
+	// TrustedProxies returns the peers whose forwarding headers count. It is called for every request. Nil: none.
+	TrustedProxies func() []netip.Prefix
 
 	Connections   int           // open connections; one more gets 503 and is closed
 	Requests      int           // requests in flight; one more gets 503

@@ -16,6 +16,7 @@ type requestState struct {
 	id        [16]byte
 	active    bool
 	door      door
+	origin    origin
 	operation string
 	start     time.Time
 	status    int
@@ -68,6 +69,9 @@ func (s *Server) serve(ctx *fasthttp.RequestCtx) {
 		ctx.SetConnectionClose()
 	}
 	r := &c.request
+	if trusted := s.config.TrustedProxies; trusted != nil {
+		r.origin.resolve(c.Conn, &ctx.Request.Header, trusted())
+	}
 	r.door = s.doorOf(f.target, ctx.Request.Header.Host())
 	switch {
 	case f.refusal != 0:

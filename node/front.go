@@ -1,13 +1,17 @@
 package node
 
 import (
+	"net/netip"
+	"sync/atomic"
+
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
 )
 
 // frontConfig takes the limits of the public port from the configuration.
-func frontConfig(c *control.Config) front.Config {
-	f := front.Default()
+func (n *node) frontConfig() front.Config {
+	c, f := n.configured(), front.Default()
+	f.TrustedProxies = n.trustedProxies()
 	f.Domains = append(domains(c, control.S3Domain), domains(c, control.S3WebsiteDomain)...)
 	f.Connections = int(c.Get(control.LimitsConnections).Int())
 	f.Requests = int(c.Get(control.LimitsRequests).Int())
@@ -18,4 +22,26 @@ func frontConfig(c *control.Config) front.Config {
 	f.WriteTimeout = c.Get(control.LimitsWriteTimeout).Duration()
 	f.DrainTimeout = c.Get(control.LimitsDrainTimeout).Duration()
 	return f
+}
+
+// trustedProxies returns a function that gives the current net.trusted_proxies, parsed once per value.
+func (n *node) trustedProxies() func() []netip.Prefix {
+	type parsed struct {
+		text   string
+		ranges []netip.Prefix
+	}
+	var last atomic.Pointer[parsed]
+	last.Store(&parsed{})
+	return func() []netip.Prefix {
+		text := n.configured().Get(control.NetTrustedProxies).Text()
+		if p := last.Load(); p.text == text {
+			return p.ranges
+		}
+		ranges, err := control.ParseTrustedProxies(text)
+		if err != nil {
+			n.log.Warn("invalid setting: no proxy is trusted", "key", control.NetTrustedProxies, "error", err)
+		}
+		last.Store(&parsed{text, ranges})
+		return ranges
+	}
 }

@@ -217,7 +217,7 @@ func (n *node) openDoors() error {
 		return err
 	}
 	n.doors.Store(d)
-	n.front = front.New(frontConfig(n.configured()), n.frontHandlers(), n.log)
+	n.front = front.New(n.frontConfig(), n.frontHandlers(), n.log)
 	n.metrics.MustRegister(n.front.Metrics())
 	return nil
 }

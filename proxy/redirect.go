@@ -2,6 +2,7 @@ package proxy
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 
 	"github.com/valyala/fasthttp"
@@ -14,15 +15,10 @@ import (
 // signature. It reports whether it did; where it cannot, the request is passed on.
 func (p *passage) redirect(home Home) bool {
 	if p.door != doorAPI || home.Public == "" || home.Doubtful ||
-		p.g.doubted(home.Node) || !p.client.body.Declared() && p.ctx.IsPut() {
+		p.g.doubted(home.Node) || !p.client.body.Declared() && p.ctx.IsPut() || !p.followsRedirect() {
 		return false
 	}
 	path, query := front.Target(p.ctx)
-	for name, value := range parameters(query) {
-		if name == "redirect" && value == "false" || name == auth.TicketParameter {
-			return false // it wants no redirect, or has followed one
-		}
-	}
 	key := p.g.config.TicketKey()
 	if len(key) == 0 || bytes.HasPrefix(p.ctx.Request.Header.Peek("X-Amz-Content-Sha256"), []byte("STREAMING-")) {
 		return false // signed chunks end with the signature: a ticket could not check them
@@ -54,12 +50,27 @@ func (p *passage) redirect(home Home) bool {
 	return true
 }
 
+// followsRedirect reports whether the client can be expected to follow a redirect to another node.
+func (p *passage) followsRedirect() bool {
+	// Without -L, curl takes a 307 for success and transfers nothing.
+	follows := !bytes.HasPrefix(p.ctx.UserAgent(), []byte("curl/"))
+	_, query := front.Target(p.ctx)
+	for name, value := range parameters(query) {
+		if name == "redirect" && value == "false" || name == auth.TicketParameter {
+			return false // it wants no redirect, or has followed one
+		}
+		follows = follows || name == "redirect" && value == "true"
+	}
+	return follows && !front.Proxied(p.ctx)
+}
+
 // withoutSignature is a query without the parameters of a presigned URL.
 func withoutSignature(query []byte) []byte {
 	kept := make([]byte, 0, len(query))
 	for part := range bytes.SplitSeq(query, []byte{'&'}) {
 		name, _, _ := bytes.Cut(part, []byte{'='})
-		if len(part) == 0 || strings.HasPrefix(string(name), "X-Amz-") {
+		if len(part) == 0 || strings.HasPrefix(string(name), "X-Amz-") ||
+			slices.Contains([]string{"AWSAccessKeyId", "Expires", "Signature"}, string(name)) {
 			continue
 		}
 		if len(kept) > 0 {

@@ -69,6 +69,8 @@ func TestWhatIsNotRedirectedIsPassedOn(t *testing.T) {
 			"redirect=false": sign(t, gateway.request("GET", "/v1/objects/bbb/n?version=a&redirect=false", "")),
 			"unsigned":       gateway.request("GET", "/v1/objects/bbb/n", ""),
 			"S3":             sign(t, gateway.request("GET", "/bbb/n", "")),
+			"curl":           sign(t, gateway.request("PUT", "/v1/objects/bbb/n", "hello", "User-Agent", "curl/8.5.0")),
+			"behind a proxy": sign(t, gateway.request("GET", "/v1/objects/bbb/n?redirect=true", "", "X-Forwarded-For", "192.0.2.1")),
 			"signed chunks":  streaming,
 		}
 	}
@@ -76,6 +78,9 @@ func TestWhatIsNotRedirectedIsPassedOn(t *testing.T) {
 		if a := gateway.send(r); a.status != 200 || a.header.Get("X-Node") != home.id.String() {
 			t.Errorf("%s: got %d from %s", name, a.status, a.header.Get("X-Node"))
 		}
+	}
+	if a := gateway.do("GET", "/v1/objects/bbb/n?redirect=true", "", "User-Agent", "curl/8.5.0"); a.status != 307 {
+		t.Errorf("curl that asks for a redirect: got %d, want 307", a.status)
 	}
 	doubtful := home.home()
 	doubtful.Doubtful = true
