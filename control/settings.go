@@ -89,6 +89,7 @@ type Setting struct {
 
 	min, max string // bounds of a number, as values of Type; "" for none
 	check    func(string) error
+	secret   bool // the value can hold a password; for ScopeCluster only
 }
 
 // settings is every key there is, by name. The order and the fields are fixed at compile time; nobody
@@ -148,7 +149,7 @@ var settings = [...]Setting{
 		Help: "TCP congestion control of a node's connections, such as cubic or reno; empty is the system's default."},
 	{Name: NetTrustedProxies, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkTrustedProxies,
 		Help: "Comma-separated CIDR ranges of reverse proxies whose forwarded scheme and client address are trusted; empty trusts none."},
-	{Name: NotifyWebhooks, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkWebhooks,
+	{Name: NotifyWebhooks, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkWebhooks, secret: true,
 		Help: "Webhooks that buckets may have told of their events: NAME=URL, with blanks between them."},
 	{Name: RebalanceBandwidth, Type: TypeSize, Default: "0", Scope: ScopeNode,
 		Help: "Bytes per second that a node takes in at most while it fills; 0 is no limit."},

@@ -1,6 +1,8 @@
 package integration
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -29,6 +31,13 @@ func TestCompatRollingUpgrade(t *testing.T) {
 				d.finishOpenUploads()
 			}
 			d.verify(fmt.Sprintf("%d of %d nodes upgraded", i+1, len(f.nodes)))
+			eventually(t, compatWait, "the control state on the mountpath is sealed", func() error {
+				b, err := os.ReadFile(filepath.Join(n.mountpath(), ".ais", "control"))
+				if bytes.Contains(b, []byte(`"ca_key"`)) || bytes.Contains(b, []byte(`"root":true`)) {
+					return errors.New("it holds plain secrets")
+				}
+				return err
+			})
 		}
 	})
 }

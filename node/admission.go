@@ -2,57 +2,13 @@ package node
 
 import (
 	"crypto/rand"
-	"encoding/hex"
-	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/disk"
 	"github.com/ais/ais/transport/authority"
 )
-
-// secretBase is the file of the secret that joins are proved by.
-const secretBase = "secret"
-
-// openSecret finds the cluster's secret: as it was given, else as it lies in the node's directory. The
-// first node of a cluster makes one up.
-func (n *node) openSecret() error {
-	name := filepath.Join(n.cfg.Dir, secretBase)
-	b, err := os.ReadFile(name)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return ais.Errorf(ais.Unavailable, "the cluster's secret: %w", err)
-	}
-	secret := strings.TrimSpace(string(b))
-	switch {
-	case n.cfg.Secret != "" && n.cfg.Secret != secret:
-		if secret != "" {
-			if err := keepFormer(n.cfg.Dir, secret); err != nil {
-				return err
-			}
-		}
-		secret = n.cfg.Secret
-	case secret != "":
-		n.secret = []byte(secret)
-		return nil
-	case n.joining():
-		return ais.Errorf(ais.Invalid, "to join a cluster its secret is needed: set AIS_CLUSTER_SECRET, or copy DIR/%s of one of its nodes to %s", secretBase, name)
-	default:
-		var drawn [16]byte
-		if _, err := rand.Read(drawn[:]); err != nil {
-			return ais.Errorf(ais.Internal, "draw a secret: %w", err)
-		}
-		secret = hex.EncodeToString(drawn[:])
-	}
-	n.secret = []byte(secret)
-	if err := disk.OS().WriteFileSync(name, []byte(secret+"\n")); err != nil {
-		return ais.Errorf(ais.Unavailable, "the cluster's secret: %w", err)
-	}
-	return os.Chmod(name, 0o600)
-}
 
 // identityDir is where the node's key and certificates lie.
 func (n *node) identityDir() string { return filepath.Join(n.cfg.Dir, identityBase) }

@@ -2,6 +2,8 @@ package node
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 	"log/slog"
 	"maps"
 	"path/filepath"
@@ -16,7 +18,7 @@ import (
 )
 
 // copyBase is the file on a mountpath, beside its identity, that holds a copy of the control state: what a
-// force-new can start from where all control logs are lost. It is written like the file of an export.
+// force-new can start from where all control logs are lost. Its secrets are sealed: see copyEncoder.
 const copyBase = "control"
 
 // copyEvery is the least time between two copies on a mountpath. A copy is the newest state that a
@@ -28,6 +30,12 @@ const copyEvery = 5 * time.Second
 // that hangs keeps no other from its copy, and nobody waits for one that is out of service.
 func (n *node) keepCopies(ctx context.Context) error {
 	keepers := map[*mountpath.Path]chan struct{}{}
+	encoder := &copyEncoder{secret: string(n.secret), snapshot: n.snapshotOf}
+	for _, p := range n.disks.Paths() {
+		if p.Err() != nil {
+			go removePlainCopy(p, n.log) // not awaited: the disk may hang
+		}
+	}
 	for {
 		changed := n.target.Changed()
 		maps.DeleteFunc(keepers, func(p *mountpath.Path, _ chan struct{}) bool { return p.Err() != nil })
@@ -35,7 +43,7 @@ func (n *node) keepCopies(ctx context.Context) error {
 			if p.Err() != nil || keepers[p] != nil {
 				continue
 			}
-			k, ended := &copyKeeper{state: n.replica, snapshot: n.snapshotOf, path: p, log: n.log}, make(chan struct{})
+			k, ended := &copyKeeper{state: n.replica, encoder: encoder, path: p, log: n.log}, make(chan struct{})
 			keepers[p] = ended
 			go func() {
 				defer close(ended)
@@ -55,6 +63,23 @@ func (n *node) keepCopies(ctx context.Context) error {
 	}
 }
 
+// removePlainCopy removes the unsealed copy that an older release left on a mountpath that is out of service, where no
+// keeper replaces it.
+func removePlainCopy(p *mountpath.Path, log *slog.Logger) {
+	if p.Verify() != nil {
+		return // the disk is gone, or is another one
+	}
+	name := filepath.Join(p.Data(), copyBase)
+	if s, err := raftlog.ReadSnapshot(p.FS, name); err != nil || s.Sealed != nil {
+		return
+	}
+	for _, name := range [...]string{name + ".tmp", name} {
+		if err := p.FS.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			log.Warn("cannot remove an unsealed copy of the control state", "mountpath", p.Dir, "err", err)
+		}
+	}
+}
+
 // watched is the control state as a keeper sees it.
 type watched interface {
 	View() *control.View
@@ -63,10 +88,10 @@ type watched interface {
 
 // copyKeeper keeps the copy on one mountpath.
 type copyKeeper struct {
-	state    watched
-	snapshot func(*control.View) (raftlog.Snapshot, error)
-	path     *mountpath.Path
-	log      *slog.Logger
+	state   watched
+	encoder *copyEncoder
+	path    *mountpath.Path
+	log     *slog.Logger
 
 	written ais.ControlIndex // of the copy; 0: none was written by this process
 	told    bool             // the log has the failure of the last writes
@@ -97,9 +122,9 @@ func (k *copyKeeper) write() {
 		return
 	}
 	name := filepath.Join(k.path.Data(), copyBase)
-	s, err := k.snapshot(view)
+	file, err := k.encoder.encode(view)
 	if err == nil {
-		err = raftlog.WriteSnapshotFile(k.path.FS, name, s)
+		err = k.path.FS.WriteFileSync(name, file)
 	}
 	switch {
 	case err == nil:

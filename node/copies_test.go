@@ -162,10 +162,10 @@ func TestCopiesAreNotWrittenForEachChange(t *testing.T) {
 		var said bytes.Buffer
 		state := control.NewNewest(control.NewView())
 		k := &copyKeeper{state: state, path: path, log: slog.New(slog.NewTextHandler(&said, nil)),
-			snapshot: func(v *control.View) (raftlog.Snapshot, error) {
+			encoder: &copyEncoder{snapshot: func(v *control.View) (raftlog.Snapshot, error) {
 				data, err := control.EncodeSnapshot(v)
 				return raftlog.Snapshot{Index: uint64(v.Index()), Term: 1, Conf: &raftpb.ConfState{Voters: []uint64{1}}, Data: data}, err
-			}}
+			}}}
 		change := func() {
 			v, _, err := state.View().ApplyEntry(state.View().Index()+1, nil)
 			if err != nil {

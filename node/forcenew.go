@@ -33,7 +33,15 @@ func ForceNew(ctx context.Context, cfg Config, s Surroundings, snapshot string) 
 		return err
 	}
 	n.logOptions = raftlog.Options{FS: disk.OS(), Dir: filepath.Join(cfg.Dir, "control"), Logger: n.log}
-	view, term, err := n.lastState(ctx, snapshot)
+	var saved *raftlog.Snapshot
+	if snapshot != "" {
+		file, err := raftlog.ReadSnapshot(disk.OS(), snapshot)
+		if err != nil {
+			return err
+		}
+		saved = &file
+	}
+	view, term, err := n.lastState(ctx, saved)
 	if err != nil {
 		return err
 	}
@@ -54,17 +62,18 @@ func ForceNew(ctx context.Context, cfg Config, s Surroundings, snapshot string) 
 	if err != nil {
 		return err
 	}
+	if saved != nil && saved.Sealed != nil {
+		if err := n.keepSealed(*saved); err != nil {
+			return err
+		}
+	}
 	return raftlog.Reset(n.logOptions, raftlog.Snapshot{Index: uint64(next.Index()), Term: term + 1,
 		Conf: &raftpb.ConfState{Voters: []uint64{seat}}, Data: data}, ais.SeatID(seat))
 }
 
 // lastState is the newest state that this node has, and the newest term.
-func (n *node) lastState(ctx context.Context, snapshot string) (view *control.View, term uint64, err error) {
-	if snapshot != "" {
-		s, err := raftlog.ReadSnapshot(disk.OS(), snapshot)
-		if err != nil {
-			return nil, 0, err
-		}
+func (n *node) lastState(ctx context.Context, s *raftlog.Snapshot) (view *control.View, term uint64, err error) {
+	if s != nil {
 		if view, err = control.DecodeSnapshot(s.Data); err != nil {
 			return nil, 0, err
 		}

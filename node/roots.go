@@ -16,8 +16,8 @@ import (
 type roots struct {
 	node *node
 
-	mu     sync.Mutex // held while a key is opened, so that this is done once
-	opened map[uint32]*seal.Key
+	mu     sync.Mutex           // held while a key is opened, so that this is done once
+	opened map[uint32]*seal.Key // nil for a key that no secret of this node opens
 }
 
 // Newest implements s3.Roots. The first key is made when it is asked for.
@@ -40,36 +40,32 @@ func (r *roots) Newest(ctx context.Context) (uint32, *seal.Key, error) {
 func (r *roots) Root(number uint32) (*seal.Key, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if key := r.opened[number]; key != nil {
-		return key, nil
+	key, tried := r.opened[number]
+	if !tried {
+		all := r.node.replica.View().Roots()
+		if number == 0 || int(number) > len(all) {
+			return nil, ais.Errorf(ais.Unavailable, "root key %d is not known here", number)
+		}
+		if r.opened == nil {
+			r.opened = map[uint32]*seal.Key{}
+		}
+		key, _, _ = unwrapKey(all[number-1].Wrapped, r.node.sealing.secret, r.node.sealing.former)
+		r.opened[number] = key
 	}
-	all := r.node.replica.View().Roots()
-	if number == 0 || int(number) > len(all) {
-		return nil, ais.Errorf(ais.Unavailable, "root key %d is not known here", number)
+	if key == nil {
+		return nil, ais.Errorf(ais.Unavailable, "root key %d was sealed by another secret of the cluster than this node has", number)
 	}
-	key, err := seal.Unwrap(all[number-1].Wrapped, string(r.node.secret))
-	if err != nil {
-		return nil, ais.Errorf(ais.Unavailable, "root key %d was sealed by another secret of the cluster than this node has: %w", number, err)
-	}
-	if r.opened == nil {
-		r.opened = map[uint32]*seal.Key{}
-	}
-	r.opened[number] = key
 	return key, nil
 }
 
 // add makes the next key. Of two nodes that do so at once one finds that it Exists.
 func (r *roots) add(ctx context.Context) error {
-	master := make([]byte, seal.KeySize)
-	if _, err := rand.Read(master); err != nil {
-		return ais.Errorf(ais.Internal, "draw a key: %w", err)
-	}
-	key, err := seal.New(master)
+	key, err := seal.Generate(rand.Reader)
 	if err != nil {
 		return err
 	}
 	next := control.Root{Number: uint32(len(r.node.replica.View().Roots())) + 1, CreatedUnix: time.Now().UnixMilli()}
-	if next.Wrapped, err = key.Wrap(rand.Reader, string(r.node.secret)); err != nil {
+	if next.Wrapped, err = key.Wrap(rand.Reader, r.node.sealing.wrappingSecret()); err != nil {
 		return err
 	}
 	_, _, err = r.node.replica.Propose(ctx, control.RootPut{Root: next})

@@ -4,47 +4,30 @@ import (
 	"context"
 	"crypto/rand"
 	"log/slog"
-	"os"
-	"path/filepath"
 	"strings"
 	"sync/atomic"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/disk"
 	"github.com/ais/ais/seal"
 )
-
-// formerSecretBase is the file of the cluster's secret before it was changed: what is sealed may still be so by that one.
-const formerSecretBase = "secret.before"
 
 // sealing is the key by which secrets lie sealed in the control state. The state has it wrapped by the cluster's secret.
 type sealing struct {
 	state  control.Proposer
 	log    *slog.Logger
 	secret string
-	former []string                 // those that the cluster had before, the newest last
+	former []string                 // see formerSecrets
 	key    atomic.Pointer[seal.Key] // nil until it is opened, or while there is none
 	old    atomic.Bool              // it was wrapped by the former secret
 }
 
-// keepFormer keeps the secret that is about to be replaced by another, beside those before it.
-func keepFormer(dir, secret string) error {
-	name := filepath.Join(dir, formerSecretBase)
-	text := strings.Join(append(formerSecrets(dir), secret), "\n") + "\n"
-	if err := disk.OS().WriteFileSync(name, []byte(text)); err != nil {
-		return ais.Errorf(ais.Unavailable, "the cluster's former secret: %w", err)
+// wrappingSecret returns the spelling of the secret with which keys in the control state are wrapped.
+func (s *sealing) wrappingSecret() string {
+	if s.state.View().Level() < trimmedLevel {
+		return s.secret
 	}
-	return os.Chmod(name, 0o600)
-}
-
-// formerSecrets is what keepFormer kept; none if the secret was never changed here.
-func formerSecrets(dir string) []string {
-	b, err := os.ReadFile(filepath.Join(dir, formerSecretBase))
-	if err != nil {
-		return nil
-	}
-	return strings.FieldsFunc(string(b), func(r rune) bool { return r == '\n' })
+	return strings.TrimSpace(s.secret)
 }
 
 // begin opens the key if there is one, before anybody is served: else users would be strangers for a moment.
@@ -82,21 +65,17 @@ func (s *sealing) follow(ctx context.Context) error {
 
 // open unwraps the key.
 func (s *sealing) open(sealed *control.Seal) error {
-	key, err := seal.Unwrap(sealed.Wrapped, s.secret)
-	for i := len(s.former) - 1; err != nil && i >= 0; i-- {
-		if key, err = seal.Unwrap(sealed.Wrapped, s.former[i]); err == nil {
-			s.old.Store(true)
-		}
-	}
+	key, used, err := unwrapKey(sealed.Wrapped, s.secret, s.former)
 	if err != nil {
 		return err
 	}
+	s.old.Store(strings.TrimSpace(used) != strings.TrimSpace(s.secret))
 	s.key.Store(key)
 	return nil
 }
 
 func (s *sealing) wrap(ctx context.Context, key *seal.Key, revision ais.ControlIndex) error {
-	wrapped, err := key.Wrap(rand.Reader, s.secret)
+	wrapped, err := key.Wrap(rand.Reader, s.wrappingSecret())
 	if err != nil {
 		return err
 	}
@@ -116,11 +95,7 @@ func (s *sealing) Key(ctx context.Context) (*seal.Key, error) {
 			}
 			continue
 		}
-		master := make([]byte, seal.KeySize)
-		if _, err := rand.Read(master); err != nil {
-			return nil, ais.Errorf(ais.Internal, "draw a sealing key: %w", err)
-		}
-		key, err := seal.New(master)
+		key, err := seal.Generate(rand.Reader)
 		if err != nil {
 			return nil, err
 		}

@@ -29,6 +29,15 @@ func New(master []byte) (*Key, error) {
 	return &Key{master}, nil
 }
 
+// Generate returns a new random key.
+func Generate(random io.Reader) (*Key, error) {
+	master := make([]byte, KeySize)
+	if _, err := io.ReadFull(random, master); err != nil {
+		return nil, ais.Errorf(ais.Internal, "generate a key: %w", err)
+	}
+	return New(master)
+}
+
 // String hides the key from logs.
 func (*Key) String() string { return "(key)" }
 

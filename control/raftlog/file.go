@@ -1,6 +1,7 @@
 package raftlog
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"io/fs"
@@ -10,10 +11,11 @@ import (
 )
 
 // A snapshot file: magic (8 bytes), format (4), length of what follows (8), the payload of a snapshot
-// row, and CRC32C of all before it (4). Numbers are little-endian.
+// row, and CRC32C of all before it (4). Numbers are little-endian. Format 2 has the length of
+// Snapshot.Sealed (4) and its bytes before the payload; a snapshot without them is written in format 1.
 const (
 	fileMagic   = "aissnap\n"
-	fileFormat  = 1
+	fileFormat  = 2
 	fileHeader  = len(fileMagic) + 4 + 8
 	fileTrailer = 4
 
@@ -26,15 +28,19 @@ func EncodeFile(s Snapshot) ([]byte, error) {
 	if err := checkSnapshot(&s); err != nil {
 		return nil, ais.Errorf(ais.Invalid, "encode a snapshot: %w", err)
 	}
-	payload := encodeSnapshot(s)
-	size := fileHeader + len(payload) + fileTrailer
+	format, head := uint32(1), []byte(nil)
+	if len(s.Sealed) > 0 {
+		format, head = fileFormat, append(binary.LittleEndian.AppendUint32(nil, uint32(len(s.Sealed))), s.Sealed...)
+	}
+	head = append(head, encodeSnapshot(Snapshot{Index: s.Index, Term: s.Term, Conf: s.Conf})...)
+	size := fileHeader + len(head) + len(s.Data) + fileTrailer
 	if size > FileBytesMax {
 		return nil, ais.Errorf(ais.Exhausted, "encode a snapshot: %d bytes, at most %d", size, FileBytesMax)
 	}
 	b := append(make([]byte, 0, size), fileMagic...)
-	b = binary.LittleEndian.AppendUint32(b, fileFormat)
-	b = binary.LittleEndian.AppendUint64(b, uint64(len(payload)))
-	b = append(b, payload...)
+	b = binary.LittleEndian.AppendUint32(b, format)
+	b = binary.LittleEndian.AppendUint64(b, uint64(len(head)+len(s.Data)))
+	b = append(append(b, head...), s.Data...)
 	return binary.LittleEndian.AppendUint32(b, rowSum(nil, b)), nil
 }
 
@@ -50,15 +56,27 @@ func DecodeFile(b []byte) (Snapshot, error) {
 	switch {
 	case rowSum(nil, body) != sum:
 		return Snapshot{}, ais.Errorf(ais.Corrupt, "snapshot file of %d bytes does not match its checksum: %08x, want %08x", len(b), rowSum(nil, body), sum)
-	case format != fileFormat:
+	case format < 1 || format > fileFormat:
 		return Snapshot{}, ais.Errorf(ais.Invalid, "snapshot file has format %d, this ais knows format %d: a newer ais wrote it", format, fileFormat)
 	case length != uint64(len(body)-fileHeader):
 		return Snapshot{}, ais.Errorf(ais.Corrupt, "snapshot file holds %d bytes, its header says %d", len(body)-fileHeader, length)
 	}
-	s, err := decodeSnapshot(body[fileHeader:])
+	payload, sealed := body[fileHeader:], []byte(nil)
+	if format > 1 {
+		end := 0
+		if len(payload) >= 4 {
+			end = 4 + int(binary.LittleEndian.Uint32(payload))
+		}
+		if end <= 4 || end > len(payload) {
+			return Snapshot{}, ais.Errorf(ais.Corrupt, "snapshot file has a malformed sealed section")
+		}
+		sealed, payload = bytes.Clone(payload[4:end]), payload[end:]
+	}
+	s, err := decodeSnapshot(payload)
 	if err != nil {
 		return Snapshot{}, err
 	}
+	s.Sealed = sealed
 	if err := checkSnapshot(&s); err != nil {
 		return Snapshot{}, ais.Errorf(ais.Corrupt, "%w", err)
 	}

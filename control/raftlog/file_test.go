@@ -75,7 +75,7 @@ func TestSnapshotFileDamageIsFound(t *testing.T) {
 		t.Fatal(err)
 	}
 	b = b[:len(b)-fileTrailer]
-	b[len(fileMagic)]++
+	b[len(fileMagic)] = fileFormat + 1
 	newer := append(b, sealRow(nil, b)[:rowChecksum]...)
 	if _, err := DecodeFile(newer); !ais.IsKind(err, ais.Invalid) || !strings.Contains(err.Error(), "newer ais") {
 		t.Errorf("a newer format: got %v, want Invalid", err)

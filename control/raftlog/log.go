@@ -28,6 +28,9 @@ type Snapshot struct {
 	Term  uint64            // of that entry
 	Conf  *raftpb.ConfState // who votes and who learns after that entry; never nil
 	Data  []byte            // what the state machine made of it; the log does not look inside
+
+	// Sealed holds encrypted secrets that were taken out of Data. Only snapshot files store it, the log does not.
+	Sealed []byte
 }
 
 // Boot is what a log held when it was opened. All of it is durable, and promised from then on.

@@ -1,0 +1,123 @@
+package node
+
+import (
+	"crypto/rand"
+	"encoding/hex"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/seal"
+)
+
+// White space around the cluster secret is not part of it. The first release wrapped keys with the secret exactly as
+// given, so a node remembers that spelling and also tries the common line ends.
+
+const (
+	secretBase       = "secret"        // the cluster secret as it was given, and a newline
+	formerSecretBase = "secret.before" // the secrets that it replaced, one per line, the newest last
+	trimmedLevel     = 3               // the command level from which all nodes ignore the white space
+)
+
+// openSecret takes the cluster secret from the configuration, else from the node's directory. The first node of a
+// cluster generates one. With the secret known, it completes a restore from a sealed copy.
+func (n *node) openSecret() error {
+	stored, err := readSecretFile(n.cfg.Dir, secretBase)
+	if err != nil {
+		return err
+	}
+	secret, generated := n.cfg.Secret, false
+	if strings.TrimSpace(secret) == "" {
+		secret = strings.TrimSpace(stored)
+	}
+	if secret == "" {
+		if n.joining() {
+			return ais.Errorf(ais.Invalid, "to join a cluster its secret is needed: set AIS_CLUSTER_SECRET, or copy DIR/%s of one of its nodes to %s",
+				secretBase, filepath.Join(n.cfg.Dir, secretBase))
+		}
+		var random [16]byte
+		_, _ = rand.Read(random[:]) // never fails
+		secret, generated = hex.EncodeToString(random[:]), true
+	}
+	if secret != stored && secret != strings.TrimSpace(stored) {
+		if err := keepFormer(n.cfg.Dir, stored); err != nil {
+			return err
+		}
+		if err := writeSecretFile(n.cfg.Dir, secretBase, secret); err != nil {
+			return err
+		}
+	}
+	n.secret = []byte(secret)
+	return n.restoreSecrets(generated)
+}
+
+// readSecretFile returns a file without its last newline, or "" if it does not exist.
+func readSecretFile(dir, base string) (string, error) {
+	b, err := os.ReadFile(filepath.Join(dir, base))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return "", ais.Errorf(ais.Unavailable, "read the cluster secret: %w", err)
+	}
+	return strings.TrimSuffix(string(b), "\n"), nil
+}
+
+func writeSecretFile(dir, base, text string) error {
+	if err := disk.OS().WriteFileSync(filepath.Join(dir, base), []byte(text+"\n")); err != nil {
+		return ais.Errorf(ais.Unavailable, "store the cluster secret: %w", err)
+	}
+	return nil
+}
+
+// keepFormer records a secret that is about to be replaced. One that contains a newline is quoted.
+func keepFormer(dir, secret string) error {
+	if secret == "" {
+		return nil
+	}
+	before, err := readSecretFile(dir, formerSecretBase)
+	if err != nil {
+		return err
+	}
+	if strings.Contains(secret, "\n") {
+		secret = strconv.Quote(secret)
+	}
+	return writeSecretFile(dir, formerSecretBase, strings.TrimPrefix(before+"\n"+secret, "\n"))
+}
+
+// formerSecrets returns every secret that the node has stored, as it was spelled, the newest first. An unreadable file
+// is skipped: a key that needs it then fails to open, which is reported.
+func formerSecrets(dir string) []string {
+	stored, _ := readSecretFile(dir, secretBase)
+	before, _ := readSecretFile(dir, formerSecretBase)
+	all := []string{stored}
+	for _, line := range slices.Backward(strings.Split(before, "\n")) {
+		if unquoted, err := strconv.Unquote(line); err == nil {
+			all = append(all, unquoted)
+		}
+		all = append(all, line)
+	}
+	return slices.DeleteFunc(all, func(s string) bool { return s == "" })
+}
+
+// unwrapKey opens a key with the cluster secret or a former one, and returns the spelling that opened it. Each attempt
+// takes a tenth of a second.
+func unwrapKey(wrapped []byte, secret string, former []string) (key *seal.Key, used string, err error) {
+	tried := map[string]bool{}
+	for _, given := range append([]string{secret}, former...) {
+		trimmed := strings.TrimSpace(given)
+		for _, spelling := range [...]string{trimmed, given, trimmed + "\n", trimmed + "\r\n", trimmed + "\r"} {
+			if tried[spelling] {
+				continue
+			}
+			tried[spelling] = true
+			if key, err = seal.Unwrap(wrapped, spelling); err == nil {
+				return key, spelling, nil
+			}
+		}
+	}
+	return nil, "", err
+}
