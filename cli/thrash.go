@@ -52,6 +52,7 @@ A line every ten seconds goes to stderr, the table to stdout.`,
 		},
 	}
 	f := c.Flags()
+	f.DurationVar(&o.Think, "think", 0, "pause of each client between requests, to limit the load of a long run")
 	f.IntVar(&o.Faults, "faults", 0, "go on after the duration until so many faults have fired")
 	f.Uint64Var(&o.Seed, "seed", o.Seed, "which run: keys, sizes, requests and faults follow from it")
 	f.DurationVar(&o.Duration, "duration", o.Duration, "how long clients work and faults come; healing and the last checks are not in it")

@@ -63,7 +63,7 @@ func (r *run) launch(ctx context.Context, m *member) error {
 			return err
 		}
 	}
-	if err := r.fleet.start(m, m.index == 0 && m.life == 0); err != nil {
+	if err := r.fleet.start(m, m.index == 0 && !r.founded.Swap(true)); err != nil {
 		return err
 	}
 	if err := r.fleet.awaitReady(ctx, m, readyMax); err != nil {

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -18,12 +19,13 @@ type Options struct {
 	Duration time.Duration // of load and faults; healing and the last checks come after
 	Nodes    int           // to begin with
 	Clients  int
-	Faults   int      // the load goes on after Duration until so many have fired
-	Disks    int      // of each node; 0: one, or two where a nemesis takes one away
-	Nemeses  []string // names of Nemeses; "all" is all of them; none: no faults
-	Dir      string   // for the nodes' data; "" is a new one in the system's folder for such
-	Keep     bool     // the data stays also if nothing is wrong
-	Program  string   // the ais that runs as node
+	Think    time.Duration // the pause of each client between two requests
+	Faults   int           // the load goes on after Duration until so many have fired
+	Disks    int           // of each node; 0: one, or two where a nemesis takes one away
+	Nemeses  []string      // names of Nemeses; "all" is all of them; none: no faults
+	Dir      string        // for the nodes' data; "" is a new one in the system's folder for such
+	Keep     bool          // the data stays also if nothing is wrong
+	Program  string        // the ais that runs as node
 	Progress io.Writer
 }
 
@@ -66,6 +68,8 @@ func (o *Options) Validate() error {
 
 // run is one run.
 type run struct {
+	founded atomic.Bool // the first node has started: when it loses its data it must join like any other
+
 	Options
 	number  uint32
 	clock   func() int64 // nanoseconds since the run began

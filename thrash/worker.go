@@ -39,6 +39,9 @@ func newWorker(r *run, id int) *worker {
 func (w *worker) work(ctx context.Context) {
 	for ctx.Err() == nil {
 		w.once(ctx)
+		if w.Think > 0 {
+			pause(ctx, w.Think)
+		}
 	}
 }
 
