@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/valyala/fasthttp"
@@ -23,10 +24,11 @@ type Body struct {
 	left int64 // bytes to come, of the body or (chunked) of the chunk
 	err  error // sticky; io.EOF: complete
 
-	chunks  chunkState
-	started bool
-	other   io.Reader // where the request did not come through a Server
-	kept    kept
+	chunks     chunkState
+	started    bool
+	other      io.Reader // where the request did not come through a Server
+	undeclared bool      // other has no length in its header
+	kept       kept
 }
 
 // directRead is the size from which a read goes straight from the socket to the caller's slice
@@ -44,7 +46,7 @@ func RequestBody(ctx *fasthttp.RequestCtx) *Body {
 	if b, ok := ctx.UserValue(bodyKey{}).(*Body); ok {
 		return b
 	}
-	b := &Body{size: int64(ctx.Request.Header.ContentLength())}
+	b := &Body{size: int64(ctx.Request.Header.ContentLength()), undeclared: !declaresLength(&ctx.Request.Header)}
 	ctx.SetUserValue(bodyKey{}, b)
 	if s := ctx.RequestBodyStream(); s != nil {
 		b.other = s
@@ -64,7 +66,38 @@ func (b *Body) Size() int64 { return b.size }
 
 // Declared reports whether the header said how long the body is, or that it is chunked. A request
 // that says neither has an empty body.
-func (b *Body) Declared() bool { return b.conn == nil || b.conn.frame.declared }
+func (b *Body) Declared() bool { return !b.undeclared && (b.conn == nil || b.conn.frame.declared) }
+
+// Arrived reports whether the first bytes of a body of known size can be read without waiting for the client.
+func (b *Body) Arrived() bool {
+	return b.size > 0 && (b.kept.at < len(b.kept.bytes) || b.conn != nil && b.conn.r < b.conn.w)
+}
+
+// Err returns the error that has ended the body early, if any.
+func (b *Body) Err() error {
+	if b.err == io.EOF {
+		return nil
+	}
+	return b.err
+}
+
+// Interrupt makes a Read that waits for the client fail with a timeout. Another goroutine may call it. No byte is lost:
+// reading can continue after resume, which is called once that Read has returned.
+func (b *Body) Interrupt() (resume func()) {
+	c := b.conn
+	if c == nil {
+		return func() {}
+	}
+	c.interrupted.Store(true)
+	_ = c.SetReadDeadline(time.Unix(1, 0))
+	return func() {
+		c.interrupted.Store(false)
+		_ = c.SetReadDeadline(time.Time{})
+		if c.killed.Load() {
+			_ = c.SetReadDeadline(time.Unix(1, 0))
+		}
+	}
+}
 
 func (b *Body) Read(p []byte) (n int, err error) {
 	if n := b.kept.again(p); n > 0 {
@@ -129,6 +162,8 @@ func (b *Body) readOther(p []byte) (int, error) {
 // fail makes the error of a read sticky, and the connection one that is closed after the reply.
 func (b *Body) fail(err error) error {
 	switch {
+	case errors.Is(err, os.ErrDeadlineExceeded) && b.conn.interrupted.Load():
+		return err
 	case errors.Is(err, io.EOF):
 		err = io.ErrUnexpectedEOF
 	case errors.Is(err, os.ErrDeadlineExceeded) && b.conn.server.draining.Load():

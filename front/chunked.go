@@ -11,9 +11,10 @@ import (
 type chunkState uint8
 
 const (
-	chunkSize chunkState = iota // a size line comes next
-	chunkData                   // Body.left bytes of a chunk come next
-	chunkEnd                    // the CR LF behind a chunk's data comes next
+	chunkSize     chunkState = iota // a size line comes next
+	chunkData                       // Body.left bytes of a chunk come next
+	chunkEnd                        // the CR LF behind a chunk's data comes next
+	chunkTrailers                   // the last chunk has been read
 )
 
 // Limits of what stands around the data of a chunked body, so that a client cannot make much of
@@ -35,10 +36,12 @@ func (b *Body) readChunked(p []byte) (int, error) {
 			if !ok {
 				return 0, b.fail(malformed("chunk size"))
 			}
-			if size == 0 {
-				return 0, b.readTrailers()
-			}
 			b.left, b.chunks = size, chunkData
+			if size == 0 {
+				b.chunks = chunkTrailers
+			}
+		case chunkTrailers:
+			return 0, b.readTrailers()
 		case chunkData:
 			n, err := b.conn.readBody(p[:min(int64(len(p)), b.left)])
 			if b.left -= int64(n); b.left == 0 {

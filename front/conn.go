@@ -46,6 +46,8 @@ type conn struct {
 	linger  bool // the client may still be sending when the connection is closed
 	broken  bool // a read failed: nothing sensible can follow
 
+	interrupted atomic.Bool // Body.Interrupt has set a deadline in the past
+
 	// Shared with the watch.
 	wait   atomic.Uint32 // what the goroutine is blocked on: a waitKind, and a number that counts up
 	killed atomic.Bool   // the watch has set a deadline in the past

@@ -3,8 +3,6 @@ package front
 import (
 	"bytes"
 	"context"
-	"log/slog"
-	"runtime/debug"
 	"strings"
 	"time"
 
@@ -102,8 +100,7 @@ func (s *Server) begin(c *conn, now time.Time) {
 func (s *Server) settle(ctx *fasthttp.RequestCtx, c *conn) {
 	if p := recover(); p != nil {
 		s.metrics.panics.Add(1)
-		s.log.Error("panic in a handler", slog.String("request", string(c.request.id[:])),
-			slog.String("method", string(ctx.Method())), slog.Any("panic", p), slog.String("stack", string(debug.Stack())))
+		logPanic(s.log, ctx, p)
 		ctx.Response.Reset() // closes what was to be sent
 		ctx.Response.Header.SetNoDefaultContentType(true)
 		s.errorReply(&ctx.Response, c, fasthttp.StatusInternalServerError, "internal error")
@@ -153,7 +150,12 @@ func (s *Server) errorReply(reply *fasthttp.Response, c *conn, status int, messa
 	if c.request.door == doorAPI {
 		word = s.handlers.APIError
 	}
+	writeError(reply, word, c.request.id[:], status, message)
+}
+
+func writeError(reply *fasthttp.Response, word ErrorBody, id []byte, status int, message string) {
 	reply.SetStatusCode(status)
+	reply.Header.SetBytesV("X-Amz-Request-Id", id)
 	if status == fasthttp.StatusServiceUnavailable {
 		reply.Header.Set("Retry-After", "1")
 	}
@@ -162,7 +164,7 @@ func (s *Server) errorReply(reply *fasthttp.Response, c *conn, status int, messa
 		reply.SetBodyString(message + "\n")
 		return
 	}
-	contentType, body := word(status, message, string(c.request.id[:]))
+	contentType, body := word(status, message, string(id))
 	reply.Header.SetContentType(contentType)
 	reply.SetBodyRaw(body)
 }
@@ -222,6 +224,9 @@ func RequestID(ctx *fasthttp.RequestCtx) []byte {
 	if c, ok := ctx.Conn().(*conn); ok {
 		return c.request.id[:]
 	}
+	if id, ok := ctx.UserValue(requestIDKey{}).(*[16]byte); ok {
+		return id[:]
+	}
 	return []byte("0000000000000000")
 }
 
@@ -231,11 +236,17 @@ func Context(ctx *fasthttp.RequestCtx) context.Context {
 	if c, ok := ctx.Conn().(*conn); ok {
 		return c.server.base
 	}
+	if c, ok := ctx.Conn().(clusterConn); ok {
+		return c.Context()
+	}
 	return ctx
 }
 
 // Draining reports whether the server takes no more requests: a reply that would go on for long should end.
 func Draining(ctx *fasthttp.RequestCtx) bool {
+	if c, ok := ctx.Conn().(clusterConn); ok {
+		return c.Draining()
+	}
 	c, ok := ctx.Conn().(*conn)
 	return ok && c.server.draining.Load()
 }

@@ -131,7 +131,8 @@ func (g *Gateway) serve(ctx *fasthttp.RequestCtx, d door) {
 	if !subject.named() && d == doorS3 && ctx.IsPost() {
 		subject = g.formSubject(ctx)
 	}
-	if !subject.named() {
+	// The REST handler of any node refuses an upload without a length. An older home would store an empty object.
+	if !subject.named() || d == doorAPI && ctx.IsPut() && !front.RequestBody(ctx).Declared() {
 		g.local(ctx, d)
 		return
 	}
@@ -141,11 +142,15 @@ func (g *Gateway) serve(ctx *fasthttp.RequestCtx, d door) {
 
 // local has the request served by this node.
 func (g *Gateway) local(ctx *fasthttp.RequestCtx, d door) {
+	serve, _ := g.handlers(d)
+	serve(ctx)
+}
+
+func (g *Gateway) handlers(d door) (fasthttp.RequestHandler, front.ErrorBody) {
 	if d == doorAPI {
-		g.config.Doors.API(ctx)
-	} else {
-		g.config.Doors.S3(ctx)
+		return g.config.Doors.API, g.config.Doors.APIError
 	}
+	return g.config.Doors.S3, g.config.Doors.S3Error
 }
 
 func (g *Gateway) subjectOf(ctx *fasthttp.RequestCtx, d door) subject {
@@ -163,10 +168,8 @@ func (g *Gateway) subjectOf(ctx *fasthttp.RequestCtx, d door) subject {
 
 // refuse answers with an error in the words of the door.
 func (g *Gateway) refuse(ctx *fasthttp.RequestCtx, d door, status int, message string) {
-	word := g.config.Doors.S3Error
-	if d == doorAPI {
-		word = g.config.Doors.APIError
-	}
+	_, word := g.handlers(d)
+	ctx.Response.Header.SetBytesV("X-Amz-Request-Id", front.RequestID(ctx))
 	ctx.Response.SetStatusCode(status)
 	if status == fasthttp.StatusServiceUnavailable {
 		ctx.Response.Header.Set("Retry-After", "1")

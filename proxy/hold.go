@@ -177,8 +177,14 @@ type attempt struct {
 	answer time.Duration
 }
 
+// copyPatience multiplies Limits.Answer for a server-side copy, during which the home sends nothing.
+const copyPatience = 15
+
 func (p *passage) attempt(ctx context.Context) *attempt {
 	a := &attempt{answer: p.g.config.Limits.Answer}
+	if p.subject.copies {
+		a.answer *= copyPatience
+	}
 	a.ctx, a.cancel = context.WithCancel(ctx)
 	a.timer = time.AfterFunc(a.answer, a.cancel)
 	return a

@@ -5,6 +5,8 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/valyala/fasthttp"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
 )
@@ -14,8 +16,24 @@ const (
 	headerPassed    = "Ais-Passed"
 	headerNotServed = "Ais-Not-Served"
 	headerChannel   = "Ais-Channel"
-	headerClient    = "Ais-Client" // the client's IP address
+	headerClient    = "Ais-Client"  // the client's IP address
+	headerRequest   = "Ais-Request" // the request id
 )
+
+// renamedHeaders would act on the connection between the nodes. The client may have signed them, so they travel under
+// another name.
+var renamedHeaders = [...]struct{ client, hop string }{{"Connection", "Ais-Connection"}, {"Trailer", "Ais-Trailer"}}
+
+// moveHeader replaces all lines of one header with those of another, which it removes.
+func moveHeader(h *fasthttp.RequestHeader, from, to string) {
+	h.Del(to)
+	for _, value := range h.PeekAll(from) {
+		if len(value) > 0 {
+			h.AddBytesV(to, value)
+		}
+	}
+	h.Del(from)
+}
 
 // channels are the values of headerChannel. Whoever does not know the header has a client on an open network.
 var channels = [...]string{front.ChannelOpen: "open", front.ChannelLocal: "local", front.ChannelEncrypted: "encrypted"}

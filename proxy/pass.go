@@ -16,38 +16,39 @@ import (
 
 // clientBody is the body of the client's request as Do reads it.
 type clientBody struct {
-	body  *front.Body
-	alive func()
-	err   error // of the client; to be looked at once Do has returned
+	body    *front.Body
+	attempt *attempt
 }
 
 func (b *clientBody) Read(p []byte) (int, error) {
+	b.attempt.timer.Stop() // the public port times the client
+	defer b.attempt.alive()
 	n, err := b.body.Read(p)
-	if n > 0 {
-		b.alive()
-	}
-	if err != nil && err != io.EOF {
-		b.err = err
+	if err != nil && ais.IsKind(err, ais.Invalid) {
+		err = io.ErrUnexpectedEOF // the home gets a malformed body as a truncated one, and words the refusal
 	}
 	return n, err
 }
 
+// Interrupt lets Do return an early answer without waiting for the client's next bytes.
+func (b *clientBody) Interrupt() (resume func()) { return b.body.Interrupt() }
+
 // passOn has the request answered by a home. It reports whether there is an answer, if only a refusal;
 // false: nothing of the request is used up, and it may be tried again.
 func (p *passage) passOn(home Home) (answered bool) {
-	if p.refusedLength() {
-		return true
-	}
 	if p.asksFirst(home) && !p.ask(home) {
 		return false
 	}
 	a := p.attempt(front.Context(p.ctx))
-	p.client.alive = a.alive
+	p.client.attempt = a
 	front.SetOperation(p.ctx, "passed on")
 	req, resp := fasthttp.AcquireRequest(), acquireAnswer()
 	p.fill(req, false)
 	if p.client.body.Size() != 0 {
 		req.SetBodyStream(&p.client, int(p.client.body.Size()))
+		if !p.client.body.Arrived() {
+			req.Header.Set("Expect", "100-continue") // the home decides whether the client is asked for the body
+		}
 	}
 	err := p.g.config.Do(a.ctx, home, req, resp)
 	a.answered()
@@ -89,16 +90,6 @@ func (p *passage) check(home Home, resp *fasthttp.Response) error {
 	}
 	p.g.noted(home.Node, true)
 	return nil
-}
-
-// refusedLength answers an upload that does not say how long it is. The home could not tell: between
-// nodes every request says it.
-func (p *passage) refusedLength() bool {
-	if !p.ctx.IsPut() || p.client.body.Declared() || p.subject.copies {
-		return false
-	}
-	p.g.refuse(p.ctx, p.door, fasthttp.StatusLengthRequired, "want Content-Length, or Transfer-Encoding: chunked")
-	return true
 }
 
 // asksFirst reports whether a home is asked before the request is sent: where the request could not be
@@ -145,14 +136,8 @@ func (p *passage) notServed(home Home, reason string) {
 
 // failed deals with a request that Do could not bring to an answer.
 func (p *passage) failed(home Home, err error) (answered bool) {
-	if p.client.err != nil {
-		// The client's fault, or it is gone. A body that was cut short is not whole whoever reads it.
-		status := fasthttp.StatusBadRequest
-		if ais.IsKind(p.client.err, ais.Unavailable) {
-			status = fasthttp.StatusServiceUnavailable
-		}
-		p.g.refuse(p.ctx, p.door, status, "the body of the request did not come whole")
-		p.ctx.SetConnectionClose()
+	if err := p.client.body.Err(); err != nil {
+		p.refuseBody(err)
 		return true
 	}
 	p.g.noted(home.Node, false)
@@ -162,6 +147,22 @@ func (p *passage) failed(home Home, err error) (answered bool) {
 	p.g.config.Log.Debug("pass on", "node", home.Node.String(), "err", err)
 	p.g.refuse(p.ctx, p.door, fasthttp.StatusServiceUnavailable, messageNobody)
 	return true
+}
+
+// refuseBody answers a request whose body the client did not finish.
+func (p *passage) refuseBody(err error) {
+	status := fasthttp.StatusBadRequest
+	switch ais.KindOf(err) {
+	case ais.Unavailable:
+		status = fasthttp.StatusServiceUnavailable
+	case ais.Canceled:
+		status = fasthttp.StatusRequestTimeout
+	}
+	p.g.refuse(p.ctx, p.door, status, err.Error())
+	if status == fasthttp.StatusRequestTimeout && p.door == doorS3 {
+		p.ctx.SetStatusCode(fasthttp.StatusBadRequest) // the status of S3's RequestTimeout
+	}
+	p.ctx.SetConnectionClose()
 }
 
 // usedUp refuses a request whose body is gone, which the client must send again.
@@ -194,12 +195,7 @@ func hopByHop() [9]string {
 		"Transfer-Encoding", "Upgrade"}
 }
 
-type headers interface {
-	Peek(string) []byte
-	Del(string)
-}
-
-func dropHopByHop(h headers) {
+func dropHopByHop(h *fasthttp.ResponseHeader) {
 	for name := range bytes.SplitSeq(bytes.Clone(h.Peek("Connection")), []byte{','}) {
 		if name := strings.TrimSpace(string(name)); name != "" && !strings.EqualFold(name, "close") {
 			h.Del(name)
@@ -216,7 +212,12 @@ func (p *passage) fill(req *fasthttp.Request, ask bool) {
 	path, query := front.Target(p.ctx)
 	from.CopyTo(to)
 	to.SetNoDefaultContentType(true) // an object without a type stays without
-	dropHopByHop(to)
+	for _, h := range renamedHeaders {
+		moveHeader(to, h.client, h.hop)
+	}
+	if !p.client.body.Declared() {
+		to.Del("Content-Length") // fasthttp has made it up
+	}
 	to.ResetConnectionClose()
 	to.SetProtocol("HTTP/1.1")
 	target := path
@@ -231,6 +232,7 @@ func (p *passage) fill(req *fasthttp.Request, ask bool) {
 	to.Del("Expect")
 	to.Set(headerPassed, m.String())
 	to.Set(headerChannel, channels[front.ChannelOf(p.ctx)])
+	to.SetBytesV(headerRequest, front.RequestID(p.ctx))
 	to.Set(headerClient, p.ctx.RemoteIP().String())
 }
 
@@ -275,6 +277,7 @@ func (p *passage) give(r *reply) {
 		to.SetBodyStream(&download{p: *p, source: r, size: size}, size)
 		return
 	}
+	to.ImmediateHeaderFlush = size < 0 // the first event of a stream may be far off
 	to.SetBodyStream(r, size)
 }
 

@@ -54,21 +54,27 @@ func TestHomeSeesWhatTheClientSent(t *testing.T) {
 	form := "--b\r\nContent-Disposition: form-data; name=\"key\"\r\n\r\na/${filename}\r\n--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"f g\"\r\n\r\n" +
 		strings.Repeat("x", 100<<10) + "\r\n--b--\r\n"
 	for name, text := range map[string]string{
-		"put":               "PUT /bbb/n HTTP/1.1\r\nHost: h:1\r\nContent-Type: x/y\r\nContent-Length: 5\r\nX-Amz-Meta-A: 1\r\nx-amz-meta-a:  2 \r\n\r\nhello",
-		"put without type":  "PUT /bbb/n HTTP/1.1\r\nHost: h\r\nContent-Length: 5\r\n\r\nhello",
-		"empty put":         "PUT /bbb/n HTTP/1.1\r\nHost: h\r\nContent-Length: 0\r\n\r\n",
-		"chunked":           "PUT /bbb/n HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nab\r\n3;x=y\r\ncde\r\n0\r\nX-T: 1\r\n\r\n",
-		"odd path":          "GET /bbb//a/../%2e%2E/b%2fc+d/?x=1&&y HTTP/1.1\r\nHost: h\r\n\r\n",
-		"looks like a URL":  "GET /bbb/http://x/y?z=http://a//b HTTP/1.1\r\nHost: h\r\n\r\n",
-		"host style":        "GET /v1/x HTTP/1.1\r\nHost: bbb.s3.test:80\r\nUser-Agent: u\r\nCookie: a=b;c=d\r\n\r\n",
-		"query":             "GET /bbb/n?list-type=2&prefix=a%20b HTTP/1.1\r\nHost: h\r\nAuthorization: AWS4-HMAC-SHA256 x\r\n\r\n",
-		"copy":              "PUT /bbb/n HTTP/1.1\r\nHost: h\r\nContent-Length: 0\r\nx-amz-copy-source: /bbb/m?versionId=x\r\n\r\n",
-		"completion":        "POST /bbb/n?uploadId=x HTTP/1.1\r\nHost: h\r\nContent-Length: 3\r\n\r\n<a>",
-		"form":              fmt.Sprintf("POST /bbb HTTP/1.1\r\nHost: h\r\nContent-Type: multipart/form-data; boundary=b\r\nContent-Length: %d\r\n\r\n%s", len(form), form),
-		"REST":              "GET /v1/objects/bbb/a%2Fb?redirect=false HTTP/1.1\r\nHost: h\r\nAuthorization: Bearer x\r\n\r\n",
-		"REST range":        "GET /v1/objects/bbb/n?redirect=false HTTP/1.1\r\nHost: h\r\nRange: bytes=0-1\r\n\r\n",
-		"HTTP/1.0":          "GET /bbb/n HTTP/1.0\r\nHost: h\r\n\r\n",
-		"connection header": "GET /bbb/n HTTP/1.1\r\nHost: h\r\nConnection: keep-alive\r\nTE: trailers\r\nKeep-Alive: 5\r\n\r\n",
+		"put":                 "PUT /bbb/n HTTP/1.1\r\nHost: h:1\r\nContent-Type: x/y\r\nContent-Length: 5\r\nX-Amz-Meta-A: 1\r\nx-amz-meta-a:  2 \r\n\r\nhello",
+		"put without type":    "PUT /bbb/n HTTP/1.1\r\nHost: h\r\nContent-Length: 5\r\n\r\nhello",
+		"empty put":           "PUT /bbb/n HTTP/1.1\r\nHost: h\r\nContent-Length: 0\r\n\r\n",
+		"chunked":             "PUT /bbb/n HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nab\r\n3;x=y\r\ncde\r\n0\r\nX-T: 1\r\n\r\n",
+		"odd path":            "GET /bbb//a/../%2e%2E/b%2fc+d/?x=1&&y HTTP/1.1\r\nHost: h\r\n\r\n",
+		"looks like a URL":    "GET /bbb/http://x/y?z=http://a//b HTTP/1.1\r\nHost: h\r\n\r\n",
+		"host style":          "GET /v1/x HTTP/1.1\r\nHost: bbb.s3.test:80\r\nUser-Agent: u\r\nCookie: a=b;c=d\r\n\r\n",
+		"query":               "GET /bbb/n?list-type=2&prefix=a%20b HTTP/1.1\r\nHost: h\r\nAuthorization: AWS4-HMAC-SHA256 x\r\n\r\n",
+		"copy":                "PUT /bbb/n HTTP/1.1\r\nHost: h\r\nContent-Length: 0\r\nx-amz-copy-source: /bbb/m?versionId=x\r\n\r\n",
+		"completion":          "POST /bbb/n?uploadId=x HTTP/1.1\r\nHost: h\r\nContent-Length: 3\r\n\r\n<a>",
+		"form":                fmt.Sprintf("POST /bbb HTTP/1.1\r\nHost: h\r\nContent-Type: multipart/form-data; boundary=b\r\nContent-Length: %d\r\n\r\n%s", len(form), form),
+		"REST":                "GET /v1/objects/bbb/a%2Fb?redirect=false HTTP/1.1\r\nHost: h\r\nAuthorization: Bearer x\r\n\r\n",
+		"REST range":          "GET /v1/objects/bbb/n?redirect=false HTTP/1.1\r\nHost: h\r\nRange: bytes=0-1\r\n\r\n",
+		"HTTP/1.0":            "GET /bbb/n HTTP/1.0\r\nHost: h\r\n\r\n",
+		"no length":           "PUT /bbb/n?acl HTTP/1.1\r\nHost: h\r\n\r\n",
+		"empty and repeated":  "PUT /bbb/n HTTP/1.1\r\nHost: h\r\nContent-Length: 0\r\nContent-Type:\r\nX-Amz-Meta-E:\r\nContent-Encoding: a\r\nContent-Encoding: b\r\n\r\n",
+		"named by Connection": "GET /bbb/n HTTP/1.1\r\nHost: h\r\nConnection: If-Match\r\nIf-Match: x\r\n\r\n",
+		"named by Trailer":    "GET /bbb/n HTTP/1.1\r\nHost: h\r\nConnection: close\r\nTrailer: X-A\r\nX-A: x\r\n\r\n",
+		"tab in the path":     "GET /bbb/a\tb HTTP/1.1\r\nHost: h\r\n\r\n",
+		"bad escape in query": "GET /bbb/a#b?%zz HTTP/1.1\r\nHost: h\r\n\r\n",
+		"connection header":   "GET /bbb/n HTTP/1.1\r\nHost: h\r\nConnection: keep-alive\r\nTE: trailers\r\nKeep-Alive: 5\r\n\r\n",
 	} {
 		want := whole(t, raw(t, home.public, text))
 		got := whole(t, raw(t, gateway.public, text))
@@ -81,7 +87,7 @@ func TestHomeSeesWhatTheClientSent(t *testing.T) {
 	}
 }
 
-// whole is a reply as text; lines sorted, without what belongs to a connection.
+// whole is a reply as text; lines sorted.
 func whole(t *testing.T, resp *http.Response) string {
 	t.Helper()
 	b, err := io.ReadAll(resp.Body)
@@ -89,10 +95,6 @@ func whole(t *testing.T, resp *http.Response) string {
 		t.Fatal(err)
 	}
 	lines := strings.Split(strings.TrimSuffix(string(b), "\n"), "\n")
-	lines = slices.DeleteFunc(lines, func(l string) bool {
-		name, _, _ := strings.Cut(l, ": ")
-		return slices.Contains([]string{"Connection", "Te", "Keep-Alive"}, name)
-	})
 	slices.Sort(lines)
 	return fmt.Sprintf("%d %s\n%s", resp.StatusCode, resp.Header.Get("X-Node"), strings.Join(lines, "\n"))
 }
@@ -173,6 +175,7 @@ func TestRepliesComeUnchanged(t *testing.T) {
 		"cookies": {"GET", func(ctx *fasthttp.RequestCtx) {
 			ctx.Response.Header.Add("X-Twice", "1")
 			ctx.Response.Header.Add("X-Twice", "2")
+			ctx.Response.Header.Add("X-Empty", "")
 			ctx.SetContentType("a/b")
 			ctx.SetBodyString("x")
 		}},
@@ -262,13 +265,20 @@ func TestManyNamesAreServedWhereTheyCome(t *testing.T) {
 
 func TestUndeclaredLengthIsRefused(t *testing.T) {
 	gateway, home, _ := pair(t)
+	needsLength := func(ctx *fasthttp.RequestCtx) {
+		if !front.RequestBody(ctx).Declared() {
+			ctx.SetStatusCode(411)
+		}
+	}
+	gateway.instead(needsLength)
+	home.instead(needsLength)
 	for _, target := range []string{"/bbb/n", "/v1/objects/bbb/n?redirect=false"} {
 		if resp := raw(t, gateway.public, "PUT "+target+" HTTP/1.1\r\nHost: h\r\n\r\n"); resp.StatusCode != 411 {
 			t.Errorf("%s: got %d, want 411", target, resp.StatusCode)
 		}
 	}
-	if home.served("") != 0 {
-		t.Errorf("the home served %v", home.seen)
+	if home.served("") != 1 || home.served("s3 PUT /bbb/n") != 1 {
+		t.Errorf("the home served %v, want the S3 request alone", home.seen)
 	}
 }
 

@@ -19,15 +19,7 @@ func (g *Gateway) Receive(ctx *fasthttp.RequestCtx) {
 		ctx.Response.SetStatusCode(fasthttp.StatusBadRequest)
 		return
 	}
-	header.Del(headerPassed)
-	if c := slices.Index(channels[:], string(header.Peek(headerChannel))); c >= 0 {
-		front.SetChannel(ctx, front.Channel(c))
-	}
-	header.Del(headerChannel)
-	if ip := net.ParseIP(string(header.Peek(headerClient))); ip != nil {
-		ctx.SetRemoteAddr(&net.TCPAddr{IP: ip}) // policies ask for it
-	}
-	header.Del(headerClient)
+	id := restoreRequest(ctx, m)
 	p := passage{g: g, ctx: ctx, door: m.door, subject: g.subjectOf(ctx, m.door), client: clientBody{body: front.RequestBody(ctx)}}
 	if m.form != "" {
 		p.subject = subject{bucket: g.bucketAlone(ctx), name: m.form, form: true}
@@ -45,13 +37,11 @@ func (g *Gateway) Receive(ctx *fasthttp.RequestCtx) {
 		ctx.Response.SetStatusCode(fasthttp.StatusNoContent)
 		return
 	}
-	if m.expect {
-		header.Set("Expect", "100-continue")
-	}
 	if m.began != 0 && ctx.IsGet() {
 		front.Resume(ctx, front.Resumption{Skip: m.skip, Began: time.Unix(m.began, 0)})
 	}
-	g.local(ctx, m.door)
+	serve, word := g.handlers(m.door)
+	front.ServeForwarded(ctx, id, serve, word, g.config.Log)
 	if unserved(ctx) {
 		g.metrics.unready.Inc()
 		ctx.Response.ResetBody()
@@ -59,6 +49,29 @@ func (g *Gateway) Receive(ctx *fasthttp.RequestCtx) {
 		return
 	}
 	g.metrics.received.Inc()
+}
+
+// restoreRequest undoes fill, so that handlers see the request as the client sent it. It returns the request id.
+func restoreRequest(ctx *fasthttp.RequestCtx, m mark) (id [16]byte) {
+	header := &ctx.Request.Header
+	if c := slices.Index(channels[:], string(header.Peek(headerChannel))); c >= 0 {
+		front.SetChannel(ctx, front.Channel(c))
+	}
+	ctx.SetRemoteAddr(nil) // fasthttp keeps that of the connection's previous request
+	if ip := net.ParseIP(string(header.Peek(headerClient))); ip != nil {
+		ctx.SetRemoteAddr(&net.TCPAddr{IP: ip}) // policies ask for it
+	}
+	copy(id[:], header.Peek(headerRequest))
+	for _, name := range [...]string{headerPassed, headerChannel, headerClient, headerRequest, "Expect"} {
+		header.Del(name)
+	}
+	for _, h := range renamedHeaders {
+		moveHeader(header, h.hop, h.client)
+	}
+	if m.expect {
+		header.Set("Expect", "100-continue")
+	}
+	return id
 }
 
 // mine reports whether the request is this node's to answer by the map. One about no name is served where it came:

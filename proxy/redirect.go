@@ -14,8 +14,7 @@ import (
 // redirect sends a client of the REST API to the home of an object, with a ticket in place of its
 // signature. It reports whether it did; where it cannot, the request is passed on.
 func (p *passage) redirect(home Home) bool {
-	if p.door != doorAPI || home.Public == "" || home.Doubtful ||
-		p.g.doubted(home.Node) || !p.client.body.Declared() && p.ctx.IsPut() || !p.followsRedirect() {
+	if p.door != doorAPI || home.Public == "" || home.Doubtful || p.g.doubted(home.Node) || !p.followsRedirect() {
 		return false
 	}
 	path, query := front.Target(p.ctx)

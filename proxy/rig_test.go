@@ -361,10 +361,8 @@ func write(conn net.Conn, req *fasthttp.Request) error {
 	var h fasthttp.RequestHeader
 	req.Header.CopyTo(&h)
 	h.SetNoDefaultContentType(true)
+	h.Del("Expect")
 	if !req.IsBodyStream() {
-		if !h.IsGet() && !h.IsHead() {
-			h.SetContentLength(0)
-		}
 		_ = h.Write(w)
 		return w.Flush()
 	}

@@ -31,6 +31,13 @@ func TestOverTransport(t *testing.T) {
 		"silent home":                    TestSilentHomeIsGivenUp,
 		"redirect":                       TestRedirectCarriesTicket,
 		"restarts under load":            TestRestartsUnderLoad,
+		"no length":                      TestUndeclaredLengthIsRefused,
+		"early refusal":                  refusalNeedsNoBody,
+		"slow upload":                    slowUploadIsRelayed,
+		"interrupted upload":             interruptedUploadIsSentAgain,
+		"truncated upload":               truncatedUploadIsAnswered,
+		"event stream":                   eventsAreFlushed,
+		"request id and panic":           requestIDAndPanic,
 		"refusal before the body":        homeRefusesBeforeTheBody,
 	} {
 		t.Run(name, test)

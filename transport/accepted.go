@@ -9,7 +9,7 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// accepted is a connection of a peer, as fasthttp sees it: every wait on it has a deadline. All fields
+// accepted is a connection of a peer, as fasthttp sees it: waits on it have deadlines. All fields
 // but idle and closed are the serving goroutine's.
 type accepted struct {
 	net.Conn
@@ -19,6 +19,8 @@ type accepted struct {
 	served    bool          // the handler has returned: what is read next is a request
 	impatient bool          // reading is but to clear the way
 	unread    bool          // the peer may still be sending when the connection is closed
+	expects   bool          // the peer waits for 100 Continue
+	forwards  bool          // it carries forwarded requests
 	upgraded  *upgrade      // the connection becomes this stream, which sets its own deadlines
 	slot      *route        // to be freed once the reply has left; nil if there is none
 	hijacked  chan net.Conn // gives the connection back when fasthttp is done with it
@@ -32,6 +34,12 @@ type accepted struct {
 func (c *accepted) Read(p []byte) (int, error) {
 	if c.upgraded != nil {
 		return c.Conn.Read(p)
+	}
+	if c.expects {
+		c.expects = false
+		if _, err := io.WriteString(c, "HTTP/1.1 100 Continue\r\n\r\n"); err != nil {
+			return 0, err
+		}
 	}
 	if c.served {
 		c.freeSlot()
@@ -49,6 +57,8 @@ func (c *accepted) Read(p []byte) (int, error) {
 		return 0, net.ErrClosed
 	case idle:
 		patience = c.server.config.IdleTimeout
+	case c.forwards:
+		patience += c.server.config.ClientPause
 	}
 	if patience > 0 {
 		if err := c.Conn.SetReadDeadline(time.Now().Add(patience)); err != nil {
@@ -56,6 +66,9 @@ func (c *accepted) Read(p []byte) (int, error) {
 		}
 	}
 	n, err := c.Conn.Read(p)
+	if !idle && err == io.EOF {
+		err = io.ErrUnexpectedEOF // between two chunks fasthttp would take it for the end of the body
+	}
 	if idle && !c.begun && n > 0 && err == nil {
 		c.begun = true
 		err = c.Conn.SetReadDeadline(time.Now().Add(c.server.config.StallTimeout))
@@ -65,7 +78,11 @@ func (c *accepted) Read(p []byte) (int, error) {
 
 func (c *accepted) Write(p []byte) (int, error) {
 	if c.upgraded == nil {
-		if err := c.Conn.SetWriteDeadline(time.Now().Add(c.server.config.StallTimeout)); err != nil {
+		var deadline time.Time
+		if !c.forwards {
+			deadline = time.Now().Add(c.server.config.StallTimeout)
+		}
+		if err := c.Conn.SetWriteDeadline(deadline); err != nil {
 			return 0, err
 		}
 	}
@@ -77,7 +94,12 @@ func (c *accepted) begin() { c.idle.Store(false) }
 
 func (c *accepted) end(ctx *fasthttp.RequestCtx) {
 	c.served = true
-	if body := ctx.RequestBodyStream(); body != nil && !c.discard(body) {
+	if c.expects { // the peer will not send the body
+		c.expects = false
+		if ctx.Request.Header.ContentLength() < 0 {
+			ctx.SetConnectionClose() // chunkLead is unread
+		}
+	} else if body := ctx.RequestBodyStream(); body != nil && !c.discard(body) {
 		c.unread = true
 		ctx.SetConnectionClose()
 	}

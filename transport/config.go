@@ -15,6 +15,7 @@ type Config struct {
 	HeaderBytes      int           // bytes of one request header; more: the connection is closed
 	IdleTimeout      time.Duration // from a reply to the next request; longer: closed
 	StallTimeout     time.Duration // between two bytes of a request or a reply; longer: closed
+	ClientPause      time.Duration // added to StallTimeout for the body of a forwarded request
 	DrainTimeout     time.Duration // what requests in flight get when the endpoint stops; then they are cut
 
 	DialTimeout time.Duration // to connect and shake hands; longer: Unavailable
@@ -61,6 +62,7 @@ func (c *Config) Validate() error {
 		{"header bytes", int64(c.HeaderBytes), 1 << 10},
 		{"idle timeout", int64(c.IdleTimeout), int64(time.Millisecond)},
 		{"stall timeout", int64(c.StallTimeout), int64(time.Millisecond)},
+		{"client pause", int64(c.ClientPause), 0},
 		{"drain timeout", int64(c.DrainTimeout), 0},
 		{"dial timeout", int64(c.DialTimeout), int64(time.Millisecond)},
 		{"pool", int64(c.Pool), 1},

@@ -2,7 +2,10 @@ package transport
 
 import (
 	"context"
+	"crypto/tls"
 	"net"
+
+	"golang.org/x/sys/unix"
 )
 
 // DialForTest makes a bare connection, for tests that speak out of turn on it.
@@ -10,4 +13,13 @@ func (m *Memory) DialForTest(ctx context.Context, from string, self Peer, to str
 	l := &memoryLinks{memory: m, host: from, self: self}
 	nc, _, err := l.dial(ctx, Address{Host: to})
 	return nc, err
+}
+
+// UserTimeoutForTest returns TCP_USER_TIMEOUT of a handler's connection.
+func UserTimeoutForTest(nc net.Conn) (ms int, err error) {
+	raw, err := nc.(*accepted).Conn.(*tls.Conn).NetConn().(*net.TCPConn).SyscallConn()
+	if err == nil {
+		_ = raw.Control(func(fd uintptr) { ms, err = unix.GetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT) })
+	}
+	return ms, err
 }

@@ -35,6 +35,7 @@ type Network interface {
 	// Do passes on an HTTP request: its path must be served by the peer's HandleHTTP. The body of req may
 	// be a stream. The body of resp is a stream if resp.StreamBody is set: then the caller must close it
 	// (resp.CloseBodyStream), and ctx counts until then. A status that is an error of HTTP is no error here.
+	// With Expect: 100-continue, a streamed body is read only once the handler reads it.
 	Do(ctx context.Context, to Address, req *fasthttp.Request, resp *fasthttp.Response) error
 }
 

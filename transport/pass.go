@@ -35,113 +35,6 @@ func (e *Endpoint) Do(ctx context.Context, to Address, req *fasthttp.Request, re
 	return nil
 }
 
-// exchange sends a request and reads the header of the answer, which may come before all of the body
-// is sent; good says that it did not, so that the connection can be used again.
-func (l *lease) exchange(req *fasthttp.Request, resp *fasthttp.Response) (good bool, err error) {
-	if !req.IsBodyStream() {
-		if err := l.sendRequest(req); err != nil {
-			_ = l.SetReadDeadline(time.Now().Add(lingerTime))
-			if readHeader(l.reader, &resp.Header) != nil { // it may have refused before it had read all
-				return false, err
-			}
-			return false, nil
-		}
-		return true, readHeader(l.reader, &resp.Header)
-	}
-	sent := make(chan error, 1)
-	go func() {
-		err := l.sendRequest(req)
-		switch {
-		case isRefusal(err): // of the body's reader: the peer waits for more, and must not get it
-			l.abort()
-		case err != nil:
-			_ = l.SetReadDeadline(time.Now().Add(lingerTime))
-		}
-		sent <- err
-	}()
-	err = readHeader(l.reader, &resp.Header)
-	select {
-	case sendErr := <-sent:
-		if sendErr != nil && err != nil {
-			err = sendErr
-		}
-		return sendErr == nil, err
-	default:
-	}
-	// The answer is here, or there will be none: the rest of the body does not matter. The body is the caller's
-	// again once nobody reads it.
-	_ = l.SetWriteDeadline(time.Unix(1, 0))
-	if sendErr := <-sent; err != nil && sendErr != nil && !isTimeout(sendErr) {
-		err = sendErr
-	}
-	return false, err
-}
-
-// sendRequest writes a request as it is but for the path, which gets the prefix of HTTP routes.
-func (l *lease) sendRequest(req *fasthttp.Request) error {
-	var h fasthttp.RequestHeader
-	req.Header.CopyTo(&h)
-	h.SetRequestURI(httpPrefix + string(req.Header.RequestURI()))
-	h.Del("Expect") // the peer is ready
-	h.ResetConnectionClose()
-	h.Del("Connection")
-	h.SetProtocol("HTTP/1.1")
-	h.SetNoDefaultContentType(true)
-	if len(h.Host()) == 0 {
-		h.SetHost("ais")
-	}
-	w := l.writer
-	if req.IsBodyStream() {
-		return l.sendStream(w, &h, req.BodyStream(), req.Header.ContentLength())
-	}
-	body := req.Body()
-	if len(body) > 0 || !h.IsGet() && !h.IsHead() {
-		h.SetContentLength(len(body))
-	}
-	if err := h.Write(w); err != nil {
-		return err
-	}
-	if _, err := w.Write(body); err != nil {
-		return err
-	}
-	return w.Flush()
-}
-
-func (l *lease) sendStream(w *bufio.Writer, h *fasthttp.RequestHeader, body io.Reader, size int) error {
-	h.SetContentLength(max(size, -1))
-	if err := h.Write(w); err != nil {
-		return err
-	}
-	if size >= 0 {
-		n, err := io.Copy(w, &source{io.LimitReader(body, int64(size))})
-		if err == nil && n < int64(size) {
-			err = ais.NounErrorf(ais.Invalid, ais.NounBody, "body of %d bytes: want %d", n, size)
-		}
-		if err != nil {
-			return err
-		}
-		return w.Flush()
-	}
-	chunked := httputil.NewChunkedWriter(w)
-	if _, err := io.Copy(chunked, &source{body}); err != nil {
-		return err
-	}
-	_ = chunked.Close() // to w, which keeps its error
-	_, _ = w.WriteString("\r\n")
-	return w.Flush()
-}
-
-// source is a body to be sent. Its errors are the asker's, not the network's: they keep their kind.
-type source struct{ io.Reader }
-
-func (s *source) Read(p []byte) (int, error) {
-	n, err := s.Reader.Read(p)
-	if _, ok := errors.AsType[*ais.Error](err); err != nil && err != io.EOF && !ok {
-		err = ais.NounErrorf(ais.Canceled, ais.NounBody, "body: %w", err)
-	}
-	return n, err
-}
-
 // refusedPass reads the error with which the peer's transport, not its handler, answered.
 func (l *lease) refusedPass(resp *fasthttp.Response, good bool) error {
 	size := resp.Header.ContentLength()
@@ -150,6 +43,7 @@ func (l *lease) refusedPass(resp *fasthttp.Response, good bool) error {
 		return ais.Errorf(ais.Unavailable, "%s: status %d", l.what.to, resp.StatusCode())
 	}
 	body := make([]byte, size)
+	_ = l.SetReadDeadline(time.Now().Add(lingerTime)) // an interrupted send has left it in the past
 	_, err := io.ReadFull(l.reader, body)
 	l.giveBack(good && err == nil && !resp.Header.ConnectionClose())
 	if err != nil {

@@ -19,6 +19,7 @@ func (s *server) serve(ctx *fasthttp.RequestCtx) {
 	c := ctx.Conn().(*accepted)
 	c.begin()
 	defer c.end(ctx)
+	c.restoreBody(&ctx.Request)
 	uri := ctx.Request.Header.RequestURI()
 	r, err := s.allow(c.peer, uri)
 	if err != nil {
@@ -38,6 +39,7 @@ func (s *server) serve(ctx *fasthttp.RequestCtx) {
 	default:
 		c.slot = r // until the reply has left, which may take long
 		s.counts.passed.Add(1)
+		c.followClient()
 		ctx.Request.SetRequestURIBytes(uri[len(httpPrefix):])
 		r.http(ctx, c.peer)
 	}

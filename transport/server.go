@@ -41,6 +41,7 @@ func (e *Endpoint) newServer(streams, calls context.Context) *server {
 	}
 	s.http = fasthttp.Server{
 		Handler:                      s.serve,
+		HeaderReceived:               deferBody,
 		ErrorHandler:                 malformed,
 		ReadBufferSize:               e.config.HeaderBytes,
 		WriteBufferSize:              16 << 10,

@@ -102,10 +102,12 @@ func (l *tlsLinks) dial(ctx context.Context, to Address) (net.Conn, Peer, error)
 }
 
 // limitSilence sets TCP_USER_TIMEOUT: without it, bytes to a dead machine are sent again for a quarter of an hour.
-func limitSilence(_, _ string, raw syscall.RawConn) error {
+func limitSilence(_, _ string, raw syscall.RawConn) error { return setUserTimeout(raw, tcpUserTimeout) }
+
+func setUserTimeout(raw syscall.RawConn, d time.Duration) error {
 	var serr error
 	err := raw.Control(func(fd uintptr) {
-		serr = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(tcpUserTimeout.Milliseconds()))
+		serr = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(d.Milliseconds()))
 	})
 	return errors.Join(err, serr)
 }
