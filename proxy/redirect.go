@@ -51,6 +51,11 @@ func (p *passage) redirect(home Home) bool {
 
 // followsRedirect reports whether the client can be expected to follow a redirect to another node.
 func (p *passage) followsRedirect() bool {
+	for segment := range strings.SplitSeq(p.subject.name, "/") {
+		if segment == "." || segment == ".." {
+			return false // clients resolve these in a Location, and would ask for another object
+		}
+	}
 	// Without -L, curl takes a 307 for success and transfers nothing.
 	follows := !bytes.HasPrefix(p.ctx.UserAgent(), []byte("curl/"))
 	_, query := front.Target(p.ctx)
