@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/listen"
 )
 
 // Health is what the node says of itself.
@@ -32,6 +33,8 @@ type Options struct {
 	// Gate decides about a request from another machine; its error is the reason of the refusal.
 	Gate func(*http.Request) error
 	Log  *slog.Logger
+	// Connections bounds the open connections. 0: no limit.
+	Connections int
 }
 
 // Server is the port. New starts nothing.
@@ -64,12 +67,16 @@ const drainMax = 2 * time.Second
 // Run serves on l until ctx is canceled, and closes l.
 func (s *Server) Run(ctx context.Context, l net.Listener) error {
 	server := &http.Server{
-		Handler:           s.handler,
-		ReadHeaderTimeout: 10 * time.Second,
-		IdleTimeout:       time.Minute,
-		MaxHeaderBytes:    16 << 10,
-		ErrorLog:          slog.NewLogLogger(s.opt.Log.Handler(), slog.LevelWarn),
-		BaseContext:       func(net.Listener) context.Context { return ctx },
+		Handler:        s.handler,
+		ReadTimeout:    10 * time.Second,
+		WriteTimeout:   time.Minute, // pprof extends it by the length of a profile
+		IdleTimeout:    time.Minute,
+		MaxHeaderBytes: 16 << 10,
+		ErrorLog:       slog.NewLogLogger(s.opt.Log.Handler(), slog.LevelWarn),
+		BaseContext:    func(net.Listener) context.Context { return ctx },
+	}
+	if s.opt.Connections > 0 {
+		server.ConnState = (&connectionLimit{most: s.opt.Connections}).track
 	}
 	stopped := make(chan error, 1)
 	release := context.AfterFunc(ctx, func() {
@@ -81,7 +88,7 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 		}
 		stopped <- err
 	})
-	err := server.Serve(l)
+	err := server.Serve(listen.Retrying(ctx, l, s.opt.Log))
 	if release() { // ctx is not canceled: the listener failed
 		return ais.Errorf(ais.Internal, "admin port: %w", err)
 	}

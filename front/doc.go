@@ -16,7 +16,7 @@
 // "v1", since names have three characters or more. A request whose Host is <bucket>.<domain> is
 // always S3: there the path is an object's name.
 //
-// Goroutines: Run accepts; one goroutine per connection serves it; one watch looks at all connections
+// Goroutines: Run accepts; one goroutine per connection serves or refuses it; one watch looks at all connections
 // and ends waits that last too long (idle, header, body, reply). All end before Run returns. fasthttp
 // itself keeps one more in the process, which renders the Date header once a second.
 //

@@ -2,17 +2,16 @@ package front
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
 	"net"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/ais/ais/internal/listen"
 	"github.com/valyala/fasthttp"
 )
 
@@ -43,8 +42,9 @@ type Server struct {
 	ids      uint64          // random, the high bits of request ids
 	lastID   atomic.Uint64
 	inFlight atomic.Int64
-	draining atomic.Bool // no request but those in flight
-	halted   atomic.Bool // those neither
+	refusing atomic.Int32 // connections in turnAway
+	draining atomic.Bool  // no request but those in flight
+	halted   atomic.Bool  // those neither
 
 	mu    sync.Mutex // guards conns; nothing is locked under it
 	conns map[*conn]struct{}
@@ -97,7 +97,7 @@ func (s *Server) Run(ctx context.Context, ln net.Listener) error {
 	stop := context.AfterFunc(ctx, func() { _ = ln.Close() })
 	defer stop()
 
-	err := s.accept(ctx, ln, &served)
+	err := s.accept(ctx, listen.Retrying(ctx, ln, s.log), &served)
 	_ = ln.Close()
 	s.draining.Store(true)
 	s.eachConn(func(c *conn) {
@@ -133,21 +133,12 @@ func (s *Server) accept(ctx context.Context, ln net.Listener, served *sync.WaitG
 				_ = nc.Close()
 			}
 			return nil
-		case isShortage(err):
-			s.log.Warn("accept", slog.Any("error", err))
-			if !pause(ctx, 100*time.Millisecond) {
-				return nil
-			}
-			continue
 		case err != nil:
 			return fmt.Errorf("front: accept: %w", err)
 		}
 		c := newConn(s, nc)
 		if !s.admit(c) {
-			s.metrics.turnedAway.Add(1)
-			_ = nc.SetWriteDeadline(time.Now().Add(time.Second))
-			_, _ = nc.Write([]byte("HTTP/1.1 503 Service Unavailable\r\nRetry-After: 1\r\nConnection: close\r\nContent-Length: 0\r\n\r\n"))
-			_ = nc.Close()
+			s.turnAway(c, served)
 			continue
 		}
 		served.Go(func() {
@@ -155,6 +146,30 @@ func (s *Server) accept(ctx context.Context, ln net.Listener, served *sync.WaitG
 			_ = s.http.ServeConn(c) // it ends in an error whenever a client goes away
 		})
 	}
+}
+
+// refusingMax bounds the connections over the limit that are kept open to deliver their 503.
+const refusingMax = 16
+
+// turnAway refuses a connection over the limit without blocking: with TLS, a write first waits for the client's handshake.
+func (s *Server) turnAway(c *conn, served *sync.WaitGroup) {
+	const reply = "HTTP/1.1 503 Service Unavailable\r\nRetry-After: 1\r\nConnection: close\r\nContent-Length: 0\r\n\r\n"
+	s.metrics.turnedAway.Add(1)
+	_ = c.SetDeadline(time.Now().Add(lingerTime))
+	if s.refusing.Load() >= refusingMax {
+		if c.tcp != nil {
+			_, _ = c.tcp.Write([]byte(reply)) // fits in the empty socket buffer
+		}
+		_ = c.Conn.Close()
+		return
+	}
+	s.refusing.Add(1)
+	served.Go(func() {
+		defer s.refusing.Add(-1)
+		_, err := c.Write([]byte(reply))
+		c.linger = err == nil
+		_ = c.Close()
+	})
 }
 
 func (s *Server) admit(c *conn) bool {
@@ -178,27 +193,6 @@ func (s *Server) eachConn(f func(*conn)) {
 	defer s.mu.Unlock()
 	for c := range s.conns {
 		f(c)
-	}
-}
-
-// isShortage reports whether accepting failed for want of something that may come back.
-func isShortage(err error) bool {
-	for _, e := range []error{syscall.EMFILE, syscall.ENFILE, syscall.ENOBUFS, syscall.ENOMEM, syscall.ECONNABORTED} {
-		if errors.Is(err, e) {
-			return true
-		}
-	}
-	return false
-}
-
-func pause(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-t.C:
-		return true
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
+	"time"
 
 	"github.com/ais/ais/front"
 	"github.com/valyala/fasthttp"
@@ -65,5 +66,25 @@ func TestTLS(t *testing.T) {
 		if err != nil || resp.StatusCode != 200 || !bytes.Equal(b, test.want) {
 			t.Errorf("%s %s: got %d, %d bytes, %v; want 200, %d bytes", test.method, test.path, resp.StatusCode, len(b), err, len(test.want))
 		}
+	}
+}
+
+// Silent connections, within the limit and over it, neither freeze the port nor keep others out for the idle timeout.
+func TestSilentTLSConnections(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewTLSServer(nil) // for its certificate
+	config := server.TLS.Clone()
+	server.Close()
+	ln, _, err := front.Listen(t.Context(), "127.0.0.1:0", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := serveOn(t, tls.NewListener(ln, config), func(c *front.Config) { c.Connections, c.IdleTimeout = 1, time.Hour }, nil)
+	var silent []*client
+	for range 40 {
+		silent = append(silent, p.dial(t))
+	}
+	for _, c := range silent {
+		c.wantClosed()
 	}
 }

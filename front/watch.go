@@ -23,6 +23,9 @@ const (
 	waitMask = 1<<waitBits - 1
 )
 
+// idleWhenFull is the idle timeout while the port is at its connection limit, so that idle clients cannot lock others out.
+const idleWhenFull = 5 * time.Second
+
 // watchState is what the watch remembers of a connection between two looks.
 type watchState struct {
 	wait  uint32 // conn.wait as last seen
@@ -66,6 +69,9 @@ func (s *Server) look(c *conn, now time.Time) {
 	switch kind {
 	case waitIdle:
 		most = s.config.IdleTimeout
+		if len(s.conns) >= s.config.Connections {
+			most = min(most, idleWhenFull)
+		}
 	case waitHeader:
 		most = s.config.HeaderTimeout
 	case waitBody:

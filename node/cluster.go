@@ -58,9 +58,6 @@ func (n *node) startReplica(g *group) (err error) {
 	return nil
 }
 
-// passedHeader is how much longer the header of a request may get on its way from one node to another.
-const passedHeader = 4 << 10
-
 // startEndpoint opens the port on which the other nodes reach this one.
 func (n *node) startEndpoint(g *group) error {
 	id, err := authority.Load(n.identityDir())
@@ -70,16 +67,14 @@ func (n *node) startEndpoint(g *group) error {
 	if n.authority, err = authorityKey(id.CA); err != nil {
 		return err
 	}
-	limits := transport.Default()
-	// A client's request that is passed on grows by a header of ours.
-	limits.HeaderBytes = int(n.configured().Get(control.LimitsHeaderSize).Size()) + passedHeader
-	n.endpoint, err = transport.New(*id, transport.Options{Config: limits, Mux: n.routes(), Logger: n.log})
+	n.endpoint, err = transport.New(*id, transport.Options{Config: n.transportConfig(), Mux: n.routes(), Logger: n.log})
 	if err != nil {
 		return err
 	}
 	if err := n.recall(g.ctx); err != nil {
 		return err
 	}
+	n.release.cluster()
 	var lc net.ListenConfig
 	port, err := lc.Listen(g.ctx, "tcp", n.cfg.Cluster)
 	if err != nil {
@@ -128,7 +123,7 @@ func (n *node) routes() *transport.Mux {
 		m.Handle(routePack, transport.Rule{}, n.member(n.servePack))
 		m.Handle(routeCommitPack, transport.Rule{}, n.member(n.serveCommitPack))
 	}
-	m.HandleHTTP("/", transport.Rule{InFlight: passedMax}, func(ctx *fasthttp.RequestCtx, from transport.Peer) { n.servePassed(ctx, from) })
+	m.HandleHTTP("/", transport.Rule{InFlight: n.networkBudget().Forwarded}, func(ctx *fasthttp.RequestCtx, from transport.Peer) { n.servePassed(ctx, from) })
 	return m
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/budget"
 )
 
 // frontConfig takes the limits of the public port from the configuration.
@@ -13,8 +14,9 @@ func (n *node) frontConfig() front.Config {
 	c, f := n.configured(), front.Default()
 	f.TrustedProxies = n.trustedProxies()
 	f.Domains = append(domains(c, control.S3Domain), domains(c, control.S3WebsiteDomain)...)
-	f.Connections = int(c.Get(control.LimitsConnections).Int())
-	f.Requests = int(c.Get(control.LimitsRequests).Int())
+	b := n.networkBudget()
+	f.Connections = n.capped(control.LimitsConnections, b.Clients)
+	f.Requests = n.capped(control.LimitsRequests, b.Requests)
 	f.HeaderBytes = int(c.Get(control.LimitsHeaderSize).Size())
 	f.HeaderTimeout = c.Get(control.LimitsHeaderTimeout).Duration()
 	f.IdleTimeout = c.Get(control.LimitsIdleTimeout).Duration()
@@ -22,6 +24,17 @@ func (n *node) frontConfig() front.Config {
 	f.WriteTimeout = c.Get(control.LimitsWriteTimeout).Duration()
 	f.DrainTimeout = c.Get(control.LimitsDrainTimeout).Duration()
 	return f
+}
+
+// capped returns the value of a setting, or most if the process cannot afford more.
+func (n *node) capped(key control.Name, most int) int {
+	value := int(n.configured().Get(key).Int())
+	if value > most {
+		limits := budget.Process()
+		n.log.Warn("setting lowered to fit the open-file and memory limits", "key", key, "configured", value, "effective", most,
+			"open_files", limits.Files, "memory_bytes", limits.MemoryBytes)
+	}
+	return min(value, most)
 }
 
 // trustedProxies returns a function that gives the current net.trusted_proxies, parsed once per value.

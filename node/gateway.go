@@ -15,7 +15,7 @@ import (
 	"github.com/ais/ais/transport"
 )
 
-// passedMax bounds the requests of clients that other nodes have passed on and that are served at once.
+// passedMax bounds the commits that other targets have forwarded and that are served at once.
 const passedMax = 4096
 
 // openGateway makes what decides which node answers a request.

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/admin"
 	"github.com/ais/ais/auth"
+	"github.com/ais/ais/internal/budget"
 	"github.com/ais/ais/target"
 )
 
@@ -20,7 +21,8 @@ type health struct {
 }
 
 func (n *node) admin() *admin.Server {
-	return admin.New(admin.Options{Metrics: n.metrics, Health: n.reportHealth, Gate: n.admitRoot, Log: n.log})
+	return admin.New(admin.Options{Connections: budget.Process().Network(0).Admin,
+		Metrics: n.metrics, Health: n.reportHealth, Gate: n.admitRoot, Log: n.log})
 }
 
 // reportHealth is asked by the admin port, from the first moment on.

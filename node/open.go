@@ -103,6 +103,8 @@ func (n *node) openCluster(g *group) error {
 		}
 	}
 	n.openJoins()
+	n.release.gossip()
+	n.release.gossipUDP()
 	if err := n.startGossip(g); err != nil {
 		return err
 	}

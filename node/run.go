@@ -104,10 +104,13 @@ func (n *node) openAndServe(g *group) error {
 			return ais.Errorf(ais.KindOf(err), "public port: %w", err)
 		}
 	}
+	if err := n.reservePorts(g.ctx); err != nil {
+		return err
+	}
 	if err := n.open(g); err != nil {
 		return err
 	}
-	publicPort, congestion, err := front.Listen(g.ctx, n.cfg.Listen, n.configured().Get(control.NetTCPCongestion).Text())
+	publicPort, congestion, err := n.listenPublic(g.ctx)
 	if err != nil {
 		return ais.Errorf(ais.KindOf(err), "public port: %w", err)
 	}
@@ -130,6 +133,7 @@ type node struct {
 	metrics      *prometheus.Registry
 	began        time.Time
 	health       health
+	release      reservations
 
 	record        record        // who this node is
 	life          atomic.Uint32 // the epoch that began while the process ran; 0: none

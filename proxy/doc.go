@@ -16,16 +16,18 @@
 // # One hop
 //
 // A request that is passed on is the client's own, byte for byte in what a signature covers: method, target,
-// Host, headers, body. The home verifies it itself. Three headers are added, which a client cannot set (they
+// Host, headers, body. The home verifies it itself. These headers are added, which a client cannot set (they
 // are overwritten here, and not read on the public port):
 //
 //	Ais-Passed: <door> <mode> [expect] [form=<name>]
 //	Ais-Channel: open | local | encrypted
 //	Ais-Client: <address>
+//	Ais-Request: <request id>
 //
 // The second says how the client is connected to the gateway (front.Channel), the third from which IP address.
-// door is s3 or api, mode is serve or ask. "expect" says that the client sent Expect: 100-continue, which is
-// between it and the gateway; the home puts the header back before it verifies. "form" has the name, percent-encoded, where
+// door is s3 or api, mode is serve or ask. "expect" says that the client sent Expect: 100-continue, which the
+// home puts back before it verifies: between the nodes that header says that the body has not arrived yet.
+// "form" has the name, percent-encoded, where
 // it is in the body: a browser posts a form to the bucket, and the gateway has read its fields. Receive serves such a
 // request or answers 503 with
 //

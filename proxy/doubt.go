@@ -1,10 +1,12 @@
 package proxy
 
 import (
+	"errors"
 	"sync"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/transport"
 )
 
 // doubts are the nodes that did not do well of late. The zero value is ready.
@@ -55,6 +57,13 @@ func (g *Gateway) noted(node ais.NodeID, good bool) {
 	e.failed = true
 	if e.late.IsZero() {
 		e.late = time.Now()
+	}
+}
+
+// noteError records an error of Do. A limit that was reached does not count against the node.
+func (g *Gateway) noteError(node ais.NodeID, err error) {
+	if !errors.Is(err, transport.ErrBusy) {
+		g.noted(node, false)
 	}
 }
 

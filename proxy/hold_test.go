@@ -1,6 +1,7 @@
 package proxy
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/transport"
 )
 
 // later runs a request and gives its answer when there is one.
@@ -280,4 +282,17 @@ func FuzzMark(f *testing.F) {
 			t.Fatalf("%q was read as %+v, which is %q", text, m, m)
 		}
 	})
+}
+
+func TestBusyIsRefusedWithoutWaiting(t *testing.T) {
+	gateway, home, b := pair(t, func(c *Config) {
+		c.Limits.AskBytes = 1
+		c.Do = func(context.Context, Home, *fasthttp.Request, *fasthttp.Response) error { return transport.ErrBusy }
+	})
+	b.setCopies("replicated", Home{Node: 3})
+	for _, r := range [][3]string{{"GET", "/bbb/n"}, {"GET", "/bbb/replicated"}, {"PUT", "/bbb/n", "x"}, {"PUT", "/bbb/n", "asked first"}} {
+		if a := gateway.do(r[0], r[1], r[2]); a.status != 503 || gateway.counted("held") != 0 || gateway.gateway.doubted(home.id) {
+			t.Errorf("%v: got %d, %v held; want 503, none held and the home not in doubt", r, a.status, gateway.counted("held"))
+		}
+	}
 }

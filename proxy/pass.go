@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/transport"
 )
 
 // clientBody is the body of the client's request as Do reads it.
@@ -36,8 +37,10 @@ func (b *clientBody) Interrupt() (resume func()) { return b.body.Interrupt() }
 // passOn has the request answered by a home. It reports whether there is an answer, if only a refusal;
 // false: nothing of the request is used up, and it may be tried again.
 func (p *passage) passOn(home Home) (answered bool) {
-	if p.asksFirst(home) && !p.ask(home) {
-		return false
+	if p.asksFirst(home) {
+		if good, err := p.ask(home); !good {
+			return p.refusedBusy(err)
+		}
 	}
 	a := p.attempt(front.Context(p.ctx))
 	p.client.attempt = a
@@ -103,7 +106,7 @@ func (p *passage) asksFirst(home Home) bool {
 }
 
 // ask asks a home whether it would serve the request.
-func (p *passage) ask(home Home) bool {
+func (p *passage) ask(home Home) (good bool, err error) {
 	a := p.attempt(front.Context(p.ctx))
 	defer a.end()
 	req, resp := fasthttp.AcquireRequest(), fasthttp.AcquireResponse()
@@ -114,16 +117,16 @@ func (p *passage) ask(home Home) bool {
 	resp.StreamBody = true
 	p.g.metrics.asked.Inc()
 	if err := p.g.config.Do(a.ctx, home, req, resp); err != nil {
-		p.g.noted(home.Node, false)
-		return false
+		p.g.noteError(home.Node, err)
+		return false, err
 	}
 	reason := string(resp.Header.Peek(headerNotServed))
-	good := resp.StatusCode() == fasthttp.StatusNoContent
+	good = resp.StatusCode() == fasthttp.StatusNoContent
 	_ = resp.CloseBodyStream()
 	if !good {
 		p.notServed(home, reason)
 	}
-	return good
+	return good, nil
 }
 
 // notServed takes the answer of a home that does not serve the request.
@@ -140,12 +143,24 @@ func (p *passage) failed(home Home, err error) (answered bool) {
 		p.refuseBody(err)
 		return true
 	}
+	if p.refusedBusy(err) {
+		return true
+	}
 	p.g.noted(home.Node, false)
 	if (p.safe() || neverServed(err)) && p.client.body.Rewind() {
 		return false
 	}
 	p.g.config.Log.Debug("pass on", "node", home.Node.String(), "err", err)
 	p.g.refuse(p.ctx, p.door, fasthttp.StatusServiceUnavailable, messageNobody)
+	return true
+}
+
+// refusedBusy answers at once if a limit on forwarded requests caused err, and reports whether it did.
+func (p *passage) refusedBusy(err error) bool {
+	if !errors.Is(err, transport.ErrBusy) {
+		return false
+	}
+	p.g.refuse(p.ctx, p.door, fasthttp.StatusServiceUnavailable, transport.ErrBusy.Error())
 	return true
 }
 

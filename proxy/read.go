@@ -2,6 +2,7 @@ package proxy
 
 import (
 	"context"
+	"errors"
 
 	"github.com/valyala/fasthttp"
 
@@ -55,7 +56,7 @@ func (p *passage) passToAny(nodes []Home) bool {
 		p.g.late(nodes[i].Node)
 	}
 	if errs != nil {
-		return false
+		return p.refusedBusy(errors.Join(errs...))
 	}
 	if answer.From != 0 {
 		p.g.metrics.elsewhere.Inc()
@@ -79,7 +80,7 @@ func (p *passage) passOne(ctx context.Context, to Home, whole *fasthttp.Request)
 		a.end()
 		fasthttp.ReleaseResponse(resp)
 		if ctx.Err() == nil { // else another has answered
-			p.g.noted(to.Node, false)
+			p.g.noteError(to.Node, err)
 		}
 		return nil, err
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // accepted is a connection of a peer, as fasthttp sees it: waits on it have deadlines. All fields
-// but idle and closed are the serving goroutine's.
+// but the atomic ones are the serving goroutine's.
 type accepted struct {
 	net.Conn
 	server    *server
@@ -25,7 +25,8 @@ type accepted struct {
 	slot      *route        // to be freed once the reply has left; nil if there is none
 	hijacked  chan net.Conn // gives the connection back when fasthttp is done with it
 
-	idle   atomic.Bool // between requests
+	idle   atomic.Bool  // between requests
+	used   atomic.Int64 // Unix nanoseconds of the end of the last request; 0: none yet, or another has begun
 	closed atomic.Bool
 }
 
@@ -44,6 +45,7 @@ func (c *accepted) Read(p []byte) (int, error) {
 	if c.served {
 		c.freeSlot()
 		c.served, c.begun = false, false
+		c.used.Store(time.Now().UnixNano())
 		c.idle.Store(true)
 	}
 	idle := c.idle.Load()
@@ -71,6 +73,7 @@ func (c *accepted) Read(p []byte) (int, error) {
 	}
 	if idle && !c.begun && n > 0 && err == nil {
 		c.begun = true
+		c.used.Store(0)
 		err = c.Conn.SetReadDeadline(time.Now().Add(c.server.config.StallTimeout))
 	}
 	return n, err

@@ -8,9 +8,9 @@ import (
 
 // Config is the limits of an endpoint. Every limit has a named reaction.
 type Config struct {
-	Connections      int           // accepted connections at once; one more is closed
+	Connections      int           // accepted connections at once; near it idle ones are closed, past it the new one
 	PeerConnections  int           // of them, those of one peer; one more is closed
-	Handshakes       int           // handshakes at once; one more waits to be accepted
+	Handshakes       int           // handshakes at once; one more closes the oldest
 	HandshakeTimeout time.Duration // from accepting to the end of the handshake; longer: closed
 	HeaderBytes      int           // bytes of one request header; more: the connection is closed
 	IdleTimeout      time.Duration // from a reply to the next request; longer: closed
@@ -21,6 +21,8 @@ type Config struct {
 	DialTimeout time.Duration // to connect and shake hands; longer: Unavailable
 	Pool        int           // connections to one peer for calls; one more call waits for one
 	PassedPool  int           // the same for requests that are passed on (Do)
+	Outgoing    int           // dialed connections to all peers; one more closes an idle one, or is ErrBusy. 0: no limit
+	Passing     int           // requests of Do in flight to all peers; one more is ErrBusy. 0: no limit
 	PoolIdle    time.Duration // an unused connection of the pool is closed after it; below IdleTimeout
 	ReplyBytes  int           // bytes of a call's reply; more: Exhausted
 
@@ -67,6 +69,8 @@ func (c *Config) Validate() error {
 		{"dial timeout", int64(c.DialTimeout), int64(time.Millisecond)},
 		{"pool", int64(c.Pool), 1},
 		{"passed pool", int64(c.PassedPool), 1},
+		{"outgoing", int64(c.Outgoing), 0},
+		{"passing", int64(c.Passing), 0},
 		{"pool idle", int64(c.PoolIdle), int64(time.Millisecond)},
 		{"reply bytes", int64(c.ReplyBytes), 1},
 		{"window", int64(c.Window), FrameBytesMax + HeaderBytesMax + frameOverhead},

@@ -174,3 +174,14 @@ func (l *memoryLinks) quiet(nc net.Conn) bool {
 	c, ok := nc.(*memoryConn)
 	return ok && c.in.quiet()
 }
+
+func pause(ctx context.Context, d time.Duration) bool {
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-ctx.Done():
+		return false
+	case <-t.C:
+		return true
+	}
+}

@@ -49,6 +49,9 @@ func (l *lease) refusedPass(resp *fasthttp.Response, good bool) error {
 	if err != nil {
 		return ais.Errorf(ais.Unavailable, "%s: %w", l.what.to, unexpected(err))
 	}
+	if resp.StatusCode() == fasthttp.StatusTooManyRequests {
+		return busy(l.what.to)
+	}
 	return refusal(body)
 }
 

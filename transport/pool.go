@@ -13,11 +13,13 @@ import (
 
 // client is the dialing half of an endpoint.
 type client struct {
-	mu     sync.Mutex // guards what follows; nothing is locked under it
-	closed bool
-	pools  map[errand]*pool
-	conns  map[*dialed]struct{} // all that are open: idle, of a request, of a stream
-	opened sync.WaitGroup       // streams; added to under mu while not closed
+	mu      sync.Mutex // guards what follows; nothing is locked under it
+	closed  bool
+	dials   int // connections being made, not yet in conns
+	passing int // users of the pools of Do
+	pools   map[errand]*pool
+	conns   map[*dialed]struct{} // all that are open: idle, of a request, of a stream
+	opened  sync.WaitGroup       // streams; added to under mu while not closed
 }
 
 // errand is what a pool is for. Calls and requests that are passed on do not share one: clients that are
@@ -190,6 +192,12 @@ func (e *Endpoint) join(what errand) (*pool, error) {
 	if e.closed {
 		return nil, e.stopped()
 	}
+	if what.passed {
+		if most := e.config.Passing; most > 0 && e.passing >= most {
+			return nil, busy(what.to)
+		}
+		e.passing++
+	}
 	p := e.pools[what]
 	if p == nil {
 		size := e.config.Pool
@@ -207,6 +215,9 @@ func (e *Endpoint) part(what errand, p *pool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	p.users--
+	if what.passed {
+		e.passing--
+	}
 	e.dropEmpty(what, p)
 }
 
@@ -256,17 +267,21 @@ const (
 
 // dial makes a connection and checks who answers.
 func (e *Endpoint) dial(ctx context.Context, to Address) (*dialed, error) {
+	if !e.beginDial() {
+		return nil, busy(to)
+	}
 	dctx, cancel := context.WithTimeout(ctx, e.config.DialTimeout)
 	defer cancel()
 	nc, peer, err := e.links.dial(dctx, to)
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.dials--
 	if err != nil {
 		e.counts.undialed.Add(1)
 		return nil, networkError(ctx, to, err)
 	}
 	e.counts.dialed.Add(1)
 	d := &dialed{Conn: nc, peer: peer, reader: bufio.NewReaderSize(nc, dialedReader), writer: bufio.NewWriterSize(nc, dialedWriter)}
-	e.mu.Lock()
-	defer e.mu.Unlock()
 	if e.closed {
 		cut(nc)
 		return nil, e.stopped()

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"errors"
 	"io"
 	"log/slog"
 	"net"
@@ -26,6 +27,9 @@ func (s *server) serve(ctx *fasthttp.RequestCtx) {
 		s.counts.refused.Add(1)
 		s.refused("request", slog.String("peer", c.peer.String()), slog.String("uri", printable(uri)), slog.Any("error", err))
 		refuse(&ctx.Response, err)
+		if errors.Is(err, ErrBusy) {
+			ctx.SetStatusCode(fasthttp.StatusTooManyRequests)
+		}
 		return
 	}
 	switch {
@@ -63,7 +67,7 @@ func (s *server) allow(from Peer, uri []byte) (*route, error) {
 	case r.slots <- struct{}{}:
 		return r, nil
 	default:
-		return nil, ais.Errorf(ais.Unavailable, "%s serves %d requests already", r.path, r.rule.InFlight)
+		return nil, ais.Errorf(ais.Unavailable, "%s serves %d requests already: %w", r.path, r.rule.InFlight, ErrBusy)
 	}
 }
 

@@ -2,17 +2,16 @@ package transport
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/listen"
 	"github.com/valyala/fasthttp"
 )
 
@@ -72,7 +71,7 @@ const prefetch = 4 << 10
 func (s *server) run(ctx context.Context, ln net.Listener, end func()) error {
 	stop := context.AfterFunc(ctx, func() { _ = ln.Close() })
 	defer stop()
-	err := s.accept(ctx, ln)
+	err := s.accept(ctx, listen.Retrying(ctx, ln, s.log))
 	_ = ln.Close()
 	s.drain(end)
 	return err
@@ -109,11 +108,6 @@ func (s *server) accept(ctx context.Context, ln net.Listener) error {
 				_ = nc.Close()
 			}
 			return nil
-		case isShortage(err):
-			s.log.Warn("accept", slog.Any("error", err))
-			if !pause(ctx, 100*time.Millisecond) {
-				return nil
-			}
 		case err != nil:
 			return fmt.Errorf("transport: accept: %w", err)
 		case !s.begin(nc):
@@ -195,6 +189,7 @@ func (s *server) enter(nc net.Conn, c *accepted) bool {
 	if s.draining.Load() || s.peers[c.peer.Node] >= s.config.PeerConnections {
 		return false
 	}
+	s.makeRoom()
 	s.conns[c] = struct{}{}
 	s.peers[c.peer.Node]++
 	return true
@@ -214,27 +209,6 @@ func (s *server) each(f func(*accepted)) {
 	defer s.mu.Unlock()
 	for c := range s.conns {
 		f(c)
-	}
-}
-
-// isShortage reports whether accepting failed for want of something that may come back.
-func isShortage(err error) bool {
-	for _, e := range []error{syscall.EMFILE, syscall.ENFILE, syscall.ENOBUFS, syscall.ENOMEM, syscall.ECONNABORTED} {
-		if errors.Is(err, e) {
-			return true
-		}
-	}
-	return false
-}
-
-func pause(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-t.C:
-		return true
 	}
 }
 

@@ -20,15 +20,15 @@ func VolumeFiles() int { return Limits{Files: files()}.storageFiles() }
 // IndexFiles returns how many index files the process may keep open, over all mountpaths.
 func IndexFiles() int { return Limits{Files: files()}.storageFiles() }
 
-func (l Limits) storageFiles() int { return l.fileShare(2, 1) }
+func (l Limits) storageFiles() int { return l.fileShare(4, 2) }
 
 // scarceFiles is the number of descriptors that go mostly to the node's own work. Those above go mostly to clients.
 const scarceFiles = 4096
 
-// fileShare returns so many sixteenths of the first scarceFiles descriptors, and so many of the rest.
+// fileShare returns so many 32nds of the first scarceFiles descriptors, and so many of the rest.
 func (l Limits) fileShare(first, rest int) int {
 	scarce := min(l.Files, scarceFiles)
-	return max(1, scarce/16*first+(l.Files-scarce)/16*rest)
+	return max(1, scarce/32*first+(l.Files-scarce)/32*rest)
 }
 
 // files returns the soft RLIMIT_NOFILE, which the Go runtime raises to the hard limit at startup.

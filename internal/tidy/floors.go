@@ -29,6 +29,7 @@ var Floors = []Package{
 	{Path: "lifecycle", Floor: 1, Says: "Which objects are due to go by the rules of their bucket."},
 	{Path: "notify", Floor: 1, Says: "Tells webhooks what became of objects, at least once."},
 	{Path: "hedge", Floor: 1, Says: "Asks several for one answer, the next where one is slow."},
+	{Path: "internal/listen", Floor: 1, Says: "Keeps the ports of a node available to it."},
 	{Path: "internal/budget", Floor: 1, Says: "Divides the resource limits of the process among its parts."},
 
 	{Path: "health", Floor: 2, Says: "Which disks are sick, by their traffic, by probes, beside their peers."},

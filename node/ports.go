@@ -1,0 +1,49 @@
+package node
+
+import (
+	"context"
+	"net"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/listen"
+)
+
+// reservations release the ports that the node holds until the parts that serve them start.
+type reservations struct{ public, cluster, gossip, gossipUDP func() }
+
+// reservePorts binds the ports that open late, so that a node with a port conflict fails before it joins a cluster.
+func (n *node) reservePorts(ctx context.Context) error {
+	r := &n.release
+	for _, port := range []struct {
+		name, address string
+		release       *func()
+	}{{"public", n.cfg.Listen, &r.public}, {"cluster", n.cfg.Cluster, &r.cluster}, {"gossip", n.cfg.Gossip, &r.gossip}} {
+		release, err := listen.Reserve(ctx, port.address)
+		if err != nil {
+			return ais.Errorf(ais.Unavailable, "%s port: %w", port.name, err)
+		}
+		*port.release = release
+		n.closers = append(n.closers, func() error { release(); return nil })
+	}
+	var lc net.ListenConfig
+	udp, err := lc.ListenPacket(ctx, "udp", n.cfg.Gossip)
+	if err != nil {
+		return ais.Errorf(ais.Unavailable, "gossip port: %w", err)
+	}
+	r.gossipUDP = func() { _ = udp.Close() }
+	n.closers = append(n.closers, func() error { r.gossipUDP(); return nil })
+	return nil
+}
+
+// listenPublic opens the public port. It also returns the congestion control in use.
+func (n *node) listenPublic(ctx context.Context) (net.Listener, string, error) {
+	n.release.public()
+	ln, used, err := front.Listen(ctx, n.cfg.Listen, n.configured().Get(control.NetTCPCongestion).Text())
+	if ais.IsKind(err, ais.Invalid) {
+		n.log.Warn("setting not usable on this machine; using the system default", "key", control.NetTCPCongestion, "error", err)
+		return front.Listen(ctx, n.cfg.Listen, "")
+	}
+	return ln, used, err
+}
