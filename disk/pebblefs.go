@@ -16,6 +16,9 @@ import (
 
 // PebbleFS lets Pebble keep its files on fsys. For OS(), watched or not, it is Pebble's own vfs.Default.
 func PebbleFS(fsys FS) vfs.FS {
+	if r, ok := fsys.(*retryFS); ok {
+		return retryVFS{PebbleFS(r.FS), r}
+	}
 	if w, ok := fsys.(*watched); ok && w.FS == OS() {
 		fsys = w.FS
 	}

@@ -120,6 +120,9 @@ func (op *opening) look(ctx context.Context, dir string) (*finding, error) {
 	if a.lock != nil {
 		op.locks[dir] = a.lock
 	}
+	if disk.IsShortage(a.err) {
+		return nil, a.err // it says nothing about the disk
+	}
 	return a.finding, nil
 }
 

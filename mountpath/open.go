@@ -121,7 +121,7 @@ func Open(ctx context.Context, o Options) (_ *Set, err error) {
 // mountpaths that know what it said.
 func (op *opening) findAll(ctx context.Context) (*identity, []*finding, error) {
 	record, damage := op.readRecord()
-	if ais.IsKind(damage, ais.Invalid) {
+	if ais.IsKind(damage, ais.Invalid) || disk.IsShortage(damage) {
 		return nil, nil, damage
 	}
 	found, err := op.lookAll(ctx, record)

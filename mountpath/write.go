@@ -59,8 +59,20 @@ func firstOf(err error, failed map[ais.MountpathID]error) error {
 }
 
 // write writes an identity to some places at once, and gives what went wrong at each. An error of its own means that
-// nothing was written.
+// nothing was written. It waits out a shortage of descriptors or memory, which must not count against a disk.
 func (w *writer) write(id identity, to ...place) (map[ais.MountpathID]error, error) {
+	for {
+		failed, err := w.writeOnce(id, to)
+		if !slices.ContainsFunc(to, func(p place) bool { return disk.IsShortage(failed[p.id]) }) {
+			return failed, err
+		}
+		<-time.After(shortagePause)
+	}
+}
+
+const shortagePause = 100 * time.Millisecond
+
+func (w *writer) writeOnce(id identity, to []place) (map[ais.MountpathID]error, error) {
 	files := make([][]byte, len(to))
 	for i, p := range to {
 		mine, err := id, error(nil)

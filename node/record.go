@@ -63,7 +63,7 @@ func (r *record) write(dir string) error {
 	if err != nil {
 		return ais.Errorf(ais.Internal, "encode %s: %w", recordBase, err)
 	}
-	if err := disk.OS().WriteFileSync(filepath.Join(dir, recordBase), append(b, '\n')); err != nil {
+	if err := disk.RetryShortage(disk.OS(), nil, nil).WriteFileSync(filepath.Join(dir, recordBase), append(b, '\n')); err != nil {
 		return ais.Errorf(ais.Unavailable, "write %s: %w", recordBase, err)
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/coded"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/budget"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/runner"
 	"github.com/ais/ais/shard"
@@ -156,7 +157,7 @@ func (n *node) arrangeShards() {
 		f := n.shelves.folders[p]
 		if f == nil {
 			var err error
-			if f, err = shard.Open(shard.Options{FS: p.FS, Dir: p.Data(), Cluster: n.disks.Cluster(), Reserve: n.shardReserve}); err != nil {
+			if f, err = shard.Open(shard.Options{FS: p.FS, Dir: p.Data(), Cluster: n.disks.Cluster(), Reserve: n.shardReserve, OpenFiles: n.shardFiles}); err != nil {
 				n.log.Error("shards of coded sets cannot be read", "mountpath", p.Dir, "err", err)
 				continue
 			}
@@ -244,3 +245,6 @@ func (s codedMetrics) Collect(ch chan<- prometheus.Metric) {
 		ch <- prometheus.MustNewConstMetric(m.describe(), prometheus.CounterValue, float64(m.value(&c)))
 	}
 }
+
+// shardFiles returns how many shards a mountpath may keep open. Shards get the quarter of the budget that volumes leave.
+func (n *node) shardFiles() int { return budget.VolumeFiles() / 4 / max(1, len(n.disks.Paths())) }

@@ -23,6 +23,8 @@ type Options struct {
 	Cluster ais.ClusterID
 	// Reserve is how many bytes a new shard leaves free of a filesystem of so many.
 	Reserve func(total int64) int64
+	// OpenFiles returns how many files may stay open. If it is nil, or returns more, the limit is 256.
+	OpenFiles func() int
 }
 
 // The names in Dir.
@@ -55,6 +57,7 @@ type Folder struct {
 // file is one shard.
 type file struct {
 	used    atomic.Uint64
+	readers atomic.Int32 // reads in progress: closing the file would make them start over
 	damaged atomic.Bool
 
 	mu     sync.Mutex // guards what follows
@@ -64,6 +67,7 @@ type file struct {
 
 // Open finds the shards of a mountpath, and removes what a crash has left half written.
 func Open(o Options) (*Folder, error) {
+	o.FS = disk.RetryShortage(o.FS, nil, nil)
 	f := &Folder{opt: o, dir: path.Join(o.Dir, folderBase), files: map[ais.VolumeID]*file{}, busy: map[ais.VolumeID]struct{}{}, open: map[*file]struct{}{}}
 	f.scratch.New = func() any { b := make([]byte, BlockSize); return &b }
 	names, err := o.FS.List(f.dir)
@@ -294,12 +298,16 @@ func readHeader(h disk.File) (Header, error) {
 
 // shutOldest closes those files that were not used for longest, but one, while too many are open.
 func (f *Folder) shutOldest(but *file) {
+	limit := filesOpen
+	if f.opt.OpenFiles != nil {
+		limit = min(limit, f.opt.OpenFiles())
+	}
 	for {
 		f.mu.Lock()
 		var oldest *file
-		if len(f.open) > filesOpen {
+		if len(f.open) > limit {
 			for one := range f.open {
-				if one != but && (oldest == nil || one.used.Load() < oldest.used.Load()) {
+				if one != but && one.readers.Load() == 0 && (oldest == nil || one.used.Load() < oldest.used.Load()) {
 					oldest = one
 				}
 			}

@@ -22,7 +22,9 @@ func (f *Folder) ReadAt(v ais.VolumeID, p []byte, off int64) error {
 		if off < HeaderSize || off > header.end()-int64(len(p)) {
 			return ais.Errorf(ais.Invalid, "shard %s: %d bytes at %d are not in its body, which ends at %d", v, len(p), off, header.end())
 		}
+		one.readers.Add(1)
 		err = f.read(h, &header, p, off-HeaderSize)
+		one.readers.Add(-1)
 		if errors.Is(err, fs.ErrClosed) {
 			continue // others were read since, or it was removed, or written anew
 		}

@@ -273,3 +273,15 @@ func TestManyFiles(t *testing.T) {
 		t.Errorf("%d files are open after Close", len(f.open))
 	}
 }
+
+func TestOpenFilesFollowTheBudget(t *testing.T) {
+	f := openOn(t, disk.NewMem(disk.Options{}))
+	f.opt.OpenFiles = func() int { return 2 }
+	for i := range uint64(5) {
+		v := ais.MakeSetID(i, 1, 1).Volume(0)
+		write(t, f, v, random(1, Align))
+		if err := f.ReadAt(v, make([]byte, 1), HeaderSize); err != nil || len(f.open) > 2 {
+			t.Errorf("%v with %d open files, want at most 2", err, len(f.open))
+		}
+	}
+}

@@ -207,6 +207,7 @@ func (t *Target) openStore(ctx context.Context, m *mount, rebuild bool) (*volume
 		MapVersion: madeAt, Shards: t.opt.Shards, Hot: t.opt.Hot, DeferShards: t.opt.SetGone != nil,
 		CopiesAt: func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(t.opt.copiesAt(b, v)) },
 		Logger:   t.opt.Logger, Rebuild: rebuild, Now: func() int64 { return t.opt.Now().UnixMilli() },
+		Stores: func() int { return len(t.opt.Disks.Paths()) },
 		Events: func(e volume.Event) {
 			switch e.Kind { // what was marked whole may be so no more
 			case volume.EventDamage, volume.EventCorruptRead, volume.EventMissing, volume.EventPoisoned:

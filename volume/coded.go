@@ -64,9 +64,9 @@ func (s *Store) codedFile(id ais.VolumeID) *file {
 	if f := s.file(id); f != nil {
 		return f
 	}
-	f := newFile(s.opt.FS, "", id, id, format.ClassShard)
+	f := newFile(&s.handles, "", id, id, format.ClassShard)
 	f.row = volRow{State: StateSealed, Class: format.ClassShard, End: headerEnd, IndexedTo: headerEnd, LastUnix: s.opt.Now()}
-	f.reading.Store(&handle{shardFile{shards: s.opt.Shards, id: id}})
+	f.reading.Store(newHandle(shardFile{shards: s.opt.Shards, id: id}))
 	s.filesMu.Lock()
 	defer s.filesMu.Unlock()
 	s.coded[id] = f

@@ -31,7 +31,7 @@ type file struct {
 	placeID ais.VolumeID // what record checksums take for the volume: see format.VolumeHeader.PlaceID
 	class   format.Class
 	path    string
-	fs      disk.FS
+	handles *handleCache
 
 	// readers are counted so that an unlink waits for them.
 	refs atomic.Int64
@@ -83,15 +83,13 @@ type file struct {
 	row volRow
 }
 
-type handle struct{ f disk.File }
-
 type tracked struct {
 	span
 	done bool
 }
 
-func newFile(fs disk.FS, path string, id, placeID ais.VolumeID, class format.Class) *file {
-	f := &file{id: id, placeID: placeID, class: class, path: path, fs: fs, idle: make(chan struct{})}
+func newFile(handles *handleCache, path string, id, placeID ais.VolumeID, class format.Class) *file {
+	f := &file{id: id, placeID: placeID, class: class, path: path, handles: handles, idle: make(chan struct{})}
 	f.mu.synced = sync.NewCond(&f.mu)
 	f.tombsSince = -1
 	f.mu.indexedTo = format.HeaderSize
@@ -129,24 +127,6 @@ func (f *file) retire() {
 	f.release()
 }
 
-// reader gives the handle for reading, opened at first use.
-func (f *file) reader() (disk.File, error) {
-	if h := f.reading.Load(); h != nil {
-		return h.f, nil
-	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if h := f.reading.Load(); h != nil {
-		return h.f, nil
-	}
-	r, err := f.fs.OpenFile(f.path, disk.ReadOnly)
-	if err != nil {
-		return nil, ais.Errorf(ais.Unavailable, "volume %s: open: %w", f.id, err) // another copy may be readable
-	}
-	f.reading.Store(&handle{r})
-	return r, nil
-}
-
 // readFull reads exactly len(p) bytes; a file that ends before is damage, for the index says that
 // there is more.
 func (f *file) readFull(p []byte, off int64) error {
@@ -155,6 +135,7 @@ func (f *file) readFull(p []byte, off int64) error {
 		return err
 	}
 	n, err := r.ReadAt(p, off)
+	r.release()
 	if n == len(p) {
 		return nil
 	}
@@ -336,10 +317,6 @@ func (f *file) close() error {
 	err := f.closeWriting()
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if h := f.reading.Swap(nil); h != nil {
-		if e := h.f.Close(); err == nil {
-			err = e
-		}
-	}
+	f.handles.remove(f)
 	return err
 }

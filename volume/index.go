@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"runtime"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
@@ -33,7 +34,12 @@ func (s *Store) openIndex(dir string) (*pebble.DB, *disk.Fuse, error) {
 	// Pebble takes the memory of its memtables out of the cache.
 	cache := pebble.NewCache(s.opt.Config.IndexCache + 2*s.opt.Config.IndexMemtable)
 	defer cache.Unref()
+	// MaxOpenFiles cannot go below 64 tables.
+	tables := s.opt.indexFiles()
+	files := pebble.NewFileCache(min(1+tables/64, runtime.GOMAXPROCS(0)), tables)
+	defer files.Unref()
 	o := &pebble.Options{
+		FileCache:                   files,
 		Cache:                       cache,
 		DisableWAL:                  true, // the volumes are the log
 		MemTableSize:                uint64(s.opt.Config.IndexMemtable),

@@ -188,7 +188,7 @@ func (v *inspector) vanished() error {
 	err := fmt.Errorf("its file is gone")
 	s.event(Event{Kind: EventMissing, Volume: f.id, Bytes: v.row.Live, Err: err})
 	f.poison(err) // whatever is written to it would be lost with the next start
-	if _, err := f.reader(); err == nil {
+	if s.handles.pin(f) {
 		v.found.Hurt = true
 		return nil
 	}
@@ -360,6 +360,7 @@ func (s *Store) Verify(ctx context.Context, it Item) (bytes int64, err error) {
 		if f := s.file(p.Volume); f != nil && f.acquire() {
 			if h, err := f.reader(); err == nil {
 				_ = h.DropCache(p.Off, p.Size) // advice
+				h.release()
 			}
 			f.release()
 		}

@@ -348,7 +348,7 @@ func (s *Store) createFile(class format.Class, direct bool) (*file, error) {
 	if err != nil {
 		return nil, s.diskError(fmt.Errorf("volume %s: create: %w", id, err))
 	}
-	f := newFile(s.opt.FS, name, id, h.PlaceID(), class)
+	f := newFile(&s.handles, name, id, h.PlaceID(), class)
 	if class == format.ClassCold {
 		f.tombsSince = s.counters.unshadowed.Load()
 	}

@@ -99,6 +99,8 @@ type Options struct {
 	Shards Shards
 	// Events gets what an operator should count; it must not block. May be nil.
 	Events func(Event)
+	// Stores returns how many stores share the descriptors and memory of the process. Nil means one.
+	Stores func() int
 	// Rebuild: throw the index away and make it anew from the volumes.
 	Rebuild bool
 	// Now gives Unix milliseconds, for display and for the age of uploads.

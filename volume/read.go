@@ -580,14 +580,16 @@ func (rd *Reader) sendVerified(f *file, w io.Writer, x *extentRow, in, n int64) 
 }
 
 // sendfile sends a range of the volume without copying it through this process; done is false where
-// the disk has no descriptors.
+// the disk has no descriptors, or too many are held by other calls.
 func (f *file) sendfile(conn *net.TCPConn, off, n int64) (done bool, err error) {
 	r, err := f.reader()
 	if err != nil {
 		return false, err
 	}
+	defer r.release()
+	defer f.handles.sending.Add(-1)
 	fd, ok := r.Fd()
-	if !ok {
+	if f.handles.sending.Add(1) > f.handles.sendMax.Load() || !ok {
 		return false, nil
 	}
 	raw, err := conn.SyscallConn()

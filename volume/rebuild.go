@@ -129,7 +129,7 @@ func (s *Store) noteMissing() error {
 		if s.file(id) != nil {
 			continue
 		}
-		f := newFile(s.opt.FS, path.Join(s.volumesDir(), volumeFileName(id)), id, 0, 0)
+		f := newFile(&s.handles, path.Join(s.volumesDir(), volumeFileName(id)), id, 0, 0)
 		f.row = volRow{State: StateMissing, End: headerEnd, IndexedTo: headerEnd}
 		f.missing.Store(true)
 		s.addFile(f)

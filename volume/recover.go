@@ -86,7 +86,7 @@ func (s *Store) loadFile(id ais.VolumeID, name string) error {
 		return fmt.Errorf("volume %s: %w", id, err)
 	}
 	if size <= format.HeaderSize {
-		f := newFile(s.opt.FS, name, id, 0, 0)
+		f := newFile(&s.handles, name, id, 0, 0)
 		h, err := readHeader(f)
 		switch {
 		case err == nil:
@@ -99,7 +99,7 @@ func (s *Store) loadFile(id ais.VolumeID, name string) error {
 		// Its making was cut off. Nothing was ever appended, for that waits for the synced header.
 		return errors.Join(f.close(), s.opt.FS.Remove(name))
 	}
-	f := newFile(s.opt.FS, name, id, 0, 0)
+	f := newFile(&s.handles, name, id, 0, 0)
 	h, err := readHeader(f)
 	switch {
 	case ais.IsKind(err, ais.Invalid):
@@ -269,7 +269,7 @@ func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 		}
 		// The index was flushed before any file was removed on purpose, so this one is lost. The index is
 		// all that still knows what lay in it: a rebuild would answer "not found" for that.
-		f = newFile(s.opt.FS, path.Join(s.volumesDir(), volumeFileName(id)), id, 0, row.Class)
+		f = newFile(&s.handles, path.Join(s.volumesDir(), volumeFileName(id)), id, 0, row.Class)
 		f.row = row
 		f.row.State = StateMissing
 		f.missing.Store(true)

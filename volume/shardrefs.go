@@ -40,7 +40,7 @@ func (s *Store) ShardLost(v ais.VolumeID) {
 // visit returns false. Extents have a zero stamp.
 func WalkShard(shards Shards, v ais.VolumeID, size int64, visit func(ais.Slot, ais.Stamp) bool) error {
 	f := newFile(nil, "", v, v, format.ClassShard)
-	f.reading.Store(&handle{shardFile{shards: shards, id: v}})
+	f.reading.Store(newHandle(shardFile{shards: shards, id: v}))
 	w := &window{f: f, to: headerEnd + size, size: windowSize, strict: true}
 	for off := int64(headerEnd); off < w.to; {
 		rec, _, err := w.record(off, false)

@@ -29,6 +29,7 @@ type Store struct {
 	db   *pebble.DB
 	fuse *disk.Fuse
 
+	handles handleCache
 	filesMu sync.RWMutex
 	files   map[ais.VolumeID]*file
 	coded   map[ais.VolumeID]*file // data shards into which the index points
@@ -135,8 +136,10 @@ func Open(ctx context.Context, opt Options) (*Store, error) {
 		orders:       make(chan *vacuumOrder),
 		finished:     make(chan struct{}),
 		told:         tellings{all: make(map[*op]func(error))},
-		buffers:      newStageBuffers(opt.Config.StageBuffers),
+		buffers:      newStageBuffers(opt.stageBuffers()),
 	}
+	s.opt.FS = disk.RetryShortage(opt.FS, opt.Logger, func() { s.handles.shrink(0) })
+	s.handles.fs, s.handles.limit = s.opt.FS, s.opt.volumeFiles
 	s.system, s.drops, s.damaged = newSystemState(opt.MapVersion), newDrops(), make(map[damage]bool)
 	s.config.Store(&opt.Config)
 	s.failure.ch = make(chan struct{})

@@ -75,7 +75,7 @@ func Open(o Options) (*Log, *Boot, error) {
 	if o.Random == nil {
 		o.Random = rand.Reader
 	}
-	o.Dir = path.Clean(o.Dir)
+	o.Dir, o.FS = path.Clean(o.Dir), disk.RetryShortage(o.FS, o.Logger, nil)
 	if err := settleReset(o.FS, o.Dir); err != nil {
 		return nil, nil, err
 	}

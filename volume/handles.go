@@ -1,0 +1,132 @@
+package volume
+
+import (
+	"container/list"
+	"sync"
+	"sync/atomic"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+)
+
+// handle is a volume opened for reading. It is closed when the volume and all readers have released it.
+type handle struct {
+	disk.File
+	refs  atomic.Int64  // readers, plus one while file.reading points here; never rises from 0
+	used  atomic.Bool   // read since the cache last considered evicting it
+	entry *list.Element // in handleCache.open, guarded by its mu; nil if the cache does not manage it
+}
+
+func newHandle(f disk.File) *handle {
+	h := &handle{File: f}
+	h.refs.Store(1)
+	return h
+}
+
+func (h *handle) acquire() bool {
+	for n := h.refs.Load(); n > 0; n = h.refs.Load() {
+		if h.refs.CompareAndSwap(n, n+1) {
+			if !h.used.Load() {
+				h.used.Store(true)
+			}
+			return true
+		}
+	}
+	return false
+}
+
+func (h *handle) release() {
+	if h.refs.Add(-1) == 0 {
+		_ = h.Close() // it was only read
+	}
+}
+
+// handleCache bounds the volumes that a store keeps open for reading, with second-chance eviction. Reading a volume that
+// is open takes no lock. Lock order: file.mu, then mu.
+type handleCache struct {
+	fs      disk.FS
+	limit   func() int
+	sending atomic.Int64 // sendfile calls: each holds a handle for as long as its client takes
+	sendMax atomic.Int64
+
+	mu   sync.Mutex
+	open list.List // of *file, the next candidate for eviction first
+}
+
+// reader returns the volume's handle, which the caller releases.
+func (f *file) reader() (*handle, error) {
+	if h := f.reading.Load(); h != nil && h.acquire() {
+		return h, nil
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if h := f.reading.Load(); h != nil && h.acquire() {
+		return h, nil
+	}
+	return f.handles.add(f)
+}
+
+// add opens a volume that has no handle, and acquires the handle for the caller.
+func (c *handleCache) add(f *file) (*handle, error) {
+	r, err := c.fs.OpenFile(f.path, disk.ReadOnly)
+	if err != nil {
+		return nil, ais.Errorf(ais.Unavailable, "volume %s: open: %w", f.id, err) // another copy may be readable
+	}
+	h, limit := newHandle(r), c.limit()
+	h.acquire()
+	c.sendMax.Store(int64(limit / 2))
+	c.mu.Lock()
+	h.entry = c.open.PushBack(f)
+	f.reading.Store(h)
+	c.mu.Unlock()
+	c.shrink(limit)
+	return h, nil
+}
+
+// shrink evicts handles until at most keep are left.
+func (c *handleCache) shrink(keep int) {
+	var evicted []*handle
+	c.mu.Lock()
+	for chances := c.open.Len(); c.open.Len() > keep; chances-- {
+		f := c.open.Front().Value.(*file)
+		h := f.reading.Load()
+		if h.used.Swap(false) && chances > 0 {
+			c.open.MoveToBack(h.entry)
+			continue
+		}
+		c.unlist(h)
+		f.reading.Store(nil)
+		evicted = append(evicted, h)
+	}
+	c.mu.Unlock()
+	for _, h := range evicted {
+		h.release()
+	}
+}
+
+// pin exempts a volume from eviction, and reports whether it is open.
+func (c *handleCache) pin(f *file) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	h := f.reading.Load()
+	c.unlist(h)
+	return h != nil
+}
+
+// remove takes a volume's handle away.
+func (c *handleCache) remove(f *file) {
+	c.mu.Lock()
+	h := f.reading.Swap(nil)
+	c.unlist(h)
+	c.mu.Unlock()
+	if h != nil {
+		h.release()
+	}
+}
+
+func (c *handleCache) unlist(h *handle) {
+	if h != nil && h.entry != nil {
+		c.open.Remove(h.entry)
+		h.entry = nil
+	}
+}
