@@ -132,7 +132,7 @@ var settings = [...]Setting{
 	{Name: LimitsRequests, Type: TypeInt, Default: "4096", Scope: ScopeNode, Restart: true, min: "16", max: "1000000",
 		Help: "Client requests in flight at a node; one more gets 503."},
 	{Name: LimitsUploadsMemory, Type: TypeSize, Default: "128MiB", Scope: ScopeNode, Restart: true, min: "8MiB", max: "64GiB",
-		Help: "Memory of a mountpath for bodies on their way to disk; an upload waits when it is used up."},
+		Help: "Memory of a mountpath for bodies on their way to disk; further uploads are buffered in a temporary file."},
 	{Name: LimitsWriteTimeout, Type: TypeDuration, Default: "1m", Scope: ScopeNode, Restart: true, min: "1s", max: "24h",
 		Help: "Longest time in which a client accepts no byte of a reply."},
 	{Name: MountpathAutoEnable, Type: TypeBool, Default: "false", Scope: ScopeNode,

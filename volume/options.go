@@ -22,7 +22,7 @@ type Config struct {
 	FlushInterval  time.Duration // the index is flushed at least so often, if it has changed
 	FlushBytes     int64         // and when so many bytes of volumes are indexed and not flushed
 	LargeLanes     int           // volumes into which extents are written at once
-	StageBuffers   int           // buffers of 2 MiB for bodies on their way in; writers wait for one
+	StageBuffers   int           // buffers of 2 MiB for bodies on their way in; further bodies are spooled
 	ReserveDivisor int64         // the space reserve is at most 1/ReserveDivisor of the filesystem
 }
 

@@ -81,19 +81,31 @@ func (g *Staged) ReadFrom(ctx context.Context, body io.Reader) (int64, error) {
 func (g *Staged) extent(ctx context.Context, body io.Reader) (more bool, err error) {
 	s := g.s
 	// The first piece is awaited in a small buffer: a client that sends nothing holds no large one.
-	piece := s.reads.get(readPiece)
-	defer s.reads.put(piece)
-	first := 0
-	for first < len(piece) && err == nil {
-		var k int
-		k, err = body.Read(piece[first:])
-		first += k
-	}
+	piece := s.buffers.pieces.Get().(*[readPiece]byte)
+	defer s.buffers.pieces.Put(piece)
+	first, err := fillPiece(body, piece[:])
 	if err != nil && err != io.EOF {
 		return false, err
 	}
 	if first == 0 {
 		return false, nil
+	}
+	select {
+	case s.buffers.receiving <- struct{}{}:
+		defer func() { <-s.buffers.receiving }()
+	default:
+		if err == nil {
+			spooled, e := s.spoolExtent(body, piece[:])
+			if e != nil {
+				return false, e
+			}
+			defer spooled.release()
+			body, first = spooled, 0
+		}
+		if e := takeToken(ctx, s.buffers.received); e != nil {
+			return false, e
+		}
+		defer func() { <-s.buffers.received }()
 	}
 	buf, e := s.buffers.take(ctx)
 	if e != nil {
@@ -142,6 +154,16 @@ func (g *Staged) extent(ctx context.Context, body io.Reader) (more bool, err err
 	g.size += int64(n)
 	g.sequence++
 	return err == nil, nil
+}
+
+// fillPiece reads until piece is full or body returns an error.
+func fillPiece(body io.Reader, piece []byte) (n int, err error) {
+	for n < len(piece) && err == nil {
+		var k int
+		k, err = body.Read(piece[n:])
+		n += k
+	}
+	return n, err
 }
 
 // settle makes what was appended durable and indexes it.

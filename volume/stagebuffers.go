@@ -11,23 +11,40 @@ import (
 // stageBuffers are the buffers in which extents are made ready. There is a bound; who finds none free
 // waits. The one given back last is taken first, so that a few writers keep a few buffers warm, and
 // the others can be let go.
+//
+// Uploads take a token of receiving or of received first. Together those are fewer than permits, so that slow clients
+// cannot hold up complete extents, and neither can hold up the extents that other replicas send.
 type stageBuffers struct {
-	permits chan struct{}
-	mu      sync.Mutex
-	free    [][]byte
-	unused  int // how many of free nobody has taken since the last trim
+	permits   chan struct{}
+	receiving chan struct{} // buffers that fill at the pace of a client
+	received  chan struct{} // buffers for extents that have arrived in full
+	pieces    sync.Pool     // of *[readPiece]byte
+
+	mu     sync.Mutex
+	free   [][]byte
+	unused int // how many of free nobody has taken since the last trim
 }
 
 func newStageBuffers(n int) *stageBuffers {
-	return &stageBuffers{permits: make(chan struct{}, n)}
+	reserved := max(1, n/8)
+	return &stageBuffers{permits: make(chan struct{}, n),
+		receiving: make(chan struct{}, max(1, n-2*reserved)), received: make(chan struct{}, reserved),
+		pieces: sync.Pool{New: func() any { return new([readPiece]byte) }}}
+}
+
+func takeToken(ctx context.Context, tokens chan<- struct{}) error {
+	select {
+	case tokens <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return ais.Errorf(ais.Canceled, "waiting for a buffer: %w", ctx.Err())
+	}
 }
 
 // take waits for a buffer of stageBuffer bytes, or for the end of ctx.
 func (b *stageBuffers) take(ctx context.Context) ([]byte, error) {
-	select {
-	case b.permits <- struct{}{}:
-	case <-ctx.Done():
-		return nil, ais.Errorf(ais.Canceled, "waiting for a buffer: %w", ctx.Err())
+	if err := takeToken(ctx, b.permits); err != nil {
+		return nil, err
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -79,6 +79,7 @@ type Store struct {
 	namesInBatch map[uint64]struct{}
 	reads        bufferPool
 	buffers      *stageBuffers
+	spool        spool
 
 	pendingMu sync.Mutex
 	pending   map[*op]struct{}
