@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/target"
 	"github.com/ais/ais/transport"
 )
 
@@ -51,7 +52,7 @@ func (n emptiness) Empty(ctx context.Context, b *ais.Bucket) (bool, error) {
 
 func (n emptiness) emptyAt(ctx context.Context, t *cmap.Node, b *ais.Bucket, seen ais.ControlIndex) (bool, error) {
 	if t.ID == n.record.Node {
-		return true, n.target.Quiesce(ctx, b)
+		return true, quiesce(ctx, n.target, b)
 	}
 	request, err := json.Marshal(emptyRequest{Bucket: b.ID, Index: seen})
 	if err != nil {
@@ -67,6 +68,14 @@ func (n emptiness) emptyAt(ctx context.Context, t *cmap.Node, b *ais.Bucket, see
 		return false, ais.Errorf(ais.Internal, "node %s answers %.100q: %w", t.ID, b2, err)
 	}
 	return reply.Empty, nil
+}
+
+// quiesce waits for the commits in a bucket that is being deleted. In any other bucket they might never pause.
+func quiesce(ctx context.Context, t *target.Target, b *ais.Bucket) error {
+	if !b.Deleting {
+		return nil
+	}
+	return t.Quiesce(ctx, b)
 }
 
 // serveEmpty answers for this target.
@@ -90,7 +99,7 @@ func (n *node) serveEmpty(ctx context.Context, _ transport.Peer, request []byte)
 	if t == nil {
 		return nil, ais.Errorf(ais.Unavailable, "the target is starting")
 	}
-	if err := t.Quiesce(ctx, b); err != nil {
+	if err := quiesce(ctx, t, b); err != nil {
 		return nil, err
 	}
 	if err := n.leased(); err != nil {

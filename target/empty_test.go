@@ -30,21 +30,27 @@ func TestEmptyWaitsForWrites(t *testing.T) {
 		r := newRig(t, 0)
 		r.start()
 		b := &ais.Bucket{ID: 1, Name: "going"}
-		started, release, stored := make(chan struct{}), make(chan struct{}), make(chan error, 1)
-		q := putRequest(b, "late", []byte("x"))
-		gatedBody(started, release, q)
+		q, stored := putRequest(b, "late", []byte("x")), make(chan error, 1)
+		o, err := r.operate(b, q.Name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		latch, err := o.lead.Begin(t.Context(), b.ID, q.Name) // holds the write in its commit
+		if err != nil {
+			t.Fatal(err)
+		}
 		go func() {
 			_, err := r.Put(context.Background(), q)
 			stored <- err
 		}()
-		<-started
+		synctest.Wait()
 		if empty, err := r.Empty(context.Background(), b); err != nil || !empty {
 			t.Fatalf("empty of a bucket that is not going: got %v, %v, want true at once", empty, err)
 		}
 		r.closed.Store(b.ID, true)
 		going := *b
 		going.Deleting = true
-		_, err := r.Put(context.Background(), putRequest(b, "refused", nil))
+		_, err = r.Put(context.Background(), putRequest(b, "refused", nil))
 		wantError(t, "put into a bucket that goes", err, ais.Unavailable, ais.NounBucket)
 		type answer struct {
 			empty bool
@@ -73,7 +79,7 @@ func TestEmptyWaitsForWrites(t *testing.T) {
 		if empty, err := r.Empty(context.Background(), &ais.Bucket{ID: 2, Deleting: true}); err != nil || !empty {
 			t.Fatalf("empty of another bucket: got %v, %v", empty, err)
 		}
-		close(release)
+		latch.End()
 		if err := <-stored; err != nil {
 			t.Fatalf("the write that was let in before: %v", err)
 		}
@@ -150,4 +156,42 @@ func TestTombstonesAreLetGo(t *testing.T) {
 		r.exact()
 		r.end()
 	})
+}
+
+// An upload whose body is still arriving does not delay a deletion, and is stored only if the bucket stays.
+func TestEmptyDoesNotWaitForABody(t *testing.T) {
+	for _, stays := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			r := newRig(t, 0)
+			r.start()
+			defer r.end()
+			b, data := &ais.Bucket{ID: 1, Deleting: true}, noise(1, 1<<20)
+			started, release, stored := make(chan struct{}), make(chan struct{}), make(chan error, 1)
+			q := putRequest(b, "slow", data)
+			gatedBody(started, release, q)
+			go func() {
+				_, err := r.Put(t.Context(), q)
+				stored <- err
+			}()
+			<-started
+			r.closed.Store(b.ID, true)
+			ctx, cancel := context.WithTimeout(t.Context(), deletionWait)
+			defer cancel()
+			if empty, err := r.Empty(ctx, b); err != nil || !empty || !r.Writing() {
+				t.Errorf("empty: %v, %v, writing: %v; want an empty bucket and an upload in progress", empty, err, r.Writing())
+			}
+			close(release)
+			synctest.Wait()
+			r.wantNone(b, "slow", ais.NounObject)
+			if !stays {
+				wantError(t, "the upload", <-stored, ais.Unavailable, ais.NounBucket)
+				return
+			}
+			r.closed.Delete(b.ID)
+			if err := <-stored; err != nil {
+				t.Fatal(err)
+			}
+			r.want(b, "slow", data)
+		})
+	}
 }

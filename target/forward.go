@@ -79,6 +79,10 @@ func (t *Target) commitHere(ctx context.Context, o *operation, r *Received, p *p
 
 // store commits a body that this target has received, here or at the slot's new home.
 func (t *Target) store(ctx context.Context, o *operation, r Received, p *payload) (done Committed, forwarded bool, err error) {
+	if err := t.enterReceived(ctx, o.bucket.ID); err != nil {
+		return done, false, err
+	}
+	defer t.leave(o.bucket.ID)
 	if t.opt.Forward == nil || p.relay == nil || p.relay.current(o) {
 		if done, err = t.commitHere(ctx, o, &r, p); t.opt.Forward == nil || p.named || !ais.IsKind(err, ais.StaleMap) {
 			return done, false, err
@@ -161,5 +165,5 @@ func (p *payload) sendMissing(ctx context.Context, o *operation, tn *tenure, mem
 func (t *Target) Writing() bool {
 	t.writes.mu.Lock()
 	defer t.writes.mu.Unlock()
-	return len(t.writes.open) > 0
+	return len(t.writes.open) > 0 || t.writes.uploads.Load() > 0
 }

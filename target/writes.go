@@ -3,6 +3,8 @@ package target
 import (
 	"context"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"github.com/ais/ais"
 )
@@ -12,6 +14,36 @@ type writeCount struct {
 	mu   sync.Mutex
 	open map[ais.BucketID]int
 	left *sync.Cond
+
+	// uploads counts requests with a body, of all buckets. They are in open only once the body has arrived, so that a
+	// bucket's deletion does not wait for a client.
+	uploads atomic.Int64
+}
+
+// beginUpload lets an upload receive its body if the bucket takes writes; endUpload must follow.
+func (t *Target) beginUpload(b ais.BucketID) error {
+	t.fills.served(t.opt.Now())
+	if err := t.opt.BucketOpen(b); err != nil {
+		return err
+	}
+	t.writes.uploads.Add(1)
+	return nil
+}
+
+func (t *Target) endUpload() { t.writes.uploads.Add(-1) }
+
+// deletionWait is how long a received body waits for the outcome of its bucket's deletion.
+const deletionWait = 10 * time.Second
+
+// enterReceived is enter for an upload whose body has arrived. If the bucket is being deleted it waits, uncounted: the
+// deletion may be refused, and the body is costly to send again.
+func (t *Target) enterReceived(ctx context.Context, b ais.BucketID) error {
+	for left := deletionWait; ; left -= askAgain {
+		if err := t.enter(b); err == nil || !ais.IsKind(err, ais.Unavailable) || left <= 0 || ctx.Err() != nil {
+			return err
+		}
+		t.pause(ctx, askAgain)
+	}
 }
 
 // enter lets a write in if the bucket takes writes; leave must follow.
