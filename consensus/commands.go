@@ -30,6 +30,9 @@ func (m *Machine) propose(p Propose) {
 	if err == nil {
 		err = control.CheckState(m.view, p.Command)
 	}
+	if err == nil {
+		err = control.CheckLimits(m.view, p.Command, m.office.pendingBytes)
+	}
 	if join, ok := p.Command.(control.NodeJoin); ok && err == nil {
 		err = m.checkJoin(&join.Node)
 	}
@@ -67,6 +70,7 @@ func (m *Machine) append(id control.ProposalID, c control.Command) error {
 	if err := m.raft.Propose(entry); err != nil {
 		return ais.Errorf(ais.Unavailable, "the primary takes no command now: %w", err)
 	}
+	m.office.pendingBytes += len(entry)
 	return nil
 }
 

@@ -59,8 +59,10 @@ const (
 	proposalsMax         = 4096     // own proposals without an outcome; one more is refused
 	messageMax           = 1 << 20  // bytes of entries in a message of Raft
 	inflightMax          = 128      // messages of Raft on their way to one node
-	uncommittedMax       = 64 << 20 // bytes of entries that a primary takes before they are agreed on
+	uncommittedMax       = 16 << 20 // bytes of entries that a primary takes before they are agreed on
 	logTail              = 1024     // entries kept in memory behind the snapshot, for nodes that lag
+	logTailBytes         = 4 << 20  // and their bytes
+	logBytesMax          = 16 << 20 // bytes of entries after which a snapshot is written, unless the last one was larger
 )
 
 // Machine is one node's part in the agreement of the cluster. It is not safe for concurrent use.
@@ -115,6 +117,9 @@ type Machine struct {
 	lastView  *control.View     // the last one given out
 	failed    error
 	compacted uint64 // index of the snapshot
+
+	snapshotBytes int
+	logBytes      int // of the entries applied since the snapshot
 }
 
 // heard is the newest state that this node has heard of and does not have.
@@ -174,6 +179,7 @@ func (m *Machine) restore(boot *raftlog.Boot) error {
 			return err
 		}
 		m.view, m.conf, m.applied, m.compacted = view, s.Conf, s.Index, s.Index
+		m.snapshotBytes = len(s.Data)
 		if err := m.storage.ApplySnapshot(raftSnapshot(&s)); err != nil {
 			return ais.Errorf(ais.Internal, "raft: snapshot: %w", err)
 		}

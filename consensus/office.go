@@ -37,15 +37,17 @@ type office struct {
 	starts      map[ais.NodeID]cmap.Start // of processes that the map does not know yet
 	startsSince ais.Instant               // when the first of them came
 
-	why         map[ais.NodeID]string      // the reason of the last verdict on a node
-	seen        map[ais.NodeID]ais.Instant // when a node's renewal came last
-	stands      map[ais.NodeID]standing    // how a target stands with its slots
-	heard       map[ais.SeatID]ais.Instant // when Raft had a message from the seat
-	snapshots   map[ais.SeatID]ais.Instant // on their way since
-	confPending ais.Instant                // a change of the members is under way since; 0 if none
-	rival       rival
-	handover    ais.NodeID  // who is to be primary; 0: nobody
-	handoverBy  ais.Instant // until when that is tried
+	why       map[ais.NodeID]string      // the reason of the last verdict on a node
+	seen      map[ais.NodeID]ais.Instant // when a node's renewal came last
+	stands    map[ais.NodeID]standing    // how a target stands with its slots
+	heard     map[ais.SeatID]ais.Instant // when Raft had a message from the seat
+	snapshots map[ais.SeatID]ais.Instant // on their way since
+
+	pendingBytes int         // of the commands proposed in this term and not yet applied
+	confPending  ais.Instant // a change of the members is under way since; 0 if none
+	rival        rival
+	handover     ais.NodeID  // who is to be primary; 0: nobody
+	handoverBy   ais.Instant // until when that is tried
 
 	roundAt   ais.Instant // when the last quorum round began
 	confirmed []raft.ReadState

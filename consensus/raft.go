@@ -66,6 +66,7 @@ func (m *Machine) install(s *raftpb.Snapshot) {
 	}
 	m.view, m.conf = view, s.GetMetadata().GetConfState()
 	m.applied, m.compacted = s.GetMetadata().GetIndex(), s.GetMetadata().GetIndex()
+	m.logBytes, m.snapshotBytes = 0, len(s.GetData())
 	m.began = m.now // which lives of leases were set on the way there is not known, as after a start
 	m.lives.Set(m.now, m.leaseLife())
 	m.learnSeats()
@@ -78,6 +79,7 @@ func (m *Machine) apply(e *raftpb.Entry) {
 		return
 	}
 	m.applied = e.GetIndex()
+	m.logBytes += len(e.GetData())
 	switch e.GetType() {
 	case raftpb.EntryConfChange, raftpb.EntryConfChangeV2:
 		m.applyConf(e)
@@ -87,6 +89,9 @@ func (m *Machine) apply(e *raftpb.Entry) {
 	}
 	if m.office != nil && ais.Term(e.GetTerm()) == m.office.term {
 		m.office.barrier = true
+		if e.GetType() == raftpb.EntryNormal {
+			m.office.pendingBytes -= len(e.GetData())
+		}
 	}
 }
 
@@ -151,9 +156,10 @@ func (m *Machine) afterApply(changed bool) {
 	m.followOwnNode()
 }
 
-// compact writes the state whole after enough entries, and drops the log before it.
+// compact writes the state whole after enough entries or bytes, and drops the log before it.
 func (m *Machine) compact() {
-	if m.applied-m.compacted < m.cfg.SnapshotEvery || m.failed != nil || m.effects.Persist != nil {
+	due := m.applied-m.compacted >= m.cfg.SnapshotEvery || m.logBytes >= max(logBytesMax, m.snapshotBytes)
+	if !due || m.failed != nil || m.effects.Persist != nil {
 		return
 	}
 	entryTerm, err := m.storage.Term(m.applied)
@@ -169,13 +175,28 @@ func (m *Machine) compact() {
 		m.fail(ais.Errorf(ais.Internal, "raft: snapshot: %w", err))
 		return
 	}
-	if tail := m.applied - min(m.applied, logTail); tail > 0 {
+	if tail := m.beforeTail(); tail > 0 {
 		// An error says that it is compacted as far already.
 		_ = m.storage.Compact(tail)
 	}
-	m.compacted = m.applied
+	m.compacted, m.logBytes, m.snapshotBytes = m.applied, 0, len(data)
 	m.effects.Persist = &raftlog.Batch{Compact: &raftlog.Snapshot{Index: m.applied, Term: entryTerm,
 		Conf: proto.Clone(m.conf).(*raftpb.ConfState), Data: data}}
+}
+
+// beforeTail returns the index of the newest entry that a compaction drops from memory.
+func (m *Machine) beforeTail() uint64 {
+	index, bytes := m.applied, 0
+	for ; index > 0 && m.applied-index < logTail; index-- {
+		entries, err := m.storage.Entries(index, index+1, messageMax)
+		if err != nil {
+			break // already dropped
+		}
+		if bytes += len(entries[0].GetData()); bytes > logTailBytes {
+			break
+		}
+	}
+	return index
 }
 
 // freshSnapshot is the state as of the newest entry applied, as it is sent to others; nil if it cannot be

@@ -29,6 +29,7 @@ func (v *View) Apply(at ais.ControlIndex, c Command) (*View, Result, error) {
 	if err != nil {
 		return v.advanced(at), result, err
 	}
+	next.usage = v.usageAfter(next)
 	if row, ok := findKind(c.Kind()); ok && row.grants {
 		next.grantIndex = at
 	}

@@ -36,5 +36,6 @@ func (v *View) SplitSecrets() (public *View, secrets []Command) {
 			next.xactions[i] = &redacted
 		}
 	}
+	next.usage = v.usageAfter(&next)
 	return &next, secrets
 }

@@ -2,6 +2,7 @@ package control
 
 import (
 	"encoding/json"
+	"slices"
 	"time"
 
 	"github.com/ais/ais"
@@ -144,6 +145,7 @@ func (s *snapshot) view() (*View, error) {
 			return nil, err
 		}
 	}
+	v.usage = new(View).usageAfter(v)
 	return v, nil
 }
 
@@ -163,7 +165,7 @@ func (s *snapshot) buckets(v *View) error {
 			return s.corrupt("holds bucket %q twice or out of order", b.Name)
 		}
 		v.byName = append(v.byName, b)
-		v.byID = append(v.byID[:atID], append([]*ais.Bucket{b}, v.byID[atID:]...)...)
+		v.byID = slices.Insert(v.byID, atID, b)
 	}
 	return nil
 }

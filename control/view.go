@@ -43,6 +43,8 @@ type View struct {
 	set       map[string]values // what is set, by node; the cluster's under ""
 	config    *Config           // the cluster's, made from set
 
+	usage usage // derived from the lists above
+
 	next nextState // what kinds above the level of level.go keep
 }
 
