@@ -458,13 +458,6 @@ func (rd *Reader) WriteRange(ctx context.Context, w io.Writer, offset, size int6
 		_, err := w.Write(rd.inline[offset : offset+size])
 		return err
 	}
-	var conn *net.TCPConn
-	if sock, ok := w.(ais.SocketWriter); ok && !rd.s.config.Load().VerifyGet {
-		var err error
-		if conn, err = sock.Socket(); err != nil {
-			return err
-		}
-	}
 	for i := range rd.parts {
 		p := &rd.parts[i]
 		if offset >= int64(p.Size) {
@@ -482,7 +475,7 @@ func (rd *Reader) WriteRange(ctx context.Context, w io.Writer, offset, size int6
 			seq := uint32(offset / int64(p.ExtentSize))
 			in := offset % int64(p.ExtentSize)
 			k := min(left, int64(p.ExtentSize)-in)
-			if err := rd.writeExtent(w, conn, p, seq, in, k); err != nil {
+			if err := rd.writeExtent(w, p, seq, in, k); err != nil {
 				return err
 			}
 			offset += k
@@ -500,7 +493,7 @@ func (rd *Reader) WriteRange(ctx context.Context, w io.Writer, offset, size int6
 }
 
 // writeExtent sends n bytes from offset `in` of one extent.
-func (rd *Reader) writeExtent(w io.Writer, conn *net.TCPConn, p *format.CommitPart, seq uint32, in, n int64) error {
+func (rd *Reader) writeExtent(w io.Writer, p *format.CommitPart, seq uint32, in, n int64) error {
 	var x extentRow
 	if int(seq) < len(rd.extents) {
 		x = rd.extents[seq]
@@ -518,9 +511,15 @@ func (rd *Reader) writeExtent(w io.Writer, conn *net.TCPConn, p *format.CommitPa
 		return rd.corrupt(&x, ais.Errorf(ais.Corrupt, "extent %s/%d has %d bytes, want %d", p.Write, seq, x.Stored, in+n))
 	}
 	f := rd.s.file(x.Place.Volume)
-	if conn != nil {
-		if done, err := f.sendfile(conn, x.Place.Off+int64(x.Place.HeadLen)+in, n); done || err != nil {
+	if sock, ok := w.(ais.SocketWriter); ok && !rd.s.config.Load().VerifyGet {
+		conn, err := sock.Socket() // for each extent: the previous one may have gone through Write
+		if err != nil {
 			return err
+		}
+		if conn != nil {
+			if done, err := f.sendfile(conn, x.Place.Off+int64(x.Place.HeadLen)+in, n); done || err != nil {
+				return err
+			}
 		}
 	}
 	return rd.corrupt(&x, rd.sendVerified(f, w, &x, in, n))
