@@ -56,6 +56,9 @@ func (v *View) CopiesMost() int {
 // keeps the number of its copies until every node can convert it. It keeps its object lock, too, and
 // then its versions.
 func CheckState(v *View, c Command) error {
+	if set, ok := c.(ConfigSet); ok {
+		return v.checkDomains(set)
+	}
 	update, ok := c.(BucketUpdate)
 	if !ok {
 		return nil

@@ -150,7 +150,7 @@ var settings = [...]Setting{
 	{Name: NetTrustedProxies, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkTrustedProxies,
 		Help: "Comma-separated CIDR ranges of reverse proxies whose forwarded scheme and client address are trusted; empty trusts none."},
 	{Name: NotifyWebhooks, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkWebhooks, secret: true,
-		Help: "Webhooks that buckets may have told of their events: NAME=URL, with blanks between them."},
+		Help: "Webhooks for bucket events: NAME=URL pairs separated by spaces, each with a unique name of letters, digits, - and _, and an http or https URL."},
 	{Name: RebalanceBandwidth, Type: TypeSize, Default: "0", Scope: ScopeNode,
 		Help: "Bytes per second that a node takes in at most while it fills; 0 is no limit."},
 	{Name: RebalanceCompression, Type: TypeText, Default: "never", Scope: ScopeCluster, check: checkCompression,
@@ -224,8 +224,10 @@ func checkSetting(node, name, value string) error {
 	if err != nil {
 		return err
 	}
-	_, err = s.parse(value)
-	return err
+	if _, err = s.parse(value); err != nil {
+		return err
+	}
+	return checkProposed(s.Name, value)
 }
 
 // parse reads a value of the key and holds it to the key's bounds.
@@ -233,6 +235,9 @@ func (s *Setting) parse(text string) (Value, error) {
 	v, err := ParseValue(s.Type, text)
 	if err == nil && s.check != nil {
 		err = s.check(text)
+	}
+	if err != nil && s.secret {
+		return Value{}, ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: invalid value (not shown, it may hold a password). %s", s.Name, s.Help)
 	}
 	if err != nil {
 		return Value{}, ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: %w", s.Name, err)
