@@ -79,7 +79,7 @@ func (t *Target) commitHere(ctx context.Context, o *operation, r *Received, p *p
 
 // store commits a body that this target has received, here or at the slot's new home.
 func (t *Target) store(ctx context.Context, o *operation, r Received, p *payload) (done Committed, forwarded bool, err error) {
-	if err := t.enterReceived(ctx, o.bucket.ID); err != nil {
+	if err := t.awaitDeletion(ctx, o.bucket.ID, deletionWait, t.enter); err != nil {
 		return done, false, err
 	}
 	defer t.leave(o.bucket.ID)

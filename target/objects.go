@@ -84,7 +84,7 @@ func (t *Target) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error
 	if r.Size > ais.ObjectMax {
 		return nil, ais.NounErrorf(ais.Invalid, ais.NounSize, "object of %d bytes: at most %d", r.Size, int64(ais.ObjectMax))
 	}
-	if err := t.beginUpload(r.Bucket.ID); err != nil {
+	if err := t.beginUpload(ctx, r.Bucket.ID); err != nil {
 		return nil, err
 	}
 	defer t.endUpload()

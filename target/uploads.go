@@ -47,7 +47,7 @@ func (t *Target) PutPart(ctx context.Context, r *ais.PartRequest) (ais.PartInfo,
 	if r.Size > ais.PartMax {
 		return none, ais.NounErrorf(ais.Invalid, ais.NounSize, "part of %d bytes: at most %d", r.Size, int64(ais.PartMax))
 	}
-	if err := t.beginUpload(r.Bucket.ID); err != nil {
+	if err := t.beginUpload(ctx, r.Bucket.ID); err != nil {
 		return none, err
 	}
 	defer t.endUpload()

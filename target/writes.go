@@ -21,9 +21,9 @@ type writeCount struct {
 }
 
 // beginUpload lets an upload receive its body if the bucket takes writes; endUpload must follow.
-func (t *Target) beginUpload(b ais.BucketID) error {
+func (t *Target) beginUpload(ctx context.Context, b ais.BucketID) error {
 	t.fills.served(t.opt.Now())
-	if err := t.opt.BucketOpen(b); err != nil {
+	if err := t.awaitDeletion(ctx, b, deletionWaitEarly, t.opt.BucketOpen); err != nil {
 		return err
 	}
 	t.writes.uploads.Add(1)
@@ -32,14 +32,16 @@ func (t *Target) beginUpload(b ais.BucketID) error {
 
 func (t *Target) endUpload() { t.writes.uploads.Add(-1) }
 
-// deletionWait is how long a received body waits for the outcome of its bucket's deletion.
-const deletionWait = 10 * time.Second
+// How long an upload waits for the outcome of its bucket's deletion.
+const (
+	deletionWaitEarly = time.Second      // before the body: the outcome may just not have reached this node
+	deletionWait      = 10 * time.Second // after the body, which is costly to send again
+)
 
-// enterReceived is enter for an upload whose body has arrived. If the bucket is being deleted it waits, uncounted: the
-// deletion may be refused, and the body is costly to send again.
-func (t *Target) enterReceived(ctx context.Context, b ais.BucketID) error {
-	for left := deletionWait; ; left -= askAgain {
-		if err := t.enter(b); err == nil || !ais.IsKind(err, ais.Unavailable) || left <= 0 || ctx.Err() != nil {
+// awaitDeletion calls try until the bucket is no longer being deleted, or the time is up.
+func (t *Target) awaitDeletion(ctx context.Context, b ais.BucketID, left time.Duration, try func(ais.BucketID) error) error {
+	for ; ; left -= askAgain {
+		if err := try(b); err == nil || !ais.IsKind(err, ais.Unavailable) || left <= 0 || ctx.Err() != nil {
 			return err
 		}
 		t.pause(ctx, askAgain)
