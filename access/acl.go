@@ -103,8 +103,7 @@ func (a ACL) grants(p Permission, u *User, ignorePublic bool) bool {
 // bucket, and of the object itself.
 var onBucket = map[string]Permission{
 	"s3:ListBucket": Read, "s3:ListBucketVersions": Read, "s3:ListBucketMultipartUploads": Read,
-	"s3:PutObject": Write, "s3:DeleteObject": Write, "s3:AbortMultipartUpload": Write, "s3:ListMultipartUploadParts": Write,
-	"s3:PutObjectTagging": Write, "s3:DeleteObjectTagging": Write, // whoever may write an object anew may write its tags
+	"s3:PutObject": Write, "s3:DeleteObject": Write,
 	"s3:GetBucketAcl": ReadACP, "s3:PutBucketAcl": WriteACP,
 }
 
@@ -112,4 +111,9 @@ var onObject = map[string]Permission{
 	"s3:GetObject": Read, "s3:GetObjectVersion": Read, "s3:GetObjectAttributes": Read, "s3:GetObjectVersionAttributes": Read,
 	"s3:GetObjectAcl": ReadACP, "s3:GetObjectVersionAcl": ReadACP,
 	"s3:PutObjectAcl": WriteACP, "s3:PutObjectVersionAcl": WriteACP,
+}
+
+// onOwn are the actions that WRITE on a bucket allows only for the grantee's own objects and uploads.
+var onOwn = map[string]bool{
+	"s3:AbortMultipartUpload": true, "s3:ListMultipartUploadParts": true, "s3:PutObjectTagging": true, "s3:DeleteObjectTagging": true,
 }

@@ -2,6 +2,7 @@ package access
 
 import (
 	"slices"
+	"sync/atomic"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/policy"
@@ -14,6 +15,7 @@ type Request struct {
 	Action  string         // "s3:GetObject"
 	Bucket  *ais.Bucket    // nil: the service. Of one that is to be made it has only the name
 	Key     string         // "" for actions on buckets
+	New     bool           // the action is on an object that the same request creates
 	// Object gives the object as it is, or an error; it is asked only where the answer hangs on it. nil: there is none.
 	Object func() (*ais.Object, error)
 	// Value gives the values of a condition key in lower case; nil: there are none.
@@ -22,8 +24,9 @@ type Request struct {
 
 // Judge decides. It is safe for any number of goroutines.
 type Judge struct {
-	plain *Rules // of buckets that say nothing
-	cache rulesCache
+	plain  *Rules // of buckets that say nothing
+	cache  rulesCache
+	cached atomic.Int64 // bytes of policy text parsed into cache
 }
 
 // NewJudge makes a judge; ownership is that of buckets that say nothing about it.
@@ -108,7 +111,7 @@ func (j *Judge) judge(r *Request, rules *Rules) error {
 // foreign reports whether r reads an object of which somebody else than the bucket's owner is the owner: what the bucket's
 // owner may and allows does not reach it.
 func (j *Judge) foreign(r *Request, rules *Rules) bool {
-	if !rules.Ownership.ACLs() || onObject[r.Action] == 0 || r.Object == nil {
+	if !rules.Ownership.ACLs() || onObject[r.Action] == 0 || r.Object == nil || r.New {
 		return false
 	}
 	o, err := r.Object()
@@ -117,6 +120,16 @@ func (j *Judge) foreign(r *Request, rules *Rules) bool {
 
 // granted reports whether an ACL allows r.
 func (j *Judge) granted(r *Request, rules *Rules) bool {
+	if r.New {
+		return (onOwn[r.Action] || r.Action == "s3:PutObjectAcl") && rules.ACL.grants(Write, r.User, rules.Block.IgnorePublicAcls)
+	}
+	if onOwn[r.Action] {
+		if r.User == nil || r.Object == nil || !rules.ACL.grants(Write, r.User, rules.Block.IgnorePublicAcls) {
+			return false
+		}
+		o, err := r.Object()
+		return ais.IsKind(err, ais.NotFound) || err == nil && o.Attributes.Owner == r.User.ID
+	}
 	if p := onBucket[r.Action]; p != 0 {
 		return rules.ACL.grants(p, r.User, rules.Block.IgnorePublicAcls)
 	}

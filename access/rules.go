@@ -81,6 +81,9 @@ var plain = map[Ownership]*Rules{
 // rulesPlaces is how many buckets' rules are kept at most.
 const rulesPlaces = 1 << 10
 
+// rulesBytesMax is how much policy text is parsed before the cache starts over.
+const rulesBytesMax = 2 << 20
+
 type rulesCache [rulesPlaces]atomic.Pointer[Rules]
 
 // Rules gives the rules of a bucket: parsed once for its revision.
@@ -96,6 +99,12 @@ func (j *Judge) Rules(b *ais.Bucket) (*Rules, error) {
 	if err != nil {
 		// Whoever cannot read the rules lets nobody in.
 		return nil, ais.Errorf(ais.Internal, "bucket %q: who may do what: %w", b.Name, err)
+	}
+	if j.cached.Add(int64(len(b.Properties[PolicyProperty]))) > rulesBytesMax {
+		j.cached.Store(0)
+		for i := range j.cache {
+			j.cache[i].Store(nil)
+		}
 	}
 	place.Store(r)
 	return r, nil
@@ -116,7 +125,7 @@ func hasRules(b *ais.Bucket) bool {
 func (j *Judge) parse(b *ais.Bucket) (r *Rules, err error) {
 	r = &Rules{Ownership: j.plain.Ownership, Yields: j.plain.Yields, bucket: b.ID, revision: b.Revision}
 	if text, ok := b.Properties[PolicyProperty]; ok {
-		if r.Policy, err = policy.ParseBucket([]byte(text), b.Name, nil); err != nil {
+		if r.Policy, err = policy.LoadBucket([]byte(text), b.Name); err != nil {
 			return nil, err
 		}
 		r.Public = r.Policy.Public()

@@ -28,7 +28,7 @@ const (
 // Error is a mistake in a configuration.
 type Error struct {
 	Fault   Fault
-	Message string // in the words of AWS; of Malformed for the log only
+	Message string // in the words of AWS
 }
 
 func (e *Error) Error() string { return e.Message }
@@ -71,10 +71,10 @@ func (r *Rule) check() error {
 		return mistake(Argument, "ID length should not exceed allowed limit of %d", idMax)
 	}
 	if r.Status != "Enabled" && r.Status != "Disabled" {
-		return mistake(Malformed, "status %q", r.Status)
+		return mistake(Malformed, "Status is %q: want Enabled or Disabled", r.Status)
 	}
 	if (r.Prefix == nil) == (r.Filter == nil) {
-		return mistake(Malformed, "rule %q: want a filter or a prefix, not both", r.ID)
+		return mistake(Malformed, "rule %q: want exactly one of Filter and Prefix", r.ID)
 	}
 	if r.Filter != nil {
 		if err := r.Filter.check(); err != nil {
@@ -84,7 +84,7 @@ func (r *Rule) check() error {
 	if r.Expiration == nil && r.Noncurrent == nil && r.Abort == nil && len(r.Transitions) == 0 && len(r.NoncurrentTransitions) == 0 {
 		return mistake(Conflict, "At least one action needs to be specified in a rule")
 	}
-	for _, check := range []func() error{r.checkExpiration, r.checkNoncurrent, r.checkAbort, r.checkTransitions} {
+	for _, check := range []func() error{r.checkPeriods, r.checkExpiration, r.checkNoncurrent, r.checkAbort, r.checkTransitions} {
 		if err := check(); err != nil {
 			return err
 		}
@@ -98,7 +98,7 @@ func (f *Filter) check() error {
 		alone-- // says nothing, and clients send it beside what they mean
 	}
 	if alone > 1 || alone > 0 && f.And != nil {
-		return mistake(Malformed, "several conditions belong into And")
+		return mistake(Malformed, "a Filter with several conditions needs And")
 	}
 	if f.And != nil && f.And.count() < 2 {
 		return mistake(Malformed, "And is for several conditions")
@@ -158,7 +158,7 @@ func (r *Rule) checkExpiration() error {
 		}
 	}
 	if given != 1 {
-		return mistake(Malformed, "expiration: want one of Days, Date and ExpiredObjectDeleteMarker")
+		return mistake(Malformed, "Expiration: want one of Days, Date and ExpiredObjectDeleteMarker")
 	}
 	if e.Marker != nil && len(r.conditions().Tags) > 0 {
 		return mistake(Conflict, "ExpiredObjectDeleteMarker cannot be specified with Tags.")
@@ -219,7 +219,7 @@ var classes = [...]string{"STANDARD_IA", "ONEZONE_IA", "INTELLIGENT_TIERING", "G
 func (r *Rule) checkTransitions() error {
 	named := func(class string) error {
 		if !slices.Contains(classes[:], class) {
-			return mistake(Malformed, "a transition to storage class %q", class)
+			return mistake(Malformed, "unknown StorageClass %q", class)
 		}
 		return nil
 	}
@@ -229,7 +229,7 @@ func (r *Rule) checkTransitions() error {
 			return err
 		}
 		if (t.Days == nil) == (t.Date == "") {
-			return mistake(Malformed, "transition: want one of Days and Date")
+			return mistake(Malformed, "Transition: want one of Days and Date")
 		}
 		if t.Days != nil && *t.Days < 0 {
 			return mistake(Argument, "'Days' for Transition action must be nonnegative")
@@ -283,7 +283,7 @@ func parseDate(text string) (time.Time, error) {
 		}
 		return at, nil
 	}
-	return time.Time{}, mistake(Malformed, "date %q", text)
+	return time.Time{}, mistake(Malformed, "Date %q is not an ISO 8601 date", text)
 }
 
 func formatDate(at time.Time) string { return at.UTC().Format("2006-01-02T15:04:05.000Z") }

@@ -14,6 +14,8 @@ const Property = "lifecycle"
 type Configuration struct {
 	XMLName xml.Name `xml:"LifecycleConfiguration"`
 	Rules   []Rule   `xml:"Rule"`
+
+	doubts []string
 }
 
 // Rule says of the objects that it applies to when they go.
@@ -91,6 +93,7 @@ func Parse(text []byte) (*Configuration, error) {
 	if err := xml.Unmarshal(text, c); err != nil {
 		return nil, ais.Errorf(ais.Corrupt, "lifecycle: read the configuration: %w", err)
 	}
+	c.disableDoubtful()
 	if err := c.Check(); err != nil {
 		return nil, ais.Errorf(ais.Corrupt, "lifecycle: the configuration that was kept: %w", err)
 	}

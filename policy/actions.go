@@ -10,7 +10,7 @@ import (
 var (
 	bucketActions = strings.Fields(`
 		createbucket deletebucket listbucket listbucketversions listbucketmultipartuploads
-		getbucketlocation getbucketversioning putbucketversioning
+		listenbucketnotification forcedeletebucket getbucketlocation getbucketversioning putbucketversioning
 		getbucketacl putbucketacl getbucketcors putbucketcors
 		getbucketpolicy putbucketpolicy deletebucketpolicy getbucketpolicystatus
 		getbucketownershipcontrols putbucketownershipcontrols

@@ -2,6 +2,8 @@ package policy
 
 import (
 	"encoding/json"
+	"fmt"
+	"math"
 	"net/netip"
 	"slices"
 	"strconv"
@@ -16,6 +18,7 @@ type condition struct {
 	set      setRule
 	ifExists bool
 	values   []value
+	doubt    string // why the condition cannot be evaluated; "" if it can
 }
 
 // setRule says how several values of a request count.
@@ -50,7 +53,7 @@ func readText(v *value) bool { v.glob = compile(v.text, true); return true }
 func readNumber(v *value) (ok bool) {
 	var err error
 	v.number, err = strconv.ParseFloat(v.text, 64)
-	return err == nil
+	return err == nil && !math.IsNaN(v.number)
 }
 
 func readTime(v *value) bool {
@@ -61,7 +64,7 @@ func readTime(v *value) bool {
 
 // parseTime reads a time of ISO 8601, or seconds since 1970.
 func parseTime(s string) (time.Time, bool) {
-	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04Z07:00", "2006-01-02"} {
+	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04Z07:00", "2006-01-02T15:04:05Z0700", "2006-01-02T15:04:05", "2006-01-02"} {
 		if t, err := time.Parse(layout, s); err == nil {
 			return t, true
 		}
@@ -222,7 +225,12 @@ func parseConditions(b json.RawMessage) ([]condition, error) {
 				}
 				if one.operator == nil || one.operator.read(&v) {
 					one.values = append(one.values, v)
+				} else {
+					one.doubt = fmt.Sprintf("Condition %s on %s has the invalid value %.80q", name, key, text)
 				}
+			}
+			if len(values) == 0 {
+				one.doubt = fmt.Sprintf("Condition %s on %s has no value", name, key)
 			}
 			list = append(list, one)
 		}

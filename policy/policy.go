@@ -37,6 +37,8 @@ type Request struct {
 // Policy is a parsed document. It never changes.
 type Policy struct {
 	statements []statement
+	doubts     []string
+	extended   bool
 }
 
 // statement is one statement of a policy.
@@ -46,6 +48,7 @@ type statement struct {
 	actions    patterns // in lower case
 	resources  patterns
 	conditions []condition
+	extended   bool // see Policy.Extended
 }
 
 // patterns are globs of which one must match, or none if not is set.
@@ -133,12 +136,12 @@ func parse(document []byte, bucket string, known func(string) bool) (*Policy, er
 	if compact.Len() > DocumentMax {
 		return nil, malformed("Normalized policy document exceeds the maximum allowed size of %d bytes", DocumentMax)
 	}
-	top, err := fields(document, "Version", "Id", "Statement")
+	top, err := fields(document, "Version", "Id", "ID", "Statement")
 	if err != nil {
 		return nil, err
 	}
 	if v, ok := top["Version"]; ok {
-		if s, ok := text(v); !ok || s != "2012-10-17" && s != "2008-10-17" {
+		if s, ok := text(v); !ok || (s != "" || bucket != "") && s != "2012-10-17" && s != "2008-10-17" {
 			return nil, malformed("The policy must contain a valid version string")
 		}
 	}
@@ -151,18 +154,17 @@ func parse(document []byte, bucket string, known func(string) bool) (*Policy, er
 	if !ok {
 		return nil, malformed("Missing required field Statement")
 	}
-	var statements []json.RawMessage
-	if raw[0] == '{' {
-		statements = []json.RawMessage{raw}
-	} else if json.Unmarshal(raw, &statements) != nil {
+	statements, ok := statementList(raw)
+	if !ok {
 		return nil, malformed("Invalid policy syntax.")
 	}
 	if len(statements) == 0 {
 		return nil, malformed("Could not parse the policy: Statement is empty!")
 	}
-	p := &Policy{statements: make([]statement, len(statements))}
+	p := &Policy{extended: top["ID"] != nil || string(top["Version"]) == `""`}
+	p.addSuperseded(document, raw, bucket, known)
 	for i, raw := range statements {
-		if err := p.statements[i].parse(raw, bucket, known); err != nil {
+		if err := p.add(raw, i+1, false, bucket, known); err != nil {
 			return nil, err
 		}
 	}

@@ -7,11 +7,7 @@ import (
 )
 
 // parse reads a statement. bucket is "" for that of an identity policy.
-func (s *statement) parse(b json.RawMessage, bucket string, known func(string) bool) error {
-	m, err := fields(b, "Sid", "Effect", "Principal", "NotPrincipal", "Action", "NotAction", "Resource", "NotResource", "Condition")
-	if err != nil {
-		return err
-	}
+func (s *statement) parse(m map[string]json.RawMessage, bucket string, known func(string) bool) error {
 	if sid, ok := m["Sid"]; ok {
 		if _, ok := text(sid); !ok {
 			return malformed("Invalid policy syntax.")
@@ -26,6 +22,9 @@ func (s *statement) parse(b json.RawMessage, bucket string, known func(string) b
 	actions, err := s.parseActions(m, bucket != "")
 	if err != nil {
 		return err
+	}
+	if bucket == "" && m["Resource"] == nil && m["NotResource"] == nil && !s.actions.not && !slices.ContainsFunc(actions, needsResource) {
+		m["Resource"], s.extended = json.RawMessage(`"*"`), true
 	}
 	resources, err := s.parseResources(m, bucket)
 	if err != nil {
@@ -174,8 +173,12 @@ func (s *statement) parseResources(m map[string]json.RawMessage, bucket string) 
 			names[i] = name
 			continue
 		}
+		if bucket == "" && ofOtherService(name) {
+			s.extended = true
+			continue
+		}
 		first, _, _ := strings.Cut(path, "/")
-		if !ours || first == "" || bucket != "" && !strings.Contains(first, "${") && !matchGlob(compile(first, false).text, bucket) {
+		if !ours || first == "" || bucket != "" && bucket != anyBucket && !strings.Contains(first, "${") && !matchGlob(compile(first, false).text, bucket) {
 			return nil, invalid
 		}
 	}
@@ -183,3 +186,15 @@ func (s *statement) parseResources(m map[string]json.RawMessage, bucket string) 
 }
 
 func lower(s string) string { return strings.ToLower(s) }
+
+// needsResource is false for the actions that MinIO writes without a Resource.
+func needsResource(action string) bool {
+	service, _, _ := strings.Cut(action, ":")
+	return service != "admin" && service != "kms" && service != "sts"
+}
+
+// ofOtherService reports whether an ARN names something that ais does not have, such as a KMS key.
+func ofOtherService(arn string) bool {
+	parts := strings.SplitN(arn, ":", 6)
+	return len(parts) == 6 && parts[0] == "arn" && parts[2] != "" && !strings.EqualFold(parts[2], "s3")
+}

@@ -1,0 +1,184 @@
+package policy
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// Doubts describes the parts of the document whose meaning is unclear: repeated keys and condition values that cannot
+// be read. A doubtful Allow grants nothing, and a doubtful Deny applies in its widest reading.
+func (p *Policy) Doubts() []string { return slices.Clone(p.doubts) }
+
+// Check refuses a doubtful document. New documents must pass it; stored ones load without it.
+func (p *Policy) Check() error {
+	if len(p.doubts) > 0 {
+		return malformed("%s", p.doubts[0])
+	}
+	return nil
+}
+
+// Extended reports whether the document uses a form that the first release cannot load: a statement about another
+// service, or MinIO's spelling of the header.
+func (p *Policy) Extended() bool { return p.extended }
+
+// LoadBucket reads the stored policy of a bucket. If the bucket was renamed since, the policy grants nothing and its
+// Deny statements apply to the new name.
+func LoadBucket(document []byte, bucket string) (*Policy, error) {
+	p, err := ParseBucket(document, bucket, nil)
+	if err == nil {
+		return p, nil
+	}
+	if p, _ = ParseBucket(document, anyBucket, nil); p == nil {
+		return nil, err
+	}
+	p.doubts = append(p.doubts, "the policy names another bucket")
+	p.statements = slices.DeleteFunc(p.statements, func(s statement) bool { return !s.deny })
+	for _, s := range p.statements {
+		for i, g := range s.resources.globs {
+			old, rest := splitResource(g.text)
+			if strings.IndexByte(old, anyText) >= 0 {
+				rest = string([]byte{anyText}) + rest
+			}
+			s.resources.globs[i].text = ResourcePrefix + bucket + rest
+		}
+	}
+	return p, nil
+}
+
+// anyBucket stands for a bucket name that resources are not checked against.
+const anyBucket = "*"
+
+func splitResource(pattern string) (bucket, rest string) {
+	path := strings.TrimPrefix(pattern, ResourcePrefix)
+	if i := strings.IndexByte(path, '/'); i >= 0 {
+		return path[:i], path[i:]
+	}
+	return path, ""
+}
+
+// EscapedByRename reports whether a Deny may cover something in a bucket that it would not cover under another name.
+func (p *Policy) EscapedByRename(from, to string) bool {
+	return slices.ContainsFunc(p.statements, func(s statement) bool {
+		return s.deny && slices.ContainsFunc(s.resources.globs, func(g glob) bool {
+			bucket, _ := splitResource(g.text)
+			before, after := matchGlob(bucket, from), matchGlob(bucket, to)
+			return strings.Contains(bucket, "${") || before != after && before != s.resources.not
+		})
+	})
+}
+
+// add parses one statement. superseded is set if a later Statement key hides it from a JSON decoder.
+func (p *Policy) add(raw json.RawMessage, number int, superseded bool, bucket string, known func(string) bool) error {
+	m, err := fields(raw, "Sid", "Effect", "Principal", "NotPrincipal", "Action", "NotAction", "Resource", "NotResource", "Condition")
+	if err != nil {
+		return err
+	}
+	var s statement
+	if err := s.parse(m, bucket, known); err != nil {
+		return err
+	}
+	p.extended = p.extended || s.extended
+	doubts := len(p.doubts)
+	s.conditions = slices.DeleteFunc(s.conditions, func(c condition) bool {
+		if c.doubt != "" {
+			p.doubts = append(p.doubts, fmt.Sprintf("Statement %d: %s", number, c.doubt))
+		}
+		return c.doubt != ""
+	})
+	if key := repeatedKey(raw, 3); key != "" {
+		p.doubts = append(p.doubts, fmt.Sprintf("Statement %d: the key %q appears twice", number, key))
+		p.addHiddenDenials(raw, m, bucket, known)
+	}
+	if s.deny || !superseded && len(p.doubts) == doubts {
+		p.statements = append(p.statements, s)
+	}
+	return nil
+}
+
+// addHiddenDenials adds the Deny statements that result from the earlier values of repeated keys.
+func (p *Policy) addHiddenDenials(raw json.RawMessage, last map[string]json.RawMessage, bucket string, known func(string) bool) {
+	const readingsMax = 8 // bounds the memory that a document can cost
+	readings := 0
+	for key, value := range members(raw) {
+		if bytes.Equal(last[key], value) {
+			continue
+		}
+		if readings++; readings > readingsMax {
+			return
+		}
+		m := maps.Clone(last)
+		m[key] = value
+		var s statement
+		if s.parse(m, bucket, known) == nil && s.deny {
+			s.conditions = slices.DeleteFunc(s.conditions, func(c condition) bool { return c.doubt != "" })
+			p.statements = append(p.statements, s)
+		}
+	}
+}
+
+// addSuperseded adds the Deny statements under all but the last Statement key.
+func (p *Policy) addSuperseded(document, last json.RawMessage, bucket string, known func(string) bool) {
+	key := repeatedKey(document, 1)
+	if key == "" {
+		return
+	}
+	p.doubts = append(p.doubts, fmt.Sprintf("the key %q appears twice", key))
+	for key, value := range members(document) {
+		if key != "Statement" || bytes.Equal(value, last) {
+			continue
+		}
+		list, _ := statementList(value)
+		for i, raw := range list {
+			_ = p.add(raw, i+1, true, bucket, known) // a malformed one denies nothing, and the doubt is recorded
+		}
+	}
+}
+
+func statementList(raw json.RawMessage) (list []json.RawMessage, ok bool) {
+	if raw[0] == '{' {
+		return []json.RawMessage{raw}, true
+	}
+	err := json.Unmarshal(raw, &list)
+	return list, err == nil
+}
+
+// members yields the members of a JSON object in order, including repeated ones.
+func members(object json.RawMessage) iter.Seq2[string, json.RawMessage] {
+	return func(yield func(string, json.RawMessage) bool) {
+		d := json.NewDecoder(bytes.NewReader(object))
+		if open, _ := d.Token(); open != json.Delim('{') {
+			return
+		}
+		for d.More() {
+			token, _ := d.Token()
+			key, ok := token.(string)
+			var value json.RawMessage
+			if !ok || d.Decode(&value) != nil || !yield(key, value) {
+				return
+			}
+		}
+	}
+}
+
+// repeatedKey returns a key that appears twice in an object or in those nested in it, or "".
+func repeatedKey(object json.RawMessage, depth int) string {
+	if depth == 0 {
+		return ""
+	}
+	seen := map[string]bool{}
+	for key, value := range members(object) {
+		if seen[key] {
+			return key
+		}
+		seen[key] = true
+		if nested := repeatedKey(value, depth-1); nested != "" {
+			return nested
+		}
+	}
+	return ""
+}
