@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/ais/ais/internal/dates"
 )
 
 const (
@@ -71,6 +73,10 @@ func (v *Verifier) header(s *scratch, req *Request) (id Identity, p Payload, err
 	var day [dateLen]byte
 	if sig.date = s.amzDate; sig.date == nil {
 		if sig.date, err = isoDate(day[:0], s.date); err != nil {
+			return id, p, err
+		}
+	} else if len(sig.date) != dateLen {
+		if sig.date, err = isoDate(day[:0], sig.date); err != nil {
 			return id, p, err
 		}
 	}
@@ -194,7 +200,7 @@ func (v *Verifier) checkScope(sig *signature, req *Request) error {
 		return v.checkDay(sig) // clients of STS guess at a region
 	case string(c.service) != service:
 		return refuse(sig.malformed, "%sincorrect service %.40q. This endpoint belongs to %q.", where, c.service, service)
-	case string(c.region) != v.config.Region:
+	case string(c.region) != v.config.Region && !v.config.AnyRegion && !v.isREST(req):
 		// There are clients that begin with a guess, and learn the region from the answer.
 		return refuseWith(sig.malformed, []string{"Region", v.config.Region}, "%sthe region \"%.40s\" is wrong; expecting \"%s\"", where, c.region, v.config.Region)
 	}
@@ -426,9 +432,9 @@ func isoDate(dst, date []byte) ([]byte, error) {
 	if _, ok := parseDate(date); ok {
 		return date, nil
 	}
-	t, err := http.ParseTime(string(date))
-	if err != nil {
-		return nil, refuse(MissingSecurityHeader, "the Date header %.60q cannot be read", date)
+	t, ok := dates.Parse(string(date))
+	if !ok {
+		return nil, refuse(MissingSecurityHeader, "the date %.60q cannot be read", date)
 	}
 	return t.UTC().AppendFormat(dst, dateLayout), nil
 }

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"hash"
 	"io"
-	"strconv"
 
 	"github.com/ais/ais"
 )
@@ -19,7 +18,6 @@ const (
 	emptyReadsMax  = 100 // reads of no bytes and no error before giving up
 
 	chunkSignatureTag = ";chunk-signature="
-	chunkMin          = 8 << 10 // bytes of a chunk that is not the last one, as AWS has it
 )
 
 // ChunkedReader takes the aws-chunked framing off a body:
@@ -34,7 +32,7 @@ const (
 //
 // Each chunk's signature covers its bytes and the signature before it, the first one's that of the
 // request. It is checked as soon as the last byte of the chunk has been read, so memory does not grow
-// with the size of a chunk, of which any from 8 KiB up is taken, and any as the last one. Bytes of a bad chunk may have been
+// with the size of a chunk. Bytes of a bad chunk may have been
 // passed on by then; see the package comment why that is safe.
 //
 // After the framing nothing may follow: it reads until the source ends.
@@ -48,8 +46,6 @@ type ChunkedReader struct {
 
 	begun    bool  // at least one chunk has been read, so CR LF precedes the next header line
 	left     int64 // bytes of this chunk still to come
-	chunk    int64 // bytes of this chunk
-	chunks   int   // chunks so far
 	decoded  int64 // bytes passed on
 	complete bool
 	err      error // sticky; io.EOF once complete
@@ -80,7 +76,6 @@ func (c *ChunkedReader) Reset(r io.Reader, p *Payload) {
 	c.signed = p.Mode == PayloadChunkedSigned || p.Mode == PayloadChunkedSignedTrailer
 	c.r, c.w = 0, 0
 	c.begun, c.left, c.decoded, c.complete, c.err = false, 0, 0, false, nil
-	c.chunk, c.chunks = 0, 0
 	c.previous = p.chain.seed
 	c.tail, c.trailers = c.tail[:0], c.trailers[:0]
 	if c.signed && p.chain.key == nil {
@@ -164,12 +159,8 @@ func (c *ChunkedReader) nextChunk() error {
 			return err
 		}
 		return refuse(OverlongBody, "a chunk of %d bytes where %d were left of x-amz-decoded-content-length", size, missing)
-	case size > 0 && c.chunks > 0 && c.chunk < c.payload.chunkMin:
-		return refuseWith(SmallChunk, []string{"Chunk", strconv.Itoa(c.chunks), "BadChunkSize", strconv.FormatInt(c.chunk, 10)},
-			"Only the last chunk is allowed to have a size less than %d bytes", c.payload.chunkMin)
 	case size > 0:
-		c.left, c.chunk = size, size
-		c.chunks++
+		c.left = size
 		c.sum.Reset()
 		return nil
 	case missing > 0:

@@ -1,4 +1,4 @@
-// Package auth finds out who asks: SigV4 by header and by presigned query, aws-chunked bodies,
+// Package auth finds out who asks: SigV4 and SigV2 by header and by presigned query, aws-chunked bodies,
 // bearer tokens and redirect tickets, behind one gate that refuses whatever it does not recognise.
 //
 // It is not about what an identity may do: that is for the caller. It does not speak HTTP either: it

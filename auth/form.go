@@ -2,8 +2,6 @@ package auth
 
 import (
 	"crypto/hmac"
-	"crypto/sha1"
-	"encoding/base64"
 	"time"
 )
 
@@ -14,7 +12,7 @@ type FormSignature struct {
 	// Of Signature Version 4: the fields x-amz-credential, x-amz-date, x-amz-signature.
 	Credential, Date, Signature string
 	Token                       string // x-amz-security-token, if the credentials are temporary
-	// Of version 2, which is taken in forms alone: AWSAccessKeyId and signature. Pages made with it are still about.
+	// Of version 2: AWSAccessKeyId and signature. Pages made with it are still about.
 	AccessKey, OldSignature string
 	Now                     time.Time
 }
@@ -78,14 +76,15 @@ func (v *Verifier) formKey(accessKey string, f *FormSignature) (Identity, Creden
 
 // oldForm verifies a signature of version 2: HMAC-SHA1 of the policy.
 func (v *Verifier) oldForm(f *FormSignature) (Identity, error) {
+	if v.config.NoVersion2Forms {
+		return Identity{}, oldSignature()
+	}
 	id, cred, err := v.formKey(f.AccessKey, f)
 	if err != nil {
 		return Identity{}, err
 	}
-	m := hmac.New(sha1.New, []byte(cred.Secret))
-	m.Write([]byte(f.Policy))
-	want := base64.StdEncoding.EncodeToString(m.Sum(nil))
-	if !hmac.Equal([]byte(want), []byte(f.OldSignature)) {
+	id.Version2 = true
+	if !signedV2(cred.Secret, f.Policy, f.OldSignature) {
 		return Identity{}, f.mismatch(id.AccessKey, f.OldSignature)
 	}
 	return id, nil

@@ -34,8 +34,8 @@ type Payload struct {
 	// DecodedLength is the number of bytes inside the chunks, -1 unless the body is aws-chunked.
 	DecodedLength int64
 	Trailer       string // value of x-amz-trailer: the names to come, separated by commas
-	chunkMin      int64  // bytes of a chunk that is not the last one
-	chain         chain
+
+	chain chain
 }
 
 // chain is where the signatures of chunks begin.
@@ -102,7 +102,7 @@ func (p *Payload) frame(decodedLength, trailer []byte) error {
 	if err != nil {
 		return refuse(MissingLength, "x-amz-decoded-content-length is %.40q: want a number of bytes", decodedLength)
 	}
-	p.DecodedLength, p.chunkMin = int64(n), chunkMin
+	p.DecodedLength = int64(n)
 	if p.Mode != PayloadChunkedSigned {
 		p.Trailer = string(trailer)
 	}

@@ -42,7 +42,7 @@ const (
 	MalformedTrailer       Reason = 26 // trailers that cannot be read, or are not those announced
 
 	MalformedForm Reason = 27 // the fields that say who signed a form cannot be read, or their scope is not ours
-	SmallChunk    Reason = 28 // a chunk that is not the last one has less than 8 KiB
+	SmallChunk    Reason = 28 // Deprecated: chunks of any size are accepted.
 	UnknownScheme Reason = 29 // the Authorization header has a scheme that nobody knows, or none
 	// UnsignedStream: chunks are signed, and the request is not.
 	UnsignedStream Reason = 30

@@ -70,12 +70,17 @@ type Identity struct {
 	User *access.User
 	// Session is set if the credentials are temporary.
 	Session *Session
+	// Version2 is set if the request was signed with Signature Version 2.
+	Version2 bool
 }
 
 // Session is what temporary credentials are beside their user.
 type Session struct {
 	Name   string
 	Policy *policy.Policy // the most that they allow; nil: all that the user may do
+	// Parent is the access key that they were issued to, and ExpiryUnix their end in seconds.
+	Parent     string
+	ExpiryUnix int64
 }
 
 // Credential is an access key with its secret.

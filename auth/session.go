@@ -102,7 +102,7 @@ func (v *Verifier) openSession(token []byte, accessKey string) (*session, error)
 	if json.Unmarshal(text, &s.claims) != nil || s.AccessKey != accessKey {
 		return nil, invalid
 	}
-	s.shown.Name = s.Name
+	s.shown = Session{Name: s.Name, Parent: s.Parent, ExpiryUnix: s.Expiry}
 	if s.Policy != "" {
 		if s.shown.Policy, err = policy.Parse([]byte(s.Policy)); err != nil {
 			return nil, invalid // an older ais took what this one does not

@@ -16,6 +16,13 @@ type Config struct {
 	PresignMax time.Duration // the longest life of a presigned URL
 	// ClusterKey signs redirect tickets; without one, tickets are refused.
 	ClusterKey []byte
+	// AnyRegion accepts signatures for regions other than Region.
+	AnyRegion bool
+	// Version2 accepts Signature Version 2 in the header and the query of S3 requests. Forms may use it unless
+	// NoVersion2Forms is set.
+	Version2, NoVersion2Forms bool
+	// Domains are the names under which buckets have host names of their own.
+	Domains []string
 }
 
 // Default is the configuration that S3 clients expect: skew and life are those of Amazon S3.
@@ -83,6 +90,9 @@ func (v *Verifier) authenticate(s *scratch, req *Request) (Identity, Payload, er
 	if err != nil {
 		return Identity{}, Payload{}, err
 	}
+	if s.version2 {
+		return v.verifyVersion2(s, req, kind)
+	}
 	switch kind {
 	case Header:
 		return v.header(s, req)
@@ -136,6 +146,8 @@ type scratch struct {
 	decodedLength  []byte
 	trailer        []byte
 	securityToken  []byte
+
+	version2 bool // the credentials are of Signature Version 2
 }
 
 func newScratch() any {
@@ -209,7 +221,7 @@ func (s *scratch) mechanism() (Kind, error) {
 		case bytes.EqualFold(scheme, []byte("Bearer")):
 			kind = Bearer
 		case string(scheme) == "AWS":
-			return 0, oldSignature()
+			kind, s.version2 = Header, true
 		case !found:
 			return 0, refuseWith(UnknownScheme, []string{"ArgumentName", "Authorization", "ArgumentValue", string(s.authorization)},
 				"Authorization header is invalid -- one and only one ' ' (space) required.")
@@ -222,7 +234,7 @@ func (s *scratch) mechanism() (Kind, error) {
 		switch string(s.query.list[i].name) {
 		case queryAlgorithm, queryCredential, querySignature:
 			presigned = true
-		case "AWSAccessKeyId":
+		case queryKeyV2:
 			version2 = true
 		case TicketParameter:
 			ticket = true
@@ -235,7 +247,7 @@ func (s *scratch) mechanism() (Kind, error) {
 		kind, count = Ticket, count+1
 	}
 	if version2 {
-		return 0, oldSignature()
+		kind, count, s.version2 = Presigned, count+1, true
 	}
 	if count > 1 {
 		return 0, refuse(SeveralMechanisms, "only one auth mechanism allowed: an Authorization header, X-Amz-Signature or %s", TicketParameter)
