@@ -20,9 +20,6 @@ func showKey(k *control.Key) AccessKey {
 }
 
 func (h *Handler) listKeys(w http.ResponseWriter, r *http.Request) error {
-	if err := requireRoot(r); err != nil {
-		return err
-	}
 	query, err := readQuery(r, "user")
 	if err != nil {
 		return err
@@ -37,9 +34,6 @@ func (h *Handler) listKeys(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) createKey(w http.ResponseWriter, r *http.Request) error {
-	if err := requireRoot(r); err != nil {
-		return err
-	}
 	var in AccessKeyCreate
 	if err := readInto(r, &in); err != nil {
 		return err
@@ -66,9 +60,6 @@ func (h *Handler) createKey(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) changeKey(w http.ResponseWriter, r *http.Request) error {
-	if err := requireRoot(r); err != nil {
-		return err
-	}
 	var in AccessKeyChange
 	if err := readInto(r, &in); err != nil {
 		return err

@@ -14,9 +14,9 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/access"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/gate"
 )
 
 // Both the body of a control request and that of its reply are held in memory whole, so both are
@@ -31,7 +31,7 @@ type controlAsked struct {
 	identity  auth.Identity
 	requestID string
 	at        time.Time // when the request came
-	facts     *access.Facts
+	caller    *gate.Caller
 }
 
 type askedKey struct{}
@@ -54,7 +54,7 @@ func (h *Handler) adapt(ctx *fasthttp.RequestCtx, who *asked, path, query []byte
 	u.RawQuery = string(query)
 	routing := chi.NewRouteContext()
 	c := context.WithValue(front.Context(ctx), askedKey{},
-		controlAsked{identity: who.identity, requestID: string(front.RequestID(ctx)), at: ctx.Time(), facts: factsOf(ctx, &who.identity)})
+		controlAsked{identity: who.identity, requestID: string(front.RequestID(ctx)), at: ctx.Time(), caller: who.caller})
 	c = context.WithValue(c, chi.RouteCtxKey, routing)
 	r := (&http.Request{Method: string(ctx.Method()), URL: u, Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
 		Header: http.Header{}, Body: io.NopCloser(bytes.NewReader(content)), ContentLength: int64(len(content)),

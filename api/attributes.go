@@ -1,6 +1,7 @@
 package api
 
 import (
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -32,10 +33,10 @@ var keptHeaders = [...]struct {
 
 // readAttributes takes the attributes of a new object from the headers of the request.
 func (r *objectRequest) readAttributes() (ais.Attributes, error) {
-	a := ais.Attributes{Owner: r.who.identity.AccessKey}
+	a := ais.Attributes{}
 	header := &r.ctx.Request.Header
 	for _, h := range keptHeaders {
-		*h.of(&a) = string(header.Peek(h.name))
+		*h.of(&a) = string(joined(header, h.name))
 	}
 	if r.who.payload.Chunked() { // the framing is not part of the object
 		var rest []string
@@ -55,7 +56,11 @@ func (r *objectRequest) readAttributes() (ais.Attributes, error) {
 		if !utf8.Valid(value) {
 			return a, ais.Errorf(ais.Invalid, "%s: the value is not valid UTF-8", name)
 		}
-		a.User = append(a.User, ais.Pair{Name: strings.ToLower(rest), Value: string(value)})
+		if i := slices.IndexFunc(a.User, func(p ais.Pair) bool { return strings.EqualFold(p.Name, rest) }); i >= 0 {
+			a.User[i].Value += "," + string(value)
+		} else {
+			a.User = append(a.User, ais.Pair{Name: strings.ToLower(rest), Value: string(value)})
+		}
 		size += len(rest) + len(value)
 	}
 	if size > userMetadataMax {

@@ -2,19 +2,17 @@ package api
 
 import (
 	"cmp"
-	"context"
 	"maps"
 	"net/http"
 	"slices"
 	"strconv"
-	"sync"
 	"time"
 
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/notify"
+	"github.com/ais/ais/internal/gate"
 )
 
 // show gives the wire form of a bucket.
@@ -41,12 +39,13 @@ func (h *Handler) listBuckets(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	page, after := BucketPage{Buckets: []Bucket{}}, query.Get("after")
-	if err := h.allow(r, "s3:ListAllMyBuckets", nil); err != nil {
+	buckets, err := askedOf(r).caller.Buckets()
+	if err != nil {
 		return err
 	}
-	u, tolerances := askedOf(r).identity.User, h.recentTolerances(r.Context())
-	for _, b := range h.config.Buckets.Buckets() {
-		if b.Name <= after || !u.Root && b.Owner != u.ID && !u.Lists(b.Name) {
+	tolerances := h.recentTolerances(r.Context())
+	for _, b := range buckets {
+		if b.Name <= after {
 			continue
 		}
 		if len(page.Buckets) == limit {
@@ -73,14 +72,8 @@ func (h *Handler) createBucket(w http.ResponseWriter, r *http.Request) error {
 	if err := checkPolicy(in.Policy, in.MinCopies); err != nil {
 		return err
 	}
-	if err := h.allow(r, "s3:CreateBucket", &ais.Bucket{Name: in.Name}); err != nil {
-		return err
-	}
-	if in.Name == notify.Bucket && !askedOf(r).identity.Root {
-		return ais.Errorf(ais.Exists, "bucket %s is for events that wait for their webhooks", in.Name)
-	}
-	b, err := h.config.Buckets.CreateBucket(r.Context(), ais.Bucket{Name: in.Name, Policy: in.Policy,
-		MinCopies: in.MinCopies, Owner: askedOf(r).identity.User.ID})
+	b, err := askedOf(r).caller.CreateBucket(ais.Bucket{Name: in.Name, Policy: in.Policy,
+		MinCopies: in.MinCopies})
 	if err != nil {
 		return err
 	}
@@ -102,11 +95,11 @@ func checkPolicy(policy string, minCopies int) error {
 }
 
 func (h *Handler) getBucket(w http.ResponseWriter, r *http.Request) error {
-	b, err := h.config.Buckets.Bucket(chi.URLParam(r, "bucket"))
+	b, err := h.gate.Bucket(chi.URLParam(r, "bucket"))
 	if err != nil {
 		return err
 	}
-	if err := h.allow(r, "s3:ListBucket", b); err != nil {
+	if err := askedOf(r).caller.Allow(gate.ListBucket, gate.Resource{Bucket: b}); err != nil {
 		return err
 	}
 	shown := h.show(b)
@@ -123,12 +116,14 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	for try := 1; ; try++ {
-		old, err := h.config.Buckets.Bucket(chi.URLParam(r, "bucket"))
+		old, err := h.gate.Bucket(chi.URLParam(r, "bucket"))
 		if err != nil {
 			return err
 		}
-		if err := h.allow(r, "ais:ChangeBucket", old); err != nil {
-			return err
+		for _, action := range in.actions() {
+			if err := askedOf(r).caller.Precheck(action, gate.Resource{Bucket: old}); err != nil {
+				return err
+			}
 		}
 		b, view := *old, h.config.State.View()
 		if in.Name != nil {
@@ -153,7 +148,7 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
-		changed, err := h.config.Buckets.UpdateBucket(r.Context(), b)
+		changed, err := askedOf(r).caller.UpdateBucket(old, b, in.actions()...)
 		if err == nil {
 			warn(w, warnings...)
 			return answer(w, http.StatusOK, h.show(changed))
@@ -203,107 +198,31 @@ func (h *Handler) deleteBucket(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	name := chi.URLParam(r, "bucket")
-	b, err := h.config.Buckets.Bucket(name)
+	b, err := h.gate.Bucket(name)
 	if err != nil {
 		return err
 	}
-	action := "s3:DeleteBucket"
+	with := gate.IfEmpty
 	if force {
-		action = "ais:EmptyBucket" // it takes all objects with it: that is for the bucket's owner
+		with = gate.WithEverything
 	}
-	if err := h.allow(r, action, b); err != nil {
+	if err := askedOf(r).caller.DeleteBucket(b, with); err != nil {
 		return err
 	}
-	for try := 1; ; try++ {
-		err := h.config.Buckets.DeleteBucket(r.Context(), name)
-		if err == nil {
-			w.WriteHeader(http.StatusNoContent)
-			return nil
-		}
-		if !force || !ais.IsKind(err, ais.Exists) || try == emptyTries {
-			return err
-		}
-		if err := h.empty(r.Context(), name); err != nil {
-			return err
-		}
-	}
+	w.WriteHeader(http.StatusNoContent)
+	return nil
 }
 
-const (
-	// emptyTries is how often a bucket is emptied before a forced delete gives up against those who
-	// go on writing to it.
-	emptyTries = 4
-	// emptyParallel is how many deletes are under way at once: they are synced, and share syncs.
-	emptyParallel = 16
-)
-
-// empty deletes all that is in a bucket: versions and delete markers, then open uploads.
-func (h *Handler) empty(ctx context.Context, name string) error {
-	b, err := h.config.Buckets.Bucket(name)
-	if err != nil {
-		return err
+// actions returns the permissions that the named fields need.
+func (c *BucketChange) actions() (actions []string) {
+	if c.Versioning != nil {
+		actions = append(actions, gate.PutVersioning)
 	}
-	list := ais.ListRequest{Bucket: b, Versions: true, Limit: ais.ListLimitMax}
-	for {
-		page, err := h.config.Objects.List(ctx, &list)
-		if err != nil {
-			return err
-		}
-		err = eachOf(ctx, page.Entries, func(ctx context.Context, e *ais.ListEntry) error {
-			_, err := h.config.Objects.Delete(ctx, &ais.DeleteRequest{Bucket: b, Name: e.Name, Version: &e.Version})
-			return err
-		})
-		if err != nil {
-			return err
-		}
-		if !page.Truncated {
-			break
-		}
-		version := page.NextVersion
-		list.After, list.AfterVersion = page.Next, &version
+	if c.ObjectLock != nil {
+		actions = append(actions, gate.PutLock)
 	}
-	uploads := ais.UploadListRequest{Bucket: b, Limit: ais.ListLimitMax}
-	for {
-		page, err := h.config.Uploads.ListUploads(ctx, &uploads)
-		if err != nil {
-			return err
-		}
-		err = eachOf(ctx, page.Uploads, func(ctx context.Context, u *ais.Upload) error {
-			err := h.config.Uploads.Abort(ctx, b, u.Name, u.ID)
-			if ais.IsKind(err, ais.NotFound) {
-				return nil // another has ended it
-			}
-			return err
-		})
-		if err != nil || !page.Truncated {
-			return err
-		}
-		uploads.AfterName, uploads.AfterUpload = page.NextName, page.NextUpload
+	if c.Name != nil || c.Policy != nil || c.MinCopies != nil || len(actions) == 0 {
+		actions = append(actions, gate.ChangeBucket)
 	}
-}
-
-// eachOf calls f for every item, several at a time, until one fails; that error is returned.
-func eachOf[T any](ctx context.Context, items []T, f func(context.Context, *T) error) error {
-	ctx, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
-	next := make(chan *T)
-	var workers sync.WaitGroup
-	for range min(emptyParallel, len(items)) {
-		workers.Go(func() {
-			for item := range next {
-				if err := f(ctx, item); err != nil {
-					stop(err)
-				}
-			}
-		})
-	}
-	for i := range items {
-		if ctx.Err() != nil {
-			break
-		}
-		next <- &items[i]
-	}
-	close(next)
-	workers.Wait()
-	return context.Cause(ctx)
+	return actions
 }

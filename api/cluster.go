@@ -38,7 +38,14 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	asking.Go(func() { out = h.survey(r.Context(), view.Map()).cluster(view) })
 	tolerances := h.tolerances(r.Context(), 0)
 	asking.Wait()
-	out.addTolerances(view, tolerances, askedOf(r).identity.Root)
+	caller := askedOf(r).caller
+	out.addTolerances(view, tolerances, caller.Admin() == nil)
+	if caller.Admin() == nil {
+		out.Notes = append(out.Notes, h.doubts.notes(view)...)
+	}
+	for i := range out.Nodes {
+		out.Nodes[i].Mountpaths = showDisksTo(caller, out.Nodes[i].Mountpaths)
+	}
 	return answer(w, http.StatusOK, out)
 }
 

@@ -14,10 +14,10 @@ import (
 // readCondition reads the conditional headers (RFC 9110 §13.1). A date that cannot be read is no
 // condition, as the RFC says; a tag that cannot be one of ours matches nothing.
 func readCondition(h *fasthttp.RequestHeader) (c ais.Condition) {
-	if v := h.Peek("If-Match"); len(v) > 0 {
+	if v := joined(h, "If-Match"); len(v) > 0 {
 		c.IfMatch, c.IfMatchAny = parseTags(string(v), false)
 	}
-	if v := h.Peek("If-None-Match"); len(v) > 0 {
+	if v := joined(h, "If-None-Match"); len(v) > 0 {
 		c.IfNoneMatch, c.IfNoneMatchAny = parseTags(string(v), true)
 	}
 	if v := h.Peek("If-Modified-Since"); len(v) > 0 {

@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/notify"
 )
 
 func (h *Handler) getConfig(w http.ResponseWriter, r *http.Request) error {
@@ -42,7 +43,11 @@ func (h *Handler) answerConfig(w http.ResponseWriter, r *http.Request, node stri
 	}
 	c, out := h.config.State.View().ConfigOf(node), Settings{Settings: []Setting{}}
 	for _, s := range control.Settings() {
-		out.Settings = append(out.Settings, Setting{Name: string(s.Name), Value: c.Get(s.Name).String(), Default: s.Default,
+		value := c.Get(s.Name).String()
+		if s.Name == control.NotifyWebhooks {
+			value = notify.Redact(value, askedOf(r).caller.Admin() != nil)
+		}
+		out.Settings = append(out.Settings, Setting{Name: string(s.Name), Value: value, Default: s.Default,
 			Set: c.IsSet(s.Name), AtStart: s.Restart, Type: s.Type.String(), Scope: s.Scope.String(), Description: s.Help})
 	}
 	return answer(w, http.StatusOK, out)
@@ -51,9 +56,6 @@ func (h *Handler) answerConfig(w http.ResponseWriter, r *http.Request, node stri
 // setConfig sets keys first and unsets others after; each of the two is all or none, and a bad name
 // or value in either is found before anything is done.
 func (h *Handler) setConfig(w http.ResponseWriter, r *http.Request, node string) error {
-	if !askedOf(r).identity.Root {
-		return ais.Errorf(ais.Denied, "the configuration is changed with a root key")
-	}
 	var in SettingsChange
 	if err := readInto(r, &in); err != nil {
 		return err
@@ -66,6 +68,11 @@ func (h *Handler) setConfig(w http.ResponseWriter, r *http.Request, node string)
 	}
 	for name, value := range in {
 		switch {
+		case value != nil && name == string(control.NotifyWebhooks):
+			var err error
+			if set[name], err = notify.Unredact(*value, h.config.State.View().Config().Get(control.NotifyWebhooks).Text()); err != nil {
+				return err
+			}
 		case value != nil:
 			set[name] = *value
 		case !known[name]:

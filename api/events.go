@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/gate"
 )
 
 // Names of the events of a job, and when they are sent.
@@ -28,18 +29,20 @@ const (
 )
 
 // events answers with the progress of a job until its end, as server-sent events.
-func (h *Handler) events(ctx *fasthttp.RequestCtx, id string, query []byte) error {
+func (h *Handler) events(ctx *fasthttp.RequestCtx, who *asked, id string, query []byte) error {
 	front.SetOperation(ctx, "GET "+eventsPattern)
 	if _, err := parseQuery(string(query)); err != nil {
 		return err
 	}
-	if _, ok := h.config.State.View().Xaction(id); !ok {
+	view := h.config.State.View()
+	if x, ok := view.Xaction(id); !ok || !h.showJobTo(who.caller, new(showXaction(view, x))) {
 		return noXaction(id)
 	}
+	who.caller.Reset(front.Context(ctx), who.identity, who.caller.Record(), front.Began(ctx)) // the stream outlasts the handler
 	ctx.SetStatusCode(fasthttp.StatusOK)
 	ctx.Response.Header.SetContentType("text/event-stream")
 	ctx.Response.Header.Set("Cache-Control", "no-store")
-	ctx.Response.SetBodyStream(&eventStream{handler: h, request: ctx, ctx: front.Context(ctx), id: id, resource: xactionsPrefix + id}, -1)
+	ctx.Response.SetBodyStream(&eventStream{handler: h, caller: who.caller, request: ctx, ctx: front.Context(ctx), id: id, resource: xactionsPrefix + id}, -1)
 	return nil
 }
 
@@ -48,6 +51,7 @@ func (h *Handler) events(ctx *fasthttp.RequestCtx, id string, query []byte) erro
 // next write.
 type eventStream struct {
 	handler  *Handler
+	caller   *gate.Caller
 	request  *fasthttp.RequestCtx
 	ctx      context.Context
 	id       string
@@ -77,6 +81,9 @@ func (s *eventStream) Read(p []byte) (int, error) {
 // look asks how the job is, and makes an event of it if it has changed.
 func (s *eventStream) look() {
 	x, err := s.handler.xactionNamed(s.ctx, s.id, time.Now())
+	if err == nil && !s.handler.showJobTo(s.caller, x) {
+		err = noXaction(s.id)
+	}
 	if err != nil {
 		s.ended = true
 		s.say(eventError, mustJSON(ErrorReply{Error: ErrorDetail{Kind: ais.KindOf(err).String(), Message: err.Error(), Resource: s.resource,

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/gate"
 )
 
 // Config is what a Handler is made of. All of it is needed.
@@ -32,13 +33,16 @@ type Config struct {
 	Judge       Judge
 	Users       access.Users
 	Secrets     Secrets
+	Source      gate.Opener // optional; opens objects on any node
 	Log         *slog.Logger
 }
 
 // Handler answers REST requests. It is safe for any number of goroutines. It starts none, but for the
 // ones that empty a bucket, which end with their request.
 type Handler struct {
-	config  Config
+	config  Config // without the stores, which are behind gate
+	gate    *gate.Gate
+	doubts  doubts
 	control chi.Router
 	bodies  sync.Pool // *body
 }
@@ -51,13 +55,14 @@ func New(c Config) (*Handler, error) {
 		return nil, ais.Errorf(ais.Invalid, "api: every part of the configuration is needed")
 	}
 	h := &Handler{config: c, control: chi.NewRouter()}
+	h.gate = takeStores(&h.config)
 	h.bodies.New = func() any { return new(body) }
 	h.control.NotFound(func(w http.ResponseWriter, r *http.Request) { h.fail(w, r, noRoute(r.Method, r.URL.Path)) })
 	h.control.MethodNotAllowed(func(w http.ResponseWriter, r *http.Request) { h.fail(w, r, wrongMethod(r.Method)) })
 	for _, route := range routes {
 		if route.control != nil {
 			h.control.MethodFunc(route.method, route.pattern, func(w http.ResponseWriter, r *http.Request) {
-				if err := route.control(h, w, r); err != nil {
+				if err := route.serve(h, w, r); err != nil {
 					h.fail(w, r, err)
 				}
 			})
@@ -70,6 +75,9 @@ func New(c Config) (*Handler, error) {
 type asked struct {
 	identity auth.Identity
 	payload  auth.Payload
+	ctx      *fasthttp.RequestCtx
+	caller   *gate.Caller
+	listing  *ais.ListRequest // set for a list of objects
 }
 
 // Serve answers one request.
@@ -92,7 +100,7 @@ func (h *Handler) route(ctx *fasthttp.RequestCtx, path, query []byte) error {
 	if string(path) == joinPath && ctx.IsPost() {
 		return h.join(ctx)
 	}
-	var who asked
+	who := asked{ctx: ctx}
 	var err error
 	who.identity, who.payload, err = h.config.Verifier.Authenticate(&auth.Request{
 		Method:        ctx.Method(),
@@ -106,9 +114,11 @@ func (h *Handler) route(ctx *fasthttp.RequestCtx, path, query []byte) error {
 	if err != nil {
 		return err
 	}
-	if who.identity.Kind == auth.Anonymous {
+	if who.identity.Kind == auth.Anonymous || who.identity.Version2 {
 		return unsigned()
 	}
+	who.caller = h.gate.NewCaller()
+	who.caller.Reset(front.Context(ctx), who.identity, &who, front.Began(ctx))
 	if rest, ok := bytes.CutPrefix(path, []byte(objectsPrefix)); ok {
 		return h.object(ctx, &who, rest, query)
 	}
@@ -116,7 +126,7 @@ func (h *Handler) route(ctx *fasthttp.RequestCtx, path, query []byte) error {
 		return h.list(ctx, &who, bucket, query)
 	}
 	if id, ok := eventsOf(string(path)); ok && ctx.IsGet() {
-		return h.events(ctx, id, query)
+		return h.events(ctx, &who, id, query)
 	}
 	return h.adapt(ctx, &who, path, query)
 }

@@ -4,7 +4,6 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"strings"
 	"time"
 	"unicode/utf8"
 
@@ -26,25 +25,16 @@ func (h *Handler) list(ctx *fasthttp.RequestCtx, who *asked, bucket string, quer
 	if err != nil {
 		return err
 	}
-	b, err := h.config.Buckets.Bucket(bucket)
+	b, err := h.gate.Bucket(bucket)
 	if err != nil {
-		return err
-	}
-	ask := question(&who.identity, "s3:ListBucket", b, "")
-	ask.Value = func(key string) []string {
-		if name, ok := strings.CutPrefix(key, "s3:"); ok && args.Get(name) != "" && (name == "prefix" || name == "delimiter") {
-			return []string{args.Get(name)}
-		}
-		return factsOf(ctx, &who.identity).Value(key)
-	}
-	if err := h.config.Judge.Allow(&ask); err != nil {
 		return err
 	}
 	q := &ais.ListRequest{Bucket: b, Prefix: args.Get("prefix"), Delimiter: args.Get("delimiter"), After: args.Get("after"), Limit: limit}
 	if err := readVersions(q, args); err != nil {
 		return err
 	}
-	page, err := h.config.Objects.List(front.Context(ctx), q)
+	who.listing = q
+	page, err := who.caller.List(q)
 	if err != nil {
 		return err
 	}

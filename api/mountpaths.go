@@ -36,15 +36,12 @@ func (h *Handler) getMountpaths(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return answer(w, http.StatusOK, Mountpaths{Mountpaths: append([]Mountpath{}, report.Mountpaths...)})
+	return answer(w, http.StatusOK, Mountpaths{Mountpaths: showDisksTo(askedOf(r).caller, report.Mountpaths)})
 }
 
 // changeMountpath has a node do something about one of its disks.
 func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
-		return err
-	}
-	if err := requireRoot(r); err != nil {
 		return err
 	}
 	id, err := h.nodeNamed(chi.URLParam(r, "node"))

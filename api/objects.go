@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/gate"
 )
 
 // objectRequest is a request about one object.
@@ -50,7 +51,7 @@ func (h *Handler) object(ctx *fasthttp.RequestCtx, who *asked, rest, query []byt
 	if err := ais.CheckName(r.name); err != nil {
 		return err
 	}
-	if r.bucket, err = h.config.Buckets.Bucket(string(bucket)); err != nil {
+	if r.bucket, err = h.gate.Bucket(string(bucket)); err != nil {
 		return err
 	}
 	if len(query) > 0 {
@@ -59,7 +60,7 @@ func (h *Handler) object(ctx *fasthttp.RequestCtx, who *asked, rest, query []byt
 		if err != nil {
 			return err
 		}
-		if v := args.Get("version"); v != "" {
+		if v := args.Get("version"); v != "" || ctx.IsDelete() && args.Has("version") {
 			id, err := ais.ParseVersionID(v)
 			if err != nil {
 				return err
@@ -67,14 +68,16 @@ func (h *Handler) object(ctx *fasthttp.RequestCtx, who *asked, rest, query []byt
 			r.version = &id
 		}
 	}
-	if err := h.allowObject(&r); err != nil {
-		return err
+	if ctx.IsPut() || ctx.IsDelete() {
+		if err := checkFields(&ctx.Request.Header); err != nil {
+			return err
+		}
 	}
 	return serve(h, &r)
 }
 
 func (h *Handler) getObject(r *objectRequest) error {
-	reader, err := h.config.Objects.Open(front.Context(r.ctx), r.bucket, r.name, r.version)
+	reader, err := r.who.caller.Open(gate.GetObject, gate.Resource{Bucket: r.bucket, Key: r.name, Version: r.version})
 	if err != nil {
 		return err
 	}
@@ -97,7 +100,7 @@ func (h *Handler) getObject(r *objectRequest) error {
 }
 
 func (h *Handler) headObject(r *objectRequest) error {
-	o, err := h.config.Objects.Stat(front.Context(r.ctx), r.bucket, r.name, r.version)
+	o, err := r.who.caller.Stat(gate.GetObject, gate.Resource{Bucket: r.bucket, Key: r.name, Version: r.version})
 	if err != nil {
 		return err
 	}
@@ -170,32 +173,26 @@ func (h *Handler) putObject(r *objectRequest) error {
 	if err != nil {
 		return err
 	}
-	if lock, on := r.bucket.ObjectLock(); on {
-		attributes.Retention = lock.Retention(time.Now())
-	}
+
 	b := h.bodies.Get().(*body)
 	defer h.bodies.Put(b)
 	defer b.release()
 	if err := b.begin(r, raw); err != nil {
 		return err
 	}
-	stored, seal, err := h.config.Encryption.Encrypt(front.Context(r.ctx), r.bucket, b)
-	if err != nil {
-		return err
-	}
-	o, err := h.config.Objects.Put(front.Context(r.ctx), &ais.PutRequest{
+
+	o, err := r.who.caller.Put(&ais.PutRequest{
 		Bucket:    r.bucket,
 		Name:      r.name,
 		Size:      size,
-		Body:      stored,
+		Body:      b,
 		Condition: readCondition(&r.ctx.Request.Header),
 		Seal: func() (ais.Attributes, error) {
 			var err error
 			attributes.ETag, err = b.finish()
-			seal(&attributes)
 			return attributes, err
 		},
-	})
+	}, &attributes)
 	if err != nil {
 		return err
 	}
@@ -206,7 +203,7 @@ func (h *Handler) putObject(r *objectRequest) error {
 }
 
 func (h *Handler) deleteObject(r *objectRequest) error {
-	_, err := h.config.Objects.Delete(front.Context(r.ctx), &ais.DeleteRequest{Bucket: r.bucket, Name: r.name,
+	_, err := r.who.caller.Delete(&ais.DeleteRequest{Bucket: r.bucket, Name: r.name,
 		Version: r.version, Condition: readCondition(&r.ctx.Request.Header)})
 	if err != nil {
 		return err

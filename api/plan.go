@@ -71,7 +71,7 @@ func (h *Handler) getLosses(w http.ResponseWriter, r *http.Request) error {
 		out.Slots = max(out.Slots, int64(l.Slots))
 	}
 	for _, b := range view.Buckets() {
-		if n := slots[uint8(view.Copies(b))]; n > 0 {
+		if n := slots[uint8(view.Copies(b))]; n > 0 && h.mayList(askedOf(r).caller, b.Name) {
 			out.Buckets = append(out.Buckets, BucketLoss{Bucket: b.Name, Slots: int64(n)})
 		}
 	}
@@ -95,9 +95,6 @@ func (h *Handler) audit(w http.ResponseWriter, r *http.Request) error {
 	}
 	deep, err := readBool(query, "deep")
 	if err != nil {
-		return err
-	}
-	if err := requireRoot(r); err != nil {
 		return err
 	}
 	m, v, err := h.config.Jobs.Audit(r.Context(), deep)

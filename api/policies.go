@@ -15,9 +15,6 @@ import (
 )
 
 func (h *Handler) listPolicies(w http.ResponseWriter, r *http.Request) error {
-	if err := requireRoot(r); err != nil {
-		return err
-	}
 	out := PolicyList{Policies: []PolicyDocument{}}
 	for _, name := range slices.Sorted(maps.Keys(access.Canned)) {
 		out.Policies = append(out.Policies, PolicyDocument{name, json.RawMessage(access.Canned[name]), true})
@@ -29,9 +26,6 @@ func (h *Handler) listPolicies(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) getPolicy(w http.ResponseWriter, r *http.Request) error {
-	if err := requireRoot(r); err != nil {
-		return err
-	}
 	name := chi.URLParam(r, "policy")
 	if document, ok := access.Canned[name]; ok {
 		return answer(w, http.StatusOK, PolicyDocument{name, json.RawMessage(document), true})
@@ -45,15 +39,15 @@ func (h *Handler) getPolicy(w http.ResponseWriter, r *http.Request) error {
 
 // putPolicy makes or replaces a policy: the body is the document.
 func (h *Handler) putPolicy(w http.ResponseWriter, r *http.Request) error {
-	if err := requireRoot(r); err != nil {
-		return err
-	}
 	name := chi.URLParam(r, "policy")
 	if access.Canned[name] != "" {
 		return ais.NounErrorf(ais.Exists, ais.NounUser, "policy %q is one that every cluster has: nobody changes it", name)
 	}
 	document, err := io.ReadAll(r.Body)
 	if err != nil {
+		return err
+	}
+	if err := h.checkDocument(document); err != nil {
 		return err
 	}
 	p := control.PolicyDocument{Name: name, Document: string(document)}

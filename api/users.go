@@ -65,9 +65,6 @@ func (h *Handler) userNamed(name string) (*control.User, error) {
 }
 
 func (h *Handler) listUsers(w http.ResponseWriter, r *http.Request) error {
-	if err := requireRoot(r); err != nil {
-		return err
-	}
 	v, out := h.config.State.View(), UserList{Users: []User{}}
 	users := v.Users()
 	if _, ok := v.User(access.RootName); !ok {
@@ -80,9 +77,6 @@ func (h *Handler) listUsers(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) getUser(w http.ResponseWriter, r *http.Request) error {
-	if err := requireRoot(r); err != nil {
-		return err
-	}
 	u, err := h.userNamed(chi.URLParam(r, "user"))
 	if err != nil {
 		return err
@@ -107,9 +101,6 @@ func (h *Handler) checkNames(groups, policies []string) error {
 }
 
 func (h *Handler) createUser(w http.ResponseWriter, r *http.Request) error {
-	if err := requireRoot(r); err != nil {
-		return err
-	}
 	var in UserCreate
 	if err := readInto(r, &in); err != nil {
 		return err
@@ -187,12 +178,17 @@ func (h *Handler) newKey(r *http.Request, user, accessKey, secret string) (madeK
 }
 
 func (h *Handler) changeUser(w http.ResponseWriter, r *http.Request) error {
-	if err := requireRoot(r); err != nil {
-		return err
-	}
 	var in UserChange
 	if err := readInto(r, &in); err != nil {
 		return err
+	}
+	for name, document := range in.Inline {
+		if string(document) == "null" {
+			continue
+		}
+		if err := h.checkDocument(document); err != nil {
+			return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy %q: %w", name, err)
+		}
 	}
 	for try := 1; ; try++ {
 		old, err := h.userNamed(chi.URLParam(r, "user"))
@@ -261,9 +257,6 @@ func (h *Handler) deleteUser(w http.ResponseWriter, r *http.Request) error {
 
 // drop answers a request that removes something by one command.
 func (h *Handler) drop(w http.ResponseWriter, r *http.Request, c control.Command) error {
-	if err := requireRoot(r); err != nil {
-		return err
-	}
 	if _, _, err := h.config.State.Propose(r.Context(), c); err != nil {
 		return err
 	}
@@ -272,9 +265,6 @@ func (h *Handler) drop(w http.ResponseWriter, r *http.Request, c control.Command
 }
 
 func (h *Handler) listGroups(w http.ResponseWriter, r *http.Request) error {
-	if err := requireRoot(r); err != nil {
-		return err
-	}
 	v, out := h.config.State.View(), GroupList{Groups: []Group{}}
 	for _, g := range v.Groups() {
 		out.Groups = append(out.Groups, showGroup(v, g))
@@ -293,9 +283,6 @@ func showGroup(v *control.View, g *control.Group) Group {
 }
 
 func (h *Handler) putGroup(w http.ResponseWriter, r *http.Request) error {
-	if err := requireRoot(r); err != nil {
-		return err
-	}
 	var in GroupChange
 	if err := readInto(r, &in); err != nil {
 		return err

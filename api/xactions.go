@@ -56,7 +56,7 @@ func (h *Handler) getXactions(w http.ResponseWriter, r *http.Request) error {
 	out := Xactions{Xactions: []Xaction{}, Map: summary(view.Map())}
 	out.CaughtUp = query.Get("kind") == xact.Rebalance && h.config.Redundancy != nil && h.config.Redundancy.CaughtUp(r.Context(), view.Map())
 	for _, x := range h.showXactions(r.Context(), view, wanted, now) {
-		if node == "" || concerns(&x, node) {
+		if (node == "" || concerns(&x, node)) && h.showJobTo(askedOf(r).caller, &x) {
 			out.Xactions = append(out.Xactions, x)
 		}
 	}
@@ -64,6 +64,7 @@ func (h *Handler) getXactions(w http.ResponseWriter, r *http.Request) error {
 		if out.Candidates, err = h.candidates(r.Context(), view); err != nil {
 			return err
 		}
+		out.Candidates = slices.DeleteFunc(out.Candidates, func(c Candidate) bool { return !h.mayList(askedOf(r).caller, c.Bucket) })
 	}
 	return answer(w, http.StatusOK, out)
 }
@@ -80,6 +81,9 @@ func (h *Handler) getXaction(w http.ResponseWriter, r *http.Request) error {
 	x, err := h.xactionNamed(r.Context(), chi.URLParam(r, "id"), askedOf(r).at)
 	if err != nil {
 		return err
+	}
+	if !h.showJobTo(askedOf(r).caller, x) {
+		return noXaction(x.ID)
 	}
 	return answer(w, http.StatusOK, x)
 }
@@ -101,9 +105,6 @@ func noXaction(id string) error {
 // startXaction starts a job, or says what it would do.
 func (h *Handler) startXaction(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
-		return err
-	}
-	if err := requireRoot(r); err != nil {
 		return err
 	}
 	var in XactionStart
@@ -161,9 +162,6 @@ func (h *Handler) startRebalance(r *http.Request) (*Xaction, error) {
 // stopXaction ends a job by command. That it has ended so already is no error.
 func (h *Handler) stopXaction(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
-		return err
-	}
-	if err := requireRoot(r); err != nil {
 		return err
 	}
 	id := chi.URLParam(r, "id")

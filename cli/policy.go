@@ -40,8 +40,16 @@ func newPolicySet(s Surroundings, g *globals) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			document = bytes.TrimPrefix(document, []byte("\ufeff"))
 			if !json.Valid(document) {
 				return usagef("%s is not JSON", args[1])
+			}
+			var exported struct { // the output of 'mc admin policy info'
+				PolicyName string
+				Policy     json.RawMessage
+			}
+			if json.Unmarshal(document, &exported) == nil && exported.PolicyName != "" && exported.Policy != nil {
+				document = exported.Policy
 			}
 			p, err := r.PutPolicy(c.Context(), args[0], document)
 			if err != nil {

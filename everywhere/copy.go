@@ -218,9 +218,15 @@ func (s *Store) copyOne(ctx context.Context, c *ais.CopyRequest, name string, mo
 	a := o.Attributes
 	lock, _ := c.To.ObjectLock()
 	a.Retention, a.LegalHold, a.ACL = lock.Retention(time.Now()), ais.LegalHoldNone, nil // what was copied keeps its own
-	_, err = s.config.Own.Put(ctx, &ais.PutRequest{Bucket: c.To, Name: name, Origin: ais.OriginCopy, Size: o.Size, Body: &source{ctx: ctx, from: r, moved: moved},
-		Seal: func() (ais.Attributes, error) { return a, nil }, Condition: ais.Condition{IfUnmodifiedSince: c.Before}})
-	if err != nil {
+	put := &ais.PutRequest{Bucket: c.To, Name: name, Origin: ais.OriginCopy, Size: o.Size, Body: &source{ctx: ctx, from: r, moved: moved},
+		Seal: func() (ais.Attributes, error) { return a, nil }, Condition: ais.Condition{IfUnmodifiedSince: c.Before}}
+	if s.config.Admit != nil {
+		a.Owner = c.To.Owner
+		if err := s.config.Admit(ctx, put, &a); err != nil {
+			return 0, err
+		}
+	}
+	if _, err := s.config.Own.Put(ctx, put); err != nil {
 		return 0, err
 	}
 	return o.Size, nil

@@ -55,6 +55,8 @@ type Config struct {
 	Network transport.Network
 	Find    func(ais.NodeID) (host string, ok bool) // of the intra-cluster port
 	Limits  Limits
+	// Admit, if set, applies the bucket's ownership and default encryption to an object that a job copies.
+	Admit func(context.Context, *ais.PutRequest, *ais.Attributes) error
 }
 
 // Limits bound what waits.

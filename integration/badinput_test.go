@@ -235,7 +235,7 @@ func bodyCases() []badCase {
 		}
 		return badCase{name, want, func(ctx context.Context, c *raw) (reply, error) { return u.send(ctx, c, badPath) }}
 	}
-	const short = "400 IncompleteBody|InvalidRequest|InvalidChunkSizeError|MalformedTrailerError or closed"
+	const short = "400 IncompleteBody|InvalidRequest|MalformedTrailerError or closed"
 	return []badCase{
 		chunked("chunk-signature-wrong", "403 SignatureDoesNotMatch", chunkedUpload{signed: true, length: -1, spoilAt: 1}),
 		chunked("last-chunk-signature-wrong", "403 SignatureDoesNotMatch", chunkedUpload{signed: true, length: -1, spoilAt: 2}),

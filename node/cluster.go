@@ -116,6 +116,7 @@ func (n *node) routes() *transport.Mux {
 	n.coded.Serve(m, n.checkMember)
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		n.courier.Serve(m, receiver{n})
+		m.Handle(routeWatch, transport.Rule{}, n.member(n.serveWatch))
 		m.Handle(routeEmpty, transport.Rule{}, n.member(n.serveEmpty))
 		m.Handle(routeConvert, transport.Rule{MaxBytes: commitBytesMax}, n.member(n.serveConvert))
 		m.Handle(routeHoldings, transport.Rule{}, n.member(n.serveHoldings))

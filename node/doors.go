@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/gate"
 	"github.com/ais/ais/s3"
 )
 
@@ -23,6 +24,7 @@ type doors struct {
 	verifier *auth.Verifier
 	s3       *s3.Handler
 	api      *api.Handler
+	jobs     *gate.Gate
 }
 
 // settings is a node's configuration in one state.
@@ -47,9 +49,12 @@ func (n *node) id() string { return n.record.Node.String() }
 
 func (n *node) makeDoors(c *control.Config) (*doors, error) {
 	d := &doors{}
-	gate := auth.Default()
-	gate.Region = c.Get(control.S3Region).Text()
-	gate.ClusterKey = n.replica.View().Secrets().TicketKey
+	signatures := auth.Default()
+	signatures.Region = c.Get(control.S3Region).Text()
+	signatures.ClusterKey = n.replica.View().Secrets().TicketKey
+	signatures.AnyRegion, signatures.Domains = !c.IsSet(control.S3Region), domains(c, control.S3Domain)
+	signatures.Version2 = c.Get(control.S3SignatureV2).Bool()
+	signatures.NoVersion2Forms = !signatures.Version2
 	var own namedStore = noStore{}
 	if n.target != nil {
 		own = n.homeStore(n.target)
@@ -58,21 +63,23 @@ func (n *node) makeDoors(c *control.Config) (*doors, error) {
 	known := knownBuckets{n.buckets, n, make(chan struct{}, catchUpMax)}
 	judge := access.NewJudge(access.Ownership(c.Get(control.S3Ownership).Text()))
 	var err error
-	if d.verifier, err = auth.NewVerifier(gate, n.people); err != nil {
+	if d.verifier, err = auth.NewVerifier(signatures, n.people); err != nil {
 		return nil, err
 	}
 	d.s3, err = s3.New(s3.Config{Objects: objects, Uploads: objects, DeleteAll: n.everywhere.DeleteAll, Source: n.everywhere.Open, Buckets: known, Verifier: d.verifier,
 		Judge: judge, Users: n.people, Sessions: func(r auth.SessionRequest) (auth.SessionCredential, error) {
-			return auth.NewSession(gate.ClusterKey, rand.Reader, r)
+			return auth.NewSession(signatures.ClusterKey, rand.Reader, r)
 		},
-		Region: gate.Region, Domains: domains(c, control.S3Domain), SiteDomains: domains(c, control.S3WebsiteDomain), Host: n.id(), Log: n.log,
+		Region: signatures.Region, Domains: domains(c, control.S3Domain), SiteDomains: domains(c, control.S3WebsiteDomain), Host: n.id(), Log: n.log,
+		AnyRegion: signatures.AnyRegion, Watch: n, Ready: n.serving, Policy: n.people.policy,
 		Roots: &n.roots, KeyIDs: strings.Fields(c.Get(control.S3KMSKeys).Text()), CustomerKeys: customerKeys(c), Webhooks: n.webhooks()})
 	if err != nil {
 		return nil, err
 	}
+	d.jobs = gate.New(gate.Config{Objects: objects, Source: n.everywhere.Open, Encrypt: d.s3.Encrypt, Judge: judge, Users: n.people, Region: signatures.Region})
 	d.api, err = api.New(api.Config{Objects: objects, Uploads: objects, Buckets: known, State: n.replica,
 		Peers: peers{n}, Jobs: jobs{n}, Redundancy: &n.redundancy, Operator: operator{n}, Joiner: joiner{n}, Verifier: d.verifier, Credentials: n.people,
-		Judge: judge, Users: n.people, Secrets: n.sealing, Encryption: d.s3, Log: n.log})
+		Judge: judge, Users: n.people, Secrets: n.sealing, Encryption: d.s3, Source: n.everywhere, Log: n.log})
 	return d, err
 }
 
@@ -104,7 +111,7 @@ func (n *node) frontHandlers() front.Handlers {
 func (n *node) doorHandlers() front.Handlers {
 	return front.Handlers{
 		S3: func(ctx *fasthttp.RequestCtx) {
-			if d := n.doors.Load(); !n.cutOff(ctx, ais.StaleMap, d.s3.ErrorBody) {
+			if d := n.doors.Load(); !d.s3.ServeProbe(ctx) && !n.cutOff(ctx, ais.StaleMap, d.s3.ErrorBody) {
 				d.s3.Serve(ctx)
 				n.cutOff(ctx, ais.Unavailable, d.s3.ErrorBody) // the answer is ready now, and may be from a state that was left behind
 			}
@@ -194,7 +201,7 @@ func (n *node) applyConfig(c *control.Config) error {
 // changedKeys is the names of the keys that have another value.
 func changedKeys(old, now *control.Config) (changed []string) {
 	for _, s := range control.Settings() {
-		if old.Get(s.Name).String() != now.Get(s.Name).String() {
+		if old.Get(s.Name).String() != now.Get(s.Name).String() || old.IsSet(s.Name) != now.IsSet(s.Name) {
 			changed = append(changed, string(s.Name))
 		}
 	}

@@ -18,7 +18,7 @@ func (n *node) openEverywhere(g *group) (err error) {
 	}
 	g.start("courier", controlPhase, n.courier.Run)
 	c := everywhere.Config{Self: n.record.Node, Guard: n.guard.Load(), Lists: homeLists{n}, Cluster: clusterState{n}, Network: n.network,
-		Find: n.book.find, Limits: everywhere.DefaultLimits()}
+		Find: n.book.find, Admit: n.admitCopy, Limits: everywhere.DefaultLimits()}
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		c.Own = ownObjects{n}
 	}

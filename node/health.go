@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"os"
@@ -97,4 +98,20 @@ func (h httpHeaders) VisitAll(f func(name, value []byte)) {
 			f([]byte(name), []byte(v))
 		}
 	}
+}
+
+// serving implements s3.Config.Ready.
+func (n *node) serving(ctx context.Context, cluster bool) bool {
+	if n.leased() != nil || n.cfg.Roles.Has(ais.RoleTarget) && n.readyFor("", "", true) != nil {
+		return false
+	}
+	if !cluster {
+		return true
+	}
+	for _, t := range n.redundancy.RecentTolerances(ctx) {
+		if t.Slots > 0 {
+			return false
+		}
+	}
+	return len(n.Journals()) > 0
 }

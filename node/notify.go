@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/watch"
 	"github.com/ais/ais/notify"
 )
 
@@ -61,13 +62,23 @@ func (n *node) outboxBucket(ctx context.Context) (*ais.Bucket, error) {
 
 // homeStore is a target for those who change names of which it is the home.
 func (n *node) homeStore(t namedStore) namedStore {
-	return tellingStore{leasedStore{store: t, lease: n.leased}, n.outbox}
+	return tellingStore{leasedStore{store: t, lease: n.leased}, n.outbox, &n.journal}
 }
 
 // tellingStore keeps an event for each change that its bucket wants told, before anybody hears that the change is made.
 type tellingStore struct {
 	namedStore
-	outbox *notify.Outbox
+	outbox  *notify.Outbox
+	journal *watch.Journal
+}
+
+func (s tellingStore) tells(b *ais.Bucket) bool {
+	return b.Properties[notify.Property] != "" || s.journal.Active()
+}
+
+func (s tellingStore) tell(ctx context.Context, b *ais.Bucket, e notify.Event) error {
+	s.journal.Add(b, e, time.Now())
+	return s.outbox.Keep(ctx, b, e)
 }
 
 func (s tellingStore) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error) {
@@ -88,25 +99,25 @@ func (s tellingStore) Complete(ctx context.Context, r *ais.CompleteRequest) (*ai
 }
 
 func (s tellingStore) created(ctx context.Context, b *ais.Bucket, event string, o *ais.Object, err error) (*ais.Object, error) {
-	if err != nil || b.Properties[notify.Property] == "" {
+	if err != nil || !s.tells(b) {
 		return o, err
 	}
-	if err := s.outbox.Keep(ctx, b, notify.Created(event, o)); err != nil {
+	if err := s.tell(ctx, b, notify.Created(event, o)); err != nil {
 		return nil, err
 	}
 	return o, nil
 }
 
 func (s tellingStore) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteResult, error) {
-	if r.Bucket.Properties[notify.Property] == "" {
+	if !s.tells(r.Bucket) {
 		return s.namedStore.Delete(ctx, r)
 	}
 	// What is not there may have been deleted by an earlier try of the same request, which nobody was told of.
 	ordered := *r
-	ordered.Ordered = true
+	ordered.Ordered = r.Ordered || r.Bucket.Properties[notify.Property] != ""
 	done, err := s.namedStore.Delete(ctx, &ordered)
 	if err == nil {
-		err = s.outbox.Keep(ctx, r.Bucket, notify.Removed(r, done))
+		err = s.tell(ctx, r.Bucket, notify.Removed(r, done))
 	}
 	return done, err
 }

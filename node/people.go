@@ -138,3 +138,11 @@ func newRoster(v *control.View, master *seal.Key) *roster {
 	}
 	return r
 }
+
+// policy returns a named policy, or "".
+func (p *people) policy(name string) string {
+	if d, ok := p.state.View().PolicyDocument(name); ok {
+		return d.Document
+	}
+	return ""
+}

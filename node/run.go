@@ -25,6 +25,7 @@ import (
 	"github.com/ais/ais/everywhere"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/gossip"
+	"github.com/ais/ais/internal/watch"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/notify"
 	"github.com/ais/ais/proxy"
@@ -168,6 +169,7 @@ type node struct {
 
 	everywhere *everywhere.Store
 	outbox     *notify.Outbox
+	journal    watch.Journal
 	sender     *notify.Sender
 	roots      roots
 	redundancy redundancy

@@ -34,7 +34,7 @@ func (n *node) startRunner(g *group) {
 	if n.cfg.Roles&(ais.RoleTarget|ais.RoleWorker) == 0 {
 		return
 	}
-	names := runner.Names{Objects: n.everywhere, State: n.replica}
+	names := runner.Names{Objects: n.everywhere, State: n.replica, Access: n}
 	works := map[string]runner.Work{xact.DeletePrefix: names.DeletePrefix, xact.CopyBucket: names.CopyBucket, xact.Expire: names.Expire, xact.EC: n.pack, xact.Convert: n.convert}
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		works[xact.Vacuum], works[xact.Inspect], works[xact.Rebuild] = n.vacuum, n.inspect, n.rebuild

@@ -182,10 +182,10 @@ func ParseWebhooks(text string) (hooks []Webhook, err error) {
 		name, address, _ := strings.Cut(field, "=")
 		u, err := url.Parse(address)
 		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-			return nil, ais.Errorf(ais.Invalid, "webhook %.80q: want NAME=URL, such as orders=https://shop.example.org/events", field)
+			return nil, ais.Errorf(ais.Invalid, "webhook %d: want NAME=URL, such as orders=https://shop.example.org/events", len(hooks)+1)
 		}
 		if name == "" || len(name) > 64 || strings.Trim(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_") != "" {
-			return nil, ais.Errorf(ais.Invalid, "webhook %.80q: a name has letters, digits, - and _ only", name)
+			return nil, ais.Errorf(ais.Invalid, "webhook %d: a name has letters, digits, - and _ only", len(hooks)+1)
 		}
 		if slices.ContainsFunc(hooks, func(h Webhook) bool { return h.Name == name }) {
 			return nil, ais.Errorf(ais.Invalid, "webhook %s is there twice", name)

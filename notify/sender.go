@@ -206,13 +206,13 @@ func (s *Sender) post(ctx context.Context, h Webhook, b *ais.Bucket, name string
 	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, h.URL, &body)
 	if err != nil {
-		return err
+		return withoutURL(err)
 	}
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("User-Agent", "ais")
 	resp, err := s.config.Client.Do(req)
 	if err != nil {
-		return err
+		return withoutURL(err)
 	}
 	defer resp.Body.Close()
 	_, _ = io.CopyN(io.Discard, resp.Body, answerMax) // so that the connection serves again; nobody reads it

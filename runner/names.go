@@ -25,6 +25,7 @@ type Objects interface {
 type Names struct {
 	Objects Objects
 	State   State
+	Access  Access // nil allows everything
 }
 
 const (
@@ -40,7 +41,7 @@ func (n Names) DeletePrefix(ctx context.Context, t *Task) error {
 	if err != nil {
 		return err
 	}
-	return n.each(ctx, t, b, func(entries []ais.ListEntry) (done int, err error) {
+	return n.each(ctx, t, b, nil, func(entries []ais.ListEntry) (done int, err error) {
 		requests := make([]*ais.DeleteRequest, len(entries))
 		for i := range entries {
 			requests[i] = &ais.DeleteRequest{Bucket: b, Name: entries[i].Name}
@@ -65,7 +66,7 @@ func (n Names) CopyBucket(ctx context.Context, t *Task) error {
 	if err != nil {
 		return err
 	}
-	return n.each(ctx, t, from, func(entries []ais.ListEntry) (done int, err error) {
+	return n.each(ctx, t, from, to, func(entries []ais.ListEntry) (done int, err error) {
 		c := &ais.CopyRequest{From: from, To: to, Before: t.Job.Created / 1000}
 		for size, bytes := int64(0), 0; len(c.Names) < len(entries) && size < copiedBytes && bytes < copiedNames; {
 			e := &entries[len(c.Names)]
@@ -89,7 +90,8 @@ func (n Names) bucket(id ais.BucketID) (*ais.Bucket, error) {
 
 // each hands the objects that a job is about to do, page by page, which says how many of the first are done. While nobody
 // answers for some it asks again: that is for the scheduler to end, if it takes too long.
-func (n Names) each(ctx context.Context, t *Task, b *ais.Bucket, do func([]ais.ListEntry) (int, error)) error {
+func (n Names) each(ctx context.Context, t *Task, b, to *ais.Bucket, do batch) error {
+	do = n.authorized(ctx, t, b, to, do)
 	list := ais.ListRequest{Bucket: b, Prefix: t.Job.Parameters[xact.ParameterPrefix], After: t.At, Limit: ais.ListLimitMax}
 	if !t.Expected() {
 		c := counter{n: n, t: t, list: list, before: t.report().Progress}

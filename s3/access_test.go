@@ -398,7 +398,8 @@ func TestPresignedFacts(t *testing.T) {
 		{"/photos/cat?X-Amz-Tagging=kind%3Dsecret", http.StatusForbidden},
 		{"/photos/no-tags/cat?X-Amz-Tagging=kind%3Dgift", http.StatusForbidden},
 		{"/photos/cat?X-Amz-Storage-Class=GLACIER_IR", http.StatusForbidden},
-		{"/photos/dog?x-amz-tagging=kind%3Dgift&X-Amz-Tagging=kind%3Dsecret", http.StatusOK}, // the first counts
+		{"/photos/dog?x-amz-tagging=kind%3Dgift&X-Amz-Tagging=kind%3Dsecret", http.StatusBadRequest},
+		{"/photos/dog?x-amz-tagging=kind%3Dgift&X-Amz-Tagging=kind%3Dgift", http.StatusOK},
 	} {
 		r := w.request("PUT", c.target, "x")
 		path, query, _ := strings.Cut(c.target, "?")

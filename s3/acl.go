@@ -56,19 +56,13 @@ var grantHeaders = [...]struct {
 
 const headerACL = "X-Amz-Acl"
 
-// amz gives a header that signers may have moved into the query. What is asked of policies and what is done go by the same one.
-func (r *request) amz(name string) string {
-	value, _ := r.said(name)
-	return string(value)
-}
-
 // hasACL reports whether the request says who else may have something.
 func (r *request) hasACL() bool {
-	if r.amz(headerACL) != "" {
+	if r.header(headerACL) != "" {
 		return true
 	}
 	for i := range grantHeaders {
-		if r.amz(grantHeaders[i].name) != "" {
+		if r.header(grantHeaders[i].name) != "" {
 			return true
 		}
 	}
@@ -77,10 +71,10 @@ func (r *request) hasACL() bool {
 
 // headerACL reads the ACL that headers give to what owner owns, in a bucket of bucketOwner; nil is private.
 func (r *request) headerACL(owner, bucketOwner string) (access.ACL, error) {
-	canned := r.amz(headerACL)
+	canned := r.header(headerACL)
 	var granted access.ACL
 	for _, h := range grantHeaders {
-		value := r.amz(h.name)
+		value := r.header(h.name)
 		if value == "" {
 			continue
 		}
@@ -175,13 +169,15 @@ func (r *request) granteeEmail(address string) (string, error) {
 type aclDocument struct {
 	XMLName xml.Name `xml:"AccessControlPolicy"`
 	Owner   *struct {
-		ID string `xml:"ID"`
+		ID   string `xml:"ID"`
+		Name string `xml:"DisplayName"`
 	} `xml:"Owner"`
 	List *struct {
 		Grants []struct {
 			Grantee *struct {
 				Type  string `xml:"http://www.w3.org/2001/XMLSchema-instance type,attr"`
 				ID    string `xml:"ID"`
+				Name  string `xml:"DisplayName"`
 				URI   string `xml:"URI"`
 				Email string `xml:"EmailAddress"`
 			} `xml:"Grantee"`
@@ -193,8 +189,11 @@ type aclDocument struct {
 // bodyACL reads the ACL that a document gives to what owner owns.
 func (r *request) bodyACL(b []byte, owner string) (access.ACL, error) {
 	var d aclDocument
-	if err := parseXML(b, &d); err != nil || d.Owner == nil || d.Owner.ID == "" || d.List == nil || len(d.List.Grants) > access.GrantsMax {
-		return nil, &failure{code: codeMalformedACL, err: err}
+	if err := parseXML(b, &d); err != nil {
+		return nil, failWith(codeMalformedACL, failureOf(err).message)
+	}
+	if d.Owner == nil || d.Owner.ID == "" || d.List == nil || len(d.List.Grants) > access.GrantsMax {
+		return nil, fail(codeMalformedACL)
 	}
 	if id, err := r.granteeID(d.Owner.ID); err != nil {
 		return nil, err

@@ -1,33 +1,30 @@
 package s3
 
-import "github.com/ais/ais"
+import (
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/gate"
+)
 
 // Action names what policies speak of: "s3:GetObject". AWS has one or several for each operation.
 type Action string
 
-// Actions that operations ask for beside the one of their row.
-const (
-	actionGetObject           Action = "s3:GetObject"
-	actionGetObjectVersion    Action = "s3:GetObjectVersion"
-	actionDeleteObject        Action = "s3:DeleteObject"
-	actionDeleteObjectVersion Action = "s3:DeleteObjectVersion"
-)
-
 // actionOf gives the action that the gate asks for before an operation, of all that are not named as their operation is.
 // "" asks for none: the operation asks for each object that it names.
 var actionOf = map[Operation]Action{
-	"ListBuckets":          "s3:ListAllMyBuckets",
-	"ListObjects":          "s3:ListBucket",
-	"HeadBucket":           "s3:ListBucket",
-	"PostObject":           "s3:PutObject",
-	"DeleteObjects":        "",
-	"AssumeRole":           "",
-	"ListMultipartUploads": "s3:ListBucketMultipartUploads",
-	"ListObjectVersions":   "s3:ListBucketVersions",
-	"DeleteBucketTagging":  "s3:PutBucketTagging",
-	"GetBucketCors":        "s3:GetBucketCORS",
-	"PutBucketCors":        "s3:PutBucketCORS",
-	"DeleteBucketCors":     "s3:PutBucketCORS",
+	"ListBuckets":              "s3:ListAllMyBuckets",
+	"ListObjects":              "s3:ListBucket",
+	"ListenNotification":       "s3:ListAllMyBuckets",
+	"ListenBucketNotification": "s3:ListBucket",
+	"HeadBucket":               "s3:ListBucket",
+	"PostObject":               "s3:PutObject",
+	"DeleteObjects":            "",
+	"AssumeRole":               "",
+	"ListMultipartUploads":     "s3:ListBucketMultipartUploads",
+	"ListObjectVersions":       "s3:ListBucketVersions",
+	"DeleteBucketTagging":      "s3:PutBucketTagging",
+	"GetBucketCors":            "s3:GetBucketCORS",
+	"PutBucketCors":            "s3:PutBucketCORS",
+	"DeleteBucketCors":         "s3:PutBucketCORS",
 
 	"GetBucketLifecycleConfiguration": "s3:GetLifecycleConfiguration",
 	"PutBucketLifecycleConfiguration": "s3:PutLifecycleConfiguration",
@@ -74,42 +71,33 @@ var actionOf = map[Operation]Action{
 	"RenameObject":            "s3:PutObject",
 }
 
-// versionActions are the actions that have another name where the request names a version.
-var versionActions = map[Action]Action{
-	actionGetObject:          actionGetObjectVersion,
-	actionDeleteObject:       actionDeleteObjectVersion,
-	"s3:GetObjectAcl":        "s3:GetObjectVersionAcl",
-	"s3:PutObjectAcl":        "s3:PutObjectVersionAcl",
-	"s3:GetObjectTagging":    "s3:GetObjectVersionTagging",
-	"s3:PutObjectTagging":    "s3:PutObjectVersionTagging",
-	"s3:DeleteObjectTagging": "s3:DeleteObjectVersionTagging",
-	"s3:GetObjectAttributes": "s3:GetObjectVersionAttributes",
-	"s3:GetObjectTorrent":    "s3:GetObjectVersionTorrent",
+// on is the object of the request, or one version of it.
+func (r *request) on(v *ais.VersionID) gate.Resource {
+	return gate.Resource{Bucket: r.bucket, Key: r.address.key, Version: v}
 }
 
-// action is what the gate asks for before the operation of r.
-func (r *request) action() Action {
-	if r.op.on == onObject && r.args.Has("versionId") {
-		if a, ok := versionActions[r.op.action]; ok {
-			return a
-		}
-	}
-	return r.op.action
+// onUpload is an upload to the request's key.
+func (r *request) onUpload(id ais.WriteID) gate.Resource {
+	return gate.Resource{Bucket: r.bucket, Key: r.address.key, Upload: id}
 }
 
-// may asks whether whoever sent the request may do a to what it is about, beside what the gate has asked: an
-// operation that does more than its name says asks for each of the rest, before it does anything. A nil error allows.
-func (r *request) may(a Action) error { return r.allow(a, r.bucket, r.address.key) }
+// subject is what the request's operation acts on. A malformed id is left for the operation to refuse.
+func (r *request) subject() gate.Resource {
+	if r.op.sub == "uploadId" {
+		id, _ := r.readUpload()
+		return r.onUpload(id)
+	}
+	if !r.op.versioned() {
+		return r.on(nil)
+	}
+	v, err := r.readVersion()
+	if err != nil {
+		v = new(ais.VersionID)
+	}
+	return r.on(v)
+}
 
-// allow asks for one action. bucket is nil for the service; of one that is to be made it has only the name.
-func (r *request) allow(a Action, bucket *ais.Bucket, key string) error {
-	if a == "" {
-		return nil
-	}
-	q := &r.question
-	q.User, q.Session, q.Action, q.Bucket, q.Key = r.identity.User, nil, string(a), bucket, key
-	if s := r.identity.Session; s != nil {
-		q.Session = s.Policy
-	}
-	return r.h.config.Judge.Allow(q)
+// versioned reports whether the operation takes a versionId.
+func (op *operation) versioned() bool {
+	return op.on == onObject && op.sub != "uploadId" && op.sub != "uploads" && (op.sub != "" || op.method != methodPut)
 }

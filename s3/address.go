@@ -139,7 +139,7 @@ func parseCopySource(header string) (copySource, error) {
 			return copySource{}, failArgument("Version id cannot be the empty string", "versionId", "")
 		}
 	}
-	name, ok := unescape(path)
+	name, ok := unescape(strings.ReplaceAll(path, "+", " ")) // as in a query, unlike the path of a request
 	if !ok {
 		return copySource{}, failArgument("Invalid copy source encoding", argument, header)
 	}

@@ -77,7 +77,7 @@ func TestParseCopySource(t *testing.T) {
 		{"bucket//key", "bucket", "/key", "", ""},
 		{"bucket%2Fkey", "bucket", "key", "", ""},
 		{"%2Fbucket%2Fa%20b", "bucket", "a b", "", ""},
-		{"bucket/a+b", "bucket", "a+b", "", ""},
+		{"bucket/a+b", "bucket", "a b", "", ""},
 		{"bucket/a%2Bb", "bucket", "a+b", "", ""},
 		{"bucket/%3FversionId", "bucket", "?versionId", "", ""},
 		{"bucket/what?is this", "bucket", "what?is this", "", ""},

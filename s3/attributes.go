@@ -7,7 +7,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/auth"
 )
 
 // metadataMax is the limit of user metadata: the bytes of all names, without their prefix, and values.
@@ -22,32 +21,12 @@ var storageClasses = [...]string{"STANDARD", "REDUCED_REDUNDANCY", "STANDARD_IA"
 // readAttributes takes the attributes of a new object from the headers of the request, in one pass.
 func (r *request) readAttributes() (ais.Attributes, error) {
 	a := ais.Attributes{}
-	for name, value := range r.ctx.Request.Header.All() {
+	for name, value := range r.fields.All() {
 		if len(name) >= len(headerEncryption) && string(name[:len(headerEncryption)]) == headerEncryption {
 			r.encrypts = true
 		}
 		if err := setAttribute(&a, name, value); err != nil {
 			return a, err
-		}
-	}
-	if r.identity.Kind == auth.Presigned { // signers move x-amz- headers into the query
-		for name, value := range r.args.All() {
-			if _, ok := cutPrefixFold(name, "x-amz-"); !ok {
-				continue
-			}
-			if _, ok := cutPrefixFold(name, "x-amz-server-side-encryption"); ok {
-				r.encrypts = true
-			}
-			if !headerText(name, value) {
-				return a, failArgument("Invalid Argument", "x-amz-", string(name))
-			}
-			header := canonical(name)
-			if _, user := cutPrefixFold(name, "x-amz-meta-"); !user {
-				value, _ = r.said(string(header)) // if it is said twice, what policies were asked about counts
-			}
-			if err := setAttribute(&a, header, value); err != nil {
-				return a, err
-			}
 		}
 	}
 	if err := r.own(&a); err != nil {
@@ -209,9 +188,9 @@ func withoutChunked(value string) string {
 	}
 	var kept []string
 	for coding := range strings.SplitSeq(value, ",") {
-		if coding = strings.TrimSpace(coding); coding != "" && coding != "aws-chunked" {
+		if name := strings.TrimSpace(coding); name != "" && name != "aws-chunked" {
 			kept = append(kept, coding)
 		}
 	}
-	return strings.Join(kept, ",")
+	return strings.TrimSpace(strings.Join(kept, ","))
 }

@@ -4,12 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/xml"
-	"slices"
 	"strings"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/notify"
+	"github.com/ais/ais/internal/gate"
 	"github.com/ais/ais/policy"
 )
 
@@ -18,6 +17,9 @@ const smallBodyMax = 64 << 10
 
 // bucketPageMax is the largest page of ListBuckets.
 const bucketPageMax = 10000
+
+// regionMax is the longest name of a region.
+const regionMax = 63
 
 func (r *request) listBuckets() error {
 	limit := int64(bucketPageMax)
@@ -37,8 +39,10 @@ func (r *request) listBuckets() error {
 		}
 	}
 	prefix, region := r.arg("prefix"), r.arg("bucket-region")
-	all := slices.Clone(r.h.config.Buckets.Buckets())
-	slices.SortFunc(all, func(a, b *ais.Bucket) int { return cmp.Compare(a.Name, b.Name) })
+	all, err := r.caller.Buckets()
+	if err != nil {
+		return err
+	}
 	p := r.h.newPage()
 	b := appendDocument(p.b, "ListAllMyBucketsResult")
 	b = r.appendOwner(b, "Owner", r.identity.User.ID)
@@ -46,7 +50,7 @@ func (r *request) listBuckets() error {
 	last, next := "", ""
 	count := int64(0)
 	for _, bucket := range all {
-		if bucket.Name <= after || !strings.HasPrefix(bucket.Name, prefix) || region != "" && region != r.regionOf(bucket) || !r.shows(bucket) {
+		if bucket.Name <= after || !strings.HasPrefix(bucket.Name, prefix) || region != "" && region != r.regionOf(bucket) {
 			continue
 		}
 		if count == limit {
@@ -77,15 +81,9 @@ func (r *request) listBuckets() error {
 	return nil
 }
 
-// shows reports whether a bucket is in the list of who asks: his own ones, and those that his policies let him list.
-func (r *request) shows(b *ais.Bucket) bool {
-	u := r.identity.User
-	return u.Root || b.Owner == u.ID || u.Lists(b.Name)
-}
-
-// regionOf is the region of a bucket, which is that of the cluster unless it says another.
+// regionOf is the region of a bucket, which is that of the cluster once that is set.
 func (r *request) regionOf(b *ais.Bucket) string {
-	if b.Region != "" {
+	if b.Region != "" && r.h.config.AnyRegion {
 		return b.Region
 	}
 	return r.h.config.Region
@@ -113,9 +111,6 @@ func (r *request) createBucket() error {
 	if err := ais.CheckBucketName(name); err != nil {
 		return &failure{code: codeInvalidBucketName, err: err, detail: []ais.Pair{{Name: "BucketName", Value: name}}}
 	}
-	if name == notify.Bucket && !r.identity.Root {
-		return &failure{code: codeBucketAlreadyExists, detail: []ais.Pair{{Name: "BucketName", Value: name}}}
-	}
 	if err := r.checkBucketHeaders(); err != nil {
 		return err
 	}
@@ -131,12 +126,12 @@ func (r *request) createBucket() error {
 	if err != nil {
 		return err
 	}
-	// us-east-1 is where a bucket is of which nothing is said, and no constraint.
-	if c := d.LocationConstraint; c != "" && (c != r.h.config.Region || c == DefaultRegion) {
+	r.constraint = d.LocationConstraint
+	if c := d.LocationConstraint; c != "" && c != r.h.config.Region && !(r.h.config.AnyRegion && len(c) <= regionMax && headerName(c)) {
 		return &failure{code: codeInvalidLocationConstraint,
 			detail: []ais.Pair{{Name: "LocationConstraint", Value: d.LocationConstraint}}}
 	}
-	b := ais.Bucket{Name: name, Owner: r.identity.User.ID, Region: r.h.config.Region}
+	b := ais.Bucket{Name: name, Owner: r.identity.User.ID, Region: cmp.Or(r.constraint, r.h.config.Region)}
 	if strings.EqualFold(r.header(headerBucketLock), "true") {
 		b.Versioning = ais.VersioningEnabled
 		setProperty(&b, ais.PropertyObjectLock, ais.ObjectLock{}.String())
@@ -151,7 +146,7 @@ func (r *request) createBucket() error {
 	if len(tags) > 0 {
 		setProperty(&b, bucketTagging.property, string(bucketTagging.form(&tags)))
 	}
-	_, err = r.h.config.Buckets.CreateBucket(r.context(), b)
+	_, err = r.caller.CreateBucket(b)
 	if ais.IsKind(err, ais.Exists) {
 		err = r.createdBefore(err)
 	}
@@ -166,7 +161,7 @@ func (r *request) createBucket() error {
 // createdBefore answers the making of a bucket that is there: one's own again is fine in us-east-1, as
 // it is with AWS, and an error elsewhere.
 func (r *request) createdBefore(exists error) error {
-	b, err := r.h.config.Buckets.Bucket(r.address.bucket)
+	b, err := r.h.gate.Bucket(r.address.bucket)
 	switch {
 	case err != nil:
 		return exists
@@ -180,6 +175,9 @@ func (r *request) createdBefore(exists error) error {
 
 // checkBucketHeaders refuses what a new bucket is asked to promise and cannot.
 func (r *request) checkBucketHeaders() error {
+	if v := r.header(headerNamespace); v != "" && v != "global" {
+		return notImplemented("header", "x-amz-bucket-namespace")
+	}
 	if v := r.header(headerBucketLock); v != "" && !strings.EqualFold(v, "false") && !strings.EqualFold(v, "true") {
 		return failArgument("Invalid Argument", "x-amz-bucket-object-lock-enabled", v)
 	}
@@ -193,52 +191,19 @@ func (r *request) headBucket() error {
 }
 
 func (r *request) deleteBucket() error {
-	err := r.h.config.Buckets.DeleteBucket(r.context(), r.bucket.Name)
+	err := r.caller.DeleteBucket(r.bucket, gate.WithUploads)
 	if ais.IsKind(err, ais.Exists) {
-		err = r.deleteDespiteUploads(err)
+		message := ""
+		if r.bucket.Versioning != ais.VersioningOff {
+			message = answers[codeBucketNotEmpty].message + " You must delete all versions in the bucket."
+		}
+		return &failure{code: codeBucketNotEmpty, message: message, err: err, detail: []ais.Pair{{Name: "BucketName", Value: r.bucket.Name}}}
 	}
 	if err != nil {
 		return err
 	}
 	r.noContent()
 	return nil
-}
-
-// deleteDespiteUploads deletes a bucket in which nothing is left but open uploads, which go with it:
-// to AWS they are not contents of a bucket.
-func (r *request) deleteDespiteUploads(notEmpty error) error {
-	message := ""
-	if r.bucket.Versioning != ais.VersioningOff {
-		message = answers[codeBucketNotEmpty].message + " You must delete all versions in the bucket."
-	}
-	notEmpty = &failure{code: codeBucketNotEmpty, message: message, err: notEmpty, detail: []ais.Pair{{Name: "BucketName", Value: r.bucket.Name}}}
-	page, err := r.h.config.Objects.List(r.context(), &ais.ListRequest{Bucket: r.bucket, Versions: true, Limit: 1})
-	if err != nil {
-		return err
-	}
-	if len(page.Entries) > 0 {
-		return notEmpty
-	}
-	next := ais.UploadListRequest{Bucket: r.bucket, Limit: ais.ListLimitMax}
-	for more := true; more; {
-		uploads, err := r.h.config.Uploads.ListUploads(r.context(), &next)
-		if err != nil {
-			return err
-		}
-		for i := range uploads.Uploads {
-			u := &uploads.Uploads[i]
-			err := r.h.config.Uploads.Abort(r.context(), r.bucket, u.Name, u.ID)
-			if err != nil && !ais.IsKind(err, ais.NotFound) {
-				return err
-			}
-		}
-		more, next.AfterName, next.AfterUpload = uploads.Truncated, uploads.NextName, uploads.NextUpload
-	}
-	err = r.h.config.Buckets.DeleteBucket(r.context(), r.bucket.Name)
-	if ais.IsKind(err, ais.Exists) {
-		return notEmpty
-	}
-	return err
 }
 
 func (r *request) getBucketLocation() error {

@@ -7,11 +7,12 @@ import (
 	"strings"
 	"testing"
 
+	"time"
+
 	"github.com/aws/aws-sdk-go-v2/aws"
 	awss3 "github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/aws-sdk-go-v2/service/s3/types"
 	"github.com/ais/ais/auth"
-	"time"
 )
 
 func discard() *slog.Logger { return slog.New(slog.DiscardHandler) }
@@ -24,7 +25,7 @@ func TestBuckets(t *testing.T) {
 	}
 	w.expect(200, "", "PUT", "/bucket-a", `<CreateBucketConfiguration></CreateBucketConfiguration>`)
 	w.expect(400, "InvalidLocationConstraint", "PUT", "/bucket-c", `<CreateBucketConfiguration><LocationConstraint>mars-1</LocationConstraint></CreateBucketConfiguration>`)
-	w.expect(400, "InvalidLocationConstraint", "PUT", "/bucket-c", `<CreateBucketConfiguration><LocationConstraint>us-east-1</LocationConstraint></CreateBucketConfiguration>`)
+	w.expect(200, "", "PUT", "/bucket-a", `<CreateBucketConfiguration><LocationConstraint>us-east-1</LocationConstraint></CreateBucketConfiguration>`)
 	w.expect(400, "MalformedXML", "PUT", "/bucket-c", `<CreateBucketConfiguration>`)
 	for _, name := range []string{"ab", "Bucket", "under_score", "192.168.1.1", "-dash", "dots..dots", strings.Repeat("x", 64), "xn--x"} {
 		w.expect(400, "InvalidBucketName", "PUT", "/"+name, "")

@@ -57,7 +57,7 @@ func parseOwnership(b []byte) (*access.OwnershipControls, error) {
 		return nil, err
 	}
 	if len(c.Rules) != 1 || !c.Rules[0].ObjectOwnership.Valid() {
-		return nil, fail(codeMalformedXML)
+		return nil, malformedXML("want one Rule whose ObjectOwnership is BucketOwnerEnforced, BucketOwnerPreferred or ObjectWriter")
 	}
 	return c, nil
 }
@@ -74,6 +74,9 @@ func appendOwnership(b []byte, o access.Ownership) []byte {
 func (r *request) checkPolicy(document *[]byte) error {
 	known := func(principal string) bool { return access.Known(r.h.config.Users, principal) }
 	p, err := policy.ParseBucket(*document, r.bucket.Name, known)
+	if err == nil {
+		err = p.Check()
+	}
 	if err != nil {
 		return err
 	}
@@ -215,24 +218,10 @@ func (r *request) putObjectACL() error {
 	if rules, err = r.beginACLs(rules); err != nil {
 		return err
 	}
-	switch {
-	case !rules.Ownership.ACLs():
+	if !rules.Ownership.ACLs() {
 		return fail(codeAccessControlListNotSupported)
-	case rules.Block.BlockPublicAcls && acl.Public():
-		return fail(codeAccessDenied)
 	}
-	o, err = r.h.config.Objects.Amend(r.context(), &ais.AmendRequest{Bucket: r.bucket, Name: r.address.key, Version: v,
-		Change: func(o *ais.Object) (ais.Attributes, error) {
-			a := o.Attributes
-			if r.objectOwner(o, rules) != owner {
-				return a, ais.Errorf(ais.Precondition, "the object was replaced by another's")
-			}
-			a.ACL = nil
-			if acl != nil {
-				a.ACL = []byte(acl.String())
-			}
-			return a, nil
-		}})
+	o, err = r.caller.SetACL(r.on(v), o.Attributes.Owner, acl)
 	if err != nil {
 		return r.reading(err, v)
 	}
@@ -243,7 +232,7 @@ func (r *request) putObjectACL() error {
 // newBucketAccess gives a new bucket the ownership and the ACL that the request asks for. An ACL without a word about
 // ownership asks for ACLs, as they were when nobody could say such a word.
 func (r *request) newBucketAccess(b *ais.Bucket) error {
-	ownership := access.Ownership(r.amz("X-Amz-Object-Ownership"))
+	ownership := access.Ownership(r.header(headerOwnership))
 	if ownership != "" && !ownership.Valid() {
 		return failArgument("Invalid x-amz-object-ownership header: "+string(ownership), "x-amz-object-ownership", string(ownership))
 	}

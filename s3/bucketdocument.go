@@ -5,13 +5,16 @@ import (
 	"sync/atomic"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/lifecycle"
 )
 
 // A bucketDocument is a configuration of a bucket that a client sets, reads and deletes as a whole: CORS,
 // tags, a policy. It lies in canonical form in the bucket's properties, and so in the control state.
 //
 // To add one: write its type T, a parse and, unless what the client sent is kept as it is, a form; make a
-// variable of type bucketDocument[T]; name its get, put and remove in the table of operations. Whatever needs the
+// variable of type bucketDocument[T]; name its get, put and remove in the table of operations, and its
+// action in package gate. Whatever needs the
 // document while it serves a request asks parsed, which costs a look into a small map where there is none,
 // and parses once in a revision of the bucket.
 type bucketDocument[T any] struct {
@@ -21,6 +24,8 @@ type bucketDocument[T any] struct {
 	element, standard string
 	// parse reads and checks what a client sent, and what was kept. What it gives is shared by all requests.
 	parse func([]byte) (*T, error)
+	// load, if set, replaces parse for a stored document, which may be one that parse refuses.
+	load func([]byte) (*T, error)
 	// form gives the canonical form, which parse reads; nothing, if there is nothing to keep. Nil: the document as it was
 	// sent.
 	form func(*T) []byte
@@ -113,9 +118,19 @@ func (d *bucketDocument[T]) parsed(h *Handler, b *ais.Bucket) (*T, error) {
 	if kept := place.Load(); kept != nil && kept.bucket == b.ID && kept.revision == b.Revision && kept.property == d.property {
 		return kept.value.(*T), nil
 	}
-	v, err := d.parse([]byte(text))
+	load := d.parse
+	if d.load != nil {
+		load = d.load
+	}
+	v, err := load([]byte(text))
 	if err != nil {
 		return nil, ais.Errorf(ais.Internal, "bucket %q: its %s: %w", b.Name, d.property, err)
+	}
+	if h.parsedBytes.Add(int64(len(text))) > parsedBytesMax {
+		h.parsedBytes.Store(0)
+		for i := range h.documents {
+			h.documents[i].Store(nil)
+		}
 	}
 	place.Store(&parsedDocument{bucket: b.ID, revision: b.Revision, property: d.property, value: v})
 	return v, nil
@@ -138,8 +153,11 @@ func setProperty(b *ais.Bucket, name, value string) {
 
 // changeProperty changes one property of the bucket of the request; "" removes it.
 func (r *request) changeProperty(name, value string) error {
-	return r.changeBucket(func(b *ais.Bucket) error {
+	return r.changeBucket(r.op.action, func(b *ais.Bucket) error {
 		setProperty(b, name, value)
+		if name == lifecycle.Property {
+			setProperty(b, gate.TransitionProperty, r.transitionSize(value))
+		}
 		return nil
 	})
 }
@@ -149,7 +167,7 @@ const changeTries = 10
 
 // changeBucket changes the bucket of the request, and leaves the new one in r.bucket. change gets a copy to
 // work on; it is called again if another change came between, and what it refuses is passed on.
-func (r *request) changeBucket(change func(*ais.Bucket) error) error {
+func (r *request) changeBucket(action Action, change func(*ais.Bucket) error) error {
 	select {
 	case r.h.changes <- struct{}{}:
 		defer func() { <-r.h.changes }()
@@ -161,7 +179,7 @@ func (r *request) changeBucket(change func(*ais.Bucket) error) error {
 		if err := change(&b); err != nil {
 			return err
 		}
-		changed, err := r.h.config.Buckets.UpdateBucket(r.context(), b)
+		changed, err := r.caller.UpdateBucket(r.bucket, b, string(action))
 		if err == nil {
 			r.bucket = changed
 			return nil
@@ -183,6 +201,9 @@ func (r *request) changeBucket(change func(*ais.Bucket) error) error {
 
 // parsedPlaces is how many parsed documents are kept at most.
 const parsedPlaces = 1 << 12
+
+// parsedBytesMax is how much text is parsed before the cache starts over.
+const parsedBytesMax = 16 << 20
 
 // parsedDocuments keeps what was parsed of buckets. Each document has one place, which another may take from it:
 // so the memory is bounded, and nobody waits for a lock.

@@ -44,12 +44,12 @@ func parseDefaultEncryption(b []byte) (*defaultEncryption, error) {
 		return nil, err
 	}
 	if len(d.Rules) != 1 {
-		return nil, fail(codeMalformedXML)
+		return nil, malformedXML("want exactly one Rule")
 	}
 	rule := &d.Rules[0]
 	e := &defaultEncryption{bucketKey: rule.BucketKey}
 	if rule.Default == nil && rule.Blocked == nil {
-		return nil, fail(codeMalformedXML)
+		return nil, malformedXML("Rule needs ApplyServerSideEncryptionByDefault or BlockedEncryptionTypes")
 	}
 	if by := rule.Default; by != nil {
 		switch by.Algorithm {
@@ -58,20 +58,20 @@ func parseDefaultEncryption(b []byte) (*defaultEncryption, error) {
 		case algorithmKMS:
 			e.method = sse.Named
 		default:
-			return nil, fail(codeMalformedXML)
+			return nil, malformedXML("SSEAlgorithm must be AES256 or aws:kms")
 		}
 		if by.KeyID != nil {
 			if e.method != sse.Named {
 				return nil, failArgument("a KMSMasterKeyID is not applicable if the default sse algorithm is not aws:kms or aws:kms:dsse", "ApplyServerSideEncryptionByDefault", "")
 			}
 			if e.keyID = *by.KeyID; !validKeyID(e.keyID) {
-				return nil, fail(codeMalformedXML)
+				return nil, malformedXML("KMSMasterKeyID must be 1 to 2048 printable characters")
 			}
 		}
 	}
 	if rule.Blocked != nil {
 		if len(rule.Blocked.Types) != 1 || rule.Blocked.Types[0] != "SSE-C" && rule.Blocked.Types[0] != "NONE" {
-			return nil, fail(codeMalformedXML)
+			return nil, malformedXML("want one EncryptionType, SSE-C or NONE")
 		}
 		e.blocks = rule.Blocked.Types[0]
 		e.blocksCustomer = e.blocks == "SSE-C"

@@ -20,7 +20,7 @@ var bucketPayment = bucketDocument[paymentDocument]{
 			return nil, err
 		}
 		if d.Payer != "BucketOwner" && d.Payer != "Requester" {
-			return nil, fail(codeMalformedXML)
+			return nil, malformedXML("Payer must be BucketOwner or Requester")
 		}
 		return d, nil
 	},
@@ -49,7 +49,7 @@ var bucketAcceleration = bucketDocument[accelerationDocument]{
 		case "Enabled":
 			return nil, failWith(codeNotImplemented, "Transfer acceleration is not implemented: there is no edge network.")
 		}
-		return nil, fail(codeMalformedXML)
+		return nil, malformedXML("Status must be Enabled or Suspended")
 	},
 	form: func(d *accelerationDocument) []byte {
 		return appendClose(appendElement(appendDocument(nil, "AccelerateConfiguration"), "Status", d.Status), "AccelerateConfiguration")
@@ -67,20 +67,13 @@ var bucketLogging = bucketDocument[loggingDocument]{
 	element:  "BucketLoggingStatus",
 	parse: func(b []byte) (*loggingDocument, error) {
 		d := new(loggingDocument)
-		if err := parseXML(b, d); err != nil {
-			return nil, err
-		}
-		if d.Enabled != nil {
-			return nil, failWith(codeNotImplemented, "Access logs in buckets are not implemented.")
-		}
-		return d, nil
+		return d, parseXML(b, d) // LoggingEnabled is among unsupportedElements
 	},
 	form: func(*loggingDocument) []byte { return nil },
 }
 
 type loggingDocument struct {
-	XMLName xml.Name  `xml:"BucketLoggingStatus"`
-	Enabled *struct{} `xml:"LoggingEnabled"`
+	XMLName xml.Name `xml:"BucketLoggingStatus"`
 }
 
 // bucketNotification says which webhooks are told of what. Package notify knows what the rules mean.
@@ -93,6 +86,9 @@ var bucketNotification = bucketDocument[notify.Configuration]{
 	},
 	form: func(c *notify.Configuration) []byte { return c.Append(nil) },
 	check: func(r *request, c *notify.Configuration) error {
+		if len(c.Others) > 0 && c.Others[0].XMLName.Local == "EventBridgeConfiguration" {
+			return notImplemented("element", "EventBridgeConfiguration")
+		}
 		if err := c.Check(r.h.config.Webhooks); err != nil {
 			return &failure{code: codeInvalidArgument, message: err.Error(), err: err}
 		}

@@ -38,7 +38,7 @@ func parseTagSet(b []byte, limit int) (*[]ais.Pair, error) {
 		return nil, err
 	}
 	if d.TagSet == nil {
-		return nil, fail(codeMalformedXML)
+		return nil, malformedXML("TagSet is missing")
 	}
 	tags, err := readTags(d.TagSet.Tags, limit)
 	return &tags, err
@@ -49,7 +49,7 @@ func readTags(elements []tagElement, limit int) ([]ais.Pair, error) {
 	tags := make([]ais.Pair, len(elements))
 	for i, t := range elements {
 		if t.Key == nil || t.Value == nil {
-			return nil, fail(codeMalformedXML)
+			return nil, malformedXML("each Tag needs a Key and a Value")
 		}
 		tags[i] = ais.Pair{Name: *t.Key, Value: *t.Value}
 	}

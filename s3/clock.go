@@ -1,6 +1,6 @@
 package s3
 
-import "time"
+import "github.com/ais/ais/internal/dates"
 
 const (
 	weekdays = "SunMonTueWedThuFriSat"
@@ -97,19 +97,15 @@ func appendDigits(b []byte, n, width int) []byte {
 
 // parseISOTime reads an ISO 8601 time without the fraction of its second.
 func parseISOTime(s string) (unix int64, ok bool) {
-	t, err := time.Parse(time.RFC3339, s)
-	return t.Unix(), err == nil
+	t, ok := dates.ParseISO(s)
+	return t.Unix(), ok
 }
 
 // parseHTTPTime reads a date of a conditional header in any of the forms of RFC 9110 §5.6.7; ISO 8601
 // is taken too, as AWS takes it. A date that cannot be read makes the header count as absent.
 func parseHTTPTime(s string) (unix int64, ok bool) {
-	for _, layout := range []string{
-		"Mon, 02 Jan 2006 15:04:05 GMT", time.RFC1123Z, time.RFC1123, time.RFC850, time.ANSIC, time.RFC3339,
-	} {
-		if t, err := time.Parse(layout, s); err == nil {
-			return t.Unix(), true
-		}
+	if t, ok := dates.Parse(s); ok {
+		return t.Unix(), true
 	}
 	return 0, false
 }

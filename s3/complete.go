@@ -158,7 +158,7 @@ func (r *request) completeUpload() error {
 		return err
 	}
 	said.parts = parts
-	o, err := r.h.config.Uploads.Complete(r.context(), &ais.CompleteRequest{
+	o, err := r.caller.Complete(&ais.CompleteRequest{
 		Bucket: r.bucket, Name: r.address.key, Upload: id, Parts: parts,
 		Condition: r.readCondition(objectConditions),
 		Seal: func(a ais.Attributes, parts []ais.PartInfo) (ais.Attributes, error) {
@@ -196,9 +196,9 @@ func (r *request) completeUpload() error {
 // an upload that has declared none were compared when the parts came, and are dropped.
 func (r *request) matchDeclared(id ais.WriteID, parts []ais.CompletedPart) error {
 	var declared ais.Checksum
-	switch page, err := r.h.config.Uploads.ListParts(r.context(), r.bucket, r.address.key, id, 0, 0); {
+	switch u, err := r.caller.Upload(string(r.op.action), r.onUpload(id)); {
 	case err == nil:
-		declared = page.Upload.Attributes.Checksum
+		declared = u.Attributes.Checksum
 	case !ais.IsKind(err, ais.NotFound): // if it is completed already, the answer is that of then
 		return err
 	}

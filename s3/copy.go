@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/checksum"
+	"github.com/ais/ais/internal/gate"
 	"github.com/ais/ais/sse"
 )
 
@@ -64,24 +65,9 @@ func (r *request) openSource() (copySource, ais.ObjectReader, error) {
 	if !r.h.ownedAsExpected(bucket, r.peek(headerExpectedSource)) {
 		return src, nil, fail(codeAccessDenied)
 	}
-	action := actionGetObject
-	if src.version != nil {
-		action = actionGetObjectVersion
-	}
-	if err := r.allow(action, bucket, src.key); err != nil {
-		return src, nil, err
-	}
-	open := r.h.config.Source
-	if open == nil {
-		open = r.h.config.Objects.Open
-	}
-	reader, err := open(r.context(), bucket, src.key, src.version)
+	reader, err := r.caller.Open(gate.GetObject, gate.Resource{Bucket: bucket, Key: src.key, Version: src.version, Remote: true})
 	if err != nil {
 		return src, nil, sourceMissing(err, &src)
-	}
-	if err := r.still(reader.Object()); err != nil {
-		_ = reader.Close() // the error that counts is err
-		return src, nil, err
 	}
 	c := r.readCondition(sourceConditions)
 	err = c.Check(reader.Object())
@@ -159,7 +145,8 @@ func (r *request) copyObject() error {
 		algorithm = o.Attributes.Checksum.Algorithm
 	}
 	r.beginCopy(o, reader, span{size: o.Size}, algorithm)
-	made, err := r.h.config.Objects.Put(r.context(), &ais.PutRequest{
+	encryption.declare(&attributes)
+	made, err := r.caller.Put(&ais.PutRequest{
 		Bucket: r.bucket, Name: r.address.key, Size: o.Size, Body: encryption.body(&r.body),
 		Condition: r.readCondition(objectConditions), Origin: ais.OriginCopy,
 		Seal: func() (ais.Attributes, error) {
@@ -168,7 +155,7 @@ func (r *request) copyObject() error {
 			encryption.seal(&attributes)
 			return attributes, err
 		},
-	})
+	}, &attributes)
 	if err != nil {
 		return r.writing(err)
 	}

@@ -44,7 +44,7 @@ func parseCORS(b []byte) (*corsDocument, error) {
 		return nil, err
 	}
 	if len(d.Rules) == 0 || len(d.Rules) > corsRulesMax {
-		return nil, fail(codeMalformedXML)
+		return nil, malformedXML("want 1 to 100 CORSRule elements")
 	}
 	for i := range d.Rules {
 		if err := d.Rules[i].check(); err != nil {
@@ -56,7 +56,7 @@ func parseCORS(b []byte) (*corsDocument, error) {
 
 func (r *corsRule) check() error {
 	if len(r.Methods) == 0 || len(r.Origins) == 0 || len(r.ID) > 255 {
-		return fail(codeMalformedXML)
+		return malformedXML("each CORSRule needs AllowedMethod and AllowedOrigin, and an ID of at most 255 bytes")
 	}
 	for _, m := range r.Methods {
 		if !slices.Contains(corsMethods[:], m) {
@@ -224,7 +224,7 @@ func (r *request) tellOrigin(origin string) {
 	b := r.bucket
 	if b == nil { // the gate was not passed; a page may read that it was refused
 		var err error
-		if b, err = r.h.config.Buckets.Bucket(r.address.bucket); err != nil {
+		if b, err = r.h.gate.Bucket(r.address.bucket); err != nil {
 			return
 		}
 	}

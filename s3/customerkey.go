@@ -5,7 +5,6 @@ import (
 	"crypto/md5"
 	"encoding/base64"
 
-	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/seal"
 )
@@ -30,10 +29,8 @@ func sourceKey() customerHeaders {
 
 // mentionsEncryption reports whether the request may say anything of encryption. It is asked of every read, and costs next to nothing.
 func (r *request) mentionsEncryption() bool {
-	if r.identity.Kind == auth.Presigned {
-		return true
-	}
-	for name := range r.ctx.Request.Header.All() {
+
+	for name := range r.fields.All() {
 		if bytes.HasPrefix(name, []byte(headerEncryption)) || len(name) >= len(headerCopyCustomerKey) {
 			return true
 		}
@@ -44,15 +41,8 @@ func (r *request) mentionsEncryption() bool {
 // said gives a header of the request, or the parameter that a signer has made of it; present tells one that is
 // empty from none.
 func (r *request) said(name string) (value []byte, present bool) {
-	if all := r.ctx.Request.Header.PeekAll(name); len(all) > 0 { // Peek gives nil for some headers that are empty
+	if all := r.fields.PeekAll(name); len(all) > 0 { // Peek gives nil for some headers that are empty
 		return all[0], true
-	}
-	if r.identity.Kind == auth.Presigned {
-		for key, value := range r.args.All() {
-			if len(key) == len(name) && bytes.EqualFold(key, []byte(name)) {
-				return value, true
-			}
-		}
 	}
 	return nil, false
 }

@@ -1,13 +1,11 @@
 package s3
 
 import (
-	"context"
 	"encoding/xml"
 	"errors"
-	"sync"
-	"sync/atomic"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/gate"
 )
 
 func (r *request) deleteObject() error {
@@ -20,10 +18,7 @@ func (r *request) deleteObject() error {
 	if err != nil {
 		return err
 	}
-	c := ais.Condition{}
-	if h := r.header(headerIfMatch); h != "" {
-		c.IfMatch, c.IfMatchAny = parseTags(h, false)
-	}
+	c := r.readCondition(objectConditions)
 	if h := r.header(headerIfSize); h != "" {
 		size, ok := parseOffset(h)
 		if !ok {
@@ -38,11 +33,11 @@ func (r *request) deleteObject() error {
 		}
 		c.IfModifiedTime = unix
 	}
-	request := &ais.DeleteRequest{Bucket: r.bucket, Name: r.address.key, Version: v, Bypass: r.bypasses(r.address.key), Condition: c}
+	request := &ais.DeleteRequest{Bucket: r.bucket, Name: r.address.key, Version: v, Bypass: r.bypasses(), Condition: c}
 	result, err := r.deletedAlready(request)
 	if result == nil && err == nil {
 		var done ais.DeleteResult
-		done, err = r.h.config.Objects.Delete(r.context(), request)
+		done, err = r.caller.Delete(request)
 		result = &done
 	}
 	if v != nil && ais.IsKind(err, ais.NotFound) && ais.NounOf(err) != ais.NounBucket {
@@ -74,7 +69,7 @@ func (r *request) deletedAlready(d *ais.DeleteRequest) (*ais.DeleteResult, error
 	if d.Condition.IsZero() || d.Version != nil {
 		return nil, nil
 	}
-	_, err := r.look(d.Bucket, d.Name)
+	err := r.caller.Probe(d, d.Name != r.address.key)
 	switch noun := ais.NounOf(err); {
 	case err == nil || !ais.IsKind(err, ais.NotFound):
 		return nil, err
@@ -87,7 +82,6 @@ func (r *request) deletedAlready(d *ais.DeleteRequest) (*ais.DeleteResult, error
 const (
 	deleteMax     = 1000    // objects in one DeleteObjects
 	deleteBodyMax = 4 << 20 // bytes of its document
-	deleteWorkers = 16      // deletes of one request that are under way at once
 )
 
 // deleteDocument is the body of DeleteObjects.
@@ -157,6 +151,7 @@ func (r *request) deleteAll(targets []deleteTarget) []ais.DeleteOutcome {
 	for i := range targets {
 		request, err := r.readTarget(&targets[i])
 		if isMissingVersion(err) {
+			done[i].Err = r.caller.Allow(gate.DeleteObject, gate.Resource{Bucket: r.bucket, Key: targets[i].Key, Version: new(ais.VersionID), Remote: true})
 			continue
 		}
 		if err == nil {
@@ -174,35 +169,14 @@ func (r *request) deleteAll(targets []deleteTarget) []ais.DeleteOutcome {
 	if len(requests) == 0 {
 		return done
 	}
-	deleteAll := r.h.config.DeleteAll
-	if deleteAll == nil {
-		deleteAll = r.deleteEach
-	}
-	for k, o := range deleteAll(r.context(), requests) {
+
+	for k, o := range r.caller.DeleteAll(requests) {
 		done[which[k]] = o
 	}
 	return done
 }
 
-// deleteEach deletes with a few workers, so that the objects share the waits for the disk; it returns
-// once all have ended. Objects that the document names twice are deleted in no set order, which
-// makes no difference.
-func (r *request) deleteEach(ctx context.Context, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
-	done := make([]ais.DeleteOutcome, len(requests))
-	var next atomic.Int64
-	var workers sync.WaitGroup
-	for range min(deleteWorkers, len(requests)) {
-		workers.Go(func() {
-			for i := next.Add(1) - 1; i < int64(len(requests)); i = next.Add(1) - 1 {
-				done[i].Result, done[i].Err = r.h.config.Objects.Delete(ctx, requests[i])
-			}
-		})
-	}
-	workers.Wait()
-	return done
-}
-
-// readTarget makes a request of one object of the document, if it may be deleted.
+// readTarget makes a request of one object of the document.
 func (r *request) readTarget(t *deleteTarget) (*ais.DeleteRequest, error) {
 	if t.Key == "" {
 		return nil, failWith(codeInvalidArgument, "The key must not be empty")
@@ -210,14 +184,7 @@ func (r *request) readTarget(t *deleteTarget) (*ais.DeleteRequest, error) {
 	if err := checkKey(t.Key); err != nil {
 		return nil, err
 	}
-	action := actionDeleteObject
-	if t.VersionID != "" {
-		action = actionDeleteObjectVersion
-	}
-	if err := r.allow(action, r.bucket, t.Key); err != nil {
-		return nil, err
-	}
-	request := &ais.DeleteRequest{Bucket: r.bucket, Name: t.Key, Bypass: r.bypasses(t.Key)}
+	request := &ais.DeleteRequest{Bucket: r.bucket, Name: t.Key, Bypass: r.bypasses()}
 	if t.VersionID != "" {
 		v, err := parseVersion(t.VersionID)
 		if err != nil {

@@ -249,7 +249,7 @@ var checksumHeaders = [...]string{
 func (r *request) readChecksumHeader() (found ais.ChecksumAlgorithm, value []byte, err error) {
 	const prefix = "X-Amz-Checksum-"
 	text := ""
-	for name, header := range r.ctx.Request.Header.All() {
+	for name, header := range r.fields.All() {
 		if len(name) <= len(prefix) || string(name[:len(prefix)]) != prefix {
 			continue
 		}

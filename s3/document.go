@@ -3,9 +3,11 @@ package s3
 import (
 	"bytes"
 	"encoding/xml"
+	"errors"
 	"io"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/strictxml"
 )
 
 // readDocument reads a whole body of at most limit bytes, holding it to its signature and digests.
@@ -27,12 +29,20 @@ func (r *request) readDocument(limit int64, want digests) ([]byte, error) {
 // depthMax bounds how deeply elements of a request may be nested; what S3 has is far below.
 const depthMax = 16
 
-// parseXML reads a document into v. encoding/xml knows no entities but the five of XML, so nothing
+// parseXML reads a document into v, and refuses what v has no place for.
+// encoding/xml knows no entities but the five of XML, so nothing
 // can grow in it; the size is bounded by whoever read the body, the depth here.
 func parseXML(b []byte, v any) error {
-	tokens := &shallow{raw: xml.NewDecoder(bytes.NewReader(b))}
-	if err := xml.NewTokenDecoder(tokens).Decode(v); err != nil {
-		return &failure{code: codeMalformedXML, err: err}
+	decoder := func() *xml.Decoder { return xml.NewTokenDecoder(&shallow{raw: xml.NewDecoder(bytes.NewReader(b))}) }
+	err := strictxml.Check(decoder(), v)
+	if e, ok := errors.AsType[*strictxml.Error](err); ok && e.Unknown && unsupportedElements[e.Element] {
+		return notImplemented("element", e.Element)
+	}
+	if err == nil {
+		err = decoder().Decode(v)
+	}
+	if err != nil {
+		return malformedXML(err.Error())
 	}
 	return nil
 }
@@ -48,12 +58,12 @@ func (s *shallow) Token() (xml.Token, error) {
 	switch token.(type) {
 	case xml.StartElement:
 		if s.depth++; s.depth > depthMax {
-			return nil, fail(codeMalformedXML)
+			return nil, errors.New("elements are nested too deeply")
 		}
 	case xml.EndElement:
 		s.depth--
 	case xml.Directive:
-		return nil, fail(codeMalformedXML)
+		return nil, errors.New("a DOCTYPE is not allowed")
 	}
 	return token, err
 }

@@ -188,7 +188,14 @@ func (e *encryption) tag(t ais.ETag) ais.ETag {
 	return t
 }
 
-// seal notes on the attributes of a new object how it is encrypted.
+// declare notes on the attributes of a new object how it is encrypted.
+func (e *encryption) declare(a *ais.Attributes) {
+	if e != nil {
+		a.Encryption = e.envelope
+	}
+}
+
+// seal is declare once the ETag is known.
 func (e *encryption) seal(a *ais.Attributes) {
 	if e != nil {
 		a.Encryption, a.ETag = e.envelope, e.tag(a.ETag)

@@ -36,7 +36,6 @@ const (
 	codeInvalidBucketACL
 	codeInvalidBucketName
 	codeInvalidBucketState
-	codeInvalidChunkSize
 	codeInvalidDigest
 	codeInvalidEncryptionAlgorithm
 	codeInvalidLocationConstraint
@@ -155,7 +154,6 @@ var answers = [codeCount]answer{
 	codeUnexpectedContent:                 {400, "UnexpectedContent", "This request does not support content."},
 	codeUnresolvableGrant:                 {400, "UnresolvableGrantByEmailAddress", "The e-mail address you provided does not match any account on record."},
 	codeExpiredToken:                      {400, "ExpiredToken", "The provided token has expired."},
-	codeInvalidChunkSize:                  {400, "InvalidChunkSizeError", "Only the last chunk is allowed to have a size less than 8192 bytes"},
 	codeMalformedXML:                      {400, "MalformedXML", "The XML you provided was not well-formed or did not validate against our published schema."},
 	codeMaxMessageLengthExceeded:          {400, "MaxMessageLengthExceeded", "Your request was too big."},
 	codeMetadataTooLarge:                  {400, "MetadataTooLarge", "Your metadata headers exceed the maximum allowed metadata size"},

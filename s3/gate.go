@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/gate"
 )
 
 // pass is the one gate: every request goes through it once, and no operation is reached around it.
@@ -42,6 +43,7 @@ func (r *request) pass() error {
 	if r.payload.Chunked() && r.op.on == onBucket && r.op.method == methodPut {
 		return failWith(codeInvalidRequest, "The value of x-amz-content-sha256 header is invalid.") // chunks are for objects
 	}
+
 	if err := r.judge(); err != nil {
 		return err
 	}
@@ -51,7 +53,7 @@ func (r *request) pass() error {
 	if r.op.serve == nil {
 		return failWith(codeNotImplemented, string(r.op.name)+" is not implemented.")
 	}
-	return nil
+	return r.checkUnderstood()
 }
 
 const bucketPolicySub = "policy"
@@ -70,11 +72,14 @@ var notForAnybody = map[Operation]string{
 
 // judge finds the bucket, and asks whether the operation is allowed.
 func (r *request) judge() (err error) {
+	r.caller.Reset(r.context(), r.identity, r, r.now())
 	switch {
+	case r.op.on == onService && r.op.action == "":
+		return nil
 	case r.op.on == onService:
-		return r.allow(r.op.action, nil, "")
+		return r.caller.Allow(string(r.op.action), gate.Resource{})
 	case r.op.lone:
-		return r.allow(r.op.action, &ais.Bucket{Name: r.address.bucket}, "")
+		return r.caller.Precheck(string(r.op.action), gate.Resource{Bucket: &ais.Bucket{Name: r.address.bucket}})
 	}
 	if r.bucket, err = r.lookup(r.address.bucket); err != nil {
 		return err
@@ -89,27 +94,10 @@ func (r *request) judge() (err error) {
 			return fail(codeAccessDenied)
 		}
 	}
-	if r.op.action == "s3:PutObject" {
-		for _, b := range besides {
-			if r.amz(b.header) != "" {
-				if err := r.may(b.action); err != nil {
-					return err
-				}
-			}
-		}
+	if r.op.action == "" {
+		return nil
 	}
-	return r.allow(r.action(), r.bucket, r.address.key)
-}
-
-// besides are the headers by which a write does more than write, and what one must be allowed for it.
-var besides = []struct {
-	header string
-	action Action
-}{
-	{headerTagging, "s3:PutObjectTagging"},
-	{headerLockMode, "s3:PutObjectRetention"},
-	{headerLockUntil, "s3:PutObjectRetention"},
-	{headerLockHold, "s3:PutObjectLegalHold"},
+	return r.caller.Precheck(string(r.op.action), r.subject())
 }
 
 // refused adds what only the request tells to a refusal of package auth.
@@ -146,7 +134,7 @@ func (r *request) signed() bool {
 
 // lookup finds a bucket.
 func (r *request) lookup(name string) (*ais.Bucket, error) {
-	b, err := r.h.config.Buckets.Bucket(name)
+	b, err := r.h.gate.Bucket(name)
 	if err == nil {
 		return b, nil
 	}
@@ -189,8 +177,7 @@ func authFailure(err error) *failure {
 		f.code = codeInvalidRequest
 	case auth.SeveralMechanisms, auth.UnsupportedPayload, auth.UnknownScheme, auth.MalformedForm:
 		f.code = codeInvalidArgument
-	case auth.SmallChunk:
-		f.code = codeInvalidChunkSize
+
 	case auth.ExpiredToken:
 		f.code, f.message = codeExpiredToken, ""
 	case auth.InvalidToken, auth.InvalidTicket, auth.ExpiredTicket:

@@ -6,7 +6,6 @@ import (
 	"strconv"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
 	"github.com/valyala/fasthttp"
 )
@@ -49,9 +48,7 @@ func (r *request) reading(err error, v *ais.VersionID) error {
 	if !ais.IsKind(err, ais.NotFound) {
 		return err
 	}
-	if err := r.hidden(err); err != nil {
-		return err
-	}
+
 	detail := []ais.Pair{{Name: "Key", Value: r.address.key}}
 	switch noun := ais.NounOf(err); {
 	case noun == ais.NounMarker && v != nil:
@@ -93,13 +90,9 @@ func (r *request) getObject() error {
 	if err != nil {
 		return err
 	}
-	reader, err := r.h.config.Objects.Open(r.context(), r.bucket, r.address.key, v)
+	reader, err := r.caller.Open(string(r.op.action), r.on(v))
 	if err != nil {
 		return r.reading(err, v)
-	}
-	if err := r.still(reader.Object()); err != nil {
-		_ = reader.Close() // the error that counts is err
-		return err
 	}
 	u, err := r.unlockRead(reader.Object())
 	if err == nil {
@@ -127,12 +120,12 @@ func (r *request) headObject() error {
 	var o *ais.Object
 	var parts ais.ObjectReader
 	if r.args.Has("partNumber") { // where the parts begin is known to the reader only
-		if parts, err = r.h.config.Objects.Open(r.context(), r.bucket, r.address.key, v); err == nil {
+		if parts, err = r.caller.Open(string(r.op.action), r.on(v)); err == nil {
 			defer parts.Close()
 			o = parts.Object()
 		}
 	} else {
-		o, err = r.h.config.Objects.Stat(r.context(), r.bucket, r.address.key, v)
+		o, err = r.caller.Stat(string(r.op.action), r.on(v))
 	}
 	if err != nil {
 		return r.reading(err, v)
@@ -193,15 +186,8 @@ func (r *request) pieceChecksum(o *ais.Object, parts ais.ObjectReader, piece spa
 	return &ais.Checksum{}
 }
 
-// wantsChecksum reports whether x-amz-checksum-mode asks for the checksum; signers may have moved it
-// into the query.
-func (r *request) wantsChecksum() bool {
-	mode := r.peek(headerChecksumMode)
-	if len(mode) == 0 && r.identity.Kind == auth.Presigned {
-		mode = r.args.Peek("x-amz-checksum-mode")
-	}
-	return equalFold(mode, "enabled")
-}
+// wantsChecksum reports whether x-amz-checksum-mode asks for the checksum.
+func (r *request) wantsChecksum() bool { return equalFold(r.peek(headerChecksumMode), "enabled") }
 
 // piece resolves partNumber and Range.
 func (r *request) piece(o *ais.Object, parts ais.ObjectReader) (span, int, error) {

@@ -6,12 +6,15 @@ import (
 	"log/slog"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/watch"
 	"github.com/ais/ais/notify"
 	"github.com/valyala/fasthttp"
 )
@@ -56,8 +59,16 @@ type Config struct {
 	CustomerKeys front.Channel
 	// Webhooks are those that buckets may have told of their events.
 	Webhooks []notify.Webhook
+	// Watch supplies live events. Nil: listening is refused.
+	Watch watch.Cluster
+	// Ready reports whether this node, or the whole cluster, serves requests. Nil: ServeProbe answers nothing.
+	Ready func(ctx context.Context, cluster bool) bool
+	// Policy returns a named policy for PolicyArns, or "". Nil: only the built-in ones exist.
+	Policy func(name string) string
 	// Region is the region that buckets are in, "us-east-1" if empty.
 	Region string
+	// AnyRegion lets a new bucket name any region.
+	AnyRegion bool
 	// Domains are the names under which buckets have host names of their own ("s3.example.org" for
 	// "bucket.s3.example.org"). Without any, only path style is spoken.
 	Domains []string
@@ -72,13 +83,17 @@ type Config struct {
 
 // Handler answers S3 requests. It is safe for any number of goroutines.
 type Handler struct {
-	config   Config
-	router   *router
-	id2      []byte
-	requests sync.Pool // *request
-	pages    sync.Pool // *page
+	config    Config // without the stores, which are behind gate
+	gate      *gate.Gate
+	fields    map[string]field
+	listeners atomic.Int64
+	router    *router
+	id2       []byte
+	requests  sync.Pool // *request
+	pages     sync.Pool // *page
 	// documents are the configurations of buckets that requests ask for while they are served.
-	documents parsedDocuments
+	documents   parsedDocuments
+	parsedBytes atomic.Int64
 	// changes lets one change of a bucket at a time go to the control state, so that many at once do not overtake each
 	// other for ever.
 	changes chan struct{}
@@ -112,11 +127,13 @@ func New(c Config) (*Handler, error) {
 		*list = domains
 	}
 	h := &Handler{config: c, router: newRouter(), changes: make(chan struct{}, 1)}
+	h.fields = newFields()
+	h.gate = gate.New(gate.Config{Objects: c.Objects, Uploads: c.Uploads, Parts: c.Uploads, Buckets: c.Buckets, Amend: c.Objects.Amend,
+		Source: c.Source, DeleteAll: c.DeleteAll, Encrypt: h.Encrypt, Judge: c.Judge, Users: c.Users, Region: c.Region})
+	h.config.Objects, h.config.Uploads, h.config.Buckets, h.config.Source, h.config.DeleteAll = nil, nil, nil, nil, nil
 	h.id2 = []byte(base64.StdEncoding.EncodeToString([]byte(c.Host)))
 	h.requests.New = func() any {
-		r := &request{h: h}
-		r.question.Object, r.question.Value = r.object, r.value // bound once: the gate must not allocate
-		return r
+		return &request{h: h, caller: h.gate.NewCaller()}
 	}
 	h.pages.New = func() any { return new(page) }
 	return h, nil
@@ -125,7 +142,7 @@ func New(c Config) (*Handler, error) {
 // Serve answers one request.
 func (h *Handler) Serve(ctx *fasthttp.RequestCtx) {
 	r := h.requests.Get().(*request)
-	r.ctx = ctx
+	r.ctx, r.fields = ctx, &ctx.Request.Header
 	if err := r.run(); err != nil {
 		front.SetFailure(ctx, err)
 		r.fail(failureOf(err))
@@ -168,19 +185,23 @@ type request struct {
 	body     body        // used by operations that store
 	encrypts bool        // after readAttributes: the request says something of its object's encryption
 
-	form     []byte         // the body of a request to STS
-	question access.Request // what the gate asks
-	found    foundObject    // what an answer has hung on
-	upload   formFile       // the file of a form
-	site     bool           // it is for people: errors are pages
+	form       []byte                  // the body of a request to STS
+	caller     *gate.Caller            // the only way to the store
+	fields     *fasthttp.RequestHeader // see fields.go
+	unknown    string                  // a header that a write must not ignore
+	constraint string                  // the LocationConstraint of CreateBucket
+	upload     formFile                // the file of a form
+	site       bool                    // it is for people: errors are pages
 }
 
 func (r *request) release() {
+	r.wipeFields()
 	r.ctx, r.path, r.query, r.op, r.bucket, r.form = nil, nil, nil, nil, nil, nil
 	r.args.Reset()
 	r.encrypts = false
 	r.address, r.identity, r.payload = address{}, auth.Identity{}, auth.Payload{}
-	r.question.User, r.question.Session, r.question.Bucket, r.found = nil, nil, nil, foundObject{}
+	r.caller.Release()
+	r.unknown, r.constraint = "", ""
 	r.upload, r.site = formFile{}, false
 	r.body.release()
 }
@@ -204,6 +225,9 @@ func (r *request) run() (err error) {
 	}
 	if len(r.query) > 0 {
 		r.args.ParseBytes(r.query)
+	}
+	if err := r.readFields(); err != nil {
+		return err
 	}
 	if r.ctx.IsOptions() {
 		return r.preflight()

@@ -75,6 +75,9 @@ const (
 	headerPartMarker        = "X-Amz-Part-Number-Marker"
 	headerObjectSize        = "X-Amz-Object-Size"
 	headerOrigin            = "Origin"
+	headerNamespace         = "X-Amz-Bucket-Namespace"
+	headerOwnership         = "X-Amz-Object-Ownership"
+	headerTransitionSize    = "X-Amz-Transition-Default-Minimum-Object-Size"
 	headerPartsCount        = "X-Amz-Mp-Parts-Count"
 	headerRange             = "Range"
 	headerRequestHeaders    = "Access-Control-Request-Headers"
@@ -99,7 +102,7 @@ const contentTypeXML = "application/xml"
 func (r *request) header(name string) string { return string(r.peek(name)) }
 
 // peek is header without a copy: the slice is valid while the request is.
-func (r *request) peek(name string) []byte { return r.ctx.Request.Header.PeekCanonical([]byte(name)) }
+func (r *request) peek(name string) []byte { return r.fields.PeekCanonical([]byte(name)) }
 
 // hasHeader reports whether the request has a header that is not empty.
 func (r *request) hasHeader(name string) bool {

@@ -1,9 +1,12 @@
 package s3
 
 import (
+	"cmp"
 	"errors"
+	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/gate"
 	"github.com/ais/ais/lifecycle"
 )
 
@@ -15,6 +18,7 @@ var bucketLifecycle = bucketDocument[lifecycle.Configuration]{
 	property: lifecycle.Property,
 	missing:  codeNoSuchLifecycleConfiguration,
 	parse:    parseLifecycle,
+	load:     lifecycle.Parse,
 	form:     func(c *lifecycle.Configuration) []byte { return c.Append(nil) },
 	limit:    lifecycleBodyMax,
 }
@@ -35,7 +39,7 @@ func parseLifecycle(b []byte) (*lifecycle.Configuration, error) {
 	case lifecycle.Conflict:
 		return nil, &failure{code: codeInvalidRequest, message: mistake.Message, err: err}
 	}
-	return nil, &failure{code: codeMalformedXML, err: err}
+	return nil, malformedXML(mistake.Message)
 }
 
 // setExpiration tells when the lifecycle rules of the bucket will take the object, if they will.
@@ -48,7 +52,7 @@ func (r *request) setExpiration(o *ais.Object) {
 		return // the object is well; what is wrong with the rules is for those who run them
 	}
 	due, rule := c.Expires(&lifecycle.Version{Name: o.Name, Size: o.Size, Tags: o.Attributes.Tags, ModifiedUnix: o.ModifiedUnix, Current: true})
-	if rule == nil {
+	if rule == nil || due.Year() > 9999 { // an HTTP date has four digits
 		return
 	}
 	b := append(make([]byte, 0, 128), `expiry-date="`...)
@@ -56,4 +60,32 @@ func (r *request) setExpiration(o *ais.Object) {
 	b = append(b, `", rule-id="`...)
 	b = appendURL(b, rule.ID)
 	r.setBytes(headerExpiration, append(b, '"'))
+}
+
+// The values of x-amz-transition-default-minimum-object-size. Like transitions, it is stored and returned.
+const (
+	transitionSizeDefault = "all_storage_classes_128K"
+	transitionSizeVaries  = "varies_by_storage_class"
+)
+
+func (r *request) putLifecycle() error {
+	size := cmp.Or(r.header(headerTransitionSize), transitionSizeDefault)
+	if size != transitionSizeDefault && size != transitionSizeVaries {
+		return failArgument("Want "+transitionSizeDefault+" or "+transitionSizeVaries+".", strings.ToLower(headerTransitionSize), size)
+	}
+	r.set(headerTransitionSize, size)
+	return bucketLifecycle.put(r)
+}
+
+func (r *request) getLifecycle() error {
+	r.set(headerTransitionSize, cmp.Or(r.bucket.Properties[gate.TransitionProperty], transitionSizeDefault))
+	return bucketLifecycle.get(r)
+}
+
+// transitionSize returns what is stored beside a lifecycle configuration: nothing for the default.
+func (r *request) transitionSize(configuration string) string {
+	if configuration != "" && r.header(headerTransitionSize) == transitionSizeVaries {
+		return transitionSizeVaries
+	}
+	return ""
 }

@@ -1,6 +1,7 @@
 package s3
 
 import (
+	"cmp"
 	"encoding/base64"
 	"math"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/checksum"
+	"github.com/ais/ais/internal/gate"
 	"github.com/valyala/fasthttp"
 )
 
@@ -153,7 +155,7 @@ func (r *request) list(l *listing, after string) (*ais.ListPage, error) {
 	if l.limit == 0 {
 		return &ais.ListPage{}, nil
 	}
-	return r.h.config.Objects.List(r.context(), &ais.ListRequest{
+	return r.caller.List(&ais.ListRequest{
 		Bucket: r.bucket, Prefix: l.prefix, Delimiter: l.delimiter, After: after, Limit: l.limit})
 }
 
@@ -249,8 +251,8 @@ func appendStorageClass(b []byte, class string) []byte {
 
 // appendOwner appends an owner; whoever is not known owns through the bucket.
 func (r *request) appendOwner(b []byte, name, owner string) []byte {
-	if owner == "" && r.bucket != nil {
-		owner = r.bucket.Owner
+	if r.bucket != nil {
+		owner = cmp.Or(gate.Owner(r.h.config.Users, owner), owner, r.bucket.Owner)
 	}
 	id, shown := r.h.named(owner)
 	b = appendOpen(b, name)

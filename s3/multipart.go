@@ -43,10 +43,8 @@ func (r *request) createUpload() error {
 		return err
 	}
 	defer encryption.end()
-	if encryption != nil {
-		attributes.Encryption = encryption.envelope
-	}
-	u, err := r.h.config.Uploads.CreateUpload(r.context(), r.bucket, r.address.key, attributes)
+	encryption.declare(&attributes)
+	u, err := r.caller.CreateUpload(r.bucket, r.address.key, attributes)
 	if err != nil {
 		return err
 	}
@@ -94,12 +92,12 @@ func (r *request) readDeclaredChecksum() (c ais.Checksum, err error) {
 // declared gives what an open upload has declared of its object, and how the parts are encrypted. So it also tells whether there is
 // such an upload, before the body of a part is read.
 func (r *request) declared(id ais.WriteID) (*ais.Attributes, *encryption, error) {
-	page, err := r.h.config.Uploads.ListParts(r.context(), r.bucket, r.address.key, id, 0, 0)
+	u, err := r.caller.Upload(string(r.op.action), r.onUpload(id))
 	if err != nil {
 		return nil, nil, r.uploading(err)
 	}
-	encryption, err := r.unlockPart(&page.Upload)
-	return &page.Upload.Attributes, encryption, err
+	encryption, err := r.unlockPart(u)
+	return &u.Attributes, encryption, err
 }
 
 func (r *request) uploadPart() error {
@@ -124,7 +122,7 @@ func (r *request) uploadPart() error {
 		return err
 	}
 	defer encryption.end()
-	if err := checkLockedBody(object, &want, "Part"); err != nil {
+	if err := checkLockedBody(object.Retention, object.LegalHold, &want, "Part"); err != nil {
 		return err
 	}
 	declared := object.Checksum
@@ -141,7 +139,7 @@ func (r *request) uploadPart() error {
 		r.body.also = checksum.New(kept)
 	}
 	body, begin := encryption.part(&r.body)
-	part, err := r.h.config.Uploads.PutPart(r.context(), &ais.PartRequest{
+	part, err := r.caller.PutPart(&ais.PartRequest{
 		Bucket: r.bucket, Name: r.address.key, Upload: id, Number: number, Size: size, Begin: begin, Body: body,
 		Seal: func() (ais.ETag, ais.Checksum, error) {
 			err := r.body.finish()
@@ -204,7 +202,7 @@ func (r *request) uploadPartCopy() error {
 	}
 	r.beginCopy(o, reader, piece, kept)
 	body, begin := encryption.part(&r.body)
-	part, err := r.h.config.Uploads.PutPart(r.context(), &ais.PartRequest{
+	part, err := r.caller.PutPart(&ais.PartRequest{
 		Bucket: r.bucket, Name: r.address.key, Upload: id, Number: number, Size: piece.size, Begin: begin, Body: body,
 		Seal: func() (ais.ETag, ais.Checksum, error) {
 			tag, sum, err := r.finishCopy(o, kept)
@@ -236,15 +234,15 @@ func (r *request) abortUpload() error {
 		if !ok {
 			return failArgument("Invalid Argument", "x-amz-if-match-initiated-time", text)
 		}
-		page, err := r.h.config.Uploads.ListParts(r.context(), r.bucket, r.address.key, id, 0, 0)
+		u, err := r.caller.Upload(string(r.op.action), r.onUpload(id))
 		if err != nil {
 			return r.uploading(err)
 		}
-		if page.Upload.InitiatedUnix/1000 != unix && unix <= r.now().Unix() { // what is to come counts as unsaid
+		if u.InitiatedUnix/1000 != unix && unix <= r.now().Unix() { // what is to come counts as unsaid
 			return &failure{code: codePreconditionFailed, detail: []ais.Pair{{Name: "Condition", Value: "x-amz-if-match-initiated-time"}}}
 		}
 	}
-	if err := r.h.config.Uploads.Abort(r.context(), r.bucket, r.address.key, id); err != nil {
+	if err := r.caller.Abort(r.onUpload(id)); err != nil {
 		return r.uploading(err)
 	}
 	r.noContent()

@@ -16,7 +16,7 @@ var objectAttributes = [...]string{"ETag", "Checksum", "ObjectParts", "StorageCl
 // readWantedAttributes reads x-amz-object-attributes, which may come several times.
 func (r *request) readWantedAttributes() ([]string, error) {
 	var wanted []string
-	for _, header := range r.ctx.Request.Header.PeekAll(headerObjectAttributes) {
+	for _, header := range r.fields.PeekAll(headerObjectAttributes) {
 		for name := range strings.SplitSeq(string(header), ",") {
 			if name = strings.TrimSpace(name); name == "" {
 				continue
@@ -69,15 +69,12 @@ func (r *request) getObjectAttributes() error {
 	if err != nil {
 		return err
 	}
-	reader, err := r.h.config.Objects.Open(r.context(), r.bucket, r.address.key, v)
+	reader, err := r.caller.Open(string(r.op.action), r.on(v))
 	if err != nil {
 		return r.reading(err, v)
 	}
 	defer reader.Close()
 	o := reader.Object()
-	if err := r.still(o); err != nil {
-		return err
-	}
 	u, err := r.unlockRead(o)
 	if err != nil {
 		return err

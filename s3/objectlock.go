@@ -9,9 +9,6 @@ import (
 	"github.com/ais/ais"
 )
 
-// actionBypassGovernance lets somebody change and delete what is under a retention of governance, if he says so.
-const actionBypassGovernance Action = "s3:BypassGovernanceRetention"
-
 // actionPutOwnership lets somebody say who owns the objects of a bucket, and whether it has ACLs.
 const actionPutOwnership Action = "s3:PutBucketOwnershipControls"
 
@@ -35,18 +32,18 @@ func parseLock(b []byte) (l ais.ObjectLock, err error) {
 		return l, err
 	}
 	if d.Enabled != "Enabled" {
-		return l, fail(codeMalformedXML)
+		return l, malformedXML("ObjectLockEnabled must be Enabled")
 	}
 	if d.Rule == nil {
 		return l, nil
 	}
 	if d.Rule.Default == nil {
-		return l, fail(codeMalformedXML)
+		return l, malformedXML("Rule needs DefaultRetention")
 	}
 	rule := d.Rule.Default
 	var ok bool
 	if l.Mode, ok = ais.ParseRetentionMode(rule.Mode); !ok || rule.Days != nil && rule.Years != nil {
-		return l, fail(codeMalformedXML)
+		return l, malformedXML("DefaultRetention needs a Mode of GOVERNANCE or COMPLIANCE, and either Days or Years")
 	}
 	switch {
 	case rule.Days != nil:
@@ -63,7 +60,7 @@ func parsePeriod(name, text string, most int) (int, error) {
 	n, err := strconv.Atoi(strings.TrimSpace(text))
 	switch {
 	case err != nil:
-		return 0, fail(codeMalformedXML)
+		return 0, malformedXML("Days and Years must be integers")
 	case n < 1:
 		return 0, failArgument("Default retention period must be a positive integer value.", name, text)
 	case n > most:
@@ -97,7 +94,7 @@ func (r *request) putObjectLockConfiguration() error {
 	if err != nil {
 		return err
 	}
-	return r.changeBucket(func(b *ais.Bucket) error {
+	return r.changeBucket(r.op.action, func(b *ais.Bucket) error {
 		if b.Versioning != ais.VersioningEnabled {
 			return failWith(codeInvalidBucketState, "Versioning must be 'Enabled' on the bucket to apply a Object Lock configuration")
 		}
@@ -135,14 +132,8 @@ func (r *request) needsLock() error {
 	return nil
 }
 
-// bypasses reports whether the request wants to go past a retention of governance, and may.
-func (r *request) bypasses(key string) bool {
-	if !equalFold(r.peek(headerBypass), "true") {
-		return false
-	}
-	_, locks := r.bucket.ObjectLock()
-	return locks && r.allow(actionBypassGovernance, r.bucket, key) == nil
-}
+// bypasses reports whether the request asks to override a governance retention.
+func (r *request) bypasses() bool { return equalFold(r.peek(headerBypass), "true") }
 
 // retentionDocument is the body of PutObjectRetention; without mode and date it ends the retention.
 type retentionDocument struct {
@@ -163,7 +154,7 @@ func parseRetention(b []byte, now time.Time) (ais.Retention, error) {
 	mode, ok := ais.ParseRetentionMode(d.Mode)
 	until, isTime := parseISOTime(d.Until)
 	if !ok || !isTime {
-		return ais.Retention{}, fail(codeMalformedXML)
+		return ais.Retention{}, malformedXML("Retention needs a Mode of GOVERNANCE or COMPLIANCE and an ISO 8601 RetainUntilDate")
 	}
 	return futureRetention(mode, until, d.Until, now)
 }
@@ -191,13 +182,8 @@ func (r *request) putObjectRetention() error {
 	if err := r.needsLock(); err != nil {
 		return err
 	}
-	now, bypass := r.now().Unix(), r.bypasses(r.address.key)
-	return r.amend(v, func(o *ais.Object) (ais.Attributes, error) {
-		a := o.Attributes
-		err := a.Retention.CheckChange(to, now, bypass)
-		a.Retention = to
-		return a, err
-	})
+	o, err := r.caller.SetRetention(r.on(v), to, r.bypasses())
+	return r.amended(o, v, err)
 }
 
 func (r *request) getObjectRetention() error {
@@ -221,12 +207,9 @@ func (r *request) lockedObject() (*ais.Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	o, err := r.h.config.Objects.Stat(r.context(), r.bucket, r.address.key, v)
+	o, err := r.caller.Stat(string(r.op.action), r.on(v))
 	if err != nil {
 		return nil, r.about(err, v)
-	}
-	if err := r.still(o); err != nil {
-		return nil, err
 	}
 	if err := r.needsLock(); err != nil {
 		return nil, err
@@ -271,16 +254,13 @@ func (r *request) putObjectLegalHold() error {
 	}
 	hold, ok := parseHold(d.Status)
 	if !ok {
-		return fail(codeMalformedXML)
+		return malformedXML("Status must be ON or OFF")
 	}
 	if err := r.needsLock(); err != nil {
 		return err
 	}
-	return r.amend(v, func(o *ais.Object) (ais.Attributes, error) {
-		a := o.Attributes
-		a.LegalHold = hold
-		return a, nil
-	})
+	o, err := r.caller.SetLegalHold(r.on(v), hold)
+	return r.amended(o, v, err)
 }
 
 func (r *request) getObjectLegalHold() error {
@@ -317,10 +297,9 @@ func setLockAttribute(a *ais.Attributes, name, value string) error {
 	return nil
 }
 
-// checkLock holds the lock that a new object asks for to what its bucket allows, and gives it the retention that is the
-// bucket's default.
+// checkLock holds the lock that a new object asks for to what its bucket allows.
 func (r *request) checkLock(a *ais.Attributes) error {
-	l, on := r.bucket.ObjectLock()
+	_, on := r.bucket.ObjectLock()
 	asked := a.Retention != ais.Retention{} || a.LegalHold != ais.LegalHoldNone
 	const both = "x-amz-object-lock-retain-until-date and x-amz-object-lock-mode must both be supplied."
 	switch {
@@ -335,18 +314,19 @@ func (r *request) checkLock(a *ais.Attributes) error {
 		if _, err := futureRetention(a.Retention.Mode, a.Retention.UntilUnix, r.header(headerLockUntil), r.now()); err != nil {
 			return err
 		}
-	} else if on {
-		a.Retention = l.Retention(r.now())
 	}
 	if !on {
+		if err := r.caller.AllowNew(r.bucket, r.address.key, new(*a)); err != nil {
+			return err
+		}
 		return failWith(codeInvalidRequest, "Bucket is missing ObjectLockConfiguration")
 	}
 	return nil
 }
 
 // checkLockedBody demands a digest of what will be locked: nobody could put it right. what is Object or Part.
-func checkLockedBody(a *ais.Attributes, want *digests, what string) error {
-	if a.Retention.Mode == ais.RetentionNone && a.LegalHold == ais.LegalHoldNone || want.given() {
+func checkLockedBody(retention ais.Retention, hold ais.LegalHold, want *digests, what string) error {
+	if retention.Mode == ais.RetentionNone && hold == ais.LegalHoldNone || want.given() {
 		return nil
 	}
 	return failWith(codeInvalidRequest, "Content-MD5 OR x-amz-checksum- HTTP header is required for Put "+what+" requests with Object Lock parameters")

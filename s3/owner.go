@@ -3,6 +3,7 @@ package s3
 import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
+	"github.com/ais/ais/internal/gate"
 )
 
 // named gives the canonical id and the display name of an owner or grantee. Whoever is not known any more, or never was by
@@ -39,15 +40,15 @@ func (h *Handler) ownedAsExpected(b *ais.Bucket, owner []byte) bool {
 
 // objectOwner is who owns an object of the bucket of the request.
 func (r *request) objectOwner(o *ais.Object, rules *access.Rules) string {
-	if !rules.Ownership.ACLs() || o.Attributes.Owner == "" {
+	owner := gate.Owner(r.h.config.Users, o.Attributes.Owner)
+	if !rules.Ownership.ACLs() || owner == "" {
 		return r.h.ownerOf(r.bucket)
 	}
-	id, _ := r.h.named(o.Attributes.Owner)
+	id, _ := r.h.named(owner)
 	return id
 }
 
-// own says who owns what the request writes, and who else may have it, in the attributes of a new object or upload. The
-// owner of the bucket is not named: most objects are his.
+// own says who owns what the request writes, and who else may have it, in the attributes of a new object or upload.
 func (r *request) own(a *ais.Attributes) error {
 	if len(r.bucket.Properties) == 0 && !r.hasACL() {
 		if rules, err := r.h.config.Judge.Rules(r.bucket); err == nil && !rules.Ownership.ACLs() {
@@ -58,7 +59,10 @@ func (r *request) own(a *ais.Attributes) error {
 	if err != nil {
 		return err
 	}
-	if r.asksACL() {
+	if r.asksACL() && rules.Yields {
+		if err := r.caller.NotDenied(gate.PutObjectACL, gate.Resource{Bucket: r.bucket, Key: r.address.key, New: true}); err != nil {
+			return err
+		}
 		if rules, err = r.beginACLs(rules); err != nil {
 			return err
 		}
@@ -71,29 +75,25 @@ func (r *request) own(a *ais.Attributes) error {
 	if u := r.identity.User; u != nil {
 		writer = u.ID
 	}
-	if rules.Ownership == access.BucketOwnerPreferred && r.amz(headerACL) == "bucket-owner-full-control" {
+	if rules.Ownership == access.BucketOwnerPreferred && r.header(headerACL) == "bucket-owner-full-control" {
 		writer = bucketOwner
 	}
 	acl, err := r.headerACL(writer, bucketOwner)
 	if err != nil {
 		return err
 	}
-	if rules.Block.BlockPublicAcls && acl.Public() {
-		return fail(codeAccessDenied)
-	}
+
 	a.ACL = []byte(acl.String())
 	if len(a.ACL) == 0 {
 		a.ACL = nil
 	}
-	if writer != bucketOwner {
-		a.Owner = writer
-	}
+	a.Owner = writer
 	return nil
 }
 
 // asksACL reports whether the headers give somebody else than the owners something.
 func (r *request) asksACL() bool {
-	switch canned := r.amz(headerACL); canned {
+	switch canned := r.header(headerACL); canned {
 	case "":
 		return r.hasACL()
 	case "private", "bucket-owner-full-control":
@@ -107,12 +107,11 @@ func (r *request) asksACL() bool {
 // beginACLs switches ACLs on where they are off for as long as nobody sets one: tools that take them for granted do not
 // ask first. Who sets it must be one who may say who owns what. It gives the rules that hold then.
 func (r *request) beginACLs(rules *access.Rules) (*access.Rules, error) {
-	asked := r.question
-	defer func() { r.question = asked }()
-	if !rules.Yields || r.allow(actionPutOwnership, r.bucket, "") != nil {
+
+	if !rules.Yields || r.caller.Allow(string(actionPutOwnership), gate.Resource{Bucket: r.bucket}) != nil {
 		return rules, nil
 	}
-	err := r.changeBucket(func(b *ais.Bucket) error {
+	err := r.changeBucket(actionPutOwnership, func(b *ais.Bucket) error {
 		if _, said := b.Properties[access.OwnershipProperty]; !said {
 			setProperty(b, access.OwnershipProperty, string(appendOwnership(nil, access.ObjectWriter)))
 		}
@@ -126,7 +125,7 @@ func (r *request) beginACLs(rules *access.Rules) (*access.Rules, error) {
 
 // refuseACL refuses an ACL where there are none, but for those that change nothing.
 func (r *request) refuseACL(rules *access.Rules) error {
-	switch acl := r.amz(headerACL); acl {
+	switch acl := r.header(headerACL); acl {
 	case "":
 		if r.hasACL() {
 			return fail(codeAccessControlListNotSupported)

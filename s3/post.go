@@ -19,6 +19,12 @@ import (
 // Once the form is found good, its fields take the place of the request's headers, and it goes the way of a PUT: so a
 // form can say of an object whatever a PUT can.
 func (r *request) postObject() error {
+	if r.address.bucket == "WriteGetObjectResponse" {
+		return failWith(codeNotImplemented, "Object Lambda is not implemented.")
+	}
+	if err := r.checkUnderstood(); err != nil {
+		return err
+	}
 	f, err := form.Read(r.header(headerContentType), front.RequestBody(r.ctx))
 	if err != nil {
 		return formFailure(err)
@@ -39,14 +45,12 @@ func (r *request) postObject() error {
 	if err := checkKey(r.address.key); err != nil {
 		return err
 	}
+	if err := r.fieldsAsHeaders(f); err != nil {
+		return err
+	}
 	if err := r.judge(); err != nil {
 		return err
 	}
-	restore, err := r.fieldsAsHeaders(f)
-	if err != nil {
-		return err
-	}
-	defer restore()
 	if err := r.putObject(); err != nil {
 		return err
 	}
@@ -167,18 +171,17 @@ func describes(name string) bool {
 	return strings.HasPrefix(name, "x-amz-") || strings.HasPrefix(name, "if-")
 }
 
-// fieldsAsHeaders puts the fields of a form in the place of the headers by which a PUT describes its object. restore
-// brings back the request as it was sent: it may have to be served again.
-func (r *request) fieldsAsHeaders(f *form.Form) (restore func(), err error) {
-	h := &r.ctx.Request.Header
-	sent := new(fasthttp.RequestHeader)
-	h.CopyTo(sent)
-	restore = func() { sent.CopyTo(h) }
-	for name := range sent.All() {
-		if describes(strings.ToLower(string(name))) {
-			h.DelBytes(name)
+// fieldsAsHeaders puts the fields of a form in the place of the headers by which a PUT describes its object.
+func (r *request) fieldsAsHeaders(f *form.Form) error {
+	h := new(fasthttp.RequestHeader)
+	h.SetNoDefaultContentType(true)
+	for name, value := range r.fields.All() {
+		if !describes(strings.ToLower(string(name))) || string(name) == headerExpectedOwner {
+			h.AddBytesKV(name, value)
 		}
 	}
+	r.wipeFields()
+	r.fields = h
 	for _, field := range f.Fields {
 		name, value := strings.ToLower(field.Name), field.Value
 		switch name {
@@ -187,8 +190,7 @@ func (r *request) fieldsAsHeaders(f *form.Form) (restore func(), err error) {
 		case "tagging":
 			tags, err := parseTagSet([]byte(value), tagsMax)
 			if err != nil {
-				restore()
-				return nil, err
+				return err
 			}
 			name, value = "x-amz-tagging", encodeTags(*tags)
 		}
@@ -196,12 +198,15 @@ func (r *request) fieldsAsHeaders(f *form.Form) (restore func(), err error) {
 			continue
 		}
 		if !headerText([]byte(name), []byte(value)) {
-			restore()
-			return nil, failArgument("Invalid Argument", field.Name, value)
+			return failArgument("Invalid Argument", field.Name, value)
 		}
-		h.SetCanonical(canonical([]byte(name)), []byte(value))
+		header := canonical([]byte(name))
+		if _, known := r.h.fields[string(header)]; !known || string(header) == headerCopySource {
+			r.noteUnknown(header)
+		}
+		h.SetCanonical(header, []byte(value))
 	}
-	return restore, nil
+	return r.checkUnderstood()
 }
 
 // encodeTags writes tags as x-amz-tagging has them.
@@ -244,13 +249,12 @@ func (r *request) answerForm(f *form.Form) {
 	switch status, _ := f.Field("success_action_status"); status {
 	case "200":
 	case "201":
-		// Some clients look for the elements in the namespace of S3, some in none. These find theirs: the root is in it alone.
-		b := append([]byte(xmlHeader), `<s3:PostResponse xmlns:s3="http://s3.amazonaws.com/doc/2006-03-01/">`...)
+		b := appendOpen([]byte(xmlHeader), "PostResponse")
 		b = appendElement(b, "Location", location)
 		b = appendElement(b, "Bucket", r.address.bucket)
 		b = appendElement(b, "Key", r.address.key)
 		b = appendElement(b, "ETag", etag)
-		r.sendXML(appendClose(b, "s3:PostResponse"))
+		r.sendXML(appendClose(b, "PostResponse"))
 		r.ctx.SetStatusCode(fasthttp.StatusCreated)
 	default:
 		r.noContent()

@@ -123,7 +123,7 @@ func TestPostObject(t *testing.T) {
 		t.Fatalf("a form with everything: got %d %s at %s, want 201 at %s", got.status, got.body, got.header.Get("Location"), location)
 	}
 	var answer struct {
-		XMLName xml.Name `xml:"http://s3.amazonaws.com/doc/2006-03-01/ PostResponse"`
+		XMLName xml.Name `xml:"PostResponse"`
 		Key     struct{ XMLName xml.Name }
 	}
 	if err := xml.Unmarshal([]byte(got.body), &answer); err != nil || answer.Key.XMLName.Space != "" {

@@ -1,6 +1,8 @@
 package s3
 
 import (
+	"cmp"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
 )
@@ -35,7 +37,8 @@ func (r *request) putObject() error {
 	if err != nil {
 		return err
 	}
-	if err := checkLockedBody(&attributes, &want, "Object"); err != nil {
+	lock, _ := r.bucket.ObjectLock()
+	if err := checkLockedBody(cmp.Or(attributes.Retention, lock.Retention(r.now())), attributes.LegalHold, &want, "Object"); err != nil {
 		return err
 	}
 	encryption, err := r.beginEncryption(false)
@@ -44,7 +47,8 @@ func (r *request) putObject() error {
 	}
 	defer encryption.end()
 	r.body.begin(r, want, ais.ChecksumCRC64NVME) // as AWS does, where the client has none
-	o, err := r.h.config.Objects.Put(r.context(), &ais.PutRequest{
+	encryption.declare(&attributes)
+	o, err := r.caller.Put(&ais.PutRequest{
 		Bucket:    r.bucket,
 		Name:      r.address.key,
 		Size:      size,
@@ -60,7 +64,7 @@ func (r *request) putObject() error {
 			encryption.seal(&attributes)
 			return attributes, nil
 		},
-	})
+	}, &attributes)
 	if err != nil {
 		return r.writing(err)
 	}

@@ -77,8 +77,8 @@ type operation struct {
 }
 
 // operations is every operation of S3 for general-purpose buckets. What is not here does not exist:
-// an unknown combination of method and resource is MethodNotAllowed, an unknown query parameter is
-// overlooked as AWS does.
+// an unknown combination of method and resource is MethodNotAllowed, and checkUnderstood
+// refuses an unknown subresource.
 var operations = [...]operation{
 	{name: "ListBuckets", method: methodGet, on: onService, serve: (*request).listBuckets, lone: true},
 	{name: "AssumeRole", method: methodPost, on: onService, serve: (*request).tokenService, lone: true},
@@ -107,8 +107,8 @@ var operations = [...]operation{
 	{name: "GetBucketCors", method: methodGet, on: onBucket, sub: "cors", serve: bucketCORS.get},
 	{name: "PutBucketCors", method: methodPut, on: onBucket, sub: "cors", serve: bucketCORS.put},
 	{name: "DeleteBucketCors", method: methodDelete, on: onBucket, sub: "cors", serve: bucketCORS.remove},
-	{name: "GetBucketLifecycleConfiguration", method: methodGet, on: onBucket, sub: "lifecycle", serve: bucketLifecycle.get},
-	{name: "PutBucketLifecycleConfiguration", method: methodPut, on: onBucket, sub: "lifecycle", serve: bucketLifecycle.put},
+	{name: "GetBucketLifecycleConfiguration", method: methodGet, on: onBucket, sub: "lifecycle", serve: (*request).getLifecycle},
+	{name: "PutBucketLifecycleConfiguration", method: methodPut, on: onBucket, sub: "lifecycle", serve: (*request).putLifecycle},
 	{name: "DeleteBucketLifecycle", method: methodDelete, on: onBucket, sub: "lifecycle", serve: bucketLifecycle.remove},
 	{name: "GetBucketEncryption", method: methodGet, on: onBucket, sub: "encryption", serve: bucketEncryption.get},
 	{name: "PutBucketEncryption", method: methodPut, on: onBucket, sub: "encryption", serve: bucketEncryption.put},
@@ -147,6 +147,8 @@ var operations = [...]operation{
 	{name: "GetBucketIntelligentTieringConfiguration", method: methodGet, on: onBucket, sub: "intelligent-tiering"},
 	{name: "PutBucketIntelligentTieringConfiguration", method: methodPut, on: onBucket, sub: "intelligent-tiering"},
 	{name: "DeleteBucketIntelligentTieringConfiguration", method: methodDelete, on: onBucket, sub: "intelligent-tiering"},
+	{name: "ListenNotification", method: methodGet, on: onService, sub: "events", serve: (*request).listen, lone: true},
+	{name: "ListenBucketNotification", method: methodGet, on: onBucket, sub: "events", serve: (*request).listen},
 	{name: "CreateSession", method: methodGet, on: onBucket, sub: "session"},
 
 	{name: "GetObject", method: methodGet, on: onObject, serve: (*request).getObject},
@@ -245,6 +247,13 @@ func (r *router) find(name []byte, on resource, args *fasthttp.Args, source stri
 		op := r.plain[m][on][0]
 		if copies && r.plain[m][on][1] != nil {
 			op = r.plain[m][on][1]
+		}
+		if op == nil && m == methodPost && on == onObject {
+			for name, value := range args.All() {
+				if len(value) == 0 {
+					return nil, notImplemented("query parameter", string(name))
+				}
+			}
 		}
 		if op == nil {
 			return nil, r.notAllowed(m, on, "")

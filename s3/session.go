@@ -12,7 +12,7 @@ import (
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/policy"
+	"github.com/ais/ais/internal/gate"
 )
 
 // Temporary credentials, in the dialect of AWS STS, which is spoken at the root of the same port.
@@ -92,11 +92,9 @@ func (r *request) assumeRole(form url.Values) error {
 	if len(name) < 2 || len(name) > sessionNameMax {
 		return failArgument("RoleSessionName must have 2 to 64 characters", "RoleSessionName", name)
 	}
-	document := form.Get("Policy")
-	if document != "" {
-		if _, err := policy.Parse([]byte(document)); err != nil {
-			return err
-		}
+	document, err := r.sessionPolicy(form)
+	if err != nil {
+		return err
 	}
 	return r.newSession("AssumeRole", name, document, form)
 }
@@ -104,6 +102,12 @@ func (r *request) assumeRole(form url.Values) error {
 func (r *request) newSession(action, name, document string, form url.Values) error {
 	if r.identity.Session != nil || r.h.config.Sessions == nil {
 		return failWith(codeAccessDenied, "Temporary credentials are made with the access key of a user.")
+	}
+	if err := checkSessionForm(form); err != nil {
+		return err
+	}
+	if err := r.caller.NotDenied("sts:"+action, gate.Resource{}); err != nil {
+		return err
 	}
 	life := sessionLife
 	if text := form.Get("DurationSeconds"); text != "" {
@@ -116,6 +120,9 @@ func (r *request) newSession(action, name, document string, form url.Values) err
 	made, err := r.h.config.Sessions(auth.SessionRequest{Parent: r.identity.AccessKey, Name: name, Policy: document, Expiry: expiry})
 	if err != nil {
 		return err
+	}
+	if len(made.Token) > sessionTokenMax {
+		return failWith(codeInvalidRequest, "The session policies are too large for a token: about 4 KiB fit.")
 	}
 	b := r.openResult(action)
 	if action == "AssumeRole" {

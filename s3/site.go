@@ -7,7 +7,9 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/gate"
 	"github.com/valyala/fasthttp"
 )
 
@@ -20,6 +22,7 @@ import (
 // serveSite answers one request to the site of a bucket.
 func (r *request) serveSite(bucket string) error {
 	r.site = true
+	r.caller.Reset(r.context(), auth.Identity{}, r, r.now())
 	if !r.ctx.IsGet() && !r.ctx.IsHead() {
 		return &failure{code: codeMethodNotAllowed, headers: []ais.Pair{{Name: headerAllow, Value: "GET, HEAD"}}}
 	}
@@ -107,14 +110,7 @@ func (r *request) openPage(key string) (ais.ObjectReader, error) {
 		return nil, err
 	}
 	r.address.key = key
-	if err := r.allow(actionGetObject, r.bucket, key); err != nil {
-		return nil, err
-	}
-	open := r.h.config.Source
-	if open == nil {
-		open = r.h.config.Objects.Open
-	}
-	reader, err := open(r.context(), r.bucket, key, nil)
+	reader, err := r.caller.Open(gate.GetObject, gate.Resource{Bucket: r.bucket, Key: key, Remote: true})
 	if err != nil {
 		return nil, r.reading(err, nil)
 	}
@@ -132,7 +128,14 @@ func (r *request) sendPage(key string) error {
 		r.ctx.SetStatusCode(fasthttp.StatusMovedPermanently)
 		return nil
 	}
-	piece, err := r.describe(reader.Object(), reader)
+	u, err := r.unlockRead(reader.Object())
+	if err == nil {
+		reader, err = u.read(reader)
+	}
+	var piece span
+	if err == nil {
+		piece, err = r.describe(reader.Object(), reader)
+	}
 	if err != nil {
 		_ = reader.Close() // the error that counts is err
 		return err

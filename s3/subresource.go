@@ -26,12 +26,9 @@ func (r *request) stat() (*ais.Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	o, err := r.h.config.Objects.Stat(r.context(), r.bucket, r.address.key, v)
+	o, err := r.caller.Stat(string(r.op.action), r.on(v))
 	if err != nil {
 		return nil, r.about(err, v)
-	}
-	if err := r.still(o); err != nil {
-		return nil, err
 	}
 	return o, nil
 }

@@ -33,7 +33,8 @@ func (r *request) putObjectTagging() error {
 	if err != nil {
 		return err
 	}
-	return r.retag(v, *tags)
+	o, err := r.caller.SetTags(r.on(v), *tags)
+	return r.amended(o, v, err)
 }
 
 func (r *request) deleteObjectTagging() error {
@@ -41,25 +42,16 @@ func (r *request) deleteObjectTagging() error {
 	if err != nil {
 		return err
 	}
-	if err := r.retag(v, nil); err != nil {
+	o, err := r.caller.DeleteTags(r.on(v))
+	if err := r.amended(o, v, err); err != nil {
 		return err
 	}
 	r.noContent()
 	return nil
 }
 
-// retag gives a version other tags.
-func (r *request) retag(v *ais.VersionID, tags []ais.Pair) error {
-	return r.amend(v, func(o *ais.Object) (ais.Attributes, error) {
-		a := o.Attributes
-		a.Tags = tags
-		return a, nil
-	})
-}
-
-// amend changes the attributes of a version, and tells which it was.
-func (r *request) amend(v *ais.VersionID, change func(*ais.Object) (ais.Attributes, error)) error {
-	o, err := r.h.config.Objects.Amend(r.context(), &ais.AmendRequest{Bucket: r.bucket, Name: r.address.key, Version: v, Change: change})
+// amended answers a change of the attributes of a version.
+func (r *request) amended(o *ais.Object, v *ais.VersionID, err error) error {
 	if err != nil {
 		return r.about(err, v)
 	}

@@ -25,7 +25,7 @@ func (r *request) listParts() error {
 		}
 	}
 	after = min(after, ais.PartsMax)
-	got, err := r.h.config.Uploads.ListParts(r.context(), r.bucket, r.address.key, id, int(after), limit)
+	got, err := r.caller.ListParts(r.onUpload(id), int(after), limit)
 	if err != nil {
 		return r.uploading(err)
 	}
@@ -42,9 +42,7 @@ func (r *request) listParts() error {
 	b = appendIntElement(b, "NextPartNumberMarker", int64(got.Next))
 	b = appendIntElement(b, "MaxParts", int64(limit))
 	b = appendBoolElement(b, "IsTruncated", got.Truncated)
-	if b = appendDeclared(b, &u.Attributes.Checksum); u.Attributes.Checksum.Algorithm == ais.ChecksumNone {
-		b = append(b, "<ChecksumAlgorithm>null</ChecksumAlgorithm><ChecksumType>null</ChecksumType>"...) // in these words with AWS
-	}
+	b = appendDeclared(b, &u.Attributes.Checksum)
 	for i := range got.Parts {
 		part := &got.Parts[i]
 		b = append(b, "<Part>"...)
@@ -85,7 +83,7 @@ func (r *request) listUploads() error {
 	from.Delimiter, from.Limit = l.delimiter, l.limit
 	got := &ais.UploadPage{}
 	if l.limit > 0 {
-		if got, err = r.h.config.Uploads.ListUploads(r.context(), &from); err != nil {
+		if got, err = r.caller.ListUploads(&from); err != nil {
 			return err
 		}
 	}
@@ -141,7 +139,7 @@ func (r *request) uploadsFrom(prefix, keyMarker, uploadMarker string) (ais.Uploa
 		return from, refused
 	}
 	from.AfterUpload, from.Limit = leastUpload(), ais.ListLimitMax
-	near, err := r.h.config.Uploads.ListUploads(r.context(), &from)
+	near, err := r.caller.ListUploads(&from)
 	if err != nil {
 		return from, err
 	}
@@ -166,7 +164,7 @@ func (r *request) firstUpload(from ais.UploadListRequest, prefix string) (ais.Wr
 		from.AfterName, from.AfterUpload = prefix, leastUpload()
 	}
 	from.Prefix, from.Delimiter, from.Limit = prefix, "", 1
-	got, err := r.h.config.Uploads.ListUploads(r.context(), &from)
+	got, err := r.caller.ListUploads(&from)
 	if err != nil || len(got.Uploads) == 0 { // it is gone since
 		return ais.WriteID{}, err
 	}

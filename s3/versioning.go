@@ -27,7 +27,7 @@ func parseVersioning(b []byte) (ais.Versioning, error) {
 	case "Enabled":
 		return 0, failWith(codeNotImplemented, "MFA delete is not implemented.")
 	default:
-		return 0, fail(codeMalformedXML)
+		return 0, malformedXML("MfaDelete must be Enabled or Disabled")
 	}
 	switch d.Status {
 	case "Enabled":
@@ -37,7 +37,7 @@ func parseVersioning(b []byte) (ais.Versioning, error) {
 	case "":
 		return 0, fail(codeIllegalVersioning)
 	}
-	return 0, fail(codeMalformedXML)
+	return 0, malformedXML("Status must be Enabled or Suspended")
 }
 
 func (r *request) putBucketVersioning() error {
@@ -56,7 +56,7 @@ func (r *request) putBucketVersioning() error {
 	if err != nil {
 		return err
 	}
-	return r.changeBucket(func(b *ais.Bucket) error {
+	return r.changeBucket(r.op.action, func(b *ais.Bucket) error {
 		if _, locks := b.ObjectLock(); locks && state != ais.VersioningEnabled {
 			return failWith(codeInvalidBucketState, "An Object Lock configuration is present on this bucket, so the versioning state cannot be changed.")
 		}

@@ -25,7 +25,7 @@ func (r *request) listVersions() error {
 	}
 	got := &ais.ListPage{}
 	if l.limit > 0 {
-		if got, err = r.h.config.Objects.List(r.context(), request); err != nil {
+		if got, err = r.caller.List(request); err != nil {
 			return err
 		}
 	}

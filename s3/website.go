@@ -65,7 +65,7 @@ func parseWebsite(b []byte) (*websiteDocument, error) {
 	}
 	if d.All != nil {
 		if d.Index != nil || d.Error != nil || d.Rules != nil || d.All.HostName == "" {
-			return nil, fail(codeMalformedXML)
+			return nil, malformedXML("RedirectAllRequestsTo needs a HostName and excludes all other elements")
 		}
 		return d, checkProtocol(d.All.Protocol)
 	}
@@ -101,7 +101,7 @@ func checkProtocol(protocol string) error {
 
 func (s *siteRule) check() error {
 	if s.Redirect == nil || *s.Redirect == (siteRedirect{}) || s.Condition != nil && *s.Condition == (siteCondition{}) {
-		return fail(codeMalformedXML)
+		return malformedXML("each RoutingRule needs a Redirect, and neither Redirect nor Condition may be empty")
 	}
 	if s.Condition != nil && s.Condition.Status != nil {
 		if n := *s.Condition.Status; !(n >= 400 && n <= 417 || n >= 500 && n <= 505) {

@@ -1,0 +1,93 @@
+package api
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/access"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/lifecycle"
+	"github.com/ais/ais/policy"
+)
+
+// extendedPolicyLevel is the command level from which all nodes can load a policy that is policy.Policy.Extended.
+const extendedPolicyLevel = 3
+
+// checkDocument refuses a new identity policy that is doubtful, or that some node could not load.
+func (h *Handler) checkDocument(document []byte) error {
+	p, err := policy.Parse(document)
+	if err != nil {
+		return err
+	}
+	if p.Extended() && h.config.State.View().Level() < extendedPolicyLevel {
+		return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "statements about other services than S3 need all nodes to be upgraded")
+	}
+	return p.Check()
+}
+
+// doubts finds the stored documents that would be refused today. It parses each revision once.
+type doubts struct {
+	mu    sync.Mutex
+	known map[any][]string // by the immutable record that holds the documents
+}
+
+func (d *doubts) notes(view *control.View) (notes []string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	current := map[any][]string{}
+	add := func(record any, find func() []string) {
+		found, ok := d.known[record]
+		if !ok {
+			found = find()
+		}
+		current[record], notes = found, append(notes, found...)
+	}
+	for _, b := range view.Buckets() {
+		add(b, func() []string { return bucketDoubts(b) })
+	}
+	for _, p := range view.PolicyDocuments() {
+		add(p, func() []string { return identityDoubts("policy", map[string]string{p.Name: p.Document}) })
+	}
+	for _, u := range view.Users() {
+		add(u, func() []string { return identityDoubts("user "+u.Name+", inline policy", u.Inline) })
+	}
+	for _, g := range view.Groups() {
+		add(g, func() []string { return identityDoubts("group "+g.Name+", inline policy", g.Inline) })
+	}
+	d.known = current
+	if more := len(notes) - bucketNotesMax; more > 0 {
+		return append(notes[:bucketNotesMax], fmt.Sprintf("and %s", plural(more, "more doubtful rule")))
+	}
+	return notes
+}
+
+func bucketDoubts(b *ais.Bucket) (notes []string) {
+	if p, err := policy.LoadBucket([]byte(b.Properties[access.PolicyProperty]), b.Name); err == nil {
+		notes = policyDoubts("the policy of bucket "+b.Name, p)
+	}
+	if c, err := lifecycle.Parse([]byte(b.Properties[lifecycle.Property])); err == nil {
+		for _, doubt := range c.Doubts() {
+			notes = append(notes, fmt.Sprintf("the lifecycle configuration of bucket %s is doubtful (%s): the rule deletes nothing until it is corrected", b.Name, doubt))
+		}
+	}
+	return notes
+}
+
+func identityDoubts(kind string, documents map[string]string) (notes []string) {
+	for _, name := range slices.Sorted(maps.Keys(documents)) {
+		if p, err := policy.Parse([]byte(documents[name])); err == nil {
+			notes = append(notes, policyDoubts(kind+" "+name, p)...)
+		}
+	}
+	return notes
+}
+
+func policyDoubts(subject string, p *policy.Policy) (notes []string) {
+	for _, doubt := range p.Doubts() {
+		notes = append(notes, fmt.Sprintf("%s is doubtful (%s): until it is corrected, that part grants nothing and denies all that it might mean", subject, doubt))
+	}
+	return notes
+}

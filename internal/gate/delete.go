@@ -1,0 +1,83 @@
+package gate
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+
+	"github.com/ais/ais"
+)
+
+// deleteWorkers is how many deletes of one batch run at once, so that they share disk syncs.
+const deleteWorkers = 16
+
+func resourceOf(r *ais.DeleteRequest, remote bool) Resource {
+	return Resource{Bucket: r.Bucket, Key: r.Name, Version: r.Version, Remote: remote}
+}
+
+// Delete deletes an object or a version. r.Bypass counts only if the caller has the permission for it.
+func (c *Caller) Delete(r *ais.DeleteRequest) (ais.DeleteResult, error) {
+	if err := c.allowDelete(r, false); err != nil {
+		return ais.DeleteResult{}, err
+	}
+	done, err := c.gate.config.Objects.Delete(c.ctx, r)
+	if r.Version == nil {
+		err = c.missing(r.Bucket, err)
+	}
+	return done, err
+}
+
+// DeleteAll is Delete for keys on any node. It returns an outcome for each request.
+func (c *Caller) DeleteAll(requests []*ais.DeleteRequest) []ais.DeleteOutcome {
+	done := make([]ais.DeleteOutcome, len(requests))
+	var allowed []*ais.DeleteRequest
+	var positions []int
+	for i, r := range requests {
+		if done[i].Err = c.allowDelete(r, true); done[i].Err == nil {
+			allowed, positions = append(allowed, r), append(positions, i)
+		}
+	}
+	if len(allowed) > 0 {
+		for k, outcome := range c.gate.config.DeleteAll(c.ctx, allowed) {
+			done[positions[k]] = outcome
+		}
+	}
+	return done
+}
+
+// Probe authorizes a conditional delete and returns NotFound if it would find nothing.
+func (c *Caller) Probe(r *ais.DeleteRequest, remote bool) error {
+	if err := c.allowDelete(r, remote); err != nil {
+		return err
+	}
+	_, err := c.stat(resourceOf(r, remote))
+	return err
+}
+
+func (c *Caller) allowDelete(r *ais.DeleteRequest, remote bool) error {
+	on := resourceOf(r, remote)
+	if err := c.Allow(DeleteObject, on); err != nil {
+		return err
+	}
+	r.Bypass = r.Bypass && c.mayBypass(on)
+	return c.allowCompare(on, &r.Condition)
+}
+
+func (g *Gate) deleteEach(ctx context.Context, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
+	done := make([]ais.DeleteOutcome, len(requests))
+	inParallel(len(requests), func(i int) { done[i].Result, done[i].Err = g.config.Objects.Delete(ctx, requests[i]) })
+	return done
+}
+
+func inParallel(count int, do func(i int)) {
+	var next atomic.Int64
+	var workers sync.WaitGroup
+	for range min(deleteWorkers, count) {
+		workers.Go(func() {
+			for i := int(next.Add(1)) - 1; i < count; i = int(next.Add(1)) - 1 {
+				do(i)
+			}
+		})
+	}
+	workers.Wait()
+}

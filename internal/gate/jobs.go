@@ -1,0 +1,36 @@
+package gate
+
+import (
+	"context"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/access"
+	"github.com/ais/ais/auth"
+)
+
+// Job returns the caller as which a job acts: root, connected as the request that started the job was.
+func (g *Gate) Job(ctx context.Context, started Recorded) *Caller {
+	root, _ := g.config.Users.User(access.RootName)
+	c := g.NewCaller()
+	c.Reset(ctx, auth.Identity{Root: true, User: root}, started, time.Now())
+	return c
+}
+
+// AllowCopy authorizes copying an object, with its tags, to the same key of another bucket.
+func (c *Caller) AllowCopy(from, to *ais.Bucket, key string) error {
+	source, target := Resource{Bucket: from, Key: key, Remote: true}, Resource{Bucket: to, Key: key, Remote: true}
+	if c.identity.Root && to.Properties[access.PolicyProperty] == "" {
+		return c.Allow(GetObject, source)
+	}
+	o, err := c.Stat(GetObject, source)
+	if err != nil {
+		return err
+	}
+	c.wanted = &ais.Attributes{Tags: o.Attributes.Tags}
+	if err := c.Allow(PutObject, target); err != nil || len(c.wanted.Tags) == 0 {
+		return err
+	}
+	target.New = true
+	return c.Allow(putTagging, target)
+}

@@ -1,0 +1,61 @@
+package gate
+
+import "github.com/ais/ais"
+
+// Open opens an object for an action that reads it. The caller closes the reader.
+func (c *Caller) Open(action string, on Resource) (r ais.ObjectReader, err error) {
+	if err := c.Allow(action, on); err != nil {
+		return nil, err
+	}
+	if on.Remote {
+		r, err = c.gate.config.Source(c.ctx, on.Bucket, on.Key, on.Version)
+	} else {
+		r, err = c.gate.config.Objects.Open(c.ctx, on.Bucket, on.Key, on.Version)
+	}
+	if err != nil {
+		return nil, c.missing(on.Bucket, err)
+	}
+	if c.usedObject {
+		if err := c.confirm(action, on, r.Object()); err != nil {
+			_ = r.Close() // nothing was read
+			return nil, err
+		}
+	}
+	return r, nil
+}
+
+// Stat is Open without the content.
+func (c *Caller) Stat(action string, on Resource) (*ais.Object, error) {
+	if err := c.Allow(action, on); err != nil {
+		return nil, err
+	}
+	if seen := c.object; c.usedObject {
+		return seen.found, c.missing(on.Bucket, seen.err)
+	}
+	o, err := c.stat(on)
+	return o, c.missing(on.Bucket, err)
+}
+
+func (c *Caller) stat(on Resource) (*ais.Object, error) {
+	if !on.Remote {
+		return c.gate.config.Objects.Stat(c.ctx, on.Bucket, on.Key, on.Version)
+	}
+	r, err := c.gate.config.Source(c.ctx, on.Bucket, on.Key, on.Version)
+	if err != nil {
+		return nil, err
+	}
+	o := *r.Object()
+	return &o, r.Close()
+}
+
+// List returns a page of objects or versions.
+func (c *Caller) List(r *ais.ListRequest) (*ais.ListPage, error) {
+	action := ListBucket
+	if r.Versions {
+		action = "s3:ListBucketVersions"
+	}
+	if err := c.Allow(action, Resource{Bucket: r.Bucket}); err != nil {
+		return nil, err
+	}
+	return c.gate.config.Objects.List(c.ctx, r)
+}

@@ -1,0 +1,155 @@
+package gate
+
+import (
+	"sync/atomic"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/access"
+)
+
+// Removal says what is deleted together with a bucket.
+type Removal uint8
+
+// The kinds of removal.
+const (
+	IfEmpty        Removal = iota
+	WithUploads            // open uploads, if there is no object
+	WithEverything         // all versions and uploads
+)
+
+// removalTries is how often a bucket is emptied before its removal gives up against writers.
+const removalTries = 4
+
+// DeleteBucket deletes a bucket. The error is of kind Exists if it is not empty.
+func (c *Caller) DeleteBucket(b *ais.Bucket, with Removal) error {
+	actions := []string{deleteBucket}
+	if with == WithEverything {
+		actions = append(actions, "ais:EmptyBucket")
+	}
+	if err := c.allowAll(b, actions); err != nil {
+		return err
+	}
+	for try := 1; ; try++ {
+		notEmpty := c.gate.config.Buckets.DeleteBucket(c.ctx, b.Name)
+		if with == IfEmpty || !ais.IsKind(notEmpty, ais.Exists) || try == removalTries {
+			return notEmpty
+		}
+		var err error
+		if with == WithEverything {
+			err = c.deleteVersions(b)
+		} else {
+			err = c.eachVersionPage(b, 1, func([]ais.ListEntry) error { return notEmpty })
+		}
+		if err == nil {
+			err = c.eachUploadPage(b, func(page []ais.Upload) error { return c.abortAll(b, page) })
+		}
+		if err != nil {
+			return err
+		}
+		// The name may belong to another user's bucket by now.
+		if now, err := c.gate.Bucket(b.Name); err != nil || now.ID != b.ID {
+			return err
+		}
+	}
+}
+
+// deleteVersions authorizes all deletes before the first, so that a Deny leaves the bucket as it was.
+func (c *Caller) deleteVersions(b *ais.Bucket) error {
+	if !c.identity.Root || b.Properties[access.PolicyProperty] != "" {
+		if err := c.allowEmptying(b); err != nil {
+			return err
+		}
+	}
+	return c.eachVersionPage(b, ais.ListLimitMax, func(page []ais.ListEntry) error {
+		if err := c.allowPurge(b, page); err != nil {
+			return err
+		}
+		return untilError(page, func(e *ais.ListEntry) error {
+			_, err := c.gate.config.Objects.Delete(c.ctx, &ais.DeleteRequest{Bucket: b, Name: e.Name, Version: &e.Version})
+			return err
+		})
+	})
+}
+
+func (c *Caller) allowEmptying(b *ais.Bucket) error {
+	if err := c.eachVersionPage(b, ais.ListLimitMax, func(page []ais.ListEntry) error { return c.allowPurge(b, page) }); err != nil {
+		return err
+	}
+	return c.eachUploadPage(b, func(page []ais.Upload) error {
+		for i := range page {
+			if err := c.NotDenied(abortUpload, Resource{Bucket: b, Key: page[i].Name, Remote: true}); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// allowPurge authorizes deleting both the keys and their versions.
+func (c *Caller) allowPurge(b *ais.Bucket, page []ais.ListEntry) error {
+	for i := range page {
+		on := Resource{Bucket: b, Key: page[i].Name, Remote: true}
+		err := c.Allow(DeleteObject, on)
+		if on.Version = &page[i].Version; err == nil && b.Versioning != ais.VersioningOff {
+			err = c.Allow(DeleteObject, on)
+		}
+		if err != nil {
+			return c.conceal(b, err)
+		}
+	}
+	return nil
+}
+
+func (c *Caller) abortAll(b *ais.Bucket, page []ais.Upload) error {
+	return untilError(page, func(u *ais.Upload) error {
+		if err := c.gate.config.Uploads.Abort(c.ctx, b, u.Name, u.ID); !ais.IsKind(err, ais.NotFound) {
+			return err
+		}
+		return nil
+	})
+}
+
+// untilError calls do for several items at a time and starts no more after a failure.
+func untilError[T any](items []T, do func(*T) error) error {
+	var first atomic.Pointer[error]
+	inParallel(len(items), func(i int) {
+		if first.Load() != nil {
+			return
+		}
+		if err := do(&items[i]); err != nil {
+			first.CompareAndSwap(nil, &err)
+		}
+	})
+	if err := first.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+func (c *Caller) eachVersionPage(b *ais.Bucket, limit int, do func([]ais.ListEntry) error) error {
+	next := ais.ListRequest{Bucket: b, Versions: true, Limit: limit}
+	for {
+		page, err := c.gate.config.Objects.List(c.ctx, &next)
+		if err == nil && len(page.Entries) > 0 {
+			err = do(page.Entries)
+		}
+		if err != nil || !page.Truncated {
+			return err
+		}
+		next.After, next.AfterVersion = page.Next, &page.NextVersion
+	}
+}
+
+func (c *Caller) eachUploadPage(b *ais.Bucket, do func([]ais.Upload) error) error {
+	next := ais.UploadListRequest{Bucket: b, Limit: ais.ListLimitMax}
+	for {
+		page, err := c.gate.config.Uploads.ListUploads(c.ctx, &next)
+		if err == nil {
+			err = do(page.Uploads)
+		}
+		if err != nil || !page.Truncated {
+			return err
+		}
+		next.AfterName, next.AfterUpload = page.NextName, page.NextUpload
+	}
+}

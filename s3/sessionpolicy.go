@@ -1,0 +1,59 @@
+package s3
+
+import (
+	"net/url"
+	"regexp"
+	"strings"
+
+	"github.com/ais/ais/access"
+	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/policy"
+)
+
+// sessionTokenMax leaves room for the other headers of a request that carries the token.
+const sessionTokenMax = headersMax - 1<<10
+
+var policyARNParameter = regexp.MustCompile(`^PolicyArns\.member\.\d+\.arn$`)
+
+// checkSessionForm refuses STS parameters that would be ignored, because any of them may be meant as a restriction.
+func checkSessionForm(form url.Values) error {
+	for name, values := range form {
+		switch {
+		case len(values) > 1:
+			return twoValues(name)
+		case name == "Action", name == "Version", name == "DurationSeconds", values[0] == "":
+		case form.Get("Action") != "AssumeRole":
+			return notImplemented("parameter", name)
+		case name == "Policy", policyARNParameter.MatchString(name):
+		case name == "RoleArn", name == "RoleSessionName", name == "ExternalId": // these matter to roles, and there are none
+		default:
+			return notImplemented("parameter", name)
+		}
+	}
+	return nil
+}
+
+// sessionPolicy returns the most that a session may do: what Policy or one of PolicyArns allows and none denies.
+// It is "" if the request names no policy.
+func (r *request) sessionPolicy(form url.Values) (string, error) {
+	documents := gate.One(form.Get("Policy"))
+	for parameter := range form {
+		if !policyARNParameter.MatchString(parameter) {
+			continue
+		}
+		arn := form.Get(parameter)
+		name, ours := strings.CutPrefix(arn, "arn:aws:iam::"+access.Account+":policy/")
+		document := access.Canned[name]
+		if document == "" && r.h.config.Policy != nil {
+			document = r.h.config.Policy(name)
+		}
+		if !ours || document == "" {
+			return "", failArgument("There is no such policy: want arn:aws:iam::"+access.Account+":policy/NAME.", "PolicyArns", arn)
+		}
+		documents = append(documents, document)
+	}
+	if len(documents) == 0 {
+		return "", nil
+	}
+	return policy.Union(documents...)
+}
