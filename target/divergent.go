@@ -72,7 +72,7 @@ func (t *Target) suspects(ctx context.Context, mounts []*mount) (found []*candid
 		t.refresh(s)
 		home, _ := s.home()
 		if s.m == m && home == t.opt.Self && s.ready && t.wholeFor(s, classes) && slices.Contains(mounts, t.heldOn(m, slot)[0]) {
-			all = append(all, &candidate{s: s, m: m, st: replica.Stand(m, slot, most), classes: classes})
+			all = append(all, &candidate{s: s, m: m, st: t.standingOf(m, slot, most), classes: classes})
 		}
 		s.mu.Unlock()
 	}

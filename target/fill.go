@@ -183,7 +183,7 @@ func (t *Target) placeOn(s *slotState, j int) int {
 	if j == 0 {
 		return t.index(s)
 	}
-	return s.m.LocalPlace(s.slot, t.opt.Self, j)
+	return t.placement(s.m).LocalPlace(s.slot, j)
 }
 
 // rankOf is the place of this target among all members for a slot, alive or not; CopiesMax if it is none.
@@ -307,7 +307,7 @@ func (t *Target) compare(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet,
 			same = append(same, slot)
 			continue
 		}
-		st := replica.Stand(m, slot, most)
+		st := t.standingOf(m, slot, most)
 		asked := false
 		for _, id := range st.Group() {
 			if id == t.opt.Self || st.Home() != t.opt.Self && st.Home() != id {
@@ -391,7 +391,7 @@ func (t *Target) knowsAll(m *cmap.Map, slot ais.Slot, classes []int) bool {
 		if class <= index {
 			continue
 		}
-		st := replica.Stand(m, slot, class)
+		st := t.standingOf(m, slot, class)
 		mounts := t.locals(m, slot, class)
 		q := replica.NewInquiry(st)
 		q.Answer(t.opt.Self, t.ownWords(st, mounts))

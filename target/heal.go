@@ -162,7 +162,7 @@ func (t *Target) holders(on *mount, slot ais.Slot, lost []volume.Item) (all []fu
 		copies = max(copies, int(lost[i].Copies))
 	}
 	var nodes []ais.NodeID
-	for _, g := range slices.Backward(replica.Stand(m, slot, copies).Chain) {
+	for _, g := range slices.Backward(t.standingOf(m, slot, copies).Chain) {
 		for _, id := range g.Nodes {
 			if id != t.opt.Self && !slices.Contains(nodes, id) {
 				nodes = append(nodes, id)

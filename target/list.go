@@ -483,6 +483,9 @@ func (k *spoken) of(t *Target, slots, whole *ais.SlotSet) (words []replica.SlotW
 		if k.whole.Has(slot) {
 			whole.Add(slot)
 		} else if w, ok := k.words[slot]; ok {
+			if words == nil {
+				words = make([]replica.SlotWord, 0, min(len(k.words), slots.Count()))
+			}
 			words = append(words, replica.SlotWord{Slot: slot, Word: w})
 		}
 	}

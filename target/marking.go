@@ -87,7 +87,7 @@ func (k *marking) flush(ctx context.Context) {
 			}
 			above := index
 			if j > 0 {
-				above = k.m.LocalPlace(slot, t.opt.Self, j)
+				above = t.placement(k.m).LocalPlace(slot, j)
 			}
 			if above = max(above, k.above[slot]); k.says(slot, j, mount, above) {
 				continue
@@ -125,5 +125,5 @@ func (k *marking) flush(ctx context.Context) {
 // speak for smaller counts, too, and nobody but this target may know what a group of before had of those.
 func (k *marking) says(slot ais.Slot, j int, on *mount, above int) bool {
 	st := on.store.Load()
-	return st != nil && k.t.mountReach(k.m, k.m.Groups(slot, ais.CopiesMax), slot, j, on, st) <= above
+	return st != nil && k.t.mountReach(k.m, k.t.placement(k.m).Groups(slot, ais.CopiesMax), slot, j, on, st) <= above
 }

@@ -86,7 +86,7 @@ func (t *Target) fillMirrors(ctx context.Context, m *cmap.Map, g *ground) error 
 		for _, held := range lead.HeldSlots() {
 			copies := int(held.Copies)
 			mounts := t.writeBy(g, m, held.Slot, copies)
-			chain := m.Groups(held.Slot, copies)
+			chain := t.placement(m).Groups(held.Slot, copies)
 			first := slices.IndexFunc(chain, func(x cmap.Group) bool { return m.FewestAlive(x.Version) < copies })
 			if first < 0 || mounts[0].store.Load() != lead {
 				continue

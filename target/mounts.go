@@ -334,8 +334,8 @@ func (t *Target) heldAlone(m *cmap.Map, on *mount, lost []*mount, classes []int)
 		if j < 0 {
 			continue
 		}
-		place := m.LocalPlace(slot, t.opt.Self, j) // since the settled map: others may have to ask for what it held then
-		ranks := m.Groups(slot, ais.CopiesMax)
+		place := t.placement(m).LocalPlace(slot, j) // since the settled map: others may have to ask for what it held then
+		ranks := t.placement(m).Groups(slot, ais.CopiesMax)
 		for _, c := range classes {
 			if c <= place {
 				continue
@@ -451,7 +451,7 @@ func (t *Target) recovered(ctx context.Context, slots *ais.SlotSet) {
 			s := t.slots.at(slot)
 			s.mu.Lock()
 			t.refresh(s)
-			least := s.m.LocalPlace(slot, t.opt.Self, 0) // of others that it held, others may have to know still
+			least := t.placement(s.m).LocalPlace(slot, 0) // of others that it held, others may have to know still
 			whole := !slices.ContainsFunc(classes, func(c int) bool { return c > least && !t.marked(s, c) })
 			s.mu.Unlock()
 			if whole {

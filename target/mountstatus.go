@@ -62,7 +62,7 @@ func (t *Target) countLeaving(g *ground, l []MountStatus) {
 		for slot := range g.earlier[i].slots.All() {
 			now, aim := g.earlier[i].of(slot), g.aim.of(slot)
 			n := 1
-			for n < len(now) && m.LocalPlace(slot, t.opt.Self, n) < most {
+			for n < len(now) && t.placement(m).LocalPlace(slot, n) < most {
 				n++
 			}
 			for _, on := range now[:n] {

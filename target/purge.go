@@ -7,7 +7,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
 
@@ -77,7 +76,7 @@ func (t *Target) purgeable(ctx context.Context, m *cmap.Map) *ais.SlotSet {
 			allowed.Add(slot)
 			continue
 		}
-		s, st := t.slots.at(slot), replica.Stand(m, slot, mostOf(classes))
+		s, st := t.slots.at(slot), t.standingOf(m, slot, mostOf(classes))
 		s.mu.Lock()
 		t.refresh(s)
 		if len(st.Chain) == 1 && len(st.Group()) == st.Copies && st.Has(t.opt.Self) && !t.lacks(s, classes) {

@@ -96,7 +96,7 @@ func (t *Target) mayReceive(s *slotState, from ais.NodeID, w *replica.Write) err
 		return ais.Errorf(ais.StaleMap, "slot %d is not held here", s.slot)
 	case !w.HandedOn && tn.standing().Home() != from:
 		return ais.Errorf(ais.StaleMap, "node %s is not the home of slot %d", from, s.slot)
-	case w.HandedOn && tn.standing().Home() == t.opt.Self && (s.ready || t.mayTakeOver(replica.Stand(s.m, s.slot, t.copiesMost()))):
+	case w.HandedOn && tn.standing().Home() == t.opt.Self && (s.ready || t.mayTakeOver(t.standingOf(s.m, s.slot, t.copiesMost()))):
 		return ais.Errorf(ais.StaleMap, "slot %d is served here already", s.slot)
 	}
 	return nil

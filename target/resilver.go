@@ -464,7 +464,7 @@ func (t *Target) copyPayload(ctx context.Context, from, to *volume.Store, record
 func (t *Target) placesOf(m *cmap.Map, slot ais.Slot, n int) []int {
 	places := make([]int, n)
 	for j := range places {
-		places[j] = m.LocalPlace(slot, t.opt.Self, j)
+		places[j] = t.placement(m).LocalPlace(slot, j)
 	}
 	return places
 }

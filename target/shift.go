@@ -59,7 +59,7 @@ func (t *Target) plan(m *cmap.Map, g *ground, slot ais.Slot, classes []int) *shi
 	most := mostOf(classes)
 	now, aim := g.order(slot), g.aim.of(slot)
 	n := 1
-	for n < max(len(now), len(aim)) && m.LocalPlace(slot, t.opt.Self, n) < most {
+	for n < max(len(now), len(aim)) && t.placement(m).LocalPlace(slot, n) < most {
 		n++
 	}
 	x.from, x.to, x.places = now[:min(n, len(now))], aim[:min(n, len(aim))], t.placesOf(m, slot, n)

@@ -15,9 +15,10 @@ import (
 type slotState struct {
 	slot ais.Slot
 
-	mu    sync.Mutex
-	m     *cmap.Map    // that all below is true of
-	ranks []cmap.Group // the chain of groups for the highest count of copies
+	mu        sync.Mutex
+	m         *cmap.Map    // that all below is true of
+	ranks     []cmap.Group // the chain of groups for the highest count of copies
+	placement *cmap.Memo   // of m
 	// tenures has one for each count of copies that was used.
 	tenures []*tenure
 	// retired are tenures that are over, with operations that began under them and have not ended.
@@ -101,12 +102,13 @@ func (t *Target) refresh(s *slotState) {
 		return
 	}
 	old := s.m
-	s.m, s.ranks, s.marked = m, m.Groups(s.slot, ais.CopiesMax), 0
+	s.placement = t.placement(m)
+	s.m, s.ranks, s.marked = m, s.placement.Groups(s.slot, ais.CopiesMax), 0
 	if s.ready && !t.stayedHome(s, old) {
 		t.unready(s)
 	}
 	for i, tn := range s.tenures {
-		st := replica.Stand(m, s.slot, tn.copies())
+		st := t.standingOf(m, s.slot, tn.copies())
 		if tn.standing().Same(st) {
 			tn.latest.Store(st)
 			continue
@@ -142,7 +144,7 @@ func (s *slotState) tenure(copies int) *tenure {
 			return tn
 		}
 	}
-	tn := newTenure(replica.Stand(s.m, s.slot, copies))
+	tn := newTenure(standing(s.placement, s.slot, copies))
 	s.tenures = append(s.tenures, tn)
 	return tn
 }
@@ -249,7 +251,7 @@ func (t *Target) locals(m *cmap.Map, slot ais.Slot, copies int) []*mount {
 func (t *Target) localsOn(g *ground, m *cmap.Map, slot ais.Slot, copies int) []*mount {
 	all := g.order(slot)
 	n := 1
-	for n < len(all) && m.LocalPlace(slot, t.opt.Self, n) < copies {
+	for n < len(all) && t.placement(m).LocalPlace(slot, n) < copies {
 		n++
 	}
 	return all[:n]

@@ -165,7 +165,7 @@ func (t *Target) takeOver(ctx context.Context) (left int) {
 		} else {
 			left++
 			// What is under way from the time before ends first.
-			if c := (&candidate{s: s, m: m, st: replica.Stand(m, s.slot, most)}); len(s.writes)+len(s.received)+s.anew == 0 && s.shift == nil && t.mayTakeOver(c.st) {
+			if c := (&candidate{s: s, m: m, st: t.standingOf(m, s.slot, most)}); len(s.writes)+len(s.received)+s.anew == 0 && s.shift == nil && t.mayTakeOver(c.st) {
 				c.classes = t.wholeClasses(s, classes)
 				if len(c.classes) == 0 && len(classes) > 0 {
 					t.makeReady(c) // it asks others before it answers
@@ -303,7 +303,7 @@ func (t *Target) alike(ctx context.Context, m *cmap.Map, slots []ais.Slot, above
 		case home != t.opt.Self, !s.ready:
 			done[slot] = ais.Stamp{}
 		default:
-			c := &candidate{s: s, m: m, st: replica.Stand(m, slot, most), classes: classes}
+			c := &candidate{s: s, m: m, st: t.standingOf(m, slot, most), classes: classes}
 			for above != nil && len(c.classes) > 0 && c.classes[0] <= above[i] {
 				c.classes = c.classes[1:]
 			}
@@ -559,7 +559,7 @@ func (t *Target) leadOf(m *cmap.Map, slot ais.Slot, class int) (*volume.Store, e
 		return locals[0].serving()
 	}
 	var some *volume.Store
-	ranks := m.Groups(slot, ais.CopiesMax)
+	ranks := t.placement(m).Groups(slot, ais.CopiesMax)
 	for j, mount := range locals {
 		st := mount.store.Load()
 		if st == nil {

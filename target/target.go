@@ -77,6 +77,8 @@ type Options struct {
 // Target holds the objects of one machine, and its part of the copies of a cluster. Open recovers it, Run serves
 // until its context ends. It is safe for concurrent use.
 type Target struct {
+	memos [4]atomic.Pointer[cmap.Memo] // see placement
+
 	opt    Options
 	clock  *volume.Clock
 	ground atomic.Pointer[ground]

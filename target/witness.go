@@ -21,7 +21,7 @@ func (t *Target) ownWords(st *replica.Standing, mounts []*mount) []bool {
 		}
 		c := t.copyOn(m, store, st.Slot)
 		if j > 0 {
-			ranks := st.Map.Groups(st.Slot, ais.CopiesMax)
+			ranks := t.placement(st.Map).Groups(st.Slot, ais.CopiesMax)
 			if replica.Reach(st.Map, ranks, c, t.placeOf(ranks, j)) < st.Copies {
 				for i := range words {
 					words[i] = true

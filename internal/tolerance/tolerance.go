@@ -104,9 +104,9 @@ func OfSlots(m *cmap.Map, reports []*Report, copies int, slots *ais.SlotSet) Res
 			}
 		}
 	}
-	result, forgotten := unlimited(), m.HasForgotten()
+	result, forgotten, placement := unlimited(), m.HasForgotten(), cmap.NewMemo(m, 0)
 	for slot := range slots.All() {
-		result.add(ofSlot(m.Groups(slot, copies), held[slot], forgotten))
+		result.add(ofSlot(placement.Groups(slot, copies), held[slot], forgotten))
 	}
 	return result
 }
