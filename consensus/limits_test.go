@@ -27,3 +27,19 @@ func TestLargeCommandsAreCompactedAndThenRefused(t *testing.T) {
 		t.Errorf("entries %d to %d are still in memory", first, m.applied)
 	}
 }
+
+func TestALargeStateIsNotEncodedForEveryPull(t *testing.T) {
+	r := newRig(t)
+	r.form(2)
+	properties := map[string]string{"rules": strings.Repeat("x", 500<<10)}
+	for i := range 9 {
+		r.propose(control.BucketCreate{Bucket: ais.Bucket{Name: fmt.Sprint("bucket", i), Properties: properties}})
+	}
+	m := r.primary().machine
+	for range 3 {
+		m.receivePull(2, &Pull{Seat: r.node(2).Seat})
+	}
+	if got := m.refused["pull during a snapshot"]; got != 2 {
+		t.Errorf("%d of 3 pulls refused, want 2", got)
+	}
+}

@@ -61,6 +61,7 @@ const (
 	inflightMax          = 128      // messages of Raft on their way to one node
 	uncommittedMax       = 16 << 20 // bytes of entries that a primary takes before they are agreed on
 	logTail              = 1024     // entries kept in memory behind the snapshot, for nodes that lag
+	snapshotRate         = 4 << 20  // bytes per second that a busy node is expected to receive and install
 	logTailBytes         = 4 << 20  // and their bytes
 	logBytesMax          = 16 << 20 // bytes of entries after which a snapshot is written, unless the last one was larger
 )
@@ -120,6 +121,10 @@ type Machine struct {
 
 	snapshotBytes int
 	logBytes      int // of the entries applied since the snapshot
+
+	// Encoding a large state stalls the machine, so it is not repeated while the last one may still be in transit.
+	sentAt  ais.Instant // when a snapshot was last encoded for another node
+	transit ais.Instant // how long that node may need for it; 0 for a small one
 }
 
 // heard is the newest state that this node has heard of and does not have.

@@ -257,7 +257,7 @@ func (m *Machine) tickOffice(gap ais.Instant) {
 		o.judge.PrimaryStopped(m.now, time.Duration(gap))
 	}
 	for seat, since := range o.snapshots {
-		if m.now-since >= snapshotAfter {
+		if m.now-since >= snapshotAfter+m.transit {
 			delete(o.snapshots, seat)
 			m.raft.ReportSnapshot(uint64(seat), raft.SnapshotFailure) // no matter if it has arrived
 		}

@@ -3,6 +3,7 @@ package consensus
 import (
 	"fmt"
 	"log/slog"
+	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
@@ -211,6 +212,7 @@ func (m *Machine) freshSnapshot() *raftpb.Snapshot {
 		m.fail(err)
 		return nil
 	}
+	m.sentAt, m.transit = m.now, ais.Instant(len(data)/snapshotRate)*ais.Instant(time.Second)
 	index := m.applied
 	return &raftpb.Snapshot{Data: data, Metadata: &raftpb.SnapshotMetadata{ConfState: m.cloneConf(), Index: &index, Term: &entryTerm}}
 }

@@ -193,6 +193,10 @@ func (m *Machine) receivePull(from ais.NodeID, p *Pull) {
 		m.refuse("pull of a stranger")
 		return
 	}
+	if m.now < m.sentAt+m.transit {
+		m.refuse("pull during a snapshot")
+		return
+	}
 	snapshot := m.freshSnapshot()
 	if snapshot == nil {
 		return
