@@ -70,13 +70,19 @@ func signedHead(name, want string, half bool, k call, body string, extra ...stri
 
 // TestBadInput sends what must be refused. Every refusal has its status and code, and the bucket is
 // afterwards what it was before.
-func TestBadInput(t *testing.T) {
-	// A connection that the node closes after a timeout must not count as a refusal.
-	f := startFleet(t, 1)
+func TestBadInput(t *testing.T) { badInput(t, startPatientFleet(t).nodes[0]) }
+
+// startPatientFleet starts one node that times no client out: a connection closed after a timeout must not count as a
+// refusal.
+func startPatientFleet(t *testing.T, args ...string) *fleet {
+	f := startFleet(t, 1, args...)
 	f.set(map[string]string{"limits.header_timeout": "24h", "limits.body_timeout": "24h", "limits.idle_timeout": "24h"})
-	n := f.nodes[0]
-	n.stop()
-	n.start()
+	f.nodes[0].stop()
+	f.nodes[0].start()
+	return f
+}
+
+func badInput(t *testing.T, n *node) {
 	c := newRaw(n)
 	c.makeBucket(t, badBucket)
 	c.put(t, badBucket, keptName, []byte("kept as it is"))
@@ -297,7 +303,7 @@ func queryCases() []badCase {
 		send("version-malformed", "400 InvalidArgument or 404", call{method: "GET", path: badPath, query: url.Values{"versionId": {"nonsense"}}}),
 		send("rest-limit", "400", call{method: "GET", path: "/v1/buckets/" + badBucket + "/objects", query: url.Values{"limit": {"-1"}}}),
 		send("rest-unknown-route", "404", call{method: "GET", path: "/v1/nonsense"}),
-		send("rest-unknown-bucket", "404", call{method: "PUT", path: "/v1/objects/no-such-bucket/x", body: []byte("bad")}),
+		send("rest-unknown-bucket", "404", call{method: "PUT", path: "/v1/objects/no-such-bucket/x", query: unredirected("/v1/"), body: []byte("bad")}),
 		send("rest-bucket-not-empty", "409", call{method: "DELETE", path: "/v1/buckets/" + badBucket}),
 	}
 }
@@ -419,8 +425,9 @@ func wireCases() []badCase {
 
 // TestChunkedUploads shows that the damaged uploads of TestBadInput are refused for their damage:
 // undamaged ones are stored.
-func TestChunkedUploads(t *testing.T) {
-	n := startNode(t)
+func TestChunkedUploads(t *testing.T) { chunkedUploads(t, startNode(t)) }
+
+func chunkedUploads(t *testing.T, n *node) {
 	c := newRaw(n)
 	c.makeBucket(t, "chunked")
 	body := value{key: "body", number: 1, size: 300_000}.bytes()

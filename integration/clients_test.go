@@ -62,9 +62,12 @@ func TestClients(t *testing.T) {
 	if long() {
 		count, size = 10000, 5<<30
 	}
+	carryFiles(t, startNode(t), count, size)
+}
+
+func carryFiles(t *testing.T, n *node, count int, size int64) {
 	tree := sourceTree(t, count)
 	big, v := bigFile(t, size)
-	n := startNode(t)
 	c := newRaw(n)
 	for name, client := range folderClients(t, n) {
 		t.Run(name, func(t *testing.T) {
@@ -452,8 +455,9 @@ func TestClientS3FS(t *testing.T) {
 
 // TestClientHeaders holds the SDK's view of one object to what was stored: metadata, standard
 // headers, ranges and checksums, over plain HTTP and over TLS.
-func TestClientHeaders(t *testing.T) {
-	n := startNode(t)
+func TestClientHeaders(t *testing.T) { clientHeaders(t, startNode(t)) }
+
+func clientHeaders(t *testing.T, n *node) {
 	newRaw(n).makeBucket(t, "headers")
 	for name, s := range map[string]*s3.Client{"http": newSDK(t, n.url(), nil), "tls": newTLSClient(t, n)} {
 		t.Run(name, func(t *testing.T) {

@@ -87,14 +87,15 @@ func anyName(string) string { return "" }
 
 // TestNames sends every hostile name through every client that can send it, and wants it back: by
 // name, and in listings in the order of bytes.
-func TestNames(t *testing.T) {
+func TestNames(t *testing.T) { carryNames(t, startNode(t)) }
+
+func carryNames(t *testing.T, n *node, without ...string) {
 	all := hostileNames()
 	sorted := slices.Clone(all)
 	slices.Sort(sorted)
 	if unique := slices.Compact(sorted); len(unique) != len(all) || len(all) < 200 {
 		t.Fatalf("the corpus has %d names, %d of them different: want at least 200, all different", len(all), len(unique))
 	}
-	n := startNode(t)
 	c := newRaw(n)
 	clients := map[string]nameClient{
 		"raw":      rawNames(c),
@@ -102,6 +103,9 @@ func TestNames(t *testing.T) {
 		"minio-go": minioNames(t, n),
 		"aws-sdk":  sdkNames(newSDK(t, n.url(), nil)),
 		"ais":      cliNames(t, n),
+	}
+	for _, client := range without {
+		delete(clients, client)
 	}
 	for client, via := range clients {
 		t.Run(client, func(t *testing.T) {
@@ -259,8 +263,16 @@ func restNames(c *raw) nameClient {
 	}
 }
 
+// unredirected returns the query that has a REST request forwarded: the raw client follows no redirect.
+func unredirected(path string) url.Values {
+	if strings.HasPrefix(path, "/v1/") {
+		return url.Values{"redirect": {"false"}}
+	}
+	return nil
+}
+
 func rawPut(ctx context.Context, c *raw, path string, body []byte) error {
-	r, err := c.do(ctx, call{method: "PUT", path: path, body: body})
+	r, err := c.do(ctx, call{method: "PUT", path: path, query: unredirected(path), body: body})
 	if err == nil && r.status/100 != 2 {
 		err = fmt.Errorf("got %v", r)
 	}
@@ -268,7 +280,7 @@ func rawPut(ctx context.Context, c *raw, path string, body []byte) error {
 }
 
 func rawGet(ctx context.Context, c *raw, path string) ([]byte, error) {
-	r, err := c.do(ctx, call{method: "GET", path: path})
+	r, err := c.do(ctx, call{method: "GET", path: path, query: unredirected(path)})
 	if err == nil && r.status != http.StatusOK {
 		err = fmt.Errorf("got %v", r)
 	}

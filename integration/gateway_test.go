@@ -1,0 +1,75 @@
+package integration
+
+import (
+	"bufio"
+	"fmt"
+	"net"
+	"net/http"
+	"testing"
+	"time"
+)
+
+// addTarget gives a cluster whose only node is a proxy its target, and returns the proxy. That node holds no data, so it
+// forwards every request for an object.
+func (f *fleet) addTarget() (gateway *node) {
+	f.add("--roles", "target")
+	f.agree(agreeMax)
+	f.awaitSettled(agreeMax)
+	return f.nodes[0]
+}
+
+// TestThroughGateway repeats the S3 tests through a node that holds no data.
+func TestThroughGateway(t *testing.T) {
+	n := startPatientFleet(t, "--roles", "proxy").addTarget()
+	t.Run("bad input", func(t *testing.T) { badInput(t, n) })
+	t.Run("chunked uploads", func(t *testing.T) { chunkedUploads(t, n) })
+	t.Run("headers", func(t *testing.T) { clientHeaders(t, n) })
+	t.Run("features", func(t *testing.T) { features(t, n, n) })
+	t.Run("names", func(t *testing.T) { carryNames(t, n, "ais") }) // the command line is redirected
+	t.Run("clients", func(t *testing.T) { carryFiles(t, n, 30, 17<<20) })
+	t.Run("deleted bucket", func(t *testing.T) { uploadIntoDeletedBucket(t, n) })
+}
+
+// beginUpload sends the header of a PUT and waits for 100 Continue. The function returned sends body and reads the reply.
+func beginUpload(t *testing.T, n *node, path string, size int) func(body []byte) reply {
+	t.Helper()
+	req, err := newRaw(n).request(t.Context(), call{method: "PUT", path: path, body: make([]byte, size)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	conn, err := net.Dial("tcp", n.address())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { conn.Close() })
+	_ = conn.SetDeadline(time.Now().Add(hangMax))
+	replies := bufio.NewReader(conn)
+	exchange := func(b []byte) reply {
+		_, _ = conn.Write(b) // a refusal may come before all is sent
+		resp, err := http.ReadResponse(replies, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := readReply(resp)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r
+	}
+	if r := exchange(head(req, "Expect: 100-continue", fmt.Sprint("Content-Length: ", size))); r.status != http.StatusContinue {
+		t.Fatalf("got %v, want 100 Continue", r)
+	}
+	return exchange
+}
+
+func uploadIntoDeletedBucket(t *testing.T, n *node) {
+	c := newRaw(n)
+	for _, size := range []int{100, 1 << 20} {
+		c.makeBucket(t, "going")
+		finish := beginUpload(t, n, "/going/key", size)
+		c.must(t, call{method: "DELETE", path: "/going"})
+		if r := finish(make([]byte, size)); !refused(r, "404 NoSuchBucket") {
+			t.Errorf("%d bytes: got %v, want 404 NoSuchBucket", size, r)
+		}
+	}
+}
