@@ -19,6 +19,9 @@ const firstLease = time.Second
 // doors. It returns when all that the last life had acknowledged can be served.
 func (n *node) open(g *group) (err error) {
 	ctx := g.ctx
+	if err := n.reservePorts(ctx); err != nil {
+		return err
+	}
 	if n.record, _, err = readRecord(n.cfg.Dir); err != nil {
 		return err
 	}

@@ -105,9 +105,6 @@ func (n *node) openAndServe(g *group) error {
 			return ais.Errorf(ais.KindOf(err), "public port: %w", err)
 		}
 	}
-	if err := n.reservePorts(g.ctx); err != nil {
-		return err
-	}
 	if err := n.open(g); err != nil {
 		return err
 	}
