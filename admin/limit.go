@@ -23,9 +23,10 @@ func (l *connectionLimit) track(c net.Conn, state http.ConnState) {
 	defer l.mu.Unlock()
 	same := func(other net.Conn) bool { return other == c }
 	l.busy, l.waiting = slices.DeleteFunc(l.busy, same), slices.DeleteFunc(l.waiting, same)
-	if state == http.StateActive {
+	switch state {
+	case http.StateActive:
 		l.busy = append(l.busy, c)
-	} else if state == http.StateNew || state == http.StateIdle {
+	case http.StateNew, http.StateIdle:
 		l.waiting = append(l.waiting, c)
 	}
 	if state == http.StateNew && len(l.busy)+len(l.waiting) > l.most {

@@ -15,7 +15,7 @@ func TestTrustedProxies(t *testing.T) {
 	var count atomic.Int32
 	trust := func(c *front.Config) { c.TrustedProxies = func() []netip.Prefix { return ranges[:count.Load()] } }
 	c := serve(t, trust, func(ctx *fasthttp.RequestCtx) {
-		fmt.Fprint(ctx, ctx.RemoteIP(), " ", []string{"open", "local", "encrypted"}[front.ChannelOf(ctx)])
+		_, _ = fmt.Fprint(ctx, ctx.RemoteIP(), " ", []string{"open", "local", "encrypted"}[front.ChannelOf(ctx)])
 	}).dial(t)
 	check := func(headers, want string) {
 		t.Helper()

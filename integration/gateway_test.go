@@ -41,7 +41,7 @@ func beginUpload(t *testing.T, n *node, path string, size int) func(body []byte)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { conn.Close() })
+	t.Cleanup(func() { _ = conn.Close() })
 	_ = conn.SetDeadline(time.Now().Add(hangMax))
 	replies := bufio.NewReader(conn)
 	exchange := func(b []byte) reply {

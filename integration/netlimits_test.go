@@ -25,7 +25,7 @@ func TestOpenFileLimit(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			t.Cleanup(func() { conn.Close() })
+			t.Cleanup(func() { _ = conn.Close() })
 		}
 	}
 	eventually(t, hangMax, "the admin port answers", n.ready)
@@ -81,7 +81,7 @@ func TestPortConflictPreventsJoin(t *testing.T) {
 		case <-time.After(hangMax):
 			t.Fatalf("%v taken: the node keeps running", port)
 		}
-		taken.Close()
+		_ = taken.Close()
 		m, err := mapOf(t.Context(), f.nodes[0])
 		if err != nil {
 			t.Fatal(err)

@@ -23,7 +23,7 @@ const putLine = "PUT /bbb/n HTTP/1.1\r\nHost: h\r\n"
 
 func replyOn(t *testing.T, conn net.Conn) *http.Response {
 	t.Helper()
-	t.Cleanup(func() { conn.Close() })
+	t.Cleanup(func() { _ = conn.Close() })
 	_ = conn.SetReadDeadline(time.Now().Add(patience))
 	resp, err := http.ReadResponse(bufio.NewReader(conn), nil)
 	if err != nil {
@@ -66,7 +66,7 @@ func interruptedUploadIsSentAgain(t *testing.T) {
 	})
 	conn := newest(t, gateway.public, putLine+"Content-Length: 5\r\n\r\nhe")
 	eventually(t, "sent again", func() bool { return home.served("") == 2 })
-	fmt.Fprint(conn, "llo")
+	_, _ = fmt.Fprint(conn, "llo")
 	if got := whole(t, replyOn(t, conn)); !strings.Contains(got, `body 5 "hello" <nil>`) {
 		t.Errorf("got %s, want the whole body", got)
 	}
@@ -92,7 +92,7 @@ func truncatedUploadIsAnswered(t *testing.T) {
 func eventsAreFlushed(t *testing.T) {
 	gateway, home, _ := pair(t)
 	stream, events := io.Pipe()
-	defer events.Close()
+	defer func() { _ = events.Close() }()
 	home.instead(func(ctx *fasthttp.RequestCtx) {
 		ctx.Response.ImmediateHeaderFlush = true
 		ctx.SetBodyStream(stream, -1)
@@ -100,12 +100,12 @@ func eventsAreFlushed(t *testing.T) {
 	conn := newest(t, gateway.public, "GET /bbb/n HTTP/1.1\r\nHost: h\r\n\r\n")
 	lines := bufio.NewReader(replyOn(t, conn).Body)
 	for _, event := range []string{"one\n", "two\n"} {
-		fmt.Fprint(events, event)
+		_, _ = fmt.Fprint(events, event)
 		if got, err := lines.ReadString('\n'); got != event {
 			t.Fatalf("got %q, %v, want %q", got, err, event)
 		}
 	}
-	conn.Close()
+	_ = conn.Close()
 	eventually(t, "closed at the home", func() bool { _, err := fmt.Fprintln(events); return err != nil })
 }
 

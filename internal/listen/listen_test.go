@@ -53,5 +53,5 @@ func TestReserve(t *testing.T) {
 	if err != nil {
 		t.Fatalf("listen after release: %v", err)
 	}
-	ln.Close()
+	_ = ln.Close()
 }
