@@ -2,6 +2,7 @@ package api
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/tolerance"
 )
 
 // show gives the wire form of a bucket.
@@ -78,6 +80,9 @@ func (h *Handler) createBucket(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	warn(w, policyLimits(h.config.State.View(), b)...)
+	if in.Policy != "" && tolerance.Promise(h.config.State.View().Policy(b)) == 0 {
+		warn(w, fmt.Sprintf("with %s, bucket %s loses data when any one disk fails", in.Policy, b.Name))
+	}
 	w.Header().Set("Location", bucketPath(b.Name))
 	return answer(w, http.StatusCreated, h.show(b))
 }

@@ -47,6 +47,10 @@ func (h *Handler) getMoves(w http.ResponseWriter, r *http.Request) error {
 		if err := checkSpared(now, n); err != nil {
 			return err
 		}
+		if askedOf(r).caller.Admin() == nil {
+			warnings, _ := h.decommissionCost(r, n, true) // with force it refuses nothing
+			warn(w, warnings...)
+		}
 		if next, err = now.SetStates([]cmap.StateChange{{ID: id, State: cmap.Decommission}}); err != nil {
 			return err
 		}

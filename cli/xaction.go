@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -106,6 +107,9 @@ resilver runs, nor begins within two seconds. 'ais wait convert' returns when no
 				x, said, err = waitJobs(ctx, s, g, r, args[0])
 			}
 			if timeout > 0 && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+				if ais.IsKind(err, ais.Unavailable) && !errors.Is(err, context.DeadlineExceeded) {
+					return err
+				}
 				return ais.Errorf(ais.Unavailable, "%s has not ended within %s", args[0], timeout)
 			}
 			if err != nil {
@@ -194,7 +198,7 @@ func waitRebalance(ctx context.Context, s Surroundings, g *globals, r *remote) (
 			}
 		}
 		if !pause(ctx, waitEvery) {
-			return nil, "", ctx.Err()
+			return nil, "", cmp.Or(err, ctx.Err()) // a cluster that does not answer is the better explanation
 		}
 	}
 }

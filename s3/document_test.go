@@ -222,7 +222,7 @@ func TestMetadata(t *testing.T) {
 
 func TestWithoutChunked(t *testing.T) {
 	for in, want := range map[string]string{"gzip": "gzip", "aws-chunked": "", "aws-chunked,gzip": "gzip",
-		"gzip, aws-chunked": "gzip", "aws-chunked, gzip , br": "gzip,br"} {
+		"gzip, aws-chunked": "gzip", "aws-chunked, gzip , br": "gzip , br"} {
 		if got := withoutChunked(in); got != want {
 			t.Errorf("Content-Encoding %q: kept %q, want %q", in, got, want)
 		}

@@ -106,6 +106,9 @@ func (r *request) refused(err error) error {
 	if f == nil {
 		return err
 	}
+	if bytes.Contains(r.peek("Authorization"), []byte("/s3express/aws4_request")) {
+		return failWith(codeNotImplemented, "Directory buckets are not implemented.")
+	}
 	switch f.code {
 	case codeAuthorizationHeaderMalformed, codeAuthorizationQueryParametersError:
 		f.headers = append(f.headers, ais.Pair{Name: headerBucketRegion, Value: r.h.config.Region})

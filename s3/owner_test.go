@@ -36,6 +36,7 @@ func TestExpectedOwnerByKey(t *testing.T) {
 func TestEmptyHeaderIsSaid(t *testing.T) {
 	for before := range 40 {
 		r := &request{ctx: new(fasthttp.RequestCtx)}
+		r.fields = &r.ctx.Request.Header
 		for range before {
 			r.ctx.Request.Header.Add("X-Other", "1")
 		}

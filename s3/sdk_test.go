@@ -85,7 +85,7 @@ func setLeaf(v reflect.Value, path, text string) {
 	}
 }
 
-// plainSignature signs like any S3 request, where the SDK would sign for another service.
+// plainSignature keeps the SDK from asking for a directory bucket's session first.
 type plainSignature struct{}
 
 func (plainSignature) ResolveAuthSchemes(context.Context, *awss3.AuthResolverParameters) ([]*smithyauth.Option, error) {

@@ -16,28 +16,28 @@ import (
 func TestUnknownRequestsChangeNothing(t *testing.T) {
 	w := newTown(t)
 	w.tell(`
-root PUT /bucket = 200
-root DELETE /bucket?futureTable = 501 NotImplemented
-root PUT /other?futureTable = 501 NotImplemented
-root HEAD /other = 404
-root PUT /bucket/key?x-id=PutObject&_=17&cachebust=1&x-trace=a <<precious = 200
-root PUT /bucket/key?future <<x = 501 NotImplemented
-root PUT /bucket/key?futureId=7 <<x = 501 NotImplemented
-root PUT /bucket/key?policy <<x = 501 NotImplemented
-root PUT /bucket/key?versionId=null <<x = 501 NotImplemented
-root PUT /bucket/key?x-amz-write-offset-bytes=8 <<x = 501 NotImplemented
-root PUT /bucket/key X-Amz-Future:1 <<x = 501 NotImplemented
-root PUT /bucket/key Content-Range:0-0/9 <<x = 501 NotImplemented
-root PUT /bucket/key X-Amz-Copy-Source: = 400 InvalidArgument
-root POST /bucket/key?future = 501 NotImplemented
-root DELETE /bucket/key?future = 501 NotImplemented
-root DELETE /bucket/key?partNumber=1 = 501 NotImplemented
-root DELETE /bucket/key?versionid=null = 501 NotImplemented
-root DELETE /bucket/key If-None-Match:* = 412 PreconditionFailed
-root DELETE /bucket/key?tagging If-Match:abc = 501 NotImplemented
-root GET /bucket/key?future = 501 NotImplemented
-root GET /bucket/key?anything=1&1699999999&a3f9c1 = 200
-root GET /bucket?prefix=&delimiter= = 200`)
+		root PUT /bucket = 200
+		root DELETE /bucket?futureTable = 501 NotImplemented
+		root PUT /other?futureTable = 501 NotImplemented
+		root HEAD /other = 404
+		root PUT /bucket/key?x-id=PutObject&_=17&cachebust=1&x-trace=a <<precious = 200
+		root PUT /bucket/key?future <<x = 501 NotImplemented
+		root PUT /bucket/key?futureId=7 <<x = 501 NotImplemented
+		root PUT /bucket/key?policy <<x = 501 NotImplemented
+		root PUT /bucket/key?versionId=null <<x = 501 NotImplemented
+		root PUT /bucket/key?x-amz-write-offset-bytes=8 <<x = 501 NotImplemented
+		root PUT /bucket/key X-Amz-Future:1 <<x = 501 NotImplemented
+		root PUT /bucket/key Content-Range:0-0/9 <<x = 501 NotImplemented
+		root PUT /bucket/key X-Amz-Copy-Source: = 400 InvalidArgument
+		root POST /bucket/key?future = 501 NotImplemented
+		root DELETE /bucket/key?future = 501 NotImplemented
+		root DELETE /bucket/key?partNumber=1 = 501 NotImplemented
+		root DELETE /bucket/key?versionid=null = 501 NotImplemented
+		root DELETE /bucket/key If-None-Match:* = 412 PreconditionFailed
+		root DELETE /bucket/key?tagging If-Match:abc = 501 NotImplemented
+		root GET /bucket/key?future = 501 NotImplemented
+		root GET /bucket/key?anything=1&1699999999&a3f9c1 = 200
+		root GET /bucket?prefix=&delimiter= = 200`)
 	if got := w.as("root", "GET", "/bucket/key", "").body; got != "precious" {
 		t.Errorf("the object is now %q", got)
 	}
@@ -148,26 +148,26 @@ func TestConditionsOnContent(t *testing.T) {
 		return digested("<Retention><Mode>GOVERNANCE</Mode><RetainUntilDate>" + time.Now().AddDate(0, 0, days).Format("2006-01-02T15:04:05-0700") + "</RetainUntilDate></Retention>")
 	}
 	w.tell(`
-alice PUT /bucket X-Amz-Bucket-Object-Lock-Enabled:true X-Amz-Object-Ownership:ObjectWriter = 200
-alice PUT /bucket/key <<x = 200
-alice PUT /bucket?policy <<{"Statement":[` + strings.Join([]string{
+		alice PUT /bucket X-Amz-Bucket-Object-Lock-Enabled:true X-Amz-Object-Ownership:ObjectWriter = 200
+		alice PUT /bucket/key <<x = 200
+		alice PUT /bucket?policy <<{"Statement":[` + strings.Join([]string{
 		statement("Allow", "s3:PutObject*", `"StringEquals":{"s3:RequestObjectTag/k":"good"}`),
 		statement("Deny", "s3:PutObjectRetention", `"NumericGreaterThan":{"s3:object-lock-remaining-retention-days":10}`),
 		statement("Deny", "s3:PutObjectLegalHold", `"StringEquals":{"s3:object-lock-legal-hold":"OFF"}`),
 		statement("Deny", "s3:PutObjectAcl", ""),
 	}, ",") + `]} = 204
-bob PUT /bucket/key?tagging ` + tags("good") + ` = 200
-bob PUT /bucket/key?tagging X-Amz-Tagging:k=good ` + tags("bad") + ` = 403 AccessDenied
-bob PUT /bucket/new <<x = 403 AccessDenied
-bob PUT /bucket/new X-Amz-Tagging:k=good <<x = 200
-bob POST /bucket/new?uploads = 403 AccessDenied
-alice PUT /bucket/key?retention ` + retain(12) + ` = 403 AccessDenied
-alice PUT /bucket/key?retention ` + retain(9) + ` = 200
-alice PUT /bucket/key?legal-hold ` + digested("<LegalHold><Status>ON</Status></LegalHold>") + ` = 200
-alice PUT /bucket/key?legal-hold ` + digested("<LegalHold><Status>OFF</Status></LegalHold>") + ` = 403 AccessDenied
-alice PUT /bucket/public X-Amz-Acl:public-read <<x = 403 AccessDenied
-alice POST /bucket/public?uploads X-Amz-Acl:public-read = 403 AccessDenied
-alice PUT /bucket/private X-Amz-Acl:private <<x = 200`)
+		bob PUT /bucket/key?tagging ` + tags("good") + ` = 200
+		bob PUT /bucket/key?tagging X-Amz-Tagging:k=good ` + tags("bad") + ` = 403 AccessDenied
+		bob PUT /bucket/new <<x = 403 AccessDenied
+		bob PUT /bucket/new X-Amz-Tagging:k=good <<x = 200
+		bob POST /bucket/new?uploads = 403 AccessDenied
+		alice PUT /bucket/key?retention ` + retain(12) + ` = 403 AccessDenied
+		alice PUT /bucket/key?retention ` + retain(9) + ` = 200
+		alice PUT /bucket/key?legal-hold ` + digested("<LegalHold><Status>ON</Status></LegalHold>") + ` = 200
+		alice PUT /bucket/key?legal-hold ` + digested("<LegalHold><Status>OFF</Status></LegalHold>") + ` = 403 AccessDenied
+		alice PUT /bucket/public X-Amz-Acl:public-read <<x = 403 AccessDenied
+		alice POST /bucket/public?uploads X-Amz-Acl:public-read = 403 AccessDenied
+		alice PUT /bucket/private X-Amz-Acl:private <<x = 200`)
 	w.tell("bob PUT " + w.uploadAs("bob", "X-Amz-Tagging", "k=good") + "&partNumber=1 <<x = 200")
 	w.tell("bob PUT " + w.uploadAs("alice") + "&partNumber=1 X-Amz-Tagging:k=good <<x = 403 AccessDenied")
 }
@@ -188,25 +188,25 @@ func TestWriteGrantCoversOnlyOwnUploadsAndTags(t *testing.T) {
 	w.tell("alice PUT /bucket X-Amz-Acl:public-read-write = 200")
 	hers := w.uploadAs("alice")
 	w.tell(`
-alice PUT /bucket/hers <<x = 200
-bob PUT /bucket/his X-Amz-Tagging:a=b X-Amz-Acl:public-read <<x = 200
-bob DELETE /bucket/his?tagging = 204
-bob DELETE /bucket/hers?tagging = 403 AccessDenied
-bob GET ` + hers + ` = 403 AccessDenied
-bob DELETE ` + hers + ` = 403 AccessDenied
-nobody DELETE ` + hers + ` = 403 AccessDenied
-bob DELETE ` + w.uploadAs("bob") + ` = 204`)
+		alice PUT /bucket/hers <<x = 200
+		bob PUT /bucket/his X-Amz-Tagging:a=b X-Amz-Acl:public-read <<x = 200
+		bob DELETE /bucket/his?tagging = 204
+		bob DELETE /bucket/hers?tagging = 403 AccessDenied
+		bob GET ` + hers + ` = 403 AccessDenied
+		bob DELETE ` + hers + ` = 403 AccessDenied
+		nobody DELETE ` + hers + ` = 403 AccessDenied
+		bob DELETE ` + w.uploadAs("bob") + ` = 204`)
 }
 
 func TestErrorsDoNotRevealKeys(t *testing.T) {
 	w := newTown(t)
 	w.tell(`
-alice PUT /bucket = 200
-bob PUT /mine = 200
-alice PUT /bucket?versioning <<<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration> = 200
-alice PUT /bucket/secret X-Amz-Tagging:class=secret <<x = 200
-alice DELETE /bucket/deleted = 204
-alice PUT /bucket?policy <<{"Statement":[{"Effect":"Allow","Principal":"*","Action":"s3:*","Resource":"arn:aws:s3:::bucket/*"},` +
+		alice PUT /bucket = 200
+		bob PUT /mine = 200
+		alice PUT /bucket?versioning <<<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration> = 200
+		alice PUT /bucket/secret X-Amz-Tagging:class=secret <<x = 200
+		alice DELETE /bucket/deleted = 204
+		alice PUT /bucket?policy <<{"Statement":[{"Effect":"Allow","Principal":"*","Action":"s3:*","Resource":"arn:aws:s3:::bucket/*"},` +
 		`{"Effect":"Deny","Principal":"*","Action":"s3:Get*","Resource":"arn:aws:s3:::bucket/*","Condition":{"StringEquals":{"s3:ExistingObjectTag/class":"secret"}}}]} = 204`)
 	for _, key := range []string{"/bucket/secret", "/bucket/deleted", "/bucket/missing"} {
 		for i, got := range []*reply{w.as("bob", "GET", key, ""), w.as("bob", "GET", key+"?tagging", ""), w.as("bob", "GET", key+"?acl", ""),
@@ -216,4 +216,27 @@ alice PUT /bucket?policy <<{"Statement":[{"Effect":"Allow","Principal":"*","Acti
 			}
 		}
 	}
+}
+
+func TestFormsAndSitesFollowBucketRules(t *testing.T) {
+	w := newTown(t, func(c *Config) { c.Roots, c.SiteDomains = testRoots{}, []string{"site.test"} })
+	w.tell(`
+		alice PUT /bucket = 200
+		alice PUT /bucket/index X-Amz-Server-Side-Encryption:AES256 <<welcome = 200
+		alice PUT /bucket?website <<<WebsiteConfiguration><IndexDocument><Suffix>index</Suffix></IndexDocument></WebsiteConfiguration> = 200
+		alice PUT /bucket?policy <<{"Statement":[{"Effect":"Allow","Principal":"*","Action":"s3:*","Resource":"arn:aws:s3:::bucket/*"},` +
+		`{"Effect":"Deny","Principal":"*","Action":"s3:PutObject","Resource":"arn:aws:s3:::bucket/*","Condition":{"Null":{"s3:x-amz-server-side-encryption":true}}}]} = 204`)
+	if got := w.as("", "GET", "/", "", "Host", "bucket.site.test"); got.body != "welcome" {
+		t.Errorf("an encrypted page is served as %q", got.body)
+	}
+	field := func(name, value string) string {
+		return "--b\r\nContent-Disposition: form-data; name=\"" + name + "\"\r\n\r\n" + value + "\r\n"
+	}
+	for fields, want := range map[string]int{"": 403, field(headerEncryption, "AES256"): 204, field("x-amz-future", "1"): 501} {
+		body := field("key", "posted") + fields + field("file", "x") + "--b--\r\n"
+		if got := w.as("", "POST", "/bucket", body, "Content-Type", "multipart/form-data; boundary=b", headerEncryption, "AES256"); got.status != want {
+			t.Errorf("form with %q: got %d, want %d", fields, got.status, want)
+		}
+	}
+	w.tell("bob PUT " + w.uploadAs("bob", headerEncryption, "AES256") + "&partNumber=1 <<x = 200")
 }

@@ -1,0 +1,33 @@
+package api_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+)
+
+func TestStatusListsDoubtfulDocuments(t *testing.T) {
+	s := start(t)
+	_, err := s.buckets.CreateBucket(t.Context(), ais.Bucket{Name: "renamed", Properties: map[string]string{
+		"policy":    `{"Statement":{"Effect":"Allow","Principal":"*","Action":"s3:*","Resource":"arn:aws:s3:::old"}}`,
+		"lifecycle": `<LifecycleConfiguration><Rule><Filter/><Status>Enabled</Status><Expiration><Days>99999999999</Days></Expiration></Rule></LifecycleConfiguration>`,
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := s.state.Propose(t.Context(), control.ClusterLevel{Level: control.Level}); err != nil {
+		t.Fatal(err)
+	}
+	twice := control.PolicyDocument{Name: "twice", Document: `{"Statement":{"Effect":"Deny","Effect":"Allow","Action":"*","Resource":"*"}}`}
+	if _, _, err := s.state.Propose(t.Context(), control.PolicyPut{Policy: twice}); err != nil {
+		t.Fatal(err)
+	}
+	_, _, status := s.raw(t, "GET", "/v1/cluster", "", nil)
+	for _, subject := range []string{"policy of bucket renamed", "lifecycle configuration of bucket renamed", "policy twice"} {
+		if !strings.Contains(status, subject+" is doubtful") {
+			t.Errorf("the status does not name the %s: %s", subject, status)
+		}
+	}
+}
