@@ -65,11 +65,15 @@ func TestClients(t *testing.T) {
 	carryFiles(t, startNode(t), count, size)
 }
 
-func carryFiles(t *testing.T, n *node, count int, size int64) {
+func carryFiles(t *testing.T, n *node, count int, size int64, without ...string) {
 	tree := sourceTree(t, count)
 	big, v := bigFile(t, size)
 	c := newRaw(n)
-	for name, client := range folderClients(t, n) {
+	clients := folderClients(t, n)
+	for _, name := range without {
+		delete(clients, name)
+	}
+	for name, client := range clients {
 		t.Run(name, func(t *testing.T) {
 			client.require(t)
 			bucket := "clients-" + name
