@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"io"
 	"os"
 
@@ -41,8 +42,8 @@ func newPolicySet(s Surroundings, g *globals) *cobra.Command {
 				return err
 			}
 			document = bytes.TrimPrefix(document, []byte("\ufeff"))
-			if !json.Valid(document) {
-				return usagef("%s is not JSON", args[1])
+			if e, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(document, new(json.RawMessage))); ok {
+				return usagef("%s is not JSON: line %d: %v", args[1], 1+bytes.Count(document[:e.Offset], []byte("\n")), e)
 			}
 			var exported struct { // the output of 'mc admin policy info'
 				PolicyName string

@@ -211,7 +211,7 @@ func parseConditions(b json.RawMessage) ([]condition, error) {
 			one.key = lower(key)
 			values, ok := texts(b, true)
 			if !ok {
-				return nil, malformed("Invalid policy syntax.")
+				return nil, malformed("Invalid policy syntax. Condition %s on %s needs a value or a list of values", name, key)
 			}
 			for _, text := range values {
 				v := value{text: text}

@@ -8,10 +8,11 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode/utf8"
 )
 
-// Doubts describes the parts of the document whose meaning is unclear: repeated keys and condition values that cannot
-// be read. A doubtful Allow grants nothing, and a doubtful Deny applies in its widest reading.
+// Doubts describes the parts of the document whose meaning is unclear: repeated keys, and text or condition values that
+// cannot be read. A doubtful Allow grants nothing, and a doubtful Deny applies in its widest reading.
 func (p *Policy) Doubts() []string { return slices.Clone(p.doubts) }
 
 // Check refuses a doubtful document. New documents must pass it; stored ones load without it.
@@ -90,6 +91,14 @@ func (p *Policy) add(raw json.RawMessage, number int, superseded bool, bucket st
 		}
 		return c.doubt != ""
 	})
+	if !utf8.Valid(raw) {
+		p.doubts = append(p.doubts, fmt.Sprintf("Statement %d is not valid UTF-8", number))
+		for i, g := range s.resources.globs {
+			if !s.resources.not {
+				s.resources.globs[i].text = strings.ReplaceAll(g.text, "\uFFFD", string([]byte{anyText}))
+			}
+		}
+	}
 	if key := repeatedKey(raw, 3); key != "" {
 		p.doubts = append(p.doubts, fmt.Sprintf("Statement %d: the key %q appears twice", number, key))
 		p.addHiddenDenials(raw, m, bucket, known)

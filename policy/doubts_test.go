@@ -5,6 +5,7 @@ import "testing"
 func TestDoubtfulDocumentsFailSafe(t *testing.T) {
 	const get = `"Action":"s3:GetObject","Resource":"*"`
 	for document, want := range map[string]Decision{
+		`{"Statement":{"Effect":"Deny","Action":"*","Resource":"arn:aws:s3:::b/` + "\xe9" + `"}}`:                   Deny,
 		`{"Statement":{"Effect":"Deny",` + get + `,"Condition":{"DateGreaterThan":{"aws:CurrentTime":"soon"}}}}`:    Deny,
 		`{"Statement":{"Effect":"Deny",` + get + `,"Condition":{"StringEquals":{"aws:username":[]}}}}`:              Deny,
 		`{"Statement":{"Effect":"Allow",` + get + `,"Condition":{"NumericNotEquals":{"s3:max-keys":"ten"}}}}`:       None,
