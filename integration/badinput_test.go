@@ -76,7 +76,7 @@ func TestBadInput(t *testing.T) { badInput(t, startPatientFleet(t).nodes[0]) }
 // refusal.
 func startPatientFleet(t *testing.T, args ...string) *fleet {
 	f := startFleet(t, 1, args...)
-	f.set(map[string]string{"limits.header_timeout": "24h", "limits.body_timeout": "24h", "limits.idle_timeout": "24h"})
+	f.set(map[string]string{"limits.header_timeout": "24h", "limits.body_timeout": "24h", "limits.idle_timeout": "24h", "s3.region": region})
 	f.nodes[0].stop()
 	f.nodes[0].start()
 	return f

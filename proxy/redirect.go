@@ -2,7 +2,6 @@ package proxy
 
 import (
 	"bytes"
-	"slices"
 	"strings"
 
 	"github.com/valyala/fasthttp"
@@ -23,11 +22,11 @@ func (p *passage) redirect(home Home) bool {
 		return false // signed chunks end with the signature: a ticket could not check them
 	}
 	identity, _, err := p.authenticate()
-	if err != nil || identity.AccessKey == "" || identity.Session != nil {
+	if err != nil || identity.AccessKey == "" || identity.Session != nil || identity.Kind == auth.Presigned {
 		return false // the home refuses it, in its words; or a ticket could not say all that it needs to know
 	}
-	kept := withoutSignature(query)
-	ticket, err := auth.NewTicket(key, identity.AccessKey, p.ctx.Method(), path, kept, p.ctx.Time())
+
+	ticket, err := auth.NewTicket(key, identity.AccessKey, p.ctx.Method(), path, query, p.ctx.Time())
 	if err != nil {
 		return false
 	}
@@ -37,8 +36,8 @@ func (p *passage) redirect(home Home) bool {
 	}
 	location := append([]byte(scheme+home.Public), path...)
 	location = append(location, '?')
-	if len(kept) > 0 {
-		location = append(append(location, kept...), '&')
+	if len(query) > 0 {
+		location = append(append(location, query...), '&')
 	}
 	location = append(location, auth.TicketParameter+"="+ticket...)
 	p.ctx.Response.SetStatusCode(fasthttp.StatusTemporaryRedirect)
@@ -56,8 +55,8 @@ func (p *passage) followsRedirect() bool {
 			return false // clients resolve these in a Location, and would ask for another object
 		}
 	}
-	// Without -L, curl takes a 307 for success and transfers nothing.
-	follows := !bytes.HasPrefix(p.ctx.UserAgent(), []byte("curl/"))
+	// Without -L, curl takes a 307 for success, and a write would be lost unnoticed.
+	follows := p.ctx.IsGet() || p.ctx.IsHead() || !bytes.HasPrefix(p.ctx.UserAgent(), []byte("curl/"))
 	_, query := front.Target(p.ctx)
 	for name, value := range parameters(query) {
 		if name == "redirect" && value == "false" || name == auth.TicketParameter {
@@ -66,21 +65,4 @@ func (p *passage) followsRedirect() bool {
 		follows = follows || name == "redirect" && value == "true"
 	}
 	return follows && !front.Proxied(p.ctx)
-}
-
-// withoutSignature is a query without the parameters of a presigned URL.
-func withoutSignature(query []byte) []byte {
-	kept := make([]byte, 0, len(query))
-	for part := range bytes.SplitSeq(query, []byte{'&'}) {
-		name, _, _ := bytes.Cut(part, []byte{'='})
-		if len(part) == 0 || strings.HasPrefix(string(name), "X-Amz-") ||
-			slices.Contains([]string{"AWSAccessKeyId", "Expires", "Signature"}, string(name)) {
-			continue
-		}
-		if len(kept) > 0 {
-			kept = append(kept, '&')
-		}
-		kept = append(kept, part...)
-	}
-	return kept
 }

@@ -44,19 +44,15 @@ func TestRedirectCarriesTicket(t *testing.T) {
 	}
 }
 
-func TestPresignedRedirectHasOneProof(t *testing.T) {
+// A ticket would hide from policies that the request is presigned, and how old its signature is.
+func TestPresignedIsForwarded(t *testing.T) {
 	gateway, home, _ := pair(t)
-	r := gateway.request("GET", "/v1/objects/bbb/n?version=a", "")
+	r := gateway.request("GET", "/v1/objects/bbb/n", "")
 	if err := auth.NewSigner(testCredential, "us-east-1").PresignHTTP(r, time.Hour, time.Now()); err != nil {
 		t.Fatal(err)
 	}
-	a := gateway.send(r)
-	at, err := url.Parse(a.header.Get("Location"))
-	if a.status != 307 || err != nil || strings.Contains(at.RawQuery, "X-Amz-") || !strings.HasPrefix(at.RawQuery, "version=a&") {
-		t.Fatalf("got %d to %q", a.status, a.header.Get("Location"))
-	}
-	if b := home.send(home.request("GET", at.RequestURI(), "")); !strings.Contains(b.body, "identity ticket") {
-		t.Errorf("followed: got %.200s", b.body)
+	if a := gateway.send(r); a.status != 200 || a.header.Get("X-Node") != home.id.String() {
+		t.Errorf("got %d from %s", a.status, a.header.Get("X-Node"))
 	}
 }
 
@@ -80,7 +76,7 @@ func TestWhatIsNotRedirectedIsPassedOn(t *testing.T) {
 			t.Errorf("%s: got %d from %s", name, a.status, a.header.Get("X-Node"))
 		}
 	}
-	if a := gateway.do("GET", "/v1/objects/bbb/n?redirect=true", "", "User-Agent", "curl/8.5.0"); a.status != 307 {
+	if a := gateway.do("DELETE", "/v1/objects/bbb/n?redirect=true", "", "User-Agent", "curl/8.5.0"); a.status != 307 {
 		t.Errorf("curl that asks for a redirect: got %d, want 307", a.status)
 	}
 	doubtful := home.home()
