@@ -2,6 +2,8 @@ package api
 
 import (
 	"bytes"
+	"cmp"
+	"iter"
 
 	"github.com/ais/ais"
 	"github.com/valyala/fasthttp"
@@ -12,11 +14,17 @@ var s3OnlyPrefixes = [...]string{"x-amz-acl", "x-amz-grant-", "x-amz-tagging", "
 	"x-amz-copy-source", "x-amz-write-offset", "x-amz-meta-", "x-amz-if-match-", "content-range"}
 
 // checkFields refuses a write that asks for more than REST can do.
-func checkFields(h *fasthttp.RequestHeader) error {
-	for name := range h.All() {
+func checkFields(h *fasthttp.RequestHeader, query []byte) error {
+	var args fasthttp.Args
+	args.ParseBytes(query)
+	return cmp.Or(checkFieldNames(h.All()), checkFieldNames(args.All()))
+}
+
+func checkFieldNames(fields iter.Seq2[[]byte, []byte]) error {
+	for name := range fields {
 		for _, prefix := range s3OnlyPrefixes {
 			if len(name) >= len(prefix) && bytes.EqualFold(name[:len(prefix)], []byte(prefix)) {
-				return ais.Errorf(ais.Invalid, "the REST API does not support the header %s; nothing was changed", name)
+				return ais.Errorf(ais.Invalid, "the REST API does not support %s; nothing was changed", name)
 			}
 		}
 	}

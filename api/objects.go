@@ -69,7 +69,7 @@ func (h *Handler) object(ctx *fasthttp.RequestCtx, who *asked, rest, query []byt
 		}
 	}
 	if ctx.IsPut() || ctx.IsDelete() {
-		if err := checkFields(&ctx.Request.Header); err != nil {
+		if err := checkFields(&ctx.Request.Header, query); err != nil {
 			return err
 		}
 	}

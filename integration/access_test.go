@@ -171,6 +171,7 @@ func testAdministration(t *testing.T, people map[string]person) {
 	root.want(t, 501, "", "POST / Action=GetSessionToken&Policy={}")
 	root.want(t, 200, "", `PUT /v1/policies/minio {"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":["admin:*"]}]}`)
 	root.want(t, 400, "", `PUT /v1/policies/twice {"Statement":{"Effect":"Deny","Effect":"Allow","Action":"*","Resource":"*"}}`)
+	root.want(t, 400, "parity-0", "PUT /v1/objects/@/clear?X-Amz-Tagging=a x")
 	root.want(t, 400, "parity-0", "PUT /v1/objects/@/clear x", "X-Amz-Server-Side-Encryption", "AES256")
 }
 

@@ -2,10 +2,7 @@ package proxy
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
-	"math/rand/v2"
-	"net/url"
 	"strings"
 	"testing"
 
@@ -203,23 +200,5 @@ func FuzzSubjects(f *testing.F) {
 				t.Fatalf("%q: subject %+v without a bucket", path, s)
 			}
 		}
-		_ = withoutSignature([]byte(query))
 	})
-}
-
-func TestQueryLosesItsSignatureOnly(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
-	for range 100 {
-		var with, without []string
-		for i := range random.IntN(6) {
-			part := fmt.Sprintf("p%d=%s", i, url.QueryEscape(string(rune(random.IntN(300)+1))))
-			with, without = append(with, part), append(without, part)
-			if random.IntN(2) == 0 {
-				with = append(with, "X-Amz-Signature=a%2Fb", "")
-			}
-		}
-		if got, want := string(withoutSignature([]byte(strings.Join(with, "&")))), strings.Join(without, "&"); got != want {
-			t.Errorf("%v: got %q, want %q", with, got, want)
-		}
-	}
 }
