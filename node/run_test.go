@@ -209,26 +209,33 @@ func TestAChangeOfConfigurationIsFollowed(t *testing.T) {
 	if _, err := n.client.ChangeConfig(t.Context(), api.SettingsChange{"s3.region": &region}); err != nil {
 		t.Fatal(err)
 	}
-	there, err := api.NewClient(api.ClientOptions{Endpoint: "http://" + n.cfg.Listen, AccessKey: testKey, Secret: testSecret, Region: region})
-	if err != nil {
-		t.Fatal(err)
+	listIn := func(region string) int {
+		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+n.cfg.Listen+"/", nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.Close = true
+		if err := auth.NewSigner(auth.Credential{AccessKey: testKey, Secret: testSecret}, region).SignHTTP(r, "", time.Now()); err != nil {
+			t.Fatal(err)
+		}
+		got, err := http.DefaultClient.Do(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer got.Body.Close()
+		return got.StatusCode
 	}
-	defer there.Close()
 	again := time.NewTicker(time.Millisecond)
 	defer again.Stop()
-	for deadline := time.After(10 * time.Second); ; {
-		_, err := there.Buckets(t.Context())
-		if err == nil {
-			break
-		}
+	for deadline := time.After(time.Minute); listIn("us-east-1") != http.StatusBadRequest || listIn(region) != http.StatusOK; {
 		select {
 		case <-again.C:
 		case <-deadline:
-			t.Fatalf("signed for the new region: %v", err)
+			t.Fatalf("S3 answers %d for the old region and %d for the new one", listIn("us-east-1"), listIn(region))
 		}
 	}
-	if _, err := n.client.Buckets(t.Context()); !ais.IsKind(err, ais.Denied) && !ais.IsKind(err, ais.Invalid) {
-		t.Errorf("signed for the old region: got %v, want it refused", err)
+	if _, err := n.client.Buckets(t.Context()); err != nil {
+		t.Errorf("the region locks out a REST client: %v", err)
 	}
 }
 
