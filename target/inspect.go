@@ -230,7 +230,13 @@ func (t *Target) inspectVolume(ctx context.Context, m *mount, v volume.Inspectio
 		return silent // who may have what is lost will be asked again
 	}
 	if x.Hurt {
-		if later, err := st.Discharge(ctx, x.Volume); later || err != nil {
+		later, err := st.Discharge(ctx, x.Volume)
+		if later { // it is still open for writing
+			if err = st.SealOpen(ctx, false); err == nil {
+				later, err = st.Discharge(ctx, x.Volume)
+			}
+		}
+		if later || err != nil {
 			return err
 		}
 	}

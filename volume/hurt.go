@@ -87,7 +87,7 @@ func (s *Store) limitCut() error {
 		if !f.cut || row.Limit > 0 || row.State == StateUnlinking {
 			continue
 		}
-		if err := s.writeSystem(&format.System{Kind: format.SystemLimit, Volume: f.id, Offset: uint64(f.toldTo)}); err != nil {
+		if err := s.writeSystem(&format.System{Kind: format.SystemLimit, Volume: f.id, Offset: uint64(max(f.toldTo, row.End))}); err != nil {
 			return err
 		}
 	}

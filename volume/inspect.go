@@ -96,6 +96,9 @@ func (s *Store) Inspect(ctx context.Context, id ais.VolumeID, pace func(context.
 	if err == nil {
 		err = v.judge()
 	}
+	if err == nil && found.Hurt {
+		err = s.flushIndex() // after a crash, damage that the index has not recorded counts as a loss of unknown records
+	}
 	return found, err
 }
 
@@ -155,6 +158,9 @@ func (v *inspector) read(ctx context.Context) error {
 			w.to = size
 		}
 		w.read = func(p []byte, off int64) error { return readPast(h, p, off) }
+		if size >= headerEnd && !soundHeader(h) {
+			v.bad = append(v.bad, span{0, headerEnd}) // the records are readable only until the next start
+		}
 	}
 	v.paced = headerEnd
 	gaps, err := w.scan(headerEnd, true, func(x *found) error {
@@ -180,6 +186,16 @@ func (v *inspector) read(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// soundHeader reports whether a volume's header can be read from the disk.
+func soundHeader(h disk.File) bool {
+	b := make([]byte, format.HeaderSize)
+	if readPast(h, b, 0) != nil {
+		return false
+	}
+	_, err := format.DecodeVolumeHeader(b)
+	return err == nil
 }
 
 // vanished deals with a volume whose file has no name any more. As long as it is open here it is read, and then emptied.

@@ -302,7 +302,8 @@ func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 
 // cover takes over what the row of a volume that was closed says of it.
 func (f *file) cover(row *volRow) {
-	if row.State != StateOpen {
+	// Nothing is appended to a volume with known damage. For one without a header, knows compares with the file's size.
+	if row.State != StateOpen || len(row.Bad) > 0 || f.unreadable {
 		f.toldTo = row.IndexedTo
 	}
 	f.setBad(slices.Clone(row.Bad))

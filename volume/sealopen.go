@@ -24,7 +24,7 @@ func (s *Store) SealOpen(ctx context.Context, moved bool) error {
 	var open []*file
 	cold := false
 	for _, f := range s.fileList() {
-		if row, _ := f.known(); row.State == StateOpen && f.endOfAppends() >= worthSealing {
+		if row, _ := f.known(); row.State == StateOpen && f.worthEnding() {
 			open = append(open, f)
 			cold = cold || f.class == format.ClassCold
 		}
@@ -89,7 +89,7 @@ func (f *file) ended() bool {
 func (l *largeLane) end(s *Store) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.current != nil && l.current.endOfAppends() >= worthSealing {
+	if l.current != nil && l.current.worthEnding() {
 		s.retireFile(l.current)
 		l.current = nil
 	}
@@ -102,5 +102,8 @@ func (s *Store) mustEnd(f *file, seen *int64) bool {
 		return false
 	}
 	*seen = now
-	return f != nil && f.endOfAppends() >= worthSealing
+	return f != nil && f.worthEnding()
 }
+
+// worthEnding reports whether an open volume is closed on request. A damaged one must be, before it can be emptied.
+func (f *file) worthEnding() bool { return f.endOfAppends() >= worthSealing || f.bad.Load() != nil }
