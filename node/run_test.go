@@ -218,7 +218,7 @@ func TestAChangeOfConfigurationIsFollowed(t *testing.T) {
 		if err := auth.NewSigner(auth.Credential{AccessKey: testKey, Secret: testSecret}, region).SignHTTP(r, "", time.Now()); err != nil {
 			t.Fatal(err)
 		}
-		got, err := http.DefaultClient.Do(r)
+		got, err := (&http.Client{Timeout: time.Minute}).Do(r)
 		if err != nil {
 			t.Fatal(err)
 		}
