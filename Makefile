@@ -69,6 +69,10 @@ compat: ## check the Go API, the interfaces and an upgrade against every release
 	.ci/apidiff
 	go test -timeout 30m -count=1 -v -run '^TestCompat' ./integration
 
+.PHONY: generate
+generate: ## regenerate the encoders of messages between nodes
+	go generate ./...
+
 .PHONY: lint
 lint: ## run golangci-lint on the files added after the first release
 	.ci/lint
