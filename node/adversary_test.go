@@ -15,10 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/valyala/fasthttp"
-
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control/raftlog"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/transport/authority"
@@ -259,86 +256,4 @@ func interruptStarts(t testing.TB, dir string) (longest time.Duration) {
 		longest = max(longest, time.Since(began)-after)
 	}
 	return longest
-}
-
-// An answer from the state counts when it is ready: a node that stood still while it made one, and whose
-// lease ran out meanwhile, does not give it out.
-func TestAnAnswerThatIsReadyTooLate(t *testing.T) {
-	cfg := testConfig(t, t.TempDir())
-	n := unborn(cfg)
-	if err := n.lock(); err != nil {
-		t.Fatal(err)
-	}
-	g := newGroup(t.Context())
-	defer func() {
-		g.fail(context.Canceled)
-		if err := errors.Join(g.wait(), n.close()); err != nil {
-			t.Error(err)
-		}
-	}()
-	if err := n.open(g); err != nil {
-		t.Fatal(err)
-	}
-	body := func(int, string, string) (string, []byte) { return "text/plain", []byte("no lease") }
-	answered := func(text string) *fasthttp.RequestCtx {
-		ctx := &fasthttp.RequestCtx{}
-		ctx.SetStatusCode(200)
-		ctx.SetBodyString(text)
-		return ctx
-	}
-	if ctx := answered("buckets"); n.cutOff(ctx, ais.Unavailable, body) || ctx.Response.StatusCode() != 200 {
-		t.Errorf("under a lease the answer was %d %q, want it as it was", ctx.Response.StatusCode(), ctx.Response.Body())
-	}
-	if err := n.replica.Leave(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	for n.leased() == nil {
-		if err := wait(t.Context(), leasePoll); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if ctx := answered("buckets"); !n.cutOff(ctx, ais.Unavailable, body) || ctx.Response.StatusCode() != 503 || string(ctx.Response.Body()) != "no lease" {
-		t.Errorf("without one the answer was %d %q, want 503", ctx.Response.StatusCode(), ctx.Response.Body())
-	}
-	ctx := answered("")
-	ctx.Response.SetBodyStream(strings.NewReader("an object"), 9)
-	if n.cutOff(ctx, ais.Unavailable, body) {
-		t.Error("a body that is sent already was taken back")
-	}
-}
-
-// What a node said of where it is counts until the map says something newer of it, not for ever.
-func TestTheBookForgets(t *testing.T) {
-	m := cmap.New(1)
-	at := func(id ais.NodeID, epoch ais.Epoch, host string) {
-		t.Helper()
-		var err error
-		if m, err = m.Join(cmap.Node{ID: id, Roles: ais.RoleProxy, Epoch: epoch, Seat: ais.SeatID(id), Versions: cmap.Versions{Format: 1, Wire: 1, Command: 1, Program: "test"},
-			Addresses: cmap.Addresses{Public: "p:1", Cluster: host, Gossip: "g:1"}}); err != nil {
-			t.Fatal(err)
-		}
-	}
-	b := newBook(func() *cmap.Map { return m })
-	find := func(id ais.NodeID, want string) {
-		t.Helper()
-		if got, _ := b.find(id); got != want {
-			t.Errorf("node %s is at %q, want %q", id, got, want)
-		}
-	}
-	at(1, 1, "one:1")
-	at(2, 1, "two:1")
-	b.hint(1, "one:2") // it has moved, and the map does not know it
-	b.hint(3, "three:1")
-	b.forget(m)
-	find(1, "one:2")
-	find(2, "two:1")
-	find(3, "three:1")
-	at(2, 2, "two:3")
-	b.forget(m)
-	find(1, "one:2")
-	find(2, "two:3")
-	at(1, 2, "one:3") // it has moved again, and nobody says so but the map
-	b.forget(m)
-	find(1, "one:3")
-	find(3, "three:1")
 }

@@ -7,12 +7,12 @@ import (
 	"net"
 	"time"
 
-	"github.com/valyala/fasthttp"
-
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/nodenet"
+	"github.com/ais/ais/internal/nodestate"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/transport/authority"
 	"github.com/ais/ais/xact"
@@ -24,31 +24,26 @@ const identityBase = "tls"
 // startReplica starts this node's part in the agreement of the cluster.
 func (n *node) startReplica(g *group) (err error) {
 	n.wired = make(chan struct{})
-	n.network = &lateNetwork{}
+	n.book = &nodenet.Book{}
+	n.network = nodenet.New(n.book)
 	n.redundancy.n = n
-	n.book = newBook(func() *cmap.Map {
-		if n.replica == nil {
-			return nil
-		}
-		return n.replica.View().Map()
-	})
 	for _, p := range n.record.Peers {
-		n.book.hint(p.Node, p.Addresses.Cluster)
+		n.book.Hint(p.Node, p.Addresses.Cluster)
 	}
-	n.postman = consensus.NewPostman(n.network, n.book.find, n.log)
+	n.postman = consensus.NewPostman(n.network, n.book.Find, n.log)
 	n.replica, err = consensus.NewReplica(consensus.Options{
 		Config: consensus.Config{Node: n.record.Node, Roles: n.cfg.Roles, Epoch: n.epoch(), Start: n.start(),
 			Bootstrap: n.record.Forming, Random: rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())), Logger: n.log},
-		Boot: n.boot, Log: n.raftLog, Sender: n.postman, Forwarder: consensus.NewForwarder(n.network, n.book.find),
+		Boot: n.boot, Log: n.raftLog, Sender: n.postman, Forwarder: consensus.NewForwarder(n.network, n.book.Find),
 		Clock: consensus.BootClock, NewID: newProposalID, Fence: n.fence, Serve: n.servePrimary, Probe: n.probe, Applied: n.applied, Standing: n.standing, Stopping: g.ctx.Done(),
 	})
 	if err != nil {
 		return err
 	}
 	n.logOwned = true // Run closes it
+	n.state = nodestate.New(n.record.Node, n.replica, consensus.BootClock)
+	n.book.Map = n.state.Map
 	n.guard.Store(xact.NewGuard(n.replica))
-	n.buckets = control.NewBuckets(n.replica, emptiness{n}, time.Now)
-	n.buckets.RunAs(n.record.Node, func() ais.Epoch { return n.epoch() })
 	g.start("post", controlPhase, n.postman.Run)
 	g.start("control state", controlPhase, func(ctx context.Context) error {
 		err := n.replica.Run(ctx)
@@ -80,7 +75,7 @@ func (n *node) startEndpoint(g *group) error {
 	if err != nil {
 		return ais.Errorf(ais.Unavailable, "cluster port: %w", err)
 	}
-	n.network.set(n.endpoint)
+	n.network.Attach(n.endpoint)
 	g.start("cluster port", controlPhase, func(ctx context.Context) error { return n.endpoint.Run(ctx, port) })
 	return nil
 }
@@ -89,7 +84,7 @@ func (n *node) startEndpoint(g *group) error {
 func (n *node) routes() *transport.Mux {
 	m := transport.NewMux()
 	m.HandleStream(consensus.RouteMessages, transport.Rule{}, func(ctx context.Context, from transport.Peer, s transport.Stream) error {
-		if err := n.checkMember(from); err != nil {
+		if err := n.state.CheckMember(from); err != nil {
 			return err
 		}
 		return consensus.Receive(ctx, from, s, n.record.Node, n.replica.Deliver)
@@ -100,8 +95,6 @@ func (n *node) routes() *transport.Mux {
 	m.Handle(routeRecall, transport.Rule{}, n.member(n.serveRecall))
 	m.Handle(routeReport, transport.Rule{}, n.member(n.serveReport))
 	m.Handle(routePrimary, transport.Rule{}, n.member(n.servePrimaryReport))
-	m.Handle(routeIndex, transport.Rule{}, n.member(n.serveIndex))
-	m.Handle(routeReach, transport.Rule{}, n.member(n.serveReach))
 	m.Handle(routeMap, transport.Rule{}, n.member(n.serveMap))
 	m.Handle(routeRebalances, transport.Rule{}, n.member(n.serveRebalances))
 	m.Handle(routeReports, transport.Rule{}, n.member(n.serveReports))
@@ -112,42 +105,38 @@ func (n *node) routes() *transport.Mux {
 	m.Handle(routeSetPrimary, transport.Rule{}, n.member(n.serveSetPrimary))
 	m.Handle(routeFence, transport.Rule{Roles: ais.RoleProxy}, n.member(n.serveFence))
 	m.Handle(routeProbe, transport.Rule{Roles: ais.RoleProxy}, n.member(n.serveProbe))
-	n.everywhere.Serve(m, n.checkMember)
-	n.coded.Serve(m, n.checkMember)
+	n.catchup.Serve(m)
+	n.everywhere.Serve(m, n.state.CheckMember)
+	n.coded.Serve(m, n.state.CheckMember)
 	if n.cfg.Roles.Has(ais.RoleTarget) {
-		n.courier.Serve(m, receiver{n})
-		m.Handle(routeWatch, transport.Rule{}, n.member(n.serveWatch))
-		m.Handle(routeEmpty, transport.Rule{}, n.member(n.serveEmpty))
-		m.Handle(routeConvert, transport.Rule{MaxBytes: commitBytesMax}, n.member(n.serveConvert))
+		n.courier.Serve(m, n.local.Receiver())
+		n.emptiness.Serve(m)
+		n.handover.Serve(m)
+		n.state.Handle(m, n.journals.Route())
+		m.Handle(routeConvert, transport.Rule{}, n.member(n.serveConvert))
 		m.Handle(routeHoldings, transport.Rule{}, n.member(n.serveHoldings))
-		m.Handle(routeCommit, transport.Rule{Roles: ais.RoleTarget, MaxBytes: commitBytesMax, InFlight: passedMax}, n.serveCommit)
 		m.Handle(routePack, transport.Rule{}, n.member(n.servePack))
 		m.Handle(routeCommitPack, transport.Rule{}, n.member(n.serveCommitPack))
 	}
-	m.HandleHTTP("/", transport.Rule{InFlight: n.networkBudget().Forwarded}, func(ctx *fasthttp.RequestCtx, from transport.Peer) { n.servePassed(ctx, from) })
+	m.HandleHTTP("/", transport.Rule{InFlight: n.networkBudget().Forwarded}, n.forwarded.Serve)
 	return m
 }
 
 // await waits for a state of which ok holds.
 func (n *node) await(ctx context.Context, ok func(*control.View) bool) error {
-	view := n.replica.View()
-	for !ok(view) {
-		var err error
-		if view, err = n.replica.Watch(ctx, view.Index()); err != nil {
-			return err
-		}
-	}
-	return nil
+	return n.state.Await(ctx, ok)
 }
 
-// leased says why this node may not answer from what it holds: it has no lease, so another may have
-// taken its place. It is asked when an answer is ready, not when the question comes.
-func (n *node) leased() error {
-	if consensus.BootClock() < n.replica.LeaseDeadline() {
-		return nil
-	}
-	return ais.Errorf(ais.Unavailable, "node %s has no lease: it cannot reach the primary, or the primary cannot reach a majority", n.record.Node)
+// reach waits until this node has applied the control state up to an index.
+func (n *node) reach(ctx context.Context, index ais.ControlIndex) error {
+	return n.state.Reach(ctx, index)
 }
+
+// leased returns nil while this node holds a lease.
+func (n *node) leased() error { return n.state.Lease() }
+
+// configured returns the current configuration of this node.
+func (n *node) configured() *control.Config { return n.state.Config() }
 
 // awaitLease waits for the first lease, and until the target serves its slots, for a while: a node without a lease
 // runs, and refuses what needs it.
@@ -173,7 +162,7 @@ const drainMax = 2 * time.Second
 func (n *node) leave(ctx context.Context) error {
 	<-ctx.Done()
 	last, done := context.WithTimeout(context.WithoutCancel(ctx), drainMax)
-	n.passed.drain(last)
+	n.forwarded.Drain(last)
 	done()
 	bye, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaveMax)
 	defer cancel()
@@ -190,7 +179,7 @@ func (n *node) followPeers(ctx context.Context) error {
 	for {
 		if m := view.Map(); m.Version() != version {
 			version = m.Version()
-			n.book.forget(m)
+			n.book.Forget(m)
 			if err := n.rememberPeers(m); err != nil {
 				n.log.Warn("the list of the other nodes is not written", "err", err)
 			}

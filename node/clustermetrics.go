@@ -109,7 +109,7 @@ func (c clusterMetrics) counted() []clusterCounter {
 		joins = server.Counts()
 	}
 	all = append(all, joinCounters(joins)...)
-	if e := c.network.endpoint.Load(); e != nil {
+	if e, err := c.network.Endpoint(); err == nil {
 		all = append(all, transportCounters(e.Counts())...)
 	}
 	return all

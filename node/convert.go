@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/catchup"
 	"github.com/ais/ais/runner"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/xact"
@@ -62,7 +63,7 @@ func (n *node) awaitConvertJob(ctx context.Context, b *ais.Bucket) {
 	if h := n.replica.View().CopyHistories()[b.ID]; h == nil || h.Pending != b.Revision {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, catchUpPatience)
+	ctx, cancel := context.WithTimeout(ctx, catchup.Patience)
 	defer cancel()
 	_ = n.await(ctx, func(v *control.View) bool { // if all runners are busy, the job starts later
 		return !v.Converting(b) || slices.ContainsFunc(v.Xactions(), func(x *control.Xaction) bool {

@@ -9,9 +9,10 @@
 //	                                       │ target.Open                       replay; then objects can be served
 //	                                       │ lease
 //	                                       ▼
-//	public port: front ─► proxy ─► s3  ─┐        cluster port: transport ─► consensus, proxy, calls
-//	                            └► api ─┴─► target        gossip port: hints
-//	                                        control       admin port: metrics, health
+//	public port: front ─► proxy ─► frontend ─► s3, api ─► local ─► target
+//	cluster port: transport ─► consensus, proxy, calls
+//	gossip port: hints
+//	admin port: metrics, health
 //
 // Goroutines: Run starts one per part that has a Run, and returns when all have ended; the first that
 // fails stops the others. They stop phase by phase (group): the public port drains, then the node gives

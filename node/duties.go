@@ -38,7 +38,7 @@ func (n *node) fence(ctx context.Context, t ais.Term) error {
 		if other.ID == n.record.Node || other.State == cmap.Out || other.State == cmap.Down {
 			continue
 		}
-		host, _ := n.book.find(other.ID)
+		host, _ := n.book.Find(other.ID)
 		calls.Go(func() {
 			if _, err := n.network.Call(ctx, transport.Address{Node: other.ID, Host: host}, routeFence, notice); err != nil {
 				n.log.Debug("node not told of the new term", "node", other.ID, "err", err)

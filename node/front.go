@@ -1,18 +1,16 @@
 package node
 
 import (
-	"net/netip"
-	"sync/atomic"
-
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/budget"
+	"github.com/ais/ais/internal/frontend"
 )
 
 // frontConfig takes the limits of the public port from the configuration.
 func (n *node) frontConfig() front.Config {
 	c, f := n.configured(), front.Default()
-	f.TrustedProxies = n.trustedProxies()
+	f.TrustedProxies = frontend.TrustedProxies(n.state, n.log)
 	f.Domains = append(domains(c, control.S3Domain), domains(c, control.S3WebsiteDomain)...)
 	b := n.networkBudget()
 	f.Connections = n.capped(control.LimitsConnections, b.Clients)
@@ -35,26 +33,4 @@ func (n *node) capped(key control.Name, most int) int {
 			"open_files", limits.Files, "memory_bytes", limits.MemoryBytes)
 	}
 	return min(value, most)
-}
-
-// trustedProxies returns a function that gives the current net.trusted_proxies, parsed once per value.
-func (n *node) trustedProxies() func() []netip.Prefix {
-	type parsed struct {
-		text   string
-		ranges []netip.Prefix
-	}
-	var last atomic.Pointer[parsed]
-	last.Store(&parsed{})
-	return func() []netip.Prefix {
-		text := n.configured().Get(control.NetTrustedProxies).Text()
-		if p := last.Load(); p.text == text {
-			return p.ranges
-		}
-		ranges, err := control.ParseTrustedProxies(text)
-		if err != nil {
-			n.log.Warn("invalid setting: no proxy is trusted", "key", control.NetTrustedProxies, "error", err)
-		}
-		last.Store(&parsed{text, ranges})
-		return ranges
-	}
 }

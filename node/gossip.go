@@ -58,7 +58,7 @@ func (n *node) followHints(ctx context.Context, hints <-chan gossip.Hint) error 
 				n.replica.Deliver(consensus.Suspected{Node: m.Node})
 			case h.Member.Liveness == gossip.Alive && m.Cluster != "":
 				if known, ok := n.replica.View().Map().Node(m.Node); ok && known.Epoch <= m.Epoch {
-					n.book.hint(m.Node, m.Cluster)
+					n.book.Hint(m.Node, m.Cluster)
 				}
 				n.replica.Deliver(consensus.Heard{From: m.Node, Index: m.Control})
 			}

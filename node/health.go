@@ -77,7 +77,7 @@ func (n *node) admitRoot(r *http.Request) error {
 		return ais.Errorf(ais.Unavailable, "the node is starting")
 	}
 	path, query := r.URL.EscapedPath(), r.URL.RawQuery
-	id, _, err := d.verifier.Authenticate(&auth.Request{Method: []byte(r.Method), RawPath: []byte(path), RawQuery: []byte(query),
+	id, _, err := d.Verifier.Authenticate(&auth.Request{Method: []byte(r.Method), RawPath: []byte(path), RawQuery: []byte(query),
 		Host: []byte(r.Host), ContentLength: r.ContentLength, Headers: httpHeaders(r.Header), Now: time.Now()})
 	switch {
 	case err != nil:
@@ -102,7 +102,7 @@ func (h httpHeaders) VisitAll(f func(name, value []byte)) {
 
 // serving implements s3.Config.Ready.
 func (n *node) serving(ctx context.Context, cluster bool) bool {
-	if n.leased() != nil || n.cfg.Roles.Has(ais.RoleTarget) && n.readyFor("", "", true) != nil {
+	if n.leased() != nil || n.cfg.Roles.Has(ais.RoleTarget) && n.local.Ready("", "", true) != nil {
 		return false
 	}
 	if !cluster {
@@ -113,5 +113,5 @@ func (n *node) serving(ctx context.Context, cluster bool) bool {
 			return false
 		}
 	}
-	return len(n.Journals()) > 0
+	return len(n.journals.Journals()) > 0
 }

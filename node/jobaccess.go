@@ -14,7 +14,7 @@ func (n *node) jobCaller(ctx context.Context, started gate.Recorded) (*gate.Call
 	if d == nil {
 		return nil, ais.Errorf(ais.Unavailable, "the node is starting")
 	}
-	return d.jobs.Job(ctx, started), nil
+	return d.Jobs.Job(ctx, started), nil
 }
 
 // AllowJob implements runner.Access. It uses the buckets' current policies, so that a new Deny stops a running job.
@@ -23,14 +23,13 @@ func (n *node) AllowJob(ctx context.Context, job *control.Xaction, from, to *ais
 	if err != nil {
 		return err
 	}
-	state := clusterState{n}
-	if from, err = state.Bucket(from.ID, from.Revision); err != nil {
+	if from, err = n.state.Bucket(from.ID, from.Revision); err != nil {
 		return err
 	}
 	if to == nil {
 		return c.Allow(gate.DeleteObject, gate.Resource{Bucket: from, Key: key, Remote: true})
 	}
-	if to, err = state.Bucket(to.ID, to.Revision); err != nil {
+	if to, err = n.state.Bucket(to.ID, to.Revision); err != nil {
 		return err
 	}
 	return c.AllowCopy(from, to, key)

@@ -160,7 +160,7 @@ func (n *node) serveStores(ctx context.Context, _ transport.Peer, request []byte
 
 // question calls another node with a value, and reads its reply into another.
 func (n *node) question(ctx context.Context, id ais.NodeID, route string, request, reply any) error {
-	host, ok := n.book.find(id)
+	host, ok := n.book.Find(id)
 	if !ok {
 		return ais.Errorf(ais.NotFound, "there is no node %s", id)
 	}

@@ -110,32 +110,13 @@ func (n *node) learnNodes(reply []byte) error {
 		return ais.Errorf(ais.Invalid, "the answer to a join is not readable: %w", err)
 	}
 	for _, other := range nodes {
-		n.book.hint(other.ID, other.Addresses.Cluster)
+		n.book.Hint(other.ID, other.Addresses.Cluster)
 	}
 	return nil
 }
 
-// member lets a call of a node of the map through; of one that was removed, or never joined, not.
-func (n *node) member(h transport.CallHandler) transport.CallHandler {
-	return func(ctx context.Context, from transport.Peer, request []byte) ([]byte, error) {
-		if err := n.checkMember(from); err != nil {
-			return nil, err
-		}
-		return h(ctx, from, request)
-	}
-}
-
-func (n *node) checkMember(from transport.Peer) error {
-	m := n.replica.View().Map()
-	known, ok := m.Node(from.Node)
-	switch {
-	case ok && known.Roles&^from.Roles != 0:
-		return ais.Errorf(ais.Denied, "node %s shows a certificate for the roles %s, and has %s", from.Node, from.Roles, known.Roles)
-	case !ok && len(m.Nodes()) > 0:
-		return ais.Errorf(ais.Denied, "node %s is not of this cluster's map", from.Node)
-	}
-	return nil
-}
+// member refuses calls from nodes that are not on the map.
+func (n *node) member(h transport.CallHandler) transport.CallHandler { return n.state.MembersOnly(h) }
 
 // wait waits for a while, or until ctx ends.
 func wait(ctx context.Context, d time.Duration) error {

@@ -9,6 +9,8 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/keyring"
+	"github.com/ais/ais/internal/users"
 	"github.com/ais/ais/mountpath"
 )
 
@@ -121,10 +123,10 @@ func (n *node) openCluster(g *group) error {
 
 // openPeople makes what knows users and keys.
 func (n *node) openPeople(g *group) {
-	n.sealing = &sealing{state: n.replica, log: n.log, secret: string(n.secret), former: formerSecrets(n.cfg.Dir)}
-	n.people = &people{state: n.replica, sealing: n.sealing}
-	n.sealing.begin()
-	g.start("sealing key", controlPhase, n.sealing.follow)
+	n.sealing = keyring.NewSealing(n.replica, n.clusterSecret(), n.log)
+	n.roots = keyring.NewRoots(n.sealing)
+	n.people = users.New(n.replica, n.sealing)
+	g.start("sealing key", controlPhase, n.sealing.Run)
 }
 
 // begin gives a new cluster what it needs: identity, secrets, a root key, its first node. A node of a
@@ -216,7 +218,6 @@ func (n *node) openObjects(g *group) error {
 
 // openDoors makes what answers clients.
 func (n *node) openDoors() error {
-	n.roots.node = n
 	d, err := n.makeDoors(n.configured())
 	if err != nil {
 		return err

@@ -18,7 +18,7 @@ const routeSetPrimary = "/primary/handover"
 type operator struct{ *node }
 
 // NewKey implements api.Operator.
-func (n operator) NewKey(ctx context.Context) error { return n.roots.add(ctx) }
+func (n operator) NewKey(ctx context.Context) error { return n.roots.Add(ctx) }
 
 // handoverAgain is the pause between two tries, and handoverMax the longest wait for the end.
 const (
@@ -57,7 +57,7 @@ func (n operator) askHandover(ctx context.Context, to ais.NodeID) error {
 	if primary == n.record.Node {
 		return n.replica.SetPrimary(ctx, to)
 	}
-	host, ok := n.book.find(primary)
+	host, ok := n.book.Find(primary)
 	if !ok {
 		return ais.Errorf(ais.Unavailable, "no primary is known")
 	}

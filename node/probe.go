@@ -23,7 +23,7 @@ func (n *node) probe(ctx context.Context, id ais.NodeID) error {
 		_, err := n.serveProbe(ctx, transport.Peer{}, nil)
 		return err
 	}
-	host, ok := n.book.find(id)
+	host, ok := n.book.Find(id)
 	if !ok {
 		return ais.Errorf(ais.NotFound, "there is no node %s", id)
 	}

@@ -77,8 +77,12 @@ func (n *node) holdings() (*tolerance.Report, error) {
 	return r, nil
 }
 
-func (n *node) serveHoldings(ctx context.Context, from transport.Peer, request []byte) ([]byte, error) {
-	if _, err := n.serveReach(ctx, from, request); err != nil {
+func (n *node) serveHoldings(ctx context.Context, _ transport.Peer, request []byte) ([]byte, error) {
+	var index ais.ControlIndex
+	if err := json.Unmarshal(request, &index); err != nil {
+		return nil, ais.Errorf(ais.Invalid, "%s: %w", routeHoldings, err)
+	}
+	if err := n.catchup.Reach(ctx, index); err != nil {
 		return nil, err
 	}
 	r, err := n.holdings()

@@ -70,7 +70,7 @@ func (n peers) Map(ctx context.Context, id ais.NodeID) (*cmap.Map, error) {
 
 // ask calls another node and reads its reply.
 func (n *node) ask(ctx context.Context, id ais.NodeID, route string, reply any) error {
-	host, ok := n.book.find(id)
+	host, ok := n.book.Find(id)
 	if !ok {
 		return ais.Errorf(ais.NotFound, "there is no node %s", id)
 	}

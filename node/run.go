@@ -25,6 +25,17 @@ import (
 	"github.com/ais/ais/everywhere"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/gossip"
+	"github.com/ais/ais/internal/catchup"
+	"github.com/ais/ais/internal/emptiness"
+	"github.com/ais/ais/internal/events"
+	"github.com/ais/ais/internal/frontend"
+	"github.com/ais/ais/internal/handover"
+	"github.com/ais/ais/internal/keyring"
+	"github.com/ais/ais/internal/local"
+	"github.com/ais/ais/internal/nodenet"
+	"github.com/ais/ais/internal/nodestate"
+	"github.com/ais/ais/internal/routing"
+	"github.com/ais/ais/internal/users"
 	"github.com/ais/ais/internal/watch"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/notify"
@@ -148,15 +159,16 @@ type node struct {
 
 	group     *group
 	wired     chan struct{} // closed once the parts that the primary's duties use exist
-	network   *lateNetwork
-	book      *book
+	network   *nodenet.Network
+	book      *nodenet.Book
 	postman   *consensus.Postman
 	replica   *consensus.Replica
+	state     *nodestate.State
 	endpoint  *transport.Endpoint
 	authority ed25519.PublicKey // of the cluster's authority
 	joins     func() (*join.Server, error)
 	gateway   *proxy.Gateway
-	passed    passed
+	forwarded *routing.Forwarded
 	courier   *courier.Courier // to the other targets
 	coded     *coded.Sets
 	cold      coldFinds
@@ -165,12 +177,15 @@ type node struct {
 	tended    atomic.Pointer[cmap.Map] // of which coded has heard; one that has settled is another
 
 	everywhere *everywhere.Store
-	outbox     *notify.Outbox
-	journal    watch.Journal
+	local      *local.Store
+	handover   *handover.Service
+	emptiness  *emptiness.Checker
+	catchup    *catchup.Buckets
+	events     *events.Emitter
+	journals   *watch.Targets
 	sender     *notify.Sender
-	roots      roots
+	roots      *keyring.Roots
 	redundancy redundancy
-	applying   atomic.Pointer[control.View] // the state whose map the target has, or is about to get
 
 	guard   atomic.Pointer[xact.Guard] // says which runners of jobs may change what lies here
 	foreman foreman
@@ -181,16 +196,15 @@ type node struct {
 	talk       atomic.Pointer[gossip.Gossip]
 	joinServer atomic.Pointer[join.Server]
 
-	disks    *mountpath.Set                // nil on a node that is no target
-	target   *target.Target                // nil likewise
-	opened   atomic.Pointer[target.Target] // the same, once it is open
-	probes   probes
-	buckets  *control.Buckets
-	people   *people
-	sealing  *sealing
-	front    *front.Server
-	doors    atomic.Pointer[doors]
-	settings atomic.Pointer[settings] // of the newest configuration
+	disks   *mountpath.Set                // nil on a node that is no target
+	target  *target.Target                // nil likewise
+	opened  atomic.Pointer[target.Target] // the same, once it is open
+	probes  probes
+	buckets *control.Buckets
+	people  *users.Directory
+	sealing *keyring.Sealing
+	front   *front.Server
+	doors   frontend.Server
 
 	closers []func() error // in the order of opening
 }

@@ -138,7 +138,7 @@ func (n *node) openSealed(b []byte) ([][]byte, error) {
 	if err := json.Unmarshal(b, &section); err != nil {
 		return nil, ais.Errorf(ais.Corrupt, "sealed section: %w", err)
 	}
-	key, _, err := unwrapKey(section.Key, string(n.secret), formerSecrets(n.cfg.Dir))
+	key, _, err := n.clusterSecret().Unwrap(section.Key)
 	if err != nil {
 		return nil, err
 	}

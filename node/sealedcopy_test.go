@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
-	"strings"
 	"testing"
 
 	"github.com/ais/ais"
@@ -128,7 +127,7 @@ func TestKeysOpenWithAnySpellingOfTheSecret(t *testing.T) {
 		{"another node's line end", secret + "\n", secret, secret},
 		{"changed secret", "two\nlines", "two\nlines", secret},
 	} {
-		dir, state := t.TempDir(), control.NewMemory(control.NewView())
+		dir := t.TempDir()
 		mustSucceed(t, os.WriteFile(filepath.Join(dir, secretBase), []byte(c.stored+"\n"), 0o600))
 		key, err := seal.Generate(rand.Reader)
 		mustSucceed(t, err)
@@ -136,12 +135,12 @@ func TestKeysOpenWithAnySpellingOfTheSecret(t *testing.T) {
 		mustSucceed(t, err)
 		n := &node{cfg: Config{Dir: dir, Secret: c.given}}
 		mustSucceed(t, n.openSecret())
-		s := &sealing{state: state, secret: string(n.secret), former: formerSecrets(dir)}
-		if err := s.open(&control.Seal{Wrapped: wrapped}); err != nil || s.old.Load() == strings.Contains(c.wrappedWith, secret) {
-			t.Errorf("%s: %v, taken for a changed secret: %v", c.name, err, s.old.Load())
+		_, used, err := n.clusterSecret().Unwrap(wrapped)
+		if err != nil || used != c.wrappedWith {
+			t.Errorf("%s: opened with %q, error %v, want %q", c.name, used, err, c.wrappedWith)
 		}
-		if c.given != "" && s.wrappingSecret() != c.given {
-			t.Errorf("%s: wraps with %q beside nodes of the first release, want %q", c.name, s.wrappingSecret(), c.given)
+		if got := n.clusterSecret().Current; c.given != "" && got != c.given {
+			t.Errorf("%s: the secret is %q, want %q as it was given", c.name, got, c.given)
 		}
 	}
 }

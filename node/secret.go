@@ -13,16 +13,12 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
-	"github.com/ais/ais/seal"
+	"github.com/ais/ais/internal/keyring"
 )
-
-// White space around the cluster secret is not part of it. The first release wrapped keys with the secret exactly as
-// given, so a node remembers that spelling and also tries the common line ends.
 
 const (
 	secretBase       = "secret"        // the cluster secret as it was given, and a newline
 	formerSecretBase = "secret.before" // the secrets that it replaced, one per line, the newest last
-	trimmedLevel     = 3               // the command level from which all nodes ignore the white space
 )
 
 // openSecret takes the cluster secret from the configuration, else from the node's directory. The first node of a
@@ -55,6 +51,11 @@ func (n *node) openSecret() error {
 	}
 	n.secret = []byte(secret)
 	return n.restoreSecrets(generated)
+}
+
+// clusterSecret returns the secret with those that it has replaced.
+func (n *node) clusterSecret() keyring.Secret {
+	return keyring.Secret{Current: string(n.secret), Former: formerSecrets(n.cfg.Dir)}
 }
 
 // readSecretFile returns a file without its last newline, or "" if it does not exist.
@@ -101,23 +102,4 @@ func formerSecrets(dir string) []string {
 		all = append(all, line)
 	}
 	return slices.DeleteFunc(all, func(s string) bool { return s == "" })
-}
-
-// unwrapKey opens a key with the cluster secret or a former one, and returns the spelling that opened it. Each attempt
-// takes a tenth of a second.
-func unwrapKey(wrapped []byte, secret string, former []string) (key *seal.Key, used string, err error) {
-	tried := map[string]bool{}
-	for _, given := range append([]string{secret}, former...) {
-		trimmed := strings.TrimSpace(given)
-		for _, spelling := range [...]string{trimmed, given, trimmed + "\n", trimmed + "\r\n", trimmed + "\r"} {
-			if tried[spelling] {
-				continue
-			}
-			tried[spelling] = true
-			if key, err = seal.Unwrap(wrapped, spelling); err == nil {
-				return key, spelling, nil
-			}
-		}
-	}
-	return nil, "", err
 }

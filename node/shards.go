@@ -22,7 +22,7 @@ import (
 
 // openCoded makes this node's part in coded sets. What lies here of them comes with the mountpaths.
 func (n *node) openCoded() {
-	o := coded.Options{Self: n.record.Node, Network: n.network, Find: n.book.find, Map: func() *cmap.Map { return n.replica.View().Map() },
+	o := coded.Options{Self: n.record.Node, Network: n.network, Find: n.book.Find, Map: func() *cmap.Map { return n.replica.View().Map() },
 		Lease: n.leased, Bandwidth: func() int64 { return n.configured().Get(control.RebalanceBandwidth).Size() }, Logger: n.log}
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		o.Home, o.MayRefer = codedHome{n}, n.mayRefer

@@ -18,19 +18,19 @@ func (n *node) openTarget(ctx context.Context) (err error) {
 	n.openShards()
 	events := newStoreEvents()
 	view := n.replica.View()
-	n.applying.CompareAndSwap(nil, view)
+	n.state.Applying(view)
 	n.target, err = target.Open(ctx, target.Options{
 		Self: n.record.Node, Disks: n.disks, Seed: uint64(view.Cluster().HashSeed), Map: view.Map(),
-		BucketOpen:  n.bucketOpen,
-		Bucket:      func(id ais.BucketID) (*ais.Bucket, bool) { return n.replica.View().BucketByID(id) },
-		Buckets:     func() []*ais.Bucket { return n.replica.View().Buckets() },
-		Copies:      n.copiesOf,
-		Histories:   func() map[ais.BucketID]*ais.CopyHistory { return n.applying.Load().CopyHistories() },
-		Forward:     n.forward,
+		BucketOpen:  n.state.BucketOpen,
+		Bucket:      n.state.BucketByID,
+		Buckets:     n.state.Buckets,
+		Copies:      n.state.CopiesOf,
+		Histories:   n.state.CopyHistories,
+		Forward:     n.handover.Forward,
 		SetGone:     n.setGone,
 		Peers:       n.courier,
-		Lease:       n.leased,
-		LeaseMost:   func() time.Duration { return n.replica.View().LeaseMost() },
+		Lease:       n.state.Lease,
+		LeaseMost:   n.state.LeaseMost,
 		Clock:       consensus.BootClock,
 		Accuse:      n.replica.Accuse,
 		Behind:      func(ais.MapVersion) {}, // the state comes by itself; nobody can hasten it
@@ -57,18 +57,9 @@ func (n *node) openTarget(ctx context.Context) (err error) {
 	}
 	n.metrics.MustRegister(events, storeMetrics{n.target, func() time.Duration { return n.configured().Get(control.InspectPeriod).Duration() }})
 	n.opened.Store(n.target)
+	n.local.Attach(n.target, n.events)
 	n.applied(n.replica.View()) // it may have moved on meanwhile
 	return nil
-}
-
-// copiesOf is how many copies a bucket is to have; of one that is not known any more, it does not matter.
-func (n *node) copiesOf(id ais.BucketID) int {
-	view := n.replica.View()
-	b, ok := view.BucketByID(id)
-	if !ok {
-		b = &ais.Bucket{}
-	}
-	return view.Copies(b)
 }
 
 // filling says how copies are filled, and whether now.
@@ -132,24 +123,10 @@ func (n *node) followBuckets(ctx context.Context) error {
 	}
 }
 
-// bucketOpen says whether a bucket takes writes.
-func (n *node) bucketOpen(id ais.BucketID) error {
-	b, ok := n.replica.View().BucketByID(id)
-	if !ok {
-		return ais.NounErrorf(ais.NotFound, ais.NounBucket, "the bucket does not exist any more")
-	}
-	if b.Deleting {
-		return ais.NounErrorf(ais.Unavailable, ais.NounBucket, "bucket %q is being deleted", b.Name)
-	}
-	return nil
-}
-
 // applied gives the target each newer version of the map, before any lease under it, and ends what is done here for jobs
 // that are not their runner's any more.
 func (n *node) applied(v *control.View) {
-	for old := n.applying.Load(); old == nil || old.Index() < v.Index(); old = n.applying.Load() {
-		n.applying.CompareAndSwap(old, v)
-	}
+	n.state.Applying(v)
 	if g := n.guard.Load(); g != nil {
 		g.Changed(v)
 	}

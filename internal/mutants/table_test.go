@@ -20,10 +20,10 @@ func table() []mutation {
 			"target/objects.go", edits{"if w.keys == key {": "if false && w.keys == key {"}},
 		{"a home assigns no version under a map that it has not applied", "target", "TestNobodyStampsUnderAMapNotApplied",
 			"target/group.go", edits{"|| stamped >": "|| false && stamped >"}},
-		{"the lease is checked before a write is acknowledged", "node", "TestWriteIsNotAcknowledgedAfterLeaseExpiry",
-			"node/leased.go", edits{"leaseErr := lease();": "leaseErr := error(nil);"}},
-		{"the lease is checked before a read is answered", "node", "TestReadIsNotAnsweredAfterLeaseExpiry",
-			"node/leased.go", edits{"r, err := l.store.Open(ctx, b, name, v)": "r, err := l.store.Open(ctx, b, name, v); return r, err"}},
+		{"the lease is checked before a write is acknowledged", "internal/local", "TestWriteIsNotAcknowledgedAfterLeaseExpiry",
+			"internal/local/store.go", edits{"leaseErr := s.state.Lease();": "leaseErr := error(nil);"}},
+		{"the lease is checked before a read is answered", "internal/local", "TestReadIsNotAnsweredAfterLeaseExpiry",
+			"internal/local/store.go", edits{"expired := s.state.Lease();": "expired := error(nil);"}},
 
 		// Lost disks, absent nodes and policy changes.
 		{"writes are mirrored while too few nodes are alive", "target", "TestWriteIsMirroredWhileANodeIsAway",

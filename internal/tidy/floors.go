@@ -60,6 +60,11 @@ var Floors = []Package{
 	{Path: "transport/join", Floor: 4, Says: "The handshake by which a node that knows the cluster's secret gets its credentials."},
 	{Path: "front", Floor: 4, Only: []int{1}, Says: "One HTTP port: requests off the socket, replies onto it."},
 	{Path: "gossip", Floor: 4, Only: []int{1}, Says: "Hints among nodes: who is there, who is suspected, who has seen what."},
+	{Path: "internal/nodestate", Floor: 4, Siblings: []string{"control", "transport"}, Says: "The control state as one node sees it."},
+	{Path: "internal/nodenet", Floor: 4, Siblings: []string{"transport"}, Says: "Reaches other nodes by id."},
+	{Path: "internal/nodetest", Floor: 4, Siblings: []string{"control", "transport", "internal/nodestate", "internal/nodenet"}, Says: "A cluster in memory for the tests of a node's parts."},
+	{Path: "internal/keyring", Floor: 4, Siblings: []string{"control"}, Says: "Opens the keys that the cluster secret wraps."},
+	{Path: "internal/users", Floor: 4, Siblings: []string{"auth", "control", "internal/keyring"}, Says: "Resolves the users of the control state for requests."},
 
 	{Path: "consensus", Floor: 5, Says: "One node's part in the agreement of the cluster: Raft, the primary's term, leases."},
 	{Path: "courier", Floor: 5, Says: "Carries records, questions, answers between copies."},
@@ -71,6 +76,13 @@ var Floors = []Package{
 	{Path: "runner", Floor: 5, Says: "Does the jobs that the register gives to this node."},
 	{Path: "api", Floor: 5, Says: "The REST API: its wire types, routes, Go client."},
 	{Path: "admin", Floor: 5, Says: "The operator's port: metrics, health, profiles."},
+	{Path: "internal/catchup", Floor: 5, Says: "Lets a client use a changed bucket on any node at once."},
+	{Path: "internal/emptiness", Floor: 5, Says: "Decides whether a bucket is empty."},
+	{Path: "internal/events", Floor: 5, Siblings: []string{"everywhere"}, Says: "Connects the changes of objects to those who follow them."},
+	{Path: "internal/frontend", Floor: 5, Siblings: []string{"everywhere", "proxy", "internal/local"}, Says: "Serves client requests under the node's lease."},
+	{Path: "internal/handover", Floor: 5, Siblings: []string{"target"}, Says: "Carries the commit of an upload to the key's new home."},
+	{Path: "internal/local", Floor: 5, Siblings: []string{"courier", "target"}, Says: "This node's target as requests reach it."},
+	{Path: "internal/routing", Floor: 5, Siblings: []string{"everywhere", "proxy"}, Says: "Connects the gateway to the cluster."},
 
 	{Path: "node", Floor: 6, Says: "Reads configuration, builds the parts, runs them; the only package that knows everybody."},
 

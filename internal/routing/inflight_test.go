@@ -1,4 +1,4 @@
-package node
+package routing
 
 import (
 	"context"
@@ -8,9 +8,9 @@ import (
 )
 
 // A node that ends answers what it has begun, and begins nothing more.
-func TestPassedDrains(t *testing.T) {
+func TestInFlightDrains(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var p passed
+		var p inFlight
 		if !p.enter() || !p.enter() {
 			t.Fatal("a request is not taken before the end")
 		}
@@ -34,7 +34,7 @@ func TestPassedDrains(t *testing.T) {
 		<-drained
 		p.drain(t.Context()) // nobody is there any more
 
-		var stuck passed
+		var stuck inFlight
 		stuck.enter()
 		short, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()

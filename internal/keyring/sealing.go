@@ -1,4 +1,4 @@
-package node
+package keyring
 
 import (
 	"context"
@@ -12,26 +12,36 @@ import (
 	"github.com/ais/ais/seal"
 )
 
-// sealing is the key by which secrets lie sealed in the control state. The state has it wrapped by the cluster's secret.
-type sealing struct {
+// Sealing is the key that seals the secrets of access keys in the control state.
+type Sealing struct {
 	state  control.Proposer
 	log    *slog.Logger
-	secret string
-	former []string                 // see formerSecrets
+	secret Secret
 	key    atomic.Pointer[seal.Key] // nil until it is opened, or while there is none
-	old    atomic.Bool              // it was wrapped by the former secret
+	old    atomic.Bool              // it was wrapped by a former secret
 }
+
+// NewSealing returns the sealing key of a cluster. If the key exists it is opened now, so that the first request finds
+// all users.
+func NewSealing(state control.Proposer, secret Secret, log *slog.Logger) *Sealing {
+	s := &Sealing{state: state, secret: secret, log: log}
+	s.load()
+	return s
+}
+
+// Opened returns the key, or nil if there is none or the secret does not open it.
+func (s *Sealing) Opened() *seal.Key { return s.key.Load() }
 
 // wrappingSecret returns the spelling of the secret with which keys in the control state are wrapped.
-func (s *sealing) wrappingSecret() string {
+func (s *Sealing) wrappingSecret() string {
 	if s.state.View().Level() < trimmedLevel {
-		return s.secret
+		return s.secret.Current
 	}
-	return strings.TrimSpace(s.secret)
+	return strings.TrimSpace(s.secret.Current)
 }
 
-// begin opens the key if there is one, before anybody is served: else users would be strangers for a moment.
-func (s *sealing) begin() {
+// load opens the key if there is one.
+func (s *Sealing) load() {
 	sealed := s.state.View().Seal()
 	if sealed == nil {
 		return
@@ -41,11 +51,11 @@ func (s *sealing) begin() {
 	}
 }
 
-// follow opens the key that another node makes, and wraps one anew that only the former secret opens.
-func (s *sealing) follow(ctx context.Context) error {
+// Run opens the key once another node creates it, and wraps it again if only a former secret opens it.
+func (s *Sealing) Run(ctx context.Context) error {
 	for view := s.state.View(); s.key.Load() == nil; {
 		if view.Seal() != nil {
-			s.begin()
+			s.load()
 			break // if it does not open, it does at the next start, with the right secret
 		}
 		next, err := s.state.Watch(ctx, view.Index())
@@ -64,17 +74,17 @@ func (s *sealing) follow(ctx context.Context) error {
 }
 
 // open unwraps the key.
-func (s *sealing) open(sealed *control.Seal) error {
-	key, used, err := unwrapKey(sealed.Wrapped, s.secret, s.former)
+func (s *Sealing) open(sealed *control.Seal) error {
+	key, used, err := s.secret.Unwrap(sealed.Wrapped)
 	if err != nil {
 		return err
 	}
-	s.old.Store(strings.TrimSpace(used) != strings.TrimSpace(s.secret))
+	s.old.Store(strings.TrimSpace(used) != strings.TrimSpace(s.secret.Current))
 	s.key.Store(key)
 	return nil
 }
 
-func (s *sealing) wrap(ctx context.Context, key *seal.Key, revision ais.ControlIndex) error {
+func (s *Sealing) wrap(ctx context.Context, key *seal.Key, revision ais.ControlIndex) error {
 	wrapped, err := key.Wrap(rand.Reader, s.wrappingSecret())
 	if err != nil {
 		return err
@@ -84,7 +94,7 @@ func (s *sealing) wrap(ctx context.Context, key *seal.Key, revision ais.ControlI
 }
 
 // Key gives the key, and makes one for the cluster if there is none yet.
-func (s *sealing) Key(ctx context.Context) (*seal.Key, error) {
+func (s *Sealing) Key(ctx context.Context) (*seal.Key, error) {
 	for range 2 {
 		if key := s.key.Load(); key != nil {
 			return key, nil
@@ -112,7 +122,7 @@ func (s *sealing) Key(ctx context.Context) (*seal.Key, error) {
 }
 
 // SealSecret seals the secret of an access key.
-func (s *sealing) SealSecret(ctx context.Context, accessKey, secret string) ([]byte, error) {
+func (s *Sealing) SealSecret(ctx context.Context, accessKey, secret string) ([]byte, error) {
 	key, err := s.Key(ctx)
 	if err != nil {
 		return nil, err
@@ -122,8 +132,8 @@ func (s *sealing) SealSecret(ctx context.Context, accessKey, secret string) ([]b
 
 func secretPurpose(accessKey string) string { return "access key " + accessKey }
 
-// openSecret gives the secret of a key of the state.
-func openSecret(master *seal.Key, k *control.Key) (string, bool) {
+// OpenSecret returns the sealed secret of an access key. master may be nil.
+func OpenSecret(master *seal.Key, k *control.Key) (string, bool) {
 	if master == nil {
 		return "", false
 	}

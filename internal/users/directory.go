@@ -1,4 +1,4 @@
-package node
+package users
 
 import (
 	"slices"
@@ -7,16 +7,21 @@ import (
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/keyring"
 	"github.com/ais/ais/policy"
 	"github.com/ais/ais/seal"
 )
 
-// people shows users and access keys of the control state to the gate. It implements auth.Keys and access.Users. What requests
-// need is made once for each change of users, keys, groups or policies, and read without a lock.
-type people struct {
+// Directory finds users and access keys. It implements auth.Keys and access.Users.
+type Directory struct {
 	state   control.Proposer
-	sealing *sealing
+	sealing *keyring.Sealing
 	current atomic.Pointer[roster]
+}
+
+// New returns the directory of a control state.
+func New(state control.Proposer, sealing *keyring.Sealing) *Directory {
+	return &Directory{state: state, sealing: sealing}
 }
 
 // roster is users and keys of one state.
@@ -34,26 +39,26 @@ type roster struct {
 // same reports whether two slices are one: the state makes a new one for each change.
 func same[T any](a, b []T) bool { return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0]) }
 
-func (p *people) roster() *roster {
-	v, master := p.state.View(), p.sealing.key.Load()
-	r := p.current.Load()
+func (d *Directory) roster() *roster {
+	v, master := d.state.View(), d.sealing.Opened()
+	r := d.current.Load()
 	if r != nil && r.master == master && same(r.keys, v.Keys()) && same(r.users, v.Users()) && same(r.groups, v.Groups()) && same(r.policies, v.PolicyDocuments()) {
 		return r
 	}
 	r = newRoster(v, master)
-	p.current.Store(r)
+	d.current.Store(r)
 	return r
 }
 
 // Secret implements auth.Keys.
-func (p *people) Secret(accessKey string) (auth.Credential, bool) {
-	c, ok := p.roster().credentials[accessKey]
+func (d *Directory) Secret(accessKey string) (auth.Credential, bool) {
+	c, ok := d.roster().credentials[accessKey]
 	return c, ok
 }
 
 // User implements access.Users.
-func (p *people) User(name string) (*access.User, bool) {
-	u, ok := p.roster().byName[name]
+func (d *Directory) User(name string) (*access.User, bool) {
+	u, ok := d.roster().byName[name]
 	return u, ok
 }
 
@@ -111,7 +116,7 @@ func newRoster(v *control.View, master *seal.Key) *roster {
 		}
 		secret, ok := k.Secret, true
 		if k.Sealed != nil {
-			secret, ok = openSecret(master, k)
+			secret, ok = keyring.OpenSecret(master, k)
 		}
 		if u == nil || k.Disabled || !ok {
 			continue
@@ -139,10 +144,10 @@ func newRoster(v *control.View, master *seal.Key) *roster {
 	return r
 }
 
-// policy returns a named policy, or "".
-func (p *people) policy(name string) string {
-	if d, ok := p.state.View().PolicyDocument(name); ok {
-		return d.Document
+// Policy returns a named policy, or "".
+func (d *Directory) Policy(name string) string {
+	if p, ok := d.state.View().PolicyDocument(name); ok {
+		return p.Document
 	}
 	return ""
 }

@@ -1,13 +1,12 @@
-package node
+package routing
 
 import (
 	"context"
 	"sync"
 )
 
-// passed counts the requests that other nodes have passed on and that are being served here. When the node ends
-// it takes no more, and those under way end before it gives its lease back: without one they could not be answered.
-type passed struct {
+// inFlight counts the forwarded requests that are being served.
+type inFlight struct {
 	mu      sync.Mutex
 	serving int
 	closed  bool
@@ -15,7 +14,7 @@ type passed struct {
 }
 
 // enter reports whether a request may be served. Then leave is to be called.
-func (p *passed) enter() bool {
+func (p *inFlight) enter() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.closed {
@@ -25,7 +24,7 @@ func (p *passed) enter() bool {
 	return true
 }
 
-func (p *passed) leave() {
+func (p *inFlight) leave() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.serving--
@@ -36,7 +35,7 @@ func (p *passed) leave() {
 }
 
 // drain takes no further requests, and waits until none is served, or ctx ends.
-func (p *passed) drain(ctx context.Context) {
+func (p *inFlight) drain(ctx context.Context) {
 	p.mu.Lock()
 	p.closed = true
 	if p.serving == 0 {

@@ -1,0 +1,69 @@
+package nodestate
+
+import (
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+)
+
+// Buckets returns all buckets.
+func (s *State) Buckets() []*ais.Bucket { return s.View().Buckets() }
+
+// BucketByID finds a bucket.
+func (s *State) BucketByID(id ais.BucketID) (*ais.Bucket, bool) { return s.View().BucketByID(id) }
+
+// Bucket finds a bucket that another node has seen at a revision. The error is StaleMap if this node has not
+// applied that revision yet, and NotFound if the bucket has been deleted.
+func (s *State) Bucket(id ais.BucketID, revision ais.ControlIndex) (*ais.Bucket, error) {
+	view := s.View()
+	b, ok := view.BucketByID(id)
+	switch {
+	case ok && b.Revision >= revision:
+		return b, nil
+	case view.Index() < revision:
+		return nil, ais.Errorf(ais.StaleMap, "the state of node %s is %d: bucket %d was changed at %d", s.self, view.Index(), id, revision)
+	}
+	return nil, bucketGone()
+}
+
+func bucketGone() error {
+	return ais.NounErrorf(ais.NotFound, ais.NounBucket, "the bucket does not exist any more")
+}
+
+// BucketOpen returns nil if a bucket accepts writes.
+func (s *State) BucketOpen(id ais.BucketID) error {
+	b, ok := s.BucketByID(id)
+	if !ok {
+		return bucketGone()
+	}
+	if b.Deleting {
+		return ais.NounErrorf(ais.Unavailable, ais.NounBucket, "bucket %q is being deleted", b.Name)
+	}
+	return nil
+}
+
+// Copies returns how many copies a bucket keeps.
+func (s *State) Copies(b *ais.Bucket) int { return s.View().Copies(b) }
+
+// CopiesOf is Copies by id. A deleted bucket has the cluster's default.
+func (s *State) CopiesOf(id ais.BucketID) int {
+	view := s.View()
+	b, ok := view.BucketByID(id)
+	if !ok {
+		b = &ais.Bucket{}
+	}
+	return view.Copies(b)
+}
+
+// Applying records the view whose map the target is about to get, which may be before View returns it. An older view
+// than the last is ignored.
+func (s *State) Applying(v *control.View) {
+	for old := s.applying.Load(); old == nil || old.Index() < v.Index(); old = s.applying.Load() {
+		s.applying.CompareAndSwap(old, v)
+	}
+}
+
+// CopyHistories returns the changes of copy counts in the view of Applying, so they are never older than the target's
+// map. Applying must have been called.
+func (s *State) CopyHistories() map[ais.BucketID]*ais.CopyHistory {
+	return s.applying.Load().CopyHistories()
+}
