@@ -1,10 +1,6 @@
 package merge
 
-import (
-	"slices"
-
-	"github.com/ais/ais"
-)
+import "github.com/ais/ais"
 
 // Ask is what one source is to be asked for.
 type Ask struct {
@@ -16,12 +12,12 @@ type Ask struct {
 // order; its errors are List's. The page is complete: all names of all sources from its beginning to its end.
 func List(r *ais.ListRequest, sources int, fetch func([]Ask) ([]*ais.ListPage, error)) (*ais.ListPage, error) {
 	m := newListing(r, sources)
-	for short := m.short(); len(short) > 0; short = m.short() {
-		asks := make([]Ask, len(short))
-		for i, s := range short {
-			asks[i] = Ask{Source: s, Request: *r}
-			q, from := &asks[i].Request, &m.sources[s]
-			q.Limit = m.lacks(from)
+	for round := m.nextRound(); len(round) > 0; round = m.nextRound() {
+		asks := make([]Ask, len(round))
+		for i, d := range round {
+			asks[i] = Ask{Source: d.source, Request: *r}
+			q, from := &asks[i].Request, &m.sources[d.source]
+			q.Limit = d.rows
 			if from.next.set {
 				q.After, q.AfterVersion = from.next.name, nil
 				if r.Versions {
@@ -33,12 +29,11 @@ func List(r *ais.ListRequest, sources int, fetch func([]Ask) ([]*ais.ListPage, e
 		if err != nil {
 			return nil, err
 		}
-		for i, s := range short {
-			if err := m.feed(s, pages[i]); err != nil {
+		for i, d := range round {
+			if err := m.feed(d.source, pages[i]); err != nil {
 				return nil, err
 			}
 		}
-		m.run()
 	}
 	return m.page(), nil
 }
@@ -51,9 +46,8 @@ func Pages(pages []*ais.ListPage, limit int) *ais.ListPage {
 	}
 	m := newListing(&ais.ListRequest{Limit: limit}, len(pages))
 	for i, p := range pages {
-		_ = m.feed(i, p) // an empty page that has more ends the page: it can only be asked again
+		_ = m.feed(i, p) // a source that makes no progress ends the page
 	}
-	m.run()
 	return m.page()
 }
 
@@ -63,41 +57,27 @@ type listing struct {
 }
 
 func newListing(r *ais.ListRequest, sources int) *listing {
-	m := &listing{}
-	m.limit = r.Limit
-	m.sources = make([]source[ais.ListEntry, ais.VersionID], sources)
-	for i := range m.sources {
-		m.sources[i].more = true
-	}
-	return m
+	return &listing{newMerging[ais.ListEntry, ais.VersionID](r.Limit, sources)}
 }
 
 // feed gives a source its next page.
 func (m *listing) feed(i int, p *ais.ListPage) error {
-	s := &m.sources[i]
-	s.rows = slices.Grow(s.rows, len(p.Entries))
+	rows := make([]row[ais.ListEntry], len(p.Entries))
 	for k := range p.Entries {
 		e := &p.Entries[k]
-		s.rows = append(s.rows, row[ais.ListEntry]{name: e.Name, prefix: e.IsPrefix, entry: *e})
+		rows[k] = row[ais.ListEntry]{name: e.Name, prefix: e.IsPrefix, entry: e}
 	}
-	if s.more = p.Truncated; !s.more {
-		return nil
-	}
-	next := place[ais.VersionID]{name: p.Next, mark: p.NextVersion, set: true}
-	if len(p.Entries) == 0 && (p.Next == "" || next == s.next) {
-		return stuck(i)
-	}
-	s.next = next
-	return nil
+	return m.add(i, rows, p.Truncated, place[ais.VersionID]{name: p.Next, mark: p.NextVersion, set: true})
 }
 
 func (m *listing) page() *ais.ListPage {
-	p := &ais.ListPage{Truncated: m.limit > 0 && m.truncated()}
-	if len(m.out) > 0 {
-		p.Entries = make([]ais.ListEntry, len(m.out))
+	rows, truncated, end := m.result()
+	p := &ais.ListPage{Truncated: truncated, Next: end.name, NextVersion: end.mark}
+	if len(rows) > 0 {
+		p.Entries = make([]ais.ListEntry, len(rows))
 	}
-	for i := range m.out {
-		p.Entries[i] = m.out[i].entry
+	for i := range rows {
+		p.Entries[i] = *rows[i].entry
 	}
 	if n := len(p.Entries); p.Truncated && n > 0 {
 		p.Next, p.NextVersion = p.Entries[n-1].Name, p.Entries[n-1].Version

@@ -1,133 +1,146 @@
 package merge
 
 import (
-	"cmp"
 	"math"
-	"slices"
+	"sort"
 
 	"github.com/ais/ais"
+)
+
+const (
+	// guessedRounds is the number of rounds that ask for an estimate. Later rounds ask for all that a source could
+	// contribute, so one more completes the page.
+	guessedRounds = 2
+	// roundRowsMax bounds the rows that one round asks for, and with them the memory of a page.
+	roundRowsMax = 1 << 17
 )
 
 // row is an entry with what orders it.
 type row[E any] struct {
 	name   string
 	prefix bool // a common prefix: several sources may have it
-	entry  E
+	entry  *E
 }
 
 // place is where a source goes on: after a name, and of entries of that name after one.
-type place[M any] struct {
+type place[M comparable] struct {
 	name string
 	mark M // of the last entry of the name: a version, an upload
 	set  bool
 }
 
-// source is what is left of the pages of one source.
-type source[E, M any] struct {
-	rows  []row[E]
-	more  bool // there are more behind the last row
+// source is how far one source has been read.
+type source[M comparable] struct {
+	done  bool // it has no more rows
 	next  place[M]
-	taken int // rows that went into the page, or were in it already
+	given int // rows that it has returned
 }
 
 // merging is a page that is being made.
-type merging[E, M any] struct {
-	sources []source[E, M]
+type merging[E any, M comparable] struct {
+	sources []source[M]
 	limit   int
-	out     []row[E]
+	rounds  int
+	rows    []row[E] // the lowest rows seen, in order, each prefix once; at most limit
+	dropped bool     // rows beyond the limit were seen
+	spare   []row[E] // the buffer for the next value of rows
 }
 
-// run takes what can be taken; it ends with a full page, with no source that has anything, or with a source that must be
-// asked before anything else is known.
-func (m *merging[E, M]) run() {
-	for len(m.out) < m.limit {
-		lowest := -1
-		for i := range m.sources {
-			s := &m.sources[i]
-			if len(s.rows) == 0 {
-				if s.more {
-					return
-				}
-				continue
+func newMerging[E any, M comparable](limit, sources int) merging[E, M] {
+	return merging[E, M]{limit: max(limit, 0), sources: make([]source[M], sources)}
+}
+
+// add merges one reply of a source, which is sorted. It copies the entries that it keeps, so the reply can be freed.
+func (m *merging[E, M]) add(i int, rows []row[E], more bool, next place[M]) error {
+	s := &m.sources[i]
+	s.given += len(rows)
+	out, old := m.spare[:0], m.rows
+	for len(rows) > 0 && len(out) < m.limit {
+		r := rows[0]
+		if len(old) > 0 && old[0].name <= r.name {
+			if r.prefix && old[0].prefix && old[0].name == r.name {
+				rows = rows[1:]
 			}
-			if lowest < 0 || before(&s.rows[0], &m.sources[lowest].rows[0]) {
-				lowest = i
-			}
+			out, old = append(out, old[0]), old[1:]
+			continue
 		}
-		if lowest < 0 {
-			return
+		if r.entry != nil {
+			r.entry = new(*r.entry)
 		}
-		m.take(&m.sources[lowest])
+		out, rows = append(out, r), rows[1:]
 	}
-	m.dropRepeated()
-}
+	kept := min(len(old), m.limit-len(out))
+	m.rows, m.spare = append(out, old[:kept]...), m.rows
+	m.dropped = m.dropped || len(rows) > 0 || kept < len(old)
 
-func before[E any](a, b *row[E]) bool { return cmp.Compare(a.name, b.name) < 0 }
-
-func (m *merging[E, M]) take(s *source[E, M]) {
-	r := s.rows[0]
-	s.rows = s.rows[1:]
-	s.taken++
-	if !m.repeated(&r) {
-		m.out = append(m.out, r)
+	if s.done = !more; more && (next.name == "" || next == s.next) {
+		return stuck(i)
 	}
+	s.next = next
+	return nil
 }
 
-// repeated reports whether a row is the common prefix that the page ends with.
-func (m *merging[E, M]) repeated(r *row[E]) bool {
-	n := len(m.out)
-	return r.prefix && n > 0 && m.out[n-1].prefix && m.out[n-1].name == r.name
+// covered returns how many of the rows a source can no longer precede.
+func (m *merging[E, M]) covered(s *source[M]) int {
+	return sort.Search(len(m.rows), func(i int) bool { return !s.next.set || m.rows[i].name > s.next.name })
 }
 
-// dropRepeated drops the last prefix of a full page where other sources have it too: the page is not cut
-// because of it.
-func (m *merging[E, M]) dropRepeated() {
+// demand is the number of rows to ask a source for.
+type demand struct{ source, rows int }
+
+// nextRound returns what to ask of the sources that could still change the page: nothing if the page is complete.
+func (m *merging[E, M]) nextRound() (round []demand) {
+	total := 0
 	for i := range m.sources {
-		if s := &m.sources[i]; len(s.rows) > 0 && m.repeated(&s.rows[0]) {
-			s.rows = s.rows[1:]
-			s.taken++
+		s := &m.sources[i]
+		if s.done {
+			continue
+		}
+		covered := m.covered(s)
+		rows := m.limit - covered
+		if m.rounds < guessedRounds {
+			rows = min(rows, m.guess(s, covered))
+		}
+		if rows > 0 {
+			round, total = append(round, demand{i, rows}), total+rows
 		}
 	}
-}
-
-// truncated reports whether there is more behind the page.
-func (m *merging[E, M]) truncated() bool {
-	for i := range m.sources {
-		if len(m.sources[i].rows) > 0 || m.sources[i].more {
-			return true
+	if total > roundRowsMax {
+		for i := range round {
+			round[i].rows = min(round[i].rows, max(1, roundRowsMax/len(round)))
 		}
 	}
-	return false
+	m.rounds++
+	return round
 }
 
-// short are the sources that must be asked before the page can go on, and beside them those that will run dry soon,
-// so that there are few rounds; none if the page is complete.
-func (m *merging[E, M]) short() (which []int) {
-	if len(m.out) >= m.limit || !slices.ContainsFunc(m.sources, func(s source[E, M]) bool { return len(s.rows) == 0 && s.more }) {
-		return nil
-	}
-	for i := range m.sources {
-		if s := &m.sources[i]; s.more && len(s.rows) < m.want(s) {
-			which = append(which, i)
-		}
-	}
-	return which
-}
-
-// want is for how many rows a source is asked: its part of what the page lacks, by what it gave so far, and two standard
-// deviations, since names fall to sources by chance. Too many is waste, too few another round.
-func (m *merging[E, M]) want(s *source[E, M]) int {
-	lacking := m.limit - len(m.out)
+// guess estimates a source's part of the rest of the page from its part so far. It adds two standard deviations,
+// because keys fall to sources by chance.
+func (m *merging[E, M]) guess(s *source[M], covered int) int {
 	part := 1 / float64(len(m.sources))
-	if got := len(m.out); got > 0 {
-		part = min(float64(s.taken+1)/float64(got), 1)
+	if covered > 0 {
+		part = min(float64(s.given+1)/float64(covered), 1)
 	}
-	mean := part * float64(lacking)
-	return min(lacking, int(math.Ceil(mean+2*math.Sqrt(mean)))+1)
+	mean := part * float64(m.limit-covered)
+	return int(math.Ceil(mean+2*math.Sqrt(mean))) + 1
 }
 
-// lacks is for how many more rows a source is asked.
-func (m *merging[E, M]) lacks(s *source[E, M]) int { return m.want(s) - len(s.rows) }
+// result returns the rows that no source can precede any more, and whether the list goes on after them. end is the
+// lowest place at which a source has stopped. A list resumes there if there are no rows.
+func (m *merging[E, M]) result() (rows []row[E], truncated bool, end place[M]) {
+	n, more := len(m.rows), false
+	for i := range m.sources {
+		s := &m.sources[i]
+		if s.done {
+			continue
+		}
+		if !more || s.next.name < end.name {
+			end = s.next
+		}
+		n, more = min(n, m.covered(s)), true
+	}
+	return m.rows[:n], m.limit > 0 && (more || m.dropped), end
+}
 
 // stuck is the error for an answer that would make a list go round in a circle.
 func stuck(i int) error {
