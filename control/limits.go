@@ -1,6 +1,8 @@
 package control
 
 import (
+	"maps"
+
 	"github.com/ais/ais"
 )
 
@@ -22,12 +24,18 @@ const (
 )
 
 // usage is the size of the parts of the state that clients can grow.
-type usage struct{ buckets, identities, jobs int }
+type usage struct {
+	buckets, identities, jobs int
+	copies                    copyCounts
+}
 
 // usageAfter returns the usage of next, a state derived from v.
 func (v *View) usageAfter(next *View) usage {
 	u := v.usage
-	u.buckets += growth(v.byID, next.byID)
+	for b, n := range changes(v.byID, next.byID) {
+		u.buckets += n * encodedSize(b)
+		u.copies[copiesOf(b.Policy)] += n
+	}
 	u.identities += growth(v.users, next.users) + growth(v.groups, next.groups) + growth(v.policies, next.policies) + growth(v.keys, next.keys)
 	u.jobs += growth(v.xactions, next.xactions)
 	return u
@@ -35,6 +43,17 @@ func (v *View) usageAfter(next *View) usage {
 
 // growth returns by how many bytes after is larger than before. It encodes only the items that they do not share.
 func growth[T any](before, after []*T) (bytes int) {
+	for item, n := range changes(before, after) {
+		bytes += n * encodedSize(item)
+	}
+	return bytes
+}
+
+// changes returns 1 for each item that only after has, and -1 for each that only before has.
+func changes[T any](before, after []*T) map[*T]int {
+	if len(before) == len(after) && (len(after) == 0 || &before[0] == &after[0]) {
+		return nil // the command left the list alone
+	}
 	for len(before) > 0 && len(after) > 0 && before[0] == after[0] {
 		before, after = before[1:], after[1:]
 	}
@@ -48,12 +67,8 @@ func growth[T any](before, after []*T) (bytes int) {
 	for _, item := range after {
 		added[item]++
 	}
-	for item, n := range added {
-		if n != 0 {
-			bytes += n * encodedSize(item)
-		}
-	}
-	return bytes
+	maps.DeleteFunc(added, func(_ *T, n int) bool { return n == 0 })
+	return added
 }
 
 func encodedSize(item any) int {

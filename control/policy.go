@@ -46,8 +46,10 @@ func (v *View) MinCopies(b *ais.Bucket) int {
 // CopiesMost is the most copies that any bucket has, or a new one would get.
 func (v *View) CopiesMost() int {
 	most := v.config.Get(BucketPolicy).Policy().Copies
-	for _, b := range v.byName {
-		most = max(most, copiesOf(b.Policy))
+	for c, buckets := range v.usage.copies {
+		if buckets > 0 {
+			most = max(most, c)
+		}
 	}
 	return most
 }

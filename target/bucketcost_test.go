@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/transport"
 )
 
 // A backfill compares up to 65,536 slots. Visiting every bucket for each of them takes minutes on a large cluster.
@@ -15,6 +16,7 @@ func TestComparingSlotsDoesNotVisitBucketsPerSlot(t *testing.T) {
 	runScript(t, 2, 2, func(s *script) {
 		synctest.Wait() // the target is idle, so its options can be replaced
 		node := s.nodes[2].target
+		node.opt.PlainCounts = nil
 		var visits atomic.Int64
 		buckets := node.opt.Buckets
 		node.opt.Buckets = func() []*ais.Bucket {
@@ -40,5 +42,35 @@ func TestComparingSlotsDoesNotVisitBucketsPerSlot(t *testing.T) {
 		wantFewVisits("takeover")
 		node.compare(s.ctx, m, lacking, newMarking(node, m, lacking))
 		wantFewVisits("backfill")
+	})
+}
+
+func (c *citizen) plainCounts() (set uint32) {
+	changed := *c.policy.Load()
+	for _, b := range c.w.bucket {
+		if changed[b.ID] == nil {
+			set |= 1 << c.copies(b.ID)
+		}
+	}
+	return set
+}
+
+func TestJoinAndStatusDoNotVisitBuckets(t *testing.T) {
+	runScript(t, 1, 2, func(s *script) {
+		var visits atomic.Int64
+		s.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) {
+			o.Buckets = func() []*ais.Bucket {
+				visits.Add(1)
+				return s.bucket
+			}
+		}
+		s.addNode()
+		s.settleMap()
+		s.nodes[2].target.BucketsChanged()
+		s.nodes[2].target.Holdings()
+		s.wantValue("old", 2)
+		if got := visits.Load(); got != 0 {
+			s.t.Errorf("the new node visited all buckets %d times, want 0", got)
+		}
 	})
 }

@@ -123,17 +123,18 @@ func (c *citizen) start() {
 	fail(err)
 	began, epoch, died := time.Now(), paths.Epoch(), make(chan struct{})
 	options := Options{Self: c.id, Disks: paths, Seed: townSeed, Map: known, Volume: townConfig(), few: w.few,
-		Logger:     w.logger.With("node", c.id),
-		BucketOpen: func(ais.BucketID) error { return nil },
-		Buckets:    func() []*ais.Bucket { return w.bucket },
-		Copies:     c.copies,
-		Histories:  func() histories { return *c.policy.Load() },
-		Peers:      linkedPeers{carrier, w, c.id},
-		Lease:      func() error { return c.leased(died) },
-		LeaseMost:  func() time.Duration { return townLife },
-		Clock:      func() ais.Instant { return ais.Instant(time.Since(began)) },
-		Accuse:     w.accuse,
-		Behind:     func(ais.MapVersion) {},
+		Logger:      w.logger.With("node", c.id),
+		BucketOpen:  func(ais.BucketID) error { return nil },
+		Buckets:     func() []*ais.Bucket { return w.bucket },
+		Copies:      c.copies,
+		Histories:   func() histories { return *c.policy.Load() },
+		PlainCounts: c.plainCounts,
+		Peers:       linkedPeers{carrier, w, c.id},
+		Lease:       func() error { return c.leased(died) },
+		LeaseMost:   func() time.Duration { return townLife },
+		Clock:       func() ais.Instant { return ais.Instant(time.Since(began)) },
+		Accuse:      w.accuse,
+		Behind:      func(ais.MapVersion) {},
 		Reborn: func(e ais.Epoch) {
 			w.mu.Lock()
 			defer w.mu.Unlock()

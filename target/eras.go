@@ -47,9 +47,22 @@ func (t *Target) liveCounts(b ais.BucketID) uint32 {
 
 // classes returns the copy counts in use, lowest first. A bucket is known here before any later map is.
 func (t *Target) classes() []int {
+	return t.opt.countsInUse(t.liveCounts)
+}
+
+// countsInUse returns the union of the counts of all buckets, lowest first. For a bucket without a history, countsOf
+// must return its copy count.
+func (o *Options) countsInUse(countsOf func(ais.BucketID) uint32) []int {
 	counts := uint32(0)
-	for _, b := range t.opt.Buckets() {
-		counts |= t.liveCounts(b.ID)
+	if o.PlainCounts == nil {
+		for _, b := range o.Buckets() {
+			counts |= countsOf(b.ID)
+		}
+		return countList(counts)
+	}
+	counts = o.PlainCounts() // first, so that a bucket that gains a history meanwhile is not missed
+	for id := range o.histories() {
+		counts |= countsOf(id)
 	}
 	return countList(counts)
 }

@@ -51,11 +51,8 @@ func (t *Target) surveySlots() (*cmap.Map, []tolerance.Replicas) {
 	y := &t.survey
 	y.mu.Lock()
 	defer y.mu.Unlock()
-	counts := uint32(0)
-	for _, b := range t.opt.Buckets() {
-		counts |= 1 << t.opt.Copies(b.ID)
-	}
-	m, marks, classes, stores := t.cluster.Load(), t.marks.Load(), countList(counts), len(t.openStores())
+	classes := t.opt.countsInUse(func(b ais.BucketID) uint32 { return 1 << t.opt.Copies(b) })
+	m, marks, stores := t.cluster.Load(), t.marks.Load(), len(t.openStores())
 	recent := time.Since(y.at) < surveyAge && (t.CaughtUp() != m.Version() || t.resilver.runs())
 	if y.m == m && y.epoch == t.clock.Epoch() && y.stores == stores && slices.Equal(y.classes, classes) && (y.marks == marks || recent) {
 		return m, y.replicas

@@ -36,7 +36,10 @@ type Options struct {
 	// Histories returns those of the buckets whose policy has changed. They must be at least as new as any map that is
 	// passed to Apply. May be nil.
 	Histories func() map[ais.BucketID]*ais.CopyHistory
-	Peers     Peers
+	// PlainCounts returns a set with bit c for each copy count c of the buckets that have no history. It must be no
+	// newer than a later result of Histories. If it is nil, the target visits all buckets each time instead.
+	PlainCounts func() uint32
+	Peers       Peers
 	// Forward calls Commit on another target. If it is nil, an upload fails when its slot moves.
 	Forward func(context.Context, ais.NodeID, *Received) (Committed, error)
 	// SetGone reports whether a coded set can never be read again. If it is nil, unreadable shards delay Open.
