@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/compress"
 	"github.com/ais/ais/transport"
 )
 
@@ -18,7 +19,9 @@ func (s *Sets) call(ctx context.Context, to ais.NodeID, route string, request []
 	if err != nil {
 		return nil, err
 	}
-	reply, err := s.opt.Network.Call(ctx, address, route, request)
+	reply, err := compress.Call(ctx, request, spanMost, func(request []byte) ([]byte, error) {
+		return s.opt.Network.Call(ctx, address, route, request)
+	})
 	if err != nil {
 		return nil, fmt.Errorf("node %v: %s: %w", to, route, err)
 	}
@@ -75,7 +78,7 @@ func (s *Sets) Serve(m *transport.Mux, admit func(transport.Peer) error) {
 			if err := admit(from); err != nil {
 				return nil, err
 			}
-			return h(request)
+			return compress.Serve(request, h)
 		})
 	}
 	coders := ais.RoleTarget | ais.RoleWorker
@@ -226,7 +229,11 @@ func (s *Sets) serveWrite(ctx context.Context, st transport.Stream) error {
 	if err != nil {
 		return err
 	}
+	compressed := compress.Unflag(b)
 	o, err := readOrder(b)
+	if err == nil && compressed {
+		err = st.Send(ctx, nil, nil) // tells the sender that compression is supported
+	}
 	if err != nil {
 		return err
 	}
@@ -236,7 +243,10 @@ func (s *Sets) serveWrite(ctx context.Context, st transport.Stream) error {
 	}
 	defer w.Abort()
 	for left := o.size; left > 0; {
-		_, p, err := st.Receive(ctx)
+		method, p, err := st.Receive(ctx)
+		if err == nil && compressed {
+			p, err = compress.Decode(first(method), p, transport.FrameBytesMax)
+		}
 		if err != nil {
 			return ais.Errorf(ais.Unavailable, "shard %s: %d bytes are missing: %w", o.volume, left, err)
 		}

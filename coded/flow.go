@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/compress"
 	"github.com/ais/ais/shard"
 	"github.com/ais/ais/transport"
 )
@@ -163,18 +164,43 @@ func (s *Sets) open(ctx context.Context, to ais.NodeID, o order) (sink, error) {
 		}
 		return hereSink{w}, nil
 	}
+	there, err := s.openThere(ctx, to, o, compress.Requested(ctx))
+	if compress.Requested(ctx) && compress.Unsupported(err) {
+		return s.openThere(ctx, to, o, false)
+	}
+	return there, err
+}
+
+// openThere sends an order to another node. For a compressed shard it waits until the node has accepted that.
+func (s *Sets) openThere(ctx context.Context, to ais.NodeID, o order, compressed bool) (sink, error) {
 	address, err := s.address(to)
 	if err != nil {
 		return nil, err
 	}
-	st, err := s.opt.Network.Open(ctx, address, routeWrite)
+	t := &thereSink{node: to, volume: o.volume, compressed: compressed}
+	if t.stream, err = s.opt.Network.Open(ctx, address, routeWrite); err != nil {
+		return nil, t.wrap(err)
+	}
+	header := o.append(nil)
+	if compressed {
+		header = compress.Flag(header)
+	}
+	if err = t.stream.Send(ctx, header, nil); err == nil && compressed {
+		_, _, err = t.stream.Receive(ctx)
+	}
 	if err != nil {
-		return nil, ais.Errorf(ais.KindOf(err), "node %v: shard %s: %w", to, o.volume, err)
+		t.Abort()
+		return nil, t.wrap(err)
 	}
-	if err := st.Send(ctx, o.append(nil), nil); err != nil {
-		return nil, errors.Join(err, st.Close())
+	return t, nil
+}
+
+// moving returns the context for moving or rebuilding shards.
+func (s *Sets) moving(ctx context.Context) context.Context {
+	if s.opt.Compress != nil && s.opt.Compress() {
+		return compress.Request(ctx)
 	}
-	return &thereSink{stream: st, node: to, volume: o.volume}, nil
+	return ctx
 }
 
 type hereSink struct{ *shard.Writer }
@@ -182,13 +208,18 @@ type hereSink struct{ *shard.Writer }
 func (h hereSink) Write(_ context.Context, p []byte) error { return h.Writer.Write(p) }
 
 type thereSink struct {
-	stream transport.Stream
-	node   ais.NodeID
-	volume ais.VolumeID
+	stream     transport.Stream
+	node       ais.NodeID
+	volume     ais.VolumeID
+	compressed bool
 }
 
 func (t *thereSink) Write(ctx context.Context, p []byte) error {
-	return t.wrap(t.stream.Send(ctx, nil, p))
+	if !t.compressed {
+		return t.wrap(t.stream.Send(ctx, nil, p))
+	}
+	method, block := compress.Encode(p)
+	return t.wrap(t.stream.Send(ctx, []byte{method}, block))
 }
 
 func (t *thereSink) wrap(err error) error {

@@ -70,6 +70,7 @@ func (s *Sets) rebuild(ctx context.Context, set ais.SetID, progress func(int64))
 	if err != nil {
 		return err
 	}
+	ctx = s.moving(ctx)
 	sinks, err := s.openAll(ctx, set, holders, t.lost, size)
 	defer abort(sinks)
 	if ais.IsKind(err, ais.Exists) {

@@ -41,7 +41,9 @@ type Options struct {
 	MayRefer func(ctx context.Context, m *cmap.Map, targets []ais.NodeID, set ais.SetID, size int64) (bool, error)
 	// Bandwidth is how many bytes a second Tend brings to other places at most; 0 is no bound. Nil is none either.
 	Bandwidth func() int64
-	Logger    *slog.Logger // nil logs nothing
+	// Compress reports whether shards are compressed when they are moved or rebuilt. Nil is never.
+	Compress func() bool
+	Logger   *slog.Logger // nil logs nothing
 }
 
 // Sets is a node's part in the coded sets. All methods may be used by many goroutines at once.

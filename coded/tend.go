@@ -322,7 +322,7 @@ func (s *Sets) bring(ctx context.Context, v ais.VolumeID, to ais.NodeID) error {
 	if err != nil {
 		return err
 	}
-	out, err := s.open(ctx, to, order{v, h.Size})
+	out, err := s.open(s.moving(ctx), to, order{v, h.Size})
 	if err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/compress"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/transport"
 )
@@ -88,6 +89,9 @@ func (c *Courier) ListUploads(ctx context.Context, to ais.NodeID, q *replica.Lis
 // message is what has bytes.
 type message interface{ AppendTo([]byte) []byte }
 
+// replyBytesMax bounds a reply after decompression, as the transport bounds one on the wire.
+const replyBytesMax = 64 << 20
+
 // ask calls a node. Errors keep the peer's kind and noun; an answer that is none is Unavailable, since it says
 // nothing about the question.
 func ask[A any](ctx context.Context, c *Courier, to ais.NodeID, route string, q message, read func([]byte) (*A, error)) (*A, error) {
@@ -95,7 +99,9 @@ func ask[A any](ctx context.Context, c *Courier, to ais.NodeID, route string, q 
 	if err != nil {
 		return nil, err
 	}
-	reply, err := c.network.Call(ctx, address, route, q.AppendTo(nil))
+	reply, err := compress.Call(ctx, q.AppendTo(nil), replyBytesMax, func(request []byte) ([]byte, error) {
+		return c.network.Call(ctx, address, route, request)
+	})
 	if err != nil {
 		return nil, fmt.Errorf("node %v: %s: %w", to, route, err)
 	}
@@ -157,14 +163,16 @@ func decodeListUploads(b []byte) (*replica.ListHomed, error) {
 func mount[Q, A any](m *transport.Mux, route string, rule transport.Rule, read func([]byte) (*Q, error),
 	answer func(context.Context, ais.NodeID, *Q) (*A, error), write func(*A, []byte) []byte) {
 	m.Handle(route, rule, func(ctx context.Context, from transport.Peer, request []byte) ([]byte, error) {
-		q, err := read(request)
-		if err != nil {
-			return nil, err
-		}
-		a, err := answer(ctx, from.Node, q)
-		if err != nil {
-			return nil, err
-		}
-		return write(a, nil), nil
+		return compress.Serve(request, func(request []byte) ([]byte, error) {
+			q, err := read(request)
+			if err != nil {
+				return nil, err
+			}
+			a, err := answer(ctx, from.Node, q)
+			if err != nil {
+				return nil, err
+			}
+			return write(a, nil), nil
+		})
 	})
 }

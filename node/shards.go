@@ -23,7 +23,8 @@ import (
 // openCoded makes this node's part in coded sets. What lies here of them comes with the mountpaths.
 func (n *node) openCoded() {
 	o := coded.Options{Self: n.record.Node, Network: n.network, Find: n.book.Find, Map: func() *cmap.Map { return n.replica.View().Map() },
-		Lease: n.leased, Bandwidth: func() int64 { return n.configured().Get(control.RebalanceBandwidth).Size() }, Logger: n.log}
+		Lease: n.leased, Bandwidth: func() int64 { return n.configured().Get(control.RebalanceBandwidth).Size() }, Logger: n.log,
+		Compress: func() bool { return n.filling().Compress }}
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		o.Home, o.MayRefer = codedHome{n}, n.mayRefer
 	}

@@ -26,6 +26,7 @@ func (n *node) openTarget(ctx context.Context) (err error) {
 		Buckets:     n.state.Buckets,
 		Copies:      n.state.CopiesOf,
 		Histories:   n.state.CopyHistories,
+		PlainCounts: n.state.PlainCopyCounts,
 		Forward:     n.handover.Forward,
 		SetGone:     n.setGone,
 		Peers:       n.courier,
@@ -68,7 +69,8 @@ func (n *node) filling() target.Filling {
 	id, aborted := view.Rebalance()
 	version, _ := api.RebalanceVersion(id)
 	return target.Filling{Version: version, Enabled: c.Get(control.RebalanceEnabled).Bool() && !aborted, Aborted: aborted,
-		Multiplier: int(c.Get(control.RebalanceMultiplier).Int()), Bandwidth: c.Get(control.RebalanceBandwidth).Size()}
+		Multiplier: int(c.Get(control.RebalanceMultiplier).Int()), Bandwidth: c.Get(control.RebalanceBandwidth).Size(),
+		Compress: c.Get(control.RebalanceCompression).Text() == "always", SourceTimeout: c.Get(control.RebalanceDestRetryTime).Duration()}
 }
 
 // standing is how this node stands with its slots, for the primary: one that is no target holds none.

@@ -196,7 +196,7 @@ func (t *Target) rankOf(m *cmap.Map, slot ais.Slot) int {
 
 // fillAll fills slots under one map: those that need nothing first, then side by side.
 func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet) {
-	ctx, cancel := context.WithCancel(inBackground(ctx))
+	ctx, cancel := context.WithCancel(t.withSources(inBackground(ctx)))
 	defer cancel()
 	var watch sync.WaitGroup
 	defer watch.Wait()
@@ -430,7 +430,7 @@ func (t *Target) compareWith(ctx context.Context, m *cmap.Map, id ais.NodeID, sl
 			asked.Add(slot)
 		}
 		call, cancel := context.WithTimeout(ctx, statePatience)
-		reply, err := t.opt.Peers.States(call, id, &replica.States{Map: m.Version(), Slots: asked})
+		reply, err := askSource(call, t.opt.Peers.States, id, &replica.States{Map: m.Version(), Slots: asked})
 		cancel()
 		if err != nil || reply.Map != m.Version() {
 			return same

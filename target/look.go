@@ -376,7 +376,7 @@ func (l *looking) dropStale(ctx context.Context, stale []replica.Item) error {
 func (t *Target) dropName(ctx context.Context, from ais.NodeID, slot ais.Slot, mounts []*mount, items []replica.Item, drop func(*volume.Store, [][]byte) error) error {
 	var records [][]byte
 	for rest := items; len(rest) > 0; {
-		reply, err := t.opt.Peers.Fetch(ctx, from, &replica.Fetch{Slot: slot, Items: rest, Bytes: fetchBytes})
+		reply, err := askSource(ctx, t.opt.Peers.Fetch, from, &replica.Fetch{Slot: slot, Items: rest, Bytes: fetchBytes})
 		if err != nil {
 			return err
 		}

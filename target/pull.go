@@ -30,7 +30,7 @@ func (t *Target) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items
 			return g, err
 		}
 		q := &replica.Fetch{Slot: slot, Items: items[:min(len(items), fetchItems)], Bytes: fetchBytes, References: true}
-		reply, err := t.opt.Peers.Fetch(ctx, from, q)
+		reply, err := askSource(ctx, t.opt.Peers.Fetch, from, q)
 		if err != nil {
 			return g, err
 		}
@@ -101,7 +101,7 @@ func (t *Target) fetchWrites(ctx context.Context, from ais.NodeID, slot ais.Slot
 		if err := t.pace(ctx); err != nil {
 			return nil, err
 		}
-		x, err := t.opt.Peers.FetchExtent(ctx, from, &replica.FetchExtent{Slot: slot, Write: w, Sequence: seq, References: true})
+		x, err := askSource(ctx, t.opt.Peers.FetchExtent, from, &replica.FetchExtent{Slot: slot, Write: w, Sequence: seq, References: true})
 		if err != nil {
 			return nil, err
 		}

@@ -16,6 +16,9 @@ type Filling struct {
 	Aborted    bool           // by an operator: the run of this map is over
 	Multiplier int            // slots that are filled side by side
 	Bandwidth  int64          // bytes a second that come in at most; 0 is no bound
+
+	Compress      bool          // sources are asked for compressed replies
+	SourceTimeout time.Duration // the longest wait for one reply of a source; 0 is no bound
 }
 
 // RebalanceStatus is what the fill under one map has done here.

@@ -2,6 +2,7 @@ package target
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -66,7 +67,7 @@ func (f *slotFill) scan(ctx context.Context, from ais.NodeID) error {
 			}
 			q.Bytes = scanBytes
 		}
-		reply, err := f.t.opt.Peers.Scan(ctx, from, q)
+		reply, err := askSource(ctx, f.t.opt.Peers.Scan, from, q)
 		if err != nil {
 			return err
 		}
@@ -104,7 +105,7 @@ func (f *slotFill) scan(ctx context.Context, from ais.NodeID) error {
 		}
 		f.t.fills.received(g, time.Since(began))
 		if err != nil {
-			if len(lack) > 1 && !ais.IsKind(err, ais.Exhausted) {
+			if len(lack) > 1 && !ais.IsKind(err, ais.Exhausted) && !errors.Is(err, errSilent) {
 				f.pullReadable(ctx, from, lack)
 			}
 			return err
@@ -149,7 +150,7 @@ func (f *slotFill) dropExtra(ctx context.Context, from ais.NodeID, doubtful func
 			continue
 		}
 		// It may have come since the scan: the answer below is newer than what was read here.
-		held, err := f.t.opt.Peers.Look(ctx, from, &replica.Look{Map: f.m.Version(), Slot: f.s.slot, Copies: uint8(min(f.class, f.t.opt.Copies(it.Bucket))), Bucket: it.Bucket, Name: it.Name})
+		held, err := askSource(ctx, f.t.opt.Peers.Look, from, &replica.Look{Map: f.m.Version(), Slot: f.s.slot, Copies: uint8(min(f.class, f.t.opt.Copies(it.Bucket))), Bucket: it.Bucket, Name: it.Name})
 		if err != nil {
 			return err
 		}

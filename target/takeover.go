@@ -240,7 +240,7 @@ func (t *Target) askStates(ctx context.Context, m *cmap.Map, all []*candidate) {
 		})
 	}
 	wg.Wait()
-	oneClass := len(t.classes()) <= 1 // once for all slots: it visits every bucket
+	oneClass := len(t.classes()) <= 1
 	for _, c := range all {
 		c.oneClass = oneClass
 	}
@@ -489,7 +489,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 // to its fill.
 func (t *Target) scanAll(ctx context.Context, from ais.NodeID, c *candidate, class int, after ais.Stamp) (all []replica.Item, err error) {
 	for page := 0; ; page++ {
-		reply, err := t.opt.Peers.Scan(ctx, from, &replica.Scan{Map: c.m.Version(), Slot: c.s.slot, Copies: uint8(class), After: after, Limit: replica.ScanMax})
+		reply, err := askSource(ctx, t.opt.Peers.Scan, from, &replica.Scan{Map: c.m.Version(), Slot: c.s.slot, Copies: uint8(class), After: after, Limit: replica.ScanMax})
 		if err != nil {
 			return nil, err
 		}

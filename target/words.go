@@ -160,7 +160,7 @@ func (t *Target) askWords(ctx context.Context, m *cmap.Map, sets map[asked]*ais.
 					few.Add(slot)
 				}
 				call, cancel := context.WithTimeout(ctx, statePatience)
-				reply, err := t.opt.Peers.Words(call, k.node, &replica.Words{Map: m.Version(), Copies: uint8(k.class), Slots: few})
+				reply, err := askSource(call, t.opt.Peers.Words, k.node, &replica.Words{Map: m.Version(), Copies: uint8(k.class), Slots: few})
 				cancel()
 				if err != nil {
 					break

@@ -67,3 +67,6 @@ func (s *State) Applying(v *control.View) {
 func (s *State) CopyHistories() map[ais.BucketID]*ais.CopyHistory {
 	return s.applying.Load().CopyHistories()
 }
+
+// PlainCopyCounts returns the copy counts of the buckets that have no history, in the same view as CopyHistories.
+func (s *State) PlainCopyCounts() uint32 { return s.applying.Load().PlainCopyCounts() }
