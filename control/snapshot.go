@@ -1,7 +1,9 @@
 package control
 
 import (
+	"bytes"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"time"
 
@@ -92,7 +94,9 @@ func DecodeSnapshot(b []byte) (*View, error) {
 	var head struct {
 		Format int `json:"format"`
 	}
-	if err := json.Unmarshal(b, &head); err != nil {
+	if bytes.HasPrefix(b, fmt.Appendf(nil, `{"format":%d,`, snapshotFormat)) {
+		head.Format = snapshotFormat // saves a pass over all buckets
+	} else if err := json.Unmarshal(b, &head); err != nil {
 		return nil, ais.Errorf(ais.Corrupt, "control: snapshot is not readable: %w", err)
 	}
 	s := &snapshot{}
