@@ -83,7 +83,8 @@ func (n *node) startEndpoint(g *group) error {
 // routes is what the other nodes may ask of this one. Nothing else is answered on the cluster port.
 func (n *node) routes() *transport.Mux {
 	m := transport.NewMux()
-	m.HandleStream(consensus.RouteMessages, transport.Rule{}, func(ctx context.Context, from transport.Peer, s transport.Stream) error {
+	// Every node keeps a stream to the primary, and its old one may linger after a restart.
+	m.HandleStream(consensus.RouteMessages, transport.Rule{InFlight: 2 * cmap.NodesMax}, func(ctx context.Context, from transport.Peer, s transport.Stream) error {
 		if err := n.state.CheckMember(from); err != nil {
 			return err
 		}
