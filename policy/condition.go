@@ -198,13 +198,17 @@ var operators = map[string]*operator{
 func parseConditions(b json.RawMessage) ([]condition, error) {
 	var blocks map[string]map[string]json.RawMessage
 	if json.Unmarshal(b, &blocks) != nil {
-		return nil, malformed("Invalid policy syntax.")
+		return nil, badSyntax(`Condition must have the form {"Operator": {"key": value}}`)
 	}
 	var list []condition
 	for name, keys := range blocks {
 		c, err := parseOperator(name)
 		if err != nil {
 			return nil, err
+		}
+		if keys == nil {
+			c.doubt = fmt.Sprintf("Condition %s is null", name)
+			list = append(list, c)
 		}
 		for key, b := range keys {
 			one := c

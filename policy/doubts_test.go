@@ -10,6 +10,7 @@ func TestDoubtfulDocumentsFailSafe(t *testing.T) {
 		`{"Statement":{"Effect":"Deny",` + get + `,"Condition":{"StringEquals":{"aws:username":[]}}}}`:              Deny,
 		`{"Statement":{"Effect":"Allow",` + get + `,"Condition":{"NumericNotEquals":{"s3:max-keys":"ten"}}}}`:       None,
 		`{"Statement":{"Effect":"Allow",` + get + `,"Condition":{"Null":{"a:b":false},"Null":{"c:d":true}}}}`:       None,
+		`{"Statement":{"Effect":"Allow",` + get + `,"Condition":{"IpAddress":null}}}`:                               None,
 		`{"Statement":{"Effect":"Deny",` + get + `,"Effect":"Allow"}}`:                                              Deny,
 		`{"Statement":{"Effect":"Deny",` + get + `,"Action":"s3:PutObject"}}`:                                       Deny,
 		`{"Statement":{"Effect":"Deny",` + get + `},"Statement":{"Effect":"Allow",` + get + `}}`:                    Deny,
@@ -22,6 +23,13 @@ func TestDoubtfulDocumentsFailSafe(t *testing.T) {
 		if got := p.Evaluate(&Request{Action: "s3:GetObject", Resource: ResourcePrefix + "b/k"}); got != want || p.Check() == nil {
 			t.Errorf("%s: decision %v, want %v; doubts %q", document, got, want, p.Doubts())
 		}
+	}
+}
+
+func TestStoredBucketPolicyWithNullOperatorLoads(t *testing.T) {
+	p, err := LoadBucket([]byte(`{"Statement":{"Effect":"Allow","Principal":"*","Action":"s3:*","Resource":"arn:aws:s3:::b","Condition":{"IpAddress":null}}}`), "b")
+	if err != nil || p.Check() == nil || p.Public() {
+		t.Fatalf("got %+v, %v, want a doubtful policy that grants nothing", p, err)
 	}
 }
 

@@ -59,15 +59,23 @@ var keyActions = map[string][]string{
 
 var aclActions = []string{"s3:createbucket", "s3:putobject", "s3:putobjectacl", "s3:putobjectversionacl", "s3:putbucketacl"}
 
+// actionsOfKey looks a condition key up in keyActions.
+func actionsOfKey(key string) (actions []string, known bool) {
+	if at := strings.IndexByte(key, '/'); at >= 0 && at < len(key)-1 {
+		key = key[:at+1]
+	}
+	actions, known = keyActions[key]
+	return actions, known
+}
+
 // checkKeys holds conditions to the keys that there are, and to what they apply to: all actions that are named
 // without wildcards.
 func checkKeys(conditions []condition, actions []string) error {
 	for i := range conditions {
-		key := conditions[i].key
-		if at := strings.IndexByte(key, '/'); at >= 0 && at < len(key)-1 {
-			key = key[:at+1]
+		if conditions[i].key == "" && conditions[i].doubt != "" {
+			continue // an operator without keys, which a stored policy may have
 		}
-		applies, ok := keyActions[key]
+		applies, ok := actionsOfKey(conditions[i].key)
 		if !ok {
 			return malformed("Policy has an invalid condition key")
 		}

@@ -112,6 +112,9 @@ func malformed(format string, args ...any) error {
 	return ais.NounErrorf(ais.Invalid, ais.NounPolicy, format, args...)
 }
 
+// badSyntax is the error for an element of the wrong JSON type.
+func badSyntax(reason string) error { return malformed("Invalid policy syntax. %s", reason) }
+
 // Parse reads an identity policy.
 func Parse(document []byte) (*Policy, error) { return parse(document, "", nil) }
 
@@ -147,7 +150,7 @@ func parse(document []byte, bucket string, known func(string) bool) (*Policy, er
 	}
 	if v, ok := top["Id"]; ok {
 		if _, ok := text(v); !ok {
-			return nil, malformed("Invalid policy syntax.")
+			return nil, badSyntax("Id must be a string")
 		}
 	}
 	raw, ok := top["Statement"]
@@ -156,7 +159,7 @@ func parse(document []byte, bucket string, known func(string) bool) (*Policy, er
 	}
 	statements, ok := statementList(raw)
 	if !ok {
-		return nil, malformed("Invalid policy syntax.")
+		return nil, badSyntax("Statement must be an object or a list of objects")
 	}
 	if len(statements) == 0 {
 		return nil, malformed("Could not parse the policy: Statement is empty!")
@@ -175,7 +178,7 @@ func parse(document []byte, bucket string, known func(string) bool) (*Policy, er
 func fields(b json.RawMessage, known ...string) (map[string]json.RawMessage, error) {
 	var m map[string]json.RawMessage
 	if json.Unmarshal(b, &m) != nil || m == nil {
-		return nil, malformed("Invalid policy syntax.")
+		return nil, badSyntax("Each Statement must be an object")
 	}
 	for name := range m {
 		if !slices.Contains(known, name) {

@@ -10,7 +10,7 @@ import (
 func (s *statement) parse(m map[string]json.RawMessage, bucket string, known func(string) bool) error {
 	if sid, ok := m["Sid"]; ok {
 		if _, ok := text(sid); !ok {
-			return malformed("Invalid policy syntax.")
+			return badSyntax("Sid must be a string")
 		}
 	}
 	if err := s.parseEffect(m["Effect"]); err != nil {
