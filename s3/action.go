@@ -76,6 +76,15 @@ func (r *request) on(v *ais.VersionID) gate.Resource {
 	return gate.Resource{Bucket: r.bucket, Key: r.address.key, Version: v}
 }
 
+// maySee reports whether the reply to a read of o may include what an action would return.
+func (r *request) maySee(action string, o *ais.Object) bool {
+	on := gate.Resource{Bucket: r.bucket, Key: o.Name}
+	if r.args.Has("versionId") {
+		on.Version = &o.Version
+	}
+	return r.caller.AllowDetail(action, on, o) == nil
+}
+
 // onUpload is an upload to the request's key.
 func (r *request) onUpload(id ais.WriteID) gate.Resource {
 	return gate.Resource{Bucket: r.bucket, Key: r.address.key, Upload: id}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/access"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/gate"
 	"github.com/ais/ais/policy"
@@ -148,7 +149,7 @@ func (r *request) createBucket() error {
 	}
 	_, err = r.caller.CreateBucket(b)
 	if ais.IsKind(err, ais.Exists) {
-		err = r.createdBefore(err)
+		err = r.createdBefore(&b, err)
 	}
 	if err != nil {
 		return err
@@ -159,18 +160,28 @@ func (r *request) createBucket() error {
 }
 
 // createdBefore answers the making of a bucket that is there: one's own again is fine in us-east-1, as
-// it is with AWS, and an error elsewhere.
-func (r *request) createdBefore(exists error) error {
+// it is with AWS, and an error elsewhere or if the bucket lacks a setting that the request asks for.
+func (r *request) createdBefore(wanted *ais.Bucket, exists error) error {
 	b, err := r.h.gate.Bucket(r.address.bucket)
 	switch {
 	case err != nil:
 		return exists
 	case r.h.ownerOf(b) != r.identity.User.ID:
 		return &failure{code: codeBucketAlreadyExists, err: exists, detail: []ais.Pair{{Name: "BucketName", Value: b.Name}}}
-	case r.h.config.Region != DefaultRegion:
+	case wanted.Region != DefaultRegion || !r.hasSettings(b, wanted):
 		return &failure{code: codeBucketAlreadyOwnedByYou, err: exists, detail: []ais.Pair{{Name: "BucketName", Value: b.Name}}}
 	}
 	return nil
+}
+
+// hasSettings reports whether b has all the settings that a CreateBucket request asks for.
+func (r *request) hasSettings(b, wanted *ais.Bucket) bool {
+	for name, value := range wanted.Properties {
+		if b.Properties[name] != value {
+			return false
+		}
+	}
+	return !r.hasACL() || b.Properties[access.ACLProperty] == wanted.Properties[access.ACLProperty] // "private" is no property
 }
 
 // checkBucketHeaders refuses what a new bucket is asked to promise and cannot.

@@ -52,8 +52,8 @@ func (w *window) Write(p []byte) (int, error) {
 }
 
 // openSource opens what a copy reads: it must be there, the identity must be allowed to read it, and
-// the conditions on it must hold. The caller closes the reader.
-func (r *request) openSource() (copySource, ais.ObjectReader, error) {
+// the conditions on it must hold. withTags is set if its tags are copied too. The caller closes the reader.
+func (r *request) openSource(withTags bool) (copySource, ais.ObjectReader, error) {
 	src, err := parseCopySource(r.header(headerCopySource))
 	if err != nil {
 		return src, nil, err
@@ -65,12 +65,16 @@ func (r *request) openSource() (copySource, ais.ObjectReader, error) {
 	if !r.h.ownedAsExpected(bucket, r.peek(headerExpectedSource)) {
 		return src, nil, fail(codeAccessDenied)
 	}
-	reader, err := r.caller.Open(gate.GetObject, gate.Resource{Bucket: bucket, Key: src.key, Version: src.version, Remote: true})
+	on := gate.Resource{Bucket: bucket, Key: src.key, Version: src.version, Remote: true}
+	reader, err := r.caller.Open(gate.GetObject, on)
 	if err != nil {
 		return src, nil, sourceMissing(err, &src)
 	}
 	c := r.readCondition(sourceConditions)
 	err = c.Check(reader.Object())
+	if err == nil && withTags && len(reader.Object().Attributes.Tags) > 0 {
+		err = r.caller.AllowDetail(gate.GetTagging, on, reader.Object())
+	}
 	if err == nil {
 		var u *unlocked
 		if u, err = r.unlock(reader.Object(), sourceKey()); err == nil {
@@ -126,7 +130,7 @@ func (r *request) copyObject() error {
 		return err
 	}
 	defer encryption.end()
-	src, reader, err := r.openSource()
+	src, reader, err := r.openSource(!retag)
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/gate"
 	"github.com/valyala/fasthttp"
 )
 
@@ -177,10 +178,10 @@ func (r *request) setObject(o *ais.Object) {
 	r.setIf(headerWebsiteRedirect, a.WebsiteRedirect)
 	r.set(headerStorageClass, cmp.Or(a.StorageClass, storageClasses[0]))
 	r.setExpiration(o)
-	if len(a.Tags) > 0 {
+	if len(a.Tags) > 0 && r.maySee(gate.GetTagging, o) {
 		r.setInt(headerTaggingCount, int64(len(a.Tags)))
 	}
-	r.setLock(a)
+	r.setLock(o)
 	missing := int64(0)
 	for i := range a.User {
 		if !r.setUser(&a.User[i]) {

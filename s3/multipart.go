@@ -171,7 +171,7 @@ func (r *request) uploadPartCopy() error {
 	if err != nil {
 		return err
 	}
-	_, reader, err := r.openSource()
+	_, reader, err := r.openSource(false)
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/gate"
 )
 
 // actionPutOwnership lets somebody say who owns the objects of a bucket, and whether it has ACLs.
@@ -333,12 +334,13 @@ func checkLockedBody(retention ais.Retention, hold ais.LegalHold, want *digests,
 }
 
 // setLock tells the lock of an object.
-func (r *request) setLock(a *ais.Attributes) {
-	if a.Retention.Mode != ais.RetentionNone {
+func (r *request) setLock(o *ais.Object) {
+	a := &o.Attributes
+	if a.Retention.Mode != ais.RetentionNone && r.maySee(gate.GetRetention, o) {
 		r.set(headerLockMode, a.Retention.Mode.String())
 		r.setBytes(headerLockUntil, appendISOTime(nil, a.Retention.UntilUnix*1000))
 	}
-	if a.LegalHold != ais.LegalHoldNone {
+	if a.LegalHold != ais.LegalHoldNone && r.maySee(gate.GetLegalHold, o) {
 		r.set(headerLockHold, holdName(a.LegalHold))
 	}
 }

@@ -35,12 +35,34 @@ func TestUnknownRequestsChangeNothing(t *testing.T) {
 		root DELETE /bucket/key?versionid=null = 501 NotImplemented
 		root DELETE /bucket/key If-None-Match:* = 412 PreconditionFailed
 		root DELETE /bucket/key?tagging If-Match:abc = 501 NotImplemented
+		root DELETE /bucket/key?version_id=null = 501 NotImplemented
+		root DELETE /bucket/key?future.id=1 = 501 NotImplemented
+		root POST /?PolicyArns.member.1.arn=readonly <<Action=AssumeRole&RoleSessionName=job = 501 NotImplemented
+		root PUT /bucket/key X-Amz-If-Match-Size:1 <<x = 501 NotImplemented
+		root DELETE /bucket/key X-Amz-If-Match-Initiated-Time:2001-01-01T00:00:00Z = 501 NotImplemented
+		root DELETE /bucket/key?tagging If-Unmodified-Since:2001-01-01T00:00:00Z = 501 NotImplemented
+		root PUT /bucket/part X-Amz-Copy-Source:bucket/key X-Amz-Copy-Source-Range:bytes=0-1 = 501 NotImplemented
+		root PUT /bucket/extras?0.4711&utm_source=mail&cache_bust=1&_t=2 <<x = 200
 		root GET /bucket/key?future = 501 NotImplemented
 		root GET /bucket/key?anything=1&1699999999&a3f9c1 = 200
 		root GET /bucket?prefix=&delimiter= = 200`)
 	if got := w.as("root", "GET", "/bucket/key", "").body; got != "precious" {
 		t.Errorf("the object is now %q", got)
 	}
+}
+
+func TestCreatingABucketAgainAppliesAllOrFails(t *testing.T) {
+	w := newTown(t, func(c *Config) { c.AnyRegion = true })
+	w.tell(`
+		alice PUT /bucket = 200
+		alice PUT /bucket X-Amz-Acl:private = 200
+		alice PUT /bucket X-Amz-Bucket-Object-Lock-Enabled:true = 409 BucketAlreadyOwnedByYou
+		alice PUT /bucket X-Amz-Acl:public-read = 409 BucketAlreadyOwnedByYou
+		alice PUT /bucket <<<CreateBucketConfiguration><Tags><Tag><Key>a</Key><Value>b</Value></Tag></Tags></CreateBucketConfiguration> = 409 BucketAlreadyOwnedByYou
+		alice PUT /bucket <<<CreateBucketConfiguration><LocationConstraint>eu-west-1</LocationConstraint></CreateBucketConfiguration> = 409 BucketAlreadyOwnedByYou
+		alice PUT /public X-Amz-Acl:public-read = 200
+		alice PUT /public X-Amz-Acl:public-read = 200
+		alice PUT /public X-Amz-Acl:private = 409 BucketAlreadyOwnedByYou`)
 }
 
 func (w *world) presigned(method, target, body string, headers ...string) *reply {
@@ -216,6 +238,38 @@ func TestErrorsDoNotRevealKeys(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestReadsDiscloseOnlyWhatIsAllowed(t *testing.T) {
+	w := newTown(t)
+	sum := md5.Sum(nil)
+	allow := func(actions string) string {
+		return `alice PUT /bucket?policy <<{"Statement":{"Effect":"Allow","Principal":"*","Action":` + actions + `,"Resource":"arn:aws:s3:::bucket/*"}} = 204`
+	}
+	w.tell(`
+		bob PUT /mine = 200
+		alice PUT /bucket X-Amz-Bucket-Object-Lock-Enabled:true = 200
+		alice PUT /bucket/key X-Amz-Tagging:a=b X-Amz-Object-Lock-Legal-Hold:ON X-Amz-Object-Lock-Mode:GOVERNANCE ` +
+		`X-Amz-Object-Lock-Retain-Until-Date:2100-01-01T00:00:00Z Content-MD5:` + base64.StdEncoding.EncodeToString(sum[:]) + ` = 200
+		` + allow(`"s3:GetObjectAttributes"`) + `
+		bob GET /bucket/key?attributes X-Amz-Object-Attributes:ETag = 403 AccessDenied
+		` + allow(`["s3:GetObject","s3:GetObjectAttributes"]`) + `
+		bob GET /bucket/key?attributes X-Amz-Object-Attributes:ETag = 200
+		bob PUT /mine/copy X-Amz-Copy-Source:bucket/key = 403 AccessDenied
+		bob PUT /mine/copy X-Amz-Copy-Source:bucket/key X-Amz-Tagging-Directive:REPLACE = 200`)
+	headers := map[string]string{"s3:GetObjectRetention": headerLockUntil, "s3:GetObjectLegalHold": headerLockHold, "s3:GetObjectTagging": headerTaggingCount}
+	for granted := range headers {
+		w.tell(allow(`["s3:GetObject","` + granted + `"]`))
+		for _, method := range []string{"GET", "HEAD"} {
+			got := w.as("bob", method, "/bucket/key", "")
+			for action, header := range headers {
+				if shown := got.header.Get(header) != ""; got.status != 200 || shown != (action == granted) {
+					t.Errorf("%s with %s: status %d, %s shown: %v", method, granted, got.status, header, shown)
+				}
+			}
+		}
+	}
+	w.tell(allow(`["s3:GetObject","s3:GetObjectTagging"]`) + "\nbob PUT /mine/copy X-Amz-Copy-Source:bucket/key = 200")
 }
 
 func TestFormsAndSitesFollowBucketRules(t *testing.T) {

@@ -52,15 +52,30 @@ func (r *request) checkUnderstood() error {
 	if source, present := r.said(headerCopySource); present && len(source) == 0 {
 		return failArgument("The copy source is empty.", "x-amz-copy-source", "")
 	}
-	if r.op.on == onObject && (r.op.sub == "" || r.op.sub == "uploadId" || r.op.sub == "uploads") || r.op.form {
-		return nil
-	}
-	for _, name := range [...]string{headerIfMatch, headerIfNoneMatch} {
-		if r.hasHeader(name) {
-			return notImplemented("header", name)
+	for _, name := range restrictions {
+		if len(r.peek(name)) > 0 && !r.op.applies(name) {
+			return notImplemented("header", strings.ToLower(name))
 		}
 	}
 	return nil
+}
+
+// restrictions are the fields that limit what a write does. An operation that ignored one would do more than was asked.
+var restrictions = [...]string{headerIfMatch, headerIfNoneMatch, headerIfUnmodified, headerIfSize, headerIfModifiedTime, headerIfInitiated,
+	headerCopyRange}
+
+// applies reports whether a write evaluates one of the restrictions.
+func (op *operation) applies(restriction string) bool {
+	switch restriction {
+	case headerIfSize, headerIfModifiedTime:
+		return op.name == "DeleteObject"
+	case headerIfInitiated:
+		return op.name == "AbortMultipartUpload"
+	case headerCopyRange:
+		return op.name == "UploadPartCopy"
+	}
+	// Clients repeat the conditions of an upload on each of its requests. The completion evaluates them.
+	return op.form || op.on == onObject && (op.sub == "" || op.sub == "uploadId" || op.sub == "uploads")
 }
 
 func notImplemented(kind, name string) error {
@@ -91,13 +106,13 @@ func (r *request) understands(name, value []byte, writes bool) bool {
 // isExtra reports whether a query parameter is a cache buster or a client's own annotation. S3 reserves the prefix x-
 // for the latter, and names its subresources with words, never with numbers or hashes.
 func isExtra(name string) bool {
-	switch name {
+	switch strings.ReplaceAll(name, "_", "-") {
 	case "t", "ts", "v", "r", "cb", "time", "timestamp", "rand", "random", "nonce", "iefix", "nocache", "no-cache", "cachebust", "cachebuster",
 		"cache-bust", "cache-buster", "content-length":
 		return true
 	}
-	return strings.HasPrefix(name, "x-") || strings.HasPrefix(name, "response-") || strings.ContainsAny(name, "_.") ||
-		strings.ContainsAny(name, "0123456789") && strings.Trim(name, "0123456789abcdefv-") == ""
+	return strings.HasPrefix(name, "x-") || strings.HasPrefix(name, "response-") || strings.HasPrefix(name, "_") ||
+		strings.HasPrefix(name, "utm_") || strings.ContainsAny(name, "0123456789") && strings.Trim(name, "0123456789abcdefv-._") == ""
 }
 
 // unsupportedElements are the elements of S3 and MinIO documents that ask for a feature that ais lacks.

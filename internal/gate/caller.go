@@ -22,6 +22,10 @@ const (
 	PutVersioning = "s3:PutBucketVersioning"
 	PutLock       = "s3:PutBucketObjectLockConfiguration"
 	ChangeBucket  = "ais:ChangeBucket"
+	GetTagging    = "s3:GetObjectTagging"
+	GetRetention  = "s3:GetObjectRetention"
+	GetLegalHold  = "s3:GetObjectLegalHold"
+	getAttributes = "s3:GetObjectAttributes"
 	putTagging    = "s3:PutObjectTagging"
 	putRetention  = "s3:PutObjectRetention"
 	putLegalHold  = "s3:PutObjectLegalHold"
@@ -36,10 +40,10 @@ var versionActions = map[string]string{
 	DeleteObject:             "s3:DeleteObjectVersion",
 	"s3:GetObjectAcl":        "s3:GetObjectVersionAcl",
 	PutObjectACL:             "s3:PutObjectVersionAcl",
-	"s3:GetObjectTagging":    "s3:GetObjectVersionTagging",
+	GetTagging:               "s3:GetObjectVersionTagging",
 	putTagging:               "s3:PutObjectVersionTagging",
 	"s3:DeleteObjectTagging": "s3:DeleteObjectVersionTagging",
-	"s3:GetObjectAttributes": "s3:GetObjectVersionAttributes",
+	getAttributes:            "s3:GetObjectVersionAttributes",
 	"s3:GetObjectTorrent":    "s3:GetObjectVersionTorrent",
 }
 

@@ -4,6 +4,11 @@ import "github.com/ais/ais"
 
 // Open opens an object for an action that reads it. The caller closes the reader.
 func (c *Caller) Open(action string, on Resource) (r ais.ObjectReader, err error) {
+	if action == getAttributes { // the ETag and the checksums disclose the content
+		if err := c.Allow(GetObject, on); err != nil {
+			return nil, err
+		}
+	}
 	if err := c.Allow(action, on); err != nil {
 		return nil, err
 	}
@@ -34,6 +39,12 @@ func (c *Caller) Stat(action string, on Resource) (*ais.Object, error) {
 	}
 	o, err := c.stat(on)
 	return o, c.missing(on.Bucket, err)
+}
+
+// AllowDetail authorizes passing on the tags, retention or legal hold of an object that Open or Stat returned. Each needs
+// its own permission besides the one to read the object.
+func (c *Caller) AllowDetail(action string, on Resource, o *ais.Object) error {
+	return c.confirm(action, on, o)
 }
 
 func (c *Caller) stat(on Resource) (*ais.Object, error) {
