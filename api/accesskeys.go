@@ -60,16 +60,21 @@ func (h *Handler) createKey(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) changeKey(w http.ResponseWriter, r *http.Request) error {
-	var in AccessKeyChange
+	var in struct { // AccessKeyChange, in which an absent field would enable the key
+		Disabled *bool `json:"disabled"`
+	}
 	if err := readInto(r, &in); err != nil {
 		return err
+	}
+	if in.Disabled == nil {
+		return ais.Errorf(ais.Invalid, "request body: the field disabled is required")
 	}
 	old, ok := h.config.State.View().Key(chi.URLParam(r, "key"))
 	if !ok {
 		return ais.NounErrorf(ais.NotFound, ais.NounUser, "access key %q does not exist", chi.URLParam(r, "key"))
 	}
 	k := *old
-	k.Disabled = in.Disabled
+	k.Disabled = *in.Disabled
 	if _, _, err := h.config.State.Propose(r.Context(), control.KeyPut{Key: k}); err != nil {
 		return err
 	}

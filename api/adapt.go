@@ -43,6 +43,9 @@ func askedOf(r *http.Request) controlAsked {
 
 // adapt answers a control request through chi.
 func (h *Handler) adapt(ctx *fasthttp.RequestCtx, who *asked, path, query []byte) error {
+	if err := checkControlFields(&ctx.Request.Header, query); err != nil {
+		return err
+	}
 	content, err := readControl(ctx, who)
 	if err != nil {
 		return err
@@ -138,14 +141,25 @@ func answer(w http.ResponseWriter, status int, v any) error {
 	return err
 }
 
-// readInto reads a request's JSON. Fields that are not known, and anything behind the value, are
-// errors: a misspelt wish must not be overlooked.
+// readInto reads a request that has all its arguments in its JSON body, and refuses query parameters.
 func readInto(r *http.Request, v any) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
+	return readBody(r, v)
+}
+
+// readBody reads a request's JSON. Fields that are unknown or repeated, and anything behind the value, are
+// errors: a misspelt wish must not be overlooked.
+func readBody(r *http.Request, v any) error {
 	b, err := io.ReadAll(r.Body)
 	if err != nil {
 		return err
 	}
-	if err := decodeStrict(b, v, true); err != nil {
+	if err = decodeStrict(b, v, true); err == nil {
+		err = checkRepeated(b)
+	}
+	if err != nil {
 		return ais.Errorf(ais.Invalid, "request body: %w", err)
 	}
 	return nil

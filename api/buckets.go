@@ -100,6 +100,9 @@ func checkPolicy(policy string, minCopies int) error {
 }
 
 func (h *Handler) getBucket(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
 	b, err := h.gate.Bucket(chi.URLParam(r, "bucket"))
 	if err != nil {
 		return err

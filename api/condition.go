@@ -2,13 +2,13 @@ package api
 
 import (
 	"math"
-	"net/http"
 	"strings"
 	"time"
 
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/dates"
 )
 
 // readCondition reads the conditional headers (RFC 9110 §13.1). A date that cannot be read is no
@@ -54,8 +54,8 @@ func parseTags(header string, weak bool) (tags []ais.ETag, any bool) {
 
 // parseDate is Unix seconds, 0 where the date cannot be read.
 func parseDate(s string) int64 {
-	t, err := http.ParseTime(s)
-	if err != nil {
+	t, ok := dates.Parse(s)
+	if !ok {
 		return 0
 	}
 	return max(t.Unix(), 1)
@@ -67,7 +67,7 @@ func rangeStillHolds(h *fasthttp.RequestHeader, o *ais.Object) bool {
 	if v == "" {
 		return true
 	}
-	if t, err := http.ParseTime(v); err == nil {
+	if t, ok := dates.Parse(v); ok {
 		return time.UnixMilli(o.ModifiedUnix).Unix() == t.Unix()
 	}
 	t, ok := ais.ParseETag(v)

@@ -100,6 +100,9 @@ func (h *Handler) setConfig(w http.ResponseWriter, r *http.Request, node string)
 // createToken makes a bearer token for whoever signed the request with the key itself: a token begets
 // no token, so that it cannot be prolonged.
 func (h *Handler) createToken(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
 	var in TokenRequest
 	if r.ContentLength > 0 {
 		if err := readInto(r, &in); err != nil {

@@ -3,6 +3,7 @@ package api
 import (
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 	"sync"
 
@@ -16,8 +17,9 @@ import (
 // extendedPolicyLevel is the command level from which all nodes can load a policy that is policy.Policy.Extended.
 const extendedPolicyLevel = 3
 
-// checkDocument refuses a new identity policy that is doubtful, or that some node could not load.
-func (h *Handler) checkDocument(document []byte) error {
+// checkDocument refuses a new identity policy that is doubtful, or that some node could not load. It warns of
+// names that may be misspelled.
+func (h *Handler) checkDocument(w http.ResponseWriter, document []byte) error {
 	p, err := policy.Parse(document)
 	if err != nil {
 		return err
@@ -25,6 +27,8 @@ func (h *Handler) checkDocument(document []byte) error {
 	if p.Extended() && h.config.State.View().Level() < extendedPolicyLevel {
 		return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "statements about other services than S3 need all nodes to be upgraded")
 	}
+	warnings := p.Warnings()
+	warn(w, warnings[:min(len(warnings), bucketNotesMax)]...)
 	return p.Check()
 }
 

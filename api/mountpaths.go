@@ -26,6 +26,9 @@ const (
 )
 
 func (h *Handler) getMountpaths(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
 	id, err := h.nodeNamed(chi.URLParam(r, "node"))
 	if err != nil {
 		return err

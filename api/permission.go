@@ -59,6 +59,11 @@ func (rt *route) serve(h *Handler, w http.ResponseWriter, r *http.Request) error
 			return err
 		}
 	}
+	if rt.bodiless() {
+		if err := checkNoBody(r); err != nil {
+			return err
+		}
+	}
 	return rt.control(h, w, r)
 }
 

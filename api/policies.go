@@ -15,6 +15,9 @@ import (
 )
 
 func (h *Handler) listPolicies(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
 	out := PolicyList{Policies: []PolicyDocument{}}
 	for _, name := range slices.Sorted(maps.Keys(access.Canned)) {
 		out.Policies = append(out.Policies, PolicyDocument{name, json.RawMessage(access.Canned[name]), true})
@@ -26,6 +29,9 @@ func (h *Handler) listPolicies(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) getPolicy(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
 	name := chi.URLParam(r, "policy")
 	if document, ok := access.Canned[name]; ok {
 		return answer(w, http.StatusOK, PolicyDocument{name, json.RawMessage(document), true})
@@ -39,6 +45,9 @@ func (h *Handler) getPolicy(w http.ResponseWriter, r *http.Request) error {
 
 // putPolicy makes or replaces a policy: the body is the document.
 func (h *Handler) putPolicy(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
 	name := chi.URLParam(r, "policy")
 	if access.Canned[name] != "" {
 		return ais.NounErrorf(ais.Exists, ais.NounUser, "policy %q is one that every cluster has: nobody changes it", name)
@@ -47,7 +56,7 @@ func (h *Handler) putPolicy(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if err := h.checkDocument(document); err != nil {
+	if err := h.checkDocument(w, document); err != nil {
 		return err
 	}
 	p := control.PolicyDocument{Name: name, Document: string(document)}

@@ -65,6 +65,9 @@ func (h *Handler) userNamed(name string) (*control.User, error) {
 }
 
 func (h *Handler) listUsers(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
 	v, out := h.config.State.View(), UserList{Users: []User{}}
 	users := v.Users()
 	if _, ok := v.User(access.RootName); !ok {
@@ -77,6 +80,9 @@ func (h *Handler) listUsers(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) getUser(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
 	u, err := h.userNamed(chi.URLParam(r, "user"))
 	if err != nil {
 		return err
@@ -186,7 +192,7 @@ func (h *Handler) changeUser(w http.ResponseWriter, r *http.Request) error {
 		if string(document) == "null" {
 			continue
 		}
-		if err := h.checkDocument(document); err != nil {
+		if err := h.checkDocument(w, document); err != nil {
 			return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy %q: %w", name, err)
 		}
 	}
@@ -257,6 +263,9 @@ func (h *Handler) deleteUser(w http.ResponseWriter, r *http.Request) error {
 
 // drop answers a request that removes something by one command.
 func (h *Handler) drop(w http.ResponseWriter, r *http.Request, c control.Command) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
 	if _, _, err := h.config.State.Propose(r.Context(), c); err != nil {
 		return err
 	}
@@ -265,6 +274,9 @@ func (h *Handler) drop(w http.ResponseWriter, r *http.Request, c control.Command
 }
 
 func (h *Handler) listGroups(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
 	v, out := h.config.State.View(), GroupList{Groups: []Group{}}
 	for _, g := range v.Groups() {
 		out.Groups = append(out.Groups, showGroup(v, g))

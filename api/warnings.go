@@ -12,8 +12,8 @@ import (
 	"github.com/ais/ais/internal/tolerance"
 )
 
-// HeaderWarning is the response header in which an operation that lowers failure tolerance states the cost. It may
-// occur several times.
+// HeaderWarning is the response header in which an operation that lowers failure tolerance states the cost, and in
+// which a new policy's unknown names are listed. It may occur several times.
 const HeaderWarning = "Ais-Warning"
 
 func warn(w http.ResponseWriter, warnings ...string) {
