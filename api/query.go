@@ -25,6 +25,8 @@ func parseQuery(raw string, known ...string) (url.Values, error) {
 	for name, values := range query {
 		switch {
 		case strings.HasPrefix(name, "X-Amz-"), name == auth.TicketParameter:
+		case len(known) == 0:
+			return nil, ais.Errorf(ais.Invalid, "unknown query parameter %q: this route takes none", name)
 		case !slices.Contains(known, name):
 			return nil, ais.Errorf(ais.Invalid, "unknown query parameter %q: known here are %s", name, strings.Join(known, ", "))
 		case len(values) > 1:
