@@ -37,6 +37,15 @@ func TestChances(t *testing.T) {
 	}
 }
 
+func TestGapBoundsThePauses(t *testing.T) {
+	s := newScheduler(&run{Options: Options{Nemeses: Nemeses(), Gap: time.Second}}, nil)
+	for range 100 {
+		if c := s.chances.next(); c.after >= time.Second {
+			t.Fatalf("got a pause of %v, want less than 1s", c.after)
+		}
+	}
+}
+
 func TestValidate(t *testing.T) {
 	o := Default()
 	if err := o.Validate(); err != nil || !slices.Equal(o.Nemeses, Nemeses()) {
@@ -44,6 +53,7 @@ func TestValidate(t *testing.T) {
 	}
 	for _, bend := range []func(*Options){
 		func(o *Options) { o.Nodes = 0 }, func(o *Options) { o.Nodes = nodesMax }, func(o *Options) { o.Clients = 0 },
+		func(o *Options) { o.Gap = -1 }, func(o *Options) { o.Port = -1 }, func(o *Options) { o.Port = 65500 },
 		func(o *Options) { o.Duration = time.Millisecond }, func(o *Options) { o.Nemeses = []string{"rain"} },
 	} {
 		o := Default()

@@ -29,6 +29,7 @@ const (
 	readyPoll     = 50 * time.Millisecond
 	firstPort     = 10000 // ports below those that the kernel gives to outgoing connections
 	portRangesMax = 180
+	lastFirstPort = 1<<16 - portsPerNode*nodesMax
 )
 
 // Offsets of a node's ports from its public one.

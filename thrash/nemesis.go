@@ -77,10 +77,11 @@ type chances struct {
 	random  *rand.Rand
 	nemeses []string
 	total   int
+	gap     time.Duration // the bound of chance.after
 }
 
 func newChances(seed uint64, nemeses []string) *chances {
-	c := &chances{random: rand.New(rand.NewPCG(seed, 0)), nemeses: nemeses}
+	c := &chances{random: rand.New(rand.NewPCG(seed, 0)), nemeses: nemeses, gap: gapMax}
 	for _, w := range weights {
 		if slices.Contains(nemeses, w.name) {
 			c.total += w.weight
@@ -92,7 +93,7 @@ func newChances(seed uint64, nemeses []string) *chances {
 // next draws a fault. Half of the spans are short: what is over before anybody has noticed is the harder
 // case.
 func (c *chances) next() chance {
-	x := chance{after: time.Duration(c.random.Int64N(int64(gapMax))), node: c.random.Uint32(), other: c.random.Uint32(),
+	x := chance{after: time.Duration(c.random.Int64N(int64(c.gap))), node: c.random.Uint32(), other: c.random.Uint32(),
 		flavour: c.random.IntN(100)}
 	most := spanMax
 	if c.random.IntN(2) == 0 {

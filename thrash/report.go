@@ -140,6 +140,11 @@ func (l *ledger) line(span time.Duration) {
 	}
 	now := map[string]int64{"requests": all, "retries": retries, "failed": failed}
 	fmt.Fprintf(&b, " %6.0f requests/s, %d retries, %d failed", float64(all-l.mu.last["requests"])/span.Seconds(), retries-l.mu.last["retries"], failed-l.mu.last["failed"])
+	faults := 0
+	for _, f := range l.mu.report.Faults {
+		faults += f.Done
+	}
+	fmt.Fprintf(&b, ", %d faults so far", faults)
 	for class, n := range l.mu.report.Errors {
 		now["error "+class] = n
 	}
@@ -199,7 +204,7 @@ func (r *Report) Print(w io.Writer) error {
 		fmt.Fprintf(t, "%s\t%d\t%d\t%d\t\n", name, f.Done, f.Skipped, f.Unavailable)
 	}
 	fmt.Fprintln(t, "VIOLATION\tCOUNT\t\t\t")
-	for _, kind := range Wrongs {
+	for _, kind := range append(Wrongs[:], Untested) {
 		fmt.Fprintf(t, "%s\t%d\t\t\t\n", kind, r.Wrongs[kind])
 	}
 	if err := t.Flush(); err != nil {

@@ -1,6 +1,7 @@
 package thrash
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"sync"
@@ -33,6 +34,7 @@ type scheduler struct {
 
 func newScheduler(r *run, rooms *rooms) *scheduler {
 	s := &scheduler{run: r, rooms: rooms, chances: newChances(r.Seed, r.Nemeses)}
+	s.chances.gap = cmp.Or(r.Gap, gapMax)
 	s.mu.taken, s.mu.falls = map[int]string{}, map[int]int{}
 	return s
 }

@@ -21,6 +21,8 @@ type Options struct {
 	Clients  int
 	Think    time.Duration // the pause of each client between two requests
 	Faults   int           // the load goes on after Duration until so many have fired
+	Gap      time.Duration // the longest pause between two attempts at a fault; 0 is 6 s
+	Port     int           // the first of the ports that nodes use; 0: any free range
 	Disks    int           // of each node; 0: one, or two where a nemesis takes one away
 	Nemeses  []string      // names of Nemeses; "all" is all of them; none: no faults
 	Dir      string        // for the nodes' data; "" is a new one in the system's folder for such
@@ -43,6 +45,10 @@ func (o *Options) Validate() error {
 		return fmt.Errorf("clients: %d: want 1 to 1000", o.Clients)
 	case o.Faults < 0 || o.Faults > 0 && len(o.Nemeses) == 0:
 		return fmt.Errorf("faults: %d: want 0 or more, and some nemeses", o.Faults)
+	case o.Gap < 0:
+		return fmt.Errorf("gap: %v: want 0 or more", o.Gap)
+	case o.Port < 0 || o.Port > lastFirstPort:
+		return fmt.Errorf("port: %d: want 0 to %d", o.Port, lastFirstPort)
 	case o.Duration < time.Second:
 		return fmt.Errorf("duration: %v: want at least 1s", o.Duration)
 	}
@@ -134,8 +140,12 @@ func Run(ctx context.Context, o Options) (report *Report, err error) {
 func (r *run) all(ctx context.Context) error {
 	defer r.rooms.close(r.ledger)
 	defer r.fleet.stopAll(ctx)
-	if err := r.fleet.findPorts(ctx, r.number); err != nil {
-		return err
+	if r.fleet.base = r.Port; r.Port == 0 {
+		if err := r.fleet.findPorts(ctx, r.number); err != nil {
+			return err
+		}
+	} else if !portsFree(ctx, r.Port) {
+		return fmt.Errorf("some of the %d ports from %d on are in use", portsPerNode*nodesMax, r.Port)
 	}
 	if needsNetwork(r.Nemeses) {
 		r.fleet.subnet = fmt.Sprintf("127.%d.%d", 64+r.number%128, r.number>>8%256)
