@@ -33,9 +33,10 @@ and GOGC, if set, count instead.`,
 			if err != nil {
 				return usageError{err}
 			}
-			tuneMemory(s.Getenv, len(cfg.Mountpaths))
+			heap := heapLimit{s.Getenv}
+			heap.Fit(len(cfg.Mountpaths))
 			return node.Run(c.Context(), cfg, node.Surroundings{
-				Log: newLogger(s.Stderr, cfg), Announce: s.Stdout, Version: thisBuild().Version})
+				Log: newLogger(s.Stderr, cfg), Announce: s.Stdout, Version: thisBuild().Version, Heap: heap})
 		},
 	}
 	nodeFlags(c)
@@ -92,8 +93,11 @@ const (
 	heapLimitMountpath = 320 << 20 // bytes
 )
 
-func tuneMemory(getenv func(string) string, mountpaths int) {
-	if getenv("GOMEMLIMIT") == "" {
+// heapLimit implements node.Heap.
+type heapLimit struct{ getenv func(string) string }
+
+func (h heapLimit) Fit(mountpaths int) {
+	if h.getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(heapLimitBase + heapLimitMountpath*int64(mountpaths))
 	}
 }

@@ -79,10 +79,18 @@ func (n *node) changeMountpath(ctx context.Context, order *mountpathOrder) ([]ap
 		return nil, err
 	}
 	n.log.Info("mountpath changed by an operator", "do", order.Verb, "mountpath", order.Path, "force", order.Force)
+	n.fitHeap()
 	if order.Weigh {
 		n.tellWeight(n.weight())
 	}
 	return n.reportMountpaths(ctx, t), nil
+}
+
+// fitHeap counts mountpaths that are out of service too, because they can return without a command.
+func (n *node) fitHeap() {
+	if n.surroundings.Heap != nil {
+		n.surroundings.Heap.Fit(len(n.disks.Paths()))
+	}
 }
 
 // mountpathNamed finds a mountpath by its directory or id.

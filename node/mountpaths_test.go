@@ -3,6 +3,7 @@ package node
 import (
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -38,6 +39,9 @@ func TestMountpathsByCommand(t *testing.T) {
 	if all := change(api.AttachMountpath, api.MountpathChange{Path: third, Weigh: true}); len(all) != 3 || state(all, third) != "enabled" {
 		t.Errorf("after the attach: %+v", all)
 	}
+	if got := r.heap.Load(); got != 3 {
+		t.Errorf("after the attach the heap is sized for %d mountpaths, want 3", got)
+	}
 	r.cluster("weighs what it has", func(c *api.Cluster) bool {
 		sum := int64(0)
 		for _, m := range c.Nodes[0].Mountpaths {
@@ -60,7 +64,17 @@ func TestMountpathsByCommand(t *testing.T) {
 	}
 	r.stop()
 	readCopy(t, copyOn(third))
+	r = start(t, cfg)
+	r.stop()
+	if got := r.heap.Load(); got != 3 {
+		t.Errorf("after a restart the heap is sized for %d mountpaths, want 3", got)
+	}
 }
+
+// fittedHeap holds the last argument of Fit.
+type fittedHeap struct{ atomic.Int64 }
+
+func (h *fittedHeap) Fit(mountpaths int) { h.Store(int64(mountpaths)) }
 
 func TestWeightFollowsAfterAnHour(t *testing.T) {
 	now := time.Unix(1700000000, 0)

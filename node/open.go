@@ -235,6 +235,7 @@ func (n *node) openDisks(ctx context.Context) (err error) {
 		return err
 	}
 	n.closers = append(n.closers, n.disks.Close)
+	n.fitHeap()
 	return nil
 }
 

@@ -53,6 +53,13 @@ type Surroundings struct {
 	Log      *slog.Logger
 	Announce io.Writer // gets what a person must see once: a root key that was made
 	Version  string    // of the program, for metrics and the log
+	Heap     Heap      // may be nil
+}
+
+// Heap is the memory of the process. What a node needs of it grows with the number of its mountpaths.
+type Heap interface {
+	// Fit is called before the stores are opened, and after each command that changes a mountpath.
+	Fit(mountpaths int)
 }
 
 // Run runs a node until ctx is canceled, then drains and stops it. It returns when everything that it

@@ -48,6 +48,7 @@ func testConfig(t testing.TB, dir string) Config {
 
 // running is a node that runs in this process.
 type running struct {
+	heap   fittedHeap
 	t      *testing.T
 	cfg    Config
 	client *api.Client
@@ -66,7 +67,7 @@ func start(t *testing.T, cfg Config) *running {
 	var ctx context.Context
 	ctx, r.cancel = context.WithCancel(context.Background())
 	go func() {
-		r.ended <- Run(ctx, cfg, Surroundings{Log: slog.New(slog.DiscardHandler), Announce: r.said, Version: "test"})
+		r.ended <- Run(ctx, cfg, Surroundings{Log: slog.New(slog.DiscardHandler), Announce: r.said, Version: "test", Heap: &r.heap})
 	}()
 	r.awaitReady()
 	return r
