@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
@@ -27,7 +28,8 @@ type link struct {
 
 // links records the links that a test has blocked. The zero value blocks none.
 type links struct {
-	scans atomic.Int64 // scan requests, blocked or not
+	scans      atomic.Int64 // scan requests, blocked or not
+	fetchDelay atomic.Int64 // the time.Duration that each fetch takes
 
 	mu      sync.Mutex
 	blocked map[link]*blockage
@@ -143,6 +145,17 @@ func (p linkedPeers) Words(ctx context.Context, to ais.NodeID, q *replica.Words)
 		return nil, err
 	}
 	return p.Peers.Words(ctx, to, q)
+}
+
+func (p linkedPeers) Fetch(ctx context.Context, to ais.NodeID, q *replica.Fetch) (*replica.Fetched, error) {
+	if delay := time.Duration(p.town.links.fetchDelay.Load()); delay > 0 {
+		select {
+		case <-time.After(delay):
+		case <-ctx.Done():
+			return nil, ais.Errorf(ais.Unavailable, "fetch from node %d: %w", to, ctx.Err())
+		}
+	}
+	return p.Peers.Fetch(ctx, to, q)
 }
 
 func (p linkedPeers) admit(ctx context.Context, kind messageKind, to ais.NodeID, request any) error {

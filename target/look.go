@@ -1,7 +1,9 @@
 package target
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -14,7 +16,8 @@ import (
 // lookPatience is how long one copy is waited for in a look, before another is asked.
 const lookPatience = 2 * time.Second
 
-// bringPatience bounds how long a look brings what it has found: the takeover of the slot waits for it.
+// bringPatience bounds how long a look brings what it has found: the takeover of the slot waits for it. A look that
+// has gained something by then starts again, so that the parts of a large upload can take longer.
 const bringPatience = 30 * time.Second
 
 // adoptMost is the size up to which a look brings an object here. Of a larger one the bytes come from where they
@@ -101,6 +104,11 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 	}
 	brings, cancel := context.WithTimeout(ctx, bringPatience)
 	again, err := l.bring(brings)
+	if err != nil && brings.Err() != nil && ctx.Err() == nil {
+		if now, e := t.ownItems(mounts, o); e == nil && len(now) > len(own) {
+			again, err = true, nil
+		}
+	}
 	cancel()
 	o.s.mu.Lock()
 	o.s.anew--
@@ -319,8 +327,9 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 	if len(stale) > 0 {
 		return true, l.dropStale(ctx, stale)
 	}
-	for k, b := range best {
-		sure := stable[k]
+	// Parts come last: a store lists them only with their upload, so a later look would fetch them again.
+	for _, k := range slices.SortedFunc(maps.Keys(best), func(a, b itemKey) int { return cmp.Compare(a.part, b.part) }) {
+		b, sure := best[k], stable[k]
 		if b.from != 0 && l.o.brief && b.item.Kind == replica.ItemPart {
 			l.partial = true
 			continue

@@ -1,8 +1,11 @@
 package target
 
 import (
+	"context"
+	"errors"
 	"testing"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 )
 
@@ -90,5 +93,31 @@ func TestRecordIsRestampedWithoutInSyncReplica(t *testing.T) {
 		s.setState(cmap.Alive, 1)
 		s.settleMap()
 		s.wantConverged("unacknowledged", 2, 1)
+	})
+}
+
+// A new home fetches the parts of an upload before it completes it, for as long as that makes progress.
+func TestCompletionOutlastsASlowFetchOfItsParts(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		old := s.nodes[2].target
+		u, err := old.CreateUpload(s.ctx, s.b, s.key, ais.Attributes{})
+		for n := 1; n <= 3 && err == nil; n++ {
+			_, err = old.PutPart(s.ctx, partRequest(s.b, u, n, 100, 'p'))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.fill(false)
+		s.addNode()
+		home, request := s.nodes[3].target, completion(s.b, u, [2]byte{3, 'p'})
+
+		s.links.fetchDelay.Store(int64(2 * bringPatience))
+		if _, err := home.Complete(s.ctx, request); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("with a source that delivers nothing: got %v, want a timeout", err)
+		}
+		s.links.fetchDelay.Store(int64(bringPatience * 2 / 3))
+		if o, err := home.Complete(s.ctx, request); err != nil || o.Size != 100 {
+			t.Errorf("with a slow source: got %+v, %v, want 100 bytes", o, err)
+		}
 	})
 }
