@@ -132,3 +132,9 @@ func (c *Client) ForceDecommission(ctx context.Context, node string) (*Changed, 
 	out := new(Changed)
 	return out, c.json(ctx, http.MethodPost, "/v1/cluster/nodes/"+url.PathEscape(node)+"/decommission", url.Values{"force": {"true"}}, nil, out)
 }
+
+// ForceMaintenance plans a node down though some data is unreadable while it is off.
+func (c *Client) ForceMaintenance(ctx context.Context, node string) (*Changed, error) {
+	out := new(Changed)
+	return out, c.json(ctx, http.MethodPost, "/v1/cluster/nodes/"+url.PathEscape(node)+"/maintenance", url.Values{"force": {"true"}}, nil, out)
+}

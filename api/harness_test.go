@@ -32,12 +32,13 @@ const (
 
 // service is the API behind a real port, over the real control state and a store in memory.
 type service struct {
-	endpoint string
-	store    *memory
-	state    *control.Memory
-	buckets  *control.Buckets
-	fleet    *fleet
-	http     *held
+	endpoint   string
+	store      *memory
+	state      *control.Memory
+	buckets    *control.Buckets
+	fleet      *fleet
+	redundancy api.Redundancy
+	http       *held
 }
 
 // keys are the access keys of a state.
@@ -73,8 +74,13 @@ func (keys) SealSecret(_ context.Context, _, secret string) ([]byte, error) {
 
 func start(t *testing.T) *service {
 	t.Helper()
+	return startWith(t, nil)
+}
+
+func startWith(t *testing.T, redundancy api.Redundancy) *service {
+	t.Helper()
 	log := slog.New(slog.DiscardHandler)
-	s := &service{store: newMemory()}
+	s := &service{store: newMemory(), redundancy: redundancy}
 	s.state = control.NewMemory(control.NewView())
 	if _, err := control.Begin(t.Context(), s.state, control.FirstStart{AccessKey: rootKey, Secret: rootSecret, NowUnix: 1, Random: rand.Reader}); err != nil {
 		t.Fatalf("first start: %v", err)
@@ -89,7 +95,7 @@ func start(t *testing.T) *service {
 	}
 	s.fleet = newFleet(t, s.state)
 	h, err := api.New(api.Config{Objects: s.store, Uploads: s.store, Buckets: s.buckets, State: primary{s.state},
-		Peers: s.fleet, Jobs: s.fleet, Operator: s.fleet, Joiner: s.fleet, Verifier: verifier, Credentials: keys{s.state},
+		Peers: s.fleet, Jobs: s.fleet, Redundancy: s.redundancy, Operator: s.fleet, Joiner: s.fleet, Verifier: verifier, Credentials: keys{s.state},
 		Judge: access.NewJudge(access.BucketOwnerEnforced), Users: keys{s.state}, Secrets: keys{s.state}, Encryption: flipping{}, Log: log})
 	if err != nil {
 		t.Fatalf("handler: %v", err)

@@ -62,11 +62,19 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 	if in.Path == "" {
 		return ais.Errorf(ais.Invalid, "path: name the mountpath")
 	}
+	if verb == DetachMountpath && !in.Force {
+		if err := h.checkDiskSpared(r, id, in.Path); err != nil {
+			return err
+		}
+	}
 	all, err := h.config.Operator.ChangeMountpath(r.Context(), id, verb, in)
 	if err != nil {
 		return err
 	}
 	if verb == DetachMountpath || verb == DisableMountpath {
+		if in.Force { // nothing was moved
+			warn(w, h.forgetCost(r, 0)...)
+		}
 		warn(w, diskCost(h.config.State.View(), id, all)...)
 	}
 	return answer(w, http.StatusOK, Mountpaths{Mountpaths: append([]Mountpath{}, all...)})

@@ -65,9 +65,22 @@ func (h *Handler) setState(r *http.Request, n *cmap.Node, to cmap.State) error {
 	return h.propose(r, control.NodeState{Changes: []cmap.StateChange{{ID: n.ID, State: to}}})
 }
 
-// maintainNode plans a node down.
+// readForce reads a query whose only parameter is force.
+func readForce(r *http.Request) (bool, error) {
+	query, err := readQuery(r, "force")
+	if err != nil {
+		return false, err
+	}
+	return readBool(query, "force")
+}
+
+// maintainNode plans a node down. Unless it is forced, all that is readable must stay so.
 func (h *Handler) maintainNode(w http.ResponseWriter, r *http.Request) error {
-	return h.changeNode(w, r, func(m *cmap.Map, n *cmap.Node) error {
+	force, err := readForce(r)
+	if err != nil {
+		return err
+	}
+	return h.changeNodeAsked(w, r, func(m *cmap.Map, n *cmap.Node) error {
 		switch n.State {
 		case cmap.Out, cmap.Decommission:
 			return ais.Errorf(ais.Precondition, "node %s is %s: maintenance is for nodes that stay", n.ID, n.State)
@@ -75,29 +88,24 @@ func (h *Handler) maintainNode(w http.ResponseWriter, r *http.Request) error {
 		if err := checkSpared(m, n); err != nil {
 			return err
 		}
-		warn(w, h.absenceCost(r, n)...)
+		warnings, err := h.absenceCost(r, n, force)
+		if err != nil {
+			return err
+		}
+		warn(w, warnings...)
 		return h.setState(r, n, cmap.Maintenance)
 	})
 }
 
 // decommissionNode plans a node out. Unless it is forced, the others must be able to do without it.
 func (h *Handler) decommissionNode(w http.ResponseWriter, r *http.Request) error {
-	query, err := readQuery(r, "force")
-	if err != nil {
-		return err
-	}
-	force, err := readBool(query, "force")
+	force, err := readForce(r)
 	if err != nil {
 		return err
 	}
 	return h.changeNodeAsked(w, r, func(m *cmap.Map, n *cmap.Node) error {
 		if err := checkSpared(m, n); err != nil {
 			return err
-		}
-		if view := h.config.State.View(); !force && n.State != cmap.Decommission {
-			if err := control.CheckSpared(view, n.ID, h.loads(r.Context(), view)); err != nil {
-				return err
-			}
 		}
 		warnings, err := h.decommissionCost(r, n, force)
 		if err != nil {

@@ -341,7 +341,13 @@ paths:
       summary: Plan a node down
       description: |
         It gets no lease any more and its slots are served by others, but its data counts on: nothing
-        moves. Root keys only; refused (412) for the last target that is alive.
+        moves. Root keys only; refused (412) for the last target that is alive, and unless it is forced, if data that
+        is readable now would be unreadable while the node is off.
+      parameters:
+        - name: force
+          in: query
+          description: Accept that data is unreadable while the node is off.
+          schema: {type: boolean, default: false}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         "403": {$ref: "#/components/responses/Error"}
@@ -534,7 +540,8 @@ paths:
       summary: Attach, detach, disable or enable a disk of a node
       description: |
         `attach` takes a new directory into use. `detach` and `disable` have everything move away first, and end when
-        nothing lies there any more: look at the state. They are refused (412) for the last disk that serves. `enable`
+        nothing lies there any more: look at the state. They are refused (412) for the last disk that serves, and `detach`
+        without `force` also if a bucket would then survive no disk failure. `enable`
         takes a disk that was disabled or lost into service again. Any node may be asked. Root keys only.
       parameters:
         - {$ref: "#/components/parameters/node"}

@@ -48,7 +48,11 @@ func (h *Handler) getMoves(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 		if askedOf(r).caller.Admin() == nil {
-			warnings, _ := h.decommissionCost(r, n, true) // with force it refuses nothing
+			warnings, refusal := h.decommissionCost(r, n, false)
+			if refusal != nil {
+				warn(w, "decommission needs --force: "+refusal.Error())
+				warnings, _ = h.decommissionCost(r, n, true) // with force it refuses nothing
+			}
 			warn(w, warnings...)
 		}
 		if next, err = now.SetStates([]cmap.StateChange{{ID: id, State: cmap.Decommission}}); err != nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/audit"
@@ -18,7 +19,7 @@ type Redundancy interface {
 	// Tolerances returns each bucket's tolerance as it would be without a node, or as it is if that is 0. The result
 	// is nil while some target runs a release that cannot report it.
 	Tolerances(ctx context.Context, without ais.NodeID) map[ais.BucketID]tolerance.Bucket
-	// RecentTolerances may return a result of Tolerances that is a few seconds old.
+	// RecentTolerances may return a result of Tolerances that is a few seconds old. It returns nil if ctx ends first.
 	RecentTolerances(ctx context.Context) map[ais.BucketID]tolerance.Bucket
 	// CaughtUp reports whether a target is away and the others have nothing left to move under a map.
 	CaughtUp(ctx context.Context, m *cmap.Map) bool
@@ -61,10 +62,15 @@ func (h *Handler) tolerances(ctx context.Context, without ais.NodeID) map[ais.Bu
 	return h.config.Redundancy.Tolerances(ctx, without)
 }
 
+// recentTolerancesMax is how long a request for buckets waits for their tolerance before it is answered without.
+const recentTolerancesMax = 3 * time.Second
+
 func (h *Handler) recentTolerances(ctx context.Context) map[ais.BucketID]tolerance.Bucket {
 	if h.config.Redundancy == nil {
 		return nil
 	}
+	ctx, cancel := context.WithTimeout(ctx, recentTolerancesMax)
+	defer cancel()
 	return h.config.Redundancy.RecentTolerances(ctx)
 }
 

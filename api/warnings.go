@@ -1,10 +1,14 @@
 package api
 
 import (
+	"context"
 	"fmt"
+	"maps"
 	"net/http"
+	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -54,13 +58,19 @@ func policyCost(view *control.View, old, changed *ais.Bucket, force bool) ([]str
 	return warnings, nil
 }
 
-// decommissionCost describes the tolerance that is left once a target's data has moved. Leaving none must be forced.
+// decommissionCost describes the tolerance that is left once a target's data has moved. Leaving none must be forced,
+// and so must leaving too few targets or too little space.
 func (h *Handler) decommissionCost(r *http.Request, n *cmap.Node, force bool) (warnings []string, err error) {
 	if !n.Member() {
 		return nil, nil
 	}
-	view, now := h.config.State.View(), h.tolerances(r.Context(), 0)
-	targets := len(view.Map().Members())
+	view := h.config.State.View()
+	if !force {
+		if err := control.CheckSpared(view, n.ID, h.loads(r.Context(), view)); err != nil {
+			return nil, err
+		}
+	}
+	now, targets := h.tolerances(r.Context(), 0), len(view.Map().Members())
 	for _, b := range view.Buckets() {
 		policy := view.Policy(b)
 		t, known := now[b.ID]
@@ -82,21 +92,43 @@ func (h *Handler) decommissionCost(r *http.Request, n *cmap.Node, force bool) (w
 	return warnings, nil
 }
 
-// absenceCost names the buckets that have no tolerance, or are unreadable, while a node is away.
-func (h *Handler) absenceCost(r *http.Request, n *cmap.Node) (warnings []string) {
+// absenceCost names the buckets that are below their promise, or unreadable, while a node is away. Making readable
+// data unreadable must be forced. Lower tolerance alone is not refused: it is temporary, and every rolling upgrade of
+// a bucket with two copies has it.
+func (h *Handler) absenceCost(r *http.Request, n *cmap.Node, force bool) (warnings []string, err error) {
 	if !n.IsTarget() || n.State != cmap.Alive {
-		return nil
+		return nil, nil
 	}
-	without := h.tolerances(r.Context(), n.ID)
-	for _, b := range h.config.State.View().Buckets() {
+	view, without := h.config.State.View(), h.confirmedTolerances(r.Context(), n.ID)
+	now := sync.OnceValue(func() map[ais.BucketID]tolerance.Bucket { return h.confirmedTolerances(r.Context(), 0) })
+	for _, b := range view.Buckets() {
 		switch t := without[b.ID]; {
-		case t.Unreadable():
+		case t.Stranded > 0 && !force && (t.Partial || now()[b.ID].Partial):
+			return nil, ais.Errorf(ais.Unavailable, "cannot tell whether bucket %q stays readable without node %s, because a target does not answer: try again, or use --force", b.Name, n.ID)
+		case t.Stranded > 0 && !force && t.Stranded > now()[b.ID].Stranded:
+			return nil, ais.Errorf(ais.Precondition, "while node %s is off, bucket %q (%s) would be partly unreadable: "+
+				"wait until 'ais bucket ls' shows that it survives the loss of a node, or use --force", n.ID, b.Name, view.Policy(b))
+		case t.Stranded > 0 || t.Unreadable():
 			warnings = slices.Insert(warnings, 0, fmt.Sprintf("while node %s is off, bucket %s is partly unreadable", n.ID, b.Name))
 		case t.Degraded():
 			warnings = append(warnings, fmt.Sprintf("while node %s is away, bucket %s survives the loss of %s", n.ID, b.Name, plural(t.Now.Nodes, "more node")))
 		}
 	}
-	return warnings
+	return warnings, nil
+}
+
+// confirmTries bounds the surveys of confirmedTolerances.
+const confirmTries = 5
+
+// confirmedTolerances repeats a survey in which data may only seem unreachable because a target was slow to answer.
+func (h *Handler) confirmedTolerances(ctx context.Context, without ais.NodeID) (all map[ais.BucketID]tolerance.Bucket) {
+	doubtful := func(t tolerance.Bucket) bool { return t.Partial && t.Stranded > 0 }
+	for range confirmTries {
+		if all = h.tolerances(ctx, without); !slices.ContainsFunc(slices.Collect(maps.Values(all)), doubtful) {
+			break
+		}
+	}
+	return all
 }
 
 // forgetCost names what no reachable disk holds without a node, or as things are if that is 0.
@@ -120,6 +152,44 @@ func (h *Handler) checkUnneeded(r *http.Request, n *cmap.Node, losses []string) 
 	}
 	return ais.Errorf(ais.Precondition, "node %s is running and may hold the only copy of some objects (%s): decommission it and wait for the rebalance",
 		n.ID, strings.Join(bounded(losses), "; "))
+}
+
+// checkDiskSpared refuses to detach an enabled disk if a bucket would then survive no disk failure. The cluster's
+// disks are counted as if each were a target. A target that does not answer is taken to have enough of them.
+func (h *Handler) checkDiskSpared(r *http.Request, node ais.NodeID, path string) error {
+	view, disks, enabled := h.config.State.View(), 0, false
+	for _, n := range h.survey(r.Context(), view.Map()).nodes {
+		if !n.Member() {
+			continue
+		}
+		if n.report == nil {
+			return nil
+		}
+		for _, m := range n.report.Mountpaths {
+			if m.State == StateEnabled {
+				disks++
+				enabled = enabled || n.ID == node && (m.Path == filepath.Clean(path) || m.ID == path)
+			}
+		}
+	}
+	if !enabled {
+		return nil
+	}
+	now := sync.OnceValue(func() map[ais.BucketID]tolerance.Bucket { return h.tolerances(r.Context(), 0) })
+	for _, b := range view.Buckets() {
+		policy := view.Policy(b)
+		if tolerance.Achievable(policy, disks-1) > 0 {
+			continue
+		}
+		if t, known := now()[b.ID]; known && !t.Coded {
+			policy = ais.Policy{Copies: policy.Copies}
+		}
+		if tolerance.Achievable(policy, disks) > 0 && tolerance.Achievable(policy, disks-1) == 0 {
+			return ais.Errorf(ais.Precondition, "without mountpath %s, bucket %q (%s) would lose data when any one disk fails: attach another disk first, "+
+				"or disable this one, which can be undone, or use --force, which removes it without moving its data", path, b.Name, view.Policy(b))
+		}
+	}
+	return nil
 }
 
 // diskCost warns when a node is left with fewer disks than it has copies or shards of a bucket to hold.

@@ -62,8 +62,37 @@ func newMaintenance(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{Use: "maintenance", Short: "Plan a node down, or take it back into service", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(
-		nodeVerb(s, g, "start", "Plan a node down: it serves nothing, and nothing of it moves", "", api.Maintain, "node %s is in maintenance"),
+		newMaintenanceStart(s, g),
 		nodeVerb(s, g, "stop", "Take a node back into service", "", api.Activate, "node %s is back in service"))
+	return c
+}
+
+func newMaintenanceStart(s Surroundings, g *globals) *cobra.Command {
+	const did = "node %s is in maintenance"
+	var force bool
+	c := nodeVerb(s, g, "start", "Plan a node down: it serves nothing, and nothing of it moves",
+		`Plan a node down: it serves nothing, and nothing of it moves. A warning names each bucket that survives fewer
+failures meanwhile. If data would be unreadable while the node is off, the command needs --force.`, api.Maintain, did)
+	do := c.RunE
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if !force {
+			return do(c, args)
+		}
+		r, err := g.connect()
+		if err != nil {
+			return err
+		}
+		n, err := r.node(c.Context(), args[0])
+		if err != nil {
+			return err
+		}
+		changed, err := r.ForceMaintenance(c.Context(), n.ID)
+		if err != nil {
+			return err
+		}
+		return printChangedNode(s, g, did, n.ID, changed)
+	}
+	c.Flags().BoolVar(&force, "force", false, "accept that data is unreadable while the node is off")
 	return c
 }
 
@@ -104,7 +133,7 @@ unless it is forced.`, api.Decommission, decommissioned)
 		}
 		return printPlan(s, g, p)
 	}
-	c.Flags().BoolVar(&dry, "dry-run", false, "only say what would move")
+	c.Flags().BoolVar(&dry, "dry-run", false, "only show what would move, and what tolerance would be left")
 	c.Flags().BoolVar(&force, "force", false, "do it though the others may not be able to carry what it holds")
 	return c
 }

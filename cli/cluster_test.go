@@ -208,6 +208,7 @@ func TestClusterVerbs(t *testing.T) {
 		fails bool
 	}{
 		{args: "maintenance start ffee", asks: "POST /v1/cluster/nodes/ffee000000000003/maintenance", says: "node ffee000000000003 is in maintenance (map version 13)\n"},
+		{args: "maintenance start ffee --force", asks: "POST /v1/cluster/nodes/ffee000000000003/maintenance?force=true", says: "node ffee000000000003 is in maintenance (map version 13)\n"},
 		{args: "maintenance stop ffee", asks: "POST /v1/cluster/nodes/ffee000000000003/activate", says: "node ffee000000000003 is back in service (map version 13)\n"},
 		{args: "decommission 10.0.0.2:8080 --force", asks: "POST /v1/cluster/nodes/1a2c000000000002/decommission?force=true", says: "node 1a2c000000000002 is being decommissioned (map version 13)\n"},
 		{args: "decommission 10.0.0.2:8080", asks: "POST /v1/cluster/nodes/1a2c000000000002/decommission", says: "node 1a2c000000000002 is being decommissioned (map version 13)\n"},

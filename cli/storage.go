@@ -22,7 +22,8 @@ func newStorage(s Surroundings, g *globals) *cobra.Command {
 node's objects moves there.`),
 		mountpathVerb(s, g, api.DetachMountpath, "Empty a disk, and take it off the node for good", `Empty a disk, and take it off the node for good. Everything moves to the other disks of the node first;
 'ais show storage NODE' lists the disk until that is done, and 'ais wait resilver' waits. What a dead disk
-held is filled from other copies by itself: detach it too, so that the node forgets it.`),
+held is filled from other copies by itself: detach it too, so that the node forgets it. The command is refused
+if a bucket would then survive no disk failure.`),
 		mountpathVerb(s, g, api.DisableMountpath, "Empty a disk, and take it out of service", `Empty a disk, and take it out of service until it is enabled. Everything moves to the other disks of the
 node first.`),
 		mountpathVerb(s, g, api.EnableMountpath, "Take a disabled or lost disk into service again", `Take a disk into service again that was disabled, or was lost and works again. If it is mounted elsewhere
@@ -122,7 +123,7 @@ func forgetMountpath(ctx context.Context, s Surroundings, r *remote, n *api.Node
 	if m := &all[i]; m.Missed > 0 {
 		notice(s.Stderr, "of %d slots mountpath %s held what no other disk of the node has whole yet", m.Missed, m.Path)
 		if !force {
-			notice(s.Stderr, "'ais show cluster' names the buckets that are unreadable without it; what other nodes have is kept in any case")
+			noticeUnreadable(ctx, s, r)
 			return nil, ais.Errorf(ais.Precondition, "mountpath %s may hold objects that nobody else has: nothing was done (--force gives them up)", m.Path)
 		}
 	}

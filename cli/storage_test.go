@@ -25,10 +25,12 @@ func TestStorageVerbs(t *testing.T) {
 		{"advanced resilver 1a2b", "POST /v1/xactions", "Started resilver \"NGxmOthtE\", use 'ais show job xaction NGxmOthtE' to monitor the progress\n", false},
 		{"advanced resilver", "POST /v1/xactions", "Started resilver \"NGxmOthtE\", use 'ais show job xaction NGxmOthtE' to monitor the progress\n", false},
 		{"cluster forget 1a2b /d2", "POST /v1/cluster/nodes/" + a + "/forget?mountpath=00000000000000b2", "mountpath /d2 of node " + a + " is forgotten (map version 3)\n", false},
-		{"cluster forget 1a2b /d1", "GET /v1/nodes/" + a + "/mountpaths", "", true},
+		{"cluster forget 1a2b /d1", "GET /v1/cluster", "", true},
 		{"cluster forget 1a2b /d1 --force", "POST /v1/cluster/nodes/" + a + "/forget?force=true&mountpath=00000000000000b1", "mountpath /d1 of node " + a + " is forgotten (map version 3)\n", false},
 	} {
-		c := &canned{t: t, replies: map[string]any{"GET /v1/cluster": three(), "GET /v1/nodes/" + a + "/mountpaths": lost}}
+		cluster := three()
+		cluster.Buckets = []api.BucketTolerance{{Bucket: "safe"}, {Bucket: "photos", Tolerance: api.Tolerance{UnreadableSlots: 3}}}
+		c := &canned{t: t, replies: map[string]any{"GET /v1/cluster": cluster, "GET /v1/nodes/" + a + "/mountpaths": lost}}
 		switch {
 		case test.fails:
 		case strings.HasPrefix(test.asks, post):
@@ -42,7 +44,7 @@ func TestStorageVerbs(t *testing.T) {
 		if (code != 0) != test.fails || got != test.says || c.asked[len(c.asked)-1] != test.asks {
 			t.Errorf("%s: got %d %q %q, asked %q; want %q by %q", test.args, code, got, stderr, c.asked, test.says, test.asks)
 		}
-		if test.fails && !strings.Contains(stderr, "of 4 slots mountpath /d1 held") {
+		if test.fails && (!strings.Contains(stderr, "of 4 slots mountpath /d1 held") || !strings.Contains(stderr, "bucket photos: 3 slots") || strings.Contains(stderr, "safe")) {
 			t.Errorf("%s: %q does not say what is missed", test.args, stderr)
 		}
 	}

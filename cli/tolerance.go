@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/ais/ais/api"
@@ -15,6 +16,21 @@ func toleranceCells(t *api.Tolerance) (nodes, disks string) {
 		return "unreadable", "unreadable"
 	}
 	return fmt.Sprintf("%d/%d", t.Nodes, t.PromisedNodes), fmt.Sprintf("%d/%d", t.Disks, t.PromisedDisks)
+}
+
+// noticeUnreadable names the buckets of which something is on no reachable disk, and so would be given up by forget.
+func noticeUnreadable(ctx context.Context, s Surroundings, r *remote) {
+	c, err := r.Cluster(ctx)
+	if err != nil {
+		notice(s.Stderr, "cannot tell which buckets that affects: %v", err)
+		return
+	}
+	for _, b := range c.Buckets {
+		if t := b.Tolerance; t.UnreadableSlots+t.UnreadableSets > 0 {
+			notice(s.Stderr, "  bucket %s: %d slots and %d coded sets are complete on no reachable disk", b.Bucket, t.UnreadableSlots, t.UnreadableSets)
+		}
+	}
+	notice(s.Stderr, "what other disks have is kept in any case")
 }
 
 func printTolerances(s Surroundings, rows []api.BucketTolerance) error {

@@ -26,7 +26,7 @@ func (n *node) startReplica(g *group) (err error) {
 	n.wired = make(chan struct{})
 	n.book = &nodenet.Book{}
 	n.network = nodenet.New(n.book)
-	n.redundancy.n = n
+	n.redundancy.n, n.redundancy.surveying = n, make(chan struct{}, 1)
 	for _, p := range n.record.Peers {
 		n.book.Hint(p.Node, p.Addresses.Cluster)
 	}

@@ -34,7 +34,7 @@ type redundancy struct {
 	n        *node
 	assessor tolerance.Assessor
 
-	surveying sync.Mutex // lets concurrent callers of RecentTolerances share one survey
+	surveying chan struct{} // a lock of capacity 1; concurrent callers of RecentTolerances share one survey
 	last      atomic.Pointer[measured]
 }
 
@@ -105,8 +105,9 @@ func (n *node) survey(ctx context.Context, view *control.View) (s tolerance.Surv
 	for _, t := range s.Map.Targets() {
 		switch r := reports[t.ID]; {
 		case r == nil:
+			s.Partial = s.Partial || t.State == cmap.Alive
 		case r.Map != s.Map.Version() || r.Cut != s.Map.Cut():
-			current = false
+			current, s.Partial = false, true
 		default:
 			s.Reports = append(s.Reports, r)
 		}
@@ -140,12 +141,19 @@ func (r *redundancy) Tolerances(ctx context.Context, without ais.NodeID) map[ais
 // RecentTolerances implements api.Redundancy.
 func (r *redundancy) RecentTolerances(ctx context.Context) map[ais.BucketID]tolerance.Bucket {
 	index := r.n.replica.View().Index()
-	r.surveying.Lock()
-	defer r.surveying.Unlock()
+	select {
+	case r.surveying <- struct{}{}:
+		defer func() { <-r.surveying }()
+	case <-ctx.Done():
+		return nil
+	}
 	if last := r.last.Load(); last != nil && last.index >= index && time.Since(last.at) < surveyReuse {
 		return last.buckets
 	}
-	return r.Tolerances(ctx, 0)
+	if all := r.Tolerances(ctx, 0); ctx.Err() == nil { // else targets are missing from it
+		return all
+	}
+	return nil
 }
 
 func someAway(m *cmap.Map) bool {

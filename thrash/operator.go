@@ -37,7 +37,12 @@ func (s *scheduler) retry(ctx context.Context, do func(context.Context, *api.Cli
 func (s *scheduler) maintenance(load, whole context.Context, c chance, m *member) error {
 	id := s.fleet.idOf(m)
 	s.ledger.event("%s is in maintenance for %v", m.name(), round(c.span))
-	err := s.verb(whole, id, api.Maintain)
+	err := s.operate(whole, func(c *api.Client) error { // forced, because the last fault may not have healed yet
+		ctx, cancel := context.WithTimeout(whole, verbLateMax)
+		defer cancel()
+		_, err := c.ForceMaintenance(ctx, id)
+		return err
+	})
 	if err == nil {
 		s.fleet.end(whole, m, syscall.SIGTERM, time.Minute)
 		pause(load, c.span)

@@ -13,6 +13,7 @@ import (
 type Survey struct {
 	Map     *cmap.Map
 	Reports []*Report
+	Partial bool // a target that is alive did not report
 }
 
 // Bucket is the tolerance of one bucket.
@@ -20,7 +21,9 @@ type Bucket struct {
 	Now, Promised Failures // never negative
 	// Slots, Sets and Objects count what is unreadable.
 	Slots, Sets, Objects int
+	Stranded             int  // the slots and sets that are unreadable once the nodes in maintenance are switched off
 	Coded                bool // some of the data is in coded sets
+	Partial              bool // a target that is alive did not report, so the figures may be too low
 }
 
 // Unreadable reports whether some of the bucket cannot be read.
@@ -83,12 +86,12 @@ func (a *Assessor) Assess(s Survey) func(id ais.BucketID, policy ais.Policy, cop
 		}
 		disks += len(r.Shards)
 	}
-	shards, slots, alone := Locate(staying.Reports), map[int]Result{}, len(s.Map.Targets()) == 1
+	shards, slots, unreadable, alone := Locate(staying.Reports), map[int]Result{}, map[int]int{}, len(s.Map.Targets()) == 1
 	return func(id ais.BucketID, policy ais.Policy, copies int) Bucket {
 		entries, known := slots[copies]
 		if !known {
 			if entries = a.ofSlots(staying, copies); entries.Unreadable > 0 {
-				entries.Unreadable = a.ofSlots(s, copies).Unreadable
+				unreadable[copies] = a.ofSlots(s, copies).Unreadable
 			}
 			slots[copies] = entries
 		}
@@ -96,7 +99,7 @@ func (a *Assessor) Assess(s Survey) func(id ais.BucketID, policy ais.Policy, cop
 		coded := shards.OfSets(sets)
 		now := entries.Min(coded.Failures)
 		b := Bucket{Now: Failures{max(now.Nodes, 0), max(now.Disks, 0)}, Promised: Failures{Promise(policy), Promise(policy)},
-			Slots: entries.Unreadable, Sets: coded.Unreadable, Coded: len(sets) > 0}
+			Slots: unreadable[copies], Sets: coded.Unreadable, Stranded: entries.Unreadable + coded.Unreadable, Coded: len(sets) > 0, Partial: s.Partial}
 		if alone { // a single machine promises what its disks can give
 			b.Promised = b.Promised.Min(Failures{0, max(disks-1, 0)})
 		}

@@ -65,3 +65,22 @@ func TestSlotNeedsEveryReplicaSetOfItsHistory(t *testing.T) {
 		}
 	}
 }
+
+func TestNodeInMaintenanceCanStrandSlots(t *testing.T) {
+	m, err := cmap.New(1).Join(cmap.Node{ID: 1, Roles: ais.RoleTarget, Weight: 1, Epoch: 1, Seat: 1})
+	if err == nil {
+		m, err = m.SetStates([]cmap.StateChange{{ID: 1, State: cmap.Maintenance}})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	var all ais.SlotSet
+	for slot := range ais.Slots {
+		all.Add(ais.Slot(slot))
+	}
+	report := &Report{Node: 1, Map: m.Version(), Cut: m.Cut(), Replicas: []Replicas{{Copies: 1, Disks: []byte{1}, Slots: all.AppendTo(nil)}}}
+	got := new(Assessor).Assess(Survey{Map: m, Reports: []*Report{report}})(1, ais.Policy{Copies: 1}, 1)
+	if got.Unreadable() || got.Stranded != ais.Slots {
+		t.Errorf("got %+v, want all slots readable now and stranded once the node is off", got)
+	}
+}
