@@ -1,12 +1,6 @@
 package api
 
-import (
-	"time"
-
-	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/xact"
-)
+import "time"
 
 // Inspection is how far what lies on a mountpath was read and verified. It travels as JSON.
 type Inspection struct {
@@ -21,6 +15,8 @@ type Inspection struct {
 	// Unrepairable is how many objects have no sound copy any more; Objects names the first of them.
 	Unrepairable int64        `json:"unrepairable"`
 	Objects      []LostObject `json:"objects,omitempty"`
+	// Warning says why the mountpath is not verified within inspect.period.
+	Warning string `json:"warning,omitempty"`
 }
 
 // LostObject is an object of which no sound copy is left.
@@ -28,23 +24,4 @@ type LostObject struct {
 	Bucket  string `json:"bucket"`
 	Name    string `json:"name"`
 	Version string `json:"version,omitempty"`
-}
-
-// aimInspection puts the target and the mountpath that an inspection is about into its scope.
-func (h *Handler) aimInspection(x *control.Xaction) error {
-	id, err := h.nodeNamed(x.Parameters[xact.ParameterTarget])
-	if err != nil {
-		return err
-	}
-	if n, ok := h.config.State.View().Map().Node(id); ok && !n.IsTarget() {
-		return ais.NounErrorf(ais.Precondition, control.NounXaction, "node %s has no disks for objects", id)
-	}
-	x.Scope.Target = id
-	if name := x.Parameters[xact.ParameterMountpath]; name != "" {
-		if err := x.Scope.Mountpath.UnmarshalText([]byte(name)); err != nil {
-			return ais.NounErrorf(ais.Invalid, control.NounXaction, "%.100q is no id of a mountpath", name)
-		}
-	}
-	x.Parameters = nil // the scope says it
-	return nil
 }

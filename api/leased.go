@@ -31,20 +31,16 @@ func NewXactionID() string {
 
 // startLeased puts a job into the register, or a resilver, which every target sees there. That there is one of the same key is no error: it is the answer.
 func (h *Handler) startLeased(w http.ResponseWriter, r *http.Request, in *XactionStart) error {
-	x, err := xact.New(h.config.State.View(), xact.Request{Kind: in.Kind, Key: in.Key, Bucket: in.Bucket, Parameters: in.Parameters},
+	disks := func(id ais.NodeID) ([]ais.MountpathID, bool) {
+		ctx, cancel := context.WithTimeout(r.Context(), askMax)
+		defer cancel()
+		disks, err := DisksInService(ctx, h.config.Peers, id)
+		return disks, err == nil && len(disks) > 0 // a node that is starting has none yet
+	}
+	x, err := xact.New(h.config.State.View(), xact.Request{Kind: in.Kind, Key: in.Key, Bucket: in.Bucket, Parameters: in.Parameters, Disks: disks},
 		NewXactionID(), time.Now().UnixMilli())
 	if err != nil {
 		return err
-	}
-	if in.Kind == xact.Resilver {
-		if err := h.aimResilver(x); err != nil {
-			return err
-		}
-	}
-	if in.Kind == xact.Inspect {
-		if err := h.aimInspection(x); err != nil {
-			return err
-		}
 	}
 	recordStarter(askedOf(r).caller, h.config.State.View(), x)
 	if in.DryRun {
@@ -170,7 +166,11 @@ func (s *survey) showRunner(view *control.View, id ais.NodeID) *Runner {
 	b := &s.primary.Runners[i].Beat
 	out := &Runner{Kinds: append([]string{}, b.Kinds...), Tasks: int64(b.Limits.Tasks), Memory: b.Limits.Memory, Load: b.Load, Jobs: int64(len(b.Jobs)),
 		Near: []string{}, Seen: s.primary.Runners[i].Seen, Speeds: map[string]Speed{}}
-	for _, near := range xact.Preferred(view.Map(), id) {
+	preferred := b.Prefers
+	if len(preferred) == 0 {
+		preferred = xact.Preferred(view.Map(), id)
+	}
+	for _, near := range preferred {
 		out.Near = append(out.Near, near.String())
 	}
 	for kind, sp := range b.Speeds {

@@ -104,5 +104,8 @@ func (m *Mountpath) note() string {
 	if i := m.Inspection; i != nil && i.Unrepairable > 0 {
 		says = append(says, "no sound copy is left of "+plural(int(i.Unrepairable), "object")+" ('ais show inspect' names them)")
 	}
+	if i := m.Inspection; i != nil && i.Warning != "" {
+		says = append(says, i.Warning)
+	}
 	return strings.Join(says, "; ")
 }

@@ -1352,6 +1352,7 @@ components:
         left: {type: integer, format: int64, description: Objects with which nothing could be done; the job fails at its end.}
         tries: {type: integer, format: int64, description: Runs that ended without getting any further.}
         why: {type: string, description: "How the last of them ended, or why the first object was left."}
+        waiting: {type: string, description: "What a pending job waits for, or the remaining parts of a running one."}
         duplicate_of: {type: string, description: The job that does the same.}
         estimated_end: {type: string, format: date-time, description: If it goes on as fast as it did on average.}
         parts:
@@ -1379,6 +1380,8 @@ components:
         bytes_sent: {type: integer, format: int64}
         slots: {type: integer, format: int64, description: Slots that are whole by now.}
         slots_total: {type: integer, format: int64, description: Slots that it lacked.}
+        objects: {type: integer, format: int64, description: Done in a part of a partitioned job.}
+        bytes: {type: integer, format: int64, description: Done in a part of a partitioned job.}
         started: {type: string, format: date-time}
         ended: {type: string, format: date-time}
         error: {type: string}
@@ -1389,7 +1392,7 @@ components:
       properties:
         kind: {type: string, description: One that can be started., example: delete-prefix}
         key: {type: string, maxLength: 128, description: "Makes asking again safe: there is one job of a key, and it is the answer."}
-        bucket: {type: string, description: "Of a kind whose scope is a bucket; of an inspection, if only that bucket is to be read."}
+        bucket: {type: string, description: "Of a kind whose scope is a bucket. Optional for ec, expire and inspect, which otherwise cover all buckets."}
         parameters: {type: object, additionalProperties: {type: string}, example: {prefix: logs/2024/}}
         dry_run: {type: boolean, default: false, description: Nothing is started; the reply says what would move.}
     Xactions:
@@ -1429,7 +1432,7 @@ components:
             properties:
               name: {type: string}
               says: {type: string}
-              way: {type: string, enum: [fleet, leased], description: "fleet: every target does its part; leased: one runner at a time does it."}
+              way: {type: string, enum: [fleet, leased, partitioned], description: "fleet and partitioned: every target does its part; leased: one runner at a time does it."}
               scope: {type: string, enum: [cluster, bucket, volume, target]}
               startable: {type: boolean, description: By people; the others begin by themselves.}
               parameters:
@@ -1572,6 +1575,7 @@ components:
         repaired: {type: integer, format: int64, description: "Of these, what was repaired from other copies."}
         unrepairable: {type: integer, format: int64, description: Objects of which no sound copy is left.}
         objects: {type: array, items: {$ref: "#/components/schemas/LostObject"}, description: "The first of them."}
+        warning: {type: string, description: Why the mountpath is not verified within inspect.period.}
     LostObject:
       type: object
       description: An object of which no sound copy is left. Reads of it fail until it is written again, or deleted.

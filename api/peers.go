@@ -59,6 +59,8 @@ type PrimaryReport struct {
 	// What the scheduler of jobs has heard, and what waits for a runner.
 	Runners    []RunnerReport   `json:"runners,omitempty"`
 	Candidates []xact.Candidate `json:"candidates,omitempty"`
+	// Waiting says why each pending job has not started, by job id.
+	Waiting map[string]string `json:"waiting,omitempty"`
 }
 
 // RunnerReport is what a runner said last.

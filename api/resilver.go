@@ -4,10 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/xact"
 )
 
 // ResilverStatus is how slots move among the disks of a node. It travels as JSON.
@@ -22,26 +20,6 @@ type ResilverStatus struct {
 	Objects      int64     `json:"objects"`
 	Bytes        int64     `json:"bytes"`
 	Err          string    `json:"err,omitempty"`
-}
-
-// aimResilver names the target in the scope of a resilver that is about one alone, and refuses one that would move
-// nothing.
-func (h *Handler) aimResilver(x *control.Xaction) error {
-	view, node := h.config.State.View(), ""
-	if name := x.Parameters[xact.ParameterTarget]; name != "" {
-		id, err := h.nodeNamed(name)
-		if err != nil {
-			return err
-		}
-		if n, ok := view.Map().Node(id); ok && !n.IsTarget() {
-			return ais.NounErrorf(ais.Precondition, control.NounXaction, "node %s has no disks for objects", id)
-		}
-		x.Scope.Target, node = id, id.String()
-	}
-	if !view.ConfigOf(node).Get(control.ResilverEnabled).Bool() {
-		return ais.NounErrorf(ais.Precondition, control.NounXaction, "resilver.enabled is false: nothing would move; set it to true first")
-	}
-	return nil
 }
 
 // addResilvers puts what the targets say into the resilvers that are not finished.

@@ -238,6 +238,9 @@ type Xaction struct {
 	Ended   *time.Time `json:"ended,omitempty"`
 	Error   string     `json:"error,omitempty"`
 
+	// Waiting says what a job waits for that is pending, or whose remaining parts are.
+	Waiting string `json:"waiting,omitempty"`
+
 	// Of a job that one runner does: it is asked while it runs.
 	ObjectsPerSecond int64  `json:"objects_per_second,omitempty"` // on average
 	BytesPerSecond   int64  `json:"bytes_per_second,omitempty"`

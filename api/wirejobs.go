@@ -14,6 +14,9 @@ type XactionPart struct {
 	BytesSent       int64  `json:"bytes_sent"`
 	Slots           int64  `json:"slots"` // done
 	SlotsTotal      int64  `json:"slots_total"`
+	// Objects and Bytes are the work done in a part of a partitioned job.
+	Objects int64 `json:"objects,omitempty"`
+	Bytes   int64 `json:"bytes,omitempty"`
 
 	Started *time.Time `json:"started,omitempty"`
 	Ended   *time.Time `json:"ended,omitempty"`
@@ -40,8 +43,8 @@ type XactionKinds struct {
 type XactionKind struct {
 	Name       string             `json:"name"`
 	Says       string             `json:"says"`      // what it does
-	Way        string             `json:"way"`       // "fleet": every target does its part; "leased": one runner at a time does it
-	Scope      string             `json:"scope"`     // "cluster", "bucket" or "volume"
+	Way        string             `json:"way"`       // "fleet" and "partitioned": every target does its part; "leased": one runner at a time does it
+	Scope      string             `json:"scope"`     // "cluster", "bucket" or "target"
 	Startable  bool               `json:"startable"` // by people; the others begin by themselves
 	Parameters []XactionParameter `json:"parameters"`
 }

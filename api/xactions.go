@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -178,6 +179,10 @@ func (h *Handler) stopXaction(w http.ResponseWriter, r *http.Request) error {
 			if told, ok := h.askRunners(r.Context(), []*control.Xaction{x})[xact.Pass{Job: x.ID, Token: x.Token}]; ok {
 				update.Progress = xact.ProgressOf(x, &told) // what is done stays done, and is shown
 			}
+			if xact.InParts(x) {
+				heard, _ := h.scheduled(r.Context())() // without the primary the stop fails below
+				update.Progress = tally(h.config.State.View(), x, heard).Final(x)
+			}
 			update.Time = time.Now().UnixMilli()
 			err := h.propose(r, update)
 			if ais.IsKind(err, ais.Precondition) && try < stopTries {
@@ -215,14 +220,23 @@ func (h *Handler) showXactions(ctx context.Context, view *control.View, all []*c
 		versions = append(versions, v)
 	}
 	fleet, reports := h.askParts(ctx, view.Map(), versions), h.askRunners(ctx, all)
-	out := make([]Xaction, len(all))
+	out, primary := make([]Xaction, len(all)), h.scheduled(ctx)
 	for i, x := range all {
 		out[i] = showXaction(view, x)
 		if v, ok := rebalanceOf(x); ok && slices.Contains(versions, v) {
 			addParts(&out[i], x, fleet, v, now)
 		}
-		if k, ok := xact.Find(x.Kind); ok && k.Way == xact.Leased {
-			addLeased(&out[i], x, reports, now)
+		switch k, ok := xact.Find(x.Kind); {
+		case !ok || k.Way == xact.Fleet:
+		case xact.InParts(x):
+			addPartitioned(&out[i], view, x, primary, now)
+		default:
+			if addLeased(&out[i], x, reports, now); x.State == control.XactionPending {
+				out[i].Waiting = "waits for the primary"
+				if r, err := primary(); err == nil {
+					out[i].Waiting = cmp.Or(r.Waiting[x.ID], out[i].Waiting)
+				}
+			}
 		}
 	}
 	h.addResilvers(ctx, view.Map(), all, out)

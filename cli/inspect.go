@@ -1,16 +1,11 @@
 package cli
 
 import (
-	"context"
-	"path/filepath"
-	"slices"
 	"strconv"
 
 	"github.com/spf13/cobra"
 
-	"github.com/ais/ais"
 	"github.com/ais/ais/api"
-	"github.com/ais/ais/xact"
 )
 
 func newShowInspect(s Surroundings, g *globals) *cobra.Command {
@@ -86,67 +81,4 @@ func printInspections(s Surroundings, g *globals, nodes []api.Node) error {
 	}
 	notice(s.Stdout, "\nNo sound copy is left of:")
 	return lost.print(s.Stdout, true)
-}
-
-// startInspections starts an inspection of each target, or of the one that is named, or of one of its disks.
-func startInspections(ctx context.Context, r *remote, args []string, bucket, key string) (all []*api.Xaction, err error) {
-	cluster, err := r.Cluster(ctx)
-	if err != nil {
-		return nil, err
-	}
-	nodes, mountpath := cluster.Nodes, ""
-	if len(args) > 0 {
-		n, err := findNode(nodes, args[0])
-		if err != nil {
-			return nil, err
-		}
-		if nodes = []api.Node{*n}; len(args) > 1 {
-			i := slices.IndexFunc(n.Mountpaths, func(m api.Mountpath) bool { return m.Path == filepath.Clean(args[1]) || m.ID == args[1] })
-			if i < 0 {
-				return nil, ais.Errorf(ais.NotFound, "node %s has no mountpath %q; 'ais show storage %s' lists them", n.ID, args[1], n.ID)
-			}
-			mountpath = n.Mountpaths[i].ID
-		}
-	}
-	for _, n := range nodes {
-		if len(args) == 0 && (!slices.Contains(n.Roles, "target") || n.State == "down" || n.State == "out") {
-			continue
-		}
-		start := api.XactionStart{Kind: xact.Inspect, Bucket: bucket, Parameters: map[string]string{xact.ParameterTarget: n.ID}}
-		if mountpath != "" {
-			start.Parameters[xact.ParameterMountpath] = mountpath
-		}
-		if start.Key = "cli-" + api.NewXactionID(); key != "" {
-			start.Key = key + "-" + n.ID
-		}
-		x, err := r.StartXaction(ctx, start)
-		if err != nil {
-			return all, err
-		}
-		all = append(all, x)
-	}
-	return all, nil
-}
-
-// followInspections says what was started, or how it has ended.
-func followInspections(ctx context.Context, s Surroundings, g *globals, r *remote, all []*api.Xaction, follow bool) error {
-	for i, x := range all {
-		if !follow {
-			if !g.json {
-				notice(s.Stdout, "Started %s %q of node %s, use 'ais show job xaction %s' to monitor the progress", x.Kind, x.ID, x.Target, x.ID)
-			}
-			continue
-		}
-		last, said, err := waitJobs(ctx, s, g, r, x.ID)
-		if err != nil {
-			return err
-		}
-		if all[i] = last; !g.json {
-			notice(s.Stdout, "%s", said)
-		}
-	}
-	if g.json {
-		return printJSON(s.Stdout, all)
-	}
-	return nil
 }

@@ -97,7 +97,7 @@ func printJobs(s Surroundings, g *globals, jobs []api.Xaction) error {
 				row(p.Node, "-", "-", nil, nil, p.State)
 				continue
 			}
-			row(p.Node, strconv.FormatInt(p.ObjectsReceived+p.ObjectsSent, 10), g.units.size(p.BytesReceived+p.BytesSent), p.Started, p.Ended, p.State)
+			row(p.Node, strconv.FormatInt(p.Objects+p.ObjectsReceived+p.ObjectsSent, 10), g.units.size(p.Bytes+p.BytesReceived+p.BytesSent), p.Started, p.Ended, p.State)
 		}
 	}
 	if err := t.print(s.Stdout, !g.noHeaders); err != nil {
@@ -105,6 +105,9 @@ func printJobs(s Surroundings, g *globals, jobs []api.Xaction) error {
 	}
 	for i := range jobs {
 		noteSilent(s, &jobs[i])
+		if x := &jobs[i]; x.Waiting != "" {
+			notice(s.Stderr, "%s: %s", x.ID, printable(x.Waiting))
+		}
 		if x := &jobs[i]; len(jobs) == 1 {
 			noteJob(s, g, x)
 		}
@@ -126,6 +129,11 @@ func noteJob(s Surroundings, g *globals, x *api.Xaction) {
 	}
 	if x.Tries > 0 {
 		notice(s.Stderr, "%s without getting further; the last: %s", count(x.Tries, "run"), printable(x.Why))
+	}
+	for _, p := range x.Parts {
+		if p.Error != "" && p.State != api.StateUnknown && x.Waiting == "" {
+			notice(s.Stderr, "node %s: %s", p.Node, printable(p.Error))
+		}
 	}
 	if x.Error != "" {
 		notice(s.Stderr, "%s is %s: %s", x.ID, x.State, printable(x.Error))

@@ -81,7 +81,8 @@ func newWait(s Surroundings, g *globals) *cobra.Command {
 		Short: "Wait for the end of a job; for 'rebalance', until the newest map is settled or its run has ended",
 		Long: `Wait for the end of a job. 'ais wait rebalance' returns when the newest map is settled, or when every
 copy is whole that can be; it fails if the run was stopped, or cannot begin. 'ais wait resilver' returns when no
-resilver runs, nor begins within two seconds. 'ais wait convert' returns when no bucket is changing its policy.`,
+resilver runs, nor begins within two seconds. 'ais wait convert' returns when no bucket is changing its policy.
+For any other kind it waits for all unfinished jobs, or reports the outcome of the newest.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			r, err := g.connect()
@@ -104,7 +105,7 @@ resilver runs, nor begins within two seconds. 'ais wait convert' returns when no
 			case xact.Convert:
 				x, said, err = waitConvert(ctx, s, g, r)
 			default:
-				x, said, err = waitJobs(ctx, s, g, r, args[0])
+				x, said, err = waitKind(ctx, s, g, r, args[0])
 			}
 			if timeout > 0 && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 				if ais.IsKind(err, ais.Unavailable) && !errors.Is(err, context.DeadlineExceeded) {
@@ -144,7 +145,27 @@ func waitJobs(ctx context.Context, s Surroundings, g *globals, r *remote, name s
 			return nil, "", endedBadly(last)
 		}
 	}
-	return last, fmt.Sprintf("%s %q is %s", last.Kind, last.ID, last.State), nil
+	said = fmt.Sprintf("%s %q is %s", last.Kind, last.ID, last.State)
+	for _, p := range last.Parts {
+		if p.State == "aborted" && p.Error != "" {
+			said += fmt.Sprintf("\nnode %s: %s", p.Node, printable(p.Error))
+		}
+	}
+	return last, said, nil
+}
+
+// waitKind is waitJobs, except that a kind with no unfinished job gives the outcome of its newest: a short job can end
+// before the wait begins.
+func waitKind(ctx context.Context, s Surroundings, g *globals, r *remote, name string) (*api.Xaction, string, error) {
+	x, said, err := waitJobs(ctx, s, g, r, name)
+	if _, isKind := xact.Find(name); !isKind || !ais.IsKind(err, ais.NotFound) {
+		return x, said, err
+	}
+	all, listErr := r.Xactions(ctx, name)
+	if listErr != nil || len(all) == 0 {
+		return nil, "", cmp.Or(listErr, err)
+	}
+	return waitJobs(ctx, s, g, r, all[len(all)-1].ID)
 }
 
 func endedBadly(x *api.Xaction) error {

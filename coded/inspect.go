@@ -3,17 +3,17 @@ package coded
 import (
 	"context"
 	"math/bits"
+	"sync"
 	"time"
 
 	"github.com/ais/ais"
 )
 
-// Every shard is read off its disk and verified once in inspectParts hours, two weeks: in each hour those of one part of all ids,
+// Every shard is read off its disk and verified once in each period: in each of its inspectParts parts those of one part of all ids,
 // which are random. So nothing has to be remembered.
 const (
-	inspectEvery = time.Hour
-	inspectParts = 14 * 24
-	inspectTime  = inspectEvery * 3 / 4 // over which the reads of a part are spread
+	inspectPeriod = 14 * 24 * time.Hour // without Options.InspectPeriod
+	inspectParts  = 14 * 24
 )
 
 // Inspect reads the shards off a mountpath here, 0: off all, and verifies them, so many bytes a second at most (0: as fast as it goes). Damaged
@@ -54,16 +54,25 @@ func partOf(v ais.VolumeID) uint64 {
 	return part
 }
 
-// keepInspecting verifies part after part until ctx ends.
+// keepInspecting verifies part after part until ctx ends, on all disks at once.
 func (s *Sets) keepInspecting(ctx context.Context) {
 	for {
-		now := time.Now()
-		part := uint64(now.Unix()/int64(inspectEvery/time.Second)) % inspectParts
-		among := func(v ais.VolumeID) bool { return partOf(v) == part }
-		var p pace
-		rate := s.bytesAmong(among) / int64(inspectTime/time.Second)
-		_, _ = s.inspect(ctx, 0, among, func(bytes int64) { _ = p.wait(ctx, bytes, max(rate, inspectLeast)) }) // ctx has ended
-		timer := time.NewTimer(time.Until(now.Truncate(inspectEvery).Add(inspectEvery)))
+		every := inspectPeriod / inspectParts
+		if s.opt.InspectPeriod != nil {
+			every = s.opt.InspectPeriod() / inspectParts
+		}
+		turn := time.Now().UnixNano() / int64(every)
+		among := func(v ais.VolumeID) bool { return partOf(v) == uint64(turn%inspectParts) }
+		var disks sync.WaitGroup
+		for _, shelf := range *s.shelves.Load() {
+			disks.Go(func() {
+				var p pace
+				rate := int64(float64(bytesAmong(&shelf, among)) / (every.Seconds() * 3 / 4))
+				_, _ = s.inspect(ctx, shelf.Mountpath, among, func(bytes int64) { _ = p.wait(ctx, bytes, max(rate, inspectLeast)) }) // ctx has ended
+			})
+		}
+		disks.Wait()
+		timer := time.NewTimer(time.Until(time.Unix(0, (turn+1)*int64(every))))
 		select {
 		case <-timer.C:
 		case <-ctx.Done():
@@ -76,14 +85,12 @@ func (s *Sets) keepInspecting(ctx context.Context) {
 // inspectLeast is how many bytes a second are read if there is less to do.
 const inspectLeast = 4 << 20
 
-// bytesAmong is the size of the bodies of some shards here.
-func (s *Sets) bytesAmong(among func(ais.VolumeID) bool) (sum int64) {
-	for _, shelf := range *s.shelves.Load() {
-		for _, v := range shelf.Folder.List() {
-			if among(v) {
-				if h, err := shelf.Folder.Header(v); err == nil {
-					sum += h.Size
-				}
+// bytesAmong is the size of the bodies of some shards of a shelf.
+func bytesAmong(shelf *Shelf, among func(ais.VolumeID) bool) (sum int64) {
+	for _, v := range shelf.Folder.List() {
+		if among(v) {
+			if h, err := shelf.Folder.Header(v); err == nil {
+				sum += h.Size
 			}
 		}
 	}

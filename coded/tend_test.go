@@ -169,8 +169,10 @@ func TestInspectionFindsRot(t *testing.T) {
 		}
 		ctx, stop := context.WithCancel(t.Context())
 		ended := make(chan error)
+		const period = 48 * time.Hour
+		one.opt.InspectPeriod = func() time.Duration { return period }
 		go func() { ended <- one.Run(ctx) }()
-		<-time.After(inspectParts*inspectEvery + time.Minute)
+		<-time.After(period + time.Minute)
 		stop()
 		if err := <-ended; err != nil {
 			t.Error(err)

@@ -22,7 +22,11 @@ const (
 	ClusterOutAfter        Name = "cluster.out_after"
 	ECIdle                 Name = "ec.idle"
 	ECSetSize              Name = "ec.set_size"
+	JobsBandwidth          Name = "jobs.bandwidth"
+	JobsCPUs               Name = "jobs.cpus"
 	JobsMemory             Name = "jobs.memory"
+	JobsPreferredTargets   Name = "jobs.preferred_targets"
+	JobsScratch            Name = "jobs.scratch"
 	JobsTasks              Name = "jobs.tasks"
 	LimitsBodyTimeout      Name = "limits.body_timeout"
 	LimitsConnections      Name = "limits.connections"
@@ -113,8 +117,16 @@ var settings = [...]Setting{
 		Help: "Bytes per second that an inspection reads of a mountpath at most; 0 is no limit."},
 	{Name: InspectPeriod, Type: TypeDuration, Default: "336h", Scope: ScopeNode, min: "1m", max: "87600h",
 		Help: "Time within which everything that lies on a mountpath is read and verified; damage is repaired from other copies."},
+	{Name: JobsBandwidth, Type: TypeSize, Default: "0", Scope: ScopeNode,
+		Help: "Bytes per second that the jobs on a node copy or erasure-code; 0 is no limit."},
+	{Name: JobsCPUs, Type: TypeInt, Default: "0", Scope: ScopeNode, min: "0", max: "10000",
+		Help: "Steps of jobs (a coded set, a volume, a page of keys) that a node works on at once; 0 is no limit."},
 	{Name: JobsMemory, Type: TypeSize, Default: "256MiB", Scope: ScopeNode,
 		Help: "Memory that a node gives to jobs; one that needs more than is left goes to another node."},
+	{Name: JobsPreferredTargets, Type: TypeText, Scope: ScopeNode, check: checkNodeList,
+		Help: "Ids of the targets whose data a worker is close to, separated by commas; it computes their coded sets."},
+	{Name: JobsScratch, Type: TypeSize, Default: "0", Scope: ScopeNode,
+		Help: "Temporary disk space that the jobs on a node use at once; 0 is no limit beyond the free space."},
 	{Name: JobsTasks, Type: TypeInt, Default: "2", Scope: ScopeNode, min: "0", max: "1000",
 		Help: "Jobs that a target or worker does at the same time; 0 has it do none."},
 	{Name: LimitsBodyTimeout, Type: TypeDuration, Default: "1m", Scope: ScopeNode, Restart: true, min: "1s", max: "24h",

@@ -188,5 +188,5 @@ func (c clusterMetrics) Collect(ch chan<- prometheus.Metric) {
 
 // showCluster adds this node's part in the cluster to its metrics.
 func (n *node) showCluster() {
-	n.metrics.MustRegister(clusterMetrics{n}, &n.redundancy, jobMetrics{n}, n.gateway.Metrics())
+	n.metrics.MustRegister(clusterMetrics{n}, &n.redundancy, n.dispatch.Metrics(), n.gateway.Metrics())
 }

@@ -73,7 +73,7 @@ func (n *node) servePrimary(ctx context.Context, _ ais.Term) {
 	var work sync.WaitGroup
 	work.Go(func() { n.recoverDeletes(ctx) })
 	work.Go(func() { n.registerRebalances(ctx) })
-	work.Go(func() { n.scheduleJobs(ctx) })
+	work.Go(func() { n.dispatch.Schedule(ctx) })
 	work.Go(func() { n.redundancy.completeRebalances(ctx) })
 	work.Go(func() { n.sender.Run(ctx) })
 	work.Wait()

@@ -35,9 +35,7 @@ func TestElectionBeforeTheNodeIsWired(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	n.foreman.mu.Lock()
-	defer n.foreman.mu.Unlock()
-	if n.foreman.s != nil {
-		t.Error("the primary started its duties before the node was wired")
+	if n.dispatch != nil { // had its duties started, they would have crashed on it
+		t.Error("the node is wired already, so the test proves nothing")
 	}
 }

@@ -32,6 +32,7 @@ func (n *node) openGateway(g *group) (err error) {
 	n.openCoded()
 	n.openBuckets(g)
 	n.openEvents()
+	n.openDispatch()
 	n.doors.State = n.state
 	n.gateway, err = proxy.New(proxy.Config{
 		Self: n.record.Node, Places: routing.NewPlaces(n.state), Do: others.Forward, Ready: n.local.Ready, Behind: func() {},
@@ -47,7 +48,7 @@ func (n *node) openGateway(g *group) (err error) {
 
 func (n *node) openEverywhere(lists everywhere.Lists) (err error) {
 	c := everywhere.Config{Self: n.record.Node, Guard: n.guard.Load(), Lists: lists, Cluster: n.state, Network: n.network,
-		Find: n.book.Find, Admit: n.admitCopy, Limits: everywhere.DefaultLimits()}
+		Find: n.book.Find, Admit: n.jobAccess().AdmitCopy, Limits: everywhere.DefaultLimits()}
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		c.Own = local.Unrouted{Store: n.local}
 	}

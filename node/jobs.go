@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/transport"
+	"github.com/ais/ais/xact"
 )
 
 // The calls by which a target is asked about jobs, and about its disks.
@@ -98,6 +99,11 @@ func (n *node) reportRebalance(view *control.View, r *api.NodeReport) {
 	if ok {
 		r.Rebalance = &s
 	}
+}
+
+// Reports implements api.Jobs.
+func (n jobs) Reports(ctx context.Context, id ais.NodeID) ([]xact.Report, error) {
+	return n.dispatch.Reports(ctx, id)
 }
 
 // Rebalances implements api.Jobs.

@@ -212,7 +212,7 @@ func (n *node) openObjects(g *group) error {
 	if err := n.awaitLease(g.ctx, firstLease); err != nil {
 		return err
 	}
-	n.startRunner(g)
+	g.start("jobs", frontPhase, n.dispatch.Run)
 	return nil
 }
 

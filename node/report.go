@@ -111,7 +111,7 @@ func (n *node) primaryReport() (*api.PrimaryReport, error) {
 		r.Nodes = append(r.Nodes, api.Sighting{Node: seen.Node, Seen: wall.Add(-time.Duration(now - seen.At)).UTC(),
 			Lease: max(time.Duration(seen.LeaseUntil-now), 0), Why: seen.Why})
 	}
-	n.reportJobs(r)
+	n.dispatch.Describe(r)
 	return r, nil
 }
 

@@ -26,6 +26,7 @@ import (
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/gossip"
 	"github.com/ais/ais/internal/catchup"
+	"github.com/ais/ais/internal/dispatch"
 	"github.com/ais/ais/internal/emptiness"
 	"github.com/ais/ais/internal/events"
 	"github.com/ais/ais/internal/frontend"
@@ -41,7 +42,6 @@ import (
 	"github.com/ais/ais/notify"
 	"github.com/ais/ais/proxy"
 	"github.com/ais/ais/replica"
-	"github.com/ais/ais/runner"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/transport/join"
@@ -178,8 +178,6 @@ type node struct {
 	forwarded *routing.Forwarded
 	courier   *courier.Courier // to the other targets
 	coded     *coded.Sets
-	cold      coldFinds
-	lacking   atomic.Int64 // Unix milliseconds: since when coded sets lack shards that are to be computed here; 0: none does
 	shelves   shelves
 	tended    atomic.Pointer[cmap.Map] // of which coded has heard; one that has settled is another
 
@@ -194,10 +192,8 @@ type node struct {
 	roots      *keyring.Roots
 	redundancy redundancy
 
-	guard   atomic.Pointer[xact.Guard] // says which runners of jobs may change what lies here
-	foreman foreman
-	garbage garbage
-	runner  atomic.Pointer[runner.Runner] // nil on a node that does no jobs, or not yet
+	guard    atomic.Pointer[xact.Guard] // says which runners of jobs may change what lies here
+	dispatch *dispatch.Service
 
 	// Of what starts late, for the metrics.
 	talk       atomic.Pointer[gossip.Gossip]

@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -15,16 +14,15 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/budget"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/runner"
 	"github.com/ais/ais/shard"
-	"github.com/ais/ais/xact"
 )
 
 // openCoded makes this node's part in coded sets. What lies here of them comes with the mountpaths.
 func (n *node) openCoded() {
 	o := coded.Options{Self: n.record.Node, Network: n.network, Find: n.book.Find, Map: func() *cmap.Map { return n.replica.View().Map() },
 		Lease: n.leased, Bandwidth: func() int64 { return n.configured().Get(control.RebalanceBandwidth).Size() }, Logger: n.log,
-		Compress: func() bool { return n.filling().Compress }}
+		Compress:      func() bool { return n.filling().Compress },
+		InspectPeriod: func() time.Duration { return n.configured().Get(control.InspectPeriod).Duration() }}
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		o.Home, o.MayRefer = codedHome{n}, n.mayRefer
 	}
@@ -95,26 +93,6 @@ func (n *node) isHot(id ais.BucketID, set ais.SetID) bool {
 	policy := view.Policy(b)
 	data, parity, _ := set.Shape()
 	return policy.Data != data || policy.Parity != parity
-}
-
-// lostShards are those that this node is to compute anew: a job.
-func (n *node) lostShards(now time.Time) []xact.Candidate {
-	sets, spare := n.coded.Lacking()
-	if sets == 0 {
-		n.lacking.Store(0)
-		return nil
-	}
-	n.lacking.CompareAndSwap(0, now.UnixMilli())
-	return []xact.Candidate{{Kind: xact.Rebuild, Scope: control.XactionScope{Target: n.record.Node}, Priority: rebuildPriority - spare, Detected: n.lacking.Load(),
-		Reason: fmt.Sprintf("%d coded sets lack shards; one of them may lose %d more", sets, spare)}}
-}
-
-// rebuildPriority comes before all that moves or reads data.
-const rebuildPriority = 1000
-
-// rebuild does a job of that kind: it computes what the shards of this node and of others lack.
-func (n *node) rebuild(ctx context.Context, t *runner.Task) error {
-	return n.coded.Rebuild(ctx, t.Done)
 }
 
 // shelves are the folders of the mountpaths that serve. One goroutine uses them: that which opens the node, then followShards.

@@ -1,15 +1,15 @@
-// Package runner does leased jobs on this node, from checkpoint to checkpoint.
+// Package runner runs the work functions of jobs on this node.
 //
-// It decides nothing: the register says which jobs this node has (package xact), and a job that is not its own any more
-// ends here. What a job changes it changes under its token, at whoever owns the data.
+// The job table says which leased jobs this node has and which partitioned jobs are running (package xact).
 //
-//	register ──► Run ──► a Work per job ──► List, DeleteFor, CopyFor, …  under xact.Pass
-//	              │          │ Reached, Moved
-//	              └─ Beat ◄──┘ ──► the primary: every xact.BeatEvery, and at once when a job has ended
+//	job table ──► Run ──► a Work for each leased job or part ──► changes under an xact.Pass
+//	               │             │ progress
+//	               └─ Beat ◄─────┘ ──► the primary: every xact.BeatEvery, and at once when something has ended
 //
-// A runner that hears nothing of a primary goes on: an election disturbs no job. Whatever is done twice, because a
-// checkpoint was lost with its runner, changes nothing the second time.
+// The scheduler retries a leased job, from the checkpoint in the job table. The runner itself retries a part, restarts it
+// when it is stuck, and keeps its cursor on the local disk. Jobs continue while there is no primary. Work that is repeated
+// after a lost checkpoint changes nothing the second time.
 //
-// Goroutines: Run's own, one that talks to the primary, one for each job; all have ended when Run returns. Runner.mu guards
-// the list of jobs, Task.mu the figures of one; neither is held over I/O. Nothing here survives a crash: the register does.
+// Goroutines: Run's own, one for heartbeats, one for each leased job and two for each part; all have ended when Run
+// returns. Runner.mu guards the lists of jobs and is taken before the lock of a part or a task. None is held over I/O.
 package runner

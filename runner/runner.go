@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 // Work does a job, and returns when all of it is done, or why that cannot be. It goes on where Task.At says, and ends with
@@ -36,24 +37,44 @@ type Config struct {
 	// Fence returns when no older runner of a job can change anything any more.
 	Fence func(context.Context, xact.Pass) error
 	Log   *slog.Logger
+
+	// Detect returns the work of a kind that this target finds on its disks. It is nil on any other node.
+	Detect func(*xact.Kind) []xact.Candidate
+	// Cursors keeps the parts of partitioned jobs across restarts. If it is nil they start over.
+	Cursors Cursors
+}
+
+// ForKinds returns the work functions of all kinds that a node can do. Only a target does those that work on its disks.
+func ForKinds(env *job.Env, target bool) map[string]Work {
+	works := map[string]Work{}
+	for _, k := range xact.Kinds() {
+		if k.Work != nil && (target || !k.Scope.Local()) {
+			works[k.Name] = func(ctx context.Context, t *Task) error { return k.Work(ctx, env, t) }
+		}
+	}
+	return works
 }
 
 // Runner does the jobs that the register gives to this node.
 type Runner struct {
 	config Config
 	kinds  []string
-	ended  chan struct{} // a job has: there is a place for the next
-	due    chan struct{} // a job has begun or ended: the primary is told at once
+	lanes  map[string]*lane // by kind
+	ended  chan struct{}    // a job has: there is a place for the next
+	due    chan struct{}    // a job has begun or ended: the primary is told at once
 
 	mu     sync.Mutex
-	tasks  []*Task // in the order in which they were given
+	tasks  []job.Run // of leased jobs, in the order in which they were given
+	parts  []*part
 	speeds map[string]xact.Speed
 }
 
 // New makes a Runner. It starts nothing.
 func New(c Config) *Runner {
 	r := &Runner{config: c, ended: make(chan struct{}, 1), due: make(chan struct{}, 1), speeds: map[string]xact.Speed{}}
+	r.lanes = map[string]*lane{}
 	for kind := range c.Works {
+		r.lanes[kind] = &lane{turn: make(chan struct{}, 1)}
 		r.kinds = append(r.kinds, kind)
 	}
 	slices.Sort(r.kinds)
@@ -65,9 +86,11 @@ func (r *Runner) Run(ctx context.Context) error {
 	var all sync.WaitGroup
 	defer all.Wait()
 	all.Go(func() { r.tell(ctx) })
+	r.prune()
 	for {
-		changed := r.config.State.Changed()
-		r.follow(ctx, r.config.State.View(), &all)
+		changed, view := r.config.State.Changed(), r.config.State.View()
+		r.follow(ctx, view, &all)
+		r.followParts(ctx, view, &all)
 		select {
 		case <-changed:
 		case <-r.ended:
@@ -89,17 +112,17 @@ func (r *Runner) follow(ctx context.Context, v *control.View, all *sync.WaitGrou
 			continue
 		}
 		mine[p] = true
-		if !slices.ContainsFunc(r.tasks, func(t *Task) bool { return t.pass == p }) {
-			r.tasks = append(r.tasks, newTask(x))
+		if !slices.ContainsFunc(r.tasks, func(t job.Run) bool { return t.Pass() == p }) {
+			r.tasks = append(r.tasks, job.NewRun(x))
 		}
 	}
 	running := 0
-	r.tasks = slices.DeleteFunc(r.tasks, func(t *Task) bool {
-		if !mine[t.pass] {
-			t.cancel() // a work that still ends does so under a token that nobody takes
+	r.tasks = slices.DeleteFunc(r.tasks, func(t job.Run) bool {
+		if !mine[t.Pass()] {
+			t.Cancel() // a work that still ends does so under a token that nobody takes
 			return true
 		}
-		if t.Job.Scope.Target == 0 && t.report().Stage == xact.Working {
+		if t.Job.Scope.Target == 0 && t.Report().Stage == xact.Working {
 			running++
 		}
 		return false
@@ -107,44 +130,107 @@ func (r *Runner) follow(ctx context.Context, v *control.View, all *sync.WaitGrou
 	places := r.config.Places()
 	for _, t := range r.tasks {
 		local := t.Job.Scope.Target != 0 // it takes no place: nobody else can do it
-		if t.report().Stage == xact.Waiting && (local || running < places) {
+		if t.Report().Stage == xact.Waiting && (local || running < places) {
 			if !local {
 				running++
 			}
-			under := t.start(ctx)
+			under := t.Start(ctx)
 			all.Go(func() { r.do(under, t) })
 			wake(r.due)
 		}
 	}
 }
 
-// do does one job.
-func (r *Runner) do(ctx context.Context, t *Task) {
+// followParts starts this node's parts of partitioned jobs, and stops those of jobs that have ended.
+func (r *Runner) followParts(ctx context.Context, v *control.View, all *sync.WaitGroup) {
+	self, known := v.Map().Node(r.config.Node)
+	mine := map[string]bool{}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, x := range v.Xactions() {
+		if x.State != control.XactionRunning || !known || !xact.InParts(x) || !xact.TakesPart(x, self) || r.config.Works[x.Kind] == nil {
+			continue
+		}
+		if mine[x.ID] = true; slices.ContainsFunc(r.parts, func(p *part) bool { return p.job.ID == x.ID }) {
+			continue
+		}
+		k, _ := xact.Find(x.Kind)
+		under, stop := context.WithCancel(ctx)
+		p := newPart(r, k, x)
+		p.stop, r.parts = stop, append(r.parts, p)
+		all.Go(func() {
+			p.serve(under)
+			r.prune()
+		})
+	}
+	r.parts = slices.DeleteFunc(r.parts, func(p *part) bool {
+		if !mine[p.job.ID] {
+			p.stop()
+		}
+		return !mine[p.job.ID]
+	})
+}
+
+// running reports whether a job has not ended.
+func (r *Runner) running(id string) bool {
+	x, ok := r.config.State.View().Xaction(id)
+	return ok && !x.State.Finished()
+}
+
+// prune removes the cursors of jobs that have ended.
+func (r *Runner) prune() {
+	if r.config.Cursors == nil {
+		return
+	}
+	if err := r.config.Cursors.Prune(r.running); err != nil {
+		r.config.Log.Debug("cannot remove job cursors", "err", err)
+	}
+}
+
+// detect returns the candidates of a kind, unless the kind rests on this node after a failure.
+func (r *Runner) detect(k *xact.Kind) []xact.Candidate {
+	if r.config.Detect == nil || time.Now().UnixMilli() < r.lanes[k.Name].rests.Load() {
+		return nil
+	}
+	return r.config.Detect(k)
+}
+
+// do does one leased job.
+func (r *Runner) do(ctx context.Context, t job.Run) {
 	began := time.Now()
 	var err error
-	if t.Job.Scope.Target == 0 { // else nobody but this node has ever done it
-		err = r.config.Fence(ctx, t.pass)
+	switch k, _ := xact.Find(t.Job.Kind); {
+	case t.Job.Scope.Target != 0: // nobody but this node has ever done it
+	case k != nil && k.Scope.Local(): // a primary of the first release takes a job for all targets for a leased one
+		err = ais.Errorf(ais.Precondition, "the primary is not upgraded: start the job for one target")
+	default:
+		err = r.config.Fence(ctx, t.Pass())
 	}
 	if err == nil {
-		err = r.config.Works[t.Job.Kind](ctx, t)
+		err = r.config.Works[t.Job.Kind](ctx, t.Task)
 	}
 	if ctx.Err() != nil {
 		return // it was stopped, or has another runner: what it says counts no more
 	}
-	t.end(err)
-	r.mu.Lock()
-	s := r.speeds[t.Job.Kind]
-	s.Ended++
-	if err != nil {
-		s.Failed++
-	}
-	objects, bytes, steps := t.sum()
-	s.Objects, s.Bytes, s.Steps, s.Seconds = s.Objects+objects, s.Bytes+bytes, s.Steps+steps, s.Seconds+time.Since(began).Seconds()
-	r.speeds[t.Job.Kind] = s
-	r.mu.Unlock()
-	r.config.Log.Info("job ended here", "job", t.Job.ID, "kind", t.Job.Kind, "objects", objects, "bytes", bytes, "took", time.Since(began).Round(time.Millisecond), "err", err)
+	t.End(err)
+	objects, bytes, steps := t.Sum()
+	r.account(t.Job, began, t.Report().Error, objects, bytes, steps)
 	wake(r.ended)
 	wake(r.due)
+}
+
+// account adds a job, or a pass of a part, that has ended here to the speeds.
+func (r *Runner) account(x *control.Xaction, began time.Time, failure string, objects, bytes, steps int64) {
+	r.mu.Lock()
+	s := r.speeds[x.Kind]
+	s.Ended++
+	if failure != "" {
+		s.Failed++
+	}
+	s.Objects, s.Bytes, s.Steps, s.Seconds = s.Objects+objects, s.Bytes+bytes, s.Steps+steps, s.Seconds+time.Since(began).Seconds()
+	r.speeds[x.Kind] = s
+	r.mu.Unlock()
+	r.config.Log.Info("job ended here", "job", x.ID, "kind", x.Kind, "objects", objects, "bytes", bytes, "took", time.Since(began).Round(time.Millisecond), "err", failure)
 }
 
 // wake fills a channel of one; what is in it already says the same.
@@ -157,7 +243,12 @@ func wake(c chan struct{}) {
 
 // Beat is what this node has to say as a runner.
 func (r *Runner) Beat() *xact.Beat {
-	b := &xact.Beat{Node: r.config.Node, Kinds: r.kinds, Speeds: r.Speeds(), Jobs: r.Reports()}
+	b := &xact.Beat{Node: r.config.Node, Kinds: r.kinds, Speeds: r.Speeds(), Jobs: r.Reports(), Partitioned: true}
+	for _, name := range r.kinds {
+		if k, ok := xact.Find(name); ok {
+			b.Candidates = append(b.Candidates, r.detect(k)...)
+		}
+	}
 	r.config.Describe(b)
 	return b
 }
@@ -174,7 +265,10 @@ func (r *Runner) Reports() (all []xact.Report) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, t := range r.tasks {
-		all = append(all, t.report())
+		all = append(all, t.Report())
+	}
+	for _, p := range r.parts {
+		all = append(all, p.report())
 	}
 	return all
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 // shelf is the objects of a cluster, behind guards as targets have them.
@@ -287,12 +288,12 @@ func TestManyNamesAreCountedBesideTheWork(t *testing.T) {
 		c.shelf.slow = 10 * time.Millisecond
 		b, _ := c.state.View().Bucket("one")
 		c.shelf.mu.Lock()
-		for i := range 20 * countedPages {
+		for i := range 20 * 100 {
 			c.shelf.names[b.ID] = append(c.shelf.names[b.ID], fmt.Sprintf("c/%05d", i))
 		}
 		c.shelf.mu.Unlock()
-		if x := c.await(c.ask(below("c/")), control.XactionCompleted); x.Progress.Objects != 20*countedPages || x.Progress.ObjectsTotal != 20*countedPages {
-			t.Errorf("got %+v, want %d of as many objects", x.Progress, 20*countedPages)
+		if x := c.await(c.ask(below("c/")), control.XactionCompleted); x.Progress.Objects != 20*100 || x.Progress.ObjectsTotal != 20*100 {
+			t.Errorf("got %+v, want %d of as many objects", x.Progress, 20*100)
 		}
 	})
 }
@@ -394,3 +395,5 @@ func TestWaitingJobsGetTheirTurn(t *testing.T) {
 		}
 	})
 }
+
+func pause(ctx context.Context, d time.Duration) bool { return job.Sleep(ctx, d) == nil }

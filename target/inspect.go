@@ -91,7 +91,7 @@ func (t *Target) Inspections(fresh int64) (all []InspectionStatus) {
 		}
 		s := InspectionStatus{Mountpath: m.path.ID, Dir: m.path.Dir}
 		for _, v := range st.Inspections() {
-			if s.Volumes == 0 {
+			if s.Oldest == 0 { // a volume without a record has no age
 				s.Oldest = v.Since
 			}
 			if v.Hurt && !v.Open {

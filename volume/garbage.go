@@ -176,7 +176,7 @@ func (s *Store) obey(ctx context.Context, o *vacuumOrder) error {
 	defer stop()
 	defer context.AfterFunc(o.ctx, stop)()
 	err := s.vacuum(ctx, f)
-	if err != nil && o.ctx.Err() != nil {
+	if err != nil && o.ctx.Err() != nil && !o.hurt { // the next inspection must be able to finish a repair
 		f.retryAt.Store(time.Now().Add(vacuumStopped).UnixNano())
 	}
 	return err

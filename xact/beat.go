@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
 )
 
 // When runners are heard of.
@@ -24,6 +23,9 @@ type Beat struct {
 	Speeds     map[string]Speed          `json:"speeds,omitempty"` // by kind
 	Jobs       []Report                  `json:"jobs,omitempty"`
 	Candidates []Candidate               `json:"candidates,omitempty"`
+
+	Prefers     []ais.NodeID `json:"prefers,omitempty"`     // jobs.preferred_targets
+	Partitioned bool         `json:"partitioned,omitempty"` // it knows partitioned jobs, and jobs that cover all buckets
 }
 
 // Limits are what a runner gives to jobs.
@@ -48,38 +50,4 @@ func (s Speed) PerSecond() float64 {
 		return 0
 	}
 	return float64(s.Objects) / s.Seconds
-}
-
-// Stage is how far a runner is with a job.
-type Stage string
-
-const (
-	Waiting  Stage = "waiting" // for a place
-	Working  Stage = "working"
-	Done     Stage = "done"
-	Broken   Stage = "broken"   // it has ended by an error; another try may help
-	Hopeless Stage = "hopeless" // likewise, and none will
-)
-
-// Report is how one job fares. It is told again until the register shows what became of it.
-type Report struct {
-	ID       string           `json:"id"`
-	Token    uint64           `json:"token"` // under which it runs
-	Stage    Stage            `json:"stage"`
-	Progress control.Progress `json:"progress"` // over all runs; without checkpoint
-	At       string           `json:"at,omitempty"`
-	Left     int64            `json:"left,omitempty"`  // objects with which nothing could be done
-	First    string           `json:"first,omitempty"` // of them, with the reason
-	Error    string           `json:"error,omitempty"`
-}
-
-// Candidate is work that a detector has found.
-type Candidate struct {
-	Kind       string               `json:"kind"`
-	Scope      control.XactionScope `json:"scope"`
-	Parameters map[string]string    `json:"parameters,omitempty"` // of the job
-	Reason     string               `json:"reason"`
-	Priority   int                  `json:"priority"`        // the highest first; for people: what it means is the kind's affair
-	Detected   int64                `json:"detected"`        // Unix milliseconds
-	Space      int64                `json:"space,omitempty"` // bytes that it takes on its mountpath until it is done
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/xact/job"
 )
 
 // runner is a node that can be given a job, as it was heard last.
@@ -15,6 +16,82 @@ type runner struct {
 	beat  *Beat
 	node  *cmap.Node
 	given []given // what it has by the register
+}
+
+// pool is the runners at one decision.
+type pool struct {
+	m        *cmap.Map
+	all      []runner // by id
+	upgraded bool     // every node knows partitioned jobs
+
+	weight     float64            // of all members
+	zoneWeight map[string]float64 // of the members in each zone
+	chosen     map[demand]*runner // earlier answers of choose; nil: nobody takes such a job
+}
+
+// demand is all that the choice of a runner depends on.
+type demand struct {
+	kind     *Kind
+	lane     lane
+	all      bool // it covers all buckets
+	failedOn ais.NodeID
+}
+
+// upgraded reports whether partitioned jobs can run.
+func (s *Scheduler) upgraded(v *control.View) bool {
+	for _, h := range s.heard {
+		if !h.beat.Partitioned {
+			return false
+		}
+	}
+	return job.Upgraded(v)
+}
+
+// pool collects the nodes that can be given something now.
+func (s *Scheduler) pool(now ais.Instant, v *control.View) *pool {
+	nodes := v.Map().Nodes()
+	p := &pool{m: v.Map(), all: make([]runner, 0, len(s.heard)), upgraded: s.upgraded(v), zoneWeight: map[string]float64{}, chosen: map[demand]*runner{}}
+	for i := range nodes {
+		n := &nodes[i]
+		if n.Member() {
+			p.weight += float64(n.Weight)
+			p.zoneWeight[n.Zone] += float64(n.Weight)
+		}
+		if h := s.heard[n.ID]; h != nil && n.State == cmap.Alive && now-h.at <= ais.Instant(LostAfter) {
+			p.all = append(p.all, runner{beat: h.beat, node: n})
+		}
+	}
+	for _, x := range v.Xactions() {
+		if x.Node == 0 || x.State.Finished() {
+			continue
+		}
+		k, ok := Find(x.Kind)
+		if r := p.find(x.Node); r != nil && ok {
+			r.given = append(r.given, given{k, laneOf(p.m, x)})
+		}
+	}
+	return p
+}
+
+func (p *pool) find(id ais.NodeID) *runner {
+	i, ok := slices.BinarySearchFunc(p.all, id, func(r runner, id ais.NodeID) int { return cmp.Compare(r.node.ID, id) })
+	if !ok {
+		return nil
+	}
+	return &p.all[i]
+}
+
+// shortage says why no runner takes a job.
+func (p *pool) shortage(x *control.Xaction) string {
+	switch {
+	case x.Scope.Target != 0 && p.find(x.Scope.Target) == nil:
+		return "waits for node " + x.Scope.Target.String() + " to return"
+	case x.Scope.Target != 0:
+		return "waits for earlier jobs on node " + x.Scope.Target.String()
+	case len(p.all) == 0:
+		return "waits for a target or worker to report to the primary"
+	}
+	return "waits for a node with room under jobs.tasks and jobs.memory"
 }
 
 // given is a job that a runner has.
@@ -42,7 +119,7 @@ func laneOf(m *cmap.Map, x *control.Xaction) lane {
 func (r *runner) places() (taken int) {
 	batches := map[given]int{}
 	for _, g := range r.given {
-		if g.kind.Scope.local() {
+		if g.kind.Scope.Local() {
 			continue
 		}
 		if batches[g]%g.kind.Batch == 0 {
@@ -53,9 +130,10 @@ func (r *runner) places() (taken int) {
 	return taken
 }
 
-// takes reports whether a runner can do a job now: it knows the kind, the data are in its reach, and it has room.
-func (r *runner) takes(k *Kind, x *control.Xaction, l lane) bool {
-	if !slices.Contains(r.beat.Kinds, k.Name) || x.Scope.Target != 0 && x.Scope.Target != r.node.ID {
+// takes reports whether a runner can do a job now: it knows the kind, and it has room.
+func (r *runner) takes(d demand) bool {
+	k := d.kind
+	if !slices.Contains(r.beat.Kinds, k.Name) || d.all && !r.beat.Partitioned {
 		return false
 	}
 	memory, alike := k.Memory, 0
@@ -64,39 +142,56 @@ func (r *runner) takes(k *Kind, x *control.Xaction, l lane) bool {
 			alike++
 		}
 	}
-	if k.Scope.local() {
+	if k.Scope.Local() {
 		return alike < k.Batch
 	}
-	with := runner{given: append(slices.Clip(r.given), given{k, l})}
+	with := runner{given: append(slices.Clip(r.given), given{k, d.lane})}
 	return memory <= r.beat.Limits.Memory && with.places() <= r.beat.Limits.Tasks
 }
 
-// choose picks the runner for a job among those that take it: first one on which it has not just failed, then the
-// fastest at that kind by what was measured (within a factor of two all are alike, and who has done none yet counts as
-// fast as the best, so that it is tried), then the one with the least load, then the nearest to the data.
-func choose(all []*runner, m *cmap.Map, k *Kind, x *control.Xaction) *runner {
-	l, failedOn := laneOf(m, x), CheckpointOf(x).Last
-	var able []*runner
-	best := 0.0
-	for _, r := range all {
-		if r.takes(k, x, l) {
-			able = append(able, r)
-			best = max(best, r.beat.Speeds[k.Name].PerSecond())
+// choose picks the runner for a job; nil if nobody takes it now.
+func (p *pool) choose(k *Kind, x *control.Xaction) *runner {
+	d := demand{kind: k, all: k.Scope == OfBucket && x.Scope.Bucket == 0}
+	if x.Scope.Target != 0 {
+		if r := p.find(x.Scope.Target); r != nil && r.takes(d) {
+			return r
 		}
-	}
-	if len(able) == 0 {
 		return nil
 	}
-	order := func(r *runner) [4]float64 {
-		return [4]float64{boolean(r.node.ID == failedOn), -class(r, k, best), r.load(), -near(m, r.node)}
+	if k.Batch > 1 { // only then do jobs of one lane share a place
+		d.lane = laneOf(p.m, x)
 	}
-	return slices.MinFunc(able, func(a, b *runner) int {
-		x, y := order(a), order(b)
-		if c := slices.Compare(x[:], y[:]); c != 0 {
-			return c
+	if p.best(d) == nil {
+		return nil
+	}
+	d.failedOn = CheckpointOf(x).Last
+	return p.best(d)
+}
+
+// best ranks those that take a job: first one on which it has not just failed, then the fastest at that kind by what was
+// measured (within a factor of two all are alike, and who has done none yet counts as fast as the best, so that it is
+// tried), then the one with the least load, then the nearest to the data.
+func (p *pool) best(d demand) (first *runner) {
+	if r, known := p.chosen[d]; known {
+		return r
+	}
+	var able []*runner
+	fastest := 0.0
+	for i := range p.all {
+		if r := &p.all[i]; r.takes(d) {
+			able = append(able, r)
+			fastest = max(fastest, r.beat.Speeds[d.kind.Name].PerSecond())
 		}
-		return cmp.Compare(a.node.ID, b.node.ID)
-	})
+	}
+	var lowest [4]float64
+	for _, r := range able {
+		rank := [4]float64{boolean(r.node.ID == d.failedOn), -class(r, d.kind, fastest), r.load(), -p.near(r)}
+		if first == nil || slices.Compare(rank[:], lowest[:]) < 0 {
+			first, lowest = r, rank
+		}
+	}
+	p.chosen[d] = first
+	return first
 }
 
 func boolean(b bool) float64 {
@@ -123,23 +218,25 @@ func (r *runner) load() float64 {
 	return math.Floor(4 * max(r.beat.Load, float64(r.places())/float64(max(r.beat.Limits.Tasks, 1))))
 }
 
-// near is how much of what the cluster holds lies in the zone of a node, in tenths of all; what lies on itself counts twice.
-func near(m *cmap.Map, n *cmap.Node) float64 {
-	var all, here float64
-	for _, t := range m.Members() {
-		weight := float64(t.Weight)
-		all += weight
-		if t.Zone == n.Zone {
-			here += weight
-		}
-		if t.ID == n.ID {
-			here += weight
+// near is how much of what the cluster holds is near a runner, in tenths of all: on the targets that it prefers, or else in
+// its zone. What lies on itself counts twice.
+func (p *pool) near(r *runner) float64 {
+	here := p.zoneWeight[r.node.Zone]
+	if len(r.beat.Prefers) > 0 {
+		here = 0
+		for _, id := range r.beat.Prefers {
+			if n, ok := p.m.Node(id); ok && n.Member() {
+				here += float64(n.Weight)
+			}
 		}
 	}
-	if all == 0 {
+	if r.node.Member() {
+		here += float64(r.node.Weight)
+	}
+	if p.weight == 0 {
 		return 0
 	}
-	return math.Round(10 * here / all)
+	return math.Round(10 * here / p.weight)
 }
 
 // Preferred are the targets that a runner is near to: those of its zone.

@@ -2,6 +2,7 @@ package xact
 
 import (
 	"cmp"
+	"iter"
 	"maps"
 	"slices"
 	"strconv"
@@ -9,89 +10,195 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/xact/job"
 )
 
 // parameterSpace is how many bytes a job takes on its mountpath until it is done. It is in the register, so the next
 // primary counts the same.
 const parameterSpace = "space"
 
-// restAfter is how long work that has failed, or was stopped, is not begun again by itself.
-const restAfter = 10 * time.Minute
+// RestAfter is how long work that has failed, or was stopped, is not begun again by itself.
+const RestAfter = 10 * time.Minute
+
+// automaticGap is the least time between two automatic jobs of a partitioned kind. It bounds their Raft entries by
+// time, whatever the amount of work.
+const automaticGap = 3 * time.Second
+
+// Due returns the work that the kinds find in the control state, for Scheduler.Found.
+func Due(v *control.View, now time.Time) (all []Candidate) {
+	for i := range kinds {
+		if k := &kinds[i]; k.Due != nil {
+			all = append(all, marked(k, k.Due(v, now))...)
+		}
+	}
+	return all
+}
+
+// Detect returns the work of one kind that a target finds on its disks.
+func Detect(env *job.Env, k *Kind, now time.Time) []Candidate {
+	if k.Detect == nil {
+		return nil
+	}
+	found := marked(k, k.Detect(env, now))
+	for i := range found {
+		if c := &found[i]; c.Detected == 0 {
+			c.Detected = env.FirstSeen(work{c.Kind, c.Scope}, now).UnixMilli()
+		}
+	}
+	return found
+}
+
+// marked gives the candidates of a partitioned kind the parameter of an automatic job.
+func marked(k *Kind, found []Candidate) []Candidate {
+	for i := 0; k.Way == Partitioned && i < len(found); i++ {
+		parameters := map[string]string{job.ParameterAutomatic: "true"}
+		maps.Copy(parameters, found[i].Parameters)
+		found[i].Parameters = parameters
+	}
+	return found
+}
 
 // Found takes the work that the primary has found itself, in place of what it had found before.
 func (s *Scheduler) Found(all []Candidate) { s.found = all }
 
 // Candidates is the work that runners have found and that no job does yet, the most urgent first.
 func (s *Scheduler) Candidates(v *control.View) []Candidate {
-	all := slices.DeleteFunc(append([]Candidate{}, s.found...), func(c Candidate) bool { return taken(v, &c) })
-	for _, h := range s.heard {
-		for _, c := range h.beat.Candidates {
-			if n, ok := v.Map().Node(h.beat.Node); ok && !n.Still() && !taken(v, &c) {
-				all = append(all, c)
+	all, known, upgraded := []Candidate{}, workOf(v), s.upgraded(v)
+	for c := range s.candidates(v) {
+		if k, ok := Find(c.Kind); ok && !known[workFor(k, c, upgraded)].taken {
+			all = append(all, *c)
+		}
+	}
+	slices.SortFunc(all, func(a, b Candidate) int { return byUrgency(&a, &b) })
+	return all
+}
+
+func (s *Scheduler) candidates(v *control.View) iter.Seq[*Candidate] {
+	return func(yield func(*Candidate) bool) {
+		for i := range s.found {
+			if !yield(&s.found[i]) {
+				return
+			}
+		}
+		for id, h := range s.heard {
+			if n, ok := v.Map().Node(id); !ok || n.Still() {
+				continue
+			}
+			for i := range h.beat.Candidates {
+				if !yield(&h.beat.Candidates[i]) {
+					return
+				}
 			}
 		}
 	}
-	slices.SortFunc(all, func(a, b Candidate) int {
-		return cmp.Or(cmp.Compare(b.Priority, a.Priority), cmp.Compare(a.Detected, b.Detected), cmp.Compare(a.Kind, b.Kind),
-			cmp.Compare(a.Scope.Target, b.Scope.Target), cmp.Compare(a.Scope.Volume, b.Scope.Volume), cmp.Compare(a.Scope.Bucket, b.Scope.Bucket))
-	})
+}
+
+func byUrgency(a, b *Candidate) int {
+	if c := cmp.Or(cmp.Compare(b.Priority, a.Priority), cmp.Compare(a.Detected, b.Detected)); c != 0 {
+		return c
+	}
+	return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Scope.Target, b.Scope.Target), cmp.Compare(a.Scope.Volume, b.Scope.Volume),
+		cmp.Compare(a.Scope.Bucket, b.Scope.Bucket), cmp.Compare(a.Scope.Mountpath, b.Scope.Mountpath))
+}
+
+// work identifies what a job does, for comparing it with candidates.
+type work struct {
+	kind  string
+	scope control.XactionScope
+}
+
+// workFor is the job that a candidate asks for. One automatic job of a partitioned kind serves all targets.
+func workFor(k *Kind, c *Candidate, upgraded bool) work {
+	if k.Way == Partitioned && upgraded {
+		return work{kind: c.Kind}
+	}
+	return work{c.Kind, c.Scope}
+}
+
+// workState is what the register says about a piece of work.
+type workState struct {
+	taken bool  // a job does it
+	rests int64 // no job for it starts before this time, in Unix milliseconds
+}
+
+func workOf(v *control.View) map[work]workState {
+	all := map[work]workState{}
+	for _, x := range v.Xactions() {
+		k, ok := Find(x.Kind)
+		if !ok || k.Way == Fleet {
+			continue
+		}
+		w, rest := work{x.Kind, x.Scope}, time.Duration(0)
+		shared := k.Way == Partitioned && x.Scope == control.XactionScope{}
+		switch {
+		case shared && !job.Automatic(x):
+			continue
+		case x.State == control.XactionAborted, x.State == control.XactionFailed && !shared:
+			rest = RestAfter
+		case shared: // a target whose part failed rests by itself, and the others go on
+			rest = automaticGap
+		case x.State == control.XactionCompleted && k.Window > 0: // a job within the window would be a duplicate
+			rest = k.Window + time.Millisecond
+		}
+		state := all[w]
+		if state.taken = state.taken || !x.State.Finished(); rest > 0 && x.State.Finished() {
+			state.rests = max(state.rests, x.Ended+rest.Milliseconds())
+		}
+		all[w] = state
+	}
 	return all
 }
 
 // begin makes a job of the most urgent candidate that somebody can do at once: what waits needs no place in the register.
-func (s *Scheduler) begin(wall int64, v *control.View, runners []*runner) control.Command {
-	for _, c := range s.Candidates(v) {
+func (s *Scheduler) begin(wall int64, v *control.View, p *pool) control.Command {
+	var best *Candidate
+	var scope control.XactionScope
+	known, promised := workOf(v), reservations(v)
+	for c := range s.candidates(v) {
+		if best != nil && byUrgency(c, best) >= 0 {
+			continue
+		}
 		k, ok := Find(c.Kind)
-		if !ok || rests(v, &c, wall) {
+		if !ok {
 			continue
 		}
-		x := control.Xaction{Kind: c.Kind, Scope: c.Scope, Parameters: maps.Clone(c.Parameters), Created: wall}
-		r := choose(runners, v.Map(), k, &x)
-		if r == nil || !fits(v, r, &c) {
+		w := workFor(k, c, p.upgraded)
+		if state := known[w]; state.taken || wall < state.rests {
 			continue
 		}
-		if c.Space > 0 {
-			if x.Parameters == nil {
-				x.Parameters = map[string]string{}
+		if k.Way != Partitioned || !p.upgraded {
+			r := p.choose(k, &control.Xaction{Kind: c.Kind, Scope: c.Scope})
+			if r == nil || c.Space > 0 && promised[c.Scope.Mountpath]+c.Space > r.beat.Free[c.Scope.Mountpath] {
+				continue
 			}
-			x.Parameters[parameterSpace] = strconv.FormatInt(c.Space, 10)
 		}
-		x.ID = s.nextID()
-		return control.XactionCreate{Xaction: x}
+		best, scope = c, w.scope
 	}
-	return nil
+	if best == nil {
+		return nil
+	}
+	x := control.Xaction{ID: s.nextID(), Kind: best.Kind, Scope: scope, Parameters: maps.Clone(best.Parameters), Created: wall}
+	if best.Space > 0 {
+		if x.Parameters == nil {
+			x.Parameters = map[string]string{}
+		}
+		x.Parameters[parameterSpace] = strconv.FormatInt(best.Space, 10)
+	}
+	return control.XactionCreate{Xaction: x}
 }
 
-// taken reports whether a job does what a candidate wants.
-func taken(v *control.View, c *Candidate) bool {
-	return slices.ContainsFunc(v.Xactions(), func(x *control.Xaction) bool {
-		return x.Kind == c.Kind && x.Scope == c.Scope && !x.State.Finished()
-	})
-}
+// Reserved is how many bytes of a mountpath are promised to jobs that are not finished. Only targets of the first release
+// ask for such promises; later ones account for their own space.
+func Reserved(v *control.View, id ais.MountpathID) (bytes int64) { return reservations(v)[id] }
 
-// rests reports whether a job for a candidate ended without success not long ago.
-func rests(v *control.View, c *Candidate, wall int64) bool {
-	return slices.ContainsFunc(v.Xactions(), func(x *control.Xaction) bool {
-		bad := x.State == control.XactionFailed || x.State == control.XactionAborted
-		return x.Kind == c.Kind && x.Scope == c.Scope && bad && wall-x.Ended < restAfter.Milliseconds()
-	})
-}
-
-// fits reports whether there is room for what a job takes while it runs, beside what is promised to others.
-func fits(v *control.View, r *runner, c *Candidate) bool {
-	free, known := r.beat.Free[c.Scope.Mountpath]
-	return c.Space == 0 || known && Reserved(v, c.Scope.Mountpath)+c.Space <= free
-}
-
-// Reserved is how many bytes of a mountpath are promised to jobs that are not finished.
-func Reserved(v *control.View, id ais.MountpathID) (bytes int64) {
+func reservations(v *control.View) map[ais.MountpathID]int64 {
+	all := map[ais.MountpathID]int64{}
 	for _, x := range v.Xactions() {
-		if x.Scope.Mountpath == id && !x.State.Finished() {
-			n, err := strconv.ParseInt(x.Parameters[parameterSpace], 10, 64)
-			if err == nil {
-				bytes += n
+		if x.Scope.Mountpath != 0 && !x.State.Finished() {
+			if n, err := strconv.ParseInt(x.Parameters[parameterSpace], 10, 64); err == nil {
+				all[x.Scope.Mountpath] += n
 			}
 		}
 	}
-	return bytes
+	return all
 }

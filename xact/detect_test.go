@@ -64,13 +64,13 @@ func TestFailedWorkRests(t *testing.T) {
 	r.tell()
 	x := r.state.View().Xactions()[0]
 	r.propose(control.XactionUpdate{ID: x.ID, Revision: x.Revision, State: control.XactionAborted, Time: r.wall()})
-	r.pass(restAfter - 1)
+	r.pass(RestAfter - 1)
 	if got := r.volumes(); len(got) != 0 {
-		t.Errorf("it is begun again within %s", restAfter)
+		t.Errorf("it is begun again within %s", RestAfter)
 	}
 	r.pass(1)
 	if got := r.volumes(); len(got) != 1 {
-		t.Errorf("it is not begun again after %s", restAfter)
+		t.Errorf("it is not begun again after %s", RestAfter)
 	}
 }
 
@@ -102,7 +102,7 @@ func TestTheTable(t *testing.T) {
 		if k.Says == "" || k.Way == 0 || k.Scope == 0 {
 			t.Errorf("%s: a field is missing: %+v", k.Name, k)
 		}
-		if k.Way == Leased && (k.Tries == 0 || k.Step == 0 || k.Batch == 0 || k.Memory == 0) {
+		if k.Way != Fleet && (k.Work == nil || k.Tries == 0 || k.Step == 0 || k.Batch == 0 || k.Memory == 0) {
 			t.Errorf("%s: a leased kind has limits: %+v", k.Name, k)
 		}
 	}
@@ -116,7 +116,10 @@ func TestRequests(t *testing.T) {
 		kind ais.Kind
 	}{
 		{"no such kind", Request{Kind: "dance"}, ais.Invalid},
-		{"one that begins by itself", Request{Kind: Vacuum}, ais.Invalid},
+		{"all targets before the upgrade", Request{Kind: Vacuum}, ais.Precondition},
+		{"no such node", Request{Kind: Vacuum, Parameters: map[string]string{"target": ais.NodeID(9).String()}}, ais.NotFound},
+		{"a mountpath alone", Request{Kind: Inspect, Parameters: map[string]string{"mountpath": "1"}}, ais.Invalid},
+		{"erasure coding of copies", Request{Kind: EC, Bucket: "one"}, ais.Precondition},
 		{"no bucket", Request{Kind: DeletePrefix, Parameters: map[string]string{"prefix": "a"}}, ais.Invalid},
 		{"a bucket that is not there", deleteIn("four", "a"), ais.NotFound},
 		{"a bucket where there is none", Request{Kind: Rebalance, Bucket: "one"}, ais.Invalid},

@@ -1,17 +1,15 @@
-// Package xact is the job model: which kinds of jobs (xactions) there are, and what becomes of each.
+// Package xact lists the kinds of jobs (xactions) and decides what becomes of each job.
 //
-// A job outlives the request that asked for it. Its record lies in the register of the control state (package
-// control), so it outlives the primary, too. Everything here is pure: no clock, no disk, no network, no goroutine.
+// A job's record is in the job table of the control state (package control), so it outlives both the request that started
+// it and the primary. Each kind is a package below this one, written against package job and registered in kinds.go.
 //
-//	                                ┌──────────── register: control.View ◄──── commands
-//	                                ▼                                             ▲
-//	beats of the runners ───► Scheduler.Next ──► the next command that the register lacks
-//	  figures, candidates           │
-//	                                └─ Kinds: the one table that REST, command line, scheduler and documents go by
+//	                                  ┌──────────── job table: control.View ◄──── commands
+//	                                  ▼                                              ▲
+//	heartbeats of the runners ──► Scheduler.Next ──► the next command that the table lacks
 //
-// A kind goes one of two ways. Of a Fleet job every target does its part, and something else says when it is done
-// (control.NextRebalance, control.NextResilver). A Leased one has one runner at a time, with a token that is larger at every assignment.
-// Whoever owns the data holds a Guard, which lets the newest token act and no other.
+// A Leased job has one runner at a time, with a token that grows at every assignment; the Guard of each node admits only
+// the newest token. In a Partitioned job every target works on its own part, and the scheduler ends the job when all parts
+// have ended. A Fleet job follows the cluster map or a target's disks.
 //
-// docs/jobs.md has the rules with their reasons.
+// The scheduler is pure: it uses no clock, disk, network or goroutine. docs/jobs.md has the rules and their reasons.
 package xact

@@ -6,13 +6,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/xact/job"
 )
-
-// Pass is what a runner shows with everything that it has done for a job.
-type Pass struct {
-	Job   string
-	Token uint64
-}
 
 // State is the control state as an owner of data has it.
 type State interface {
@@ -138,11 +133,12 @@ func holds(v *control.View, p Pass) error {
 	x, ok := v.Xaction(p.Job)
 	switch {
 	case !ok:
-		return refuse(ais.Precondition, "job %.100q is over", p.Job)
+		return job.Refuse(ais.Precondition, "job %.100q is over", p.Job)
 	case x.State.Finished():
-		return refuse(ais.Precondition, "job %s is %s", x.ID, x.State)
+		return job.Refuse(ais.Precondition, "job %s is %s", x.ID, x.State)
+	case InParts(x) && p.Token > x.Token: // every target acts, under a revision of the running job
 	case x.Token != p.Token || x.Node == 0:
-		return refuse(ais.Precondition, "job %s has another runner", x.ID)
+		return job.Refuse(ais.Precondition, "job %s has another runner", x.ID)
 	}
 	return nil
 }

@@ -16,7 +16,7 @@ func TestGuard(t *testing.T) {
 	r.start("j", deleteIn("one", "x"))
 	r.tell()
 	g := NewGuard(r.state)
-	old := Pass{"j", r.job("j").Token}
+	old := Pass{Job: "j", Token: r.job("j").Token}
 	under, leave, err := g.Enter(ctx, old)
 	if err != nil {
 		t.Fatal(err)
@@ -27,7 +27,7 @@ func TestGuard(t *testing.T) {
 		t.Errorf("between two runners: got %v, want it refused", err)
 	}
 	r.tell()
-	fresh := Pass{"j", r.job("j").Token}
+	fresh := Pass{Job: "j", Token: r.job("j").Token}
 	if fresh.Token <= old.Token {
 		t.Fatalf("tokens: %d, then %d", old.Token, fresh.Token)
 	}
@@ -67,7 +67,7 @@ func TestGuardBehind(t *testing.T) {
 	r := newRig(t, 1)
 	r.start("j", deleteIn("one", "x"))
 	g := NewGuard(r.state)
-	next := Pass{"j", uint64(r.state.View().Index()) + 1}
+	next := Pass{Job: "j", Token: uint64(r.state.View().Index()) + 1}
 	short, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
 	if _, _, err := g.Enter(short, next); err == nil || short.Err() == nil {

@@ -6,7 +6,9 @@ import (
 	"strconv"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/xact/job"
 )
 
 // Request is how people ask for a job.
@@ -15,6 +17,8 @@ type Request struct {
 	Key        string // what makes asking again safe; "" is none
 	Bucket     string
 	Parameters map[string]string
+	// Disks, if set, returns the mountpaths that a target has in service, and false if it cannot be asked.
+	Disks func(ais.NodeID) ([]ais.MountpathID, bool) `json:"-"`
 }
 
 // New makes the record of a job that was asked for, under a new id, at a time in Unix milliseconds. It is kept by
@@ -26,10 +30,10 @@ func New(v *control.View, r Request, id string, now int64) (*control.Xaction, er
 	}
 	x := &control.Xaction{ID: id, Key: r.Key, Kind: k.Name, Created: now}
 	switch {
-	case k.Scope == OfBucket && r.Bucket == "":
-		return nil, refuse(ais.Invalid, "%s: name the bucket", k.Name)
-	case k.Scope != OfBucket && k.Scope != OfTarget && r.Bucket != "":
-		return nil, refuse(ais.Invalid, "%s is about no bucket", k.Name)
+	case k.Scope == OfBucket && !k.BucketOptional && r.Bucket == "":
+		return nil, job.Refuse(ais.Invalid, "%s: name the bucket", k.Name)
+	case k.Scope != OfBucket && !k.BucketOptional && r.Bucket != "":
+		return nil, job.Refuse(ais.Invalid, "%s is about no bucket", k.Name)
 	case r.Bucket != "":
 		b, err := bucketNamed(v, r.Bucket)
 		if err != nil {
@@ -39,14 +43,14 @@ func New(v *control.View, r Request, id string, now int64) (*control.Xaction, er
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.Parameters)) {
 		if !slices.ContainsFunc(k.Parameters, func(p Parameter) bool { return p.Name == name }) {
-			return nil, refuse(ais.Invalid, "%s has no parameter %.100q", k.Name, name)
+			return nil, job.Refuse(ais.Invalid, "%s has no parameter %.100q", k.Name, name)
 		}
 	}
 	for _, p := range k.Parameters {
 		value, given := r.Parameters[p.Name]
 		switch {
 		case p.Required && value == "" && !(given && p.Empty):
-			return nil, refuse(ais.Invalid, "%s needs the parameter %s: %s", k.Name, p.Name, p.Says)
+			return nil, job.Refuse(ais.Invalid, "%s needs the parameter %s: %s", k.Name, p.Name, p.Says)
 		case !given || value == "":
 			continue
 		}
@@ -59,13 +63,57 @@ func New(v *control.View, r Request, id string, now int64) (*control.Xaction, er
 			if err != nil {
 				return nil, err
 			}
-			x.Parameters[p.Name+idSuffix] = strconv.FormatUint(uint64(b.ID), 10)
+			x.Parameters[job.IDParameter(p.Name)] = strconv.FormatUint(uint64(b.ID), 10)
 		}
 	}
-	if k.Name == CopyBucket && OtherBucket(x) == x.Scope.Bucket {
-		return nil, refuse(ais.Invalid, "%s: a bucket is not copied to itself", k.Name)
+	start := job.Start{View: v, Job: x, Disks: r.Disks}
+	if start.Disks == nil {
+		start.Disks = func(ais.NodeID) ([]ais.MountpathID, bool) { return nil, false }
+	}
+	if err := aim(k, start); err != nil {
+		return nil, err
+	}
+	if k.Check != nil {
+		if err := k.Check(start); err != nil {
+			return nil, err
+		}
 	}
 	return x, nil
+}
+
+// aim copies the target and the mountpath that a job names to its scope.
+func aim(k *Kind, s job.Start) error {
+	x := s.Job
+	target, mountpath := x.Parameters[ParameterTarget], x.Parameters[ParameterMountpath]
+	if target == "" {
+		switch all := k.Scope == OfTarget || k.Scope == OfBucket && x.Scope.Bucket == 0; {
+		case mountpath != "":
+			return job.Refuse(ais.Invalid, "%s: a mountpath needs its target", k.Name)
+		case all && !job.Upgraded(s.View):
+			return job.Refuse(ais.Precondition, "%s: name a %s until every node is upgraded", k.Name, k.Scope)
+		}
+		return nil
+	}
+	id, err := ais.ParseNodeID(target)
+	n, ok := s.View.Map().Node(id)
+	switch {
+	case err != nil || !ok:
+		return ais.Errorf(ais.NotFound, "there is no node %.100q", target)
+	case !n.IsTarget():
+		return job.Refuse(ais.Precondition, "node %s has no disks for objects", id)
+	case n.State == cmap.Out:
+		return job.Refuse(ais.Precondition, "node %s is out", id)
+	}
+	if x.Scope.Target, x.Parameters[ParameterTarget] = id, id.String(); mountpath == "" {
+		return nil
+	}
+	if err := x.Scope.Mountpath.UnmarshalText([]byte(mountpath)); err != nil {
+		return job.Refuse(ais.Invalid, "%.100q is no id of a mountpath", mountpath)
+	}
+	if disks, known := s.Disks(id); known && !slices.Contains(disks, x.Scope.Mountpath) {
+		return job.Refuse(ais.Precondition, "node %s has no mountpath %s in service", id, x.Scope.Mountpath)
+	}
+	return nil
 }
 
 func bucketNamed(v *control.View, name string) (*ais.Bucket, error) {
@@ -77,13 +125,7 @@ func bucketNamed(v *control.View, name string) (*ais.Bucket, error) {
 }
 
 // OtherBucket is the bucket that a job writes to beside that of its scope; 0 if there is none.
-func OtherBucket(x *control.Xaction) ais.BucketID {
-	n, err := strconv.ParseUint(x.Parameters[ParameterTo+idSuffix], 10, 64)
-	if err != nil {
-		return 0
-	}
-	return ais.BucketID(n)
-}
+func OtherBucket(x *control.Xaction) ais.BucketID { return job.OtherBucket(x) }
 
 // buckets are all that a job is about.
 func buckets(x *control.Xaction) (ids []ais.BucketID) {

@@ -1,7 +1,6 @@
 package xact
 
 import (
-	"cmp"
 	"iter"
 	"maps"
 	"slices"
@@ -24,14 +23,14 @@ const (
 	backoffMax = time.Minute
 )
 
-// Scheduler decides for the primary of a term what becomes of leased jobs. It is stepped by one goroutine. All that
+// Scheduler decides for the primary of a term what becomes of leased and partitioned jobs. It is stepped by one goroutine. All that
 // must outlive it is in the register; what it has in memory (who was heard when, how long nothing has moved) a new one
 // learns within LostAfter, and judges nobody before.
 type Scheduler struct {
 	began  ais.Instant
 	heard  map[ais.NodeID]*heard
-	jobs   map[string]*job // that are not finished
-	noted  ais.Instant     // the last progress that went to the register
+	jobs   map[string]*tracked // that are not finished
+	noted  ais.Instant         // the last progress that went to the register
 	nextID func() string
 	found  []Candidate // by the primary itself
 }
@@ -42,8 +41,8 @@ type heard struct {
 	beat *Beat
 }
 
-// job is what the scheduler knows of a job beside the register.
-type job struct {
+// tracked is what the scheduler knows of a job beside the register.
+type tracked struct {
 	token  uint64
 	state  control.XactionState
 	since  ais.Instant // seen in this state under this token
@@ -52,11 +51,14 @@ type job struct {
 	report Report      // the newest under this token; ID is "" before there is one
 	unique bool        // it was looked at, and is no duplicate
 	seen   bool        // in the register, at the last look
+
+	rest  time.Duration // before the next try of a pending job
+	waits string        // why a pending job has not started
 }
 
 // NewScheduler begins a term. nextID gives ids for jobs that nobody has asked for.
 func NewScheduler(now ais.Instant, nextID func() string) *Scheduler {
-	return &Scheduler{began: now, heard: map[ais.NodeID]*heard{}, jobs: map[string]*job{}, nextID: nextID}
+	return &Scheduler{began: now, heard: map[ais.NodeID]*heard{}, jobs: map[string]*tracked{}, nextID: nextID}
 }
 
 // Beat takes what a runner says.
@@ -67,7 +69,7 @@ func (s *Scheduler) Beat(now ais.Instant, b *Beat) {
 		if j == nil || j.token != r.Token {
 			continue // of a runner that was replaced, or of a job that is over
 		}
-		if r.Stage != Working || r.At != j.report.At || r.Progress != j.report.Progress {
+		if r.Stage != Working || r.At != j.report.At || r.Progress != j.report.Progress || r.Pulse != j.report.Pulse {
 			j.moved = now
 		}
 		j.report = r
@@ -92,7 +94,7 @@ func (s *Scheduler) Next(now ais.Instant, wall int64, v *control.View) control.C
 	s.follow(now, v)
 	for _, x := range v.Xactions() {
 		k, ok := Find(x.Kind)
-		if !ok || k.Way != Leased || x.State.Finished() {
+		if !ok || k.Way == Fleet || x.State.Finished() {
 			continue
 		}
 		if c := s.step(now, v, k, x); c != nil {
@@ -100,7 +102,7 @@ func (s *Scheduler) Next(now ais.Instant, wall int64, v *control.View) control.C
 			return *c
 		}
 	}
-	runners := s.runners(now, v)
+	runners := s.pool(now, v)
 	if c := s.assign(now, wall, v, runners); c != nil {
 		return c
 	}
@@ -118,7 +120,7 @@ func (s *Scheduler) follow(now ais.Instant, v *control.View) {
 		}
 		j := s.jobs[x.ID]
 		if j == nil {
-			j = &job{state: x.State, token: x.Token, since: now, moved: now, noted: now}
+			j = &tracked{state: x.State, token: x.Token, since: now, moved: now, noted: now, rest: pause(CheckpointOf(x).Tries)}
 			s.jobs[x.ID] = j
 		}
 		if j.token != x.Token || j.state != x.State {
@@ -126,6 +128,7 @@ func (s *Scheduler) follow(now ais.Instant, v *control.View) {
 				j.report = Report{}
 			}
 			j.token, j.state, j.since, j.moved = x.Token, x.State, now, now
+			j.rest, j.waits = pause(CheckpointOf(x).Tries), ""
 		}
 		j.seen = true
 	}
@@ -159,6 +162,9 @@ func (s *Scheduler) step(now ais.Instant, v *control.View, k *Kind, x *control.X
 		return nil
 	case control.XactionStuck:
 		return &control.XactionUpdate{State: control.XactionPending}
+	}
+	if InParts(x) {
+		return s.finish(now, v, k, x)
 	}
 	if why := s.lost(now, v, x, j); why != "" {
 		if x.Scope.Target != 0 {
@@ -211,7 +217,7 @@ func lostForEver(v *control.View, x *control.Xaction) string {
 }
 
 // lost says why the runner of a job cannot be counted on; "" if it can.
-func (s *Scheduler) lost(now ais.Instant, v *control.View, x *control.Xaction, j *job) string {
+func (s *Scheduler) lost(now ais.Instant, v *control.View, x *control.Xaction, j *tracked) string {
 	n, ok := v.Map().Node(x.Node)
 	if !ok || n.State == cmap.Down || n.State == cmap.Out {
 		return "node " + x.Node.String() + " is down"
@@ -246,7 +252,7 @@ func ProgressOf(x *control.Xaction, r *Report) *control.Progress {
 	if r.At != c.At {
 		c = Checkpoint{At: r.At, Left: r.Left, First: r.First}
 	}
-	p.Checkpoint = c.text()
+	p.Checkpoint = checkpointText(c)
 	return &p
 }
 
@@ -258,70 +264,8 @@ func again(k *Kind, x *control.Xaction, why string, on ais.NodeID, hopeless bool
 		return &control.XactionUpdate{State: control.XactionFailed, Error: cut(why)}
 	}
 	p := x.Progress
-	p.Checkpoint = c.text()
+	p.Checkpoint = checkpointText(c)
 	return &control.XactionUpdate{State: control.XactionPending, Progress: &p}
-}
-
-// runners are the nodes that can be given something now.
-func (s *Scheduler) runners(now ais.Instant, v *control.View) (all []*runner) {
-	m := v.Map()
-	byID := map[ais.NodeID]*runner{}
-	for _, n := range m.Nodes() {
-		h := s.heard[n.ID]
-		if h == nil || n.State != cmap.Alive || now-h.at > ais.Instant(LostAfter) {
-			continue
-		}
-		r := &runner{beat: h.beat, node: &n}
-		all, byID[n.ID] = append(all, r), r
-	}
-	for _, x := range v.Xactions() {
-		k, ok := Find(x.Kind)
-		if r := byID[x.Node]; r != nil && ok && k.Way == Leased && !x.State.Finished() {
-			r.given = append(r.given, given{k, laneOf(m, x)})
-		}
-	}
-	return all
-}
-
-// assign gives a pending job to a runner: of the lane that has the fewest under way the one that was made first.
-func (s *Scheduler) assign(now ais.Instant, wall int64, v *control.View, runners []*runner) control.Command {
-	if len(runners) == 0 {
-		return nil
-	}
-	m, busy := v.Map(), map[lane]int{}
-	var ready []*control.Xaction
-	touched, written := map[ais.BucketID]bool{}, map[ais.BucketID]bool{}
-	for _, x := range v.Xactions() {
-		k, ok := Find(x.Kind)
-		if !ok || k.Way != Leased || x.State.Finished() {
-			continue
-		}
-		free := true
-		if k.Exclusive {
-			to := writes(x)
-			for _, b := range buckets(x) {
-				free = free && !written[b] && (b != to || !touched[b])
-			}
-			for _, b := range buckets(x) {
-				touched[b] = true
-			}
-			written[to] = true
-		}
-		switch {
-		case x.State != control.XactionPending:
-			busy[laneOf(m, x)]++
-		case free && now-s.jobs[x.ID].since >= ais.Instant(pause(CheckpointOf(x).Tries)):
-			ready = append(ready, x)
-		}
-	}
-	slices.SortStableFunc(ready, func(a, b *control.Xaction) int { return cmp.Compare(busy[laneOf(m, a)], busy[laneOf(m, b)]) })
-	for _, x := range ready {
-		k, _ := Find(x.Kind)
-		if r := choose(runners, m, k, x); r != nil {
-			return control.XactionUpdate{ID: x.ID, Revision: x.Revision, State: control.XactionAssigned, Node: r.node.ID, Time: wall}
-		}
-	}
-	return nil
 }
 
 // pause is how long a job rests that was tried so often.
@@ -330,24 +274,4 @@ func pause(tries int) time.Duration {
 		return 0
 	}
 	return min(backoff<<min(tries-1, 10), backoffMax)
-}
-
-// trim takes out of the register what nobody will ask for.
-func trim(v *control.View) control.Command {
-	count, first := map[string]int{}, map[string]*control.Xaction{}
-	for _, x := range v.Xactions() {
-		k, ok := Find(x.Kind)
-		if !ok || k.Kept == 0 || !x.State.Finished() {
-			continue
-		}
-		if count[x.Kind]++; first[x.Kind] == nil || x.Revision < first[x.Kind].Revision {
-			first[x.Kind] = x
-		}
-	}
-	for i := range kinds {
-		if k := &kinds[i]; k.Kept > 0 && count[k.Name] > k.Kept {
-			return control.XactionForget{ID: first[k.Name].ID}
-		}
-	}
-	return nil
 }

@@ -2,7 +2,7 @@ package tidy
 
 // Package is a row of the floor table: a package is one idea, said in one sentence without "and".
 type Package struct {
-	Path  string // relative to the module; "." is the root
+	Path  string // relative to the module; "." is the root, "dir/*" every package in dir that has no row
 	Floor int
 	Says  string
 	// Only, if set, are the floors that it may import beside the root, where the rule "all that is
@@ -54,7 +54,10 @@ var Floors = []Package{
 	{Path: "auth", Floor: 4, Only: []int{1, 2}, Says: "Who asks: signatures, tokens, tickets."},
 	{Path: "internal/gate", Floor: 4, Siblings: []string{"auth", "front"}, Says: "The store as one identity may use it."},
 	{Path: "control", Floor: 4, Says: "The control state: buckets, keys, configuration, as versioned commands."},
-	{Path: "xact", Floor: 4, Siblings: []string{"control"}, Says: "The job model: which kinds of jobs there are, what becomes of each."},
+	{Path: "xact/job", Floor: 4, Siblings: []string{"control"}, Says: "What a kind of job is written against."},
+	{Path: "xact/internal/pack", Floor: 4, Siblings: []string{"control", "xact/job"}, Says: "Erasure-codes a bucket on all targets at once."},
+	{Path: "xact/*", Floor: 4, Siblings: []string{"control", "xact/*", "xact/internal/pack"}, Says: "One kind of job."},
+	{Path: "xact", Floor: 4, Siblings: []string{"control", "xact/*"}, Says: "The job model: which kinds of jobs there are, what becomes of each."},
 	{Path: "control/raftlog", Floor: 4, Says: "What Raft must find again on disk: its log with the snapshot before it."},
 	{Path: "transport", Floor: 4, Siblings: []string{"transport/authority"}, Says: "Authenticated calls, streams of frames, passed-on requests between nodes."},
 	{Path: "transport/authority", Floor: 4, Says: "The certificates by which the nodes of a cluster know each other."},
@@ -76,6 +79,7 @@ var Floors = []Package{
 	{Path: "everywhere", Floor: 5, Says: "The objects of all targets as one store."},
 	{Path: "runner", Floor: 5, Says: "Does the jobs that the register gives to this node."},
 	{Path: "api", Floor: 5, Says: "The REST API: its wire types, routes, Go client."},
+	{Path: "internal/dispatch", Floor: 5, Siblings: []string{"api", "coded", "runner", "target"}, Says: "Connects the job model to a node."},
 	{Path: "admin", Floor: 5, Says: "The operator's port: metrics, health, profiles."},
 	{Path: "internal/catchup", Floor: 5, Says: "Lets a client use a changed bucket on any node at once."},
 	{Path: "internal/emptiness", Floor: 5, Says: "Decides whether a bucket is empty."},

@@ -32,17 +32,20 @@ func CheckListed(t *Tree, table []Package) (found []Problem) {
 		}
 	}
 	for name := range rows {
-		if len(t.Packages[name]) == 0 {
+		if len(t.Packages[name]) == 0 && path.Base(name) != "*" {
 			found = append(found, Problem{name, "is in the floor table but there is no such package"})
 		}
 	}
 	for folder := range t.Packages {
-		if rows[folder] == 0 {
+		if rows[folder] == 0 && rows[family(folder)] == 0 {
 			found = append(found, Problem{folder, "is not in the floor table: say its sentence and its floor in internal/tidy/floors.go"})
 		}
 	}
 	return found
 }
+
+// family is the path that stands for a package together with the others in its directory.
+func family(folder string) string { return path.Dir(folder) + "/*" }
 
 // CheckImports: imports point down, or to a named sibling. Tests may import their whole floor, as
 // they stand above the package they test.
@@ -50,6 +53,11 @@ func CheckImports(t *Tree, table []Package) (found []Problem) {
 	rows := map[string]Package{}
 	for _, row := range table {
 		rows[row.Path] = row
+	}
+	for folder := range t.Packages {
+		if row, ok := rows[family(folder)]; ok && rows[folder].Path == "" {
+			rows[folder] = row
+		}
 	}
 	for _, f := range t.files() {
 		from := rows[f.Folder]
@@ -68,7 +76,7 @@ func CheckImports(t *Tree, table []Package) (found []Problem) {
 				complain("the root imports the standard library alone")
 			case !own || folder == f.Folder:
 			case f.Test && rows[folder].Floor <= from.Floor:
-			case slices.Contains(from.Siblings, folder) && rows[folder].Floor == from.Floor:
+			case (slices.Contains(from.Siblings, folder) || slices.Contains(from.Siblings, family(folder))) && rows[folder].Floor == from.Floor:
 			case rows[folder].Floor >= from.Floor:
 				complain(fmt.Sprintf("it lies on floor %d and imports point down", rows[folder].Floor))
 			case from.Only != nil && folder != "." && !slices.Contains(from.Only, rows[folder].Floor) && !f.Test:

@@ -1,0 +1,158 @@
+package cli
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/api"
+	"github.com/ais/ais/xact"
+)
+
+// argument is a positional argument of 'ais start KIND'. Usage, parsing and completion all derive from the kind's list.
+type argument struct {
+	word      string // in the usage line
+	says      string
+	parameter string // "" for the bucket, which may carry a prefix
+	required  bool
+	complete  completer
+}
+
+func prefixOf(k *xact.Kind) (xact.Parameter, bool) {
+	i := slices.IndexFunc(k.Parameters, func(p xact.Parameter) bool { return p.Name == xact.ParameterPrefix })
+	if i < 0 {
+		return xact.Parameter{}, false
+	}
+	return k.Parameters[i], true
+}
+
+func argumentsOf(k *xact.Kind) (all []argument) {
+	if k.Scope == xact.OfBucket {
+		a := argument{word: "BUCKET", says: "the bucket", required: !k.BucketOptional, complete: completeBucket}
+		if prefix, ok := prefixOf(k); ok {
+			if a.word, a.complete = "BUCKET[/PREFIX]", completeObject; prefix.Required {
+				a.word = "BUCKET/PREFIX"
+			}
+		}
+		all = append(all, a)
+	}
+	for _, p := range k.Parameters {
+		a := argument{word: strings.ToUpper(p.Name), says: p.Says, parameter: p.Name, required: p.Required, complete: completeNone}
+		switch {
+		case p.Name == xact.ParameterPrefix:
+			continue
+		case p.Name == xact.ParameterTarget:
+			a.word, a.complete = "NODE", completeNode
+		case p.Name == xact.ParameterMountpath:
+			a.word, a.complete = "PATH", completeFiles
+		case p.Bucket:
+			a.complete = completeBucket
+		}
+		all = append(all, a)
+	}
+	return all
+}
+
+// usageOf returns a kind's name with its arguments.
+func usageOf(k *xact.Kind) string {
+	usage, open := k.Name, ""
+	for _, a := range argumentsOf(k) {
+		if a.required {
+			usage += " " + a.word
+		} else {
+			usage, open = usage+" ["+a.word, open+"]"
+		}
+	}
+	return usage + open
+}
+
+// readStart parses a kind with its arguments. bucket is the value of --bucket.
+func readStart(args []string, bucket string) (*xact.Kind, api.XactionStart, error) {
+	start := api.XactionStart{Kind: args[0], Bucket: bucket, Parameters: map[string]string{}}
+	k, ok := xact.Find(args[0])
+	if !ok || !k.Startable {
+		return nil, start, usagef("%q cannot be started; these can:\n%s", args[0], startable())
+	}
+	wanted, given := argumentsOf(k), args[1:]
+	switch {
+	case len(given) > len(wanted):
+		return nil, start, usagef("unexpected argument %q; usage: ais start %s", given[len(wanted)], usageOf(k))
+	case bucket != "" && (!k.BucketOptional || k.Scope == xact.OfBucket && len(given) > 0):
+		return nil, start, usagef("--bucket does not apply here; usage: ais start %s", usageOf(k))
+	}
+	for i, a := range wanted {
+		switch {
+		case i >= len(given) && a.required:
+			return nil, start, usagef("%s needs %s; usage: ais start %s", k.Name, a.says, usageOf(k))
+		case i >= len(given):
+		case given[i] == "": // an unset shell variable must not widen the job to everything
+			return nil, start, usagef("%s is empty; usage: ais start %s", a.word, usageOf(k))
+		case a.parameter != "":
+			start.Parameters[a.parameter] = given[i]
+		default:
+			if err := readBucketArgument(k, given[i], &start); err != nil {
+				return nil, start, err
+			}
+		}
+	}
+	return k, start, nil
+}
+
+func readBucketArgument(k *xact.Kind, text string, start *api.XactionStart) error {
+	at, err := parseLocation(text)
+	if err != nil {
+		return err
+	}
+	start.Bucket = at.bucket
+	switch prefix, takesPrefix := prefixOf(k); {
+	case at.name != "" && !takesPrefix:
+		return usagef("%s takes a whole bucket, not a prefix; usage: ais start %s", k.Name, usageOf(k))
+	case at.name != "", prefix.Empty && strings.HasSuffix(text, "/"):
+		start.Parameters[xact.ParameterPrefix] = at.name
+	case prefix.Required:
+		return usagef("%s needs a prefix, or %s/ for all objects; usage: ais start %s", k.Name, at.bucket, usageOf(k))
+	}
+	return nil
+}
+
+// resolveTarget replaces the node and the mountpath, as people name them, by their ids.
+func resolveTarget(ctx context.Context, r *remote, parameters map[string]string) error {
+	name, path := parameters[xact.ParameterTarget], parameters[xact.ParameterMountpath]
+	if name == "" {
+		return nil
+	}
+	n, err := r.node(ctx, name)
+	if err != nil {
+		return err
+	}
+	if parameters[xact.ParameterTarget] = n.ID; path == "" {
+		return nil
+	}
+	i := slices.IndexFunc(n.Mountpaths, func(m api.Mountpath) bool { return m.Path == filepath.Clean(path) || m.ID == path })
+	if i < 0 {
+		return ais.Errorf(ais.NotFound, "node %s has no mountpath %q; 'ais show storage %s' lists them", n.ID, path, n.ID)
+	}
+	parameters[xact.ParameterMountpath] = n.Mountpaths[i].ID
+	return nil
+}
+
+// startCompleters returns the completers for 'ais start', given the arguments so far.
+func startCompleters(args []string) []completer {
+	all := []completer{completeKind}
+	if len(args) > 0 {
+		if k, ok := xact.Find(args[0]); ok {
+			for _, a := range argumentsOf(k) {
+				all = append(all, a.complete)
+			}
+		}
+	}
+	return all
+}
+
+func completeNone(context.Context, *globals, string) ([]string, cobra.ShellCompDirective) {
+	return nil, cobra.ShellCompDirectiveNoFileComp
+}

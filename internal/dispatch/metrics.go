@@ -1,0 +1,107 @@
+package dispatch
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/xact"
+)
+
+// jobMetrics shows jobs to Prometheus: the register, as every node has it, and what this node does as a runner. Its labels are
+// the kinds and states that the program knows.
+type jobMetrics struct{ *Service }
+
+// Metrics returns the collector of the job metrics.
+func (s *Service) Metrics() prometheus.Collector { return jobMetrics{s} }
+
+// jobMetric is one figure, by kind.
+type jobMetric struct {
+	name, help string
+	value      func(xact.Speed) float64
+}
+
+func jobMetricTable() []jobMetric {
+	return []jobMetric{
+		{"ais_jobs_ended_total", "Jobs that have ended on this node.", func(s xact.Speed) float64 { return float64(s.Ended) }},
+		{"ais_jobs_failed_total", "Those of them that failed.", func(s xact.Speed) float64 { return float64(s.Failed) }},
+		{"ais_jobs_seconds_total", "Time that this node was at work on jobs that have ended: by their number it is the mean time of one.",
+			func(s xact.Speed) float64 { return s.Seconds }},
+		{"ais_jobs_objects_total", "Objects that jobs have done on this node.", func(s xact.Speed) float64 { return float64(s.Objects) }},
+		{"ais_jobs_bytes_total", "Bytes that jobs have done on this node.", func(s xact.Speed) float64 { return float64(s.Bytes) }},
+	}
+}
+
+func (m jobMetric) describe() *prometheus.Desc {
+	return prometheus.NewDesc(m.name, m.help, []string{"kind"}, nil)
+}
+
+func jobsDesc() *prometheus.Desc {
+	return prometheus.NewDesc("ais_jobs", "Jobs in the register that are not finished; pending are those that wait for a runner.", []string{"kind", "state"}, nil)
+}
+
+func inSyncDesc() *prometheus.Desc {
+	return prometheus.NewDesc("ais_jobs_in_sync", "1 if no job of the kind is under way or waits.", []string{"kind"}, nil)
+}
+
+func completedDesc() *prometheus.Desc {
+	return prometheus.NewDesc("ais_jobs_last_completed_timestamp_seconds", "When a job of the kind last completed; 0 if the job table has none.", []string{"kind"}, nil)
+}
+
+func placesDesc() *prometheus.Desc {
+	return prometheus.NewDesc("ais_jobs_places", "Jobs that this node does at a time, and those that it has: taken by all is how busy it is.", []string{"use"}, nil)
+}
+
+// Describe implements prometheus.Collector.
+func (jobMetrics) Describe(ch chan<- *prometheus.Desc) {
+	ch <- jobsDesc()
+	ch <- inSyncDesc()
+	ch <- completedDesc()
+	ch <- placesDesc()
+	for _, m := range jobMetricTable() {
+		ch <- m.describe()
+	}
+}
+
+// Collect implements prometheus.Collector.
+func (j jobMetrics) Collect(ch chan<- prometheus.Metric) {
+	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
+		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
+	}
+	open := map[string]map[control.XactionState]int{}
+	completed := map[string]int64{}
+	for _, x := range j.config.State.View().Xactions() {
+		if x.State == control.XactionCompleted {
+			completed[x.Kind] = max(completed[x.Kind], x.Ended)
+		}
+		if !x.State.Finished() {
+			if open[x.Kind] == nil {
+				open[x.Kind] = map[control.XactionState]int{}
+			}
+			open[x.Kind][x.State]++
+		}
+	}
+	for _, k := range xact.Kinds() {
+		for _, state := range []control.XactionState{control.XactionPending, control.XactionAssigned, control.XactionRunning, control.XactionStuck} {
+			gauge(jobsDesc(), float64(open[k.Name][state]), k.Name, state.String())
+		}
+		gauge(inSyncDesc(), float64(1-min(1, len(open[k.Name]))), k.Name)
+		gauge(completedDesc(), float64(completed[k.Name])/1000, k.Name)
+	}
+	r := j.runner
+	if r == nil {
+		return
+	}
+	working := 0
+	for _, t := range r.Reports() {
+		if t.Stage == xact.Working {
+			working++
+		}
+	}
+	gauge(placesDesc(), float64(j.config.State.Config().Get(control.JobsTasks).Int()), "all")
+	gauge(placesDesc(), float64(working), "taken")
+	for kind, s := range r.Speeds() {
+		for _, m := range jobMetricTable() {
+			ch <- prometheus.MustNewConstMetric(m.describe(), prometheus.CounterValue, m.value(s), kind)
+		}
+	}
+}

@@ -1,0 +1,44 @@
+package node
+
+import (
+	"context"
+	"path/filepath"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/api"
+	"github.com/ais/ais/consensus"
+	"github.com/ais/ais/internal/catchup"
+	"github.com/ais/ais/internal/dispatch"
+	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/runner"
+	"github.com/ais/ais/xact/convert"
+)
+
+// cursorsBase is the directory of job cursors, in the node's own directory.
+const cursorsBase = "jobs"
+
+func (n *node) openDispatch() {
+	n.dispatch = dispatch.New(dispatch.Config{State: n.state, Roles: n.cfg.Roles, Epoch: n.epoch, Clock: consensus.BootClock,
+		Primary: func() ais.NodeID { return n.replica.Status().Primary },
+		Network: n.network.ByID(), Guard: n.guard.Load(), Cursors: runner.CursorDir(filepath.Join(n.cfg.Dir, cursorsBase)),
+		Objects: n.everywhere, Access: n.jobAccess(), Sets: n.coded, Target: n.holds, UpdateBucket: n.buckets.UpdateBucket,
+		Disks: func(ctx context.Context, id ais.NodeID) ([]ais.MountpathID, error) {
+			return api.DisksInService(ctx, peers{n}, id)
+		},
+		Log: n.log})
+}
+
+func (n *node) jobAccess() dispatch.Access {
+	return dispatch.Access{State: n.state, Gate: func() *gate.Gate {
+		if d := n.doors.Load(); d != nil {
+			return d.Jobs
+		}
+		return nil
+	}}
+}
+
+func (n *node) awaitConvertJob(ctx context.Context, b *ais.Bucket) {
+	ctx, cancel := context.WithTimeout(ctx, catchup.Patience) // if all runners are busy, the job starts later
+	defer cancel()
+	convert.AwaitJob(ctx, n.state, b)
+}

@@ -1,0 +1,184 @@
+package convert
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/xact/internal/pack"
+	"github.com/ais/ais/xact/job"
+)
+
+const (
+	idleAgain       = 200 * time.Millisecond // the pause after a round without progress
+	patience        = 30 * time.Second       // without progress for this long, the run fails and is retried
+	checkpointSlots = 8192                   // slots between two checkpoints
+	// recodeEvery is how many bytes may be turned into plain copies before they are erasure-coded again.
+	recodeEvery = 4 << 30
+)
+
+// conversion is one run of a job that applies a policy change. Every step may be repeated, also by two jobs at once.
+type conversion struct {
+	env    *job.Env
+	task   *job.Task
+	at     string // the checkpoint
+	bucket ais.BucketID
+	change ais.ControlIndex // see ais.CopyHistory.Pending
+	recode bool             // the data was erasure-coded, and is to be again
+	silent bool             // it is part of an ec job, whose progress counts other things
+
+	objects, bytes, recoded int64 // done in this run
+}
+
+func (c *conversion) pending() bool {
+	h := c.env.State.View().CopyHistories()[c.bucket]
+	return h != nil && h.Pending == c.change
+}
+
+func (c *conversion) run(ctx context.Context, rewrite bool) error {
+	if rewrite {
+		if err := c.rewrite(ctx); err != nil {
+			return err
+		}
+	}
+	err := c.repeat(ctx, func() (bool, error) {
+		results, err := c.round(ctx, order{Unpack: true})
+		done := err == nil && !slices.ContainsFunc(results, func(r result) bool { return r.More })
+		return done, cmp.Or(err, c.encode(ctx, 0, recodeEvery))
+	})
+	if err == nil {
+		err = c.encode(ctx, 0, 0)
+	}
+	if err != nil {
+		return err
+	}
+	return c.record(ctx, control.ConvertFinished)
+}
+
+func (c *conversion) rewrite(ctx context.Context) error {
+	// No replica may serve reads by the old count once records are written to fewer replicas.
+	err := c.repeat(ctx, func() (bool, error) {
+		_, err := c.round(ctx, order{})
+		return err == nil, err
+	})
+	if err == nil {
+		err = c.record(ctx, control.ConvertSwitch)
+	}
+	var change ais.ControlIndex
+	first := 0
+	if _, e := fmt.Sscanf(c.at, "%d:%d", &change, &first); e != nil || change != c.change {
+		first = 0
+	}
+	for from := first; from < ais.Slots && err == nil; from += checkpointSlots {
+		end := from + checkpointSlots
+		if err = c.rewriteSlots(ctx, from, end); err != nil {
+			break
+		}
+		c.at = fmt.Sprintf("%d:%d", c.change, end)
+		if c.task.Reached(c.at); !c.silent { // keys are spread evenly over the slots
+			c.task.Expect(c.objects*ais.Slots/int64(end-first), c.bytes*ais.Slots/int64(end-first))
+		}
+		err = c.encode(ctx, end, recodeEvery)
+	}
+	if err != nil {
+		return err
+	}
+	return c.record(ctx, control.ConvertRewritten)
+}
+
+func (c *conversion) rewriteSlots(ctx context.Context, from, end int) error {
+	var left ais.SlotSet
+	for slot := from; slot < end; slot++ {
+		left.Add(ais.Slot(slot))
+	}
+	return c.repeat(ctx, func() (bool, error) {
+		results, err := c.round(ctx, order{Rewrite: left.AppendTo(nil)})
+		for _, r := range results {
+			if done, e := ais.ReadSlotSet(r.Done); e == nil {
+				for slot := range done.All() {
+					left.Remove(slot)
+				}
+			}
+		}
+		return left.Count() == 0, err // without an error the other slots wait for a takeover or a backfill
+	})
+}
+
+// encode erasure-codes the slots below a number (0: all) if at least so many bytes have become plain copies. If the
+// cluster cannot take coded sets now, a later ec job does it.
+func (c *conversion) encode(ctx context.Context, below int, least int64) error {
+	if !c.recode || c.bytes-c.recoded < least || c.silent && least == 0 {
+		return nil
+	}
+	c.recoded = c.bytes
+	err := pack.Pass{Bucket: c.bucket, Below: below, Round: fmt.Sprint(c.change, below, c.bytes), Optional: true, At: c.at}.Run(ctx, c.env, c.task)
+	if ais.IsKind(err, ais.Precondition) {
+		return nil
+	}
+	return err
+}
+
+func (c *conversion) record(ctx context.Context, step control.ConvertStep) error {
+	return c.env.Propose(ctx, control.BucketConvert{ID: c.bucket, Change: c.change, Step: step})
+}
+
+// repeat calls step until it is done, the change is superseded, or it has failed without progress for a while.
+func (c *conversion) repeat(ctx context.Context, step func() (done bool, err error)) error {
+	for since := time.Now(); c.pending(); {
+		before := c.objects + c.bytes
+		done, err := step()
+		switch {
+		case done:
+			return nil
+		case c.objects+c.bytes > before:
+			since = time.Now()
+			continue
+		case err == nil:
+			since = time.Now()
+		case time.Since(since) > patience:
+			return err
+		}
+		if err := job.Sleep(ctx, idleAgain); err != nil {
+			return err
+		}
+	}
+	return ais.Errorf(ais.StaleMap, "the policy change is no longer pending")
+}
+
+// round sends an order to all targets that may serve, and returns their results and the first error.
+func (c *conversion) round(ctx context.Context, o order) ([]result, error) {
+	view, pass := c.env.State.View(), c.task.Pass()
+	o.Job, o.Token, o.Index, o.Bucket = pass.Job, pass.Token, uint64(view.Index()), uint64(c.bucket)
+	work := o.Unpack || o.Rewrite != nil
+	var targets []ais.NodeID
+	for _, n := range view.Map().Targets() {
+		if !n.Still() && (!work || n.State == cmap.Alive) {
+			targets = append(targets, n.ID)
+		}
+	}
+	results, errs := make([]result, len(targets)), make([]error, len(targets))
+	err := c.env.WhileUp(ctx, c.task, targets, func(ctx context.Context) error { // one large object can take hours
+		var calls sync.WaitGroup
+		for i, id := range targets {
+			calls.Go(func() {
+				if results[i], errs[i] = turn.Call(ctx, c.env.Peers, id, o); results[i].Error != "" {
+					errs[i] = ais.Errorf(ais.Unavailable, "node %s: %s", id, results[i].Error)
+				}
+			})
+		}
+		calls.Wait()
+		return cmp.Or(errs...)
+	})
+	for _, r := range results {
+		if c.objects, c.bytes = c.objects+r.Objects, c.bytes+r.Bytes; !c.silent {
+			c.task.Done(r.Objects, r.Bytes)
+		}
+	}
+	return results, err
+}

@@ -1,0 +1,80 @@
+package convert
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/rebuild"
+)
+
+// Name is the name of the kind.
+const Name = "convert"
+
+// Kind has one runner take all targets through the phases of a policy change.
+var Kind = job.Kind{
+	Name: Name, Says: "Apply a changed bucket policy to the stored objects",
+	Way: job.Leased, Scope: job.OfBucket, Startable: true,
+	Tries: 10, Step: 2 * time.Minute, Batch: 1, Memory: 64 << 20, Kept: 100,
+	Due: due, Work: work, Routes: routes,
+}
+
+func due(v *control.View, now time.Time) (found []job.Candidate) {
+	for _, b := range v.Buckets() {
+		if !b.Deleting && v.Converting(b) {
+			found = append(found, job.Candidate{Kind: Name, Scope: control.XactionScope{Bucket: b.ID}, Priority: rebuild.Priority / 2,
+				Reason: "its policy is now " + v.FullPolicy(b.Policy), Detected: now.UnixMilli()})
+		}
+	}
+	return found
+}
+
+func work(ctx context.Context, env *job.Env, t *job.Task) error {
+	return Apply(ctx, env, t, t.Job.Scope.Bucket)
+}
+
+// Apply converts a bucket until its data follows its policy, also if the policy changes again meanwhile.
+func Apply(ctx context.Context, env *job.Env, t *job.Task, bucket ais.BucketID) error {
+	for {
+		view := env.State.View()
+		b, ok := view.BucketByID(bucket)
+		if !ok || !view.Converting(b) {
+			return nil
+		}
+		if view.FullPolicy(b.Policy) != b.Policy {
+			if _, err := env.UpdateBucket(ctx, *b); err != nil && !ais.IsKind(err, ais.Precondition) {
+				return err
+			}
+			continue
+		}
+		h := view.CopyHistories()[b.ID]
+		c := conversion{env: env, task: t, at: t.At, bucket: b.ID, change: h.Pending, recode: h.Recode && view.Policy(b).Data > 0, silent: t.Job.Kind != Name}
+		if err := c.run(ctx, h.Rewriting()); err != nil && (ctx.Err() != nil || c.pending()) {
+			return err
+		}
+	}
+}
+
+// AwaitJob waits until the update that returned b has its job in the job table, so that the caller can follow it.
+// It returns at once if the update changed no policy.
+func AwaitJob(ctx context.Context, state job.State, b *ais.Bucket) {
+	if h := state.View().CopyHistories()[b.ID]; h == nil || h.Pending != b.Revision {
+		return
+	}
+	for {
+		changed, v := state.Changed(), state.View()
+		if !v.Converting(b) || slices.ContainsFunc(v.Xactions(), func(x *control.Xaction) bool {
+			return x.Kind == Name && x.Scope.Bucket == b.ID && !x.State.Finished()
+		}) {
+			return
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return
+		}
+	}
+}

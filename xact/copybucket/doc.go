@@ -1,0 +1,2 @@
+// Package copybucket is the job that copies objects to another bucket.
+package copybucket

@@ -1,0 +1,2 @@
+// Package ec is the job that erasure-codes objects.
+package ec

@@ -1,0 +1,113 @@
+package ec
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/xact/convert"
+	"github.com/ais/ais/xact/internal/pack"
+	"github.com/ais/ais/xact/job"
+)
+
+// Name is the name of the kind.
+const Name = "ec"
+
+// Kind has one runner direct all homes, which encode their sets at the same time or have workers do so.
+var Kind = job.Kind{
+	Name: Name, Says: "Erasure-code the objects of one bucket with an ec policy, or of all such buckets",
+	Way: job.Leased, Scope: job.OfBucket, Startable: true, BucketOptional: true, Window: 10 * time.Second,
+	Tries: 10, Step: 2 * time.Minute, Batch: 1, Memory: 64 << 20, Kept: 100,
+	Check: check, Detect: detect, Work: work, Routes: pack.Routes,
+}
+
+// parameterCold marks an automatic job, which takes only the volumes that have been idle for ec.idle.
+const parameterCold = "cold"
+
+// candidatesMax bounds the buckets in one heartbeat. The others follow when those are done.
+const candidatesMax = 16
+
+func coded(v *control.View, b *ais.Bucket) bool { return !b.Deleting && v.Policy(b).Data > 0 }
+
+func check(s job.Start) error {
+	b, named := s.View.BucketByID(s.Job.Scope.Bucket)
+	if !named {
+		if !slices.ContainsFunc(s.View.Buckets(), func(b *ais.Bucket) bool { return coded(s.View, b) }) {
+			return job.Refuse(ais.Precondition, "no bucket has an ec policy: run 'ais bucket props BUCKET policy=ec=K+M' first")
+		}
+		return nil
+	}
+	policy := s.View.Policy(b)
+	if policy.Data == 0 {
+		return pack.NotCoded(b, policy)
+	}
+	err := pack.CheckRoom(s.View.Map(), ais.MakeSetID(1, policy.Data, policy.Parity), func(id ais.NodeID) ([]ais.MountpathID, error) {
+		if disks, known := s.Disks(id); known {
+			return disks, nil
+		}
+		return nil, ais.Errorf(ais.Unavailable, "node %s does not answer", id)
+	})
+	if ais.IsKind(err, ais.Precondition) {
+		return err
+	}
+	return nil // the job waits for a node that is away
+}
+
+func detect(env *job.Env, now time.Time) (found []job.Candidate) {
+	view, idle := env.State.View(), env.Config().Get(control.ECIdle).Duration()
+	usable := map[ais.Policy]bool{}
+	for _, b := range view.Buckets() {
+		if !coded(view, b) || view.Converting(b) {
+			continue
+		}
+		policy := view.Policy(b)
+		if _, known := usable[policy]; !known {
+			usable[policy] = !pack.Away(view.Map(), view.Map().Holders(env.Sets.NewSet(policy.Data, policy.Parity))...)
+		}
+		if !usable[policy] {
+			continue
+		}
+		if volumes, bytes := env.Recoder.Packable(b.ID, idle); volumes > 0 {
+			found = append(found, job.Candidate{Kind: Name, Scope: control.XactionScope{Bucket: b.ID}, Parameters: map[string]string{parameterCold: "true"},
+				Reason: fmt.Sprintf("idle full volumes: %d with %d MiB", volumes, bytes>>20)})
+		}
+	}
+	if len(found) <= candidatesMax {
+		return found
+	}
+	first := int(now.Unix()) * candidatesMax % len(found) // rotate, so that buckets that keep failing hide no others
+	return slices.Concat(found[first:], found[:first])[:candidatesMax]
+}
+
+func work(ctx context.Context, env *job.Env, t *job.Task) error {
+	if id := t.Job.Scope.Bucket; id != 0 {
+		return encode(ctx, env, t, id)
+	}
+	view := env.State.View()
+	for _, b := range view.Buckets() {
+		if !coded(view, b) {
+			continue
+		}
+		switch err := encode(ctx, env, t, b.ID); {
+		case err == nil, ais.IsKind(err, ais.NotFound) && ais.NounOf(err) == ais.NounBucket:
+		case ctx.Err() != nil || !job.Permanent(err) || ais.NounOf(err) == control.NounXaction:
+			return err
+		default:
+			t.Leave(b.Name, err)
+		}
+		t.Pulse()
+	}
+	return nil
+}
+
+func encode(ctx context.Context, env *job.Env, t *job.Task, bucket ais.BucketID) error {
+	// The entries must be as redundant as the sets that they will point into.
+	if err := convert.Apply(ctx, env, t, bucket); err != nil {
+		return err
+	}
+	cold := t.Job.Parameters[parameterCold] != ""
+	return pack.Pass{Bucket: bucket, Cold: cold, Optional: cold}.Run(ctx, env, t)
+}

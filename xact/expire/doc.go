@@ -1,0 +1,2 @@
+// Package expire is the job that applies lifecycle rules.
+package expire

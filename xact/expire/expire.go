@@ -1,0 +1,90 @@
+package expire
+
+import (
+	"context"
+	"strconv"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/lifecycle"
+	"github.com/ais/ais/xact/job"
+)
+
+// Name is the name of the kind.
+const Name = "expire"
+
+// Kind covers all buckets with one job a day, and the changed buckets with one more after a change.
+var Kind = job.Kind{
+	Name: Name, Says: "Delete what lifecycle rules have expired, in one bucket or in all",
+	Way: job.Partitioned, Scope: job.OfBucket, Startable: true, BucketOptional: true, BySlot: true,
+	Tries: 10, Step: 30 * time.Second, Batch: 4, Memory: 16 << 20, Kept: 100,
+	Due: due, Work: work,
+}
+
+// The parameters of an automatic job. Each job carries forward what the next decision needs.
+const (
+	parameterDay   = "day"   // the start of the UTC day of the last full pass, in Unix milliseconds
+	parameterIndex = "index" // the newest bucket revision that the job covers
+	parameterSince = "since" // the job covers only buckets with a newer revision
+	parameterRetry = "retry" // when to repeat the full pass because a job failed, in Unix milliseconds
+)
+
+// retryAfter is the time from a failed job to the next full pass.
+const retryAfter = time.Hour
+
+func hasRules(b *ais.Bucket) bool { return b.Properties[lifecycle.Property] != "" && !b.Deleting }
+
+// number returns a parameter, or 0 if it is absent.
+func number(x *control.Xaction, name string) int64 {
+	n, _ := strconv.ParseInt(x.Parameters[name], 10, 64)
+	return n
+}
+
+func due(v *control.View, now time.Time) []job.Candidate {
+	newest := int64(0)
+	for _, b := range v.Buckets() {
+		if int64(b.Revision) > newest && hasRules(b) {
+			newest = int64(b.Revision)
+		}
+	}
+	if newest == 0 {
+		return nil
+	}
+	today := now.UTC().Truncate(24 * time.Hour).UnixMilli()
+	c := job.Candidate{Kind: Name, Reason: "lifecycle rules run once a day", Detected: today,
+		Parameters: map[string]string{parameterDay: strconv.FormatInt(today, 10), parameterIndex: strconv.FormatInt(newest, 10)}}
+	last := job.LastAutomatic(v, Name)
+	if last == nil || number(last, parameterDay) < today {
+		return []job.Candidate{c}
+	}
+	retry := number(last, parameterRetry)
+	if retry == 0 && last.State == control.XactionFailed {
+		retry = last.Ended + retryAfter.Milliseconds()
+	}
+	switch {
+	case retry != 0 && now.UnixMilli() >= retry:
+		c.Reason, c.Detected = "an earlier pass failed", retry
+	case newest > number(last, parameterIndex):
+		c.Reason, c.Detected = "buckets with lifecycle rules have changed", now.UnixMilli()
+		if c.Parameters[parameterSince] = last.Parameters[parameterIndex]; retry != 0 {
+			c.Parameters[parameterRetry] = strconv.FormatInt(retry, 10)
+		}
+	default:
+		return nil
+	}
+	return []job.Candidate{c}
+}
+
+func work(ctx context.Context, env *job.Env, t *job.Task) error {
+	since := ais.ControlIndex(number(t.Job, parameterSince))
+	want := func(b *ais.Bucket) bool { return b.Revision > since && hasRules(b) }
+	return job.EachBucket(ctx, env, t, want, func(scan *job.Scan) error {
+		rules, err := lifecycle.Parse([]byte(scan.Bucket.Properties[lifecycle.Property]))
+		if err != nil {
+			return err
+		}
+		s := sweep{env: env, task: t, scan: scan, rules: rules, now: time.UnixMilli(t.Job.Created)}
+		return s.run(ctx)
+	})
+}

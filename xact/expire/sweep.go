@@ -1,0 +1,138 @@
+package expire
+
+import (
+	"context"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/lifecycle"
+	"github.com/ais/ais/xact/job"
+)
+
+// sweep applies the rules of one bucket.
+type sweep struct {
+	env   *job.Env
+	task  *job.Task
+	scan  *job.Scan
+	rules *lifecycle.Configuration
+	now   time.Time
+
+	// A version is judged once the next one is known, because a rule may ask whether it is the only one of its key.
+	held  *ais.ListEntry
+	facts lifecycle.Version // of held
+	// due is deleted only up to the last finished key, so that the listing never continues from a deleted version.
+	due   []*ais.DeleteRequest
+	sizes []int64
+}
+
+func (s *sweep) run(ctx context.Context) error {
+	if s.scan.After == "" {
+		if err := s.scan.Uploads(ctx, func(u *ais.Upload) error { return s.abort(ctx, u) }); err != nil {
+			return err
+		}
+	}
+	for _, prefix := range s.rules.Prefixes() {
+		err := s.scan.Versions(ctx, prefix, func(page []ais.ListEntry, last bool) (string, error) { return s.page(ctx, page, last) })
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *sweep) abort(ctx context.Context, u *ais.Upload) error {
+	if s.rules.Aborts(u.Name, u.InitiatedUnix, s.now) == nil {
+		return nil
+	}
+	if err := s.env.Objects.AbortFor(ctx, s.task.Pass(), s.scan.Bucket, u.Name, u.ID); err != nil && !ais.IsKind(err, ais.NotFound) {
+		return err
+	}
+	s.task.Done(1, 0)
+	return nil
+}
+
+// page judges the versions of a page, deletes those of finished keys, and returns the last finished key.
+func (s *sweep) page(ctx context.Context, entries []ais.ListEntry, last bool) (finished string, err error) {
+	ready := 0 // how many of s.due belong to finished keys
+	for i := range entries {
+		e := &entries[i]
+		next := lifecycle.Version{Name: e.Name, Size: e.Size, ModifiedUnix: e.ModifiedUnix, DeleteMarker: e.DeleteMarker, Current: true, Sole: true}
+		sameKey := s.held != nil && s.held.Name == e.Name
+		if sameKey {
+			s.facts.Sole, next.Current, next.Sole, next.SucceededUnix = false, false, false, s.facts.ModifiedUnix
+			if !s.facts.Current {
+				next.Newer = s.facts.Newer + 1
+			}
+		}
+		if s.held != nil {
+			if err := s.judge(ctx); err != nil {
+				return "", err
+			}
+			if !sameKey {
+				finished, ready = s.held.Name, len(s.due)
+			}
+		}
+		s.held, s.facts = e, next
+	}
+	if last && s.held != nil {
+		if err := s.judge(ctx); err != nil {
+			return "", err
+		}
+		finished, ready, s.held = s.held.Name, len(s.due), nil
+	}
+	if err := s.remove(ctx, ready); err != nil {
+		return "", err
+	}
+	return finished, nil
+}
+
+// judge adds the held version to s.due if a rule expires it.
+func (s *sweep) judge(ctx context.Context) error {
+	e, b := s.held, s.scan.Bucket
+	if s.rules.Tagged(e.Name) && !e.DeleteMarker {
+		r, err := s.env.Objects.Open(ctx, b, e.Name, &e.Version)
+		if ais.IsKind(err, ais.NotFound) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		s.facts.Tags = r.Object().Attributes.Tags
+		if err := r.Close(); err != nil {
+			return err
+		}
+		s.task.Pulse()
+	}
+	r := &ais.DeleteRequest{Bucket: b, Name: e.Name}
+	switch verdict, _ := s.rules.Judge(&s.facts, s.now); verdict {
+	case lifecycle.Keep:
+		return nil
+	case lifecycle.Remove:
+		r.Version = new(e.Version)
+	case lifecycle.Expire: // only if it is still the current version
+		r.Condition = ais.Condition{IfMatch: []ais.ETag{e.ETag}, IfSize: new(e.Size), IfModifiedTime: e.ModifiedUnix / 1000}
+	}
+	s.due, s.sizes = append(s.due, r), append(s.sizes, e.Size)
+	return nil
+}
+
+// remove deletes the first count of s.due.
+func (s *sweep) remove(ctx context.Context, count int) error {
+	for count > 0 {
+		batch := min(count, ais.ListLimitMax)
+		for i, o := range s.env.Objects.DeleteFor(ctx, s.task.Pass(), s.due[:batch]) {
+			switch {
+			case o.Err == nil:
+				s.task.Done(1, s.sizes[i])
+			case job.General(o.Err):
+				return o.Err
+			case ais.IsKind(o.Err, ais.Precondition), ais.IsKind(o.Err, ais.NotFound), ais.IsKind(o.Err, ais.Denied):
+				// Overwritten, gone or locked: the next pass decides again.
+			default:
+				s.task.Leave(s.due[i].Name, o.Err)
+			}
+		}
+		s.due, s.sizes, count = s.due[batch:], s.sizes[batch:], count-batch
+	}
+	return nil
+}

@@ -1,0 +1,126 @@
+package inspect
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/xact/job"
+)
+
+// Name is the name of the kind.
+const Name = "inspect"
+
+// Kind inspects all disks at once, each at its own pace. The index records when each volume was inspected, so the
+// checkpoint is only the time at which the job started.
+var Kind = job.Kind{
+	Name: Name, Says: "Read and verify stored data, and repair damage from other copies",
+	Way: job.Partitioned, Scope: job.OfTarget, Startable: true, BucketOptional: true, Yields: true,
+	Parameters: []job.Parameter{
+		{Name: job.ParameterTarget, Says: "the id of one target; all targets by default"},
+		{Name: job.ParameterMountpath, Says: "the id of one of its mountpaths; all by default"},
+	},
+	Tries: 3, Step: 2 * time.Minute, Batch: 1, Memory: 8 << 20, Kept: 200,
+	Detect: detect, Work: work,
+}
+
+// parameterSince marks an automatic inspection that the first release recorded.
+const parameterSince = "since"
+
+func detect(env *job.Env, now time.Time) []job.Candidate {
+	period := env.Config().Get(control.InspectPeriod).Duration()
+	c := job.Candidate{Kind: Name, Scope: control.XactionScope{Target: env.Self}}
+	for _, disk := range env.Volumes.Inspections() {
+		if priority, reason := urgency(disk, period, now); priority > c.Priority {
+			c.Priority, c.Reason = priority, fmt.Sprintf("mountpath %s: %s", disk.Mountpath, reason)
+		}
+	}
+	if c.Priority == 0 {
+		return nil
+	}
+	return []job.Candidate{c}
+}
+
+func work(ctx context.Context, env *job.Env, t *job.Task) error {
+	if job.Automatic(t.Job) || t.Job.Parameters[parameterSince] != "" {
+		return inspectDue(ctx, env, t)
+	}
+	return inspectAll(ctx, env, t)
+}
+
+// inspectDue reads the volumes that inspect.period asks for.
+func inspectDue(ctx context.Context, env *job.Env, t *job.Task) error {
+	period := func() time.Duration { return env.Config().Get(control.InspectPeriod).Duration() }
+	due := func() (disks []ais.MountpathID) {
+		for _, disk := range env.Volumes.Inspections() {
+			if priority, _ := urgency(disk, period(), time.Now()); priority > 0 {
+				disks = append(disks, disk.Mountpath)
+			}
+		}
+		return disks
+	}
+	return job.EachDisk(ctx, t, due, func(id ais.MountpathID) error {
+		all, began := env.Volumes.Inspections(), time.Now()
+		i := slices.IndexFunc(all, func(disk job.Inspection) bool { return disk.Mountpath == id })
+		if i < 0 {
+			return nil // it has just left service
+		}
+		request := job.InspectRequest{Mountpath: id, Since: began.Add(-period() / includeAfter).UnixMilli(),
+			Bandwidth: func() int64 { return pace(all[i], period(), limit(env), began) }}
+		return env.Volumes.Inspect(ctx, request, progress{t, env})
+	})
+}
+
+// inspectAll reads everything that an operator asked for, at inspect.bandwidth.
+func inspectAll(ctx context.Context, env *job.Env, t *job.Task) error {
+	since, err := strconv.ParseInt(t.At, 10, 64)
+	if err != nil { // this is the first run
+		since = time.Now().UnixMilli()
+	}
+	t.Reached(strconv.FormatInt(since, 10))
+	var disks []ais.MountpathID
+	for _, disk := range env.Volumes.Inspections() {
+		disks = append(disks, disk.Mountpath)
+	}
+	if only := t.Job.Scope.Mountpath; only != 0 && !slices.Contains(disks, only) {
+		return ais.Errorf(ais.NotFound, "mountpath %s is not in service", only)
+	}
+	if len(disks) == 0 {
+		return ais.Errorf(ais.NotFound, "no mountpath is in service")
+	}
+	bandwidth := func() int64 { return limit(env) }
+	return job.EachDisk(ctx, t, func() []ais.MountpathID { return disks }, func(id ais.MountpathID) error {
+		if t.Job.Scope.Bucket == 0 { // damaged shards become candidates for a rebuild
+			read := func(bytes int64) {
+				t.ExpectMore(0, bytes)
+				t.Done(0, bytes)
+			}
+			if _, err := env.Sets.Inspect(ctx, id, bandwidth, read); err != nil {
+				return err
+			}
+		}
+		return env.Volumes.Inspect(ctx, job.InspectRequest{Mountpath: id, Bucket: t.Job.Scope.Bucket, Since: since, All: true, Bandwidth: bandwidth}, progress{t, env})
+	})
+}
+
+func limit(env *job.Env) int64 { return env.Config().Get(control.InspectBandwidth).Size() }
+
+// progress reports the inspection of one disk to the task.
+type progress struct {
+	*job.Task
+	env *job.Env
+}
+
+func (p progress) Expect(objects, bytes int64) { p.ExpectMore(objects, bytes) }
+
+func (p progress) Lose(bucket ais.BucketID, key string) {
+	name := fmt.Sprint("bucket ", uint64(bucket))
+	if b, err := p.env.Bucket(bucket); err == nil {
+		name = b.Name
+	}
+	p.Leave(name+"/"+key, ais.Errorf(ais.Corrupt, "no sound copy of it is left"))
+}

@@ -1,0 +1,58 @@
+package job
+
+import (
+	"context"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+)
+
+// retryAfter is the pause before a transient failure is retried within a run.
+const retryAfter = 500 * time.Millisecond
+
+// Permanent reports whether an error would recur however often the job is tried.
+func Permanent(err error) bool {
+	switch ais.KindOf(err) {
+	case ais.Invalid, ais.NotFound, ais.Denied, ais.Precondition:
+		return true
+	}
+	return false
+}
+
+// General reports whether an error is not about one object, so that the next object would meet it too.
+func General(err error) bool {
+	switch ais.KindOf(err) {
+	case ais.Unavailable, ais.StaleMap, ais.Canceled, ais.Exhausted:
+		return true
+	}
+	return ais.NounOf(err) == control.NounXaction || ais.NounOf(err) == ais.NounBucket
+}
+
+func transient(err error) bool {
+	return ais.IsKind(err, ais.Unavailable) || ais.IsKind(err, ais.StaleMap)
+}
+
+// persist repeats do while it fails transiently. The driver ends a run that makes no progress for too long.
+func persist(ctx context.Context, do func() error) error {
+	for {
+		if err := do(); !transient(err) {
+			return err
+		}
+		if err := Sleep(ctx, retryAfter); err != nil {
+			return err
+		}
+	}
+}
+
+// Sleep waits for a while, and returns an error if ctx ends first.
+func Sleep(ctx context.Context, d time.Duration) error {
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-t.C:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}

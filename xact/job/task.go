@@ -1,0 +1,163 @@
+package job
+
+import (
+	"context"
+	"fmt"
+	"sync"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+)
+
+// Task is one run of a job on this node, as its work function sees it. Its methods are safe for concurrent use.
+// Done, Reached and Pulse show that the work is alive.
+type Task struct {
+	Job *control.Xaction
+	At  string // the checkpoint of earlier runs
+
+	mu    sync.Mutex
+	stop  context.CancelFunc
+	told  Report
+	began control.Progress // what earlier runs have done
+	steps int64
+
+	recounted bool // ExpectMore has replaced the total of earlier runs
+
+	slots    *ais.SlotSet   // the keys that this part covers; nil covers all
+	narrowed ais.MapVersion // slots holds no slot that has another home under this map
+}
+
+// Pass returns what the task shows to the owner of the data that it changes.
+func (t *Task) Pass() Pass {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return Pass{Job: t.told.ID, Token: t.told.Token}
+}
+
+// Expect sets the total amount of work.
+func (t *Task) Expect(objects, bytes int64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.told.Progress.ObjectsTotal, t.told.Progress.BytesTotal = objects, bytes
+}
+
+// ExpectMore adds to the total amount of work. The total starts at what earlier runs have done.
+func (t *Task) ExpectMore(objects, bytes int64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	p := &t.told.Progress
+	if !t.recounted {
+		p.ObjectsTotal, p.BytesTotal, t.recounted = t.began.Objects, t.began.Bytes, true
+	}
+	p.ObjectsTotal, p.BytesTotal = p.ObjectsTotal+objects, p.BytesTotal+bytes
+}
+
+// Expected reports whether this run or an earlier one has set the total.
+func (t *Task) Expected() bool { return t.report().Progress.ObjectsTotal > 0 }
+
+// Done adds to the figures of the job. It is not a checkpoint.
+func (t *Task) Done(objects, bytes int64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.told.Progress.Objects += objects
+	t.told.Progress.Bytes += bytes
+	t.told.Pulse++
+}
+
+// Pulse shows that the work is alive. It does nothing on a nil Task.
+func (t *Task) Pulse() {
+	if t != nil {
+		t.Done(0, 0)
+	}
+}
+
+// Reached sets the checkpoint: everything up to here is done.
+func (t *Task) Reached(at string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.told.At = at
+	t.told.Pulse++
+	t.steps++
+}
+
+// Leave records an object that cannot be processed. The job continues, and fails at its end.
+func (t *Task) Leave(name string, why error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.told.Left++; t.told.Left == 1 {
+		t.told.First = fmt.Sprintf("%q: %v", name, why)
+	}
+}
+
+func (t *Task) report() Report {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.told
+}
+
+// Run is a Task as its driver sees it.
+type Run struct{ *Task }
+
+// NewRun prepares a run of a leased job from its checkpoint in the job table.
+func NewRun(x *control.Xaction) Run {
+	c, done := CheckpointOf(x), x.Progress
+	done.Checkpoint = ""
+	return ResumeRun(x, Report{ID: x.ID, Token: x.Token, At: c.At, Left: c.Left, First: c.First, Progress: done}, nil)
+}
+
+// ResumeRun prepares a run that continues from a report. It covers the keys in slots, or all keys if slots is nil.
+func ResumeRun(x *control.Xaction, from Report, slots *ais.SlotSet) Run {
+	from.Stage, from.Error = Waiting, ""
+	return Run{&Task{Job: x, At: from.At, stop: func() {}, told: from, began: from.Progress, slots: slots}}
+}
+
+// Start returns the context for the work function.
+func (r Run) Start(ctx context.Context) context.Context {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.told.Stage = Working
+	ctx, r.stop = context.WithCancel(ctx)
+	return ctx
+}
+
+// Cancel ends the context of the work function.
+func (r Run) Cancel() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.stop()
+}
+
+// End records the result of the work function.
+func (r Run) End(err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.stop()
+	if err == nil && r.told.Left > 0 {
+		err = ais.Errorf(ais.Precondition, "%d objects were left as they are; the first is %s", r.told.Left, r.told.First)
+	}
+	switch {
+	case err == nil:
+		r.told.Stage = Done
+	case Permanent(err):
+		r.told.Stage, r.told.Error = Hopeless, err.Error()
+	default:
+		r.told.Stage, r.told.Error = Broken, err.Error()
+	}
+}
+
+// Report returns the current progress.
+func (r Run) Report() Report { return r.report() }
+
+// Slots returns the slots that the run still covers. It drops those that get another home. The caller must not change the set.
+func (r Run) Slots() *ais.SlotSet {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.slots
+}
+
+// Sum returns what this run has done, and how many checkpoints it has set.
+func (r Run) Sum() (objects, bytes, steps int64) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.told.Progress.Objects - r.began.Objects, r.told.Progress.Bytes - r.began.Bytes, r.steps
+}

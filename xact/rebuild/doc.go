@@ -1,0 +1,2 @@
+// Package rebuild is the job that restores lost and damaged shards of coded sets.
+package rebuild

@@ -1,0 +1,2 @@
+// Package resilver is the job that moves data among the disks of a target.
+package resilver

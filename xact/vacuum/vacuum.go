@@ -1,0 +1,112 @@
+package vacuum
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/xact/ec"
+	"github.com/ais/ais/xact/job"
+)
+
+// Name is the name of the kind.
+const Name = "vacuum"
+
+// Kind vacuums one volume at a time on each disk, all disks at once. The store records how far each volume is, so the
+// job needs no checkpoint.
+var Kind = job.Kind{
+	Name: Name, Says: "Reclaim the space of deleted objects in the volumes that exceed vacuum.garbage",
+	Way: job.Partitioned, Scope: job.OfTarget, Startable: true,
+	Parameters: []job.Parameter{
+		{Name: job.ParameterTarget, Says: "the id of one target; all targets by default"},
+		{Name: job.ParameterMountpath, Says: "the id of one of its mountpaths; all by default"},
+	},
+	Tries: 3, Step: 2 * time.Minute, Batch: 4, Memory: 8 << 20, Kept: 100,
+	Detect: detect, Work: work,
+}
+
+// Erasure coding empties volumes gradually. Automatic vacuum therefore waits for it, up to encodingWait, unless
+// encodedDead percent of the volume are dead already.
+const (
+	encodedDead  = 90
+	encodingWait = 10 * time.Minute
+)
+
+// volumeID identifies a volume on this node.
+type volumeID struct {
+	disk   ais.MountpathID
+	volume ais.VolumeID
+}
+
+// due returns the volumes that automatic vacuum should work on now.
+func due(env *job.Env, now time.Time) []job.Garbage {
+	encoding := slices.ContainsFunc(env.State.View().Xactions(), func(x *control.Xaction) bool { return x.Kind == ec.Name && !x.State.Finished() })
+	return slices.DeleteFunc(env.Volumes.Garbage(), func(g job.Garbage) bool {
+		return g.Live > g.Free || encoding && g.Dead < encodedDead && now.Sub(env.FirstSeen(volumeID{g.Mountpath, g.Volume}, now)) < encodingWait
+	})
+}
+
+func detect(env *job.Env, now time.Time) []job.Candidate {
+	all := due(env, now)
+	if len(all) == 0 {
+		return nil
+	}
+	worst := slices.MaxFunc(all, func(a, b job.Garbage) int { return a.Dead - b.Dead })
+	return []job.Candidate{{Kind: Name, Scope: control.XactionScope{Target: env.Self}, Priority: worst.Dead,
+		Reason: fmt.Sprintf("volumes to vacuum: %d; volume %s: %s", len(all), worst.Volume, worst.Reason)}}
+}
+
+// work counts volumes as the job's objects. A requested job covers the garbage at its start; an automatic one also takes
+// up what appears meanwhile.
+func work(ctx context.Context, env *job.Env, t *job.Task) error {
+	garbage := env.Volumes.Garbage
+	if job.Automatic(t.Job) {
+		garbage = func() []job.Garbage { return due(env, time.Now()) }
+	}
+	disks := func() (all []ais.MountpathID) {
+		for _, g := range garbage() {
+			all = append(all, g.Mountpath)
+		}
+		return all
+	}
+	return job.EachDisk(ctx, t, disks, func(disk ais.MountpathID) (failed error) {
+		volumes := slices.DeleteFunc(garbage(), func(g job.Garbage) bool {
+			return g.Mountpath != disk || t.Job.Scope.Volume != 0 && t.Job.Scope.Volume != g.Volume
+		})
+		t.ExpectMore(int64(len(volumes)), 0)
+		for _, g := range volumes {
+			if failed = cmp.Or(failed, vacuum(ctx, env, t, g)); ctx.Err() != nil {
+				return context.Cause(ctx)
+			}
+		}
+		return failed
+	})
+}
+
+func vacuum(ctx context.Context, env *job.Env, t *job.Task, g job.Garbage) error {
+	if g.Live > g.Free {
+		t.Leave("volume "+g.Volume.String(), ais.Errorf(ais.Exhausted, "its %d live bytes do not fit on mountpath %s", g.Live, g.Mountpath))
+		return nil
+	}
+	position := int64(0)
+	walked := func(bytes int64) {
+		if bytes > position { // the store also reports a position that has not moved
+			t.Done(0, bytes-position)
+			position = bytes
+		}
+	}
+	err := env.Scratch(ctx, t, g.Live, func() error {
+		return env.Compute(ctx, t, func() error { return env.Volumes.Vacuum(ctx, g.Mountpath, g.Volume, walked) })
+	})
+	switch {
+	case err == nil:
+		t.Done(1, 0)
+	case !ais.IsKind(err, ais.Precondition): // otherwise the volume is no longer eligible
+		return fmt.Errorf("volume %s of mountpath %s: %w", g.Volume, g.Mountpath, err)
+	}
+	return nil
+}
