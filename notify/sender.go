@@ -6,6 +6,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -45,7 +46,7 @@ type Sender struct {
 // Counts is what a Sender has done for a webhook.
 type Counts struct {
 	Sent, Failed atomic.Int64
-	Waiting      atomic.Int64 // events that the last round has left
+	Waiting      atomic.Int64 // events in the outbox; 0 while this Sender does not serve the webhook
 }
 
 // NewSender makes a Sender.
@@ -73,40 +74,73 @@ func (s *Sender) countsOf(name string) *Counts {
 	return s.mu.counts[name]
 }
 
-// Run posts events until ctx ends. Each webhook is served for itself: one that does not answer holds up no other.
+// Run posts events until ctx ends. Each webhook has its own worker, so one that does not answer delays no other. When
+// a webhook is removed or gets another URL, its worker is stopped, with its requests and its backoff.
 func (s *Sender) Run(ctx context.Context) {
-	var all sync.WaitGroup
-	defer all.Wait()
-	busy, idle := map[string]bool{}, make(chan string)
-	look := time.NewTicker(lookEvery)
-	defer look.Stop()
+	workers := map[Webhook]func(){} // how to stop each
 	for {
-		for _, h := range s.config.Webhooks() {
-			if busy[h.Name] {
-				continue
+		hooks := s.config.Webhooks()
+		for h, stop := range workers {
+			if !slices.Contains(hooks, h) {
+				stop()
+				delete(workers, h)
 			}
-			busy[h.Name] = true
-			all.Go(func() {
-				s.serve(ctx, h)
-				select {
-				case idle <- h.Name:
-				case <-ctx.Done():
-				}
-			})
 		}
-		select {
-		case name := <-idle:
-			delete(busy, name)
-		case <-look.C:
-		case <-ctx.Done():
+		for _, h := range hooks {
+			if workers[h] == nil {
+				workers[h] = background(ctx, func(ctx context.Context) { s.serve(ctx, h) })
+			}
+		}
+		if !sleep(ctx, lookEvery) {
+			break
+		}
+	}
+	for _, stop := range workers {
+		stop()
+	}
+}
+
+// background starts run. The returned function cancels it and waits for its end.
+func background(ctx context.Context, run func(context.Context)) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() { run(ctx) })
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+// sleep waits for d, and reports false if ctx ends first.
+func sleep(ctx context.Context, d time.Duration) bool {
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-t.C:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// serve polls the outbox for one webhook until ctx ends.
+func (s *Sender) serve(ctx context.Context, h Webhook) {
+	counts := s.countsOf(h.Name)
+	for {
+		if s.hasEvents(ctx, h) {
+			stop := background(ctx, func(ctx context.Context) { s.keepCounting(ctx, h, counts) })
+			s.drain(ctx, h)
+			stop()
+			counts.Waiting.Store(0)
+		}
+		if !sleep(ctx, lookEvery) {
 			return
 		}
 	}
 }
 
-// serve goes through what waits for a webhook until a round leaves nothing. After one that left something it rests, longer
-// each time.
-func (s *Sender) serve(ctx context.Context, h Webhook) {
+// drain repeats rounds, with growing pauses, until one leaves no event or ctx ends.
+func (s *Sender) drain(ctx context.Context, h Webhook) {
 	for pause := lookEvery; ; pause = min(2*pause, pauseMax) {
 		left, err := s.round(ctx, h)
 		if ctx.Err() != nil {
@@ -121,12 +155,9 @@ func (s *Sender) serve(ctx context.Context, h Webhook) {
 		if pause == lookEvery {
 			s.config.Log.Warn("events wait for a webhook", "webhook", h.Name, "left", left, "err", err)
 		}
-		t := time.NewTimer(pause)
-		select {
-		case <-t.C:
-		case <-ctx.Done():
+		if !sleep(ctx, pause) {
+			return
 		}
-		t.Stop()
 	}
 }
 
@@ -138,7 +169,6 @@ func (s *Sender) round(ctx context.Context, h Webhook) (left int, err error) {
 		return 0, nil
 	}
 	counts := s.countsOf(h.Name)
-	defer func() { counts.Waiting.Store(int64(left)) }()
 	r := &ais.ListRequest{Bucket: b, Prefix: h.Name + "/", Limit: pageSize}
 	for {
 		page, e := s.config.List(ctx, r)
@@ -147,6 +177,9 @@ func (s *Sender) round(ctx context.Context, h Webhook) (left int, err error) {
 		}
 		taken, e := s.postAll(ctx, h, b, page.Entries)
 		counts.Sent.Add(int64(len(taken)))
+		if ctx.Err() != nil { // the other requests were canceled, and have not failed
+			return left, ctx.Err()
+		}
 		counts.Failed.Add(int64(len(page.Entries) - len(taken)))
 		left += len(page.Entries) - len(taken)
 		if e != nil {

@@ -133,8 +133,9 @@ func TestTold(t *testing.T) {
 		var run sync.WaitGroup
 		run.Go(func() { sender.Run(ctx) })
 		<-time.After(7 * time.Minute)
-		stop()
-		run.Wait()
+		defer run.Wait()
+		defer stop()
+		synctest.Wait()
 		if len(r.got) != count-1 || len(s.bodies) != 1 {
 			t.Fatalf("told %d events, %d wait, want %d and the refused one", len(r.got), len(s.bodies), count-1)
 		}

@@ -48,7 +48,7 @@ func Metrics(s *notify.Sender) prometheus.Collector {
 	return &metrics{sender: s,
 		sent:    desc("ais_events_sent_total", "Events that a webhook has taken from this node."),
 		failed:  desc("ais_events_failed_total", "Attempts to tell a webhook of an event that failed; each is made again."),
-		waiting: desc("ais_events_waiting", "Events that a webhook has not taken, when this node tried last; all nodes but the primary have old figures."),
+		waiting: desc("ais_events_waiting", "Events that wait for a webhook. The primary counts them; other nodes report 0."),
 	}
 }
 

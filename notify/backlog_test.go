@@ -1,0 +1,136 @@
+package notify
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ais/ais"
+)
+
+// delivery is a running Sender with one webhook. The path of its URL selects how the receiver answers.
+type delivery struct {
+	shelf
+	sender *Sender
+	path   atomic.Value // a string; empty removes the webhook
+	lists  atomic.Int64
+	posts  atomic.Int64
+	added  int
+	stop   func()
+}
+
+func startDelivery(t *testing.T, path string) *delivery {
+	d := &delivery{shelf: shelf{bodies: map[string]string{}}}
+	d.setPath(path)
+	d.sender = NewSender(SenderConfig{Webhooks: d.webhooks, Bucket: func() (*ais.Bucket, bool) { return &d.bucket, true },
+		Open: d.open, Delete: d.delete, Client: &http.Client{Transport: d}, Log: slog.New(slog.DiscardHandler),
+		List: func(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error) {
+			if d.lists.Add(1) > 10000 {
+				t.Error("the sender spins")
+				<-ctx.Done()
+			}
+			return d.list(ctx, r)
+		}})
+	ctx, cancel := context.WithCancel(t.Context())
+	var run sync.WaitGroup
+	run.Go(func() { d.sender.Run(ctx) })
+	d.stop = func() {
+		cancel()
+		run.Wait()
+	}
+	t.Cleanup(d.stop)
+	return d
+}
+
+func (d *delivery) setPath(path string) { d.path.Store(path) }
+
+func (d *delivery) webhooks() []Webhook {
+	if path := d.path.Load().(string); path != "" {
+		return []Webhook{{"orders", "http://shop.example.org" + path}}
+	}
+	return nil
+}
+
+func (d *delivery) RoundTrip(r *http.Request) (*http.Response, error) {
+	d.posts.Add(1)
+	status := http.StatusOK
+	switch r.URL.Path {
+	case "/hangs":
+		<-r.Context().Done()
+		return nil, r.Context().Err()
+	case "/refuses":
+		status = http.StatusNotFound
+	}
+	return &http.Response{StatusCode: status, Body: http.NoBody, Request: r}, nil
+}
+
+func (d *delivery) add(events int) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for range events {
+		d.added++
+		d.bodies[fmt.Sprintf("orders/%06d", d.added)] = "{}"
+	}
+}
+
+// expect lets three seconds pass, and checks the counts.
+func (d *delivery) expect(t *testing.T, when string, sent, waiting int64) {
+	t.Helper()
+	<-time.After(3 * time.Second)
+	synctest.Wait()
+	if c := d.sender.countsOf("orders"); c.Sent.Load() != sent || c.Waiting.Load() != waiting {
+		t.Errorf("%s: got %d sent and %d waiting, want %d and %d", when, c.Sent.Load(), c.Waiting.Load(), sent, waiting)
+	}
+}
+
+func TestIdleSenderListsOncePerSecond(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := startDelivery(t, "/accepts")
+		<-time.After(time.Minute)
+		if got := d.lists.Load(); got > 61 {
+			t.Errorf("got %d listings in a minute, want at most 61", got)
+		}
+		d.add(1)
+		d.expect(t, "after an event", 1, 0)
+	})
+}
+
+func TestBacklogIsCountedAndFollowsACorrectedURL(t *testing.T) {
+	for _, path := range []string{"/refuses", "/hangs"} {
+		synctest.Test(t, func(t *testing.T) {
+			d := startDelivery(t, path)
+			d.add(150)
+			d.expect(t, path, 0, 150)
+			<-time.After(5 * time.Minute) // the pause between rounds is at its longest
+			d.add(1000)
+			d.expect(t, path+", with more than a page", 0, 1150)
+			d.setPath("/accepts")
+			d.expect(t, path+", corrected", 1150, 0)
+		})
+	}
+}
+
+func TestRemovedWebhookGetsNoMoreRequests(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := startDelivery(t, "/refuses")
+		d.add(5)
+		d.expect(t, "configured", 0, 5)
+		d.setPath("")
+		d.expect(t, "removed", 0, 0)
+		before := d.posts.Load()
+		<-time.After(5 * time.Minute)
+		if got := d.posts.Load() - before; got != 0 {
+			t.Errorf("got %d requests after the removal", got)
+		}
+		d.setPath("/refuses")
+		d.expect(t, "configured again", 0, 5)
+		d.stop()
+		d.expect(t, "on a former primary", 0, 0)
+	})
+}
