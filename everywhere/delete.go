@@ -146,11 +146,13 @@ func (s *Store) guarded(ctx context.Context, p *xact.Pass, do func(context.Conte
 }
 
 func (s *Store) callDelete(ctx context.Context, home ais.NodeID, p *xact.Pass, requests []*ais.DeleteRequest) ([]ais.DeleteOutcome, error) {
-	route, request := routeDelete, []byte(nil)
+	var reply []byte
+	var err error
 	if p != nil {
-		route, request = routeDeleteFor, appendPass(nil, *p)
+		reply, err = s.call(ctx, home, routeDeleteFor, appendDeletes(appendPass(nil, *p), requests))
+	} else {
+		reply, err = s.sendDeletes(ctx, home, appendDeletes(nil, requests))
 	}
-	reply, err := s.call(ctx, home, route, appendDeletes(request, requests))
 	if err != nil {
 		return nil, err
 	}

@@ -40,6 +40,8 @@
 //	   its reply    frames of: bytes moved since the last, count × [place of the name, 0, flags, size] or [place, 1 + kind,
 //	                noun blob, message blob]
 //
+// /objects/delete-as wraps a delete in MessagePack (messages.go), with the client that its events are to name.
+//
 // Goroutines: those of a request, which have ended when it returns; of a reader, none. Locks: none. Every answer is
 // checked against the lease of whoever gave it. Nothing here survives a crash.
 package everywhere

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/requester"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/xact"
@@ -83,6 +84,7 @@ type fake struct {
 	fails   error             // of everything
 	reads   []string          // "offset+size" of WriteRange
 	asked   int               // calls
+	deleter requester.Info    // of the last Delete
 }
 
 func (f *fake) home(name string) bool {
@@ -137,9 +139,10 @@ func (f *fake) Put(_ context.Context, r *ais.PutRequest) (*ais.Object, error) {
 	return objectOf(r.Name, data), nil
 }
 
-func (f *fake) Delete(_ context.Context, r *ais.DeleteRequest) (ais.DeleteResult, error) {
+func (f *fake) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteResult, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.deleter, _ = requester.From(ctx)
 	if err := f.begin(r.Name, true); err != nil {
 		return ais.DeleteResult{}, err
 	}

@@ -23,6 +23,9 @@ const (
 	nameTries = 1 << 16 // numbers that are tried until a name has its home here
 )
 
+// timeLayout is that of AWS, which always has three decimals.
+const timeLayout = "2006-01-02T15:04:05.000Z"
+
 // Event is a change of an object.
 type Event struct {
 	Name    string // CreatedPut and so on
@@ -30,8 +33,13 @@ type Event struct {
 	Version ais.VersionID
 	Size    int64
 	ETag    string
-	By      string    // who wrote the object; "" if that is not known
+	By      string    // who made the change; "" if that is not known
 	Stamp   ais.Stamp // orders the changes of a name
+
+	// These identify the client's request. They are empty for a change that the cluster made itself.
+	SourceIP  string
+	RequestID string // x-amz-request-id
+	HostID    string // x-amz-id-2
 }
 
 // Created is the event of an object that was written.
@@ -140,10 +148,17 @@ type record struct {
 	EventVersion string    `json:"eventVersion"`
 	EventSource  string    `json:"eventSource"`
 	Region       string    `json:"awsRegion"`
-	Time         time.Time `json:"eventTime"`
+	Time         string    `json:"eventTime"`
 	Name         string    `json:"eventName"`
 	By           principal `json:"userIdentity"`
-	S3           struct {
+	Request      struct {
+		SourceIP string `json:"sourceIPAddress"`
+	} `json:"requestParameters"`
+	Response struct {
+		RequestID string `json:"x-amz-request-id"`
+		HostID    string `json:"x-amz-id-2"`
+	} `json:"responseElements"`
+	S3 struct {
 		SchemaVersion string `json:"s3SchemaVersion"`
 		Rule          string `json:"configurationId"`
 		Bucket        struct {
@@ -166,8 +181,9 @@ type principal struct {
 }
 
 func (o *Outbox) message(b *ais.Bucket, r *Rule, e *Event) message {
-	x := record{EventVersion: "2.1", EventSource: "aws:s3", Region: o.config.Region(), Time: o.config.Now().UTC().Truncate(time.Millisecond),
+	x := record{EventVersion: "2.1", EventSource: "aws:s3", Region: o.config.Region(), Time: o.config.Now().UTC().Format(timeLayout),
 		Name: strings.TrimPrefix(e.Name, "s3:"), By: principal{e.By}}
+	x.Request.SourceIP, x.Response.RequestID, x.Response.HostID = e.SourceIP, e.RequestID, e.HostID
 	x.S3.SchemaVersion, x.S3.Rule = "1.0", r.ID
 	x.S3.Bucket.Name, x.S3.Bucket.Owner.ID, x.S3.Bucket.ARN = b.Name, b.Owner, "arn:aws:s3:::"+b.Name
 	object := &x.S3.Object

@@ -1,13 +1,16 @@
 package events
 
 import (
+	"cmp"
 	"context"
+	"encoding/base64"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/nodestate"
+	"github.com/ais/ais/internal/requester"
 	"github.com/ais/ais/internal/watch"
 	"github.com/ais/ais/notify"
 )
@@ -71,6 +74,11 @@ func (e *Emitter) Deleted(ctx context.Context, r *ais.DeleteRequest, done ais.De
 
 func (e *Emitter) emit(ctx context.Context, b *ais.Bucket, event notify.Event) error {
 	e.journal.Add(b, event, time.Now())
+	event.By = requester.Cluster
+	if who, ok := requester.From(ctx); ok {
+		event.By, event.SourceIP, event.RequestID = who.Principal, who.SourceIP, who.RequestID
+		event.HostID = base64.StdEncoding.EncodeToString([]byte(cmp.Or(who.Node, e.state.Self()).String())) // as in S3 replies
+	}
 	return e.outbox.Keep(ctx, b, event)
 }
 

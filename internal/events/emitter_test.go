@@ -4,12 +4,15 @@ import (
 	"context"
 	"encoding/json"
 	"io"
+	"reflect"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/nodetest"
+	"github.com/ais/ais/internal/requester"
 	"github.com/ais/ais/internal/watch"
 	"github.com/ais/ais/notify"
 )
@@ -68,6 +71,32 @@ func TestChangesReachTheOutboxAndTheJournal(t *testing.T) {
 			t.Errorf("got %s and %s, want %s", watched[i].Name, r.stored[i]["eventName"], name)
 		}
 	}
+}
+
+func TestRecordNamesTheRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t)
+		b := r.cluster.CreateBucket("photos", map[string]string{notify.Property: rules})
+		client := requester.With(t.Context(), requester.Info{Principal: "alice", SourceIP: "192.0.2.7", RequestID: "R1", Node: 2})
+		for i, c := range []struct {
+			ctx                          context.Context
+			principal, ip, request, host string
+		}{{client, "alice", "192.0.2.7", "R1", "MDAwMDAwMDAwMDAwMDAwMg=="}, {t.Context(), "ais", "", "", ""}} {
+			if err := r.Put(c.ctx, &ais.PutRequest{Bucket: b}, &ais.Object{Attributes: ais.Attributes{Owner: "bob"}}); err != nil {
+				t.Fatal(err)
+			}
+			for field, want := range map[string]any{
+				"eventTime":         "2000-01-01T00:00:00.000Z",
+				"userIdentity":      map[string]any{"principalId": c.principal},
+				"requestParameters": map[string]any{"sourceIPAddress": c.ip},
+				"responseElements":  map[string]any{"x-amz-request-id": c.request, "x-amz-id-2": c.host},
+			} {
+				if got := r.stored[i][field]; !reflect.DeepEqual(got, want) {
+					t.Errorf("%s: got %v, want %v", field, got, want)
+				}
+			}
+		}
+	})
 }
 
 func TestUnwantedEventsCostNothing(t *testing.T) {

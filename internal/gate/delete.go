@@ -20,7 +20,7 @@ func (c *Caller) Delete(r *ais.DeleteRequest) (ais.DeleteResult, error) {
 	if err := c.allowDelete(r, false); err != nil {
 		return ais.DeleteResult{}, err
 	}
-	done, err := c.gate.config.Objects.Delete(c.ctx, r)
+	done, err := c.gate.config.Objects.Delete(c.changeContext(r.Bucket), r)
 	if r.Version == nil {
 		err = c.missing(r.Bucket, err)
 	}
@@ -38,7 +38,7 @@ func (c *Caller) DeleteAll(requests []*ais.DeleteRequest) []ais.DeleteOutcome {
 		}
 	}
 	if len(allowed) > 0 {
-		for k, outcome := range c.gate.config.DeleteAll(c.ctx, allowed) {
+		for k, outcome := range c.gate.config.DeleteAll(c.changeContext(allowed[0].Bucket), allowed) {
 			done[positions[k]] = outcome
 		}
 	}

@@ -13,6 +13,8 @@ import (
 func HTTPFact(ctx *fasthttp.RequestCtx, id *auth.Identity, now time.Time, key string) []string {
 	header := &ctx.Request.Header
 	switch key {
+	case requestIDFact:
+		return One(string(front.RequestID(ctx)))
 	case "aws:sourceip":
 		return One(ctx.RemoteIP().String())
 	case "aws:securetransport":

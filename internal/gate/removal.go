@@ -60,12 +60,13 @@ func (c *Caller) deleteVersions(b *ais.Bucket) error {
 			return err
 		}
 	}
+	ctx := c.changeContext(b)
 	return c.eachVersionPage(b, ais.ListLimitMax, func(page []ais.ListEntry) error {
 		if err := c.allowPurge(b, page); err != nil {
 			return err
 		}
 		return untilError(page, func(e *ais.ListEntry) error {
-			_, err := c.gate.config.Objects.Delete(c.ctx, &ais.DeleteRequest{Bucket: b, Name: e.Name, Version: &e.Version})
+			_, err := c.gate.config.Objects.Delete(ctx, &ais.DeleteRequest{Bucket: b, Name: e.Name, Version: &e.Version})
 			return err
 		})
 	})

@@ -50,7 +50,7 @@ func (c *Caller) Complete(r *ais.CompleteRequest) (*ais.Object, error) {
 	if err := c.allowCompare(Resource{Bucket: r.Bucket, Key: r.Name}, &r.Condition); err != nil {
 		return nil, err
 	}
-	o, err := c.gate.config.Parts.Complete(c.ctx, r)
+	o, err := c.gate.config.Parts.Complete(c.changeContext(r.Bucket), r)
 	if ais.NounOf(err) == ais.NounObject {
 		err = c.missing(r.Bucket, err)
 	}

@@ -19,7 +19,7 @@ func (c *Caller) Put(r *ais.PutRequest, a *ais.Attributes) (*ais.Object, error) 
 	if err := c.Admit(r, a); err != nil {
 		return nil, err
 	}
-	o, err := c.gate.config.Objects.Put(c.ctx, r)
+	o, err := c.gate.config.Objects.Put(c.changeContext(r.Bucket), r)
 	return o, c.missing(r.Bucket, err)
 }
 

@@ -1,0 +1,16 @@
+package everywhere
+
+//go:generate ../.ci/tool msgp -io=false -tests=false -unexported
+
+// clientDeletes is a batch of deletes with the client request that their events are to name.
+type clientDeletes struct {
+	Principal string `msg:"principal"`
+	SourceIP  string `msg:"source_ip"`
+	RequestID string `msg:"request_id"`
+	Deletes   []byte `msg:"deletes"` // a request of routeDelete
+}
+
+// clientOutcomes answers clientDeletes.
+type clientOutcomes struct {
+	Outcomes []byte `msg:"outcomes"` // a reply of routeDelete
+}
