@@ -108,6 +108,9 @@ type lane struct {
 
 func laneOf(m *cmap.Map, x *control.Xaction) lane {
 	l := lane{bucket: x.Scope.Bucket}
+	if x.Scope.Target == 0 {
+		return l
+	}
 	if n, ok := m.Node(x.Scope.Target); ok {
 		l.zone = n.Zone
 	}

@@ -80,8 +80,10 @@ func (s *Scheduler) candidates(v *control.View) iter.Seq[*Candidate] {
 				return
 			}
 		}
-		for id, h := range s.heard {
-			if n, ok := v.Map().Node(id); !ok || n.Still() {
+		nodes := v.Map().Nodes()
+		for n := range nodes {
+			h := s.heard[nodes[n].ID]
+			if h == nil || nodes[n].Still() {
 				continue
 			}
 			for i := range h.beat.Candidates {
@@ -153,9 +155,10 @@ func workOf(v *control.View) map[work]workState {
 func (s *Scheduler) begin(wall int64, v *control.View, p *pool) control.Command {
 	var best *Candidate
 	var scope control.XactionScope
+	var full []string // kinds that no runner has room for, whatever the bucket
 	known, promised := workOf(v), reservations(v)
 	for c := range s.candidates(v) {
-		if best != nil && byUrgency(c, best) >= 0 {
+		if best != nil && byUrgency(c, best) >= 0 || c.Scope.Target == 0 && slices.Contains(full, c.Kind) {
 			continue
 		}
 		k, ok := Find(c.Kind)
@@ -168,6 +171,9 @@ func (s *Scheduler) begin(wall int64, v *control.View, p *pool) control.Command 
 		}
 		if k.Way != Partitioned || !p.upgraded {
 			r := p.choose(k, &control.Xaction{Kind: c.Kind, Scope: c.Scope})
+			if r == nil && c.Scope.Target == 0 && c.Scope.Bucket != 0 && k.Batch == 1 {
+				full = append(full, c.Kind)
+			}
 			if r == nil || c.Space > 0 && promised[c.Scope.Mountpath]+c.Space > r.beat.Free[c.Scope.Mountpath] {
 				continue
 			}
