@@ -73,3 +73,20 @@ func TestParseFault(t *testing.T) {
 		}
 	}
 }
+
+func TestScenariosOfRealKinds(t *testing.T) {
+	for scenario, want := range map[string][]string{
+		"worker-lost":  {"ec client-1: node", "at 50%", "ec client-1: completed"},
+		"vacuum-stuck": {"stalls, with auto-1 at 75%", "restarts its part of auto-1", "vacuum auto-1: completed"},
+	} {
+		var out bytes.Buffer
+		if err := Run(t.Context(), Options{Seed: 1, Scenario: scenario}, &out); err != nil {
+			t.Fatal(err)
+		}
+		for _, line := range want {
+			if !strings.Contains(out.String(), line) {
+				t.Errorf("%s lacks %q:\n%s", scenario, line, out.String())
+			}
+		}
+	}
+}

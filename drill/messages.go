@@ -25,13 +25,13 @@ const patience = 5 * time.Second
 
 // home is who answers for an item, by a map: the next that is alive.
 func (w *world) home(m *cmap.Map, item int) *node {
-	for k := range w.nodes {
-		n := w.nodes[(item+k)%len(w.nodes)]
+	for k := range w.targets {
+		n := w.nodes[(item+k)%w.targets]
 		if known, ok := m.Node(n.id); ok && known.State == cmap.Alive {
 			return n
 		}
 	}
-	return w.nodes[item%len(w.nodes)]
+	return w.nodes[item%w.targets]
 }
 
 // deliver brings messages to their homes, which do what they say if they may.

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 // node does jobs and holds data. It hears of the register late.
@@ -19,6 +20,9 @@ type node struct {
 	guard  *xact.Guard
 	tasks  []*task
 	beaten time.Duration // its last beat
+
+	places  int // for leased jobs
+	volumes int // that it has to vacuum
 
 	since  time.Duration    // it fell or hung
 	fell   bool             // it fell, and has not begun again
@@ -38,10 +42,13 @@ type task struct {
 	bad    bool // one of them was none
 	stage  xact.Stage
 	why    string
+
+	total   int           // items, or steps of a vacuum
+	stalled time.Duration // since when its work does nothing; 0: it works
 }
 
 func newNode(w *world, id ais.NodeID) *node {
-	n := &node{w: w, id: id, late: time.Duration(w.rng.IntN(5)) * tick, view: w.state.View()}
+	n := &node{w: w, id: id, late: time.Duration(w.rng.IntN(5)) * tick, view: w.state.View(), places: 2}
 	n.guard = xact.NewGuard(behind{n})
 	return n
 }
@@ -84,7 +91,8 @@ func (n *node) step() {
 func (n *node) follow() {
 	var mine []*task
 	for _, x := range n.view.Xactions() {
-		if x.Node != n.id || x.State.Finished() {
+		part := xact.InParts(x) && int(n.id) <= n.w.targets
+		if x.Node != n.id && !part || x.State.Finished() {
 			continue
 		}
 		p := xact.Pass{Job: x.ID, Token: x.Token}
@@ -95,8 +103,10 @@ func (n *node) follow() {
 			}
 		}
 		if t == nil {
-			t = &task{pass: p, job: x, fenced: map[ais.NodeID]bool{}, stage: xact.Working}
-			_, _ = fmt.Sscan(xact.CheckpointOf(x).At, &t.at) // none is 0
+			t = &task{pass: p, job: x, fenced: map[ais.NodeID]bool{}, stage: xact.Working, total: items}
+			if _, _ = fmt.Sscan(xact.CheckpointOf(x).At, &t.at); part { // none is 0
+				t.total = n.volumes * volumeSteps
+			}
 		}
 		mine = append(mine, t)
 	}
@@ -109,12 +119,11 @@ func (n *node) do(t *task) {
 		return
 	}
 	if t.job.Kind == xact.Vacuum {
-		if t.at++; t.at >= items/step {
-			t.stage = xact.Done
-			delete(n.w.volumes, t.job.Scope.Volume)
-			n.beat()
-		}
+		n.vacuum(t)
 		return
+	}
+	if t.stalled != 0 {
+		return // until the scheduler takes the job away
 	}
 	for _, owner := range n.view.Map().Targets() {
 		o := n.w.nodes[owner.ID-1]
@@ -160,18 +169,16 @@ func (n *node) beat() {
 	if n.w.scheduler == nil {
 		return
 	}
-	b := &xact.Beat{Node: n.id, Epoch: 1, Kinds: []string{xact.DeletePrefix, xact.Vacuum}, Limits: xact.Limits{Tasks: 2, Memory: 1 << 30},
-		Free: map[ais.MountpathID]int64{ais.MountpathID(n.id): disk}}
+	b := &xact.Beat{Node: n.id, Epoch: 1, Kinds: []string{xact.DeletePrefix, xact.EC, xact.Vacuum}, Limits: xact.Limits{Tasks: n.places, Memory: 1 << 30},
+		Partitioned: true}
 	for _, t := range n.tasks {
 		r := xact.Report{ID: t.pass.Job, Token: t.pass.Token, Stage: t.stage, At: fmt.Sprint(t.at), Error: t.why,
-			Progress: control.Progress{Objects: int64(t.at), ObjectsTotal: items}}
+			Progress: control.Progress{Objects: int64(t.at), ObjectsTotal: int64(t.total)}}
 		b.Jobs = append(b.Jobs, r)
 	}
-	for id := ais.VolumeID(1); len(n.w.volumes) > 0 && int(id) <= 10000; id++ {
-		if n.w.volumes[id] == int64(n.id) {
-			b.Candidates = append(b.Candidates, xact.Candidate{Kind: xact.Vacuum, Scope: control.XactionScope{Target: n.id, Mountpath: ais.MountpathID(n.id), Volume: id},
-				Reason: "dead", Priority: int(id) % 100, Detected: int64(id), Space: live})
-		}
+	if n.volumes > 0 {
+		b.Candidates = []xact.Candidate{{Kind: xact.Vacuum, Scope: control.XactionScope{Target: n.id}, Reason: "dead",
+			Parameters: map[string]string{job.ParameterAutomatic: "true"}}}
 	}
 	n.w.scheduler.Beat(n.w.instant(), b)
 }

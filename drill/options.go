@@ -25,12 +25,15 @@ type scenario struct {
 	workers, volumes int
 	clients          int // who ask for the same job
 	faults           []string
+	encode           bool // the clients ask for an ec job, which only workers may run; else for delete-prefix
 }
 
 func scenarios() map[string]scenario {
 	return map[string]scenario{
 		"runner-lost":  {workers: 3, clients: 1, faults: []string{"lose@50%"}},
 		"runner-hung":  {workers: 3, clients: 1, faults: []string{"hang@75%/30s"}},
+		"worker-lost":  {workers: 3, clients: 1, encode: true, faults: []string{"lose@50%"}},
+		"vacuum-stuck": {workers: 3, volumes: 24, faults: []string{"stall@75%"}},
 		"disk-full":    {workers: 3, clients: 1, faults: []string{"fail@40%"}},
 		"same-job":     {workers: 3, clients: 5},
 		"primary-lost": {workers: 3, clients: 1, faults: []string{"primary@10%", "primary@30%", "primary@50%", "primary@70%", "primary@90%"}},
@@ -44,7 +47,7 @@ func Scenarios() []string { return slices.Sorted(maps.Keys(scenarios())) }
 
 // Fault is something that happens to a job.
 type Fault struct {
-	Kind        string        // "lose": its node falls; "hang": it stops, and goes on later; "fail": it has no room; "primary": the primary is lost
+	Kind        string        // "lose": its node falls; "hang": it stops, and goes on later; "stall": its work stops while its node lives; "fail": it has no room; "primary": the primary is lost
 	At          float64       // part of the job that is done then, of 1; below 0: at any time
 	Probability float64       // for each job
 	For         time.Duration // until the node is back
@@ -56,7 +59,7 @@ const faultFor = time.Minute
 // ParseFault reads KIND[@PERCENT%][*PROBABILITY][/DURATION], such as hang@75%*0.5/30s.
 func ParseFault(text string) (f Fault, err error) {
 	bad := func() (Fault, error) {
-		return Fault{}, ais.Errorf(ais.Invalid, "fault %q: want KIND[@PERCENT%%][*PROBABILITY][/DURATION], KIND one of lose, hang, fail, primary", text)
+		return Fault{}, ais.Errorf(ais.Invalid, "fault %q: want KIND[@PERCENT%%][*PROBABILITY][/DURATION], KIND one of lose, hang, stall, fail, primary", text)
 	}
 	f = Fault{At: -1, Probability: 1, For: faultFor}
 	rest, lasting, ok := strings.Cut(text, "/")
@@ -80,7 +83,7 @@ func ParseFault(text string) (f Fault, err error) {
 		}
 		f.At = n / 100
 	}
-	if f.Kind = kind; !slices.Contains([]string{"lose", "hang", "fail", "primary"}, kind) {
+	if f.Kind = kind; !slices.Contains([]string{"lose", "hang", "stall", "fail", "primary"}, kind) {
 		return bad()
 	}
 	return f, nil

@@ -26,7 +26,7 @@ func (w *world) follow() error {
 	for _, x := range w.state.View().Xactions() {
 		h := w.jobs[x.ID]
 		if h == nil {
-			h = &history{kind: x.Kind, done: map[int]uint64{}}
+			h = &history{done: map[int]uint64{}}
 			for _, f := range w.faults {
 				if w.rng.Float64() >= f.Probability {
 					continue
@@ -44,9 +44,6 @@ func (w *world) follow() error {
 		}
 	}
 	for _, n := range w.nodes {
-		if r := xact.Reserved(w.state.View(), ais.MountpathID(n.id)); r > disk {
-			return ais.Errorf(ais.Internal, "%d bytes of node %d are promised, it has %d", r, n.id, disk)
-		}
 		for _, t := range n.tasks {
 			w.strike(n, t)
 		}
@@ -71,6 +68,8 @@ func (w *world) tell(x *control.Xaction, h *history) error {
 	switch {
 	case x.State == control.XactionAssigned:
 		w.say("%s %s: node %d, token %d, from %d%%", x.Kind, x.ID, x.Node, x.Token, 100*now/items)
+	case x.State == control.XactionRunning && xact.InParts(x):
+		w.say("%s %s: every target starts its part", x.Kind, x.ID)
 	case x.State == control.XactionPending && c.Why != "":
 		w.say("%s %s: waits, since %s", x.Kind, x.ID, c.Why)
 	case x.State == control.XactionDuplicate:
@@ -78,17 +77,17 @@ func (w *world) tell(x *control.Xaction, h *history) error {
 	case x.State.Finished():
 		w.say("%s %s: %s %s", x.Kind, x.ID, x.State, x.Error)
 	}
+	if x.Kind == xact.Vacuum && x.State == control.XactionCompleted {
+		return w.vacuumed(x)
+	}
 	return nil
 }
 
 // strike has the faults come that a job is far enough for.
 func (w *world) strike(n *node, t *task) {
 	h := w.jobs[t.pass.Job]
-	total := items
-	if h.kind == xact.Vacuum {
-		total = items / step
-	}
-	if len(h.due) == 0 || n.away(w.now) || t.stage != xact.Working || float64(t.at) < h.due[0].At*float64(total) {
+	total := t.total
+	if len(h.due) == 0 || total == 0 || n.away(w.now) || t.stage != xact.Working || float64(t.at) < h.due[0].At*float64(total) {
 		return
 	}
 	f := h.due[0]
@@ -98,6 +97,9 @@ func (w *world) strike(n *node, t *task) {
 		w.lose(w.state.View())
 	case "fail":
 		h.full = true
+	case "stall":
+		t.stalled = w.now
+		w.say("the work of node %d stalls, with %s at %d%%", n.id, t.pass.Job, 100*t.at/total)
 	case "hang":
 		n.since, n.back = w.now, w.now+f.For
 		w.say("node %d hangs, with %s at %d%%", n.id, t.pass.Job, 100*t.at/total)

@@ -21,8 +21,6 @@ const (
 	step      = 10  // of them, from checkpoint to checkpoint
 	leaseLife = 6 * time.Second
 	longest   = 30 * time.Minute // a run that takes longer does not end
-	disk      = 1 << 30          // bytes that are free on a node's disk
-	live      = 200 << 20        // that a vacuum moves
 )
 
 // world is one run.
@@ -44,9 +42,9 @@ type world struct {
 	ids       int
 
 	faults  []Fault
-	asked   []string               // jobs that clients asked for
-	jobs    map[string]*history    // by id
-	volumes map[ais.VolumeID]int64 // that are to be vacuumed, with the node that has them
+	asked   []string            // jobs that clients asked for
+	jobs    map[string]*history // by id
+	targets int                 // the first so many nodes; the others are workers
 	refused int
 }
 
@@ -58,7 +56,6 @@ type seen struct {
 
 // history is what has become of a job.
 type history struct {
-	kind   string
 	done   map[int]uint64 // items, with the token under which each was done last
 	newest uint64         // token that had an effect
 	at     string         // newest checkpoint of the register
@@ -74,28 +71,40 @@ func newWorld(ctx context.Context, o Options, out io.Writer) (*world, error) {
 		return nil, err
 	}
 	w := &world{ctx: ctx, out: out, rng: rand.New(rand.NewPCG(o.Seed, 1)), state: control.NewMemory(control.NewView()), faults: faults,
-		jobs: map[string]*history{}, volumes: map[ais.VolumeID]int64{}}
+		jobs: map[string]*history{}}
 	commands := []control.Command{control.ClusterInit{Cluster: 1, HashSeed: 1}}
-	for i := range s.workers {
-		id := ais.NodeID(i + 1)
-		commands = append(commands, control.NodeJoin{Node: cmap.Node{ID: id, Seat: ais.SeatID(id), Roles: ais.RoleTarget, Weight: 100, Epoch: 1,
+	request := xact.Request{Kind: xact.DeletePrefix, Bucket: "photos", Parameters: map[string]string{"prefix": "old/"}}
+	nodes, policy := s.workers, "copies=1"
+	if s.encode { // as many workers again, behind the targets
+		request, nodes, policy = xact.Request{Kind: xact.EC, Bucket: "photos"}, 2*s.workers, "ec=1+1"
+	}
+	for i := range nodes {
+		id, roles, weight := ais.NodeID(i+1), ais.RoleTarget, uint32(100)
+		if i >= s.workers {
+			roles, weight = ais.RoleWorker, 0
+		}
+		commands = append(commands, control.NodeJoin{Node: cmap.Node{ID: id, Seat: ais.SeatID(id), Roles: roles, Weight: weight, Epoch: 1,
 			Zone: string(rune('a' + i%3)), Versions: cmap.Versions{Command: control.Level}}})
 	}
-	commands = append(commands, control.BucketCreate{Bucket: ais.Bucket{Name: "photos", Policy: "copies=1"}})
+	commands = append(commands, control.ClusterLevel{Level: control.Level}, control.BucketCreate{Bucket: ais.Bucket{Name: "photos", Policy: policy}})
 	for _, c := range commands {
 		if err := w.propose(c); err != nil {
 			return nil, err
 		}
 	}
-	for i := range s.workers {
-		w.nodes = append(w.nodes, newNode(w, ais.NodeID(i+1)))
+	w.targets = s.workers
+	for i := range nodes {
+		n := newNode(w, ais.NodeID(i+1))
+		if s.encode && i < s.workers {
+			n.places = 0
+		}
+		w.nodes = append(w.nodes, n)
 	}
-	for i := range s.volumes {
-		w.volumes[ais.VolumeID(i+1)] = int64(w.rng.IntN(s.workers) + 1)
+	for range s.volumes {
+		w.nodes[w.rng.IntN(s.workers)].volumes++
 	}
 	for i := range s.clients {
-		x, err := xact.New(w.state.View(), xact.Request{Kind: xact.DeletePrefix, Bucket: "photos", Parameters: map[string]string{"prefix": "old/"}},
-			fmt.Sprintf("client-%d", i+1), w.wall())
+		x, err := xact.New(w.state.View(), request, fmt.Sprintf("client-%d", i+1), w.wall())
 		if err != nil {
 			return nil, err
 		}
@@ -208,7 +217,8 @@ func (w *world) step() error {
 
 // over reports whether all is done that was asked for or found.
 func (w *world) over() bool {
-	return len(w.volumes) == 0 && !slices.ContainsFunc(w.state.View().Xactions(), func(x *control.Xaction) bool { return !x.State.Finished() })
+	return !slices.ContainsFunc(w.nodes, func(n *node) bool { return n.volumes > 0 }) &&
+		!slices.ContainsFunc(w.state.View().Xactions(), func(x *control.Xaction) bool { return !x.State.Finished() })
 }
 
 // Run runs a scenario and tells out how it went. The error says which rule was violated.
