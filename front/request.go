@@ -177,7 +177,11 @@ func (s *Server) doorOf(target, host []byte) door {
 	if len(path) < 3 || string(path[:3]) != "/v1" || len(path) > 3 && path[3] != '/' {
 		return doorS3
 	}
-	for _, d := range s.config.Domains {
+	domains := s.config.Domains
+	if s.config.CurrentDomains != nil {
+		domains = s.config.CurrentDomains()
+	}
+	for _, d := range domains {
 		host := hostName(string(host))
 		if cut := len(host) - len(d); cut > 1 && host[cut-1] == '.' && strings.EqualFold(host[cut:], d) {
 			return doorS3

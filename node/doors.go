@@ -76,9 +76,13 @@ func (n *node) frontHandlers() front.Handlers {
 }
 
 // followConfig applies changes of the configuration while the node runs. What is fixed when the port
-// is opened (limits, the domain of host names, congestion control) changes at the next start.
+// is opened (limits, congestion control) changes at the next start.
 func (n *node) followConfig(ctx context.Context) error {
+	// The parts were opened with an earlier view. A node that was down learns of changes while it starts.
 	view := n.replica.View()
+	if err := n.applyConfig(view.ConfigOf(n.id())); err != nil {
+		n.log.Error("configuration not applied", "error", err)
+	}
 	for {
 		next, err := n.replica.Watch(ctx, view.Index())
 		if err != nil {

@@ -1,6 +1,8 @@
 package node
 
 import (
+	"slices"
+
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/budget"
@@ -11,7 +13,7 @@ import (
 func (n *node) frontConfig() front.Config {
 	c, f := n.configured(), front.Default()
 	f.TrustedProxies = frontend.TrustedProxies(n.state, n.log)
-	f.Domains = append(domains(c, control.S3Domain), domains(c, control.S3WebsiteDomain)...)
+	f.CurrentDomains = func() []string { return slices.Concat(n.doors.Domains(), n.doors.Sites()) }
 	b := n.networkBudget()
 	f.Connections = n.capped(control.LimitsConnections, b.Clients)
 	f.Requests = n.capped(control.LimitsRequests, b.Requests)

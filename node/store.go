@@ -151,8 +151,9 @@ func volumeConfig(c *control.Config) volume.Config {
 	v.VacuumAsked = true // by jobs
 	v.VacuumMinAge = c.Get(control.VacuumMinAge).Duration()
 	v.VerifyGet = c.Get(control.ChecksumVerifyGet).Bool()
-	// The reserve is at most what client writes must leave free: 90 % is a tenth.
-	v.ReserveDivisor = int64(max(100/(100-c.Get(control.MountpathOutOfSpace).Percent()), 2))
+	// The reserve is at most what client writes must leave free: 90 % is a tenth. The divisor is rounded up.
+	rest := int64(100 - c.Get(control.MountpathOutOfSpace).Percent())
+	v.ReserveDivisor = (100 + rest - 1) / rest
 	v.StageBuffers = int(max(c.Get(control.LimitsUploadsMemory).Size()/ais.ExtentMax, 1))
 	return v
 }
