@@ -210,11 +210,12 @@ func (h *Handler) deleteBucket(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	with := gate.IfEmpty
 	if force {
-		with = gate.WithEverything
+		err = h.forceDelete(r.Context(), askedOf(r).caller, b)
+	} else {
+		err = askedOf(r).caller.DeleteBucket(b, gate.IfEmpty)
 	}
-	if err := askedOf(r).caller.DeleteBucket(b, with); err != nil {
+	if err != nil {
 		return err
 	}
 	w.WriteHeader(http.StatusNoContent)

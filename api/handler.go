@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/xact/job"
 )
 
 // Config is what a Handler is made of. All of it is needed.
@@ -34,6 +35,7 @@ type Config struct {
 	Users       access.Users
 	Secrets     Secrets
 	Source      gate.Opener // optional; opens objects on any node
+	Scheduled   job.State   // optional; State, if nodes run its jobs. Without it a request empties a bucket itself
 	Log         *slog.Logger
 }
 

@@ -43,6 +43,9 @@ func (h *Handler) startLeased(w http.ResponseWriter, r *http.Request, in *Xactio
 		return err
 	}
 	recordStarter(askedOf(r).caller, h.config.State.View(), x)
+	if err := admitRemoval(askedOf(r).caller, h.config.State.View(), x); err != nil {
+		return err
+	}
 	if in.DryRun {
 		return ais.NounErrorf(ais.Invalid, control.NounXaction, "%s: it cannot be said in advance what it would do", in.Kind)
 	}

@@ -109,7 +109,7 @@ func (h *Handler) showJobTo(c *gate.Caller, x *Xaction) bool {
 	for i := range x.Parts {
 		withhold(&x.Parts[i].Error)
 	}
-	return h.mayList(c, x.Bucket)
+	return !h.ofRemovedBucket(x) && h.mayList(c, x.Bucket)
 }
 
 // showDisksTo returns a copy of disks. Only root learns the keys of damaged objects.

@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 // stateActive is the filter for what is not finished, and what finished within rebalance.quiescent.
@@ -373,6 +374,9 @@ func showXaction(view *control.View, x *control.Xaction) Xaction {
 	}
 	if x.Scope.Bucket != 0 {
 		out.Bucket = bucketName(view, x.Scope.Bucket)
+		if _, exists := view.BucketByID(x.Scope.Bucket); !exists {
+			out.Bucket = cmp.Or(x.Parameters[job.ParameterBucketName], out.Bucket)
+		}
 	}
 	if x.Scope.Target != 0 {
 		out.Target = x.Scope.Target.String()

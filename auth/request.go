@@ -81,6 +81,8 @@ type Session struct {
 	// Parent is the access key that they were issued to, and ExpiryUnix their end in seconds.
 	Parent     string
 	ExpiryUnix int64
+	// Document is the text of Policy.
+	Document string
 }
 
 // Credential is an access key with its secret.

@@ -102,7 +102,7 @@ func (v *Verifier) openSession(token []byte, accessKey string) (*session, error)
 	if json.Unmarshal(text, &s.claims) != nil || s.AccessKey != accessKey {
 		return nil, invalid
 	}
-	s.shown = Session{Name: s.Name, Parent: s.Parent, ExpiryUnix: s.Expiry}
+	s.shown = Session{Name: s.Name, Parent: s.Parent, ExpiryUnix: s.Expiry, Document: s.Policy}
 	if s.Policy != "" {
 		if s.shown.Policy, err = policy.Parse([]byte(s.Policy)); err != nil {
 			return nil, invalid // an older ais took what this one does not

@@ -45,7 +45,7 @@ every mountpath serves. It fails, with a line for each thing that is wrong or co
 			return ais.Errorf(ais.Corrupt, "the cluster is not proven: %d findings", bad)
 		},
 	}
-	c.Flags().BoolVar(&deep, "deep", false, "have every target read and verify every record, too")
+	c.Flags().BoolVar(&deep, "deep", false, "have every target read and verify every record too, as a job that continues if this command is interrupted")
 	return c
 }
 

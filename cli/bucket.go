@@ -197,7 +197,7 @@ func newBucketRemove(s Surroundings, g *globals) *cobra.Command {
 			return nil
 		},
 	}
-	c.Flags().BoolVar(&force, "force", false, "delete all objects in it, too")
+	c.Flags().BoolVar(&force, "force", false, "delete all objects in it too, as a job that continues if this command is interrupted")
 	c.ValidArgsFunction = completeArgs(g, completeBucket)
 	return c
 }

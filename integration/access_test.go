@@ -188,6 +188,34 @@ func testRenameAndRemoval(t *testing.T, root, owner *raw, home *node) {
 	owner.want(t, 409, bucket, `PATCH /v1/buckets/@ {"name":"ais-events"}`)
 	owner.want(t, 204, bucket, "DELETE /v1/buckets/@?force=true")
 
+	for _, request := range []string{"PUT /@", enableVersions, "PUT /@/a x", "PUT /@/b x"} {
+		owner.want(t, 200, bucket, request)
+	}
+	removeInSession := func(status int, denied string) {
+		limit := `{"Statement":[{"Effect":"Allow","Action":"*","Resource":"*"},` +
+			`{"Effect":"Deny","Action":"s3:DeleteObjectVersion","Resource":"arn:aws:s3:::guarded/` + denied + `"}]}`
+		session, issued := *owner, string(owner.want(t, 200, "", "POST / Action=AssumeRole&RoleSessionName=job&Policy="+url.QueryEscape(limit)).body)
+		session.key, session.secret = between(issued, "<AccessKeyId>", "<"), between(issued, "<SecretAccessKey>", "<")
+		token := between(issued, "<SessionToken>", "<")
+		session.want(t, status, bucket, "DELETE /v1/buckets/@?force=true", "X-Amz-Security-Token", token)
+		jobs := string(root.want(t, 200, "", "GET /v1/xactions?kind=remove-bucket").body)
+		if !strings.Contains(jobs, "guarded/"+denied) || strings.Contains(jobs, session.secret) || strings.Contains(jobs, token) {
+			t.Errorf("got %s, want a job with the session's policy and without its secrets", jobs)
+		}
+	}
+	removeInSession(403, "b")
+	owner.want(t, 200, bucket, "GET /@/a")
+	removeInSession(204, "c")
+
+	owner.want(t, 200, bucket, "PUT /@", "X-Amz-Bucket-Object-Lock-Enabled", "true")
+	if got := owner.want(t, 200, "", "GET /v1/xactions?kind=remove-bucket"); bytes.Contains(got.body, []byte(bucket)) {
+		t.Errorf("the owner of a new bucket sees the jobs of an earlier one of its name: %s", got.body)
+	}
+	owner.want(t, 200, bucket, "PUT /@/held x")
+	owner.want(t, 200, bucket, "PUT /@/held?legal-hold <LegalHold><Status>ON</Status></LegalHold>")
+	owner.want(t, 403, bucket, "DELETE /v1/buckets/@?force=true")
+	owner.want(t, 200, bucket, "GET /@/held")
+
 	root.want(t, 200, "", `PUT /v1/policies/team {"Statement":[{"Effect":"Allow","Action":"s3:CreateBucket","Resource":"arn:aws:s3:::team-*"},
 {"Effect":"Deny","Action":"s3:DeleteObject","Resource":"arn:aws:s3:::team-archive/*"}]}`)
 	team := newPerson(t, root, home, "team", `"team"`)

@@ -98,7 +98,7 @@ func (n *node) routes() *transport.Mux {
 	m.Handle(routePrimary, transport.Rule{}, n.member(n.servePrimaryReport))
 	m.Handle(routeMap, transport.Rule{}, n.member(n.serveMap))
 	m.Handle(routeRebalances, transport.Rule{}, n.member(n.serveRebalances))
-	m.Handle(routeStores, transport.Rule{}, n.member(n.serveStores))
+	n.state.Handle(m, n.auditor.Routes()...)
 	m.Handle(routeMountpath, transport.Rule{}, n.member(n.serveMountpath))
 	m.Handle(routeSetPrimary, transport.Rule{}, n.member(n.serveSetPrimary))
 	m.Handle(routeFence, transport.Rule{Roles: ais.RoleProxy}, n.member(n.serveFence))

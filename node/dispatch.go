@@ -25,6 +25,7 @@ func (n *node) openDispatch() {
 		Disks: func(ctx context.Context, id ais.NodeID) ([]ais.MountpathID, error) {
 			return api.DisksInService(ctx, peers{n}, id)
 		},
+		Removal: dispatch.Removal{Access: n.jobAccess(), Buckets: n.buckets}, Results: runner.CursorDir(filepath.Join(n.cfg.Dir, auditsBase)),
 		Log: n.log})
 }
 

@@ -33,6 +33,7 @@ func (n *node) openGateway(g *group) (err error) {
 	n.openBuckets(g)
 	n.openEvents()
 	n.openDispatch()
+	n.openAuditor()
 	n.doors.State = n.state
 	n.gateway, err = proxy.New(proxy.Config{
 		Self: n.record.Node, Places: routing.NewPlaces(n.state), Do: others.Forward, Ready: n.local.Ready, Behind: func() {},

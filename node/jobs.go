@@ -3,32 +3,22 @@ package node
 import (
 	"context"
 	"encoding/json"
-	"sync"
-	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
-	"github.com/ais/ais/audit"
-	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/xact"
 )
 
-// The calls by which a target is asked about jobs, and about its disks.
+// The calls by which a target is asked about jobs.
 const (
 	routeRebalances = "/node/rebalances" // of map versions, as JSON: an object of api.RebalanceStatus by version
-	routeStores     = "/node/stores"     // of a storesQuestion, as JSON: a list of audit.Store
 )
 
 // versionsMax bounds the map versions of one question.
 const versionsMax = 4096
-
-type storesQuestion struct {
-	Deep bool `json:"deep"` // read and verify every record
-}
 
 // jobs asks targets about jobs, and about what they hold. It implements api.Jobs.
 type jobs struct{ *node }
@@ -136,34 +126,6 @@ func (n *node) serveRebalances(_ context.Context, _ transport.Peer, request []by
 	return json.Marshal(n.rebalances(versions))
 }
 
-// stores asks a target how its mountpaths stand.
-func (n jobs) stores(ctx context.Context, id ais.NodeID, deep bool) (all []audit.Store, err error) {
-	if id == n.record.Node {
-		t, err := n.holds()
-		if err != nil {
-			return nil, err
-		}
-		return t.Audit(ctx, deep)
-	}
-	return all, n.question(ctx, id, routeStores, storesQuestion{deep}, &all)
-}
-
-func (n *node) serveStores(ctx context.Context, _ transport.Peer, request []byte) ([]byte, error) {
-	var q storesQuestion
-	if err := json.Unmarshal(request, &q); err != nil {
-		return nil, ais.Errorf(ais.Invalid, "stores: %w", err)
-	}
-	t, err := n.holds()
-	if err != nil {
-		return nil, err
-	}
-	all, err := t.Audit(ctx, q.Deep)
-	if err != nil {
-		return nil, err
-	}
-	return json.Marshal(all)
-}
-
 // question calls another node with a value, and reads its reply into another.
 func (n *node) question(ctx context.Context, id ais.NodeID, route string, request, reply any) error {
 	host, ok := n.book.Find(id)
@@ -184,106 +146,4 @@ func (n *node) question(ctx context.Context, id ais.NodeID, route string, reques
 		return ais.Errorf(ais.Internal, "node %s answers %s with %.100q: %w", id, route, b, err)
 	}
 	return nil
-}
-
-// states asks a target what it holds of slots.
-func (n jobs) states(ctx context.Context, id ais.NodeID, q *replica.States) (*replica.Stated, error) {
-	if id != n.record.Node {
-		return n.courier.States(ctx, id, q)
-	}
-	t, err := n.holds()
-	if err != nil {
-		return nil, err
-	}
-	return t.States(ctx, id, q)
-}
-
-// scan asks a target for all that it holds of a slot, for one count of copies.
-func (n jobs) scan(ctx context.Context, id ais.NodeID, m ais.MapVersion, slot ais.Slot, copies uint8) (items []replica.Item, err error) {
-	q := replica.Scan{Map: m, Slot: slot, Copies: copies, Limit: replica.ScanMax}
-	for {
-		var page *replica.Scanned
-		if id != n.record.Node {
-			page, err = n.courier.Scan(ctx, id, &q)
-		} else {
-			var t *target.Target
-			if t, err = n.holds(); err == nil {
-				page, err = t.Scan(ctx, id, &q)
-			}
-		}
-		if err != nil {
-			return nil, err
-		}
-		if items = append(items, page.Items...); !page.More || len(page.Items) == 0 {
-			return items, nil
-		}
-		q.After = page.Items[len(page.Items)-1].Modified
-	}
-}
-
-// Asking the targets what they hold.
-const (
-	toldMax   = 20 * time.Second // for the answer of one target; its states are megabytes where it is full
-	toldIn    = 16               // under way at a time
-	deepHours = 24 * time.Hour   // for one target to read all that it holds
-)
-
-// Told implements api.Jobs.
-func (n jobs) Told(ctx context.Context, m *cmap.Map) []audit.Told {
-	return n.told(ctx, m, everySlot(), false)
-}
-
-func everySlot() *ais.SlotSet {
-	all := &ais.SlotSet{}
-	for slot := range ais.Slots {
-		all.Add(ais.Slot(slot))
-	}
-	return all
-}
-
-// told asks every target that may answer: which are those that are neither down nor out.
-func (n jobs) told(ctx context.Context, m *cmap.Map, slots *ais.SlotSet, deep bool) []audit.Told {
-	var all []audit.Told
-	for _, t := range m.Targets() {
-		switch t.State {
-		case cmap.Out:
-		case cmap.Down:
-			all = append(all, audit.Told{Node: t.ID, Err: ais.Errorf(ais.Unavailable, "it is down")})
-		default:
-			all = append(all, audit.Told{Node: t.ID})
-		}
-	}
-	var asks sync.WaitGroup
-	turn := make(chan struct{}, toldIn)
-	for i := range all {
-		t := &all[i]
-		if t.Err != nil {
-			continue
-		}
-		turn <- struct{}{}
-		asks.Go(func() {
-			t.Stores, t.Stated, t.Err = n.tell(ctx, m.Version(), t.Node, slots, deep)
-			<-turn
-		})
-	}
-	asks.Wait()
-	return all
-}
-
-// tell asks one target. The disks come first: what reading them takes long must not make its states old.
-func (n jobs) tell(ctx context.Context, m ais.MapVersion, id ais.NodeID, slots *ais.SlotSet, deep bool) ([]audit.Store, *replica.Stated, error) {
-	patience := toldMax
-	if deep {
-		patience = deepHours
-	}
-	long, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	stores, err := n.stores(long, id, deep)
-	if err != nil {
-		return nil, nil, err
-	}
-	short, cancel := context.WithTimeout(ctx, toldMax)
-	defer cancel()
-	stated, err := n.states(short, id, &replica.States{Map: m, Slots: slots})
-	return stores, stated, err
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/ais/ais/everywhere"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/gossip"
+	"github.com/ais/ais/internal/auditor"
 	"github.com/ais/ais/internal/catchup"
 	"github.com/ais/ais/internal/dispatch"
 	"github.com/ais/ais/internal/emptiness"
@@ -194,6 +195,7 @@ type node struct {
 
 	guard    atomic.Pointer[xact.Guard] // says which runners of jobs may change what lies here
 	dispatch *dispatch.Service
+	auditor  *auditor.Auditor
 
 	// Of what starts late, for the metrics.
 	talk       atomic.Pointer[gossip.Gossip]

@@ -122,16 +122,16 @@ func (r *Runner) follow(ctx context.Context, v *control.View, all *sync.WaitGrou
 			t.Cancel() // a work that still ends does so under a token that nobody takes
 			return true
 		}
-		if t.Job.Scope.Target == 0 && t.Report().Stage == xact.Working {
+		if takesPlace(t.Job) && t.Report().Stage == xact.Working {
 			running++
 		}
 		return false
 	})
 	places := r.config.Places()
 	for _, t := range r.tasks {
-		local := t.Job.Scope.Target != 0 // it takes no place: nobody else can do it
-		if t.Report().Stage == xact.Waiting && (local || running < places) {
-			if !local {
+		counts := takesPlace(t.Job)
+		if t.Report().Stage == xact.Waiting && (!counts || running < places) {
+			if counts {
 				running++
 			}
 			under := t.Start(ctx)
@@ -139,6 +139,12 @@ func (r *Runner) follow(ctx context.Context, v *control.View, all *sync.WaitGrou
 			wake(r.due)
 		}
 	}
+}
+
+// takesPlace reports whether a job counts against jobs.tasks. One that is urgent, or that no other node can do, does not.
+func takesPlace(x *control.Xaction) bool {
+	k, ok := xact.Find(x.Kind)
+	return x.Scope.Target == 0 && (!ok || !k.Urgent)
 }
 
 // followParts starts this node's parts of partitioned jobs, and stops those of jobs that have ended.

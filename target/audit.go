@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/audit"
 	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/volume"
 )
 
 // Audit says how each mountpath stands. With deep every record of every store is read and verified, one
@@ -29,20 +30,43 @@ func (t *Target) Audit(ctx context.Context, deep bool) ([]audit.Store, error) {
 		x := st.Stats()
 		s.Records, s.Live, s.Dropping, s.Quarantined, s.Missing = x.Records, x.Live, st.Dropping(), x.Quarantined, x.Missing
 		if deep {
-			r, err := st.Check(ctx)
-			if err != nil {
+			if s.Check, err = checkStore(ctx, st, func(int64, int64) {}); err != nil {
 				return nil, ais.Errorf(ais.KindOf(err), "mountpath %s: check: %w", m.path.Dir, err)
-			}
-			s.Check = &audit.Check{Volumes: r.Volumes, Records: r.Records, Bytes: r.Bytes}
-			for _, f := range r.Findings {
-				text := fmt.Sprintf("volume %s, offset %d: %s", f.Volume, f.Offset, f.What)
-				if f.Object != "" {
-					text = fmt.Sprintf("object %q, %s", f.Object, text)
-				}
-				s.Check.Findings = append(s.Check.Findings, text)
 			}
 		}
 		all = append(all, s)
 	}
 	return all, nil
+}
+
+// CheckMountpath reads and verifies every record of one mountpath while the target serves. progress gets the amounts
+// since its last call.
+func (t *Target) CheckMountpath(ctx context.Context, id ais.MountpathID, progress func(records, bytes int64)) (*audit.Check, error) {
+	for _, m := range t.mounts() {
+		if m.path.ID != id {
+			continue
+		}
+		st, err := m.serving()
+		if err != nil {
+			return nil, err
+		}
+		return checkStore(ctx, st, progress)
+	}
+	return nil, ais.Errorf(ais.NotFound, "there is no mountpath %s", id)
+}
+
+func checkStore(ctx context.Context, st *volume.Store, progress func(records, bytes int64)) (*audit.Check, error) {
+	r, err := st.CheckWithProgress(ctx, progress)
+	if err != nil {
+		return nil, err
+	}
+	c := &audit.Check{Volumes: r.Volumes, Records: r.Records, Bytes: r.Bytes}
+	for _, f := range r.Findings {
+		text := fmt.Sprintf("volume %s, offset %d: %s", f.Volume, f.Offset, f.What)
+		if f.Object != "" {
+			text = fmt.Sprintf("object %q, %s", f.Object, text)
+		}
+		c.Findings = append(c.Findings, text)
+	}
+	return c, nil
 }

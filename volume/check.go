@@ -35,12 +35,17 @@ const findingsMax = 1000
 // Check reads every record that the index points at, verifies head and payload, and holds the account
 // of the volumes to the index. It changes nothing. The store must be running, and serves meanwhile.
 func (s *Store) Check(ctx context.Context) (*CheckReport, error) {
+	return s.CheckWithProgress(ctx, func(int64, int64) {})
+}
+
+// CheckWithProgress is Check. After each row of the index, progress gets the records and bytes that were verified for it.
+func (s *Store) CheckWithProgress(ctx context.Context, progress func(records, bytes int64)) (*CheckReport, error) {
 	if err := s.enter(); err != nil {
 		return nil, err
 	}
 	defer s.leave()
 	r := &CheckReport{}
-	c := &checker{s: s, ctx: ctx, report: r}
+	c := &checker{s: s, ctx: ctx, report: r, progress: progress}
 	snap := s.db.NewSnapshot()
 	defer func() { c.err = errors.Join(c.err, snap.Close()) }()
 	for _, space := range []byte{spaceCurrent, spaceVersion, spaceTomb, spaceExtent, spaceUploadID, spacePart, spaceSystem} {
@@ -69,11 +74,12 @@ func (s *Store) Check(ctx context.Context) (*CheckReport, error) {
 }
 
 type checker struct {
-	s      *Store
-	ctx    context.Context
-	report *CheckReport
-	buf    []byte
-	err    error
+	s        *Store
+	ctx      context.Context
+	report   *CheckReport
+	progress func(records, bytes int64)
+	buf      []byte
+	err      error
 }
 
 func (c *checker) add(p place, object string, err error) {
@@ -93,7 +99,9 @@ func (c *checker) space(snap *pebble.Snapshot, space byte) error {
 			err = ais.Errorf(ais.Canceled, "check: %w", err)
 			break
 		}
+		records, bytes := c.report.Records, c.report.Bytes
 		c.row(space, it.Key(), it.Value())
+		c.progress(c.report.Records-records, c.report.Bytes-bytes)
 	}
 	if err == nil {
 		err = c.s.indexError(it.Error())

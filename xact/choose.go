@@ -122,7 +122,7 @@ func laneOf(m *cmap.Map, x *control.Xaction) lane {
 func (r *runner) places() (taken int) {
 	batches := map[given]int{}
 	for _, g := range r.given {
-		if g.kind.Scope.Local() {
+		if g.kind.Scope.Local() || g.kind.Urgent {
 			continue
 		}
 		if batches[g]%g.kind.Batch == 0 {
@@ -149,7 +149,7 @@ func (r *runner) takes(d demand) bool {
 		return alike < k.Batch
 	}
 	with := runner{given: append(slices.Clip(r.given), given{k, d.lane})}
-	return memory <= r.beat.Limits.Memory && with.places() <= r.beat.Limits.Tasks
+	return k.Urgent || memory <= r.beat.Limits.Memory && with.places() <= r.beat.Limits.Tasks
 }
 
 // choose picks the runner for a job; nil if nobody takes it now.
@@ -186,9 +186,9 @@ func (p *pool) best(d demand) (first *runner) {
 			fastest = max(fastest, r.beat.Speeds[d.kind.Name].PerSecond())
 		}
 	}
-	var lowest [4]float64
+	var lowest [5]float64
 	for _, r := range able {
-		rank := [4]float64{boolean(r.node.ID == d.failedOn), -class(r, d.kind, fastest), r.load(), -p.near(r)}
+		rank := [5]float64{boolean(r.node.ID == d.failedOn), boolean(r.beat.Limits.Tasks == 0), -class(r, d.kind, fastest), r.load(), -p.near(r)}
 		if first == nil || slices.Compare(rank[:], lowest[:]) < 0 {
 			first, lowest = r, rank
 		}

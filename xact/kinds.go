@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/xact/audit"
 	"github.com/ais/ais/xact/convert"
 	"github.com/ais/ais/xact/copybucket"
 	"github.com/ais/ais/xact/deleteprefix"
@@ -13,12 +14,14 @@ import (
 	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/rebalance"
 	"github.com/ais/ais/xact/rebuild"
+	"github.com/ais/ais/xact/removebucket"
 	"github.com/ais/ais/xact/resilver"
 	"github.com/ais/ais/xact/vacuum"
 )
 
 // kinds registers every kind, in the order of their names. Nobody writes to it.
 var kinds = [...]Kind{
+	audit.Kind,
 	convert.Kind,
 	copybucket.Kind,
 	deleteprefix.Kind,
@@ -27,6 +30,7 @@ var kinds = [...]Kind{
 	inspect.Kind,
 	rebalance.Kind,
 	rebuild.Kind,
+	removebucket.Kind,
 	resilver.Kind,
 	vacuum.Kind,
 }

@@ -39,7 +39,9 @@ func New(v *control.View, r Request, id string, now int64) (*control.Xaction, er
 		if err != nil {
 			return nil, err
 		}
-		x.Scope.Bucket = b.ID
+		if x.Scope.Bucket = b.ID; k.RemovesBucket {
+			x.Parameters = map[string]string{job.ParameterBucketName: b.Name}
+		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.Parameters)) {
 		if !slices.ContainsFunc(k.Parameters, func(p Parameter) bool { return p.Name == name }) {

@@ -148,7 +148,7 @@ func (s *Scheduler) follow(now ais.Instant, v *control.View) {
 // step is what one job lacks, without its id, revision and time.
 func (s *Scheduler) step(now ais.Instant, v *control.View, k *Kind, x *control.Xaction) *control.XactionUpdate {
 	j := s.jobs[x.ID]
-	if gone := lostForEver(v, x); gone != "" {
+	if gone := lostForEver(v, x); gone != "" && !k.RemovesBucket {
 		return &control.XactionUpdate{State: control.XactionFailed, Error: gone}
 	}
 	switch x.State {
@@ -174,7 +174,7 @@ func (s *Scheduler) step(now ais.Instant, v *control.View, k *Kind, x *control.X
 	}
 	r := &j.report
 	switch {
-	case r.Stage == Waiting && x.Scope.Target == 0 && s.heard[x.Node].beat.Limits.Tasks == 0:
+	case r.Stage == Waiting && x.Scope.Target == 0 && !k.Urgent && s.heard[x.Node].beat.Limits.Tasks == 0:
 		return &control.XactionUpdate{State: control.XactionPending} // its places were taken back just before it was given the job
 	case r.ID == "" || r.Stage == Waiting:
 		return nil

@@ -34,6 +34,8 @@ type Config struct {
 
 	Objects      job.Objects
 	Access       job.Access
+	Removal      job.Removal
+	Results      job.Results
 	Sets         *coded.Sets
 	Target       func() (*target.Target, error) // fails until the disks are open, and on a node without any
 	UpdateBucket func(ctx context.Context, b ais.Bucket) (*ais.Bucket, error)
@@ -55,6 +57,7 @@ func New(c Config) *Service {
 	s, disks := &Service{config: c}, storage{c.Target, c.Sets}
 	s.env = &job.Env{Self: c.State.Self(), State: c.State, Propose: s.propose, UpdateBucket: c.UpdateBucket, Disks: c.Disks, Peers: s,
 		Guard: c.Guard, Objects: c.Objects, Access: c.Access, Sets: sets{c.Sets}, Home: disks, Volumes: disks, Recoder: disks}
+	s.env.Removal, s.env.Results, s.env.Checker = c.Removal, c.Results, checker{c.Target}
 	s.routes = []rpc.Route{heartbeat.Handle(s.serveHeartbeat), fence.Handle(s.serveFence), reports.Handle(s.serveReports)}
 	for _, k := range xact.Kinds() {
 		if k.Routes != nil {

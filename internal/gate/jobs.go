@@ -20,10 +20,13 @@ func (g *Gate) Job(ctx context.Context, started Recorded) *Caller {
 // AllowCopy authorizes copying an object, with its tags, to the same key of another bucket.
 func (c *Caller) AllowCopy(from, to *ais.Bucket, key string) error {
 	source, target := Resource{Bucket: from, Key: key, Remote: true}, Resource{Bucket: to, Key: key, Remote: true}
-	if c.identity.Root && to.Properties[access.PolicyProperty] == "" {
+	if c.identity.Root && from.Properties[access.PolicyProperty] == "" && to.Properties[access.PolicyProperty] == "" {
 		return c.Allow(GetObject, source)
 	}
 	o, err := c.Stat(GetObject, source)
+	if err == nil && len(o.Attributes.Tags) > 0 {
+		err = c.AllowDetail(GetTagging, source, o)
+	}
 	if err != nil {
 		return err
 	}

@@ -20,11 +20,24 @@ const (
 // removalTries is how often a bucket is emptied before its removal gives up against writers.
 const removalTries = 4
 
-// DeleteBucket deletes a bucket. The error is of kind Exists if it is not empty.
+const emptyBucket = "ais:EmptyBucket"
+
+// AllowRemoval authorizes deleting a bucket with everything in it, and these versions and uploads in particular.
+func (c *Caller) AllowRemoval(b *ais.Bucket, versions []ais.ListEntry, uploads []ais.Upload) error {
+	if err := c.allowAll(b, []string{deleteBucket, emptyBucket}); err != nil {
+		return err
+	}
+	if err := c.allowPurge(b, versions); err != nil {
+		return err
+	}
+	return c.allowAborts(b, uploads)
+}
+
+// DeleteBucket deletes a bucket within the request. The error is of kind Exists if it is not empty.
 func (c *Caller) DeleteBucket(b *ais.Bucket, with Removal) error {
 	actions := []string{deleteBucket}
 	if with == WithEverything {
-		actions = append(actions, "ais:EmptyBucket")
+		actions = append(actions, emptyBucket)
 	}
 	if err := c.allowAll(b, actions); err != nil {
 		return err
@@ -76,14 +89,16 @@ func (c *Caller) allowEmptying(b *ais.Bucket) error {
 	if err := c.eachVersionPage(b, ais.ListLimitMax, func(page []ais.ListEntry) error { return c.allowPurge(b, page) }); err != nil {
 		return err
 	}
-	return c.eachUploadPage(b, func(page []ais.Upload) error {
-		for i := range page {
-			if err := c.NotDenied(abortUpload, Resource{Bucket: b, Key: page[i].Name, Remote: true}); err != nil {
-				return err
-			}
+	return c.eachUploadPage(b, func(page []ais.Upload) error { return c.allowAborts(b, page) })
+}
+
+func (c *Caller) allowAborts(b *ais.Bucket, page []ais.Upload) error {
+	for i := range page {
+		if err := c.NotDenied(abortUpload, Resource{Bucket: b, Key: page[i].Name, Remote: true}); err != nil {
+			return err
 		}
-		return nil
-	})
+	}
+	return nil
 }
 
 // allowPurge authorizes deleting both the keys and their versions.

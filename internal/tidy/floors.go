@@ -82,6 +82,7 @@ var Floors = []Package{
 	{Path: "api", Floor: 5, Says: "The REST API: its wire types, routes, Go client."},
 	{Path: "internal/dispatch", Floor: 5, Siblings: []string{"api", "coded", "runner", "target"}, Says: "Connects the job model to a node."},
 	{Path: "admin", Floor: 5, Says: "The operator's port: metrics, health, profiles."},
+	{Path: "internal/auditor", Floor: 5, Siblings: []string{"api"}, Says: "Conducts an audit of the cluster."},
 	{Path: "internal/catchup", Floor: 5, Says: "Lets a client use a changed bucket on any node at once."},
 	{Path: "internal/emptiness", Floor: 5, Says: "Decides whether a bucket is empty."},
 	{Path: "internal/events", Floor: 5, Siblings: []string{"everywhere"}, Says: "Connects the changes of objects to those who follow them."},

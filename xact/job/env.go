@@ -25,11 +25,14 @@ type Env struct {
 	Objects Objects
 	Access  Access // nil allows everything
 	Sets    Sets
+	Removal Removal
+	Results Results
 
 	// This node's target. On any other node, the calls return nothing or an error.
 	Home    Home
 	Volumes Volumes
 	Recoder Recoder
+	Checker Checker
 
 	limits limits
 	seen   struct {

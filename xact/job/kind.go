@@ -88,6 +88,10 @@ type Kind struct {
 	BySlot bool
 	// Yields interrupts a target's automatic work of this kind while a requested job waits there.
 	Yields bool
+	// Urgent says that a client may be waiting for a leased job, so it starts whatever jobs.tasks and jobs.memory say.
+	Urgent bool
+	// RemovesBucket says that the job deletes its bucket, so it outlives the bucket and records its name.
+	RemovesBucket bool
 
 	Tries int           // failed runs without progress after which the job fails
 	Step  time.Duration // a run that shows no activity for twice this time is stuck

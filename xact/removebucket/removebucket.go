@@ -1,0 +1,222 @@
+package removebucket
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"sync"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/xact/job"
+)
+
+// Name is the name of the kind.
+const Name = "remove-bucket"
+
+const (
+	// rounds is how often the bucket is emptied before the job gives up against writers.
+	rounds = 3
+	// abortsAtOnce is how many uploads are aborted together, so that they share disk syncs.
+	abortsAtOnce = 16
+)
+
+// Kind deletes a bucket with the permissions of the identity that started the job. It is not exclusive: other jobs on
+// the bucket fail once it is gone.
+var Kind = job.Kind{
+	Name: Name, Says: "Delete all versions and uploads of a bucket, and then the bucket",
+	Way: job.Leased, Scope: job.OfBucket, Startable: true,
+	Urgent: true, RemovesBucket: true,
+	Tries: 10, Step: time.Minute, Batch: 1, Memory: 16 << 20, Kept: 100,
+	Check: check, Work: work,
+}
+
+func check(s job.Start) error {
+	if !job.Upgraded(s.View) {
+		return job.Refuse(ais.Precondition, "%s needs every node to be upgraded; until then use 'ais bucket rm --force'", Name)
+	}
+	return nil
+}
+
+// cursor is the checkpoint.
+type cursor struct {
+	Round    int            `json:"round,omitempty"`
+	Deleting bool           `json:"deleting,omitempty"` // the first pass of the round is done
+	Key      string         `json:"key,omitempty"`      // with Version, the last entry that the pass has done
+	Version  *ais.VersionID `json:"version,omitempty"`
+	Objects  int64          `json:"objects,omitempty"` // counted by all first passes
+	Bytes    int64          `json:"bytes,omitempty"`
+}
+
+// removal is one run of the job.
+type removal struct {
+	env  *job.Env
+	task *job.Task
+	at   cursor
+}
+
+func work(ctx context.Context, env *job.Env, t *job.Task) error {
+	r := &removal{env: env, task: t}
+	if json.Unmarshal([]byte(t.At), &r.at) != nil {
+		r.at = cursor{}
+	}
+	err := r.run(ctx)
+	if _, gone := r.bucket(); gone != nil {
+		return nil // whoever deleted it
+	}
+	return recorded(err)
+}
+
+func (r *removal) run(ctx context.Context) error {
+	for {
+		if !r.at.Deleting {
+			if err := r.pass(ctx, r.count, r.countUploads); err != nil {
+				return err
+			}
+			r.task.Expect(r.at.Objects, r.at.Bytes)
+			r.at.Deleting, r.at.Key, r.at.Version = true, "", nil
+			r.checkpoint()
+		}
+		if err := r.pass(ctx, r.delete, r.abort); err != nil {
+			return err
+		}
+		err := r.deleteBucket(ctx)
+		changed := ais.IsKind(err, ais.Exists) || ais.IsKind(err, ais.Precondition) && ais.NounOf(err) == ais.NounBucket
+		if !changed || r.at.Round+1 >= rounds {
+			return err
+		}
+		r.at = cursor{Round: r.at.Round + 1, Objects: r.at.Objects, Bytes: r.at.Bytes}
+		r.checkpoint()
+	}
+}
+
+// bucket returns the bucket with its current name and policy.
+func (r *removal) bucket() (*ais.Bucket, error) { return r.env.Bucket(r.task.Job.Scope.Bucket) }
+
+// allow returns the bucket if the starter may still remove it, and these versions and uploads.
+func (r *removal) allow(ctx context.Context, versions []ais.ListEntry, uploads []ais.Upload) (*ais.Bucket, error) {
+	b, err := r.bucket()
+	if err != nil {
+		return nil, err
+	}
+	return b, r.env.Removal.AllowRemoval(ctx, r.task.Job, b, versions, uploads)
+}
+
+func (r *removal) checkpoint() {
+	text, _ := json.Marshal(r.at) // no field can fail
+	r.task.Reached(string(text))
+}
+
+// visitor works on a page whose deletion is authorized.
+type visitor[T any] func(ctx context.Context, b *ais.Bucket, page []T) error
+
+// pass visits the versions after the cursor, and then all uploads.
+func (r *removal) pass(ctx context.Context, versions visitor[ais.ListEntry], uploads visitor[ais.Upload]) error {
+	for more := true; more; {
+		err := r.env.Compute(ctx, r.task, func() (err error) {
+			more, err = r.nextVersions(ctx, versions)
+			return err
+		})
+		if err = cmp.Or(err, context.Cause(ctx)); err != nil {
+			return err
+		}
+	}
+	b, err := r.bucket()
+	if err != nil {
+		return err
+	}
+	list := ais.UploadListRequest{Bucket: b, Limit: ais.ListLimitMax}
+	for {
+		page, err := r.env.Objects.ListUploads(ctx, &list)
+		if err != nil {
+			return err
+		}
+		if b, err = r.allow(ctx, nil, page.Uploads); err != nil {
+			return err
+		}
+		r.task.Pulse()
+		if err := uploads(ctx, b, page.Uploads); err != nil || !page.Truncated {
+			return err
+		}
+		list.AfterName, list.AfterUpload = page.NextName, page.NextUpload
+	}
+}
+
+// nextVersions visits one page and moves the cursor past it.
+func (r *removal) nextVersions(ctx context.Context, visit visitor[ais.ListEntry]) (more bool, err error) {
+	b, err := r.bucket()
+	if err != nil {
+		return false, err
+	}
+	page, err := r.env.Objects.List(ctx, &ais.ListRequest{Bucket: b, Versions: true, After: r.at.Key, AfterVersion: r.at.Version, Limit: ais.ListLimitMax})
+	if err != nil {
+		return false, err
+	}
+	if b, err = r.allow(ctx, page.Entries, nil); err != nil {
+		return false, err
+	}
+	if err := visit(ctx, b, page.Entries); err != nil {
+		return false, err
+	}
+	if page.Truncated {
+		r.at.Key, r.at.Version = page.Next, &page.NextVersion
+		r.checkpoint()
+	}
+	return page.Truncated, nil
+}
+
+func (r *removal) count(_ context.Context, _ *ais.Bucket, page []ais.ListEntry) error {
+	for i := range page {
+		r.at.Objects, r.at.Bytes = r.at.Objects+1, r.at.Bytes+page[i].Size
+	}
+	return nil
+}
+
+func (r *removal) countUploads(_ context.Context, _ *ais.Bucket, page []ais.Upload) error {
+	r.at.Objects += int64(len(page))
+	return nil
+}
+
+func (r *removal) delete(ctx context.Context, b *ais.Bucket, page []ais.ListEntry) (failed error) {
+	requests := make([]*ais.DeleteRequest, len(page))
+	for i := range page {
+		requests[i] = &ais.DeleteRequest{Bucket: b, Name: page[i].Name, Version: &page[i].Version}
+	}
+	for i, o := range r.env.Objects.DeleteFor(ctx, r.task.Pass(), requests) {
+		if failed = cmp.Or(failed, o.Err); o.Err == nil {
+			r.task.Done(1, page[i].Size)
+		}
+	}
+	return failed
+}
+
+func (r *removal) abort(ctx context.Context, b *ais.Bucket, page []ais.Upload) error {
+	for ; len(page) > 0; page = page[min(len(page), abortsAtOnce):] {
+		errs := make([]error, min(len(page), abortsAtOnce))
+		var aborts sync.WaitGroup
+		for i := range errs {
+			aborts.Go(func() {
+				if err := r.env.Objects.AbortFor(ctx, r.task.Pass(), b, page[i].Name, page[i].ID); err == nil {
+					r.task.Done(1, 0)
+				} else if !ais.IsKind(err, ais.NotFound) {
+					errs[i] = err
+				}
+			})
+		}
+		aborts.Wait()
+		if err := cmp.Or(errs...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *removal) deleteBucket(ctx context.Context) error {
+	return r.env.Under(ctx, r.task.Pass(), func(ctx context.Context) error {
+		b, err := r.allow(ctx, nil, nil)
+		if err != nil {
+			return err
+		}
+		return r.env.Removal.DeleteBucket(ctx, b.Name)
+	})
+}
