@@ -55,6 +55,7 @@ A line every ten seconds goes to stderr, the table to stdout.`,
 	f.DurationVar(&o.Think, "think", 0, "pause of each client between requests, to limit the load of a long run")
 	f.IntVar(&o.Faults, "faults", 0, "go on after the duration until so many faults have fired")
 	f.DurationVar(&o.Gap, "gap", 0, "longest pause between two attempts at a fault (default 6s)")
+	f.DurationVar(&o.Settle, "settle", 0, "once no map has settled for so long, pause the faults until one does (default: never)")
 	f.IntVar(&o.Port, "port", 0, "first of the 120 ports that the nodes use (default: any free range)")
 	f.Uint64Var(&o.Seed, "seed", o.Seed, "which run: keys, sizes, requests and faults follow from it")
 	f.DurationVar(&o.Duration, "duration", o.Duration, "how long clients work and faults come; healing and the last checks are not in it")

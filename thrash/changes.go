@@ -75,19 +75,19 @@ func (r *run) launch(ctx context.Context, m *member) error {
 
 // leave decommissions a node, waits until it is gone, and ends it.
 func (s *scheduler) leave(c chance) func(load, whole context.Context) {
-	if !s.settles || len(s.fleet.members()) <= max(3, s.Nodes-1) {
+	if !s.settles || len(s.fleet.members())-s.under(nemesisLeave) <= max(3, s.Nodes-1) {
 		s.skipped(c.nemesis)
 		return nil
 	}
 	m := s.take(c, false)
-	if m == nil || s.fleet.idOf(m) == "" {
+	if m == nil {
 		s.skipped(c.nemesis)
 		return nil
 	}
-	return func(load, whole context.Context) {
+	return func(_, whole context.Context) {
 		defer s.giveBack(m, false)
 		id := s.fleet.idOf(m)
-		if err := s.verb(load, id, api.Decommission); err != nil && !s.leaving(whole, id) {
+		if err := s.decommission(whole, id); err != nil {
 			s.ledger.event("%s may not leave: %v", m.name(), err)
 			s.skipped(c.nemesis)
 			return
@@ -115,6 +115,26 @@ func (s *scheduler) leave(c chance) func(load, whole context.Context) {
 		s.fleet.remove(m)
 		s.done(c.nemesis)
 	}
+}
+
+// decommission asks until it gets a definite answer. A request that timed out may still take effect, and a node that
+// left unnoticed would break the bounds of the scheduler.
+func (s *scheduler) decommission(ctx context.Context, id string) error {
+	if id == "" {
+		return errors.New("it has never been ready")
+	}
+	var refusal error
+	err := s.retry(ctx, func(ctx context.Context, c *api.Client) error {
+		_, err := c.ChangeNode(ctx, id, api.Decommission)
+		if ais.IsKind(err, ais.Precondition) || ais.IsKind(err, ais.NotFound) {
+			refusal, err = err, nil
+		}
+		return err
+	})
+	if err = errors.Join(err, refusal); err != nil && s.leaving(ctx, id) {
+		return nil
+	}
+	return err
 }
 
 // leaving reports whether a node leaves though whoever asked for it got no answer: what was asked may take

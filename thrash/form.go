@@ -129,10 +129,23 @@ func (r *run) operate(ctx context.Context, do func(*api.Client) error) error {
 func (r *run) until(ctx context.Context, most time.Duration, what string, ok func(*api.Cluster) error) error {
 	ctx, cancel := context.WithTimeout(ctx, most)
 	defer cancel()
-	if err := awaitCluster(ctx, askEvery, r.cluster, ok); err != nil {
+	rest := time.Duration(0)
+	ask := func(ctx context.Context) (*api.Cluster, error) {
+		pause(ctx, rest)
+		began := time.Now()
+		c, err := r.cluster(ctx)
+		rest = restAfter(began)
+		return c, err
+	}
+	if err := awaitCluster(ctx, 0, ask, ok); err != nil {
 		return fmt.Errorf("waited %v for: %s: %w", most, what, err)
 	}
 	return nil
+}
+
+// restAfter is the pause after a poll. It grows with the poll's duration, so that polling does not starve a busy cluster.
+func restAfter(began time.Time) time.Duration {
+	return min(askEvery+10*time.Since(began), 3*time.Second)
 }
 
 // awaitCluster asks for the state of the cluster until ok has no objection, or ctx ends: then the error is the last
@@ -176,7 +189,8 @@ func (r *run) cluster(ctx context.Context) (c *api.Cluster, err error) {
 // watch tells how the map changes, so that what clients saw can be set beside it.
 func (r *run) watch(ctx context.Context) {
 	told := ""
-	for pause(ctx, askEvery) {
+	for began := time.Now(); pause(ctx, restAfter(began)); {
+		began = time.Now()
 		var m *cmap.Map
 		err := r.operate(ctx, func(c *api.Client) error {
 			one, cancel := context.WithTimeout(ctx, clusterMax)
@@ -187,6 +201,9 @@ func (r *run) watch(ctx context.Context) {
 		})
 		if err != nil {
 			continue
+		}
+		if m.Settled() == m.Version() {
+			r.settledAt.Store(r.now())
 		}
 		if now := r.describe(m); now != told {
 			r.ledger.event("%s", now)

@@ -64,7 +64,7 @@ func (s *scheduler) schedule(load, whole context.Context) {
 // fault prepares a fault: what it needs is taken when it is returned. nil: it cannot be now.
 func (s *scheduler) fault(c chance) func(load, whole context.Context) {
 	s.mu.Lock()
-	lonely := s.mu.lonely || s.overdue.Load() > 0
+	lonely := s.mu.lonely || s.overdue.Load() > 0 || s.behind()
 	s.mu.Unlock()
 	if lonely && c.nemesis != nemesisSlow { // the map has to settle
 		s.skipped(c.nemesis)
@@ -116,6 +116,11 @@ func (s *scheduler) fault(c chance) func(load, whole context.Context) {
 		return func(load, whole context.Context) { s.abort(load, whole, c) }
 	}
 	return func(load, _ context.Context) { s.handOver(load, c) }
+}
+
+// behind reports whether no map has settled for longer than Options.Settle.
+func (s *scheduler) behind() bool {
+	return s.Settle > 0 && s.settles && time.Duration(s.now()-s.settledAt.Load()) > s.Settle
 }
 
 func (s *scheduler) done(name string)    { s.ledger.fault(name, func(f *Fault) { f.Done++ }) }

@@ -22,6 +22,7 @@ type Options struct {
 	Think    time.Duration // the pause of each client between two requests
 	Faults   int           // the load goes on after Duration until so many have fired
 	Gap      time.Duration // the longest pause between two attempts at a fault; 0 is 6 s
+	Settle   time.Duration // faults pause once no map has settled for so long; 0: never
 	Port     int           // the first of the ports that nodes use; 0: any free range
 	Disks    int           // of each node; 0: one, or two where a nemesis takes one away
 	Nemeses  []string      // names of Nemeses; "all" is all of them; none: no faults
@@ -45,8 +46,8 @@ func (o *Options) Validate() error {
 		return fmt.Errorf("clients: %d: want 1 to 1000", o.Clients)
 	case o.Faults < 0 || o.Faults > 0 && len(o.Nemeses) == 0:
 		return fmt.Errorf("faults: %d: want 0 or more, and some nemeses", o.Faults)
-	case o.Gap < 0:
-		return fmt.Errorf("gap: %v: want 0 or more", o.Gap)
+	case o.Gap < 0 || o.Settle < 0:
+		return fmt.Errorf("gap %v, settle %v: want 0 or more", o.Gap, o.Settle)
 	case o.Port < 0 || o.Port > lastFirstPort:
 		return fmt.Errorf("port: %d: want 0 to %d", o.Port, lastFirstPort)
 	case o.Duration < time.Second:
@@ -74,7 +75,8 @@ func (o *Options) Validate() error {
 
 // run is one run.
 type run struct {
-	founded atomic.Bool // the first node has started: when it loses its data it must join like any other
+	settledAt atomic.Int64 // when the newest map was last seen to be settled
+	founded   atomic.Bool  // the first node has started: when it loses its data it must join like any other
 
 	Options
 	number  uint32
@@ -182,6 +184,7 @@ func (r *run) storm(ctx context.Context) {
 	others.Go(func() { r.tell(aside) })
 	others.Go(func() { r.watch(aside) })
 	others.Go(func() { r.lookAfter(aside) })
+	r.settledAt.Store(r.now())
 	s := newScheduler(r, &r.rooms)
 	others.Go(func() { s.schedule(load, ctx) })
 	s.awaitFaults(ctx)
