@@ -57,6 +57,7 @@ const (
 type tlsLinks struct {
 	trust          *authority.Trust
 	client, server *tls.Config
+	replaced       replaced
 }
 
 // verify says who is at the other end. It is asked for resumed sessions as for new ones.
@@ -75,6 +76,9 @@ func rawChain(certificates []*x509.Certificate) (raw [][]byte) {
 }
 
 func (l *tlsLinks) dial(ctx context.Context, to Address) (net.Conn, Peer, error) {
+	if by, ok := l.replaced.by(to, time.Now()); ok {
+		return nil, Peer{}, ais.Errorf(ais.Unavailable, "%s: node %v answers", to, by)
+	}
 	d := net.Dialer{
 		KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: tcpProbeIdle, Interval: tcpProbeInterval, Count: tcpProbeCount},
 		Control:         limitSilence,
@@ -89,6 +93,7 @@ func (l *tlsLinks) dial(ctx context.Context, to Address) (net.Conn, Peer, error)
 	config.ServerName = to.Node.String() + ".node"
 	config.VerifyConnection = func(cs tls.ConnectionState) (err error) {
 		if peer, err = l.verify(cs); err == nil && to.Node != 0 && peer.Node != to.Node {
+			l.replaced.note(to, peer.Node, time.Now())
 			err = ais.Errorf(ais.Unavailable, "node %v answers", peer.Node)
 		}
 		return err
