@@ -91,24 +91,40 @@ func survives(held []int, spare int) (failures int) {
 // OfSlots returns the tolerance of the entries and replicated data in some slots. A slot is readable while each
 // replica set in its history has a reachable node that holds all that the set acknowledged.
 func OfSlots(m *cmap.Map, reports []*Report, copies int, slots *ais.SlotSet) Result {
-	held := make(map[ais.Slot][][]byte, slots.Count())
+	held := holdings{of: make([]int32, ais.Slots), lists: [][][]byte{nil}}
 	for _, r := range reports {
 		for _, x := range r.Replicas {
 			if x.Copies != copies || r.Map != m.Version() || r.Cut != m.Cut() {
 				continue
 			}
 			if set, err := ais.ReadSlotSet(x.Slots); err == nil {
-				for slot := range set.All() {
-					held[slot] = append(held[slot], x.Disks)
-				}
+				held.add(set, x.Disks)
 			}
 		}
 	}
 	result, forgotten, placement := unlimited(), m.HasForgotten(), cmap.NewMemo(m, 0)
 	for slot := range slots.All() {
-		result.add(ofSlot(placement.Groups(slot, copies), held[slot], forgotten))
+		result.add(ofSlot(placement.Groups(slot, copies), held.lists[held.of[slot]], forgotten))
 	}
 	return result
+}
+
+// holdings has, for each slot, the Replicas.Disks of all its holders. Slots with the same holders share one list.
+type holdings struct {
+	of    []int32 // by slot, an index into lists
+	lists [][][]byte
+}
+
+func (h *holdings) add(slots *ais.SlotSet, disks []byte) {
+	longer := map[int32]int32{}
+	for slot := range slots.All() {
+		old := h.of[slot]
+		if longer[old] == 0 {
+			longer[old] = int32(len(h.lists))
+			h.lists = append(h.lists, append(slices.Clip(h.lists[old]), disks))
+		}
+		h.of[slot] = longer[old]
+	}
 }
 
 func ofSlot(history []cmap.Group, held [][]byte, forgotten bool) Failures {
