@@ -76,3 +76,13 @@ func TestAJobForAllBucketsNeedsAnUpgradedRunner(t *testing.T) {
 	r.tell()
 	r.want("with one new runner", "auto1 assigned 2")
 }
+
+func TestAFailedJobKeepsItsLastFigures(t *testing.T) {
+	r := newRig(t, 1)
+	r.start("j", deleteIn("one", "x"))
+	r.tell()
+	r.report("j", Hopeless, "x/123", "no such thing")
+	if x := r.job("j"); x.State != control.XactionFailed || x.Progress.Objects != 5 {
+		t.Errorf("got %+v, want it failed with the 5 objects of its last report", x)
+	}
+}

@@ -1,6 +1,7 @@
 package xact
 
 import (
+	"cmp"
 	"iter"
 	"maps"
 	"slices"
@@ -179,7 +180,11 @@ func (s *Scheduler) step(now ais.Instant, v *control.View, k *Kind, x *control.X
 	case r.ID == "" || r.Stage == Waiting:
 		return nil
 	case r.Stage == Broken || r.Stage == Hopeless:
-		return again(k, x, r.Error, x.Node, r.Stage == Hopeless)
+		reported := *x
+		reported.Progress = *ProgressOf(x, r)
+		u := again(k, &reported, r.Error, x.Node, r.Stage == Hopeless)
+		u.Progress = cmp.Or(u.Progress, &reported.Progress)
+		return u
 	case x.State == control.XactionAssigned:
 		return &control.XactionUpdate{State: control.XactionRunning}
 	case r.Stage == Done:

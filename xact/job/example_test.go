@@ -2,7 +2,7 @@ package job_test
 
 import (
 	"context"
-	"fmt"
+	"testing"
 	"time"
 
 	"github.com/ais/ais"
@@ -37,16 +37,16 @@ func (twoObjects) List(context.Context, *ais.ListRequest) (*ais.ListPage, error)
 	return &ais.ListPage{Entries: []ais.ListEntry{{Name: "a", Size: 3}, {Name: "b", Size: 4}}}, nil
 }
 
-func Example() {
-	ctx, state := context.Background(), control.NewMemory(control.NewView())
+func TestTheExampleKind(t *testing.T) {
+	ctx, state := t.Context(), control.NewMemory(control.NewView())
 	for _, c := range []control.Command{control.ClusterInit{Cluster: 1, HashSeed: 1}, control.BucketCreate{Bucket: ais.Bucket{Name: "photos", Policy: "copies=1"}}} {
 		if _, _, err := state.Propose(ctx, c); err != nil {
-			panic(err)
+			t.Fatal(err)
 		}
 	}
 	run := job.NewRun(&control.Xaction{ID: "example", Kind: Kind.Name})
 	run.End(Kind.Work(run.Start(ctx), &job.Env{State: state, Objects: twoObjects{}}, run.Task))
-	r := run.Report()
-	fmt.Println(r.Stage, r.Progress.Objects, r.Progress.Bytes)
-	// Output: done 2 7
+	if r := run.Report(); r.Stage != job.Done || r.Progress.Objects != 2 || r.Progress.Bytes != 7 {
+		t.Errorf("got %+v, want two objects of seven bytes", r)
+	}
 }
