@@ -5,6 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/replica"
 )
 
 // Move is what a rebalance would bring to a target, and what the target would give up afterwards. Slots are
@@ -30,12 +31,18 @@ func Moves(next *cmap.Map, told []Told) []Move {
 	p.in, p.out = make([]ais.SlotSet, len(p.moves)), make([]ais.SlotSet, len(p.moves))
 	classes := map[uint8]bool{}
 	var all []held
+	holding := 0
+	for i := range told {
+		if t := &told[i]; t.Err == nil && t.Stated != nil && slices.ContainsFunc(t.Stated.States, func(s replica.SlotState) bool { return s.Count > 0 }) {
+			holding++
+		}
+	}
 	for i := range told {
 		t := &told[i]
 		if t.Err != nil || t.Stated == nil {
 			continue
 		}
-		size := averageSize(t)
+		size := averageSize(t, holding)
 		for k := range t.Stated.States {
 			if s := &t.Stated.States[k]; s.Count > 0 {
 				all = append(all, held{t.Node, s})
@@ -78,11 +85,19 @@ type planner struct {
 // class counts one slot for one count of copies.
 func (p *planner) class(slot ais.Slot, copies uint8, holders []held) {
 	p.group = p.next.AppendGroup(p.group[:0], slot, int(copies))
+	// A target that only stands in for one that is away receives no old objects, and the one that is away keeps its own.
+	owners := p.next.Ranks(slot)
+	owners = owners[:min(int(copies), len(owners))]
+	leaves := func(h held) bool { return !slices.Contains(p.group, h.node) && !slices.Contains(owners, h.node) }
 	most := slices.MaxFunc(holders, func(a, b held) int { return int(int64(a.state.Count) - int64(b.state.Count)) })
-	size := p.size(most.node)
+	// One size serves both directions, so that what leaves one target equals what arrives at another.
+	size := int64(p.size(most.node))
+	if i := slices.IndexFunc(holders, leaves); i >= 0 {
+		size = int64(p.size(holders[i].node))
+	}
 	for _, node := range p.group {
 		at, ok := p.at[node]
-		if !ok {
+		if !ok || !slices.Contains(owners, node) && p.next.Everyone() == nil {
 			continue
 		}
 		has := uint64(0)
@@ -94,13 +109,13 @@ func (p *planner) class(slot ais.Slot, copies uint8, holders []held) {
 		}
 		p.in[at].Add(slot)
 		p.moves[at].ObjectsIn += int64(most.state.Count - has)
-		p.moves[at].BytesIn += int64(float64(most.state.Count-has) * size)
+		p.moves[at].BytesIn += int64(most.state.Count-has) * size
 	}
 	for _, h := range holders {
-		if at, ok := p.at[h.node]; ok && !slices.Contains(p.group, h.node) {
+		if at, ok := p.at[h.node]; ok && leaves(h) {
 			p.out[at].Add(slot)
 			p.moves[at].ObjectsOut += int64(h.state.Count)
-			p.moves[at].BytesOut += int64(float64(h.state.Count) * p.size(h.node))
+			p.moves[at].BytesOut += int64(h.state.Count) * size
 		}
 	}
 }
@@ -121,20 +136,25 @@ func (p *planner) lacks(node ais.NodeID, slot ais.Slot) bool {
 	return i < 0 || p.lacking[i] != nil && p.lacking[i].Has(slot)
 }
 
-// averageSize is what an entry of a target takes on average, in bytes.
-func averageSize(t *Told) float64 {
-	var live int64
-	var entries uint64
+// averageSize returns the average bytes of one copy of a target's entries. holding is the number of targets that have
+// data: if that is less than a bucket's copies, a target stores further copies on its other disks.
+func averageSize(t *Told, holding int) float64 {
+	var live, records, disks, entries, copies float64
 	for i := range t.Stores {
-		live += t.Stores[i].Live
+		if s := &t.Stores[i]; s.Error == "" {
+			live, records, disks = live+float64(s.Live), records+float64(s.Records), disks+1
+		}
 	}
-	for i := range t.Stated.States {
-		entries += t.Stated.States[i].Count
+	for _, s := range t.Stated.States {
+		if s.Count > 0 {
+			entries += float64(s.Count)
+			copies += float64(s.Count) * max(1, min(disks, float64(s.Copies)/float64(holding)))
+		}
 	}
 	if entries == 0 {
 		return 0
 	}
-	return float64(live) / float64(entries)
+	return live / max(entries, min(copies, records)) // each copy is at least one record
 }
 
 // Loss is how many slots may lose their last copy, for one count of copies.
