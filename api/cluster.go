@@ -35,7 +35,7 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	view := h.config.State.View()
 	var out *Cluster
 	var asking sync.WaitGroup
-	asking.Go(func() { out = h.survey(r.Context(), view.Map()).cluster(view) })
+	asking.Go(func() { out = h.survey(r.Context(), view.Map()).cluster(r.Context(), view) })
 	tolerances := h.tolerances(r.Context(), 0)
 	asking.Wait()
 	caller := askedOf(r).caller
@@ -51,6 +51,9 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 
 // survey is what the nodes have said.
 type survey struct {
+	summary *RebalanceSummary // of the newest rebalance
+	waiting string            // what that waits for
+
 	self    ais.NodeID
 	voters  []ais.SeatID
 	primary *PrimaryReport // nil: it does not answer
@@ -90,10 +93,11 @@ func (h *Handler) survey(ctx context.Context, m *cmap.Map) *survey {
 }
 
 // cluster puts together what the control state has and what the nodes have said.
-func (s *survey) cluster(view *control.View) *Cluster {
+func (s *survey) cluster(ctx context.Context, view *control.View) *Cluster {
+	s.summary, s.waiting = s.rebalance(ctx, view, time.Now())
 	m := view.Map()
 	out := &Cluster{ID: view.Cluster().ID.String(), State: StateOK, Term: Term{State: StateUnknown}, Map: summary(m),
-		Rebalance: s.rebalance(view, time.Now()), Nodes: []Node{}, Notes: s.notes(view)}
+		Rebalance: s.summary, Nodes: []Node{}, Notes: s.notes(view)}
 	if s.primary != nil {
 		out.Primary, out.Term = s.primary.Node.String(), Term{Number: int64(s.primary.Term), State: s.primary.State}
 	}

@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/audit"
@@ -23,19 +22,4 @@ type Jobs interface {
 	// Audit proves where everything lies, under the map that it gives back; deep has every record read and
 	// verified. Unavailable if the map changes again and again.
 	Audit(ctx context.Context, deep bool) (*cmap.Map, *audit.Verdict, error)
-}
-
-// RebalanceStatus is how one target fares in the rebalance of a map version. It travels as JSON.
-type RebalanceStatus struct {
-	Version    ais.MapVersion `json:"version"`
-	ObjRcv     int64          `json:"obj_rcv"`
-	SizeRcv    int64          `json:"size_rcv"` // bytes
-	ObjSent    int64          `json:"obj_sent"`
-	SizeSent   int64          `json:"size_sent"` // bytes
-	SlotsTotal int            `json:"slots_total"`
-	SlotsDone  int            `json:"slots_done"`
-	Start      time.Time      `json:"start"`
-	End        time.Time      `json:"end"` // zero while it runs
-	Aborted    bool           `json:"aborted"`
-	Err        string         `json:"error,omitempty"`
 }

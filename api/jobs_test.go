@@ -97,8 +97,8 @@ func TestRebalanceShown(t *testing.T) {
 	if a.Node != nodeA.String() || a.State != "running" || a.Ended != nil || a.ObjectsReceived != 30 || a.ObjectsSent != 5 || a.Slots != 50 {
 		t.Errorf("first target: got %+v", a)
 	}
-	if b.State != "completed" || b.Ended == nil {
-		t.Errorf("second target: got %+v", b)
+	if b.State != "running" || b.Ended != nil || b.Slots != 20 {
+		t.Errorf("second target: got %+v, want it running: it has received everything, but still sends", b)
 	}
 	cluster, err := c.Cluster(ctx)
 	if err != nil || cluster.Rebalance == nil || cluster.Rebalance.ID != x.ID || cluster.Rebalance.State != "running" {

@@ -29,7 +29,7 @@ func NewXactionID() string {
 	return string(id)
 }
 
-// startLeased puts a job into the register, or a resilver, which every target sees there. That there is one of the same key is no error: it is the answer.
+// startLeased puts a job of any kind into the register. That there is one of the same key is no error: it is the answer.
 func (h *Handler) startLeased(w http.ResponseWriter, r *http.Request, in *XactionStart) error {
 	disks := func(id ais.NodeID) ([]ais.MountpathID, bool) {
 		ctx, cancel := context.WithTimeout(r.Context(), askMax)
@@ -46,10 +46,19 @@ func (h *Handler) startLeased(w http.ResponseWriter, r *http.Request, in *Xactio
 	if err := admitRemoval(askedOf(r).caller, h.config.State.View(), x); err != nil {
 		return err
 	}
+	tracker := trackerOf(x.Kind)
 	if in.DryRun {
+		if m := h.config.State.View().Map(); tracker != nil && tracker.DryRun {
+			return answer(w, http.StatusOK, h.plan(r.Context(), m, m))
+		}
 		return ais.NounErrorf(ais.Invalid, control.NounXaction, "%s: it cannot be said in advance what it would do", in.Kind)
 	}
-	_, result, err := h.config.State.Propose(r.Context(), control.XactionCreate{Xaction: *x})
+	var result control.Result
+	if tracker != nil && tracker.Begin != nil {
+		result.Xaction, err = tracker.Begin(r.Context(), h.config.State, x)
+	} else {
+		_, result, err = h.config.State.Propose(r.Context(), control.XactionCreate{Xaction: *x})
+	}
 	status := http.StatusCreated
 	if ais.IsKind(err, ais.Exists) && result.Xaction != nil {
 		if !xact.Same(result.Xaction, x) {

@@ -596,7 +596,7 @@ paths:
       description: |
         `/v1/xactions/kinds` says what can be started, and with what. `rebalance` begins a version of the map with
         the placement of the newest: every target says anew that it is whole, and fills what it lacks; one that
-        runs goes on as the new one. A job that does the same as one that is not finished, or that ended a few
+        runs goes on as the new one. It runs even if `rebalance.enabled` is false. A job that does the same as one that is not finished, or that ended a few
         seconds before, becomes a `duplicate` of it. Root keys only.
       requestBody:
         required: true

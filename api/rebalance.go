@@ -1,30 +1,38 @@
 package api
 
 import (
+	"context"
 	"fmt"
+	"slices"
 	"time"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/xact/job"
 )
 
-// rebalance is the rebalance that runs, or ran last, in a few words; nil where the register has none.
-func (s *survey) rebalance(view *control.View, now time.Time) *RebalanceSummary {
+// rebalance is the rebalance that runs, or ran last, in a few words, and what it waits for; nil where the register has none.
+func (s *survey) rebalance(ctx context.Context, view *control.View, now time.Time) (*RebalanceSummary, string) {
 	id, _ := view.Rebalance()
 	x, ok := view.Xaction(id)
 	if !ok {
-		return nil
+		return nil, ""
 	}
-	v, _ := rebalanceOf(x)
-	var slots, total int64
-	for i := range s.nodes {
-		if r := s.nodes[i].report; r != nil && r.Rebalance != nil && r.Rebalance.Version == v {
-			slots, total = slots+int64(r.Rebalance.SlotsDone), total+int64(r.Rebalance.SlotsTotal)
-		}
-	}
+	found := surveyJob(ctx, view, x, job.Targets{Backfills: s.backfills})
+	slots, total := found.Slots()
 	out := &RebalanceSummary{ID: id, State: x.State.String(), Lacking: max(total-slots, 0)}
-	out.Percent, out.EstimatedEnd = progress(x, slots, total, now)
-	return out
+	out.Percent, out.EstimatedEnd = progress(x, found, now)
+	return out, found.Waiting
+}
+
+// backfills implements job.Targets.Backfills with what the nodes have said already.
+func (s *survey) backfills(_ context.Context, id ais.NodeID, _ []ais.MapVersion) (map[ais.MapVersion]RebalanceStatus, error) {
+	n := &s.nodes[slices.IndexFunc(s.nodes, func(n surveyed) bool { return n.ID == id })]
+	if n.report == nil || n.report.Rebalance == nil {
+		return nil, n.err
+	}
+	return map[ais.MapVersion]RebalanceStatus{n.report.Rebalance.Version: *n.report.Rebalance}, nil
 }
 
 // lacking is how many slots a target still lacks, as it says.
@@ -48,14 +56,15 @@ func (s *survey) settling(view *control.View) (notes []string) {
 	switch {
 	case m.Cut() == m.Version():
 		note("every copy that there can be is whole; the map settles once no target is down or in maintenance")
-	case !enabled:
+	case !enabled && (x == nil || x.State.Finished()):
 		note("rebalance.enabled is false: nothing moves, and objects that have not moved are read from where they were")
 	case stopped:
 		note("rebalance %s was stopped: what has not moved is read from where it was; 'ais start rebalance' goes on", id)
 	case x != nil && !x.State.Finished():
-		r := s.rebalance(view, time.Now())
-		end := ""
-		if r.EstimatedEnd != nil {
+		r, end := s.summary, ""
+		if s.waiting != "" {
+			end = "; " + s.waiting
+		} else if r.EstimatedEnd != nil {
 			end = ", until " + r.EstimatedEnd.Format(time.RFC3339) + " at this pace"
 		}
 		note("rebalance %s is %s: %d%%, %s lacking%s", id, r.State, r.Percent, plural(int(r.Lacking), "slot"), end)

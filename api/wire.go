@@ -249,8 +249,8 @@ type Xaction struct {
 	Why              string `json:"why,omitempty"`          // the last of them ended so, or the first object was left
 	DuplicateOf      string `json:"duplicate_of,omitempty"` // the job that does the same
 
-	// Of a job of which every target does its part. They are asked while it runs, and for one that has ended
-	// as long as they remember.
+	// Of a job of which every target does its part. They are asked while it runs; the figures of one that has
+	// ended come from its record.
 	Percent      int64         `json:"percent"` // done, by slots or objects
 	EstimatedEnd *time.Time    `json:"estimated_end,omitempty"`
 	Parts        []XactionPart `json:"parts,omitempty"` // in the order of the map

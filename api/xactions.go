@@ -7,13 +7,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/job"
@@ -21,9 +19,6 @@ import (
 
 // stateActive is the filter for what is not finished, and what finished within rebalance.quiescent.
 const stateActive = "active"
-
-// rememberedMax bounds the finished rebalances that targets are asked for in one listing: the newest.
-const rememberedMax = 16
 
 // getXactions answers with the register, in the order of creation.
 func (h *Handler) getXactions(w http.ResponseWriter, r *http.Request) error {
@@ -113,52 +108,7 @@ func (h *Handler) startXaction(w http.ResponseWriter, r *http.Request) error {
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
-	if in.Kind != xact.Rebalance {
-		return h.startLeased(w, r, &in)
-	}
-	if in.Key != "" || in.Bucket != "" || len(in.Parameters) > 0 {
-		return ais.NounErrorf(ais.Invalid, control.NounXaction, "%s is about the whole cluster, and takes no parameters", in.Kind)
-	}
-	if in.DryRun {
-		view := h.config.State.View()
-		return answer(w, http.StatusOK, h.plan(r.Context(), view.Map(), view.Map()))
-	}
-	x, err := h.startRebalance(r)
-	if err != nil {
-		return err
-	}
-	return answer(w, http.StatusCreated, x)
-}
-
-// The primary puts the rebalance of a new map version into the register a moment after the version.
-const (
-	registerMax  = 3 * time.Second
-	registerPoll = 20 * time.Millisecond
-)
-
-// startRebalance begins a version of the map with the placement of the newest, whose rebalance runs anew.
-func (h *Handler) startRebalance(r *http.Request) (*Xaction, error) {
-	ctx := r.Context()
-	if !h.config.State.View().Config().Get(control.RebalanceEnabled).Bool() {
-		return nil, ais.NounErrorf(ais.Precondition, control.NounXaction, "rebalance.enabled is false: nothing would move; set it to true first")
-	}
-	if err := h.propose(r, control.MapTouch{}); err != nil {
-		return nil, err
-	}
-	touched := h.config.State.View().Map().Touched() // or that of who came just behind, which is as good
-	ctx, cancel := context.WithTimeout(ctx, registerMax)
-	defer cancel()
-	for {
-		view := h.config.State.View()
-		if id, _ := view.Rebalance(); id != "" {
-			if v, _ := RebalanceVersion(id); v >= touched {
-				return h.xactionNamed(r.Context(), id, time.Now())
-			}
-		}
-		if !wait(ctx, registerPoll) {
-			return nil, ais.NounErrorf(ais.Unavailable, control.NounXaction, "map version %d has begun; its rebalance is not in the register yet", touched)
-		}
-	}
+	return h.startLeased(w, r, &in)
 }
 
 // stopXaction ends a job by command. That it has ended so already is no error.
@@ -185,6 +135,11 @@ func (h *Handler) stopXaction(w http.ResponseWriter, r *http.Request) error {
 				update.Progress = tally(h.config.State.View(), x, heard).Final(x)
 			}
 			update.Time = time.Now().UnixMilli()
+			if trackerOf(x.Kind) != nil {
+				s := surveyJob(r.Context(), h.config.State.View(), x, h.targets())
+				update.Time = time.Now().UnixMilli()
+				update.Progress = s.Final(update.State, update.Time)
+			}
 			err := h.propose(r, update)
 			if ais.IsKind(err, ais.Precondition) && try < stopTries {
 				continue // it has changed in the meantime
@@ -206,27 +161,10 @@ const stopTries = 8
 
 // showXactions gives the wire form of jobs, with what the targets say of their parts.
 func (h *Handler) showXactions(ctx context.Context, view *control.View, all []*control.Xaction, now time.Time) []Xaction {
-	var versions []ais.MapVersion
-	finished := 0
-	for _, x := range slices.Backward(all) {
-		v, ok := rebalanceOf(x)
-		if !ok {
-			continue
-		}
-		if x.State.Finished() {
-			if finished++; finished > rememberedMax {
-				continue
-			}
-		}
-		versions = append(versions, v)
-	}
-	fleet, reports := h.askParts(ctx, view.Map(), versions), h.askRunners(ctx, all)
+	reports := h.askRunners(ctx, all)
 	out, primary := make([]Xaction, len(all)), h.scheduled(ctx)
 	for i, x := range all {
 		out[i] = showXaction(view, x)
-		if v, ok := rebalanceOf(x); ok && slices.Contains(versions, v) {
-			addParts(&out[i], x, fleet, v, now)
-		}
 		switch k, ok := xact.Find(x.Kind); {
 		case !ok || k.Way == xact.Fleet:
 		case xact.InParts(x):
@@ -240,15 +178,8 @@ func (h *Handler) showXactions(ctx context.Context, view *control.View, all []*c
 			}
 		}
 	}
-	h.addResilvers(ctx, view.Map(), all, out)
+	h.addFleet(ctx, view, all, out, now)
 	return out
-}
-
-func rebalanceOf(x *control.Xaction) (ais.MapVersion, bool) {
-	if x.Kind != control.KindRebalance {
-		return 0, false
-	}
-	return RebalanceVersion(x.ID)
 }
 
 // RebalanceVersion reads the map version in the id of a rebalance.
@@ -256,109 +187,6 @@ func RebalanceVersion(id string) (ais.MapVersion, bool) {
 	digits, ok := strings.CutPrefix(id, "g")
 	n, err := strconv.ParseUint(digits, 10, 64)
 	return ais.MapVersion(n), ok && err == nil
-}
-
-// part is what a target says of its parts in rebalances.
-type part struct {
-	node   *cmap.Node
-	status map[ais.MapVersion]RebalanceStatus
-	err    error
-	away   bool // it was not even asked
-}
-
-// askParts asks all targets of the map, at the same time.
-func (h *Handler) askParts(ctx context.Context, m *cmap.Map, versions []ais.MapVersion) []part {
-	if len(versions) == 0 {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, askMax)
-	defer cancel()
-	targets := m.Targets()
-	parts := make([]part, len(targets))
-	var asks sync.WaitGroup
-	defer asks.Wait()
-	turn := make(chan struct{}, asksIn)
-	for i, n := range targets {
-		p := &parts[i]
-		p.node = n
-		if n.State == cmap.Down || n.State == cmap.Out {
-			p.away, p.err = true, ais.Errorf(ais.Unavailable, "it is %s", n.State)
-			continue
-		}
-		turn <- struct{}{}
-		asks.Go(func() {
-			p.status, p.err = h.config.Jobs.Rebalances(ctx, n.ID, versions)
-			<-turn
-		})
-	}
-	return parts
-}
-
-// addParts puts what the targets say into a job.
-func addParts(out *Xaction, x *control.Xaction, fleet []part, v ais.MapVersion, now time.Time) {
-	var slots, total, objects, bytes int64
-	for i := range fleet {
-		p := &fleet[i]
-		status, known := p.status[v]
-		if x.State.Finished() && (p.away || p.err == nil && !known) {
-			continue // it had no part in it, or nobody can say any more
-		}
-		shown := XactionPart{Node: p.node.ID.String()}
-		switch {
-		case p.err != nil:
-			shown.State, shown.Error = StateUnknown, p.err.Error()
-		case !known:
-			shown.State = control.XactionPending.String()
-		default:
-			shown = showPart(shown.Node, &status)
-			objects, bytes = objects+shown.ObjectsReceived, bytes+shown.BytesReceived
-			slots, total = slots+shown.Slots, total+shown.SlotsTotal
-		}
-		out.Parts = append(out.Parts, shown)
-	}
-	out.Objects, out.Bytes = max(out.Objects, objects), max(out.Bytes, bytes)
-	out.Percent, out.EstimatedEnd = progress(x, slots, total, now)
-}
-
-func showPart(node string, s *RebalanceStatus) XactionPart {
-	p := XactionPart{Node: node, State: control.XactionRunning.String(), ObjectsReceived: s.ObjRcv, BytesReceived: s.SizeRcv,
-		ObjectsSent: s.ObjSent, BytesSent: s.SizeSent, Slots: int64(s.SlotsDone), SlotsTotal: int64(s.SlotsTotal), Error: s.Err}
-	if !s.Start.IsZero() {
-		p.Started = new(s.Start.UTC())
-	}
-	if !s.End.IsZero() {
-		p.Ended = new(s.End.UTC())
-	}
-	switch {
-	case s.Aborted:
-		p.State = control.XactionAborted.String()
-	case s.Err != "" && p.Ended != nil:
-		p.State = control.XactionFailed.String()
-	case p.Ended != nil:
-		p.State = control.XactionCompleted.String()
-	}
-	return p
-}
-
-// progress is how far a rebalance is, in percent of the slots that targets lacked, and when it ends if it goes
-// on as fast as it did on average.
-func progress(x *control.Xaction, slots, total int64, now time.Time) (percent int64, end *time.Time) {
-	switch {
-	case x.State == control.XactionCompleted:
-		return 100, nil
-	case total == 0:
-		return 0, nil
-	}
-	percent = min(slots, total) * 100 / total
-	if x.State != control.XactionRunning || slots <= 0 || slots >= total || x.Started == 0 {
-		return percent, nil
-	}
-	spent := now.Sub(time.UnixMilli(x.Started))
-	if spent <= 0 {
-		return percent, nil
-	}
-	left := time.Duration(float64(spent) * float64(total-slots) / float64(slots))
-	return percent, new(now.Add(left).UTC().Truncate(time.Second))
 }
 
 // showXaction gives the wire form of what the register has of an xaction.

@@ -164,6 +164,7 @@ func TestWaitRebalance(t *testing.T) {
 		"stopped":      {api.Xactions{Map: m(5, 3, 3), Xactions: []api.Xaction{stopped}}, enabled, "", 1, "rebalance g1 is aborted: stopped by an operator"},
 		"disabled":     {api.Xactions{Map: m(5, 3, 3)}, disabled, "", 1, "rebalance.enabled is false"},
 		"not in time":  {api.Xactions{Map: m(5, 3, 3), Xactions: []api.Xaction{moving()}}, enabled, "--timeout=50ms", 1, "rebalance has not ended within 50ms"},
+		"not recorded": {api.Xactions{Map: m(5, 5, 5), Xactions: []api.Xaction{moving()}}, enabled, "--timeout=50ms", 1, "has not ended within"},
 		"nothing runs": {api.Xactions{Map: m(5, 3, 3)}, enabled, "--timeout=50ms", 1, "has not ended within"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -186,6 +187,21 @@ func TestWaitResilverThatDoesNotCome(t *testing.T) {
 			code, got, stderr := c.run("", "wait", "resilver")
 			if code == 0 != (enabled == "true") || !strings.Contains(got+stderr, want) {
 				t.Errorf("got %d %q %q, want %q", code, got, stderr, want)
+			}
+		})
+	}
+}
+
+func TestWaitResilverThatWasStartedByHand(t *testing.T) {
+	for leaving, want := range []int{0, 1} {
+		t.Run(fmt.Sprint(leaving, " slots left"), func(t *testing.T) {
+			t.Parallel()
+			c := &canned{t: t, replies: map[string]any{
+				"GET /v1/xactions": api.Xactions{Xactions: []api.Xaction{{ID: "asked", Kind: "resilver", State: "completed"}}},
+				"GET /v1/cluster":  api.Cluster{Nodes: []api.Node{{Mountpaths: []api.Mountpath{{Leaving: int64(leaving)}}}}},
+				"GET /v1/config":   api.Settings{Settings: []api.Setting{{Name: "resilver.enabled", Value: "false"}}}}}
+			if code, got, stderr := c.run("", "wait", "resilver"); code != want {
+				t.Errorf("got %d %q %q, want exit status %d", code, got, stderr, want)
 			}
 		})
 	}

@@ -94,7 +94,7 @@ func printRebalances(s Surroundings, g *globals, all []api.Xaction) error {
 	for i := range all {
 		x := &all[i]
 		id := strings.TrimPrefix(x.ID, "g")
-		if len(x.Parts) == 0 { // the targets do not remember it
+		if len(x.Parts) == 0 { // an older release has ended it
 			t.add("-", id, number(x.Objects), g.units.size(x.Bytes), "-", "-", shortMoment(x.Started), end(x.Ended), strconv.FormatBool(x.State == "aborted"))
 		}
 		for _, p := range x.Parts {
@@ -111,6 +111,9 @@ func printRebalances(s Surroundings, g *globals, all []api.Xaction) error {
 	}
 	for i := range all {
 		noteSilent(s, &all[i])
+		if x := &all[i]; x.Waiting != "" {
+			notice(s.Stderr, "%s: %s", x.ID, printable(x.Waiting))
+		}
 	}
 	return nil
 }

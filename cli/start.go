@@ -34,7 +34,7 @@ duplicate. A rebalance resumes where a stopped one ended.`,
 				return err
 			}
 			if dry {
-				if k.Name != xact.Rebalance {
+				if k.Tracker == nil || !k.Tracker.DryRun {
 					return usagef("--dry-run is only for a rebalance")
 				}
 				p, err := r.PlanXaction(c.Context(), start.Kind)

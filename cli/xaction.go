@@ -198,9 +198,10 @@ func waitRebalance(ctx context.Context, s Surroundings, g *globals, r *remote) (
 		if err == nil {
 			newest = newestRebalance(all.Xactions)
 			switch m := all.Map; {
+			case newest != nil && !ended(newest): // its figures are final once it has ended
 			case m.Settled == m.Version:
 				return newest, fmt.Sprintf("map version %d is settled", m.Version), nil
-			case m.Cut == m.Version, all.CaughtUp && (newest == nil || newest.State != "running"):
+			case m.Cut == m.Version, all.CaughtUp:
 				return newest, fmt.Sprintf("every copy that there can be is whole (map version %d); it settles when no target is down or in maintenance", m.Version), nil
 			case m.Version != version:
 				same, version = 0, m.Version
@@ -232,14 +233,37 @@ func waitResilver(ctx context.Context, s Surroundings, g *globals, r *remote) (*
 		case !ais.IsKind(err, ais.NotFound):
 			return last, said, err
 		case looks == waitSure:
-			return nil, "no resilver runs", mayRun(ctx, r, resilver)
+			return nil, "no resilver runs", resilverHeld(ctx, r)
 		case !pause(ctx, waitEvery):
 			return nil, "", ctx.Err()
 		}
 	}
 }
 
-// mayRun is nil if rebalances, or resilvers, run at all.
+// resilverHeld returns an error if resilver.enabled is false, unless the last resilver has completed and left nothing to move.
+func resilverHeld(ctx context.Context, r *remote) error {
+	held := mayRun(ctx, r, resilver)
+	if !ais.IsKind(held, ais.Precondition) {
+		return held
+	}
+	all, err := r.Xactions(ctx, "")
+	all = slices.DeleteFunc(all, func(x api.Xaction) bool { return x.Kind != resilver })
+	if err != nil || len(all) == 0 || all[len(all)-1].State != "completed" {
+		return cmp.Or(err, held)
+	}
+	c, err := r.Cluster(ctx)
+	if err != nil {
+		return err
+	}
+	for _, n := range c.Nodes {
+		if slices.ContainsFunc(n.Mountpaths, func(m api.Mountpath) bool { return m.Leaving > 0 }) {
+			return held
+		}
+	}
+	return nil
+}
+
+// mayRun is nil if rebalances, or resilvers, start by themselves.
 func mayRun(ctx context.Context, r *remote, kind string) error {
 	settings, err := r.Config(ctx)
 	if err != nil {
@@ -247,7 +271,7 @@ func mayRun(ctx context.Context, r *remote, kind string) error {
 	}
 	for _, s := range settings {
 		if s.Name == kind+".enabled" && s.Value == "false" {
-			return ais.Errorf(ais.Precondition, "%s is false: nothing moves", s.Name)
+			return ais.Errorf(ais.Precondition, "%s is false: nothing moves until you run 'ais start %s'", s.Name, kind)
 		}
 	}
 	return nil

@@ -16,19 +16,22 @@ const preempted = "pre-empted by "
 // RebalanceID is the id of the rebalance of a version of the map.
 func RebalanceID(v ais.MapVersion) string { return "g" + strconv.FormatUint(uint64(v), 10) }
 
-// rebalanceOf is the version of the map whose rebalance x is; false if it is none.
-func rebalanceOf(x *Xaction) (ais.MapVersion, bool) {
+// RebalanceVersion returns the map version of a rebalance, and false for any other job.
+func (x *Xaction) RebalanceVersion() (ais.MapVersion, bool) {
+	if x.Kind != KindRebalance {
+		return 0, false
+	}
 	digits, ok := strings.CutPrefix(x.ID, "g")
 	n, err := strconv.ParseUint(digits, 10, 64)
-	return ais.MapVersion(n), x.Kind == KindRebalance && ok && err == nil
+	return ais.MapVersion(n), ok && err == nil
 }
 
 // Rebalance is the newest rebalance of the register: its id, "" if there is none, and whether an operator
-// has stopped it. Targets fill unless it is aborted, or rebalance.enabled is false.
+// has stopped it. Targets do not fill while it is aborted.
 func (v *View) Rebalance() (id string, aborted bool) {
 	newest := ais.MapVersion(0)
 	for _, x := range v.xactions {
-		if of, ok := rebalanceOf(x); ok && of >= newest {
+		if of, ok := x.RebalanceVersion(); ok && of >= newest {
 			newest, id = of, x.ID
 			aborted = x.State == XactionAborted && !strings.HasPrefix(x.Error, preempted)
 		}
@@ -40,13 +43,13 @@ func (v *View) Rebalance() (id string, aborted bool) {
 // must be. The primary proposes it, and asks again. now is in Unix milliseconds.
 //
 // There is one for each version that changed the group of a slot, or asked for it (MapTouch). It is created
-// once rebalance.enabled allows, ends completed when everybody is whole, which a settle or a cut says, and
+// by a request or once rebalance.enabled allows, ends completed when everybody is whole, which a settle or a cut says, and
 // aborted when a newer version begins another. It may look at all slots: see cmap.Map.Moved.
 func NextRebalance(v *View, now int64) Command {
 	moved := v.nodes.Moved(v.CopiesMost())
 	enabled, there := v.config.Get(RebalanceEnabled).Bool(), false
 	for _, x := range v.xactions {
-		of, ok := rebalanceOf(x)
+		of, ok := x.RebalanceVersion()
 		if !ok {
 			continue
 		}
@@ -59,7 +62,7 @@ func NextRebalance(v *View, now int64) Command {
 		case of < moved:
 			u.State, u.Error = XactionAborted, preempted+RebalanceID(moved)
 			return u
-		case x.State != XactionRunning && (of != moved || enabled):
+		case x.State != XactionRunning:
 			u.State = XactionRunning // one that was whole before anybody ran it runs for a moment
 			return u
 		case of != moved:

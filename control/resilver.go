@@ -26,6 +26,9 @@ type ResilverPart struct {
 // resilvered are the targets that are done with a job.
 func (x *Xaction) resilvered() []string { return strings.Fields(x.Progress.Checkpoint) }
 
+// Resilvered reports whether a target has finished its part of a resilver.
+func (x *Xaction) Resilvered(id ais.NodeID) bool { return slices.Contains(x.resilvered(), id.String()) }
+
 // Resilvers reports whether a job is a resilver in which a target has a part.
 func (x *Xaction) Resilvers(id ais.NodeID) bool {
 	return x.Kind == KindResilver && (x.Scope.Target == 0 || x.Scope.Target == id)

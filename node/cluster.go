@@ -97,7 +97,6 @@ func (n *node) routes() *transport.Mux {
 	m.Handle(routeReport, transport.Rule{}, n.member(n.serveReport))
 	m.Handle(routePrimary, transport.Rule{}, n.member(n.servePrimaryReport))
 	m.Handle(routeMap, transport.Rule{}, n.member(n.serveMap))
-	m.Handle(routeRebalances, transport.Rule{}, n.member(n.serveRebalances))
 	n.state.Handle(m, n.auditor.Routes()...)
 	m.Handle(routeMountpath, transport.Rule{}, n.member(n.serveMountpath))
 	m.Handle(routeSetPrimary, transport.Rule{}, n.member(n.serveSetPrimary))

@@ -160,7 +160,7 @@ func (c clusterMetrics) Collect(ch chan<- prometheus.Metric) {
 	metrics := standingMetrics()
 	if t := c.opened.Load(); t != nil {
 		s.whole, s.waits = t.WholeUnder(), t.Unready()
-		s.fills, _ = c.newestRebalance(s.view)
+		s.fills, _ = c.dispatch.Rebalance(s.view)
 		metrics = append(metrics, targetMetrics()...)
 	}
 	for _, m := range metrics {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/internal/catchup"
 	"github.com/ais/ais/internal/dispatch"
@@ -26,7 +27,12 @@ func (n *node) openDispatch() {
 			return api.DisksInService(ctx, peers{n}, id)
 		},
 		Removal: dispatch.Removal{Access: n.jobAccess(), Buckets: n.buckets}, Results: runner.CursorDir(filepath.Join(n.cfg.Dir, auditsBase)),
-		Log: n.log})
+		CaughtUp: func(ctx context.Context, m *cmap.Map) bool { return n.redundancy.CaughtUp(ctx, m) },
+		Log:      n.log})
+}
+
+func (n *node) deletes() dispatch.Deletes {
+	return dispatch.Deletes{State: n.state, Buckets: n.buckets, Log: n.log}
 }
 
 func (n *node) jobAccess() dispatch.Access {

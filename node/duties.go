@@ -8,7 +8,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/control"
 	"github.com/ais/ais/transport"
 )
 
@@ -71,72 +70,9 @@ func (n *node) servePrimary(ctx context.Context, _ ais.Term) {
 		return
 	}
 	var work sync.WaitGroup
-	work.Go(func() { n.recoverDeletes(ctx) })
-	work.Go(func() { n.registerRebalances(ctx) })
+	work.Go(func() { n.deletes().Orphaned(ctx) })
+	work.Go(func() { n.dispatch.TrackAsPrimary(ctx) })
 	work.Go(func() { n.dispatch.Schedule(ctx) })
-	work.Go(func() { n.redundancy.completeRebalances(ctx) })
 	work.Go(func() { n.sender.Run(ctx) })
 	work.Wait()
-}
-
-// registerAgain is how long the primary waits after a command about a rebalance that was not taken.
-const registerAgain = 200 * time.Millisecond
-
-// registerRebalances keeps the register in line with what the map says about rebalances.
-func (n *node) registerRebalances(ctx context.Context) {
-	for ctx.Err() == nil {
-		changed := n.replica.Changed()
-		c := control.NextRebalance(n.replica.View(), time.Now().UnixMilli())
-		if c == nil {
-			select {
-			case <-changed:
-			case <-ctx.Done():
-			}
-			continue
-		}
-		// A refusal says that the state has moved on meanwhile, or that the register is full.
-		if _, _, err := n.replica.Propose(ctx, c); err != nil && ctx.Err() == nil {
-			n.log.Info("a rebalance is not in the register yet", "err", err)
-			_ = wait(ctx, registerAgain) // an error is the end of ctx
-		}
-	}
-}
-
-// recoverDeletes ends the deletes of buckets whose node is gone, whenever the map may say so.
-func (n *node) recoverDeletes(ctx context.Context) {
-	for {
-		version := n.replica.View().Map().Version()
-		if err := n.buckets.Recover(ctx); err != nil && ctx.Err() == nil {
-			n.log.Warn("deletes of buckets that were cut short are not ended yet", "err", err)
-			version = 0
-		}
-		for ctx.Err() == nil {
-			changed := n.replica.Changed()
-			if n.replica.View().Map().Version() != version {
-				break
-			}
-			select {
-			case <-changed:
-			case <-ctx.Done():
-			}
-		}
-		if wait(ctx, deletesEvery) != nil {
-			return
-		}
-	}
-}
-
-// deletesEvery is how often deletes of buckets that were cut short are looked at.
-const deletesEvery = time.Second
-
-// endDeletes takes back the deletes that this node began and found no primary to end.
-func (n *node) endDeletes(ctx context.Context) error {
-	for {
-		if err := wait(ctx, deletesEvery); err != nil {
-			return endOf(ctx, err)
-		}
-		if err := n.buckets.EndDeletes(ctx); err != nil && ctx.Err() == nil {
-			n.log.Info("deletes of buckets that were cut short are not ended yet", "err", err)
-		}
-	}
 }

@@ -116,7 +116,7 @@ func (n *node) openCluster(g *group) error {
 	g.start("other nodes", controlPhase, n.followPeers)
 	g.start("incarnation", controlPhase, n.followIncarnation)
 	g.start("generation", controlPhase, n.followGeneration)
-	g.start("deletes of buckets", leavePhase, n.endDeletes)
+	g.start("deletes of buckets", leavePhase, n.deletes().Own)
 	n.openPeople(g)
 	return nil
 }
@@ -205,7 +205,7 @@ func (n *node) openObjects(g *group) error {
 		g.start("word of the target", controlPhase, n.followTarget)
 		g.start("buckets of the target", controlPhase, n.followBuckets)
 		g.start("copies of the control state", storePhase, n.keepCopies)
-		g.start("resilvers of the target", controlPhase, n.registerResilvers)
+		g.start("resilvers of the target", controlPhase, n.dispatch.TrackAsTarget)
 		g.start("weight of the target", controlPhase, n.followWeight)
 	}
 	g.start("lease", leavePhase, n.leave)

@@ -26,7 +26,6 @@ const (
 	surveyMax     = 2 * time.Second // the wait for all targets
 	surveyTries   = 3               // a survey is repeated if the map changes meanwhile
 	surveyReuse   = 5 * time.Second // see api.Redundancy.RecentTolerances
-	caughtUpEvery = 500 * time.Millisecond
 )
 
 // redundancy implements api.Redundancy, and prometheus.Collector for the same figures.
@@ -179,22 +178,6 @@ func (r *redundancy) CaughtUp(ctx context.Context, m *cmap.Map) bool {
 		}
 	}
 	return alive
-}
-
-// completeRebalances ends the rebalance of a map that cannot settle because a target is away. The primary runs it.
-func (r *redundancy) completeRebalances(ctx context.Context) {
-	for wait(ctx, caughtUpEvery) == nil {
-		view := r.n.replica.View()
-		id, _ := view.Rebalance()
-		x, ok := view.Xaction(id)
-		if !ok || x.State != control.XactionRunning || !r.CaughtUp(ctx, view.Map()) {
-			continue
-		}
-		done := control.XactionUpdate{ID: x.ID, Revision: x.Revision, Time: time.Now().UnixMilli(), State: control.XactionCompleted}
-		if _, _, err := r.n.replica.Propose(ctx, done); err != nil && ctx.Err() == nil {
-			r.n.log.Debug("cannot complete the rebalance yet", "job", id, "err", err)
-		}
-	}
 }
 
 func toleranceDescs() (now, promised, unreadable *prometheus.Desc) {

@@ -92,9 +92,9 @@ func (n *node) nodeReport(ctx context.Context) *api.NodeReport {
 	if t == nil {
 		return r
 	}
-	n.reportRebalance(view, r)
+	r.Whole, r.CaughtUp, r.Writing = t.WholeUnder(), new(t.CaughtUp()), t.Writing()
+	n.dispatch.DescribeTarget(view, r)
 	r.Mountpaths = n.reportMountpaths(ctx, t)
-	r.Resilver = resilverStatus(t.Resilver())
 	r.Shards = n.reportShards()
 	return r
 }

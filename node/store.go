@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/api"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
@@ -37,8 +36,8 @@ func (n *node) openTarget(ctx context.Context) (err error) {
 		Behind:      func(ais.MapVersion) {}, // the state comes by itself; nobody can hasten it
 		Reborn:      n.reborn,
 		Bereft:      func(err error) { n.group.fail(err) },
-		Filling:     n.filling,
-		Resilvering: n.mayResilver,
+		Filling:     n.dispatch.Filling,
+		Resilvering: n.dispatch.Resilvering,
 		Vacant:      n.coded.Empty,
 		Shards:      packed{ctx: context.WithoutCancel(ctx), sets: n.coded},
 		Hot:         n.isHot,
@@ -61,16 +60,6 @@ func (n *node) openTarget(ctx context.Context) (err error) {
 	n.local.Attach(n.target, n.events)
 	n.applied(n.replica.View()) // it may have moved on meanwhile
 	return nil
-}
-
-// filling says how copies are filled, and whether now.
-func (n *node) filling() target.Filling {
-	view, c := n.replica.View(), n.configured()
-	id, aborted := view.Rebalance()
-	version, _ := api.RebalanceVersion(id)
-	return target.Filling{Version: version, Enabled: c.Get(control.RebalanceEnabled).Bool() && !aborted, Aborted: aborted,
-		Multiplier: int(c.Get(control.RebalanceMultiplier).Int()), Bandwidth: c.Get(control.RebalanceBandwidth).Size(),
-		Compress: c.Get(control.RebalanceCompression).Text() == "always", SourceTimeout: c.Get(control.RebalanceDestRetryTime).Duration()}
 }
 
 // standing is how this node stands with its slots, for the primary: one that is no target holds none.

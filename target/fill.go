@@ -43,12 +43,12 @@ func (t *Target) runFill(ctx context.Context) {
 		case lacking < 0:
 			wait = fillAgain // the map is changing
 		case lacking == 0:
-			t.fills.complete(how.Version, t.opt.Now())
+			t.fills.complete(m.Version(), t.opt.Now())
 			if t.Sealed() >= m.Version() && t.fills.setWhole(m.Version()) {
 				t.news.tell()
 			}
 		case due.Count() == 0:
-			t.fills.complete(how.Version, t.opt.Now()) // the rest waits for who is down
+			t.fills.complete(m.Version(), t.opt.Now()) // the rest waits for who is down
 		case how.Enabled || t.trivial(m):
 			t.fillAll(ctx, m, due)
 			if _, left := t.lackingSlots(m); left.Count() == 0 && !t.resilver.runs() {
@@ -56,7 +56,7 @@ func (t *Target) runFill(ctx context.Context) {
 			}
 			wait = fillAgain
 		default:
-			t.fills.stopped(how, t.opt.Now())
+			t.fills.stopped(m.Version(), how, t.opt.Now())
 			wait = fillLater
 		}
 		if wait == 0 {
@@ -217,7 +217,7 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 			}
 		}
 	})
-	t.fills.begin(cmp.Or(t.opt.Filling().Version, m.Version()), lacking.Count(), t.opt.Now())
+	t.fills.begin(m.Version(), lacking.Count(), t.opt.Now())
 	marks := newMarking(t, m, lacking)
 	defer marks.flush(ctx)
 	rest := t.compare(ctx, m, lacking, marks)

@@ -12,7 +12,7 @@ import (
 // Filling says how copies are filled, and whether now.
 type Filling struct {
 	Enabled    bool
-	Version    ais.MapVersion // of the run in force; 0: none
+	Version    ais.MapVersion // ignored: work is counted under the map version in force
 	Aborted    bool           // by an operator: the run of this map is over
 	Multiplier int            // slots that are filled side by side
 	Bandwidth  int64          // bytes a second that come in at most; 0 is no bound
@@ -29,7 +29,7 @@ type RebalanceStatus struct {
 	SlotsTotal, SlotsDone int
 	Start, End            time.Time // End zero: it goes on
 	Aborted               bool
-	Err                   string // of the newest attempt that failed
+	Err                   string // of the newest attempt that failed, until there is progress again
 }
 
 // filling is the fills of this target.
@@ -48,7 +48,7 @@ type filling struct {
 }
 
 // runsMax bounds filling.runs.
-const runsMax = 64
+const runsMax = 4096
 
 func (f *filling) init() { f.runs = map[ais.MapVersion]*RebalanceStatus{} }
 
@@ -79,15 +79,15 @@ func (f *filling) begin(v ais.MapVersion, slots int, now time.Time) {
 	if !r.End.IsZero() { // it goes on after it was stopped
 		r.End, r.Aborted = time.Time{}, false
 	}
-	r.SlotsTotal, r.Err = r.SlotsDone+slots, ""
+	r.SlotsTotal = r.SlotsDone + slots
 }
 
 // done notes that slots are whole.
 func (f *filling) done(slots int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if r := f.runs[f.newest]; r != nil {
-		r.SlotsDone += slots
+	if r := f.runs[f.newest]; r != nil && slots > 0 {
+		r.SlotsDone, r.Err = r.SlotsDone+slots, ""
 	}
 }
 
@@ -103,19 +103,16 @@ func (f *filling) failed(err error) {
 func (f *filling) complete(v ais.MapVersion, now time.Time) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if v == 0 {
-		return
-	}
 	if r := f.run(v, now); r.End.IsZero() {
 		r.End, r.SlotsDone, r.Err = now, r.SlotsTotal, ""
 	}
 }
 
 // stopped notes that an operator has ended the run.
-func (f *filling) stopped(how Filling, now time.Time) {
+func (f *filling) stopped(v ais.MapVersion, how Filling, now time.Time) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if r := f.runs[how.Version]; r != nil && r.End.IsZero() && how.Aborted {
+	if r := f.runs[v]; r != nil && r.End.IsZero() && how.Aborted {
 		r.End, r.Aborted = now, true
 	}
 }
@@ -152,12 +149,16 @@ func (f *filling) received(g gain, took time.Duration) {
 	f.spent += g.bytes
 }
 
-func (f *filling) sent(objects, bytes int64) {
+// sent counts an object that another target has fetched under a map version.
+func (f *filling) sent(v ais.MapVersion, bytes int64, now time.Time) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if r := f.runs[f.newest]; r != nil {
-		r.ObjSent, r.SizeSent = r.ObjSent+objects, r.SizeSent+bytes
+	r := f.runs[v]
+	if r == nil {
+		r = f.run(v, now)
+		r.End = now // until this target begins a backfill of its own
 	}
+	r.ObjSent, r.SizeSent = r.ObjSent+1, r.SizeSent+bytes
 }
 
 // spend takes bytes that came in out of the allowance.

@@ -346,7 +346,7 @@ func (t *Target) give(ctx context.Context, slot ais.Slot, items []replica.Item, 
 		}
 		all = append(all, records)
 		if k := items[i].Kind; len(records) > 0 && (k == replica.ItemEntry || k == replica.ItemPart) {
-			t.fills.sent(1, items[i].Size)
+			t.fills.sent(t.cluster.Load().Version(), items[i].Size, t.opt.Now())
 		}
 	}
 	return all, nil

@@ -135,6 +135,9 @@ func (t *Target) runResilver(ctx context.Context) {
 			}
 			wait, again = again, min(2*again, resilverLongest)
 		case astray.Count() > 0:
+			if t.resilver.end(t.opt.Now()) { // it was stopped; the next run counts from zero
+				t.news.tell()
+			}
 			wait = fillLater
 		default:
 			any, full := t.retireEmpty(ctx)

@@ -40,6 +40,8 @@ type rig struct {
 	paths       *mountpath.Set
 	cluster     *cmap.Map // of this target alone
 	stop        func()
+
+	resilverOnce, resilverBegun atomic.Bool // a run may begin, and is then stopped
 }
 
 type mountEvent struct {
@@ -91,18 +93,19 @@ func (r *rig) start() {
 	}
 	target, err := Open(context.Background(), Options{Self: rigNode, Disks: paths, Seed: 7, Map: first, Volume: r.config,
 		Logger: slog.New(listener{r.said}), BucketOpen: r.bucketOpen,
-		Buckets:   func() []*ais.Bucket { return []*ais.Bucket{{ID: 1}} },
-		Copies:    func(ais.BucketID) int { return max(r.copies, 1) },
-		Peers:     nobody{},
-		Lease:     func() error { return nil },
-		LeaseMost: func() time.Duration { return time.Second },
-		Clock:     bootClock(),
-		Accuse:    func(ais.NodeID) {},
-		Behind:    func(ais.MapVersion) {},
-		Reborn:    func(e ais.Epoch) { r.reborn <- e },
-		Bereft:    func(err error) { r.bereft <- err },
-		Filling:   func() Filling { return Filling{Enabled: true, Multiplier: 1} },
-		Vacant:    func(ais.MountpathID) bool { return r.occupied.Add(-1) < 0 },
+		Buckets:     func() []*ais.Bucket { return []*ais.Bucket{{ID: 1}} },
+		Copies:      func(ais.BucketID) int { return max(r.copies, 1) },
+		Peers:       nobody{},
+		Lease:       func() error { return nil },
+		LeaseMost:   func() time.Duration { return time.Second },
+		Clock:       bootClock(),
+		Accuse:      func(ais.NodeID) {},
+		Behind:      func(ais.MapVersion) {},
+		Reborn:      func(e ais.Epoch) { r.reborn <- e },
+		Bereft:      func(err error) { r.bereft <- err },
+		Filling:     func() Filling { return Filling{Enabled: true, Multiplier: 1} },
+		Resilvering: func() bool { return !r.resilverOnce.Load() || !r.resilverBegun.Swap(true) },
+		Vacant:      func(ais.MountpathID) bool { return r.occupied.Add(-1) < 0 },
 		Events: func(m ais.MountpathID, e volume.Event) {
 			select {
 			case r.events <- mountEvent{m, e}:

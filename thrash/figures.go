@@ -220,6 +220,14 @@ func (m *measuring) await(ctx context.Context, ok func(*api.Cluster) error) erro
 
 // moved adds up what the rebalances behind a map version have moved.
 func (m *measuring) moved(ctx context.Context, after int64, move *Move) error {
+	if err := m.await(ctx, func(c *api.Cluster) error { // the targets have no end times before that
+		if r := c.Rebalance; r != nil && (r.State == "pending" || r.State == "running") {
+			return fmt.Errorf("rebalance %s is %s", r.ID, r.State)
+		}
+		return nil
+	}); err != nil {
+		return err
+	}
 	return m.operate(ctx, func(c *api.Client) error {
 		all, err := c.Xactions(ctx, "rebalance")
 		if err != nil {

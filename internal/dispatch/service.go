@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/api"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/coded"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/nodestate"
@@ -40,6 +42,7 @@ type Config struct {
 	Target       func() (*target.Target, error) // fails until the disks are open, and on a node without any
 	UpdateBucket func(ctx context.Context, b ais.Bucket) (*ais.Bucket, error)
 	Disks        func(ctx context.Context, target ais.NodeID) ([]ais.MountpathID, error)
+	CaughtUp     func(ctx context.Context, m *cmap.Map) bool
 	Log          *slog.Logger
 }
 
@@ -58,6 +61,7 @@ func New(c Config) *Service {
 	s.env = &job.Env{Self: c.State.Self(), State: c.State, Propose: s.propose, UpdateBucket: c.UpdateBucket, Disks: c.Disks, Peers: s,
 		Guard: c.Guard, Objects: c.Objects, Access: c.Access, Sets: sets{c.Sets}, Home: disks, Volumes: disks, Recoder: disks}
 	s.env.Removal, s.env.Results, s.env.Checker = c.Removal, c.Results, checker{c.Target}
+	s.env.Mover, s.env.CaughtUp, s.env.NewID, s.env.Log = mover{c.Target}, c.CaughtUp, api.NewXactionID, c.Log
 	s.routes = []rpc.Route{heartbeat.Handle(s.serveHeartbeat), fence.Handle(s.serveFence), reports.Handle(s.serveReports)}
 	for _, k := range xact.Kinds() {
 		if k.Routes != nil {

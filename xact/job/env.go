@@ -2,10 +2,12 @@ package job
 
 import (
 	"context"
+	"log/slog"
 	"sync"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/rpc"
 )
@@ -33,7 +35,14 @@ type Env struct {
 	Volumes Volumes
 	Recoder Recoder
 	Checker Checker
+	Mover   Mover
 
+	// CaughtUp reports whether a target is away and the others have nothing left to move under a map.
+	CaughtUp func(ctx context.Context, m *cmap.Map) bool
+	NewID    func() string // generates the id of a job
+	Log      *slog.Logger
+
+	moved  movedCache
 	limits limits
 	seen   struct {
 		sync.Mutex

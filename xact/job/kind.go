@@ -110,6 +110,8 @@ type Kind struct {
 	// Work does the job, or this target's part of it. It resumes at Task.At, must be safe to repeat from there, and
 	// returns when ctx ends.
 	Work func(ctx context.Context, env *Env, t *Task) error `json:"-"`
+	// Tracker is set in a fleet kind, which has no Work.
+	Tracker *Tracker `json:"-"`
 	// Routes returns the calls that Work makes to other nodes. It is optional.
 	Routes func(env *Env) []rpc.Route `json:"-"`
 }

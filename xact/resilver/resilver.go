@@ -1,6 +1,8 @@
 package resilver
 
 import (
+	"slices"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/xact/job"
@@ -15,11 +17,23 @@ var Kind = job.Kind{
 	Way: job.Fleet, Scope: job.OfCluster, Startable: true,
 	Parameters: []job.Parameter{{Name: job.ParameterTarget, Says: "the id of one target; all targets by default"}},
 	Check:      check,
+	Tracker:    &job.Tracker{Track: track, OnTargets: true, Survey: survey},
 }
 
 func check(s job.Start) error {
-	if !s.View.ConfigOf(s.Job.Parameters[job.ParameterTarget]).Get(control.ResilverEnabled).Bool() {
-		return job.Refuse(ais.Precondition, "resilver.enabled is false: nothing would move; set it to true first")
+	if !job.Upgraded(s.View) && !s.View.ConfigOf(s.Job.Parameters[job.ParameterTarget]).Get(control.ResilverEnabled).Bool() {
+		return job.Refuse(ais.Precondition, "resilver.enabled is false, which stops the nodes of an older release: set it to true first")
 	}
 	return nil
+}
+
+// Allowed reports whether a target with a configuration may move slots among its disks. While resilver.enabled is
+// false it does so only for a job that waits for it.
+func Allowed(v *control.View, id ais.NodeID, c *control.Config) bool {
+	if v.ResilverStopped(id) {
+		return false
+	}
+	return c.Get(control.ResilverEnabled).Bool() || slices.ContainsFunc(v.Xactions(), func(x *control.Xaction) bool {
+		return x.Resilvers(id) && !x.State.Finished() && !x.Resilvered(id)
+	})
 }

@@ -1,0 +1,71 @@
+package resilver
+
+import (
+	"context"
+	"time"
+
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/xact/job"
+)
+
+const (
+	refusedAgain = time.Second
+	idBytes      = 17 // of a node id in a checkpoint, with its separator
+)
+
+func track(ctx context.Context, env *job.Env) {
+	known := "" // the run that needs no job of its own any more
+	for ctx.Err() == nil {
+		moved, changed := env.Mover.Changed(), env.State.Changed()
+		v, misplaced, run := env.State.View(), env.Mover.Misplaced(), env.Mover.Resilver()
+		part := &control.ResilverPart{Target: env.Self, Done: !misplaced, NewID: env.NewID}
+		if run != nil {
+			part.Run, part.Objects, part.Bytes = keyOf(env.Self, run), run.Objects, run.Bytes
+			if part.Done = part.Done && !run.End.IsZero(); !run.End.IsZero() {
+				part.Ended = run.End.UnixMilli()
+			}
+			if !Allowed(v, env.Self, v.ConfigOf(env.Self.String())) {
+				known = part.Run // a new job would resume what an operator has stopped
+			}
+			part.Known = part.Run == known
+		}
+		now := time.Now().UnixMilli()
+		c := control.NextResilver(v, part, now)
+		if c == nil {
+			select {
+			case <-moved:
+			case <-changed:
+			case <-ctx.Done():
+			}
+			continue
+		}
+		u, _ := c.(control.XactionUpdate)
+		if u.Progress != nil {
+			x, _ := v.Xaction(u.ID)
+			record(v, x, u.Progress, job.Share{Node: env.Self}, run, now)
+		}
+		// A refusal means that another target has changed the job meanwhile, or that there is no primary.
+		if err := env.Propose(ctx, c); err != nil {
+			_ = job.Sleep(ctx, refusedAgain) // the loop checks ctx
+		} else if u.Progress != nil {
+			known = part.Run
+		}
+	}
+}
+
+// record adds the share of a target that is done to a job's progress, if that leaves room for the ids of all targets.
+func record(v *control.View, x *control.Xaction, p *control.Progress, s job.Share, run *job.Resilver, now int64) {
+	s.Started, s.Ended = now, now
+	if belongs(run, s.Node, x) {
+		s = shareOf(s.Node, run)
+		s.Slots, s.Ended = s.SlotsTotal, run.End.UnixMilli()
+	}
+	s.Stage = job.Done
+	targets := len(v.Map().Targets())
+	if x.Scope.Target != 0 {
+		targets = 1
+	}
+	if with := p.Checkpoint + " " + s.Word(); len(with) <= min(job.SharesBytes, 2*job.SharesBytes-targets*idBytes) {
+		p.Checkpoint = with
+	}
+}
