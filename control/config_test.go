@@ -59,7 +59,7 @@ func TestConfigDefaults(t *testing.T) {
 func TestSettingsThatNeedARestart(t *testing.T) {
 	for _, s := range Settings() {
 		name := string(s.Name)
-		if want := strings.HasPrefix(name, "limits.") || name == "net.tcp_congestion" || name == "s3.domain" || name == "s3.website_domain"; s.Restart != want {
+		if want := strings.HasPrefix(name, "limits.") || name == "net.tcp_congestion"; s.Restart != want {
 			t.Errorf("%s takes effect at a restart only: %v, want %v", name, s.Restart, want)
 		}
 	}

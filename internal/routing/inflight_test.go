@@ -11,7 +11,7 @@ import (
 func TestInFlightDrains(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var p inFlight
-		if !p.enter() || !p.enter() {
+		if first, second := p.enter(), p.enter(); !first || !second {
 			t.Fatal("a request is not taken before the end")
 		}
 		drained := make(chan struct{})
