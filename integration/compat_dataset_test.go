@@ -144,6 +144,11 @@ func (d *releaseData) storePacked() {
 	f, n := d.fleet, d.fleet.nodes[0]
 	// A job skips slots that are not in sync at that moment, so it can take more than one.
 	eventually(d.t, compatWait, "the bucket is erasure-coded", func() (err error) {
+		// It also skips an open volume of less than 256 KiB, and placement is random, so every node gets enough ballast.
+		for i := range 24 {
+			v, _ := d.put(fmt.Sprintf("/packed/ballast-%d", i), 70_000)
+			d.do("DELETE "+v.key, "")
+		}
 		f.awaitJob(n, f.startJob(n, api.XactionStart{Kind: "ec", Bucket: "packed"}).ID, "completes", completed)
 		for _, through := range f.nodes {
 			err = errors.Join(err, d.readFromShards(through))
