@@ -12,14 +12,14 @@ import (
 )
 
 // RebalanceStatus is one target's progress in the rebalance of a map version.
-type RebalanceStatus = job.Backfill
+type RebalanceStatus job.Backfill
 
 // ResilverStatus is one run in which a target moves slots among its disks.
-type ResilverStatus = job.Resilver
+type ResilverStatus job.Resilver
 
 // trackerOf returns the tracker of a fleet kind, and nil for any other kind.
 func trackerOf(kind string) *job.Tracker {
-	if k, ok := xact.Find(kind); ok {
+	if k, ok := xact.Lookup(kind); ok {
 		return k.Tracker
 	}
 	return nil
@@ -36,12 +36,20 @@ func surveyJob(ctx context.Context, view *control.View, x *control.Xaction, ask 
 }
 
 func (h *Handler) targets() job.Targets {
-	return job.Targets{Backfills: h.config.Jobs.Rebalances, Resilver: func(ctx context.Context, id ais.NodeID) (*ResilverStatus, error) {
+	backfills := func(ctx context.Context, id ais.NodeID, versions []ais.MapVersion) (map[ais.MapVersion]job.Backfill, error) {
+		told, err := h.config.Jobs.Rebalances(ctx, id, versions)
+		all := map[ais.MapVersion]job.Backfill{}
+		for v, s := range told {
+			all[v] = job.Backfill(s)
+		}
+		return all, err
+	}
+	return job.Targets{Backfills: backfills, Resilver: func(ctx context.Context, id ais.NodeID) (*job.Resilver, error) {
 		r, err := h.config.Peers.Node(ctx, id)
 		if err != nil {
 			return nil, err
 		}
-		return r.Resilver, nil
+		return (*job.Resilver)(r.Resilver), nil
 	}}
 }
 

@@ -67,7 +67,7 @@ func addPartitioned(out *Xaction, view *control.View, x *control.Xaction, primar
 	}
 }
 
-func showParts(parts []xact.Part, job control.XactionState) (shown []XactionPart) {
+func showParts(parts []xact.Part, overall control.XactionState) (shown []XactionPart) {
 	for _, p := range parts {
 		state := control.XactionPending
 		switch p.Stage {
@@ -78,7 +78,7 @@ func showParts(parts []xact.Part, job control.XactionState) (shown []XactionPart
 		case xact.Hopeless:
 			state = control.XactionFailed
 		case xact.Skipped:
-			if state = control.XactionAborted; job != control.XactionAborted {
+			if state = control.XactionAborted; overall != control.XactionAborted {
 				p.Why = "skipped: " + p.Why
 			}
 		}

@@ -126,7 +126,7 @@ func showDisksTo(c *gate.Caller, disks []Mountpath) []Mountpath {
 
 // recordStarter adds to a job on objects how its starter was connected, if a bucket policy may depend on that.
 func recordStarter(c *gate.Caller, view *control.View, x *control.Xaction) {
-	if k, ok := xact.Find(x.Kind); !ok || !k.Authorized {
+	if k, ok := xact.Lookup(x.Kind); !ok || !k.Authorized {
 		return
 	}
 	for _, id := range [...]ais.BucketID{x.Scope.Bucket, xact.OtherBucket(x)} {

@@ -27,12 +27,12 @@ func (s *survey) rebalance(ctx context.Context, view *control.View, now time.Tim
 }
 
 // backfills implements job.Targets.Backfills with what the nodes have said already.
-func (s *survey) backfills(_ context.Context, id ais.NodeID, _ []ais.MapVersion) (map[ais.MapVersion]RebalanceStatus, error) {
+func (s *survey) backfills(_ context.Context, id ais.NodeID, _ []ais.MapVersion) (map[ais.MapVersion]job.Backfill, error) {
 	n := &s.nodes[slices.IndexFunc(s.nodes, func(n surveyed) bool { return n.ID == id })]
 	if n.report == nil || n.report.Rebalance == nil {
 		return nil, n.err
 	}
-	return map[ais.MapVersion]RebalanceStatus{n.report.Rebalance.Version: *n.report.Rebalance}, nil
+	return map[ais.MapVersion]job.Backfill{n.report.Rebalance.Version: job.Backfill(*n.report.Rebalance)}, nil
 }
 
 // lacking is how many slots a target still lacks, as it says.

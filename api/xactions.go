@@ -165,8 +165,8 @@ func (h *Handler) showXactions(ctx context.Context, view *control.View, all []*c
 	out, primary := make([]Xaction, len(all)), h.scheduled(ctx)
 	for i, x := range all {
 		out[i] = showXaction(view, x)
-		switch k, ok := xact.Find(x.Kind); {
-		case !ok || k.Way == xact.Fleet:
+		switch k, ok := xact.Lookup(x.Kind); {
+		case !ok || k.Way == job.Fleet:
 		case xact.InParts(x):
 			addPartitioned(&out[i], view, x, primary, now)
 		default:

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 func newStart(s Surroundings, g *globals) *cobra.Command {
@@ -43,7 +44,7 @@ duplicate. A rebalance resumes where a stopped one ended.`,
 				}
 				return printPlan(s, g, p)
 			}
-			if start.Key = key; key == "" && k.Way != xact.Fleet {
+			if start.Key = key; key == "" && k.Way != job.Fleet {
 				start.Key = "cli-" + api.NewXactionID() // so that a request may be repeated
 			}
 			x, err := r.StartXaction(c.Context(), start)
@@ -84,7 +85,7 @@ duplicate. A rebalance resumes where a stopped one ended.`,
 // startable lists what can be started.
 func startable() string {
 	var b strings.Builder
-	for _, k := range xact.Kinds() {
+	for _, k := range xact.All() {
 		if k.Startable {
 			fmt.Fprintf(&b, "  %s\n      %s\n", usageOf(&k), k.Says)
 		}
@@ -93,7 +94,7 @@ func startable() string {
 }
 
 func completeKind(context.Context, *globals, string) (names []string, _ cobra.ShellCompDirective) {
-	for _, k := range xact.Kinds() {
+	for _, k := range xact.All() {
 		if k.Startable {
 			names = append(names, cobra.CompletionWithDesc(k.Name, k.Says))
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/job"
 )
 
 // argument is a positional argument of 'ais start KIND'. Usage, parsing and completion all derive from the kind's list.
@@ -22,16 +23,16 @@ type argument struct {
 	complete  completer
 }
 
-func prefixOf(k *xact.Kind) (xact.Parameter, bool) {
-	i := slices.IndexFunc(k.Parameters, func(p xact.Parameter) bool { return p.Name == xact.ParameterPrefix })
+func prefixOf(k *job.Kind) (job.Parameter, bool) {
+	i := slices.IndexFunc(k.Parameters, func(p job.Parameter) bool { return p.Name == xact.ParameterPrefix })
 	if i < 0 {
-		return xact.Parameter{}, false
+		return job.Parameter{}, false
 	}
 	return k.Parameters[i], true
 }
 
-func argumentsOf(k *xact.Kind) (all []argument) {
-	if k.Scope == xact.OfBucket {
+func argumentsOf(k *job.Kind) (all []argument) {
+	if k.Scope == job.OfBucket {
 		a := argument{word: "BUCKET", says: "the bucket", required: !k.BucketOptional, complete: completeBucket}
 		if prefix, ok := prefixOf(k); ok {
 			if a.word, a.complete = "BUCKET[/PREFIX]", completeObject; prefix.Required {
@@ -58,7 +59,7 @@ func argumentsOf(k *xact.Kind) (all []argument) {
 }
 
 // usageOf returns a kind's name with its arguments.
-func usageOf(k *xact.Kind) string {
+func usageOf(k *job.Kind) string {
 	usage, open := k.Name, ""
 	for _, a := range argumentsOf(k) {
 		if a.required {
@@ -71,9 +72,9 @@ func usageOf(k *xact.Kind) string {
 }
 
 // readStart parses a kind with its arguments. bucket is the value of --bucket.
-func readStart(args []string, bucket string) (*xact.Kind, api.XactionStart, error) {
+func readStart(args []string, bucket string) (*job.Kind, api.XactionStart, error) {
 	start := api.XactionStart{Kind: args[0], Bucket: bucket, Parameters: map[string]string{}}
-	k, ok := xact.Find(args[0])
+	k, ok := xact.Lookup(args[0])
 	if !ok || !k.Startable {
 		return nil, start, usagef("%q cannot be started; these can:\n%s", args[0], startable())
 	}
@@ -81,7 +82,7 @@ func readStart(args []string, bucket string) (*xact.Kind, api.XactionStart, erro
 	switch {
 	case len(given) > len(wanted):
 		return nil, start, usagef("unexpected argument %q; usage: ais start %s", given[len(wanted)], usageOf(k))
-	case bucket != "" && (!k.BucketOptional || k.Scope == xact.OfBucket && len(given) > 0):
+	case bucket != "" && (!k.BucketOptional || k.Scope == job.OfBucket && len(given) > 0):
 		return nil, start, usagef("--bucket does not apply here; usage: ais start %s", usageOf(k))
 	}
 	for i, a := range wanted {
@@ -102,7 +103,7 @@ func readStart(args []string, bucket string) (*xact.Kind, api.XactionStart, erro
 	return k, start, nil
 }
 
-func readBucketArgument(k *xact.Kind, text string, start *api.XactionStart) error {
+func readBucketArgument(k *job.Kind, text string, start *api.XactionStart) error {
 	at, err := parseLocation(text)
 	if err != nil {
 		return err
@@ -144,7 +145,7 @@ func resolveTarget(ctx context.Context, r *remote, parameters map[string]string)
 func startCompleters(args []string) []completer {
 	all := []completer{completeKind}
 	if len(args) > 0 {
-		if k, ok := xact.Find(args[0]); ok {
+		if k, ok := xact.Lookup(args[0]); ok {
 			for _, a := range argumentsOf(k) {
 				all = append(all, a.complete)
 			}

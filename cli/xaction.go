@@ -158,7 +158,7 @@ func waitJobs(ctx context.Context, s Surroundings, g *globals, r *remote, name s
 // before the wait begins.
 func waitKind(ctx context.Context, s Surroundings, g *globals, r *remote, name string) (*api.Xaction, string, error) {
 	x, said, err := waitJobs(ctx, s, g, r, name)
-	if _, isKind := xact.Find(name); !isKind || !ais.IsKind(err, ais.NotFound) {
+	if _, isKind := xact.Lookup(name); !isKind || !ais.IsKind(err, ais.NotFound) {
 		return x, said, err
 	}
 	all, listErr := r.Xactions(ctx, name)

@@ -14,7 +14,7 @@ const volumeSteps = 10
 
 // vacuum takes one step of a node's part. Like the runner, it restarts work that has stalled for twice the kind's step.
 func (n *node) vacuum(t *task) {
-	if k, _ := xact.Find(xact.Vacuum); t.stalled != 0 {
+	if k, _ := xact.Lookup(xact.Vacuum); t.stalled != 0 {
 		if n.w.now-t.stalled <= 2*k.Step {
 			return
 		}

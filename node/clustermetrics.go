@@ -6,7 +6,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/api"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
@@ -14,6 +13,7 @@ import (
 	"github.com/ais/ais/term"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/transport/join"
+	"github.com/ais/ais/xact/job"
 )
 
 // clusterMetrics shows this node's part in the cluster to Prometheus, as it is when asked. No label has more
@@ -26,7 +26,7 @@ type standing struct {
 	view   *control.View
 	status consensus.Status
 	whole  ais.MapVersion      // under which it lacks nothing
-	fills  api.RebalanceStatus // in the newest rebalance
+	fills  job.Backfill // in the newest rebalance
 	waits  int                 // slots that it is home of and does not serve yet
 }
 

@@ -29,7 +29,12 @@ func (n jobs) Reports(ctx context.Context, id ais.NodeID) ([]xact.Report, error)
 
 // Rebalances implements api.Jobs.
 func (n jobs) Rebalances(ctx context.Context, id ais.NodeID, versions []ais.MapVersion) (map[ais.MapVersion]api.RebalanceStatus, error) {
-	return n.dispatch.Rebalances(ctx, id, versions)
+	told, err := n.dispatch.Rebalances(ctx, id, versions)
+	all := map[ais.MapVersion]api.RebalanceStatus{}
+	for v, s := range told {
+		all[v] = api.RebalanceStatus(s)
+	}
+	return all, err
 }
 
 // question calls another node with a value, and reads its reply into another.

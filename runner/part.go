@@ -34,7 +34,7 @@ type lane struct {
 type part struct {
 	runner *Runner
 	job    *control.Xaction
-	kind   *xact.Kind
+	kind   *job.Kind
 	lane   *lane
 	stop   context.CancelFunc
 
@@ -45,10 +45,10 @@ type part struct {
 
 	mu   sync.Mutex  // the part's goroutine holds it to write what follows, others to read it
 	last xact.Report // while no run is under way
-	run  job.Run
+	run  run
 }
 
-func newPart(r *Runner, k *xact.Kind, x *control.Xaction) *part {
+func newPart(r *Runner, k *job.Kind, x *control.Xaction) *part {
 	// A node that has applied this revision knows that the job runs, so it serves as the token.
 	return &part{runner: r, job: x, kind: k, lane: r.lanes[k.Name], last: xact.Report{ID: x.ID, Token: uint64(x.Revision), Stage: xact.Waiting}}
 }
@@ -208,12 +208,12 @@ func (p *part) try(ctx context.Context) (failure string, interrupted error) {
 
 // runOnce runs the work function once. Meanwhile it saves the cursor, and cancels a run that is stuck or has to yield.
 func (p *part) runOnce(ctx context.Context) (result xact.Report, interrupted error) {
-	run := job.ResumeRun(p.job, p.last, p.slots)
-	under, done := run.Start(ctx), make(chan error, 1)
+	current := resume(p.job, p.last, p.slots)
+	under, done := current.Start(ctx), make(chan error, 1)
 	p.mu.Lock()
-	p.run = run
+	p.run = current
 	p.mu.Unlock()
-	go func() { done <- p.runner.config.Works[p.kind.Name](under, run.Task) }()
+	go func() { done <- p.runner.config.Works[p.kind.Name](under, current.task()) }()
 
 	tick := time.NewTicker(watchEvery)
 	defer tick.Stop()
@@ -225,10 +225,10 @@ func (p *part) runOnce(ctx context.Context) (result xact.Report, interrupted err
 			if err != nil {
 				err = cmp.Or(context.Cause(ctx), canceled, err)
 			}
-			run.End(err)
-			result = run.Report()
+			current.End(err)
+			result = current.Report()
 			p.mu.Lock()
-			p.run, p.last, p.slots = job.Run{}, result, run.Slots()
+			p.run, p.last, p.slots = run{}, result, current.Slots()
 			p.last.Stage, p.last.Error = xact.Working, ""
 			p.mu.Unlock()
 			if err != nil && (ctx.Err() != nil || errors.Is(err, errYielded)) {
@@ -236,7 +236,7 @@ func (p *part) runOnce(ctx context.Context) (result xact.Report, interrupted err
 			}
 			return result, nil
 		case now := <-tick.C:
-			if newest := run.Report().Pulse; newest != pulse {
+			if newest := current.Report().Pulse; newest != pulse {
 				pulse, active = newest, now
 			}
 			if now.Sub(saved) >= saveEvery && active.After(saved) {
@@ -248,10 +248,10 @@ func (p *part) runOnce(ctx context.Context) (result xact.Report, interrupted err
 			case idle > 2*p.kind.Step:
 				canceled = ais.Errorf(ais.Unavailable, "no progress for %s", idle.Round(time.Second))
 				p.runner.config.Log.Warn("job is stuck, restarting its part", "job", p.job.ID, "kind", p.kind.Name, "idle", idle)
-				run.Cancel()
+				current.Cancel()
 			case p.kind.Yields && job.Automatic(p.job) && p.lane.requested.Load() > 0:
 				canceled = errYielded
-				run.Cancel()
+				current.Cancel()
 			}
 		}
 	}

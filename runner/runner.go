@@ -39,7 +39,7 @@ type Config struct {
 	Log   *slog.Logger
 
 	// Detect returns the work of a kind that this target finds on its disks. It is nil on any other node.
-	Detect func(*xact.Kind) []xact.Candidate
+	Detect func(*job.Kind) []xact.Candidate
 	// Cursors keeps the parts of partitioned jobs across restarts. If it is nil they start over.
 	Cursors Cursors
 }
@@ -47,9 +47,9 @@ type Config struct {
 // ForKinds returns the work functions of all kinds that a node can do. Only a target does those that work on its disks.
 func ForKinds(env *job.Env, target bool) map[string]Work {
 	works := map[string]Work{}
-	for _, k := range xact.Kinds() {
+	for _, k := range xact.All() {
 		if k.Work != nil && (target || !k.Scope.Local()) {
-			works[k.Name] = func(ctx context.Context, t *Task) error { return k.Work(ctx, env, t) }
+			works[k.Name] = func(ctx context.Context, t *Task) error { return k.Work(ctx, env, t.Task) }
 		}
 	}
 	return works
@@ -64,7 +64,7 @@ type Runner struct {
 	due    chan struct{}    // a job has begun or ended: the primary is told at once
 
 	mu     sync.Mutex
-	tasks  []job.Run // of leased jobs, in the order in which they were given
+	tasks  []run // of leased jobs, in the order in which they were given
 	parts  []*part
 	speeds map[string]xact.Speed
 }
@@ -112,12 +112,12 @@ func (r *Runner) follow(ctx context.Context, v *control.View, all *sync.WaitGrou
 			continue
 		}
 		mine[p] = true
-		if !slices.ContainsFunc(r.tasks, func(t job.Run) bool { return t.Pass() == p }) {
-			r.tasks = append(r.tasks, job.NewRun(x))
+		if !slices.ContainsFunc(r.tasks, func(t run) bool { return t.Pass() == p }) {
+			r.tasks = append(r.tasks, newRun(x))
 		}
 	}
 	running := 0
-	r.tasks = slices.DeleteFunc(r.tasks, func(t job.Run) bool {
+	r.tasks = slices.DeleteFunc(r.tasks, func(t run) bool {
 		if !mine[t.Pass()] {
 			t.Cancel() // a work that still ends does so under a token that nobody takes
 			return true
@@ -143,7 +143,7 @@ func (r *Runner) follow(ctx context.Context, v *control.View, all *sync.WaitGrou
 
 // takesPlace reports whether a job counts against jobs.tasks. One that is urgent, or that no other node can do, does not.
 func takesPlace(x *control.Xaction) bool {
-	k, ok := xact.Find(x.Kind)
+	k, ok := xact.Lookup(x.Kind)
 	return x.Scope.Target == 0 && (!ok || !k.Urgent)
 }
 
@@ -160,7 +160,7 @@ func (r *Runner) followParts(ctx context.Context, v *control.View, all *sync.Wai
 		if mine[x.ID] = true; slices.ContainsFunc(r.parts, func(p *part) bool { return p.job.ID == x.ID }) {
 			continue
 		}
-		k, _ := xact.Find(x.Kind)
+		k, _ := xact.Lookup(x.Kind)
 		under, stop := context.WithCancel(ctx)
 		p := newPart(r, k, x)
 		p.stop, r.parts = stop, append(r.parts, p)
@@ -194,7 +194,7 @@ func (r *Runner) prune() {
 }
 
 // detect returns the candidates of a kind, unless the kind rests on this node after a failure.
-func (r *Runner) detect(k *xact.Kind) []xact.Candidate {
+func (r *Runner) detect(k *job.Kind) []xact.Candidate {
 	if r.config.Detect == nil || time.Now().UnixMilli() < r.lanes[k.Name].rests.Load() {
 		return nil
 	}
@@ -202,10 +202,10 @@ func (r *Runner) detect(k *xact.Kind) []xact.Candidate {
 }
 
 // do does one leased job.
-func (r *Runner) do(ctx context.Context, t job.Run) {
+func (r *Runner) do(ctx context.Context, t run) {
 	began := time.Now()
 	var err error
-	switch k, _ := xact.Find(t.Job.Kind); {
+	switch k, _ := xact.Lookup(t.Job.Kind); {
 	case t.Job.Scope.Target != 0: // nobody but this node has ever done it
 	case k != nil && k.Scope.Local(): // a primary of the first release takes a job for all targets for a leased one
 		err = ais.Errorf(ais.Precondition, "the primary is not upgraded: start the job for one target")
@@ -213,7 +213,7 @@ func (r *Runner) do(ctx context.Context, t job.Run) {
 		err = r.config.Fence(ctx, t.Pass())
 	}
 	if err == nil {
-		err = r.config.Works[t.Job.Kind](ctx, t.Task)
+		err = r.config.Works[t.Job.Kind](ctx, t.task())
 	}
 	if ctx.Err() != nil {
 		return // it was stopped, or has another runner: what it says counts no more
@@ -251,7 +251,7 @@ func wake(c chan struct{}) {
 func (r *Runner) Beat() *xact.Beat {
 	b := &xact.Beat{Node: r.config.Node, Kinds: r.kinds, Speeds: r.Speeds(), Jobs: r.Reports(), Partitioned: true}
 	for _, name := range r.kinds {
-		if k, ok := xact.Find(name); ok {
+		if k, ok := xact.Lookup(name); ok {
 			b.Candidates = append(b.Candidates, r.detect(k)...)
 		}
 	}

@@ -130,7 +130,7 @@ func (s *site) start(id ais.NodeID) {
 	disks := nodeDisks{disks: s.disks, id: id}
 	env := &job.Env{Self: id, State: s.state, Peers: s, Guard: m.guard, Objects: nodeKeys{keys: s.keys, guard: m.guard}, Home: homeKeys{s.keys, id},
 		Volumes: disks, Recoder: disks, Sets: nodeSets{disks: s.disks, id: id}}
-	for _, k := range xact.Kinds() {
+	for _, k := range xact.All() {
 		if k.Routes != nil {
 			m.routes = append(m.routes, k.Routes(env)...)
 		}
@@ -146,7 +146,7 @@ func (s *site) start(id ais.NodeID) {
 			return nil
 		}}
 	if n.IsTarget() {
-		c.Detect = func(k *xact.Kind) []xact.Candidate { return xact.Detect(env, k, time.Now()) }
+		c.Detect = func(k *job.Kind) []xact.Candidate { return xact.Detect(env, k, time.Now()) }
 	}
 	s.mu.Lock()
 	s.nodes[id] = m

@@ -79,11 +79,11 @@ type nodeKeys struct {
 	guard *xact.Guard
 }
 
-func (n nodeKeys) DeleteFor(ctx context.Context, p xact.Pass, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
+func (n nodeKeys) DeleteFor(ctx context.Context, p job.Pass, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
 	out := make([]ais.DeleteOutcome, len(requests))
 	for i, r := range requests {
 		var leave func()
-		if _, leave, out[i].Err = n.guard.Enter(ctx, p); out[i].Err != nil {
+		if _, leave, out[i].Err = n.guard.Admit(ctx, p); out[i].Err != nil {
 			continue
 		}
 		n.mu.Lock()

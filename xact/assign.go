@@ -28,12 +28,12 @@ func (s *Scheduler) assign(now ais.Instant, wall int64, v *control.View, p *pool
 	m := v.Map()
 	slices.SortStableFunc(ready, func(a, b *control.Xaction) int { return cmp.Compare(busy[laneOf(m, a)], busy[laneOf(m, b)]) })
 	for _, x := range ready {
-		k, _ := Find(x.Kind)
+		k, _ := Lookup(x.Kind)
 		j, u := s.jobs[x.ID], control.XactionUpdate{ID: x.ID, Revision: x.Revision, Time: wall}
 		switch {
-		case k.Way == Partitioned && p.upgraded && isWide(x) && wide[x.Kind] >= k.Batch:
+		case k.Way == job.Partitioned && p.upgraded && isWide(x) && wide[x.Kind] >= k.Batch:
 			j.waits = fmt.Sprintf("waits for an earlier %s job to end", x.Kind)
-		case k.Way == Partitioned && p.upgraded:
+		case k.Way == job.Partitioned && p.upgraded:
 			u.State = control.XactionRunning
 			return u
 		case k.Scope.Local() && x.Scope.Target == 0:
@@ -58,8 +58,8 @@ func (s *Scheduler) ready(now ais.Instant, v *control.View) (ready []*control.Xa
 	busy, wide = map[lane]int{}, map[string]int{}
 	user, writer := map[ais.BucketID]string{}, map[ais.BucketID]string{} // the first exclusive job that uses, or writes to, a bucket
 	for _, x := range v.Xactions() {
-		k, ok := Find(x.Kind)
-		if !ok || k.Way == Fleet || x.State.Finished() {
+		k, ok := Lookup(x.Kind)
+		if !ok || k.Way == job.Fleet || x.State.Finished() {
 			continue
 		}
 		blocker := ""

@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/xact/job"
 )
 
 // When runners are heard of.
@@ -51,3 +53,37 @@ func (s Speed) PerSecond() float64 {
 	}
 	return float64(s.Objects) / s.Seconds
 }
+
+// Stage is how far a runner is with a job.
+type Stage job.Stage
+
+// The stages.
+const (
+	Waiting  = Stage(job.Waiting)
+	Working  = Stage(job.Working)
+	Done     = Stage(job.Done)
+	Broken   = Stage(job.Broken)
+	Hopeless = Stage(job.Hopeless)
+)
+
+// Report is a node's progress on one job. The node repeats it in each heartbeat until the job has ended.
+type Report struct {
+	ID       string           `json:"id"`
+	Token    uint64           `json:"token"`
+	Stage    Stage            `json:"stage"`
+	Progress control.Progress `json:"progress"` // over all runs, without the checkpoint
+	At       string           `json:"at,omitempty"`
+	Left     int64            `json:"left,omitempty"`  // objects that could not be processed
+	First    string           `json:"first,omitempty"` // the first of them, with the reason
+	Error    string           `json:"error,omitempty"`
+	Pulse    int64            `json:"pulse,omitempty"` // grows while the work is alive, even if it changes nothing
+
+	// Only in a part of a partitioned job.
+	Map     ais.MapVersion `json:"map,omitempty"`     // the part covers all of the target's slots under this map
+	Why     string         `json:"why,omitempty"`     // what the part waits for, or why it was restarted
+	Started int64          `json:"started,omitempty"` // Unix milliseconds
+	Ended   int64          `json:"ended,omitempty"`
+}
+
+// Candidate is work that a detector has found.
+type Candidate job.Candidate

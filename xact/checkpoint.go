@@ -5,7 +5,31 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/control"
 )
+
+// Checkpoint is the position of a leased job, as stored in Progress.Checkpoint.
+type Checkpoint struct {
+	At    string `json:"at,omitempty"`    // everything up to here is done; the kind defines the form
+	Left  int64  `json:"left,omitempty"`  // objects before At that could not be processed
+	First string `json:"first,omitempty"` // the first of them, with the reason
+	Tries int    `json:"tries,omitempty"` // runs that ended without getting past At
+	Why   string `json:"why,omitempty"`   // how the last of them ended
+	// Last is the node of that run. The scheduler tries another node first.
+	Last ais.NodeID `json:"last,omitzero"`
+}
+
+// CheckpointOf reads a job's checkpoint. An unreadable one counts as none, so the job starts over.
+func CheckpointOf(x *control.Xaction) Checkpoint {
+	if x.Progress.Checkpoint == "" {
+		return Checkpoint{}
+	}
+	var c Checkpoint
+	if json.Unmarshal([]byte(x.Progress.Checkpoint), &c) != nil {
+		return Checkpoint{}
+	}
+	return c
+}
 
 // whyMax is how much of a reason is kept.
 const whyMax = 500

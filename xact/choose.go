@@ -31,7 +31,7 @@ type pool struct {
 
 // demand is all that the choice of a runner depends on.
 type demand struct {
-	kind     *Kind
+	kind     *job.Kind
 	lane     lane
 	all      bool // it covers all buckets
 	failedOn ais.NodeID
@@ -65,7 +65,7 @@ func (s *Scheduler) pool(now ais.Instant, v *control.View) *pool {
 		if x.Node == 0 || x.State.Finished() {
 			continue
 		}
-		k, ok := Find(x.Kind)
+		k, ok := Lookup(x.Kind)
 		if r := p.find(x.Node); r != nil && ok {
 			r.given = append(r.given, given{k, laneOf(p.m, x)})
 		}
@@ -96,7 +96,7 @@ func (p *pool) shortage(x *control.Xaction) string {
 
 // given is a job that a runner has.
 type given struct {
-	kind *Kind
+	kind *job.Kind
 	lane lane
 }
 
@@ -153,8 +153,8 @@ func (r *runner) takes(d demand) bool {
 }
 
 // choose picks the runner for a job; nil if nobody takes it now.
-func (p *pool) choose(k *Kind, x *control.Xaction) *runner {
-	d := demand{kind: k, all: k.Scope == OfBucket && x.Scope.Bucket == 0}
+func (p *pool) choose(k *job.Kind, x *control.Xaction) *runner {
+	d := demand{kind: k, all: k.Scope == job.OfBucket && x.Scope.Bucket == 0}
 	if x.Scope.Target != 0 {
 		if r := p.find(x.Scope.Target); r != nil && r.takes(d) {
 			return r
@@ -205,7 +205,7 @@ func boolean(b bool) float64 {
 }
 
 // class is how fast a runner is, in powers of two.
-func class(r *runner, k *Kind, best float64) float64 {
+func class(r *runner, k *job.Kind, best float64) float64 {
 	speed := r.beat.Speeds[k.Name].PerSecond()
 	if speed == 0 {
 		speed = best

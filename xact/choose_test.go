@@ -6,6 +6,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/xact/job"
 )
 
 // TestChoose goes down the order by which a runner is chosen: in each case all that stands above is alike.
@@ -57,8 +58,8 @@ func TestChoose(t *testing.T) {
 }
 
 func TestPlaces(t *testing.T) {
-	many := &Kind{Name: "many", Batch: 4}
-	one := &Kind{Name: "one", Batch: 1}
+	many := &job.Kind{Name: "many", Batch: 4}
+	one := &job.Kind{Name: "one", Batch: 1}
 	a, b := lane{bucket: 1}, lane{bucket: 2}
 	for _, test := range []struct {
 		given []given

@@ -35,7 +35,7 @@ func Due(v *control.View, now time.Time) (all []Candidate) {
 }
 
 // Detect returns the work of one kind that a target finds on its disks.
-func Detect(env *job.Env, k *Kind, now time.Time) []Candidate {
+func Detect(env *job.Env, k *job.Kind, now time.Time) []Candidate {
 	if k.Detect == nil {
 		return nil
 	}
@@ -49,13 +49,16 @@ func Detect(env *job.Env, k *Kind, now time.Time) []Candidate {
 }
 
 // marked gives the candidates of a partitioned kind the parameter of an automatic job.
-func marked(k *Kind, found []Candidate) []Candidate {
-	for i := 0; k.Way == Partitioned && i < len(found); i++ {
-		parameters := map[string]string{job.ParameterAutomatic: "true"}
-		maps.Copy(parameters, found[i].Parameters)
-		found[i].Parameters = parameters
+func marked(k *job.Kind, found []job.Candidate) (all []Candidate) {
+	for _, c := range found {
+		if k.Way == job.Partitioned {
+			parameters := map[string]string{job.ParameterAutomatic: "true"}
+			maps.Copy(parameters, c.Parameters)
+			c.Parameters = parameters
+		}
+		all = append(all, Candidate(c))
 	}
-	return found
+	return all
 }
 
 // Found takes the work that the primary has found itself, in place of what it had found before.
@@ -65,7 +68,7 @@ func (s *Scheduler) Found(all []Candidate) { s.found = all }
 func (s *Scheduler) Candidates(v *control.View) []Candidate {
 	all, known, upgraded := []Candidate{}, workOf(v), s.upgraded(v)
 	for c := range s.candidates(v) {
-		if k, ok := Find(c.Kind); ok && !known[workFor(k, c, upgraded)].taken {
+		if k, ok := Lookup(c.Kind); ok && !known[workFor(k, c, upgraded)].taken {
 			all = append(all, *c)
 		}
 	}
@@ -110,8 +113,8 @@ type work struct {
 }
 
 // workFor is the job that a candidate asks for. One automatic job of a partitioned kind serves all targets.
-func workFor(k *Kind, c *Candidate, upgraded bool) work {
-	if k.Way == Partitioned && upgraded {
+func workFor(k *job.Kind, c *Candidate, upgraded bool) work {
+	if k.Way == job.Partitioned && upgraded {
 		return work{kind: c.Kind}
 	}
 	return work{c.Kind, c.Scope}
@@ -126,12 +129,12 @@ type workState struct {
 func workOf(v *control.View) map[work]workState {
 	all := map[work]workState{}
 	for _, x := range v.Xactions() {
-		k, ok := Find(x.Kind)
-		if !ok || k.Way == Fleet {
+		k, ok := Lookup(x.Kind)
+		if !ok || k.Way == job.Fleet {
 			continue
 		}
 		w, rest := work{x.Kind, x.Scope}, time.Duration(0)
-		shared := k.Way == Partitioned && x.Scope == control.XactionScope{}
+		shared := k.Way == job.Partitioned && x.Scope == control.XactionScope{}
 		switch {
 		case shared && !job.Automatic(x):
 			continue
@@ -161,7 +164,7 @@ func (s *Scheduler) begin(wall int64, v *control.View, p *pool) control.Command 
 		if best != nil && byUrgency(c, best) >= 0 || c.Scope.Target == 0 && slices.Contains(full, c.Kind) {
 			continue
 		}
-		k, ok := Find(c.Kind)
+		k, ok := Lookup(c.Kind)
 		if !ok {
 			continue
 		}
@@ -169,7 +172,7 @@ func (s *Scheduler) begin(wall int64, v *control.View, p *pool) control.Command 
 		if state := known[w]; state.taken || wall < state.rests {
 			continue
 		}
-		if k.Way != Partitioned || !p.upgraded {
+		if k.Way != job.Partitioned || !p.upgraded {
 			r := p.choose(k, &control.Xaction{Kind: c.Kind, Scope: c.Scope})
 			if r == nil && c.Scope.Target == 0 && c.Scope.Bucket != 0 && k.Batch == 1 {
 				full = append(full, c.Kind)

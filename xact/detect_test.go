@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/xact/job"
 )
 
 func dead(target ais.NodeID, volume ais.VolumeID, priority int, space int64) Candidate {
@@ -80,7 +81,7 @@ func TestTrim(t *testing.T) {
 	r.start("mine", deleteIn("one", "x"))
 	r.tell()
 	r.report("mine", Done, "", "")
-	k, _ := Find(Vacuum)
+	k, _ := Lookup(Vacuum)
 	for i := range k.Kept + 20 {
 		r.propose(control.XactionCreate{Xaction: control.Xaction{ID: fmt.Sprint("v", i), Kind: Vacuum, Scope: control.XactionScope{Target: 1, Volume: ais.VolumeID(i)}}})
 		r.propose(control.XactionUpdate{ID: fmt.Sprint("v", i), Revision: r.state.View().Index(), State: control.XactionAborted})
@@ -95,14 +96,14 @@ func TestTrim(t *testing.T) {
 
 // TestTheTable: rows are sound, and what is said of them can be printed.
 func TestTheTable(t *testing.T) {
-	if !slices.IsSortedFunc(kinds[:], func(a, b Kind) int { return strings.Compare(a.Name, b.Name) }) {
+	if !slices.IsSortedFunc(kinds[:], func(a, b job.Kind) int { return strings.Compare(a.Name, b.Name) }) {
 		t.Error("the table is not in the order of names")
 	}
-	for _, k := range Kinds() {
+	for _, k := range All() {
 		if k.Says == "" || k.Way == 0 || k.Scope == 0 {
 			t.Errorf("%s: a field is missing: %+v", k.Name, k)
 		}
-		if k.Way != Fleet && (k.Work == nil || k.Tries == 0 || k.Step == 0 || k.Batch == 0 || k.Memory == 0) {
+		if k.Way != job.Fleet && (k.Work == nil || k.Tries == 0 || k.Step == 0 || k.Batch == 0 || k.Memory == 0) {
 			t.Errorf("%s: a leased kind has limits: %+v", k.Name, k)
 		}
 	}

@@ -15,7 +15,7 @@ func TestTheManualMatchesTheCode(t *testing.T) {
 		return string(b)
 	}
 	manual := read("../docs/jobs.md")
-	for _, k := range Kinds() {
+	for _, k := range All() {
 		_, row, _ := strings.Cut(manual, "\n| `"+k.Name+"` | ")
 		if !strings.HasPrefix(row, k.Way.String()+" |") {
 			t.Errorf("docs/jobs.md has no row for the %s kind %s", k.Way, k.Name)

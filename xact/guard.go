@@ -9,6 +9,9 @@ import (
 	"github.com/ais/ais/xact/job"
 )
 
+// Pass is what a runner shows with everything that it has done for a job.
+type Pass job.Pass
+
 // State is the control state as an owner of data has it.
 type State interface {
 	View() *control.View
@@ -71,6 +74,11 @@ func (g *Guard) Enter(ctx context.Context, p Pass) (under context.Context, leave
 		g.mu.Unlock()
 		close(a.ended)
 	}, nil
+}
+
+// Admit is Enter as a job.Guard.
+func (g *Guard) Admit(ctx context.Context, p job.Pass) (under context.Context, leave func(), err error) {
+	return g.Enter(ctx, Pass(p))
 }
 
 // Fence waits until this node knows the token, and nothing goes on here for the job under an older one.

@@ -16,7 +16,7 @@ func TestADetectorMakesNoDuplicates(t *testing.T) {
 	r.beats[1].Candidates = []Candidate{{Kind: EC, Scope: control.XactionScope{Bucket: one.ID}}}
 	r.tell()
 	r.report("auto1", Done, "", "")
-	k, _ := Find(EC)
+	k, _ := Lookup(EC)
 	r.pass(k.Window)
 	r.want("within the window", "auto1 completed")
 	r.pass(BeatEvery)

@@ -20,7 +20,7 @@ import (
 )
 
 // kinds registers every kind, in the order of their names. Nobody writes to it.
-var kinds = [...]Kind{
+var kinds = [...]job.Kind{
 	audit.Kind,
 	convert.Kind,
 	copybucket.Kind,
@@ -35,11 +35,11 @@ var kinds = [...]Kind{
 	vacuum.Kind,
 }
 
-// Kinds is the table, by name.
-func Kinds() []Kind { return slices.Clone(kinds[:]) }
+// All returns every kind, in the order of their names.
+func All() []job.Kind { return slices.Clone(kinds[:]) }
 
-// Find is the row of a kind.
-func Find(name string) (*Kind, bool) {
+// Lookup returns a kind by its name. The caller must not change it.
+func Lookup(name string) (*job.Kind, bool) {
 	for i := range kinds {
 		if kinds[i].Name == name {
 			return &kinds[i], true
@@ -49,8 +49,8 @@ func Find(name string) (*Kind, bool) {
 }
 
 // startable finds a kind that people may start.
-func startable(name string) (*Kind, error) {
-	if k, ok := Find(name); ok && k.Startable {
+func startable(name string) (*job.Kind, error) {
+	if k, ok := Lookup(name); ok && k.Startable {
 		return k, nil
 	}
 	var names []string

@@ -1,7 +1,6 @@
 package xact
 
 import (
-	"github.com/ais/ais/control"
 	"github.com/ais/ais/xact/convert"
 	"github.com/ais/ais/xact/copybucket"
 	"github.com/ais/ais/xact/deleteprefix"
@@ -15,22 +14,7 @@ import (
 	"github.com/ais/ais/xact/vacuum"
 )
 
-// The names that programs use through this package. Package job and the kinds' packages define them.
-
-// The types of the job model.
-type (
-	Kind       = job.Kind
-	Way        = job.Way
-	Scope      = job.Scope
-	Parameter  = job.Parameter
-	Pass       = job.Pass
-	Candidate  = job.Candidate
-	Stage      = job.Stage
-	Report     = job.Report
-	Checkpoint = job.Checkpoint
-)
-
-// Kinds.
+// The names of the kinds.
 const (
 	Convert      = convert.Name
 	CopyBucket   = copybucket.Name
@@ -44,28 +28,10 @@ const (
 	Vacuum       = vacuum.Name
 )
 
-// Ways, scopes, stages and parameters.
+// The names of parameters.
 const (
-	Fleet       = job.Fleet
-	Leased      = job.Leased
-	Partitioned = job.Partitioned
-
-	OfCluster = job.OfCluster
-	OfBucket  = job.OfBucket
-	OfVolume  = job.OfVolume
-	OfTarget  = job.OfTarget
-
-	Waiting  = job.Waiting
-	Working  = job.Working
-	Done     = job.Done
-	Broken   = job.Broken
-	Hopeless = job.Hopeless
-
 	ParameterPrefix    = job.ParameterPrefix
 	ParameterTo        = job.ParameterTo
 	ParameterTarget    = job.ParameterTarget
 	ParameterMountpath = job.ParameterMountpath
 )
-
-// CheckpointOf is job.CheckpointOf.
-func CheckpointOf(x *control.Xaction) Checkpoint { return job.CheckpointOf(x) }

@@ -46,8 +46,8 @@ func InParts(x *control.Xaction) bool {
 	if x.Node != 0 || x.Started == 0 || x.State == control.XactionPending {
 		return false
 	}
-	k, ok := Find(x.Kind)
-	return ok && k.Way == Partitioned
+	k, ok := Lookup(x.Kind)
+	return ok && k.Way == job.Partitioned
 }
 
 // TakesPart reports whether a node has a part in a partitioned job.
@@ -131,7 +131,7 @@ func reportOf(b *Beat, id string) Report {
 }
 
 // finish ends a partitioned job once every part that it waits for has ended. Its progress stays out of the Raft log until then.
-func (s *Scheduler) finish(now ais.Instant, v *control.View, k *Kind, x *control.Xaction) *control.XactionUpdate {
+func (s *Scheduler) finish(now ais.Instant, v *control.View, k *job.Kind, x *control.Xaction) *control.XactionUpdate {
 	m, finished := v.Map(), 0
 	nodes := m.Nodes()
 	for i := range nodes {
@@ -161,7 +161,7 @@ func (s *Scheduler) finish(now ais.Instant, v *control.View, k *Kind, x *control
 }
 
 // partState reports whether a target's part has ended, and whether the job has to wait for it.
-func (s *Scheduler) partState(now ais.Instant, m *cmap.Map, k *Kind, x *control.Xaction, n *cmap.Node) (done, needed bool) {
+func (s *Scheduler) partState(now ais.Instant, m *cmap.Map, k *job.Kind, x *control.Xaction, n *cmap.Node) (done, needed bool) {
 	beat := s.lastBeat(n.ID)
 	r := reportOf(beat, x.ID)
 	done = ended(r.Stage)

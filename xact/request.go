@@ -30,9 +30,9 @@ func New(v *control.View, r Request, id string, now int64) (*control.Xaction, er
 	}
 	x := &control.Xaction{ID: id, Key: r.Key, Kind: k.Name, Created: now}
 	switch {
-	case k.Scope == OfBucket && !k.BucketOptional && r.Bucket == "":
+	case k.Scope == job.OfBucket && !k.BucketOptional && r.Bucket == "":
 		return nil, job.Refuse(ais.Invalid, "%s: name the bucket", k.Name)
-	case k.Scope != OfBucket && !k.BucketOptional && r.Bucket != "":
+	case k.Scope != job.OfBucket && !k.BucketOptional && r.Bucket != "":
 		return nil, job.Refuse(ais.Invalid, "%s is about no bucket", k.Name)
 	case r.Bucket != "":
 		b, err := bucketNamed(v, r.Bucket)
@@ -44,7 +44,7 @@ func New(v *control.View, r Request, id string, now int64) (*control.Xaction, er
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.Parameters)) {
-		if !slices.ContainsFunc(k.Parameters, func(p Parameter) bool { return p.Name == name }) {
+		if !slices.ContainsFunc(k.Parameters, func(p job.Parameter) bool { return p.Name == name }) {
 			return nil, job.Refuse(ais.Invalid, "%s has no parameter %.100q", k.Name, name)
 		}
 	}
@@ -84,11 +84,11 @@ func New(v *control.View, r Request, id string, now int64) (*control.Xaction, er
 }
 
 // aim copies the target and the mountpath that a job names to its scope.
-func aim(k *Kind, s job.Start) error {
+func aim(k *job.Kind, s job.Start) error {
 	x := s.Job
 	target, mountpath := x.Parameters[ParameterTarget], x.Parameters[ParameterMountpath]
 	if target == "" {
-		switch all := k.Scope == OfTarget || k.Scope == OfBucket && x.Scope.Bucket == 0; {
+		switch all := k.Scope == job.OfTarget || k.Scope == job.OfBucket && x.Scope.Bucket == 0; {
 		case mountpath != "":
 			return job.Refuse(ais.Invalid, "%s: a mountpath needs its target", k.Name)
 		case all && !job.Upgraded(s.View):
@@ -153,7 +153,7 @@ func Same(a, b *control.Xaction) bool {
 }
 
 // duplicateOf finds the job that does, or has just done, what x would: the first of those that came before it.
-func duplicateOf(k *Kind, x *control.Xaction, register []*control.Xaction) *control.Xaction {
+func duplicateOf(k *job.Kind, x *control.Xaction, register []*control.Xaction) *control.Xaction {
 	for _, other := range register {
 		if other == x {
 			return nil

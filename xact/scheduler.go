@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/xact/job"
 )
 
 // How often the log hears of progress: it is for the next runner, not for those who watch, who ask the runner.
@@ -94,8 +95,8 @@ func (s *Scheduler) Heard() iter.Seq2[ais.Instant, *Beat] {
 func (s *Scheduler) Next(now ais.Instant, wall int64, v *control.View) control.Command {
 	s.follow(now, v)
 	for _, x := range v.Xactions() {
-		k, ok := Find(x.Kind)
-		if !ok || k.Way == Fleet || x.State.Finished() {
+		k, ok := Lookup(x.Kind)
+		if !ok || k.Way == job.Fleet || x.State.Finished() {
 			continue
 		}
 		if c := s.step(now, v, k, x); c != nil {
@@ -147,7 +148,7 @@ func (s *Scheduler) follow(now ais.Instant, v *control.View) {
 }
 
 // step is what one job lacks, without its id, revision and time.
-func (s *Scheduler) step(now ais.Instant, v *control.View, k *Kind, x *control.Xaction) *control.XactionUpdate {
+func (s *Scheduler) step(now ais.Instant, v *control.View, k *job.Kind, x *control.Xaction) *control.XactionUpdate {
 	j := s.jobs[x.ID]
 	if gone := lostForEver(v, x); gone != "" && !k.RemovesBucket {
 		return &control.XactionUpdate{State: control.XactionFailed, Error: gone}
@@ -241,7 +242,7 @@ func (s *Scheduler) lost(now ais.Instant, v *control.View, x *control.Xaction, j
 }
 
 // stepOf is how long a runner takes from one checkpoint to the next, as declared or measured.
-func (s *Scheduler) stepOf(k *Kind, id ais.NodeID) time.Duration {
+func (s *Scheduler) stepOf(k *job.Kind, id ais.NodeID) time.Duration {
 	if h := s.heard[id]; h != nil {
 		if sp := h.beat.Speeds[k.Name]; sp.Steps > 0 {
 			return max(k.Step, time.Duration(sp.Seconds/float64(sp.Steps)*float64(time.Second)))
@@ -262,7 +263,7 @@ func ProgressOf(x *control.Xaction, r *Report) *control.Progress {
 }
 
 // again has a job tried by another runner, from its last checkpoint, or ends it.
-func again(k *Kind, x *control.Xaction, why string, on ais.NodeID, hopeless bool) *control.XactionUpdate {
+func again(k *job.Kind, x *control.Xaction, why string, on ais.NodeID, hopeless bool) *control.XactionUpdate {
 	c := CheckpointOf(x)
 	c.Tries, c.Why, c.Last = c.Tries+1, why, on
 	if hopeless || c.Tries >= k.Tries {

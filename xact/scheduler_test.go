@@ -105,7 +105,7 @@ func TestAStuckRunner(t *testing.T) {
 	r.start("j", deleteIn("one", "a/"))
 	r.tell()
 	r.report("j", Working, "a/5", "")
-	k, _ := Find(DeletePrefix)
+	k, _ := Lookup(DeletePrefix)
 	r.pass(2 * k.Step)
 	r.want("at twice the estimate", "j running 1")
 	r.pass(2 * BeatEvery)
@@ -125,7 +125,7 @@ func TestAStuckRunner(t *testing.T) {
 func TestTries(t *testing.T) {
 	r := newRig(t, 1)
 	r.start("j", deleteIn("one", "a/"))
-	k, _ := Find(DeletePrefix)
+	k, _ := Lookup(DeletePrefix)
 	for try := 1; try < k.Tries; try++ {
 		r.tell()
 		r.report("j", Broken, "", "disk full")
@@ -176,7 +176,7 @@ func TestDuplicates(t *testing.T) {
 	}
 	r.report("a", Done, "", "")
 	ended := r.now
-	k, _ := Find(DeletePrefix)
+	k, _ := Lookup(DeletePrefix)
 	r.pass(k.Window)
 	r.start("f", deleteIn("one", "x"))
 	keyed := deleteIn("one", "x")
@@ -258,7 +258,7 @@ func TestOwnVolumes(t *testing.T) {
 	r := newRig(t, 1)
 	r.beats[1].Limits.Tasks = 0
 	r.start("d", deleteIn("two", "x"))
-	k, _ := Find(Vacuum)
+	k, _ := Lookup(Vacuum)
 	for i := range k.Batch + 1 {
 		r.propose(control.XactionCreate{Xaction: control.Xaction{ID: fmt.Sprint("v", i), Kind: Vacuum, Scope: control.XactionScope{Target: 1, Volume: ais.VolumeID(i + 1)}}})
 	}

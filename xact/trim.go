@@ -18,7 +18,7 @@ func trim(v *control.View) control.Command {
 	count, oldest := map[history]int{}, map[history]*control.Xaction{}
 	var over *history
 	for _, x := range v.Xactions() {
-		k, ok := Find(x.Kind)
+		k, ok := Lookup(x.Kind)
 		if !ok || k.Kept == 0 || !x.State.Finished() {
 			continue
 		}

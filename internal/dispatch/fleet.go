@@ -26,7 +26,7 @@ func (s *Service) TrackAsTarget(ctx context.Context) error {
 
 func (s *Service) track(ctx context.Context, onTarget bool) {
 	var trackers sync.WaitGroup
-	for _, k := range xact.Kinds() {
+	for _, k := range xact.All() {
 		if k.Tracker != nil && k.Tracker.OnTargets == onTarget {
 			trackers.Go(func() { k.Tracker.Track(ctx, s.env) })
 		}
@@ -59,9 +59,9 @@ func (s *Service) Rebalance(v *control.View) (job.Backfill, bool) { return rebal
 // DescribeTarget adds this target's progress in fleet jobs to the node's report.
 func (s *Service) DescribeTarget(v *control.View, r *api.NodeReport) {
 	if b, ok := s.Rebalance(v); ok {
-		r.Rebalance = &b
+		r.Rebalance = new(api.RebalanceStatus(b))
 	}
-	r.Resilver = s.env.Mover.Resilver()
+	r.Resilver = (*api.ResilverStatus)(s.env.Mover.Resilver())
 }
 
 // mover implements job.Mover.

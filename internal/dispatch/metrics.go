@@ -80,7 +80,7 @@ func (j jobMetrics) Collect(ch chan<- prometheus.Metric) {
 			open[x.Kind][x.State]++
 		}
 	}
-	for _, k := range xact.Kinds() {
+	for _, k := range xact.All() {
 		for _, state := range []control.XactionState{control.XactionPending, control.XactionAssigned, control.XactionRunning, control.XactionStuck} {
 			gauge(jobsDesc(), float64(open[k.Name][state]), k.Name, state.String())
 		}

@@ -34,7 +34,7 @@ type Config struct {
 	Guard   *xact.Guard
 	Cursors runner.Cursors
 
-	Objects      job.Objects
+	Objects      runner.Objects
 	Access       job.Access
 	Removal      job.Removal
 	Results      job.Results
@@ -59,11 +59,11 @@ type Service struct {
 func New(c Config) *Service {
 	s, disks := &Service{config: c}, storage{c.Target, c.Sets}
 	s.env = &job.Env{Self: c.State.Self(), State: c.State, Propose: s.propose, UpdateBucket: c.UpdateBucket, Disks: c.Disks, Peers: s,
-		Guard: c.Guard, Objects: c.Objects, Access: c.Access, Sets: sets{c.Sets}, Home: disks, Volumes: disks, Recoder: disks}
+		Guard: c.Guard, Objects: runner.JobObjects{Objects: c.Objects}, Access: c.Access, Sets: sets{c.Sets}, Home: disks, Volumes: disks, Recoder: disks}
 	s.env.Removal, s.env.Results, s.env.Checker = c.Removal, c.Results, checker{c.Target}
 	s.env.Mover, s.env.CaughtUp, s.env.NewID, s.env.Log = mover{c.Target}, c.CaughtUp, api.NewXactionID, c.Log
 	s.routes = []rpc.Route{heartbeat.Handle(s.serveHeartbeat), fence.Handle(s.serveFence), reports.Handle(s.serveReports)}
-	for _, k := range xact.Kinds() {
+	for _, k := range xact.All() {
 		if k.Routes != nil {
 			s.routes = append(s.routes, k.Routes(s.env)...)
 		}
@@ -75,7 +75,7 @@ func New(c Config) *Service {
 		Places: func() int { return int(c.State.Config().Get(control.JobsTasks).Int()) },
 		Tell:   s.sendHeartbeat, Fence: s.fenceAll, Cursors: c.Cursors, Log: c.Log}
 	if c.Roles.Has(ais.RoleTarget) {
-		run.Detect = func(k *xact.Kind) []xact.Candidate { return xact.Detect(s.env, k, time.Now()) }
+		run.Detect = func(k *job.Kind) []xact.Candidate { return xact.Detect(s.env, k, time.Now()) }
 	}
 	s.runner = runner.New(run)
 	return s

@@ -58,7 +58,7 @@ type State interface {
 
 // Guard admits work that another node asks for. The context that it returns ends when the pass does.
 type Guard interface {
-	Enter(ctx context.Context, p Pass) (under context.Context, leave func(), err error)
+	Admit(ctx context.Context, p Pass) (under context.Context, leave func(), err error)
 }
 
 // Objects reaches the objects of all targets.
@@ -106,7 +106,7 @@ func (e *Env) Reach(ctx context.Context, index ais.ControlIndex) error {
 
 // Under does work that another node has asked for, if its pass is current. The work is canceled when the pass ends.
 func (e *Env) Under(ctx context.Context, p Pass, do func(context.Context) error) error {
-	ctx, leave, err := e.Guard.Enter(ctx, p)
+	ctx, leave, err := e.Guard.Admit(ctx, p)
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,6 @@
 package job
 
 import (
-	"encoding/json"
 	"strconv"
 
 	"github.com/ais/ais"
@@ -37,46 +36,17 @@ const (
 	Hopeless Stage = "hopeless" // failed for good
 )
 
-// Report is a node's progress on one job. The node repeats it in each heartbeat until the job has ended.
+// Report is the state of a Run.
 type Report struct {
-	ID       string           `json:"id"`
-	Token    uint64           `json:"token"`
-	Stage    Stage            `json:"stage"`
-	Progress control.Progress `json:"progress"` // over all runs, without the checkpoint
-	At       string           `json:"at,omitempty"`
-	Left     int64            `json:"left,omitempty"`  // objects that could not be processed
-	First    string           `json:"first,omitempty"` // the first of them, with the reason
-	Error    string           `json:"error,omitempty"`
-	Pulse    int64            `json:"pulse,omitempty"` // grows while the work is alive, even if it changes nothing
-
-	// Only in a part of a partitioned job.
-	Map     ais.MapVersion `json:"map,omitempty"`     // the part covers all of the target's slots under this map
-	Why     string         `json:"why,omitempty"`     // what the part waits for, or why it was restarted
-	Started int64          `json:"started,omitempty"` // Unix milliseconds
-	Ended   int64          `json:"ended,omitempty"`
-}
-
-// Checkpoint is the position of a leased job, as stored in Progress.Checkpoint.
-type Checkpoint struct {
-	At    string `json:"at,omitempty"`    // everything up to here is done; the kind defines the form
-	Left  int64  `json:"left,omitempty"`  // objects before At that could not be processed
-	First string `json:"first,omitempty"` // the first of them, with the reason
-	Tries int    `json:"tries,omitempty"` // runs that ended without getting past At
-	Why   string `json:"why,omitempty"`   // how the last of them ended
-	// Last is the node of that run. The scheduler tries another node first.
-	Last ais.NodeID `json:"last,omitzero"`
-}
-
-// CheckpointOf reads a job's checkpoint. An unreadable one counts as none, so the job starts over.
-func CheckpointOf(x *control.Xaction) Checkpoint {
-	if x.Progress.Checkpoint == "" {
-		return Checkpoint{}
-	}
-	var c Checkpoint
-	if json.Unmarshal([]byte(x.Progress.Checkpoint), &c) != nil {
-		return Checkpoint{}
-	}
-	return c
+	ID       string
+	Token    uint64
+	Stage    Stage
+	Progress control.Progress // over all runs, without the checkpoint
+	At       string
+	Left     int64  // objects that could not be processed
+	First    string // the first of them, with the reason
+	Error    string
+	Pulse    int64 // grows while the work is alive, even if it changes nothing
 }
 
 // IDParameter names the parameter that holds the id of the bucket given in another parameter.

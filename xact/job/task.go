@@ -98,12 +98,8 @@ func (t *Task) report() Report {
 // Run is a Task as its driver sees it.
 type Run struct{ *Task }
 
-// NewRun prepares a run of a leased job from its checkpoint in the job table.
-func NewRun(x *control.Xaction) Run {
-	c, done := CheckpointOf(x), x.Progress
-	done.Checkpoint = ""
-	return ResumeRun(x, Report{ID: x.ID, Token: x.Token, At: c.At, Left: c.Left, First: c.First, Progress: done}, nil)
-}
+// NewRun prepares the first run of a job, over all keys.
+func NewRun(x *control.Xaction) Run { return ResumeRun(x, Report{ID: x.ID, Token: x.Token}, nil) }
 
 // ResumeRun prepares a run that continues from a report. It covers the keys in slots, or all keys if slots is nil.
 func ResumeRun(x *control.Xaction, from Report, slots *ais.SlotSet) Run {
