@@ -112,7 +112,7 @@ func (k *Buckets) spread(ctx context.Context, index ais.ControlIndex) {
 		}
 		calls.Go(func() {
 			if _, err := reachCall.Call(ctx, k.config.Network, other.ID, index); err != nil {
-				k.config.Log.Debug("node has not confirmed a bucket change", "node", other.ID, "err", err)
+				k.config.Log.Debug("node has not confirmed a change", "node", other.ID, "err", err)
 			}
 		})
 	}

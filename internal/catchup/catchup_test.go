@@ -62,3 +62,18 @@ func TestUpdateWaitsForOtherNodes(t *testing.T) {
 		}
 	})
 }
+
+func TestANewKeyIsKnownOnOtherNodes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, tables := start(t)
+		c.Nodes[1].Lag(true)
+		time.AfterFunc(Patience/2, func() { c.Nodes[1].Lag(false) })
+		key := control.Key{AccessKey: "AKIDEXAMPLE000000000", Secret: "a-secret-of-forty-characters-00000000000", Root: true}
+		if _, _, err := tables[0].State().Propose(t.Context(), control.KeyPut{Key: key}); err != nil {
+			t.Fatal(err)
+		}
+		if _, ok := c.Nodes[1].View().Key(key.AccessKey); !ok {
+			t.Error("the key was acknowledged before the other node had it")
+		}
+	})
+}
