@@ -49,6 +49,11 @@ func addPartitioned(out *Xaction, view *control.View, x *control.Xaction, primar
 	if x.State.Finished() {
 		addLeased(out, x, nil, now)
 		out.Parts = showParts(xact.RecordedParts(x), x.State)
+		for i := range out.Parts {
+			if p := &out.Parts[i]; p.Started != nil && p.Ended == nil {
+				p.Ended = out.Ended // it was cut off by the end of the job
+			}
+		}
 		return
 	}
 	report, err := primary()

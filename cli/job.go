@@ -105,14 +105,28 @@ func printJobs(s Surroundings, g *globals, jobs []api.Xaction) error {
 	}
 	for i := range jobs {
 		noteSilent(s, &jobs[i])
-		if x := &jobs[i]; x.Waiting != "" {
-			notice(s.Stderr, "%s: %s", x.ID, printable(x.Waiting))
-		}
+		noteWaits(s, &jobs[i])
 		if x := &jobs[i]; len(jobs) == 1 {
 			noteJob(s, g, x)
 		}
 	}
 	return nil
+}
+
+// noteWaits says what a job or its parts wait for, which parts were skipped, and of which job it is a duplicate.
+func noteWaits(s Surroundings, x *api.Xaction) {
+	switch {
+	case x.Waiting != "":
+		notice(s.Stderr, "%s: %s", x.ID, printable(x.Waiting))
+	case x.DuplicateOf != "":
+		notice(s.Stderr, "%s: duplicate of %s", x.ID, x.DuplicateOf)
+	default:
+		for _, p := range x.Parts {
+			if p.Error != "" && p.State != api.StateUnknown {
+				notice(s.Stderr, "%s: node %s: %s", x.ID, p.Node, printable(p.Error))
+			}
+		}
+	}
 }
 
 // noteJob says what has no column.
@@ -129,11 +143,6 @@ func noteJob(s Surroundings, g *globals, x *api.Xaction) {
 	}
 	if x.Tries > 0 {
 		notice(s.Stderr, "%s without getting further; the last: %s", count(x.Tries, "run"), printable(x.Why))
-	}
-	for _, p := range x.Parts {
-		if p.Error != "" && p.State != api.StateUnknown && x.Waiting == "" {
-			notice(s.Stderr, "node %s: %s", p.Node, printable(p.Error))
-		}
 	}
 	if x.Error != "" {
 		notice(s.Stderr, "%s is %s: %s", x.ID, x.State, printable(x.Error))

@@ -161,9 +161,9 @@ func waitKind(ctx context.Context, s Surroundings, g *globals, r *remote, name s
 	if _, isKind := xact.Lookup(name); !isKind || !ais.IsKind(err, ais.NotFound) {
 		return x, said, err
 	}
-	all, listErr := r.Xactions(ctx, name)
-	if listErr != nil || len(all) == 0 {
-		return nil, "", cmp.Or(listErr, err)
+	all, err := r.Xactions(ctx, name)
+	if err != nil || len(all) == 0 {
+		return nil, "", cmp.Or(err, ais.Errorf(ais.NotFound, "no %s job is running or has run recently", name))
 	}
 	return waitJobs(ctx, s, g, r, all[len(all)-1].ID)
 }

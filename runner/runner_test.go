@@ -397,3 +397,16 @@ func TestWaitingJobsGetTheirTurn(t *testing.T) {
 }
 
 func pause(ctx context.Context, d time.Duration) bool { return job.Sleep(ctx, d) == nil }
+
+func TestAThrottledCopyMovesSteadily(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, 1)
+		c.propose(control.ConfigSet{Values: map[string]string{string(control.JobsBandwidth): "3"}}) // one object a second
+		id := c.ask(xact.Request{Kind: xact.CopyBucket, Bucket: "one", Parameters: map[string]string{"to": "two"}})
+		c.await(id, control.XactionRunning)
+		pause(t.Context(), 5500*time.Millisecond)
+		if got := len(c.left("two")); got != 5 {
+			t.Errorf("%d objects were copied in 5.5 s, want 5", got)
+		}
+	})
+}

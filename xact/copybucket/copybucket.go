@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/control"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -49,8 +50,11 @@ func work(ctx context.Context, env *job.Env, t *job.Task) error {
 	}
 	return job.Walk(ctx, env, t, from, to, func(entries []ais.ListEntry) (results []error) {
 		c := &ais.CopyRequest{From: from, To: to, Before: t.Job.Created / 1000}
-		size, keyBytes := int64(0), 0
-		for i := 0; i < len(entries) && size < batchBytes && keyBytes < batchKeyBytes; i++ {
+		size, keyBytes, sizeMax := int64(0), 0, int64(batchBytes)
+		if rate := env.Config().Get(control.JobsBandwidth).Size(); rate > 0 {
+			sizeMax = min(sizeMax, rate) // so that a throttled job shows progress every second
+		}
+		for i := 0; i < len(entries) && size < sizeMax && keyBytes < batchKeyBytes; i++ {
 			c.Names = append(c.Names, entries[i].Name)
 			size, keyBytes = size+entries[i].Size, keyBytes+len(entries[i].Name)
 		}
