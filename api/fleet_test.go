@@ -33,6 +33,7 @@ type fleet struct {
 	leaderless error                // why no primary answers
 	behind     map[ais.NodeID]*cmap.Map
 	disabled   bool // the mountpath of nodeB
+	spare      bool // nodeB has a second mountpath
 	primary    ais.NodeID
 	forced     int
 	newKeys    int
@@ -115,6 +116,9 @@ func (f *fleet) Node(_ context.Context, id ais.NodeID) (*api.NodeReport, error) 
 			p.State, p.Error = api.StateLost, "input/output error"
 		}
 		r.Mountpaths = append(r.Mountpaths, p)
+		if id == nodeB && f.spare {
+			r.Mountpaths = append(r.Mountpaths, api.Mountpath{ID: "00000000000000b2", Path: "/spare", State: api.StateEnabled})
+		}
 		r.Rebalance = f.running
 	}
 	return r, nil

@@ -107,7 +107,7 @@ func (h *Handler) absenceCost(r *http.Request, n *cmap.Node, force bool) (warnin
 			return nil, ais.Errorf(ais.Unavailable, "cannot tell whether bucket %q stays readable without node %s, because a target does not answer: try again, or use --force", b.Name, n.ID)
 		case t.Stranded > 0 && !force && t.Stranded > now()[b.ID].Stranded:
 			return nil, ais.Errorf(ais.Precondition, "while node %s is off, bucket %q (%s) would be partly unreadable: "+
-				"wait until 'ais bucket ls' shows that it survives the loss of a node, or use --force", n.ID, b.Name, view.Policy(b))
+				"first make it survive the loss of a node (see 'ais bucket ls'), or use --force", n.ID, b.Name, view.Policy(b))
 		case t.Stranded > 0 || t.Unreadable():
 			warnings = slices.Insert(warnings, 0, fmt.Sprintf("while node %s is off, bucket %s is partly unreadable", n.ID, b.Name))
 		case t.Degraded():
@@ -157,7 +157,7 @@ func (h *Handler) checkUnneeded(r *http.Request, n *cmap.Node, losses []string) 
 // checkDiskSpared refuses to detach an enabled disk if a bucket would then survive no disk failure. The cluster's
 // disks are counted as if each were a target. A target that does not answer is taken to have enough of them.
 func (h *Handler) checkDiskSpared(r *http.Request, node ais.NodeID, path string) error {
-	view, disks, enabled := h.config.State.View(), 0, false
+	view, disks, own, enabled := h.config.State.View(), 0, 0, false
 	for _, n := range h.survey(r.Context(), view.Map()).nodes {
 		if !n.Member() {
 			continue
@@ -166,13 +166,15 @@ func (h *Handler) checkDiskSpared(r *http.Request, node ais.NodeID, path string)
 			return nil
 		}
 		for _, m := range n.report.Mountpaths {
-			if m.State == StateEnabled {
-				disks++
-				enabled = enabled || n.ID == node && (m.Path == filepath.Clean(path) || m.ID == path)
+			if m.State != StateEnabled {
+				continue
+			}
+			if disks++; n.ID == node {
+				own, enabled = own+1, enabled || m.Path == filepath.Clean(path) || m.ID == path
 			}
 		}
 	}
-	if !enabled {
+	if !enabled || own == 1 { // the node itself refuses to give up its last disk, even with force
 		return nil
 	}
 	now := sync.OnceValue(func() map[ais.BucketID]tolerance.Bucket { return h.tolerances(r.Context(), 0) })

@@ -95,7 +95,8 @@ func TestMaintenanceNeedsForceToMakeDataUnreadable(t *testing.T) {
 
 func TestDetachNeedsForceToLeaveNoTolerance(t *testing.T) {
 	route := "/v1/nodes/" + nodeB.String() + "/mountpaths/"
-	s := startSurveyed(t, "copies=2", tolerance.Bucket{Slots: 3})
+	s := startSurveyed(t, "ec=2+1", tolerance.Bucket{Slots: 3, Coded: true})
+	s.fleet.spare = true
 	s.wantReply(t, "POST", route+"detach", `{"path": "/data/"}`, http.StatusPreconditionFailed, "would lose data when any one disk fails")
 	if len(s.fleet.disks) > 0 {
 		t.Errorf("the node was told %q", s.fleet.disks)
@@ -105,7 +106,8 @@ func TestDetachNeedsForceToLeaveNoTolerance(t *testing.T) {
 	s.fleet.disabled = true
 	s.wantReply(t, "POST", route+"detach", `{"path": "/data"}`, http.StatusOK, "detaching")
 
-	s = startSurveyed(t, "copies=1", tolerance.Bucket{})
+	s = startSurveyed(t, "ec=2+1", tolerance.Bucket{}) // all its data is still in two copies
+	s.fleet.spare = true
 	s.wantReply(t, "POST", route+"detach", `{"path": "/data"}`, http.StatusOK, "detaching")
 }
 
