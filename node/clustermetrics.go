@@ -25,9 +25,9 @@ type standing struct {
 	now    ais.Instant
 	view   *control.View
 	status consensus.Status
-	whole  ais.MapVersion      // under which it lacks nothing
-	fills  job.Backfill // in the newest rebalance
-	waits  int                 // slots that it is home of and does not serve yet
+	whole  ais.MapVersion // under which it lacks nothing
+	fills  job.Backfill   // in the newest rebalance
+	waits  int            // slots that it is home of and does not serve yet
 }
 
 // standingMetric is one figure of it.
