@@ -88,7 +88,7 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 	}
 
 	mounts := t.locals(st.Map, o.s.slot, o.copies)
-	own, err := t.ownItems(mounts, o)
+	own, err := t.ownItems(mounts, o.bucket.ID, o.name)
 	if err != nil {
 		return nil, err
 	}
@@ -105,7 +105,7 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 	brings, cancel := context.WithTimeout(ctx, bringPatience)
 	again, err := l.bring(brings)
 	if err != nil && brings.Err() != nil && ctx.Err() == nil {
-		if now, e := t.ownItems(mounts, o); e == nil && len(now) > len(own) {
+		if now, e := t.ownItems(mounts, o.bucket.ID, o.name); e == nil && len(now) > len(own) {
 			again, err = true, nil
 		}
 	}
@@ -176,14 +176,14 @@ func (s *slotState) bringing() error {
 }
 
 // ownItems is what the copies here hold of a name.
-func (t *Target) ownItems(mounts []*mount, o *operation) (map[itemKey]*replica.Item, error) {
+func (t *Target) ownItems(mounts []*mount, bucket ais.BucketID, name string) (map[itemKey]*replica.Item, error) {
 	var lists [][]replica.Item
 	for _, m := range mounts {
 		st, err := m.serving()
 		if err != nil {
 			return nil, err
 		}
-		items, err := st.NameItems(o.bucket.ID, o.name)
+		items, err := st.NameItems(bucket, name)
 		if err != nil {
 			return nil, err
 		}
@@ -435,6 +435,11 @@ func (t *Target) writeAnew(ctx context.Context, s *slotState, tn *tenure, mounts
 	if err := t.unstuck(s, nameKey{it.Bucket, it.Name}); err != nil {
 		return err
 	}
+	// A record of another era may lie on a mountpath that its successor was not written to.
+	own, err := t.ownItems(mounts, it.Bucket, it.Name)
+	if newest := own[keyOf(it)]; err != nil || newest != nil && it.Modified.Less(newest.Modified) {
+		return err
+	}
 	from, records, err := t.readRecords(ctx, mounts, it, false)
 	if err != nil || len(records) == 0 {
 		return err
@@ -496,7 +501,7 @@ func (l *looking) found(ctx context.Context) (*finding, error) {
 		return nil, nil
 	}
 	f := &finding{t: l.t, o: l.o, from: l.remote[0].from}
-	own, err := l.t.ownItems(l.mounts, l.o)
+	own, err := l.t.ownItems(l.mounts, l.o.bucket.ID, l.o.name)
 	if err != nil {
 		return nil, err
 	}

@@ -200,6 +200,24 @@ func TestOutdatedRecordOfAnEarlierEraIsNotRevived(t *testing.T) {
 	})
 }
 
+// With a node out, the home's second disk holds a replica for three copies, but none for two.
+func TestOutdatedRecordOnASecondDiskIsNotRevived(t *testing.T) {
+	runScript(t, 3, 2, func(s *script) {
+		s.fill(false)
+		s.switchCopies(s.b, 3, townLife)
+		s.kill(3)
+		s.wantAcknowledged(s.startPut(2, "outdated"))
+		s.revive(3)
+		s.switchCopies(s.b, 2, townLife)
+		s.kill(2)
+		s.setState(cmap.Out, 2)
+		s.wantAcknowledged(s.startPut(3, "new"))
+		s.revive(2)
+		s.settleMap()
+		s.wantValue("new", 3)
+	})
+}
+
 func TestRestoredDisksAreNotTrusted(t *testing.T) {
 	runScript(t, 2, 2, func(s *script) {
 		node := s.nodes[2]

@@ -41,6 +41,8 @@ func table() []mutation {
 			"target/seal.go", edits{"gone == 0 && place < rewritten:": "gone == 0 && rewritten > 0:"}},
 		{"a backfill covers all copy counts of a bucket", "target", "TestOutdatedRecordOfAnEarlierEraIsNotRevived",
 			"target/fill.go", edits{"range t.withMixed(class)": "range []int{class}"}},
+		{"a record is not stamped anew if another local disk has a newer one", "target", "TestOutdatedRecordOnASecondDiskIsNotRevived",
+			"target/look.go", edits{"newest != nil && it.Modified.Less(newest.Modified)": "newest != nil && false"}},
 		{"restored disks are not in sync", "target", "TestRestoredDisksAreNotTrusted",
 			"target/ground.go", edits{"if mark.Version <= g.restoredAt() {": "if false {"}},
 
