@@ -14,7 +14,7 @@
 // that changed it, so that any node computes the group of a slot under every map that still matters.
 // A placement is its members, who of them is alive, and a ranking of them for each slot. Rankings
 // depend on ids, weights and zones alone; one is computed when first asked for (Prepare asks) and
-// shared by all maps of that membership. docs/placement.md has the rules and their cost.
+// shared by all maps of that membership. docs/internals/placement.md has the rules and their cost.
 //
 // The package is pure: no I/O, no goroutine, no clock, nothing that a crash could lose. Its one lock is
 // the sync.Once of a ranking. All methods may be called from any goroutine.

@@ -11,7 +11,7 @@ import (
 //
 // Each pair of shard and member draws a score, -log2(u)/weight as for slots, and the pairs are taken best first. A member holds one
 // shard, and zones hold equally many, as far as there are enough of them. So two sets with the same members have nothing to do
-// with each other, and where a member comes or goes, hardly more moves than it gains or loses (docs/placement.md).
+// with each other, and where a member comes or goes, hardly more moves than it gains or loses (docs/internals/placement.md).
 func (m *Map) Holders(set ais.SetID) []ais.NodeID {
 	k, parity, ok := set.Shape()
 	members := m.chain.now().members

@@ -2,7 +2,7 @@
 // their holders, reads ranges of them wherever they lie, looks after those that it holds, and frees what nobody needs.
 //
 // It does not know what is in a shard, nor who points into it: what is packed, and the rows, are the stores' (package volume); Home is
-// asked for both. The files are package shard's, where a shard belongs is computed by cmap.Map.Holders. docs/coding.md has the whole.
+// asked for both. The files are package shard's, where a shard belongs is computed by cmap.Map.Holders. docs/internals/coding.md has the whole.
 //
 //	Encode ── k bodies of a plan, from their home ──┐
 //	                                                ├─ flow: read ▶ code ▶ write ─▶ holders ─▶ shard.Folder

@@ -59,7 +59,7 @@ func TestParity(t *testing.T) {
 	golden(t, "parity", all.String())
 }
 
-// TestParityIsAPolynomial holds the code to the rule in docs/disk-format.md, which needs no library: at each offset the byte of shard i is
+// TestParityIsAPolynomial holds the code to the rule in docs/internals/disk-format.md, which needs no library: at each offset the byte of shard i is
 // P(i), P being the polynomial of degree below k through the bytes of the data shards.
 func TestParityIsAPolynomial(t *testing.T) {
 	times := func(a, b byte) (p byte) {

@@ -6,7 +6,7 @@ import (
 	"github.com/ais/ais"
 )
 
-// The routes, and the bytes of what is said on them. All begin with wireVersion; numbers are little-endian. docs/coding.md has them in
+// The routes, and the bytes of what is said on them. All begin with wireVersion; numbers are little-endian. docs/internals/coding.md has them in
 // tables.
 const (
 	routeRead    = "/coded/read"    // a span; the reply is the bytes

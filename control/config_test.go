@@ -55,7 +55,7 @@ func TestConfigDefaults(t *testing.T) {
 	c.Get("volume.colour")
 }
 
-// What takes effect at a start only is what docs/control.md says.
+// What takes effect at a start only is what docs/internals/control.md says.
 func TestSettingsThatNeedARestart(t *testing.T) {
 	for _, s := range Settings() {
 		name := string(s.Name)

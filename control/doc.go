@@ -33,7 +33,7 @@
 // because nobody could say what had become of it, is applied once and answered as the first time. A
 // command alone (it begins with '{') is an entry of format 1.
 //
-// docs/control.md has the commands and the snapshot. A kind, a version or a field that this ais does not
+// docs/internals/control.md has the commands and the snapshot. A kind, a version or a field that this ais does not
 // know is refused: whoever overlooks a part of a command has another state than its peers. That is why a
 // kind has a level, and waits for the level of the cluster (CheckLevel, level.go).
 //

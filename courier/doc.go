@@ -25,5 +25,5 @@
 //
 // Locks: Courier.mu, then lane.mu. A session has its own. None is held over I/O, nor over a call of done or of a Receiver.
 //
-// Nothing here survives a crash. The bytes of a stream are drawn in docs/replication.md.
+// Nothing here survives a crash. The bytes of a stream are drawn in docs/internals/replication.md.
 package courier

@@ -10,7 +10,7 @@ import (
 	"github.com/ais/ais"
 )
 
-// TestGoldenParcels holds the bytes of a stream to those of docs/replication.md.
+// TestGoldenParcels holds the bytes of a stream to those of docs/internals/replication.md.
 func TestGoldenParcels(t *testing.T) {
 	var b []byte
 	b = append(appendHead(b, parcelWrite, 0x0102030405060708, 3), "abc"...)

@@ -16,7 +16,7 @@ import (
 	"github.com/ais/ais/internal/testport"
 )
 
-// nginxMain wraps the server block of docs/proxy.md, so that nginx runs as one process within its own directory.
+// nginxMain wraps the server block of docs/internals/proxy.md, so that nginx runs as one process within its own directory.
 const nginxMain = `daemon off; master_process off; pid pid; events {}
 http {
 	access_log off; client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;
@@ -35,11 +35,11 @@ func startNginx(t *testing.T, n *node) *raw {
 		return config(t, string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: b})))
 	}
 	address := fmt.Sprint("127.0.0.1:", testport.Take(t, 1))
-	site := between(sourceText(t, "..", "docs", "proxy.md"), "```nginx", "```")
+	site := between(sourceText(t, "..", "docs", "internals", "proxy.md"), "```nginx", "```")
 	for documented, actual := range map[string]string{"listen 443": "listen " + address, "10.0.0.1:8080": n.address(),
 		"/etc/ssl/s3.crt": pemFile("CERTIFICATE", server.Certificate().Raw), "/etc/ssl/s3.key": pemFile("PRIVATE KEY", key)} {
 		if !strings.Contains(site, documented) {
-			t.Fatalf("the nginx configuration in docs/proxy.md lacks %q", documented)
+			t.Fatalf("the nginx configuration in docs/internals/proxy.md lacks %q", documented)
 		}
 		site = strings.ReplaceAll(site, documented, actual)
 	}

@@ -17,7 +17,7 @@
 //	Holder.Deadline ──▶ whoever has an answer ready
 //
 // Grantor is made anew with each term, Holder with each process, Lives (how long a lease may be) lives as
-// long as the process. Which rule keeps which accident away is told in docs/leases.md; the tests are named
+// long as the process. Which rule keeps which accident away is told in docs/internals/leases.md; the tests are named
 // for them.
 //
 // It is not the network, nor Raft's quorum round, nor the judgement of nodes, nor the fencing of data

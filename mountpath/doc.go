@@ -3,7 +3,7 @@
 //
 // A mountpath is a directory, best on a filesystem of its own. What ais keeps there is in <dir>/.ais:
 //
-//	.ais/identity    which cluster, target and mountpath this is, and the whole set (docs/disk-format.md)
+//	.ais/identity    which cluster, target and mountpath this is, and the whole set (docs/internals/disk-format.md)
 //	.ais/lock        held by the process that uses it, with its pid
 //	.ais/volumes/    records               (package volume)
 //	.ais/index/      Pebble                (package volume)

@@ -10,7 +10,7 @@ import (
 const codecVersion = 1
 
 // Every message has a method AppendTo, which appends its bytes, and a function Decode…, which reads them and refuses
-// with kind Invalid whatever is cut off, too long or not in its place. docs/replication.md draws the
+// with kind Invalid whatever is cut off, too long or not in its place. docs/internals/replication.md draws the
 // bytes. A decoded message may alias the bytes that it was read from; a set of slots that was nil comes as
 // an empty one, empty slices come as nil.
 

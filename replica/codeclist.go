@@ -171,7 +171,7 @@ func (d *decoder) entry() ais.ListEntry {
 // uploadLeast is the bytes of an Upload without name and attributes.
 const uploadLeast = 16 + 8 + 8 + 2*4
 
-// appendUpload appends an upload. Its attributes lie there as in a record, as docs/disk-format.md has them.
+// appendUpload appends an upload. Its attributes lie there as in a record, as docs/internals/disk-format.md has them.
 func appendUpload(b []byte, u *ais.Upload) []byte {
 	b = appendU64(appendU64(append(b, u.ID[:]...), uint64(u.Bucket)), uint64(u.InitiatedUnix))
 	return sized(appendBlob(b, u.Name), func(b []byte) []byte {

@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// TestPage holds docs/s3.md to the table of operations: each is told once, and whether it is there.
+// TestPage holds docs/reference/s3.md to the table of operations: each is told once, and whether it is there.
 func TestPage(t *testing.T) {
-	page, err := os.ReadFile("../docs/s3.md")
+	page, err := os.ReadFile("../docs/reference/s3.md")
 	if err != nil {
 		t.Fatal(err)
 	}

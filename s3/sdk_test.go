@@ -20,7 +20,7 @@ import (
 	smithyhttp "github.com/aws/smithy-go/transport/http"
 )
 
-// An SDK input is implemented (testdata/sdk-inputs.txt), ignored or refused (both in docs/s3.md).
+// An SDK input is implemented (testdata/sdk-inputs.txt), ignored or refused (both in docs/reference/s3.md).
 var (
 	ignoredInputs = strings.Fields(`RequestPayer MFA Token ConfirmRemoveSelfBucketAccess SkipDestinationValidation AnnotationDirective
 OptionalObjectAttributes DisplayName`)
@@ -154,13 +154,13 @@ func (w *world) wantRefused(m reflect.Method, leaf string) {
 
 // TestEverySDKInput sends each field of each SDK operation. An SDK upgrade that adds one fails here until it is classified.
 func TestEverySDKInput(t *testing.T) {
-	page, err := os.ReadFile("../docs/s3.md")
+	page, err := os.ReadFile("../docs/reference/s3.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range slices.Concat(ignoredInputs, refusedInputs) {
 		if !bytes.Contains(page, []byte("`"+name+"`")) {
-			t.Errorf("docs/s3.md does not list %s", name)
+			t.Errorf("docs/reference/s3.md does not list %s", name)
 		}
 	}
 	among := func(names []string, leaf string) bool {

@@ -9,7 +9,7 @@ import (
 // A request with a parameter or header that ais does not know may ask for something other than the operation it was
 // routed to. Such a write is refused. A read changes nothing, so it is refused only if it names a subresource.
 
-// harmlessHeaders are the x-amz- headers that operations need not read, without that prefix. docs/s3.md lists them.
+// harmlessHeaders are the x-amz- headers that operations need not read, without that prefix. docs/reference/s3.md lists them.
 var harmlessHeaders = map[string]bool{
 	// Authentication and framing, which package auth reads.
 	"Algorithm": true, "Credential": true, "Date": true, "Expires": true, "Signature": true, "Signedheaders": true,

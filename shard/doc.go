@@ -2,7 +2,7 @@
 // removed.
 //
 // It does not know why a shard is here, nor what is in it: which node holds which shard, and what is computed from what, is
-// package coded's. docs/disk-format.md draws the bytes.
+// package coded's. docs/internals/disk-format.md draws the bytes.
 //
 //	Create ─ Write … Write ─ Finish ─▶ <volume id>.shard ─▶ ReadAt, Verify ─▶ Remove
 //	   └───────── <volume id>.tmp ──────────┘

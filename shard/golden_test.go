@@ -13,7 +13,7 @@ import (
 
 var update = flag.Bool("update", false, "write the golden file anew; only ever together with a new format version")
 
-// TestGolden holds the bytes of a file to docs/disk-format.md. Its body, of zeros but for the first bytes, is left out.
+// TestGolden holds the bytes of a file to docs/internals/disk-format.md. Its body, of zeros but for the first bytes, is left out.
 func TestGolden(t *testing.T) {
 	const size = BlockSize + Align // two blocks
 	m := disk.NewMem(disk.Options{})

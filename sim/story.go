@@ -30,7 +30,7 @@ func Scenarios() []string {
 	return names
 }
 
-// story runs a scenario: commands that a person could give, and what is seen of each. docs/simulation.md
+// story runs a scenario: commands that a person could give, and what is seen of each. docs/internals/simulation.md
 // lists them.
 type story struct {
 	w    *world

@@ -1,5 +1,5 @@
 // Package target is the storage role: it reads, writes, deletes and lists objects over the mountpaths
-// of one machine, and replicates them to other targets (docs/replication.md, docs/redundancy.md).
+// of one machine, and replicates them to other targets (docs/internals/replication.md, docs/guides/redundancy.md).
 //
 // It decides which mountpath a name lies on (its slot, dealt by package mountpath), evaluates
 // conditions, and turns requests into records. It is not the disk format (package volume) and knows

@@ -30,5 +30,5 @@
 // Bounds: see Config and Rule; each names its reaction. A stream's receiver holds at most Window bytes of frames, its
 // sender as many that are not taken by the peer.
 //
-// Nothing here survives a crash. The bytes on the wire are drawn in docs/transport.md.
+// Nothing here survives a crash. The bytes on the wire are drawn in docs/internals/transport.md.
 package transport

@@ -1,6 +1,6 @@
 // Package volume keeps the objects of one disk: volumes, index, slot logs, recovery and vacuum. The
 // volumes are the truth, the index (Pebble) is a cache of them. Package format has the bytes of
-// records, docs/disk-format.md both formats in full.
+// records, docs/internals/disk-format.md both formats in full.
 //
 // It is not the place for placement, conditions or dialects, and knows nothing of other disks.
 //

@@ -6,7 +6,7 @@ import (
 	"github.com/ais/ais"
 )
 
-// Key spaces of the index. The first byte of a key names its space; docs/disk-format.md has the
+// Key spaces of the index. The first byte of a key names its space; docs/internals/disk-format.md has the
 // table. Names are the last part of a key, or escaped, so that byte order is name order everywhere.
 const (
 	spaceMeta     byte = 0x00 // format version of the index

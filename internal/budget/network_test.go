@@ -12,7 +12,7 @@ func TestSharesLeaveAReserve(t *testing.T) {
 	}
 }
 
-// The first three rows are the examples in docs/limits.md.
+// The first three rows are the examples in docs/reference/limits.md.
 func TestNetwork(t *testing.T) {
 	for limits, want := range map[Limits]Network{
 		{1024, 16 << 30}:  {256, 16384, 192, 96, 16},

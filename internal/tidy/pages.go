@@ -25,7 +25,7 @@ func CheckPostponed(t *Tree) (found []Problem) {
 		for _, group := range f.Syntax.Comments {
 			for _, c := range group.List {
 				if word := postponed.FindString(c.Text); word != "" {
-					found = append(found, t.problem(c.Pos(), "%s: do it, or say in docs/not-doing.md why not", word))
+					found = append(found, t.problem(c.Pos(), "%s: do it, or say in docs/internals/not-doing.md why not", word))
 				}
 			}
 		}

@@ -1,5 +1,5 @@
 // Package format is the bytes of volumes and their records: encode, place, decode, verify. It is
-// pure: no files, no clock, no goroutine, no lock, no state. docs/disk-format.md is the same in
+// pure: no files, no clock, no goroutine, no lock, no state. docs/internals/disk-format.md is the same in
 // tables, for people who read volumes without this code.
 //
 // It is not the engine: which record goes where, when it is synced and what is indexed is decided

@@ -201,7 +201,7 @@ func golden(t *testing.T, name string, b []byte) {
 	}
 }
 
-// TestRecordByHand reads a record by the offsets of docs/disk-format.md, without the decoder.
+// TestRecordByHand reads a record by the offsets of docs/internals/disk-format.md, without the decoder.
 func TestRecordByHand(t *testing.T) {
 	r, payload := sampleRecord(TypePut)
 	b := encodeRecord(&r, payload)
