@@ -33,6 +33,8 @@ type Options struct {
 	// Gate decides about a request from another machine; its error is the reason of the refusal.
 	Gate func(*http.Request) error
 	Log  *slog.Logger
+	// MetricsToken is a bearer token that opens /metrics and nothing else. "": there is none.
+	MetricsToken string
 	// Connections bounds the open connections. 0: no limit.
 	Connections int
 }
@@ -101,16 +103,17 @@ func (s *Server) Run(ctx context.Context, l net.Listener) error {
 	return nil
 }
 
-// guard lets in whoever asks from this machine, and asks the gate about all others.
+// guard lets in whoever asks from this machine or has the metrics token, and asks the gate about all others. A health
+// check that the gate refuses still gets its status.
 func (s *Server) guard(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !fromHere(r) {
+		w.Header().Set("X-Content-Type-Options", "nosniff")
+		if !fromHere(r) && !s.hasMetricsToken(r) {
 			if err := s.opt.Gate(r); err != nil {
-				http.Error(w, "the admin port is open on this machine only; from elsewhere it wants a root key: "+err.Error(), http.StatusForbidden)
+				s.serveUnauthorized(w, r, err)
 				return
 			}
 		}
-		w.Header().Set("X-Content-Type-Options", "nosniff")
 		next.ServeHTTP(w, r)
 	})
 }

@@ -10,7 +10,8 @@
 //	GET /debug/pprof/…  profiles
 //
 // Who may: everybody on this machine (the peer's address is loopback and no proxy has put its
-// forwarding header on the request), elsewhere whoever the given gate lets in.
+// forwarding header on the request), elsewhere whoever the given gate lets in. The metrics token opens /metrics
+// only. Anyone else gets the status of /healthz and /readyz, without details.
 //
 // Goroutines: Run owns the server's; it returns when all have ended. Nothing is kept.
 package admin

@@ -42,6 +42,9 @@ type Config struct {
 	RootAccessKey string
 	RootSecretKey string
 
+	// MetricsToken is the bearer token that opens /metrics on the admin port to other machines. "": there is none.
+	MetricsToken string
+
 	LogFormat string // "text" or "json"
 	LogLevel  slog.Level
 }
@@ -78,6 +81,9 @@ func (c *Config) Validate() error {
 	}
 	if (c.TLSCert == "") != (c.TLSKey == "") {
 		return ais.Errorf(ais.Invalid, "tls-cert and tls-key: give both or neither")
+	}
+	if c.MetricsToken != "" && len(c.MetricsToken) < secretMin {
+		return ais.Errorf(ais.Invalid, "metrics-token has %d characters: use at least %d, for example from `openssl rand -hex 16`", len(c.MetricsToken), secretMin)
 	}
 	if c.LogFormat != "text" && c.LogFormat != "json" {
 		return ais.Errorf(ais.Invalid, "log-format %q: want text or json", c.LogFormat)

@@ -39,7 +39,7 @@ func (n *node) makeDoors(c *control.Config) (*frontend.Handlers, error) {
 			return auth.NewSession(signatures.ClusterKey, rand.Reader, r)
 		},
 		Region: signatures.Region, Domains: domains(c, control.S3Domain), SiteDomains: domains(c, control.S3WebsiteDomain), Host: n.id(), Log: n.log,
-		AnyRegion: signatures.AnyRegion, Watch: n.journals, Ready: n.serving, Policy: n.people.Policy,
+		AnyRegion: signatures.AnyRegion, Watch: n.journals, Ready: n.serving, NodeReady: func() bool { return n.reportHealth().Ready }, Policy: n.people.Policy,
 		Roots: n.roots, KeyIDs: strings.Fields(c.Get(control.S3KMSKeys).Text()), CustomerKeys: customerKeys(c), Webhooks: events.Webhooks(c, n.log)})
 	if err != nil {
 		return nil, err

@@ -23,7 +23,7 @@ type health struct {
 
 func (n *node) admin() *admin.Server {
 	return admin.New(admin.Options{Connections: budget.Process().Network(0).Admin,
-		Metrics: n.metrics, Health: n.reportHealth, Gate: n.admitRoot, Log: n.log})
+		Metrics: n.metrics, Health: n.reportHealth, Gate: n.admitRoot, MetricsToken: n.cfg.MetricsToken, Log: n.log})
 }
 
 // reportHealth is asked by the admin port, from the first moment on.
@@ -37,6 +37,10 @@ func (n *node) reportHealth() admin.Health {
 	}
 	if err := n.leased(); err != nil {
 		h.Problems = append(h.Problems, err.Error())
+		h.Ready = false
+	}
+	if why := n.draining(); why != "" {
+		h.Problems = append(h.Problems, why)
 		h.Ready = false
 	}
 	if n.target == nil {
@@ -53,6 +57,17 @@ func (n *node) reportHealth() admin.Health {
 	}
 	h.Ready = h.Ready && serving > 0
 	return h
+}
+
+// draining says why load balancers should send new requests elsewhere although the node may still serve, or returns "".
+func (n *node) draining() string {
+	if n.group.ctx.Err() != nil {
+		return "the node is shutting down"
+	}
+	if self, ok := n.state.Map().Node(n.record.Node); ok && self.Planned() {
+		return fmt.Sprintf("the node is in state %s", self.State)
+	}
+	return ""
 }
 
 // storeProblems is what an operator should know of a store that serves.
@@ -102,7 +117,7 @@ func (h httpHeaders) VisitAll(f func(name, value []byte)) {
 
 // serving implements s3.Config.Ready.
 func (n *node) serving(ctx context.Context, cluster bool) bool {
-	if n.leased() != nil || n.cfg.Roles.Has(ais.RoleTarget) && n.local.Ready("", "", true) != nil {
+	if n.leased() != nil || n.draining() != "" || n.cfg.Roles.Has(ais.RoleTarget) && n.local.Ready("", "", true) != nil {
 		return false
 	}
 	if !cluster {

@@ -63,6 +63,8 @@ type Config struct {
 	Watch watch.Cluster
 	// Ready reports whether this node, or the whole cluster, serves requests. Nil: ServeProbe answers nothing.
 	Ready func(ctx context.Context, cluster bool) bool
+	// NodeReady decides /_readyz. Nil: neither that path nor /_healthz is answered.
+	NodeReady func() bool
 	// Policy returns a named policy for PolicyArns, or "". Nil: only the built-in ones exist.
 	Policy func(name string) string
 	// Region is the region that buckets are in, "us-east-1" if empty.

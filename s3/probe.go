@@ -11,10 +11,19 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// ServeProbe answers MinIO's unsigned health checks, which `mc ready` and existing load balancers use, and reports
-// whether the request was one. The public objects of a bucket named minio take precedence.
+// ServeProbe answers unsigned health checks, and reports whether the request was one: /_healthz and /_readyz, which no
+// bucket can be named, and MinIO's, which `mc ready` and existing load balancers use. The public objects of a bucket
+// named minio take precedence.
 func (h *Handler) ServeProbe(ctx *fasthttp.RequestCtx) bool {
 	path, query := front.Target(ctx)
+	if ready := string(path) == "/_readyz"; (ready || string(path) == "/_healthz") && h.config.NodeReady != nil && h.readsNoBucketHost(ctx) {
+		front.SetOperation(ctx, "Health")
+		if ready && !h.config.NodeReady() {
+			ctx.SetStatusCode(fasthttp.StatusServiceUnavailable)
+			ctx.Response.Header.Set(headerRetryAfter, retryAfter)
+		}
+		return true
+	}
 	name, ok := bytes.CutPrefix(path, []byte("/minio/health/"))
 	if !ok || h.config.Ready == nil || !h.isProbe(ctx, string(name), query) {
 		return false
@@ -30,11 +39,16 @@ func (h *Handler) ServeProbe(ctx *fasthttp.RequestCtx) bool {
 	return true
 }
 
+// readsNoBucketHost reports whether a request is a GET or HEAD whose Host names no bucket, so that its path is not a key.
+func (h *Handler) readsNoBucketHost(ctx *fasthttp.RequestCtx) bool {
+	host := ctx.Request.Header.Host()
+	return (ctx.IsGet() || ctx.IsHead()) && bucketOfHost(host, h.config.Domains)+bucketOfHost(host, h.config.SiteDomains) == ""
+}
+
 func (h *Handler) isProbe(ctx *fasthttp.RequestCtx, name string, query []byte) bool {
 	header := &ctx.Request.Header
-	if !slices.Contains([]string{"live", "ready", "cluster", "cluster/read"}, name) || !ctx.IsGet() && !ctx.IsHead() ||
-		len(header.Peek("Authorization")) > 0 || bytes.Contains(query, []byte("Signature=")) ||
-		bucketOfHost(header.Host(), h.config.Domains)+bucketOfHost(header.Host(), h.config.SiteDomains) != "" {
+	if !slices.Contains([]string{"live", "ready", "cluster", "cluster/read"}, name) || !h.readsNoBucketHost(ctx) ||
+		len(header.Peek("Authorization")) > 0 || bytes.Contains(query, []byte("Signature=")) {
 		return false
 	}
 	b, err := h.gate.Bucket("minio")
