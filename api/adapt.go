@@ -3,7 +3,6 @@ package api
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
@@ -17,13 +16,6 @@ import (
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/gate"
-)
-
-// Both the body of a control request and that of its reply are held in memory whole, so both are
-// bounded, in bytes. The largest replies are the map of a large cluster and its exported state.
-const (
-	controlMax = 1 << 20
-	replyMax   = 256 << 20
 )
 
 // controlAsked is what a control route knows of its request beside the request.
@@ -161,20 +153,6 @@ func readBody(r *http.Request, v any) error {
 	}
 	if err != nil {
 		return ais.Errorf(ais.Invalid, "request body: %w", err)
-	}
-	return nil
-}
-
-func decodeStrict(b []byte, v any, knownOnly bool) error {
-	d := json.NewDecoder(bytes.NewReader(b))
-	if knownOnly {
-		d.DisallowUnknownFields()
-	}
-	if err := d.Decode(v); err != nil {
-		return err
-	}
-	if _, err := d.Token(); err != io.EOF {
-		return errors.New("there is more behind the JSON value")
 	}
 	return nil
 }

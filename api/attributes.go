@@ -9,27 +9,10 @@ import (
 )
 
 const (
-	// metadataPrefix is that of headers that carry user metadata.
-	metadataPrefix = "X-Ais-Meta-"
-	// versionHeader names the version that a reply is about.
-	versionHeader = "X-Ais-Version"
 	// userMetadataMax is the limit of user metadata in bytes, names and values together: what S3
 	// clients can read too.
 	userMetadataMax = 2 << 10
 )
-
-// keptHeaders are the standard headers that are kept with an object and given back.
-var keptHeaders = [...]struct {
-	name string
-	of   func(*ais.Attributes) *string
-}{
-	{"Content-Type", func(a *ais.Attributes) *string { return &a.ContentType }},
-	{"Cache-Control", func(a *ais.Attributes) *string { return &a.CacheControl }},
-	{"Content-Disposition", func(a *ais.Attributes) *string { return &a.ContentDisposition }},
-	{"Content-Encoding", func(a *ais.Attributes) *string { return &a.ContentEncoding }},
-	{"Content-Language", func(a *ais.Attributes) *string { return &a.ContentLanguage }},
-	{"Expires", func(a *ais.Attributes) *string { return &a.Expires }},
-}
 
 // readAttributes takes the attributes of a new object from the headers of the request.
 func (r *objectRequest) readAttributes() (ais.Attributes, error) {

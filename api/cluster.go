@@ -13,15 +13,6 @@ import (
 	"github.com/ais/ais/control"
 )
 
-// States of a cluster, of a mountpath. Those of a node are cmap's.
-const (
-	StateOK       = "ok"
-	StateDegraded = "degraded"
-	StateEnabled  = "enabled"
-	StateLost     = "lost"
-	StateUnknown  = "unknown" // of a term that nobody can be asked for
-)
-
 // Asking the nodes.
 const (
 	askMax = 2 * time.Second // for the answer of one node

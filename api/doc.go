@@ -1,5 +1,6 @@
-// Package api is the REST API: its wire types, routes and Go client. openapi.yaml is the reference: the
-// tests hold the server to it, route by route.
+// Package api is the REST API: its wire types and routes. openapi.yaml is the reference: the
+// tests hold the server to it, route by route. The Go client is package api/client; Client adapts it to the
+// types of this package.
 //
 //	front ─ /v1… ─→ Serve ─┬─ signature, token ─┬─ objects, listings: on the connection itself ─→ Objects
 //	                       │                    └─ all else: chi, bodies up to 1 MiB ─┬─→ Buckets, State
@@ -21,3 +22,5 @@
 // beside its own.
 // Handler and Client hold no lock. Nothing here survives a crash, and nothing needs to.
 package api
+
+//go:generate sh copywire.sh

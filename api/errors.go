@@ -68,40 +68,6 @@ func statusOf(err error) int {
 	return http.StatusInternalServerError // Corrupt too: the store's fault, and a repetition may find a good copy
 }
 
-// kindOfStatus is what a client makes of a reply that does not say its kind.
-func kindOfStatus(status int) ais.Kind {
-	switch status {
-	case http.StatusNotFound:
-		return ais.NotFound
-	case http.StatusConflict:
-		return ais.Exists
-	case http.StatusUnauthorized, http.StatusForbidden:
-		return ais.Denied
-	case http.StatusPreconditionFailed, http.StatusNotModified:
-		return ais.Precondition
-	case http.StatusServiceUnavailable, http.StatusBadGateway, http.StatusGatewayTimeout, http.StatusTooManyRequests:
-		return ais.Unavailable
-	case http.StatusInsufficientStorage:
-		return ais.Exhausted
-	case http.StatusRequestTimeout:
-		return ais.Canceled
-	}
-	if status < 500 {
-		return ais.Invalid
-	}
-	return ais.Internal
-}
-
-// kindNamed finds a kind by its name.
-func kindNamed(name string) (ais.Kind, bool) {
-	for k := ais.Internal; k <= ais.Canceled; k++ {
-		if k.String() == name {
-			return k, true
-		}
-	}
-	return ais.Internal, false
-}
-
 // word says an error as the API does: status and body. What is the operator's business goes to the log
 // and not to the client.
 func (h *Handler) word(err error, method, resource, requestID string) (status int, reply ErrorReply) {

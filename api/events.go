@@ -1,10 +1,8 @@
 package api
 
 import (
-	"bufio"
 	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"time"
@@ -17,14 +15,9 @@ import (
 	"github.com/ais/ais/internal/gate"
 )
 
-// Names of the events of a job, and when they are sent.
+// When the events of a job are sent.
 const (
-	eventProgress = "progress" // the job has moved on; the data is an Xaction
-	eventEnd      = "end"      // it has ended; no event follows
-	eventError    = "error"    // it cannot be told any more; the data is an ErrorReply
-
 	eventsEvery = time.Second      // a look at the job
-	eventMax    = 8 << 20          // bytes of an event that a client reads
 	eventsAlive = 15 * time.Second // without an event a comment, so that a dead client shows
 )
 
@@ -115,38 +108,13 @@ func xactionEnded(x *Xaction) bool {
 	return state.UnmarshalText([]byte(x.State)) == nil && state.Finished()
 }
 
-// readEvents reads the events of a job until its last, or until the stream ends: then the job may go on.
-func readEvents(r io.Reader, each func(*Xaction)) (last *Xaction, err error) {
-	lines := bufio.NewScanner(r)
-	lines.Buffer(nil, eventMax)
-	event := ""
-	for lines.Scan() {
-		name, data, ok := bytes.Cut(lines.Bytes(), []byte(": "))
-		switch {
-		case !ok || len(name) == 0: // a comment, or the blank line behind an event
-			continue
-		case string(name) == "event":
-			event = string(data)
-			continue
-		case event == eventError:
-			var reply ErrorReply
-			if err := json.Unmarshal(data, &reply); err != nil {
-				return nil, ais.Errorf(ais.Unavailable, "read events: %w", err)
-			}
-			kind, _ := kindNamed(reply.Error.Kind)
-			return nil, &ais.Error{Kind: kind, Message: reply.Error.Message}
-		}
-		x := &Xaction{}
-		if err := json.Unmarshal(data, x); err != nil {
-			return nil, ais.Errorf(ais.Unavailable, "read events: %w", err)
-		}
-		each(x)
-		if event == eventEnd {
-			return x, nil
-		}
+func wait(ctx context.Context, d time.Duration) bool {
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-ctx.Done():
+		return false
+	case <-t.C:
+		return true
 	}
-	if err := lines.Err(); err != nil {
-		return nil, ais.Errorf(ais.Unavailable, "read events: %w", err)
-	}
-	return nil, nil
 }

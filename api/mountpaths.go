@@ -12,19 +12,6 @@ import (
 	"github.com/ais/ais"
 )
 
-// MountpathVerb is what can be done about a disk of a node.
-type MountpathVerb string
-
-const (
-	AttachMountpath  MountpathVerb = "attach"  // take a new one into use
-	DetachMountpath  MountpathVerb = "detach"  // empty it, and take it off the node for good
-	DisableMountpath MountpathVerb = "disable" // empty it, and take it out of service
-	EnableMountpath  MountpathVerb = "enable"  // take a disabled or lost one into service again
-
-	// ForgetMountpath takes a lost one off the list. It goes by the route of nodes that are forgotten.
-	ForgetMountpath MountpathVerb = "forget"
-)
-
 func (h *Handler) getMountpaths(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err

@@ -12,8 +12,7 @@ const (
 	bucketsPrefix = "/v1/buckets/"
 	documentPath  = "/v1/openapi.yaml"
 
-	xactionsPrefix = "/v1/xactions/"
-	eventsPattern  = "/v1/xactions/{id}/events"
+	eventsPattern = "/v1/xactions/{id}/events"
 )
 
 // route is one row of the API: what openapi.yaml describes, no more and no less.

@@ -25,25 +25,6 @@ type Redundancy interface {
 	CaughtUp(ctx context.Context, m *cmap.Map) bool
 }
 
-// Tolerance is how many nodes, or else how many disks, may fail now without making any of a bucket unreadable.
-type Tolerance struct {
-	Nodes         int `json:"nodes"`
-	Disks         int `json:"disks"`
-	PromisedNodes int `json:"promised_nodes"`
-	PromisedDisks int `json:"promised_disks"`
-
-	UnreadableSlots   int `json:"unreadable_slots,omitempty"`
-	UnreadableSets    int `json:"unreadable_sets,omitempty"`
-	UnreadableObjects int `json:"unreadable_objects,omitempty"`
-}
-
-// BucketTolerance is a row of the cluster's status or of an audit.
-type BucketTolerance struct {
-	Bucket    string    `json:"bucket"`
-	Policy    string    `json:"policy"`
-	Tolerance Tolerance `json:"tolerance"`
-}
-
 // bucketNotesMax bounds the notes and warnings about single buckets in one response.
 const bucketNotesMax = 10
 

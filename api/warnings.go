@@ -16,10 +16,6 @@ import (
 	"github.com/ais/ais/internal/tolerance"
 )
 
-// HeaderWarning is the response header in which an operation that lowers failure tolerance states the cost, and in
-// which a new policy's unknown names are listed. It may occur several times.
-const HeaderWarning = "Ais-Warning"
-
 func warn(w http.ResponseWriter, warnings ...string) {
 	for _, text := range bounded(warnings) {
 		w.Header().Add(HeaderWarning, text)

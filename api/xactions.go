@@ -182,13 +182,6 @@ func (h *Handler) showXactions(ctx context.Context, view *control.View, all []*c
 	return out
 }
 
-// RebalanceVersion reads the map version in the id of a rebalance.
-func RebalanceVersion(id string) (ais.MapVersion, bool) {
-	digits, ok := strings.CutPrefix(id, "g")
-	n, err := strconv.ParseUint(digits, 10, 64)
-	return ais.MapVersion(n), ok && err == nil
-}
-
 // showXaction gives the wire form of what the register has of an xaction.
 func showXaction(view *control.View, x *control.Xaction) Xaction {
 	out := Xaction{ID: x.ID, Kind: x.Kind, State: x.State.String(), Parameters: x.Parameters,

@@ -1,11 +1,9 @@
-package api
+package client
 
 import (
 	"context"
 	"net/http"
 	"net/url"
-
-	"github.com/ais/ais/xact"
 )
 
 func xactionPath(id string) string { return xactionsPrefix + url.PathEscape(id) }
@@ -60,9 +58,9 @@ func (c *Client) XactionKinds(ctx context.Context) ([]XactionKind, error) {
 
 // StartResilver has a node move what does not lie on the disk on which it is to lie; node "" is all.
 func (c *Client) StartResilver(ctx context.Context, node string) (*Xaction, error) {
-	start := XactionStart{Kind: xact.Resilver}
+	start := XactionStart{Kind: "resilver"}
 	if node != "" {
-		start.Parameters = map[string]string{xact.ParameterTarget: node}
+		start.Parameters = map[string]string{"target": node}
 	}
 	return c.StartXaction(ctx, start)
 }
@@ -86,7 +84,7 @@ func (c *Client) WatchXaction(ctx context.Context, id string, each func(*Xaction
 	if err != nil {
 		return nil, err
 	}
-	defer resp.Body.Close()
+	defer closeBody(resp)
 	return readEvents(resp.Body, each)
 }
 

@@ -1,4 +1,4 @@
-package api
+package client
 
 import (
 	"context"
@@ -11,10 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
-	"github.com/ais/ais/control"
 )
-
-func bucketPath(bucket string) string { return "/v1/buckets/" + url.PathEscape(bucket) }
 
 func objectPath(bucket, name string) string {
 	return string(auth.AppendPath([]byte("/v1/objects/"+url.PathEscape(bucket)+"/"), name))
@@ -213,7 +210,7 @@ func objectOf(name string, resp *http.Response) *Object {
 }
 
 func decodeReply(resp *http.Response, out any) error {
-	defer resp.Body.Close()
+	defer closeBody(resp)
 	b, err := io.ReadAll(io.LimitReader(resp.Body, controlMax))
 	if err == nil {
 		err = decodeStrict(b, out, false)
@@ -228,7 +225,7 @@ func decodeReply(resp *http.Response, out any) error {
 func (c *Client) Token(ctx context.Context, life time.Duration) (*Token, error) {
 	in, out := TokenRequest{}, new(Token)
 	if life > 0 {
-		in.Life = control.FormatDuration(life)
+		in.Life = life.String()
 	}
 	return out, c.json(ctx, http.MethodPost, "/v1/tokens", nil, in, out)
 }

@@ -1,4 +1,4 @@
-package api
+package client
 
 import (
 	"context"
@@ -7,7 +7,6 @@ import (
 	"net/url"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap"
 )
 
 func nodePath(node, rest string) string { return "/v1/nodes/" + url.PathEscape(node) + rest }
@@ -18,26 +17,15 @@ func (c *Client) Cluster(ctx context.Context) (*Cluster, error) {
 	return out, c.json(ctx, http.MethodGet, "/v1/cluster", nil, nil, out)
 }
 
-// Map gives the map that a node goes by; node "" is the one that is asked.
-func (c *Client) Map(ctx context.Context, node string) (*cmap.Map, error) {
+// DecodeMap decodes the cluster map of a node into out, which is usually a *cmap.Map or a *json.RawMessage. Node "" is
+// the endpoint. The caller chooses the type because package cmap depends on other modules.
+func (c *Client) DecodeMap(ctx context.Context, node string, out any) error {
 	var query url.Values
 	if node != "" {
 		query = url.Values{"node": {node}}
 	}
-	out := new(cmap.Map)
-	return out, c.json(ctx, http.MethodGet, "/v1/cluster/map", query, nil, out)
+	return c.json(ctx, http.MethodGet, "/v1/cluster/map", query, nil, out)
 }
-
-// NodeVerb is what can be done about a node.
-type NodeVerb string
-
-const (
-	Maintain     NodeVerb = "maintenance"  // plan it down
-	Activate     NodeVerb = "activate"     // take back maintenance or decommission
-	Decommission NodeVerb = "decommission" // plan it out
-	MakePrimary  NodeVerb = "primary"      // hand the primary's term to it
-	Forget       NodeVerb = "forget"       // take it out of the map for ever
-)
 
 // ChangeNode does something about a node: kind Precondition where that cannot be done now.
 func (c *Client) ChangeNode(ctx context.Context, node string, verb NodeVerb) (*Changed, error) {
@@ -63,7 +51,7 @@ func (c *Client) Export(ctx context.Context) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer resp.Body.Close()
+	defer closeBody(resp)
 	b, err := io.ReadAll(io.LimitReader(resp.Body, replyMax))
 	if err != nil {
 		return nil, ais.Errorf(ais.Unavailable, "export: read the reply: %w", err)

@@ -1,4 +1,4 @@
-package api
+package client
 
 import (
 	"bytes"
@@ -30,8 +30,8 @@ type Client struct {
 	warnings io.Writer
 }
 
-// ClientOptions is what a Client needs.
-type ClientOptions struct {
+// Options is what a Client needs.
+type Options struct {
 	Endpoint  string // "http://127.0.0.1:8080"
 	AccessKey string
 	Secret    string
@@ -41,8 +41,8 @@ type ClientOptions struct {
 	Warnings  io.Writer         // gets a line for each HeaderWarning of a response; nil discards them
 }
 
-// NewClient makes a client; it connects to nothing yet.
-func NewClient(o ClientOptions) (*Client, error) {
+// New makes a client; it connects to nothing yet.
+func New(o Options) (*Client, error) {
 	u, err := url.Parse(o.Endpoint)
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" || u.Path != "" && u.Path != "/" || u.RawQuery != "" {
 		return nil, ais.Errorf(ais.Invalid, "endpoint %q: want http://host:port", o.Endpoint)
@@ -107,7 +107,7 @@ func (c *Client) do(ctx context.Context, k *call) (*http.Response, error) {
 		}
 		if err == nil && resp.StatusCode < 300 {
 			if !k.read {
-				defer resp.Body.Close()
+				defer closeBody(resp)
 			}
 			return resp, nil
 		}
@@ -127,7 +127,7 @@ func (c *Client) do(ctx context.Context, k *call) (*http.Response, error) {
 // place of a signature. A node that cannot be reached from here is reached through the one that was
 // asked.
 func (c *Client) follow(ctx context.Context, k *call, resp *http.Response, sent *sentBody) (*http.Response, *sentBody, error) {
-	resp.Body.Close()
+	closeBody(resp)
 	again := ais.Errorf(ais.Unavailable, "%s: sent on to another node, and the body cannot be sent again", k.method)
 	to, err := resp.Location()
 	if err != nil {
@@ -146,7 +146,7 @@ func (c *Client) follow(ctx context.Context, k *call, resp *http.Response, sent 
 		return resp, sent, err
 	}
 	if err == nil {
-		resp.Body.Close() // from one to the next: the map is changing
+		closeBody(resp) // from one to the next: the map is changing
 	}
 	if !rewind(ctx, k.body, sent) {
 		return nil, sent, again
@@ -311,9 +311,12 @@ func wait(ctx context.Context, d time.Duration) bool {
 	}
 }
 
+// closeBody releases a response. Closing a body that is only read cannot lose data.
+func closeBody(resp *http.Response) { _ = resp.Body.Close() }
+
 // replyError reads an error reply and closes it.
 func replyError(resp *http.Response, k *call) error {
-	defer resp.Body.Close()
+	defer closeBody(resp)
 	b, _ := io.ReadAll(io.LimitReader(resp.Body, 64<<10))
 	var reply ErrorReply
 	kind, message := kindOfStatus(resp.StatusCode), ""
@@ -333,6 +336,16 @@ func replyError(resp *http.Response, k *call) error {
 	return &ais.Error{Kind: kind, Message: message}
 }
 
+// kindNamed finds a kind by its name.
+func kindNamed(name string) (ais.Kind, bool) {
+	for k := ais.Internal; k <= ais.Canceled; k++ {
+		if k.String() == name {
+			return k, true
+		}
+	}
+	return ais.Internal, false
+}
+
 // json sends in (nil: nothing) as JSON and reads the reply into out (nil: whatever it is).
 func (c *Client) json(ctx context.Context, method, path string, query url.Values, in, out any) error {
 	k := &call{method: method, path: path, query: query, read: true, control: true}
@@ -348,7 +361,7 @@ func (c *Client) json(ctx context.Context, method, path string, query url.Values
 	if err != nil {
 		return err
 	}
-	defer resp.Body.Close()
+	defer closeBody(resp)
 	if out == nil {
 		_, err = io.Copy(io.Discard, resp.Body)
 	} else {

@@ -1,0 +1,55 @@
+// Code generated from api/wirecluster.go by "go generate ./api"; DO NOT EDIT.
+
+package client
+
+// States of a cluster, of a mountpath. Those of a node are cmap's.
+const (
+	StateOK       = "ok"
+	StateDegraded = "degraded"
+	StateEnabled  = "enabled"
+	StateLost     = "lost"
+	StateUnknown  = "unknown" // of a term that nobody can be asked for
+)
+
+// NodeVerb is what can be done about a node.
+type NodeVerb string
+
+const (
+	Maintain     NodeVerb = "maintenance"  // plan it down
+	Activate     NodeVerb = "activate"     // take back maintenance or decommission
+	Decommission NodeVerb = "decommission" // plan it out
+	MakePrimary  NodeVerb = "primary"      // hand the primary's term to it
+	Forget       NodeVerb = "forget"       // take it out of the map for ever
+)
+
+// MountpathVerb is what can be done about a disk of a node.
+type MountpathVerb string
+
+const (
+	AttachMountpath  MountpathVerb = "attach"  // take a new one into use
+	DetachMountpath  MountpathVerb = "detach"  // empty it, and take it off the node for good
+	DisableMountpath MountpathVerb = "disable" // empty it, and take it out of service
+	EnableMountpath  MountpathVerb = "enable"  // take a disabled or lost one into service again
+
+	// ForgetMountpath takes a lost one off the list. It goes by the route of nodes that are forgotten.
+	ForgetMountpath MountpathVerb = "forget"
+)
+
+// Tolerance is how many nodes, or else how many disks, may fail now without making any of a bucket unreadable.
+type Tolerance struct {
+	Nodes         int `json:"nodes"`
+	Disks         int `json:"disks"`
+	PromisedNodes int `json:"promised_nodes"`
+	PromisedDisks int `json:"promised_disks"`
+
+	UnreadableSlots   int `json:"unreadable_slots,omitempty"`
+	UnreadableSets    int `json:"unreadable_sets,omitempty"`
+	UnreadableObjects int `json:"unreadable_objects,omitempty"`
+}
+
+// BucketTolerance is a row of the cluster's status or of an audit.
+type BucketTolerance struct {
+	Bucket    string    `json:"bucket"`
+	Policy    string    `json:"policy"`
+	Tolerance Tolerance `json:"tolerance"`
+}

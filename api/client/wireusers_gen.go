@@ -1,0 +1,114 @@
+// Code generated from api/wireusers.go by "go generate ./api"; DO NOT EDIT.
+
+package client
+
+import (
+	"encoding/json"
+	"time"
+)
+
+// User is who access keys belong to.
+type User struct {
+	Name        string   `json:"name"`
+	ID          string   `json:"id"` // canonical: what owners and grantees are named by
+	DisplayName string   `json:"display_name"`
+	Email       string   `json:"email,omitempty"`
+	ARN         string   `json:"arn"`
+	Groups      []string `json:"groups"`
+	Policies    []string `json:"policies"`
+	// Inline are policies of its own, by name.
+	Inline  map[string]json.RawMessage `json:"inline,omitempty"`
+	Keys    []string                   `json:"keys"`
+	Created *time.Time                 `json:"created,omitempty"`
+}
+
+// UserCreate asks for a new user, with a first access key.
+type UserCreate struct {
+	Name        string `json:"name"`
+	ID          string `json:"id,omitempty"`           // "": one is drawn
+	DisplayName string `json:"display_name,omitempty"` // "": the name
+	Email       string `json:"email,omitempty"`
+	// Policies nil: ownbuckets, which lets it make buckets and do everything with those.
+	Policies  *[]string `json:"policies,omitempty"`
+	Groups    []string  `json:"groups,omitempty"`
+	AccessKey string    `json:"access_key,omitempty"` // "": drawn, with its secret
+	SecretKey string    `json:"secret_key,omitempty"`
+}
+
+// UserCreated is a new user with its first access key, which is shown once.
+type UserCreated struct {
+	User
+	AccessKey string `json:"access_key"`
+	SecretKey string `json:"secret_key"`
+}
+
+// UserChange changes what is not nil. Of root only names can be changed.
+type UserChange struct {
+	ID          *string   `json:"id,omitempty"` // of root alone
+	DisplayName *string   `json:"display_name,omitempty"`
+	Email       *string   `json:"email,omitempty"`
+	Groups      *[]string `json:"groups,omitempty"`
+	Policies    *[]string `json:"policies,omitempty"`
+	// Inline replaces policies of its own; null removes one.
+	Inline map[string]json.RawMessage `json:"inline,omitempty"`
+}
+
+// UserList is all users by name.
+type UserList struct {
+	Users []User `json:"users"`
+}
+
+// Group gives its policies to its members.
+type Group struct {
+	Name     string   `json:"name"`
+	Policies []string `json:"policies"`
+	Members  []string `json:"members"`
+}
+
+// GroupChange is what a group is to be.
+type GroupChange struct {
+	Policies []string `json:"policies"`
+}
+
+// GroupList is all groups by name.
+type GroupList struct {
+	Groups []Group `json:"groups"`
+}
+
+// AccessKey is an access key; its secret is shown only when it is made.
+type AccessKey struct {
+	AccessKey string    `json:"access_key"`
+	SecretKey string    `json:"secret_key,omitempty"`
+	User      string    `json:"user"`
+	Disabled  bool      `json:"disabled"`
+	Created   time.Time `json:"created"`
+}
+
+// AccessKeyCreate asks for another access key of a user.
+type AccessKeyCreate struct {
+	User      string `json:"user"`
+	AccessKey string `json:"access_key,omitempty"` // "": drawn, with its secret
+	SecretKey string `json:"secret_key,omitempty"`
+}
+
+// AccessKeyChange switches a key off or on.
+type AccessKeyChange struct {
+	Disabled bool `json:"disabled"`
+}
+
+// AccessKeyList is access keys in order.
+type AccessKeyList struct {
+	Keys []AccessKey `json:"keys"`
+}
+
+// PolicyDocument is a policy that users and groups may have.
+type PolicyDocument struct {
+	Name     string          `json:"name"`
+	Document json.RawMessage `json:"document"`
+	Canned   bool            `json:"canned"` // every cluster has it, and nobody changes it
+}
+
+// PolicyList is all policies by name.
+type PolicyList struct {
+	Policies []PolicyDocument `json:"policies"`
+}
