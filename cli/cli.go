@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 
 	"github.com/spf13/cobra"
 )
@@ -69,9 +68,7 @@ func newRoot(s Surroundings) (*cobra.Command, *globals) {
 		Args:          cobra.NoArgs,
 		RunE:          func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
-		return usagef("%w (try '%s --help')", err, c.CommandPath())
-	})
+	root.SetFlagErrorFunc(flagError)
 	g := newGlobals(s, root.PersistentFlags())
 	root.AddCommand(
 		newDev(s), newNode(s),
@@ -81,26 +78,10 @@ func newRoot(s Surroundings) (*cobra.Command, *globals) {
 		newUser(s, g), newKey(s, g), newPolicy(s, g),
 		newBench(s, g), newSim(s), newThrash(s, g), newVersion(s, g),
 	)
+	root.AddCommand(newManual())
 	// cobra's own completion command, which writes to where root does.
 	root.InitDefaultCompletionCmd()
 	markUsage(root)
+	acceptTypedValues(root)
 	return root, g
-}
-
-// markUsage makes the complaints of every command about its arguments usage errors.
-func markUsage(c *cobra.Command) {
-	if check := c.Args; check != nil {
-		c.Args = func(c *cobra.Command, args []string) error {
-			if err := check(c, args); err != nil {
-				if c.HasSubCommands() {
-					return usagef("%w (try '%s --help')", err, c.CommandPath())
-				}
-				return usagef("%w (usage: %s)", err, strings.TrimSuffix(c.UseLine(), " [flags]"))
-			}
-			return nil
-		}
-	}
-	for _, sub := range c.Commands() {
-		markUsage(sub)
-	}
 }

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-
-	"github.com/ais/ais"
 )
 
 // units is how byte counts are printed.
@@ -49,34 +47,6 @@ func (u units) size(n int64) string {
 	digits := strconv.FormatFloat(f, 'f', 2, 64)
 	digits = strings.TrimRight(strings.TrimRight(digits, "0"), ".")
 	return digits + "KMGTPE"[i:i+1] + suffix
-}
-
-// parseBytes reads "64MiB", "64MB", "64m" or "4096" as a byte count.
-func parseBytes(s string) (int64, error) {
-	text := strings.ToLower(strings.TrimSpace(s))
-	number := strings.TrimRight(text, "kmgtib")
-	unit := text[len(number):]
-	base := int64(1024)
-	if len(unit) == 2 && unit[1] == 'b' { // kb, mb, …: decimal, as SI has it
-		base = 1000
-	}
-	factor := int64(1)
-	switch unit {
-	case "", "b":
-	default:
-		i := strings.IndexByte("kmgt", unit[0])
-		if rest := unit[1:]; i < 0 || rest != "" && rest != "b" && rest != "i" && rest != "ib" {
-			return 0, ais.Errorf(ais.Invalid, "size %q: want a number with KiB, MiB, GiB, TiB, KB, MB, GB or TB", s)
-		}
-		for range i + 1 {
-			factor *= base
-		}
-	}
-	f, err := strconv.ParseFloat(number, 64)
-	if err != nil || !(f >= 0 && f*float64(factor) <= 1<<62) { // also what is no number
-		return 0, ais.Errorf(ais.Invalid, "size %q: not a size", s)
-	}
-	return int64(f * float64(factor)), nil
 }
 
 // bytesFlag makes a byte count a flag.
