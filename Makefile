@@ -78,7 +78,7 @@ lint: ## run golangci-lint on the files added after the first release
 	.ci/lint
 
 .PHONY: check
-check: ## vet, gofmt, and the house rules
+check: ## vet, gofmt, the house rules, and a type check of the command for macOS and Windows
 	go vet ./...
 	@out=$$(gofmt -l .); [ -z "$$out" ] || { echo "not formatted:"; echo "$$out"; exit 1; }
 	go test -count=1 ./internal/tidy

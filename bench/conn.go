@@ -42,9 +42,7 @@ type conn struct {
 }
 
 func newConn(host string) *conn {
-	c := &conn{host: host, in: bufio.NewReaderSize(nil, 16<<10)}
-	c.drainFn = c.drainOnce
-	return c
+	return &conn{host: host, in: bufio.NewReaderSize(nil, 16<<10)}
 }
 
 func (c *conn) dial(ctx context.Context) error {

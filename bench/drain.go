@@ -1,3 +1,5 @@
+//go:build linux
+
 package bench
 
 import (
@@ -9,6 +11,9 @@ import (
 // drain throws away the next n bytes of the stream without bringing them to user space: for TCP,
 // recv with MSG_TRUNC consumes up to the given length and copies nothing (tcp(7)).
 func (c *conn) drain(n int64) error {
+	if c.drainFn == nil {
+		c.drainFn = c.drainOnce
+	}
 	c.left, c.drainErr = n, nil
 	for c.left > 0 {
 		if err := c.raw.Read(c.drainFn); err != nil {

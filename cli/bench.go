@@ -2,6 +2,7 @@ package cli
 
 import (
 	"encoding/json"
+	"runtime"
 	"strconv"
 	"strings"
 
@@ -97,6 +98,9 @@ func commonBenchFlags(f *pflag.FlagSet, p *bench.Plan, pids *string) {
 // completePlan adds what comes from the global flags and the environment.
 func completePlan(p *bench.Plan, g *globals, pids string) error {
 	p.Endpoint, p.AccessKey, p.SecretKey = g.endpoint, g.accessKey, g.secretKey
+	if pids != "" && runtime.GOOS != "linux" {
+		return usagef("--pids needs Linux: it reads the server's processes from /proc")
+	}
 	for f := range strings.FieldsFuncSeq(pids, func(r rune) bool { return r == ',' || r == ' ' }) {
 		pid, err := strconv.Atoi(f)
 		if err != nil {

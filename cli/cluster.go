@@ -4,15 +4,13 @@ import (
 	"bufio"
 	"context"
 	"fmt"
-	"log/slog"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/api"
-	"github.com/ais/ais/node"
+	api "github.com/ais/ais/api/client"
 )
 
 func newCluster(s Surroundings, g *globals) *cobra.Command {
@@ -281,11 +279,7 @@ does not run; --snapshot has it start from a saved control state ('ais cluster e
 		RunE: func(c *cobra.Command, _ []string) error {
 			confirm := func(question, want string) error { return askFor(s, yes, question, want) }
 			if c.Flags().Changed("dir") || c.Flags().Changed("config") {
-				cfg, err := readNodeConfig(c, s)
-				if err != nil {
-					return usageError{err}
-				}
-				return forceNewOffline(c.Context(), s, cfg, snapshot, confirm)
+				return forceNewOffline(c, s, snapshot, confirm)
 			}
 			if snapshot != "" {
 				return usagef("--snapshot goes with --dir: a node that runs has a control state of its own")
@@ -364,22 +358,6 @@ func awaitGeneration(ctx context.Context, r *remote, old int64) (api.MapSummary,
 		case <-again.C:
 		}
 	}
-}
-
-func forceNewOffline(ctx context.Context, s Surroundings, cfg node.Config, snapshot string, confirm func(question, want string) error) error {
-	from := "its own control state"
-	if snapshot != "" {
-		from = snapshot
-	}
-	if err := confirm(fmt.Sprintf("The node in %s will go on alone, from %s.", cfg.Dir, from), "force-new"); err != nil {
-		return err
-	}
-	log := slog.New(slog.NewTextHandler(s.Stderr, &slog.HandlerOptions{Level: max(cfg.LogLevel, slog.LevelWarn)}))
-	if err := node.ForceNew(ctx, cfg, node.Surroundings{Log: log, Announce: s.Stdout, Version: thisBuild().Version}, snapshot); err != nil {
-		return err
-	}
-	notice(s.Stdout, "a new generation has begun; start the node as before")
-	return nil
 }
 
 // askFor has the user type want before something is done that cannot be undone.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/api"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ais/ais/api"
+	api "github.com/ais/ais/api/client"
 )
 
 // completionMax is how long a shell waits for the cluster when the user presses the tab key.
@@ -38,6 +38,11 @@ func ask(ctx context.Context, g *globals, f func(context.Context, *remote) error
 	ctx, cancel := context.WithTimeout(ctx, completionMax)
 	defer cancel()
 	_ = f(ctx, r) // there is no place for an error
+}
+
+// completeNothing keeps shells from offering file names where none is wanted.
+func completeNothing(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+	return nil, cobra.ShellCompDirectiveNoFileComp
 }
 
 // completeFiles leaves it to the shell.

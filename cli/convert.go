@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/api"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/xact"
 )
 

@@ -1,3 +1,5 @@
+//go:build linux
+
 package cli
 
 import (
@@ -7,7 +9,6 @@ import (
 	"io"
 	"net/url"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 
@@ -120,29 +121,6 @@ func (e *devEnv) childEnvironment(own []string) []string {
 		}
 	}
 	return append(env, "AIS_ROOT_ACCESS_KEY="+e.AccessKey, "AIS_ROOT_SECRET_KEY="+e.SecretKey, "AIS_CLUSTER_SECRET="+e.ClusterSecret)
-}
-
-// replaceFile writes a file under another name and renames it, so that nobody sees half of it.
-func replaceFile(path string, b []byte, mode os.FileMode) error {
-	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+"-*")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(f.Name()) // fails once it is renamed, as it should
-	_, err = f.Write(b)
-	if err == nil {
-		err = f.Chmod(mode)
-	}
-	if err == nil {
-		err = f.Sync()
-	}
-	if e := f.Close(); err == nil {
-		err = e
-	}
-	if err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), path)
 }
 
 // lastLines is the end of a text file, as far as it can be read.

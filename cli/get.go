@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ais/ais/api"
+	api "github.com/ais/ais/api/client"
 )
 
 func newGet(s Surroundings, g *globals) *cobra.Command {

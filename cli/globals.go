@@ -2,6 +2,7 @@ package cli
 
 import (
 	"encoding/json"
+	"fmt"
 	"io"
 
 	"github.com/spf13/pflag"
@@ -34,6 +35,11 @@ func newGlobals(s Surroundings, f *pflag.FlagSet) *globals {
 	f.StringVar(&g.endpoint, "endpoint", endpoint, "the cluster, any of its nodes; also AIS_ENDPOINT")
 	f.StringVar(&g.caCert, "ca-cert", s.Getenv("AIS_CA_CERT"), "PEM file with the authority of an https endpoint, if the system does not know it; also AIS_CA_CERT")
 	return g
+}
+
+// notice writes a line for people that is no result of the command.
+func notice(w io.Writer, format string, args ...any) {
+	fmt.Fprintf(w, format+"\n", args...)
 }
 
 // printJSON writes a value with four spaces of indentation, as all commands do.

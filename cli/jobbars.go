@@ -6,7 +6,7 @@ import (
 	"github.com/vbauerster/mpb/v8"
 	"github.com/vbauerster/mpb/v8/decor"
 
-	"github.com/ais/ais/api"
+	api "github.com/ais/ais/api/client"
 )
 
 // jobBars shows how far a job is, or each target in its part of it, where a person looks. The zero value shows nothing

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ais/ais/api"
+	api "github.com/ais/ais/api/client"
 )
 
 // moving is a rebalance of three targets: one that only gives, one that is done, one that does not answer.

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"syscall"
 
@@ -76,6 +77,8 @@ func checkLocalName(name string) error {
 			return bad("it has the path element " + part)
 		case len(part) > 255:
 			return bad("it has a path element of more than 255 bytes")
+		case runtime.GOOS == "windows" && !validOnWindows(part):
+			return bad("Windows does not allow this file name")
 		}
 	}
 	return nil

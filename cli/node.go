@@ -1,7 +1,8 @@
+//go:build linux
+
 package cli
 
 import (
-	"fmt"
 	"io"
 	"log/slog"
 	"runtime/debug"
@@ -100,14 +101,4 @@ func (h heapLimit) Fit(mountpaths int) {
 	if h.getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(heapLimitBase + heapLimitMountpath*int64(mountpaths))
 	}
-}
-
-// completeNothing keeps shells from offering file names where none is wanted.
-func completeNothing(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-	return nil, cobra.ShellCompDirectiveNoFileComp
-}
-
-// notice writes a line for people that is no result of the command.
-func notice(w io.Writer, format string, args ...any) {
-	fmt.Fprintf(w, format+"\n", args...)
 }

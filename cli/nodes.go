@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/api"
+	api "github.com/ais/ais/api/client"
 )
 
 // findNode finds the node that a person means: its id, the beginning of it where no other node's id

@@ -8,7 +8,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/api"
+	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/cmap"
 )
 
 // remote is the cluster as the object verbs see it.
@@ -23,7 +24,7 @@ func (g *globals) connect() (*remote, error) {
 	if err != nil {
 		return nil, usageError{err}
 	}
-	c, err := api.NewClient(api.ClientOptions{Endpoint: g.endpoint, AccessKey: g.accessKey, Secret: g.secretKey, Trust: trust, Warnings: g.warnings})
+	c, err := api.New(api.Options{Endpoint: g.endpoint, AccessKey: g.accessKey, Secret: g.secretKey, Trust: trust, Warnings: g.warnings})
 	if err != nil {
 		return nil, usageError{err}
 	}
@@ -44,6 +45,12 @@ func (g *globals) trusted() (*x509.CertPool, error) {
 		return nil, ais.Errorf(ais.Invalid, "ca-cert: %s holds no certificate in PEM", g.caCert)
 	}
 	return pool, nil
+}
+
+// Map returns the cluster map of a node; node "" is the endpoint.
+func (r *remote) Map(ctx context.Context, node string) (*cmap.Map, error) {
+	m := new(cmap.Map)
+	return m, r.DecodeMap(ctx, node, m)
 }
 
 // put stores size bytes of body, or all there is if size is -1.

@@ -2,12 +2,13 @@ package cli
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/ais/ais/api"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/job"
 )
@@ -45,7 +46,7 @@ duplicate. A rebalance resumes where a stopped one ended.`,
 				return printPlan(s, g, p)
 			}
 			if start.Key = key; key == "" && k.Way != job.Fleet {
-				start.Key = "cli-" + api.NewXactionID() // so that a request may be repeated
+				start.Key = "cli-" + rand.Text() // so that a request may be repeated
 			}
 			x, err := r.StartXaction(c.Context(), start)
 			if err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/api"
+	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/job"
 )

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais/api"
+	api "github.com/ais/ais/api/client"
 )
 
 func TestStorageVerbs(t *testing.T) {

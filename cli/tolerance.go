@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/ais/ais/api"
+	api "github.com/ais/ais/api/client"
 )
 
 // toleranceCells returns the node and disk failures that a bucket survives, each as "now/promised".

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ais/ais/api"
+	api "github.com/ais/ais/api/client"
 )
 
 func newUser(s Surroundings, g *globals) *cobra.Command {

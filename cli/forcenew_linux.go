@@ -1,0 +1,31 @@
+package cli
+
+import (
+	"fmt"
+	"log/slog"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ais/ais/node"
+)
+
+// forceNewOffline starts a new generation in the directory of a stopped node.
+func forceNewOffline(c *cobra.Command, s Surroundings, snapshot string, confirm func(question, want string) error) error {
+	cfg, err := readNodeConfig(c, s)
+	if err != nil {
+		return usageError{err}
+	}
+	from := "its own control state"
+	if snapshot != "" {
+		from = snapshot
+	}
+	if err := confirm(fmt.Sprintf("The node in %s will go on alone, from %s.", cfg.Dir, from), "force-new"); err != nil {
+		return err
+	}
+	log := slog.New(slog.NewTextHandler(s.Stderr, &slog.HandlerOptions{Level: max(cfg.LogLevel, slog.LevelWarn)}))
+	if err := node.ForceNew(c.Context(), cfg, node.Surroundings{Log: log, Announce: s.Stdout, Version: thisBuild().Version}, snapshot); err != nil {
+		return err
+	}
+	notice(s.Stdout, "a new generation has begun; start the node as before")
+	return nil
+}
