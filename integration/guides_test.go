@@ -1,0 +1,182 @@
+package integration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/ais/ais/internal/testport"
+)
+
+// TestGuides runs the ```sh blocks of the README, the guides and the API references. Each page gets one shell, an
+// empty directory and a new three-node `ais dev` cluster, because a reader may start with any page.
+// Package cli checks the commands in ```console blocks, which cannot run here.
+func TestGuides(t *testing.T) {
+	pages, err := filepath.Glob("../docs/guides/*.md")
+	if err != nil || len(pages) == 0 {
+		t.Fatalf("no guides found: %v", err)
+	}
+	for _, page := range append(pages, "../README.md", "../docs/reference/rest.md", "../docs/reference/s3.md") {
+		script := guideScript(sourceText(t, page))
+		if strings.TrimSpace(script) == "" {
+			continue
+		}
+		t.Run(strings.TrimSuffix(filepath.Base(page), ".md"), func(t *testing.T) {
+			t.Parallel()
+			shell := newGuideShell(t, script)
+			cluster := startDevCluster(t)
+			if filepath.Base(page) == "README.md" { // its reader is in a checkout where `make dev` runs
+				symlink(t, cluster, filepath.Join(shell.dir, "dev"))
+				symlink(t, shell.bin, filepath.Join(shell.dir, "bin"))
+			}
+			if err := shell.run(t.Context(), filepath.Join(cluster, "env")); err != nil {
+				t.Errorf("%s: %v", strings.TrimPrefix(page, "../"), err)
+			}
+		})
+	}
+}
+
+func TestGuideShellReportsTheFailingLine(t *testing.T) {
+	const start = "Text\n```console\n$ false\n```\n1. Step\n   ```sh\n   cat >file <<EOF\n   word\n   EOF\n   ```\n```sh\ngrep -qx word file\n"
+	for last, want := range map[string]string{
+		"true":           "<nil>",
+		"false":          "line 13: false",
+		"false | cat":    "line 13",
+		"x=$(false)":     "line 13",
+		"echo $MISTYPED": "MISTYPED: unbound variable",
+	} {
+		shell := newGuideShell(t, guideScript(start+last+"\ntrue\n```\n"))
+		if got := fmt.Sprint(shell.run(t.Context(), os.DevNull)); !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q in it", last, got, want)
+		}
+	}
+}
+
+// guideScript blanks every line of a page that is outside its ```sh blocks, so the shell's line numbers are the page's.
+func guideScript(page string) string {
+	var script strings.Builder
+	indent, inside := "", false
+	for line := range strings.SplitSeq(page, "\n") {
+		switch text := strings.TrimSpace(line); {
+		case inside && text == "```":
+			inside = false
+		case inside:
+			script.WriteString(strings.TrimPrefix(line, indent))
+		case text == "```sh":
+			indent, _, inside = strings.Cut(line, text)
+		}
+		script.WriteByte('\n')
+	}
+	return script.String()
+}
+
+// guideShell runs one page's script in an empty directory, with a home directory of its own.
+type guideShell struct {
+	script, log    string // files
+	dir, bin, home string
+}
+
+// guidePrograms finds the programs that a guide may use besides ais and the base system.
+var guidePrograms = regexp.MustCompile(`(?m)(?:^|[\s(|])(aws|curl|jq|openssl|python3|rclone|restic|s3cmd)\s`)
+
+func newGuideShell(t *testing.T, script string) *guideShell {
+	t.Helper()
+	s := &guideShell{script: config(t, script), log: filepath.Join(t.TempDir(), "log"), dir: t.TempDir(), bin: t.TempDir(), home: t.TempDir()}
+	symlink(t, program, filepath.Join(s.bin, "ais"))
+	seen := map[string]bool{}
+	for _, match := range guidePrograms.FindAllStringSubmatch(script, -1) {
+		if name := match[1]; !seen[name] {
+			seen[name] = true
+			symlink(t, requireProgram(t, name), filepath.Join(s.bin, name))
+		}
+	}
+	return s
+}
+
+// run sources envFile and runs the script up to its first failing command. It ends whatever the script left running.
+func (s *guideShell) run(ctx context.Context, envFile string) error {
+	ctx, cancel := context.WithTimeout(ctx, hangMax)
+	defer cancel()
+	log, err := os.Create(s.log)
+	if err != nil {
+		return err
+	}
+	const driver = `source "$1"; trap 'echo "failed at line $LINENO: $BASH_COMMAND" >&2' ERR; source "$2"`
+	cmd := exec.CommandContext(ctx, "bash", "-Eeuo", "pipefail", "-c", driver, "guide", envFile, s.script)
+	cmd.Dir = s.dir
+	cmd.Env = append(environment(), "HOME="+s.home, "PATH="+s.bin+":/usr/bin:/bin:"+os.Getenv("PATH"),
+		"PYTHONUSERBASE="+filepath.Join(os.Getenv("HOME"), ".local"))
+	cmd.Stdout, cmd.Stderr = log, log
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+	err = cmd.Run()
+	if cmd.Process != nil {
+		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) // fails if the group is empty, as it usually is
+	}
+	if err = errors.Join(err, log.Close()); err != nil {
+		return fmt.Errorf("%w; end of the output:\n%s", err, (&node{log: s.log}).logTail(30))
+	}
+	return nil
+}
+
+// startDevCluster runs `ais dev` until the test ends. It returns the cluster's directory once all three nodes vote
+// and the map is settled, which happens before a reader has typed a command.
+func startDevCluster(t *testing.T) string {
+	t.Helper()
+	dir, port := t.TempDir(), testport.Take(t, 30)
+	first := &node{t: t, port: port, log: filepath.Join(dir, "node0.log")}
+	var output strings.Builder
+	cmd := exec.Command(program, "dev", "--dir", dir, "--port", strconv.Itoa(port))
+	cmd.Env = append(environment(), "AIS_ROOT_ACCESS_KEY="+rootKey, "AIS_ROOT_SECRET_KEY="+rootSecret)
+	cmd.Stdout, cmd.Stderr = &output, &output
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	ended := make(chan struct{})
+	go func() {
+		_ = cmd.Wait() // its output says how it ended
+		close(ended)
+	}()
+	t.Cleanup(func() {
+		_ = cmd.Process.Signal(syscall.SIGTERM) // an error means that it has ended already
+		<-ended
+		if t.Failed() {
+			t.Logf("end of the first node's log:\n%s", first.logTail(15))
+		}
+	})
+	eventually(t, readyMax, "ais dev is ready", func() error {
+		select {
+		case <-ended:
+			t.Fatalf("ais dev ended:\n%s", &output)
+		default:
+		}
+		if _, err := os.Stat(filepath.Join(dir, "cluster.json")); err != nil {
+			return err
+		}
+		c, err := cluster(t.Context(), first)
+		if err == nil && (c.State != "ok" || voters(c) != 3 || c.Map.Settled != c.Map.Version) {
+			err = fmt.Errorf("%s, %d voters, map %+v: %q", c.State, voters(c), c.Map, c.Notes)
+		}
+		return err
+	})
+	return dir
+}
+
+func symlink(t *testing.T, target, link string) {
+	t.Helper()
+	absolute, err := filepath.Abs(target)
+	if err == nil {
+		err = os.Symlink(absolute, link)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
