@@ -2,6 +2,7 @@ package client
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -28,6 +29,7 @@ type Client struct {
 	signer   *auth.Signer
 	now      func() time.Time
 	warnings io.Writer
+	s3       s3Signing
 }
 
 // Options is what a Client needs.
@@ -71,6 +73,7 @@ func New(o Options) (*Client, error) {
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}, // see follow
 		signer: auth.NewSigner(auth.Credential{AccessKey: o.AccessKey, Secret: o.Secret}, o.Region),
 		now:    time.Now,
+		s3:     s3Signing{credential: auth.Credential{AccessKey: o.AccessKey, Secret: o.Secret}},
 	}, nil
 }
 
@@ -88,6 +91,8 @@ type call struct {
 	read   bool      // the caller reads the reply's body and closes it
 
 	control bool // about the cluster: its errors name what they are about
+
+	s3 *auth.Signer // set for a request to the S3 API
 }
 
 // triesMax is how often a request that the server put off is sent.
@@ -167,7 +172,7 @@ func (c *Client) send(ctx context.Context, k *call) (*http.Response, *sentBody, 
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := c.signer.SignHTTP(r, auth.UnsignedPayload, c.now()); err != nil {
+	if err := cmp.Or(k.s3, c.signer).SignHTTP(r, auth.UnsignedPayload, c.now()); err != nil {
 		return nil, nil, err
 	}
 	resp, err := c.exchange(r, k, sent)
@@ -318,6 +323,9 @@ func closeBody(resp *http.Response) { _ = resp.Body.Close() }
 func replyError(resp *http.Response, k *call) error {
 	defer closeBody(resp)
 	b, _ := io.ReadAll(io.LimitReader(resp.Body, 64<<10))
+	if k.s3 != nil {
+		return s3Error(resp.StatusCode, b)
+	}
 	var reply ErrorReply
 	kind, message := kindOfStatus(resp.StatusCode), ""
 	if json.Unmarshal(b, &reply) == nil {
