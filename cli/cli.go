@@ -52,7 +52,7 @@ func Run(ctx context.Context, s Surroundings, args []string) int {
 	if err == nil {
 		return exitOK
 	}
-	fmt.Fprintf(s.Stderr, "ais: %s\n", explain(err, g))
+	fmt.Fprintf(s.Stderr, "ais: %s\n", escapeMessage(explain(err, g)))
 	if _, ok := errors.AsType[usageError](err); ok {
 		return exitUsage
 	}
@@ -72,7 +72,8 @@ func newRoot(s Surroundings) (*cobra.Command, *globals) {
 	g := newGlobals(s, root.PersistentFlags())
 	root.AddCommand(
 		newDev(s), newNode(s),
-		newBucket(s, g), newList(s, g), newPut(s, g), newGet(s, g), newCopy(g), newRemove(s, g),
+		newBucket(s, g), newList(s, g), newPut(s, g), newGet(s, g), newCopy(s, g), newRemove(s, g),
+		newStat(s, g), newCat(s, g), newMove(s, g), newFind(s, g), newPresign(s, g), newSync(s, g),
 		newShow(s, g), newConfig(s, g), newCluster(s, g), newStorage(s, g), newVolume(s, g),
 		newStart(s, g), newStop(s, g), newWait(s, g), newAudit(s, g), newAdvanced(s, g),
 		newUser(s, g), newKey(s, g), newPolicy(s, g),

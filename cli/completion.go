@@ -29,6 +29,13 @@ func completeArgs(g *globals, each ...completer) func(*cobra.Command, []string, 
 	}
 }
 
+// completeEach completes any number of arguments by one completer.
+func completeEach(g *globals, complete completer) cobra.CompletionFunc {
+	return func(c *cobra.Command, _ []string, toComplete string) ([]string, cobra.ShellCompDirective) {
+		return complete(c.Context(), g, toComplete)
+	}
+}
+
 // ask calls f with a client and a short patience.
 func ask(ctx context.Context, g *globals, f func(context.Context, *remote) error) {
 	r, err := g.connect()
@@ -68,6 +75,13 @@ func completeBucket(ctx context.Context, g *globals, _ string) ([]string, cobra.
 // completeObject offers buckets, then what lies in them, slash by slash.
 func completeObject(ctx context.Context, g *globals, toComplete string) (names []string, _ cobra.ShellCompDirective) {
 	const more = cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
+	if rest, marked := cutScheme(toComplete); marked {
+		names, _ = completeObject(ctx, g, rest)
+		for i := range names {
+			names[i] = strings.TrimSuffix(toComplete, rest) + names[i]
+		}
+		return names, more
+	}
 	bucket, prefix, inside := strings.Cut(toComplete, "/")
 	if !inside {
 		return bucketNames(ctx, g, "/"), more
@@ -85,6 +99,15 @@ func completeObject(ctx context.Context, g *globals, toComplete string) (names [
 		return nil
 	})
 	return names, more
+}
+
+// completePlace offers objects once the argument can only be in a bucket, and otherwise files.
+func completePlace(ctx context.Context, g *globals, toComplete string) ([]string, cobra.ShellCompDirective) {
+	first, _, inside := strings.Cut(toComplete, "/")
+	if o, err := parseOperand(toComplete); strings.HasSuffix(first, ":") || err == nil && o.bare() && inside && !existsLocally(first) {
+		return completeObject(ctx, g, toComplete)
+	}
+	return completeFiles(ctx, g, toComplete)
 }
 
 // completeJob offers ids and kinds of the jobs that there are.

@@ -24,7 +24,7 @@ type globals struct {
 const defaultEndpoint = "http://127.0.0.1:8080"
 
 func newGlobals(s Surroundings, f *pflag.FlagSet) *globals {
-	g := &globals{units: unitsIEC, warnings: s.Stderr, accessKey: s.Getenv("AIS_ACCESS_KEY"), secretKey: s.Getenv("AIS_SECRET_KEY")}
+	g := &globals{units: unitsIEC, warnings: escapingWriter{s.Stderr, escapeMessage}, accessKey: s.Getenv("AIS_ACCESS_KEY"), secretKey: s.Getenv("AIS_SECRET_KEY")}
 	endpoint := s.Getenv("AIS_ENDPOINT")
 	if endpoint == "" {
 		endpoint = defaultEndpoint
@@ -39,12 +39,12 @@ func newGlobals(s Surroundings, f *pflag.FlagSet) *globals {
 
 // notice writes a line for people that is no result of the command.
 func notice(w io.Writer, format string, args ...any) {
-	fmt.Fprintf(w, format+"\n", args...)
+	_, _ = fmt.Fprintf(escapingWriter{w, escapeMessage}, format+"\n", args...)
 }
 
 // printJSON writes a value with four spaces of indentation, as all commands do.
 func printJSON(w io.Writer, v any) error {
-	e := json.NewEncoder(w)
+	e := json.NewEncoder(escapingWriter{w, escapeJSON})
 	e.SetIndent("", "    ")
 	e.SetEscapeHTML(false)
 	return e.Encode(v)

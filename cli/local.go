@@ -1,11 +1,9 @@
 package cli
 
 import (
-	"context"
 	"crypto/rand"
 	"errors"
 	"io"
-	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
@@ -16,52 +14,16 @@ import (
 	"github.com/ais/ais"
 )
 
-// localFile is a file that is to be stored.
-type localFile struct {
-	path string // to open
-	name string // relative to the directory that was named, with slashes
-	size int64
-}
-
-// walk finds the regular files under dir, in name order, and hands them to visit. Links, devices and
-// sockets are handed to other: to follow a link could leave the directory or never end.
-func walk(ctx context.Context, dir string, visit func(localFile) error, other func(path string)) error {
-	return filepath.WalkDir(dir, func(p string, e fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		switch {
-		case e.IsDir():
-			return nil
-		case !e.Type().IsRegular():
-			other(p)
-			return nil
-		}
-		rel, err := filepath.Rel(dir, p)
-		if err != nil {
-			return err
-		}
-		info, err := e.Info()
-		if err != nil {
-			return err
-		}
-		return visit(localFile{path: p, name: filepath.ToSlash(rel), size: info.Size()})
-	})
-}
-
 // checkLocalName reports whether an object name may become a path below a directory. Object names
 // may be anything; paths may not: what would leave the directory, or what no file can be called, is
 // refused rather than changed, so that no two objects end in one file.
 func checkLocalName(name string) error {
 	bad := func(why string) error {
-		return ais.NounErrorf(ais.Invalid, ais.NounName, "%q cannot be a file here: %s; fetch it by 'ais get BUCKET/NAME FILE'", name, why)
+		return ais.NounErrorf(ais.Invalid, ais.NounName, "%q cannot be a file here: %s; %s", name, why, fetchAlone)
 	}
 	switch {
 	case name == "":
-		return bad("it is empty")
+		return bad("nothing follows the prefix")
 	case strings.ContainsRune(name, 0):
 		return bad("it has a NUL byte")
 	case strings.HasPrefix(name, "/"):
@@ -72,7 +34,7 @@ func checkLocalName(name string) error {
 	for part := range strings.SplitSeq(name, "/") {
 		switch {
 		case part == "":
-			return bad("it has an empty path element")
+			return bad("it has two slashes in a row")
 		case part == "." || part == "..":
 			return bad("it has the path element " + part)
 		case len(part) > 255:
@@ -119,7 +81,11 @@ func createLocal(root *os.Root, name string, fill func(io.Writer) error) error {
 // explainBlocked words what happens where one object is named as the directory of another.
 func explainBlocked(name string, err error) error {
 	if errors.Is(err, syscall.ENOTDIR) || errors.Is(err, syscall.EISDIR) || errors.Is(err, syscall.EEXIST) || errors.Is(err, syscall.ENOTEMPTY) {
-		return ais.NounErrorf(ais.Exists, ais.NounName, "%q cannot be a file here: a file or directory of that name is in the way: %w", name, err)
+		return inTheWay(name)
+	}
+	// os.Root has no exported error for a link that leads out of it.
+	if errors.Is(err, syscall.ENAMETOOLONG) || errors.Is(err, syscall.EILSEQ) || strings.Contains(err.Error(), "path escapes") {
+		return ais.NounErrorf(ais.Invalid, ais.NounName, "%q cannot be a file here: %w; %s", name, err, fetchAlone)
 	}
 	return err
 }

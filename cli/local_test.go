@@ -175,17 +175,21 @@ func TestWalkFindsRegularFilesOnly(t *testing.T) {
 		t.Fatal(err)
 	}
 	var files, others []string
-	err := walk(t.Context(), dir, func(f localFile) error {
+	err := scanDirectory(t.Context(), dir, func(f item) error {
+		if f.kind != plainItem {
+			others = append(others, f.name)
+			return nil
+		}
 		files = append(files, f.name)
 		if f.size != int64(len(f.name)) {
 			t.Errorf("%s: size %d", f.name, f.size)
 		}
 		return nil
-	}, func(p string) { others = append(others, filepath.Base(p)) })
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !slices.Equal(files, []string{"a", "b/c", "b/d/e"}) || !slices.Equal(others, []string{"root"}) {
+	if !slices.Equal(files, []string{"a", "b/c", "b/d/e"}) || !slices.Equal(others, []string{"b/", "b/d/", "root"}) {
 		t.Errorf("files %q, others %q", files, others)
 	}
 }

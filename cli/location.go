@@ -29,9 +29,7 @@ func (l location) within(name string) location {
 
 // parseLocation splits at the first slash; s3:// and ais:// in front are taken for what they mean.
 func parseLocation(s string) (location, error) {
-	for _, scheme := range []string{"ais://", "s3://"} {
-		s = strings.TrimPrefix(s, scheme)
-	}
+	s, _ = cutScheme(s)
 	bucket, name, _ := strings.Cut(s, "/")
 	if err := ais.CheckBucketName(bucket); err != nil {
 		return location{}, usageError{err}
@@ -46,7 +44,7 @@ func parseObject(s string) (location, error) {
 		return l, err
 	}
 	if l.name == "" {
-		return l, usagef("%q names a bucket: want BUCKET/NAME", s)
+		return l, usagef("%q names a bucket: write BUCKET/KEY", s)
 	}
 	return l, nil
 }
@@ -58,7 +56,7 @@ func parseBucket(s string) (string, error) {
 		return "", err
 	}
 	if l.name != "" {
-		return "", usagef("%q names an object: want BUCKET", s)
+		return "", usagef("%q names an object: write only BUCKET", s)
 	}
 	return l.bucket, nil
 }

@@ -14,8 +14,13 @@ func newList(s Surroundings, g *globals) *cobra.Command {
 	var directories bool
 	c := &cobra.Command{
 		Use:   "ls [BUCKET[/PREFIX]]",
-		Short: "List objects in name order; without an argument, buckets",
-		Args:  cobra.MaximumNArgs(1),
+		Short: "List objects, or buckets if no argument is given",
+		Long: `List the objects whose key begins with PREFIX, in key order. Without an argument, list the buckets.
+A key that contains control characters is printed in quotes, with escapes.`,
+		Example: `  ais ls -d pictures
+  ais ls s3://pictures/holiday/
+  ais ls --versions docs/report.pdf`,
+		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			var at location
 			if len(args) == 1 {
@@ -38,10 +43,10 @@ func newList(s Surroundings, g *globals) *cobra.Command {
 			return listObjects(c.Context(), s.Stdout, g, r, l)
 		},
 	}
-	c.Flags().BoolVarP(&directories, "directories", "d", false, "group names at slashes, as directories do")
-	c.Flags().BoolVar(&l.query.Versions, "versions", false, "list all versions, and what was deleted, newest first")
-	c.Flags().StringVar(&l.query.After, "after", "", "begin after this name")
-	c.Flags().Int64Var(&l.limit, "limit", 0, "list at most so many (default: all)")
+	c.Flags().BoolVarP(&directories, "directories", "d", false, "show folders instead of the objects in them")
+	c.Flags().BoolVar(&l.query.Versions, "versions", false, "list all versions and delete markers, newest first")
+	c.Flags().StringVar(&l.query.After, "after", "", "start after this key")
+	c.Flags().Int64Var(&l.limit, "limit", 0, "list at most this many entries (default: all)")
 	c.ValidArgsFunction = completeArgs(g, completeObject)
 	return c
 }
@@ -98,7 +103,7 @@ func listJSON(ctx context.Context, w io.Writer, r *remote, l listing) error {
 		if err != nil {
 			return err
 		}
-		_, err = fmt.Fprintf(w, "%s%s", before, b)
+		_, err = fmt.Fprintf(w, "%s%s", before, escapeJSON(string(b)))
 		before, end = ",\n    ", "\n]\n"
 		return err
 	})

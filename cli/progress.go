@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"sync/atomic"
@@ -22,16 +23,28 @@ func newProgress(w io.Writer, g *globals, title string) *progressBar {
 	if g.json || !isTerminal(w) {
 		return nil
 	}
+	return newProgressBar(w, g.units, title)
+}
+
+func newProgressBar(w io.Writer, u units, title string) *progressBar {
 	p := &progressBar{container: mpb.New(mpb.WithOutput(w), mpb.WithWidth(40), mpb.WithAutoRefresh())}
 	p.bar = p.container.AddBar(0,
 		mpb.BarRemoveOnComplete(),
 		mpb.PrependDecorators(decor.Name(title+" ")),
 		mpb.AppendDecorators(
-			decor.Percentage(decor.WC{W: 5}),
-			decor.CountersKibiByte("  % .1f of % .1f"),
+			decor.Any(func(s decor.Statistics) string { return progressText(u, s.Current, s.Total) }),
 			decor.AverageSpeed(decor.SizeB1024(0), "  % .1f"),
 		))
 	return p
+}
+
+// progressText leaves out a total that is not known, as that of standard input.
+func progressText(u units, done, total int64) string {
+	if total <= 0 {
+		return u.size(done)
+	}
+	total = max(total, done) // a file has grown since it was counted
+	return fmt.Sprintf("%3d%%  %s of %s", done*100/total, u.size(done), u.size(total))
 }
 
 // expect adds bytes that are still to come.

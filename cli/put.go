@@ -1,128 +1,52 @@
 package cli
 
-import (
-	"context"
-	"io"
-	"os"
-	"path/filepath"
-	"strings"
-
-	"github.com/spf13/cobra"
-)
-
-// parallelDefault is how many objects are moved at once: enough to share the syncs of a disk, few
-// enough for a laptop.
-const parallelDefault = 32
+import "github.com/spf13/cobra"
 
 func newPut(s Surroundings, g *globals) *cobra.Command {
-	var parallel int
+	p := &copier{s: s, g: g, verb: "store", verbPast: "stored"}
+	var recursive bool
 	c := &cobra.Command{
-		Use:   "put FILE|DIR|- BUCKET[/NAME]",
-		Short: "Store a file, all files below a directory, or standard input",
-		Long: `Store a file, all files below a directory, or standard input (-).
+		Use:   "put FILE|DIR|- BUCKET[/KEY]",
+		Short: "Upload a file, a directory or standard input",
+		Long: `Upload a file, all files below a directory, or standard input (-).
 
-A file is stored as BUCKET/NAME; where NAME is missing or ends in a slash, the file's own name is
-added. Of a directory each file is stored as NAME + its path relative to the directory: end NAME in
-a slash unless it is to be the beginning of the names. Links and devices are skipped.`,
-		Example: `  ais put report.pdf docs/2026/report.pdf
-  ais put photos/ pictures/holiday/
+If KEY is missing or ends in a slash, the name of the file is added. Each file of a directory is stored
+as KEY followed by its relative path, so end KEY in a slash or add -r to get a folder. Links and
+devices below the directory are skipped.
+
+The content type follows from the extension of the key or the file, or else from the first bytes.`,
+		Example: `  ais put report.pdf docs/2026/
+  ais put photos s3://pictures/holiday/
   tar c . | ais put - backups/home.tar`,
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
-			to, err := parseLocation(args[1])
+			at, err := parseLocation(args[1])
 			if err != nil {
 				return err
 			}
-			remote, err := g.connect()
+			from, err := localPlace(args[0])
 			if err != nil {
 				return err
 			}
-			p := &putter{s: s, g: g, remote: remote, parallel: parallel}
-			return p.put(c.Context(), args[0], to)
+			if err := checkContentType(p.contentType); err != nil {
+				return err
+			}
+			if err := p.connect(); err != nil {
+				return err
+			}
+			switch to := (place{location: at}); {
+			case recursive:
+				return p.folder(c.Context(), from, to)
+			case from.isDirectory():
+				return p.tree(c.Context(), from, to)
+			default:
+				return p.one(c.Context(), from, to)
+			}
 		},
 	}
-	c.Flags().IntVar(&parallel, "parallel", parallelDefault, "files at once")
+	p.parallelFlag(c.Flags())
+	c.Flags().BoolVarP(&recursive, "recursive", "r", false, "upload a directory into the folder KEY, even if KEY has no trailing slash")
+	c.Flags().StringVar(&p.contentType, "content-type", "", "content type of the objects (default: detected)")
 	c.ValidArgsFunction = completeArgs(g, completeFiles, completeObject)
 	return c
-}
-
-// putter stores what the user named.
-type putter struct {
-	s        Surroundings
-	g        *globals
-	remote   *remote
-	parallel int
-}
-
-func (p *putter) put(ctx context.Context, from string, to location) error {
-	if from == "-" {
-		if to.name == "" || strings.HasSuffix(to.name, "/") {
-			return usagef("standard input has no name of its own: want BUCKET/NAME")
-		}
-		return runSingle(ctx, p.s, p.g, "store", "stored as "+to.String(), func(*batch) transfer {
-			return transfer{do: func(ctx context.Context, moved *countingWriter) error {
-				return p.remote.put(ctx, to, io.TeeReader(p.s.Stdin, moved), -1)
-			}}
-		})
-	}
-	info, err := os.Stat(from)
-	if err != nil {
-		return err
-	}
-	if info.IsDir() {
-		return p.putTree(ctx, from, to)
-	}
-	to = to.within(filepath.ToSlash(filepath.Clean(from)))
-	return runSingle(ctx, p.s, p.g, "store", "stored as "+to.String(), func(b *batch) transfer {
-		return p.file(localFile{path: from, size: info.Size()}, to, b)
-	})
-}
-
-// putTree stores what is below a directory.
-func (p *putter) putTree(ctx context.Context, dir string, to location) error {
-	return runBatch(ctx, p.s, p.g, p.parallel, "store", "stored", func(ctx context.Context, b *batch, add func(transfer) error) error {
-		return walk(ctx, dir, func(f localFile) error {
-			return add(p.file(f, location{bucket: to.bucket, name: to.name + f.name}, b))
-		}, b.skip)
-	})
-}
-
-// file is the transfer of one file.
-func (p *putter) file(f localFile, to location, b *batch) transfer {
-	b.bar.expect(f.size)
-	return transfer{name: f.path, do: func(ctx context.Context, moved *countingWriter) error {
-		file, err := os.Open(f.path)
-		if err != nil {
-			return err
-		}
-		defer file.Close()
-		size := int64(-1) // a pipe or a device, which the user has named
-		if info, err := file.Stat(); err == nil && info.Mode().IsRegular() {
-			size = info.Size() // it may have grown since the walk
-		}
-		return p.remote.put(ctx, to, &countedFile{file, moved}, size)
-	}}
-}
-
-// countedFile counts what is read of a file. It can be rewound, so that the client may send it again.
-type countedFile struct {
-	*os.File
-	moved *countingWriter
-}
-
-func (f *countedFile) Read(b []byte) (int, error) {
-	n, err := f.File.Read(b)
-	f.moved.add(int64(n))
-	return n, err
-}
-
-// Seek takes back what was counted: the client seeks to the start only.
-func (f *countedFile) Seek(offset int64, whence int) (int64, error) {
-	f.moved.add(-f.moved.n)
-	return f.File.Seek(offset, whence)
-}
-
-// WriteTo hides that of os.File, which would pass the count by.
-func (f *countedFile) WriteTo(w io.Writer) (int64, error) {
-	return io.Copy(w, struct{ io.Reader }{f})
 }

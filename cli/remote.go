@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"crypto/x509"
-	"io"
 	"os"
 	"time"
 
@@ -53,56 +52,12 @@ func (r *remote) Map(ctx context.Context, node string) (*cmap.Map, error) {
 	return m, r.DecodeMap(ctx, node, m)
 }
 
-// put stores size bytes of body, or all there is if size is -1.
-func (r *remote) put(ctx context.Context, to location, body io.Reader, size int64) error {
-	_, err := r.Put(ctx, to.bucket, to.name, body, size, nil)
-	return err
-}
-
-// get hands the bytes of an object to use, with their number.
-func (r *remote) get(ctx context.Context, from location, use func(body io.Reader, size int64) error) error {
-	return r.getVersion(ctx, from, "", use)
-}
-
-// getVersion is get for one version; "" is the current one.
-func (r *remote) getVersion(ctx context.Context, from location, version string, use func(body io.Reader, size int64) error) error {
-	o, body, err := r.Get(ctx, from.bucket, from.name, &api.GetOptions{Version: version})
-	if err != nil {
-		return err
-	}
-	defer body.Close()
-	return use(body, o.Size)
-}
-
-// copy copies an object with what is kept beside its bytes.
-func (r *remote) copy(ctx context.Context, from, to location) error {
-	o, body, err := r.Get(ctx, from.bucket, from.name, nil)
-	if err != nil {
-		return err
-	}
-	defer body.Close()
-	_, err = r.Put(ctx, to.bucket, to.name, body, o.Size, &api.PutOptions{Headers: o.Headers, Metadata: o.Metadata})
-	return err
-}
-
-// remove deletes an object that is there; that it is not is an error of kind NotFound, for a person
-// who mistypes a name wants to know.
-func (r *remote) remove(ctx context.Context, at location) error {
-	_, err := r.Stat(ctx, at.bucket, at.name, "")
-	if ais.IsKind(err, ais.NotFound) {
-		return ais.NounErrorf(ais.NotFound, ais.NounObject, "there is no object %s", printable(at.String()))
-	}
-	if err != nil {
-		return err
-	}
-	return r.Delete(ctx, at.bucket, at.name, "")
-}
-
 // listing asks for objects.
 type listing struct {
 	bucket string
 	query  api.ListQuery
-	limit  int64 // 0: all
+	limit  int64            // 0: all
+	keep   func(entry) bool // nil: all
 }
 
 // entry is an object, or a common prefix, of a listing.
@@ -126,9 +81,12 @@ func (r *remote) list(ctx context.Context, l listing, each func(entry) error) er
 		}
 		page, err := r.List(ctx, l.bucket, l.query)
 		if err != nil {
-			return err
+			return r.listFailed(ctx, l, err)
 		}
 		for _, e := range merge(page) {
+			if l.keep != nil && !l.keep(e) {
+				continue
+			}
 			if err := each(e); err != nil {
 				return err
 			}

@@ -2,84 +2,213 @@ package cli
 
 import (
 	"context"
+	"errors"
+	"slices"
 
 	"github.com/spf13/cobra"
 
-	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais"
+	"github.com/ais/ais/api/client"
 )
 
 func newRemove(s Surroundings, g *globals) *cobra.Command {
-	var prefix bool
+	rm := &remover{}
 	var parallel int
 	c := &cobra.Command{
-		Use:   "rm BUCKET/NAME  |  rm --prefix BUCKET/PREFIX",
-		Short: "Delete an object, or all objects under a prefix",
-		Long: `Delete an object; it is an error if there is none. With --prefix, delete all objects whose name
-begins with PREFIX.`,
-		Args: cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			parse := parseObject
-			if prefix {
-				parse = parseLocation
-			}
-			at, err := parse(args[0])
-			if err != nil {
-				return err
-			}
-			remote, err := g.connect()
-			if err != nil {
-				return err
-			}
-			if !prefix {
-				return remote.remove(c.Context(), at)
-			}
-			return removeTree(c.Context(), s, g, remote, at, parallel)
-		},
-	}
-	c.Flags().BoolVar(&prefix, "prefix", false, "all objects whose name begins so")
-	c.Flags().IntVar(&parallel, "parallel", parallelDefault, "objects at once")
-	c.ValidArgsFunction = completeArgs(g, completeObject)
-	return c
-}
+		Use:   "rm BUCKET/KEY...",
+		Short: "Delete objects, folders or versions",
+		Long: `Delete objects. It is an error if an object does not exist.
 
-func removeTree(ctx context.Context, s Surroundings, g *globals, r *remote, at location, parallel int) error {
-	return runBatch(ctx, s, g, parallel, "delete", "deleted", func(ctx context.Context, b *batch, add func(transfer) error) error {
-		return r.list(ctx, listing{bucket: at.bucket, query: api.ListQuery{Prefix: at.name}}, func(e entry) error {
-			b.bar.expect(e.Size)
-			object := location{bucket: at.bucket, name: e.Name}
-			return add(transfer{name: object.String(), do: func(ctx context.Context, moved *countingWriter) error {
-				if err := r.Delete(ctx, at.bucket, e.Name, ""); err != nil {
+With -r, delete a folder: 'rm -r logs/app' deletes logs/app/... but not logs/app2. With --prefix, delete
+every key that begins with KEY. Both accept a whole bucket, which they empty but do not remove.
+
+In a versioned bucket, rm adds a delete marker and keeps the versions. --version and --all-versions
+delete permanently. Deleting the version of a delete marker restores the object.`,
+		Example: `  ais rm docs/draft.pdf
+  ais rm -r --dry-run s3://logs/2025
+  ais rm --version VERSION docs/report.pdf
+  ais rm -r --all-versions s3://logs/2025`,
+		Args: cobra.MinimumNArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			targets, err := rm.parse(args, c.Flags().Changed("version"))
+			if err != nil {
+				return err
+			}
+			if rm.remote, err = g.connect(); err != nil {
+				return err
+			}
+			if len(targets) == 1 && !rm.prefix && !rm.recursive && !rm.allVersions && !rm.dryRun {
+				if _, err := rm.find(c.Context(), targets[0]); err != nil {
 					return err
 				}
-				moved.add(e.Size)
+				return rm.remote.remove(c.Context(), targets[0], rm.version)
+			}
+			return runBatch(c.Context(), s, g, parallel, "delete", "deleted", func(ctx context.Context, b *batch, add func(transfer) error) error {
+				b.dryRun, rm.bar, rm.add = rm.dryRun, b.bar, add
+				for _, at := range targets {
+					if err := rm.queue(ctx, at); err != nil {
+						return err
+					}
+				}
 				return nil
-			}})
-		})
-	})
-}
-
-func newCopy(g *globals) *cobra.Command {
-	c := &cobra.Command{
-		Use:   "cp BUCKET/NAME BUCKET/NAME",
-		Short: "Copy an object",
-		Long:  `Copy an object; its bytes pass through this program. Where the second NAME is missing or ends in a slash, the last part of the first is added.`,
-		Args:  cobra.ExactArgs(2),
-		RunE: func(c *cobra.Command, args []string) error {
-			from, err := parseObject(args[0])
-			if err != nil {
-				return err
-			}
-			to, err := parseLocation(args[1])
-			if err != nil {
-				return err
-			}
-			remote, err := g.connect()
-			if err != nil {
-				return err
-			}
-			return remote.copy(c.Context(), from, to.within(from.name))
+			})
 		},
 	}
-	c.ValidArgsFunction = completeArgs(g, completeObject, completeObject)
+	f := c.Flags()
+	f.BoolVarP(&rm.recursive, "recursive", "r", false, "delete all objects in the folder KEY")
+	f.BoolVar(&rm.prefix, "prefix", false, "delete all objects whose key begins with KEY")
+	f.StringVar(&rm.version, "version", "", "permanently delete this version or delete marker, as 'ais ls --versions' lists it")
+	f.BoolVar(&rm.allVersions, "all-versions", false, "permanently delete all versions and delete markers")
+	f.BoolVar(&rm.dryRun, "dry-run", false, "print what would be deleted and change nothing")
+	f.IntVar(&parallel, "parallel", parallelDefault, "number of objects to delete at once")
+	c.ValidArgsFunction = completeEach(g, completeObject)
 	return c
+}
+
+// remover is one run of rm.
+type remover struct {
+	remote                                 *remote
+	prefix, recursive, allVersions, dryRun bool
+	version                                string
+
+	bar *progressBar
+	add func(transfer) error
+}
+
+func (rm *remover) parse(args []string, hasVersion bool) ([]location, error) {
+	switch {
+	case rm.prefix && rm.recursive:
+		return nil, prefixAndRecursive()
+	case hasVersion && rm.version == "":
+		return nil, usagef("--version is empty: 'ais ls --versions' lists the versions")
+	case hasVersion && (rm.prefix || rm.recursive || rm.allVersions):
+		return nil, usagef("--version deletes one version of one object: use --all-versions alone to delete more")
+	case rm.prefix || rm.recursive:
+		return parseAll(args, parseLocation, "")
+	}
+	return parseAll(args, parseObject, rm.version)
+}
+
+// queue adds the deletions that one argument stands for.
+func (rm *remover) queue(ctx context.Context, at location) error {
+	if rm.prefix {
+		_, err := rm.queueListed(ctx, at, false)
+		return err
+	}
+	if rm.recursive {
+		switch found, err := rm.queueListed(ctx, at.folder(), false); {
+		case err != nil || found || at.name == "":
+			return err
+		case at == at.folder():
+			return rm.add(transfer{name: at.String(), refused: emptyFolder(at)})
+		}
+	}
+	if rm.allVersions {
+		found, err := rm.queueListed(ctx, at, true)
+		if err != nil || found {
+			return err
+		}
+		return rm.add(transfer{name: at.String(), refused: rm.remote.missing(ctx, deleting(at, ""))})
+	}
+	size, err := rm.find(ctx, at)
+	if err != nil {
+		return rm.add(transfer{name: at.String(), refused: err})
+	}
+	return rm.queueKey(at, []entry{{Size: size, Version: rm.version}})
+}
+
+// queueListed adds a deletion for each key under a prefix, or with exact only for the key at. A key is deleted only
+// after the listing has passed it, because the next page starts from one of its versions.
+func (rm *remover) queueListed(ctx context.Context, at location, exact bool) (found bool, err error) {
+	var versions []entry
+	flush := func() error {
+		if len(versions) == 0 {
+			return nil
+		}
+		err := rm.queueKey(location{at.bucket, versions[0].Name}, versions)
+		found, versions = true, nil
+		return err
+	}
+	err = rm.remote.list(ctx, listing{bucket: at.bucket, query: client.ListQuery{Prefix: at.name, Versions: rm.allVersions}}, func(e entry) error {
+		if exact && e.Name != at.name {
+			return errListedEnough
+		}
+		if len(versions) > 0 && versions[0].Name != e.Name {
+			if err := flush(); err != nil {
+				return err
+			}
+		}
+		if !rm.allVersions {
+			e.Version = "" // a listing names the current version, which must stay
+		}
+		versions = append(versions, e)
+		return nil
+	})
+	if err == nil || errors.Is(err, errListedEnough) {
+		err = flush()
+	}
+	return found, err
+}
+
+var errListedEnough = errors.New("the rest of the listing is not needed")
+
+// queueKey deletes the versions of a key oldest first, so that a failure never makes an old version current.
+func (rm *remover) queueKey(at location, newestFirst []entry) error {
+	var size int64
+	for _, v := range newestFirst {
+		size += v.Size
+	}
+	rm.bar.expect(size)
+	return rm.add(transfer{name: at.String(), plan: action{Action: "delete", Destination: place{location: at}.String(), Size: size},
+		do: func(ctx context.Context, moved *countingWriter) error {
+			for _, v := range slices.Backward(newestFirst) {
+				if err := rm.remote.remove(ctx, at, v.Version); err != nil {
+					return err
+				}
+				moved.add(v.Size)
+			}
+			return nil
+		}})
+}
+
+// find returns the size of the object or version, or an error if it does not exist. A user who may delete but not look
+// gets no error.
+func (rm *remover) find(ctx context.Context, at location) (size int64, err error) {
+	o, err := rm.remote.Stat(ctx, at.bucket, at.name, rm.version)
+	if err == nil {
+		return o.Size, nil
+	}
+	if rm.version != "" && ais.IsKind(err, ais.NotFound) {
+		err = rm.findMarker(ctx, at)
+	}
+	if ais.IsKind(err, ais.Denied) {
+		return 0, nil
+	}
+	if rm.version != "" && ais.NounOf(err) == ais.NounVersion {
+		return 0, err
+	}
+	return 0, rm.remote.failed(ctx, deleting(at, rm.version), err)
+}
+
+// findMarker looks for the version among the delete markers, which only a listing shows.
+func (rm *remover) findMarker(ctx context.Context, at location) error {
+	found := false
+	err := rm.remote.list(ctx, listing{bucket: at.bucket, query: client.ListQuery{Prefix: at.name, Versions: true}}, func(e entry) error {
+		if found = e.Name == at.name && e.Version == rm.version; found || e.Name != at.name {
+			return errListedEnough
+		}
+		return nil
+	})
+	switch {
+	case found:
+		return nil
+	case err != nil && !errors.Is(err, errListedEnough):
+		return err
+	}
+	return ais.NounErrorf(ais.NotFound, ais.NounVersion, "%s has no version %s; 'ais ls --versions' lists the versions", printable(at.String()), printable(rm.version))
+}
+
+// remove deletes an object, or one version of it.
+func (r *remote) remove(ctx context.Context, at location, version string) error {
+	return r.failed(ctx, deleting(at, version), r.Delete(ctx, at.bucket, at.name, version))
 }

@@ -46,6 +46,7 @@ func TestScripts(t *testing.T) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"await": await, "await-command": awaitCommand, "load-env": loadEnv, "make-tree": makeTree, "same-tree": sameTree, "kill-node": killNode, "await-ready": awaitReady,
+			"s3": scriptS3, "capture": scriptCapture, "fill": scriptFill,
 		},
 	})
 }
@@ -160,11 +161,17 @@ func sameTree(ts *testscript.TestScript, neg bool, args []string) {
 func readTree(ts *testscript.TestScript, dir string) map[string]string {
 	files := map[string]string{}
 	root := ts.MkAbs(dir)
-	ts.Check(walk(context.Background(), root, func(f localFile) error {
-		b, err := os.ReadFile(f.path)
+	ts.Check(scanDirectory(context.Background(), root, func(f item) error {
+		switch f.kind {
+		case folderItem:
+			return nil
+		case specialItem:
+			ts.Fatalf("%s is no regular file", f.name)
+		}
+		b, err := os.ReadFile(filepath.Join(root, f.name))
 		files[f.name] = string(b)
 		return err
-	}, func(path string) { ts.Fatalf("%s is no regular file", path) }))
+	}))
 	return files
 }
 

@@ -71,7 +71,7 @@ func (t *table) print(w io.Writer, headers bool) error {
 // object may be named "\x1b[2J".
 func printable(s string) string {
 	for _, r := range s {
-		if r < ' ' || r == 0x7f || r >= 0x80 && r < 0xa0 || r == utf8.RuneError || r == 0x2028 || r == 0x2029 || r >= 0x202a && r <= 0x202e || r >= 0x2066 && r <= 0x2069 {
+		if controlsTerminal(r) || r == utf8.RuneError {
 			return fmt.Sprintf("%q", s)
 		}
 	}

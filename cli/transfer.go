@@ -15,8 +15,42 @@ import (
 
 // transfer moves one object.
 type transfer struct {
-	name string // for messages
-	do   func(ctx context.Context, moved *countingWriter) error
+	name    string // for messages
+	do      func(ctx context.Context, moved *countingWriter) error
+	kind    transferKind
+	refused error  // if set, the transfer fails with it and does not run
+	plan    action // what a dry run reports in place of running it
+}
+
+// transferKind says how a transfer counts in the summary.
+type transferKind uint8
+
+const (
+	mainWork   transferKind = iota // objects and bytes
+	deletion                       // by sync --delete
+	cleanup                        // of a directory; not counted
+	comparison                     // not counted; changes nothing, so a dry run does it too
+)
+
+// action is one line of a dry run.
+type action struct {
+	Action      string `json:"action"` // upload, download, copy, move or delete
+	Source      string `json:"source,omitempty"`
+	Destination string `json:"destination"`
+	Size        int64  `json:"size"`
+}
+
+func (a action) String() string {
+	if a.Source == "" {
+		return a.Action + " " + printable(a.Destination)
+	}
+	return a.Action + " " + printable(a.Source) + " to " + printable(a.Destination)
+}
+
+// syncCounts is what sync adds to a summary.
+type syncCounts struct {
+	Unchanged int `json:"unchanged"`
+	Deleted   int `json:"deleted"`
 }
 
 // batch runs transfers, a bounded number at once. One that fails is reported and does not stop the
@@ -25,12 +59,18 @@ type batch struct {
 	parallel int
 	bar      *progressBar
 	stderr   io.Writer
+	dryRun   bool
+	counts   *syncCounts    // nil unless the batch is a sync; guarded by mu
+	pending  sync.WaitGroup // transfers that were added and have not ended
 
 	mu struct {
 		sync.Mutex
 		done   int
 		bytes  int64
 		failed []failure
+		// strikes counts the failures that are not due to one name.
+		strikes int
+		planned []action
 		// links and devices, which are not stored
 		skipped []string
 	}
@@ -41,6 +81,32 @@ func (b *batch) skip(path string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.mu.skipped = append(b.mu.skipped, path)
+}
+
+func (b *batch) noteUnchanged() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.counts.Unchanged++
+}
+
+// wait returns when all transfers added so far have ended, with an error if any has failed.
+func (b *batch) wait() error {
+	b.pending.Wait()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.failures()
+}
+
+// failures sums up the failed transfers. The caller holds mu.
+func (b *batch) failures() error {
+	if len(b.mu.failed) == 0 {
+		return nil
+	}
+	all := len(b.mu.failed) + b.mu.done
+	if b.counts != nil {
+		all += b.counts.Deleted
+	}
+	return ais.Errorf(ais.KindOf(b.mu.failed[0].err), "%d of %d transfers failed", len(b.mu.failed), all)
 }
 
 // failure is a transfer that did not work.
@@ -66,14 +132,17 @@ func (b *batch) run(ctx context.Context, produce func(ctx context.Context, add f
 				if err := b.runOne(ctx, t); err != nil {
 					cancel(err)
 				}
+				b.pending.Done()
 			}
 		})
 	}
 	err := produce(ctx, func(t transfer) error {
+		b.pending.Add(1)
 		select {
 		case queue <- t:
 			return nil
 		case <-ctx.Done():
+			b.pending.Done()
 			return context.Cause(ctx)
 		}
 	})
@@ -91,20 +160,39 @@ func (b *batch) runOne(ctx context.Context, t transfer) error {
 		return nil
 	}
 	count := &countingWriter{bar: b.bar}
-	err := t.do(ctx, count)
+	planned := b.dryRun && t.kind != comparison
+	err := t.refused
+	switch {
+	case err != nil:
+	case planned:
+		count.n = t.plan.Size
+	default:
+		err = t.do(ctx, count)
+	}
 	if ctx.Err() != nil && err != nil {
 		return nil // interrupted, which is said once
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if err == nil {
-		b.mu.done++
-		b.mu.bytes += count.n
+		if planned {
+			b.mu.planned = append(b.mu.planned, t.plan)
+		}
+		switch t.kind {
+		case mainWork:
+			b.mu.done++
+			b.mu.bytes += count.n
+		case deletion:
+			b.counts.Deleted++
+		}
 		return nil
 	}
 	b.mu.failed = append(b.mu.failed, failure{Name: t.name, Error: err.Error(), err: err})
-	if b.mu.done == 0 && len(b.mu.failed) >= hopeless {
-		return ais.Errorf(ais.KindOf(err), "the first %d transfers have all failed, the last with: %w", hopeless, err)
+	if t.refused != nil || ais.NounOf(err) == ais.NounName || ais.NounOf(err) == ais.NounLock {
+		return nil // this says nothing about the other objects
+	}
+	if b.mu.strikes++; b.mu.done == 0 && b.mu.strikes >= hopeless && (b.counts == nil || *b.counts == syncCounts{}) {
+		return ais.Errorf(ais.KindOf(err), "the first %d transfers have all failed, the last with: %w", hopeless, oneLine(err))
 	}
 	return nil
 }
@@ -113,12 +201,12 @@ func (b *batch) runOne(ctx context.Context, t transfer) error {
 func runBatch(ctx context.Context, s Surroundings, g *globals, parallel int, title, verb string,
 	produce func(context.Context, *batch, func(transfer) error) error) error {
 	if parallel < 1 {
-		return usagef("--parallel %d: want at least one", parallel)
+		return usagef("--parallel %d: use 1 or more", parallel)
 	}
 	b := &batch{parallel: parallel, bar: newProgress(s.Stderr, g, title), stderr: s.Stderr}
 	began := time.Now()
 	err := b.run(ctx, func(ctx context.Context, add func(transfer) error) error { return produce(ctx, b, add) })
-	return b.finish(s.Stdout, g, verb, began, err)
+	return b.finish(s.Stdout, g, title, verb, began, oneLine(err))
 }
 
 // runSingle runs one transfer, whose error is that of the command.
@@ -132,7 +220,7 @@ func runSingle(ctx context.Context, s Surroundings, g *globals, title, done stri
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case err != nil:
-		return err
+		return oneLine(err)
 	case g.json:
 		return printJSON(s.Stdout, summary{Objects: 1, Bytes: count.n, Seconds: time.Since(began).Seconds()})
 	}
@@ -144,6 +232,15 @@ func runSingle(ctx context.Context, s Surroundings, g *globals, title, done stri
 type countingWriter struct {
 	n   int64
 	bar *progressBar
+	// sized is called once with the size of a single transfer, when it becomes known. It may be nil.
+	sized func(int64)
+}
+
+func (w *countingWriter) setSize(n int64) {
+	if w.sized != nil {
+		w.sized(n)
+		w.sized = nil
+	}
 }
 
 func (w *countingWriter) Write(p []byte) (int, error) {
@@ -163,29 +260,48 @@ type summary struct {
 	Seconds float64   `json:"seconds"`
 	Skipped []string  `json:"skipped,omitempty"` // links and devices, which are not stored
 	Failed  []failure `json:"failed,omitempty"`
+	*syncCounts
+	DryRun  bool     `json:"dry_run,omitempty"`
+	Actions []action `json:"actions,omitempty"` // of a dry run
 }
 
 // finish prints what the batch did, and gives the error with which the command ends.
-func (b *batch) finish(w io.Writer, g *globals, verb string, began time.Time, err error) error {
+func (b *batch) finish(w io.Writer, g *globals, title, verb string, began time.Time, err error) error {
 	b.bar.stop()
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	slices.SortFunc(b.mu.failed, func(x, y failure) int { return strings.Compare(x.Name, y.Name) })
-	s := summary{Objects: b.mu.done, Bytes: b.mu.bytes, Seconds: time.Since(began).Seconds(), Skipped: b.mu.skipped, Failed: b.mu.failed}
+	s := summary{Objects: b.mu.done, Bytes: b.mu.bytes, Seconds: time.Since(began).Seconds(), Skipped: b.mu.skipped, Failed: b.mu.failed,
+		syncCounts: b.counts, DryRun: b.dryRun, Actions: b.mu.planned}
+	slices.SortFunc(s.Actions, func(x, y action) int { return strings.Compare(x.Destination, y.Destination) })
 	if g.json {
 		err = errors.Join(printJSON(w, s), err)
 	} else {
 		for _, f := range s.Failed {
-			fmt.Fprintf(b.stderr, "%s: %s\n", printable(f.Name), f.Error)
+			fmt.Fprintf(b.stderr, "%s: %s\n", printable(f.Name), oneLine(f.err))
 		}
 		for _, name := range s.Skipped {
 			fmt.Fprintf(b.stderr, "%s: skipped: not a regular file\n", printable(name))
 		}
-		fmt.Fprintf(w, "%s %d objects, %s in %s\n", verb, s.Objects, g.units.size(s.Bytes), time.Since(began).Round(10*time.Millisecond))
+		s.print(w, g.units, title, verb)
 	}
-	if err == nil && len(s.Failed) > 0 {
-		first := s.Failed[0].err
-		err = ais.Errorf(ais.KindOf(first), "%d of %d transfers failed", len(s.Failed), len(s.Failed)+s.Objects)
+	if err == nil {
+		err = b.failures()
 	}
 	return err
+}
+
+func (s *summary) print(w io.Writer, u units, verb, verbPast string) {
+	for _, a := range s.Actions {
+		notice(w, "%s", a)
+	}
+	took := time.Duration(s.Seconds * float64(time.Second)).Round(10 * time.Millisecond)
+	line, deleted := fmt.Sprintf("%s %d objects, %s in %s", verbPast, s.Objects, u.size(s.Bytes), took), "deleted"
+	if s.DryRun {
+		line, deleted = fmt.Sprintf("dry run: would %s %d objects, %s", verb, s.Objects, u.size(s.Bytes)), "to delete"
+	}
+	if s.syncCounts != nil {
+		line += fmt.Sprintf("; %d unchanged, %d %s", s.Unchanged, s.Deleted, deleted)
+	}
+	notice(w, "%s", line)
 }
