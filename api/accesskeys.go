@@ -39,7 +39,7 @@ func (h *Handler) createKey(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if in.User == "" {
-		return ais.NounErrorf(ais.Invalid, ais.NounUser, "whose key is it to be? Give user")
+		return ais.NounErrorf(ais.Invalid, ais.NounUser, "the field user is required: name the owner of the key")
 	}
 	if _, err := h.userNamed(in.User); err != nil {
 		return err
@@ -66,12 +66,12 @@ func (h *Handler) changeKey(w http.ResponseWriter, r *http.Request) error {
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
-	if in.Disabled == nil {
-		return ais.Errorf(ais.Invalid, "request body: the field disabled is required")
-	}
 	old, ok := h.config.State.View().Key(chi.URLParam(r, "key"))
 	if !ok {
 		return ais.NounErrorf(ais.NotFound, ais.NounUser, "access key %q does not exist", chi.URLParam(r, "key"))
+	}
+	if in.Disabled == nil {
+		return answer(w, http.StatusOK, showKey(old))
 	}
 	k := *old
 	k.Disabled = *in.Disabled

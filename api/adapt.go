@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/typed"
 )
 
 // controlAsked is what a control route knows of its request beside the request.
@@ -148,7 +149,10 @@ func readBody(r *http.Request, v any) error {
 	if err != nil {
 		return err
 	}
-	if err = decodeStrict(b, v, true); err == nil {
+	b = typed.Text(b)
+	if err = decodeStrict(b, v, true); err != nil {
+		err = explainJSON(b, v, err)
+	} else {
 		err = checkRepeated(b)
 	}
 	if err != nil {

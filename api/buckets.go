@@ -71,6 +71,7 @@ func (h *Handler) createBucket(w http.ResponseWriter, r *http.Request) error {
 	if err := ais.CheckBucketName(in.Name); err != nil {
 		return err
 	}
+	in.Policy = control.NormalizePolicy(in.Policy)
 	if err := checkPolicy(in.Policy, in.MinCopies); err != nil {
 		return err
 	}
@@ -133,6 +134,9 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 				return err
 			}
 		}
+		if in == (BucketChange{Force: in.Force}) {
+			return answer(w, http.StatusOK, h.show(old))
+		}
 		b, view := *old, h.config.State.View()
 		if in.Name != nil {
 			if err := ais.CheckBucketName(*in.Name); err != nil {
@@ -141,7 +145,7 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 			b.Name = *in.Name
 		}
 		if in.Policy != nil {
-			b.Policy = view.FullPolicy(cmp.Or(*in.Policy, view.Config().Get(control.BucketPolicy).String()))
+			b.Policy = view.FullPolicy(cmp.Or(control.NormalizePolicy(*in.Policy), view.Config().Get(control.BucketPolicy).String()))
 		}
 		if in.MinCopies != nil {
 			b.MinCopies = *in.MinCopies
@@ -170,7 +174,7 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 // versions changes what a bucket keeps of its objects, and for how long.
 func (c *BucketChange) versions(b *ais.Bucket) error {
 	if c.Versioning != nil {
-		state := slices.Index(versioningNames[:], *c.Versioning)
+		state := slices.Index(versioningNames[:], versioningName(*c.Versioning))
 		if state < 0 || ais.Versioning(state) == ais.VersioningOff && b.Versioning != ais.VersioningOff {
 			return ais.Errorf(ais.Invalid, "versioning %q: want enabled or suspended", *c.Versioning)
 		}
@@ -179,7 +183,7 @@ func (c *BucketChange) versions(b *ais.Bucket) error {
 	if c.ObjectLock == nil {
 		return nil
 	}
-	lock, err := ais.ParseObjectLock(*c.ObjectLock)
+	lock, err := readObjectLock(*c.ObjectLock)
 	if err != nil {
 		return err
 	}
@@ -199,11 +203,9 @@ func (h *Handler) deleteBucket(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	force := false
-	if v := query.Get("force"); v != "" {
-		if force, err = strconv.ParseBool(v); err != nil {
-			return ais.Errorf(ais.Invalid, "force=%s: want true or false", v)
-		}
+	force, err := readBool(query, "force")
+	if err != nil {
+		return err
 	}
 	name := chi.URLParam(r, "bucket")
 	b, err := h.gate.Bucket(name)

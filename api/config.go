@@ -1,6 +1,8 @@
 package api
 
 import (
+	"encoding/json"
+	"maps"
 	"net/http"
 	"slices"
 
@@ -9,6 +11,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/typed"
 	"github.com/ais/ais/notify"
 )
 
@@ -56,29 +59,29 @@ func (h *Handler) answerConfig(w http.ResponseWriter, r *http.Request, node stri
 // setConfig sets keys first and unsets others after; each of the two is all or none, and a bad name
 // or value in either is found before anything is done.
 func (h *Handler) setConfig(w http.ResponseWriter, r *http.Request, node string) error {
-	var in SettingsChange
+	var in map[string]json.RawMessage // SettingsChange, whose values may also be numbers and booleans
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
 	set := map[string]string{}
 	var unset []string
-	known := map[string]bool{}
-	for _, s := range control.Settings() {
-		known[string(s.Name)] = true
-	}
-	for name, value := range in {
-		switch {
-		case value != nil && name == string(control.NotifyWebhooks):
-			var err error
-			if set[name], err = notify.Unredact(*value, h.config.State.View().Config().Get(control.NotifyWebhooks).Text()); err != nil {
+	for _, name := range slices.Sorted(maps.Keys(in)) {
+		if string(in[name]) == "null" {
+			if err := control.CheckSettingName(name); err != nil {
 				return err
 			}
-		case value != nil:
-			set[name] = *value
-		case !known[name]:
-			return ais.NounErrorf(ais.Invalid, ais.NounConfig, "unknown configuration key %q", name)
-		default:
 			unset = append(unset, name)
+			continue
+		}
+		text, err := settingText(name, in[name])
+		if err == nil && name == string(control.NotifyWebhooks) {
+			text, err = notify.Unredact(text, h.config.State.View().Config().Get(control.NotifyWebhooks).Text())
+		}
+		if err != nil {
+			return err
+		}
+		if set[name], err = control.NormalizeSetting(name, text); err != nil {
+			return err
 		}
 	}
 	var commands []control.Command
@@ -86,7 +89,6 @@ func (h *Handler) setConfig(w http.ResponseWriter, r *http.Request, node string)
 		commands = append(commands, control.ConfigSet{Node: node, Values: set})
 	}
 	if len(unset) > 0 {
-		slices.Sort(unset)
 		commands = append(commands, control.ConfigUnset{Node: node, Names: unset})
 	}
 	for _, c := range commands {
@@ -116,7 +118,7 @@ func (h *Handler) createToken(w http.ResponseWriter, r *http.Request) error {
 	life := tokenLife
 	if in.Life != "" {
 		var err error
-		if life, err = control.ParseDuration(in.Life); err != nil {
+		if life, err = typed.Duration(in.Life); err != nil {
 			return ais.Errorf(ais.Invalid, "life: %w", err)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/typed"
 	"github.com/ais/ais/lifecycle"
 	"github.com/ais/ais/policy"
 )
@@ -20,6 +21,9 @@ const extendedPolicyLevel = 3
 // checkDocument refuses a new identity policy that is doubtful, or that some node could not load. It warns of
 // names that may be misspelled.
 func (h *Handler) checkDocument(w http.ResponseWriter, document []byte) error {
+	if err := typed.CheckJSON(document); err != nil {
+		return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy document: %w", err)
+	}
 	p, err := policy.Parse(document)
 	if err != nil {
 		return err

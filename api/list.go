@@ -46,10 +46,8 @@ func (h *Handler) list(ctx *fasthttp.RequestCtx, who *asked, bucket string, quer
 
 // readVersions reads whether all versions are asked for, and behind which.
 func readVersions(q *ais.ListRequest, args url.Values) (err error) {
-	if v := args.Get("versions"); v != "" {
-		if q.Versions, err = strconv.ParseBool(v); err != nil {
-			return ais.Errorf(ais.Invalid, "versions=%s: want true or false", v)
-		}
+	if q.Versions, err = readBool(args, "versions"); err != nil {
+		return err
 	}
 	after := args.Get("after_version")
 	if after == "" {

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/typed"
 )
 
 func (h *Handler) listPolicies(w http.ResponseWriter, r *http.Request) error {
@@ -50,12 +51,13 @@ func (h *Handler) putPolicy(w http.ResponseWriter, r *http.Request) error {
 	}
 	name := chi.URLParam(r, "policy")
 	if access.Canned[name] != "" {
-		return ais.NounErrorf(ais.Exists, ais.NounUser, "policy %q is one that every cluster has: nobody changes it", name)
+		return ais.NounErrorf(ais.Exists, ais.NounUser, "policy %q is built in and cannot be changed: choose another name", name)
 	}
 	document, err := io.ReadAll(r.Body)
 	if err != nil {
 		return err
 	}
+	document = typed.Text(document)
 	if err := h.checkDocument(w, document); err != nil {
 		return err
 	}

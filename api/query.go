@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
+	"github.com/ais/ais/internal/typed"
 )
 
 // readQuery reads the parameters of a control request. One that the route does not know is an error,
@@ -50,12 +51,12 @@ func readLimit(s string) (int, error) {
 
 // readBool reads a switch: absent is false.
 func readBool(query url.Values, name string) (bool, error) {
-	switch s := query.Get(name); s {
-	case "", "false":
+	if query.Get(name) == "" {
 		return false, nil
-	case "true":
-		return true, nil
-	default:
-		return false, ais.Errorf(ais.Invalid, "%s=%.40s: want true or false", name, s)
 	}
+	b, err := typed.Bool(query.Get(name))
+	if err != nil {
+		return false, ais.Errorf(ais.Invalid, "%s: %w", name, err)
+	}
+	return b, nil
 }

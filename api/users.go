@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"maps"
 	"net/http"
+	"reflect"
 	"slices"
 	"time"
 
@@ -187,6 +188,9 @@ func (h *Handler) changeUser(w http.ResponseWriter, r *http.Request) error {
 	var in UserChange
 	if err := readInto(r, &in); err != nil {
 		return err
+	}
+	if reflect.ValueOf(in).IsZero() {
+		return h.getUser(w, r)
 	}
 	for name, document := range in.Inline {
 		if string(document) == "null" {

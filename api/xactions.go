@@ -26,6 +26,10 @@ func (h *Handler) getXactions(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	candidates, err := readBool(query, "candidates")
+	if err != nil {
+		return err
+	}
 	view, now := h.config.State.View(), askedOf(r).at
 	kind, state, node := query.Get("kind"), query.Get("state"), query.Get("node")
 	var known control.XactionState
@@ -57,7 +61,7 @@ func (h *Handler) getXactions(w http.ResponseWriter, r *http.Request) error {
 			out.Xactions = append(out.Xactions, x)
 		}
 	}
-	if query.Get("candidates") == "true" {
+	if candidates {
 		if out.Candidates, err = h.candidates(r.Context(), view); err != nil {
 			return err
 		}

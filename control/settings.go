@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/typed"
 	"github.com/ais/ais/notify"
 )
 
@@ -225,7 +226,7 @@ func settingFor(node, name string) (*Setting, error) {
 		return nil, ais.NounErrorf(ais.Invalid, ais.NounConfig, "node %.100q: %w", node, err)
 	}
 	if s.Scope != ScopeNode {
-		return nil, ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s is one for the whole cluster: set it there, not on node %s", name, node)
+		return nil, ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s applies to the whole cluster: set it with 'ais config cluster', not on node %s", name, node)
 	}
 	return s, nil
 }
@@ -265,10 +266,10 @@ func (s *Setting) parse(text string) (Value, error) {
 		return (v.number-b.number)*sign < 0
 	}
 	if outside(s.min, 1) {
-		return Value{}, ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: %s is too little: at least %s", s.Name, text, s.min)
+		return Value{}, ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: %s is below the minimum of %s", s.Name, text, s.min)
 	}
 	if outside(s.max, -1) {
-		return Value{}, ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: %s is too much: at most %s", s.Name, text, s.max)
+		return Value{}, ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: %s is above the maximum of %s", s.Name, text, s.max)
 	}
 	return v, nil
 }
@@ -304,7 +305,7 @@ func checkTrustedProxies(s string) error {
 // checkSlow refuses factors by which healthy disks differ.
 func checkSlow(s string) error {
 	if n, err := strconv.ParseInt(s, 10, 64); err != nil || n != 0 && (n < 3 || n > 1000) {
-		return ais.Errorf(ais.Invalid, "%s times slower: want 3 to 1000, or 0 for none", s)
+		return ais.Errorf(ais.Invalid, "%s is out of range: want 3 to 1000, or 0 to turn the check off", s)
 	}
 	return nil
 }
@@ -358,9 +359,11 @@ func checkRegion(s string) error {
 	return nil
 }
 
+// ownerships are the values of S3Ownership.
+var ownerships = [...]string{"auto", "BucketOwnerEnforced", "BucketOwnerPreferred", "ObjectWriter", "none"}
+
 func checkOwnership(s string) error {
-	switch s {
-	case "auto", "BucketOwnerEnforced", "BucketOwnerPreferred", "ObjectWriter", "none":
+	if slices.Contains(ownerships[:], s) {
 		return nil
 	}
 	return ais.Errorf(ais.Invalid, "%q is not an object ownership: want auto, BucketOwnerEnforced, BucketOwnerPreferred, ObjectWriter or none", s)
@@ -368,42 +371,10 @@ func checkOwnership(s string) error {
 
 // unknownKeyError names the known key that comes nearest, if one is near.
 func unknownKeyError(name string) error {
-	nearest, best := "", 4
+	known := make([]string, len(settings))
 	for i := range settings {
-		known := string(settings[i].Name)
-		_, last, _ := strings.Cut(known, ".")
-		if name == last {
-			nearest, best = known, 0
-		}
-		if len(name) <= 2*len(known) {
-			if d := editDistance(name, known); d < best {
-				nearest, best = known, d
-			}
-		}
+		known[i] = string(settings[i].Name)
 	}
-	if nearest == "" {
-		return ais.NounErrorf(ais.Invalid, ais.NounConfig, "unknown configuration key %.100q", name)
-	}
-	return ais.NounErrorf(ais.Invalid, ais.NounConfig, "unknown configuration key %.100q: did you mean %q?", name, nearest)
-}
-
-// editDistance is the number of bytes to insert, delete or replace to make b of a (Wagner and Fischer,
-// "The string-to-string correction problem", 1974).
-func editDistance(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			cost := 1
-			if a[i] == b[j] {
-				cost = 0
-			}
-			diagonal, row[j+1] = row[j+1], min(diagonal+cost, row[j]+1, row[j+1]+1)
-		}
-	}
-	return row[len(b)]
+	return ais.NounErrorf(ais.Invalid, ais.NounConfig, "unknown configuration key %.100q%s", name,
+		typed.Suggest(name, known, "'ais show config cluster' lists the keys"))
 }

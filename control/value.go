@@ -79,7 +79,7 @@ func (v Value) Type() Type { return v.kind }
 // String is the value as a person would write it; ParseValue reads it back as the same value.
 func (v Value) String() string { return v.text }
 
-// ParseValue reads a value. The error says what was wanted.
+// ParseValue reads a value in its stored form; see NormalizeSetting for what people type. The error says what was wanted.
 func ParseValue(t Type, s string) (Value, error) {
 	v := Value{kind: t, text: s}
 	switch t {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/typed"
 )
 
 // Options says what to run.
@@ -64,7 +65,7 @@ func ParseFault(text string) (f Fault, err error) {
 	f = Fault{At: -1, Probability: 1, For: faultFor}
 	rest, lasting, ok := strings.Cut(text, "/")
 	if ok {
-		if f.For, err = time.ParseDuration(lasting); err != nil || f.For <= 0 {
+		if f.For, err = typed.Duration(lasting); err != nil || f.For <= 0 {
 			return bad()
 		}
 	}

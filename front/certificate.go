@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/typed"
 )
 
 // Certificate is the port's certificate with its key, as two PEM files hold them. When the files change, whoever
@@ -65,14 +66,18 @@ func (c *Certificate) changed() (changed bool) {
 
 // load reads both files. What they were is noted before, so that a change meanwhile is seen the next time.
 func (c *Certificate) load() error {
+	var text [2][]byte
 	for i, name := range c.files {
 		info, err := os.Stat(name)
+		if err == nil {
+			c.seen[i] = info
+			text[i], err = typed.ReadFile(name)
+		}
 		if err != nil {
 			return ais.NounErrorf(ais.Invalid, ais.NounConfig, "certificate: %w", err)
 		}
-		c.seen[i] = info
 	}
-	pair, err := tls.LoadX509KeyPair(c.files[0], c.files[1])
+	pair, err := tls.X509KeyPair(text[0], text[1])
 	if err != nil {
 		return ais.NounErrorf(ais.Invalid, ais.NounConfig, "certificate %s with key %s: %w", c.files[0], c.files[1], err)
 	}

@@ -2,15 +2,10 @@ package node
 
 import (
 	"fmt"
-	"maps"
-	"os"
-	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/pelletier/go-toml/v2"
-
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/typed"
 )
 
 // Setting is one thing that a node can be told: on the command line as --name, in the environment as
@@ -50,10 +45,8 @@ func text(field func(*Config) *string) func(*Config, []string) error {
 // truth makes an apply for a switch.
 func truth(field func(*Config) *bool) func(*Config, []string) error {
 	return one(func(c *Config, v string) (err error) {
-		if *field(c), err = strconv.ParseBool(v); err != nil {
-			return ais.Errorf(ais.Invalid, "%q: want true or false", v)
-		}
-		return nil
+		*field(c), err = typed.Bool(v)
+		return err
 	})
 }
 
@@ -117,7 +110,7 @@ type Sources struct {
 // ReadConfig lays the sources over Default, and validates the result.
 func ReadConfig(src Sources) (Config, error) {
 	c := Default()
-	file, err := readFile(src.File)
+	file, where, err := readFile(src.File)
 	if err != nil {
 		return c, err
 	}
@@ -130,7 +123,7 @@ func ReadConfig(src Sources) (Config, error) {
 			}
 		}
 		if v, ok := file[s.Name]; ok && values == nil {
-			values, from = v, src.File+": "+s.Name
+			values, from = v, where(s.Name)+": "+s.Name
 		}
 		if values == nil {
 			continue
@@ -140,34 +133,6 @@ func ReadConfig(src Sources) (Config, error) {
 		}
 	}
 	return c, c.Validate()
-}
-
-// readFile reads a TOML file into the texts of its settings. Keys that are no setting are errors: a
-// misspelt one would otherwise be a default that nobody asked for.
-func readFile(path string) (map[string][]string, error) {
-	if path == "" {
-		return nil, nil
-	}
-	b, err := os.ReadFile(path)
-	if err != nil {
-		return nil, ais.Errorf(ais.Invalid, "configuration file: %w", err)
-	}
-	var keys map[string]any
-	if err := toml.Unmarshal(b, &keys); err != nil {
-		return nil, ais.Errorf(ais.Invalid, "configuration file %s: %w", path, err)
-	}
-	file := make(map[string][]string, len(keys))
-	known := Settings()
-	for _, key := range slices.Sorted(maps.Keys(keys)) {
-		i := slices.IndexFunc(known, func(s Setting) bool { return s.Name == key })
-		if i < 0 {
-			return nil, ais.Errorf(ais.Invalid, "configuration file %s: unknown key %q", path, key)
-		}
-		if file[key], err = texts(keys[key], known[i].Repeated); err != nil {
-			return nil, ais.Errorf(ais.Invalid, "configuration file %s: %s: %w", path, key, err)
-		}
-	}
-	return file, nil
 }
 
 // texts gives a TOML value as the texts of a setting.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/typed"
 )
 
 // redirect sends a client of the REST API to the home of an object, with a ticket in place of its
@@ -59,10 +60,18 @@ func (p *passage) followsRedirect() bool {
 	follows := p.ctx.IsGet() || p.ctx.IsHead() || !bytes.HasPrefix(p.ctx.UserAgent(), []byte("curl/"))
 	_, query := front.Target(p.ctx)
 	for name, value := range parameters(query) {
-		if name == "redirect" && value == "false" || name == auth.TicketParameter {
-			return false // it wants no redirect, or has followed one
+		if name == auth.TicketParameter {
+			return false // it has followed a redirect
 		}
-		follows = follows || name == "redirect" && value == "true"
+		if name != "redirect" {
+			continue
+		}
+		if wanted, err := typed.Bool(value); err == nil {
+			if !wanted {
+				return false
+			}
+			follows = true
+		}
 	}
 	return follows && !front.Proxied(p.ctx)
 }

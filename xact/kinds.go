@@ -2,8 +2,10 @@ package xact
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/typed"
 	"github.com/ais/ais/xact/audit"
 	"github.com/ais/ais/xact/convert"
 	"github.com/ais/ais/xact/copybucket"
@@ -59,5 +61,6 @@ func startable(name string) (*job.Kind, error) {
 			names = append(names, kinds[i].Name)
 		}
 	}
-	return nil, job.Refuse(ais.Invalid, "there is no kind %.100q; these can be started: %q", name, names)
+	return nil, job.Refuse(ais.Invalid, "there is no kind %.100q that can be started%s", name,
+		typed.Suggest(name, names, "use one of "+strings.Join(names, ", ")))
 }

@@ -1,13 +1,16 @@
 package xact
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/typed"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -43,10 +46,8 @@ func New(v *control.View, r Request, id string, now int64) (*control.Xaction, er
 			x.Parameters = map[string]string{job.ParameterBucketName: b.Name}
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(r.Parameters)) {
-		if !slices.ContainsFunc(k.Parameters, func(p job.Parameter) bool { return p.Name == name }) {
-			return nil, job.Refuse(ais.Invalid, "%s has no parameter %.100q", k.Name, name)
-		}
+	if err := checkParameterNames(k, r.Parameters); err != nil {
+		return nil, err
 	}
 	for _, p := range k.Parameters {
 		value, given := r.Parameters[p.Name]
@@ -81,6 +82,20 @@ func New(v *control.View, r Request, id string, now int64) (*control.Xaction, er
 		}
 	}
 	return x, nil
+}
+
+func checkParameterNames(k *job.Kind, given map[string]string) error {
+	var known []string
+	for _, p := range k.Parameters {
+		known = append(known, p.Name)
+	}
+	for _, name := range slices.Sorted(maps.Keys(given)) {
+		if !slices.Contains(known, name) {
+			return job.Refuse(ais.Invalid, "%s has no parameter %.100q%s", k.Name, name,
+				typed.Suggest(name, known, "it takes "+cmp.Or(strings.Join(known, ", "), "none")))
+		}
+	}
+	return nil
 }
 
 // aim copies the target and the mountpath that a job names to its scope.

@@ -1,0 +1,78 @@
+package api_test
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/ais/ais/api"
+	"github.com/ais/ais/control"
+)
+
+func TestBodiesAsPeopleWriteThem(t *testing.T) {
+	s := start(t)
+	const document = "{\r\n\"Statement\": {\"Effect\": \"Allow\", \"Action\": \"s3:GetObject\", \"Resource\": \"*\"}\r\n}"
+	for _, c := range []struct {
+		request, body string
+		status        int
+		says          string
+	}{
+		{"PATCH /v1/config", `{"rebalance.enabled": false, "jobs.tasks": 3, "inspect.period": "7d"}`, 200, `"value":"168h"`},
+		{"PATCH /v1/config", `{"rebalance": {"enabled": false}}`, 400, "under the full key"},
+		{"PATCH /v1/config", `{"inspect.period": 7}`, 400, "lacks a unit"},
+		{"PATCH /v1/config", `{"jobs.task": null}`, 400, `did you mean \"jobs.tasks\"`},
+		{"POST /v1/buckets", "\ufeff{\"name\": \"bucket\",\r\n\"policy\": \"Copies = 3\"}\r\n", 201, `"policy":"copies=3"`},
+		{"POST /v1/buckets", "{\n\"name\": \"other\",\n}", 400, "line 2, column 16: JSON allows no comma"},
+		{"POST /v1/buckets", `{"name": "other", "minCopies": 1}`, 400, `did you mean \"min_copies\"`},
+		{"POST /v1/buckets", `{"min_copies": "1"}`, 400, `line 1, column 18: field \"min_copies\" must be a whole number, not string`},
+		{"PATCH /v1/buckets/bucket", `{"versioning": "True", "object_lock": "GOVERNANCE 30d"}`, 200, "governance 30 days"},
+		{"PATCH /v1/buckets/bucket", `{"versioning": "Enabled", "object_lock": "compliance 1 year"}`, 200, "compliance 1 years"},
+		{"PATCH /v1/buckets/bucket", `{"versioning": "no"}`, 400, "enabled or suspended"},
+		{"GET /v1/buckets/bucket/objects?versions=Yes", "", 200, ""},
+		{"GET /v1/xactions?candidates=perhaps", "", 400, "true or false"},
+		{"PUT /v1/policies/p", "\ufeff" + document, 200, "s3:GetObject"},
+		{"PUT /v1/policies/p", document + ",", 400, "line 3, column 2"},
+		{"POST /v1/tokens", `{"life": "10 minutes"}`, 201, "token"},
+		{"POST /v1/xactions", `{"kind": "vaccum"}`, 400, `did you mean \"vacuum\"`},
+		{"POST /v1/xactions", `{"kind": "vacuum", "parameters": {"traget": "x"}}`, 400, `did you mean \"target\"`},
+	} {
+		method, target, _ := strings.Cut(c.request, " ")
+		if status, _, body := s.raw(t, method, target, c.body, nil); status != c.status || !strings.Contains(body, c.says) {
+			t.Errorf("%s %s: got %d %.300s, want %d with %s", c.request, c.body, status, body, c.status, c.says)
+		}
+	}
+	if c := s.state.View().Config(); c.Get(control.RebalanceEnabled).Bool() || c.Get(control.JobsTasks).Int() != 3 {
+		t.Error("the JSON boolean and number were not stored")
+	}
+}
+
+func TestEmptyPatchChangesNothing(t *testing.T) {
+	s := start(t)
+	node := s.state.View().Map().Nodes()[0].ID.String()
+	for _, step := range [][3]string{
+		{"POST", "/v1/buckets", `{"name": "bucket", "policy": "copies=3", "min_copies": 2}`},
+		{"POST", "/v1/users", `{"name": "alice", "access_key": "ALICEKEY", "secret_key": "alice-secret-key"}`},
+		{"PATCH", "/v1/keys/ALICEKEY", `{"disabled": true}`},
+	} {
+		if status, _, body := s.raw(t, step[0], step[1], step[2], nil); status >= 300 {
+			t.Fatalf("%v: got %d %s", step, status, body)
+		}
+	}
+	names := strings.NewReplacer("{node}", node, "{bucket}", "bucket", "{user}", "alice", "{key}", "ALICEKEY")
+	for _, route := range append(api.Routes(), "PATCH /v1/users/root") {
+		method, path, _ := strings.Cut(route, " ")
+		if method != http.MethodPatch {
+			continue
+		}
+		before := s.state.View()
+		if status, _, body := s.raw(t, method, names.Replace(path), "{}", nil); status != 200 {
+			t.Errorf("%s: got %d %s", route, status, body)
+		}
+		if s.state.View() != before {
+			t.Errorf("%s with {} changed the control state", route)
+		}
+	}
+	if k, _ := s.state.View().Key("ALICEKEY"); !k.Disabled {
+		t.Error("the key is enabled again")
+	}
+}

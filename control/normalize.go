@@ -1,0 +1,92 @@
+package control
+
+import (
+	"net/netip"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/typed"
+)
+
+// NormalizeSetting converts a value as a person typed it, such as 7d or True, to the form that ConfigSet takes.
+// It returns an error if the key is unknown or the value is not valid for it.
+//
+// The stored form is deliberately narrower. Every node checks it when it applies the command, so nodes of
+// all releases must agree on it. A value that is already in that form is returned unchanged.
+func NormalizeSetting(name, text string) (string, error) {
+	s, err := settingFor("", name)
+	if err != nil {
+		return "", err
+	}
+	if _, err := s.parse(text); err == nil {
+		return text, nil
+	}
+	if text, err = s.normalize(strings.TrimSpace(text)); err != nil {
+		return "", ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: %w", name, err)
+	}
+	if _, err := s.parse(text); err != nil {
+		return "", err
+	}
+	return text, nil
+}
+
+// CheckSettingName returns an error, which suggests a similar key, if there is no configuration key of this name.
+func CheckSettingName(name string) error {
+	_, err := settingFor("", name)
+	return err
+}
+
+func (s *Setting) normalize(text string) (string, error) {
+	switch s.Type {
+	case TypeBool:
+		b, err := typed.Bool(text)
+		return strconv.FormatBool(b), err
+	case TypeInt:
+		n, err := typed.Int(text)
+		return strconv.FormatInt(n, 10), err
+	case TypeDuration:
+		d, err := typed.Duration(text)
+		return FormatDuration(d), err
+	case TypeSize:
+		parse := typed.Size
+		if strings.HasSuffix(string(s.Name), ".bandwidth") {
+			parse = typed.Rate
+		}
+		n, err := parse(text)
+		return FormatSize(n), err
+	case TypePercent:
+		n, err := typed.Percent(text)
+		return strconv.Itoa(n) + "%", err
+	case TypePolicy:
+		return NormalizePolicy(text), nil
+	}
+	switch s.Name {
+	case NetTCPCongestion, RebalanceCompression, S3CustomerKeys, S3Region, S3Domain, S3WebsiteDomain:
+		return strings.ToLower(text), nil
+	case S3Ownership:
+		for _, name := range ownerships {
+			if strings.EqualFold(text, name) {
+				return name, nil
+			}
+		}
+	case NetTrustedProxies:
+		ranges := strings.Fields(strings.ReplaceAll(text, ",", " "))
+		for i := range ranges {
+			if a, err := netip.ParseAddr(ranges[i]); err == nil && a.Zone() == "" {
+				ranges[i] = netip.PrefixFrom(a, a.BitLen()).String()
+			}
+		}
+		return strings.Join(ranges, ","), nil
+	}
+	return text, nil
+}
+
+var policySeparator = regexp.MustCompile(`\s*([=+,])\s*`)
+
+// NormalizePolicy converts a redundancy policy such as "EC = 4 + 2" to the spelling that ais.ParsePolicy takes.
+// It does not validate the policy.
+func NormalizePolicy(text string) string {
+	return policySeparator.ReplaceAllString(strings.ToLower(strings.TrimSpace(text)), "$1")
+}
