@@ -1,23 +1,58 @@
 package api_test
 
 import (
+	"errors"
+	"io"
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/auth"
 	"github.com/ais/ais/control"
 )
 
-func TestBodiesAsPeopleWriteThem(t *testing.T) {
+func startUpgraded(t *testing.T) *service {
 	s := start(t)
+	if _, _, err := s.state.Propose(t.Context(), control.ClusterLevel{Level: control.Level}); err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+// sendAsTyped is raw without the check against the OpenAPI schemas, which give only canonical spellings.
+func (s *service) sendAsTyped(t *testing.T, method, target, body string) (int, string) {
+	r, err := http.NewRequestWithContext(t.Context(), method, s.endpoint+target, strings.NewReader(body))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := auth.NewSigner(auth.Credential{AccessKey: rootKey, Secret: rootSecret}, "us-east-1").SignHTTP(r, auth.UnsignedPayload, time.Now()); err != nil {
+		t.Fatal(err)
+	}
+	resp, err := s.http.under.RoundTrip(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b, err := io.ReadAll(resp.Body)
+	if err := errors.Join(err, resp.Body.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return resp.StatusCode, string(b)
+}
+
+func TestBodiesAsPeopleWriteThem(t *testing.T) {
+	s := startUpgraded(t)
+	if status, _, body := s.raw(t, "PATCH", "/v1/config", `{"rebalance.enabled": false, "jobs.tasks": 3, "jobs.cpus": null}`, nil); status != 200 {
+		t.Errorf("JSON values in the configuration: got %d %s", status, body)
+	}
 	const document = "{\r\n\"Statement\": {\"Effect\": \"Allow\", \"Action\": \"s3:GetObject\", \"Resource\": \"*\"}\r\n}"
 	for _, c := range []struct {
 		request, body string
 		status        int
 		says          string
 	}{
-		{"PATCH /v1/config", `{"rebalance.enabled": false, "jobs.tasks": 3, "inspect.period": "7d"}`, 200, `"value":"168h"`},
+		{"PATCH /v1/config", `{"inspect.period": "7d"}`, 200, `"value":"168h"`},
 		{"PATCH /v1/config", `{"rebalance": {"enabled": false}}`, 400, "under the full key"},
 		{"PATCH /v1/config", `{"inspect.period": 7}`, 400, "lacks a unit"},
 		{"PATCH /v1/config", `{"jobs.task": null}`, 400, `did you mean \"jobs.tasks\"`},
@@ -37,7 +72,7 @@ func TestBodiesAsPeopleWriteThem(t *testing.T) {
 		{"POST /v1/xactions", `{"kind": "vacuum", "parameters": {"traget": "x"}}`, 400, `did you mean \"target\"`},
 	} {
 		method, target, _ := strings.Cut(c.request, " ")
-		if status, _, body := s.raw(t, method, target, c.body, nil); status != c.status || !strings.Contains(body, c.says) {
+		if status, body := s.sendAsTyped(t, method, target, c.body); status != c.status || !strings.Contains(body, c.says) {
 			t.Errorf("%s %s: got %d %.300s, want %d with %s", c.request, c.body, status, body, c.status, c.says)
 		}
 	}
@@ -47,7 +82,7 @@ func TestBodiesAsPeopleWriteThem(t *testing.T) {
 }
 
 func TestEmptyPatchChangesNothing(t *testing.T) {
-	s := start(t)
+	s := startUpgraded(t)
 	node := s.state.View().Map().Nodes()[0].ID.String()
 	for _, step := range [][3]string{
 		{"POST", "/v1/buckets", `{"name": "bucket", "policy": "copies=3", "min_copies": 2}`},

@@ -4,12 +4,15 @@ info:
   version: "1"
   license: {name: Apache-2.0, url: "https://www.apache.org/licenses/LICENSE-2.0"}
   description: |
-    Objects, buckets, configuration and state of an ais cluster. It lives under /v1 on the port on
-    which S3 is spoken at /; both show the same buckets and objects.
+    The objects, buckets, configuration and state of an ais cluster. This API is served under /v1, on the same port as
+    the S3 API. Both show the same buckets and objects.
 
-    Requests are signed by AWS Signature Version 4 with an access key (service `s3`, the region of
-    `s3.region`), or carry a bearer token made by POST /v1/tokens. Sizes are bytes, times RFC 3339 in
-    UTC. A field or query parameter that the server does not know is an error.
+    Sign requests with AWS Signature Version 4 (service `s3`, the region in `s3.region`), or send a bearer token from
+    POST /v1/tokens. Sizes are in bytes, and times are RFC 3339 in UTC. An unknown field or query parameter is an
+    error. A PATCH changes only the fields that it contains.
+
+    The schemas give the canonical form of each value. The server also accepts a body with a byte order mark, and
+    other common spellings of boolean query parameters, such as `True` and `yes`.
 servers:
   - url: /
 security:
@@ -38,7 +41,7 @@ paths:
     post:
       tags: [buckets]
       operationId: createBucket
-      summary: Make a bucket
+      summary: Create a bucket
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/BucketCreate"}}}
@@ -67,31 +70,30 @@ paths:
       tags: [buckets]
       operationId: changeBucket
       summary: Change properties of a bucket
-      description: Properties that are not named stay as they are.
+      description: Omitted properties keep their values.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/BucketChange"}}}
       responses:
         "200":
-          description: The bucket as it is now.
+          description: The updated bucket.
           content: {application/json: {schema: {$ref: "#/components/schemas/Bucket"}}}
         "404": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
     delete:
       tags: [buckets]
       operationId: deleteBucket
-      summary: Destroy a bucket
+      summary: Delete a bucket
       description: |
-        A bucket that is not empty is refused (409), unless force=true has all its objects, versions and
-        open uploads deleted first. That takes as long as it takes; if it is interrupted, part of the
-        objects is gone and the bucket is still there.
+        A bucket that is not empty is refused (409) unless force=true, which first deletes all its objects, versions
+        and open uploads. That can take a long time, and cannot be undone if it is interrupted.
       parameters:
         - name: force
           in: query
-          description: Delete what is in the bucket first.
+          description: Delete the contents of the bucket first.
           schema: {type: boolean, default: false}
       responses:
-        "204": {description: The bucket is gone.}
+        "204": {description: The bucket was deleted.}
         "404": {$ref: "#/components/responses/Error"}
         "409": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
@@ -99,26 +101,28 @@ paths:
     get:
       tags: [objects]
       operationId: listObjects
-      summary: List objects in order of the bytes of their names
+      summary: List objects in byte order of their keys
       parameters:
         - {$ref: "#/components/parameters/bucket"}
         - name: prefix
           in: query
-          description: Only names that begin with it.
+          description: List only keys with this prefix.
           schema: {type: string}
         - name: delimiter
           in: query
-          description: Names that go on behind it, after the prefix, are shown once, cut behind it, among the prefixes.
+          description: |
+            Keys that contain the delimiter after the prefix are grouped into one entry of `prefixes`, which ends with
+            the delimiter.
           schema: {type: string}
         - {$ref: "#/components/parameters/after"}
         - {$ref: "#/components/parameters/limit"}
         - name: versions
           in: query
-          description: List all versions and delete markers, the newest of a name first.
+          description: List all versions and delete markers, newest first within each key.
           schema: {type: boolean, default: false}
         - name: after_version
           in: query
-          description: With versions and after, go on behind this version of that name.
+          description: With `versions` and `after`, continue after this version of that key.
           schema: {type: string}
       responses:
         "200":
@@ -133,12 +137,12 @@ paths:
         in: path
         required: true
         description: |
-          Name of the object: UTF-8 of 1 to 1,024 bytes, percent-encoded. Slashes may stand as they are;
-          nothing is merged or resolved, so `a//b` and `../x` are names like others.
+          The object key, 1 to 1,024 bytes of percent-encoded UTF-8. Slashes need no encoding. The path is not
+          normalized, so `a//b` and `../x` are ordinary keys.
         schema: {type: string, minLength: 1}
       - name: redirect
         in: query
-        description: false keeps a node that does not hold the object from answering with a redirect to the one that does.
+        description: If false, a node that does not store the object forwards the request instead of redirecting the client.
         schema: {type: boolean, default: true}
     get:
       tags: [objects]
@@ -148,7 +152,7 @@ paths:
         - {$ref: "#/components/parameters/version"}
         - name: Range
           in: header
-          description: One range of bytes, such as `bytes=0-99`; anything else is answered by the whole object.
+          description: One byte range, such as `bytes=0-99`. Any other value returns the whole object.
           schema: {type: string}
         - {$ref: "#/components/parameters/ifMatch"}
         - {$ref: "#/components/parameters/ifNoneMatch"}
@@ -158,8 +162,8 @@ paths:
         "200":
           description: The object.
           headers: &objectHeaders
-            ETag: {description: MD5 of the bytes in quotes; of a multipart object as S3 has it., schema: {type: string}}
-            Last-Modified: {description: When it was stored., schema: {type: string}}
+            ETag: {description: The quoted MD5 of the content. A multipart object has an S3 multipart ETag., schema: {type: string}}
+            Last-Modified: {description: When the object was stored., schema: {type: string}}
             X-Ais-Version: {description: Version id; absent for the only version of an unversioned object., schema: {type: string}}
           content: &anyBytes
             "*/*": {schema: {type: string, format: binary}}
@@ -167,9 +171,9 @@ paths:
           description: The range.
           headers:
             <<: *objectHeaders
-            Content-Range: {description: What part this is., required: true, schema: {type: string}}
+            Content-Range: {description: The returned byte range., required: true, schema: {type: string}}
           content: *anyBytes
-        "304": {description: The client's copy is good.}
+        "304": {description: Not modified.}
         "404": {$ref: "#/components/responses/Error"}
         "412": {$ref: "#/components/responses/Error"}
         "416": {$ref: "#/components/responses/Error"}
@@ -177,7 +181,7 @@ paths:
     head:
       tags: [objects]
       operationId: headObject
-      summary: Show what is known of an object
+      summary: Read the metadata of an object
       parameters:
         - {$ref: "#/components/parameters/version"}
         - {$ref: "#/components/parameters/ifMatch"}
@@ -187,24 +191,24 @@ paths:
       responses:
         "200": {description: The headers of GET., headers: *objectHeaders}
         "206": {description: The headers of GET for a range., headers: *objectHeaders}
-        "304": {description: The client's copy is good.}
-        default: {description: An error; its kind is in the status alone.}
+        "304": {description: Not modified.}
+        default: {description: "An error, identified only by its status code."}
     put:
       tags: [objects]
       operationId: putObject
       summary: Store an object
       description: |
-        The body is the object, up to 5 TiB, with Content-Length or chunked. It is visible at once and
-        whole, or not at all. A reply of 5xx means that the outcome is not known; after 4xx nothing was
-        stored. Send `Expect: 100-continue` to hear of a refusal before sending a large body.
+        The body is the object, up to 5 TiB, sent with Content-Length or chunked. The write is atomic and visible
+        immediately. After a 5xx response the outcome is unknown; after a 4xx response nothing was stored. Send
+        `Expect: 100-continue` to learn of a refusal before sending a large body.
       parameters:
         - name: Content-MD5
           in: header
-          description: base64 of the MD5 of the body, which is then compared.
+          description: The base64-encoded MD5 of the body, which the server verifies.
           schema: {type: string}
         - name: X-Ais-Meta-*
           in: header
-          description: User metadata, up to 2 KiB; given back by GET and HEAD.
+          description: User metadata, up to 2 KiB, returned by GET and HEAD.
           schema: {type: string}
         - {$ref: "#/components/parameters/ifMatch"}
         - {$ref: "#/components/parameters/ifNoneMatch"}
@@ -212,14 +216,14 @@ paths:
       requestBody:
         required: true
         description: |
-          The bytes. Content-Type, Cache-Control, Content-Disposition, Content-Encoding,
-          Content-Language and Expires are kept with the object.
+          The content. Content-Type, Cache-Control, Content-Disposition, Content-Encoding, Content-Language and
+          Expires are stored with the object.
         content: *anyBytes
       responses:
         "200":
-          description: What was stored.
+          description: The stored object.
           headers:
-            ETag: {description: MD5 of the bytes in quotes., required: true, schema: {type: string}}
+            ETag: {description: The quoted MD5 of the content., required: true, schema: {type: string}}
           content: {application/json: {schema: {$ref: "#/components/schemas/Object"}}}
         "404": {$ref: "#/components/responses/Error"}
         "411": {$ref: "#/components/responses/Error"}
@@ -231,13 +235,13 @@ paths:
       tags: [objects]
       operationId: deleteObject
       summary: Delete an object
-      description: Deleting what is not there is no error.
+      description: Deleting an object that does not exist succeeds.
       parameters:
         - {$ref: "#/components/parameters/version"}
         - {$ref: "#/components/parameters/ifMatch"}
         - {$ref: "#/components/parameters/ifUnmodifiedSince"}
       responses:
-        "204": {description: It is gone.}
+        "204": {description: Deleted.}
         "404": {$ref: "#/components/responses/Error"}
         "412": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
@@ -255,11 +259,11 @@ paths:
     get:
       tags: [cluster]
       operationId: getMap
-      summary: Show the cluster map that a node goes by
+      summary: Show a node's cluster map
       parameters:
         - name: node
           in: query
-          description: Id of a node, which is then asked for its map; without it, the node that answers.
+          description: The ID of the node whose map is returned. The default is the node that receives the request.
           schema: {type: string}
       responses:
         "200":
@@ -271,19 +275,19 @@ paths:
     get:
       tags: [cluster]
       operationId: auditCluster
-      summary: Prove where everything lies
+      summary: Verify data placement and replica consistency
       description: |
-        Asks every target what it holds, under one version of the map (it begins again if that changes), and
-        holds it to the map: the newest map is settled; of every slot all targets of its group, and nobody
-        else, hold the same; nothing that was given up is still there; every mountpath serves. Root keys only.
+        Compares the contents of every target with one version of the cluster map, and restarts if the map changes. It
+        checks that the newest map is settled, that each slot is identical on all targets of its replica set and
+        absent elsewhere, that released data has been removed, and that every mountpath is in service. Root keys only.
       parameters:
         - name: deep
           in: query
-          description: Every target reads and verifies every record, too. That takes as long as it takes.
+          description: Also read and verify every record on every target. This can take a long time.
           schema: {type: boolean, default: false}
       responses:
         "200":
-          description: What was found. A cluster with findings other than remarks is not proven.
+          description: The findings. `proven` is false if any finding is more severe than a remark.
           content: {application/json: {schema: {$ref: "#/components/schemas/Audit"}}}
         "403": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
@@ -291,11 +295,10 @@ paths:
     get:
       tags: [cluster]
       operationId: exportCluster
-      summary: Save the control state
+      summary: Export the control state
       description: |
-        Map, buckets, keys, configuration, the register of jobs and the cluster's secrets, as the node
-        that answers has them: what `ais cluster force-new --snapshot` starts from. Root keys only.
-        Keep it as you would keep the keys themselves.
+        Returns this node's copy of the cluster map, buckets, keys, configuration, job table and cluster secrets, for
+        use with `ais cluster force-new --snapshot`. Protect the file as you protect the root keys. Root keys only.
       responses:
         "200":
           description: The state.
@@ -306,12 +309,12 @@ paths:
     post:
       tags: [cluster]
       operationId: forceNew
-      summary: Start a new generation from this node
+      summary: Recover from the loss of quorum
       description: |
-        For the survivor of a lost majority: this node alone votes from now on, and everything of the
-        old generation is refused. What only the lost nodes knew of the control state is lost. The reply
-        says that it was begun: the node then starts anew, and serves in the new generation after a full
-        lease. Refused (412) while a primary is known. Root keys only.
+        Starts a new cluster generation in which this node is the only voter. Messages from the old generation are
+        refused, and control state changes that only the lost nodes had are lost. The response means that recovery has
+        begun: the node restarts and serves again after one lease period. Refused (412) while a primary is known. Root
+        keys only.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/ForceNew"}}}
@@ -324,10 +327,10 @@ paths:
     post:
       tags: [cluster]
       operationId: newKey
-      summary: Encrypt new objects under a new root key
+      summary: Rotate the root encryption key
       description: |
-        The keys of objects that are encrypted from now on (SSE-S3, SSE-KMS) are sealed by a new root key. Objects that there
-        are keep the key that they have, and stay readable. Root keys only.
+        New SSE-S3 and SSE-KMS objects use a new root encryption key. Existing objects keep their key and stay
+        readable. Root keys only.
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         "403": {$ref: "#/components/responses/Error"}
@@ -338,15 +341,15 @@ paths:
     post:
       tags: [cluster]
       operationId: maintainNode
-      summary: Plan a node down
+      summary: Put a node into maintenance
       description: |
-        It gets no lease any more and its slots are served by others, but its data counts on: nothing
-        moves. Root keys only; refused (412) for the last target that is alive, and unless it is forced, if data that
-        is readable now would be unreadable while the node is off.
+        The node's lease is no longer renewed and other targets serve its slots. Its data is not moved. Refused (412)
+        for the last live target and, without `force`, if readable data would become unreadable while the node is
+        offline. Root keys only.
       parameters:
         - name: force
           in: query
-          description: Accept that data is unreadable while the node is off.
+          description: Accept that some data is unreadable while the node is offline.
           schema: {type: boolean, default: false}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
@@ -360,7 +363,7 @@ paths:
     post:
       tags: [cluster]
       operationId: activateNode
-      summary: Take back maintenance or decommission
+      summary: End maintenance or cancel a decommission
       description: |
         The node serves again as soon as it renews its lease. Root keys only.
       responses:
@@ -375,15 +378,15 @@ paths:
     post:
       tags: [cluster]
       operationId: decommissionNode
-      summary: Plan a node out
+      summary: Drain and remove a node
       description: |
-        It is dealt no slots any more; what it holds can be read until it has moved to others, and then the
-        node leaves the map. Root keys only; refused (412) for the last target that is alive, and unless it is
-        forced, if fewer targets would be left than some bucket has copies, or what it holds would not fit on them.
+        The node's slots are reassigned. Its data stays readable while it moves to other targets, and then the node
+        leaves the map. Refused (412) for the last live target and, without `force`, if a bucket would have more
+        replicas than there are targets or the data would not fit on the remaining targets. Root keys only.
       parameters:
         - name: force
           in: query
-          description: Whether to do it all the same.
+          description: Skip the redundancy and capacity checks.
           schema: {type: boolean, default: false}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
@@ -399,7 +402,7 @@ paths:
       operationId: makePrimary
       summary: Make a node the primary
       description: |
-        The primary hands its term over to this node, which must be an alive proxy with a vote. Root keys only.
+        Transfers leadership to this node, which must be a live proxy and a voter. Root keys only.
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         "403": {$ref: "#/components/responses/Error"}
@@ -412,23 +415,23 @@ paths:
     post:
       tags: [cluster]
       operationId: forgetNode
-      summary: Take a node out of the map for ever
+      summary: Permanently remove a node from the map
       description: |
-        Only a node that is out or decommissioned. Refused (412) as long as it may hold objects that no
-        other node has, unless forced. Root keys only.
+        The node must be out or decommissioned. Without `force`, the request is refused (412) if the node may hold the
+        only copy of some objects. Root keys only.
       parameters:
         - name: force
           in: query
           description: |
-            What the node holds counts as lost: nobody waits for it any more. The node must serve nothing,
-            which is a node that is down, out, or planned to be so and without a lease. Of a mountpath: though
-            what it held may be nowhere else.
+            Treat the node's data as lost and stop waiting for it. The node must not be serving: it is down, out, or
+            in maintenance or decommission with an expired lease. With `mountpath`, accept that the disk may hold the
+            only copy of some data.
           schema: {type: boolean, default: false}
         - name: mountpath
           in: query
           description: |
-            The directory or id of a disk of the node that is lost or disabled: it alone is forgotten, and not the
-            node. What it held that no other disk or node has is lost then.
+            The directory or ID of a lost or disabled disk. Only that disk is forgotten, not the node. Data that has
+            no other copy is lost.
           schema: {type: string}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
@@ -440,12 +443,12 @@ paths:
     get:
       tags: [cluster]
       operationId: planDecommission
-      summary: Say what would move if the node were decommissioned
+      summary: Preview the data movement of a decommission
       parameters:
         - {$ref: "#/components/parameters/node"}
       responses:
         "200":
-          description: What would move.
+          description: The planned moves.
           content: {application/json: {schema: {$ref: "#/components/schemas/MovePlan"}}}
         "404": {$ref: "#/components/responses/Error"}
         "412": {$ref: "#/components/responses/Error"}
@@ -454,15 +457,15 @@ paths:
     get:
       tags: [cluster]
       operationId: showLosses
-      summary: Say what may be lost for ever if the node is forgotten
+      summary: Preview the possible data loss from forgetting a node
       description: |
-        The slots that the node held under some map since the one that is settled, while of the others that
-        held them then none is alive.
+        Counts the slots that the node has stored under any map version since the last settled one, and whose other
+        replicas under that version are all on nodes that are not alive.
       parameters:
         - {$ref: "#/components/parameters/node"}
       responses:
         "200":
-          description: What may be lost.
+          description: The slots at risk.
           content: {application/json: {schema: {$ref: "#/components/schemas/Losses"}}}
         "404": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
@@ -480,13 +483,13 @@ paths:
       tags: [cluster]
       operationId: changeConfig
       summary: Set configuration keys
-      description: All or none of the values are set; null takes a key back to its default. Root keys only.
+      description: The values are set atomically. null resets a key to its default. Root keys only.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/SettingsChange"}}}
       responses:
         "200":
-          description: Every key as it is now.
+          description: Every key with its new value.
           content: {application/json: {schema: {$ref: "#/components/schemas/Settings"}}}
         "403": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
@@ -496,10 +499,10 @@ paths:
     get:
       tags: [cluster]
       operationId: getNodeConfig
-      summary: Show all configuration keys with the values that hold on a node
+      summary: Show the effective configuration of a node
       responses:
         "200":
-          description: Every key; what is set on the node counts over what is set for the cluster.
+          description: Every key. A value set on the node overrides the cluster's value.
           content: {application/json: {schema: {$ref: "#/components/schemas/Settings"}}}
         "404": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
@@ -508,14 +511,14 @@ paths:
       operationId: changeNodeConfig
       summary: Set configuration keys of a node
       description: |
-        All or none of the values are set; null takes a key back to the cluster's value. Keys of scope
-        `cluster` are refused. Root keys only.
+        The values are set atomically. null resets a key to the cluster's value. Keys of scope `cluster` are refused.
+        Root keys only.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/SettingsChange"}}}
       responses:
         "200":
-          description: Every key as it is now.
+          description: Every key with its new value.
           content: {application/json: {schema: {$ref: "#/components/schemas/Settings"}}}
         "403": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
@@ -539,10 +542,10 @@ paths:
       operationId: changeMountpath
       summary: Attach, detach, disable or enable a disk of a node
       description: |
-        `attach` takes a new directory into use. `detach` and `disable` have everything move away first, and end when
-        nothing lies there any more: look at the state. They are refused (412) for the last disk that serves, and `detach`
-        without `force` also if a bucket would then survive no disk failure. `enable`
-        takes a disk that was disabled or lost into service again. Any node may be asked. Root keys only.
+        `attach` adds a new directory. `detach` and `disable` first move all data off the disk, in the background;
+        poll the disk's state to see when they are done. Both are refused (412) for the last disk in service. Without
+        `force`, `detach` is also refused if a bucket would then survive no disk failure. `enable` returns a disabled
+        or lost disk to service. Any node accepts the request. Root keys only.
       parameters:
         - {$ref: "#/components/parameters/node"}
         - name: verb
@@ -554,7 +557,7 @@ paths:
         content: {application/json: {schema: {$ref: "#/components/schemas/MountpathChange"}}}
       responses:
         "200":
-          description: The disks of the node as they are now.
+          description: The node's disks after the change.
           content: {application/json: {schema: {$ref: "#/components/schemas/Mountpaths"}}}
         "403": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
@@ -564,8 +567,8 @@ paths:
     get:
       tags: [jobs]
       operationId: listXactions
-      summary: List the jobs of the cluster's register
-      description: All that are not finished, and those that finished last, in the order of creation.
+      summary: List jobs
+      description: Returns all unfinished jobs and the most recently finished ones, in order of creation.
       parameters:
         - name: kind
           in: query
@@ -573,15 +576,15 @@ paths:
           schema: {type: string}
         - name: state
           in: query
-          description: Only jobs in this state; `active` are those that are not finished, or finished within rebalance.quiescent.
+          description: Only jobs in this state. `active` selects jobs that are unfinished or finished within rebalance.quiescent.
           schema: {type: string, enum: [active, pending, assigned, running, completed, failed, aborted, stuck, duplicate]}
         - name: node
           in: query
-          description: Only jobs that this node runs, has a part in, or is the object of.
+          description: Only jobs that run on this node, wholly or in part, or that operate on it.
           schema: {type: string}
         - name: candidates
           in: query
-          description: Also the work that was found and that no job does yet. The primary is asked.
+          description: Also return detected work that has no job yet, as reported by the primary.
           schema: {type: boolean, default: false}
       responses:
         "200":
@@ -592,18 +595,18 @@ paths:
     post:
       tags: [jobs]
       operationId: startXaction
-      summary: Start a job, or say what it would do
+      summary: Start or preview a job
       description: |
-        `/v1/xactions/kinds` says what can be started, and with what. `rebalance` begins a version of the map with
-        the placement of the newest: every target says anew that it is whole, and fills what it lacks; one that
-        runs goes on as the new one. It runs even if `rebalance.enabled` is false. A job that does the same as one that is not finished, or that ended a few
-        seconds before, becomes a `duplicate` of it. Root keys only.
+        `/v1/xactions/kinds` lists the kinds and their parameters. `rebalance` creates a map version with unchanged
+        placement, so that every target rechecks its slots and backfills missing replicas. It replaces a running
+        rebalance, and runs even if `rebalance.enabled` is false. A job that is identical to an unfinished job, or to
+        one that ended a few seconds ago, becomes its `duplicate`. Root keys only.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/XactionStart"}}}
       responses:
         "200":
-          description: Of a dry run, what would move; of a key that was used before, its job.
+          description: For a dry run, the planned moves. For a key that was used before, the existing job.
           content: {application/json: {schema: {oneOf: [{$ref: "#/components/schemas/MovePlan"}, {$ref: "#/components/schemas/Xaction"}]}}}
         "201":
           description: The job.
@@ -641,10 +644,10 @@ paths:
     post:
       tags: [jobs]
       operationId: stopXaction
-      summary: End a job
+      summary: Stop a job
       description: |
-        What a rebalance has not moved is read from where it was; the next one goes on. That the job was
-        stopped before is no error. Root keys only.
+        After a rebalance is stopped, data that it has not moved is read from its old location, and the next rebalance
+        continues the work. Stopping a stopped job succeeds. Root keys only.
       parameters:
         - name: id
           in: path
@@ -664,9 +667,9 @@ paths:
       operationId: watchXaction
       summary: Follow a job until it ends
       description: |
-        Server-sent events: `progress` whenever the job has moved on, `end` as the last; the data of both is
-        an Xaction. `error` is the last where the job cannot be told any more; its data is an ErrorReply. A
-        stream that ends otherwise was cut: ask again.
+        A stream of server-sent events. `progress` reports each advance and `end` is the last event; both carry an
+        Xaction. If the job can no longer be followed, the last event is `error`, which carries an ErrorReply. A
+        stream that ends in any other way was interrupted: reconnect.
       parameters:
         - name: id
           in: path
@@ -682,10 +685,10 @@ paths:
     post:
       tags: [cluster]
       operationId: join
-      summary: Take a message of the handshake by which a machine becomes a node
+      summary: Exchange a message of the join handshake
       description: |
-        Between nodes only, on the way to their certificates. Both sides prove that they know the
-        cluster's secret, so the request carries no access key.
+        Used by a joining node to obtain its certificate. Both sides prove that they know the cluster secret, so the
+        request needs no access key.
       security: []
       requestBody:
         required: true
@@ -705,8 +708,8 @@ paths:
     post:
       tags: [cluster]
       operationId: createToken
-      summary: Make a bearer token of the access key that signs this request
-      description: A token is not made with a token.
+      summary: Create a bearer token for the access key that signs this request
+      description: A token cannot be used to create another token.
       requestBody:
         required: false
         content: {application/json: {schema: {$ref: "#/components/schemas/TokenRequest"}}}
@@ -721,7 +724,7 @@ paths:
       tags: [users]
       operationId: listUsers
       summary: List users by name
-      description: For root keys, as all of users, groups, keys and policies.
+      description: All routes for users, groups, keys and policies need a root key.
       responses:
         "200":
           description: All users.
@@ -730,13 +733,13 @@ paths:
     post:
       tags: [users]
       operationId: createUser
-      summary: Make a user with a first access key
+      summary: Create a user with one access key
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/UserCreate"}}}
       responses:
         "201":
-          description: The user, and the only time that the secret of its key is shown.
+          description: The user. The secret key is returned only in this response.
           headers:
             Location: {description: Path of the user., schema: {type: string}}
           content: {application/json: {schema: {$ref: "#/components/schemas/UserCreated"}}}
@@ -758,22 +761,22 @@ paths:
       tags: [users]
       operationId: changeUser
       summary: Change a user
-      description: Of `root` the id, display name and email address can be changed, and nothing else.
+      description: For `root`, only the ID, display name and email address can be changed.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/UserChange"}}}
       responses:
         "200":
-          description: The user as it now is.
+          description: The updated user.
           content: {application/json: {schema: {$ref: "#/components/schemas/User"}}}
         default: {$ref: "#/components/responses/Error"}
     delete:
       tags: [users]
       operationId: deleteUser
-      summary: Remove a user with its access keys
-      description: What it owns belongs to root from then on.
+      summary: Remove a user and its access keys
+      description: Root becomes the owner of the user's buckets and objects.
       responses:
-        "204": {description: It is gone.}
+        "204": {description: Deleted.}
         default: {$ref: "#/components/responses/Error"}
   /v1/groups:
     get:
@@ -791,7 +794,7 @@ paths:
     put:
       tags: [users]
       operationId: putGroup
-      summary: Make a group, or give it other policies
+      summary: Create a group or replace its policies
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/GroupChange"}}}
@@ -805,7 +808,7 @@ paths:
       operationId: deleteGroup
       summary: Remove a group that has no members
       responses:
-        "204": {description: It is gone.}
+        "204": {description: Deleted.}
         default: {$ref: "#/components/responses/Error"}
   /v1/keys:
     get:
@@ -813,7 +816,7 @@ paths:
       operationId: listKeys
       summary: List access keys
       parameters:
-        - {name: user, in: query, description: Only those of this user., schema: {type: string}}
+        - {name: user, in: query, description: Only the keys of this user., schema: {type: string}}
       responses:
         "200":
           description: The keys, without their secrets.
@@ -822,13 +825,13 @@ paths:
     post:
       tags: [users]
       operationId: createKey
-      summary: Make another access key of a user
+      summary: Create an access key for a user
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/AccessKeyCreate"}}}
       responses:
         "201":
-          description: The key, and the only time that its secret is shown.
+          description: The key. The secret key is returned only in this response.
           content: {application/json: {schema: {$ref: "#/components/schemas/AccessKey"}}}
         "409": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
@@ -838,7 +841,7 @@ paths:
     patch:
       tags: [users]
       operationId: changeKey
-      summary: Switch an access key off or on
+      summary: Disable or enable an access key
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/AccessKeyChange"}}}
@@ -852,13 +855,13 @@ paths:
       operationId: deleteKey
       summary: Remove an access key
       responses:
-        "204": {description: It is gone.}
+        "204": {description: Deleted.}
         default: {$ref: "#/components/responses/Error"}
   /v1/policies:
     get:
       tags: [users]
       operationId: listPolicies
-      summary: List the policies that users and groups may have
+      summary: List identity policies
       responses:
         "200":
           description: All policies.
@@ -879,10 +882,10 @@ paths:
     put:
       tags: [users]
       operationId: putPolicy
-      summary: Make or replace a policy
+      summary: Create or replace a policy
       requestBody:
         required: true
-        description: The document, in the policy language of AWS, without principals.
+        description: An AWS IAM policy document, without principals.
         content: {application/json: {schema: {type: object}}}
       responses:
         "200":
@@ -892,9 +895,9 @@ paths:
     delete:
       tags: [users]
       operationId: deletePolicy
-      summary: Remove a policy that nobody has
+      summary: Remove a policy that is not attached to a user or group
       responses:
-        "204": {description: It is gone.}
+        "204": {description: Deleted.}
         default: {$ref: "#/components/responses/Error"}
   /v1/openapi.yaml:
     get:
@@ -912,7 +915,9 @@ components:
       type: apiKey
       in: header
       name: Authorization
-      description: "AWS Signature Version 4: `curl --aws-sigv4 aws:amz:us-east-1:s3 --user KEY:SECRET`. Presigned URLs are taken too."
+      description: |
+        AWS Signature Version 4: `curl --aws-sigv4 aws:amz:us-east-1:s3 --user KEY:SECRET`. Presigned URLs are also
+        accepted.
     token:
       type: http
       scheme: bearer
@@ -932,45 +937,47 @@ components:
     after:
       name: after
       in: query
-      description: Only what comes behind it; the `next` of the page before. A prefix of the page before skips all under it.
+      description: |
+        List only entries after this one; pass `next` from the previous page. A common prefix from the previous page
+        skips all keys below it.
       schema: {type: string}
     limit:
       name: limit
       in: query
-      description: Entries of the page, at most.
+      description: Maximum number of entries in the page.
       schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}
     version:
       name: version
       in: query
-      description: Version id; without it the current version.
+      description: Version ID. The default is the current version.
       schema: {type: string}
     ifMatch:
       name: If-Match
       in: header
-      description: Only if the object has one of these tags; `*` only if it exists.
+      description: Proceed only if the object has one of these ETags, or with `*` if it exists.
       schema: {type: string}
     ifNoneMatch:
       name: If-None-Match
       in: header
-      description: Only if the object has none of these tags; `*` only if it does not exist.
+      description: Proceed only if the object has none of these ETags, or with `*` if it does not exist.
       schema: {type: string}
     ifModifiedSince:
       name: If-Modified-Since
       in: header
-      description: Only if it was modified after this time.
+      description: Proceed only if the object was modified after this time.
       schema: {type: string}
     ifUnmodifiedSince:
       name: If-Unmodified-Since
       in: header
-      description: Only if it was not modified after this time.
+      description: Proceed only if the object was not modified after this time.
       schema: {type: string}
   responses:
     Changed:
-      description: It is done.
+      description: The change was applied.
       content: {application/json: {schema: {$ref: "#/components/schemas/Changed"}}}
     Error:
       description: |
-        An error. With 503 comes Retry-After; 401 asks for credentials.
+        An error. A 503 response has a Retry-After header; 401 means that credentials are missing.
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorReply"}}}
   schemas:
     User:
@@ -979,14 +986,14 @@ components:
       required: [name, id, display_name, arn, groups, policies, keys]
       properties:
         name: {type: string}
-        id: {type: string, description: "Canonical id: what owners of buckets and objects, and grantees, are named by."}
+        id: {type: string, description: "The canonical ID, which identifies owners and grantees."}
         display_name: {type: string}
         email: {type: string}
-        arn: {type: string, description: Its name in policies.}
+        arn: {type: string, description: The name of the user in policy documents.}
         groups: {type: array, items: {type: string}}
-        policies: {type: array, items: {type: string}, description: Names of policies that are attached.}
-        inline: {type: object, additionalProperties: {type: object}, description: Policies of its own by name.}
-        keys: {type: array, items: {type: string}, description: Its access keys.}
+        policies: {type: array, items: {type: string}, description: Names of the attached policies.}
+        inline: {type: object, additionalProperties: {type: object}, description: Inline policies by name.}
+        keys: {type: array, items: {type: string}, description: The user's access keys.}
         created: {type: string, format: date-time}
     UserCreate:
       type: object
@@ -994,12 +1001,12 @@ components:
       required: [name]
       properties:
         name: {type: string}
-        id: {type: string, description: One is drawn if none is given.}
-        display_name: {type: string, description: The name if none is given.}
+        id: {type: string, description: Generated if omitted.}
+        display_name: {type: string, description: Defaults to the name.}
         email: {type: string}
-        policies: {type: array, items: {type: string}, description: "`ownbuckets` if none is given: it makes buckets and may do everything with those."}
+        policies: {type: array, items: {type: string}, description: "Defaults to `ownbuckets`, which lets the user create buckets and gives full access to them."}
         groups: {type: array, items: {type: string}}
-        access_key: {type: string, description: Drawn with its secret if none is given.}
+        access_key: {type: string, description: "Generated, together with the secret key, if omitted."}
         secret_key: {type: string}
     UserCreated:
       type: object
@@ -1007,14 +1014,14 @@ components:
       required: [name, id, display_name, arn, groups, policies, keys, access_key, secret_key]
       properties:
         name: {type: string}
-        id: {type: string, description: "Canonical id: what owners of buckets and objects, and grantees, are named by."}
+        id: {type: string, description: "The canonical ID, which identifies owners and grantees."}
         display_name: {type: string}
         email: {type: string}
-        arn: {type: string, description: Its name in policies.}
+        arn: {type: string, description: The name of the user in policy documents.}
         groups: {type: array, items: {type: string}}
-        policies: {type: array, items: {type: string}, description: Names of policies that are attached.}
-        inline: {type: object, additionalProperties: {type: object}, description: Policies of its own by name.}
-        keys: {type: array, items: {type: string}, description: Its access keys.}
+        policies: {type: array, items: {type: string}, description: Names of the attached policies.}
+        inline: {type: object, additionalProperties: {type: object}, description: Inline policies by name.}
+        keys: {type: array, items: {type: string}, description: The user's access keys.}
         created: {type: string, format: date-time}
         access_key: {type: string}
         secret_key: {type: string}
@@ -1022,12 +1029,12 @@ components:
       type: object
       additionalProperties: false
       properties:
-        id: {type: string, description: Of root alone.}
+        id: {type: string, description: Can be changed only for root.}
         display_name: {type: string}
         email: {type: string}
         groups: {type: array, items: {type: string}}
         policies: {type: array, items: {type: string}}
-        inline: {type: object, additionalProperties: {type: object, nullable: true}, description: Policies of its own to set; null removes one.}
+        inline: {type: object, additionalProperties: {type: object, nullable: true}, description: Inline policies to set; null removes one.}
     UserList:
       type: object
       additionalProperties: false
@@ -1059,7 +1066,7 @@ components:
       required: [access_key, user, disabled, created]
       properties:
         access_key: {type: string}
-        secret_key: {type: string, description: Shown only when the key is made.}
+        secret_key: {type: string, description: Returned only when the key is created.}
         user: {type: string}
         disabled: {type: boolean}
         created: {type: string, format: date-time}
@@ -1069,12 +1076,11 @@ components:
       required: [user]
       properties:
         user: {type: string}
-        access_key: {type: string, description: Drawn with its secret if none is given.}
+        access_key: {type: string, description: "Generated, together with the secret key, if omitted."}
         secret_key: {type: string}
     AccessKeyChange:
       type: object
       additionalProperties: false
-      required: [disabled]
       properties:
         disabled: {type: boolean}
     AccessKeyList:
@@ -1089,8 +1095,8 @@ components:
       required: [name, document, canned]
       properties:
         name: {type: string}
-        document: {type: object, description: In the policy language of AWS.}
-        canned: {type: boolean, description: Every cluster has it; nobody changes it.}
+        document: {type: object, description: An AWS IAM policy document.}
+        canned: {type: boolean, description: The policy is built in and cannot be changed.}
     PolicyList:
       type: object
       additionalProperties: false
@@ -1102,16 +1108,16 @@ components:
       additionalProperties: false
       required: [id, name, created, owner, policy, versioning, min_copies]
       properties:
-        id: {type: string, description: Never used twice; a bucket made anew under an old name has another.}
+        id: {type: string, description: Unique for all time. A bucket that is recreated under the same name gets a new ID.}
         name: {type: string}
         created: {type: string, format: date-time}
-        owner: {type: string, description: Canonical id of the user that it belongs to.}
-        policy: {type: string, description: "In force: its own or the cluster's default.", example: "copies=2"}
+        owner: {type: string, description: The canonical ID of the owner.}
+        policy: {type: string, description: "The effective redundancy policy, either the bucket's own or the cluster's default.", example: "copies=2"}
         versioning: {type: string, enum: ["off", enabled, suspended]}
-        object_lock: {type: string, description: "`enabled`, or the retention that new versions get; absent where versions cannot be locked.", example: "governance 30 days"}
-        min_copies: {type: integer, description: Copies that must be alive for writes; 0 is what the policy implies.}
+        object_lock: {type: string, description: "`enabled`, or the default retention of new versions. Absent if Object Lock is off.", example: "governance 30 days"}
+        min_copies: {type: integer, description: Replicas that must be available for a write. 0 uses the policy's default.}
         region: {type: string}
-        converting: {type: boolean, description: Stored objects do not follow a changed policy yet.}
+        converting: {type: boolean, description: Stored objects are still being converted to a changed policy.}
         tolerance: {$ref: "#/components/schemas/Tolerance"}
     BucketCreate:
       type: object
@@ -1122,9 +1128,9 @@ components:
         policy: {type: string, description: "`copies=N`, `ec=K+M`, or `ec=K+M,copies=N` where new objects have more than M+1 copies; empty is the cluster's default."}
         min_copies: {type: integer, minimum: 0, maximum: 16}
     Tolerance:
-      description: >-
-        How many nodes, or else how many disks, may fail now without making any of a bucket unreadable. An operation
-        that lowers it states the cost in Ais-Warning response headers.
+      description: |
+        How many more nodes, or alternatively disks, can fail before part of the bucket becomes unreadable. An
+        operation that lowers the tolerance says so in Ais-Warning response headers.
       type: object
       additionalProperties: false
       required: [nodes, disks, promised_nodes, promised_disks]
@@ -1148,11 +1154,11 @@ components:
       type: object
       additionalProperties: false
       properties:
-        name: {type: string, description: The bucket's new name; its objects stay where they are.}
+        name: {type: string, description: The new name of the bucket. No data is moved.}
         policy: {type: string, description: "`copies=N`, `ec=K+M`, or `ec=K+M,copies=N` where new objects have more than M+1 copies; empty goes back to the cluster's default."}
         min_copies: {type: integer, minimum: 0, maximum: 16}
-        versioning: {type: string, enum: [enabled, suspended]}
-        object_lock: {type: string, description: "`enabled`, or a mode and a time: `governance 30 days`, `compliance 2 years`. Needs versioning, and stays for good."}
+        versioning: {type: string, enum: [enabled, suspended], description: The server also accepts other letter case and `true` for `enabled`.}
+        object_lock: {type: string, description: "`enabled`, or a mode and a period, such as `governance 30 days` or `compliance 2 years`. Requires versioning. Object Lock cannot be turned off again."}
         force: {type: boolean, description: Allows a policy without redundancy.}
     BucketPage:
       type: object
@@ -1160,7 +1166,7 @@ components:
       required: [buckets]
       properties:
         buckets: {type: array, items: {$ref: "#/components/schemas/Bucket"}}
-        next: {type: string, description: Set where there are more buckets.}
+        next: {type: string, description: Present if there are more buckets; pass it as `after`.}
     Object:
       type: object
       additionalProperties: false
@@ -1171,8 +1177,8 @@ components:
         etag: {type: string, description: Without quotes.}
         modified: {type: string, format: date-time}
         version: {type: string}
-        latest: {type: boolean, description: "In a list of versions: the newest of its name."}
-        deleted: {type: boolean, description: "In a list of versions: a delete marker."}
+        latest: {type: boolean, description: "In a version listing, marks the newest version of its key."}
+        deleted: {type: boolean, description: "In a version listing, marks a delete marker."}
     ObjectPage:
       type: object
       additionalProperties: false
@@ -1180,18 +1186,18 @@ components:
       properties:
         objects: {type: array, items: {$ref: "#/components/schemas/Object"}}
         prefixes: {type: array, items: {type: string}}
-        next: {type: string, description: Set where there is more.}
-        next_version: {type: string, description: "In a list of versions, with next: go on behind this one."}
+        next: {type: string, description: Present if there are more entries; pass it as `after`.}
+        next_version: {type: string, description: "In a version listing, pass it as `after_version`."}
     Cluster:
       type: object
-      description: The cluster as the node that answers sees it.
+      description: The cluster as seen by the responding node.
       additionalProperties: false
       required: [id, state, version, primary, term, map, nodes, notes]
       properties:
         id: {type: string}
-        state: {type: string, enum: [ok, degraded], description: Degraded where a node or part of one is out of service.}
-        version: {type: string, description: Of the program of the node that answers.}
-        primary: {type: string, description: Id of the primary; empty where none answers.}
+        state: {type: string, enum: [ok, degraded], description: Degraded if a node or one of its disks is out of service.}
+        version: {type: string, description: The software version of the responding node.}
+        primary: {type: string, description: The ID of the primary; empty if no primary responds.}
         term:
           type: object
           additionalProperties: false
@@ -1201,31 +1207,31 @@ components:
             state:
               type: string
               enum: [idle, elected, barrier, fencing, serving, stopping, unknown]
-              description: The cluster takes changes while it is serving; unknown where no primary answers.
+              description: The cluster accepts changes in the state `serving`. The state is `unknown` if no primary responds.
         map: {$ref: "#/components/schemas/MapSummary"}
         rebalance:
           type: object
-          description: The one that runs, or ran last; absent where the register has none.
+          description: The running or most recent rebalance; absent if the job table has none.
           additionalProperties: false
           required: [id, state, percent, lacking]
           properties:
             id: {type: string, example: g12}
             state: {$ref: "#/components/schemas/XactionState"}
-            percent: {type: integer, format: int64, description: Of the slots that targets lacked.}
-            lacking: {type: integer, format: int64, description: "Slots that are not whole yet, of all targets that answer."}
+            percent: {type: integer, format: int64, description: Percentage of the missing slots that have been backfilled.}
+            lacking: {type: integer, format: int64, description: "Slots that are not in sync yet, summed over the responding targets."}
             estimated_end: {type: string, format: date-time}
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
-        notes: {type: array, items: {type: string}, description: What the operator should know.}
+        notes: {type: array, items: {type: string}, description: Warnings for the operator.}
         buckets: {type: array, items: {$ref: "#/components/schemas/BucketTolerance"}, description: Shown to root keys only.}
     MapSummary:
       type: object
       additionalProperties: false
       required: [generation, version, settled, cut]
       properties:
-        generation: {type: integer, format: int64, description: How often the control state was started anew; the first is 1.}
+        generation: {type: integer, format: int64, description: Starts at 1 and increases with each force-new recovery.}
         version: {type: integer, format: int64}
-        settled: {type: integer, format: int64, description: The last version under which every copy was whole; 0 is none.}
-        cut: {type: integer, format: int64, description: The last version under which every copy was whole that could be.}
+        settled: {type: integer, format: int64, description: The last version under which all replicas were in sync; 0 if there is none.}
+        cut: {type: integer, format: int64, description: The last version under which all available replicas were in sync.}
     Map:
       type: object
       description: The cluster map with its history since the last settled version.
@@ -1235,7 +1241,7 @@ components:
         generation: {type: integer, format: int64}
         version: {type: integer, format: int64}
         settled: {type: integer, format: int64}
-        cut: {type: integer, format: int64, description: From this version on every group counts.}
+        cut: {type: integer, format: int64, description: The placement history is trimmed before this version.}
         nodes:
           type: array
           items:
@@ -1251,7 +1257,7 @@ components:
               since: {type: integer, format: int64, description: Version at which the state last changed.}
               epoch: {type: integer, format: int64}
               seat: {type: string}
-              unleased: {type: boolean, description: It is planned down or out and serves nothing any more.}
+              unleased: {type: boolean, description: The node is in maintenance or decommission and its lease has expired.}
               addresses: {$ref: "#/components/schemas/Addresses"}
               versions:
                 type: object
@@ -1262,16 +1268,16 @@ components:
                   wire: {type: integer}
                   command: {type: integer}
                   program: {type: string}
-        touched: {type: integer, format: int64, description: The last version that asked for a rebalance though nothing had changed.}
-        base: {type: object, description: Who was dealt slots in the oldest version that counts.}
-        changes: {type: array, items: {type: object}, description: What each later version changed of that.}
-        everyone: {type: array, items: {type: string}, description: "After a new generation: the targets, any of which may hold anything."}
+        touched: {type: integer, format: int64, description: The last version that requested a rebalance without changing the placement.}
+        base: {type: object, description: The targets that had slots in the oldest version of the placement history.}
+        changes: {type: array, items: {type: object}, description: The placement changes of each later version.}
+        everyone: {type: array, items: {type: string}, description: "After a force-new recovery, the targets that may hold data of any slot."}
     NodeState:
       type: string
       enum: [alive, down, out, maintenance, decommission]
     Addresses:
       type: object
-      description: Where others reach the node, host:port each.
+      description: The addresses of the node, each as host:port.
       additionalProperties: false
       required: [public, cluster, gossip]
       properties:
@@ -1285,33 +1291,33 @@ components:
       properties:
         id: {type: string}
         roles: {type: array, items: {type: string, enum: [proxy, target, worker]}}
-        zone: {type: string, description: What fails together.}
-        weight: {type: integer, format: int64, description: GiB of its mountpaths; 0 where it holds no objects.}
+        zone: {type: string, description: "The failure domain, such as a rack."}
+        weight: {type: integer, format: int64, description: The capacity of its mountpaths in GiB; 0 if the node stores no objects.}
         state: {$ref: "#/components/schemas/NodeState"}
-        why: {type: string, description: The reason of its state.}
-        epoch: {type: integer, format: int64, description: Boot epoch; one more at each start.}
-        seat: {type: string, description: Of its log of the control state.}
-        vote: {type: boolean, description: It votes on the control state; the others learn it.}
+        why: {type: string, description: The reason for the node's state.}
+        epoch: {type: integer, format: int64, description: "Boot epoch, incremented at each start."}
+        seat: {type: string, description: The node's Raft member ID.}
+        vote: {type: boolean, description: "True for a Raft voter, false for a learner."}
         addresses: {$ref: "#/components/schemas/Addresses"}
-        version: {type: string, description: Of the program.}
+        version: {type: string, description: The software version.}
         seen: {type: string, format: date-time, description: When the primary last heard from it.}
-        lease: {type: string, description: What is left of its lease., example: 5.2s}
+        lease: {type: string, description: The remaining time of the node's lease., example: 5.2s}
         started: {type: string, format: date-time}
-        map: {type: integer, format: int64, description: Version of the map that it goes by.}
+        map: {type: integer, format: int64, description: The version of the node's cluster map.}
         control: {type: integer, format: int64, description: Index of the control state that it has applied.}
-        whole: {type: integer, format: int64, description: Of a target; the newest map under which it lacks nothing.}
-        lacking: {type: integer, format: int64, description: Of a target; slots that it still lacks.}
-        mountpaths: {type: array, items: {$ref: "#/components/schemas/Mountpath"}, description: Empty where the node cannot be asked.}
+        whole: {type: integer, format: int64, description: "For a target, the newest map version under which it is in sync."}
+        lacking: {type: integer, format: int64, description: "For a target, the number of slots that it still has to backfill."}
+        mountpaths: {type: array, items: {$ref: "#/components/schemas/Mountpath"}, description: Empty if the node does not respond.}
         shards: {$ref: "#/components/schemas/Shards"}
         runner: {$ref: "#/components/schemas/Runner"}
     Shards:
       type: object
       additionalProperties: false
-      description: What a target holds of coded sets.
+      description: The erasure-coded shards on a target.
       required: [shards]
       properties:
         shards: {type: integer, format: int64}
-        due: {type: integer, format: int64, description: "Sets of them that lack a shard, or have one that lies elsewhere than it is to; absent as long as the node has not looked since the last change."}
+        due: {type: integer, format: int64, description: Coded sets with a missing or misplaced shard. Absent until the node has checked them after the last change.}
     Changed:
       type: object
       additionalProperties: false
@@ -1323,7 +1329,7 @@ components:
       additionalProperties: false
       required: [confirm]
       properties:
-        confirm: {type: string, description: "The cluster's id, so that nobody does it by mistake."}
+        confirm: {type: string, description: "The cluster ID, as a guard against mistakes."}
     Xaction:
       type: object
       additionalProperties: false
@@ -1332,7 +1338,7 @@ components:
         id: {type: string}
         kind: {type: string, example: rebalance}
         state: {$ref: "#/components/schemas/XactionState"}
-        node: {type: string, description: The node that runs it; absent where every target does its part.}
+        node: {type: string, description: The node that runs the job; absent if every target runs a part.}
         bucket: {type: string}
         target: {type: string}
         mountpath: {type: string}
@@ -1340,26 +1346,26 @@ components:
         parameters: {type: object, additionalProperties: {type: string}}
         objects: {type: integer, format: int64}
         bytes: {type: integer, format: int64}
-        objects_total: {type: integer, format: int64, description: As estimated.}
-        bytes_total: {type: integer, format: int64, description: As estimated.}
+        objects_total: {type: integer, format: int64, description: An estimate.}
+        bytes_total: {type: integer, format: int64, description: An estimate.}
         created: {type: string, format: date-time}
         started: {type: string, format: date-time}
         ended: {type: string, format: date-time}
         error: {type: string}
-        percent: {type: integer, format: int64, description: "Done, by slots or objects; 0 where it is not known how much there is."}
-        objects_per_second: {type: integer, format: int64, description: On average since it began.}
-        bytes_per_second: {type: integer, format: int64, description: On average since it began.}
-        left: {type: integer, format: int64, description: Objects with which nothing could be done; the job fails at its end.}
-        tries: {type: integer, format: int64, description: Runs that ended without getting any further.}
-        why: {type: string, description: "How the last of them ended, or why the first object was left."}
+        percent: {type: integer, format: int64, description: Progress by slots or objects; 0 if the total is unknown.}
+        objects_per_second: {type: integer, format: int64, description: The average since the job started.}
+        bytes_per_second: {type: integer, format: int64, description: The average since the job started.}
+        left: {type: integer, format: int64, description: "Objects that could not be processed. If there are any, the job ends as failed."}
+        tries: {type: integer, format: int64, description: Attempts that ended without progress.}
+        why: {type: string, description: "The error of the last attempt, or of the first object that could not be processed."}
         waiting: {type: string, description: "What a pending job waits for, or the remaining parts of a running one."}
-        duplicate_of: {type: string, description: The job that does the same.}
-        estimated_end: {type: string, format: date-time, description: If it goes on as fast as it did on average.}
+        duplicate_of: {type: string, description: The ID of the identical job.}
+        estimated_end: {type: string, format: date-time, description: Estimated from the average rate so far.}
         parts:
           type: array
           description: |
-            What every target does of it. Targets are asked while it runs, and for one of the last that have
-            ended as long as they remember.
+            The progress of each target. Available while the job runs, and for recent jobs as long as the targets
+            remember them.
           items: {$ref: "#/components/schemas/XactionPart"}
     XactionState:
       type: string
@@ -1373,15 +1379,15 @@ components:
         state:
           type: string
           enum: [pending, running, completed, aborted, failed, unknown]
-          description: Unknown where the target cannot be asked; then the rest is not known, and `error` says why.
+          description: "`unknown` if the target does not respond. The other fields are then not valid, and `error` gives the reason."
         objects_received: {type: integer, format: int64}
         bytes_received: {type: integer, format: int64}
         objects_sent: {type: integer, format: int64}
         bytes_sent: {type: integer, format: int64}
-        slots: {type: integer, format: int64, description: Slots that are whole by now.}
-        slots_total: {type: integer, format: int64, description: Slots that it lacked.}
-        objects: {type: integer, format: int64, description: Done in a part of a partitioned job.}
-        bytes: {type: integer, format: int64, description: Done in a part of a partitioned job.}
+        slots: {type: integer, format: int64, description: Slots backfilled so far.}
+        slots_total: {type: integer, format: int64, description: Slots that needed a backfill.}
+        objects: {type: integer, format: int64, description: The progress of this part of a partitioned job.}
+        bytes: {type: integer, format: int64, description: The progress of this part of a partitioned job.}
         started: {type: string, format: date-time}
         ended: {type: string, format: date-time}
         error: {type: string}
@@ -1390,11 +1396,11 @@ components:
       additionalProperties: false
       required: [kind]
       properties:
-        kind: {type: string, description: One that can be started., example: delete-prefix}
-        key: {type: string, maxLength: 128, description: "Makes asking again safe: there is one job of a key, and it is the answer."}
-        bucket: {type: string, description: "Of a kind whose scope is a bucket. Optional for ec, expire and inspect, which otherwise cover all buckets."}
+        kind: {type: string, description: A kind that is startable., example: delete-prefix}
+        key: {type: string, maxLength: 128, description: An idempotency key. A repeated request with the same key returns the same job.}
+        bucket: {type: string, description: "The bucket, for a kind whose scope is a bucket. Optional for ec, expire and inspect, which otherwise cover all buckets."}
         parameters: {type: object, additionalProperties: {type: string}, example: {prefix: logs/2024/}}
-        dry_run: {type: boolean, default: false, description: Nothing is started; the reply says what would move.}
+        dry_run: {type: boolean, default: false, description: Start nothing and return the planned moves.}
     Xactions:
       type: object
       additionalProperties: false
@@ -1402,11 +1408,11 @@ components:
       properties:
         xactions: {type: array, items: {$ref: "#/components/schemas/Xaction"}}
         map: {$ref: "#/components/schemas/MapSummary"}
-        candidates: {type: array, items: {$ref: "#/components/schemas/Candidate"}, description: "If asked for; the most urgent first."}
-        caught_up: {type: boolean, description: "With kind=rebalance: a target is away, and the others have nothing left to move."}
+        candidates: {type: array, items: {$ref: "#/components/schemas/Candidate"}, description: "Present if requested, most urgent first."}
+        caught_up: {type: boolean, description: "With kind=rebalance, true if a target is unavailable and the others have nothing left to move."}
     Candidate:
       type: object
-      description: Work that was found, and that no job does yet.
+      description: Detected work that has no job yet.
       additionalProperties: false
       required: [kind, reason, priority, detected]
       properties:
@@ -1416,7 +1422,7 @@ components:
         mountpath: {type: string}
         volume: {type: string}
         reason: {type: string}
-        priority: {type: integer, format: int64, description: The highest is begun first.}
+        priority: {type: integer, format: int64, description: Work with the highest priority starts first.}
         detected: {type: string, format: date-time}
     XactionKinds:
       type: object
@@ -1432,9 +1438,9 @@ components:
             properties:
               name: {type: string}
               says: {type: string}
-              way: {type: string, enum: [fleet, leased, partitioned], description: "fleet and partitioned: every target does its part; leased: one runner at a time does it."}
+              way: {type: string, enum: [fleet, leased, partitioned], description: Every target runs a part of a fleet or partitioned job. A leased job runs on one node at a time.}
               scope: {type: string, enum: [cluster, bucket, volume, target]}
-              startable: {type: boolean, description: By people; the others begin by themselves.}
+              startable: {type: boolean, description: An operator can start this kind. Other kinds start automatically.}
               parameters:
                 type: array
                 items:
@@ -1447,20 +1453,20 @@ components:
                     required: {type: boolean}
     Runner:
       type: object
-      description: What a node gives to jobs, and how it does them.
+      description: The job capacity and job statistics of a node.
       additionalProperties: false
       required: [kinds, tasks, memory, load, jobs, near, seen, speeds]
       properties:
-        kinds: {type: array, items: {type: string}, description: That it can do.}
-        tasks: {type: integer, format: int64, description: At a time.}
-        memory: {type: integer, format: int64, description: Bytes for all of them.}
-        load: {type: number, description: "Processes that want a processor, for each that it has."}
-        jobs: {type: integer, format: int64, description: That it has now.}
-        near: {type: array, items: {type: string}, description: Targets whose data it is near to.}
+        kinds: {type: array, items: {type: string}, description: The job kinds that the node can run.}
+        tasks: {type: integer, format: int64, description: Maximum number of concurrent jobs.}
+        memory: {type: integer, format: int64, description: "Memory for all jobs, in bytes."}
+        load: {type: number, description: Load average per CPU.}
+        jobs: {type: integer, format: int64, description: Number of running jobs.}
+        near: {type: array, items: {type: string}, description: The targets that are close to this node.}
         seen: {type: string, format: date-time}
         speeds:
           type: object
-          description: By kind, since the node started.
+          description: Statistics by job kind since the node started.
           additionalProperties:
             type: object
             additionalProperties: false
@@ -1472,7 +1478,7 @@ components:
               bytes_per_second: {type: integer, format: int64}
     MovePlan:
       type: object
-      description: What a rebalance would move. Slots are exact, objects and bytes estimates.
+      description: The data that a rebalance would move. Slot counts are exact; object and byte counts are estimates.
       additionalProperties: false
       required: [map, moves, notes]
       properties:
@@ -1485,13 +1491,13 @@ components:
             required: [node, slots_in, objects_in, bytes_in, slots_out, objects_out, bytes_out]
             properties:
               node: {type: string}
-              slots_in: {type: integer, format: int64, description: Slots of which it would get objects.}
+              slots_in: {type: integer, format: int64, description: Slots that the node would receive.}
               objects_in: {type: integer, format: int64}
               bytes_in: {type: integer, format: int64}
-              slots_out: {type: integer, format: int64, description: Slots that it would give up once the map is settled.}
+              slots_out: {type: integer, format: int64, description: Slots that the node would release once the map is settled.}
               objects_out: {type: integer, format: int64}
               bytes_out: {type: integer, format: int64}
-        notes: {type: array, items: {type: string}, description: Who could not be asked.}
+        notes: {type: array, items: {type: string}, description: "Warnings, such as nodes that did not respond."}
     Losses:
       type: object
       additionalProperties: false
@@ -1513,30 +1519,30 @@ components:
       required: [map, proven, deep, findings, began, ended, targets, slots, copies, entries, compared, volumes, records, bytes]
       properties:
         map: {$ref: "#/components/schemas/MapSummary"}
-        proven: {type: boolean, description: There is no finding but remarks.}
+        proven: {type: boolean, description: True if all findings are remarks.}
         deep: {type: boolean, description: Every record was read and verified.}
         findings:
           type: array
-          description: "The worst first, bounded for each rule."
+          description: Most severe first, with a limited number for each rule.
           items:
             type: object
             additionalProperties: false
             required: [severity, rule, text]
             properties:
-              severity: {type: string, enum: [wrong, open, remark], description: "A rule is broken; it is not proven; nothing is wrong."}
+              severity: {type: string, enum: [wrong, open, remark], description: "`wrong`: a rule is violated. `open`: a rule could not be verified. `remark`: information only."}
               rule: {type: string, enum: [settled, asked, copies, digest, placement, reclaim, disks, records, tolerance]}
               node: {type: string}
               text: {type: string}
         began: {type: string, format: date-time}
         ended: {type: string, format: date-time}
         targets: {type: integer, format: int64, description: Targets that answered.}
-        slots: {type: integer, format: int64, description: Slots of which anybody holds anything.}
-        copies: {type: integer, format: int64, description: Copies of them.}
+        slots: {type: integer, format: int64, description: Slots that contain data.}
+        copies: {type: integer, format: int64, description: Replicas of these slots.}
         entries: {type: integer, format: int64, description: "Versions, delete markers and tombstones of all copies."}
-        compared: {type: integer, format: int64, description: "Slots whose copies were listed, since their digests differ."}
+        compared: {type: integer, format: int64, description: Slots that were compared entry by entry because their digests differ.}
         volumes: {type: integer, format: int64}
-        records: {type: integer, format: int64, description: Read and verified.}
-        bytes: {type: integer, format: int64, description: Of these records.}
+        records: {type: integer, format: int64, description: Records read and verified.}
+        bytes: {type: integer, format: int64, description: Total size of these records.}
         buckets: {type: array, items: {$ref: "#/components/schemas/BucketTolerance"}, description: Shown to root keys only.}
     Mountpath:
       type: object
@@ -1548,37 +1554,37 @@ components:
         state:
           type: string
           enum: [enabled, disabling, detaching, disabled, lost, joining]
-          description: Disabling and detaching while slots move away; lost by a fault or by force.
-        error: {type: string, description: Why it does not serve.}
-        total: {type: integer, format: int64, description: Bytes of the filesystem; 0 where it cannot be read.}
+          description: A disk is `disabling` or `detaching` while its slots move away, and `lost` after a fault or a forced removal.
+        error: {type: string, description: Why the disk is out of service.}
+        total: {type: integer, format: int64, description: Size of the filesystem in bytes; 0 if it cannot be read.}
         free: {type: integer, format: int64, description: Bytes free on the filesystem.}
-        used: {type: integer, format: int64, description: Bytes that volumes and index take.}
-        sharing: {type: integer, description: "How many mountpaths of the node lie on this filesystem, this one included."}
-        reserved: {type: integer, format: int64, description: Bytes that writes of clients leave free.}
-        leaving: {type: integer, format: int64, description: Slots that lie there and are to lie elsewhere.}
-        waiting: {type: integer, format: int64, description: "Of these, slots that lack something that other nodes may have; they move later."}
-        failed: {type: integer, format: int64, description: "Of these, slots that could not be moved; they are tried again."}
-        missed: {type: integer, format: int64, description: Slots of which a lost disk held what no other disk of the node has whole.}
+        used: {type: integer, format: int64, description: Bytes used by volumes and the index.}
+        sharing: {type: integer, description: "Number of the node's mountpaths on this filesystem, including this one."}
+        reserved: {type: integer, format: int64, description: Bytes that client writes cannot use.}
+        leaving: {type: integer, format: int64, description: Slots on this disk that are assigned to another disk.}
+        waiting: {type: integer, format: int64, description: Leaving slots that must wait for a backfill from other nodes.}
+        failed: {type: integer, format: int64, description: Leaving slots whose move failed and will be retried.}
+        missed: {type: integer, format: int64, description: Slots of a lost disk that are not yet in sync on another disk of the node.}
         inspection: {$ref: "#/components/schemas/Inspection"}
         full: {type: boolean, description: Writes are refused for lack of space.}
     Inspection:
       type: object
-      description: How far what lies on a mountpath was read and verified. Absent where the mountpath does not serve.
+      description: The progress of the background verification of a mountpath. Absent if the mountpath is out of service.
       additionalProperties: false
       required: [volumes, checked, bytes, found, repaired, unrepairable]
       properties:
-        volumes: {type: integer, format: int64, description: Volumes that are read in turn.}
-        checked: {type: integer, format: int64, description: "Of these, volumes that were read, or written, within inspect.period."}
+        volumes: {type: integer, format: int64, description: Volumes that are subject to verification.}
+        checked: {type: integer, format: int64, description: Volumes that were verified or written within inspect.period.}
         bytes: {type: integer, format: int64, description: Bytes of all volumes.}
-        oldest: {type: string, format: date-time, description: Since when nobody has looked at the volume that has waited longest.}
+        oldest: {type: string, format: date-time, description: When the least recently verified volume was last checked.}
         found: {type: integer, format: int64, description: "Damaged records, and objects that differed between copies, found since the node started."}
-        repaired: {type: integer, format: int64, description: "Of these, what was repaired from other copies."}
-        unrepairable: {type: integer, format: int64, description: Objects of which no sound copy is left.}
-        objects: {type: array, items: {$ref: "#/components/schemas/LostObject"}, description: "The first of them."}
+        repaired: {type: integer, format: int64, description: How many of those were repaired from other replicas.}
+        unrepairable: {type: integer, format: int64, description: Objects with no intact copy.}
+        objects: {type: array, items: {$ref: "#/components/schemas/LostObject"}, description: The first few objects with no intact copy.}
         warning: {type: string, description: Why the mountpath is not verified within inspect.period.}
     LostObject:
       type: object
-      description: An object of which no sound copy is left. Reads of it fail until it is written again, or deleted.
+      description: An object with no intact copy. Reads fail until it is overwritten or deleted.
       additionalProperties: false
       required: [bucket, name]
       properties:
@@ -1590,13 +1596,15 @@ components:
       additionalProperties: false
       required: [path]
       properties:
-        path: {type: string, description: "The directory of the disk on its node; or its id, unless it is new."}
+        path: {type: string, description: "The directory of the disk on its node, or the ID of an attached disk."}
         force:
           type: boolean
           default: false
-          description: To detach or disable it at once, as if it had died. What it held is filled from other copies, as far as there are any.
-        at: {type: string, description: Where a disk is that is to be enabled; without it where it was.}
-        weigh: {type: boolean, default: false, description: The node's share of the slots follows at once and not after an hour.}
+          description: |
+            Detach or disable the disk immediately, as if it had failed. Its data is restored from other replicas, if
+            there are any.
+        at: {type: string, description: "For `enable`, the new directory of the disk. The default is its previous directory."}
+        weigh: {type: boolean, default: false, description: Update the node's weight immediately instead of after an hour.}
     Mountpaths:
       type: object
       additionalProperties: false
@@ -1611,7 +1619,7 @@ components:
         name: {type: string, example: volume.size}
         value: {type: string}
         default: {type: string}
-        set: {type: boolean, description: "By someone, rather than left at its default."}
+        set: {type: boolean, description: True if the key was set explicitly.}
         at_start: {type: boolean, description: A change takes effect when a node starts.}
         type: {type: string}
         scope: {type: string, enum: [cluster, node]}
@@ -1624,13 +1632,14 @@ components:
         settings: {type: array, items: {$ref: "#/components/schemas/Setting"}}
     SettingsChange:
       type: object
-      additionalProperties: {type: string, nullable: true}
-      example: {volume.size: 2GiB, vacuum.garbage: null}
+      description: New values by dotted key. Sizes and durations may be written as `10G`, `1.5GiB` or `7d`.
+      additionalProperties: {nullable: true, anyOf: [{type: string, nullable: true}, {type: boolean}, {type: number}]}
+      example: {volume.size: 2GiB, rebalance.enabled: true, vacuum.garbage: null}
     TokenRequest:
       type: object
       additionalProperties: false
       properties:
-        life: {type: string, description: "`90s`, `2m`, `1h`; at most 168h.", default: 1h}
+        life: {type: string, description: "The lifetime of the token, such as `90s`, `1h` or `7d`; at most 7 days.", default: 1h}
     Token:
       type: object
       additionalProperties: false
@@ -1651,6 +1660,6 @@ components:
             kind:
               type: string
               enum: [Internal, NotFound, Exists, Invalid, Denied, Precondition, StaleMap, Unavailable, Corrupt, Exhausted, Canceled]
-            message: {type: string, description: For people.}
-            resource: {type: string, description: The path that was asked for.}
-            request_id: {type: string, description: Under which the node's log has the request.}
+            message: {type: string, description: A human-readable message. Do not parse it.}
+            resource: {type: string, description: The request path.}
+            request_id: {type: string, description: Identifies the request in the node's log.}

@@ -28,7 +28,7 @@ func TestNormalizeSetting(t *testing.T) {
 		}
 	}
 	for _, c := range []struct{ name, typed, says string }{
-		{"volume.size", "1T", "volume.size: 1TiB is above the maximum of 64GiB"}, {"volume.size", "1,5G", "ambiguous"},
+		{"volume.size", "1T", "volume.size: 1TiB is out of range: use at most 64GiB"}, {"volume.size", "1,5G", "ambiguous"},
 		{"volume.size", "1G/s", "not a size"}, {"inspect.period", "1M", "ambiguous"}, {"inspect.period", "1e9d", "too long"},
 		{"vacuum.garbage", "0.3", "ambiguous"}, {"bucket.policy", "copies=1 2", "copies=N"},
 		{"volume.sise", "1G", `did you mean "volume.size"`}, {"nothing", "1", "ais show config cluster"},

@@ -266,10 +266,10 @@ func (s *Setting) parse(text string) (Value, error) {
 		return (v.number-b.number)*sign < 0
 	}
 	if outside(s.min, 1) {
-		return Value{}, ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: %s is below the minimum of %s", s.Name, text, s.min)
+		return Value{}, ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: %s is out of range: use at least %s", s.Name, text, s.min)
 	}
 	if outside(s.max, -1) {
-		return Value{}, ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: %s is above the maximum of %s", s.Name, text, s.max)
+		return Value{}, ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: %s is out of range: use at most %s", s.Name, text, s.max)
 	}
 	return v, nil
 }

@@ -87,7 +87,7 @@ func TestCertificateIsReadAgain(t *testing.T) {
 	if got := serial(); got != 1 {
 		t.Errorf("with half of a new pair: got certificate %d, want 1", got)
 	}
-	replace(t, keyFile, key2)
+	replace(t, keyFile, append([]byte("\ufeff"), key2...)) // as a Windows editor saves it
 	if got := serial(); got != 2 {
 		t.Errorf("with a new pair: got certificate %d, want 2", got)
 	}

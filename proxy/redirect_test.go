@@ -67,6 +67,7 @@ func TestWhatIsNotRedirectedIsPassedOn(t *testing.T) {
 			"S3":             sign(t, gateway.request("GET", "/bbb/n", "")),
 			"dot segment":    sign(t, gateway.request("GET", "/v1/objects/bbb/a/../n", "")),
 			"curl":           sign(t, gateway.request("PUT", "/v1/objects/bbb/n", "hello", "User-Agent", "curl/8.5.0")),
+			"redirect=False": sign(t, gateway.request("GET", "/v1/objects/bbb/n?redirect=False", "")),
 			"behind a proxy": sign(t, gateway.request("GET", "/v1/objects/bbb/n?redirect=true", "", "X-Forwarded-For", "192.0.2.1")),
 			"signed chunks":  streaming,
 		}

@@ -1,6 +1,7 @@
 package s3
 
 import (
+	"bytes"
 	"strconv"
 
 	"github.com/ais/ais"
@@ -10,11 +11,11 @@ import (
 
 // The documents of a bucket that say who may do what. They lie in its properties, where package access reads them.
 
-// bucketPolicy is kept as it was sent. It cannot be read without the name of the bucket: checkPolicy does that.
+// bucketPolicy is kept as it was sent, less a byte order mark. It cannot be read without the name of the bucket: checkPolicy does that.
 var bucketPolicy = bucketDocument[[]byte]{
 	property:    access.PolicyProperty,
 	missing:     codeNoSuchBucketPolicy,
-	parse:       func(b []byte) (*[]byte, error) { return &b, nil },
+	parse:       func(b []byte) (*[]byte, error) { return new(bytes.TrimPrefix(b, []byte("\ufeff"))), nil },
 	limit:       policyBodyMax,
 	quiet:       true,
 	contentType: "application/json",
