@@ -195,7 +195,7 @@ func TestBucketPolicy(t *testing.T) {
 		alice PUT /photos?policy <<{} = 400 MalformedPolicy
 		bob PUT /photos?policy <<{} = 403 AccessDenied
 		` + set(allow("nobody-here", "s3:GetObject", "/*")) + `400 MalformedPolicy
-		` + set(allow("*", "s3:GetObject", "/*")) + `204
+		` + strings.Replace(set(allow("*", "s3:GetObject", "/*")), "<<", "<<\ufeff", 1) + `204
 		nobody GET /photos/cat = 200
 		nobody GET /photos/cow = 403 AccessDenied
 		nobody GET /photos = 403 AccessDenied

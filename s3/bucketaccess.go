@@ -16,6 +16,7 @@ var bucketPolicy = bucketDocument[[]byte]{
 	property:    access.PolicyProperty,
 	missing:     codeNoSuchBucketPolicy,
 	parse:       func(b []byte) (*[]byte, error) { return new(bytes.TrimPrefix(b, []byte("\ufeff"))), nil },
+	form:        func(b *[]byte) []byte { return *b },
 	limit:       policyBodyMax,
 	quiet:       true,
 	contentType: "application/json",
