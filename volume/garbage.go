@@ -164,6 +164,7 @@ func (s *Store) obey(ctx context.Context, o *vacuumOrder) error {
 		if err := s.readmit(f); err != nil {
 			return err
 		}
+		f.retryAt.Store(0) // a repair does not wait because an earlier vacuum failed or was stopped
 	}
 	row, _ := f.known()
 	if o.hurt && (row.State == StateOpen || !f.allIndexed()) {

@@ -318,10 +318,11 @@ func (v *inspector) judge() error {
 			}
 		}
 	}
-	found.Slots = s.slots.held()
-	for w := range found.Slots {
-		found.Slots[w] &= v.slots[w]
+	logged, err := s.loggedAmong(v.slots)
+	if err != nil {
+		return s.readError(err)
 	}
+	found.Slots = logged
 	found.Hurt = found.Hurt || whole || f.bad.Load() != nil
 	if !found.Hurt {
 		return nil

@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"bytes"
 	"context"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -38,6 +39,24 @@ func (s *Store) LostItems(slot ais.Slot) (items []Item, err error) {
 	return items, s.readError(err)
 }
 
+// loggedAmong returns those of the slots that have a row in the slot log. The digests cannot tell, because they do not
+// count closed uploads.
+func (s *Store) loggedAmong(slots *ais.SlotSet) (*ais.SlotSet, error) {
+	logged := &ais.SlotSet{}
+	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceLog}, UpperBound: []byte{spaceLog + 1}})
+	if err != nil {
+		return nil, s.indexError(err)
+	}
+	for slot := range slots.All() {
+		if prefix := []byte{spaceLog, byte(slot >> 8), byte(slot)}; it.SeekGE(prefix) && bytes.HasPrefix(it.Key(), prefix) {
+			logged.Add(slot)
+		} else if it.Error() != nil {
+			break
+		}
+	}
+	return logged, s.indexError(it.Close())
+}
+
 // isLost reports whether a row's record, or an extent that it names, cannot be read.
 func (s *Store) isLost(r pebble.Reader, l *logged) (bool, error) {
 	var writes []writeOf
@@ -56,6 +75,7 @@ func (s *Store) isLost(r pebble.Reader, l *logged) (bool, error) {
 		if l.row.Kind == rowCommit {
 			var err error
 			if writes, err = s.writesOf(&l.row); ais.IsKind(err, ais.Corrupt) {
+				_ = s.corruptRead(&l.row, l.bucket, l.name, err) // only known damage is replaced by an equal record
 				return true, nil
 			} else if err != nil {
 				return false, err
