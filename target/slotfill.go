@@ -37,7 +37,7 @@ func (f *slotFill) begin() error {
 			return err
 		}
 		var stable ais.Stamp
-		if mark, ok := st.Mark(f.s.slot); ok && !f.t.ground.Load().outdated(m, f.s.slot, mark) && f.class > int(mark.Above) && replica.Moment(mark.Version).Generation() == f.m.Generation() {
+		if f.keptSinceMark(m, st) {
 			stable = st.Stable(f.s.slot, uint8(f.class))
 		}
 		if i == 0 || stable.Less(f.after) {
@@ -54,6 +54,17 @@ func (f *slotFill) begin() error {
 		}
 	}
 	return nil
+}
+
+// keptSinceMark reports whether a copy was in sync once and has given up nothing since. A mark outlives the records of
+// a copy count that a later settled map took away, if the slot stayed here for a higher count.
+func (f *slotFill) keptSinceMark(on *mount, st *volume.Store) bool {
+	mark, ok := st.Mark(f.s.slot)
+	marked := replica.Moment(mark.Version)
+	if !ok || f.t.ground.Load().outdated(on, f.s.slot, mark) || f.class <= int(mark.Above) || marked.Generation() != f.m.Generation() {
+		return false
+	}
+	return marked.Version() >= f.m.Settled() || f.t.settledPlace(f.m, f.s.slot, on) < f.class
 }
 
 // scan fetches from a source all that is newer there. ok says whether its word may be counted.

@@ -43,6 +43,8 @@ func table() []mutation {
 			"target/fill.go", edits{"range t.withMixed(class)": "range []int{class}"}},
 		{"a record is not stamped anew if another local disk has a newer one", "target", "TestOutdatedRecordOnASecondDiskIsNotRevived",
 			"target/look.go", edits{"newest != nil && it.Modified.Less(newest.Modified)": "newest != nil && false"}},
+		{"a backfill does not resume at the watermark of records that were given up", "target", "TestNodeThatRegainsItsRankGetsTheRecordsThatItGaveUp",
+			"target/slotfill.go", edits{"marked.Version() >= f.m.Settled() ||": "true ||"}},
 		{"restored disks are not in sync", "target", "TestRestoredDisksAreNotTrusted",
 			"target/ground.go", edits{"if mark.Version <= g.restoredAt() {": "if false {"}},
 
