@@ -445,6 +445,7 @@ type spoken struct {
 	m      *cmap.Map
 	marks  uint64
 	ground *ground
+	stores []*volume.Store // in service
 	copies int
 
 	mu    sync.Mutex
@@ -454,11 +455,11 @@ type spoken struct {
 }
 
 func (t *Target) speaksFor(m *cmap.Map, copies int) *spoken {
-	marks, ground := t.marks.Load(), t.ground.Load()
-	if k := t.spokenNow.Load(); k != nil && k.m == m && k.marks == marks && k.ground == ground && k.copies == copies {
+	marks, ground, stores := t.marks.Load(), t.ground.Load(), t.openStores()
+	if k := t.spokenNow.Load(); k != nil && k.m == m && k.marks == marks && k.ground == ground && k.copies == copies && slices.Equal(k.stores, stores) {
 		return k
 	}
-	k := &spoken{m: m, marks: marks, ground: ground, copies: copies, words: map[ais.Slot]replica.Word{}}
+	k := &spoken{m: m, marks: marks, ground: ground, stores: stores, copies: copies, words: map[ais.Slot]replica.Word{}}
 	t.spokenNow.Store(k)
 	return k
 }
@@ -499,7 +500,8 @@ func (t *Target) ListRaw(ctx context.Context, _ ais.NodeID, q *replica.ListRaw) 
 	}
 	m := t.cluster.Load()
 	out := &replica.RawList{Map: m.Version(), Whole: &ais.SlotSet{}}
-	out.Words = t.speaksFor(m, t.opt.Copies(q.Bucket)).of(t, q.Slots, out.Whole)
+	spoken := t.speaksFor(m, t.opt.Copies(q.Bucket))
+	out.Words = spoken.of(t, q.Slots, out.Whole)
 	bound := listBound{}
 	t.switching.RLock()
 	defer t.switching.RUnlock()
@@ -532,6 +534,9 @@ func (t *Target) ListRaw(ctx context.Context, _ ais.NodeID, q *replica.ListRaw) 
 	slices.SortStableFunc(out.Entries, func(a, b replica.RawEntry) int { return strings.Compare(a.Item.Name, b.Item.Name) })
 	if t.cluster.Load() != m {
 		return nil, ais.Errorf(ais.Unavailable, "the map has changed meanwhile")
+	}
+	if !slices.Equal(spoken.stores, t.openStores()) {
+		return nil, ais.Errorf(ais.Unavailable, "a mountpath was opened or closed during the listing")
 	}
 	return out, nil
 }

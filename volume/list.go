@@ -54,7 +54,7 @@ func (v *sieve) shows(name, value []byte) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	if v.s.below(slot, v.bucket, name, x.LSN, x.Modified) {
+	if v.s.givenUp(slot, v.bucket, x.LSN) { // not the floor of the name: its successor may be newer than this iterator
 		v.skips++
 		return false, nil
 	}

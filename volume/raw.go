@@ -204,7 +204,7 @@ func (w *rawWalk) show(x *rawSource, slot ais.Slot) error {
 	if err != nil {
 		return err
 	}
-	if w.v.drops && w.s.below(slot, w.r.Bucket, x.name, row.LSN, row.Modified) {
+	if w.v.drops && w.s.givenUp(slot, w.r.Bucket, row.LSN) {
 		return nil
 	}
 	e := RawEntry{Item: rowItem(w.r.Bucket, w.last, &row)}
@@ -222,7 +222,7 @@ func (w *rawWalk) showUpload(x *rawSource, slot ais.Slot) error {
 	}
 	id := ais.WriteID(x.rest)
 	u, ok, err := w.s.uploadAt(w.snap, id)
-	if err != nil || !ok || u.State != uploadOpen || w.v.drops && w.s.below(slot, u.Bucket, x.name, u.LSN, u.Modified) {
+	if err != nil || !ok || u.State != uploadOpen || w.v.drops && w.s.givenUp(slot, u.Bucket, u.LSN) {
 		return err
 	}
 	full, err := w.s.Upload(u.Bucket, u.Name, id)

@@ -1,0 +1,24 @@
+package target
+
+import (
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/replica"
+)
+
+func TestClosedStoreDoesNotVouchForAListing(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		node, slot := s.nodes[1].target, s.slot(s.key)
+		q := &replica.ListRaw{Map: s.Newest().Version(), Slots: &ais.SlotSet{}, Bucket: s.b.ID, Limit: 10}
+		q.Slots.Add(slot)
+		if list, err := node.ListRaw(s.ctx, 2, q); err != nil || !list.Whole.Has(slot) || len(list.Entries) != 1 {
+			t.Fatalf("with the store open: %+v, %v", list, err)
+		}
+		disk := node.mountsOf(slot)[0]
+		defer disk.store.Store(disk.store.Swap(nil))
+		if list, err := node.ListRaw(s.ctx, 2, q); err == nil && list.Whole.Has(slot) {
+			t.Errorf("with the store closed, the node vouches for a listing of %d keys", len(list.Entries))
+		}
+	})
+}
