@@ -2,7 +2,9 @@ package target
 
 import (
 	"context"
+	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/ais/ais"
@@ -13,53 +15,66 @@ import (
 // compareAgain is how long copies are left alone that differ, before it is looked whether they still do: a write may be on its way.
 const compareAgain = time.Second
 
+// compareAtOnce is how many slots are compared concurrently.
+const compareAtOnce = 8
+
 // compareCopies compares the slots of which this target is the home, and that lie on some mountpaths, with their other copies. Where
 // whole copies differ, what is newest is put on all of them: of each version of a name the highest stamp wins, a delete too.
-func (t *Target) compareCopies(ctx context.Context, mounts []*mount) error {
+// pulse is called after each slot, from several goroutines.
+func (t *Target) compareCopies(ctx context.Context, mounts []*mount, pulse func()) error {
 	suspects, err := t.suspects(ctx, mounts)
-	if err != nil || len(suspects) == 0 {
+	if err != nil {
 		return err
 	}
-	seen := make([]map[audit.Difference]bool, len(suspects))
-	for i, c := range suspects {
-		if seen[i], err = t.differences(ctx, c); err != nil {
-			return err
+	var mu sync.Mutex
+	seen := map[*candidate]map[audit.Difference]bool{}
+	err = sideBySide(ctx, compareAtOnce, suspects, func(ctx context.Context, c *candidate) error {
+		defer pulse()
+		found, err := t.differences(ctx, c)
+		mu.Lock()
+		defer mu.Unlock()
+		if len(found) > 0 {
+			seen[c] = found
 		}
-	}
-	if !slices.ContainsFunc(seen, func(m map[audit.Difference]bool) bool { return len(m) > 0 }) {
-		return nil
+		return err
+	})
+	if err != nil || len(seen) == 0 {
+		return err
 	}
 	t.pause(ctx, compareAgain)
-	for i, c := range suspects {
-		if len(seen[i]) == 0 {
-			continue
-		}
-		now, err := t.differences(ctx, c)
-		if err != nil {
-			return err
-		}
-		stay := 0
-		for d := range now {
-			if seen[i][d] {
-				stay++
-			}
-		}
-		if stay == 0 {
-			continue
-		}
-		if err := t.reconcile(ctx, c); err != nil {
-			return err
-		}
-		left, err := t.differences(ctx, c)
-		if err != nil {
-			return err
-		}
-		t.inspected.of(t.heldOn(c.m, c.s.slot)[0].path.ID, func(x *inspectedMount) {
-			x.found, x.repaired = x.found+int64(stay), x.repaired+int64(max(0, stay-len(left)))
-		})
-		t.opt.Logger.Warn("copies of a slot differed", "slot", c.s.slot, "objects", stay, "left", len(left))
+	return sideBySide(ctx, compareAtOnce, slices.Collect(maps.Keys(seen)), func(ctx context.Context, c *candidate) error {
+		defer pulse()
+		return t.repairDifferences(ctx, c, seen[c])
+	})
+}
+
+// repairDifferences reconciles a slot if any of the differences that were seen is still there.
+func (t *Target) repairDifferences(ctx context.Context, c *candidate, seen map[audit.Difference]bool) error {
+	now, err := t.differences(ctx, c)
+	if err != nil {
+		return err
 	}
-	return ctx.Err()
+	stay := 0
+	for d := range now {
+		if seen[d] {
+			stay++
+		}
+	}
+	if stay == 0 {
+		return nil
+	}
+	if err := t.reconcile(ctx, c); err != nil {
+		return err
+	}
+	left, err := t.differences(ctx, c)
+	if err != nil {
+		return err
+	}
+	t.inspected.of(t.heldOn(c.m, c.s.slot)[0].path.ID, func(x *inspectedMount) {
+		x.found, x.repaired = x.found+int64(stay), x.repaired+int64(max(0, stay-len(left)))
+	})
+	t.opt.Logger.Warn("copies of a slot differed", "slot", c.s.slot, "objects", stay, "left", len(left))
+	return nil
 }
 
 // suspects are the slots whose copies are whole and have different digests. Digests count tombstones, which each copy drops by itself.

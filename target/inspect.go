@@ -156,7 +156,7 @@ func (t *Target) Inspect(ctx context.Context, q InspectRequest, p InspectProgres
 	if err != nil {
 		return err
 	}
-	return t.compareCopies(ctx, mounts)
+	return t.compareCopies(ctx, mounts, func() { p.Done(0, 0) })
 }
 
 func (t *Target) inspectEach(mounts []*mount, do func(*mount) error) error {
