@@ -130,7 +130,7 @@ func (t *Target) enable(ctx context.Context, id ais.MountpathID, dir string) err
 	return t.welcome(ctx, t.ground.Load().mountOf(id))
 }
 
-// takeBack enables lost mountpaths that are there again when the target starts. t.arranging is held.
+// takeBack enables lost mountpaths that are there again. t.arranging is held.
 func (t *Target) takeBack(ctx context.Context, lost []*mount) {
 	for _, m := range lost {
 		if err := t.enable(ctx, m.path.ID, ""); err != nil {

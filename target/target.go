@@ -274,7 +274,7 @@ func (t *Target) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	restored := t.ground.Load().restoredAt() != 0
 	wg.Go(func() { t.runLostShards(ctx, restored) })
-	for _, f := range []func(context.Context){t.runSeal, t.runAsking, t.runTakeover, t.runFill, t.runStables, t.runStuck, t.runPurge, t.runLosses, t.runResilver, t.runHeal, t.runMirrors} {
+	for _, f := range []func(context.Context){t.runSeal, t.runAsking, t.runTakeover, t.runFill, t.runStables, t.runStuck, t.runPurge, t.runLosses, t.runResilver, t.runHeal, t.runMirrors, t.runFullDisks} {
 		wg.Go(func() { f(ctx) })
 	}
 	wg.Wait()
