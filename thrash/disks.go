@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
@@ -61,10 +62,24 @@ func (s *scheduler) disk(ctx context.Context, m *member, verb api.MountpathVerb,
 	}
 }
 
+// otherDiskServes returns nil if a node has another disk in service. A node exits when it loses its last one.
+func (s *scheduler) otherDiskServes(ctx context.Context, m *member, dir string) error {
+	return s.operate(ctx, func(c *api.Client) error {
+		disks, err := c.Mountpaths(ctx, s.fleet.idOf(m))
+		if err == nil && !slices.ContainsFunc(disks, func(d api.Mountpath) bool { return d.Path != dir && d.State == "enabled" && d.Error == "" }) {
+			err = errors.New("it has no other disk in service")
+		}
+		return err
+	})
+}
+
 // unmount moves the directory of a disk away while it is in use, and back. Who has it open writes on to it; whatever is to
 // be made there fails.
 func (s *scheduler) unmount(load, whole context.Context, c chance, m *member) error {
 	dir := m.disk(1)
+	if err := s.otherDiskServes(load, m, dir); err != nil {
+		return err
+	}
 	aside := dir + ".aside"
 	s.ledger.event("a disk of %s is away for %v", m.name(), round(c.span))
 	if err := os.Rename(dir, aside); err != nil {
