@@ -36,7 +36,9 @@ func parseXML(b []byte, v any) error {
 	decoder := func() *xml.Decoder { return xml.NewTokenDecoder(&shallow{raw: xml.NewDecoder(bytes.NewReader(b))}) }
 	err := strictxml.Check(decoder(), v)
 	if e, ok := errors.AsType[*strictxml.Error](err); ok && e.Unknown && unsupportedElements[e.Element] {
-		return notImplemented("element", e.Element)
+		if err = decoder().Decode(new(struct{})); err == nil { // a document that is not well formed is the client's error
+			return notImplemented("element", e.Element)
+		}
 	}
 	if err == nil {
 		err = decoder().Decode(v)

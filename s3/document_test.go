@@ -1,6 +1,8 @@
 package s3
 
 import (
+	"bytes"
+	"encoding/xml"
 	"fmt"
 	"strings"
 	"testing"
@@ -87,6 +89,8 @@ func TestParseCreate(t *testing.T) {
 		{`<CreateBucketConfiguration xmlns="http://s3.amazonaws.com/doc/2006-03-01/"><LocationConstraint>eu-west-1</LocationConstraint></CreateBucketConfiguration>`, "eu-west-1", ""},
 		{"<CreateBucketConfiguration>", "", "MalformedXML"},
 		{"EU", "", "MalformedXML"},
+		{"<A><Location>", "", "MalformedXML"},
+		{"<CreateBucketConfiguration><Location/></CreateBucketConfiguration>", "", "NotImplemented"},
 	} {
 		d, err := parseCreate([]byte(c.body))
 		if codeOfError(err) != c.code || err == nil && d.LocationConstraint != c.want {
@@ -95,12 +99,22 @@ func TestParseCreate(t *testing.T) {
 	}
 }
 
+// refusedAsUnsupported reports whether err is the 501 for a well-formed document with an element that ais lacks.
+func refusedAsUnsupported(document []byte, err error) bool {
+	for element := range unsupportedElements {
+		if bytes.Contains(document, []byte(element)) {
+			return codeOfError(err) == "NotImplemented" && xml.Unmarshal(document, new(struct{})) == nil
+		}
+	}
+	return false
+}
+
 func FuzzCompleteXML(f *testing.F) {
 	f.Add([]byte("<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>" + sum + "</ETag></Part></CompleteMultipartUpload>"))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		parts, err := parseComplete(b)
 		if err != nil {
-			if c := failureOf(err).code; answers[c].status != 400 {
+			if c := failureOf(err).code; answers[c].status != 400 && !refusedAsUnsupported(b, err) {
 				t.Errorf("parseComplete(%q): got %v, want an error of the client", b, err)
 			}
 			return
@@ -128,7 +142,7 @@ func FuzzDeleteXML(f *testing.F) {
 func FuzzCreateXML(f *testing.F) {
 	f.Add([]byte("<CreateBucketConfiguration><LocationConstraint>x</LocationConstraint></CreateBucketConfiguration>"))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		if _, err := parseCreate(b); err != nil && failureOf(err).code != codeMalformedXML {
+		if _, err := parseCreate(b); err != nil && failureOf(err).code != codeMalformedXML && !refusedAsUnsupported(b, err) {
 			t.Errorf("parseCreate(%q): got %v, want MalformedXML", b, err)
 		}
 	})
