@@ -34,6 +34,7 @@ var Floors = []Package{
 	{Path: "hedge", Floor: 1, Says: "Asks several for one answer, the next where one is slow."},
 	{Path: "internal/listen", Floor: 1, Says: "Keeps the ports of a node available to it."},
 	{Path: "internal/requester", Floor: 1, Says: "Carries the identity of a client request to its events."},
+	{Path: "internal/secretfile", Floor: 1, Siblings: []string{"internal/typed"}, Says: "Reads a secret from a file."},
 	{Path: "internal/rpc", Floor: 1, Says: "Typed calls between nodes."},
 	{Path: "internal/compress", Floor: 1, Says: "Compresses the data that a rebalance moves between nodes."},
 	{Path: "internal/budget", Floor: 1, Says: "Divides the resource limits of the process among its parts."},
