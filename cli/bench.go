@@ -97,6 +97,9 @@ func commonBenchFlags(f *pflag.FlagSet, p *bench.Plan, pids *string) {
 
 // completePlan adds what comes from the global flags and the environment.
 func completePlan(p *bench.Plan, g *globals, pids string) error {
+	if err := g.resolve(); err != nil {
+		return err
+	}
 	p.Endpoint, p.AccessKey, p.SecretKey = g.endpoint, g.accessKey, g.secretKey
 	if pids != "" && runtime.GOOS != "linux" {
 		return usagef("--pids needs Linux: it reads the server's processes from /proc")

@@ -80,6 +80,8 @@ func newRoot(s Surroundings) (*cobra.Command, *globals) {
 		newBench(s, g), newSim(s), newThrash(s, g), newVersion(s, g),
 	)
 	root.AddCommand(newManual())
+	root.AddCommand(newProfile(s, g))
+	completeProfileFlag(root, g)
 	// cobra's own completion command, which writes to where root does.
 	root.InitDefaultCompletionCmd()
 	markUsage(root)

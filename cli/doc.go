@@ -17,6 +17,6 @@
 // one, the shell completes it from the cluster.
 //
 // Goroutines: a recursive put or get runs a bounded number of transfers and waits for all of them, show
-// map --diff as many questions; ais dev waits for its children. Nothing outlives Run. There is no state but what the user names:
+// map --diff as many questions; ais dev waits for its children. Nothing outlives Run. The only state is the profile file and what the user names:
 // `ais dev` writes DIR/env, DIR/cluster.json and one log per node.
 package cli

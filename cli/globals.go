@@ -15,25 +15,26 @@ type globals struct {
 	units     units
 	warnings  io.Writer
 
-	endpoint             string
-	caCert               string // file; "": the system's authorities
-	accessKey, secretKey string // from the environment alone: a command line is read by others
+	flags                                 *pflag.FlagSet
+	getenv                                func(string) string
+	profileFlag, endpointFlag, caCertFlag string
+	connection                            // set by resolve
 }
 
 // defaultEndpoint is where a node listens that nobody told otherwise.
-const defaultEndpoint = "http://127.0.0.1:8080"
+const (
+	defaultPort     = "8080"
+	defaultEndpoint = "http://127.0.0.1:" + defaultPort
+)
 
 func newGlobals(s Surroundings, f *pflag.FlagSet) *globals {
-	g := &globals{units: unitsIEC, warnings: escapingWriter{s.Stderr, escapeMessage}, accessKey: s.Getenv("AIS_ACCESS_KEY"), secretKey: s.Getenv("AIS_SECRET_KEY")}
-	endpoint := s.Getenv("AIS_ENDPOINT")
-	if endpoint == "" {
-		endpoint = defaultEndpoint
-	}
+	g := &globals{units: unitsIEC, warnings: escapingWriter{s.Stderr, escapeMessage}, flags: f, getenv: s.Getenv}
 	f.BoolVar(&g.json, "json", false, "print JSON")
 	f.BoolVar(&g.noHeaders, "no-headers", false, "print tables without headers")
 	f.Var(&g.units, "units", "how sizes are printed: iec (MiB), si (MB) or raw (bytes)")
-	f.StringVar(&g.endpoint, "endpoint", endpoint, "the cluster, any of its nodes; also AIS_ENDPOINT")
-	f.StringVar(&g.caCert, "ca-cert", s.Getenv("AIS_CA_CERT"), "PEM file with the authority of an https endpoint, if the system does not know it; also AIS_CA_CERT")
+	f.StringVar(&g.profileFlag, "profile", "", "use the saved profile `NAME` for endpoint and keys; also AIS_PROFILE")
+	f.StringVar(&g.endpointFlag, "endpoint", "", "`URL` or HOST:PORT of any node; also AIS_ENDPOINT (default "+defaultEndpoint+")")
+	f.StringVar(&g.caCertFlag, "ca-cert", "", "PEM `FILE` with the CA of an https endpoint; also AIS_CA_CERT")
 	return g
 }
 

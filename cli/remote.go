@@ -3,12 +3,13 @@ package cli
 import (
 	"context"
 	"crypto/x509"
-	"os"
+	"io"
 	"time"
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/typed"
 )
 
 // remote is the cluster as the object verbs see it.
@@ -16,32 +17,44 @@ type remote struct{ *api.Client }
 
 // connect makes a client of the endpoint and keys that the user gave. It talks to nobody yet.
 func (g *globals) connect() (*remote, error) {
-	if g.accessKey == "" || g.secretKey == "" {
-		return nil, ais.NounErrorf(ais.Denied, ais.NounKey, "no access key: set AIS_ACCESS_KEY and AIS_SECRET_KEY ('ais dev' writes them to DIR/env: source it)")
+	if err := g.resolve(); err != nil {
+		return nil, err
 	}
-	trust, err := g.trusted()
+	if err := g.checkKeys(); err != nil {
+		return nil, err
+	}
+	return g.client(g.warnings)
+}
+
+// dialTimeout bounds the wait for a node whose address drops packets.
+const dialTimeout = 10 * time.Second
+
+// client checks the endpoint and the CA file, and makes a client.
+func (c *connection) client(warnings io.Writer) (*remote, error) {
+	trust, err := c.trusted()
 	if err != nil {
 		return nil, usageError{err}
 	}
-	c, err := api.New(api.Options{Endpoint: g.endpoint, AccessKey: g.accessKey, Secret: g.secretKey, Trust: trust, Warnings: g.warnings})
+	client, err := api.New(api.Options{Endpoint: c.endpoint, AccessKey: c.accessKey, Secret: c.secretKey, Trust: trust, Warnings: warnings,
+		DialTimeout: dialTimeout})
 	if err != nil {
-		return nil, usageError{err}
+		return nil, usagef("endpoint %q: want HOST:PORT, http://HOST:PORT or https://HOST:PORT, without a path", c.endpoint)
 	}
-	return &remote{c}, nil
+	return &remote{client}, nil
 }
 
 // trusted is the authorities of --ca-cert; nil where there is none.
-func (g *globals) trusted() (*x509.CertPool, error) {
-	if g.caCert == "" {
+func (c *connection) trusted() (*x509.CertPool, error) {
+	if c.caCert == "" {
 		return nil, nil
 	}
-	b, err := os.ReadFile(g.caCert)
+	b, err := typed.ReadFile(c.caCert)
 	if err != nil {
 		return nil, ais.Errorf(ais.Invalid, "ca-cert: %w", err)
 	}
 	pool := x509.NewCertPool()
 	if !pool.AppendCertsFromPEM(b) {
-		return nil, ais.Errorf(ais.Invalid, "ca-cert: %s holds no certificate in PEM", g.caCert)
+		return nil, ais.Errorf(ais.Invalid, "ca-cert: %s holds no certificate in PEM", c.caCert)
 	}
 	return pool, nil
 }

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"net"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -41,6 +42,8 @@ type Options struct {
 	Trust     *x509.CertPool    // by whose certificates an https endpoint is believed; nil: the system's
 	Transport http.RoundTripper // nil: one of its own, without compression and without a proxy
 	Warnings  io.Writer         // gets a line for each HeaderWarning of a response; nil discards them
+	// DialTimeout limits each attempt to connect; 0 leaves that to the system. It does not apply to a custom Transport.
+	DialTimeout time.Duration
 }
 
 // New makes a client; it connects to nothing yet.
@@ -55,6 +58,7 @@ func New(o Options) (*Client, error) {
 	u.Path = ""
 	if o.Transport == nil {
 		o.Transport = &http.Transport{
+			DialContext:           (&net.Dialer{Timeout: o.DialTimeout}).DialContext,
 			MaxIdleConnsPerHost:   64,
 			IdleConnTimeout:       time.Minute,
 			ExpectContinueTimeout: 2 * time.Second,
@@ -341,7 +345,19 @@ func replyError(resp *http.Response, k *call) error {
 	if name, err := url.PathUnescape(k.path); err == nil && (!k.control || !told) && !strings.Contains(message, `"`) {
 		message = fmt.Sprintf("%s %s: %s", k.method, strings.TrimPrefix(name, "/v1"), message)
 	}
-	return &ais.Error{Kind: kind, Message: message}
+	err := &ais.Error{Kind: kind, Message: message}
+	if !told && resp.StatusCode >= http.StatusBadRequest && !strings.HasPrefix(resp.Header.Get("Content-Type"), "application/json") {
+		err.Err = &ForeignResponseError{Status: resp.StatusCode}
+	}
+	return err
+}
+
+// ForeignResponseError is the cause of an error response that did not come from the REST API, but for example from a
+// load balancer, from another port, or from a TLS port that was sent plain HTTP.
+type ForeignResponseError struct{ Status int }
+
+func (e *ForeignResponseError) Error() string {
+	return fmt.Sprintf("the response %d %s is not from the ais API", e.Status, http.StatusText(e.Status))
 }
 
 // kindNamed finds a kind by its name.

@@ -1,0 +1,200 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+	"net/netip"
+	"runtime"
+	"strings"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/secretfile"
+)
+
+// connection is the cluster that a command talks to, and the keys that it signs with.
+type connection struct {
+	endpoint             string
+	caCert               string // file; "": the system's CAs
+	accessKey, secretKey string // never from the command line, which other users can read
+
+	// Where the values came from, for error messages. Both are empty until resolve has succeeded.
+	endpointFrom, keysFrom string
+}
+
+const environmentKeysName = "AIS_ACCESS_KEY and AIS_SECRET_KEY"
+
+// resolve fills g.connection from the flags, the environment and the profiles. The first that applies is used:
+//
+//  1. the profile named by --profile
+//  2. the profile named by AIS_PROFILE, or the keys in the environment; to have both is an error
+//  3. the default profile
+//
+// The keys of a profile go to another endpoint than its own only if both --profile and --endpoint are given.
+func (g *globals) resolve() error {
+	if g.endpointFrom != "" {
+		return nil
+	}
+	for _, name := range []string{"profile", "endpoint"} {
+		if f := g.flags.Lookup(name); f.Changed && strings.TrimSpace(f.Value.String()) == "" {
+			return usagef("--%s is empty", name) // probably an unset shell variable: do not fall back on another cluster
+		}
+	}
+	keys := g.keyVariable()
+	name := cmp.Or(g.profileFlag, g.getenv("AIS_PROFILE"))
+	switch {
+	case g.profileFlag != "":
+	case keys != "" && name != "":
+		return usagef("both AIS_PROFILE and %s are set: unset one of them, or choose the profile with --profile", keys)
+	case keys != "":
+		return g.useEnvironment()
+	}
+	file, err := g.profiles()
+	if err != nil {
+		return err
+	}
+	if name = cmp.Or(name, file.Default); name == "" {
+		return g.useEnvironment()
+	}
+	p, err := file.get(name)
+	if err != nil {
+		return err
+	}
+	return g.useProfile(name, p)
+}
+
+func (g *globals) useEnvironment() (err error) {
+	c := connection{caCert: g.givenCACert(), keysFrom: environmentKeysName}
+	if c.endpoint, c.endpointFrom = g.givenEndpoint(); c.endpoint == "" {
+		c.endpoint, c.endpointFrom = defaultEndpoint, "the built-in default"
+	}
+	c.endpoint = endpointURL(c.endpoint, c.caCert != "")
+	if c.accessKey, c.secretKey, err = g.environmentKeys(); err != nil {
+		return err
+	}
+	g.connection = c
+	return nil
+}
+
+func (g *globals) useProfile(name string, p profile) error {
+	from := fmt.Sprintf("profile %q", name)
+	c := connection{endpoint: endpointURL(p.Endpoint, p.CACert != ""), caCert: p.CACert, accessKey: p.AccessKey, secretKey: p.SecretKey,
+		endpointFrom: from, keysFrom: from}
+	if g.flags.Changed("ca-cert") {
+		c.caCert = g.caCertFlag
+	}
+	other, otherFrom := g.givenEndpoint()
+	if other != "" {
+		other = endpointURL(other, strings.HasPrefix(c.endpoint, "https:") || c.caCert != "")
+	}
+	switch {
+	case g.profileFlag != "" && g.endpointFlag != "":
+		c.endpoint, c.endpointFrom = other, otherFrom
+	case g.profileFlag == "" && other != "" && !strings.EqualFold(other, c.endpoint):
+		return usagef("no access key for %s (from %s): %s is for %s; set AIS_ACCESS_KEY and AIS_SECRET_KEY, "+
+			"or use the profile's keys there with --profile %s --endpoint %s", other, otherFrom, from, c.endpoint, name, other)
+	}
+	g.connection = c
+	return nil
+}
+
+// profiles reads the user's profile file.
+func (g *globals) profiles() (*profileFile, error) {
+	f, err := readProfiles(profilePath(runtime.GOOS, g.getenv))
+	if err == nil && f.exposed {
+		notice(g.warnings, "warning: other users have access to the secret keys in %s; restrict it with chmod 600", f.path)
+	}
+	if err == nil && f.Default != "" && f.has(f.Default) != nil {
+		notice(g.warnings, "warning: the default in %s, %q, is not a profile; select one with 'ais profile use'", f.path, f.Default)
+	}
+	return f, err
+}
+
+// givenEndpoint returns the endpoint from the flag or the environment, and which of them it was.
+func (g *globals) givenEndpoint() (endpoint, from string) {
+	if g.endpointFlag != "" {
+		return g.endpointFlag, "--endpoint"
+	}
+	return strings.TrimSpace(g.getenv("AIS_ENDPOINT")), "AIS_ENDPOINT"
+}
+
+func (g *globals) givenCACert() string {
+	if g.flags.Changed("ca-cert") {
+		return g.caCertFlag
+	}
+	return g.getenv("AIS_CA_CERT")
+}
+
+// keyVariable returns the name of a variable that supplies a key, or "" if none is set.
+func (g *globals) keyVariable() string {
+	for _, name := range []string{"AIS_ACCESS_KEY", "AIS_SECRET_KEY", "AIS_ACCESS_KEY_FILE", "AIS_SECRET_KEY_FILE"} {
+		if g.getenv(name) != "" {
+			return name
+		}
+	}
+	return ""
+}
+
+// environmentKeys returns the keys in the environment. Either may be empty.
+func (g *globals) environmentKeys() (accessKey, secretKey string, err error) {
+	if accessKey, err = g.secretVariable("AIS_ACCESS_KEY"); err != nil {
+		return "", "", err
+	}
+	secretKey, err = g.secretVariable("AIS_SECRET_KEY")
+	return accessKey, secretKey, err
+}
+
+// secretVariable returns the value of a variable, or the content of the file that NAME_FILE names.
+func (g *globals) secretVariable(name string) (string, error) {
+	value, file := g.getenv(name), g.getenv(name+"_FILE")
+	if file == "" {
+		return value, nil
+	}
+	if value != "" {
+		return "", usagef("both %s and %s_FILE are set: unset one of them", name, name)
+	}
+	value, err := secretfile.Read(file)
+	if err != nil {
+		return "", usagef("%s_FILE: %w", name, err)
+	}
+	return value, nil
+}
+
+// checkKeys names the key that is missing, if any.
+func (c *connection) checkKeys() error {
+	message := ""
+	switch {
+	case c.accessKey == "" && c.secretKey == "":
+		message = "no access key: set AIS_ACCESS_KEY and AIS_SECRET_KEY ('ais dev' writes them to DIR/env: source it), " +
+			"or use a profile (see 'ais profile --help')"
+	case c.accessKey == "":
+		message = "no access key: the environment has only the secret key; set AIS_ACCESS_KEY or AIS_ACCESS_KEY_FILE too"
+	case c.secretKey == "":
+		message = "no secret key: the environment has only the access key; set AIS_SECRET_KEY or AIS_SECRET_KEY_FILE too"
+	default:
+		return nil
+	}
+	return ais.NounErrorf(ais.Denied, ais.NounKey, "%s", message)
+}
+
+// endpointURL completes HOST:PORT or HOST to a URL. The port defaults to that of a node, and the scheme is https if
+// secure is set or the port is 443. It leaves the rejection of a malformed endpoint to the client.
+func endpointURL(endpoint string, secure bool) string {
+	endpoint = strings.TrimSpace(endpoint)
+	if scheme, rest, ok := strings.Cut(endpoint, "://"); ok {
+		return strings.ToLower(scheme) + "://" + strings.TrimSuffix(rest, "/")
+	}
+	endpoint = strings.TrimSuffix(endpoint, "/")
+	host, port, err := net.SplitHostPort(endpoint)
+	if err != nil {
+		host, port = strings.Trim(endpoint, "[]"), defaultPort
+	}
+	if _, err := netip.ParseAddr(host); err != nil && strings.ContainsAny(host, ":/") {
+		return endpoint
+	}
+	scheme := "http://"
+	if secure || port == "443" {
+		scheme = "https://"
+	}
+	return scheme + net.JoinHostPort(cmp.Or(host, "127.0.0.1"), port)
+}
