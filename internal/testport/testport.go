@@ -20,18 +20,26 @@ const (
 // it ends: another test that asks, in this process or in another one, gets others.
 func Take(t testing.TB, count int) int {
 	t.Helper()
+	port, giveBack, err := Reserve(count)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(giveBack)
+	return port
+}
+
+// Reserve is Take for TestMain. The ports belong to the caller until it calls giveBack.
+func Reserve(count int) (port int, giveBack func(), err error) {
 	blocks := (count + block - 1) / block
 	for range 1000 {
 		port := first + rand.IntN((last-first)/block-blocks)*block
 		claims, ok := claim(port, blocks)
 		if ok && free(port, count) {
-			t.Cleanup(func() { release(claims) })
-			return port
+			return port, func() { release(claims) }, nil
 		}
 		release(claims)
 	}
-	t.Fatalf("no %d consecutive ports are free", count)
-	return 0
+	return 0, nil, fmt.Errorf("no %d consecutive ports are free", count)
 }
 
 // claim holds blocks by names that only one process of a network namespace can listen on; the kernel gives them up
