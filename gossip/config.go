@@ -47,6 +47,8 @@ type Config struct {
 	// Seeds are gossip addresses (host:port) of nodes that may be there. It is asked again and again
 	// while this node is alone, and now and then after. It must not block. May be nil.
 	Seeds func() []string
+
+	lookup func(ctx context.Context, network, host string) ([]netip.Addr, error) // nil: the system's resolver
 }
 
 func (c *Config) validate() error {
@@ -73,45 +75,52 @@ func (c *Config) validate() error {
 	return nil
 }
 
-// advertised is the address that others are told.
-func (c *Config) advertised(ctx context.Context) (netip.AddrPort, error) {
+// advertised returns the addresses that others may be told; the first one is used.
+func (c *Config) advertised(ctx context.Context) ([]netip.AddrPort, error) {
 	address := c.Advertise
 	if address == "" {
 		address = c.Bind
 	}
-	resolved, err := resolve(ctx, address)
+	resolved, err := c.resolve(ctx, address)
 	if err != nil {
-		return netip.AddrPort{}, err
+		return nil, err
 	}
-	if resolved.Addr().IsUnspecified() {
-		return netip.AddrPort{}, ais.Errorf(ais.Invalid, "gossip: others cannot reach %s: say an address to advertise", address)
+	if resolved[0].Addr().IsUnspecified() {
+		return nil, ais.Errorf(ais.Invalid, "gossip: others cannot reach %s: say an address to advertise", address)
 	}
 	return resolved, nil
 }
 
-// resolve gives one address of host:port.
-func resolve(ctx context.Context, address string) (netip.AddrPort, error) {
+// resolve returns the addresses of host:port, at least one.
+func (c *Config) resolve(ctx context.Context, address string) (all []netip.AddrPort, err error) {
 	host, number, err := net.SplitHostPort(address)
 	if err != nil {
-		return netip.AddrPort{}, ais.Errorf(ais.Invalid, "gossip: address %q: %w", address, err)
+		return nil, ais.Errorf(ais.Invalid, "gossip: address %q: %w", address, err)
 	}
 	n, err := strconv.ParseUint(number, 10, 16)
 	if err != nil {
-		return netip.AddrPort{}, ais.Errorf(ais.Invalid, "gossip: address %q: %w", address, err)
+		return nil, ais.Errorf(ais.Invalid, "gossip: address %q: %w", address, err)
 	}
 	if ip, err := netip.ParseAddr(host); err == nil {
-		return netip.AddrPortFrom(ip.Unmap(), uint16(n)), nil
+		return []netip.AddrPort{netip.AddrPortFrom(ip.Unmap(), uint16(n))}, nil
 	}
 	if host == "" {
-		return netip.AddrPortFrom(netip.IPv6Unspecified(), uint16(n)), nil
+		return []netip.AddrPort{netip.AddrPortFrom(netip.IPv6Unspecified(), uint16(n))}, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, streamTimeout)
 	defer cancel()
-	ips, err := net.DefaultResolver.LookupNetIP(ctx, "ip", host)
-	if err != nil {
-		return netip.AddrPort{}, ais.Errorf(ais.Unavailable, "gossip: address %q: %w", address, err)
+	lookup := c.lookup
+	if lookup == nil {
+		lookup = net.DefaultResolver.LookupNetIP
 	}
-	return netip.AddrPortFrom(ips[0].Unmap(), uint16(n)), nil
+	ips, err := lookup(ctx, "ip", host)
+	if err != nil {
+		return nil, ais.Errorf(ais.Unavailable, "gossip: address %q: %w", address, err)
+	}
+	for _, ip := range ips {
+		all = append(all, netip.AddrPortFrom(ip.Unmap(), uint16(n)))
+	}
+	return all, nil
 }
 
 // memberlistConfig is all of memberlist's settings but the hooks.

@@ -4,7 +4,9 @@ import (
 	"context"
 	"math/rand/v2"
 	"net/netip"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/memberlist"
@@ -18,6 +20,7 @@ const (
 
 	metaEvery      = time.Second
 	addressEvery   = time.Second            // between two attempts to resolve the address to advertise
+	recheckEvery   = 5 * time.Second        // between two checks that it still resolves to the same
 	joinDelayMin   = 100 * time.Millisecond // while alone
 	joinDelayMax   = 5 * time.Second
 	lookRoundEvery = 10 * time.Second // not alone: for those that a partition has made strangers
@@ -32,7 +35,8 @@ type Gossip struct {
 	counts counts
 	hints  chan Hint
 	ready  chan struct{} // closed once the port is bound
-	port   *port         // after ready
+	number atomic.Int32  // of the port, after ready
+	port   *port         // replaced together with list when the advertised address changes
 	list   *memberlist.Memberlist
 	queue  memberlist.TransmitLimitedQueue // notices on their way
 
@@ -70,7 +74,7 @@ func (g *Gossip) Stats() Stats { return g.counts.stats() }
 
 // Ready is closed once the port is bound; then Port is its number.
 func (g *Gossip) Ready() <-chan struct{} { return g.ready }
-func (g *Gossip) Port() int              { return g.port.number() }
+func (g *Gossip) Port() int              { return int(g.number.Load()) }
 
 // Run gossips until ctx ends, then says that the node leaves, and returns nil. It returns an error if
 // the port cannot be bound, or Meta does not fit.
@@ -78,13 +82,25 @@ func (g *Gossip) Run(ctx context.Context) error {
 	if err := g.readMeta(); err != nil {
 		return err
 	}
-	advertise, err := g.awaitAddress(ctx)
-	if ctx.Err() != nil {
-		return nil
+	for {
+		advertise, err := g.awaitAddress(ctx)
+		if ctx.Err() != nil {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		if err := g.runAt(ctx, advertise[0]); err != nil || ctx.Err() != nil {
+			return err
+		}
 	}
-	if err != nil {
-		return err
-	}
+}
+
+// runAt gossips until ctx ends or the advertised name resolves to another address, which memberlist cannot change
+// while it runs. After a move, DNS can give the old address for some time.
+func (g *Gossip) runAt(parent context.Context, advertise netip.AddrPort) (err error) {
+	ctx, moved := context.WithCancel(parent)
+	defer moved()
 	g.port, err = openPort(ctx, g.config.Bind, advertise, g.config.Cluster.String(), &g.counts)
 	if err != nil {
 		return err
@@ -100,21 +116,51 @@ func (g *Gossip) Run(ctx context.Context) error {
 		g.port.Shutdown()
 		return ais.Errorf(ais.Internal, "gossip: %w", err)
 	}
-	close(g.ready)
+	if g.number.Swap(int32(g.port.number())) == 0 {
+		close(g.ready)
+	}
 
 	own := g.list.LocalNode().Address() // not later: UpdateNode rewrites the node that this points to
 	var joining sync.WaitGroup
 	joining.Go(func() { g.keepJoining(ctx, own) })
+	joining.Go(func() {
+		g.awaitMove(ctx, advertise)
+		moved()
+	})
 	g.keepMeta(ctx)
 	g.port.hangUp() // joining ends
 	joining.Wait()
-	g.leave()
+	if parent.Err() != nil {
+		g.leave()
+		return nil
+	}
+	_ = g.list.Shutdown() // without leaving: a node that has left cannot return in the same incarnation
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.mu.roster = newRoster(g.config.Node)
 	return nil
+}
+
+// awaitMove returns when ctx ends, or when the advertised name resolves and no longer to current.
+func (g *Gossip) awaitMove(ctx context.Context, current netip.AddrPort) {
+	ticker := time.NewTicker(recheckEvery)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+		}
+		if now, err := g.config.advertised(ctx); err == nil && !slices.Contains(now, current) {
+			g.config.Logger.Info("the advertised name has a new address; restarting gossip", "old", current, "new", now[0])
+			return
+		}
+	}
 }
 
 // awaitAddress finds the address to advertise. A name that cannot be resolved just now (DNS often comes
 // later than the node) is tried again; without gossip the cluster works, so nothing ends for it.
-func (g *Gossip) awaitAddress(ctx context.Context) (address netip.AddrPort, err error) {
+func (g *Gossip) awaitAddress(ctx context.Context) (address []netip.AddrPort, err error) {
 	for told := false; ; told = true {
 		address, err = g.config.advertised(ctx)
 		if err == nil || !ais.IsKind(err, ais.Unavailable) {
@@ -229,14 +275,17 @@ func (g *Gossip) join(ctx context.Context, own string) error {
 	var last error
 	asked := 0
 	for _, i := range rand.Perm(len(seeds)) {
-		address, err := resolve(ctx, seeds[i])
+		addresses, err := g.config.resolve(ctx, seeds[i])
 		if err != nil {
 			last = err
 			continue
 		}
-		if known[address.String()] || address.String() == own {
+		// A name may stand for several nodes, this one among them.
+		addresses = slices.DeleteFunc(addresses, func(a netip.AddrPort) bool { return known[a.String()] || a.String() == own })
+		if len(addresses) == 0 {
 			continue
 		}
+		address := addresses[rand.IntN(len(addresses))]
 		if _, err := g.list.Join([]string{address.String()}); err != nil {
 			last = ais.Errorf(ais.Unavailable, "gossip: join %s: %w", seeds[i], err)
 		}
