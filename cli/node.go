@@ -19,15 +19,29 @@ func newNode(s Surroundings) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "node",
 		Short: "Run one node in the foreground",
-		Long: `Run one node in the foreground until SIGINT or SIGTERM.
+		Long: `Run one node in the foreground until it receives SIGINT or SIGTERM.
 
-Every flag is also a key of the configuration file (TOML: listen = "0.0.0.0:8080") and a variable of
-the environment (AIS_LISTEN=0.0.0.0:8080). A flag counts over a variable, a variable over the file.
-The root key of the first start comes from AIS_ROOT_ACCESS_KEY and AIS_ROOT_SECRET_KEY; without them
-one is made and shown once.
+At its first start a node creates a cluster of its own, unless it has one of these flags:
+  --bootstrap  form one cluster with the listed nodes, or join it if it exists
+  --join       join the running cluster that has a member at this address
+All nodes of a cluster need the same AIS_CLUSTER_SECRET.
 
-The heap is held below 128 MiB + 320 MiB for each mountpath as far as its contents allow; GOMEMLIMIT
-and GOGC, if set, count instead.`,
+Every flag is also a key in the TOML configuration file (listen = "0.0.0.0:8080") and an
+environment variable (AIS_LISTEN=0.0.0.0:8080). A flag overrides a variable, and a variable
+overrides the file.
+
+Secrets have no flag, because other users of the machine can read command lines. Set
+AIS_CLUSTER_SECRET, AIS_ROOT_ACCESS_KEY, AIS_ROOT_SECRET_KEY and AIS_METRICS_TOKEN, or name a file
+for each, as in AIS_CLUSTER_SECRET_FILE. If no root key is set, the node that creates the cluster
+generates one and prints it once.
+
+The Go heap has a soft limit of 128 MiB plus 320 MiB per mountpath. Set GOMEMLIMIT to change it.`,
+		Example: `  # A single node
+  ais node --dir /var/lib/ais
+
+  # Three nodes: run this on each, with its own name in --advertise
+  ais node --dir /var/lib/ais --listen 0.0.0.0:8080 --advertise node1 \
+    --bootstrap node1:8080,node2:8080,node3:8080 --cluster-secret-file /etc/ais/secret`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			cfg, err := readNodeConfig(c, s)
@@ -57,7 +71,7 @@ func nodeFlags(c *cobra.Command) {
 			c.Flags().String(set.Name, "", set.Usage)
 		}
 	}
-	c.Flags().String("config", "", "configuration file (TOML)")
+	c.Flags().String("config", "", "TOML configuration file (default: the value of AIS_CONFIG)")
 }
 
 // readNodeConfig gathers the sources of a node's configuration.

@@ -175,6 +175,7 @@ func (n *node) followPeers(ctx context.Context) error {
 		if m := view.Map(); m.Version() != version {
 			version = m.Version()
 			n.book.Forget(m)
+			n.hintFromGossip()
 			if err := n.rememberPeers(m); err != nil {
 				n.log.Warn("the list of the other nodes is not written", "err", err)
 			}

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/ais/ais"
 )
@@ -30,6 +31,10 @@ type Config struct {
 	// Join is public addresses of nodes of the cluster that this node is to be part of. A node that has any
 	// never makes a cluster of its own.
 	Join []string
+	// Bootstrap is the public addresses of the nodes that form a new cluster together, the same list on all of them.
+	// Once the cluster exists it acts as Join does.
+	Bootstrap []string
+
 	Zone string // what fails together with this node: a rack, a room
 	// Secret is what nodes prove to each other when one joins. "": that of Dir/secret, or a new one.
 	Secret string
@@ -65,7 +70,7 @@ func Default() Config {
 // Its errors are of kind Invalid and name the setting.
 func (c *Config) Validate() error {
 	if c.Dir == "" {
-		return ais.Errorf(ais.Invalid, "dir: say where the node keeps its state, for example --dir /var/lib/ais")
+		return ais.Errorf(ais.Invalid, "no directory is set for the node's state: pass one, for example --dir /var/lib/ais")
 	}
 	if err := c.validateRoles(); err != nil {
 		return err
@@ -77,26 +82,26 @@ func (c *Config) Validate() error {
 		return err
 	}
 	if (c.RootAccessKey == "") != (c.RootSecretKey == "") {
-		return ais.Errorf(ais.Invalid, "root-access-key and root-secret-key: give both or neither")
+		return ais.Errorf(ais.Invalid, "only one of AIS_ROOT_ACCESS_KEY and AIS_ROOT_SECRET_KEY is set: set both or neither")
 	}
 	if (c.TLSCert == "") != (c.TLSKey == "") {
-		return ais.Errorf(ais.Invalid, "tls-cert and tls-key: give both or neither")
+		return ais.Errorf(ais.Invalid, "only one of tls-cert and tls-key is set: set both or neither")
 	}
 	if c.MetricsToken != "" && len(c.MetricsToken) < secretMin {
 		return ais.Errorf(ais.Invalid, "metrics-token has %d characters: use at least %d, for example from `openssl rand -hex 16`", len(c.MetricsToken), secretMin)
 	}
 	if c.LogFormat != "text" && c.LogFormat != "json" {
-		return ais.Errorf(ais.Invalid, "log-format %q: want text or json", c.LogFormat)
+		return ais.Errorf(ais.Invalid, "log-format %q: use text or json", c.LogFormat)
 	}
 	return nil
 }
 
 func (c *Config) validateRoles() error {
 	if c.Roles == 0 {
-		return ais.Errorf(ais.Invalid, "roles: want some of proxy, target, worker")
+		return ais.Errorf(ais.Invalid, "roles: set at least one of proxy, target and worker")
 	}
-	if len(c.Join) == 0 && !c.Roles.Has(ais.RoleProxy) {
-		return ais.Errorf(ais.Invalid, "roles %s: a node that is no proxy needs a cluster: give --join", c.Roles)
+	if len(c.contacts()) == 0 && !c.Roles.Has(ais.RoleProxy) {
+		return ais.Errorf(ais.Invalid, "roles %s: only a proxy can create a cluster; add the role proxy, or pass --join or --bootstrap", c.Roles)
 	}
 	return nil
 }
@@ -121,13 +126,38 @@ func (c *Config) validateAddresses() error {
 			return ais.Errorf(ais.Invalid, "%s: %w", other.name, err)
 		}
 	}
+	if err := c.validateContacts(); err != nil {
+		return err
+	}
+	if ip, err := netip.ParseAddr(c.Advertise); err == nil && ip.IsUnspecified() || err != nil && strings.ContainsAny(c.Advertise, ":/ ") {
+		return ais.Errorf(ais.Invalid, "advertise %q: give the host name or IP address at which other machines reach this one, without a port", c.Advertise)
+	}
+	if c.Secret != "" && len(c.Secret) < secretMin {
+		return ais.Errorf(ais.Invalid, "the cluster secret has %d characters: use at least %d, for example from `openssl rand -hex 16`", len(c.Secret), secretMin)
+	}
+	return nil
+}
+
+// contacts returns the public addresses of the nodes that the configuration names.
+func (c *Config) contacts() []string { return slices.Concat(c.Join, c.Bootstrap) }
+
+func (c *Config) validateContacts() error {
+	if len(c.Join) > 0 && len(c.Bootstrap) > 0 {
+		return ais.Errorf(ais.Invalid, "join and bootstrap are both set: keep one; a node also joins a running cluster through its bootstrap list")
+	}
 	for _, j := range c.Join {
 		if _, _, err := splitAddress(j); err != nil {
 			return ais.Errorf(ais.Invalid, "join: %w", err)
 		}
 	}
-	if c.Secret != "" && len(c.Secret) < secretMin {
-		return ais.Errorf(ais.Invalid, "the cluster's secret has %d characters: want at least %d", len(c.Secret), secretMin)
+	for i, address := range c.Bootstrap {
+		host, port, err := splitAddress(address)
+		if ip, _ := netip.ParseAddr(host); err != nil || host == "" || port == 0 || ip.IsUnspecified() || strings.ContainsAny(host, "/ ") {
+			return ais.Errorf(ais.Invalid, "bootstrap: entry %d, %q: give the public address of one node as HOST:PORT, such as node1:8080", i+1, address)
+		}
+		if slices.Contains(c.Bootstrap[:i], address) {
+			return ais.Errorf(ais.Invalid, "bootstrap: %s is listed twice", address)
+		}
 	}
 	return nil
 }
@@ -170,7 +200,7 @@ func (c *Config) validatePaths() error {
 	}
 	if !c.Roles.Has(ais.RoleTarget) {
 		if len(c.Mountpaths) > 0 {
-			return ais.Errorf(ais.Invalid, "mountpath: a node with the roles %s holds no objects", c.Roles)
+			return ais.Errorf(ais.Invalid, "mountpath: a node with the roles %s holds no objects; add the role target, or remove the mountpaths", c.Roles)
 		}
 		return nil
 	}
@@ -183,7 +213,7 @@ func (c *Config) validatePaths() error {
 			return ais.Errorf(ais.Invalid, "mountpath %q: not a path", p)
 		}
 		if slices.Contains(c.Mountpaths[:i], c.Mountpaths[i]) {
-			return ais.Errorf(ais.Invalid, "mountpath %s: named twice", c.Mountpaths[i])
+			return ais.Errorf(ais.Invalid, "mountpath %s is listed twice", c.Mountpaths[i])
 		}
 	}
 	return nil

@@ -62,6 +62,18 @@ allow-shared-filesystem = true
 	}
 }
 
+func TestSecretsFromFiles(t *testing.T) {
+	c, err := ReadConfig(Sources{
+		Flags:  map[string][]string{"dir": {"/x"}, "cluster-secret-file": {write(t, "\ufeffa secret of some length\r\n")}},
+		Getenv: environment("AIS_ROOT_ACCESS_KEY_FILE", write(t, "root\n"), "AIS_METRICS_TOKEN_FILE", write(t, "token-of-some-length")),
+		File:   write(t, "root-secret-key = ''\nroot-secret-key-file = '"+write(t, "secretsecret\n\n")+"'"),
+	})
+	got, want := []string{c.Secret, c.RootAccessKey, c.RootSecretKey, c.MetricsToken}, []string{"a secret of some length", "root", "secretsecret", "token-of-some-length"}
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
+}
+
 func TestDefaultsFollowFromTheRest(t *testing.T) {
 	c, err := ReadConfig(Sources{Flags: map[string][]string{"dir": {"data"}, "listen": {"[::1]:9000"}}, Getenv: environment()})
 	if err != nil {
@@ -92,6 +104,13 @@ func TestBadConfigurationNamesWhatIsWrong(t *testing.T) {
 		{name: "mountpath without a target", flags: map[string][]string{"dir": {"/x"}, "roles": {"proxy"}, "mountpath": {"/m"}}, want: "holds no objects"},
 		{name: "no cluster port", flags: map[string][]string{"dir": {"/x"}, "listen": {"a:65535"}}, want: "--cluster"},
 		{name: "join", flags: map[string][]string{"dir": {"/x"}, "join": {"host"}}, want: "join"},
+		{name: "bootstrap without a port", flags: map[string][]string{"dir": {"/x"}, "bootstrap": {"a:1,b"}}, want: `entry 2, "b"`},
+		{name: "bootstrap of any address", flags: map[string][]string{"dir": {"/x"}, "bootstrap": {"0.0.0.0:1"}}, want: "HOST:PORT"},
+		{name: "bootstrap twice", flags: map[string][]string{"dir": {"/x"}, "bootstrap": {"a:1, a:1"}}, want: "a:1 is listed twice"},
+		{name: "bootstrap and join", flags: map[string][]string{"dir": {"/x"}, "bootstrap": {"a:1"}, "join": {"a:1"}}, want: "both set"},
+		{name: "advertise with a port", flags: map[string][]string{"dir": {"/x"}, "advertise": {"a:1"}}, want: "without a port"},
+		{name: "both forms of a secret", file: `cluster-secret-file = "/s"`, env: []string{"AIS_CLUSTER_SECRET", "a secret of some length"}, want: "cluster-secret-file are both set"},
+		{name: "missing secret file", env: []string{"AIS_ROOT_SECRET_KEY_FILE", "/no/such"}, want: "AIS_ROOT_SECRET_KEY_FILE: open /no/such"},
 		{name: "short secret", flags: map[string][]string{"dir": {"/x"}}, env: []string{"AIS_CLUSTER_SECRET", "short"}, want: "at least 16"},
 		{name: "listen", flags: map[string][]string{"dir": {"/x"}, "listen": {"8080"}}, want: "listen"},
 		{name: "port", flags: map[string][]string{"dir": {"/x"}, "listen": {"a:http"}}, want: "number"},

@@ -39,7 +39,10 @@ func (n *node) gossipSeeds() (hosts []string) {
 		}
 	}
 	// All may have moved at once: then the map is of no help, and those whom the operator names are.
-	for _, public := range n.cfg.Join {
+	for _, m := range n.finder.Members() {
+		hosts = append(hosts, m.GossipAddress)
+	}
+	for _, public := range n.cfg.contacts() {
 		if host, port, err := splitAddress(public); err == nil {
 			hosts = append(hosts, net.JoinHostPort(host, strconv.Itoa(port+gossipOffset)))
 		}
@@ -57,9 +60,7 @@ func (n *node) followHints(ctx context.Context, hints <-chan gossip.Hint) error 
 			case h.Kind == gossip.Suspected:
 				n.replica.Deliver(consensus.Suspected{Node: m.Node})
 			case h.Member.Liveness == gossip.Alive && m.Cluster != "":
-				if known, ok := n.replica.View().Map().Node(m.Node); ok && known.Epoch <= m.Epoch {
-					n.book.Hint(m.Node, m.Cluster)
-				}
+				n.hintAddress(m.Node, m.Epoch, m.Cluster)
 				n.replica.Deliver(consensus.Heard{From: m.Node, Index: m.Control})
 			}
 		case <-ctx.Done():

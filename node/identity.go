@@ -34,7 +34,9 @@ func (n *node) openLog() (err error) {
 }
 
 // mayRejoin reports whether there is anybody to ask for the state.
-func (n *node) mayRejoin() bool { return len(n.cfg.Join) > 0 || len(n.record.Peers) > 0 }
+func (n *node) mayRejoin() bool {
+	return len(n.cfg.Join) > 0 || len(n.cfg.Bootstrap) > 1 || len(n.record.Peers) > 0
+}
 
 // identify finds out who this node is: by its record, by its control log, by its mountpaths, in this
 // order; or it becomes somebody new.
@@ -47,18 +49,18 @@ func (n *node) identify(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		n.record.Node, n.record.Forming = ais.NodeID(id), len(n.cfg.Join) == 0
+		n.record.Node, n.record.Forming = ais.NodeID(id), len(n.cfg.contacts()) == 0
 	}
 	if n.record.Forming && n.emptyLog() && len(n.cfg.Join) > 0 {
 		n.record.Forming, n.record.Cluster = false, 0 // an earlier start was to form a cluster, and did not come so far
 	}
-	if !n.emptyLog() || len(n.cfg.Join) > 0 {
+	if !n.emptyLog() || len(n.cfg.contacts()) > 0 {
 		return nil
 	}
 	// The log is new, and nobody is named to join: either this is a new cluster, or the state is lost.
 	if !n.record.Forming && len(n.record.Peers) == 0 {
-		return ais.Errorf(ais.Corrupt, "node %s of cluster %s has lost its control state (%s): give --join to get it from the others, "+
-			"or start anew from a copy by 'ais cluster force-new --dir %s'", n.record.Node, n.record.Cluster, n.logOptions.Dir, n.cfg.Dir)
+		return ais.Errorf(ais.Corrupt, "node %s of cluster %s has lost its control state (%s): pass --join to get it from the other nodes, "+
+			"or restore it from a copy with 'ais cluster force-new --dir %s'", n.record.Node, n.record.Cluster, n.logOptions.Dir, n.cfg.Dir)
 	}
 	if n.record.Forming && n.record.Cluster == 0 {
 		id, err := randomID()

@@ -1,21 +1,21 @@
 package node
 
 import (
-	"bytes"
 	"context"
 	"crypto/ed25519"
 	"crypto/rand"
-	"crypto/tls"
 	"encoding/json"
-	"io"
 	"net"
 	"net/http"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/consensus"
+	"github.com/ais/ais/internal/discovery"
 	"github.com/ais/ais/transport/authority"
 	"github.com/ais/ais/transport/join"
 )
@@ -36,11 +36,7 @@ type admitted struct {
 	Peers       []peer        `json:"peers"`
 }
 
-const (
-	joinTimeout = 5 * time.Second // of one message of the handshake
-	joinReply   = 1 << 20         // bytes of an answer
-	admitAgain  = 500 * time.Millisecond
-)
+const admitAgain = 500 * time.Millisecond
 
 func publicKey(k ed25519.PrivateKey) ed25519.PublicKey {
 	return ed25519.PublicKey(k[ed25519.SeedSize:]) // as RFC 8032 and Go lay a private key out
@@ -48,8 +44,8 @@ func publicKey(k ed25519.PrivateKey) ed25519.PublicKey {
 
 // admission makes this node one that the others believe: with the certificate that it has, or with one
 // that a node of the cluster gives it for its word that it knows the cluster's secret. It tries until it
-// succeeds, or until it is refused.
-func (n *node) admission(ctx context.Context) error {
+// succeeds, or until it is refused. The addresses in first are tried before the others.
+func (n *node) admission(ctx context.Context, first []string) error {
 	if n.certified() {
 		id, err := authority.Load(n.identityDir())
 		if err != nil {
@@ -62,10 +58,6 @@ func (n *node) admission(ctx context.Context) error {
 		n.record.Cluster = p.Cluster
 		return nil
 	}
-	secret, err := join.NewSecret(string(n.secret))
-	if err != nil {
-		return err
-	}
 	key, err := authority.NewKey(rand.Reader)
 	if err != nil {
 		return err
@@ -74,27 +66,26 @@ func (n *node) admission(ctx context.Context) error {
 	if err != nil {
 		return ais.Errorf(ais.Internal, "encode: %w", err)
 	}
-	// The handshake proves both sides and hides what it must: whose certificate a public port shows does not matter.
-	client := &http.Client{Timeout: joinTimeout, Transport: &http.Transport{DisableKeepAlives: true,
-		TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
-	told := ""
+	hosts, told := slices.Concat(first, n.publicHosts()), ""
 	for {
-		var first error
-		for _, url := range joinURLs(n.publicHosts(), n.cfg.TLSCert != "") {
-			reply, err := join.Client(ctx, rand.Reader, secret, url, poster(client), announce)
-			if err == nil {
+		var cause error
+		for _, host := range hosts {
+			reply, err := n.discovery.Exchange(ctx, host, announce)
+			switch {
+			case err == nil:
 				return n.admitted(reply, key)
-			}
-			if ais.IsKind(err, ais.Denied) || ais.IsKind(err, ais.Invalid) || ais.IsKind(err, ais.Precondition) {
-				return ais.Errorf(ais.KindOf(err), "%s: %w", url, err)
-			}
-			if first == nil {
-				first = err // by the likelier scheme
+			case ais.IsKind(err, ais.Denied):
+				return ais.Errorf(ais.Denied, "%s has a different cluster secret; set AIS_CLUSTER_SECRET to the contents of DIR/%s on that node: %w", host, secretBase, err)
+			case ais.IsKind(err, ais.Invalid) || ais.IsKind(err, ais.Precondition):
+				return ais.Errorf(ais.KindOf(err), "%s: %w", host, err)
+			case cause == nil:
+				cause = err
 			}
 		}
-		if first != nil && first.Error() != told {
-			told = first.Error()
-			n.log.Warn("not admitted to the cluster yet", "err", first, "hint", "--join takes the public address of a node of the cluster, the one of S3")
+		if cause != nil && cause.Error() != told {
+			told = cause.Error()
+			n.log.Warn("not admitted to the cluster yet", "waiting_for", strings.Join(hosts, ","), "err", cause,
+				"hint", "one of these must be the public (S3) address of a running member")
 		}
 		if err := wait(ctx, admitAgain); err != nil {
 			return err
@@ -102,23 +93,9 @@ func (n *node) admission(ctx context.Context) error {
 	}
 }
 
-// joinURLs is what to ask at the hosts: their public ports may be HTTP or HTTPS, most likely what this node's is.
-func joinURLs(hosts []string, encrypted bool) (urls []string) {
-	schemes := [...]string{"http://", "https://"}
-	if encrypted {
-		schemes[0], schemes[1] = schemes[1], schemes[0]
-	}
-	for _, scheme := range schemes {
-		for _, host := range hosts {
-			urls = append(urls, scheme+host+join.Path)
-		}
-	}
-	return urls
-}
-
 // publicHosts is where to ask for admission.
 func (n *node) publicHosts() []string {
-	hosts := append([]string{}, n.cfg.Join...)
+	hosts := n.cfg.contacts()
 	for _, p := range n.record.Peers {
 		hosts = append(hosts, p.Addresses.Public)
 	}
@@ -128,33 +105,16 @@ func (n *node) publicHosts() []string {
 // clusterHosts is where to ask for a place in the map. A node that was here before, and is lost, has left
 // this one's own address in the map: to ask oneself takes long, and leads nowhere.
 func (n *node) clusterHosts() (hosts []string) {
+	for _, m := range n.finder.Members() {
+		hosts = append(hosts, m.ClusterAddress)
+	}
 	own := n.cfg.advertised(n.cfg.Cluster)
 	for _, p := range n.record.Peers {
-		if p.Addresses.Cluster != own {
+		if p.Addresses.Cluster != own && !slices.Contains(hosts, p.Addresses.Cluster) {
 			hosts = append(hosts, p.Addresses.Cluster)
 		}
 	}
 	return hosts
-}
-
-// poster sends the messages of a handshake.
-func poster(c *http.Client) join.Post {
-	return func(ctx context.Context, url string, body []byte) (int, []byte, error) {
-		req, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
-		if err != nil {
-			return 0, nil, ais.Errorf(ais.Invalid, "%w", err)
-		}
-		resp, err := c.Do(req)
-		if err != nil {
-			return 0, nil, ais.Errorf(ais.Unavailable, "%w", err)
-		}
-		defer resp.Body.Close()
-		reply, err := io.ReadAll(io.LimitReader(resp.Body, joinReply))
-		if err != nil {
-			return 0, nil, ais.Errorf(ais.Unavailable, "%w", err)
-		}
-		return resp.StatusCode, reply, nil
-	}
 }
 
 // admitted keeps what the cluster has given this node.
@@ -177,11 +137,12 @@ func (n *node) admitted(reply []byte, key ed25519.PrivateKey) error {
 // a tenth of a second.
 func (n *node) openJoins() {
 	n.joins = sync.OnceValues(func() (*join.Server, error) {
-		secret, err := join.NewSecret(string(n.secret))
+		secret, err := n.joinSecret()
 		if err != nil {
 			return nil, err
 		}
-		server, err := join.NewServer(join.Options{Secret: secret, Random: rand.Reader, Admit: n.admit, Logger: n.log})
+		server, err := join.NewServer(join.Options{Secret: secret, Random: rand.Reader, Admit: n.admit, Logger: n.log,
+			Answer: discovery.Responder(n.memberStatus)})
 		n.joinServer.Store(server)
 		return server, err
 	})

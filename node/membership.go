@@ -95,6 +95,32 @@ func (n *node) join(ctx context.Context, hosts func() []string) error {
 	}
 }
 
+// A node that has joined waits rejoinAfter for the control state, then asks for the addresses again for up to rejoinMax.
+const (
+	rejoinAfter = 2 * time.Second
+	rejoinMax   = 15 * time.Second
+)
+
+// awaitFirstState waits until a node that has joined has received the cluster's secrets. It has no gossip until then,
+// and the map in the reply to its join may have had an old address of the primary. So it repeats the join, which
+// changes nothing and returns the newest map.
+func (n *node) awaitFirstState(ctx context.Context) error {
+	for {
+		round, cancel := context.WithTimeout(ctx, rejoinAfter)
+		err := n.await(round, func(v *control.View) bool { return v.Secrets() != nil })
+		expired := round.Err() != nil
+		cancel()
+		if err == nil || !expired || ctx.Err() != nil {
+			return err
+		}
+		round, cancel = context.WithTimeout(ctx, rejoinMax)
+		if err := n.join(round, n.clusterHosts); err != nil && round.Err() == nil {
+			n.log.Warn("joined, and still waiting for the control state", "err", err)
+		}
+		cancel()
+	}
+}
+
 // joinAt asks one host to take this node into the map.
 func (n *node) joinAt(ctx context.Context, host string, request []byte) ([]byte, error) {
 	if err := n.current(ctx, host); err != nil {

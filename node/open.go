@@ -27,6 +27,7 @@ func (n *node) open(g *group) (err error) {
 	if n.record, _, err = readRecord(n.cfg.Dir); err != nil {
 		return err
 	}
+	stored := n.record
 	if err := n.openLog(); err != nil {
 		return err
 	}
@@ -37,8 +38,13 @@ func (n *node) open(g *group) (err error) {
 	if err := n.openSecret(); err != nil {
 		return err
 	}
+	n.openDiscovery()
+	members, err := n.bootstrap(ctx, stored)
+	if err != nil {
+		return err
+	}
 	if n.joining() {
-		if err := n.admission(ctx); err != nil {
+		if err := n.admission(ctx, members); err != nil {
 			return err
 		}
 	}
@@ -80,6 +86,7 @@ func (n *node) openCluster(g *group) error {
 	}
 	close(n.wired)
 	n.showCluster()
+	n.startFinder(g)
 	certified := n.certified()
 	if certified {
 		if err := n.startEndpoint(g); err != nil {
@@ -88,6 +95,9 @@ func (n *node) openCluster(g *group) error {
 	}
 	if n.joining() {
 		if err := n.join(ctx, n.clusterHosts); err != nil {
+			return err
+		}
+		if err := n.awaitFirstState(ctx); err != nil {
 			return err
 		}
 	} else if err := n.begin(ctx); err != nil {

@@ -27,6 +27,7 @@ import (
 	"github.com/ais/ais/gossip"
 	"github.com/ais/ais/internal/auditor"
 	"github.com/ais/ais/internal/catchup"
+	"github.com/ais/ais/internal/discovery"
 	"github.com/ais/ais/internal/dispatch"
 	"github.com/ais/ais/internal/emptiness"
 	"github.com/ais/ais/internal/events"
@@ -181,6 +182,10 @@ type node struct {
 	coded     *coded.Sets
 	shelves   shelves
 	tended    atomic.Pointer[cmap.Map] // of which coded has heard; one that has settled is another
+
+	joinSecret func() (join.Secret, error)
+	discovery  *discovery.Client
+	finder     *discovery.Finder // nil if the configuration names no other node
 
 	everywhere *everywhere.Store
 	local      *local.Store

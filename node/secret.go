@@ -33,8 +33,10 @@ func (n *node) openSecret() error {
 		secret = strings.TrimSpace(stored)
 	}
 	if secret == "" {
-		if n.joining() {
-			return ais.Errorf(ais.Invalid, "to join a cluster its secret is needed: set AIS_CLUSTER_SECRET, or copy DIR/%s of one of its nodes to %s",
+		// The only node of a bootstrap list generates the secret, as a node without a list does.
+		if n.joining() && (len(n.cfg.Bootstrap) != 1 || n.record.Cluster != 0) {
+			return ais.Errorf(ais.Invalid, "the cluster secret is needed to form or join a cluster: set AIS_CLUSTER_SECRET or AIS_CLUSTER_SECRET_FILE "+
+				"to the same value on all nodes, or copy DIR/%s of a running node to %s",
 				secretBase, filepath.Join(n.cfg.Dir, secretBase))
 		}
 		var random [16]byte

@@ -2,9 +2,11 @@ package node
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/secretfile"
 	"github.com/ais/ais/internal/typed"
 )
 
@@ -17,6 +19,7 @@ type Setting struct {
 	Switch   bool // true or false; the flag alone means true
 	Secret   bool // not on the command line, which every user of the machine can read
 	apply    func(*Config, []string) error
+	fileOf   string // the secret setting whose value this one reads from a file
 }
 
 // Variable is the setting's name in the environment.
@@ -50,45 +53,77 @@ func truth(field func(*Config) *bool) func(*Config, []string) error {
 	})
 }
 
-// Settings is the table of all settings.
-func Settings() []Setting {
+// addresses makes an apply for a list of addresses. Each value may hold several, separated by commas.
+func addresses(field func(*Config) *[]string) func(*Config, []string) error {
+	return func(c *Config, values []string) error {
+		list := strings.Split(strings.Join(values, ","), ",")
+		for i := range list {
+			list[i] = strings.TrimSpace(list[i])
+		}
+		*field(c) = list
+		return nil
+	}
+}
+
+// Settings is the table of all settings. Each secret is followed by the setting that reads it from a file.
+func Settings() (all []Setting) {
+	for _, s := range directSettings() {
+		if all = append(all, s); s.Secret {
+			all = append(all, fromFile(s))
+		}
+	}
+	return all
+}
+
+// fromFile returns the setting NAME-file for the secret NAME.
+func fromFile(secret Setting) Setting {
+	return Setting{Name: secret.Name + "-file", Usage: "file that holds the value of " + secret.Variable(), fileOf: secret.Name,
+		apply: one(func(c *Config, path string) error {
+			value, err := secretfile.Read(path)
+			if err != nil {
+				return err
+			}
+			return secret.apply(c, []string{value})
+		})}
+}
+
+func directSettings() []Setting {
 	return []Setting{
-		{Name: "dir", Usage: "the node's own state; made if it does not exist", apply: text(func(c *Config) *string { return &c.Dir })},
-		{Name: "roles", Usage: "what the node does (default: proxy,target)", apply: one(func(c *Config, v string) (err error) {
+		{Name: "dir", Usage: "directory for the node's identity and control state; created if it does not exist (required)", apply: text(func(c *Config) *string { return &c.Dir })},
+		{Name: "roles", Usage: "comma-separated roles out of proxy, target and worker (default: proxy,target)", apply: one(func(c *Config, v string) (err error) {
 			c.Roles, err = ais.ParseRoles(v)
 			return err
 		})},
-		{Name: "listen", Usage: "address of S3 and REST (default: 127.0.0.1:8080)", apply: text(func(c *Config) *string { return &c.Listen })},
-		{Name: "tls-cert", Usage: "PEM file with the certificate of --listen, which is HTTPS then; read again when it changes (default: plain HTTP)",
+		{Name: "listen", Usage: "public address, for S3 and REST (default: 127.0.0.1:8080)", apply: text(func(c *Config) *string { return &c.Listen })},
+		{Name: "tls-cert", Usage: "PEM certificate that turns on HTTPS on the public port; reloaded when the file changes (default: plain HTTP)",
 			apply: text(func(c *Config) *string { return &c.TLSCert })},
-		{Name: "tls-key", Usage: "PEM file with its key", apply: text(func(c *Config) *string { return &c.TLSKey })},
-		{Name: "join", Usage: "public address of a node of the cluster to join; may be repeated", Repeated: true,
-			apply: func(c *Config, v []string) error {
-				c.Join = v
-				return nil
-			}},
-		{Name: "advertise", Usage: "host at which other machines reach this one (default: that of --listen)",
+		{Name: "tls-key", Usage: "PEM private key of --tls-cert", apply: text(func(c *Config) *string { return &c.TLSKey })},
+		{Name: "bootstrap", Usage: "public addresses of the nodes that form the cluster, as HOST:PORT,HOST:PORT,...; the same list on all nodes", Repeated: true,
+			apply: addresses(func(c *Config) *[]string { return &c.Bootstrap })},
+		{Name: "join", Usage: "public address of a member of the cluster to join; may be repeated", Repeated: true,
+			apply: addresses(func(c *Config) *[]string { return &c.Join })},
+		{Name: "advertise", Usage: "DNS name or IP address at which other nodes and clients reach this node (default: the host of --listen, or the machine's host name for 0.0.0.0)",
 			apply: text(func(c *Config) *string { return &c.Advertise })},
-		{Name: "cluster", Usage: "address of the traffic between nodes (default: the port of --listen + 1)",
+		{Name: "cluster", Usage: "address for traffic between nodes (default: the port of --listen + 1)",
 			apply: text(func(c *Config) *string { return &c.Cluster })},
-		{Name: "gossip", Usage: "address of gossip (default: the port of --listen + 2)",
+		{Name: "gossip", Usage: "address for gossip, TCP and UDP (default: the port of --listen + 2)",
 			apply: text(func(c *Config) *string { return &c.Gossip })},
-		{Name: "zone", Usage: "what fails together with this node, such as a rack; copies go to different zones",
+		{Name: "zone", Usage: "failure domain of this node, such as a rack; replicas go to different zones",
 			apply: text(func(c *Config) *string { return &c.Zone })},
-		{Name: "cluster-secret", Usage: "what nodes prove to each other when one joins (default: DIR/secret)", Secret: true,
+		{Name: "cluster-secret", Usage: "secret that all nodes of the cluster share, at least 16 characters (default: the contents of DIR/secret)", Secret: true,
 			apply: text(func(c *Config) *string { return &c.Secret })},
-		{Name: "admin", Usage: "address of metrics, health and profiles (default: the port of --listen + 3)",
+		{Name: "admin", Usage: "address for metrics, health checks and profiles (default: the port of --listen + 3)",
 			apply: text(func(c *Config) *string { return &c.Admin })},
-		{Name: "mountpath", Usage: "a directory for objects, each on a disk of its own; may be repeated (default: DIR/mountpath)", Repeated: true,
+		{Name: "mountpath", Usage: "directory for objects, one per disk; may be repeated (default: DIR/mountpath)", Repeated: true,
 			apply: func(c *Config, v []string) error {
 				c.Mountpaths = v
 				return nil
 			}},
-		{Name: "allow-shared-filesystem", Usage: "take mountpaths that lie on one filesystem", Switch: true,
+		{Name: "allow-shared-filesystem", Usage: "accept several mountpaths on one filesystem; for trials only", Switch: true,
 			apply: truth(func(c *Config) *bool { return &c.AllowSharedFilesystem })},
-		{Name: "root-access-key", Usage: "the first root key, at the first start only", Secret: true,
+		{Name: "root-access-key", Usage: "access key of the root key; used only when the cluster is created", Secret: true,
 			apply: text(func(c *Config) *string { return &c.RootAccessKey })},
-		{Name: "root-secret-key", Usage: "its secret", Secret: true,
+		{Name: "root-secret-key", Usage: "secret key of the root key; used only when the cluster is created", Secret: true,
 			apply: text(func(c *Config) *string { return &c.RootSecretKey })},
 		{Name: "metrics-token", Usage: "bearer token with which Prometheus reads /metrics from another machine (at least 16 characters)", Secret: true,
 			apply: text(func(c *Config) *string { return &c.MetricsToken })},
@@ -114,6 +149,7 @@ func ReadConfig(src Sources) (Config, error) {
 	if err != nil {
 		return c, err
 	}
+	given := map[string]string{} // where each setting came from
 	for _, s := range Settings() {
 		values, from := src.Flags[s.Name], "--"+s.Name
 		if v := src.Getenv(s.Variable()); values == nil && v != "" {
@@ -128,6 +164,13 @@ func ReadConfig(src Sources) (Config, error) {
 		if values == nil {
 			continue
 		}
+		if blank := slices.Equal(values, []string{""}); blank && (s.Secret || s.fileOf != "") {
+			continue
+		}
+		if direct, ok := given[s.fileOf]; ok {
+			return c, ais.Errorf(ais.Invalid, "%s and %s are both set: remove one of them", direct, from)
+		}
+		given[s.Name] = from
 		if err := s.apply(&c, values); err != nil {
 			return c, ais.Errorf(ais.Invalid, "%s: %w", from, err)
 		}

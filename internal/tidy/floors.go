@@ -69,6 +69,8 @@ var Floors = []Package{
 	{Path: "gossip", Floor: 4, Only: []int{1}, Says: "Hints among nodes: who is there, who is suspected, who has seen what."},
 	{Path: "internal/nodestate", Floor: 4, Siblings: []string{"control", "transport"}, Says: "The control state as one node sees it."},
 	{Path: "internal/nodenet", Floor: 4, Siblings: []string{"transport"}, Says: "Reaches other nodes by id."},
+	{Path: "internal/discovery", Floor: 4, Siblings: []string{"transport/join"}, Says: "Asks the configured addresses which nodes are there."},
+	{Path: "internal/bootstrap", Floor: 4, Siblings: []string{"transport/join", "internal/discovery"}, Says: "Lets nodes with the same list form exactly one cluster."},
 	{Path: "internal/nodetest", Floor: 4, Siblings: []string{"control", "transport", "internal/nodestate", "internal/nodenet"}, Says: "A cluster in memory for the tests of a node's parts."},
 	{Path: "internal/keyring", Floor: 4, Siblings: []string{"control"}, Says: "Opens the keys that the cluster secret wraps."},
 	{Path: "internal/users", Floor: 4, Siblings: []string{"auth", "control", "internal/keyring"}, Says: "Resolves the users of the control state for requests."},

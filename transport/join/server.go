@@ -45,6 +45,9 @@ type Options struct {
 	Random io.Reader
 	Admit  Admit
 	Logger *slog.Logger
+	// Answer, if set, sees the payload first. If it returns true, the payload was a question and not a request to
+	// join: its reply is sent, Admit is not called, and no join is counted or logged.
+	Answer func(ctx context.Context, payload []byte) (reply []byte, ok bool)
 }
 
 // Server is a member's side of the handshake. It may be used by many goroutines at once. Its memory is
@@ -52,6 +55,7 @@ type Options struct {
 type Server struct {
 	secret Secret
 	admit  Admit
+	answer func(context.Context, []byte) ([]byte, bool)
 	log    *slog.Logger
 	admits chan struct{}
 
@@ -89,7 +93,7 @@ func NewServer(o Options) (*Server, error) {
 		return nil, ais.NounErrorf(ais.Invalid, ais.NounConfig, "join: no secret")
 	}
 	return &Server{
-		secret: o.Secret, admit: o.Admit, log: o.Logger, random: o.Random,
+		secret: o.Secret, admit: o.Admit, answer: o.Answer, log: o.Logger, random: o.Random,
 		admits:  make(chan struct{}, admitsAtOnce),
 		used:    map[[nonceSize]byte]ais.Instant{},
 		hellos:  bucket{rate: hellosRate, burst: hellosBurst},
@@ -182,6 +186,11 @@ func (s *Server) request(ctx context.Context, now ais.Instant, remote string, bo
 	if err != nil {
 		return nil, err
 	}
+	if s.answer != nil {
+		if payload, ok := s.answer(ctx, announced); ok {
+			return h.sealReply(body, outcome{payload: payload})
+		}
+	}
 	select {
 	case s.admits <- struct{}{}:
 		defer func() { <-s.admits }()
@@ -196,6 +205,11 @@ func (s *Server) request(ctx context.Context, now ais.Instant, remote string, bo
 	if err != nil {
 		o = outcome{err: &ais.Error{Kind: ais.KindOf(err), Noun: ais.NounOf(err), Message: err.Error()}}
 	}
+	return h.sealReply(body, o)
+}
+
+// sealReply encodes the reply to the request in body.
+func (h *handshake) sealReply(body []byte, o outcome) (_ []byte, err error) {
 	var answer reply
 	if answer.sealed, err = sealOnce(h.memberSeal, o.encode()); err != nil {
 		return nil, err
