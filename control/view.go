@@ -137,7 +137,7 @@ func (v *View) Config() *Config { return v.config }
 // ConfigOf is the configuration of one node, named by the text of its ais.NodeID: what is set on it,
 // over the cluster's. It is made at each call.
 func (v *View) ConfigOf(node string) *Config {
-	if node == "" {
+	if node == "" || len(v.set[node]) == 0 {
 		return v.config
 	}
 	return newConfig(v.set[""], v.set[node])

@@ -17,7 +17,7 @@ var heartbeat = rpc.Method[xact.Beat, rpc.None]{Path: "/primary/beat", JSON: tru
 
 const (
 	scheduleEvery = 500 * time.Millisecond // without news; the scheduler also looks for silence
-	dueEvery      = 5 * time.Second        // how often an unchanged control state is searched for work
+	dueEvery      = 30 * time.Second       // how often an unchanged control state is searched for work
 	refusedAgain  = 200 * time.Millisecond
 	// idleFactor is how many times the duration of a decision without result the scheduler pauses. It keeps the heartbeats
 	// of a large cluster from occupying a core.

@@ -59,8 +59,8 @@ func check(s job.Start) error {
 func detect(env *job.Env, now time.Time) (found []job.Candidate) {
 	view, idle := env.State.View(), env.Config().Get(control.ECIdle).Duration()
 	usable := map[ais.Policy]bool{}
-	for _, b := range view.Buckets() {
-		if !coded(view, b) || view.Converting(b) {
+	for _, b := range env.CodedBuckets(view) {
+		if view.Converting(b) {
 			continue
 		}
 		policy := view.Policy(b)
@@ -86,11 +86,7 @@ func work(ctx context.Context, env *job.Env, t *job.Task) error {
 	if id := t.Job.Scope.Bucket; id != 0 {
 		return encode(ctx, env, t, id)
 	}
-	view := env.State.View()
-	for _, b := range view.Buckets() {
-		if !coded(view, b) {
-			continue
-		}
+	for _, b := range env.CodedBuckets(env.State.View()) {
 		switch err := encode(ctx, env, t, b.ID); {
 		case err == nil, ais.IsKind(err, ais.NotFound) && ais.NounOf(err) == ais.NounBucket:
 		case ctx.Err() != nil || !job.Permanent(err) || ais.NounOf(err) == control.NounXaction:

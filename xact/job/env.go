@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
@@ -43,6 +44,7 @@ type Env struct {
 	Log      *slog.Logger
 
 	moved  movedCache
+	coded  atomic.Pointer[codedBuckets]
 	limits limits
 	seen   struct {
 		sync.Mutex
@@ -136,6 +138,26 @@ func (e *Env) WhileUp(ctx context.Context, t *Task, nodes []ais.NodeID, do func(
 	cancel(nil)
 	watch.Wait()
 	return err
+}
+
+type codedBuckets struct {
+	view    *control.View
+	buckets []*ais.Bucket
+}
+
+// CodedBuckets returns the buckets with an erasure coding policy. It searches each view once, so detectors may call it.
+func (e *Env) CodedBuckets(v *control.View) []*ais.Bucket {
+	if c := e.coded.Load(); c != nil && c.view == v {
+		return c.buckets
+	}
+	c := &codedBuckets{view: v}
+	for _, b := range v.Buckets() {
+		if !b.Deleting && v.Policy(b).Data > 0 {
+			c.buckets = append(c.buckets, b)
+		}
+	}
+	e.coded.Store(c)
+	return c.buckets
 }
 
 // forgetAfter is how long FirstSeen remembers a key that is not seen again.
