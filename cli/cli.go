@@ -63,6 +63,7 @@ func newRoot(s Surroundings) (*cobra.Command, *globals) {
 	root := &cobra.Command{
 		Use:           "ais",
 		Short:         "An object cluster for ordinary machines: servers, client and tools in one program",
+		Version:       thisBuild().Version,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Args:          cobra.NoArgs,

@@ -17,14 +17,20 @@ type build struct {
 	System  string `json:"system"`
 }
 
+// release is set by the linker when packages and images are built. It replaces the module version.
+var release string
+
 // thisBuild reads what the Go tool stamped into the binary.
 func thisBuild() build {
 	b := build{Version: "devel", Commit: "unknown", Go: runtime.Version(), System: runtime.GOOS + "/" + runtime.GOARCH}
+	if release != "" {
+		b.Version = release
+	}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return b
 	}
-	if v := info.Main.Version; v != "" && v != "(devel)" {
+	if v := info.Main.Version; release == "" && v != "" && v != "(devel)" {
 		b.Version = v
 	}
 	for _, s := range info.Settings {
