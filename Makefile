@@ -29,6 +29,8 @@ CLIENTS ?= 16
 NEMESES ?= all
 # BENCH is what `make bench` and `make figures` hand to `ais bench suite` and `ais bench cluster`.
 BENCH ?=
+# PLATFORMS are those that `make dist` builds for. Its VERSION, such as v1.2.3, comes from git by default.
+PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 .PHONY: help
 help: ## list the targets
@@ -38,6 +40,11 @@ help: ## list the targets
 .PHONY: build
 build: ## build bin/ais, static
 	go build -trimpath -buildvcs=$(vcs) -ldflags '-s -w' -o $(binary) ./cmd/ais
+
+.PHONY: dist
+dist: ## build archives, .deb and .rpm packages and checksums in dist/; PLATFORMS, VERSION
+	rm -rf dist
+	deploy/dist dist $(PLATFORMS)
 
 .PHONY: dev
 dev: build ## run ais on this machine and show how to use it; Ctrl-C stops it
@@ -157,4 +164,4 @@ figures: build ## measure a cluster on this machine: a join, a leave, a loss, a 
 
 .PHONY: clean
 clean: ## remove what the targets above made; the data of `make dev` stays
-	rm -rf bin bench-data.*
+	rm -rf bin dist bench-data.*

@@ -1,0 +1,68 @@
+# Required. Build the image from deploy/Dockerfile and push it to your registry.
+image:
+  repository: ""
+  tag: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# Number of nodes. Decommission the pods with the highest numbers before you lower it.
+replicas: 3
+
+# Set either existingSecret or the three values below it. The chart generates no secrets, because a render without
+# access to the cluster would replace them.
+auth:
+  # A Secret with the keys cluster-secret, root-access-key and root-secret-key.
+  existingSecret: ""
+  clusterSecret: ""
+  rootAccessKey: ""
+  rootSecretKey: ""
+
+metrics:
+  # A Secret whose key metrics-token holds the bearer token for /metrics on the admin port.
+  existingSecret: ""
+
+tls:
+  # A Secret of type kubernetes.io/tls. It switches the S3 port to HTTPS.
+  existingSecret: ""
+
+# Kubernetes does not allow changes to these values after installation.
+persistence:
+  # Node identity and Raft log. An empty storageClass selects the default class.
+  state:
+    size: 10Gi
+    storageClass: ""
+  # Objects: count volumes per pod, each a mountpath.
+  data:
+    count: 1
+    size: 100Gi
+    storageClass: ""
+
+service:
+  type: ClusterIP
+  port: 8080
+  annotations: {}
+clusterDomain: cluster.local
+
+# A node sizes its connection and request limits from the memory limit. Add 512Mi for each further data volume.
+resources:
+  requests:
+    cpu: 500m
+    memory: 2Gi
+  limits:
+    memory: 2Gi
+
+# "required" runs one pod per Kubernetes node. With "preferred", one machine may hold all replicas of an object.
+podAntiAffinity: required
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
+
+# With OnDelete, you restart the pods yourself and can wait for the rebalance after each.
+updateStrategy: RollingUpdate
+# How long a rolling update waits after a pod is ready, so that it can catch up on the writes that it missed.
+minReadySeconds: 60
+# Must exceed limits.drain_timeout (30 s by default) plus the time to close the disks.
+terminationGracePeriodSeconds: 120
+
+# Further node settings, such as {name: AIS_LOG_LEVEL, value: debug}.
+extraEnv: []

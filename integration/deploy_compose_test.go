@@ -1,0 +1,80 @@
+package integration
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"testing"
+)
+
+// composeProject is the part of `docker-compose config` that determines how the processes run.
+type composeProject struct {
+	Services map[string]struct {
+		Hostname            string
+		Entrypoint, Command []string
+		Environment         map[string]string
+		Ports               []struct{ Target int }
+		Volumes, Secrets    []struct{ Source, Target string }
+	}
+	Secrets map[string]struct{ File string }
+}
+
+func TestDeployCompose(t *testing.T) {
+	t.Parallel()
+	var project composeProject
+	rendered := stdoutOf(t, requireProgram(t, "docker-compose"), "-f", "../deploy/compose/compose.yaml", "config", "--format", "json")
+	succeed(t, json.Unmarshal([]byte(rendered), &project))
+	names := slices.Sorted(maps.Keys(project.Services))
+	l, im := newLAN(t, len(names)+1), readImage(t)
+	secrets := map[string]string{"cluster-secret": deployedSecret, "root-access-key": rootKey, "root-secret-key": rootSecret}
+
+	hosts := ""
+	for i, name := range names {
+		hosts += l.address(i) + " " + name + "\n"
+	}
+	var nodes []*container
+	var endpoints, volumes []string
+	for i, name := range names {
+		service := project.Services[name]
+		c := im.newContainer(t, l, i, service.Hostname)
+		c.command = im.commandLine(service.Entrypoint, service.Command)
+		for key, value := range service.Environment {
+			c.env = append(c.env, key+"="+value)
+		}
+		for _, v := range service.Volumes {
+			if slices.Contains(volumes, v.Source) {
+				t.Fatalf("two nodes share the volume %s", v.Source)
+			}
+			volumes = append(volumes, v.Source)
+			if slices.Contains(im.writable, v.Target) { // a new volume takes the owner of the image's directory
+				c.mkdir(v.Target, 0o755, im.uid, im.gid)
+			}
+		}
+		for _, s := range service.Secrets {
+			c.writeFile(s.Target, secrets[filepath.Base(project.Secrets[s.Source].File)]+"\n", 0o644, 0)
+		}
+		c.writeFile("/etc/hosts", hosts, 0o644, 0)
+		c.start()
+		nodes = append(nodes, c)
+		endpoints = append(endpoints, fmt.Sprintf("http://%s:%d", l.address(i), service.Ports[0].Target))
+	}
+	for _, c := range nodes {
+		c.await("health check", func() error {
+			_, err := c.exec(im.healthcheck...)
+			return err
+		})
+	}
+
+	// Like a client on the Docker host, this one cannot resolve the names that the nodes advertise.
+	client := im.newClient(t, l, len(names), endpoints[0])
+	id := client.awaitCluster(endpoints[0])
+	for _, endpoint := range endpoints[1:] {
+		if got := client.awaitCluster(endpoint); got != id {
+			t.Fatalf("%s is in cluster %s, want %s", endpoint, got, id)
+		}
+	}
+	client.storeObjects()
+	client.checkObjects(endpoints[1])
+}
