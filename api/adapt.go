@@ -58,6 +58,7 @@ func (h *Handler) adapt(ctx *fasthttp.RequestCtx, who *asked, path, query []byte
 	w := &buffered{header: http.Header{}, status: http.StatusOK}
 	h.control.ServeHTTP(w, r)
 	front.SetOperation(ctx, operationOf(r.Method, routing.RoutePattern()))
+	auditExchange(ctx, content, w)
 	if w.overflow {
 		return ais.Errorf(ais.Internal, "the reply to %s %s has more than %d bytes", r.Method, path, replyMax)
 	}

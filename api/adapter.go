@@ -286,3 +286,13 @@ func (c *Client) Policy(ctx context.Context, name string) (*PolicyDocument, erro
 func (c *Client) PutPolicy(ctx context.Context, name string, document json.RawMessage) (*PolicyDocument, error) {
 	return result[*PolicyDocument](c.portable.PutPolicy(ctx, name, document))
 }
+
+// Performance is [client.Client.Performance].
+func (c *Client) Performance(ctx context.Context) (*Performance, error) {
+	return result[*Performance](c.portable.Performance(ctx))
+}
+
+// Log is [client.Client.Log].
+func (c *Client) Log(ctx context.Context, node string, q LogQuery) (*LogPage, error) {
+	return result[*LogPage](c.portable.Log(ctx, node, client.LogQuery(q)))
+}

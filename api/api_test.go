@@ -115,6 +115,7 @@ func TestDocument(t *testing.T) {
 	if settings, err = c.Config(ctx); err != nil || len(settings) < 10 {
 		t.Errorf("configuration: got %d settings, %v", len(settings), err)
 	}
+	visitObserver(t, c)
 	visitCluster(t, s, c)
 	visitUsers(t, s, c)
 	if token, err := c.Token(ctx, time.Minute); err != nil || token.Token == "" {

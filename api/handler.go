@@ -36,6 +36,7 @@ type Config struct {
 	Secrets     Secrets
 	Source      gate.Opener // optional; opens objects on any node
 	Scheduled   job.State   // optional; State, if nodes run its jobs. Without it a request empties a bucket itself
+	Observer    Observer    // optional; without it there are no counters and logs
 	Log         *slog.Logger
 }
 

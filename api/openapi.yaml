@@ -305,6 +305,20 @@ paths:
           content: {application/octet-stream: {schema: {type: string, format: binary}}}
         "403": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
+  /v1/cluster/performance:
+    get:
+      tags: [cluster]
+      operationId: getPerformance
+      summary: Read the request counters of all nodes
+      description: |
+        Root only. The counters run since each node started; rates are the differences between two replies. A request
+        counts when it has finished, on the node that the client connected to. Health checks, redirects, event streams
+        and requests for counters or logs are left out.
+      responses:
+        "200":
+          description: One entry per node.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Performance"}}}
+        default: {$ref: "#/components/responses/Error"}
   /v1/cluster/force-new:
     post:
       tags: [cluster]
@@ -492,6 +506,33 @@ paths:
           description: Every key with its new value.
           content: {application/json: {schema: {$ref: "#/components/schemas/Settings"}}}
         "403": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/nodes/{node}/log:
+    parameters:
+      - {$ref: "#/components/parameters/node"}
+    get:
+      tags: [cluster]
+      operationId: getLog
+      summary: Read a log of a node
+      description: Root only. To follow a log, pass the cursor of each reply to the next request.
+      parameters:
+        - name: log
+          in: query
+          description: The messages of the server, the administrative requests, or all other requests.
+          schema: {type: string, enum: [node, audit, requests], default: node}
+        - name: severity
+          in: query
+          description: The lowest severity to return. A request with status 4xx is `warn`, one with 5xx `error`.
+          schema: {type: string, enum: [debug, info, warn, error], default: debug}
+        - name: cursor
+          in: query
+          description: Continue after an earlier reply. Without it, the most recent entries are returned.
+          schema: {type: string}
+        - {$ref: "#/components/parameters/limit"}
+      responses:
+        "200":
+          description: Entries, oldest first.
+          content: {application/json: {schema: {$ref: "#/components/schemas/LogPage"}}}
         default: {$ref: "#/components/responses/Error"}
   /v1/nodes/{node}/config:
     parameters:
@@ -980,6 +1021,56 @@ components:
         An error. A 503 response has a Retry-After header; 401 means that credentials are missing.
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorReply"}}}
   schemas:
+    Performance:
+      type: object
+      additionalProperties: false
+      required: [nodes]
+      properties:
+        nodes: {type: array, items: {$ref: "#/components/schemas/NodeCounters"}}
+    NodeCounters:
+      type: object
+      additionalProperties: false
+      required: [node, uptime_seconds, requests, client_errors, server_errors, received_bytes, sent_bytes, latency_seconds]
+      properties:
+        node: {type: string}
+        error: {type: string, description: Why the node gave no counters.}
+        started: {type: string, format: date-time, description: Changes when the counters are reset.}
+        uptime_seconds: {type: number}
+        requests: {type: integer, format: int64}
+        client_errors: {type: integer, format: int64, description: Replies with status 4xx.}
+        server_errors: {type: integer, format: int64, description: Replies with status 5xx.}
+        received_bytes: {type: integer, format: int64}
+        sent_bytes: {type: integer, format: int64}
+        latency_seconds: {type: number, description: Sum over all requests.}
+        latency:
+          type: array
+          description: A histogram that is not cumulative. The last bucket also counts all slower requests.
+          items:
+            type: object
+            additionalProperties: false
+            required: [up_to_seconds, requests]
+            properties:
+              up_to_seconds: {type: number}
+              requests: {type: integer, format: int64}
+    LogPage:
+      type: object
+      additionalProperties: false
+      required: [entries, cursor]
+      properties:
+        entries: {type: array, items: {$ref: "#/components/schemas/LogEntry"}}
+        cursor: {type: string}
+        more: {type: boolean, description: The log already has entries after the cursor.}
+        missed: {type: boolean, description: Entries after the given cursor are no longer available.}
+    LogEntry:
+      type: object
+      additionalProperties: false
+      required: [time, severity]
+      properties:
+        time: {type: string, format: date-time}
+        severity: {type: string}
+        message: {type: string, description: Only in the node log.}
+        fields: {type: object, additionalProperties: {type: string}, description: Only in the node log.}
+        record: {type: object, additionalProperties: true, description: A line of the audit log or the request log.}
     User:
       type: object
       additionalProperties: false

@@ -15,7 +15,8 @@ import (
 func newShow(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{Use: "show", Short: "Show the cluster, its map, configuration, jobs, disks", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
-	c.AddCommand(newShowCluster(s, g), newShowMap(s, g), newShowConfig(s, g), newShowRebalance(s, g), newShowJob(s, g), newShowStorage(s, g), newShowInspect(s, g))
+	c.AddCommand(newShowCluster(s, g), newShowMap(s, g), newShowConfig(s, g), newShowRebalance(s, g), newShowJob(s, g), newShowStorage(s, g), newShowInspect(s, g),
+		newShowPerformance(s, g), newShowLog(s, g))
 	return c
 }
 

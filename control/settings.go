@@ -16,6 +16,8 @@ type Name string
 
 // The configuration keys. settings says what each does.
 const (
+	AuditLogRequests       Name = "audit_log.requests"
+	AuditLogSize           Name = "audit_log.size"
 	BucketPolicy           Name = "bucket.policy"
 	ChecksumVerifyGet      Name = "checksum.verify_get"
 	ClusterBrake           Name = "cluster.brake"
@@ -100,6 +102,10 @@ type Setting struct {
 // settings is every key there is, by name. The order and the fields are fixed at compile time; nobody
 // writes to it.
 var settings = [...]Setting{
+	{Name: AuditLogRequests, Type: TypeBool, Default: "false", Scope: ScopeNode,
+		Help: "Whether every client request is logged. Administrative requests always are."},
+	{Name: AuditLogSize, Type: TypeSize, Default: "128MiB", Scope: ScopeNode, min: "8MiB", max: "1024GiB",
+		Help: "Disk space for the audit log of a node, and as much again for its request log; the oldest lines are deleted first."},
 	{Name: BucketPolicy, Type: TypePolicy, Default: "copies=2", Scope: ScopeCluster,
 		Help: "Policy of new buckets that are created without one: copies=N or ec=K+M. With one mountpath there is one copy."},
 	{Name: ChecksumVerifyGet, Type: TypeBool, Default: "true", Scope: ScopeNode,
@@ -204,6 +210,12 @@ var settings = [...]Setting{
 
 // Settings is every configuration key, by name.
 func Settings() []Setting { return slices.Clone(settings[:]) }
+
+// IsPublicSetting reports whether name is a configuration key whose value holds no secret.
+func IsPublicSetting(name string) bool {
+	s, ok := findSetting(name)
+	return ok && !s.secret
+}
 
 func findSetting(name string) (*Setting, bool) {
 	i, ok := slices.BinarySearchFunc(settings[:], name, func(s Setting, n string) int { return strings.Compare(string(s.Name), n) })

@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"sync"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/typed"
@@ -49,6 +50,12 @@ func (c *Certificate) newest(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 		}
 	}
 	return c.pair, nil
+}
+
+// Expiry returns when the certificate that the next handshake would get expires.
+func (c *Certificate) Expiry() time.Time {
+	pair, _ := c.newest(nil) // never fails
+	return pair.Leaf.NotAfter
 }
 
 // changed reports whether a file is not the one that was read last. A file that is gone has not changed.

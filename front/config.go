@@ -4,6 +4,8 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/valyala/fasthttp"
+
 	"github.com/ais/ais"
 )
 
@@ -16,6 +18,9 @@ type Config struct {
 	CurrentDomains func() []string
 	// TrustedProxies returns the peers whose forwarding headers count. It is called for every request. Nil: none.
 	TrustedProxies func() []netip.Prefix
+	// Observe is called for every request whose header can be parsed, before its handler; api tells REST from S3. It
+	// returns nil for a request that it does not follow. Nil: none is followed.
+	Observe func(ctx *fasthttp.RequestCtx, api bool) Observation
 
 	Connections   int           // open connections; one more gets 503 and is closed
 	Requests      int           // requests in flight; one more gets 503

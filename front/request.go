@@ -19,6 +19,7 @@ type requestState struct {
 	start     time.Time
 	status    int
 	in, out   int64
+	observed  Observation
 	failure   error // of the dialect; nil if it did not refuse
 }
 
@@ -71,6 +72,9 @@ func (s *Server) serve(ctx *fasthttp.RequestCtx) {
 		r.origin.resolve(c.Conn, &ctx.Request.Header, trusted())
 	}
 	r.door = s.doorOf(f.target, ctx.Request.Header.Host())
+	if s.config.Observe != nil {
+		r.observed = s.config.Observe(ctx, r.door == doorAPI)
+	}
 	switch {
 	case f.refusal != 0:
 		s.errorReply(&ctx.Response, c, f.refusal, f.complain)
@@ -117,6 +121,9 @@ func (s *Server) settle(ctx *fasthttp.RequestCtx, c *conn) {
 		_ = c.sayContinue()
 	}
 	c.request.status = ctx.Response.StatusCode()
+	if o := c.request.observed; o != nil {
+		o.Answered(ctx)
+	}
 	if c.buf != nil {
 		wipeSecrets(&ctx.Request.Header, (*c.buf)[:c.r])
 	} else {
@@ -133,6 +140,10 @@ func (s *Server) finish(c *conn) {
 	r.active = false
 	s.inFlight.Add(-1)
 	s.metrics.count(r)
+	if r.observed != nil {
+		r.observed.Finished(r.in, r.out)
+		r.observed = nil
+	}
 }
 
 // malformed answers what fasthttp could not parse.

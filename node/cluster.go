@@ -62,6 +62,9 @@ func (n *node) startEndpoint(g *group) error {
 	if n.authority, err = authorityKey(id.CA); err != nil {
 		return err
 	}
+	if err := n.showIdentity(id); err != nil {
+		return err
+	}
 	n.endpoint, err = transport.New(*id, transport.Options{Config: n.transportConfig(), Mux: n.routes(), Logger: n.log})
 	if err != nil {
 		return err
@@ -98,6 +101,7 @@ func (n *node) routes() *transport.Mux {
 	m.Handle(routePrimary, transport.Rule{}, n.member(n.servePrimaryReport))
 	m.Handle(routeMap, transport.Rule{}, n.member(n.serveMap))
 	n.state.Handle(m, n.auditor.Routes()...)
+	n.state.Handle(m, n.observer.Routes()...)
 	m.Handle(routeMountpath, transport.Rule{}, n.member(n.serveMountpath))
 	m.Handle(routeSetPrimary, transport.Rule{}, n.member(n.serveSetPrimary))
 	m.Handle(routeFence, transport.Rule{Roles: ais.RoleProxy}, n.member(n.serveFence))

@@ -50,6 +50,8 @@ type Config struct {
 	// MetricsToken is the bearer token that opens /metrics on the admin port to other machines. "": there is none.
 	MetricsToken string
 
+	AuditLogDir string // "" is Dir/audit-log
+
 	LogFormat string // "text" or "json"
 	LogLevel  slog.Level
 }

@@ -34,10 +34,13 @@ func (n *node) openGateway(g *group) (err error) {
 	n.openEvents()
 	n.openDispatch()
 	n.openAuditor()
+	if err := n.openObserver(g); err != nil {
+		return err
+	}
 	n.doors.State = n.state
 	n.gateway, err = proxy.New(proxy.Config{
 		Self: n.record.Node, Places: routing.NewPlaces(n.state), Do: others.Forward, Ready: n.local.Ready, Behind: func() {},
-		Doors: n.doors.Front(), Domains: n.doors.Domains, Sites: n.doors.Sites, Verifier: n.doors.Verifier,
+		Doors: n.doors.Front(), Domains: n.doors.Domains, Sites: n.doors.Sites, Form: n.doors.Form, Verifier: n.doors.Verifier,
 		TicketKey: n.state.TicketKey, Limits: proxy.DefaultLimits(), Log: n.log,
 	})
 	if err != nil {

@@ -18,7 +18,7 @@ func unsignedStatus(t *testing.T, address, path, host string, header http.Header
 		t.Fatal(err)
 	}
 	r.Host, r.Header, r.Close = host, header, true
-	reply, err := http.DefaultClient.Do(r)
+	reply, err := (&http.Client{Transport: &http.Transport{}}).Do(r)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -35,6 +35,9 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 		congestion = "cubic"
 	}
 	return map[control.Name]keyEffect{
+		control.AuditLogRequests: {test: "node/observe_test.go:TestAuditLogSettings"},
+		control.AuditLogSize:     {test: "node/observe_test.go:TestAuditLogSettings"},
+
 		control.BucketPolicy:      when("copies=1", func() bool { return n.newBucket().Policy == "copies=1" }),
 		control.ChecksumVerifyGet: when("false", func() bool { return !stores().VerifyGet }),
 

@@ -233,7 +233,10 @@ func (n *node) openDoors() error {
 		return err
 	}
 	n.doors.Store(d)
-	n.front = front.New(n.frontConfig(), n.frontHandlers(), n.log)
+	config := n.frontConfig()
+	config.Observe = n.requestAuditor().Observe
+	n.front = front.New(config, n.frontHandlers(), n.log)
+	n.observer.Front.Store(n.front)
 	n.metrics.MustRegister(n.front.Metrics())
 	return nil
 }

@@ -35,8 +35,10 @@ import (
 	"github.com/ais/ais/internal/handover"
 	"github.com/ais/ais/internal/keyring"
 	"github.com/ais/ais/internal/local"
+	"github.com/ais/ais/internal/logring"
 	"github.com/ais/ais/internal/nodenet"
 	"github.com/ais/ais/internal/nodestate"
+	"github.com/ais/ais/internal/observe"
 	"github.com/ais/ais/internal/routing"
 	"github.com/ais/ais/internal/users"
 	"github.com/ais/ais/internal/watch"
@@ -91,6 +93,8 @@ func Run(ctx context.Context, cfg Config, s Surroundings) error {
 // runOnce runs a node until it stops, for whatever reason.
 func runOnce(ctx context.Context, cfg Config, s Surroundings) (err error) {
 	n := &node{cfg: cfg, surroundings: s, log: s.Log, metrics: newRegistry(s.Version), began: time.Now()}
+	n.messages = logring.New()
+	n.log = n.messages.Tee(s.Log)
 	defer func() { err = errors.Join(err, n.close()) }()
 	if err := n.lock(); err != nil {
 		return err
@@ -124,6 +128,7 @@ func (n *node) openAndServe(g *group) error {
 		if certificate, err = front.OpenCertificate(n.cfg.TLSCert, n.cfg.TLSKey, n.log); err != nil {
 			return ais.Errorf(ais.KindOf(err), "public port: %w", err)
 		}
+		n.metrics.MustRegister(observe.Certificate("public", certificate.Expiry))
 	}
 	if err := n.open(g); err != nil {
 		return err
@@ -148,6 +153,7 @@ type node struct {
 	cfg          Config
 	surroundings Surroundings
 	log          *slog.Logger
+	messages     *logring.Ring // the most recent of log
 	metrics      *prometheus.Registry
 	began        time.Time
 	health       health
@@ -201,6 +207,7 @@ type node struct {
 	guard    atomic.Pointer[xact.Guard] // says which runners of jobs may change what lies here
 	dispatch *dispatch.Service
 	auditor  *auditor.Auditor
+	observer *observe.Service
 
 	// Of what starts late, for the metrics.
 	talk       atomic.Pointer[gossip.Gossip]

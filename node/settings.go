@@ -127,6 +127,8 @@ func directSettings() []Setting {
 			apply: text(func(c *Config) *string { return &c.RootSecretKey })},
 		{Name: "metrics-token", Usage: "bearer token with which Prometheus reads /metrics from another machine (at least 16 characters)", Secret: true,
 			apply: text(func(c *Config) *string { return &c.MetricsToken })},
+		{Name: "audit-log-dir", Usage: "directory of this node's audit log and request log (default: DIR/audit-log)",
+			apply: text(func(c *Config) *string { return &c.AuditLogDir })},
 		{Name: "log-format", Usage: "text or json (default: text)", apply: text(func(c *Config) *string { return &c.LogFormat })},
 		{Name: "log-level", Usage: "debug, info, warn or error (default: info)", apply: one(func(c *Config, v string) error {
 			return c.LogLevel.UnmarshalText([]byte(v))

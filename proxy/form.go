@@ -24,6 +24,9 @@ func (g *Gateway) formSubject(ctx *fasthttp.RequestCtx) subject {
 	if !body.Rewind() || err != nil || ais.CheckName(f.Key()) != nil {
 		return subject{}
 	}
+	if g.config.Form != nil {
+		g.config.Form(ctx, f)
+	}
 	return subject{bucket: bucket, name: f.Key(), form: true}
 }
 

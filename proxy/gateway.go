@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
+	"github.com/ais/ais/form"
 	"github.com/ais/ais/front"
 )
 
@@ -45,6 +46,8 @@ type Config struct {
 	Domains func() []string
 	// Sites are the names under which buckets are read as web sites, by whatever node is asked. Nil: none.
 	Sites func() []string
+	// Form is shown the fields of a browser upload that may be forwarded. Nil: none is.
+	Form func(*fasthttp.RequestCtx, *form.Form)
 	// Verifier and TicketKey are those of the doors. A TicketKey of no bytes: no client is redirected.
 	Verifier  func() Verifier
 	TicketKey func() []byte

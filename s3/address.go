@@ -64,8 +64,13 @@ func checkKey(key string) error {
 
 // bucketOfHost gives the part of a host name before one of the domains; "" if there is none.
 func bucketOfHost(host []byte, domains []string) string {
+	return strings.ToLower(string(hostBucket(host, domains)))
+}
+
+// hostBucket is bucketOfHost in the client's spelling; nil if there is none.
+func hostBucket(host []byte, domains []string) []byte {
 	if len(domains) == 0 {
-		return ""
+		return nil
 	}
 	if i := bytes.LastIndexByte(host, ':'); i >= 0 && bytes.IndexByte(host[i:], ']') < 0 {
 		host = host[:i]
@@ -73,10 +78,10 @@ func bucketOfHost(host []byte, domains []string) string {
 	for _, d := range domains {
 		cut := len(host) - len(d) - 1
 		if cut > 0 && host[cut] == '.' && strings.EqualFold(string(host[cut+1:]), d) {
-			return strings.ToLower(string(host[:cut]))
+			return host[:cut]
 		}
 	}
-	return ""
+	return nil
 }
 
 // unescape resolves %XX and nothing else: a plus sign is a plus sign in a path.

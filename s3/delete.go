@@ -128,6 +128,7 @@ func (r *request) deleteObjects() error {
 		return err
 	}
 	done := r.deleteAll(d.Objects)
+	r.auditDeletes(d.Objects, done)
 	p := r.h.newPage()
 	p.b = appendDocument(p.b, "DeleteResult")
 	for i := range done {

@@ -23,6 +23,7 @@ func (r *request) readDocument(limit int64, want digests) ([]byte, error) {
 	if err := r.body.finish(); err != nil {
 		return nil, err
 	}
+	r.auditDocument(b)
 	return b, nil
 }
 

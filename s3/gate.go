@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/auditlog"
 	"github.com/ais/ais/internal/gate"
 )
 
@@ -29,6 +30,9 @@ func (r *request) pass() error {
 		Now:           r.now(),
 		Body:          r.form,
 	})
+	if r.form != nil { // the signature covers the body, which the audit log has not seen
+		gate.Identify(auditlog.From(r.ctx), r.identity, err)
+	}
 	if err != nil {
 		return r.refused(err)
 	}

@@ -29,6 +29,7 @@ func (r *request) postObject() error {
 	if err != nil {
 		return formFailure(err)
 	}
+	r.h.AuditForm(r.ctx, f)
 	if r.identity, err = r.formIdentity(f); err != nil {
 		return err
 	}

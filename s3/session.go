@@ -55,6 +55,7 @@ func (r *request) tokenService() error {
 	if err != nil {
 		return failWith(codeInvalidRequest, "The body is no form.")
 	}
+	r.auditAction(form.Get("Action"))
 	switch action := form.Get("Action"); action {
 	case "AssumeRole":
 		return r.assumeRole(form)

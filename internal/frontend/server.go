@@ -32,8 +32,9 @@ type Handlers struct {
 	API      Handler
 	Verifier *auth.Verifier
 	Jobs     *gate.Gate // authorizes what jobs do
-	Domains  []string   // s3.domain
-	Sites    []string   // s3.website_domain
+	Audit    Auditing
+	Domains  []string // s3.domain
+	Sites    []string // s3.website_domain
 }
 
 // Server dispatches requests to the newest Handlers. Set State, and call Store, before the first request.

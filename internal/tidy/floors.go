@@ -35,6 +35,8 @@ var Floors = []Package{
 	{Path: "internal/listen", Floor: 1, Says: "Keeps the ports of a node available to it."},
 	{Path: "internal/requester", Floor: 1, Says: "Carries the identity of a client request to its events."},
 	{Path: "internal/secretfile", Floor: 1, Siblings: []string{"internal/typed"}, Says: "Reads a secret from a file."},
+	{Path: "internal/auditlog", Floor: 1, Says: "Stores who did what, as JSON lines in files of bounded size."},
+	{Path: "internal/logring", Floor: 1, Says: "Keeps the most recent log messages in memory."},
 	{Path: "internal/rpc", Floor: 1, Says: "Typed calls between nodes."},
 	{Path: "internal/compress", Floor: 1, Says: "Compresses the data that a rebalance moves between nodes."},
 	{Path: "internal/budget", Floor: 1, Says: "Divides the resource limits of the process among its parts."},
@@ -94,6 +96,7 @@ var Floors = []Package{
 	{Path: "internal/frontend", Floor: 5, Siblings: []string{"everywhere", "proxy", "internal/local"}, Says: "Serves client requests under the node's lease."},
 	{Path: "internal/handover", Floor: 5, Siblings: []string{"target"}, Says: "Carries the commit of an upload to the key's new home."},
 	{Path: "internal/local", Floor: 5, Siblings: []string{"courier", "target"}, Says: "This node's target as requests reach it."},
+	{Path: "internal/observe", Floor: 5, Siblings: []string{"api"}, Says: "Lets any node read what another has recorded about itself."},
 	{Path: "internal/routing", Floor: 5, Siblings: []string{"everywhere", "proxy"}, Says: "Connects the gateway to the cluster."},
 
 	{Path: "node", Floor: 6, Says: "Reads configuration, builds the parts, runs them; the only package that knows everybody."},

@@ -1,0 +1,125 @@
+package api
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/auditlog"
+)
+
+// auditedQuery and auditedFields are the query parameters and the body fields whose values the audit log copies.
+// Configuration keys that hold no secret count as such fields. A field that is not listed is redacted.
+var (
+	auditedQuery  = [...]string{"force", "mountpath", "version", "prefix"}
+	auditedFields = [...]string{"access_key", "at", "bucket", "confirm", "disabled", "display_name", "dry_run", "email", "force", "groups", "id",
+		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "parameters", "path", "policies", "policy", "statement", "user",
+		"version", "versioning", "weigh"}
+)
+
+// Audit describes what a request asks for, without serving it. Unless all is set, it returns nil for a request that is
+// not administrative. Administrative is every write that is not to an object, and the export, which reveals secrets.
+func (h *Handler) Audit(ctx *fasthttp.RequestCtx, all bool) *auditlog.Record {
+	path, query := front.Target(ctx)
+	administrative := !ctx.IsGet() && !ctx.IsHead() && !bytes.HasPrefix(path, []byte(objectsPrefix)) || string(path) == "/v1/cluster/export"
+	if !administrative && !all {
+		return nil
+	}
+	record := &auditlog.Record{Administrative: administrative, API: "rest", Operation: auditlog.OperationUnknown}
+	for _, r := range routes {
+		if r.method != string(ctx.Method()) {
+			continue
+		}
+		if bucket, key, ok := matchPattern(r.pattern, string(path)); ok {
+			record.Operation = r.method + " " + r.pattern
+			record.Bucket, record.Key = auditlog.Clip(bucket, ais.BucketMax), auditlog.Clip(key, ais.NameMax)
+			break
+		}
+	}
+	var args fasthttp.Args
+	args.ParseBytes(query)
+	for _, name := range auditedQuery {
+		record.SetParam(name, args.Peek(name))
+	}
+	return record
+}
+
+// matchPattern matches a path as sent against the pattern of a route.
+func matchPattern(pattern, path string) (bucket, key string, ok bool) {
+	more := true
+	for want := range strings.SplitSeq(pattern, "/") {
+		if want == "{name}" {
+			key, _ = url.PathUnescape(path)
+			return bucket, key, more
+		}
+		var segment string
+		if segment, path, more = strings.Cut(path, "/"); want == "{bucket}" {
+			bucket = segment
+		}
+		if segment != want && (segment == "" || !strings.HasPrefix(want, "{")) {
+			return "", "", false
+		}
+	}
+	return bucket, "", !more
+}
+
+// auditExchange adds the body of an administrative request and the ids in its reply to its audit record.
+func auditExchange(ctx *fasthttp.RequestCtx, body []byte, w *buffered) {
+	record := auditlog.From(ctx)
+	if record == nil || !record.Administrative {
+		return
+	}
+	record.Body = redactBody(body)
+	if record.Operation == "POST /v1/buckets" {
+		var create BucketCreate
+		if json.Unmarshal(body, &create) == nil {
+			record.Bucket = auditlog.Clip(create.Name, ais.BucketMax)
+		}
+	}
+	var reply struct {
+		ID        string `json:"id"`
+		AccessKey string `json:"access_key"`
+	}
+	if ctx.IsPost() && json.Unmarshal(w.body.Bytes(), &reply) == nil {
+		record.Reply = map[string]string{"id": reply.ID, "access_key": reply.AccessKey}
+		maps.DeleteFunc(record.Reply, func(_, value string) bool { return value == "" })
+	}
+}
+
+// redactBody returns the fields of a JSON object as the audit log may show them, or nil for any other body.
+func redactBody(body []byte) map[string]json.RawMessage {
+	var fields map[string]json.RawMessage
+	if json.Unmarshal(body, &fields) != nil {
+		return nil
+	}
+	const nameBytesMax = 64
+	shown, room := map[string]json.RawMessage{}, auditlog.DetailBytesMax
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		var value bytes.Buffer
+		if !isAuditedField(name) || json.Compact(&value, fields[name]) != nil {
+			value.WriteString(`"[redacted]"`)
+		}
+		if value.Len() > room/2 { // leaves room for the other fields
+			value.Reset()
+			value.WriteString(`"[cut]"`)
+		}
+		if room -= nameBytesMax + value.Len(); room < 0 {
+			break
+		}
+		shown[auditlog.Clip(name, nameBytesMax)] = value.Bytes()
+	}
+	return shown
+}
+
+// isAuditedField ignores case, as the JSON decoder does.
+func isAuditedField(name string) bool {
+	return slices.ContainsFunc(auditedFields[:], func(f string) bool { return strings.EqualFold(f, name) }) || control.IsPublicSetting(name)
+}

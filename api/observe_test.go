@@ -1,0 +1,46 @@
+package api_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/api"
+)
+
+// echoObserver returns the query as the cursor. Node B gives no counters.
+type echoObserver struct{}
+
+func (echoObserver) Counters(_ context.Context, id ais.NodeID) (api.NodeCounters, error) {
+	if id == nodeB {
+		return api.NodeCounters{}, ais.Errorf(ais.Unavailable, "unreachable")
+	}
+	return api.NodeCounters{Started: time.Now(), Requests: 7, Latency: []api.LatencyBucket{{UpToSeconds: 1, Requests: 7}}}, nil
+}
+
+func (echoObserver) Log(_ context.Context, _ ais.NodeID, q api.LogQuery) (api.LogPage, error) {
+	return api.LogPage{Cursor: fmt.Sprint(q), More: true, Missed: true,
+		Entries: []api.LogEntry{{Message: "m", Fields: map[string]string{"a": "b"}}, {Record: json.RawMessage(`{"status":200}`)}}}, nil
+}
+
+// visitObserver goes through the routes of counters and logs, for TestDocument.
+func visitObserver(t *testing.T, c *api.Client) {
+	p, err := c.Performance(t.Context())
+	if err != nil || len(p.Nodes) < 2 {
+		t.Fatalf("performance: got %+v, %v", p, err)
+	}
+	for _, n := range p.Nodes {
+		if (n.Node == nodeB.String()) != (n.Error != "") || n.Error == "" && n.Requests != 7 {
+			t.Errorf("performance: got %+v", n)
+		}
+	}
+	q := api.LogQuery{Log: api.LogAudit, Severity: "warn", Limit: 5, Cursor: "1-2"}
+	if page, err := c.Log(t.Context(), nodeB.String(), q); err != nil || page.Cursor != fmt.Sprint(q) || len(page.Entries) != 2 {
+		t.Errorf("log: got %+v, %v", page, err)
+	}
+	_, err = c.Log(t.Context(), "nobody", q)
+	wantKind(t, "log of no node", err, ais.NotFound)
+}

@@ -1,0 +1,69 @@
+package node
+
+import (
+	"cmp"
+	"crypto/x509"
+	"errors"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/api"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/auditlog"
+	"github.com/ais/ais/internal/frontend"
+	"github.com/ais/ais/internal/observe"
+	"github.com/ais/ais/transport/authority"
+)
+
+// auditLogBase is the default directory of the audit log, in the node's own directory.
+const auditLogBase = "audit-log"
+
+// openObserver starts the audit logs, and makes them and the node's counters readable by other nodes.
+func (n *node) openObserver(g *group) error {
+	if err := checkWritable(n.cfg.AuditLogDir); err != nil {
+		return ais.Errorf(ais.Invalid, "audit-log-dir: %w", err)
+	}
+	open := func(name string) *auditlog.Log {
+		log := auditlog.New(auditlog.Config{Dir: cmp.Or(n.cfg.AuditLogDir, filepath.Join(n.cfg.Dir, auditLogBase)), Name: name, Log: n.log,
+			Size: func() int64 { return n.configured().Get(control.AuditLogSize).Size() }})
+		g.start(name+" log", lastPhase, log.Run)
+		return log
+	}
+	n.observer = &observe.Service{Self: n.record.Node, Network: n.network.ByID(), Started: n.began, Messages: n.messages,
+		Audit: open(api.LogAudit), Requests: open(api.LogRequests)}
+	n.metrics.MustRegister(n.observer.Metrics())
+	return nil
+}
+
+// checkWritable finds a mistake in a configured directory at the start, and not when the first line is lost.
+func checkWritable(dir string) error {
+	if dir == "" {
+		return nil
+	}
+	if err := os.MkdirAll(dir, 0o750); err != nil {
+		return err
+	}
+	f, err := os.CreateTemp(dir, ".probe")
+	if err != nil {
+		return err
+	}
+	return errors.Join(f.Close(), os.Remove(f.Name()))
+}
+
+func (n *node) requestAuditor() *frontend.Auditor {
+	return &frontend.Auditor{Node: n.id(), Server: &n.doors, Administrative: n.observer.Audit, Requests: n.observer.Requests}
+}
+
+// showIdentity exports when the certificates of the cluster port expire.
+func (n *node) showIdentity(id *authority.Identity) error {
+	for name, der := range map[string][]byte{"node": id.Certificate, "ca": id.CA} {
+		c, err := x509.ParseCertificate(der)
+		if err != nil {
+			return ais.Errorf(ais.Invalid, "%s certificate: %w", name, err)
+		}
+		n.metrics.MustRegister(observe.Certificate(name, func() time.Time { return c.NotAfter }))
+	}
+	return nil
+}
