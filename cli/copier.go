@@ -1,7 +1,9 @@
 package cli
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path"
@@ -69,9 +71,9 @@ func (c *copier) one(ctx context.Context, from, to place) error {
 	case to.path == standardStream:
 		return c.remote.stream(ctx, from.location, c.version, c.s.Stdout)
 	}
-	done := c.verbPast + " to " + to.path
-	if !to.local() {
-		done = c.verbPast + " as " + to.location.String()
+	done := c.verbPast + " to " + cmp.Or(to.path, to.location.String())
+	if c.verb == "store" {
+		done = "stored as " + to.location.String()
 	}
 	return runSingle(ctx, c.s, c.g, c.verb, done, func(b *batch) transfer {
 		return transfer{do: func(ctx context.Context, moved *countingWriter) error {
@@ -99,6 +101,8 @@ func (c *copier) checkSource(from place) (int64, error) {
 	}
 	info, err := os.Stat(from.path)
 	switch {
+	case errors.Is(err, os.ErrNotExist):
+		return 0, oneLine(fmt.Errorf("%w; check the path, or copy from a bucket with 'ais cp s3://BUCKET/KEY ...'", err))
 	case err != nil:
 		return 0, oneLine(err)
 	case info.IsDir():

@@ -41,6 +41,7 @@ func TestSyncChangesNothingAfterAPartialListing(t *testing.T) {
 				t.Errorf("%v: sent %s %s", args, r.Method, r.URL)
 			case r.URL.Query().Has("after"):
 				w.WriteHeader(http.StatusInternalServerError)
+				_, _ = io.WriteString(w, `{"error":{"message":"internal error"}}`)
 			default:
 				_, _ = io.WriteString(w, `{"objects":[{"name":"a/b","size":1}],"next":"a/b"}`)
 			}
@@ -60,6 +61,7 @@ func TestMoveKeepsAnObjectThatWasReplaced(t *testing.T) {
 				_, _ = io.WriteString(w, "<CopyObjectResult><ETag>"+someETag+"</ETag></CopyObjectResult>")
 			case r.Method == http.MethodDelete && r.Header.Get("If-Match") == `"`+someETag+`"`:
 				w.WriteHeader(http.StatusPreconditionFailed)
+				_, _ = io.WriteString(w, `{"error":{"message":"If-Match does not hold"}}`)
 			}
 		}, "mv", "s3://bucket/old", to)
 		if code != exitFailed || !strings.Contains(stderr, "the source remains") {

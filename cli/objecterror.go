@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -35,8 +36,8 @@ func forVersion(permission, version string) string {
 
 // failed adds the cause and the next step to the error of an action. It may send requests to find the cause.
 func (r *remote) failed(ctx context.Context, a objectAction, err error) error {
-	if err == nil {
-		return nil
+	if _, foreign := errors.AsType[*client.ForeignResponseError](err); err == nil || foreign {
+		return oneLine(err)
 	}
 	at, text := printable(a.at.String()), err.Error()
 	if _, bad := ais.ParseVersionID(a.version); a.version != "" && bad != nil {

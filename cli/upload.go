@@ -40,7 +40,7 @@ func (c *copier) upload(ctx context.Context, name string, to location, moved *co
 	if err != nil || !c.move {
 		return err
 	}
-	if now, err := os.Stat(name); err == nil && !(os.SameFile(info, now) && now.Size() == info.Size() && now.ModTime().Equal(info.ModTime())) {
+	if now, err := os.Stat(name); err == nil && (!os.SameFile(info, now) || now.Size() != info.Size() || !now.ModTime().Equal(info.ModTime())) {
 		return ais.Errorf(ais.Precondition, "%s changed during the upload and was not removed; run the command again", name)
 	}
 	if err := os.Remove(name); err != nil {

@@ -328,7 +328,7 @@ func replyError(resp *http.Response, k *call) error {
 	defer closeBody(resp)
 	b, _ := io.ReadAll(io.LimitReader(resp.Body, 64<<10))
 	if k.s3 != nil {
-		return s3Error(resp.StatusCode, b)
+		return s3Error(resp, b)
 	}
 	var reply ErrorReply
 	kind, message := kindOfStatus(resp.StatusCode), ""

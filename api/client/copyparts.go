@@ -83,7 +83,7 @@ func (p *copying) inParts(ctx context.Context, upload string, partSize int64) (t
 	}
 	if err != nil {
 		if failed := p.abort(ctx, upload); failed != nil && !ais.IsKind(failed, ais.NotFound) {
-			err = fmt.Errorf("%w (multipart upload %s remains, because aborting it failed: %s)", err, upload, failed.Error())
+			err = fmt.Errorf("%w (multipart upload %s remains, because aborting it failed: %w)", err, upload, failed)
 		}
 	}
 	return tag, err

@@ -3,6 +3,8 @@
 //
 //	c, err := client.New(client.Options{Endpoint: "http://127.0.0.1:8080", AccessKey: key, Secret: secret})
 //
+// Copy, Describe, Tags and Presign use the S3 API of the same endpoint.
+//
 // The endpoint is any node. The client signs requests with SigV4 and follows redirects to the node that stores an
 // object. If it cannot reach that node, it asks the endpoint to forward the request.
 //

@@ -85,11 +85,15 @@ type s3Refusal struct{ Code, Message, Region string }
 
 func (r *s3Refusal) Error() string { return r.Code + ": " + r.Message }
 
-// s3Error converts the status and body of an S3 error reply.
-func s3Error(status int, body []byte) error {
-	refusal := new(s3Refusal)
+// s3Error converts an S3 error reply.
+func s3Error(resp *http.Response, body []byte) error {
+	status, refusal := resp.StatusCode, new(s3Refusal)
 	if xml.Unmarshal(body, refusal) != nil || refusal.Message == "" {
-		return &ais.Error{Kind: kindOfStatus(status), Message: strings.ToLower(http.StatusText(status))}
+		e := &ais.Error{Kind: kindOfStatus(status), Message: strings.ToLower(http.StatusText(status))}
+		if resp.Header.Get("X-Amz-Request-Id") == "" {
+			e.Err = &ForeignResponseError{Status: status}
+		}
+		return e
 	}
 	e := &ais.Error{Kind: kindOfStatus(status), Message: strings.TrimSuffix(refusal.Message, "."), Err: refusal}
 	switch refusal.Code {
@@ -101,8 +105,8 @@ func s3Error(status int, body []byte) error {
 		e.Noun = ais.NounVersion
 	case "MethodNotAllowed": // the answer to a read of a delete marker
 		e.Kind, e.Noun, e.Message = ais.NotFound, ais.NounMarker, "the version is a delete marker"
-	case "InvalidAccessKeyId", "SignatureDoesNotMatch", "RequestTimeTooSkewed":
-		e.Noun = ais.NounKey
+	case "InvalidAccessKeyId":
+		e.Message = "the access key does not exist or is disabled"
 	}
 	return e
 }
