@@ -18,7 +18,7 @@ type build struct {
 }
 
 // release is set by the linker when packages and images are built. It replaces the module version.
-var release string
+var release = ""
 
 // thisBuild reads what the Go tool stamped into the binary.
 func thisBuild() build {
