@@ -77,7 +77,7 @@ compat: ## check the Go API, the interfaces and an upgrade against every release
 	go test -timeout 30m -count=1 -v -run '^TestCompat' ./integration
 
 .PHONY: generate
-generate: ## regenerate the encoders of messages between nodes
+generate: ## regenerate the message encoders and the reference pages
 	go generate ./...
 
 .PHONY: lint

@@ -86,7 +86,7 @@ func operationOf(method, pattern string) string {
 // readControl reads the body of a control request and checks it against the signature.
 func readControl(ctx *fasthttp.RequestCtx, who *asked) ([]byte, error) {
 	raw := front.RequestBody(ctx)
-	tooLarge := ais.NounErrorf(ais.Invalid, ais.NounSize, "a request body of more than %d bytes is not taken here", controlMax)
+	tooLarge := ais.NounErrorf(ais.Invalid, ais.NounSize, "the request body exceeds the limit of %d bytes", controlMax)
 	if raw.Size() > controlMax {
 		return nil, tooLarge
 	}

@@ -151,7 +151,7 @@ func (s *survey) notes(view *control.View) []string {
 	m, notes := view.Map(), []string{}
 	note := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
 	if s.primary == nil {
-		note("no primary answers (%v): objects are served as long as leases run, and nothing of the cluster can be changed", s.lost)
+		note("no primary answers (%v): objects are served until the leases expire, and the cluster accepts no changes", s.lost)
 	} else {
 		notes = append(notes, s.primary.Notes...)
 	}
@@ -168,7 +168,7 @@ func (s *survey) notes(view *control.View) []string {
 			continue
 		}
 		if n.report.Map < m.Version() {
-			note("node %s goes by map version %d; the newest is %d", n.ID, n.report.Map, m.Version())
+			note("node %s has map version %d; the newest is %d", n.ID, n.report.Map, m.Version())
 		}
 		for _, p := range n.report.Mountpaths {
 			if text := p.note(); text != "" {
@@ -180,13 +180,13 @@ func (s *survey) notes(view *control.View) []string {
 		}
 	}
 	if due > 0 {
-		note("%s at least lack shards, or have some that lie elsewhere than they are to: that is being mended", plural(int(due), "coded set"))
+		note("at least %s with missing or misplaced shards: repair is in progress", plural(int(due), "coded set"))
 	}
 	if len(programs) > 1 {
-		note("the nodes run %d different versions of ais: what only the newest knows is not used until all do", len(programs))
+		note("the nodes run %d different versions of ais: new features stay off until all are upgraded", len(programs))
 	}
 	if m.Settled() == 0 {
-		note("nothing is settled yet in generation %d, which an operator began", m.Generation())
+		note("no map has settled yet in generation %d, which was started by force-new", m.Generation())
 	}
 	return append(notes, slices.Concat(s.settling(view), s.copies(view), s.soleVoter(m))...)
 }

@@ -180,7 +180,7 @@ func TestClusterInTrouble(t *testing.T) {
 		"a node behind": {func(t *testing.T, s *service) {
 			s.fleet.behind[nodeB] = old(s)
 			s.fleet.propose(t, control.NodeZone{ID: nodeA, Zone: "r3"})
-		}, api.StateOK, "goes by map version"},
+		}, api.StateOK, "has map version"},
 		"a bad disk": {func(_ *testing.T, s *service) { s.fleet.disabled = true },
 			api.StateDegraded, "mountpath /data of node " + nodeB.String() + " is lost: input/output error"},
 		"too few places": {func(t *testing.T, s *service) {
@@ -202,7 +202,7 @@ func TestClusterInTrouble(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-		}, api.StateOK, "was stopped: what has not moved is read from where it was"},
+		}, api.StateOK, "was stopped: objects that have not moved are read from their old location"},
 		"rebalance running": {func(t *testing.T, s *service) {
 			x, err := s.client(t, rootKey, rootSecret).StartXaction(t.Context(), api.XactionStart{Kind: "rebalance"})
 			if err != nil {
@@ -258,9 +258,9 @@ func TestNodeVerbsRefused(t *testing.T) {
 		"no id":                      {nil, "aa", api.Maintain, ais.NotFound, "there is no node"},
 		"maintain the last":          {[]control.Command{down(nodeB)}, nodeA.String(), api.Maintain, ais.Precondition, "last target"},
 		"decommission the last":      {[]control.Command{down(nodeB)}, nodeA.String(), api.Decommission, ais.Precondition, "last target"},
-		"maintain what goes":         {[]control.Command{one(nodeB, cmap.Decommission)}, nodeB.String(), api.Maintain, ais.Precondition, "for nodes that stay"},
-		"activate what is down":      {[]control.Command{down(nodeB)}, nodeB.String(), api.Activate, ais.Precondition, "once it is started"},
-		"activate what is out":       {[]control.Command{one(nodeB, cmap.Out)}, nodeB.String(), api.Activate, ais.Precondition, "once it is started"},
+		"maintain what goes":         {[]control.Command{one(nodeB, cmap.Decommission)}, nodeB.String(), api.Maintain, ais.Precondition, "cannot enter maintenance"},
+		"activate what is down":      {[]control.Command{down(nodeB)}, nodeB.String(), api.Activate, ais.Precondition, "start it, and it returns"},
+		"activate what is out":       {[]control.Command{one(nodeB, cmap.Out)}, nodeB.String(), api.Activate, ais.Precondition, "start it, and it returns"},
 		"forget the living":          {nil, nodeB.String(), api.Forget, ais.Precondition, "decommission it first"},
 		"forget who may hold data":   {[]control.Command{control.MapSettle{Version: 4}, one(nodeB, cmap.Decommission)}, nodeB.String(), api.Forget, ais.Precondition, "may hold objects that no other node has"},
 		"a primary that is no proxy": {[]control.Command{control.NodeJoin{Node: cmap.Node{ID: 0xdd, Seat: 0xd, Roles: ais.RoleWorker, Versions: cmap.Versions{Command: control.Level}}}}, "00000000000000dd", api.MakePrimary, ais.Precondition, "only proxies vote"},

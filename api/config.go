@@ -113,7 +113,7 @@ func (h *Handler) createToken(w http.ResponseWriter, r *http.Request) error {
 	}
 	who := askedOf(r).identity
 	if who.Kind != auth.Header {
-		return ais.Errorf(ais.Denied, "a token is made by a request that is signed by SigV4 in its header")
+		return ais.Errorf(ais.Denied, "to create a token, sign the request with SigV4 in the Authorization header")
 	}
 	life := tokenLife
 	if in.Life != "" {

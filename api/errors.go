@@ -21,11 +21,11 @@ const (
 )
 
 func noRoute(method, path string) error {
-	return ais.NounErrorf(ais.NotFound, nounRoute, "there is no %s %s; GET %s describes what there is", method, path, documentPath)
+	return ais.NounErrorf(ais.NotFound, nounRoute, "there is no route %s %s; GET %s lists the routes", method, path, documentPath)
 }
 
 func wrongMethod(method string) error {
-	return ais.NounErrorf(ais.Invalid, nounMethod, "%s is not for this path; GET %s describes what is", method, documentPath)
+	return ais.NounErrorf(ais.Invalid, nounMethod, "%s is not allowed on this path; GET %s lists the routes", method, documentPath)
 }
 
 // statusOf is the HTTP status of an error.

@@ -51,7 +51,7 @@ func (h *Handler) startLeased(w http.ResponseWriter, r *http.Request, in *Xactio
 		if m := h.config.State.View().Map(); tracker != nil && tracker.DryRun {
 			return answer(w, http.StatusOK, h.plan(r.Context(), m, m))
 		}
-		return ais.NounErrorf(ais.Invalid, control.NounXaction, "%s: it cannot be said in advance what it would do", in.Kind)
+		return ais.NounErrorf(ais.Invalid, control.NounXaction, "%s does not support a dry run", in.Kind)
 	}
 	var result control.Result
 	if tracker != nil && tracker.Begin != nil {

@@ -40,7 +40,7 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 	}
 	verb := MountpathVerb(chi.URLParam(r, "verb"))
 	if !slices.Contains([]MountpathVerb{AttachMountpath, DetachMountpath, DisableMountpath, EnableMountpath}, verb) {
-		return ais.Errorf(ais.NotFound, "%.40q is nothing that can be done about a mountpath", verb)
+		return ais.Errorf(ais.NotFound, "unknown mountpath operation %.40q: use attach, detach, disable or enable", verb)
 	}
 	var in MountpathChange
 	if err := readInto(r, &in); err != nil {
@@ -77,19 +77,19 @@ func (m *Mountpath) note() string {
 		says = append(says, "it is full, and writes are refused for lack of space")
 	}
 	if m.Missed > 0 {
-		says = append(says, fmt.Sprintf("of %s it held what no other disk of the node has whole yet", plural(int(m.Missed), "slot")))
+		says = append(says, fmt.Sprintf("%s not yet in sync on another disk of the node", plural(int(m.Missed), "slot")))
 	}
 	if m.Leaving > 0 && m.State != StateEnabled {
 		says = append(says, plural(int(m.Leaving), "slot")+" still to move")
 	}
 	if m.Waiting > 0 {
-		says = append(says, plural(int(m.Waiting), "slot")+" cannot move before other nodes have brought what they lack")
+		says = append(says, plural(int(m.Waiting), "slot")+" waiting for a backfill from other nodes")
 	}
 	if m.Failed > 0 {
-		says = append(says, plural(int(m.Failed), "slot")+" could not be moved, and are tried again")
+		says = append(says, plural(int(m.Failed), "slot")+" could not be moved and will be retried")
 	}
 	if i := m.Inspection; i != nil && i.Unrepairable > 0 {
-		says = append(says, "no sound copy is left of "+plural(int(i.Unrepairable), "object")+" ('ais show inspect' names them)")
+		says = append(says, "no intact copy is left of "+plural(int(i.Unrepairable), "object")+" ('ais show inspect' names them)")
 	}
 	if i := m.Inspection; i != nil && i.Warning != "" {
 		says = append(says, i.Warning)

@@ -83,7 +83,7 @@ func (h *Handler) maintainNode(w http.ResponseWriter, r *http.Request) error {
 	return h.changeNodeAsked(w, r, func(m *cmap.Map, n *cmap.Node) error {
 		switch n.State {
 		case cmap.Out, cmap.Decommission:
-			return ais.Errorf(ais.Precondition, "node %s is %s: maintenance is for nodes that stay", n.ID, n.State)
+			return ais.Errorf(ais.Precondition, "node %s is %s and cannot enter maintenance", n.ID, n.State)
 		}
 		if err := checkSpared(m, n); err != nil {
 			return err
@@ -147,7 +147,7 @@ func checkSpared(m *cmap.Map, n *cmap.Node) error {
 			return nil
 		}
 	}
-	return ais.Errorf(ais.Precondition, "node %s is the last target that is alive: without it nothing is served", n.ID)
+	return ais.Errorf(ais.Precondition, "node %s is the last target that is alive: add or start another target first", n.ID)
 }
 
 // activateNode takes back what was planned for a node.
@@ -155,7 +155,7 @@ func (h *Handler) activateNode(w http.ResponseWriter, r *http.Request) error {
 	return h.changeNode(w, r, func(_ *cmap.Map, n *cmap.Node) error {
 		switch n.State {
 		case cmap.Down, cmap.Out:
-			return ais.Errorf(ais.Precondition, "node %s is %s: it comes back by itself once it is started", n.ID, n.State)
+			return ais.Errorf(ais.Precondition, "node %s is %s: start it, and it returns to service automatically", n.ID, n.State)
 		}
 		return h.setState(r, n, cmap.Alive)
 	})
@@ -190,10 +190,10 @@ func (h *Handler) forgetNode(w http.ResponseWriter, r *http.Request) error {
 		case force:
 			return h.propose(r, control.NodeForget{ID: n.ID})
 		case n.State != cmap.Out && n.State != cmap.Decommission:
-			return ais.Errorf(ais.Precondition, "node %s is %s: decommission it first, and wait until what it holds has moved", n.ID, n.State)
+			return ais.Errorf(ais.Precondition, "node %s is %s: decommission it first, and wait until its data has moved", n.ID, n.State)
 		}
 		if n.IsTarget() && len(losses) > 0 {
-			return ais.Errorf(ais.Precondition, "node %s may hold objects that no other node has (--force gives them up)", n.ID)
+			return ais.Errorf(ais.Precondition, "node %s may hold objects that no other node has (use --force to accept their loss)", n.ID)
 		}
 		err := h.propose(r, control.NodeRemove{ID: n.ID})
 		if n.IsTarget() && ais.IsKind(err, ais.Precondition) {
@@ -208,7 +208,7 @@ func (h *Handler) makePrimary(w http.ResponseWriter, r *http.Request) error {
 	return h.changeNode(w, r, func(_ *cmap.Map, n *cmap.Node) error {
 		switch {
 		case !n.Roles.Has(ais.RoleProxy):
-			return ais.Errorf(ais.Precondition, "node %s is no proxy (its roles: %s): only proxies vote", n.ID, n.Roles)
+			return ais.Errorf(ais.Precondition, "node %s is not a proxy (its roles: %s): only proxies vote", n.ID, n.Roles)
 		case n.State != cmap.Alive:
 			return ais.Errorf(ais.Precondition, "node %s is %s: the primary must be alive", n.ID, n.State)
 		}

@@ -159,7 +159,7 @@ func (r *objectRequest) describe(o *ais.Object) (span, error) {
 
 func (h *Handler) putObject(r *objectRequest) error {
 	if r.version != nil {
-		return ais.Errorf(ais.Invalid, "a version is not for PUT: it is given when the object is stored")
+		return ais.Errorf(ais.Invalid, "PUT takes no version: the server assigns it")
 	}
 	raw := front.RequestBody(r.ctx)
 	if !raw.Declared() {

@@ -22,7 +22,7 @@ func (h *Handler) plan(ctx context.Context, now, next *cmap.Map) *MovePlan {
 	out := &MovePlan{Map: summary(now), Moves: []Move{}, Notes: []string{}}
 	for _, t := range told {
 		if t.Err != nil {
-			out.Notes = append(out.Notes, fmt.Sprintf("node %s cannot be asked, and is taken to hold nothing: %v", t.Node, t.Err))
+			out.Notes = append(out.Notes, fmt.Sprintf("node %s does not answer and is counted as empty: %v", t.Node, t.Err))
 		}
 	}
 	for _, m := range audit.Moves(next, told) {

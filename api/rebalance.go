@@ -55,17 +55,17 @@ func (s *survey) settling(view *control.View) (notes []string) {
 	enabled := view.Config().Get(control.RebalanceEnabled).Bool()
 	switch {
 	case m.Cut() == m.Version():
-		note("every copy that there can be is whole; the map settles once no target is down or in maintenance")
+		note("all available replicas are in sync; the map settles once no target is down or in maintenance")
 	case !enabled && (x == nil || x.State.Finished()):
-		note("rebalance.enabled is false: nothing moves, and objects that have not moved are read from where they were")
+		note("rebalance.enabled is false: nothing moves, and objects are read from their old location")
 	case stopped:
-		note("rebalance %s was stopped: what has not moved is read from where it was; 'ais start rebalance' goes on", id)
+		note("rebalance %s was stopped: objects that have not moved are read from their old location; 'ais start rebalance' resumes it", id)
 	case x != nil && !x.State.Finished():
 		r, end := s.summary, ""
 		if s.waiting != "" {
 			end = "; " + s.waiting
 		} else if r.EstimatedEnd != nil {
-			end = ", until " + r.EstimatedEnd.Format(time.RFC3339) + " at this pace"
+			end = ", until " + r.EstimatedEnd.Format(time.RFC3339) + " at this rate"
 		}
 		note("rebalance %s is %s: %d%%, %s lacking%s", id, r.State, r.Percent, plural(int(r.Lacking), "slot"), end)
 	}
@@ -109,7 +109,7 @@ func (s *survey) copies(view *control.View) (notes []string) {
 		notes = append(notes, fmt.Sprintf("%s alive, so only new objects get further copies on other disks of a node, whatever the policy%s (%s) says",
 			isAre(alive, "target"), who, policy))
 	default:
-		notes = append(notes, fmt.Sprintf("%s alive, so copies of an object lie on several disks of one node, whatever the policy%s (%s) says",
+		notes = append(notes, fmt.Sprintf("%s alive, so copies of an object are stored on several disks of one node, whatever the policy%s (%s) says",
 			isAre(alive, "target"), who, policy))
 	}
 	return notes

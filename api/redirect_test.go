@@ -123,7 +123,7 @@ func TestControlErrorsReadAsTheyAre(t *testing.T) {
 	s := start(t)
 	c := s.client(t, rootKey, rootSecret)
 	_, err := c.ChangeNode(t.Context(), nodeB.String(), api.Forget)
-	if want := "node " + nodeB.String() + " is alive: decommission it first, and wait until what it holds has moved"; err == nil || err.Error() != want {
+	if want := "node " + nodeB.String() + " is alive: decommission it first, and wait until its data has moved"; err == nil || err.Error() != want {
 		t.Errorf("got %v, want %q", err, want)
 	}
 	_, err = c.Stat(t.Context(), "missing", "n", "")

@@ -226,10 +226,10 @@ func (h *Handler) changeUser(w http.ResponseWriter, r *http.Request) error {
 func (c *UserChange) apply(u *control.User) error {
 	root := u.Name == access.RootName
 	if !root && c.ID != nil && *c.ID != u.ID {
-		return ais.NounErrorf(ais.Invalid, ais.NounUser, "user %q: its canonical id is for life: buckets and objects are owned by it", u.Name)
+		return ais.NounErrorf(ais.Invalid, ais.NounUser, "user %q: the canonical ID cannot be changed, because it identifies the owner of buckets and objects", u.Name)
 	}
 	if root && (c.Groups != nil || c.Policies != nil || c.Inline != nil) {
-		return ais.NounErrorf(ais.Invalid, ais.NounUser, "root may do everything: it has no policies")
+		return ais.NounErrorf(ais.Invalid, ais.NounUser, "root has full access and takes no policies or groups")
 	}
 	for _, f := range []struct {
 		to   *string

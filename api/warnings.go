@@ -32,7 +32,7 @@ func policyLimits(view *control.View, b *ais.Bucket) []string {
 	case policy.Data == 0:
 		return []string{fmt.Sprintf("with %d targets bucket %s survives the loss of %s, not %d", targets, b.Name, plural(nodes, "node"), promised)}
 	case nodes == 0:
-		return []string{fmt.Sprintf("%d targets are too few for %s: the objects of bucket %s stay in copies", targets, policy, b.Name)}
+		return []string{fmt.Sprintf("%d targets are too few for %s: the objects of bucket %s stay replicated", targets, policy, b.Name)}
 	}
 	return []string{fmt.Sprintf("with %d targets, erasure coding lowers the tolerance of bucket %s to %s; %s needs %d targets to survive the loss of %d",
 		targets, b.Name, plural(nodes, "node"), policy, policy.Data+policy.Parity, promised)}
@@ -102,12 +102,12 @@ func (h *Handler) absenceCost(r *http.Request, n *cmap.Node, force bool) (warnin
 		case t.Stranded > 0 && !force && (t.Partial || now()[b.ID].Partial):
 			return nil, ais.Errorf(ais.Unavailable, "cannot tell whether bucket %q stays readable without node %s, because a target does not answer: try again, or use --force", b.Name, n.ID)
 		case t.Stranded > 0 && !force && t.Stranded > now()[b.ID].Stranded:
-			return nil, ais.Errorf(ais.Precondition, "while node %s is off, bucket %q (%s) would be partly unreadable: "+
+			return nil, ais.Errorf(ais.Precondition, "while node %s is offline, bucket %q (%s) would be partly unreadable: "+
 				"first make it survive the loss of a node (see 'ais bucket ls'), or use --force", n.ID, b.Name, view.Policy(b))
 		case t.Stranded > 0 || t.Unreadable():
-			warnings = slices.Insert(warnings, 0, fmt.Sprintf("while node %s is off, bucket %s is partly unreadable", n.ID, b.Name))
+			warnings = slices.Insert(warnings, 0, fmt.Sprintf("while node %s is offline, bucket %s is partly unreadable", n.ID, b.Name))
 		case t.Degraded():
-			warnings = append(warnings, fmt.Sprintf("while node %s is away, bucket %s survives the loss of %s", n.ID, b.Name, plural(t.Now.Nodes, "more node")))
+			warnings = append(warnings, fmt.Sprintf("while node %s is offline, bucket %s survives the loss of %s", n.ID, b.Name, plural(t.Now.Nodes, "more node")))
 		}
 	}
 	return warnings, nil
@@ -132,7 +132,7 @@ func (h *Handler) forgetCost(r *http.Request, without ais.NodeID) (losses []stri
 	all := h.tolerances(r.Context(), without)
 	for _, b := range h.config.State.View().Buckets() {
 		if t := all[b.ID]; t.Slots+t.Sets > 0 {
-			losses = append(losses, fmt.Sprintf("bucket %s: %s; what other disks have of them is kept", b.Name, unreadable(&t)))
+			losses = append(losses, fmt.Sprintf("bucket %s: %s; data on other disks is kept", b.Name, unreadable(&t)))
 		}
 	}
 	return losses

@@ -103,11 +103,11 @@ func TestJudge(t *testing.T) {
 				f.told[i].Stated.Map = f.m.Version()
 			}
 			f.place()
-		}, []string{"wrong settled: map version 5 is not settled: the last that was is 4"}, 0},
+		}, []string{"wrong settled: map version 5 is not settled: the last settled version is 4"}, 0},
 		"lacking": {func(f *fleet) {
 			f.at(nodeB).Stated.Lacking.Add(7)
 			f.at(nodeB).Stated.Lacking.Add(9)
-		}, []string{"wrong settled: node 000000000000000b is not whole: it lacks 2 slots"}, 0},
+		}, []string{"wrong settled: node 000000000000000b is not in sync: it lacks 2 slots"}, 0},
 		"a copy differs": {func(f *fleet) {
 			_, s := f.member(5, 1)
 			s.Sum[0]++
@@ -133,9 +133,9 @@ func TestJudge(t *testing.T) {
 			d.Stated.States = append(d.Stated.States, replica.SlotState{Slot: 5, Copies: 2, Sum: [2]uint64{6, 7}, Count: 10})
 		}, []string{"wrong settled", "open placement"}, 0},
 		"silent": {func(f *fleet) { *f.at(nodeC) = Told{Node: nodeC, Err: errors.New("refused")} },
-			[]string{"open asked: node 000000000000000c cannot be asked: refused", "open copies: the copies of "}, 0},
+			[]string{"open asked: node 000000000000000c does not answer: refused", "open copies: the replicas of "}, 0},
 		"another map": {func(f *fleet) { f.at(nodeC).Stated.Map-- },
-			[]string{"open asked: node 000000000000000c does not answer by map version 4", "open copies: the copies of "}, 0},
+			[]string{"open asked: node 000000000000000c did not report for map version 4", "open copies: the replicas of "}, 0},
 		"not asked": {func(f *fleet) { f.told = f.told[:2] },
 			[]string{"open asked: node 000000000000000c is alive and was not asked", "open copies"}, 0},
 		"out": {func(f *fleet) {
@@ -149,13 +149,13 @@ func TestJudge(t *testing.T) {
 			f.m = must(f.m.Settle(f.m.Version()))
 			f.place()
 			f.told = f.told[:1]
-		}, []string{"remark asked", "remark asked", "remark copies: 1 target is alive: what is to have 2 copies is on no more targets than that"}, 0},
+		}, []string{"remark asked", "remark asked", "remark copies: 1 target is alive: data that needs 2 copies is on fewer targets"}, 0},
 		"dropping": {func(f *fleet) { f.at(nodeA).Stores[0].Dropping = 3 },
-			[]string{"open reclaim: mountpath /d of node 000000000000000a is still dropping 3 slots that it has given up"}, 0},
+			[]string{"open reclaim: mountpath /d of node 000000000000000a is still removing 3 slots that it has released"}, 0},
 		"a bad disk": {func(f *fleet) { f.at(nodeA).Stores[0].Error = "input/output\nerror" },
 			[]string{"wrong disks: mountpath /d of node 000000000000000a is out of service: input/output error"}, 0},
 		"lost volumes": {func(f *fleet) { f.at(nodeA).Stores[0].Quarantined, f.at(nodeA).Stores[0].Missing = 1, 2 },
-			[]string{"wrong disks: mountpath /d of node 000000000000000a has 1 volume in quarantine", "wrong disks: mountpath /d of node 000000000000000a misses 2 volumes"}, 0},
+			[]string{"wrong disks: mountpath /d of node 000000000000000a has 1 volume in quarantine", "wrong disks: mountpath /d of node 000000000000000a is missing 2 volumes"}, 0},
 		"a bad record": {func(f *fleet) { f.at(nodeA).Stores[0].Check = &Check{Records: 5, Findings: []string{"volume 1: rot"}} },
 			[]string{"wrong records: mountpath /d of node 000000000000000a: volume 1: rot"}, 0},
 	} {
@@ -227,7 +227,7 @@ func TestCompare(t *testing.T) {
 		"not on the copy":         {[]replica.Item{a}, nil, []string{`copies slot 5: object "one/a" is on node 000000000000000a, its home, and not on node 000000000000000b`}},
 		"not at home":             {nil, []replica.Item{a}, []string{`digest slot 5: object "one/a" is on node 000000000000000b, and not on node 000000000000000a, its home`}},
 		"deleted at home":         {[]replica.Item{item(tomb, "a", 1, 9, 0)}, []replica.Item{a}, []string{`digest slot 5: object "one/a" is on node 000000000000000b, and not`}},
-		"another content":         {[]replica.Item{a}, []replica.Item{item(entry, "a", 1, 1, 12)}, []string{`digest slot 5: object "one/a" has another content on node`}},
+		"another content":         {[]replica.Item{a}, []replica.Item{item(entry, "a", 1, 1, 12)}, []string{`digest slot 5: object "one/a" has different content on node`}},
 		"older":                   {[]replica.Item{item(entry, "a", 1, 3, 11)}, []replica.Item{a}, []string{`digest slot 5: object "one/a" is older on node 000000000000000b`}},
 		"newer":                   {[]replica.Item{a}, []replica.Item{item(entry, "a", 1, 3, 11)}, []string{`digest slot 5: object "one/a" is newer on node 000000000000000b`}},
 		"another version":         {[]replica.Item{a}, []replica.Item{a, item(entry, "a", 2, 3, 11)}, []string{`digest slot 5: object "one/a" is on node 000000000000000b, and not`}},

@@ -122,7 +122,7 @@ func (d *Difference) Finding(bucket func(ais.BucketID) string) Finding {
 	case d.At == none:
 		f.Text = fmt.Sprintf("slot %d: %s is on node %s, and not on node %s, its home", d.Slot, what, d.Node, d.Home)
 	case d.At == d.Other:
-		f.Text = fmt.Sprintf("slot %d: %s has another content on node %s than on node %s, its home", d.Slot, what, d.Node, d.Home)
+		f.Text = fmt.Sprintf("slot %d: %s has different content on node %s than on node %s, its home", d.Slot, what, d.Node, d.Home)
 	case d.At.Less(d.Other):
 		f.Text = fmt.Sprintf("slot %d: %s is newer on node %s than on node %s, its home", d.Slot, what, d.Node, d.Home)
 	default:

@@ -45,10 +45,10 @@ func (j *judge) targets() {
 		switch {
 		case t.Err != nil:
 			j.silent[t.Node] = true
-			j.find(Open, RuleAsked, t.Node, "node %s cannot be asked: %v", t.Node, t.Err)
+			j.find(Open, RuleAsked, t.Node, "node %s does not answer: %v", t.Node, t.Err)
 		case t.Stated == nil || t.Stated.Map != j.m.Version():
 			j.silent[t.Node] = true
-			j.find(Open, RuleAsked, t.Node, "node %s does not answer by map version %d", t.Node, j.m.Version())
+			j.find(Open, RuleAsked, t.Node, "node %s did not report for map version %d", t.Node, j.m.Version())
 		default:
 			j.v.Proof.Targets++
 		}
@@ -59,7 +59,7 @@ func (j *judge) targets() {
 		}
 		j.silent[n.ID] = true
 		if n.State == cmap.Out {
-			j.find(Remark, RuleAsked, n.ID, "node %s is out: what lies on it is not looked at", n.ID)
+			j.find(Remark, RuleAsked, n.ID, "node %s is out: its data was not checked", n.ID)
 		} else {
 			j.find(Open, RuleAsked, n.ID, "node %s is %s and was not asked", n.ID, n.State)
 		}
@@ -73,7 +73,7 @@ func (j *judge) settled() {
 		if j.m.Cut() == j.m.Version() {
 			why = "; every copy that can be is whole"
 		}
-		j.find(Wrong, RuleSettled, 0, "map version %d is not settled: the last that was is %d%s", j.m.Version(), settled, why)
+		j.find(Wrong, RuleSettled, 0, "map version %d is not settled: the last settled version is %d%s", j.m.Version(), settled, why)
 	}
 	for i := range j.q.Told {
 		t := &j.q.Told[i]
@@ -81,7 +81,7 @@ func (j *judge) settled() {
 			continue
 		}
 		if n := t.Stated.Lacking.Count(); n > 0 {
-			j.find(Wrong, RuleSettled, t.Node, "node %s is not whole: it lacks %s", t.Node, count(n, "slot"))
+			j.find(Wrong, RuleSettled, t.Node, "node %s is not in sync: it lacks %s", t.Node, count(n, "slot"))
 		}
 	}
 }
@@ -96,7 +96,7 @@ func (j *judge) shortage() {
 	}
 	for _, c := range slices.Sorted(slices.Values(j.q.Copies)) {
 		if int(c) > alive {
-			j.find(Remark, RuleCopies, 0, "%s: what is to have %d copies is on no more targets than that", aliveTargets(alive), c)
+			j.find(Remark, RuleCopies, 0, "%s: data that needs %d copies is on fewer targets", aliveTargets(alive), c)
 		}
 	}
 }
@@ -116,10 +116,10 @@ func (j *judge) stores(t *Told) {
 			j.find(Wrong, RuleDisks, t.Node, "%s has %s in quarantine", where, count(s.Quarantined, "volume"))
 		}
 		if s.Missing > 0 {
-			j.find(Wrong, RuleDisks, t.Node, "%s misses %s", where, count(s.Missing, "volume"))
+			j.find(Wrong, RuleDisks, t.Node, "%s is missing %s", where, count(s.Missing, "volume"))
 		}
 		if s.Dropping > 0 {
-			j.find(Open, RuleReclaim, t.Node, "%s is still dropping %s that it has given up", where, count(s.Dropping, "slot"))
+			j.find(Open, RuleReclaim, t.Node, "%s is still removing %s that it has released", where, count(s.Dropping, "slot"))
 		}
 		if s.Check == nil {
 			continue
@@ -245,7 +245,7 @@ func (w *walk) sumUp() {
 			if w.m.Settled() != w.m.Version() {
 				severity, why = Open, "; it gives them up once the map is settled"
 			}
-			w.find(severity, RulePlacement, node, "node %s holds %s of %s that it is in no group of (slot %d is the first)%s",
+			w.find(severity, RulePlacement, node, "node %s holds %s of %s not assigned to it (slot %d is the first)%s",
 				node, count(int(s.entries), "entry"), count(s.slots, "slot"), s.first, why)
 		}
 	}
@@ -256,7 +256,7 @@ func (w *walk) sumUp() {
 			}
 		}
 	}) {
-		w.find(Open, RuleCopies, node, "the copies of %s that node %s is to have are not proven", count(w.unproven[node], "slot"), node)
+		w.find(Open, RuleCopies, node, "the replicas of %s on node %s could not be verified", count(w.unproven[node], "slot"), node)
 	}
 }
 

@@ -13,10 +13,12 @@ func newAudit(s Surroundings, g *globals) *cobra.Command {
 	var deep bool
 	c := &cobra.Command{
 		Use:   "audit",
-		Short: "Prove that every object lies where it should, on all its copies, with nothing left behind",
-		Long: `Ask every target what it holds, and hold it to the cluster map: the newest map is settled; of every slot
-all targets of its group, and nobody else, hold the same; nothing that was given up is still there;
-every mountpath serves. It fails, with a line for each thing that is wrong or could not be proven.`,
+		Short: "Verify that every object is on all its replicas and nowhere else",
+		Long: `Compare the contents of every target with the cluster map. The audit checks that the newest map is settled
+(all replicas are in sync), that each slot is identical on all targets of its replica set and absent
+elsewhere, that released data has been removed, and that every mountpath is in service.
+
+The command prints a line for each finding, and fails if a check failed or could not be completed.`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			r, err := g.connect()
@@ -42,10 +44,10 @@ every mountpath serves. It fails, with a line for each thing that is wrong or co
 					bad++
 				}
 			}
-			return ais.Errorf(ais.Corrupt, "the cluster is not proven: %d findings", bad)
+			return ais.Errorf(ais.Corrupt, "the audit did not pass: %d findings", bad)
 		},
 	}
-	c.Flags().BoolVar(&deep, "deep", false, "have every target read and verify every record too, as a job that continues if this command is interrupted")
+	c.Flags().BoolVar(&deep, "deep", false, "also read and verify every record, as a job that continues if this command is interrupted")
 	return c
 }
 

@@ -18,9 +18,9 @@ func newBench(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "bench",
 		Short: "Measure an S3 endpoint: throughput, latency, server CPU per operation",
-		Long: `Measure an S3 endpoint by a closed loop: --conns connections with one request in flight on each.
-It works with any S3 server that is reached by http://. With --pids it also tells what an operation
-costs the server. The bucket is made if it does not exist; the objects stay there.`,
+		Long: `Measure an S3 endpoint with --conns connections, each with one request in flight. This works with any S3
+server over plain HTTP. With --pids, the report includes the server's CPU time per operation.
+The bucket is created if it does not exist, and the objects are left in it.`,
 		Example: `  ais bench --op put --size 4KiB --pids $(pidof ais)
   ais bench --op get --size 1MiB --prepare --keys 500
   ais bench --op mixed --mix get=90,put=10 --duration 1m --verify
@@ -44,13 +44,13 @@ costs the server. The bucket is made if it does not exist; the objects stay ther
 	f := c.Flags()
 	op := string(p.Op)
 	f.StringVar(&op, "op", op, "put, get, head, delete, list or mixed")
-	f.StringVar(&p.Mix, "mix", p.Mix, "mixed: weights of put, get, head and delete")
+	f.StringVar(&p.Mix, "mix", p.Mix, "for --op mixed, the weights of put, get, head and delete")
 	f.Var(bytesFlag{&p.Size}, "size", "size of an object")
-	f.Int64Var(&p.Keys, "keys", p.Keys, "how many keys; put wraps around, delete stops at the end")
+	f.Int64Var(&p.Keys, "keys", p.Keys, "number of keys; put wraps around, delete stops after the last")
 	f.IntVar(&p.Conns, "conns", p.Conns, "connections, each with one operation in flight")
-	f.IntVar(&p.Page, "page", p.Page, "list: keys of a page")
-	f.BoolVar(&p.Prepare, "prepare", false, "put every key once first")
-	f.BoolVar(&p.Verify, "verify", false, "get: compare every byte with what put writes")
+	f.IntVar(&p.Page, "page", p.Page, "for --op list, keys per page")
+	f.BoolVar(&p.Prepare, "prepare", false, "write every key once before measuring")
+	f.BoolVar(&p.Verify, "verify", false, "for --op get, compare every byte with what put writes")
 	c.PreRun = func(*cobra.Command, []string) { p.Op = bench.Operation(op) }
 	c.AddCommand(newBenchSuite(s, g), newBenchCluster(s, g))
 	return c
@@ -61,7 +61,7 @@ func newBenchSuite(s Surroundings, g *globals) *cobra.Command {
 	var pids string
 	c := &cobra.Command{
 		Use:   "suite",
-		Short: "Measure put and get of four sizes, delete and list, as a markdown table",
+		Short: "Measure put and get at four sizes, delete and list, and print a Markdown table",
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := completePlan(&suite.Base, g, pids); err != nil {
@@ -79,20 +79,20 @@ func newBenchSuite(s Surroundings, g *globals) *cobra.Command {
 		},
 	}
 	commonBenchFlags(c.Flags(), &suite.Base, &pids)
-	c.Flags().Int64Var(&suite.After, "after", 0, "put so many objects first, and measure beside them")
-	c.Flags().Var(bytesFlag{&suite.AfterSize}, "after-size", "size of each of those")
-	c.Flags().StringVar(&suite.Only, "only", "", "only the rows whose title has this in it, such as GET or 4 KiB")
+	c.Flags().Int64Var(&suite.After, "after", 0, "store this many objects before measuring")
+	c.Flags().Var(bytesFlag{&suite.AfterSize}, "after-size", "size of each object stored by --after")
+	c.Flags().StringVar(&suite.Only, "only", "", "run only the rows whose title contains this text, such as GET or 4 KiB")
 	c.Flags().BoolVar(&suite.Keep, "keep", false, "leave the objects in the bucket")
 	return c
 }
 
 func commonBenchFlags(f *pflag.FlagSet, p *bench.Plan, pids *string) {
-	f.StringVar(&p.Bucket, "bucket", p.Bucket, "bucket, made if it does not exist")
+	f.StringVar(&p.Bucket, "bucket", p.Bucket, "bucket to use, created if it does not exist")
 	f.StringVar(&p.Prefix, "prefix", p.Prefix, "prefix of every key")
 	f.StringVar(&p.Region, "region", p.Region, "region to sign for")
-	f.DurationVar(&p.Duration, "duration", p.Duration, "measured time")
-	f.DurationVar(&p.Warmup, "warmup", p.Warmup, "time before, not measured")
-	f.StringVar(pids, "pids", "", "processes of the server on this machine, with commas: adds CPU per operation and memory")
+	f.DurationVar(&p.Duration, "duration", p.Duration, "how long to measure")
+	f.DurationVar(&p.Warmup, "warmup", p.Warmup, "how long to run before measuring")
+	f.StringVar(pids, "pids", "", "comma-separated IDs of local server processes, to report their CPU time and memory")
 }
 
 // completePlan adds what comes from the global flags and the environment.
@@ -107,7 +107,7 @@ func completePlan(p *bench.Plan, g *globals, pids string) error {
 	for f := range strings.FieldsFuncSeq(pids, func(r rune) bool { return r == ',' || r == ' ' }) {
 		pid, err := strconv.Atoi(f)
 		if err != nil {
-			return usagef("--pids %q: want process ids with commas", pids)
+			return usagef("--pids %q: want process IDs separated by commas", pids)
 		}
 		p.PIDs = append(p.PIDs, pid)
 	}

@@ -14,13 +14,12 @@ func newBenchCluster(s Surroundings, g *globals) *cobra.Command {
 	o := thrash.DefaultFigures()
 	c := &cobra.Command{
 		Use:   "cluster",
-		Short: "Measure how a cluster on this machine bears a join, a leave, a loss, a restart, as a markdown table",
-		Long: `Run a cluster of real processes on this machine, store objects in it, and measure its changes: a
-target joins while no client asks; one leaves under a light load; one is killed under a light load
-of reads and writes and is put out; all are killed and started again. After each, ais audit has to
-prove that every copy is in its place and nothing is left behind.
+		Short: "Measure how a local cluster handles a join, a removal, a failure and a restart",
+		Long: `Run a cluster on this machine, store objects in it, and measure four changes: a target joins while the
+cluster is idle; a target is decommissioned under light load; a target is killed under light load and
+marked out; all nodes are killed and restarted. After each change, 'ais audit' must pass.
 
-A line for each step goes to stderr, the table to stdout.`,
+Progress goes to stderr, and the result to stdout as a Markdown table.`,
 		Example: `  ais bench cluster
   ais bench cluster --objects 10000 --size 64KiB --dir /data/figures --set rebalance.multiplier=4`,
 		Args: cobra.NoArgs,
@@ -43,16 +42,16 @@ A line for each step goes to stderr, the table to stdout.`,
 		},
 	}
 	f := c.Flags()
-	f.IntVar(&o.Nodes, "nodes", o.Nodes, "targets to begin with; a gateway that is primary comes on top")
-	f.IntVar(&o.Objects, "objects", o.Objects, "objects that are stored first")
+	f.IntVar(&o.Nodes, "nodes", o.Nodes, "initial number of targets, in addition to one proxy that is the primary")
+	f.IntVar(&o.Objects, "objects", o.Objects, "number of objects to store first")
 	f.Var(bytesFlag{&o.Size}, "size", "size of an object")
 	f.IntVar(&o.Copies, "copies", o.Copies, "copies of each object")
-	f.IntVar(&o.Conns, "conns", o.Conns, "requests at once while objects are stored")
-	f.IntVar(&o.Rate, "rate", o.Rate, "requests a second of the light load")
-	f.DurationVar(&o.Idle, "idle", o.Idle, "how long the light load runs while nothing changes, to compare with")
-	f.DurationVar(&o.OutAfter, "out-after", o.OutAfter, "cluster.out_after")
-	f.StringArrayVar(&o.Settings, "set", nil, "KEY=VALUE of the cluster's configuration; may be repeated")
-	f.StringVar(&o.Dir, "dir", "", "where the nodes keep data and logs, kept after the run (default: a temporary folder)")
-	f.StringVar(&o.Program, "ais", "", "the program that runs as node (default: this one)")
+	f.IntVar(&o.Conns, "conns", o.Conns, "concurrent requests while storing the objects")
+	f.IntVar(&o.Rate, "rate", o.Rate, "requests per second of the light load")
+	f.DurationVar(&o.Idle, "idle", o.Idle, "how long to run the light load on the unchanged cluster, as a baseline")
+	f.DurationVar(&o.OutAfter, "out-after", o.OutAfter, "value of cluster.out_after during the run")
+	f.StringArrayVar(&o.Settings, "set", nil, "cluster configuration as KEY=VALUE; may be repeated")
+	f.StringVar(&o.Dir, "dir", "", "directory for data and logs, kept after the run (default: a temporary directory)")
+	f.StringVar(&o.Program, "ais", "", "the ais binary that runs the nodes (default: this one)")
 	return c
 }

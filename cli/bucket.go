@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/typed"
 )
 
 func newBucket(s Surroundings, g *globals) *cobra.Command {
@@ -49,8 +50,8 @@ func newBucketCreate(s Surroundings, g *globals) *cobra.Command {
 			return nil
 		},
 	}
-	c.Flags().StringVar(&create.Policy, "policy", "", "how objects are kept: copies=N or ec=K+M (default: the cluster's bucket.policy)")
-	c.Flags().IntVar(&create.MinCopies, "min-copies", 0, "copies that must be there for a write (default: what the policy implies)")
+	c.Flags().StringVar(&create.Policy, "policy", "", "redundancy policy: copies=N or ec=K+M (default: the cluster's bucket.policy)")
+	c.Flags().IntVar(&create.MinCopies, "min-copies", 0, "replicas that must be available for a write (default: derived from the policy)")
 	c.ValidArgsFunction = completeNothing
 	return c
 }
@@ -91,9 +92,16 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "props BUCKET [KEY=VALUE…]",
 		Short: "Show or change the properties of a bucket",
-		Long: "Show the properties of a bucket, or change name, policy (empty: the cluster's default), min_copies,\n" +
-			"versioning (enabled or suspended) and object_lock (enabled, or what new versions get: 'governance 30 days'; it stays for good).\n" +
-			"A new policy is applied to stored objects by a convert job: see 'ais show job convert'.",
+		Long: `Show the properties of a bucket, or change these:
+
+  name         the name of the bucket
+  policy       copies=N or ec=K+M; empty selects the cluster's default
+  min_copies   replicas that must be available for a write
+  versioning   enabled or suspended
+  object_lock  enabled, or a default retention such as 'governance 30 days'
+
+Object Lock cannot be turned off again. A convert job applies a new policy to the stored objects: see
+'ais show job convert'.`,
 		Example: "  ais bucket props photos\n  ais bucket props photos policy=copies=3\n  ais bucket props photos versioning=enabled\n  ais bucket props photos name=pictures",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -132,23 +140,30 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
 func parseBucketChange(args []string) (change api.BucketChange, err error) {
 	for _, arg := range args {
 		key, value, ok := strings.Cut(arg, "=")
-		switch {
-		case ok && key == "name":
+		if !ok {
+			return change, usagef("%q: want KEY=VALUE, such as versioning=enabled", arg)
+		}
+		switch key {
+		case "name":
 			change.Name = &value
-		case ok && key == "policy":
+		case "policy":
 			change.Policy = &value
-		case ok && key == "min_copies":
-			n, err := strconv.Atoi(value)
+		case "min_copies":
+			n, err := typed.Int(value)
 			if err != nil {
-				return change, usagef("min_copies=%s: want a number", value)
+				return change, usagef("min_copies: %w", err)
 			}
-			change.MinCopies = &n
-		case ok && key == "versioning":
+			change.MinCopies = new(int(n))
+		case "versioning":
 			change.Versioning = &value
-		case ok && key == "object_lock":
+		case "object_lock":
 			change.ObjectLock = &value
 		default:
-			return change, usagef("%q: want name=…, policy=…, min_copies=…, versioning=… or object_lock=…", arg)
+			known := []string{"name", "policy", "min_copies", "versioning", "object_lock"}
+			if key == "copies" || key == "ec" {
+				return change, usagef("unknown bucket property %q: did you mean policy=%s?", key, arg)
+			}
+			return change, usagef("unknown bucket property %q%s", key, typed.Suggest(key, known, "use one of "+strings.Join(known, ", ")))
 		}
 	}
 	return change, nil
@@ -175,7 +190,7 @@ func newBucketRemove(s Surroundings, g *globals) *cobra.Command {
 	var force bool
 	c := &cobra.Command{
 		Use:   "rm BUCKET…",
-		Short: "Remove buckets that are empty, or with all that is in them",
+		Short: "Remove empty buckets, or with --force buckets and their contents",
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			r, err := g.connect()
@@ -197,7 +212,7 @@ func newBucketRemove(s Surroundings, g *globals) *cobra.Command {
 			return nil
 		},
 	}
-	c.Flags().BoolVar(&force, "force", false, "delete all objects in it too, as a job that continues if this command is interrupted")
+	c.Flags().BoolVar(&force, "force", false, "also delete all objects, as a job that continues if this command is interrupted")
 	c.ValidArgsFunction = completeArgs(g, completeBucket)
 	return c
 }

@@ -62,8 +62,8 @@ func Run(ctx context.Context, s Surroundings, args []string) int {
 func newRoot(s Surroundings) (*cobra.Command, *globals) {
 	root := &cobra.Command{
 		Use:           "ais",
-		Short:         "An object cluster for ordinary machines: servers, client and tools in one program",
 		Version:       thisBuild().Version,
+		Short:         "S3-compatible object storage: the server, client and tools in one program",
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Args:          cobra.NoArgs,

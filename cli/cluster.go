@@ -14,7 +14,7 @@ import (
 )
 
 func newCluster(s Surroundings, g *globals) *cobra.Command {
-	c := &cobra.Command{Use: "cluster", Short: "Operate the cluster: maintenance, growth and loss of nodes", Args: cobra.NoArgs,
+	c := &cobra.Command{Use: "cluster", Short: "Maintain, remove and recover nodes", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(newMaintenance(s, g), newDecommission(s, g), newSetPrimary(s, g), newForget(s, g), newExport(s, g), newKeyVerb(s, g), newForceNew(s, g))
 	return c
@@ -57,20 +57,21 @@ func printChangedNode(s Surroundings, g *globals, did, id string, changed *api.C
 }
 
 func newMaintenance(s Surroundings, g *globals) *cobra.Command {
-	c := &cobra.Command{Use: "maintenance", Short: "Plan a node down, or take it back into service", Args: cobra.NoArgs,
+	c := &cobra.Command{Use: "maintenance", Short: "Take a node out of service temporarily, or return it", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(
 		newMaintenanceStart(s, g),
-		nodeVerb(s, g, "stop", "Take a node back into service", "", api.Activate, "node %s is back in service"))
+		nodeVerb(s, g, "stop", "Return a node to service, or cancel its decommission", "", api.Activate, "node %s is back in service"))
 	return c
 }
 
 func newMaintenanceStart(s Surroundings, g *globals) *cobra.Command {
 	const did = "node %s is in maintenance"
 	var force bool
-	c := nodeVerb(s, g, "start", "Plan a node down: it serves nothing, and nothing of it moves",
-		`Plan a node down: it serves nothing, and nothing of it moves. A warning names each bucket that survives fewer
-failures meanwhile. If data would be unreadable while the node is off, the command needs --force.`, api.Maintain, did)
+	c := nodeVerb(s, g, "start", "Put a node into maintenance without moving its data",
+		`Put a node into maintenance. It stops serving, and its data is not moved. A warning names each bucket that
+survives fewer failures in the meantime. If data would be unreadable while the node is offline, the command
+needs --force.`, api.Maintain, did)
 	do := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if !force {
@@ -90,7 +91,7 @@ failures meanwhile. If data would be unreadable while the node is off, the comma
 		}
 		return printChangedNode(s, g, did, n.ID, changed)
 	}
-	c.Flags().BoolVar(&force, "force", false, "accept that data is unreadable while the node is off")
+	c.Flags().BoolVar(&force, "force", false, "accept that some data is unreadable while the node is offline")
 	return c
 }
 
@@ -99,12 +100,13 @@ const decommissioned = "node %s is being decommissioned"
 
 func newDecommission(s Surroundings, g *globals) *cobra.Command {
 	var dry, force bool
-	c := nodeVerb(s, g, "decommission", "Plan a node out: what it holds moves to the others",
-		`Plan a node out: it is dealt no slots any more, and what it holds moves to the others. 'ais wait
-rebalance' returns when that is done, and the node leaves the map by itself; until then 'ais cluster
-maintenance stop' takes the decision back. It is refused if fewer targets would be left than some bucket has
-copies, if a bucket would survive no node failure, or if what the node holds does not fit on the others,
-unless it is forced.`, api.Decommission, decommissioned)
+	c := nodeVerb(s, g, "decommission", "Drain and remove a node",
+		`Move a node's data to the other targets, and then remove the node from the cluster map. Use
+'ais wait rebalance' to wait for the move. Until the node is removed, 'ais cluster maintenance stop' cancels
+the decommission.
+
+Without --force, the command is refused if a bucket would have more replicas than there are targets, if a
+bucket would survive no node failure, or if the data does not fit on the remaining targets.`, api.Decommission, decommissioned)
 	do := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if !dry && !force {
@@ -131,25 +133,25 @@ unless it is forced.`, api.Decommission, decommissioned)
 		}
 		return printPlan(s, g, p)
 	}
-	c.Flags().BoolVar(&dry, "dry-run", false, "only show what would move, and what tolerance would be left")
-	c.Flags().BoolVar(&force, "force", false, "do it though the others may not be able to carry what it holds")
+	c.Flags().BoolVar(&dry, "dry-run", false, "show what would move and the remaining failure tolerance, and change nothing")
+	c.Flags().BoolVar(&force, "force", false, "skip the redundancy and capacity checks")
 	return c
 }
 
 func newSetPrimary(s Surroundings, g *globals) *cobra.Command {
-	return nodeVerb(s, g, "set-primary", "Hand the primary's work to a node", "", api.MakePrimary, "node %s is the primary")
+	return nodeVerb(s, g, "set-primary", "Make a node the primary", "", api.MakePrimary, "node %s is the primary")
 }
 
 func newForget(s Surroundings, g *globals) *cobra.Command {
 	var force bool
 	c := &cobra.Command{
 		Use:   "forget NODE [MOUNTPATH]",
-		Short: "Take a node that is out or decommissioned off the map for ever, or a lost disk off its node",
-		Long: `Take a node that is out or decommissioned off the map for ever. As long as it may hold objects that no
-other node has, that needs --force: what it holds counts as lost then, and comes back only as
-reported orphans. What may be lost is shown first.
+		Short: "Permanently remove a lost node or disk",
+		Long: `Permanently remove a node that is out or decommissioned from the cluster map. If the node may hold the only
+copy of some objects, the command shows what is at risk and needs --force. That data then counts as lost; if
+the node returns, it is only reported as orphaned.
 
-With MOUNTPATH it is about one disk of the node that is lost or disabled, and the node stays.`,
+With MOUNTPATH, forget one lost or disabled disk and keep the node.`,
 		Args: cobra.RangeArgs(1, 2),
 		RunE: func(c *cobra.Command, args []string) error {
 			r, err := g.connect()
@@ -184,7 +186,7 @@ With MOUNTPATH it is about one disk of the node that is lost or disabled, and th
 			return completeArgs(g, completeNode)(c, args, toComplete)
 		},
 	}
-	c.Flags().BoolVar(&force, "force", false, "what the node or disk holds counts as lost")
+	c.Flags().BoolVar(&force, "force", false, "accept the loss of data that only this node or disk holds")
 	return c
 }
 
@@ -195,7 +197,7 @@ func forget(ctx context.Context, s Surroundings, r *remote, n *api.Node, force b
 		return nil, err
 	}
 	if lost.Slots > 0 {
-		notice(s.Stderr, "of %d slots no other node that is alive may hold what lies in them:", lost.Slots)
+		notice(s.Stderr, "%d slots may have no replica on another live node:", lost.Slots)
 		for _, b := range lost.Buckets {
 			notice(s.Stderr, "  bucket %s: %d slots", b.Bucket, b.Slots)
 		}
@@ -204,7 +206,7 @@ func forget(ctx context.Context, s Surroundings, r *remote, n *api.Node, force b
 	case force:
 		return r.ForceForget(ctx, n.ID)
 	case lost.Slots > 0:
-		return nil, ais.Errorf(ais.Precondition, "node %s may hold objects that no other node has: nothing was done (--force gives them up)", n.ID)
+		return nil, ais.Errorf(ais.Precondition, "node %s may hold objects that no other node has: nothing was done (use --force to accept their loss)", n.ID)
 	}
 	return r.ChangeNode(ctx, n.ID, api.Forget)
 }
@@ -212,9 +214,9 @@ func forget(ctx context.Context, s Surroundings, r *remote, n *api.Node, force b
 func newExport(s Surroundings, g *globals) *cobra.Command {
 	return &cobra.Command{
 		Use:   "export FILE|-",
-		Short: "Save the control state: map, buckets, keys, configuration, secrets",
-		Long: `Save the control state: map, buckets, keys, configuration, register of jobs, and the cluster's secrets.
-'ais cluster force-new --snapshot' starts from such a file. Guard it as you guard the root key.`,
+		Short: "Export the control state: map, buckets, keys, configuration and secrets",
+		Long: `Export the cluster map, buckets, keys, configuration, job table and cluster secrets, for use with
+'ais cluster force-new --snapshot'. Protect the file as you protect the root access key.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			r, err := g.connect()
@@ -242,9 +244,9 @@ func newExport(s Surroundings, g *globals) *cobra.Command {
 func newKeyVerb(s Surroundings, g *globals) *cobra.Command {
 	return &cobra.Command{
 		Use:   "new-key",
-		Short: "Encrypt new objects under a new root key",
-		Long: `Encrypt new objects (SSE-S3, SSE-KMS) under a new root key. Objects that there are keep theirs and stay
-readable; copied onto themselves they get the new one.`,
+		Short: "Rotate the root encryption key",
+		Long: `Encrypt new SSE-S3 and SSE-KMS objects under a new root encryption key. Existing objects keep their key and
+stay readable. To move an object to the new key, copy it onto itself.`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			r, err := g.connect()
@@ -266,14 +268,14 @@ func newForceNew(s Surroundings, g *globals) *cobra.Command {
 	var yes bool
 	c := &cobra.Command{
 		Use:   "force-new [--endpoint URL | --dir DIR [--snapshot FILE]]",
-		Short: "Start a new generation from a survivor of a lost majority",
-		Long: `Start a new generation from a survivor of a majority that is lost for ever. That one node votes alone
-from then on, and everything of the old generation is refused: nodes that were cut off, and come
-back, are taken in again as what they are then. What only the lost nodes knew is lost.
+		Short: "Recover from the permanent loss of quorum",
+		Long: `Recover after a majority of the voters is permanently lost. One surviving node starts a new cluster
+generation as its only voter, and messages from the old generation are refused. Nodes that return later
+rejoin in the new generation. Control state changes that only the lost nodes had are lost.
 
-Asked at --endpoint, the node that answers is the survivor. With --dir the survivor is a node that
-does not run; --snapshot has it start from a saved control state ('ais cluster export', or
-.ais/control on a mountpath) in place of its own.`,
+With --endpoint, the survivor is the running node at that address. With --dir, it is a stopped node, and
+--snapshot replaces its control state with a saved one: a file from 'ais cluster export', or .ais/control on
+a mountpath.`,
 		Example: "  ais cluster force-new --endpoint http://10.0.0.3:8080\n  ais cluster force-new --dir /var/lib/ais",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -282,14 +284,14 @@ does not run; --snapshot has it start from a saved control state ('ais cluster e
 				return forceNewOffline(c, s, snapshot, confirm)
 			}
 			if snapshot != "" {
-				return usagef("--snapshot goes with --dir: a node that runs has a control state of its own")
+				return usagef("--snapshot needs --dir: stop the node and give its directory")
 			}
 			return forceNewOnline(c.Context(), s, g, confirm)
 		},
 	}
 	nodeFlags(c)
-	c.Flags().StringVar(&snapshot, "snapshot", "", "with --dir: start from this saved control state")
-	c.Flags().BoolVar(&yes, "yes", false, "do it without asking")
+	c.Flags().StringVar(&snapshot, "snapshot", "", "with --dir, start from this saved control state")
+	c.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
 	return c
 }
 
@@ -308,7 +310,7 @@ func forceNewOnline(ctx context.Context, s Surroundings, g *globals, confirm fun
 			alive++
 		}
 	}
-	if err := confirm(fmt.Sprintf("Cluster %s has %d nodes, %d of which answer; its primary: %s.\nThe node at %s will go on alone.",
+	if err := confirm(fmt.Sprintf("Cluster %s has %d nodes, %d of which answer; its primary: %s.\nThe node at %s will become the only voter.",
 		cluster.ID, len(cluster.Nodes), alive, describePrimary(cluster), g.endpoint), cluster.ID); err != nil {
 		return err
 	}
@@ -317,7 +319,7 @@ func forceNewOnline(ctx context.Context, s Surroundings, g *globals, confirm fun
 		return err
 	}
 	if changed.Map.Generation <= cluster.Map.Generation {
-		notice(s.Stderr, "the node starts anew; that takes a full lease (cluster.lease) and a little more …")
+		notice(s.Stderr, "the node is restarting; this takes a little longer than cluster.lease …")
 		if changed.Map, err = awaitGeneration(ctx, r, cluster.Map.Generation); err != nil {
 			return err
 		}
@@ -365,13 +367,13 @@ func askFor(s Surroundings, yes bool, question, want string) error {
 	if yes {
 		return nil
 	}
-	fmt.Fprintf(s.Stderr, "%s\nThis cannot be undone. Type %s to go on: ", question, want)
+	fmt.Fprintf(s.Stderr, "%s\nThis cannot be undone. Type %s to continue: ", question, want)
 	line, err := bufio.NewReader(s.Stdin).ReadString('\n')
 	if strings.TrimSpace(line) != want {
 		if err != nil {
 			fmt.Fprintln(s.Stderr)
 		}
-		return ais.Errorf(ais.Canceled, "not confirmed: nothing was done (--yes does it without asking)")
+		return ais.Errorf(ais.Canceled, "not confirmed: nothing was done (--yes skips the confirmation)")
 	}
 	return nil
 }

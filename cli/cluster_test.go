@@ -131,8 +131,8 @@ func TestShowMapDiff(t *testing.T) {
 1a2c000000000002  -        -        it is down
 ffee000000000003  4        2        3
 ffee000000000003: its map has version 4; that of 1a2b000000000001 has 5
-ffee000000000003: it takes state of node 1a2c000000000002 to be alive; 1a2b000000000001 has down
-ffee000000000003: it takes since of node 1a2c000000000002 to be 3; 1a2b000000000001 has 5
+ffee000000000003: its map has state of node 1a2c000000000002 as alive; 1a2b000000000001 has down
+ffee000000000003: its map has since of node 1a2c000000000002 as 3; 1a2b000000000001 has 5
 `
 	if code, got, stderr := c.run("", "show", "map", "--diff"); code != 0 || got != want {
 		t.Errorf("got %d\n%s%s\nwant\n%s", code, got, stderr, want)
@@ -152,9 +152,9 @@ func TestInWords(t *testing.T) {
 	for want, d := range map[string]cmap.Difference{
 		"it knows node 0000000000000007 (worker); P does not":       {Node: 7, New: "worker"},
 		"it does not know node 0000000000000007 (worker); P does":   {Node: 7, Old: "worker"},
-		`it takes zone of node 0000000000000007 to be ""; P has r2`: {Node: 7, Field: "zone", Old: "r2"},
+		`its map has zone of node 0000000000000007 as ""; P has r2`: {Node: 7, Field: "zone", Old: "r2"},
 		"its map has settled 3; that of P has 4":                    {Field: "settled", Old: "4", New: "3"},
-		"it takes epoch of node 0000000000000007 to be 1; P has 2":  {Node: 7, Field: "epoch", Old: "2", New: "1"},
+		"its map has epoch of node 0000000000000007 as 1; P has 2":  {Node: 7, Field: "epoch", Old: "2", New: "1"},
 	} {
 		if got := inWords(d, "P"); got != want {
 			t.Errorf("%+v: got %q, want %q", d, got, want)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/typed"
 )
 
 func newConfig(s Surroundings, g *globals) *cobra.Command {
@@ -24,8 +25,9 @@ func newConfigCluster(s Surroundings, g *globals) *cobra.Command {
 	var reset bool
 	c := &cobra.Command{
 		Use:   "cluster KEY=VALUE…  |  cluster --reset KEY…",
-		Short: "Set configuration keys of the cluster, all or none",
-		Long:  "Set configuration keys of the cluster, all or none. 'ais show config cluster' lists them.",
+		Short: "Set configuration keys of the cluster",
+		Long: `Set configuration keys of the cluster. If one value is invalid, nothing is changed.
+'ais show config cluster --describe' lists the keys. Sizes and durations may be written as 10G or 7d.`,
 		Example: `  ais config cluster checksum.verify_get=false
   ais config cluster --reset checksum.verify_get`,
 		Args: cobra.MinimumNArgs(1),
@@ -42,7 +44,7 @@ func newConfigCluster(s Surroundings, g *globals) *cobra.Command {
 			return printChanged(s, g, change, settings, err)
 		},
 	}
-	c.Flags().BoolVar(&reset, "reset", false, "take the keys back to their defaults")
+	c.Flags().BoolVar(&reset, "reset", false, "reset the keys to their defaults")
 	c.ValidArgsFunction = func(c *cobra.Command, _ []string, toComplete string) ([]string, cobra.ShellCompDirective) {
 		return completeKeys(c.Context(), g, toComplete, !reset, false)
 	}
@@ -53,9 +55,9 @@ func newConfigNode(s Surroundings, g *globals) *cobra.Command {
 	var reset bool
 	c := &cobra.Command{
 		Use:   "node NODE KEY=VALUE…  |  node NODE --reset KEY…",
-		Short: "Set configuration keys of a node over those of the cluster, all or none",
-		Long: `Set configuration keys of a node over those of the cluster, all or none. 'ais show config NODE' lists
-what holds there.`,
+		Short: "Override configuration keys on one node",
+		Long: `Override configuration keys of the cluster on one node. If one value is invalid, nothing is changed.
+'ais show config NODE' lists the node's effective values.`,
 		Example: `  ais config node 1a2b limits.requests=8192
   ais config node 10.0.0.7:8080 --reset limits.requests`,
 		Args: cobra.MinimumNArgs(2),
@@ -76,7 +78,7 @@ what holds there.`,
 			return printChanged(s, g, change, settings, err)
 		},
 	}
-	c.Flags().BoolVar(&reset, "reset", false, "take the keys back to the cluster's values")
+	c.Flags().BoolVar(&reset, "reset", false, "reset the keys to the cluster's values")
 	c.ValidArgsFunction = func(c *cobra.Command, args []string, toComplete string) ([]string, cobra.ShellCompDirective) {
 		if len(args) == 0 {
 			return completeNode(c.Context(), g, toComplete)
@@ -97,7 +99,7 @@ func printChanged(s Surroundings, g *globals, change api.SettingsChange, setting
 	notice(s.Stdout, "config successfully updated")
 	for _, set := range settings {
 		if _, changed := change[set.Name]; changed && set.AtStart {
-			notice(s.Stdout, "%s takes effect when a node is started again", set.Name)
+			notice(s.Stdout, "%s takes effect when a node is restarted", set.Name)
 		}
 	}
 	return nil
@@ -112,7 +114,7 @@ func parseConfigChange(args []string, reset bool) (api.SettingsChange, error) {
 			if reset {
 				return nil, usagef("%q: want KEY alone with --reset", arg)
 			}
-			return nil, usagef("%q: want KEY=VALUE", arg)
+			return nil, usagef("%q: want KEY=VALUE, without spaces around =", arg)
 		case reset:
 			change[key] = nil
 		default:
@@ -139,8 +141,13 @@ func newShowConfig(s Surroundings, g *globals) *cobra.Command {
 				return err
 			}
 			if len(args) == 2 {
+				known := sections(settings)
+				for _, set := range settings {
+					known = append(known, set.Name)
+				}
 				if settings = section(settings, args[1]); len(settings) == 0 {
-					return ais.NounErrorf(ais.NotFound, ais.NounConfig, "no configuration key or section %q; 'ais show config cluster' lists them", args[1])
+					return ais.NounErrorf(ais.NotFound, ais.NounConfig, "no configuration key or section %q%s", args[1],
+						typed.Suggest(args[1], known, "'ais show config cluster' lists them"))
 				}
 			}
 			if g.json {
@@ -149,7 +156,7 @@ func newShowConfig(s Surroundings, g *globals) *cobra.Command {
 			return printConfig(s, g, settings, help)
 		},
 	}
-	c.Flags().BoolVar(&help, "describe", false, "say what each key does")
+	c.Flags().BoolVar(&help, "describe", false, "add a description of each key")
 	c.ValidArgsFunction = func(c *cobra.Command, args []string, toComplete string) ([]string, cobra.ShellCompDirective) {
 		if len(args) == 0 {
 			return append(completeNodes(c.Context(), g), "cluster"), cobra.ShellCompDirectiveNoFileComp

@@ -69,18 +69,20 @@ func newDev(s Surroundings) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "dev",
 		Short: "Run a cluster on this machine, and show how to use it",
-		Long: `Run a cluster on this machine until Ctrl-C, every node a process of its own. Node 0 has --port and
-the three behind it, each further node ten more. Keys and endpoint are written to DIR/env, which a
-shell can source; the nodes' ports and processes to DIR/cluster.json; each node's log to DIR.
-Started again on the same DIR it goes on with the data; with more --nodes than before, it grows.`,
+		Long: `Run a development cluster on this machine until Ctrl-C, with one process for each node. Node 0 uses --port
+and the next three ports, and each further node adds 10.
+
+The command writes the endpoint and keys to DIR/env, which a shell can source, the ports and process IDs to
+DIR/cluster.json, and each node's log to DIR. Run it again with the same DIR to continue with the same data.
+A larger --nodes adds nodes.`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return runDev(c.Context(), s, o) },
 	}
-	c.Flags().StringVar(&o.dir, "dir", "dev", "where the cluster keeps its data; made if it does not exist")
-	c.Flags().IntVar(&o.nodes, "nodes", 0, fmt.Sprintf("number of nodes (default: as many as DIR holds, %d in a new one)", devNodesDefault))
-	c.Flags().IntVar(&o.port, "port", 0, fmt.Sprintf("public port of the first node; those behind it are used, too (default: that of the last time, %d in a new DIR)", devPortDefault))
-	c.Flags().IntVar(&o.mountpaths, "mountpaths", 0, fmt.Sprintf("mountpaths of each node (default: as many as the first in DIR has, %d in a new one)", devMountpathsDefault))
-	c.Flags().BoolVar(&o.tls, "tls", false, "speak HTTPS, with a certificate made for this machine: DIR/tls.crt, once it is there, always")
+	c.Flags().StringVar(&o.dir, "dir", "dev", "directory for the cluster's data, created if it does not exist")
+	c.Flags().IntVar(&o.nodes, "nodes", 0, fmt.Sprintf("number of nodes (default: as in the previous run, or %d)", devNodesDefault))
+	c.Flags().IntVar(&o.port, "port", 0, fmt.Sprintf("public port of the first node (default: as in the previous run, or %d)", devPortDefault))
+	c.Flags().IntVar(&o.mountpaths, "mountpaths", 0, fmt.Sprintf("mountpaths of each node (default: as in the previous run, or %d)", devMountpathsDefault))
+	c.Flags().BoolVar(&o.tls, "tls", false, "serve HTTPS with a generated certificate, DIR/tls.crt; later runs in DIR keep HTTPS")
 	return c
 }
 
@@ -91,7 +93,7 @@ func (o *devOptions) validate() error {
 	case o.mountpaths < 0:
 		return usagef("--mountpaths %d: want at least one", o.mountpaths)
 	case o.port < 0 || o.port > 65535-devPortsPerNode*max(o.nodes, devNodesDefault):
-		return usagef("--port %d: no such range of ports", o.port)
+		return usagef("--port %d: the ports of all nodes must be between 1 and 65535", o.port)
 	}
 	return nil
 }
@@ -159,7 +161,7 @@ func (o *devOptions) continueFrom(dir string, held, port int) error {
 		}
 	}
 	if o.nodes < held {
-		return usagef("--nodes %d: %s holds %d, and without the others they may find no majority; give --nodes %d, or another --dir",
+		return usagef("--nodes %d: %s holds %d, and fewer may not reach quorum; give --nodes %d, or another --dir",
 			o.nodes, dir, held, held)
 	}
 	if o.port == 0 {
@@ -169,7 +171,7 @@ func (o *devOptions) continueFrom(dir string, held, port int) error {
 		}
 	}
 	if held > 1 && port != 0 && o.port != port {
-		return usagef("--port %d: the nodes in %s know each other by their ports from %d on; leave --port out, or give another --dir", o.port, dir, port)
+		return usagef("--port %d: the nodes in %s were set up with --port %d; omit --port, or give another --dir", o.port, dir, port)
 	}
 	return o.validate()
 }

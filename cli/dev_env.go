@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/typed"
 )
 
 // devEnv is what DIR/env holds: all that a client needs, and what makes a machine a member.
@@ -46,7 +47,7 @@ func readOrMakeEnv(path, endpoint, certificate string, getenv func(string) strin
 	e := devEnv{AccessKey: getenv("AIS_ROOT_ACCESS_KEY"), SecretKey: getenv("AIS_ROOT_SECRET_KEY"),
 		ClusterSecret: getenv("AIS_CLUSTER_SECRET")}
 	if b, err := os.ReadFile(path); err == nil {
-		e = parseEnv(string(b))
+		e = parseEnv(string(typed.Text(b)))
 	} else if !os.IsNotExist(err) {
 		return e, err
 	}
@@ -69,7 +70,7 @@ func lastPort(path string) int {
 	if err != nil {
 		return 0
 	}
-	e := parseEnv(string(b))
+	e := parseEnv(string(typed.Text(b)))
 	u, err := url.Parse(e.Endpoint)
 	if err != nil {
 		return 0

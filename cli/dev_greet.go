@@ -5,6 +5,7 @@ package cli
 import (
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -32,25 +33,55 @@ func (d *dev) greet() {
 			near(n.Dir), near(n.log))
 	}
 	_ = t.print(w, true) // nobody reads a page that cannot be written
-	trust, s3cmd, rclone := "", "--no-ssl", ""
-	if d.env.CACert != "" {
-		trust, s3cmd, rclone = " AWS_CA_BUNDLE=$AIS_CA_CERT", "--ssl --ca-certs=$AIS_CA_CERT", " --ca-cert $AIS_CA_CERT"
+	fmt.Fprint(w, "\nIn another terminal, set up the shell:\n\n")
+	if program, err := os.Executable(); err == nil {
+		fmt.Fprint(w, putOnPath(program))
 	}
-	fmt.Fprintf(w, `
-In another terminal, for the tools below:
+	trust, s3cmd, rclone := "", "--no-ssl", ""
+	bench := "  ais bench --op put --pids " + strings.Join(pids, ",") + "\n"
+	if d.env.CACert != "" {
+		trust, s3cmd, rclone = ` AWS_CA_BUNDLE="$AIS_CA_CERT"`, `--ssl --ca-certs="$AIS_CA_CERT"`, ` --ca-cert "$AIS_CA_CERT"`
+		bench = "" // it speaks only plain HTTP
+	}
+	fmt.Fprintf(w, `  source %s
+  export AWS_ACCESS_KEY_ID="$AIS_ACCESS_KEY" AWS_SECRET_ACCESS_KEY="$AIS_SECRET_KEY"%s
 
-  source %s
-  export AWS_ACCESS_KEY_ID=$AIS_ACCESS_KEY AWS_SECRET_ACCESS_KEY=$AIS_SECRET_KEY%s
+Then try:
 
   ais show cluster
-  ais bucket create photos && ais put README.md photos/readme && ais ls photos
-  aws --endpoint-url $AIS_ENDPOINT s3 cp README.md s3://photos/readme
-  s3cmd --host=${AIS_ENDPOINT#*://} --host-bucket= %s --access_key=$AIS_ACCESS_KEY --secret_key=$AIS_SECRET_KEY ls
-  rclone ls :s3,provider=Other,env_auth=true,endpoint="'$AIS_ENDPOINT'":photos%s
-  ais bench --op put --pids %s
+  ais bucket create photos
+  echo hello | ais put - photos/hello.txt
+  ais ls photos
+%s
+Or use an S3 client, if you have it installed:
 
-Ctrl-C stops it; 'ais dev' on the same directory goes on with the data.
-`, near(filepath.Join(d.dir, "env")), trust, s3cmd, rclone, strings.Join(pids, ","))
+  aws --endpoint-url $AIS_ENDPOINT s3 ls s3://photos
+  s3cmd --host=${AIS_ENDPOINT#*://} --host-bucket= %s ls s3://photos
+  rclone ls :s3,provider=Other,env_auth=true,endpoint="'$AIS_ENDPOINT'":photos%s
+
+Ctrl-C stops the cluster. Run 'ais dev' with the same directory to continue with the same data.
+`, shellWord(filepath.Join(d.dir, "env")), trust, bench, s3cmd, rclone)
+}
+
+// putOnPath returns the indented shell line after which the command ais runs program, or "" if it does already.
+func putOnPath(program string) string {
+	if found, err := exec.LookPath("ais"); err == nil {
+		if found, err = filepath.EvalSymlinks(found); err == nil && found == program {
+			return ""
+		}
+	}
+	if filepath.Base(program) != "ais" {
+		return "  ais() { " + shellWord(program) + " \"$@\"; }\n"
+	}
+	return "  export PATH=" + shellWord(filepath.Dir(program)) + ":\"$PATH\"\n"
+}
+
+// shellWord quotes s for a POSIX shell, if it needs that.
+func shellWord(s string) string {
+	if strings.Trim(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-") == "" {
+		return s
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }
 
 // near is a path as seen from the working directory, where it lies below that.

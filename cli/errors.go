@@ -21,9 +21,9 @@ func explain(err error, g *globals) string {
 	case errors.Is(err, syscall.EADDRINUSE):
 		return message + ": another program listens there; choose another --listen (ais node) or --port (ais dev)"
 	case ais.IsKind(err, ais.NotFound) && ais.NounOf(err) == ais.NounBucket:
-		return strings.TrimSuffix(message, "\n") + "; 'ais bucket ls' shows what there is"
+		return strings.TrimSuffix(message, "\n") + "; 'ais bucket ls' lists the buckets"
 	case errors.Is(err, os.ErrPermission):
-		return message + ": this user may not"
+		return message + ": check the owner and permissions, or run ais as another user"
 	}
 	return message
 }

@@ -19,7 +19,7 @@ func forceNewOffline(c *cobra.Command, s Surroundings, snapshot string, confirm 
 	if snapshot != "" {
 		from = snapshot
 	}
-	if err := confirm(fmt.Sprintf("The node in %s will go on alone, from %s.", cfg.Dir, from), "force-new"); err != nil {
+	if err := confirm(fmt.Sprintf("The node in %s will become the only voter, starting from %s.", cfg.Dir, from), "force-new"); err != nil {
 		return err
 	}
 	log := slog.New(slog.NewTextHandler(s.Stderr, &slog.HandlerOptions{Level: max(cfg.LogLevel, slog.LevelWarn)}))

@@ -11,11 +11,12 @@ import (
 func newShowInspect(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "inspect [NODE]",
-		Short: "Show what was read and verified of the disks, and what cannot be repaired",
-		Long: `Show how far the disks were read and verified. CHECKED counts the volumes of which that was done within
-inspect.period; OLDEST is when anybody looked at the one that has waited longest. What is FOUND damaged is
-repaired from other copies. Objects of which no sound copy is left are named below: reads of them fail until
-they are written again, or deleted.`,
+		Short: "Show the progress of background verification, and damaged objects",
+		Long: `Show the progress of the background verification (scrub) of each disk. CHECKED counts the volumes verified
+within inspect.period. OLDEST is when the least recently verified volume was last checked. FOUND counts damaged
+records, which are repaired from other replicas.
+
+Objects with no intact copy are listed below the table. Reads of them fail until they are overwritten or deleted.`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			r, err := g.connect()
@@ -79,6 +80,6 @@ func printInspections(s Surroundings, g *globals, nodes []api.Node) error {
 	if err := t.print(s.Stdout, !g.noHeaders); err != nil || !any || g.noHeaders {
 		return err // scripts read one table
 	}
-	notice(s.Stdout, "\nNo sound copy is left of:")
+	notice(s.Stdout, "\nObjects with no intact copy:")
 	return lost.print(s.Stdout, true)
 }

@@ -15,14 +15,14 @@ func newShowJob(s Surroundings, g *globals) *cobra.Command {
 	var follow, candidates bool
 	c := &cobra.Command{
 		Use:   "job [xaction] [KIND|ID]",
-		Short: "Show the jobs of the cluster: those that run, and those that ended last",
+		Short: "Show running and recently finished jobs",
 		Args:  cobra.MaximumNArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) > 0 && args[0] == "xaction" {
 				args = args[1:]
 			}
 			if len(args) > 1 {
-				return usagef("%q: want one kind or id", args[1])
+				return usagef("unexpected argument %q: give one job kind or ID", args[1])
 			}
 			r, err := g.connect()
 			if err != nil {
@@ -30,7 +30,7 @@ func newShowJob(s Surroundings, g *globals) *cobra.Command {
 			}
 			if follow {
 				if len(args) == 0 {
-					return usagef("--progress: want one kind or id")
+					return usagef("--progress needs a job kind or ID")
 				}
 				if _, _, err := waitJobs(c.Context(), s, g, r, args[0]); err != nil {
 					return err
@@ -48,7 +48,7 @@ func newShowJob(s Surroundings, g *globals) *cobra.Command {
 				all := len(jobs)
 				jobs = slices.DeleteFunc(jobs, func(x api.Xaction) bool { return x.ID != args[0] && x.Kind != args[0] })
 				if len(jobs) == 0 {
-					return ais.Errorf(ais.NotFound, "none of %d jobs has the id or kind %q", all, args[0])
+					return ais.Errorf(ais.NotFound, "none of %d jobs has the ID or kind %q%s", all, args[0], jobHint(args[0]))
 				}
 			}
 			if g.json {
@@ -58,8 +58,8 @@ func newShowJob(s Surroundings, g *globals) *cobra.Command {
 		},
 		ValidArgsFunction: completeArgs(g, completeJob, completeJob),
 	}
-	c.Flags().BoolVar(&follow, "progress", false, "follow it to its end, with a bar on a terminal")
-	c.Flags().BoolVar(&candidates, "candidates", false, "show the work that was found and waits for a runner")
+	c.Flags().BoolVar(&follow, "progress", false, "wait for the job to end, with a progress bar on a terminal")
+	c.Flags().BoolVar(&candidates, "candidates", false, "show detected work that has no job yet")
 	return c
 }
 
@@ -132,17 +132,17 @@ func noteWaits(s Surroundings, x *api.Xaction) {
 // noteJob says what has no column.
 func noteJob(s Surroundings, g *globals, x *api.Xaction) {
 	if x.ObjectsTotal == 0 && x.Objects > 0 && x.Node != "" && !ended(x) {
-		notice(s.Stderr, "%d objects, %d a second, %s a second", x.Objects, x.ObjectsPerSecond, g.units.size(x.BytesPerSecond))
+		notice(s.Stderr, "%d objects, %d per second, %s per second", x.Objects, x.ObjectsPerSecond, g.units.size(x.BytesPerSecond))
 	}
 	if x.ObjectsTotal > 0 && !ended(x) {
 		until := ""
 		if x.EstimatedEnd != nil {
-			until = ", until " + shortMoment(x.EstimatedEnd) + " at this pace"
+			until = ", until " + shortMoment(x.EstimatedEnd) + " at this rate"
 		}
-		notice(s.Stderr, "%d%% of %d objects, %d a second, %s a second%s", x.Percent, x.ObjectsTotal, x.ObjectsPerSecond, g.units.size(x.BytesPerSecond), until)
+		notice(s.Stderr, "%d%% of %d objects, %d per second, %s per second%s", x.Percent, x.ObjectsTotal, x.ObjectsPerSecond, g.units.size(x.BytesPerSecond), until)
 	}
 	if x.Tries > 0 {
-		notice(s.Stderr, "%s without getting further; the last: %s", count(x.Tries, "run"), printable(x.Why))
+		notice(s.Stderr, "%s without progress; last error: %s", count(x.Tries, "run"), printable(x.Why))
 	}
 	if x.Error != "" {
 		notice(s.Stderr, "%s is %s: %s", x.ID, x.State, printable(x.Error))
@@ -160,7 +160,7 @@ func count(n int64, word string) string {
 func noteSilent(s Surroundings, x *api.Xaction) {
 	for _, p := range x.Parts {
 		if p.State == api.StateUnknown {
-			notice(s.Stderr, "node %s cannot be asked for its part of %s: %s", p.Node, x.ID, printable(p.Error))
+			notice(s.Stderr, "node %s did not report its part of %s: %s", p.Node, x.ID, printable(p.Error))
 		}
 	}
 }

@@ -34,7 +34,7 @@ func TestShowRebalance(t *testing.T) {
 	if code != 0 || got != want {
 		t.Errorf("got %d\n%s\nwant\n%s", code, got, want)
 	}
-	if want := "node 840083t8086 cannot be asked for its part of g1: refused\n"; stderr != want {
+	if want := "node 840083t8086 did not report its part of g1: refused\n"; stderr != want {
 		t.Errorf("got %q on stderr, want %q", stderr, want)
 	}
 	if code, got, _ := c.run("", "show", "rebalance", "--json"); code != 0 || !strings.Contains(got, `    "objects_sent": 1058,`) && !strings.Contains(got, `"objects_sent": 1058`) {
@@ -79,7 +79,7 @@ func TestStartAndStop(t *testing.T) {
 	if code, got, _ := c.run("", "stop", "g1"); code != 0 || got != "Stopped rebalance \"g1\"\n" {
 		t.Errorf("stop by id: got %d %q", code, got)
 	}
-	if code, got, stderr := c.run("", "stop", "resilver"); code != 1 || got != "" || !strings.Contains(stderr, `no job has the id "resilver"`) {
+	if code, got, stderr := c.run("", "stop", "resilver"); code != 1 || got != "" || !strings.Contains(stderr, `no job has the ID "resilver"`) {
 		t.Errorf("stop what does not run: got %d %q %q", code, got, stderr)
 	}
 }
@@ -107,7 +107,7 @@ func TestForget(t *testing.T) {
 	const node = "/v1/cluster/nodes/1a2c000000000002"
 	c := &canned{t: t, replies: map[string]any{"GET /v1/cluster": three(),
 		"GET " + node + "/losses": api.Losses{Slots: 32768, Buckets: []api.BucketLoss{{Bucket: "single", Slots: 32768}}}}}
-	const shown = "of 32768 slots no other node that is alive may hold what lies in them:\n  bucket single: 32768 slots\n"
+	const shown = "32768 slots may have no replica on another live node:\n  bucket single: 32768 slots\n"
 	if code, got, stderr := c.run("", "cluster", "forget", "1a2c"); code != 1 || got != "" || !strings.HasPrefix(stderr, shown) || !strings.Contains(stderr, "--force") {
 		t.Errorf("without force: got %d %q %q", code, got, stderr)
 	}
@@ -135,7 +135,7 @@ proven   in 1.5s
 	a.Proven, a.Findings = false, append([]api.AuditFinding{{Severity: "wrong", Rule: "digest", Text: "slot 5: object \"b/n\" is older"}}, a.Findings...)
 	c.replies["GET /v1/cluster/audit"] = a
 	code, got, stderr := c.run("", "audit", "--no-headers")
-	if code != 1 || got != "wrong    digest: slot 5: object \"b/n\" is older\nremark   copies: 2 targets are alive\n" || stderr != "ais: the cluster is not proven: 1 findings\n" {
+	if code != 1 || got != "wrong    digest: slot 5: object \"b/n\" is older\nremark   copies: 2 targets are alive\n" || stderr != "ais: the audit did not pass: 1 findings\n" {
 		t.Errorf("what is wrong: got %d %q %q", code, got, stderr)
 	}
 	if code, got, _ := c.run("", "audit", "--json"); code != 1 || !strings.Contains(got, `    "proven": false,`) {
@@ -160,7 +160,7 @@ func TestWaitRebalance(t *testing.T) {
 		says     string
 	}{
 		"settled":      {api.Xactions{Map: m(5, 5, 5)}, enabled, "", 0, "map version 5 is settled\n"},
-		"cut":          {api.Xactions{Map: m(5, 3, 5)}, enabled, "", 0, "every copy that there can be is whole (map version 5); it settles when no target is down or in maintenance\n"},
+		"cut":          {api.Xactions{Map: m(5, 3, 5)}, enabled, "", 0, "all available replicas are in sync (map version 5); the map settles when no target is down or in maintenance\n"},
 		"stopped":      {api.Xactions{Map: m(5, 3, 3), Xactions: []api.Xaction{stopped}}, enabled, "", 1, "rebalance g1 is aborted: stopped by an operator"},
 		"disabled":     {api.Xactions{Map: m(5, 3, 3)}, disabled, "", 1, "rebalance.enabled is false"},
 		"not in time":  {api.Xactions{Map: m(5, 3, 3), Xactions: []api.Xaction{moving()}}, enabled, "--timeout=50ms", 1, "rebalance has not ended within 50ms"},
@@ -179,7 +179,7 @@ func TestWaitRebalance(t *testing.T) {
 }
 
 func TestWaitResilverThatDoesNotCome(t *testing.T) {
-	for enabled, want := range map[string]string{"true": "no resilver runs\n", "false": "resilver.enabled is false: nothing moves"} {
+	for enabled, want := range map[string]string{"true": "no resilver is running\n", "false": "resilver.enabled is false: nothing moves"} {
 		t.Run(enabled, func(t *testing.T) {
 			t.Parallel()
 			c := &canned{t: t, replies: map[string]any{"GET /v1/xactions": api.Xactions{},

@@ -9,13 +9,13 @@ import (
 )
 
 func newKey(s Surroundings, g *globals) *cobra.Command {
-	c := &cobra.Command{Use: "key", Short: "Create, list, switch and remove access keys of users", Args: cobra.NoArgs,
+	c := &cobra.Command{Use: "key", Short: "Create, list, enable, disable and remove access keys", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	remove := &cobra.Command{Use: "rm KEY…", Short: "Remove access keys", Args: cobra.MinimumNArgs(1),
 		RunE: removeEach(s, g, func(ctx context.Context, r *remote, name string) error { return r.DeleteAccessKey(ctx, name) })}
 	remove.ValidArgsFunction = completeArgs(g, completeAccessKey)
-	c.AddCommand(newKeyCreate(s, g), newKeyList(s, g), newKeySwitch(s, g, "enable", "Switch access keys on again", false),
-		newKeySwitch(s, g, "disable", "Switch access keys off", true), remove)
+	c.AddCommand(newKeyCreate(s, g), newKeyList(s, g), newKeySwitch(s, g, "enable", "Enable access keys", false),
+		newKeySwitch(s, g, "disable", "Disable access keys", true), remove)
 	return c
 }
 
@@ -23,7 +23,7 @@ func newKeyCreate(s Surroundings, g *globals) *cobra.Command {
 	var create api.AccessKeyCreate
 	c := &cobra.Command{
 		Use:     "create USER",
-		Short:   "Create another access key of a user; its secret is shown once",
+		Short:   "Create an access key for a user; the secret key is shown only once",
 		Example: "  ais key create alice\n  ais key create root",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -44,8 +44,8 @@ func newKeyCreate(s Surroundings, g *globals) *cobra.Command {
 			return t.print(s.Stdout, !g.noHeaders)
 		},
 	}
-	c.Flags().StringVar(&create.AccessKey, "access-key", "", "access key (default: drawn, with its secret)")
-	c.Flags().StringVar(&create.SecretKey, "secret-key", "", "its secret")
+	c.Flags().StringVar(&create.AccessKey, "access-key", "", "access key (default: generated, with its secret key)")
+	c.Flags().StringVar(&create.SecretKey, "secret-key", "", "secret key that belongs to --access-key")
 	c.ValidArgsFunction = completeArgs(g, completeUser)
 	return c
 }
@@ -53,7 +53,7 @@ func newKeyCreate(s Surroundings, g *globals) *cobra.Command {
 func newKeyList(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "ls [USER]",
-		Short: "List access keys, of all or of one user",
+		Short: "List the access keys of all users or of one user",
 		Args:  cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			r, err := g.connect()

@@ -1,5 +1,7 @@
 package cli
 
+//go:generate go test . -run TestReference -count=1 -update
+
 import (
 	"fmt"
 	"os"

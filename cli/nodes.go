@@ -31,7 +31,7 @@ func findNode(nodes []api.Node, name string) (*api.Node, error) {
 	case 1:
 		return found[0], nil
 	}
-	return nil, ais.Errorf(ais.Invalid, "%q begins the ids of %d nodes, %s and %s among them: give more of it", name, len(found), found[0].ID, found[1].ID)
+	return nil, ais.Errorf(ais.Invalid, "%q matches %d nodes, including %s and %s: give more of the ID", name, len(found), found[0].ID, found[1].ID)
 }
 
 // node asks the cluster for the node that a person means.

@@ -4,17 +4,14 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
-	"io"
-	"os"
 
 	"github.com/spf13/cobra"
 )
 
 func newPolicy(s Surroundings, g *globals) *cobra.Command {
-	c := &cobra.Command{Use: "policy", Short: "Policies that users and groups may have", Args: cobra.NoArgs,
+	c := &cobra.Command{Use: "policy", Short: "Manage the access policies of users and groups", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
-	remove := &cobra.Command{Use: "rm NAME…", Short: "Remove policies that nobody has", Args: cobra.MinimumNArgs(1),
+	remove := &cobra.Command{Use: "rm NAME…", Short: "Remove policies that are not attached to a user or group", Args: cobra.MinimumNArgs(1),
 		RunE: removeEach(s, g, func(ctx context.Context, r *remote, name string) error { return r.DeletePolicy(ctx, name) })}
 	remove.ValidArgsFunction = completeArgs(g, completePolicy)
 	c.AddCommand(newPolicySet(s, g), newPolicyList(s, g), newPolicyShow(s, g), remove)
@@ -24,7 +21,7 @@ func newPolicy(s Surroundings, g *globals) *cobra.Command {
 func newPolicySet(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:     "set NAME FILE|-",
-		Short:   "Create or replace a policy from a JSON document in the language of AWS",
+		Short:   "Create or replace a policy from an AWS IAM policy document",
 		Example: "  ais policy set reports reports.json\n  ais user set alice --policy ownbuckets,reports",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -32,25 +29,9 @@ func newPolicySet(s Surroundings, g *globals) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			var document []byte
-			if args[1] == "-" {
-				document, err = io.ReadAll(s.Stdin)
-			} else {
-				document, err = os.ReadFile(args[1])
-			}
+			document, err := readPolicyFile(s, args[1])
 			if err != nil {
 				return err
-			}
-			document = bytes.TrimPrefix(document, []byte("\ufeff"))
-			if e, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(document, new(json.RawMessage))); ok {
-				return usagef("%s is not JSON: line %d: %v", args[1], 1+bytes.Count(document[:e.Offset], []byte("\n")), e)
-			}
-			var exported struct { // the output of 'mc admin policy info'
-				PolicyName string
-				Policy     json.RawMessage
-			}
-			if json.Unmarshal(document, &exported) == nil && exported.PolicyName != "" && exported.Policy != nil {
-				document = exported.Policy
 			}
 			p, err := r.PutPolicy(c.Context(), args[0], document)
 			if err != nil {

@@ -22,7 +22,7 @@ func newShowRebalance(s Surroundings, g *globals) *cobra.Command {
 	var follow bool
 	c := &cobra.Command{
 		Use:   "rebalance [ID]",
-		Short: "Show what each target has moved: in the rebalance that runs, or in the last one",
+		Short: "Show what each target has moved in the current or last rebalance",
 		Args:  cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			r, err := g.connect()
@@ -47,7 +47,7 @@ func newShowRebalance(s Surroundings, g *globals) *cobra.Command {
 		},
 		ValidArgsFunction: completeArgs(g, completeJob),
 	}
-	c.Flags().BoolVar(&follow, "progress", false, "follow it to its end, with a bar for each target on a terminal")
+	c.Flags().BoolVar(&follow, "progress", false, "wait for the rebalance to end, with a progress bar for each target on a terminal")
 	return c
 }
 
@@ -59,7 +59,7 @@ func findRebalances(ctx context.Context, r *remote, args []string) ([]api.Xactio
 			return nil, err
 		}
 		if x.Kind != rebalance {
-			return nil, ais.Errorf(ais.Invalid, "%s is a job of kind %s", x.ID, x.Kind)
+			return nil, ais.Errorf(ais.Invalid, "%s is a job of kind %s, not a rebalance: use 'ais show job'", x.ID, x.Kind)
 		}
 		return []api.Xaction{*x}, nil
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 func newShow(s Surroundings, g *globals) *cobra.Command {
-	c := &cobra.Command{Use: "show", Short: "Show the cluster, its map, configuration, jobs, disks", Args: cobra.NoArgs,
+	c := &cobra.Command{Use: "show", Short: "Show the state of the cluster, its configuration, jobs and disks", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(newShowCluster(s, g), newShowMap(s, g), newShowConfig(s, g), newShowRebalance(s, g), newShowJob(s, g), newShowStorage(s, g), newShowInspect(s, g),
 		newShowPerformance(s, g), newShowLog(s, g))
@@ -23,7 +23,7 @@ func newShow(s Surroundings, g *globals) *cobra.Command {
 func newShowCluster(s Surroundings, g *globals) *cobra.Command {
 	return &cobra.Command{
 		Use:   "cluster",
-		Short: "Show the nodes and what the operator should know",
+		Short: "Show the nodes, failure tolerance and warnings",
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			r, err := g.connect()
@@ -122,7 +122,7 @@ func describeMap(m api.MapSummary) string {
 		text += fmt.Sprintf("settled at %d", m.Settled)
 	}
 	if m.Cut > m.Settled {
-		text += fmt.Sprintf(", cut at %d", m.Cut)
+		text += fmt.Sprintf(", history trimmed at %d", m.Cut)
 	}
 	if m.Generation > 1 {
 		text += fmt.Sprintf(", generation %d", m.Generation)
@@ -158,10 +158,10 @@ func fill(g *globals, mountpaths []api.Mountpath) (capacity, used string) {
 func newShowStorage(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "storage [NODE]",
-		Short: "Show the mountpaths: state, space, slots that are to move",
-		Long: `Show the mountpaths. RESERVED is what writes of clients leave free. LEAVING counts slots that lie on the disk and are
-to lie on another: those that wait lack something that other nodes may have. MISSED counts slots of which a
-lost disk held what no other disk of the node has whole yet.`,
+		Short: "Show the state and free space of the disks",
+		Long: `Show the state and free space of each mountpath. RESERVED is space that client writes cannot use. LEAVING
+counts the slots that must move to another disk; those shown as waiting need a backfill from other nodes first.
+MISSED counts the slots of a lost disk that are not yet in sync on another disk of the node.`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			r, err := g.connect()

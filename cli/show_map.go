@@ -17,9 +17,9 @@ func newShowMap(s Surroundings, g *globals) *cobra.Command {
 	var diff bool
 	c := &cobra.Command{
 		Use:   "map [NODE]",
-		Short: "Show the cluster map, or what each node believes it to be",
-		Long: `Show the cluster map that a node goes by: the primary, unless another is named. With --diff every
-node is asked for its map, and what differs from the primary's is told.`,
+		Short: "Show the cluster map, or compare the maps of all nodes",
+		Long: `Show the cluster map of the primary, or of NODE. With --diff, fetch the map of every node and show how it
+differs from that map.`,
 		Example: "  ais show map\n  ais show map --diff",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -52,7 +52,7 @@ node is asked for its map, and what differs from the primary's is told.`,
 			return printMap(s, g, m)
 		},
 	}
-	c.Flags().BoolVar(&diff, "diff", false, "ask every node for its map, and tell what differs")
+	c.Flags().BoolVar(&diff, "diff", false, "compare the maps of all nodes")
 	c.ValidArgsFunction = completeArgs(g, completeNode)
 	return c
 }
@@ -163,5 +163,5 @@ func inWords(d cmap.Difference, other string) string {
 	case d.Field == "":
 		return fmt.Sprintf("it does not know node %s (%s); %s does", d.Node, d.Old, other)
 	}
-	return fmt.Sprintf("it takes %s of node %s to be %s; %s has %s", d.Field, d.Node, quote(d.New), other, quote(d.Old))
+	return fmt.Sprintf("its map has %s of node %s as %s; %s has %s", d.Field, d.Node, quote(d.New), other, quote(d.Old))
 }

@@ -17,15 +17,14 @@ func newSim(s Surroundings) *cobra.Command {
 	var jobs drill.Options
 	c := &cobra.Command{
 		Use:   "sim",
-		Short: "Simulate a cluster under faults and hold it to its rules",
-		Long: `Simulate a cluster under faults, in this process, with a clock of its own: nothing outside is
-touched. A seed is a run: the same seed gives the same run with the same ais. If a rule is violated the
-run is told event by event.
+		Short: "Simulate a cluster under faults and check its invariants",
+		Long: `Simulate the control plane of a cluster under faults, in this process and with a simulated clock. With the same
+version of ais, the same seed gives the same run. If an invariant is violated, every event of the run is printed.
 
-These scenarios are about jobs: ` + strings.Join(drill.Scenarios(), ", ") + `.
-For them there are --workers, --volumes and --fault KIND[@PERCENT%][*PROBABILITY][/DURATION]: what happens to a job when
-so much of it is done. KIND is lose (its node falls), hang (it stops, and goes on later), fail (it has no room) or primary (the
-primary is lost).`,
+These scenarios simulate jobs: ` + strings.Join(drill.Scenarios(), ", ") + `.
+They take --workers, --volumes and --fault KIND[@PERCENT%][*PROBABILITY][/DURATION], which injects a fault when a
+job has reached PERCENT. KIND is lose (its node fails), hang (it pauses), stall (its work stops while the node
+lives), fail (it runs out of space) or primary (the primary fails).`,
 		Example: `  ais sim --seed 7
   ais sim --scenario pause
   ais sim --scenario runner-hung --seed 3
@@ -42,11 +41,11 @@ primary is lost).`,
 			return sim.Run(c.Context(), o, s.Stdout)
 		},
 	}
-	c.Flags().Uint64Var(&o.Seed, "seed", o.Seed, "which run")
-	c.Flags().StringVar(&o.Scenario, "scenario", "", "a story in place of random faults: "+strings.Join(append(sim.Scenarios(), drill.Scenarios()...), ", "))
-	c.Flags().IntVar(&jobs.Workers, "workers", 0, "nodes that do jobs")
-	c.Flags().IntVar(&jobs.Volumes, "volumes", 0, "volumes that are to be vacuumed")
-	c.Flags().StringArrayVar(&jobs.Faults, "fault", nil, "in place of the scenario's; may be given several times")
-	c.Flags().BoolVar(&o.Trace, "trace", false, "tell every event of a run in which nothing is wrong, too")
+	c.Flags().Uint64Var(&o.Seed, "seed", o.Seed, "random seed")
+	c.Flags().StringVar(&o.Scenario, "scenario", "", "run a scenario instead of random faults: "+strings.Join(append(sim.Scenarios(), drill.Scenarios()...), ", "))
+	c.Flags().IntVar(&jobs.Workers, "workers", 0, "number of nodes that run jobs")
+	c.Flags().IntVar(&jobs.Volumes, "volumes", 0, "number of volumes to vacuum")
+	c.Flags().StringArrayVar(&jobs.Faults, "fault", nil, "fault to inject instead of the scenario's own; may be repeated")
+	c.Flags().BoolVar(&o.Trace, "trace", false, "print every event even if the run passes")
 	return c
 }

@@ -76,10 +76,10 @@ duplicate. A rebalance resumes where a stopped one ended.`,
 			return completeArgs(g, startCompleters(args)...)(c, args, toComplete)
 		},
 	}
-	c.Flags().BoolVar(&dry, "dry-run", false, "only say what would move, of a rebalance")
-	c.Flags().BoolVar(&follow, "progress", false, "follow the job to its end, with a bar on a terminal")
+	c.Flags().BoolVar(&dry, "dry-run", false, "for a rebalance, show what would move and start nothing")
+	c.Flags().BoolVar(&follow, "progress", false, "wait for the job to end, with a progress bar on a terminal")
 	c.Flags().StringVar(&bucket, "bucket", "", "limit the job to this bucket")
-	c.Flags().StringVar(&key, "key", "", "a name for this request: asking again with it gives the same job")
+	c.Flags().StringVar(&key, "key", "", "idempotency key: repeating the command with the same key returns the same job")
 	return c
 }
 

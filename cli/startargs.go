@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/typed"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/job"
 )
@@ -20,6 +21,7 @@ type argument struct {
 	says      string
 	parameter string // "" for the bucket, which may carry a prefix
 	required  bool
+	bucket    bool // the parameter names a second bucket
 	complete  completer
 }
 
@@ -51,7 +53,7 @@ func argumentsOf(k *job.Kind) (all []argument) {
 		case p.Name == xact.ParameterMountpath:
 			a.word, a.complete = "PATH", completeFiles
 		case p.Bucket:
-			a.complete = completeBucket
+			a.bucket, a.complete = true, completeBucket
 		}
 		all = append(all, a)
 	}
@@ -71,10 +73,28 @@ func usageOf(k *job.Kind) string {
 	return usage + open
 }
 
+func kindNames() (names []string) {
+	for _, k := range xact.All() {
+		names = append(names, k.Name)
+	}
+	return names
+}
+
+// jobHint ends the message about a name that matches no job with the next step.
+func jobHint(name string) string {
+	if _, isKind := xact.Lookup(name); isKind {
+		return ""
+	}
+	return typed.Suggest(name, kindNames(), "'ais show job' lists the jobs")
+}
+
 // readStart parses a kind with its arguments. bucket is the value of --bucket.
 func readStart(args []string, bucket string) (*job.Kind, api.XactionStart, error) {
 	start := api.XactionStart{Kind: args[0], Bucket: bucket, Parameters: map[string]string{}}
 	k, ok := xact.Lookup(args[0])
+	if nearest := typed.Nearest(args[0], kindNames()); !ok && nearest != "" {
+		return nil, start, usagef("unknown job kind %q: did you mean %q?", args[0], nearest)
+	}
 	if !ok || !k.Startable {
 		return nil, start, usagef("%q cannot be started; these can:\n%s", args[0], startable())
 	}
@@ -92,6 +112,11 @@ func readStart(args []string, bucket string) (*job.Kind, api.XactionStart, error
 		case i >= len(given):
 		case given[i] == "": // an unset shell variable must not widen the job to everything
 			return nil, start, usagef("%s is empty; usage: ais start %s", a.word, usageOf(k))
+		case a.bucket:
+			var err error
+			if start.Parameters[a.parameter], err = parseBucket(given[i]); err != nil {
+				return nil, start, err
+			}
 		case a.parameter != "":
 			start.Parameters[a.parameter] = given[i]
 		default:

@@ -13,21 +13,22 @@ import (
 )
 
 func newStorage(s Surroundings, g *globals) *cobra.Command {
-	c := &cobra.Command{Use: "storage", Short: "Operate the disks of the nodes", Args: cobra.NoArgs,
+	c := &cobra.Command{Use: "storage", Short: "Manage the disks of the nodes", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
-	m := &cobra.Command{Use: "mountpath", Short: "Attach, detach, disable and enable disks while their nodes serve", Args: cobra.NoArgs,
+	m := &cobra.Command{Use: "mountpath", Short: "Attach, detach, disable and enable the disks of running nodes", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	m.AddCommand(
-		mountpathVerb(s, g, api.AttachMountpath, "Take a new disk into use", `Take a new disk into use: PATH is a directory on NODE, best a filesystem of its own. Its share of the
-node's objects moves there.`),
-		mountpathVerb(s, g, api.DetachMountpath, "Empty a disk, and take it off the node for good", `Empty a disk, and take it off the node for good. Everything moves to the other disks of the node first;
-'ais show storage NODE' lists the disk until that is done, and 'ais wait resilver' waits. What a dead disk
-held is filled from other copies by itself: detach it too, so that the node forgets it. The command is refused
-if a bucket would then survive no disk failure.`),
-		mountpathVerb(s, g, api.DisableMountpath, "Empty a disk, and take it out of service", `Empty a disk, and take it out of service until it is enabled. Everything moves to the other disks of the
-node first.`),
-		mountpathVerb(s, g, api.EnableMountpath, "Take a disabled or lost disk into service again", `Take a disk into service again that was disabled, or was lost and works again. If it is mounted elsewhere
-now, say where by --at.`))
+		mountpathVerb(s, g, api.AttachMountpath, "Add a disk to a node", `Add a disk to a node. PATH is a directory on NODE, preferably on a filesystem of its own. A share of the
+node's data moves to the new disk.`),
+		mountpathVerb(s, g, api.DetachMountpath, "Drain and permanently remove a disk", `Move all data to the node's other disks, and then remove the disk permanently. 'ais show storage NODE' lists
+the disk until it is empty, and 'ais wait resilver' waits for that. The command is refused if a bucket would
+then survive no disk failure.
+
+The data of a failed disk is restored from other replicas automatically. Detach the failed disk to remove it
+from the node's list.`),
+		mountpathVerb(s, g, api.DisableMountpath, "Drain a disk and take it out of service", `Move all data to the node's other disks, and then take the disk out of service until it is enabled again.`),
+		mountpathVerb(s, g, api.EnableMountpath, "Return a disabled or lost disk to service", `Return a disk to service after it was disabled, or was lost and works again. If it is now mounted at another
+path, give that path with --at.`))
 	c.AddCommand(m)
 	return c
 }
@@ -69,12 +70,12 @@ func mountpathVerb(s Surroundings, g *globals, verb api.MountpathVerb, short, lo
 	}
 	switch verb {
 	case api.EnableMountpath:
-		c.Flags().StringVar(&change.At, "at", "", "the directory where the disk is now")
+		c.Flags().StringVar(&change.At, "at", "", "the new directory of the disk")
 	case api.DetachMountpath, api.DisableMountpath:
-		c.Flags().BoolVar(&change.Force, "force", false, "at once, as if the disk had died: what it holds is filled from other copies, if there are any")
+		c.Flags().BoolVar(&change.Force, "force", false, "remove the disk immediately, as if it had failed; its data is restored from other replicas, if there are any")
 	}
 	if verb == api.AttachMountpath || verb == api.DetachMountpath {
-		c.Flags().BoolVar(&change.Weigh, "weigh", false, "have the node's share of the cluster follow at once, not after an hour")
+		c.Flags().BoolVar(&change.Weigh, "weigh", false, "update the node's weight immediately instead of after an hour")
 	}
 	return c
 }
@@ -90,7 +91,7 @@ func describeMountpath(node, path string, all []api.Mountpath) string {
 		text += ": " + strconv.FormatInt(n, 10) + " slots are still to move ('ais wait resilver' waits)"
 	}
 	if n := all[i].Missed; n > 0 {
-		text += ": of " + strconv.FormatInt(n, 10) + " slots it held what no other disk of the node has; other nodes may"
+		text += ": " + strconv.FormatInt(n, 10) + " slots have no complete copy on the node's other disks; other nodes may have one"
 	}
 	return text
 }
@@ -121,23 +122,23 @@ func forgetMountpath(ctx context.Context, s Surroundings, r *remote, n *api.Node
 		return nil, ais.Errorf(ais.NotFound, "node %s has no mountpath %q; 'ais show storage %s' lists them", n.ID, path, n.ID)
 	}
 	if m := &all[i]; m.Missed > 0 {
-		notice(s.Stderr, "of %d slots mountpath %s held what no other disk of the node has whole yet", m.Missed, m.Path)
+		notice(s.Stderr, "%d slots of mountpath %s are not yet in sync on another disk of the node", m.Missed, m.Path)
 		if !force {
 			noticeUnreadable(ctx, s, r)
-			return nil, ais.Errorf(ais.Precondition, "mountpath %s may hold objects that nobody else has: nothing was done (--force gives them up)", m.Path)
+			return nil, ais.Errorf(ais.Precondition, "mountpath %s may hold the only copy of some objects: nothing was done (use --force to accept their loss)", m.Path)
 		}
 	}
 	return r.ForgetMountpath(ctx, n.ID, all[i].ID, force)
 }
 
 func newAdvanced(s Surroundings, g *globals) *cobra.Command {
-	c := &cobra.Command{Use: "advanced", Short: "What is seldom needed, since it happens by itself", Args: cobra.NoArgs,
+	c := &cobra.Command{Use: "advanced", Short: "Start tasks that normally run automatically", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(&cobra.Command{
 		Use:   "resilver [NODE]",
-		Short: "Have nodes move what does not lie on the disk on which it is to lie",
-		Long: `Have one node, or all, move what does not lie on the disk on which it is to lie. That begins by itself after
-every change of the disks; this goes on where a resilver that was stopped has ended.`,
+		Short: "Move misplaced data to its assigned disk",
+		Long: `Move misplaced data to its assigned disk, on one node or on all. A resilver starts automatically after every
+disk change. Use this command to resume one that was stopped.`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			r, err := g.connect()

@@ -20,7 +20,7 @@ func TestStorageVerbs(t *testing.T) {
 		{"storage mountpath attach 1a2b /d1", post + "attach", "mountpath /d1 of node " + a + " is enabled\n", false},
 		{"storage mountpath detach 1a2b /d2", post + "detach", "mountpath /d2 of node " + a + " is detaching: 9 slots are still to move ('ais wait resilver' waits)\n", false},
 		{"storage mountpath detach 1a2b /d3 --force", post + "detach", "mountpath /d3 of node " + a + " is detached\n", false},
-		{"storage mountpath detach 1a2b /d4 --force", post + "detach", "mountpath /d4 of node " + a + " is disabled: of 7 slots it held what no other disk of the node has; other nodes may\n", false},
+		{"storage mountpath detach 1a2b /d4 --force", post + "detach", "mountpath /d4 of node " + a + " is disabled: 7 slots have no complete copy on the node's other disks; other nodes may have one\n", false},
 		{"storage mountpath enable 1a2b 00000000000000b1 --at /new", post + "enable", "mountpath /d1 of node " + a + " is enabled\n", false},
 		{"advanced resilver 1a2b", "POST /v1/xactions", "Started resilver \"NGxmOthtE\", use 'ais show job xaction NGxmOthtE' to monitor the progress\n", false},
 		{"advanced resilver", "POST /v1/xactions", "Started resilver \"NGxmOthtE\", use 'ais show job xaction NGxmOthtE' to monitor the progress\n", false},
@@ -44,7 +44,7 @@ func TestStorageVerbs(t *testing.T) {
 		if (code != 0) != test.fails || got != test.says || c.asked[len(c.asked)-1] != test.asks {
 			t.Errorf("%s: got %d %q %q, asked %q; want %q by %q", test.args, code, got, stderr, c.asked, test.says, test.asks)
 		}
-		if test.fails && (!strings.Contains(stderr, "of 4 slots mountpath /d1 held") || !strings.Contains(stderr, "bucket photos: 3 slots") || strings.Contains(stderr, "safe")) {
+		if test.fails && (!strings.Contains(stderr, "4 slots of mountpath /d1 are not yet in sync") || !strings.Contains(stderr, "bucket photos: 3 slots") || strings.Contains(stderr, "safe")) {
 			t.Errorf("%s: %q does not say what is missed", test.args, stderr)
 		}
 	}

@@ -19,13 +19,13 @@ func newThrash(s Surroundings, g *globals) *cobra.Command {
 	nemeses := strings.Join(o.Nemeses, ",")
 	c := &cobra.Command{
 		Use:   "thrash",
-		Short: "Run a real cluster under load and faults, and hold every answer to what was written",
-		Long: `Run a cluster of real processes on this machine, let clients work on it while nodes are killed,
-stopped, cut off and filled up, and check every answer: each byte, each key's history, each listing. At
-the end all faults are healed, everything is read from every node, and ais audit has its say. The seed
-decides what is done; when it happens is this machine's own. Exit code 1 if anything is wrong.
+		Short: "Test a local cluster under load and faults, and verify every response",
+		Long: `Run a cluster on this machine under client load while nodes are killed, paused, partitioned and run out of
+space. Every response is verified: the content, the history of each key, and each listing. At the end, all
+faults are healed, all objects are read from every node, and 'ais audit' runs. The seed determines the
+operations and faults, but not their timing. The exit code is 1 if a check fails.
 
-A line every ten seconds goes to stderr, the table to stdout.`,
+Progress goes to stderr every ten seconds, and the result to stdout.`,
 		Example: `  ais thrash --seed 7
   ais thrash --seed 7 --duration 2h --nemeses kill,partition --dir /data/thrash --keep`,
 		Args: cobra.NoArgs,
@@ -55,19 +55,19 @@ A line every ten seconds goes to stderr, the table to stdout.`,
 	}
 	f := c.Flags()
 	f.DurationVar(&o.Think, "think", 0, "pause of each client between requests, to limit the load of a long run")
-	f.IntVar(&o.Faults, "faults", 0, "go on after the duration until so many faults have fired")
+	f.IntVar(&o.Faults, "faults", 0, "continue past --duration until this many faults have been injected")
 	f.DurationVar(&o.Gap, "gap", 0, "longest pause between two attempts at a fault (default 6s)")
-	f.DurationVar(&o.Settle, "settle", 0, "once no map has settled for so long, pause the faults until one does (default: never)")
+	f.DurationVar(&o.Settle, "settle", 0, "if no map has settled for this long, pause the faults until one does (default: never)")
 	f.IntVar(&o.Port, "port", 0, "first of the 120 ports that the nodes use (default: any free range)")
-	f.Uint64Var(&o.Seed, "seed", o.Seed, "which run: keys, sizes, requests and faults follow from it")
-	f.DurationVar(&o.Duration, "duration", o.Duration, "how long clients work and faults come; healing and the last checks are not in it")
-	f.IntVar(&o.Nodes, "nodes", o.Nodes, "nodes to begin with")
-	f.IntVar(&o.Clients, "clients", o.Clients, "clients, each with one request under way")
+	f.Uint64Var(&o.Seed, "seed", o.Seed, "random seed for keys, sizes, requests and faults")
+	f.DurationVar(&o.Duration, "duration", o.Duration, "how long to run load and faults, excluding recovery and the final checks")
+	f.IntVar(&o.Nodes, "nodes", o.Nodes, "initial number of nodes")
+	f.IntVar(&o.Clients, "clients", o.Clients, "number of clients, each with one request in flight")
 	f.IntVar(&o.Disks, "mountpaths", 0, "mountpaths of each node (default: as many as the faults need)")
-	f.StringVar(&nemeses, "nemeses", nemeses, "faults, with commas: "+strings.Join(thrash.Nemeses(), ", ")+", all; \"\" is none")
-	f.StringVar(&o.Dir, "dir", "", "where the nodes keep data and logs, kept after the run (default: a temporary folder, kept if anything is wrong)")
-	f.BoolVar(&o.Keep, "keep", false, "keep the temporary folder in any case")
-	f.StringVar(&o.Program, "ais", "", "the program that runs as node (default: this one)")
+	f.StringVar(&nemeses, "nemeses", nemeses, "comma-separated faults to inject: "+strings.Join(thrash.Nemeses(), ", ")+", all; \"\" is none")
+	f.StringVar(&o.Dir, "dir", "", "directory for data and logs, kept after the run (default: a temporary directory, kept if a check fails)")
+	f.BoolVar(&o.Keep, "keep", false, "keep the temporary directory even if the run passes")
+	f.StringVar(&o.Program, "ais", "", "the ais binary that runs the nodes (default: this one)")
 	return c
 }
 

@@ -30,7 +30,7 @@ func noticeUnreadable(ctx context.Context, s Surroundings, r *remote) {
 			notice(s.Stderr, "  bucket %s: %d slots and %d coded sets are complete on no reachable disk", b.Bucket, t.UnreadableSlots, t.UnreadableSets)
 		}
 	}
-	notice(s.Stderr, "what other disks have is kept in any case")
+	notice(s.Stderr, "data on other disks is kept in any case")
 }
 
 func printTolerances(s Surroundings, rows []api.BucketTolerance) error {

@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"encoding/json"
-	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -23,9 +22,11 @@ func newUserCreate(s Surroundings, g *globals) *cobra.Command {
 	var policies []string
 	c := &cobra.Command{
 		Use:   "create NAME",
-		Short: "Create a user with a first access key",
-		Long: "Create a user with a first access key, which is shown once. Without --policy it gets ownbuckets: it makes buckets, and may do\n" +
-			"everything with those. A secret on the command line can be read by other users of this machine while the command runs.",
+		Short: "Create a user with one access key",
+		Long: `Create a user with one access key. The secret key is shown only once. Without --policy, the user gets the
+policy ownbuckets: it can create buckets and has full access to them.
+
+Other users of this machine can read the value of --secret-key while the command runs.`,
 		Example: "  ais user create alice\n  ais user create backup --policy readonly\n" +
 			"  ais user create alice --access-key ALICE --secret-key … --display-name 'Alice A.' --email alice@example.org",
 		Args: cobra.ExactArgs(1),
@@ -52,13 +53,13 @@ func newUserCreate(s Surroundings, g *globals) *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&create.AccessKey, "access-key", "", "access key (default: drawn, with its secret)")
-	f.StringVar(&create.SecretKey, "secret-key", "", "its secret")
-	f.StringVar(&create.DisplayName, "display-name", "", "shown beside the canonical id (default: the name)")
-	f.StringVar(&create.Email, "email", "", "email address, by which ACLs may name it")
-	f.StringVar(&create.ID, "id", "", "canonical id (default: drawn)")
+	f.StringVar(&create.AccessKey, "access-key", "", "access key (default: generated, with its secret key)")
+	f.StringVar(&create.SecretKey, "secret-key", "", "secret key that belongs to --access-key")
+	f.StringVar(&create.DisplayName, "display-name", "", "name shown next to the canonical ID (default: NAME)")
+	f.StringVar(&create.Email, "email", "", "email address, which ACLs can use to name the user")
+	f.StringVar(&create.ID, "id", "", "canonical ID (default: generated)")
 	f.StringSliceVar(&policies, "policy", nil, "policies, separated by commas; '' for none (default: ownbuckets)")
-	f.StringSliceVar(&create.Groups, "group", nil, "groups that it is in")
+	f.StringSliceVar(&create.Groups, "group", nil, "groups of the user, separated by commas")
 	c.ValidArgsFunction = completeNothing
 	return c
 }
@@ -105,7 +106,7 @@ func newUserList(s Surroundings, g *globals) *cobra.Command {
 func newUserShow(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "show NAME",
-		Short: "Show a user; root is whom the root keys belong to",
+		Short: "Show a user; the root keys belong to the user root",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			r, err := g.connect()
@@ -169,7 +170,7 @@ func newUserSet(s Surroundings, g *globals) *cobra.Command {
 				}
 				document := json.RawMessage("null")
 				if file != "" {
-					if document, err = os.ReadFile(file); err != nil {
+					if document, err = readPolicyFile(s, file); err != nil {
 						return err
 					}
 				}
@@ -183,12 +184,12 @@ func newUserSet(s Surroundings, g *globals) *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&display, "display-name", "", "shown beside the canonical id")
+	f.StringVar(&display, "display-name", "", "name shown next to the canonical ID")
 	f.StringVar(&email, "email", "", "email address")
-	f.StringVar(&id, "id", "", "canonical id; of root alone")
-	f.StringSliceVar(&policies, "policy", nil, "all policies that it is to have, separated by commas")
-	f.StringSliceVar(&groups, "group", nil, "all groups that it is to be in, separated by commas")
-	f.StringVar(&inline, "inline", "", "a policy of its own, as NAME=FILE; NAME= removes it")
+	f.StringVar(&id, "id", "", "canonical ID; can be changed only for root")
+	f.StringSliceVar(&policies, "policy", nil, "replace the user's policies with this comma-separated list")
+	f.StringSliceVar(&groups, "group", nil, "replace the user's groups with this comma-separated list")
+	f.StringVar(&inline, "inline", "", "set an inline policy as NAME=FILE, or remove it with NAME=")
 	c.ValidArgsFunction = completeArgs(g, completeUser)
 	return c
 }
@@ -196,7 +197,7 @@ func newUserSet(s Surroundings, g *globals) *cobra.Command {
 func newUserRemove(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "rm NAME…",
-		Short: "Remove users with their access keys; their buckets are root's then",
+		Short: "Remove users and their access keys; root becomes the owner of their buckets",
 		Args:  cobra.MinimumNArgs(1),
 		RunE: removeEach(s, g, func(ctx context.Context, r *remote, name string) error {
 			return r.DeleteUser(ctx, name)
@@ -226,11 +227,11 @@ func removeEach(s Surroundings, g *globals, remove func(context.Context, *remote
 }
 
 func newUserGroup(s Surroundings, g *globals) *cobra.Command {
-	c := &cobra.Command{Use: "group", Short: "Groups of users, which share policies", Args: cobra.NoArgs,
+	c := &cobra.Command{Use: "group", Short: "Manage groups of users that share policies", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	put := &cobra.Command{
 		Use:     "set GROUP [POLICY…]",
-		Short:   "Create a group, or give it other policies",
+		Short:   "Create a group or replace its policies",
 		Example: "  ais user group set auditors readonly",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {

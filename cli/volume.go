@@ -16,9 +16,9 @@ import (
 )
 
 func newVolume(s Surroundings, g *globals) *cobra.Command {
-	c := &cobra.Command{Use: "volume", Short: "Check, rebuild and show the volumes of a node that does not run", Args: cobra.NoArgs,
-		Long: `Tools for the mountpaths of a node that does not run. They take the settings of 'ais node': --dir and,
-if it was given to the node, --mountpath, or the same configuration file.`,
+	c := &cobra.Command{Use: "volume", Short: "Check, rebuild and show the volumes of a stopped node", Args: cobra.NoArgs,
+		Long: `Check, rebuild and show the volumes of a stopped node. Give these commands the same --dir and --mountpath
+flags as 'ais node', or the same configuration file.`,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(newVolumeCheck(s, g), newVolumeRebuild(s, g), newVolumeShow(s, g))
 	return c
@@ -59,7 +59,7 @@ type checked struct {
 }
 
 func newVolumeCheck(s Surroundings, g *globals) *cobra.Command {
-	return offline(s, "check --dir DIR", "Verify every record that the index points at, head and payload", false, func(ctx context.Context, o offlineRun) error {
+	return offline(s, "check --dir DIR", "Verify the header and data of every indexed record", false, func(ctx context.Context, o offlineRun) error {
 		all, wrong := []checked{}, 0
 		err := o.each(ctx, func(ctx context.Context, mountpath string, st *volume.Store) error {
 			began := time.Now()
@@ -100,7 +100,7 @@ func objectOf(f volume.CheckFinding) string {
 }
 
 func newVolumeRebuild(s Surroundings, g *globals) *cobra.Command {
-	return offline(s, "rebuild --dir DIR", "Make the index anew from the volumes", true, func(ctx context.Context, o offlineRun) error {
+	return offline(s, "rebuild --dir DIR", "Rebuild the index from the volumes", true, func(ctx context.Context, o offlineRun) error {
 		began := time.Now()
 		return o.each(ctx, func(_ context.Context, mountpath string, st *volume.Store) error {
 			x := st.Stats()
@@ -122,7 +122,7 @@ type shown struct {
 }
 
 func newVolumeShow(s Surroundings, g *globals) *cobra.Command {
-	return offline(s, "show --dir DIR", "Show what is known of every volume", false, func(ctx context.Context, o offlineRun) error {
+	return offline(s, "show --dir DIR", "Show the state and size of every volume", false, func(ctx context.Context, o offlineRun) error {
 		all := []shown{}
 		err := o.each(ctx, func(_ context.Context, mountpath string, st *volume.Store) error {
 			all = append(all, shown{mountpath, append([]volume.VolumeInfo{}, st.Volumes()...)})

@@ -64,7 +64,7 @@ func runningOf(ctx context.Context, r *remote, name string) (ids []string, err e
 		}
 	}
 	if len(ids) == 0 {
-		return nil, ais.Errorf(ais.NotFound, "no job has the id %q, and none of that kind runs", name)
+		return nil, ais.Errorf(ais.NotFound, "no job has the ID %q, and no job of that kind is running%s", name, jobHint(name))
 	}
 	return ids, nil
 }
@@ -78,11 +78,14 @@ func newWait(s Surroundings, g *globals) *cobra.Command {
 	var timeout time.Duration
 	c := &cobra.Command{
 		Use:   "wait KIND|ID",
-		Short: "Wait for the end of a job; for 'rebalance', until the newest map is settled or its run has ended",
-		Long: `Wait for the end of a job. 'ais wait rebalance' returns when the newest map is settled, or when every
-copy is whole that can be; it fails if the run was stopped, or cannot begin. 'ais wait resilver' returns when no
-resilver runs, nor begins within two seconds. 'ais wait convert' returns when no bucket is changing its policy.
-For any other kind it waits for all unfinished jobs, or reports the outcome of the newest.`,
+		Short: "Wait for a job, or for all jobs of a kind",
+		Long: `Wait for a job to end. For a kind, wait for all its unfinished jobs, or report the outcome of the newest.
+Three kinds wait for a state of the cluster:
+
+  rebalance  the newest map is settled, or all available replicas are in sync;
+             fails if the rebalance was stopped or cannot start
+  resilver   no resilver is running, and none starts within two seconds
+  convert    no bucket is changing its policy`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			r, err := g.connect()
@@ -124,7 +127,7 @@ For any other kind it waits for all unfinished jobs, or reports the outcome of t
 		},
 		ValidArgsFunction: completeArgs(g, completeJob),
 	}
-	c.Flags().DurationVar(&timeout, "timeout", 0, "give up after so long, such as 10m; 0 never")
+	c.Flags().DurationVar(&timeout, "timeout", 0, "give up after this long, such as 10m (default: no limit)")
 	return c
 }
 
@@ -202,7 +205,7 @@ func waitRebalance(ctx context.Context, s Surroundings, g *globals, r *remote) (
 			case m.Settled == m.Version:
 				return newest, fmt.Sprintf("map version %d is settled", m.Version), nil
 			case m.Cut == m.Version, all.CaughtUp:
-				return newest, fmt.Sprintf("every copy that there can be is whole (map version %d); it settles when no target is down or in maintenance", m.Version), nil
+				return newest, fmt.Sprintf("all available replicas are in sync (map version %d); the map settles when no target is down or in maintenance", m.Version), nil
 			case m.Version != version:
 				same, version = 0, m.Version
 			}
@@ -233,7 +236,7 @@ func waitResilver(ctx context.Context, s Surroundings, g *globals, r *remote) (*
 		case !ais.IsKind(err, ais.NotFound):
 			return last, said, err
 		case looks == waitSure:
-			return nil, "no resilver runs", resilverHeld(ctx, r)
+			return nil, "no resilver is running", resilverHeld(ctx, r)
 		case !pause(ctx, waitEvery):
 			return nil, "", ctx.Err()
 		}

@@ -36,7 +36,7 @@ func New(v *control.View, r Request, id string, now int64) (*control.Xaction, er
 	case k.Scope == job.OfBucket && !k.BucketOptional && r.Bucket == "":
 		return nil, job.Refuse(ais.Invalid, "%s: name the bucket", k.Name)
 	case k.Scope != job.OfBucket && !k.BucketOptional && r.Bucket != "":
-		return nil, job.Refuse(ais.Invalid, "%s is about no bucket", k.Name)
+		return nil, job.Refuse(ais.Invalid, "%s takes no bucket", k.Name)
 	case r.Bucket != "":
 		b, err := bucketNamed(v, r.Bucket)
 		if err != nil {
@@ -125,7 +125,7 @@ func aim(k *job.Kind, s job.Start) error {
 		return nil
 	}
 	if err := x.Scope.Mountpath.UnmarshalText([]byte(mountpath)); err != nil {
-		return job.Refuse(ais.Invalid, "%.100q is no id of a mountpath", mountpath)
+		return job.Refuse(ais.Invalid, "%.100q is not a mountpath ID", mountpath)
 	}
 	if disks, known := s.Disks(id); known && !slices.Contains(disks, x.Scope.Mountpath) {
 		return job.Refuse(ais.Precondition, "node %s has no mountpath %s in service", id, x.Scope.Mountpath)

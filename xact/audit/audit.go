@@ -19,7 +19,7 @@ const Name = "audit"
 var Kind = job.Kind{
 	Name: Name, Says: "Read and verify every record, and report damage without repairing it",
 	Way: job.Partitioned, Scope: job.OfTarget, Startable: true,
-	Parameters: []job.Parameter{{Name: job.ParameterTarget, Says: "the id of one target; all targets by default"}},
+	Parameters: []job.Parameter{{Name: job.ParameterTarget, Says: "the ID of one target; all targets by default"}},
 	Tries:      8, Step: 5 * time.Minute, Batch: 1, Memory: 16 << 20, Kept: 20,
 	Check: check, Work: work, Routes: routes,
 }

@@ -21,8 +21,8 @@ var Kind = job.Kind{
 	Name: Name, Says: "Read and verify stored data, and repair damage from other copies",
 	Way: job.Partitioned, Scope: job.OfTarget, Startable: true, BucketOptional: true, Yields: true,
 	Parameters: []job.Parameter{
-		{Name: job.ParameterTarget, Says: "the id of one target; all targets by default"},
-		{Name: job.ParameterMountpath, Says: "the id of one of its mountpaths; all by default"},
+		{Name: job.ParameterTarget, Says: "the ID of one target; all targets by default"},
+		{Name: job.ParameterMountpath, Says: "the ID of one of its mountpaths; all by default"},
 	},
 	Tries: 3, Step: 2 * time.Minute, Batch: 1, Memory: 8 << 20, Kept: 200,
 	Detect: detect, Work: work,

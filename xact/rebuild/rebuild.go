@@ -19,7 +19,7 @@ const Priority = 1000
 var Kind = job.Kind{
 	Name: Name, Says: "Restore lost and damaged shards of coded sets, the most endangered sets first",
 	Way: job.Partitioned, Scope: job.OfTarget, Startable: true,
-	Parameters: []job.Parameter{{Name: job.ParameterTarget, Says: "the id of one target; all targets by default"}},
+	Parameters: []job.Parameter{{Name: job.ParameterTarget, Says: "the ID of one target; all targets by default"}},
 	Tries:      10, Step: 2 * time.Minute, Batch: 1, Memory: 64 << 20, Kept: 100,
 	Detect: detect, Work: work,
 }

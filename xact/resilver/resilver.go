@@ -15,7 +15,7 @@ const Name = control.KindResilver
 var Kind = job.Kind{
 	Name: Name, Says: "Move misplaced data to its assigned disk",
 	Way: job.Fleet, Scope: job.OfCluster, Startable: true,
-	Parameters: []job.Parameter{{Name: job.ParameterTarget, Says: "the id of one target; all targets by default"}},
+	Parameters: []job.Parameter{{Name: job.ParameterTarget, Says: "the ID of one target; all targets by default"}},
 	Check:      check,
 	Tracker:    &job.Tracker{Track: track, OnTargets: true, Survey: survey},
 }

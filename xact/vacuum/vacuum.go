@@ -22,8 +22,8 @@ var Kind = job.Kind{
 	Name: Name, Says: "Reclaim the space of deleted objects in the volumes that exceed vacuum.garbage",
 	Way: job.Partitioned, Scope: job.OfTarget, Startable: true,
 	Parameters: []job.Parameter{
-		{Name: job.ParameterTarget, Says: "the id of one target; all targets by default"},
-		{Name: job.ParameterMountpath, Says: "the id of one of its mountpaths; all by default"},
+		{Name: job.ParameterTarget, Says: "the ID of one target; all targets by default"},
+		{Name: job.ParameterMountpath, Says: "the ID of one of its mountpaths; all by default"},
 	},
 	Tries: 3, Step: 2 * time.Minute, Batch: 4, Memory: 8 << 20, Kept: 100,
 	Detect: detect, Work: work,
