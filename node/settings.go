@@ -45,6 +45,17 @@ func text(field func(*Config) *string) func(*Config, []string) error {
 	})
 }
 
+// trimmed makes an apply for an address. Spaces around it, and the CR from an environment file with CRLF, are dropped.
+func trimmed(field func(*Config) *string) func(*Config, []string) error {
+	return one(func(c *Config, v string) error {
+		*field(c) = strings.TrimSpace(v)
+		return nil
+	})
+}
+
+// keyword returns the canonical spelling of a value that comes from a fixed list.
+func keyword(v string) string { return strings.ToLower(strings.TrimSpace(v)) }
+
 // truth makes an apply for a switch.
 func truth(field func(*Config) *bool) func(*Config, []string) error {
 	return one(func(c *Config, v string) (err error) {
@@ -91,10 +102,10 @@ func directSettings() []Setting {
 	return []Setting{
 		{Name: "dir", Usage: "directory for the node's identity and control state; created if it does not exist (required)", apply: text(func(c *Config) *string { return &c.Dir })},
 		{Name: "roles", Usage: "comma-separated roles out of proxy, target and worker (default: proxy,target)", apply: one(func(c *Config, v string) (err error) {
-			c.Roles, err = ais.ParseRoles(v)
+			c.Roles, err = ais.ParseRoles(keyword(v))
 			return err
 		})},
-		{Name: "listen", Usage: "public address, for S3 and REST (default: 127.0.0.1:8080)", apply: text(func(c *Config) *string { return &c.Listen })},
+		{Name: "listen", Usage: "public address, for S3 and REST (default: 127.0.0.1:8080)", apply: trimmed(func(c *Config) *string { return &c.Listen })},
 		{Name: "tls-cert", Usage: "PEM certificate that turns on HTTPS on the public port; reloaded when the file changes (default: plain HTTP)",
 			apply: text(func(c *Config) *string { return &c.TLSCert })},
 		{Name: "tls-key", Usage: "PEM private key of --tls-cert", apply: text(func(c *Config) *string { return &c.TLSKey })},
@@ -103,17 +114,17 @@ func directSettings() []Setting {
 		{Name: "join", Usage: "public address of a member of the cluster to join; may be repeated", Repeated: true,
 			apply: addresses(func(c *Config) *[]string { return &c.Join })},
 		{Name: "advertise", Usage: "DNS name or IP address at which other nodes and clients reach this node (default: the host of --listen, or the machine's host name for 0.0.0.0)",
-			apply: text(func(c *Config) *string { return &c.Advertise })},
+			apply: trimmed(func(c *Config) *string { return &c.Advertise })},
 		{Name: "cluster", Usage: "address for traffic between nodes (default: the port of --listen + 1)",
-			apply: text(func(c *Config) *string { return &c.Cluster })},
+			apply: trimmed(func(c *Config) *string { return &c.Cluster })},
 		{Name: "gossip", Usage: "address for gossip, TCP and UDP (default: the port of --listen + 2)",
-			apply: text(func(c *Config) *string { return &c.Gossip })},
+			apply: trimmed(func(c *Config) *string { return &c.Gossip })},
 		{Name: "zone", Usage: "failure domain of this node, such as a rack; replicas go to different zones",
 			apply: text(func(c *Config) *string { return &c.Zone })},
 		{Name: "cluster-secret", Usage: "secret that all nodes of the cluster share, at least 16 characters (default: the contents of DIR/secret)", Secret: true,
 			apply: text(func(c *Config) *string { return &c.Secret })},
 		{Name: "admin", Usage: "address for metrics, health checks and profiles (default: the port of --listen + 3)",
-			apply: text(func(c *Config) *string { return &c.Admin })},
+			apply: trimmed(func(c *Config) *string { return &c.Admin })},
 		{Name: "mountpath", Usage: "directory for objects, one per disk; may be repeated (default: DIR/mountpath)", Repeated: true,
 			apply: func(c *Config, v []string) error {
 				c.Mountpaths = v
@@ -129,9 +140,15 @@ func directSettings() []Setting {
 			apply: text(func(c *Config) *string { return &c.MetricsToken })},
 		{Name: "audit-log-dir", Usage: "directory of this node's audit log and request log (default: DIR/audit-log)",
 			apply: text(func(c *Config) *string { return &c.AuditLogDir })},
-		{Name: "log-format", Usage: "text or json (default: text)", apply: text(func(c *Config) *string { return &c.LogFormat })},
+		{Name: "log-format", Usage: "text or json (default: text)", apply: one(func(c *Config, v string) error {
+			c.LogFormat = keyword(v)
+			return nil
+		})},
 		{Name: "log-level", Usage: "debug, info, warn or error (default: info)", apply: one(func(c *Config, v string) error {
-			return c.LogLevel.UnmarshalText([]byte(v))
+			if c.LogLevel.UnmarshalText([]byte(strings.Replace(keyword(v), "warning", "warn", 1))) != nil {
+				return ais.Errorf(ais.Invalid, "%q is not a log level: use debug, info, warn or error", v)
+			}
+			return nil
 		})},
 	}
 }

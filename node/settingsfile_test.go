@@ -32,3 +32,11 @@ func TestConfigurationFileAsPeopleSaveIt(t *testing.T) {
 		}
 	}
 }
+
+func TestEnvironmentAsPeopleTypeIt(t *testing.T) {
+	c, err := ReadConfig(Sources{Getenv: environment("AIS_DIR", "d", "AIS_LISTEN", "127.0.0.1:9000\r", "AIS_ROLES", "Proxy, Target",
+		"AIS_LOG_FORMAT", "JSON", "AIS_LOG_LEVEL", "WARNING\r", "AIS_ALLOW_SHARED_FILESYSTEM", "on")})
+	if err != nil || c.Listen != "127.0.0.1:9000" || c.Roles.String() != "proxy,target" || c.LogFormat != "json" || c.LogLevel.String() != "WARN" || !c.AllowSharedFilesystem {
+		t.Errorf("got %+v, %v", c, err)
+	}
+}
