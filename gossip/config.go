@@ -88,6 +88,11 @@ func (c *Config) advertised(ctx context.Context) ([]netip.AddrPort, error) {
 	if resolved[0].Addr().IsUnspecified() {
 		return nil, ais.Errorf(ais.Invalid, "gossip: others cannot reach %s: say an address to advertise", address)
 	}
+	if resolved[0].Addr().IsLoopback() {
+		if outward, ok := c.outward(ctx, resolved[0]); ok {
+			return []netip.AddrPort{outward}, nil
+		}
+	}
 	return resolved, nil
 }
 

@@ -119,6 +119,7 @@ func (g *Gossip) runAt(parent context.Context, advertise netip.AddrPort) (err er
 	if g.number.Swap(int32(g.port.number())) == 0 {
 		close(g.ready)
 	}
+	g.config.Logger.Info("gossip started", "advertise", advertise)
 
 	own := g.list.LocalNode().Address() // not later: UpdateNode rewrites the node that this points to
 	var joining sync.WaitGroup
@@ -151,7 +152,11 @@ func (g *Gossip) awaitMove(ctx context.Context, current netip.AddrPort) {
 			return
 		case <-ticker.C:
 		}
-		if now, err := g.config.advertised(ctx); err == nil && !slices.Contains(now, current) {
+		now, err := g.config.advertised(ctx)
+		if err != nil || now[0].Addr().IsLoopback() && !current.Addr().IsLoopback() {
+			continue // the name, or those of the seeds, do not resolve just now
+		}
+		if !slices.Contains(now, current) {
 			g.config.Logger.Info("the advertised name has a new address; restarting gossip", "old", current, "new", now[0])
 			return
 		}

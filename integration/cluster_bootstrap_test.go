@@ -111,7 +111,16 @@ func TestClusterBootstrapByName(t *testing.T) {
 		return path
 	}
 	name := func(i int) string { return fmt.Sprintf("ais-%d.test:%d", i, f.nodes[0].port) }
-	hosts, nsswitch := write("hosts", "127.0.0.1 localhost\n"), write("nsswitch.conf", "hosts: files\n")
+	nsswitch := write("nsswitch.conf", "hosts: files\n")
+	// publish writes each node's hosts file. The last node has its own name on a loopback address, as on Debian.
+	publish := func(names string) {
+		for i, n := range f.nodes {
+			if i == count-1 {
+				names = strings.Replace(names, n.host+" ", "127.0.1.1 ", 1)
+			}
+			write(fmt.Sprint("hosts", i), "127.0.0.1 localhost\n"+names)
+		}
+	}
 	config := write("ais.toml", fmt.Sprintf("bootstrap = [%q, %q, %q]\ncluster-secret-file = %q\n",
 		name(0), name(1), name(2), write("secret", clusterSecret+"\r\n")))
 	// place puts node i on host i+shift, and returns the hosts file for that.
@@ -120,7 +129,8 @@ func TestClusterBootstrapByName(t *testing.T) {
 			n.host, n.env = l.address(i+shift), nil
 			n.args = []string{"--config", config, "--listen", fmt.Sprintf("0.0.0.0:%d", n.port), "--advertise", fmt.Sprintf("ais-%d.test", i)}
 			n.wrap = []string{l.ipPath, "netns", "exec", l.host(i + shift), "sh", "-c",
-				`mount --bind "$1" /etc/hosts && mount --bind "$2" /etc/nsswitch.conf && shift 2 && exec "$@"`, "sh", hosts, nsswitch}
+				`mount --bind "$1" /etc/hosts && mount --bind "$2" /etc/nsswitch.conf && shift 2 && exec "$@"`, "sh",
+				filepath.Join(dir, fmt.Sprint("hosts", i)), nsswitch}
 			names += fmt.Sprintf("%s ais-%d.test\n", n.host, i)
 		}
 		return names
@@ -129,9 +139,10 @@ func TestClusterBootstrapByName(t *testing.T) {
 
 	f.run(t, "form", func(*testing.T) {
 		names := place(0)
+		publish("")
 		f.nodes[0].launch()
 		f.nodes[0].awaitWaiting("no such host", name(0), name(1), name(2))
-		write("hosts", names)
+		publish(names)
 		l.isolate(2, count)
 		for _, n := range f.nodes[1:] {
 			n.launch()
@@ -144,9 +155,17 @@ func TestClusterBootstrapByName(t *testing.T) {
 	})
 	f.run(t, "all move, most to the address of another", func(t *testing.T) {
 		f.killAll()
-		write("hosts", place(1))
+		publish(place(1))
 		f.begin(f.nodes...)
 		f.wantCluster(id, name)
+		for _, n := range f.nodes {
+			eventually(t, hangMax, "gossip announces the node's new address", func() error {
+				if !strings.Contains(n.logText(), `"gossip started" advertise=`+n.portAddress(2)) {
+					return fmt.Errorf("the log of the node at %s does not say so", n.address())
+				}
+				return nil
+			})
+		}
 		eventually(t, hangMax, "a client is redirected to a name", func() error {
 			for _, n := range f.nodes {
 				r, err := quick(n, hangMax).do(t.Context(), call{method: "GET", path: "/v1/objects/" + bootstrapBucket + "/object-0"})
