@@ -136,3 +136,15 @@ func TestBadConfigurationNamesWhatIsWrong(t *testing.T) {
 		t.Errorf("missing file: got %v, want kind Invalid", err)
 	}
 }
+
+func TestTheReferenceListsEverySetting(t *testing.T) {
+	page, err := os.ReadFile("../docs/reference/node.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, s := range Settings() {
+		if !strings.Contains(string(page), "`"+s.Name+"`") || !strings.Contains(string(page), "`"+s.Variable()+"`") {
+			t.Errorf("docs/reference/node.md lacks %s or %s", s.Name, s.Variable())
+		}
+	}
+}
