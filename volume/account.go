@@ -77,6 +77,9 @@ func (s *Store) checkAccount() error {
 	if err != nil {
 		return err
 	}
+	if err := s.checkUsage(); err != nil {
+		return err
+	}
 	return s.compareAccounts(sums)
 }
 

@@ -185,7 +185,7 @@ func (b *batch) applyPart(r *format.Record, m *format.Meta, p place, copies uint
 		}
 		x.Shadows = old.Shadows + b.s.shade(old.Place)
 		b.unlive(old.Place, false)
-		if err := b.unlogPart(&u, id, m.PartNumber, old.Modified); err != nil {
+		if err := b.unlogPart(&u, id, m.PartNumber, &old); err != nil {
 			return err
 		}
 		if old.Write != x.Write {
@@ -200,6 +200,7 @@ func (b *batch) applyPart(r *format.Record, m *format.Meta, p place, copies uint
 	b.set()
 	b.enlive(p, false, ais.Stamp{})
 	b.logUploadItem(r.Slot, copies, id, m.PartNumber, x.Modified)
+	b.count(r.Slot, r.Bucket, ais.Usage{UploadBytes: x.Size})
 	return nil
 }
 
@@ -220,7 +221,7 @@ func (b *batch) closeUpload(id ais.WriteID, u uploadRow, state uploadState, name
 	err := b.s.forParts(b.r, id, 0, func(number uint32, p *partRow) bool {
 		closed.Shadows += 1 + p.Shadows
 		b.unlive(p.Place, false)
-		if failed = b.unlogPart(&u, id, number, p.Modified); failed != nil {
+		if failed = b.unlogPart(&u, id, number, p); failed != nil {
 			return false
 		}
 		b.key = partKey(b.key[:0], id, number)

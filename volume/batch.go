@@ -22,12 +22,13 @@ type batch struct {
 	b       *pebble.Batch
 	r       pebble.Reader
 	replay  bool
-	adopted bool         // the record at hand was stamped elsewhere: it comes in any order, perhaps twice
-	taken   []taken      // what the list of places at hand names
-	held    bool         // of them only what is here already
-	slots   []slotKey    // with a changed digest
-	files   []*file      // with a changed row
-	emptied *ais.SlotSet // of which the last rows below a floor go
+	adopted bool                     // the record at hand was stamped elsewhere: it comes in any order, perhaps twice
+	taken   []taken                  // what the list of places at hand names
+	held    bool                     // of them only what is here already
+	slots   []slotKey                // with a changed digest
+	files   []*file                  // with a changed row
+	emptied *ais.SlotSet             // of which the last rows below a floor go
+	counted map[bucketSlot]ais.Usage // changes of usage that are not committed yet
 	key     []byte
 	val     []byte
 	scratch []byte
@@ -48,6 +49,9 @@ func (s *Store) newBatch(indexed bool) *batch {
 // commit writes the batch, with the rows of the volumes and slots that it touched. It is not synced:
 // the volumes are the truth.
 func (b *batch) commit() error {
+	if err := b.writeUsage(); err != nil {
+		return err
+	}
 	for _, k := range b.slots {
 		d := b.s.slots.settle(k)
 		b.val = d.append(b.val[:0])
@@ -65,7 +69,7 @@ func (b *batch) commit() error {
 		b.emptiedNow()
 		return nil
 	}
-	err := b.b.Commit(pebble.NoSync)
+	err := b.s.usage.commit(b.b, b.counted)
 	if err == nil {
 		b.emptiedNow()
 	}
@@ -78,6 +82,7 @@ func (b *batch) commit() error {
 // reset makes the batch fit for the next commit.
 func (b *batch) reset() {
 	b.b.Reset()
+	clear(b.counted)
 	b.emptied = nil
 }
 
@@ -217,9 +222,7 @@ func (b *batch) mergeEntry(slot ais.Slot, bucket ais.BucketID, name string, e ro
 		}
 		e.Shadows = x.Shadows + b.s.shade(x.Place)
 		b.unlive(x.Place, x.Kind == rowTomb)
-		b.key = logKey(b.key[:0], slot, x.Copies, x.Modified)
-		b.del()
-		b.account(slot, x.Copies, entryHash(b.scratch, bucket, name, &x), x.Modified, -1)
+		b.removeEntry(slot, bucket, name, &x)
 		if x.Kind == rowCommit && c > 0 {
 			old, err := b.s.writesOf(&x)
 			if err != nil {
@@ -233,22 +236,26 @@ func (b *batch) mergeEntry(slot ais.Slot, bucket ais.BucketID, name string, e ro
 	if e.Kind == rowCommit && (b.replay || b.adopted || len(writes) == 1) {
 		b.unstage(writes)
 	}
-	if err := b.insertEntry(bucket, name, &e, &x, at, &cur, hasCur); err != nil {
+	current, err := b.insertEntry(bucket, name, &e, &x, at, &cur, hasCur)
+	if err != nil {
 		return err
 	}
+	if current && !hasCur {
+		b.count(slot, bucket, ais.Usage{Objects: +1})
+	} else if hasCur && !current {
+		b.count(slot, bucket, ais.Usage{Objects: -1})
+	}
 	b.enlive(e.Place, e.Kind == rowTomb, e.Modified)
-	b.key = logKey(b.key[:0], slot, e.Copies, e.Modified)
-	b.val = appendLogEntry(b.val[:0], bucket, e.version(), name)
-	b.set()
-	b.account(slot, e.Copies, entryHash(b.scratch, bucket, name, &e), e.Modified, +1)
+	b.addEntry(slot, bucket, name, &e)
 	return nil
 }
 
-// insertEntry puts e in its place among the versions of the name, in place of x.
-func (b *batch) insertEntry(bucket ais.BucketID, name string, e, x *row, at where, cur *row, hasCur bool) error {
+// insertEntry puts e in its place among the versions of the name, in place of x. It reports whether the name has a
+// current row afterwards.
+func (b *batch) insertEntry(bucket ais.BucketID, name string, e, x *row, at where, cur *row, hasCur bool) (current bool, err error) {
 	if at == nowhere && !hasCur && e.Null && e.live() && !b.s.isVersioned(bucket) {
 		b.putEntry(bucket, name, asCurrent, e) // the common case: a new name
-		return nil
+		return true, nil
 	}
 	if e.Kind == rowMarker || !e.Null {
 		b.s.setVersioned(bucket)
@@ -259,14 +266,16 @@ func (b *batch) insertEntry(bucket ais.BucketID, name string, e, x *row, at wher
 	}
 	next, hasNext, err := b.s.newestVersion(b.r, bucket, name, except)
 	if err != nil {
-		return err
+		return false, err
 	}
+	current = hasCur
 	// Take x out, unless e is written over it.
 	if at == asCurrent {
 		hasCur = false
 		if !e.live() {
 			b.key = currentKey(b.key[:0], bucket, name)
 			b.del()
+			current = false
 		}
 	}
 	if at == asVersion && (e.Kind == rowTomb || e.Created != x.Created) || at == asVersion && e.live() {
@@ -286,30 +295,35 @@ func (b *batch) insertEntry(bucket ais.BucketID, name string, e, x *row, at wher
 		if !hasCur && at == asCurrent && hasNext && next.live() {
 			b.delVersion(bucket, name, &next)
 			b.putEntry(bucket, name, asCurrent, &next)
+			current = true
 		} else if !hasCur && at == asVersion && hasNext && next.live() {
 			b.delVersion(bucket, name, &next) // x was the delete marker on top
 			b.putEntry(bucket, name, asCurrent, &next)
+			current = true
 		}
 	case e.live() && newest:
 		if hasCur {
 			b.putEntry(bucket, name, asVersion, cur)
 		}
 		b.putEntry(bucket, name, asCurrent, e)
+		current = true
 	default:
 		if newest && hasCur { // a delete marker on top
 			b.putEntry(bucket, name, asVersion, cur)
 			b.key = currentKey(b.key[:0], bucket, name)
 			b.del()
+			current = false
 		}
 		if !newest && at == asCurrent && hasNext && next.live() && e.Created.Less(next.Created) {
 			// The null version was current and has been written again with an older creation: cannot
 			// happen while creations grow, and the newest other version takes its place if it does.
 			b.delVersion(bucket, name, &next)
 			b.putEntry(bucket, name, asCurrent, &next)
+			current = true
 		}
 		b.putEntry(bucket, name, asVersion, e)
 	}
-	return nil
+	return current, nil
 }
 
 func (b *batch) putEntry(bucket ais.BucketID, name string, at where, x *row) {

@@ -162,5 +162,6 @@ func (b *batch) liftCurrent(bucket ais.BucketID, name string) error {
 	}
 	b.delVersion(bucket, name, &next)
 	b.putEntry(bucket, name, asCurrent, &next)
+	b.count(b.s.opt.Slot(bucket, name), bucket, ais.Usage{Objects: +1})
 	return nil
 }

@@ -501,7 +501,7 @@ func (b *batch) dropRow(slot ais.Slot, l *logged) error {
 		x := &l.part
 		b.unlive(x.Place, false)
 		l.upload.Slot = slot
-		if err := b.unlogPart(&l.upload, l.id, l.number, x.Modified); err != nil {
+		if err := b.unlogPart(&l.upload, l.id, l.number, x); err != nil {
 			return err
 		}
 		b.key = partKey(b.key[:0], l.id, l.number)
@@ -522,11 +522,10 @@ func (b *batch) dropRow(slot ais.Slot, l *logged) error {
 		}
 	}
 	b.unlive(x.Place, x.Kind == rowTomb)
-	b.key = logKey(b.key[:0], slot, x.Copies, x.Modified)
-	b.del()
-	b.account(slot, x.Copies, entryHash(b.scratch, l.bucket, l.name, x), x.Modified, -1)
+	b.removeEntry(slot, l.bucket, l.name, x)
 	switch l.at {
 	case asCurrent:
+		b.count(slot, l.bucket, ais.Usage{Objects: -1})
 		b.key = currentKey(b.key[:0], l.bucket, l.name)
 		b.del()
 	case asVersion:

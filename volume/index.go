@@ -14,9 +14,9 @@ import (
 	"github.com/ais/ais/disk"
 )
 
-// indexVersion is the version of the key spaces and rows. An index of another version is made anew
-// from the volumes: it is a cache.
-const indexVersion = 2
+// indexVersion is the version of the key spaces and rows. An index of migratedVersion is converted in
+// place. One of any other version is made anew from the volumes: it is a cache.
+const indexVersion = 3
 
 // errIndex marks an index that cannot be trusted any more. The store stops; a reopen rebuilds it.
 var errIndex = errors.New("the index is broken")

@@ -27,6 +27,10 @@ const (
 	spaceVolume   byte = 0x50 // volume id → row of a volume
 	spaceSystem   byte = 0x51 // system kind, subject → a system record and its place
 	spaceDeferred byte = 0x52 // key of a list of places → nothing: recovery could not read its shard
+
+	// The spaces from spaceDerived on are new in index version 3; migrateIndex fills them.
+	spaceDerived byte = 0x60
+	spaceUsage   byte = 0x60 // bucket, slot → usage
 )
 
 // appendEscaped appends name so that it can be followed by more key: a zero byte becomes 00 FF, and

@@ -365,7 +365,7 @@ func TestOlderIndexIsRebuilt(t *testing.T) {
 	c := newScript(t)
 	c.put("n", []byte("data"))
 	c.mark(3, 0, 5)
-	c.must(c.s.db.Set(metaKey(), binary.LittleEndian.AppendUint32(nil, indexVersion-1), pebble.NoSync))
+	c.must(c.s.db.Set(metaKey(), binary.LittleEndian.AppendUint32(nil, migratedVersion-1), pebble.NoSync))
 	c.must(c.stop(true))
 	c.halfIndex = true
 	c.must(c.open(false))

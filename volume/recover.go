@@ -157,11 +157,17 @@ func (s *Store) recoverIndexed(ctx context.Context) error {
 		s.db = nil
 		return s.indexError(err)
 	}
-	if err := s.checkIndexVersion(len(s.files) > 0); err != nil {
+	outdated, err := s.checkIndexVersion(len(s.files) > 0)
+	if err != nil {
 		return err
 	}
 	if err := s.loadIndex(); err != nil {
 		return err
+	}
+	if outdated {
+		if err := s.migrateIndex(ctx); err != nil {
+			return err
+		}
 	}
 	if err := s.replay(ctx); err != nil {
 		return err
@@ -197,32 +203,33 @@ func (s *Store) checkMissing() error {
 
 func metaKey() []byte { return []byte{spaceMeta} }
 
-// checkIndexVersion refuses an index of another version, and one that was never finished.
-func (s *Store) checkIndexVersion(hasVolumes bool) error {
+// checkIndexVersion refuses an index of another version, and one that was never finished. An outdated one
+// needs migrateIndex.
+func (s *Store) checkIndexVersion(hasVolumes bool) (outdated bool, err error) {
 	v, ok, done, err := get(s.db, metaKey())
 	if err != nil {
-		return s.indexError(err)
+		return false, s.indexError(err)
 	}
 	if !ok {
 		if hasVolumes {
-			return s.indexError(fmt.Errorf("it was never finished"))
+			return false, s.indexError(fmt.Errorf("it was never finished"))
 		}
 		if err := s.db.Set(metaKey(), binary.LittleEndian.AppendUint32(nil, indexVersion), pebble.NoSync); err != nil {
-			return s.indexError(err)
+			return false, s.indexError(err)
 		}
-		return s.flushIndex()
+		return false, s.flushIndex()
 	}
 	got := uint32(0)
 	if len(v) == 4 {
 		got = binary.LittleEndian.Uint32(v)
 	}
 	if err := done(); err != nil {
-		return s.indexError(err)
+		return false, s.indexError(err)
 	}
-	if got != indexVersion {
-		return s.indexError(fmt.Errorf("it has version %d, this build has %d", got, indexVersion))
+	if got != indexVersion && got != migratedVersion {
+		return false, s.indexError(fmt.Errorf("it has version %d, this build has %d", got, indexVersion))
 	}
-	return nil
+	return got == migratedVersion, nil
 }
 
 // loadIndex reads into memory what the store keeps there: volumes, system records, digests, and which

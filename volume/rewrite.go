@@ -44,10 +44,11 @@ func (s *Store) partCopies(r pebble.Reader, u *uploadRow, modified ais.Stamp) (u
 	return u.Copies, nil
 }
 
-func (b *batch) unlogPart(u *uploadRow, id ais.WriteID, number uint32, modified ais.Stamp) error {
-	copies, err := b.s.partCopies(b.r, u, modified)
+func (b *batch) unlogPart(u *uploadRow, id ais.WriteID, number uint32, p *partRow) error {
+	copies, err := b.s.partCopies(b.r, u, p.Modified)
 	if err == nil {
-		b.unlogUploadItem(u.Slot, copies, id, number, modified)
+		b.unlogUploadItem(u.Slot, copies, id, number, p.Modified)
+		b.count(u.Slot, u.Bucket, ais.Usage{UploadBytes: -p.Size})
 	}
 	return err
 }

@@ -57,6 +57,7 @@ type Store struct {
 	versioned map[ais.BucketID]bool
 	buried    map[ais.BucketID]bool
 
+	usage   runningSums
 	slots   *slotTable
 	writes  *writeTable
 	latches *latches

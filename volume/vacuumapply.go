@@ -126,9 +126,7 @@ func (b *batch) letGo(m *move) error {
 	b.unlive(x.Place, true)
 	b.key = tombKey(b.key[:0], rec.Bucket, name, x.version())
 	b.del()
-	b.key = logKey(b.key[:0], rec.Slot, x.Copies, x.Modified)
-	b.del()
-	b.account(rec.Slot, x.Copies, entryHash(b.scratch, rec.Bucket, name, &x), x.Modified, -1)
+	b.removeEntry(rec.Slot, rec.Bucket, name, &x)
 	return nil
 }
 
