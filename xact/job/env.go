@@ -26,6 +26,7 @@ type Env struct {
 	Peers   rpc.Caller // reaches every node, this one included
 	Guard   Guard
 	Objects Objects
+	Feed    Feed
 	Access  Access // nil allows everything
 	Sets    Sets
 	Removal Removal
