@@ -21,7 +21,7 @@ func TestDecommissionIsRefusedWithNumbers(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := c.ChangeNode(ctx, nodeB.String(), api.Decommission)
-	if wantKind(t, "one of two targets", err, ais.Precondition); err != nil && !strings.Contains(err.Error(), `alive are 1, and bucket "photos" wants 2 copies`) {
+	if wantKind(t, "one of two targets", err, ais.Precondition); err != nil && !strings.Contains(err.Error(), `leave 1 targets alive, but bucket "photos" requires 2 copies`) {
 		t.Errorf("got %q, want it to count", err)
 	}
 	if got := state(); got != cmap.Alive {
@@ -44,7 +44,7 @@ func TestDecommissionNeedsRoom(t *testing.T) {
 	}
 	s.fleet.silent[nodeA] = ais.Errorf(ais.Unavailable, "no answer")
 	_, err := c.ChangeNode(ctx, nodeB.String(), api.Decommission)
-	if wantKind(t, "nobody else says that it has room", err, ais.Precondition); err != nil && !strings.Contains(err.Error(), "holds 1073741824 bytes, and the other targets have room for 0") {
+	if wantKind(t, "nobody else says that it has room", err, ais.Precondition); err != nil && !strings.Contains(err.Error(), "holds 1073741824 bytes, but the other targets have room for only 0") {
 		t.Errorf("got %q, want it to count bytes", err)
 	}
 	delete(s.fleet.silent, nodeA)

@@ -66,7 +66,7 @@ func (c ClusterInit) check() error {
 
 func (c ClusterInit) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	if next.cluster.ID != 0 {
-		return Result{}, ais.Errorf(ais.Exists, "control: the state belongs to cluster %s already", next.cluster.ID)
+		return Result{}, ais.Errorf(ais.Exists, "control: the state already belongs to cluster %s", next.cluster.ID)
 	}
 	next.cluster = Cluster{ID: c.Cluster, HashSeed: c.HashSeed, CreatedUnix: c.CreatedUnix}
 	return Result{}, nil
@@ -74,7 +74,7 @@ func (c ClusterInit) apply(next *View, _ ais.ControlIndex) (Result, error) {
 
 func (c BucketCreate) check() error {
 	if c.Bucket.ID != 0 || c.Bucket.Revision != 0 || c.Bucket.Deleting {
-		return ais.NounErrorf(ais.Invalid, ais.NounBucket, "bucket %q: id, revision and state are given by the cluster", c.Bucket.Name)
+		return ais.NounErrorf(ais.Invalid, ais.NounBucket, "bucket %q: id, revision and state are assigned by the cluster", c.Bucket.Name)
 	}
 	if err := ais.CheckBucketName(c.Bucket.Name); err != nil {
 		return err
@@ -244,7 +244,7 @@ func (v *View) beingDeleted(id ais.BucketID, revision ais.ControlIndex) (*ais.Bu
 	case !ok:
 		return nil, ais.NounErrorf(ais.NotFound, ais.NounBucket, "bucket with id %d does not exist", id)
 	case !b.Deleting || b.Revision != revision:
-		return nil, ais.NounErrorf(ais.Precondition, ais.NounBucket, "bucket %q: the delete of revision %d is over", b.Name, revision)
+		return nil, ais.NounErrorf(ais.Precondition, ais.NounBucket, "bucket %q: the deletion at revision %d is no longer in progress", b.Name, revision)
 	}
 	return b, nil
 }
@@ -273,7 +273,7 @@ func (c KeyPut) check() error {
 	}
 	if k.Sealed != nil {
 		if k.Secret != "" || len(k.Sealed) > sealBytesMax {
-			return ais.NounErrorf(ais.Invalid, ais.NounKey, "access key %q: give its secret either as it is or sealed, in at most %d bytes", k.AccessKey, sealBytesMax)
+			return ais.NounErrorf(ais.Invalid, ais.NounKey, "access key %q: give its secret either in plain text or encrypted, in at most %d bytes", k.AccessKey, sealBytesMax)
 		}
 		return nil
 	}
@@ -287,7 +287,7 @@ func CheckSecret(accessKey, secret string) error {
 	}
 	for _, r := range secret {
 		if r <= ' ' || r > '~' {
-			return ais.NounErrorf(ais.Invalid, ais.NounKey, "secret of access key %q: may have only printable ASCII characters, no blanks", accessKey)
+			return ais.NounErrorf(ais.Invalid, ais.NounKey, "secret of access key %q: may have only printable ASCII characters, no spaces", accessKey)
 		}
 	}
 	return nil

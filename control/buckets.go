@@ -125,7 +125,7 @@ func (b *Buckets) DeleteBucket(ctx context.Context, name string) error {
 	}
 	deleting := result.Bucket
 	if deleting == nil || !deleting.Deleting {
-		return ais.NounErrorf(ais.Precondition, ais.NounBucket, "bucket %q: the delete was ended by another", name)
+		return ais.NounErrorf(ais.Precondition, ais.NounBucket, "bucket %q: another request ended the deletion", name)
 	}
 	emptyErr := b.checkEmpty(ctx, deleting)
 	// The second step comes even if the client has gone away.
@@ -168,7 +168,7 @@ const endTimeout = 10 * time.Second
 func (b *Buckets) checkEmpty(ctx context.Context, bucket *ais.Bucket) error {
 	empty, err := b.emptiness.Empty(ctx, bucket)
 	if err != nil {
-		return ais.Errorf(ais.KindOf(err), "bucket %q: find out whether it is empty: %w", bucket.Name, err)
+		return ais.Errorf(ais.KindOf(err), "bucket %q: check whether it is empty: %w", bucket.Name, err)
 	}
 	if !empty {
 		return ais.NounErrorf(ais.Exists, ais.NounBucket, "bucket %q is not empty", bucket.Name)

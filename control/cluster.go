@@ -172,14 +172,14 @@ func (v *View) moved(m *cmap.Map, err error) (Result, error) {
 // readable refuses a node that cannot read the commands that are in use.
 func (v *View) readable(id ais.NodeID, versions cmap.Versions) error {
 	if versions.Command < v.level {
-		return ais.Errorf(ais.Precondition, "node %s knows commands of level %d, the cluster uses level %d: it needs a newer ais", id, versions.Command, v.level)
+		return ais.Errorf(ais.Precondition, "node %s supports command level %d, but the cluster uses level %d: it needs a newer ais", id, versions.Command, v.level)
 	}
 	return nil
 }
 
 func (c NodeJoin) check() error {
 	if c.Node.ID == 0 || c.Node.Seat == 0 || c.Node.Roles == 0 {
-		return ais.Errorf(ais.Invalid, "a node that joins needs an id, a seat and a role, got %s, %s, %q", c.Node.ID, c.Node.Seat, c.Node.Roles)
+		return ais.Errorf(ais.Invalid, "a joining node needs an id, a Raft member id and a role, got %s, %s, %q", c.Node.ID, c.Node.Seat, c.Node.Roles)
 	}
 	return checkText(c.Node.Zone, c.Node.Addresses.Public, c.Node.Addresses.Cluster, c.Node.Addresses.Gossip, c.Node.Versions.Program)
 }
@@ -205,7 +205,7 @@ func (c NodeJoin) apply(next *View, _ ais.ControlIndex) (Result, error) {
 
 func (c NodeStart) check() error {
 	if len(c.Starts) == 0 {
-		return ais.Errorf(ais.Invalid, "no node started")
+		return ais.Errorf(ais.Invalid, "the start command names no node")
 	}
 	for _, s := range c.Starts {
 		if err := checkText(s.Addresses.Public, s.Addresses.Cluster, s.Addresses.Gossip, s.Versions.Program); err != nil {
@@ -226,7 +226,7 @@ func (c NodeStart) apply(next *View, _ ais.ControlIndex) (Result, error) {
 
 func (c NodeState) check() error {
 	if len(c.Changes) == 0 {
-		return ais.Errorf(ais.Invalid, "no node changes its state")
+		return ais.Errorf(ais.Invalid, "the state change names no node")
 	}
 	return nil
 }
@@ -245,7 +245,7 @@ func (c NodeState) apply(next *View, _ ais.ControlIndex) (Result, error) {
 
 func (c NodeWeight) check() error {
 	if len(c.Changes) == 0 {
-		return ais.Errorf(ais.Invalid, "no node changes its weight")
+		return ais.Errorf(ais.Invalid, "the weight change names no node")
 	}
 	return nil
 }
@@ -283,7 +283,7 @@ func (c NodeForget) apply(next *View, _ ais.ControlIndex) (Result, error) {
 
 func (c NodeUnlease) check() error {
 	if len(c.IDs) == 0 {
-		return ais.Errorf(ais.Invalid, "no node is without a lease")
+		return ais.Errorf(ais.Invalid, "the lease release names no node")
 	}
 	return nil
 }
@@ -312,14 +312,14 @@ func (c MapCut) apply(next *View, _ ais.ControlIndex) (Result, error) {
 
 func (c PrimaryBegin) check() error {
 	if c.Node == 0 || c.Seat == 0 || c.Term == 0 {
-		return ais.Errorf(ais.Invalid, "a primary needs a node, a seat and a term, got %s, %s, %d", c.Node, c.Seat, c.Term)
+		return ais.Errorf(ais.Invalid, "a primary needs a node id, a Raft member id and a term, got %s, %s, %d", c.Node, c.Seat, c.Term)
 	}
 	return nil
 }
 
 func (c PrimaryBegin) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	if c.Term <= next.primary.Term {
-		return Result{}, ais.Errorf(ais.Precondition, "node %s begins as primary of term %d, but node %s has begun term %d", c.Node, c.Term, next.primary.Node, next.primary.Term)
+		return Result{}, ais.Errorf(ais.Precondition, "node %s cannot become primary in term %d: node %s has begun term %d", c.Node, c.Term, next.primary.Node, next.primary.Term)
 	}
 	next.primary = c.Primary
 	return Result{}, nil
@@ -333,14 +333,14 @@ func (c ClusterSecrets) check() error {
 		return ais.Errorf(ais.Invalid, "the key of the cluster's certificate has %d bytes: want 1 to %d", n, certificateMax)
 	}
 	if len(c.GossipKey) != sharedKeySize || len(c.TicketKey) != sharedKeySize {
-		return ais.Errorf(ais.Invalid, "the keys of gossip and tickets have %d and %d bytes: want %d", len(c.GossipKey), len(c.TicketKey), sharedKeySize)
+		return ais.Errorf(ais.Invalid, "the gossip and ticket keys have %d and %d bytes: want %d", len(c.GossipKey), len(c.TicketKey), sharedKeySize)
 	}
 	return nil
 }
 
 func (c ClusterSecrets) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	if next.secrets != nil {
-		return Result{}, ais.Errorf(ais.Exists, "the cluster has its secrets already")
+		return Result{}, ais.Errorf(ais.Exists, "the cluster already has its secrets")
 	}
 	next.secrets = &c.Secrets
 	return Result{}, nil
@@ -348,7 +348,7 @@ func (c ClusterSecrets) apply(next *View, _ ais.ControlIndex) (Result, error) {
 
 func (c ClusterLevel) check() error {
 	if c.Level < 1 || c.Level > Level {
-		return ais.Errorf(ais.Invalid, "command level %d: this ais knows levels 1 to %d", c.Level, Level)
+		return ais.Errorf(ais.Invalid, "command level %d: this ais supports levels 1 to %d", c.Level, Level)
 	}
 	return nil
 }
@@ -360,11 +360,11 @@ func (c ClusterLevel) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	}
 	nodes := slices.DeleteFunc(slices.Clone(next.nodes.Nodes()), func(n cmap.Node) bool { return n.State == cmap.Out })
 	if len(nodes) == 0 {
-		return Result{}, ais.Errorf(ais.Precondition, "command level %d: no node says that it knows it", c.Level)
+		return Result{}, ais.Errorf(ais.Precondition, "command level %d: no node reports support for it", c.Level)
 	}
 	for i := range nodes {
 		if known := nodes[i].Versions.Command; known < c.Level {
-			return Result{}, ais.Errorf(ais.Precondition, "command level %d: node %s knows commands up to level %d", c.Level, nodes[i].ID, known)
+			return Result{}, ais.Errorf(ais.Precondition, "command level %d: node %s supports only up to level %d", c.Level, nodes[i].ID, known)
 		}
 	}
 	next.level = c.Level

@@ -145,7 +145,7 @@ func TestLevel(t *testing.T) {
 		{ClusterLevel{2}, ais.Precondition, "no node"},
 		{NodeJoin{node(1, target, 3)}, 0, ""},
 		{NodeJoin{node(2, proxy, 1)}, 0, ""},
-		{ClusterLevel{2}, ais.Precondition, "node 0000000000000002 knows commands up to level 1"},
+		{ClusterLevel{2}, ais.Precondition, "node 0000000000000002 supports only up to level 1"},
 		{ClusterLevel{1}, ais.Precondition, "only rise"},
 		{ClusterLevel{0}, ais.Precondition, "only rise"},
 		{out, 0, ""},

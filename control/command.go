@@ -202,7 +202,7 @@ func Decode(b []byte) (Command, error) {
 		return nil, ais.Errorf(ais.Invalid, "control: command of unknown kind %.100q: a newer ais wrote it", e.Kind)
 	}
 	if e.Version < 1 || e.Version > row.version {
-		return nil, ais.Errorf(ais.Invalid, "control: command %s has version %d, this ais knows up to %d: a newer ais wrote it",
+		return nil, ais.Errorf(ais.Invalid, "control: command %s has version %d, this ais supports up to %d: a newer ais wrote it",
 			e.Kind, e.Version, row.version)
 	}
 	c, err := row.decode(e.Body)

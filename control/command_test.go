@@ -141,7 +141,7 @@ func TestDecodeRefuses(t *testing.T) {
 		`{"v":3,"kind":"bucket.delete","body":{"id":1,"revision":1}}`:                                        "version 3",
 		`{"v":0,"kind":"key.delete","body":{"access_key":"a"}}`:                                              "version 0",
 		`{"v":1,"kind":"node.state","body":{"changes":[{"id":"00000000000000a1","epoch":0,"state":"ill"}]}}`: "node.state",
-		`{"v":1,"kind":"xaction.update","body":{"id":"a","revision":1,"state":"done","time":1}}`:             "no state of an xaction",
+		`{"v":1,"kind":"xaction.update","body":{"id":"a","revision":1,"state":"done","time":1}}`:             "invalid xaction state",
 		`{"v":1,"kind":"key.delete","body":null}`:                                                            "canonical",
 		`{"v":1,"kind":"bucket.delete","body":{"id":-1,"revision":1}}`:                                       "bucket.delete",
 		strings.Repeat(" ", CommandMax+1):                                                                    "at most",

@@ -65,7 +65,7 @@ func (f *FirstStart) identity() (ClusterInit, error) {
 	var b [16]byte
 	for {
 		if _, err := io.ReadFull(f.Random, b[:]); err != nil {
-			return ClusterInit{}, ais.Errorf(ais.Internal, "draw a cluster id: %w", err)
+			return ClusterInit{}, ais.Errorf(ais.Internal, "generate a cluster id: %w", err)
 		}
 		id := f.Cluster
 		if id == 0 {
@@ -105,7 +105,7 @@ const accessKeyAlphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567"
 func NewKey(random io.Reader, nowUnix int64) (*Key, error) {
 	var b [20 + 30]byte
 	if _, err := io.ReadFull(random, b[:]); err != nil {
-		return nil, ais.Errorf(ais.Internal, "draw an access key: %w", err)
+		return nil, ais.Errorf(ais.Internal, "generate an access key: %w", err)
 	}
 	name := b[:20]
 	for i := range name {

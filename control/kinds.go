@@ -136,7 +136,7 @@ func Check(c Command) error { return c.check() }
 func CheckLevel(v *View, c Command) error {
 	row, ok := findKind(c.Kind())
 	if !ok {
-		return ais.Errorf(ais.Internal, "control: command of kind %q has no row", c.Kind())
+		return ais.Errorf(ais.Internal, "control: command kind %q is not registered", c.Kind())
 	}
 	if level := levelOf(&row, c); level > v.level {
 		return ais.Errorf(ais.Unavailable, "%s needs command level %d, the cluster is at level %d: it rises once every node runs the newer ais",

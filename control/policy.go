@@ -71,7 +71,7 @@ func CheckState(v *View, c Command) error {
 	}
 	if _, locks := old.ObjectLock(); locks {
 		if _, still := update.Bucket.ObjectLock(); !still || update.Bucket.Versioning != ais.VersioningEnabled {
-			return ais.NounErrorf(ais.Invalid, ais.NounLock, "bucket %q has object lock: that stays, and so does versioning", old.Name)
+			return ais.NounErrorf(ais.Invalid, ais.NounLock, "bucket %q has object lock: neither object lock nor versioning can be switched off", old.Name)
 		}
 	}
 	if was, is := copiesOf(old.Policy), copiesOf(update.Bucket.Policy); was != is && v.level < convertLevel {

@@ -27,7 +27,7 @@ func (v *View) Roots() []Root { return v.roots }
 
 func (c RootPut) check() error {
 	if n := len(c.Root.Wrapped); n == 0 || n > sealBytesMax {
-		return ais.Errorf(ais.Invalid, "a sealed key of %d bytes: want 1 to %d", n, sealBytesMax)
+		return ais.Errorf(ais.Invalid, "encrypted key of %d bytes: want 1 to %d", n, sealBytesMax)
 	}
 	return nil
 }
@@ -35,11 +35,11 @@ func (c RootPut) check() error {
 func (c RootPut) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	switch n := uint32(len(next.roots)); {
 	case c.Root.Number == 0 || c.Root.Number > n+1:
-		return Result{}, ais.Errorf(ais.Invalid, "root key %d: the next is %d", c.Root.Number, n+1)
+		return Result{}, ais.Errorf(ais.Invalid, "encryption root key %d: the next number is %d", c.Root.Number, n+1)
 	case c.Root.Number <= n:
 		return Result{}, ais.Errorf(ais.Exists, "root key %d exists", c.Root.Number)
 	case n == rootsMax:
-		return Result{}, ais.Errorf(ais.Exhausted, "there are %d root keys: at most so many", n)
+		return Result{}, ais.Errorf(ais.Exhausted, "the cluster has reached its limit of %d encryption root keys", n)
 	}
 	next.roots = append(next.roots[:len(next.roots):len(next.roots)], c.Root)
 	return Result{}, nil
@@ -49,7 +49,7 @@ func (c RootPut) apply(next *View, _ ais.ControlIndex) (Result, error) {
 func (s *snapshot) rootKeys(v *View) error {
 	for i := range s.Roots {
 		if s.Roots[i].Number != uint32(i)+1 {
-			return s.corrupt("holds root key %d in place %d", s.Roots[i].Number, i+1)
+			return s.corrupt("holds encryption root key %d at position %d", s.Roots[i].Number, i+1)
 		}
 	}
 	v.roots = s.Roots

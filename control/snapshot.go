@@ -109,7 +109,7 @@ func DecodeSnapshot(b []byte) (*View, error) {
 	case snapshotFormat:
 		err = unmarshal(b, s)
 	default:
-		return nil, ais.Errorf(ais.Invalid, "control: snapshot has format %d, this ais knows up to %d: a newer ais wrote it", head.Format, snapshotFormat)
+		return nil, ais.Errorf(ais.Invalid, "control: snapshot has format %d, this ais supports up to %d: a newer ais wrote it", head.Format, snapshotFormat)
 	}
 	if err != nil {
 		return nil, ais.Errorf(ais.Corrupt, "control: snapshot is not readable: %w", err)
@@ -126,7 +126,7 @@ func (s *snapshot) raise(old *snapshot1) {
 // view is the state that s describes, if it can be.
 func (s *snapshot) view() (*View, error) {
 	if s.Level > Level {
-		return nil, ais.Errorf(ais.Invalid, "control: snapshot of index %d is of command level %d, this ais knows up to %d: it needs a newer ais", s.Index, s.Level, Level)
+		return nil, ais.Errorf(ais.Invalid, "control: snapshot of index %d has command level %d, this ais supports up to %d: it needs a newer ais", s.Index, s.Level, Level)
 	}
 	if s.Map == nil || s.Level == 0 || s.GrantIndex > s.Index {
 		return nil, s.corrupt("has no map, no level or a grant index of %d", s.GrantIndex)
@@ -161,7 +161,7 @@ func (s *snapshot) corrupt(format string, args ...any) error {
 func (s *snapshot) buckets(v *View) error {
 	for _, b := range s.Buckets {
 		if b == nil || b.ID == 0 || ais.ControlIndex(b.ID) > b.Revision || b.Revision > s.Index {
-			return s.corrupt("holds a bucket that cannot be: %+v", b)
+			return s.corrupt("holds an invalid bucket: %+v", b)
 		}
 		at, found := searchName(v.byName, b.Name)
 		atID, foundID := searchID(v.byID, b.ID)
@@ -204,7 +204,7 @@ func (s *snapshot) register(v *View) error {
 	ids, keys := make(map[string]bool, len(s.Xactions)), make(map[string]bool)
 	for _, x := range s.Xactions {
 		if x == nil || x.State >= xactionStates || x.Revision > s.Index || ids[x.ID] || keys[x.Key] {
-			return s.corrupt("holds an xaction that cannot be, or twice: %+v", x)
+			return s.corrupt("holds an invalid or duplicate xaction: %+v", x)
 		}
 		ids[x.ID] = true
 		if x.Key != "" {
@@ -219,7 +219,7 @@ func (s *snapshot) proposals(v *View) error {
 	ids, last := make(map[ProposalID]bool, len(s.Recent)), ais.ControlIndex(0)
 	for _, o := range s.Recent {
 		if o == nil || o.ID == (ProposalID{}) || ids[o.ID] || o.Index <= last || o.Index > s.Index {
-			return s.corrupt("holds a proposal that cannot be, or out of order: %+v", o)
+			return s.corrupt("holds an invalid or out-of-order proposal: %+v", o)
 		}
 		ids[o.ID], last = true, o.Index
 	}

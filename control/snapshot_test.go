@@ -78,7 +78,7 @@ func TestSnapshotRefuses(t *testing.T) {
 		{"an empty xaction", `"xactions":[`, `"xactions":[null,`, ais.Corrupt, "xaction"},
 		{"an xaction from the future", `"started":4001,"revision":40`, `"started":4001,"revision":45`, ais.Corrupt, "xaction"},
 		{"an xaction in no state", `"state":"running"`, `"state":"walking"`, ais.Corrupt, "walking"},
-		{"proposals out of order", `"index":21}`, `"index":23}`, ais.Corrupt, "out of order"},
+		{"proposals out of order", `"index":21}`, `"index":23}`, ais.Corrupt, "out-of-order proposal"},
 		{"a proposal twice", `ee000000000000000000000000000015`, `ee000000000000000000000000000016`, ais.Corrupt, "proposal"},
 		{"a proposal of id 0", `ee000000000000000000000000000015`, `00000000000000000000000000000000`, ais.Corrupt, "proposal"},
 		{"an empty proposal", `"recent":[`, `"recent":[null,`, ais.Corrupt, "proposal"},

@@ -38,16 +38,16 @@ func CheckSpared(v *View, id ais.NodeID, loads []Load) error {
 		case at >= 0:
 			used = loads[at].Used
 		case other.State == cmap.Alive:
-			return ais.Errorf(ais.Precondition, "node %s does not say how much it holds: whether that fits on the others cannot be known", id)
+			return ais.Errorf(ais.Precondition, "node %s has not reported its usage, so it is unknown whether its data fits on the other targets", id)
 		}
 	}
 	for _, b := range v.byName {
 		if copies := v.Copies(b); copies > left {
-			return ais.Errorf(ais.Precondition, "without node %s the targets that are alive are %d, and bucket %q wants %d copies", id, left, b.Name, copies)
+			return ais.Errorf(ais.Precondition, "removing node %s would leave %d targets alive, but bucket %q requires %d copies", id, left, b.Name, copies)
 		}
 	}
 	if used > room {
-		return ais.Errorf(ais.Precondition, "node %s holds %d bytes, and the other targets have room for %d: what it holds does not fit on them", id, used, room)
+		return ais.Errorf(ais.Precondition, "node %s holds %d bytes, but the other targets have room for only %d: add capacity first", id, used, room)
 	}
 	return nil
 }

@@ -34,12 +34,12 @@ func TestCheckSpared(t *testing.T) {
 		says     string // "" is spared
 	}{
 		{"two are left for two copies", []string{"copies=2"}, cmap.Alive, 3, loads, ""},
-		{"two are left for three copies", []string{"copies=3", "copies=1"}, cmap.Alive, 3, loads, `are 2, and bucket "has-copies-3" wants 3 copies`},
+		{"two are left for three copies", []string{"copies=3", "copies=1"}, cmap.Alive, 3, loads, `leave 2 targets alive, but bucket "has-copies-3" requires 3 copies`},
 		{"no bucket is there", nil, cmap.Alive, 3, loads, ""},
-		{"one of the others is down", []string{"copies=2"}, cmap.Down, 3, loads, "alive are 1, and"},
-		{"it holds more than fits", []string{"copies=1"}, cmap.Alive, 3, full, "holds 100 bytes, and the other targets have room for 60:"},
-		{"one that does not answer has no room", []string{"copies=1"}, cmap.Alive, 3, loads[1:], "have room for 60:"},
-		{"nobody knows what it holds", []string{"copies=1"}, cmap.Alive, 3, loads[:2], "does not say how much it holds"},
+		{"one of the others is down", []string{"copies=2"}, cmap.Down, 3, loads, "leave 1 targets alive, but"},
+		{"it holds more than fits", []string{"copies=1"}, cmap.Alive, 3, full, "holds 100 bytes, but the other targets have room for only 60:"},
+		{"one that does not answer has no room", []string{"copies=1"}, cmap.Alive, 3, loads[1:], "have room for only 60:"},
+		{"nobody knows what it holds", []string{"copies=1"}, cmap.Alive, 3, loads[:2], "has not reported its usage"},
 		{"it is down, and cannot say what it holds", []string{"copies=1"}, cmap.Down, 1, loads[1:], ""},
 		{"it is out already", []string{"copies=3"}, cmap.Out, 1, nil, ""},
 		{"a proxy", []string{"copies=3"}, cmap.Alive, 9, nil, ""},

@@ -201,7 +201,7 @@ func (c UserPut) check() error {
 	}
 	for _, r := range u.ID {
 		if r <= ' ' || r > '~' || r == '*' || r == '<' || r == '&' {
-			return ais.NounErrorf(ais.Invalid, ais.NounUser, "user %q: canonical id %q: may have only printable ASCII characters but blanks, '*', '<' and '&'", u.Name, u.ID)
+			return ais.NounErrorf(ais.Invalid, ais.NounUser, "user %q: canonical id %q: may have only printable ASCII characters other than space, '*', '<' and '&'", u.Name, u.ID)
 		}
 	}
 	if len(u.ID) < 2 || len(u.ID) > userTextMax {
@@ -331,7 +331,7 @@ func (c PolicyDelete) apply(next *View, _ ais.ControlIndex) (Result, error) {
 
 func (c ClusterSeal) check() error {
 	if len(c.Seal.Wrapped) == 0 || len(c.Seal.Wrapped) > sealBytesMax {
-		return ais.Errorf(ais.Invalid, "a sealed key of %d bytes: want 1 to %d", len(c.Seal.Wrapped), sealBytesMax)
+		return ais.Errorf(ais.Invalid, "encrypted key of %d bytes: want 1 to %d", len(c.Seal.Wrapped), sealBytesMax)
 	}
 	return nil
 }
@@ -344,9 +344,9 @@ func (c ClusterSeal) apply(next *View, at ais.ControlIndex) (Result, error) {
 	}
 	switch {
 	case next.seal != nil && seal.Revision == 0:
-		return Result{}, ais.Errorf(ais.Exists, "the cluster has a sealing key already")
+		return Result{}, ais.Errorf(ais.Exists, "the cluster already has a sealing key")
 	case old.Revision != seal.Revision:
-		return Result{}, ais.Errorf(ais.Precondition, "the sealing key has been wrapped anew: revision %d, not %d", old.Revision, seal.Revision)
+		return Result{}, ais.Errorf(ais.Precondition, "the sealing key has been rewrapped: revision %d, not %d", old.Revision, seal.Revision)
 	}
 	seal.Revision = at
 	next.seal = &seal
@@ -357,7 +357,7 @@ func (c ClusterSeal) apply(next *View, at ais.ControlIndex) (Result, error) {
 func (s *snapshot) people(v *View) error {
 	v.users, v.groups, v.policies, v.seal = s.Users, s.Groups, s.Policies, s.Seal
 	if !ordered(v.users, userName) || !ordered(v.groups, groupName) || !ordered(v.policies, policyName) {
-		return s.corrupt("holds a user, group or policy that cannot be, twice or out of order")
+		return s.corrupt("holds an invalid, duplicate or out-of-order user, group or policy")
 	}
 	return nil
 }

@@ -52,7 +52,7 @@ func (s XactionState) String() string {
 // MarshalText is the name.
 func (s XactionState) MarshalText() ([]byte, error) {
 	if s >= xactionStates {
-		return nil, ais.Errorf(ais.Invalid, "%s is no state of an xaction", s)
+		return nil, ais.Errorf(ais.Invalid, "invalid xaction state %s", s)
 	}
 	return []byte(s.String()), nil
 }
@@ -62,7 +62,7 @@ func (s *XactionState) UnmarshalText(b []byte) error {
 	names := xactionStateNames()
 	i := slices.Index(names[:], string(b))
 	if i < 0 {
-		return ais.Errorf(ais.Invalid, "%.100q is no state of an xaction", b)
+		return ais.Errorf(ais.Invalid, "invalid xaction state %.100q", b)
 	}
 	*s = XactionState(i)
 	return nil

@@ -33,7 +33,7 @@ func (c XactionCreate) check() error {
 	}
 	if x.State != XactionPending || x.Node != 0 || x.Token != 0 || x.Progress != (Progress{}) ||
 		x.Started != 0 || x.Ended != 0 || x.Error != "" || x.Revision != 0 {
-		return xactionError(ais.Invalid, "xaction %s: state, node, token, progress, times, error and revision are given by the cluster", x.ID)
+		return xactionError(ais.Invalid, "xaction %s: state, node, token, progress, times, error and revision are assigned by the cluster", x.ID)
 	}
 	return nil
 }
@@ -56,7 +56,7 @@ func (c XactionCreate) apply(next *View, at ais.ControlIndex) (Result, error) {
 			return Result{Xaction: x}, xactionError(ais.Exists, "xaction %s exists", x.ID)
 		}
 		if x.Key == given.Key && x.Key != "" {
-			return Result{Xaction: x}, xactionError(ais.Exists, "xaction %s was made by the same request", x.ID)
+			return Result{Xaction: x}, xactionError(ais.Exists, "xaction %s was already created by the same request", x.ID)
 		}
 		if !x.State.Finished() {
 			active++
@@ -73,7 +73,7 @@ func (c XactionCreate) apply(next *View, at ais.ControlIndex) (Result, error) {
 
 func (c XactionUpdate) check() error {
 	if (c.State == XactionAssigned) != (c.Node != 0) {
-		return xactionError(ais.Invalid, "xaction %.100q: becomes %s with runner %s: an assigned one has a runner, and no other change names one", c.ID, c.State, c.Node)
+		return xactionError(ais.Invalid, "xaction %.100q: cannot become %s with runner %s: an assignment needs a runner, and no other change may name one", c.ID, c.State, c.Node)
 	}
 	if len(c.Error) > xactionTextMax || !utf8.ValidString(c.Error) {
 		return xactionError(ais.Invalid, "xaction %.100q: error of %d bytes: want at most %d of valid UTF-8", c.ID, len(c.Error), xactionTextMax)
@@ -155,7 +155,7 @@ func (c XactionForget) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	case i < 0:
 		return Result{}, noXaction(c.ID)
 	case !next.xactions[i].State.Finished():
-		return Result{}, xactionError(ais.Precondition, "xaction %s is %s: only a finished one is forgotten", c.ID, next.xactions[i].State)
+		return Result{}, xactionError(ais.Precondition, "xaction %s is %s: only a finished xaction can be removed", c.ID, next.xactions[i].State)
 	}
 	next.xactions = slices.Delete(slices.Clone(next.xactions), i, i+1)
 	return Result{}, nil

@@ -57,14 +57,14 @@ func TestXactionLife(t *testing.T) {
 	v := walk(t, scripted(t, 1), []step{ // the first step is index 2
 		{XactionCreate{job}, 0, ""},
 		{XactionCreate{job}, ais.Exists, "xaction g7 exists"},
-		{XactionCreate{other}, ais.Exists, "xaction g7 was made by the same request"},
+		{XactionCreate{other}, ais.Exists, "xaction g7 was already created by the same request"},
 		{XactionUpdate{ID: "g8", Revision: 2, State: XactionRunning}, ais.NotFound, "g8"},
 		{XactionUpdate{ID: "g7", Revision: 1, State: XactionRunning}, ais.Precondition, "revision 2, not 1"},
 		{XactionUpdate{ID: "g7", Revision: 2, State: XactionAssigned, Node: 5, Time: 10}, 0, ""},                                                   // 7
 		{XactionUpdate{ID: "g7", Revision: 7, State: XactionRunning, Time: 20}, 0, ""},                                                             // 8
 		{XactionUpdate{ID: "g7", Revision: 8, State: XactionRunning, Time: 30, Progress: &Progress{Objects: 3, Bytes: 9, Checkpoint: "c"}}, 0, ""}, // 9
 		{XactionUpdate{ID: "g7", Revision: 9, State: XactionStuck, Time: 40, Error: "silent"}, 0, ""},                                              // 10
-		{XactionForget{ID: "g7"}, ais.Precondition, "only a finished one"},
+		{XactionForget{ID: "g7"}, ais.Precondition, "only a finished xaction"},
 		{XactionUpdate{ID: "g7", Revision: 10, State: XactionAssigned, Node: 6, Time: 50}, 0, ""}, // 12
 	})
 	x, _ := v.Xaction("g7")

@@ -157,7 +157,7 @@ func (d *decoder) name() string {
 
 func (d *decoder) end(what string) error {
 	if d.failed || len(d.b) > 0 {
-		return ais.Errorf(ais.Invalid, "a message about objects is malformed: %s", what)
+		return ais.Errorf(ais.Invalid, "malformed object request or reply: %s", what)
 	}
 	return nil
 }
@@ -347,7 +347,7 @@ func decodeOpened(b []byte) (*opened, error) {
 	}
 	meta, err := format.DecodeMeta(d.blob())
 	if err != nil {
-		return nil, ais.Errorf(ais.Invalid, "an object from elsewhere: %w", err)
+		return nil, ais.Errorf(ais.Invalid, "malformed object from another node: %w", err)
 	}
 	if f&objectInline != 0 {
 		o.inline = d.blob()
@@ -382,7 +382,7 @@ func cutPass(b []byte) (p xact.Pass, rest []byte, err error) {
 	p = xact.Pass{Token: d.uvarint(), Job: d.text()}
 	rest = d.b
 	if d.failed {
-		return xact.Pass{}, nil, ais.Errorf(ais.Invalid, "a message of a job is malformed")
+		return xact.Pass{}, nil, ais.Errorf(ais.Invalid, "malformed job message")
 	}
 	return p, rest, nil
 }

@@ -45,7 +45,7 @@ func (s *Store) CopyFor(ctx context.Context, p xact.Pass, c *ais.CopyRequest, mo
 		}
 	}
 	for _, i := range left {
-		done[i].Err = ais.Errorf(ais.Unavailable, "nobody answers for the name just now: %w", done[i].Err)
+		done[i].Err = ais.Errorf(ais.Unavailable, "no node is serving this key at the moment: %w", done[i].Err)
 	}
 	return done
 }
@@ -65,7 +65,7 @@ func (s *Store) copyOnce(ctx context.Context, p xact.Pass, c *ais.CopyRequest, l
 			mine := &ais.CopyRequest{From: c.From, To: c.To, Before: c.Before, Names: make([]string, len(which))}
 			for k, i := range which {
 				mine.Names[k] = c.Names[i]
-				done[i].Err = ais.Errorf(ais.Unavailable, "node %s does not say what became of it", home)
+				done[i].Err = ais.Errorf(ais.Unavailable, "node %s returned no result for this key", home)
 			}
 			each := func(k int, o ais.CopyOutcome) {
 				if done[which[k]] = o; o.Copied {
@@ -207,7 +207,7 @@ func (s *Store) copyHere(ctx context.Context, c *ais.CopyRequest, each func(int,
 
 func (s *Store) copyOne(ctx context.Context, c *ais.CopyRequest, name string, moved func(int64)) (int64, error) {
 	if s.config.Own == nil {
-		return 0, ais.Errorf(ais.StaleMap, "this node holds no objects")
+		return 0, ais.Errorf(ais.StaleMap, "this node is not a target and stores no objects")
 	}
 	r, err := s.Open(ctx, c.From, name, nil)
 	if err != nil {

@@ -61,7 +61,7 @@ func (s *Store) deleteAll(ctx context.Context, p *xact.Pass, requests []*ais.Del
 		}
 	}
 	for _, i := range left {
-		done[i].Err = ais.Errorf(ais.Unavailable, "nobody answers for the name just now: %w", done[i].Err)
+		done[i].Err = ais.Errorf(ais.Unavailable, "no node is serving this key at the moment: %w", done[i].Err)
 	}
 	return done
 }
@@ -158,7 +158,7 @@ func (s *Store) callDelete(ctx context.Context, home ais.NodeID, p *xact.Pass, r
 	}
 	outcomes, err := decodeOutcomes(reply)
 	if err == nil && len(outcomes) != len(requests) {
-		err = ais.Errorf(ais.Internal, "node %s says what became of %d names of %d", home, len(outcomes), len(requests))
+		err = ais.Errorf(ais.Internal, "node %s returned %d results for %d keys", home, len(outcomes), len(requests))
 	}
 	return outcomes, err
 }
@@ -183,7 +183,7 @@ func (s *Store) deleteHere(ctx context.Context, requests []*ais.DeleteRequest) [
 		workers.Go(func() {
 			for i := next.Add(1) - 1; i < int64(len(requests)); i = next.Add(1) - 1 {
 				if s.config.Own == nil {
-					done[i].Err = ais.Errorf(ais.StaleMap, "this node holds no objects")
+					done[i].Err = ais.Errorf(ais.StaleMap, "this node is not a target and stores no objects")
 					continue
 				}
 				done[i].Result, done[i].Err = s.config.Own.Delete(ctx, requests[i])
@@ -214,7 +214,7 @@ func (s *Store) abort(ctx context.Context, p *xact.Pass, b *ais.Bucket, name str
 		case err == nil || !undone(err):
 			return err
 		case !w.again(ctx, changed):
-			return ais.Errorf(ais.Unavailable, "nobody answers for the name just now: %w", err)
+			return ais.Errorf(ais.Unavailable, "no node is serving this key at the moment: %w", err)
 		}
 	}
 }

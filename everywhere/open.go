@@ -33,7 +33,7 @@ func (s *Store) Open(ctx context.Context, b *ais.Bucket, name string, v *ais.Ver
 		}
 		answer, errs := hedge.First(under, len(from), s.config.Limits.Patience, try, found.drop)
 		if errs != nil {
-			return nil, ais.Errorf(ais.Unavailable, "nobody who has the name answers: %w", errs[0])
+			return nil, ais.Errorf(ais.Unavailable, "no replica of the key is reachable: %w", errs[0])
 		}
 		answer.Release() // the stream lives on
 		if answer.Value.says != nil {
@@ -71,7 +71,7 @@ func (s *Store) others(m *cmap.Map, b *ais.Bucket, name string) ([]ais.NodeID, e
 		from = from[1:]
 	}
 	if len(from) == 0 {
-		return nil, ais.Errorf(ais.Unavailable, "the only node that has the name cannot answer just now")
+		return nil, ais.Errorf(ais.Unavailable, "the only node that has the key is temporarily unavailable")
 	}
 	return from, nil
 }
@@ -93,7 +93,7 @@ func (s *Store) openAt(ctx context.Context, from ais.NodeID, b *ais.Bucket, name
 	}
 	_, payload, err := stream.Receive(ctx)
 	if err == io.EOF {
-		err = ais.Errorf(ais.Unavailable, "node %s says nothing of the object", from)
+		err = ais.Errorf(ais.Unavailable, "node %s returned no object metadata", from)
 	}
 	var o *opened
 	if err == nil {
@@ -144,7 +144,7 @@ func (r *reader) Inline() []byte { return r.inline }
 
 func (r *reader) WriteRange(ctx context.Context, w io.Writer, offset, size int64) error {
 	if offset < 0 || size < 0 || offset > r.object.Size || size > r.object.Size-offset {
-		return ais.Errorf(ais.Invalid, "bytes %d to %d of an object of %d", offset, offset+size, r.object.Size)
+		return ais.Errorf(ais.Invalid, "range %d to %d is outside an object of %d bytes", offset, offset+size, r.object.Size)
 	}
 	if r.inline != nil {
 		_, err := w.Write(r.inline[offset : offset+size])
@@ -214,11 +214,11 @@ func (r *reader) receive(ctx context.Context) ([]byte, error) {
 	_, payload, err := r.stream.Receive(ctx)
 	switch {
 	case err == io.EOF:
-		return nil, ais.Errorf(ais.Unavailable, "the node that has %q went away", r.object.Name)
+		return nil, ais.Errorf(ais.Unavailable, "the node that has %q became unreachable", r.object.Name)
 	case err != nil:
 		return nil, err
 	case len(payload) != r.due[0]:
-		return nil, ais.Errorf(ais.Internal, "%d bytes of %q, asked for %d", len(payload), r.object.Name, r.due[0])
+		return nil, ais.Errorf(ais.Internal, "received %d bytes of %q, expected %d", len(payload), r.object.Name, r.due[0])
 	}
 	r.due = r.due[1:]
 	return payload, nil

@@ -58,10 +58,10 @@ func (s *Store) Serve(m *transport.Mux, admit func(transport.Peer) error) {
 // admit refuses with kind StaleMap: nothing was done, and the asker may try another node, or this one later.
 func (s *Store) admit(from transport.Peer, admit func(transport.Peer) error) error {
 	if err := admit(from); err != nil {
-		return ais.Errorf(ais.StaleMap, "node %s is not known here: %w", from.Node, err)
+		return ais.Errorf(ais.StaleMap, "node %s is not in this node's cluster map: %w", from.Node, err)
 	}
 	if s.config.Own == nil {
-		return ais.Errorf(ais.StaleMap, "this node holds no objects")
+		return ais.Errorf(ais.StaleMap, "this node is not a target and stores no objects")
 	}
 	return nil
 }
@@ -141,7 +141,7 @@ func (s *Store) serveOpen(ctx context.Context, stream transport.Stream) error {
 			return err
 		}
 		if size > chunk || offset > r.Object().Size || size > r.Object().Size-offset {
-			return ais.Errorf(ais.Invalid, "%d bytes from %d of an object of %d", size, offset, r.Object().Size)
+			return ais.Errorf(ais.Invalid, "cannot read %d bytes at offset %d of an object of %d bytes", size, offset, r.Object().Size)
 		}
 		if buffer == nil {
 			buffer = make([]byte, min(chunk, r.Object().Size))

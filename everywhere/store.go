@@ -85,10 +85,10 @@ type Store struct {
 func New(c Config) (*Store, error) {
 	l := c.Limits
 	if c.Self == 0 || c.Guard == nil || c.Lists == nil || c.Cluster == nil || c.Network == nil || c.Find == nil {
-		return nil, ais.Errorf(ais.Invalid, "everywhere: every part of the configuration is needed")
+		return nil, ais.Errorf(ais.Invalid, "everywhere: the configuration is incomplete")
 	}
 	if l.Hold < 0 || l.Held < 1 || l.Retry <= 0 || l.Longer < l.Retry || l.Patience <= 0 || l.Answer <= 0 {
-		return nil, ais.Errorf(ais.Invalid, "everywhere: limits %+v", l)
+		return nil, ais.Errorf(ais.Invalid, "everywhere: invalid limits %+v", l)
 	}
 	return &Store{config: c, waits: make(chan struct{}, l.Held)}, nil
 }

@@ -24,7 +24,7 @@ func (s *Set) change(fresh *Path, f func(*identity) error) error {
 		next.Revision = s.id.Revision + 1
 	}
 	if n := len(next.Earlier); n > layoutsMax && n > len(s.id.Earlier) {
-		return ais.Errorf(ais.Unavailable, "slots lie by %d layouts still: let the resilver move some first", n-1)
+		return ais.Errorf(ais.Unavailable, "slots still use %d earlier disk layouts: wait for the resilver to move them", n-1)
 	}
 	paths := slices.Clone(s.Arrangement().Paths)
 	var must, others []place
@@ -57,9 +57,9 @@ func (s *Set) change(fresh *Path, f func(*identity) error) error {
 		}
 	}
 	if e := failed[0]; e != nil {
-		s.opt.Logger.Error("target's record is old", "err", e)
+		s.opt.Logger.Error("cannot update the target's mountpath record", "err", e)
 		if len(failed) == len(others)+1 && fresh == nil {
-			s.broken = ais.Errorf(ais.Unavailable, "no mountpath of target %s takes a change: start it anew: %w", s.target, e)
+			s.broken = ais.Errorf(ais.Unavailable, "no mountpath of target %s can store the change: restart the target: %w", s.target, e)
 			return s.broken
 		}
 	}
@@ -72,7 +72,7 @@ func (s *Set) change(fresh *Path, f func(*identity) error) error {
 func (s *Set) takeBack(revision uint64) {
 	s.id.Revision = revision + 1
 	if failed, err := s.files.write(s.id, s.files.record); err != nil || len(failed) > 0 {
-		s.opt.Logger.Error("a change of the mountpaths that failed may count at the next start", "err", firstOf(err, failed))
+		s.opt.Logger.Error("cannot roll back a failed mountpath change; it may take effect at the next start", "err", firstOf(err, failed))
 	}
 }
 
@@ -86,13 +86,13 @@ func (s *Set) Attach(ctx context.Context, dir string) (*Path, error) {
 	defer s.changing.Unlock()
 	for _, r := range s.id.Mountpaths {
 		if r.Path == dir {
-			return nil, ais.Errorf(ais.Exists, "mountpath %s is attached already: it is %s", dir, r.State)
+			return nil, ais.Errorf(ais.Exists, "mountpath %s is already attached: it is %s", dir, r.State)
 		}
 	}
 	var p *Path
 	err := s.take(ctx, dir, func(op *opening, f *finding) error {
 		if f.identity != nil && s.id.member(f.identity.Mountpath) != nil && f.of(s.cluster, s.target) {
-			return ais.Errorf(ais.Exists, "%s is mountpath %s of this target: enable it", dir, f.identity.Mountpath)
+			return ais.Errorf(ais.Exists, "%s is already mountpath %s of this target: enable it instead", dir, f.identity.Mountpath)
 		}
 		if err := f.fresh(&s.id); err != nil {
 			return err
@@ -126,7 +126,7 @@ func (s *Set) take(ctx context.Context, dir string, use func(*opening, *finding)
 		return s.broken
 	}
 	if s.locks[dir] != nil {
-		return ais.Errorf(ais.Unavailable, "%s is in use still: try again", dir)
+		return ais.Errorf(ais.Unavailable, "%s is still in use: try again", dir)
 	}
 	op := &opening{Options: &s.opt, locks: map[string]io.Closer{}}
 	f, err := op.look(ctx, dir)
@@ -200,7 +200,7 @@ func (s *Set) Enable(ctx context.Context, id ais.MountpathID, dir string) (*Path
 		case !f.of(s.cluster, s.target) || f.identity.Mountpath != id:
 			return ais.Errorf(ais.Unavailable, "mountpath %s is not at %s: is its disk mounted?", id, dir)
 		case f.identity.newer(&s.id):
-			return ais.Errorf(ais.Precondition, "mountpath %s was in use elsewhere since this target started: start it anew", dir)
+			return ais.Errorf(ais.Precondition, "mountpath %s was used elsewhere after this target started: restart the target", dir)
 		}
 		p = &Path{ID: id, Dir: dir, Weight: r.Weight, FS: s.opt.FS}
 		p.device.Store(f.device)
@@ -218,7 +218,7 @@ func (s *Set) Moved(_ context.Context, by *Arrangement, slots *ais.SlotSet) erro
 	s.changing.Lock()
 	defer s.changing.Unlock()
 	if by.Aim != s.Arrangement().Aim {
-		return ais.Errorf(ais.Precondition, "slots are to lie otherwise by now")
+		return ais.Errorf(ais.Precondition, "the assignment of slots to mountpaths has changed")
 	}
 	if len(by.Earlier) == 0 {
 		return nil // all do
@@ -232,7 +232,7 @@ func (s *Set) Recovered(_ context.Context, by *Arrangement, slots *ais.SlotSet) 
 	s.changing.Lock()
 	defer s.changing.Unlock()
 	if by.losses != s.Arrangement().losses {
-		return ais.Errorf(ais.Precondition, "a mountpath was lost since: the slots may not be whole any more")
+		return ais.Errorf(ais.Precondition, "another mountpath has failed: the slots may no longer be in sync")
 	}
 	if len(s.Arrangement().Missed) == 0 {
 		return nil

@@ -64,10 +64,10 @@ func TestAttachThenDetach(t *testing.T) {
 	if slices.Equal(after, before) || !slices.Contains(after, p.ID) {
 		t.Error("slots have moved, and none lies on the new mountpath")
 	}
-	wantKind(t, s.Retired(t.Context(), p.ID), ais.Precondition, "slots lie")
+	wantKind(t, s.Retired(t.Context(), p.ID), ais.Precondition, "still holds slots")
 	must(t, s.Retire(t.Context(), p.ID, true))
-	wantKind(t, s.Retired(t.Context(), p.ID), ais.Precondition, "slots lie")
-	wantKind(t, s.Moved(t.Context(), a, allSlots()), ais.Precondition, "otherwise") // copied for another aim
+	wantKind(t, s.Retired(t.Context(), p.ID), ais.Precondition, "still holds slots")
+	wantKind(t, s.Moved(t.Context(), a, allSlots()), ais.Precondition, "assignment of slots to mountpaths has changed") // copied for another aim
 	if !slices.Equal(homes(s), after) {
 		t.Error("slots do not lie where they were, and none has moved")
 	}
@@ -103,7 +103,7 @@ func TestAttachRefuses(t *testing.T) {
 	other.Record, other.NewID = "/node/other.json", func() (uint64, error) { return 0xbb, nil }
 	mustOpen(t, other)
 	_, err = s.Attach(t.Context(), "/e1")
-	wantKind(t, err, ais.Invalid, "of target 00000000000000bb")
+	wantKind(t, err, ais.Invalid, "belongs to target 00000000000000bb")
 	s.opt.AllowSharedFilesystem = false
 	_, err = s.Attach(t.Context(), "/d3")
 	wantKind(t, err, ais.Invalid, "same filesystem")
@@ -139,7 +139,7 @@ func TestLoseThenEnable(t *testing.T) {
 			t.Fatalf("slot %d lay on %s and lies on %s: want only those of %s elsewhere", slot, before[slot], id, two.ID)
 		}
 	}
-	wantKind(t, s.Recovered(t.Context(), old, allSlots()), ais.Precondition, "lost since")
+	wantKind(t, s.Recovered(t.Context(), old, allSlots()), ais.Precondition, "another mountpath has failed")
 	wantKind(t, s.Retire(t.Context(), two.ID, true), ais.Precondition, "lost")
 	_, err = s.Enable(t.Context(), two.ID, "/d9")
 	wantKind(t, err, ais.Unavailable, "not at /d9")
@@ -228,7 +228,7 @@ func TestAMemberFailsInAChange(t *testing.T) {
 			t.Errorf("waited for the dead disk again")
 		}
 		_, err = s.Enable(t.Context(), three.ID, "")
-		wantKind(t, err, ais.Unavailable, "does not answer")
+		wantKind(t, err, ais.Unavailable, "does not respond")
 		close(release)
 		synctest.Wait()
 		_, err = s.Enable(t.Context(), three.ID, "")
@@ -247,7 +247,7 @@ func TestAMemberFailsInAChange(t *testing.T) {
 		m.SetHook(refuses(""))
 		for range 2 {
 			_, err = again.Enable(t.Context(), three.ID, "")
-			wantKind(t, err, ais.Unavailable, "start it anew")
+			wantKind(t, err, ais.Unavailable, "restart the target")
 		}
 		if again.Paths()[0].Err() == nil {
 			t.Error("a mountpath serves that takes nothing")

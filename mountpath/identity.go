@@ -108,7 +108,7 @@ func decodeIdentity(b []byte) (*identity, error) {
 		return nil, ais.Errorf(ais.Corrupt, "identity is not readable: %w", err)
 	}
 	if head.Format > formatVersion {
-		return nil, ais.Errorf(ais.Invalid, "identity has format %d, this ais knows up to %d: a newer ais wrote it", head.Format, formatVersion)
+		return nil, ais.Errorf(ais.Invalid, "identity has format %d, this ais supports up to %d: a newer ais wrote it", head.Format, formatVersion)
 	}
 	dec := json.NewDecoder(bytes.NewReader(b))
 	dec.DisallowUnknownFields()
@@ -117,7 +117,7 @@ func decodeIdentity(b []byte) (*identity, error) {
 		return nil, ais.Errorf(ais.Corrupt, "identity is not readable: %w", err)
 	}
 	if _, err := dec.Token(); err != io.EOF {
-		return nil, ais.Errorf(ais.Corrupt, "identity has bytes after its end")
+		return nil, ais.Errorf(ais.Corrupt, "identity has trailing data")
 	}
 	want, err := id.encode() // which checks it too
 	if err != nil {
@@ -132,17 +132,17 @@ func decodeIdentity(b []byte) (*identity, error) {
 // check holds an identity to what every one keeps to.
 func (id *identity) check() error {
 	if id.Format != id.needs() || id.Cluster == 0 || id.Target == 0 || id.Epoch > ais.EpochMax || len(id.Mountpaths) > membersMax {
-		return ais.Errorf(ais.Corrupt, "identity cannot be: format %d, cluster %s, target %s, epoch %d, %d mountpaths",
+		return ais.Errorf(ais.Corrupt, "invalid identity: format %d, cluster %s, target %s, epoch %d, %d mountpaths",
 			id.Format, id.Cluster, id.Target, id.Epoch, len(id.Mountpaths))
 	}
 	seen := make(map[ais.MountpathID]bool, len(id.Mountpaths))
 	for _, m := range id.Mountpaths {
 		if m.ID == 0 || m.Weight == 0 || seen[m.ID] {
-			return ais.Errorf(ais.Corrupt, "identity cannot be: mountpath %s of weight %d, or named twice", m.ID, m.Weight)
+			return ais.Errorf(ais.Corrupt, "invalid identity: mountpath %s is listed twice, or its weight %d is invalid", m.ID, m.Weight)
 		}
 		seen[m.ID] = true
 		if _, err := ais.ReadSlotSet(m.Held); err != nil || m.State >= states || len(m.Held) == 0 && m.Since != 0 {
-			return ais.Errorf(ais.Corrupt, "identity cannot be: mountpath %s is %s, and held %d bytes of slots", m.ID, m.State, len(m.Held))
+			return ais.Errorf(ais.Corrupt, "invalid identity: mountpath %s is %s, and held %d bytes of slots", m.ID, m.State, len(m.Held))
 		}
 	}
 	if _, err := id.forgotten(); err != nil {
@@ -152,7 +152,7 @@ func (id *identity) check() error {
 		return err
 	}
 	if id.Mountpath != 0 && (!seen[id.Mountpath] || id.Forming) {
-		return ais.Errorf(ais.Corrupt, "identity cannot be: mountpath %s is not of its own set", id.Mountpath)
+		return ais.Errorf(ais.Corrupt, "invalid identity: mountpath %s is missing from its own mountpath list", id.Mountpath)
 	}
 	return nil
 }
@@ -173,17 +173,17 @@ func (id *identity) checkEarlier() error {
 	for _, e := range id.Earlier {
 		slots, err := ais.ReadSlotSet(e.Slots)
 		if err != nil || slots.Count() == 0 || len(e.Mountpaths) == 0 {
-			return ais.Errorf(ais.Corrupt, "identity cannot be: a layout of %d mountpaths without slots", len(e.Mountpaths))
+			return ais.Errorf(ais.Corrupt, "invalid identity: a layout of %d mountpaths has no slots", len(e.Mountpaths))
 		}
 		for i := range slots {
 			if all[i]&slots[i] != 0 {
-				return ais.Errorf(ais.Corrupt, "identity cannot be: a slot lies by two layouts")
+				return ais.Errorf(ais.Corrupt, "invalid identity: a slot is in two layouts")
 			}
 			all[i] |= slots[i]
 		}
 		for i, m := range e.Mountpaths {
 			if r := id.member(m); r == nil || !r.State.Readable() || slices.Contains(e.Mountpaths[:i], m) {
-				return ais.Errorf(ais.Corrupt, "identity cannot be: slots lie on mountpath %s, which is not there", m)
+				return ais.Errorf(ais.Corrupt, "invalid identity: slots are assigned to unknown mountpath %s", m)
 			}
 		}
 	}

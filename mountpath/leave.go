@@ -29,7 +29,7 @@ func (s *Set) Retire(_ context.Context, id ais.MountpathID, detach bool) error {
 			r.State = Detaching
 		}
 		if len(next.enabled()) == 0 {
-			return ais.Errorf(ais.Precondition, "%s is the last mountpath that takes slots", r.Path)
+			return ais.Errorf(ais.Precondition, "%s is the last mountpath that can hold slots", r.Path)
 		}
 		next.aimed(before)
 		return nil
@@ -67,7 +67,7 @@ func (s *Set) retired(id ais.MountpathID) (detach bool, err error) {
 	}
 	detach = r.State == Detaching
 	if r.State != Disabling && !detach || s.id.lies(id) {
-		return false, ais.Errorf(ais.Precondition, "slots lie on mountpath %s still", r.Path)
+		return false, ais.Errorf(ais.Precondition, "mountpath %s still holds slots", r.Path)
 	}
 	p := s.Arrangement().Path(id)
 	err = s.change(nil, func(next *identity) error {
@@ -79,7 +79,7 @@ func (s *Set) retired(id ais.MountpathID) (detach bool, err error) {
 		return nil
 	})
 	if err == nil {
-		p.Disable(ais.Errorf(ais.Unavailable, "an operator has taken it out"))
+		p.Disable(ais.Errorf(ais.Unavailable, "removed from service by an operator"))
 	}
 	return detach, err
 }
@@ -120,7 +120,7 @@ func (s *Set) wipe(ctx context.Context, p *Path) error {
 	if err == nil {
 		var id *identity
 		if id, err = decodeIdentity(b); err == nil && (id.Mountpath != p.ID || id.Target != s.target) {
-			err = ais.Errorf(ais.Precondition, "mountpath %s is there", id.Mountpath)
+			err = ais.Errorf(ais.Precondition, "the directory holds mountpath %s", id.Mountpath)
 		}
 	}
 	if err == nil {
@@ -134,7 +134,7 @@ func (s *Set) wipe(ctx context.Context, p *Path) error {
 		}
 	}
 	if err != nil {
-		return ais.Errorf(ais.Unavailable, "mountpath %s is detached, and %s is not removed: %w", p.Dir, dataDir(p.Dir), err)
+		return ais.Errorf(ais.Unavailable, "mountpath %s is detached, but %s could not be removed: %w", p.Dir, dataDir(p.Dir), err)
 	}
 	return nil
 }
@@ -175,7 +175,7 @@ func (s *Set) Lose(ctx context.Context, lost map[ais.MountpathID]*ais.SlotSet, s
 	err := s.change(nil, func(next *identity) error {
 		if newLife {
 			if next.Epoch == ais.EpochMax {
-				return ais.Errorf(ais.Exhausted, "no boot epoch is left")
+				return ais.Errorf(ais.Exhausted, "the boot epoch has reached its maximum")
 			}
 			next.Epoch++
 		}
@@ -197,7 +197,7 @@ func (s *Set) Lose(ctx context.Context, lost map[ais.MountpathID]*ais.SlotSet, s
 	epoch := s.id.Epoch
 	if err == nil {
 		for id := range lost {
-			s.Arrangement().Path(id).Disable(ais.Errorf(ais.Unavailable, "it is lost"))
+			s.Arrangement().Path(id).Disable(ais.Errorf(ais.Unavailable, "the mountpath is lost"))
 		}
 	}
 	s.changing.Unlock()
@@ -228,7 +228,7 @@ func (s *Set) Forget(ctx context.Context, id ais.MountpathID) error {
 	})
 	if err == nil && empty {
 		if e := s.clean(ctx, p); e != nil {
-			s.opt.Logger.Warn("a detached mountpath still has what ais kept there", "mountpath", p.Dir, "err", e)
+			s.opt.Logger.Warn("cannot remove ais data from a detached mountpath", "mountpath", p.Dir, "err", e)
 		}
 	}
 	return err

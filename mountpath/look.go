@@ -239,7 +239,7 @@ func (op *opening) claim(ctx context.Context, dir string) error {
 		}
 		if f := op.examine(dir); f.err != nil || f.identity != nil || f.volumes {
 			letGo(lock)
-			return answer{err: ais.Errorf(ais.Unavailable, "another process is making a mountpath here")}
+			return answer{err: ais.Errorf(ais.Unavailable, "another process is creating a mountpath here")}
 		}
 		return answer{lock: lock}
 	})

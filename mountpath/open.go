@@ -71,7 +71,7 @@ func randomID() (uint64, error) {
 	var b [8]byte
 	for {
 		if _, err := rand.Read(b[:]); err != nil {
-			return 0, ais.Errorf(ais.Internal, "draw an id: %w", err)
+			return 0, ais.Errorf(ais.Internal, "generate an id: %w", err)
 		}
 		if id := binary.LittleEndian.Uint64(b[:]); id != 0 {
 			return id, nil
@@ -131,7 +131,7 @@ func (op *opening) findAll(ctx context.Context) (*identity, []*finding, error) {
 	case damage != nil && newest(nil, found) == nil:
 		return nil, nil, damage
 	case damage != nil:
-		op.Logger.Error("target's record lost", "err", damage)
+		op.Logger.Error("the target's mountpath record is damaged", "err", damage)
 	}
 	return record, found, nil
 }
@@ -183,7 +183,7 @@ func (op *opening) begin(ctx context.Context, files *writer, d *decision) (usele
 		return nil, err
 	}
 	if len(failed) == len(others) && len(newborns) == 0 {
-		return nil, ais.Errorf(ais.Unavailable, "no mountpath of target %s takes its identity: %w", d.id.Target, firstOf(nil, failed))
+		return nil, ais.Errorf(ais.Unavailable, "no mountpath of target %s can store its identity: %w", d.id.Target, firstOf(nil, failed))
 	}
 	for i := range d.members {
 		if e := failed[d.id.Mountpaths[i].ID]; e != nil {

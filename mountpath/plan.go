@@ -65,7 +65,7 @@ func plan(o *Options, record *identity, found []*finding, newID func() (uint64, 
 	var before []ais.MountpathID // to whom slots were dealt
 	if authority != nil {
 		if authority.Epoch == ais.EpochMax {
-			return nil, ais.Errorf(ais.Exhausted, "target %s has started %d times: no boot epoch is left", target, authority.Epoch)
+			return nil, ais.Errorf(ais.Exhausted, "target %s has started %d times: the boot epoch has reached its maximum", target, authority.Epoch)
 		}
 		d.id = authority.clone()
 		d.id.Mountpath, d.id.Epoch, d.id.Revision, d.id.Forming = 0, authority.Epoch+1, 0, false
@@ -87,9 +87,9 @@ func plan(o *Options, record *identity, found []*finding, newID func() (uint64, 
 func whose(o *Options, record *identity, found []*finding) (ais.TargetID, error) {
 	switch {
 	case record != nil && record.Cluster != o.Cluster:
-		return 0, ais.Errorf(ais.Invalid, "%s is of cluster %s, this node is of cluster %s", o.Record, record.Cluster, o.Cluster)
+		return 0, ais.Errorf(ais.Invalid, "%s belongs to cluster %s, but this node belongs to cluster %s", o.Record, record.Cluster, o.Cluster)
 	case record != nil && o.Target != 0 && record.Target != o.Target:
-		return 0, ais.Errorf(ais.Invalid, "%s is of target %s, this node is %s", o.Record, record.Target, o.Target)
+		return 0, ais.Errorf(ais.Invalid, "%s belongs to target %s, but this node is %s", o.Record, record.Target, o.Target)
 	case record != nil:
 		return record.Target, nil
 	case o.Target != 0:
@@ -153,7 +153,7 @@ func (d *decision) takeMembers(authority *identity, found, mine []*finding) (bef
 		d.id.Mountpaths, d.members = append(d.id.Mountpaths, r), append(d.members, m)
 	}
 	if d.served = len(before) > 0; d.served && !d.serves() && !d.recall() {
-		return nil, ais.Errorf(ais.Unavailable, "no mountpath of target %s is there: %s", authority.Target, strings.Join(missing, "; "))
+		return nil, ais.Errorf(ais.Unavailable, "no mountpath of target %s is available: %s", authority.Target, strings.Join(missing, "; "))
 	}
 	return before, nil
 }
@@ -167,7 +167,7 @@ func (d *decision) serves() bool {
 func (d *decision) recall() bool {
 	for i := range d.members {
 		if m, r := &d.members[i], &d.id.Mountpaths[i]; m.at != nil {
-			d.notes = append(d.notes, ais.Errorf(ais.Unavailable, "mountpath %s was %s, and is enabled: no other one is there", r.Path, r.State))
+			d.notes = append(d.notes, ais.Errorf(ais.Unavailable, "mountpath %s was %s, and has been enabled because no other is available", r.Path, r.State))
 			r.State, m.err = Enabled, nil
 		}
 	}
@@ -175,16 +175,16 @@ func (d *decision) recall() bool {
 }
 
 func missingError(r memberRecord, found []*finding) error {
-	why := "its place was not looked at"
+	why := "its path was not checked"
 	var cause error
 	if i := slices.IndexFunc(found, func(f *finding) bool { return f.dir == r.Path }); i >= 0 {
 		switch there := found[i]; {
 		case there.err != nil:
 			why, cause = "it cannot be read", there.err
 		case there.identity != nil:
-			why = fmt.Sprintf("there is mountpath %s of target %s", there.identity.Mountpath, there.identity.Target)
+			why = fmt.Sprintf("the path holds mountpath %s of target %s", there.identity.Mountpath, there.identity.Target)
 		default:
-			why = "there is no identity; is its disk mounted?"
+			why = "it has no identity file; is its disk mounted?"
 		}
 	}
 	if cause != nil {
@@ -221,11 +221,11 @@ func (d *decision) awaits(dir string) bool {
 func (id *identity) belongs(dir string, set *identity) error {
 	switch {
 	case id.Cluster != set.Cluster:
-		return ais.Errorf(ais.Invalid, "mountpath %s is of cluster %s, this node is of cluster %s", dir, id.Cluster, set.Cluster)
+		return ais.Errorf(ais.Invalid, "mountpath %s belongs to cluster %s, but this node belongs to cluster %s", dir, id.Cluster, set.Cluster)
 	case id.Target != set.Target:
-		return ais.Errorf(ais.Invalid, "mountpath %s is of target %s, this one is target %s", dir, id.Target, set.Target)
+		return ais.Errorf(ais.Invalid, "mountpath %s belongs to target %s, but this node is target %s", dir, id.Target, set.Target)
 	case set.member(id.Mountpath) == nil:
-		return ais.Errorf(ais.Invalid, "mountpath %s (%s) is not of the set of target %s any more: remove %s to use the disk anew", id.Mountpath, dir, set.Target, dataDir(dir))
+		return ais.Errorf(ais.Invalid, "mountpath %s (%s) no longer belongs to target %s: remove %s to reuse the disk", id.Mountpath, dir, set.Target, dataDir(dir))
 	}
 	return nil
 }
@@ -248,7 +248,7 @@ func (d *decision) addMembers(o *Options, found []*finding, newID func() (uint64
 		err := f.fresh(&d.id)
 		if err == nil && missing {
 			// It may be the place of that one, by a new name, and not mounted.
-			err = ais.Errorf(ais.Unavailable, "mountpath %s is new, and another is missing: attach it by command", f.dir)
+			err = ais.Errorf(ais.Unavailable, "mountpath %s is new while another is missing: add it with 'ais storage mountpath attach'", f.dir)
 		}
 		if err == nil {
 			err = d.checkAlone(o, f, len(d.members))
@@ -279,7 +279,7 @@ func (f *finding) fresh(set *identity) error {
 	case f.identity != nil && (f.volumes || set.member(f.identity.Mountpath) != nil || !f.of(set.Cluster, set.Target)):
 		return f.identity.belongs(f.dir, set)
 	case f.volumes:
-		return ais.Errorf(ais.Corrupt, "mountpath %s has volumes but no identity: it cannot be known whose they are", f.dir)
+		return ais.Errorf(ais.Corrupt, "mountpath %s has volumes but no identity file, so their owner is unknown", f.dir)
 	}
 	return nil
 }
@@ -311,5 +311,5 @@ func (d *decision) checkAlone(o *Options, f *finding, n int) error {
 }
 
 func sharedError(a, b string) error {
-	return ais.Errorf(ais.Invalid, "mountpaths %s and %s are on the same filesystem: one disk's fault would take both", a, b)
+	return ais.Errorf(ais.Invalid, "mountpaths %s and %s are on the same filesystem: one disk failure would lose both", a, b)
 }

@@ -54,7 +54,7 @@ func newSet(op *opening, files *writer, d *decision) *Set {
 		}
 		if m.err != nil {
 			p.Disable(m.err)
-			s.opt.Logger.Error("mountpath does not serve", "mountpath", p.Dir, "id", p.ID, "err", m.err)
+			s.opt.Logger.Error("mountpath is unavailable", "mountpath", p.Dir, "id", p.ID, "err", m.err)
 		} else {
 			s.locks[p.Dir] = op.locks[p.Dir]
 			delete(op.locks, p.Dir)

@@ -44,7 +44,7 @@ func (s State) Readable() bool { return s < Disabled }
 // MarshalText is the name.
 func (s State) MarshalText() ([]byte, error) {
 	if s >= states {
-		return nil, ais.Errorf(ais.Invalid, "%s is no state of a mountpath", s)
+		return nil, ais.Errorf(ais.Invalid, "invalid mountpath state %s", s)
 	}
 	return []byte(s.String()), nil
 }
@@ -54,7 +54,7 @@ func (s *State) UnmarshalText(b []byte) error {
 	names := stateNames()
 	i := slices.Index(names[:], string(b))
 	if i < 0 {
-		return ais.Errorf(ais.Invalid, "%.100q is no state of a mountpath", b)
+		return ais.Errorf(ais.Invalid, "invalid mountpath state %.100q", b)
 	}
 	*s = State(i)
 	return nil

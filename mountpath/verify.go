@@ -12,7 +12,7 @@ func (p *Path) Verify() error {
 		return err
 	}
 	if was := p.device.Load(); was != 0 && was != u.DeviceID && p.Err() == nil {
-		return ais.Errorf(ais.Unavailable, "%s is on another filesystem than before: was its disk unmounted?", p.Dir)
+		return ais.Errorf(ais.Unavailable, "%s is now on a different filesystem: was its disk unmounted?", p.Dir)
 	}
 	b, err := p.FS.ReadFile(identityName(p.Dir))
 	if err != nil {

@@ -142,4 +142,4 @@ func (p place) failure(err error) error {
 	return ais.Errorf(ais.Unavailable, "mountpath %s: write its identity %s: %w", p.id, p.name, err)
 }
 
-var errSlow = ais.Errorf(ais.Unavailable, "it does not answer")
+var errSlow = ais.Errorf(ais.Unavailable, "the disk does not respond")

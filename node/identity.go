@@ -135,7 +135,7 @@ func randomID() (uint64, error) {
 	var b [8]byte
 	for {
 		if _, err := rand.Read(b[:]); err != nil {
-			return 0, ais.Errorf(ais.Internal, "draw an id: %w", err)
+			return 0, ais.Errorf(ais.Internal, "generate an id: %w", err)
 		}
 		if id := binary.LittleEndian.Uint64(b[:]); id != 0 {
 			return id, nil

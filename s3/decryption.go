@@ -57,7 +57,7 @@ func (h *Handler) open(e *sse.Envelope, customer *customerKey) (*sse.Key, error)
 		return e.Open(customer.key)
 	}
 	if h.config.Roots == nil {
-		return nil, ais.Errorf(ais.Unavailable, "this server has no keys to read encrypted objects by")
+		return nil, ais.Errorf(ais.Unavailable, "this server has no keys to decrypt objects")
 	}
 	var by *seal.Key
 	by, err := h.config.Roots.Root(e.Root)

@@ -147,7 +147,7 @@ func (h *Handler) encrypt(ctx context.Context, w wish) (*encryption, error) {
 		by = w.customer.key
 	} else {
 		if h.config.Roots == nil {
-			return nil, failWith(codeNotImplemented, "This server has no keys to encrypt objects by.")
+			return nil, failWith(codeNotImplemented, "This server has no keys to encrypt objects.")
 		}
 		var err error
 		if w.Root, by, err = h.config.Roots.Newest(ctx); err != nil {

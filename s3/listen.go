@@ -110,7 +110,7 @@ func (l *listener) poll() bool {
 	}
 	events, err := l.subscription.Next(l.ctx)
 	if err != nil {
-		l.h.config.Log.Warn("closing an event stream", "err", err)
+		l.h.config.Log.Warn("cannot close an event stream", "err", err)
 		return false
 	}
 	if front.Draining(l.request) || l.caller.Renew(time.Now()) != nil || l.bucket != nil && l.allow(l.bucket.Name, l.bucket.ID) != nil {

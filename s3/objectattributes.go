@@ -97,7 +97,7 @@ func (r *request) getObjectAttributes() error {
 	if wants("ObjectParts") && o.PartCount > 0 {
 		p, ok := reader.(parted)
 		if !ok {
-			return ais.Errorf(ais.Internal, "the store does not tell the parts of %q", o.Name)
+			return ais.Errorf(ais.Internal, "the store does not report the parts of %q", o.Name)
 		}
 		b = appendObjectParts(b, p.Parts(), page)
 	}

@@ -37,7 +37,7 @@ func (h *Handler) Decrypt(r ais.ObjectReader) (ais.ObjectReader, error) {
 		return nil, err
 	}
 	if e.Method == sse.Customer {
-		return nil, ais.Errorf(ais.Denied, "the object is encrypted by a key of its owner (SSE-C): read it by S3")
+		return nil, ais.Errorf(ais.Denied, "the object is encrypted with a customer key (SSE-C): read it through the S3 API")
 	}
 	key, err := h.open(e, nil)
 	if err != nil {

@@ -53,7 +53,7 @@ func (r *request) tokenService() error {
 	}
 	form, err := url.ParseQuery(string(r.form))
 	if err != nil {
-		return failWith(codeInvalidRequest, "The body is no form.")
+		return failWith(codeInvalidRequest, "The request body is not a valid form.")
 	}
 	r.auditAction(form.Get("Action"))
 	switch action := form.Get("Action"); action {
@@ -70,7 +70,7 @@ func (r *request) tokenService() error {
 		r.sendResult(b, action)
 		return nil
 	default:
-		return failWith(codeInvalidRequest, "Could not find operation "+strconv.QuoteToASCII(action)+": there are AssumeRole, GetSessionToken and GetCallerIdentity.")
+		return failWith(codeInvalidRequest, "Could not find operation "+strconv.QuoteToASCII(action)+": the supported operations are AssumeRole, GetSessionToken and GetCallerIdentity.")
 	}
 }
 
@@ -102,7 +102,7 @@ func (r *request) assumeRole(form url.Values) error {
 
 func (r *request) newSession(action, name, document string, form url.Values) error {
 	if r.identity.Session != nil || r.h.config.Sessions == nil {
-		return failWith(codeAccessDenied, "Temporary credentials are made with the access key of a user.")
+		return failWith(codeAccessDenied, "Temporary credentials can only be requested with a user's access key.")
 	}
 	if err := checkSessionForm(form); err != nil {
 		return err
@@ -123,7 +123,7 @@ func (r *request) newSession(action, name, document string, form url.Values) err
 		return err
 	}
 	if len(made.Token) > sessionTokenMax {
-		return failWith(codeInvalidRequest, "The session policies are too large for a token: about 4 KiB fit.")
+		return failWith(codeInvalidRequest, "The session policies are too large for a token: the limit is about 4 KiB.")
 	}
 	b := r.openResult(action)
 	if action == "AssumeRole" {

@@ -54,7 +54,7 @@ func (t *Target) fetchVersion(ctx context.Context, o *operation, found *finding,
 	defer cancel()
 	_, err = t.pull(ctx, found.from, o.s.slot, []replica.Item{found.rows[i].item}, t.locals(o.m, o.s.slot, o.copies), false)
 	if err != nil {
-		return ais.Errorf(ais.Unavailable, "%q is not here yet: %w", o.name, err)
+		return ais.Errorf(ais.Unavailable, "%q has not been backfilled to this node yet: %w", o.name, err)
 	}
 	return nil
 }

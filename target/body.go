@@ -56,7 +56,7 @@ func bodyError(err error, want, got int64) error {
 		return err
 	}
 	if want < 0 {
-		return ais.NounErrorf(ais.Invalid, ais.NounBody, "the body was cut after %d bytes: %w", got, io.ErrUnexpectedEOF)
+		return ais.NounErrorf(ais.Invalid, ais.NounBody, "the request body ended after %d bytes: %w", got, io.ErrUnexpectedEOF)
 	}
 	return ais.NounErrorf(ais.Invalid, ais.NounBody, "the body ended after %d of %d bytes: %w", got, want, io.ErrUnexpectedEOF)
 }
@@ -174,7 +174,7 @@ func (t *Target) stage(ctx context.Context, o *operation) error {
 		}
 		o.s.mu.Lock()
 		if ctx.Err() != nil {
-			return ais.Errorf(ais.Canceled, "slot %d changes its mountpath: %w", o.s.slot, ctx.Err())
+			return ais.Errorf(ais.Canceled, "slot %d is moving to another mountpath: %w", o.s.slot, ctx.Err())
 		}
 	}
 	if _, err := t.moved(o); err != nil {

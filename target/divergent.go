@@ -73,7 +73,7 @@ func (t *Target) repairDifferences(ctx context.Context, c *candidate, seen map[a
 	t.inspected.of(t.heldOn(c.m, c.s.slot)[0].path.ID, func(x *inspectedMount) {
 		x.found, x.repaired = x.found+int64(stay), x.repaired+int64(max(0, stay-len(left)))
 	})
-	t.opt.Logger.Warn("copies of a slot differed", "slot", c.s.slot, "objects", stay, "left", len(left))
+	t.opt.Logger.Warn("replicas of a slot differed", "slot", c.s.slot, "objects", stay, "left", len(left))
 	return nil
 }
 
@@ -185,7 +185,7 @@ func (t *Target) reconcile(ctx context.Context, c *candidate) error {
 		tn, fresh := c.s.tenure(class), c.s.m == c.m
 		c.s.mu.Unlock()
 		if !fresh {
-			return ais.Errorf(ais.StaleMap, "there is a newer map")
+			return ais.Errorf(ais.StaleMap, "a newer cluster map exists")
 		}
 		mounts := t.locals(c.m, c.s.slot, class)
 		newest, from := map[itemKey]*replica.Item{}, map[itemKey]ais.NodeID{}

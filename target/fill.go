@@ -233,7 +233,7 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 		if err != nil {
 			if ctx.Err() == nil {
 				t.fills.failed(err)
-				t.opt.Logger.Debug("a slot is not filled yet", "slot", slot, "map", m.Version(), "err", err)
+				t.opt.Logger.Debug("slot backfill is incomplete", "slot", slot, "map", m.Version(), "err", err)
 			}
 			return nil // the others go on
 		}
@@ -491,7 +491,7 @@ func (t *Target) fillSlot(ctx context.Context, m *cmap.Map, slot ais.Slot) (abov
 	above = t.unfilled(s, classes)
 	s.mu.Unlock()
 	if !fresh {
-		return 0, ais.Errorf(ais.StaleMap, "there is a newer map")
+		return 0, ais.Errorf(ais.StaleMap, "a newer cluster map exists")
 	}
 	fillOf := func(class int) *slotFill {
 		s.mu.Lock()

@@ -76,7 +76,7 @@ func (t *Target) stamping(ctx context.Context, o *operation) (moved bool, err er
 		}
 		s.mu.Lock()
 		if ctx.Err() != nil {
-			return false, ais.Errorf(ais.Canceled, "slot %d changes its mountpath: %w", s.slot, ctx.Err())
+			return false, ais.Errorf(ais.Canceled, "slot %d is moving to another mountpath: %w", s.slot, ctx.Err())
 		}
 	}
 	t.refresh(s)
@@ -84,7 +84,7 @@ func (t *Target) stamping(ctx context.Context, o *operation) (moved bool, err er
 		return false, err
 	}
 	if moved, err = t.moved(o); moved && o.staged {
-		return false, ais.Errorf(ais.Unavailable, "the mountpath of slot %d was lost with the body", s.slot)
+		return false, ais.Errorf(ais.Unavailable, "the mountpath of slot %d failed while it held the request body", s.slot)
 	}
 	if moved || err != nil {
 		return moved, err
@@ -112,7 +112,7 @@ func (t *Target) mayWrite(s *slotState, b *ais.Bucket) error {
 	tn := s.tenure(copies)
 	have := len(tn.standing().Group()) - 1 + len(t.locals(s.m, s.slot, copies))
 	if want := minCopies(b, copies); have < want && have < t.possible(s, copies) {
-		return ais.Errorf(ais.Unavailable, "slot %d has %d copies in reach, bucket %s wants %d for a write", s.slot, have, b.Name, want)
+		return ais.Errorf(ais.Unavailable, "slot %d has %d reachable replicas, but bucket %s requires %d for a write", s.slot, have, b.Name, want)
 	}
 	return nil
 }
@@ -173,14 +173,14 @@ func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p
 		// Whether it will come to light here is not known; copies may have it.
 		t.abandon(w)
 		if ais.IsKind(err, ais.StaleMap) {
-			err = ais.Errorf(ais.Unavailable, "whether the write stands is open: %w", err)
+			err = ais.Errorf(ais.Unavailable, "write outcome unknown: %w", err)
 		}
 		return err
 	}
 	w.local = true
 	done, err := w.drivePatiently(context.WithoutCancel(ctx))
 	if ais.IsKind(err, ais.StaleMap) { // which would say that nothing was done
-		err = ais.Errorf(ais.Unavailable, "whether the write stands is open: %w", err)
+		err = ais.Errorf(ais.Unavailable, "write outcome unknown: %w", err)
 	}
 	if done {
 		return err
@@ -188,7 +188,7 @@ func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p
 	select {
 	case t.stuck <- w:
 	default:
-		t.opt.Logger.Warn("too many writes wait for copies that do not answer", "slot", w.s.slot)
+		t.opt.Logger.Warn("too many writes are waiting for unresponsive replicas", "slot", w.s.slot)
 		w.giveIn()
 	}
 	return err
@@ -202,7 +202,7 @@ func (w *write) enlist() error {
 	stamp, m := w.pending.Modified(), w.s.m
 	stamped := replica.MomentOf(ais.Generation(stamp.Generation()), ais.MapVersion(stamp.MapVersion()))
 	if home, _ := w.s.home(); home != w.t.opt.Self || !w.s.ready || stamped > replica.MomentOf(m.Generation(), m.Version()) {
-		return ais.Errorf(ais.StaleMap, "slot %d has moved meanwhile", w.s.slot)
+		return ais.Errorf(ais.StaleMap, "slot %d moved during the request", w.s.slot)
 	}
 	if w.tn.copies() != w.t.opt.copiesAt(w.keys.bucket, m.Version()) {
 		return ais.Errorf(ais.StaleMap, "the copy count of the bucket has changed")
@@ -332,7 +332,7 @@ func (w *write) drive(ctx context.Context) (done bool, err error) {
 				}
 			}
 		case <-ctx.Done():
-			return false, ais.Errorf(ais.Unavailable, "a copy of slot %d has not answered; whether the write stands is open", w.s.slot)
+			return false, ais.Errorf(ais.Unavailable, "a replica of slot %d did not respond; write outcome unknown", w.s.slot)
 		}
 	}
 }
@@ -405,7 +405,7 @@ func (w *write) giveIn() {
 	w.t.unready(w.s)
 	w.s.mu.Unlock()
 	if err := w.pending.Release(); err != nil {
-		w.t.opt.Logger.Debug("a write that was not finished is not indexed", "slot", w.s.slot, "err", err)
+		w.t.opt.Logger.Debug("cannot index an unfinished write", "slot", w.s.slot, "err", err)
 	}
 	w.s.mu.Lock()
 	w.forget()

@@ -44,7 +44,7 @@ func (h *hand) work(ctx context.Context) error {
 		h.works, h.since = true, time.Now()
 		return nil
 	case <-ctx.Done():
-		return ais.Errorf(ais.Canceled, "copying a slot: %w", ctx.Err())
+		return ais.Errorf(ais.Canceled, "copy a slot: %w", ctx.Err())
 	}
 }
 

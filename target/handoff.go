@@ -21,7 +21,7 @@ func (w *write) handOn(ctx context.Context) error {
 	group, epoch, copies := slices.Clone(w.tn.standing().Group()), w.t.epochFor(w.tn.standing(), w.keys.bucket), w.tn.copies()
 	next := w.t.nextHome(w.s, w.pending.Modified())
 	w.s.mu.Unlock()
-	lost := ais.Errorf(ais.Unavailable, "slot %d has a new home; whether the write stands is open", w.s.slot)
+	lost := ais.Errorf(ais.Unavailable, "slot %d has a new home; write outcome unknown", w.s.slot)
 	if len(group) == 0 || group[0] == w.t.opt.Self || !next || !w.local {
 		return lost
 	}

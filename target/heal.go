@@ -31,7 +31,7 @@ func (t *Target) runHeal(ctx context.Context) {
 		select {
 		case h := <-t.hurts:
 			if _, err := t.healRead(ctx, h.on, h.slot); err != nil && ctx.Err() == nil {
-				t.opt.Logger.Warn("what is damaged could not be brought from another copy yet", "mountpath", h.on.path.Dir, "slot", h.slot, "err", err)
+				t.opt.Logger.Warn("cannot repair damaged data from another replica yet", "mountpath", h.on.path.Dir, "slot", h.slot, "err", err)
 			}
 		case <-ctx.Done():
 			return

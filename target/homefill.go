@@ -45,7 +45,7 @@ func (h *homeFill) run(ctx context.Context) error {
 		}
 		sources := slices.DeleteFunc(h.inquiries[open].Ask(t.opt.Self), func(id ais.NodeID) bool { return asked[id] })
 		if len(sources) == 0 {
-			return ais.Errorf(ais.Unavailable, "slot %d cannot be filled: %w", s.slot, cmp.Or(last, t.nobodyKnows(s.slot)))
+			return ais.Errorf(ais.Unavailable, "cannot backfill slot %d: %w", s.slot, cmp.Or(last, t.nobodyKnows(s.slot)))
 		}
 		asked[sources[0]] = true
 		last = cmp.Or(h.scan(ctx, sources[0]), last)

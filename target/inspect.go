@@ -303,7 +303,7 @@ func (t *Target) account(m *mount, x *volume.Inspected, lost []volume.Item) {
 		}
 	})
 	if x.Lost > 0 {
-		t.opt.Logger.Warn("damage was repaired from other copies", "mountpath", m.path.Dir, "volume", x.Volume, "records", x.Lost, "unrepairable", len(lost))
+		t.opt.Logger.Warn("repaired damaged data from other replicas", "mountpath", m.path.Dir, "volume", x.Volume, "records", x.Lost, "unrepairable", len(lost))
 	}
 }
 

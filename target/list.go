@@ -36,7 +36,7 @@ type leading struct {
 func (t *Target) homes(version ais.MapVersion) (*homed, error) {
 	m := t.cluster.Load()
 	if m.Version() != version {
-		return nil, ais.Errorf(ais.StaleMap, "a list under map %d, this target goes by %d", version, m.Version())
+		return nil, ais.Errorf(ais.StaleMap, "the listing uses map version %d, but this target uses %d", version, m.Version())
 	}
 	marks, ground := t.marks.Load(), t.ground.Load()
 	if h := t.homedNow.Load(); h != nil && h.m == m && h.marks == marks && h.ground == ground && h.ready {
@@ -117,7 +117,7 @@ func (h *homed) lacking(t *Target, copies int) *ais.SlotSet {
 // current is nil if a page that was made by h may be told: no newer map was applied meanwhile.
 func (t *Target) current(h *homed) error {
 	if m := t.cluster.Load(); m.Version() != h.m.Version() {
-		return ais.Errorf(ais.StaleMap, "the map has changed from %d to %d meanwhile", h.m.Version(), m.Version())
+		return ais.Errorf(ais.StaleMap, "the cluster map changed from version %d to %d during the listing", h.m.Version(), m.Version())
 	}
 	return nil
 }
@@ -402,7 +402,7 @@ func (t *Target) rawNames(ctx context.Context, h *homed, lacks *ais.SlotSet, q *
 			case err != nil:
 				last = err
 			case list.Map != h.m.Version():
-				last = ais.Errorf(ais.StaleMap, "node %s goes by map %d", id, list.Map)
+				last = ais.Errorf(ais.StaleMap, "node %s uses map version %d", id, list.Map)
 			default:
 				replies[i] = rawReply{id, list}
 			}
@@ -533,7 +533,7 @@ func (t *Target) ListRaw(ctx context.Context, _ ais.NodeID, q *replica.ListRaw) 
 	}
 	slices.SortStableFunc(out.Entries, func(a, b replica.RawEntry) int { return strings.Compare(a.Item.Name, b.Item.Name) })
 	if t.cluster.Load() != m {
-		return nil, ais.Errorf(ais.Unavailable, "the map has changed meanwhile")
+		return nil, ais.Errorf(ais.Unavailable, "the cluster map changed during the listing")
 	}
 	if !slices.Equal(spoken.stores, t.openStores()) {
 		return nil, ais.Errorf(ais.Unavailable, "a mountpath was opened or closed during the listing")
@@ -584,7 +584,7 @@ func (f *finding) entries(r *ais.ListRequest) (list []ais.ListEntry) {
 // ListUploads gives one page of the open uploads of a bucket, as List does of objects.
 func (t *Target) ListUploads(ctx context.Context, _ ais.NodeID, q *replica.ListHomed) (*ais.UploadPage, error) {
 	if q.Uploads == nil {
-		return nil, ais.Errorf(ais.Invalid, "a question for uploads without a request")
+		return nil, ais.Errorf(ais.Invalid, "the request to list uploads has no parameters")
 	}
 	page, err := t.listUploads(ctx, q.Map, q.Uploads)
 	if err == nil {

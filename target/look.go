@@ -128,7 +128,7 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 	defer o.s.mu.Unlock()
 	t.refresh(o.s)
 	if o.s.tenure(o.copies) != tn || !o.s.ready {
-		return nil, ais.Errorf(ais.Unavailable, "slot %d has moved meanwhile", o.s.slot)
+		return nil, ais.Errorf(ais.Unavailable, "slot %d moved during the request", o.s.slot)
 	}
 	if found == nil && !l.partial {
 		if len(o.s.looked) >= lookedMax || o.s.looked == nil || o.s.lookedIn != o.lead {
@@ -169,7 +169,7 @@ func (s *slotState) bringing() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.shift != nil {
-		return ais.Errorf(ais.Unavailable, "slot %d changes its mountpath", s.slot)
+		return ais.Errorf(ais.Unavailable, "slot %d is moving to another mountpath", s.slot)
 	}
 	s.anew++
 	return nil
@@ -240,7 +240,7 @@ func (l *looking) ask(ctx context.Context) error {
 			if last == nil {
 				return l.t.nobodyKnows(l.o.s.slot)
 			}
-			return ais.Errorf(ais.Unavailable, "slot %d: those who know are not all there: %w", l.o.s.slot, last)
+			return ais.Errorf(ais.Unavailable, "slot %d: some required replicas are unreachable: %w", l.o.s.slot, last)
 		}
 		asked[next] = true
 		call, cancel := context.WithTimeout(ctx, lookPatience)
@@ -249,7 +249,7 @@ func (l *looking) ask(ctx context.Context) error {
 		cancel()
 		if err == nil && (held.Word.Map != l.st.Map.Version() || held.Word.Cut != l.st.Map.Cut()) {
 			l.t.opt.Behind(held.Word.Map)
-			return ais.Errorf(ais.Unavailable, "node %s goes by map %d", next, held.Word.Map)
+			return ais.Errorf(ais.Unavailable, "node %s uses map version %d", next, held.Word.Map)
 		}
 		if err != nil {
 			last = err
@@ -272,10 +272,9 @@ func (t *Target) nobodyKnows(slot ais.Slot) error {
 		if !missed.Slots.Has(slot) || m == nil || m.path.State().Readable() {
 			continue
 		}
-		return ais.NounErrorf(ais.Unavailable, ais.NounLost, "what is asked for lay on mountpath %s of node %s alone, which is %s: "+
-			"bring it back ('ais storage mountpath enable'), or give it up ('ais cluster forget')", m.path.Dir, t.opt.Self, m.path.State())
+		return ais.NounErrorf(ais.Unavailable, ais.NounLost, "the requested data was stored only on mountpath %s of node %s, which is %s: restore it ('ais storage mountpath enable'), or accept the loss ('ais cluster forget')", m.path.Dir, t.opt.Self, m.path.State())
 	}
-	return ais.Errorf(ais.Unavailable, "nobody who is there knows all of slot %d", slot)
+	return ais.Errorf(ais.Unavailable, "slot %d: no in-sync replica reachable", slot)
 }
 
 // ownTenure reports whether this target has stamped an item, or brought it here, since it is the home.
@@ -339,7 +338,7 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 			case ais.IsKind(err, ais.Exhausted) && sure && b.item.Kind == replica.ItemEntry:
 				l.remote = append(l.remote, b) // it is read where it lies
 			case ais.IsKind(err, ais.Exhausted):
-				return false, ais.Errorf(ais.Unavailable, "what is known of %q elsewhere has no room here: %w", b.item.Name, err)
+				return false, ais.Errorf(ais.Unavailable, "no space to fetch %q from another replica: %w", b.item.Name, err)
 			case err != nil:
 				return false, err
 			}
@@ -390,7 +389,7 @@ func (t *Target) dropName(ctx context.Context, from ais.NodeID, slot ais.Slot, m
 			return err
 		}
 		if len(reply.Records) == 0 || len(reply.Records) > len(rest) {
-			return ais.Errorf(ais.Internal, "node %s gives %d of %d records of slot %d", from, len(reply.Records), len(rest), slot)
+			return ais.Errorf(ais.Internal, "node %s returned %d of %d records of slot %d", from, len(reply.Records), len(rest), slot)
 		}
 		for _, rs := range reply.Records {
 			records = append(records, plain(rs)...)
@@ -479,11 +478,11 @@ func (t *Target) writeAnew(ctx context.Context, s *slotState, tn *tenure, mounts
 func restamp(r replica.Record, stamp ais.Stamp) (replica.Record, error) {
 	h, n, err := format.DecodeHead(r, 0, 0)
 	if err != nil {
-		return nil, ais.Errorf(ais.Corrupt, "a record on its way: %w", err)
+		return nil, ais.Errorf(ais.Corrupt, "record from another replica: %w", err)
 	}
 	meta, err := format.DecodeMeta(h.Meta)
 	if err != nil {
-		return nil, ais.Errorf(ais.Corrupt, "a record on its way: %w", err)
+		return nil, ais.Errorf(ais.Corrupt, "record from another replica: %w", err)
 	}
 	if meta.Created.IsZero() && (h.Type == format.TypePut || h.Type == format.TypeCommit) {
 		meta.Created = h.Modified

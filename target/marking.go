@@ -106,7 +106,7 @@ func (k *marking) flush(ctx context.Context) {
 			err = st.SetMarks(context.WithoutCancel(ctx), volume.Mark{Version: moment, Above: uint8(key.above)}, slots)
 		}
 		if err != nil {
-			t.opt.Logger.Warn("slots that are whole are not marked", "mountpath", key.mount.path.Dir, "err", err)
+			t.opt.Logger.Warn("cannot mark slots as in sync", "mountpath", key.mount.path.Dir, "err", err)
 		}
 	}
 	t.fills.done(k.slots.Count())

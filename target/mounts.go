@@ -68,16 +68,16 @@ func (t *Target) Retire(ctx context.Context, id ais.MountpathID, detach, force b
 	case !m.path.State().Readable() && detach:
 		for _, missed := range g.arrangement.Missed {
 			if missed.Mountpath == id && !force {
-				return ais.Errorf(ais.Precondition, "mountpath %s is %s, and of %d slots it may hold what nobody else here has: enable it, or forget it", m.path.Dir, m.path.State(), missed.Slots.Count())
+				return ais.Errorf(ais.Precondition, "mountpath %s is %s and may hold this node's only copy of data in %d slots: enable it, or forget it", m.path.Dir, m.path.State(), missed.Slots.Count())
 			}
 		}
 		return t.forget(ctx, id)
 	case !m.path.State().Readable(): // a lost one must not come back by itself
 		return t.opt.Disks.Decline(ctx, id)
 	case force && !slices.ContainsFunc(g.mounts, func(o *mount) bool { return o != m && o.path.State().Readable() && o.path.Err() == nil }):
-		return ais.Errorf(ais.Precondition, "%s is the last mountpath that serves", m.path.Dir)
+		return ais.Errorf(ais.Precondition, "%s is the last mountpath in service", m.path.Dir)
 	case force:
-		m.path.Disable(ais.Errorf(ais.Unavailable, "an operator has taken it out by force"))
+		m.path.Disable(ais.Errorf(ais.Unavailable, "forcibly removed from service by an operator"))
 		t.news.tell()
 		if err := t.lose(ctx); err != nil {
 			return err
@@ -113,7 +113,7 @@ func (t *Target) enable(ctx context.Context, id ais.MountpathID, dir string) err
 		select {
 		case <-old.ended:
 		default:
-			return ais.Errorf(ais.Unavailable, "mountpath %s still has not ended what was begun on it: its disk hangs", old.path.Dir)
+			return ais.Errorf(ais.Unavailable, "mountpath %s still has unfinished operations: its disk is not responding", old.path.Dir)
 		}
 	}
 	p, err := t.opt.Disks.Enable(ctx, id, dir)
@@ -134,10 +134,10 @@ func (t *Target) enable(ctx context.Context, id ais.MountpathID, dir string) err
 func (t *Target) takeBack(ctx context.Context, lost []*mount) {
 	for _, m := range lost {
 		if err := t.enable(ctx, m.path.ID, ""); err != nil {
-			t.opt.Logger.Warn("a lost mountpath is not back", "mountpath", m.path.Dir, "err", err)
+			t.opt.Logger.Warn("cannot re-enable a lost mountpath", "mountpath", m.path.Dir, "err", err)
 			continue
 		}
-		t.opt.Logger.Info("a lost mountpath is back", "mountpath", m.path.Dir)
+		t.opt.Logger.Info("lost mountpath is back in service", "mountpath", m.path.Dir)
 	}
 }
 
@@ -222,7 +222,7 @@ func (t *Target) runLosses(ctx context.Context) {
 			err := t.lose(ctx)
 			t.arranging.Unlock()
 			if wait = err != nil; wait && ctx.Err() == nil {
-				t.opt.Logger.Error("the slots of a mountpath that is out of service find no other", "err", err)
+				t.opt.Logger.Error("cannot reassign slots from failed disk", "err", err)
 				if !t.serves() {
 					t.opt.Bereft(err)
 				}
@@ -318,7 +318,7 @@ func (t *Target) lose(ctx context.Context) error {
 		}
 	}
 	for _, l := range lost {
-		t.opt.Logger.Error("a mountpath is lost", "mountpath", l.path.Dir, "id", l.path.ID, "missed", held[l.path.ID].Count(), "life", epoch, "err", l.path.Err())
+		t.opt.Logger.Error("mountpath lost", "mountpath", l.path.Dir, "id", l.path.ID, "missed", held[l.path.ID].Count(), "life", epoch, "err", l.path.Err())
 	}
 	t.news.tell()
 	t.opt.Reborn(epoch)
@@ -465,7 +465,7 @@ func (t *Target) recovered(ctx context.Context, slots *ais.SlotSet) {
 	t.arranging.Lock()
 	defer t.arranging.Unlock()
 	if err := t.opt.Disks.Recovered(context.WithoutCancel(ctx), g.arrangement, found); err != nil {
-		t.opt.Logger.Error("slots that are whole again are still noted as missed", "err", err)
+		t.opt.Logger.Error("cannot record that slots of a lost mountpath are in sync again", "err", err)
 		return
 	}
 	t.rearrange(t.mounts())

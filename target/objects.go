@@ -179,7 +179,7 @@ func (t *Target) unstuck(s *slotState, key nameKey) error {
 	defer s.mu.Unlock()
 	for _, w := range s.writes {
 		if w.keys == key {
-			return ais.Errorf(ais.Unavailable, "a write of this name is still on its way to a copy")
+			return ais.Errorf(ais.Unavailable, "a write of this key is still being replicated")
 		}
 	}
 	return nil
@@ -280,7 +280,7 @@ func (t *Target) still(o *operation) (moved bool, err error) {
 	case role == asCopy && o.role == asCopy:
 		return false, t.unwritten(o)
 	case role == asCopy || o.role == asCopy || since != o.since || role == asHome && o.role == asFiller:
-		return false, ais.Errorf(ais.StaleMap, "slot %d has moved meanwhile", o.s.slot)
+		return false, ais.Errorf(ais.StaleMap, "slot %d moved during the request", o.s.slot)
 	}
 	return false, nil
 }
@@ -330,7 +330,7 @@ func (t *Target) unwritten(o *operation) error {
 	for i := range items {
 		stable := o.lead.Stable(o.s.slot, items[i].Copies)
 		if stable.Less(items[i].Modified) {
-			return ais.Errorf(ais.StaleMap, "a write of this name may be under way: its home knows")
+			return ais.Errorf(ais.StaleMap, "a write of this key may be in progress: only its home can answer")
 		}
 	}
 	return nil
@@ -413,7 +413,7 @@ func (t *Target) checkDelete(ctx context.Context, o *operation, tx *volume.Tx, r
 	_, locks := b.ObjectLock()
 	switch {
 	case r.Version == nil && b.Versioning != ais.VersioningOff:
-		return ais.Errorf(ais.StaleMap, "bucket %q has got versions meanwhile", b.Name)
+		return ais.Errorf(ais.StaleMap, "versioning was enabled on bucket %q during the request", b.Name)
 	case r.Version == nil || r.Condition.IsZero() && !locks:
 		return t.check(ctx, o, tx, &r.Condition)
 	}

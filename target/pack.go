@@ -323,7 +323,7 @@ func (x *missedPacks) ask(ctx context.Context, home ais.NodeID) {
 		err = x.on.Take(ctx, plain(packed.References), volume.TakeOptions{Held: true})
 	}
 	if err != nil {
-		x.t.opt.Logger.Warn("copies of packed objects stay as they are", "home", home, "err", err)
+		x.t.opt.Logger.Warn("cannot release the replicas of erasure-coded objects", "home", home, "err", err)
 	}
 }
 
@@ -377,7 +377,7 @@ func (t *Target) homeOn(m *cmap.Map, on *mount, copies int) *ais.SlotSet {
 func (t *Target) ReadPlanned(set ais.SetID, shard int, p []byte, off int64) error {
 	x := t.packs.find(set)
 	if x == nil {
-		return ais.Errorf(ais.NotFound, "set %s is not planned here", set)
+		return ais.Errorf(ais.NotFound, "coded set %s is not planned on this node", set)
 	}
 	return x.ReadAt(shard, p, off)
 }
@@ -408,7 +408,7 @@ func (t *Target) Refers(sets []ais.SetID) []bool {
 func (t *Target) CommitPack(ctx context.Context, set ais.SetID) error {
 	plan := t.packs.find(set)
 	if plan == nil {
-		return ais.Errorf(ais.NotFound, "set %s is not planned here any more", set)
+		return ais.Errorf(ais.NotFound, "coded set %s is no longer planned on this node", set)
 	}
 	defer t.DropPack(set)
 	return plan.References(ctx, func(all []volume.Packed) error {
@@ -432,7 +432,7 @@ func (t *Target) CommitPack(ctx context.Context, set ais.SetID) error {
 				for len(refs) > 0 {
 					n := min(len(refs), packedBatch)
 					if _, err := t.opt.Peers.Packed(ctx, id, &replica.Packed{References: refs[:n]}); err != nil {
-						t.opt.Logger.Warn("copies of packed objects stay as they are", "node", id, "objects", len(refs), "err", err)
+						t.opt.Logger.Warn("cannot release the replicas of erasure-coded objects", "node", id, "objects", len(refs), "err", err)
 						return
 					}
 					refs = refs[n:]

@@ -35,7 +35,7 @@ func (t *Target) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items
 			return g, err
 		}
 		if len(reply.Records) == 0 || len(reply.Records) > len(q.Items) {
-			return g, ais.Errorf(ais.Internal, "node %s gives %d of %d records of slot %d", from, len(reply.Records), len(q.Items), slot)
+			return g, ais.Errorf(ais.Internal, "node %s returned %d of %d records of slot %d", from, len(reply.Records), len(q.Items), slot)
 		}
 		got, err := t.take(ctx, from, slot, q.Items, reply.Records, to, cold)
 		g.objects, g.bytes = g.objects+got.objects, g.bytes+got.bytes

@@ -140,7 +140,7 @@ func (t *Target) purge(ctx context.Context, upTo map[slotClass]ais.Stamp) {
 			continue
 		}
 		if err := st.Purge(ctx, list); err != nil && ctx.Err() == nil && st.Err() == nil {
-			t.opt.Logger.Error("agreeing on a purge", "err", err)
+			t.opt.Logger.Error("cannot purge tombstones", "err", err)
 		}
 	}
 }

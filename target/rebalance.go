@@ -224,7 +224,7 @@ func (t *Target) pace(ctx context.Context) error {
 		}
 	}
 	if err := ctx.Err(); err != nil {
-		return ais.Errorf(ais.Canceled, "fill: %w", err)
+		return ais.Errorf(ais.Canceled, "backfill: %w", err)
 	}
 	return nil
 }

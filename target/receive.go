@@ -74,30 +74,30 @@ func (t *Target) setStable(mounts []*mount, slot ais.Slot, copies uint8, v ais.S
 // an older epoch gets past a newer map.
 func (t *Target) mayReceive(s *slotState, from ais.NodeID, w *replica.Write) error {
 	if len(w.Records) == 0 || w.Copies == 0 || w.Copies > ais.CopiesMax {
-		return ais.Errorf(ais.Invalid, "a write of %d records for %d copies", len(w.Records), w.Copies)
+		return ais.Errorf(ais.Invalid, "invalid write: %d records for %d copies", len(w.Records), w.Copies)
 	}
 	if err := t.beginning(); err != nil {
 		return err
 	}
 	if t.unborn.Load() || s.shift != nil {
-		return ais.Errorf(ais.Unavailable, "slot %d changes its mountpath", s.slot)
+		return ais.Errorf(ais.Unavailable, "slot %d is moving to another mountpath", s.slot)
 	}
 	tn := s.tenure(int(w.Copies))
 	node, ok := s.m.Node(from)
 	switch {
 	case w.Epoch > s.m.Version() || ok && w.Incarnation > node.Epoch:
 		t.opt.Behind(w.Epoch)
-		return ais.NounErrorf(ais.Unavailable, nounMap, "this target does not know map %d yet", w.Epoch)
+		return ais.NounErrorf(ais.Unavailable, nounMap, "this target has not received map version %d yet", w.Epoch)
 	case w.Epoch < tn.first:
-		return ais.Errorf(ais.StaleMap, "a write of epoch %d to slot %d, which is in epoch %d", w.Epoch, s.slot, tn.standing().Epoch())
+		return ais.Errorf(ais.StaleMap, "write from epoch %d rejected: slot %d is in epoch %d", w.Epoch, s.slot, tn.standing().Epoch())
 	case !ok || w.Incarnation < node.Epoch:
-		return ais.Errorf(ais.StaleMap, "a write of incarnation %d of node %s, which is gone", w.Incarnation, from)
+		return ais.Errorf(ais.StaleMap, "write from incarnation %d of node %s rejected: that incarnation has ended", w.Incarnation, from)
 	case !tn.standing().Has(t.opt.Self):
-		return ais.Errorf(ais.StaleMap, "slot %d is not held here", s.slot)
+		return ais.Errorf(ais.StaleMap, "this target is not a replica of slot %d", s.slot)
 	case !w.HandedOn && tn.standing().Home() != from:
 		return ais.Errorf(ais.StaleMap, "node %s is not the home of slot %d", from, s.slot)
 	case w.HandedOn && tn.standing().Home() == t.opt.Self && (s.ready || t.mayTakeOver(t.standingOf(s.m, s.slot, t.copiesMost()))):
-		return ais.Errorf(ais.StaleMap, "slot %d is served here already", s.slot)
+		return ais.Errorf(ais.StaleMap, "this target already serves slot %d", s.slot)
 	}
 	return nil
 }
@@ -109,7 +109,7 @@ func (t *Target) Extent(ctx context.Context, _ ais.NodeID, x *replica.Extent) er
 	}
 	m := t.cluster.Load()
 	if x.Copies == 0 || x.Copies > ais.CopiesMax {
-		return ais.Errorf(ais.Invalid, "an extent for %d copies", x.Copies)
+		return ais.Errorf(ais.Invalid, "extent has invalid copy count %d", x.Copies)
 	}
 	for _, mount := range t.writeOn(m, x.Slot, int(x.Copies)) {
 		st, err := mount.serving()
@@ -161,7 +161,7 @@ func (t *Target) awaitMap(ctx context.Context, v ais.MapVersion) error {
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return ais.Errorf(ais.Unavailable, "this target does not go by map %d yet", v)
+			return ais.Errorf(ais.Unavailable, "this target has not applied map version %d yet", v)
 		}
 	}
 }
@@ -169,7 +169,7 @@ func (t *Target) awaitMap(ctx context.Context, v ais.MapVersion) error {
 // awaitQuestion is awaitMap for a question about slots as buckets with a count of copies have them.
 func (t *Target) awaitQuestion(ctx context.Context, v ais.MapVersion, copies uint8) error {
 	if copies == 0 || copies > ais.CopiesMax {
-		return ais.Errorf(ais.Invalid, "a question for %d copies", copies)
+		return ais.Errorf(ais.Invalid, "request has invalid copy count %d", copies)
 	}
 	return t.awaitMap(ctx, v)
 }
@@ -336,7 +336,7 @@ func (t *Target) give(ctx context.Context, slot ais.Slot, items []replica.Item, 
 		}
 		_, records, err := t.readRecords(ctx, mounts, &items[i], references)
 		if _, missed := t.ground.Load().missed(slot); err == nil && len(records) == 0 && missed {
-			err = ais.Errorf(ais.Unavailable, "the mountpath was lost on which slot %d lay", slot) // nothing newer took its place
+			err = ais.Errorf(ais.Unavailable, "the mountpath that held slot %d was lost", slot) // nothing newer took its place
 		}
 		if err != nil {
 			return all, err
@@ -354,7 +354,7 @@ func (t *Target) give(ctx context.Context, slot ais.Slot, items []replica.Item, 
 
 // FetchExtent gives an extent.
 func (t *Target) FetchExtent(ctx context.Context, _ ais.NodeID, q *replica.FetchExtent) (*replica.FetchedExtent, error) {
-	var last error = ais.Errorf(ais.NotFound, "extent %d of write %s is not here", q.Sequence, q.Write)
+	var last error = ais.Errorf(ais.NotFound, "extent %d of write %s is not on this target", q.Sequence, q.Write)
 	t.switching.RLock()
 	defer t.switching.RUnlock()
 	for _, m := range t.heldOn(t.cluster.Load(), q.Slot) {
@@ -386,7 +386,7 @@ func (t *Target) States(ctx context.Context, from ais.NodeID, q *replica.States)
 		t.refresh(s)
 		if s.m != m {
 			s.mu.Unlock()
-			return nil, ais.Errorf(ais.Unavailable, "there is a newer map")
+			return nil, ais.Errorf(ais.Unavailable, "a newer cluster map exists")
 		}
 		if !t.wholeFor(s, classes) {
 			out.Lacking.Add(slot)

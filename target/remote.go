@@ -97,7 +97,7 @@ func (r *remoteReader) writePart(ctx context.Context, w io.Writer, p *volume.Rec
 		seq := offset / p.ExtentSize
 		x, err := r.fetch(ctx, &replica.FetchExtent{Slot: r.slot, Write: p.Write, Sequence: uint32(seq)})
 		if ais.IsKind(err, ais.NotFound) { // of the object that is no word
-			err = ais.Errorf(ais.Unavailable, "node %s does not hold the object any more: %w", r.from, err)
+			err = ais.Errorf(ais.Unavailable, "node %s no longer holds the object: %w", r.from, err)
 		}
 		if err != nil {
 			return err

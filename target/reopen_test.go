@@ -15,7 +15,7 @@ import (
 )
 
 // servesAgain is what Run logs once a mountpath whose index broke is back.
-const servesAgain = "mountpath serves again with a new index"
+const servesAgain = "mountpath is back in service with a rebuilt index"
 
 // indexFault fails one change of the index of a mountpath, and holds its reopening until it is let go.
 type indexFault struct {
@@ -99,7 +99,7 @@ func TestBrokenIndexIsRebuiltInFlight(t *testing.T) {
 		})
 	}
 	wg.Wait()
-	r.awaitLog("the index is broken and will be rebuilt")
+	r.awaitLog("the index is corrupt and will be rebuilt")
 
 	// It is being opened: its store is gone, and the hook holds its opening.
 	ours, theirs := r.nameOn(b, broken, "new"), r.nameOn(b, r.index("/mnt/a"), "new")

@@ -233,7 +233,7 @@ func (t *Target) resilverAll(ctx context.Context, g *ground, astray *ais.SlotSet
 		if err := t.bringOver(ctx, &hand{of: few}, x); err != nil {
 			if ctx.Err() == nil {
 				t.resilver.failed(slot, err)
-				t.opt.Logger.Debug("a slot does not move yet", "slot", slot, "err", err)
+				t.opt.Logger.Debug("cannot move a slot to its mountpath yet", "slot", slot, "err", err)
 			}
 			return nil // the others go on
 		}
@@ -317,7 +317,7 @@ func (t *Target) retireEmpty(ctx context.Context) (any, full bool) {
 			full = true
 			continue
 		}
-		m.path.Disable(ais.Errorf(ais.Unavailable, "an operator has taken it out"))
+		m.path.Disable(ais.Errorf(ais.Unavailable, "removed from service by an operator"))
 		if m.stop != nil {
 			m.stop()
 			select {
@@ -327,14 +327,14 @@ func (t *Target) retireEmpty(ctx context.Context) (any, full bool) {
 			}
 		}
 		if err := t.opt.Disks.Retired(ctx, m.path.ID); err != nil {
-			t.opt.Logger.Error("a mountpath that is empty is not out of service", "mountpath", m.path.Dir, "err", err)
+			t.opt.Logger.Error("cannot take a drained mountpath out of service", "mountpath", m.path.Dir, "err", err)
 		}
 		mounts := slices.Clone(t.mounts())
 		if t.opt.Disks.Arrangement().Path(m.path.ID) == nil {
 			mounts = slices.DeleteFunc(mounts, func(o *mount) bool { return o == m })
 		}
 		t.rearrange(mounts)
-		t.opt.Logger.Info("a mountpath is out of service, and empty", "mountpath", m.path.Dir, "id", m.path.ID)
+		t.opt.Logger.Info("mountpath drained and taken out of service", "mountpath", m.path.Dir, "id", m.path.ID)
 		any = true
 	}
 	return any, full
@@ -407,7 +407,7 @@ func (t *Target) copyItemsTo(ctx context.Context, h *hand, from, to *volume.Stor
 	}()
 	for i := range items {
 		if err := ctx.Err(); err != nil {
-			return ais.Errorf(ais.Canceled, "copying a slot: %w", err)
+			return ais.Errorf(ais.Canceled, "copy a slot: %w", err)
 		}
 		records, err := from.ReadItem(ctx, items[i], true)
 		if err != nil {

@@ -142,10 +142,10 @@ func (t *Target) begin(ctx context.Context) {
 	t.arranging.Lock()
 	away := t.away()
 	if err := t.lose(ctx); err != nil && ctx.Err() == nil {
-		t.opt.Logger.Error("the slots of a mountpath that is out of service find no other", "err", err)
+		t.opt.Logger.Error("cannot reassign slots from failed disk", "err", err)
 	}
 	if err := t.sweep(ctx, t.cluster.Load()); err != nil && ctx.Err() == nil {
-		t.opt.Logger.Error("what moves have left behind is not given up", "err", err)
+		t.opt.Logger.Error("cannot drop the data of moved slots", "err", err)
 	}
 	t.takeBack(ctx, away)
 	t.arranging.Unlock()

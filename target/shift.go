@@ -274,7 +274,7 @@ func (t *Target) shiftTogether(ctx context.Context, batch []*shift) int {
 	for _, x := range batch {
 		if err := t.finish(ctx, x); err != nil {
 			t.resilver.failed(x.slot, err)
-			t.opt.Logger.Debug("a slot does not move yet", "slot", x.slot, "err", err)
+			t.opt.Logger.Debug("cannot move a slot to its mountpath yet", "slot", x.slot, "err", err)
 			continue
 		}
 		all = append(all, x)
@@ -299,7 +299,7 @@ func (t *Target) shiftTogether(ctx context.Context, batch []*shift) int {
 	}
 	if err != nil {
 		t.resilver.failed(all[0].slot, err)
-		t.opt.Logger.Error("slots that were copied do not move", "slots", len(all), "err", err)
+		t.opt.Logger.Error("cannot switch copied slots to their new mountpath", "slots", len(all), "err", err)
 		return 0
 	}
 	t.switching.Lock()
@@ -371,7 +371,7 @@ func (t *Target) finish(ctx context.Context, x *shift) error {
 			return err
 		}
 		if !sameDigest(lead, st, x.slot, l.class) {
-			return ais.Errorf(ais.Unavailable, "slot %d is not the same on mountpath %s as on %s", x.slot, l.to.path.Dir, x.from[0].path.Dir)
+			return ais.Errorf(ais.Unavailable, "slot %d differs between mountpaths %s and %s", x.slot, l.to.path.Dir, x.from[0].path.Dir)
 		}
 	}
 	for class := 1; class <= ais.CopiesMax; class++ {
@@ -513,7 +513,7 @@ func (t *Target) leaveOld(ctx context.Context, all []*shift) {
 	}
 	fail := func(m *mount, err error) {
 		// What it still says of the slots must never be believed.
-		t.opt.Logger.Error("a mountpath does not give up slots that have moved", "mountpath", m.path.Dir, "err", err)
+		t.opt.Logger.Error("cannot drop moved slots from their old mountpath", "mountpath", m.path.Dir, "err", err)
 		t.Fail(m.path.ID, err)
 	}
 	for m, slots := range whole {

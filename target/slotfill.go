@@ -83,7 +83,7 @@ func (f *slotFill) scan(ctx context.Context, from ais.NodeID) error {
 			return err
 		}
 		if reply.Word.Map != f.m.Version() || reply.Word.Cut != f.st.Map.Cut() {
-			return ais.Errorf(ais.StaleMap, "node %s goes by map %d, cut at %d", from, reply.Word.Map, reply.Word.Cut)
+			return ais.Errorf(ais.StaleMap, "node %s uses map version %d, with placement history trimmed at %d", from, reply.Word.Map, reply.Word.Cut)
 		}
 		if page == 0 {
 			f.first = reply.Word
@@ -145,7 +145,7 @@ func (f *slotFill) fromHome(ctx context.Context) error {
 		return err
 	}
 	if !f.first.Whole || !f.first.Home {
-		return ais.Errorf(ais.Unavailable, "the home of slot %d, node %s, is not whole yet", f.s.slot, home)
+		return ais.Errorf(ais.Unavailable, "the home of slot %d, node %s, is not in sync yet", f.s.slot, home)
 	}
 	if err := f.dropExtra(ctx, home, func(*replica.Item) bool { return true }); err != nil {
 		return err
@@ -166,7 +166,7 @@ func (f *slotFill) dropExtra(ctx context.Context, from ais.NodeID, doubtful func
 			return err
 		}
 		if held.Word.Map != f.m.Version() || !held.Word.Whole {
-			return ais.Errorf(ais.Unavailable, "node %s is not whole any more", from)
+			return ais.Errorf(ais.Unavailable, "node %s is no longer in sync", from)
 		}
 		known := slices.Contains(held.Word.Pending, it.Modified) || slices.ContainsFunc(held.Items, func(x replica.Item) bool {
 			return keyOf(&x) == k && !x.Modified.Less(it.Modified)

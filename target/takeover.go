@@ -255,7 +255,7 @@ func (t *Target) settleCandidates(ctx context.Context, all []*candidate) (n int)
 		wg.Go(func() {
 			for c := range mend {
 				if err := t.mend(ctx, c); err != nil {
-					t.opt.Logger.Debug("a slot cannot be taken over yet", "slot", c.s.slot, "err", err)
+					t.opt.Logger.Debug("cannot take over a slot yet", "slot", c.s.slot, "err", err)
 					continue
 				}
 				if t.open(c) {
@@ -320,7 +320,7 @@ func (t *Target) alike(ctx context.Context, m *cmap.Map, slots []ais.Slot, above
 		}
 		if !t.equalEverywhere(c) {
 			if err := t.mend(ctx, c); err != nil {
-				t.opt.Logger.Debug("a slot is not on all copies yet", "slot", c.s.slot, "err", err)
+				t.opt.Logger.Debug("cannot reconcile the replicas of a slot yet", "slot", c.s.slot, "err", err)
 				continue
 			}
 		}
@@ -432,7 +432,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 	tn := c.s.tenure(class)
 	c.s.mu.Unlock()
 	if !fresh {
-		return ais.Errorf(ais.StaleMap, "there is a newer map")
+		return ais.Errorf(ais.StaleMap, "a newer cluster map exists")
 	}
 	mounts := t.writeOn(c.m, c.s.slot, class)
 	have := map[itemKey]*replica.Item{}
@@ -494,13 +494,13 @@ func (t *Target) scanAll(ctx context.Context, from ais.NodeID, c *candidate, cla
 			return nil, err
 		}
 		if reply.Word.Map != c.m.Version() {
-			return nil, ais.Errorf(ais.StaleMap, "node %s goes by map %d", from, reply.Word.Map)
+			return nil, ais.Errorf(ais.StaleMap, "node %s uses map version %d", from, reply.Word.Map)
 		}
 		switch {
 		case !reply.Word.Whole && page == 0 && !slices.Contains(c.whole, from):
 			return nil, nil
 		case !reply.Word.Whole:
-			return nil, ais.Errorf(ais.Unavailable, "node %s is not whole any more", from)
+			return nil, ais.Errorf(ais.Unavailable, "node %s is no longer in sync", from)
 		}
 		all = append(all, reply.Items...)
 		if !reply.More || len(reply.Items) == 0 {

@@ -233,7 +233,7 @@ func (t *Target) openStore(ctx context.Context, m *mount, rebuild bool) (*volume
 	st, err := volume.Open(ctx, o)
 	for t.opt.Shards != nil && ais.IsKind(err, ais.Unavailable) && ctx.Err() == nil {
 		// What it has to replay lies in shards of nodes that may be starting, too.
-		t.opt.Logger.Warn("a mountpath waits for shards of coded sets", "mountpath", m.path.Dir, "err", err)
+		t.opt.Logger.Warn("mountpath is waiting for shards of coded sets", "mountpath", m.path.Dir, "err", err)
 		t.pause(ctx, shardsAgain)
 		st, err = volume.Open(ctx, o)
 	}
@@ -310,7 +310,7 @@ func (t *Target) runMount(ctx context.Context, m *mount, st *volume.Store) {
 		t.marks.Add(1)
 		if ctx.Err() != nil || m.path.Err() != nil { // it was to end, or was given up
 			if err != nil && m.path.Err() == nil {
-				t.opt.Logger.Error("closing a mountpath", "mountpath", m.path.Dir, "err", err)
+				t.opt.Logger.Error("cannot close a mountpath", "mountpath", m.path.Dir, "err", err)
 			}
 			return
 		}
@@ -320,7 +320,7 @@ func (t *Target) runMount(ctx context.Context, m *mount, st *volume.Store) {
 			t.news.tell()
 			return
 		}
-		t.opt.Logger.Warn("the index is broken and will be rebuilt", "mountpath", m.path.Dir, "err", err)
+		t.opt.Logger.Warn("the index is corrupt and will be rebuilt", "mountpath", m.path.Dir, "err", err)
 		if st, err = t.openStore(ctx, m, true); err != nil {
 			m.path.Disable(err)
 			t.opt.Logger.Error("mountpath is out of service", "mountpath", m.path.Dir, "err", err)
@@ -332,7 +332,7 @@ func (t *Target) runMount(ctx context.Context, m *mount, st *volume.Store) {
 			continue
 		}
 		t.distrust(m)
-		t.opt.Logger.Info("mountpath serves again with a new index", "mountpath", m.path.Dir)
+		t.opt.Logger.Info("mountpath is back in service with a rebuilt index", "mountpath", m.path.Dir)
 		t.news.tell()
 	}
 }

@@ -238,12 +238,12 @@ func (t *Target) complete(ctx context.Context, o *operation, tx *volume.Tx, c *v
 // stored.
 func chosen(c *volume.Completion, want []ais.CompletedPart) (infos []ais.PartInfo, parts []format.CommitPart, err error) {
 	if len(want) == 0 {
-		return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounPart, "a completion names at least one part")
+		return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounPart, "completing an upload requires at least one part")
 	}
 	// The order is wrong whatever is stored: it is told first.
 	for i := 1; i < len(want); i++ {
 		if want[i].Number <= want[i-1].Number {
-			return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounOrder, "part %d is named behind part %d", want[i].Number, want[i-1].Number)
+			return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounOrder, "part %d is listed after part %d", want[i].Number, want[i-1].Number)
 		}
 	}
 	var size int64
@@ -251,13 +251,13 @@ func chosen(c *volume.Completion, want []ais.CompletedPart) (infos []ais.PartInf
 		w := &want[i]
 		info, part, ok := c.Part(w.Number)
 		if !ok || w.ETag != info.ETag {
-			return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounPart, "part %d is not there, or has another ETag", w.Number)
+			return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounPart, "part %d does not exist or has a different ETag", w.Number)
 		}
 		if w.Checksum.Algorithm != ais.ChecksumNone && (w.Checksum.Algorithm != info.Checksum.Algorithm || !bytes.Equal(w.Checksum.Value, info.Checksum.Value)) {
-			return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounPart, "part %d has another checksum", w.Number)
+			return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounPart, "part %d has a different checksum", w.Number)
 		}
 		if i < len(want)-1 && info.Size < ais.PartMin {
-			return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounPartSize, "part %d has %d bytes: every part but the last has at least %d",
+			return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounPartSize, "part %d has %d bytes: every part but the last must have at least %d",
 				w.Number, info.Size, ais.PartMin)
 		}
 		size += info.Size

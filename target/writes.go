@@ -99,7 +99,7 @@ func (t *Target) Quiesce(ctx context.Context, b *ais.Bucket) error {
 		return ais.Errorf(ais.Canceled, "waiting for writes of bucket %s: %w", b.Name, err)
 	}
 	if t.stuckIn(b.ID) {
-		return ais.Errorf(ais.Unavailable, "a write of bucket %s is still on its way to a copy", b.Name)
+		return ais.Errorf(ais.Unavailable, "a write to bucket %s is still being replicated", b.Name)
 	}
 	return nil
 }

@@ -63,7 +63,7 @@ func decodeWire(b []byte) (rec format.Record, headLen int, err error) {
 		return rec, 0, wireError(err)
 	}
 	if want := uint64(n) + rec.Stored + uint64(rec.TableLen()); uint64(len(b)) != want {
-		return rec, 0, ais.Errorf(ais.Corrupt, "a %s record on its way has %d bytes, want %d", rec.Type, len(b), want)
+		return rec, 0, ais.Errorf(ais.Corrupt, "received %s record has %d bytes, want %d", rec.Type, len(b), want)
 	}
 	if err := format.VerifyPayload(&rec, b[n:]); err != nil {
 		return rec, 0, wireError(err)
@@ -142,7 +142,7 @@ func (s *Store) wireOp(b []byte) (*op, error) {
 	}
 	name := string(rec.Key)
 	if slot := s.opt.Slot(rec.Bucket, name); slot != rec.Slot {
-		return nil, ais.Errorf(ais.Invalid, "a record of %q says slot %d, here that is slot %d", name, rec.Slot, slot)
+		return nil, ais.Errorf(ais.Invalid, "record of %q is for slot %d, but the key belongs to slot %d", name, rec.Slot, slot)
 	}
 	if err := s.clear(rec.Slot); err != nil {
 		return nil, err
@@ -210,7 +210,7 @@ func (s *Store) wanted(o *op, opt AdoptOptions) (bool, error) {
 }
 
 func notHere(o *op) error {
-	return ais.NounErrorf(ais.Precondition, ais.NounPayload, "not all bytes are here that a %s of %q refers to", o.rec.Type, o.rec.Key)
+	return ais.NounErrorf(ais.Precondition, ais.NounPayload, "a %s of %q refers to data that is missing on this mountpath", o.rec.Type, o.rec.Key)
 }
 
 // ranks compares a record with what is here in its place: below 0 if that is newer, 0 if it is the same, above

@@ -62,7 +62,7 @@ func (s *Store) AdoptExtent(ctx context.Context, write ais.WriteID, record []byt
 		return err
 	}
 	if rec.Type != format.TypeExtent || rec.Write != write || rec.Stored == 0 || rec.Stored > ais.ExtentMax {
-		return ais.Errorf(ais.Invalid, "a %s record of write %s with %d bytes is no extent of write %s", rec.Type, rec.Write, rec.Stored, write)
+		return ais.Errorf(ais.Invalid, "a %s record of write %s with %d bytes is not an extent of write %s", rec.Type, rec.Write, rec.Stored, write)
 	}
 	if err := s.enter(); err != nil {
 		return err

@@ -60,7 +60,7 @@ func (t *Tx) prepareAmend(v *ais.VersionID, change func(*ais.Object) (ais.Attrib
 	}
 	if s.givenUp(t.slot, t.bucket, x.LSN) {
 		s.abandon(o)
-		return nil, ais.Errorf(ais.StaleMap, "slot %d was given up here meanwhile", t.slot)
+		return nil, ais.Errorf(ais.StaleMap, "slot %d was dropped from this mountpath during the request", t.slot)
 	}
 	object.Modified, object.Attributes = o.rec.Modified, o.meta.Attributes
 	p := &Pending{s: s, o: o, Object: object}

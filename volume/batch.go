@@ -354,7 +354,7 @@ func (b *batch) account(slot ais.Slot, copies uint8, hash [2]uint64, modified ai
 func (b *batch) enlive(p place, tomb bool, modified ais.Stamp) {
 	f := b.s.file(p.Volume)
 	if f == nil {
-		panic(fmt.Sprintf("index points at volume %s, which is not known", p.Volume))
+		panic(fmt.Sprintf("index points at unknown volume %s", p.Volume))
 	}
 	f.row.Live += p.Size
 	f.row.Count++

@@ -178,10 +178,10 @@ func (c *checker) record(p place, hash uint64, hasHash bool) error {
 	}
 	rec, n, err := format.DecodeHead(b, f.placeID, p.Off)
 	if err != nil {
-		return ais.Errorf(ais.Corrupt, "the head of the record does not verify: %w", err)
+		return ais.Errorf(ais.Corrupt, "the record header is corrupt: %w", err)
 	}
 	if hasHash && rec.PayloadHash != hash {
-		return ais.Errorf(ais.Corrupt, "the record is not the one that the index means")
+		return ais.Errorf(ais.Corrupt, "the record does not match its index entry")
 	}
 	return format.VerifyPayload(&rec, b[n:])
 }

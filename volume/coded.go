@@ -34,11 +34,11 @@ type Shards interface {
 type noShards struct{}
 
 func (noShards) ReadShard(v ais.VolumeID, _ []byte, _ int64) error {
-	return ais.Errorf(ais.Unavailable, "shard %s lies on other disks: a running node can read it", v)
+	return ais.Errorf(ais.Unavailable, "shard %s is stored on other disks: only a running node can read it", v)
 }
 
 func (noShards) Hold(_ context.Context, set ais.SetID) error {
-	return ais.Errorf(ais.Unavailable, "set %s lies on other disks: a running node knows of it", set)
+	return ais.Errorf(ais.Unavailable, "coded set %s is stored on other disks: only a running node can access it", set)
 }
 
 // shardFile reads a data shard as if it were a file. Nothing writes to it.
@@ -250,7 +250,7 @@ func (s *Store) readPlaces(y *format.System, lsn ais.LSN, fn func(w *window, x *
 			err = errNoRecord
 		}
 		if errors.Is(err, errNoRecord) {
-			err = ais.Errorf(ais.Corrupt, "shard %s: no record lies at %d, where one was listed", y.Volume, off)
+			err = ais.Errorf(ais.Corrupt, "shard %s: the record listed at offset %d is missing", y.Volume, off)
 		}
 		if err != nil {
 			return err
@@ -296,7 +296,7 @@ func (s *Store) unpack(ctx context.Context, f *file) error {
 	}
 	for _, key := range lists {
 		if err := ctx.Err(); err != nil {
-			return ais.Errorf(ais.Canceled, "unpacking shard %s: %w", f.id, err)
+			return ais.Errorf(ais.Canceled, "copy objects out of shard %s: %w", f.id, err)
 		}
 		var err error
 		if row, _ := f.known(); row.Count == 0 && f.bad.Load() != nil { // the shard is lost, and all of it was replaced
@@ -344,7 +344,7 @@ func (s *Store) unpackList(ctx context.Context, f *file, key []byte) error {
 		}
 		_, payload, err := w.record(t.at.Off, true)
 		if err != nil {
-			return ais.Errorf(ais.Corrupt, "the payload at %d does not verify: %w", t.at.Off, err)
+			return ais.Errorf(ais.Corrupt, "the payload at offset %d is corrupt: %w", t.at.Off, err)
 		}
 		found := &found{rec: t.rec, payload: payload, at: span{t.at.Off, t.at.Off + t.at.Size}}
 		if t.rec.Type == format.TypeExtent {
@@ -381,7 +381,7 @@ func (s *Store) unpackList(ctx context.Context, f *file, key []byte) error {
 // letGo ends it that the store refers to a data shard. The index that needs it no more is durable before anybody hears so.
 func (s *Store) letGo(f *file) error {
 	if row, _ := f.known(); row.Live != 0 || row.Count != 0 {
-		return fmt.Errorf("%d bytes in %d records of shard %s are live, and in no list", row.Live, row.Count, f.id)
+		return fmt.Errorf("%d bytes in %d records of shard %s are live but unlisted", row.Live, row.Count, f.id)
 	}
 	if err := s.writeSystem(&format.System{Kind: format.SystemVolumeGone, Volume: f.id}); err != nil {
 		return err
@@ -434,12 +434,12 @@ func (s *Store) codedGarbage() (due []Garbage) {
 			continue
 		}
 		if s.comesBack(f.id) {
-			due = append(due, Garbage{Volume: f.id, Dead: 100, Live: row.Live, Reason: "its bucket is not to be packed any more"})
+			due = append(due, Garbage{Volume: f.id, Dead: 100, Live: row.Live, Reason: "its bucket is no longer erasure-coded"})
 			continue
 		}
 		if part := float64(dead) / float64(max(1, row.End-headerEnd)); part > garbage || row.VacuumTo > 0 {
 			due = append(due, Garbage{Volume: f.id, Dead: int(100 * part), Live: row.Live,
-				Reason: fmt.Sprintf("%d%% of what is held here of this shard is dead", int(100*part))})
+				Reason: fmt.Sprintf("%d%% of this mountpath's data in the shard is dead", int(100*part))})
 		}
 	}
 	return due

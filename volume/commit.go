@@ -181,7 +181,7 @@ func (b *batch) applyOp(o *op) error {
 	b.adopted, b.taken, b.held = o.adopted, o.taken, o.held
 	var err error
 	if o.rec.Type != format.TypeSystem && b.s.givenUp(o.rec.Slot, o.rec.Bucket, o.rec.LSN) {
-		err = ais.Errorf(ais.StaleMap, "slot %d was given up here meanwhile", o.rec.Slot)
+		err = ais.Errorf(ais.StaleMap, "slot %d was dropped from this mountpath during the request", o.rec.Slot)
 	} else {
 		err = b.apply(&o.rec, &o.meta, o.payload, p, o.copies, o.writes)
 	}

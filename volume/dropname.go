@@ -61,7 +61,7 @@ func (s *Store) replacement(bucket ais.BucketID, name string, records [][]byte) 
 			return fail(err)
 		}
 		if o.rec.Bucket != bucket || string(o.rec.Key) != name {
-			return fail(ais.Errorf(ais.Invalid, "a record of %q in the place of %q", o.rec.Key, name))
+			return fail(ais.Errorf(ais.Invalid, "found a record of %q, expected %q", o.rec.Key, name))
 		}
 		if first == nil {
 			first = o

@@ -240,7 +240,7 @@ func (f *file) syncTo(off int64) error {
 		case f.mu.durable >= off:
 			return nil
 		case f.mu.poisoned != nil:
-			return fmt.Errorf("volume %s is poisoned: %w", f.id, f.mu.poisoned)
+			return fmt.Errorf("volume %s is read-only after an I/O error: %w", f.id, f.mu.poisoned)
 		case f.mu.syncing:
 			f.mu.synced.Wait()
 			continue

@@ -181,7 +181,7 @@ func (s *Store) runDropper(ctx context.Context) {
 		for s.drops.left.Load() > 0 && ctx.Err() == nil && s.broken() == nil {
 			if err := s.commitFunc((*batch).dropSome); err != nil {
 				if ctx.Err() == nil && s.broken() == nil {
-					s.opt.Logger.Error("dropping slots", "mountpath", s.opt.Mountpath, "err", err)
+					s.opt.Logger.Error("cannot drop slots", "mountpath", s.opt.Mountpath, "err", err)
 				}
 				break
 			}
@@ -312,7 +312,7 @@ func (b *batch) dropParts(slot ais.Slot, id ais.WriteID, u *uploadRow) error {
 func (s *Store) loadDrops() error {
 	return s.forRange([]byte{spaceDropping}, []byte{spaceDropping + 1}, func(k, v []byte) error {
 		if len(k) != 9 || len(v) != 2 {
-			return ais.Errorf(ais.Corrupt, "row %x of a floor does not decode", k)
+			return ais.Errorf(ais.Corrupt, "cannot decode dropped-slot row %x", k)
 		}
 		record, next := ais.LSN(binary.BigEndian.Uint64(k[1:])), ais.Slot(binary.BigEndian.Uint16(v))
 		for _, kind := range []format.SystemKind{format.SystemFloor, format.SystemFloors} {
@@ -449,7 +449,7 @@ func (s *Store) loggedAt(r pebble.Reader, v []byte) (l logged, ok bool, err erro
 		}
 		return l, ok && (l.upload.State == uploadOpen) == (v[0] == logUpload), nil
 	}
-	return l, false, ais.Errorf(ais.Corrupt, "slot log entry %x does not decode", v)
+	return l, false, ais.Errorf(ais.Corrupt, "cannot decode slot log entry %x", v)
 }
 
 func decodeLogEntry(v []byte) (bucket ais.BucketID, version ais.VersionID, name string) {

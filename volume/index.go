@@ -19,7 +19,7 @@ import (
 const indexVersion = 2
 
 // errIndex marks an index that cannot be trusted any more. The store stops; a reopen rebuilds it.
-var errIndex = errors.New("the index is broken")
+var errIndex = errors.New("the index is corrupt")
 
 // quiet keeps what Pebble tells of its daily work out of the log; failures come through the fuse.
 type quiet struct{}

@@ -201,7 +201,7 @@ func soundHeader(h disk.File) bool {
 // vanished deals with a volume whose file has no name any more. As long as it is open here it is read, and then emptied.
 func (v *inspector) vanished() error {
 	f, s := v.f, v.s
-	err := fmt.Errorf("its file is gone")
+	err := fmt.Errorf("its file is missing")
 	s.event(Event{Kind: EventMissing, Volume: f.id, Bytes: v.row.Live, Err: err})
 	f.poison(err) // whatever is written to it would be lost with the next start
 	if s.handles.pin(f) {
@@ -223,7 +223,7 @@ func readPast(h disk.File, p []byte, off int64) error {
 	n, err := h.ReadAt(b, from)
 	if have := int64(n) - (off - from); have < int64(len(p)) {
 		if err == nil || err == io.EOF {
-			err = ais.Errorf(ais.Unavailable, "it became shorter while it was read")
+			err = ais.Errorf(ais.Unavailable, "the file shrank while it was being read")
 		}
 		return err
 	}
@@ -303,7 +303,7 @@ func (v *inspector) judge() error {
 	found.Lost = max(0, v.row.Count-found.Records)
 	whole := f.missing.Load() || f.unreadable
 	if found.Lost > 0 && len(v.bad) == 0 && !whole {
-		return s.brokenIndex(fmt.Errorf("it points at %d records of volume %s, and %d are there", v.row.Count, f.id, found.Records))
+		return s.brokenIndex(fmt.Errorf("it points at %d records of volume %s, which has %d", v.row.Count, f.id, found.Records))
 	}
 	if whole {
 		v.slots = s.slotsAt(damage{volume: f.id})
@@ -354,7 +354,7 @@ func (v *inspector) recall() error {
 				return err
 			}
 			if at == nowhere && !b.s.dead(rec) {
-				wrong = fmt.Errorf("it has nothing of %q, whose record is at %d of volume %s", rec.Key, v.forgotten[i].from.Off, v.f.id)
+				wrong = fmt.Errorf("it has no entry for %q, whose record is at offset %d of volume %s", rec.Key, v.forgotten[i].from.Off, v.f.id)
 				return nil
 			}
 		}

@@ -33,7 +33,7 @@ func (s *Store) ReadItem(ctx context.Context, it Item, references bool) (records
 			continue
 		}
 		if err == nil && (rec.Modified != it.Modified || string(rec.Key) != it.Name) {
-			err = s.corruptAt(p, "it is not that of %q", it.Name)
+			err = s.corruptAt(p, "it does not belong to %q", it.Name)
 		}
 		if err != nil {
 			return nil, err

@@ -251,7 +251,7 @@ func (s *Store) laneFailed(l *smallLane, cause error) error {
 }
 
 // errNoRoom marks a failure to preallocate: nothing was written, and nothing is poisoned.
-var errNoRoom = errors.New("no room on the disk")
+var errNoRoom = errors.New("no space left on the disk")
 
 // room reports whether a volume takes need bytes more: it is full at size, or when it has passed sealAt
 // bytes. The first record always has room.
@@ -279,7 +279,7 @@ func (f *file) appendOps(ops []*op, iov *[][]byte, size int64) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.mu.writing == nil || f.mu.poisoned != nil {
-		return fmt.Errorf("volume %s takes no more writes", f.id)
+		return fmt.Errorf("volume %s accepts no more writes", f.id)
 	}
 	v := (*iov)[:0]
 	start := f.mu.written
@@ -380,7 +380,7 @@ func (s *Store) diskError(err error) error {
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
 		return ais.Errorf(ais.Exhausted, "mountpath %s is full: %w", s.opt.Mountpath, err)
 	case errors.As(err, new(syscall.Errno)):
-		return ais.Errorf(ais.Unavailable, "mountpath %s does not do what it should: %w", s.opt.Mountpath, err)
+		return ais.Errorf(ais.Unavailable, "I/O error on mountpath %s: %w", s.opt.Mountpath, err)
 	}
 	return err
 }
@@ -545,7 +545,7 @@ func (s *Store) appendExtent(l *largeLane, buf []byte, r *format.Record) (*file,
 	if f.mu.writing == nil || f.mu.poisoned != nil {
 		f.mu.Unlock()
 		l.current = nil
-		return nil, span{}, fmt.Errorf("volume %s takes no more writes", f.id)
+		return nil, span{}, fmt.Errorf("volume %s accepts no more writes", f.id)
 	}
 	off := f.mu.written
 	if err := f.reserve(off+n, min(preallocStep, s.volumeSize()/4), s.volumeSize()); err != nil {

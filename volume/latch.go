@@ -71,12 +71,12 @@ func (l *latches) lock(ctx context.Context, k latchKey) error {
 		if w == turn {
 			q.waiting = append(q.waiting[:i], q.waiting[i+1:]...)
 			s.mu.Unlock()
-			return ais.Errorf(ais.Canceled, "waiting for another write of the name: %w", ctx.Err())
+			return ais.Errorf(ais.Canceled, "waiting for another write of the key: %w", ctx.Err())
 		}
 	}
 	s.mu.Unlock()
 	l.unlock(k) // the turn came at the same moment: pass it on
-	return ais.Errorf(ais.Canceled, "waiting for another write of the name: %w", ctx.Err())
+	return ais.Errorf(ais.Canceled, "waiting for another write of the key: %w", ctx.Err())
 }
 
 // unlock hands k to the first waiter.

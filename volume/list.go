@@ -314,7 +314,7 @@ func (w *versionWalk) fill() error {
 		if w.ver.Valid() {
 			n, _, ok := cutEscaped(w.ver.Key()[len(w.verBase):])
 			if !ok {
-				return ais.Errorf(ais.Corrupt, "version key %x does not decode", w.ver.Key())
+				return ais.Errorf(ais.Corrupt, "cannot decode version key %x", w.ver.Key())
 			}
 			verName = n
 		}

@@ -169,7 +169,7 @@ func (s *Store) rowsOf(r pebble.Reader, bucket ais.BucketID, name string) (l []l
 	uploads := func(kind, space byte) error {
 		return s.forPrefix(r, appendEscaped(appendBucket(nil, space, bucket), name), func(k, _ []byte) error {
 			if len(k) < 16 {
-				return ais.Errorf(ais.Corrupt, "upload key %x does not decode", k)
+				return ais.Errorf(ais.Corrupt, "cannot decode upload key %x", k)
 			}
 			return s.uploadRows(r, kind, ais.WriteID(k[len(k)-16:]), &l)
 		})

@@ -110,7 +110,7 @@ func (s *Store) Restate(ctx context.Context, it Item) error {
 	case ItemClosed:
 		r.Flags, m.Upload = format.FlagUploadAborted, it.Upload
 	default:
-		return ais.Errorf(ais.Precondition, "%q cannot be written anew: its bytes are lost", it.Name)
+		return ais.Errorf(ais.Precondition, "cannot rewrite %q: its data is lost", it.Name)
 	}
 	if it.Kind != ItemClosed && it.Version.IsNull() {
 		r.Flags |= format.FlagNullVersion
@@ -125,7 +125,7 @@ func (s *Store) Restate(ctx context.Context, it Item) error {
 	case err := <-done:
 		return err
 	case <-ctx.Done():
-		return ais.Errorf(ais.Canceled, "writing %q anew: %w", it.Name, context.Cause(ctx))
+		return ais.Errorf(ais.Canceled, "rewrite %q: %w", it.Name, context.Cause(ctx))
 	}
 }
 

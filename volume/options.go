@@ -40,9 +40,9 @@ func (c *Config) Validate() error {
 	case c.VolumeSize < 1<<20 || c.VolumeSize > format.VolumeMax:
 		return bad("volume.size", "want 1MiB to 64GiB")
 	case c.SealAt <= 0 || c.SealAt > 1:
-		return bad("volume.seal_at", "want a part of 1, above 0")
+		return bad("volume.seal_at", "want a fraction above 0 and at most 1")
 	case c.VacuumGarbage <= 0 || c.VacuumGarbage > 1:
-		return bad("vacuum.garbage", "want a part of 1, above 0")
+		return bad("vacuum.garbage", "want a fraction above 0 and at most 1")
 	case c.LargeLanes < 1 || c.LargeLanes > 64:
 		return bad("large lanes", "want 1 to 64")
 	case c.StageBuffers < 1:

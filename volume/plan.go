@@ -161,7 +161,7 @@ func (p *Plan) deal(all []planned) {
 // gather finds what is to be packed of one volume, as long as there is room in the set.
 func (p *Plan) gather(ctx context.Context, f *file, o *PlanOptions, all *[]planned, room *int64) (full bool, err error) {
 	row, _ := f.known()
-	stop := ais.Errorf(ais.Exhausted, "the set is full")
+	stop := ais.Errorf(ais.Exhausted, "the coded set is full")
 	_, err = f.scan(headerEnd, row.End, false, func(x *found) error {
 		if err := ctx.Err(); err != nil {
 			return ais.Errorf(ais.Canceled, "planning: %w", err)
@@ -250,7 +250,7 @@ func (p *Plan) Close() {
 // there, verified, then zeros.
 func (p *Plan) ReadAt(shard int, b []byte, off int64) error {
 	if shard < 0 || shard >= len(p.bodies) || off < headerEnd || off+int64(len(b)) > headerEnd+p.Size() {
-		return ais.Errorf(ais.Invalid, "%d bytes at %d of shard %d are not of the plan", len(b), off, shard)
+		return ais.Errorf(ais.Invalid, "%d bytes at offset %d of shard %d are outside the plan", len(b), off, shard)
 	}
 	if err := p.s.enter(); err != nil {
 		return err
@@ -317,7 +317,7 @@ func (p *Plan) References(ctx context.Context, fn func([]Packed) error) error {
 	for shard, body := range p.bodies {
 		for i := range body {
 			if err := ctx.Err(); err != nil {
-				return ais.Errorf(ais.Canceled, "telling what was packed: %w", err)
+				return ais.Errorf(ais.Canceled, "report erasure-coded records: %w", err)
 			}
 			x := &body[i]
 			f := p.files[x.file]
@@ -354,7 +354,7 @@ type Packed struct {
 func PackedAt(reference []byte) (ais.Slot, error) {
 	rec, _, err := format.DecodeHead(reference, 0, 0)
 	if err != nil || rec.Type != format.TypeReference {
-		return 0, ais.Errorf(ais.Invalid, "what is said to be packed is no reference")
+		return 0, ais.Errorf(ais.Invalid, "the record of an erasure-coded object is not a reference")
 	}
 	return rec.Slot, nil
 }

@@ -44,7 +44,7 @@ func (t *Tx) form(o *op, mayUseReserve bool) error {
 		}
 	}
 	if !s.take(o) {
-		return ais.Errorf(ais.Unavailable, "bytes of %q are being given up", t.name)
+		return ais.Errorf(ais.Unavailable, "the data of %q is being removed", t.name)
 	}
 	s.stamp(o)
 	o.stamped = true
@@ -84,7 +84,7 @@ func (t *Tx) Prepare(e Entry) (*Pending, error) {
 		o.rec.Logical = uint64(len(e.Payload))
 	}
 	if e.Staged != nil && s.isDead(e.Staged.first) {
-		return nil, ais.Errorf(ais.StaleMap, "slot %d was given up here while the body came", t.slot)
+		return nil, ais.Errorf(ais.StaleMap, "slot %d was dropped from this mountpath while the body was being received", t.slot)
 	}
 	if err := t.form(o, false); err != nil {
 		return nil, err

@@ -121,7 +121,7 @@ func (x *rawSource) at(valid bool) error {
 	}
 	name, rest, ok := cutEscaped(k)
 	if !ok {
-		return ais.Errorf(ais.Corrupt, "key %x does not decode", x.it.Key())
+		return ais.Errorf(ais.Corrupt, "cannot decode key %x", x.it.Key())
 	}
 	x.name, x.rest = append([]byte{}, name...), rest
 	return nil
@@ -218,7 +218,7 @@ func (w *rawWalk) show(x *rawSource, slot ais.Slot) error {
 
 func (w *rawWalk) showUpload(x *rawSource, slot ais.Slot) error {
 	if len(x.rest) != 16 {
-		return ais.Errorf(ais.Corrupt, "upload key %x does not decode", x.it.Key())
+		return ais.Errorf(ais.Corrupt, "cannot decode upload key %x", x.it.Key())
 	}
 	id := ais.WriteID(x.rest)
 	u, ok, err := w.s.uploadAt(w.snap, id)

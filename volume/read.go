@@ -132,7 +132,7 @@ func (s *Store) openCounted(bucket ais.BucketID, name string, v *ais.VersionID) 
 }
 
 // errLost marks an error about damage that is known: nobody need be told again.
-var errLost = errors.New("it is lost here")
+var errLost = errors.New("the local copy is lost")
 
 // corruptRead reports what a reader found.
 func (s *Store) corruptRead(r *row, bucket ais.BucketID, name string, err error) error {
@@ -213,7 +213,7 @@ func (s *Store) checkHead(f *file, r *row, name string, buf []byte) (format.Reco
 		return rec, ais.Errorf(ais.Corrupt, "volume %s: record at %d: %w", f.id, r.Place.Off, err)
 	}
 	if string(rec.Key) != name || rec.Modified != r.Modified {
-		return rec, ais.Errorf(ais.Corrupt, "volume %s: record at %d is not that of %q", f.id, r.Place.Off, name)
+		return rec, ais.Errorf(ais.Corrupt, "volume %s: record at %d does not belong to %q", f.id, r.Place.Off, name)
 	}
 	return rec, nil
 }
@@ -270,7 +270,7 @@ func (rd *Reader) load(f *file, bucket ais.BucketID, name string, latest bool) e
 		}
 	}
 	if uint64(len(rest)) < rec.Stored {
-		return ais.Errorf(ais.Corrupt, "volume %s: record at %d is longer than its place", f.id, r.Place.Off)
+		return ais.Errorf(ais.Corrupt, "volume %s: record at %d is longer than its index entry says", f.id, r.Place.Off)
 	}
 	if r.Kind == rowInline {
 		rd.inline = rest[:rec.Stored:rec.Stored]
@@ -370,7 +370,7 @@ func (s *Store) writesOf(r *row) ([]writeOf, error) {
 	}
 	f := s.file(r.Place.Volume)
 	if f == nil || !f.acquire() {
-		return nil, ais.Errorf(ais.Corrupt, "volume %s of a commit is gone", r.Place.Volume)
+		return nil, ais.Errorf(ais.Corrupt, "volume %s, which a commit record refers to, is missing", r.Place.Volume)
 	}
 	defer f.release()
 	buf := make([]byte, r.Place.Size)

@@ -133,7 +133,7 @@ func (s *Store) noteMissing() error {
 		f.row = volRow{State: StateMissing, End: headerEnd, IndexedTo: headerEnd}
 		f.missing.Store(true)
 		s.addFile(f)
-		s.event(Event{Kind: EventMissing, Volume: id, Err: errors.New("a list of volumes names it, and it is not on the disk")})
+		s.event(Event{Kind: EventMissing, Volume: id, Err: errors.New("it is in a volume list but missing from the disk")})
 	}
 	return nil
 }

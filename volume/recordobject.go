@@ -17,7 +17,7 @@ func RecordObject(record []byte) (*ais.Object, error) {
 		return nil, wireError(err)
 	}
 	if h.Type != format.TypePut && h.Type != format.TypeCommit {
-		return nil, ais.Errorf(ais.Invalid, "a record of type %s is no object", h.Type)
+		return nil, ais.Errorf(ais.Invalid, "a record of type %s is not an object", h.Type)
 	}
 	r := newRow(&h, &m, place{}, 0)
 	o := r.object(h.Bucket, string(h.Key))

@@ -109,7 +109,7 @@ func (s *Store) loadFile(id ais.VolumeID, name string) error {
 		f.row.State = StateQuarantined
 		f.unreadable = true
 	case h.Cluster != s.opt.Cluster || h.Target != s.opt.Target || h.Mountpath != s.opt.Mountpath || h.Volume != id:
-		return ais.Errorf(ais.Invalid, "volume %s belongs to cluster %s, target %s, mountpath %s, volume %s: it was put here by mistake",
+		return ais.Errorf(ais.Invalid, "volume %s belongs to cluster %s, target %s, mountpath %s, volume %s: it does not belong in this directory",
 			id, h.Cluster, h.Target, h.Mountpath, h.Volume)
 	default:
 		f.placeID, f.class = h.PlaceID(), h.Class
@@ -142,7 +142,7 @@ func readHeader(f *file) (format.VolumeHeader, error) {
 func (s *Store) recoverIndexed(ctx context.Context) error {
 	if len(s.files) > 0 {
 		if names, err := s.opt.FS.List(s.indexDir()); errors.Is(err, fs.ErrNotExist) || err == nil && len(names) == 0 {
-			return s.indexError(fmt.Errorf("there are volumes and no index"))
+			return s.indexError(fmt.Errorf("the mountpath has volumes but no index"))
 		}
 	}
 	if err := s.opt.FS.MkdirAll(s.indexDir()); err != nil {
@@ -189,7 +189,7 @@ func (s *Store) checkMissing() error {
 			if err := done(); err != nil {
 				return s.indexError(err)
 			}
-			return s.indexError(fmt.Errorf("it needs volume %s, which was removed on purpose", f.id))
+			return s.indexError(fmt.Errorf("it refers to volume %s, which was deliberately removed", f.id))
 		}
 	}
 	return nil
@@ -205,7 +205,7 @@ func (s *Store) checkIndexVersion(hasVolumes bool) error {
 	}
 	if !ok {
 		if hasVolumes {
-			return s.indexError(fmt.Errorf("it was never finished"))
+			return s.indexError(fmt.Errorf("building it was interrupted"))
 		}
 		if err := s.db.Set(metaKey(), binary.LittleEndian.AppendUint32(nil, indexVersion), pebble.NoSync); err != nil {
 			return s.indexError(err)
@@ -276,7 +276,7 @@ func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 		f.mu.indexedTo = row.IndexedTo
 		f.cover(&row)
 		s.addFile(f)
-		s.event(Event{Kind: EventMissing, Volume: id, Bytes: row.Live, Err: errors.New("it is in the index and not on the disk")})
+		s.event(Event{Kind: EventMissing, Volume: id, Bytes: row.Live, Err: errors.New("it is in the index but missing from the disk")})
 		return nil
 	}
 	f.ahead = row.State == StateOpen
@@ -295,7 +295,7 @@ func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 	if end := f.row.End; f.size < end {
 		f.row.State, f.cut = StateQuarantined, true
 		s.event(Event{Kind: EventDamage, Volume: id, Offset: f.size, Bytes: end - f.size,
-			Err: fmt.Errorf("the file ends at %d, before what is indexed to %d", f.size, end)})
+			Err: fmt.Errorf("the file ends at %d, but is indexed up to %d", f.size, end)})
 	}
 	return nil
 }
@@ -491,7 +491,7 @@ func (s *Store) judgeGaps(f *file, gaps []gap) {
 		e := Event{Kind: EventTornTail, Volume: f.id, Offset: g.from, Bytes: g.to - g.from}
 		if g.damage {
 			e.Kind = EventDamage
-			e.Err = errors.New("bytes that were durable are not a record any more")
+			e.Err = errors.New("previously synced data is no longer a valid record")
 			f.row.State = StateQuarantined
 		}
 		s.event(e)
@@ -525,7 +525,7 @@ func (r *replayer) systems(l []found) error {
 			if limit > t.f.size {
 				s := r.s
 				s.event(Event{Kind: EventDamage, Volume: t.f.id, Offset: t.f.size, Bytes: limit - t.f.size,
-					Err: fmt.Errorf("the file ends at %d, and had records up to %d", t.f.size, limit)})
+					Err: fmt.Errorf("the file ends at %d, but had records up to %d", t.f.size, limit)})
 			}
 			t.to = min(t.to, limit)
 			t.f.row.Limit = limit

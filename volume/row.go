@@ -199,7 +199,7 @@ func decodeRow(v []byte) (row, error) {
 		r.Writes = uint32(d.uvarint())
 	}
 	if d.bad || r.Kind < rowInline || r.Kind > rowTomb {
-		return row{}, ais.Errorf(ais.Corrupt, "index row of %d bytes does not decode", len(v))
+		return row{}, ais.Errorf(ais.Corrupt, "cannot decode index row of %d bytes", len(v))
 	}
 	return r, nil
 }
@@ -258,7 +258,7 @@ func decodeExtentRow(v []byte) (extentRow, error) {
 	d := decoder{b: v}
 	x := extentRow{Place: d.place(), PayloadHash: d.uint64(), Stored: int64(d.uint32())}
 	if d.bad {
-		return extentRow{}, ais.Errorf(ais.Corrupt, "extent row of %d bytes does not decode", len(v))
+		return extentRow{}, ais.Errorf(ais.Corrupt, "cannot decode extent row of %d bytes", len(v))
 	}
 	return x, nil
 }
@@ -313,7 +313,7 @@ func decodeUploadRow(v []byte) (uploadRow, error) {
 	u.Shadows = d.uvarint()
 	u.Name = d.string()
 	if d.bad || ver != rowVersion {
-		return uploadRow{}, ais.Errorf(ais.Corrupt, "upload row of %d bytes does not decode", len(v))
+		return uploadRow{}, ais.Errorf(ais.Corrupt, "cannot decode upload row of %d bytes", len(v))
 	}
 	return u, nil
 }
@@ -359,7 +359,7 @@ func decodePartRow(v []byte) (partRow, error) {
 	}
 	p.Write = d.write()
 	if d.bad || ver != rowVersion {
-		return partRow{}, ais.Errorf(ais.Corrupt, "part row of %d bytes does not decode", len(v))
+		return partRow{}, ais.Errorf(ais.Corrupt, "cannot decode part row of %d bytes", len(v))
 	}
 	return p, nil
 }

@@ -26,7 +26,7 @@ func (s *Store) runKeeper(ctx context.Context) {
 	tick := time.NewTicker(keeperTick)
 	defer tick.Stop()
 	if err := s.finishRecovery(); err != nil {
-		s.opt.Logger.Error("finishing recovery", "mountpath", s.opt.Mountpath, "err", err)
+		s.opt.Logger.Error("cannot finish recovery", "mountpath", s.opt.Mountpath, "err", err)
 	}
 	last, trimmed := time.Now(), time.Now()
 	for {
@@ -35,7 +35,7 @@ func (s *Store) runKeeper(ctx context.Context) {
 			s.buffers.trim()
 		}
 		if err := s.keep(&last); err != nil && s.broken() == nil {
-			s.opt.Logger.Error("keeping volumes", "mountpath", s.opt.Mountpath, "err", err)
+			s.opt.Logger.Error("volume maintenance failed", "mountpath", s.opt.Mountpath, "err", err)
 		}
 		select {
 		case <-ctx.Done():

@@ -214,7 +214,7 @@ func decodeDigest(v []byte) (Digest, error) {
 	d := decoder{b: v}
 	x := Digest{Sum: [2]uint64{d.uint64(), d.uint64()}, Count: d.uint64(), Stable: d.stamp()}
 	if d.bad {
-		return Digest{}, ais.Errorf(ais.Corrupt, "digest row of %d bytes does not decode", len(v))
+		return Digest{}, ais.Errorf(ais.Corrupt, "cannot decode digest row of %d bytes", len(v))
 	}
 	return x, nil
 }

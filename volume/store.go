@@ -269,14 +269,14 @@ func (s *Store) saveStable() error {
 func (s *Store) closeAll() {
 	if s.db != nil {
 		if err := s.db.Close(); err != nil {
-			s.opt.Logger.Warn("closing the index", "mountpath", s.opt.Mountpath, "err", err)
+			s.opt.Logger.Warn("cannot close the index", "mountpath", s.opt.Mountpath, "err", err)
 		}
 	}
 	s.filesMu.Lock()
 	defer s.filesMu.Unlock()
 	for _, f := range s.files {
 		if err := f.close(); err != nil {
-			s.opt.Logger.Warn("closing a volume", "volume", f.id, "err", err)
+			s.opt.Logger.Warn("cannot close a volume", "volume", f.id, "err", err)
 		}
 	}
 }

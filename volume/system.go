@@ -73,7 +73,7 @@ func decodeSystemRow(v []byte) (systemRow, error) {
 	d := decoder{b: v}
 	x := systemRow{Place: d.place(), LSN: ais.LSN(d.uint64())}
 	if d.bad {
-		return x, ais.Errorf(ais.Corrupt, "system row of %d bytes does not decode", len(v))
+		return x, ais.Errorf(ais.Corrupt, "cannot decode system row of %d bytes", len(v))
 	}
 	x.Payload = slices.Clone(d.b)
 	return x, nil

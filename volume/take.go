@@ -42,7 +42,7 @@ func (s *Store) Take(ctx context.Context, references [][]byte, o TakeOptions) er
 	for _, b := range references {
 		x, err := s.referred(b)
 		if err == nil && !x.at.Volume.Coded() {
-			err = ais.Errorf(ais.Invalid, "a reference to volume %s, which is no data shard", x.at.Volume)
+			err = ais.Errorf(ais.Invalid, "reference to volume %s, which is not a data shard", x.at.Volume)
 		}
 		if err != nil {
 			return err
@@ -83,7 +83,7 @@ func (s *Store) referred(b []byte) (x taken, err error) {
 		return x, err
 	}
 	if rec.Type != format.TypeReference {
-		return x, ais.Errorf(ais.Invalid, "a %s record is no reference", rec.Type)
+		return x, ais.Errorf(ais.Invalid, "a %s record is not a reference", rec.Type)
 	}
 	to, err := format.DecodeReference(b[n : n+int(rec.Stored)])
 	if err != nil {
@@ -112,7 +112,7 @@ func (s *Store) takeOfSet(ctx context.Context, set ais.SetID, all []taken, held 
 	for len(all) > 0 {
 		v := all[0].at.Volume
 		if f := s.file(v); f != nil && (f.leaving.Load() || f.gone.Load()) {
-			return ais.Errorf(ais.Unavailable, "shard %s is being let go", v)
+			return ais.Errorf(ais.Unavailable, "shard %s is being released", v)
 		}
 		lsn := s.opt.Clock.LSN()
 		y := &format.System{Kind: format.SystemPlaces, Volume: v, Bucket: all[0].rec.Bucket}
@@ -174,7 +174,7 @@ func (s *Store) submitAll(ops []*op) (first error) {
 func (s *Store) wantsPlace(x *taken, held bool) (bool, error) {
 	rec := &x.rec
 	if slot := s.opt.Slot(rec.Bucket, string(rec.Key)); slot != rec.Slot && rec.Type != format.TypeExtent {
-		return false, ais.Errorf(ais.Invalid, "a reference to %q says slot %d, here that is slot %d", rec.Key, rec.Slot, slot)
+		return false, ais.Errorf(ais.Invalid, "reference to %q is for slot %d, but the key belongs to slot %d", rec.Key, rec.Slot, slot)
 	}
 	if err := s.clear(rec.Slot); err != nil {
 		return false, err

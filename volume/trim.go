@@ -42,7 +42,7 @@ func (s *Store) trim(f *file) {
 		return
 	}
 	if err := f.mu.writing.Truncate(f.mu.written); err != nil {
-		s.opt.Logger.Warn("reserved space is not given back", "volume", f.id, "err", err)
+		s.opt.Logger.Warn("cannot release preallocated space", "volume", f.id, "err", err)
 		return
 	}
 	f.mu.prealloc = f.mu.written

@@ -230,7 +230,7 @@ func (s *Store) fillUploads(it *pebble.Iterator, base []byte, r *ais.UploadListR
 	for skips := 0; valid; {
 		name, rest, ok := cutEscaped(it.Key()[len(base):])
 		if !ok || len(rest) != 16 {
-			return ais.Errorf(ais.Corrupt, "upload key %x does not decode", it.Key())
+			return ais.Errorf(ais.Corrupt, "cannot decode upload key %x", it.Key())
 		}
 		if !bytes.HasPrefix(name, []byte(r.Prefix)) {
 			return nil

@@ -222,7 +222,7 @@ func (s *Store) retireVolume(f *file) error {
 	}
 	if left {
 		row, _ := f.known()
-		err := fmt.Errorf("%d bytes in %d records of it are live and cannot be read", row.Live, row.Count)
+		err := fmt.Errorf("%d live bytes in %d of its records cannot be read", row.Live, row.Count)
 		s.event(Event{Kind: EventDamage, Volume: f.id, Bytes: row.Live, Err: err})
 		return nil
 	}
@@ -510,7 +510,7 @@ func (s *Store) runReaper(ctx context.Context) {
 	defer tick.Stop()
 	for {
 		if err := s.reap(ctx); err != nil && ctx.Err() == nil && s.broken() == nil {
-			s.opt.Logger.Error("reaping extents", "mountpath", s.opt.Mountpath, "err", err)
+			s.opt.Logger.Error("cannot remove dead extents", "mountpath", s.opt.Mountpath, "err", err)
 		}
 		select {
 		case <-ctx.Done():

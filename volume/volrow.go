@@ -123,7 +123,7 @@ func decodeVolRow(p []byte) (volRow, error) {
 		}
 	}
 	if d.bad || ver != rowVersion {
-		return volRow{}, ais.Errorf(ais.Corrupt, "volume row of %d bytes does not decode", len(p))
+		return volRow{}, ais.Errorf(ais.Corrupt, "cannot decode volume row of %d bytes", len(p))
 	}
 	return v, nil
 }

@@ -27,7 +27,7 @@ func CommitWrites(record []byte) ([]WriteRange, error) {
 		}
 	case format.TypeCommit:
 		if uint64(len(record)-n) < rec.Stored {
-			return nil, ais.Errorf(ais.Corrupt, "a COMMIT on its way has %d bytes of its list, want %d", len(record)-n, rec.Stored)
+			return nil, ais.Errorf(ais.Corrupt, "received COMMIT record has %d bytes of its list, want %d", len(record)-n, rec.Stored)
 		}
 		parts, err := format.DecodeCommit(record[n : n+int(rec.Stored)])
 		if err != nil {
@@ -47,5 +47,5 @@ func wireError(err error) error {
 	if ais.KindOf(err) == ais.Invalid {
 		return err // of a build that knows more
 	}
-	return ais.Errorf(ais.Corrupt, "a record on its way: %w", err)
+	return ais.Errorf(ais.Corrupt, "record from another replica: %w", err)
 }

@@ -71,7 +71,7 @@ func freeName(fsys disk.FS, dir string) (string, error) {
 			return name, nil
 		}
 	}
-	return "", fmt.Errorf("%d damaged logs lie beside it already", damagedMax)
+	return "", fmt.Errorf("%d damaged logs have already been set aside there", damagedMax)
 }
 
 // lockLog takes the lock of the log's database, so that no process has it open. A log without a
@@ -91,7 +91,7 @@ func lockLog(fsys disk.FS, dir string) (io.Closer, error) {
 // or a process has the log open.
 func Reset(o Options, snapshot Snapshot, seat ais.SeatID) error {
 	if !seatUsable(uint64(seat)) {
-		return ais.Errorf(ais.Invalid, "reset the control log in %s: no log can have the seat %s", o.Dir, seat)
+		return ais.Errorf(ais.Invalid, "reset the control log in %s: invalid Raft member id %s", o.Dir, seat)
 	}
 	snapshot.Conf = &raftpb.ConfState{Voters: []uint64{uint64(seat)}}
 	if err := checkSnapshot(&snapshot); err != nil {
@@ -177,7 +177,7 @@ func settleReset(fsys disk.FS, dir string) error {
 		}
 	}
 	if err != nil {
-		return ais.Errorf(ais.Unavailable, "control log in %s: end a reset: %w", dir, err)
+		return ais.Errorf(ais.Unavailable, "control log in %s: finish a reset: %w", dir, err)
 	}
 	return nil
 }

@@ -37,7 +37,7 @@ func (s *store) boot(random io.Reader) (shape, *Boot, error) {
 		return shape{}, nil, err
 	}
 	if s.promise, err = makePromise(s.fs, s.dir, now.record); err != nil {
-		return shape{}, nil, s.error("write the promise", err)
+		return shape{}, nil, s.error("write the promise file", err)
 	}
 	if boot.Fresh {
 		err = s.commit(&planned{next: now}, true)
@@ -55,7 +55,7 @@ func (s *store) bootFresh(promised record, random io.Reader) (shape, *Boot, erro
 		return shape{}, nil, err
 	}
 	if acknowledged > 0 || promised.last > 0 || promised.term > 0 {
-		return shape{}, nil, ais.Errorf(ais.Corrupt, "control log in %s: %s: the database is empty, but entry %d and term %d were promised: its files are gone", s.dir, databaseBase, max(promised.last, acknowledged), promised.term)
+		return shape{}, nil, ais.Errorf(ais.Corrupt, "control log in %s: %s: the database is empty, but entry %d and term %d were acknowledged: its files are missing", s.dir, databaseBase, max(promised.last, acknowledged), promised.term)
 	}
 	// Never the seat of a promise that lies there: whoever had it may have been told more than is left.
 	seat, err := drawSeat(random)
@@ -72,7 +72,7 @@ func drawSeat(random io.Reader) (ais.SeatID, error) {
 	for {
 		var b [8]byte
 		if _, err := io.ReadFull(random, b[:]); err != nil {
-			return 0, fmt.Errorf("draw a seat: %w", err)
+			return 0, fmt.Errorf("generate a Raft member id: %w", err)
 		}
 		if seat := binary.LittleEndian.Uint64(b[:]); seatUsable(seat) {
 			return ais.SeatID(seat), nil
@@ -86,9 +86,9 @@ func seatUsable(seat uint64) bool { return seat != 0 && seat < math.MaxUint64-1 
 func (s *store) bootRows(all *rows, promised record, there bool) (shape, *Boot, error) {
 	switch {
 	case all.state == nil:
-		return shape{}, nil, s.in(databaseBase, ais.Errorf(ais.Corrupt, "row %q is gone, others are there", stateKey))
+		return shape{}, nil, s.in(databaseBase, ais.Errorf(ais.Corrupt, "row %q is missing, but other rows exist", stateKey))
 	case !there:
-		return shape{}, nil, ais.Errorf(ais.Corrupt, "control log in %s: the file %q is gone: what the log promised is not known", s.dir, promiseBase)
+		return shape{}, nil, ais.Errorf(ais.Corrupt, "control log in %s: the file %q is missing, so a rollback of the log cannot be detected", s.dir, promiseBase)
 	}
 	boot := &Boot{Seat: all.state.seat, Hard: all.state.hard(), Snapshot: Snapshot{Conf: &raftpb.ConfState{}}}
 	if all.snapshot != nil {
@@ -123,13 +123,13 @@ func newShape(r record, boot *Boot) (shape, error) {
 		return shape{}, ais.Errorf(ais.Corrupt, format, args...)
 	}
 	if boot.Snapshot.Index != r.snapshotIndex || boot.Snapshot.Term != r.snapshotTerm {
-		return corrupt("row %q is of index %d and term %d, but row %q says %s", snapshotKey, boot.Snapshot.Index, boot.Snapshot.Term, stateKey, r)
+		return corrupt("row %q has index %d and term %d, but row %q says %s", snapshotKey, boot.Snapshot.Index, boot.Snapshot.Term, stateKey, r)
 	}
 	last, term := r.snapshotIndex, r.snapshotTerm
 	for _, e := range boot.Entries {
 		switch {
 		case e.GetIndex() != last+1:
-			return corrupt("row %s%d follows entry %d: there is a gap, or what should be gone is not", logPrefix, e.GetIndex(), last)
+			return corrupt("row %s%d follows entry %d: the log has a gap or a stale entry", logPrefix, e.GetIndex(), last)
 		case e.GetTerm() < term:
 			return corrupt("row %s%d has term %d, the entry before it %d", logPrefix, e.GetIndex(), e.GetTerm(), term)
 		}
@@ -144,7 +144,7 @@ func newShape(r record, boot *Boot) (shape, error) {
 	case r.lastTerm > r.term:
 		return corrupt("row %q has term %d below that of the last entry: %s", stateKey, r.term, r)
 	case !seatUsable(uint64(r.seat)):
-		return corrupt("row %q has the seat %s, which no log can have", stateKey, r.seat)
+		return corrupt("row %q has the invalid Raft member id %s", stateKey, r.seat)
 	}
 	return s, nil
 }
@@ -163,7 +163,7 @@ func decodeFormat(b []byte) (int, error) {
 		return 0, ais.Errorf(ais.Corrupt, "row %q is not readable: %q", formatKey, b)
 	}
 	if r.Format > formatVersion {
-		return 0, ais.Errorf(ais.Invalid, "the log has format %d, this ais knows up to %d: a newer ais wrote it", r.Format, formatVersion)
+		return 0, ais.Errorf(ais.Invalid, "the log has format %d, this ais supports up to %d: a newer ais wrote it", r.Format, formatVersion)
 	}
 	return r.Format, nil
 }

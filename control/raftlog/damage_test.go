@@ -161,7 +161,7 @@ func TestOldCopiesAreRefused(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, _, err = openAndClose(old)
-		if !ais.IsKind(err, ais.Corrupt) || !strings.Contains(err.Error(), "behind") {
+		if !ais.IsKind(err, ais.Corrupt) || !strings.Contains(err.Error(), "is older than") {
 			t.Errorf("a database that lost %s: got %v, want Corrupt, behind its promise", what, err)
 		}
 	}
@@ -188,7 +188,7 @@ func TestForeignDatabaseIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, _, err := openAndClose(disks[0])
-	if !ais.IsKind(err, ais.Corrupt) || !strings.Contains(err.Error(), "not of one log") {
+	if !ais.IsKind(err, ais.Corrupt) || !strings.Contains(err.Error(), "belong to different logs") {
 		t.Errorf("the promise of another log: got %v, want Corrupt", err)
 	}
 }
@@ -210,15 +210,15 @@ func TestImpossibleRowsAreRefused(t *testing.T) {
 		"as it was":          {string(logKey(2)), row(entry(2, 1, "2")), ais.Internal, ""},
 		"newer format":       {formatKey, `{"format":3}`, ais.Invalid, "newer ais"},
 		"unreadable format":  {formatKey, `{"format":"x"}`, ais.Corrupt, `row "format"`},
-		"no format":          {formatKey, "", ais.Corrupt, `row "format" is gone`},
-		"no state":           {stateKey, "", ais.Corrupt, `row "state" is gone`},
+		"no format":          {formatKey, "", ais.Corrupt, `row "format" is missing`},
+		"no state":           {stateKey, "", ais.Corrupt, `row "state" is missing`},
 		"newer state":        {stateKey, "\x02" + string(good.encode()[1:]), ais.Invalid, "newer ais"},
 		"short state":        {stateKey, string(good.encode()[:20]), ais.Corrupt, "20 bytes"},
 		"commit past end":    {stateKey, changed(func(r *record) { r.commit = 4 }), ais.Corrupt, "commit 4"},
 		"term too low":       {stateKey, changed(func(r *record) { r.term = 1 }), ais.Corrupt, "term 1 below"},
 		"log too long":       {stateKey, changed(func(r *record) { r.last, r.lastTerm = 2, 1 }), ais.Corrupt, "last entry is 3 of term 2"},
 		"no snapshot":        {stateKey, changed(func(r *record) { r.snapshotIndex, r.snapshotTerm = 1, 1 }), ais.Corrupt, `row "snapshot"`},
-		"seat of Raft's own": {stateKey, changed(func(r *record) { r.seat = 0 }), ais.Corrupt, "no log can have"},
+		"seat of Raft's own": {stateKey, changed(func(r *record) { r.seat = 0 }), ais.Corrupt, "invalid Raft member id"},
 		"gap in the log":     {string(logKey(2)), "", ais.Corrupt, "row log/3 follows entry 1"},
 		"lost tail":          {string(logKey(3)), "", ais.Corrupt, "last entry is 2"},
 		"term goes down":     {string(logKey(1)), row(entry(1, 2, "1")), ais.Corrupt, "row log/2 has term 1"},
@@ -228,7 +228,7 @@ func TestImpossibleRowsAreRefused(t *testing.T) {
 		"newer snapshot":     {snapshotKey, "\x02", ais.Invalid, "layout 2"},
 		"unreadable members": {snapshotKey, string(encodeSnapshot(Snapshot{Index: 1, Term: 1})[:20]), ais.Corrupt, "members"},
 		"unknown row":        {"paint", "red", ais.Corrupt, `"paint"`},
-		"not an entry":       {"log/\x7fx", "x", ais.Corrupt, "none of a control log's"},
+		"not an entry":       {"log/\x7fx", "x", ais.Corrupt, "does not belong in a control log"},
 	} {
 		m := newDisk()
 		s := rawStore(t, m)

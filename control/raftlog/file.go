@@ -48,7 +48,7 @@ func EncodeFile(s Snapshot) ([]byte, error) {
 // Invalid where a newer ais wrote them.
 func DecodeFile(b []byte) (Snapshot, error) {
 	if len(b) < fileHeader+fileTrailer || string(b[:len(fileMagic)]) != fileMagic {
-		return Snapshot{}, ais.Errorf(ais.Corrupt, "%d bytes that are no snapshot file", len(b))
+		return Snapshot{}, ais.Errorf(ais.Corrupt, "not a snapshot file (%d bytes)", len(b))
 	}
 	body, sum := b[:len(b)-fileTrailer], binary.LittleEndian.Uint32(b[len(b)-fileTrailer:])
 	format := binary.LittleEndian.Uint32(b[len(fileMagic):])
@@ -57,7 +57,7 @@ func DecodeFile(b []byte) (Snapshot, error) {
 	case rowSum(nil, body) != sum:
 		return Snapshot{}, ais.Errorf(ais.Corrupt, "snapshot file of %d bytes does not match its checksum: %08x, want %08x", len(b), rowSum(nil, body), sum)
 	case format < 1 || format > fileFormat:
-		return Snapshot{}, ais.Errorf(ais.Invalid, "snapshot file has format %d, this ais knows format %d: a newer ais wrote it", format, fileFormat)
+		return Snapshot{}, ais.Errorf(ais.Invalid, "snapshot file has format %d, this ais supports format %d: a newer ais wrote it", format, fileFormat)
 	case length != uint64(len(body)-fileHeader):
 		return Snapshot{}, ais.Errorf(ais.Corrupt, "snapshot file holds %d bytes, its header says %d", len(body)-fileHeader, length)
 	}
@@ -68,7 +68,7 @@ func DecodeFile(b []byte) (Snapshot, error) {
 			end = 4 + int(binary.LittleEndian.Uint32(payload))
 		}
 		if end <= 4 || end > len(payload) {
-			return Snapshot{}, ais.Errorf(ais.Corrupt, "snapshot file has a malformed sealed section")
+			return Snapshot{}, ais.Errorf(ais.Corrupt, "snapshot file has a malformed encrypted section")
 		}
 		sealed, payload = bytes.Clone(payload[4:end]), payload[end:]
 	}

@@ -116,11 +116,11 @@ func (s *store) heldLegacy(last uint64, promised record) error {
 	case err != nil:
 		return err
 	case promised.sequence > 0:
-		return s.in(databaseBase, ais.Errorf(ais.Corrupt, "it has format 1, but the file %q promises %s: its files are damaged or were put back from an old copy", promiseBase, promised))
+		return s.in(databaseBase, ais.Errorf(ais.Corrupt, "it has format 1, but the file %q records %s: its files are damaged or were restored from an old copy", promiseBase, promised))
 	case last < acknowledged || last < promised.last:
-		return s.in(databaseBase, ais.Errorf(ais.Corrupt, "it ends with entry %d, but entry %d was acknowledged: its files are damaged or were put back from an old copy", last, max(acknowledged, promised.last)))
+		return s.in(databaseBase, ais.Errorf(ais.Corrupt, "it ends with entry %d, but entry %d was acknowledged: its files are damaged or were restored from an old copy", last, max(acknowledged, promised.last)))
 	case !there && last > 1:
-		return ais.Errorf(ais.Corrupt, "control log in %s: the file %q is gone", s.dir, acknowledgedBase)
+		return ais.Errorf(ais.Corrupt, "control log in %s: the file %q is missing", s.dir, acknowledgedBase)
 	}
 	return nil
 }
@@ -138,7 +138,7 @@ func decodeLegacy(all *rows) (*Boot, error) {
 			return nil, ais.Errorf(ais.Corrupt, "row %q is not readable: %w", snapshotKey, err)
 		}
 		if head.Format != legacyFormat || head.Index == 0 || head.Term != legacyTerm {
-			return nil, ais.Errorf(ais.Corrupt, "row %q has format %d, index %d and term %d: none of a log of format 1", snapshotKey, head.Format, head.Index, head.Term)
+			return nil, ais.Errorf(ais.Corrupt, "row %q has format %d, index %d and term %d: invalid in a log of format 1", snapshotKey, head.Format, head.Index, head.Term)
 		}
 		boot.Snapshot = Snapshot{Index: head.Index, Term: head.Term, Data: all.snapshot}
 	}
@@ -148,7 +148,7 @@ func decodeLegacy(all *rows) (*Boot, error) {
 			return nil, err
 		}
 		if e.GetTerm() != legacyTerm || e.GetType() != raftpb.EntryType_EntryNormal {
-			return nil, ais.Errorf(ais.Corrupt, "row %s%d has term %d and type %d: none of a log of format 1", logPrefix, r.index, e.GetTerm(), e.GetType())
+			return nil, ais.Errorf(ais.Corrupt, "row %s%d has term %d and type %d: invalid in a log of format 1", logPrefix, r.index, e.GetTerm(), e.GetType())
 		}
 		boot.Entries = append(boot.Entries, e)
 	}

@@ -88,7 +88,7 @@ func Open(o Options) (*Log, *Boot, error) {
 	}
 	if err := dropReset(o.FS, o.Dir); err != nil {
 		s.abandon()
-		return nil, nil, ais.Errorf(ais.Unavailable, "control log in %s: end a reset: %w", o.Dir, err)
+		return nil, nil, ais.Errorf(ais.Unavailable, "control log in %s: finish a reset: %w", o.Dir, err)
 	}
 	shape, boot, err := s.boot(o.Random)
 	if err != nil {
@@ -123,7 +123,7 @@ func (l *Log) Write(b Batch) error {
 		return nil
 	}
 	if err := l.store.write(p, l.shape.record); err != nil {
-		l.failure = ais.Errorf(ais.Unavailable, "control log in %s takes no more: %w", l.dir, err)
+		l.failure = ais.Errorf(ais.Unavailable, "control log in %s accepts no more writes: %w", l.dir, err)
 		l.logger.Error("control log failed", "dir", l.dir, "err", err)
 		return l.failure
 	}

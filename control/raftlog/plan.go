@@ -93,10 +93,10 @@ func (p *planned) receive(b Batch) error {
 
 func checkSnapshot(r *Snapshot) error {
 	if r.Index == 0 || r.Term == 0 {
-		return fmt.Errorf("snapshot of index %d and term %d: both begin with 1", r.Index, r.Term)
+		return fmt.Errorf("snapshot of index %d and term %d: both must be at least 1", r.Index, r.Term)
 	}
 	if len(r.Conf.GetVoters()) == 0 {
-		return fmt.Errorf("snapshot of index %d: nobody votes", r.Index)
+		return fmt.Errorf("snapshot of index %d has no voters", r.Index)
 	}
 	return nil
 }

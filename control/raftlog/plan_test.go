@@ -47,7 +47,7 @@ func TestWriteRefusesWhatRaftNeverDoes(t *testing.T) {
 		"a commit past the end":       {Batch{Hard: hard(4, 9, 9)}, "commit 9, but the last entry is 8"},
 		"a cut below the commit":      {Batch{Entries: []*raftpb.Entry{entry(7, 4, "")}, Hard: hard(4, 9, 8)}, "commit 8, but the last entry is 7"},
 		"an old received snapshot":    {Batch{Snapshot: &Snapshot{Index: 5, Term: 2, Conf: confOf(1)}}, "received snapshot of index 5"},
-		"a snapshot nobody votes in":  {Batch{Snapshot: &Snapshot{Index: 20, Term: 3}}, "nobody votes"},
+		"a snapshot nobody votes in":  {Batch{Snapshot: &Snapshot{Index: 20, Term: 3}}, "has no voters"},
 		"an own snapshot, past end":   {Batch{Compact: &Snapshot{Index: 9, Term: 3, Conf: confOf(1)}}, "snapshot of index 9"},
 		"an own snapshot, other term": {Batch{Compact: &Snapshot{Index: 6, Term: 3, Conf: confOf(1)}}, "there the term 2"},
 		"an own snapshot, old":        {Batch{Compact: &Snapshot{Index: 5, Term: 2, Conf: confOf(1)}}, "snapshot of index 5"},

@@ -124,13 +124,13 @@ func (p *promiseFile) close() error { return p.file.Close() }
 // nothing is. A database is ahead of its promise by the batch that a crash interrupted, and by commits.
 func (promised record) held(now record) error {
 	behind := func(what string) error {
-		return ais.Errorf(ais.Corrupt, "the database is behind what the file %q promises (%s): it has %s, but %s was promised; its files are damaged or were put back from an old copy", promiseBase, what, now, promised)
+		return ais.Errorf(ais.Corrupt, "the database is older than the file %q records (%s): it has %s, but %s was acknowledged; its files are damaged or were restored from an old copy", promiseBase, what, now, promised)
 	}
 	same := now
 	same.commit = promised.commit
 	switch {
 	case now.seat != promised.seat:
-		return ais.Errorf(ais.Corrupt, "the database is of seat %s, the file %q of seat %s: they are not of one log", now.seat, promiseBase, promised.seat)
+		return ais.Errorf(ais.Corrupt, "the database has Raft member id %s, but the file %q has %s: they belong to different logs", now.seat, promiseBase, promised.seat)
 	case now.sequence < promised.sequence:
 		return behind("batch")
 	case now.term < promised.term:

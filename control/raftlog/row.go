@@ -136,7 +136,7 @@ func decodeRecord(b []byte) (r record, err error) {
 		return r, ais.Errorf(ais.Corrupt, "record of the log's state is empty")
 	}
 	if b[0] != recordLayout {
-		return r, ais.Errorf(ais.Invalid, "record of the log's state has layout %d, this ais knows layout %d: a newer ais wrote it", b[0], recordLayout)
+		return r, ais.Errorf(ais.Invalid, "record of the log's state has layout %d, this ais supports layout %d: a newer ais wrote it", b[0], recordLayout)
 	}
 	if len(b) != recordSize {
 		return r, ais.Errorf(ais.Corrupt, "record of the log's state has %d bytes, want %d", len(b), recordSize)
@@ -148,7 +148,7 @@ func decodeRecord(b []byte) (r record, err error) {
 }
 
 func (r record) String() string {
-	return fmt.Sprintf("seat %s, batch %d, term %d, vote %016x, commit %d, snapshot %d (term %d), last entry %d (term %d)",
+	return fmt.Sprintf("member %s, batch %d, term %d, vote %016x, commit %d, snapshot %d (term %d), last entry %d (term %d)",
 		r.seat, r.sequence, r.term, r.vote, r.commit, r.snapshotIndex, r.snapshotTerm, r.last, r.lastTerm)
 }
 

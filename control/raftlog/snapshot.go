@@ -40,7 +40,7 @@ func appendConf(b []byte, c *raftpb.ConfState) []byte {
 // decodeSnapshot reads what encodeSnapshot gives. The data is a copy.
 func decodeSnapshot(b []byte) (s Snapshot, err error) {
 	if len(b) > 0 && b[0] != snapshotLayout {
-		return s, ais.Errorf(ais.Invalid, "snapshot has layout %d, this ais knows layout %d: a newer ais wrote it", b[0], snapshotLayout)
+		return s, ais.Errorf(ais.Invalid, "snapshot has layout %d, this ais supports layout %d: a newer ais wrote it", b[0], snapshotLayout)
 	}
 	if len(b) < snapshotHeader {
 		return s, ais.Errorf(ais.Corrupt, "snapshot has %d bytes: at least %d", len(b), snapshotHeader)

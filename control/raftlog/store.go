@@ -182,7 +182,7 @@ func (s *store) read() (*rows, error) {
 		return nil, s.error("read", err)
 	}
 	if bad == nil && count > 0 && all.format == 0 {
-		bad = ais.Errorf(ais.Corrupt, "row %q is gone, others are there", formatKey)
+		bad = ais.Errorf(ais.Corrupt, "row %q is missing, but other rows exist", formatKey)
 	}
 	return all, s.in(databaseBase, bad)
 }
@@ -208,7 +208,7 @@ func (r *rows) add(key, value []byte) error {
 		r.state = &state
 		return err
 	default:
-		return ais.Errorf(ais.Corrupt, "row %s is none of a control log's", rowName(key))
+		return ais.Errorf(ais.Corrupt, "row %s does not belong in a control log", rowName(key))
 	}
 	return nil
 }
@@ -224,14 +224,14 @@ func (s *store) write(p *planned, old record) error {
 	}
 	if err := s.promise.write(p.next.record); err != nil {
 		s.fuse.Blow(err)
-		return s.error("write the promise", err)
+		return s.error("write the promise file", err)
 	}
 	if old.sequence > 0 {
 		return nil
 	}
 	if err := s.dropAcknowledged(); err != nil {
 		s.fuse.Blow(err)
-		return s.error("remove what format 1 left", err)
+		return s.error("remove leftover files of format 1", err)
 	}
 	return nil
 }

@@ -71,7 +71,9 @@ func (s *Store) target() (*attached, error) {
 	return nil, noObjects()
 }
 
-func noObjects() error { return ais.Errorf(ais.Unavailable, "this node holds no objects") }
+func noObjects() error {
+	return ais.Errorf(ais.Unavailable, "this node is not a target and stores no objects")
+}
 
 // writable returns the target if a write may begin.
 func (s *Store) writable() (*attached, error) {

@@ -95,7 +95,7 @@ func DecodeCommit(b []byte) ([]CommitPart, error) {
 		b = b[commitFixed+n:]
 	}
 	if len(b) > 0 {
-		return nil, ais.Errorf(ais.Corrupt, "commit list of %d parts has %d bytes too many", count, len(b))
+		return nil, ais.Errorf(ais.Corrupt, "commit list of %d parts has %d trailing bytes", count, len(b))
 	}
 	return parts, nil
 }

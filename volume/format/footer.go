@@ -69,10 +69,10 @@ func DecodeFooter(b []byte) ([]FooterEntry, error) {
 			return nil, unknownf("footer: entry %d is a record of type %d", i, uint8(e.Type))
 		}
 		if i > 0 && compareFooter(entries[i-1], e) >= 0 {
-			return nil, ais.Errorf(ais.Corrupt, "footer: entry %d is not behind the one before it", i)
+			return nil, ais.Errorf(ais.Corrupt, "footer: entry %d is out of order", i)
 		}
 		if e.Offset64 < HeaderSize/Align || e.Size64 < (HeadFixed+Align-1)/Align || uint64(e.Offset64)+uint64(e.Size64) > VolumeMax/Align {
-			return nil, ais.Errorf(ais.Corrupt, "footer: entry %d, at %d of size %d (times %d), cannot be", i, e.Offset64, e.Size64, Align)
+			return nil, ais.Errorf(ais.Corrupt, "footer: entry %d, at %d of size %d (times %d), is invalid", i, e.Offset64, e.Size64, Align)
 		}
 		entries[i] = e
 	}

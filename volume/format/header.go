@@ -92,7 +92,7 @@ func DecodeVolumeHeader(b []byte) (VolumeHeader, error) {
 	}
 	le := binary.LittleEndian
 	if got, want := crc32.Checksum(b[:vhCRC], castagnoli), le.Uint32(b[vhCRC:]); got != want {
-		return VolumeHeader{}, ais.Errorf(ais.Corrupt, "volume header has checksum %08x, says %08x", got, want)
+		return VolumeHeader{}, ais.Errorf(ais.Corrupt, "volume header has checksum %08x, expected %08x", got, want)
 	}
 	h := VolumeHeader{
 		Class:     Class(b[vhClass]),

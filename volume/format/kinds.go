@@ -39,7 +39,7 @@ const (
 // The ways in which bytes are not a record of this build. They are compared with errors.Is.
 var (
 	// ErrShort: the bytes end before the head does; NeedHead says how many it has.
-	ErrShort = errors.New("record head is cut off")
+	ErrShort = errors.New("record header is truncated")
 	// ErrBad: there is no valid record here.
 	ErrBad = errors.New("no valid record")
 	// ErrUnknown: valid, but written by a build that knows more than this one; the error around it is

@@ -109,7 +109,7 @@ func TestUnknownMetadata(t *testing.T) {
 		t.Errorf("optional: written back as %x, want %x", got, b)
 	}
 	_, err = DecodeMeta(entry(bytes.Clone(known), 300|tagMust, nil))
-	if !errors.Is(err, ErrUnknown) || ais.KindOf(err) != ais.Invalid || !strings.Contains(err.Error(), "entry 300 at 6 must be understood") {
+	if !errors.Is(err, ErrUnknown) || ais.KindOf(err) != ais.Invalid || !strings.Contains(err.Error(), "entry 300 at 6 is required but unsupported") {
 		t.Errorf("must be understood: got %v, want kind Invalid around ErrUnknown naming entry 300", err)
 	}
 }

@@ -38,7 +38,7 @@ type metaDecoder struct {
 func (d *metaDecoder) next() (t tag, value []byte, err error) {
 	rest := d.b[d.pos:]
 	if len(rest) < entryHead {
-		return 0, nil, ais.Errorf(ais.Corrupt, "metadata: %d bytes at %d are no entry", len(rest), d.pos)
+		return 0, nil, ais.Errorf(ais.Corrupt, "metadata: %d bytes at %d are not a valid entry", len(rest), d.pos)
 	}
 	t = tag(binary.LittleEndian.Uint16(rest))
 	t, d.must = t&^tagMust, t&tagMust != 0
@@ -64,7 +64,7 @@ func (d *metaDecoder) text(n int) string {
 func (d *metaDecoder) once(t tag, value []byte, n int) error {
 	bit := uint64(1) << t
 	if d.seen&bit != 0 {
-		return ais.Errorf(ais.Corrupt, "metadata: entry %d at %d is there twice", t, d.from)
+		return ais.Errorf(ais.Corrupt, "metadata: entry %d at %d is a duplicate", t, d.from)
 	}
 	d.seen |= bit
 	if n >= 0 && len(value) != n {
@@ -157,7 +157,7 @@ func (d *metaDecoder) attribute(a *ais.Attributes, t tag, value []byte) (err err
 		err = d.bytesOnce(&a.ACL, t, value)
 	default:
 		if d.must {
-			return unknownf("metadata: entry %d at %d must be understood", t, d.from)
+			return unknownf("metadata: entry %d at %d is required but unsupported", t, d.from)
 		}
 		a.Unknown = append(a.Unknown, d.b[d.from:d.pos]...)
 	}

@@ -93,7 +93,7 @@ func ParseTable(r *Record, table []byte) (Table, error) {
 		return t, nil
 	}
 	if got := HashBlock(table); got != r.PayloadHash {
-		return Table{}, ais.Errorf(ais.Corrupt, "block table has hash %016x, its head says %016x", got, r.PayloadHash)
+		return Table{}, ais.Errorf(ais.Corrupt, "block table has hash %016x, expected %016x", got, r.PayloadHash)
 	}
 	for i := range t.Blocks() {
 		_, want := t.Block(i)
@@ -126,7 +126,7 @@ func (t *Table) VerifyBlock(i int, block []byte) error {
 		want = binary.LittleEndian.Uint64(t.entry[i*TableEntry+4:])
 	}
 	if got := HashBlock(block); got != want {
-		return ais.Errorf(ais.Corrupt, "block %d has hash %016x, its record says %016x", i, got, want)
+		return ais.Errorf(ais.Corrupt, "block %d has hash %016x, expected %016x", i, got, want)
 	}
 	return nil
 }

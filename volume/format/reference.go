@@ -39,7 +39,7 @@ func DecodeReference(b []byte) (r Reference, err error) {
 	r = Reference{Type: Type(kind), Volume: ais.VolumeID(at(1)), Offset: int64(off), Size: int64(size), Stored: at(4), PayloadHash: at(5)}
 	if kind != uint64(TypePut) && kind != uint64(TypeExtent) || off%Align != 0 || size%Align != 0 ||
 		off < HeaderSize || off > VolumeMax || size < HeadFixed || size > VolumeMax || r.Stored > size {
-		return Reference{}, ais.Errorf(ais.Corrupt, "reference to %d bytes at %d of volume %s cannot be", size, off, r.Volume)
+		return Reference{}, ais.Errorf(ais.Corrupt, "reference to %d bytes at %d of volume %s is invalid", size, off, r.Volume)
 	}
 	return r, nil
 }

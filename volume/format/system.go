@@ -174,7 +174,7 @@ func (k SystemKind) layout() (fixed int, listed, known bool) {
 // decode reads the fields of s.Kind from b, which has the length that layout asks for; list is its end.
 func (s *System) decode(flag bool, b, list []byte) error {
 	le := binary.LittleEndian
-	bad := func() error { return ais.Errorf(ais.Corrupt, "system record of kind %d contradicts itself", s.Kind) }
+	bad := func() error { return ais.Errorf(ais.Corrupt, "system record of kind %d is inconsistent", s.Kind) }
 	switch s.Kind {
 	case SystemFloor:
 		slot := le.Uint64(b)
