@@ -96,15 +96,15 @@ func describe() descriptions {
 		return prometheus.NewDesc("ais_front_"+name, help, labels, nil)
 	}
 	return descriptions{
-		requests:    desc("requests_total", "Requests answered, by status class.", "front", "operation", "class"),
-		in:          desc("received_bytes_total", "Bytes of request bodies.", by...),
-		out:         desc("sent_bytes_total", "Bytes of replies with their headers.", by...),
-		durations:   desc("request_duration_seconds", "Time from a request's header to the end of its reply.", by...),
-		inFlight:    desc("requests_in_flight", "Requests being answered."),
-		connections: desc("connections", "Open connections."),
-		turnedAway:  desc("connections_refused_total", "Connections closed at once because there were too many."),
-		panics:      desc("panics_total", "Handlers that panicked."),
-		timeouts:    desc("timeouts_total", "Connections ended because a client was silent, by what was awaited.", "wait"),
+		requests:    desc("requests_total", "Client requests, by API (s3 or api), operation and status class. A request that another node answered has the operation 'passed on'.", "front", "operation", "class"),
+		in:          desc("received_bytes_total", "Bytes of request bodies received from clients.", by...),
+		out:         desc("sent_bytes_total", "Bytes sent to clients, including headers.", by...),
+		durations:   desc("request_duration_seconds", "Time from the arrival of a request header to the end of the response.", by...),
+		inFlight:    desc("requests_in_flight", "Client requests in progress."),
+		connections: desc("connections", "Open client connections."),
+		turnedAway:  desc("connections_refused_total", "Client connections refused because limits.connections was reached."),
+		panics:      desc("panics_total", "Requests whose handler panicked."),
+		timeouts:    desc("timeouts_total", "Client connections closed by a timeout, by what the node was waiting for: request, header, body or write.", "wait"),
 	}
 }
 

@@ -146,13 +146,14 @@ func TestAuditLog(t *testing.T) {
 		wantCLI(t, home, `"operation":"PutBucketPolicy"`, "show", "log", "--audit", "--severity", "warn", "--json", "-n", "1000")
 		wantCLI(t, home, "PutObject /audited/key", "show", "log", "--requests", "-n", "1000")
 		wantCLI(t, home, "TOTAL", "show", "performance", "--interval", "10ms")
-		var p api.Performance
-		if err := newRaw(home).rest(t.Context(), "GET", "/v1/cluster/performance", nil, &p); err != nil ||
-			!slices.ContainsFunc(p.Nodes, func(c api.NodeCounters) bool {
-				return c.Node == f.id(gateway) && c.ClientErrors > 80 && c.SentBytes > 0
-			}) {
-			t.Errorf("counters: got %+v, %v", p, err)
-		}
+		eventually(t, hangMax, "the gateway's counters show the refusals", func() error {
+			var p api.Performance
+			err := newRaw(home).rest(t.Context(), "GET", "/v1/cluster/performance", nil, &p)
+			if !slices.ContainsFunc(p.Nodes, func(c api.NodeCounters) bool { return c.Node == f.id(gateway) && c.ClientErrors > 80 && c.SentBytes > 0 }) {
+				return fmt.Errorf("got %+v: %w", p, err)
+			}
+			return nil
+		})
 		nobody.want(t, 403, "", "GET /v1/cluster/performance")
 		nobody.want(t, 403, f.id(home), "GET /v1/nodes/@/log")
 	})

@@ -38,17 +38,17 @@ type standingMetric struct {
 
 func standingMetrics() []standingMetric {
 	return []standingMetric{
-		{"ais_generation", "Generation of the control state: one more at each force-new.", func(s *standing) float64 { return float64(s.view.Map().Generation()) }},
-		{"ais_map_version", "Version of the cluster map that this node goes by.", func(s *standing) float64 { return float64(s.view.Map().Version()) }},
-		{"ais_map_settled_version", "Newest version of the map under which every object lies where it should; 0 if none.", func(s *standing) float64 { return float64(s.view.Map().Settled()) }},
-		{"ais_control_index", "Index of the newest entry of the control log that this node has applied.", func(s *standing) float64 { return float64(s.view.Index()) }},
-		{"ais_control_level", "Command level of the cluster.", func(s *standing) float64 { return float64(s.view.Level()) }},
-		{"ais_term", "Newest term that this node knows.", func(s *standing) float64 { return float64(s.status.Term) }},
-		{"ais_is_primary", "1 if this node is primary, and serves as such.", func(s *standing) float64 { return truthOf(s.status.State == term.Serving) }},
-		{"ais_is_voter", "1 if this node votes.", func(s *standing) float64 { return truthOf(s.status.Voter) }},
-		{"ais_voters", "Nodes that vote.", func(s *standing) float64 { return float64(len(s.status.VoterSeats)) }},
-		{"ais_primary_known", "1 if this node knows a primary.", func(s *standing) float64 { return truthOf(s.status.Primary != 0) }},
-		{"ais_lease_remaining_seconds", "How long this node may still serve without a word from the primary; 0 if it may not.", func(s *standing) float64 {
+		{"ais_generation", "Generation of the control state. Each force-new increments it.", func(s *standing) float64 { return float64(s.view.Map().Generation()) }},
+		{"ais_map_version", "Version of the cluster map on this node.", func(s *standing) float64 { return float64(s.view.Map().Version()) }},
+		{"ais_map_settled_version", "Latest map version under which all replicas were in sync; 0 if none.", func(s *standing) float64 { return float64(s.view.Map().Settled()) }},
+		{"ais_control_index", "Index of the last Raft log entry that this node has applied.", func(s *standing) float64 { return float64(s.view.Index()) }},
+		{"ais_control_level", "Feature level of the control state. It rises when all nodes are upgraded.", func(s *standing) float64 { return float64(s.view.Level()) }},
+		{"ais_term", "Latest Raft term known to this node. Each election increments it.", func(s *standing) float64 { return float64(s.status.Term) }},
+		{"ais_is_primary", "1 if this node is the active primary.", func(s *standing) float64 { return truthOf(s.status.State == term.Serving) }},
+		{"ais_is_voter", "1 if this node is a Raft voter.", func(s *standing) float64 { return truthOf(s.status.Voter) }},
+		{"ais_voters", "Number of Raft voters.", func(s *standing) float64 { return float64(len(s.status.VoterSeats)) }},
+		{"ais_primary_known", "1 if this node knows which node is the primary.", func(s *standing) float64 { return truthOf(s.status.Primary != 0) }},
+		{"ais_lease_remaining_seconds", "Time until this node's lease expires. At 0 the node serves no requests.", func(s *standing) float64 {
 			return max(time.Duration(s.status.LeaseUntil-s.now).Seconds(), 0)
 		}},
 	}
@@ -58,16 +58,16 @@ func standingMetrics() []standingMetric {
 // with the next.
 func targetMetrics() []standingMetric {
 	return []standingMetric{
-		{"ais_map_whole_version", "Newest version of the map under which this target lacks nothing; 0 if it lacks something.", func(s *standing) float64 { return float64(s.whole) }},
-		{"ais_takeover_slots", "Slots that this target is the home of and does not serve yet.", func(s *standing) float64 { return float64(s.waits) }},
-		{"ais_rebalance_running", "1 if this target fills what it lacks.", func(s *standing) float64 {
+		{"ais_map_whole_version", "Latest map version under which this target is in sync; 0 if it is not.", func(s *standing) float64 { return float64(s.whole) }},
+		{"ais_takeover_slots", "Slots that this target is the home of but does not serve yet.", func(s *standing) float64 { return float64(s.waits) }},
+		{"ais_rebalance_running", "1 while this target is backfilling.", func(s *standing) float64 {
 			return truthOf(!s.fills.Start.IsZero() && s.fills.End.IsZero())
 		}},
-		{"ais_rebalance_slots_lacking", "Slots that this target still lacks.", func(s *standing) float64 { return float64(max(s.fills.SlotsTotal-s.fills.SlotsDone, 0)) }},
-		{"ais_rebalance_received_objects", "Objects that came in the newest rebalance.", func(s *standing) float64 { return float64(s.fills.ObjRcv) }},
-		{"ais_rebalance_received_bytes", "Bytes that came in the newest rebalance.", func(s *standing) float64 { return float64(s.fills.SizeRcv) }},
-		{"ais_rebalance_sent_objects", "Objects that others were given in the newest rebalance.", func(s *standing) float64 { return float64(s.fills.ObjSent) }},
-		{"ais_rebalance_sent_bytes", "Bytes that others were given in the newest rebalance.", func(s *standing) float64 { return float64(s.fills.SizeSent) }},
+		{"ais_rebalance_slots_lacking", "Slots that this target has yet to backfill.", func(s *standing) float64 { return float64(max(s.fills.SlotsTotal-s.fills.SlotsDone, 0)) }},
+		{"ais_rebalance_received_objects", "Objects received in the latest rebalance.", func(s *standing) float64 { return float64(s.fills.ObjRcv) }},
+		{"ais_rebalance_received_bytes", "Bytes received in the latest rebalance.", func(s *standing) float64 { return float64(s.fills.SizeRcv) }},
+		{"ais_rebalance_sent_objects", "Objects sent in the latest rebalance.", func(s *standing) float64 { return float64(s.fills.ObjSent) }},
+		{"ais_rebalance_sent_bytes", "Bytes sent in the latest rebalance.", func(s *standing) float64 { return float64(s.fills.SizeSent) }},
 	}
 }
 
@@ -87,13 +87,13 @@ type clusterCounter struct {
 // clusterCounters are the names of the counters, with what they count.
 func clusterCounters() [7][2]string {
 	return [...][2]string{
-		{"ais_consensus_dropped_total", "Messages between nodes, and news, that found a queue full."},
-		{"ais_gossip_packets_total", "Packets of gossip, by what became of them."},
-		{"ais_gossip_streams_refused_total", "Streams of gossip that were refused or broken off."},
-		{"ais_gossip_news_dropped_total", "What gossip could not take, or nobody took."},
-		{"ais_join_requests_total", "Messages of machines that want to join, by what became of them."},
-		{"ais_transport_requests_total", "Requests of other nodes, by sort or by refusal."},
-		{"ais_transport_connections_total", "Connections between nodes: dialed, not reached, turned away."},
+		{"ais_consensus_dropped_total", "Control messages and events dropped because a queue was full."},
+		{"ais_gossip_packets_total", "Gossip packets received: taken, foreign or refused."},
+		{"ais_gossip_streams_refused_total", "Gossip streams that were refused (too_many) or broke off (broken)."},
+		{"ais_gossip_news_dropped_total", "Gossip members, notices, hints and log lines that were refused or dropped."},
+		{"ais_join_requests_total", "Messages from machines that try to join, by outcome, such as admitted or wrong_secret."},
+		{"ais_transport_requests_total", "Requests from other nodes: call, stream, passed (a forwarded client request) or refused."},
+		{"ais_transport_connections_total", "Connections between nodes: dialed, unreached (the attempt failed) or turned (refused by this node)."},
 	}
 }
 
@@ -135,11 +135,11 @@ func transportCounters(t transport.Counts) []clusterCounter {
 }
 
 func nodesDesc() *prometheus.Desc {
-	return prometheus.NewDesc("ais_nodes", "Nodes of the cluster map, by state.", []string{"state"}, nil)
+	return prometheus.NewDesc("ais_nodes", "Nodes in the cluster map, by state.", []string{"state"}, nil)
 }
 
 func refusedDesc() *prometheus.Desc {
-	return prometheus.NewDesc("ais_messages_refused_total", "Messages of other nodes that this one did not act upon, by reason.", []string{"reason"}, nil)
+	return prometheus.NewDesc("ais_messages_refused_total", "Control messages from other nodes that this node rejected, by reason.", []string{"reason"}, nil)
 }
 
 // Describe implements prometheus.Collector.

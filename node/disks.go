@@ -67,9 +67,9 @@ type diskMetrics struct {
 func newDiskMetrics(disks *mountpath.Set) *diskMetrics {
 	return &diskMetrics{disks,
 		prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "ais_mountpath_probe_seconds",
-			Help: "How long the last probe took that wrote, synced, read and removed a small file."}, []string{"mountpath"}),
+			Help: "Duration of the last probe, which writes, syncs, reads and removes a small file."}, []string{"mountpath"}),
 		prometheus.NewCounterVec(prometheus.CounterOpts{Name: "ais_mountpath_verdicts_total",
-			Help: "How often a mountpath was disabled for a fault, enabled again, or found well while it was out of service."}, []string{"mountpath", "verdict"})}
+			Help: "Times that the disk was disabled for a fault, enabled again, or found healthy while out of service."}, []string{"mountpath", "verdict"})}
 }
 
 func (m *diskMetrics) probed(id ais.MountpathID, took time.Duration) {
@@ -88,13 +88,13 @@ type diskMetric struct {
 
 func diskMetricTable() []diskMetric {
 	return []diskMetric{
-		{"operations_total", "Operations on the disk.", func(w *disk.Work) float64 { return float64(w.Ended) }},
+		{"operations_total", "I/O operations on the disk.", func(w *disk.Work) float64 { return float64(w.Ended) }},
 		{"read_bytes_total", "Bytes read from volumes.", func(w *disk.Work) float64 { return float64(w.Read) }},
 		{"written_bytes_total", "Bytes written to volumes.", func(w *disk.Work) float64 { return float64(w.Written) }},
-		{"timed_operations_total", "Operations that were timed, one of sixteen.", func(w *disk.Work) float64 { return float64(w.Timed) }},
-		{"timed_seconds_total", "How long those took in all.", func(w *disk.Work) float64 { return w.Spent.Seconds() }},
-		{"minor_faults_total", "I/O errors that alone mean little.", func(w *disk.Work) float64 { return float64(w.Minor) }},
-		{"major_faults_total", "I/O errors after which a disk is not to be relied on.", func(w *disk.Work) float64 { return float64(w.Major) }},
+		{"timed_operations_total", "I/O operations whose duration was sampled (one in 16).", func(w *disk.Work) float64 { return float64(w.Timed) }},
+		{"timed_seconds_total", "Total duration of the sampled I/O operations.", func(w *disk.Work) float64 { return w.Spent.Seconds() }},
+		{"minor_faults_total", "I/O errors that disable the disk only if they are frequent and a probe fails too.", func(w *disk.Work) float64 { return float64(w.Minor) }},
+		{"major_faults_total", "I/O errors that disable the disk at once.", func(w *disk.Work) float64 { return float64(w.Major) }},
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 // newStoreEvents makes the counter of what the stores report; the stores log it themselves.
 func newStoreEvents() *prometheus.CounterVec {
 	return prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "ais_store_events_total", Help: "What the stores report: torn tails, damage, poisoned volumes and the like.",
+		Name: "ais_store_events_total", Help: "Events of the storage engine, such as incomplete writes found at recovery, damage and failed volumes.",
 	}, []string{"mountpath", "kind"})
 }
 
@@ -33,20 +33,20 @@ func storeMetricTable() []storeMetric {
 	return []storeMetric{
 		{"total_bytes", "Size of the filesystem.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return s.Total }},
 		{"free_bytes", "Free space of the filesystem.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return s.Free }},
-		{"reserve_bytes", "Space that client writes leave free.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return s.Reserve }},
+		{"reserve_bytes", "Free space reserved for deletes and vacuum. Client writes fail when only this is left.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return s.Reserve }},
 		{"index_bytes", "Size of the index.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return s.Index }},
 		{"live_bytes", "Bytes of records that are in use.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return s.Live }},
-		{"dead_bytes", "Bytes of records that vacuum may take.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return s.Dead }},
-		{"records", "Records in the volumes.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return s.Records }},
-		{"tombstones", "Records that say that something was deleted.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return s.Tombs }},
-		{"volumes", "Volumes.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return int64(s.Volumes) }},
-		{"volumes_quarantined", "Volumes with damage.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return int64(s.Quarantined) }},
-		{"volumes_missing", "Volumes that should be there and are not.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return int64(s.Missing) }},
-		{"pending", "Records that wait for other copies.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return int64(s.Pending) }},
-		{"vacuumed_total", "Volumes that vacuum has removed since the start.", prometheus.CounterValue, func(s *volume.Stats) int64 { return s.Vacuumed }},
-		{"reclaimed_bytes_total", "Bytes that vacuum has given back since the start.", prometheus.CounterValue, func(s *volume.Stats) int64 { return s.Reclaimed }},
-		{"torn_total", "Torn tails found since the start.", prometheus.CounterValue, func(s *volume.Stats) int64 { return s.Torn }},
-		{"damaged_total", "Damage found since the start.", prometheus.CounterValue, func(s *volume.Stats) int64 { return s.Damaged }},
+		{"dead_bytes", "Bytes of deleted or overwritten records that vacuum can reclaim.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return s.Dead }},
+		{"records", "Records in all volumes.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return s.Records }},
+		{"tombstones", "Records that mark a deletion.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return s.Tombs }},
+		{"volumes", "Volumes on the disk.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return int64(s.Volumes) }},
+		{"volumes_quarantined", "Volumes quarantined because of damage.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return int64(s.Quarantined) }},
+		{"volumes_missing", "Volumes whose files are missing.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return int64(s.Missing) }},
+		{"pending", "Records not yet confirmed by other replicas.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return int64(s.Pending) }},
+		{"vacuumed_total", "Volumes removed by vacuum.", prometheus.CounterValue, func(s *volume.Stats) int64 { return s.Vacuumed }},
+		{"reclaimed_bytes_total", "Bytes reclaimed by vacuum.", prometheus.CounterValue, func(s *volume.Stats) int64 { return s.Reclaimed }},
+		{"torn_total", "Incomplete writes found at the end of a volume during recovery.", prometheus.CounterValue, func(s *volume.Stats) int64 { return s.Torn }},
+		{"damaged_total", "Times that damaged data was found.", prometheus.CounterValue, func(s *volume.Stats) int64 { return s.Damaged }},
 	}
 }
 
@@ -55,7 +55,7 @@ func (m storeMetric) describe() *prometheus.Desc {
 }
 
 func servingDesc() *prometheus.Desc {
-	return prometheus.NewDesc("ais_mountpath_serving", "1 if the mountpath serves, 0 if it is out of service.", []string{"mountpath"}, nil)
+	return prometheus.NewDesc("ais_mountpath_serving", "1 if the disk is in service, 0 if not.", []string{"mountpath"}, nil)
 }
 
 // mountMetric is one figure of a mountpath beside those of its store.
@@ -69,9 +69,9 @@ func mountMetricTable() []mountMetric {
 		return mountMetric{prometheus.NewDesc("ais_mountpath_"+name, help, []string{"mountpath"}, nil), value}
 	}
 	return []mountMetric{
-		row("slots_leaving", "Slots that lie on the mountpath and are to lie elsewhere.", func(s *target.MountStatus) int { return s.Leaving }),
-		row("slots_failed", "Of these, slots that could not be moved.", func(s *target.MountStatus) int { return s.Failed }),
-		row("slots_missed", "Slots of which a lost mountpath held what no other disk here has whole.", func(s *target.MountStatus) int { return s.Missed }),
+		row("slots_leaving", "Slots on this disk that have yet to move to another.", func(s *target.MountStatus) int { return s.Leaving }),
+		row("slots_failed", "Slots that could not be moved off this disk.", func(s *target.MountStatus) int { return s.Failed }),
+		row("slots_missed", "Slots of a lost disk of which no other disk of this node has a complete copy.", func(s *target.MountStatus) int { return s.Missed }),
 	}
 }
 
@@ -87,32 +87,32 @@ func inspectMetricTable() []inspectMetric {
 		return inspectMetric{prometheus.NewDesc("ais_inspect_"+name, help, []string{"mountpath"}, nil), kind, value}
 	}
 	return []inspectMetric{
-		row("volumes", "Volumes that are read and verified in turn.", prometheus.GaugeValue, func(s *target.InspectionStatus) float64 { return float64(s.Volumes) }),
-		row("volumes_checked", "Of these, volumes that were, or were written, within inspect.period.", prometheus.GaugeValue, func(s *target.InspectionStatus) float64 { return float64(s.Fresh) }),
-		row("oldest_seconds", "Time since anybody looked at the volume that has waited longest.", prometheus.GaugeValue, func(s *target.InspectionStatus) float64 {
+		row("volumes", "Volumes subject to periodic inspection.", prometheus.GaugeValue, func(s *target.InspectionStatus) float64 { return float64(s.Volumes) }),
+		row("volumes_checked", "Volumes verified or written within inspect.period.", prometheus.GaugeValue, func(s *target.InspectionStatus) float64 { return float64(s.Fresh) }),
+		row("oldest_seconds", "Time since the least recently verified volume was verified or written.", prometheus.GaugeValue, func(s *target.InspectionStatus) float64 {
 			if s.Oldest == 0 {
 				return 0
 			}
 			return time.Since(time.UnixMilli(s.Oldest)).Seconds()
 		}),
-		row("found_total", "Damaged records, and objects that differed between copies, found since the start.", prometheus.CounterValue, func(s *target.InspectionStatus) float64 { return float64(s.Found) }),
-		row("repaired_total", "Of these, what was repaired from other copies.", prometheus.CounterValue, func(s *target.InspectionStatus) float64 { return float64(s.Repaired) }),
-		row("unrepairable", "Objects of which no sound copy is left.", prometheus.GaugeValue, func(s *target.InspectionStatus) float64 {
+		row("found_total", "Damaged records found, plus objects that differed between replicas.", prometheus.CounterValue, func(s *target.InspectionStatus) float64 { return float64(s.Found) }),
+		row("repaired_total", "Damaged or differing objects repaired from other replicas.", prometheus.CounterValue, func(s *target.InspectionStatus) float64 { return float64(s.Repaired) }),
+		row("unrepairable", "Objects that have no intact replica.", prometheus.GaugeValue, func(s *target.InspectionStatus) float64 {
 			return float64(int64(len(s.Lost)) + s.LostMore)
 		}),
 	}
 }
 
 func stateDesc() *prometheus.Desc {
-	return prometheus.NewDesc("ais_mountpath_state", "1, with the state that the mountpath is in.", []string{"mountpath", "state"}, nil)
+	return prometheus.NewDesc("ais_mountpath_state", "Always 1. The label is the current state of the disk.", []string{"mountpath", "state"}, nil)
 }
 
 // resilverDescs are the figures of the newest resilver: slots that are left, objects and bytes copied.
 func resilverDescs() [3]*prometheus.Desc {
 	return [3]*prometheus.Desc{
-		prometheus.NewDesc("ais_resilver_slots_left", "Slots that the newest resilver has yet to move.", nil, nil),
-		prometheus.NewDesc("ais_resilver_objects", "Objects that the newest resilver has copied.", nil, nil),
-		prometheus.NewDesc("ais_resilver_bytes", "Bytes that the newest resilver has copied.", nil, nil),
+		prometheus.NewDesc("ais_resilver_slots_left", "Slots that the latest resilver has yet to move.", nil, nil),
+		prometheus.NewDesc("ais_resilver_objects", "Objects copied by the latest resilver.", nil, nil),
+		prometheus.NewDesc("ais_resilver_bytes", "Bytes copied by the latest resilver.", nil, nil),
 	}
 }
 

@@ -181,9 +181,9 @@ func (r *redundancy) CaughtUp(ctx context.Context, m *cmap.Map) bool {
 }
 
 func toleranceDescs() (now, promised, unreadable *prometheus.Desc) {
-	return prometheus.NewDesc("ais_bucket_tolerance", "Nodes or disks that may fail now without making any of the bucket unreadable.", []string{"bucket", "unit"}, nil),
-		prometheus.NewDesc("ais_bucket_tolerance_promised", "Nodes or disks whose failure the bucket's policy is meant to survive.", []string{"bucket", "unit"}, nil),
-		prometheus.NewDesc("ais_bucket_unreadable", "Slots, coded sets or objects of the bucket that cannot be read.", []string{"bucket", "unit"}, nil)
+	return prometheus.NewDesc("ais_bucket_tolerance", "Nodes or disks that can fail now without making any part of the bucket unreadable. Only voters report it.", []string{"bucket", "unit"}, nil),
+		prometheus.NewDesc("ais_bucket_tolerance_promised", "Node or disk failures that the bucket's policy is meant to survive. Only voters report it.", []string{"bucket", "unit"}, nil),
+		prometheus.NewDesc("ais_bucket_unreadable", "Slots, coded sets or objects of the bucket that cannot be read. Only voters report it.", []string{"bucket", "unit"}, nil)
 }
 
 // Describe implements prometheus.Collector.

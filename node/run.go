@@ -239,7 +239,7 @@ func (n *node) close() error {
 func newRegistry(version string) *prometheus.Registry {
 	r := prometheus.NewRegistry()
 	r.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	build := prometheus.NewGauge(prometheus.GaugeOpts{Name: "ais_build_info", Help: "1, with the version of the program.",
+	build := prometheus.NewGauge(prometheus.GaugeOpts{Name: "ais_build_info", Help: "Always 1. The label is the version of ais.",
 		ConstLabels: prometheus.Labels{"version": version}})
 	build.Set(1)
 	r.MustRegister(build)

@@ -184,17 +184,17 @@ type codedMetric struct {
 
 func codedMetricTable() []codedMetric {
 	return []codedMetric{
-		{"reads_total", "Ranges of shards that were read for clients.", func(c *coded.Counts) int64 { return c.Reads }},
-		{"reads_here_total", "Of them, those whose shard lies on this node.", func(c *coded.Counts) int64 { return c.ReadsHere }},
-		{"reads_rebuilt_total", "Of them, those computed from other shards, for theirs was lost, damaged or slow.", func(c *coded.Counts) int64 { return c.Rebuilt }},
-		{"reads_late_total", "Of them, those whose shard was slow.", func(c *coded.Counts) int64 { return c.Late }},
-		{"read_bytes_total", "Bytes of all those ranges.", func(c *coded.Counts) int64 { return c.ReadBytes }},
-		{"sets_encoded_total", "Sets for which parity was computed here.", func(c *coded.Counts) int64 { return c.Encoded }},
-		{"encoded_bytes_total", "Bytes of data shards read for that.", func(c *coded.Counts) int64 { return c.EncodedIn }},
-		{"shards_moved_total", "Shards brought from here to where they belong.", func(c *coded.Counts) int64 { return c.Moved }},
-		{"shards_mended_total", "Lost or damaged shards that were computed anew here.", func(c *coded.Counts) int64 { return c.Mended }},
-		{"shards_freed_total", "Shards removed here, for nobody needed their set.", func(c *coded.Counts) int64 { return c.Freed }},
-		{"moved_bytes_total", "Bytes of shards moved and mended.", func(c *coded.Counts) int64 { return c.MovedBytes }},
+		{"reads_total", "Shard ranges read for clients.", func(c *coded.Counts) int64 { return c.Reads }},
+		{"reads_here_total", "Shard ranges read for clients from this node's own disks.", func(c *coded.Counts) int64 { return c.ReadsHere }},
+		{"reads_rebuilt_total", "Shard ranges reconstructed from other shards because theirs was lost, damaged or slow.", func(c *coded.Counts) int64 { return c.Rebuilt }},
+		{"reads_late_total", "Shard ranges whose shard responded slowly.", func(c *coded.Counts) int64 { return c.Late }},
+		{"read_bytes_total", "Bytes of shard ranges read for clients.", func(c *coded.Counts) int64 { return c.ReadBytes }},
+		{"sets_encoded_total", "Coded sets whose parity this node computed.", func(c *coded.Counts) int64 { return c.Encoded }},
+		{"encoded_bytes_total", "Bytes of data shards read to compute parity.", func(c *coded.Counts) int64 { return c.EncodedIn }},
+		{"shards_moved_total", "Shards moved from this node to their assigned place.", func(c *coded.Counts) int64 { return c.Moved }},
+		{"shards_mended_total", "Lost or damaged shards that this node rebuilt.", func(c *coded.Counts) int64 { return c.Mended }},
+		{"shards_freed_total", "Shards deleted on this node because their set was no longer used.", func(c *coded.Counts) int64 { return c.Freed }},
+		{"moved_bytes_total", "Bytes of shards moved or rebuilt.", func(c *coded.Counts) int64 { return c.MovedBytes }},
 	}
 }
 
@@ -203,7 +203,7 @@ func (m codedMetric) describe() *prometheus.Desc {
 }
 
 func shardsDesc() *prometheus.Desc {
-	return prometheus.NewDesc("ais_mountpath_shards", "Shards of coded sets that lie on the mountpath.", []string{"mountpath"}, nil)
+	return prometheus.NewDesc("ais_mountpath_shards", "Erasure-coded shards stored on the disk.", []string{"mountpath"}, nil)
 }
 
 // Describe implements prometheus.Collector.

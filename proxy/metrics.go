@@ -21,10 +21,10 @@ type metrics struct {
 func newMetrics() *metrics {
 	m := &metrics{
 		vec: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "ais_gateway_requests_total", Help: "Requests about objects that another node answers, or was to answer, by what became of them.",
+			Name: "ais_gateway_requests_total", Help: "Object requests that involved another node. On the sender: passed (forwarded), elsewhere (answered by another replica), redirected, held (had to wait), asked (checked before sending the body), failed (503), cut (response broke off). On the receiver: received, refused_stale, refused_unready.",
 		}, []string{"event"}),
 		holding: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "ais_gateway_holding", Help: "Requests that wait for their home.",
+			Name: "ais_gateway_holding", Help: "Requests waiting for the responsible node to become available.",
 		}),
 	}
 	for name, counter := range map[string]*prometheus.Counter{

@@ -22,12 +22,12 @@ type jobMetric struct {
 
 func jobMetricTable() []jobMetric {
 	return []jobMetric{
-		{"ais_jobs_ended_total", "Jobs that have ended on this node.", func(s xact.Speed) float64 { return float64(s.Ended) }},
-		{"ais_jobs_failed_total", "Those of them that failed.", func(s xact.Speed) float64 { return float64(s.Failed) }},
-		{"ais_jobs_seconds_total", "Time that this node was at work on jobs that have ended: by their number it is the mean time of one.",
+		{"ais_jobs_ended_total", "Jobs and passes that have ended on this node.", func(s xact.Speed) float64 { return float64(s.Ended) }},
+		{"ais_jobs_failed_total", "Jobs and passes that have failed on this node.", func(s xact.Speed) float64 { return float64(s.Failed) }},
+		{"ais_jobs_seconds_total", "Time that this node spent on jobs that have ended.",
 			func(s xact.Speed) float64 { return s.Seconds }},
-		{"ais_jobs_objects_total", "Objects that jobs have done on this node.", func(s xact.Speed) float64 { return float64(s.Objects) }},
-		{"ais_jobs_bytes_total", "Bytes that jobs have done on this node.", func(s xact.Speed) float64 { return float64(s.Bytes) }},
+		{"ais_jobs_objects_total", "Objects processed by jobs on this node.", func(s xact.Speed) float64 { return float64(s.Objects) }},
+		{"ais_jobs_bytes_total", "Bytes processed by jobs on this node.", func(s xact.Speed) float64 { return float64(s.Bytes) }},
 	}
 }
 
@@ -36,19 +36,19 @@ func (m jobMetric) describe() *prometheus.Desc {
 }
 
 func jobsDesc() *prometheus.Desc {
-	return prometheus.NewDesc("ais_jobs", "Jobs in the register that are not finished; pending are those that wait for a runner.", []string{"kind", "state"}, nil)
+	return prometheus.NewDesc("ais_jobs", "Unfinished jobs in the cluster, by state. Pending jobs are waiting for a worker.", []string{"kind", "state"}, nil)
 }
 
 func inSyncDesc() *prometheus.Desc {
-	return prometheus.NewDesc("ais_jobs_in_sync", "1 if no job of the kind is under way or waits.", []string{"kind"}, nil)
+	return prometheus.NewDesc("ais_jobs_in_sync", "1 if no job of this kind is running or waiting.", []string{"kind"}, nil)
 }
 
 func completedDesc() *prometheus.Desc {
-	return prometheus.NewDesc("ais_jobs_last_completed_timestamp_seconds", "When a job of the kind last completed; 0 if the job table has none.", []string{"kind"}, nil)
+	return prometheus.NewDesc("ais_jobs_last_completed_timestamp_seconds", "Unix time at which a job of this kind last completed; 0 if the job table has none.", []string{"kind"}, nil)
 }
 
 func placesDesc() *prometheus.Desc {
-	return prometheus.NewDesc("ais_jobs_places", "Jobs that this node does at a time, and those that it has: taken by all is how busy it is.", []string{"use"}, nil)
+	return prometheus.NewDesc("ais_jobs_places", "Worker slots of this node: configured (all) and in use (taken).", []string{"use"}, nil)
 }
 
 // Describe implements prometheus.Collector.
@@ -99,9 +99,10 @@ func (j jobMetrics) Collect(ch chan<- prometheus.Metric) {
 	}
 	gauge(placesDesc(), float64(j.config.State.Config().Get(control.JobsTasks).Int()), "all")
 	gauge(placesDesc(), float64(working), "taken")
-	for kind, s := range r.Speeds() {
+	speeds := r.Speeds()
+	for _, k := range xact.All() { // also at 0, or increase() would miss the first failure
 		for _, m := range jobMetricTable() {
-			ch <- prometheus.MustNewConstMetric(m.describe(), prometheus.CounterValue, m.value(s), kind)
+			ch <- prometheus.MustNewConstMetric(m.describe(), prometheus.CounterValue, m.value(speeds[k.Name]), k.Name)
 		}
 	}
 }

@@ -46,9 +46,9 @@ func Metrics(s *notify.Sender) prometheus.Collector {
 		return prometheus.NewDesc(name, help, []string{"webhook"}, nil)
 	}
 	return &metrics{sender: s,
-		sent:    desc("ais_events_sent_total", "Events that a webhook has taken from this node."),
-		failed:  desc("ais_events_failed_total", "Attempts to tell a webhook of an event that failed; each is made again."),
-		waiting: desc("ais_events_waiting", "Events that wait for a webhook. The primary counts them; other nodes report 0."),
+		sent:    desc("ais_events_sent_total", "Events that this node delivered to a webhook."),
+		failed:  desc("ais_events_failed_total", "Failed deliveries to a webhook. Each is retried."),
+		waiting: desc("ais_events_waiting", "Events queued for a webhook. Only the primary counts them; other nodes report 0."),
 	}
 }
 

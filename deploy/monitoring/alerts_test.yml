@@ -1,0 +1,296 @@
+# Unit tests for alerts.yml. Each check lists all alerts that fire at a time. Samples are one minute apart.
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+tests:
+  - name: a healthy cluster
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_is_primary{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_is_primary{job="ais", instance="b"}', values: 0x60}
+      - {series: 'ais_lease_remaining_seconds{job="ais", instance="a"}', values: 5x60}
+      - {series: 'ais_nodes{job="ais", instance="a", state="alive"}', values: 3x60}
+      - {series: 'ais_nodes{job="ais", instance="a", state="down"}', values: 0x60}
+      - {series: 'ais_voters{job="ais", instance="a"}', values: 3x60}
+      - {series: 'ais_term{job="ais", instance="a"}', values: 2x30 3x30}
+      - {series: 'ais_map_version{job="ais", instance="a"}', values: 4x60}
+      - {series: 'ais_map_settled_version{job="ais", instance="a"}', values: 4x60}
+      - {series: 'ais_join_requests_total{job="ais", instance="a", event="wrong_secret"}', values: 1x60}
+      - {series: 'ais_bucket_unreadable{job="ais", instance="a", bucket="b", unit="nodes"}', values: 0x60}
+      - {series: 'ais_bucket_tolerance{job="ais", instance="a", bucket="b", unit="nodes"}', values: 1x60}
+      - {series: 'ais_bucket_tolerance_promised{job="ais", instance="a", bucket="b", unit="nodes"}', values: 1x60}
+      - {series: 'ais_takeover_slots{job="ais", instance="a"}', values: 0x60}
+      - {series: 'ais_rebalance_running{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_rebalance_slots_lacking{job="ais", instance="a"}', values: 9x60}
+      - {series: 'ais_rebalance_received_bytes{job="ais", instance="a"}', values: 0+9x60}
+      - {series: 'ais_inspect_unrepairable{job="ais", instance="a"}', values: 0x60}
+      - {series: 'ais_jobs{job="ais", instance="a", state="stuck"}', values: 0x60}
+      - {series: 'ais_jobs_failed_total{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_mountpath_serving{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_store_total_bytes{job="ais", instance="a"}', values: 100x60}
+      - {series: 'ais_store_free_bytes{job="ais", instance="a"}', values: 16x60}
+      - {series: 'ais_store_reserve_bytes{job="ais", instance="a"}', values: 5x60}
+      - {series: 'ais_mountpath_minor_faults_total{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_mountpath_major_faults_total{job="ais", instance="a"}', values: 0x60}
+      - {series: 'ais_inspect_found_total{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_inspect_oldest_seconds{job="ais", instance="a"}', values: 1209600x60}
+      - {series: 'ais_front_requests_total{job="ais", instance="a", class="2xx"}', values: 0+99x60}
+      - {series: 'ais_front_requests_total{job="ais", instance="a", class="5xx"}', values: 0+1x60}
+      - {series: 'ais_front_requests_total{job="ais", instance="a", class="5xx", operation="Health"}', values: 0+99x60}
+      - {series: 'ais_front_connections_refused_total{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_certificate_expiry_timestamp_seconds{job="ais", instance="a"}', values: 1296000x60}
+      - {series: 'ais_audit_log_dropped_total{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_events_failed_total{job="ais", instance="a"}', values: 0+1x60}
+      - {series: 'ais_events_sent_total{job="ais", instance="a"}', values: 0+1x60}
+    promql_expr_test:
+      - expr: &firing count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples: []
+
+  - name: no targets
+    interval: 1m
+    input_series:
+      - {series: 'up{job="other"}', values: 0x60}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="AisNotScraped"}', value: 1}
+
+  - name: a node dies
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="b"}', values: 0x60}
+      - {series: 'ais_nodes{job="ais", instance="a", state="down"}', values: 1x60}
+      - {series: 'ais_bucket_tolerance{job="ais", instance="a", bucket="b", unit="nodes"}', values: 0x60}
+      - {series: 'ais_bucket_tolerance_promised{job="ais", instance="a", bucket="b", unit="nodes"}', values: 1x60}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 1m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="AisNodeUnreachable"}', value: 1}
+          - {labels: '{alertname="AisNodeDown"}', value: 1}
+      - expr: *firing
+        eval_time: 31m
+        exp_samples:
+          - {labels: '{alertname="AisNodeUnreachable"}', value: 1}
+          - {labels: '{alertname="AisNodeDown"}', value: 1}
+          - {labels: '{alertname="AisRedundancyReduced"}', value: 1}
+
+  - name: the quorum is lost
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_is_primary{job="ais", instance="a"}', values: 0x60}
+      - {series: 'ais_lease_remaining_seconds{job="ais", instance="a"}', values: 0x60}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="AisNoPrimary"}', value: 1}
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="AisNoPrimary"}', value: 1}
+          - {labels: '{alertname="AisNodeWithoutLease"}', value: 1}
+
+  - name: an unstable control plane
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_voters{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_term{job="ais", instance="a"}', values: 1+1x60}
+      - {series: 'ais_map_version{job="ais", instance="a"}', values: 3x60}
+      - {series: 'ais_map_version{job="ais", instance="b"}', values: 4x60}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 60m
+        exp_samples:
+          - {labels: '{alertname="AisTooFewVoters"}', value: 1}
+          - {labels: '{alertname="AisFrequentElections"}', value: 1}
+          - {labels: '{alertname="AisNodeBehind"}', value: 1}
+
+  - name: a wrong secret
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_join_requests_total{job="ais", instance="a", event="wrong_secret"}', values: 0x5 1x55}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="AisWrongClusterSecret"}', value: 1}
+      - expr: *firing
+        eval_time: 30m
+        exp_samples: []
+
+  - name: data is unavailable
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_bucket_unreadable{job="ais", instance="a", bucket="b", unit="slots"}', values: 4x60}
+      - {series: 'ais_takeover_slots{job="ais", instance="a"}', values: 4x60}
+      - {series: 'ais_inspect_unrepairable{job="ais", instance="a"}', values: 1x60}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 1m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="AisBucketUnreadable"}', value: 1}
+          - {labels: '{alertname="AisSlotsNotServed"}', value: 1}
+          - {labels: '{alertname="AisObjectsUnrepairable"}', value: 1}
+
+  - name: a backfill stalls
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_rebalance_running{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_rebalance_slots_lacking{job="ais", instance="a"}', values: 9x60}
+      - {series: 'ais_rebalance_received_bytes{job="ais", instance="a"}', values: 0+9x10 90x50}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 30m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 45m
+        exp_samples:
+          - {labels: '{alertname="AisRebalanceStalled"}', value: 1}
+
+  - name: the map stays unsettled
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x730}
+      - {series: 'ais_map_version{job="ais", instance="a"}', values: 5x730}
+      - {series: 'ais_map_settled_version{job="ais", instance="a"}', values: 4x730}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 11h
+        exp_samples: []
+      - expr: *firing
+        eval_time: 12h
+        exp_samples:
+          - {labels: '{alertname="AisMapNotSettled"}', value: 1}
+
+  - name: jobs fail
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_jobs{job="ais", instance="a", kind="ec", state="stuck"}', values: 1x60}
+      - {series: 'ais_jobs_failed_total{job="ais", instance="a", kind="ec"}', values: 0x5 1x55}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="AisJobStuck"}', value: 1}
+          - {labels: '{alertname="AisJobFailed"}', value: 1}
+
+  - name: a disk fails
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_mountpath_serving{job="ais", instance="a"}', values: 0x60}
+      - {series: 'ais_mountpath_minor_faults_total{job="ais", instance="a"}', values: 0x60}
+      - {series: 'ais_mountpath_major_faults_total{job="ais", instance="a"}', values: 0x5 1x55}
+      - {series: 'ais_inspect_found_total{job="ais", instance="a"}', values: 0x5 1x55}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="AisDiskOutOfService"}', value: 1}
+          - {labels: '{alertname="AisDiskErrors"}', value: 1}
+          - {labels: '{alertname="AisDamageFound"}', value: 1}
+
+  - name: a disk fills
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_store_total_bytes{job="ais", instance="a"}', values: 100x60}
+      - {series: 'ais_store_free_bytes{job="ais", instance="a"}', values: 14x30 4x30}
+      - {series: 'ais_store_reserve_bytes{job="ais", instance="a"}', values: 5x60}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="AisDiskAlmostFull"}', value: 1}
+      - expr: *firing
+        eval_time: 33m
+        exp_samples:
+          - {labels: '{alertname="AisDiskAlmostFull"}', value: 1}
+          - {labels: '{alertname="AisDiskFull"}', value: 1}
+
+  - name: inspection falls behind
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_inspect_oldest_seconds{job="ais", instance="a"}', values: 1900000x60}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 60m
+        exp_samples:
+          - {labels: '{alertname="AisInspectionOverdue"}', value: 1}
+
+  - name: a node is overloaded
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_front_requests_total{job="ais", instance="a", class="2xx"}', values: 0+90x60}
+      - {series: 'ais_front_requests_total{job="ais", instance="a", class="5xx"}', values: 0+10x60}
+      - {series: 'ais_front_connections_refused_total{job="ais", instance="a"}', values: 0+1x60}
+      - {series: 'ais_audit_log_dropped_total{job="ais", instance="a"}', values: 0+1x60}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="AisAuditLogDropping"}', value: 1}
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="AisAuditLogDropping"}', value: 1}
+          - {labels: '{alertname="AisHighErrorRate"}', value: 1}
+          - {labels: '{alertname="AisConnectionsRefused"}', value: 1}
+
+  - name: a certificate nears its end and is renewed
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_certificate_expiry_timestamp_seconds{job="ais", instance="a", certificate="public"}', values: 174600x45 7776000x15}
+      - {series: 'ais_certificate_expiry_timestamp_seconds{job="ais", instance="a", certificate="ca"}', values: 253402300799x60}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="AisCertificateExpiresSoon"}', value: 1}
+      - expr: *firing
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{alertname="AisCertificateExpiresSoon"}', value: 1}
+          - {labels: '{alertname="AisCertificateExpiring"}', value: 1}
+      - expr: *firing
+        eval_time: 50m
+        exp_samples: []
+
+  - name: a webhook is down
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_events_failed_total{job="ais", instance="a", webhook="w"}', values: 0+1x60}
+      - {series: 'ais_events_sent_total{job="ais", instance="a", webhook="w"}', values: 7x60}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="AisWebhookFailing"}', value: 1}
