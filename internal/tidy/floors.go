@@ -67,7 +67,7 @@ var Floors = []Package{
 	{Path: "transport", Floor: 4, Siblings: []string{"transport/authority"}, Says: "Authenticated calls, streams of frames, passed-on requests between nodes."},
 	{Path: "transport/authority", Floor: 4, Says: "The certificates by which the nodes of a cluster know each other."},
 	{Path: "transport/join", Floor: 4, Says: "The handshake by which a node that knows the cluster's secret gets its credentials."},
-	{Path: "front", Floor: 4, Only: []int{1}, Says: "One HTTP port: requests off the socket, replies onto it."},
+	{Path: "front", Floor: 4, Only: []int{0, 1}, Says: "One HTTP port: requests off the socket, replies onto it."},
 	{Path: "gossip", Floor: 4, Only: []int{1}, Says: "Hints among nodes: who is there, who is suspected, who has seen what."},
 	{Path: "internal/nodestate", Floor: 4, Siblings: []string{"control", "transport"}, Says: "The control state as one node sees it."},
 	{Path: "internal/nodenet", Floor: 4, Siblings: []string{"transport"}, Says: "Reaches other nodes by id."},
