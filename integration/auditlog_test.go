@@ -149,7 +149,9 @@ func TestAuditLog(t *testing.T) {
 		eventually(t, hangMax, "the gateway's counters show the refusals", func() error {
 			var p api.Performance
 			err := newRaw(home).rest(t.Context(), "GET", "/v1/cluster/performance", nil, &p)
-			if !slices.ContainsFunc(p.Nodes, func(c api.NodeCounters) bool { return c.Node == f.id(gateway) && c.ClientErrors > 80 && c.SentBytes > 0 }) {
+			if !slices.ContainsFunc(p.Nodes, func(c api.NodeCounters) bool {
+				return c.Node == f.id(gateway) && c.ClientErrors > 80 && c.SentBytes > 0
+			}) {
 				return fmt.Errorf("got %+v: %w", p, err)
 			}
 			return nil
