@@ -25,6 +25,9 @@ func (h *Handler) checkDocument(w http.ResponseWriter, document []byte) error {
 		return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy document: %w", err)
 	}
 	p, err := policy.Parse(document)
+	if hint := policy.Hint(err); hint != "" {
+		return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "%w (%s)", err, hint)
+	}
 	if err != nil {
 		return err
 	}

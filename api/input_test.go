@@ -67,6 +67,8 @@ func TestBodiesAsPeopleWriteThem(t *testing.T) {
 		{"GET /v1/xactions?candidates=perhaps", "", 400, "true or false"},
 		{"PUT /v1/policies/p", "\ufeff" + document, 200, "s3:GetObject"},
 		{"PUT /v1/policies/p", document + ",", 400, "line 3, column 2"},
+		{"PUT /v1/policies/p", strings.Replace(document, "Allow", "ALLOW", 1), 400, `ALLOW (in statement 1; write \"Allow\" or`},
+		{"PUT /v1/policies/p", `{"Version": "17.10.2012"}`, 400, "2012-10-17"},
 		{"POST /v1/tokens", `{"life": "10 minutes"}`, 201, "token"},
 		{"POST /v1/xactions", `{"kind": "vaccum"}`, 400, `did you mean \"vacuum\"`},
 		{"POST /v1/xactions", `{"kind": "vacuum", "parameters": {"traget": "x"}}`, 400, `did you mean \"target\"`},

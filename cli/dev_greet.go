@@ -37,14 +37,15 @@ func (d *dev) greet() {
 	if program, err := os.Executable(); err == nil {
 		fmt.Fprint(w, putOnPath(program))
 	}
-	trust, s3cmd, rclone := "", "--no-ssl", ""
+	aws, s3cmd, rclone := "", "--no-ssl", ""
 	bench := "  ais bench --op put --pids " + strings.Join(pids, ",") + "\n"
 	if d.env.CACert != "" {
-		trust, s3cmd, rclone = ` AWS_CA_BUNDLE="$AIS_CA_CERT"`, `--ssl --ca-certs="$AIS_CA_CERT"`, ` --ca-cert "$AIS_CA_CERT"`
+		// Not AWS_CA_BUNDLE: rclone fails when that is set.
+		aws, s3cmd, rclone = ` --ca-bundle "$AIS_CA_CERT"`, `--ssl --ca-certs="$AIS_CA_CERT"`, ` --ca-cert "$AIS_CA_CERT"`
 		bench = "" // it speaks only plain HTTP
 	}
 	fmt.Fprintf(w, `  source %s
-  export AWS_ACCESS_KEY_ID="$AIS_ACCESS_KEY" AWS_SECRET_ACCESS_KEY="$AIS_SECRET_KEY"%s
+  export AWS_ACCESS_KEY_ID="$AIS_ACCESS_KEY" AWS_SECRET_ACCESS_KEY="$AIS_SECRET_KEY"
 
 Then try:
 
@@ -55,12 +56,12 @@ Then try:
 %s
 Or use an S3 client, if you have it installed:
 
-  aws --endpoint-url $AIS_ENDPOINT s3 ls s3://photos
+  aws --endpoint-url $AIS_ENDPOINT%s s3 ls s3://photos
   s3cmd --host=${AIS_ENDPOINT#*://} --host-bucket= %s ls s3://photos
   rclone ls :s3,provider=Other,env_auth=true,endpoint="'$AIS_ENDPOINT'":photos%s
 
 Ctrl-C stops the cluster. Run 'ais dev' with the same directory to continue with the same data.
-`, shellWord(filepath.Join(d.dir, "env")), trust, bench, s3cmd, rclone)
+`, shellWord(filepath.Join(d.dir, "env")), bench, aws, s3cmd, rclone)
 }
 
 // putOnPath returns the indented shell line after which the command ais runs program, or "" if it does already.

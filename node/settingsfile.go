@@ -2,10 +2,12 @@ package node
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/pelletier/go-toml/v2"
 
@@ -56,8 +58,13 @@ func syntaxError(path string, text []byte, err error) error {
 		return ais.Errorf(ais.Invalid, "configuration file %s: %s", path, cause)
 	}
 	line, column := e.Position()
-	if lines := strings.Split(string(text), "\n"); line >= 1 && line <= len(lines) && !strings.ContainsAny(lines[line-1], `"'`) {
-		cause += `; write each setting as key = "value", with straight quotes`
+	if lines := strings.Split(string(text), "\n"); line >= 1 && line <= len(lines) {
+		source := lines[line-1]
+		if r, _ := utf8.DecodeRuneInString(source[min(max(column-1, 0), len(source)):]); r >= utf8.RuneSelf && r != utf8.RuneError {
+			cause = fmt.Sprintf("unexpected character %#U: use plain spaces and straight quotes", r)
+		} else if !strings.ContainsAny(source, `"'`) {
+			cause += `; write each setting as key = "value"`
+		}
 	}
 	return ais.Errorf(ais.Invalid, "configuration file %s: line %d, column %d: %s", path, line, column, cause)
 }

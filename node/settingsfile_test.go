@@ -24,6 +24,7 @@ func TestConfigurationFileAsPeopleSaveIt(t *testing.T) {
 		"\n[node]\nzone = 'a'":                  `line 2, column 2: unknown key "node": the file has no sections`,
 		"rebalance.enabled = false":             "ais config cluster",
 		"\nzone = rack":                         `ais.toml: line 2, column 8: `,
+		"zone =\u00a0'a'":                       "line 1, column 7: unexpected character U+00A0",
 		"zone: a":                               `key = "value"`,
 		"\n\nallow-shared-filesystem = 'maybe'": `line 3, column 1: allow-shared-filesystem: "maybe" is not a boolean`,
 	} {

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/ais/ais"
 )
@@ -145,7 +147,7 @@ func parse(document []byte, bucket string, known func(string) bool) (*Policy, er
 	}
 	if v, ok := top["Version"]; ok {
 		if s, ok := text(v); !ok || (s != "" || bucket != "") && s != "2012-10-17" && s != "2008-10-17" {
-			return nil, malformed("The policy must contain a valid version string")
+			return nil, hinted{malformed("The policy must contain a valid version string"), `write "Version": "2012-10-17"`}
 		}
 	}
 	if v, ok := top["Id"]; ok {
@@ -168,7 +170,7 @@ func parse(document []byte, bucket string, known func(string) bool) (*Policy, er
 	p.addSuperseded(document, raw, bucket, known)
 	for i, raw := range statements {
 		if err := p.add(raw, i+1, false, bucket, known); err != nil {
-			return nil, err
+			return nil, hinted{err, "in statement " + strconv.Itoa(i+1)}
 		}
 	}
 	return p, nil
@@ -182,7 +184,7 @@ func fields(b json.RawMessage, known ...string) (map[string]json.RawMessage, err
 	}
 	for name := range m {
 		if !slices.Contains(known, name) {
-			return nil, malformed("Unknown field %s", name)
+			return nil, hinted{malformed("Unknown field %s", name), "the fields are " + strings.Join(known, ", ")}
 		}
 	}
 	return m, nil

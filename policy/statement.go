@@ -57,7 +57,7 @@ func (s *statement) parseEffect(b json.RawMessage) error {
 	case "Deny":
 		s.deny = true
 	default:
-		return malformed("Invalid effect: %s", effect)
+		return hinted{malformed("Invalid effect: %s", effect), `write "Allow" or "Deny"`}
 	}
 	return nil
 }
