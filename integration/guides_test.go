@@ -44,6 +44,32 @@ func TestGuides(t *testing.T) {
 	}
 }
 
+// TestGuideQuotesRealNotes keeps the troubleshooting tables searchable when a note of `ais show cluster` is reworded.
+func TestGuideQuotesRealNotes(t *testing.T) {
+	var code strings.Builder
+	for _, pattern := range []string{"../api/*.go", "../judge/*.go"} {
+		files, err := filepath.Glob(pattern)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, file := range files {
+			if !strings.HasSuffix(file, "_test.go") {
+				code.WriteString(sourceText(t, file))
+			}
+		}
+	}
+	tables := between(sourceText(t, "../docs/guides/recover.md"), "\n## Status notes", "\n## ")
+	quotes := regexp.MustCompile("(?m)^\\| `([^`]+)`").FindAllStringSubmatch(tables, -1)
+	if len(quotes) == 0 {
+		t.Fatal("docs/guides/recover.md lists no status notes")
+	}
+	for _, quote := range quotes {
+		if !strings.Contains(code.String(), quote[1]) {
+			t.Errorf("docs/guides/recover.md: no note contains %q", quote[1])
+		}
+	}
+}
+
 func TestGuideShellReportsTheFailingLine(t *testing.T) {
 	const start = "Text\n```console\n$ false\n```\n1. Step\n   ```sh\n   cat >file <<EOF\n   word\n   EOF\n   ```\n```sh\ngrep -qx word file\n"
 	for last, want := range map[string]string{
