@@ -78,6 +78,9 @@ func auditExchange(ctx *fasthttp.RequestCtx, body []byte, w *buffered) {
 		return
 	}
 	record.Body = redactBody(body)
+	if record.Operation == "POST /v1/remotes" { // both keys of a remote are secret
+		maps.DeleteFunc(record.Body, func(name string, _ json.RawMessage) bool { return strings.EqualFold(name, "access_key") })
+	}
 	if record.Operation == "POST /v1/buckets" {
 		var create BucketCreate
 		if json.Unmarshal(body, &create) == nil {

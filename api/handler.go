@@ -37,6 +37,7 @@ type Config struct {
 	Source      gate.Opener // optional; opens objects on any node
 	Scheduled   job.State   // optional; State, if nodes run its jobs. Without it a request empties a bucket itself
 	Observer    Observer    // optional; without it there are no counters and logs
+	Remotes     Remotes     // optional; without it no remote can be added
 	Log         *slog.Logger
 }
 

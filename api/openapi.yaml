@@ -24,6 +24,7 @@ tags:
   - {name: cluster}
   - {name: jobs}
   - {name: users}
+  - {name: remotes}
 paths:
   /v1/buckets:
     get:
@@ -940,6 +941,39 @@ paths:
       responses:
         "204": {description: Deleted.}
         default: {$ref: "#/components/responses/Error"}
+  /v1/remotes:
+    get:
+      tags: [remotes]
+      operationId: listRemotes
+      summary: List remotes, without their keys
+      responses:
+        "200":
+          description: All remotes.
+          content: {application/json: {schema: {$ref: "#/components/schemas/RemoteList"}}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [remotes]
+      operationId: createRemote
+      summary: Define a remote
+      description: The node first tries the keys. If the remote rejects them or is unreachable, the status is 400.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/RemoteCreate"}}}
+      responses:
+        "201":
+          description: The remote.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Remote"}}}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/remotes/{remote}:
+    parameters:
+      - {name: remote, in: path, required: true, schema: {type: string}}
+    delete:
+      tags: [remotes]
+      operationId: deleteRemote
+      summary: Remove a remote that no bucket or unfinished job uses
+      responses:
+        "204": {description: Deleted.}
+        default: {$ref: "#/components/responses/Error"}
   /v1/openapi.yaml:
     get:
       tags: [cluster]
@@ -1188,6 +1222,35 @@ components:
         name: {type: string}
         document: {type: object, description: An AWS IAM policy document.}
         canned: {type: boolean, description: The policy is built in and cannot be changed.}
+    Remote:
+      type: object
+      additionalProperties: false
+      required: [name, url, created, used_by]
+      properties:
+        name: {type: string}
+        url: {type: string}
+        region: {type: string}
+        ca: {type: string, description: PEM certificates.}
+        created: {type: string, format: date-time}
+        used_by: {type: array, items: {type: string}, description: "The buckets and unfinished jobs that refer to it."}
+    RemoteCreate:
+      type: object
+      additionalProperties: false
+      required: [name, url, access_key, secret_key]
+      properties:
+        name: {type: string}
+        url: {type: string, description: "Scheme, host and port."}
+        region: {type: string, description: "If omitted, the remote is asked for the region of each bucket."}
+        ca: {type: string, description: PEM certificates to trust instead of the system's.}
+        access_key: {type: string}
+        secret_key: {type: string}
+        force: {type: boolean, description: Replace a remote of this name.}
+    RemoteList:
+      type: object
+      additionalProperties: false
+      required: [remotes]
+      properties:
+        remotes: {type: array, items: {$ref: "#/components/schemas/Remote"}}
     PolicyList:
       type: object
       additionalProperties: false

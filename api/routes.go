@@ -80,6 +80,9 @@ var routes = [...]route{
 	{http.MethodGet, "/v1/policies/{policy}", (*Handler).getPolicy},
 	{http.MethodPut, "/v1/policies/{policy}", (*Handler).putPolicy},
 	{http.MethodDelete, "/v1/policies/{policy}", (*Handler).deletePolicy},
+	{http.MethodGet, "/v1/remotes", (*Handler).listRemotes},
+	{http.MethodPost, "/v1/remotes", (*Handler).createRemote},
+	{http.MethodDelete, "/v1/remotes/{remote}", (*Handler).deleteRemote},
 	{http.MethodGet, documentPath, nil},
 }
 

@@ -63,13 +63,16 @@ var goldenCommands = []string{
 	`{"v":1,"kind":"policy.put","body":{"policy":{"name":"idle","document":"{\"Statement\":{\"Effect\":\"Allow\",\"Action\":\"s3:ListBucket\",\"Resource\":\"*\"}}"}}}`,
 	`{"v":1,"kind":"policy.delete","body":{"name":"idle"}}`,
 	`{"v":1,"kind":"root.put","body":{"root":{"number":1,"wrapped":"d3JhcHBlZA==","created":7000}}}`,
+	`{"v":1,"kind":"remote.put","body":{"remote":{"name":"old","url":"https://host","region":"eu","ca":"PEM","sealed":"c2VhbGVk","created":8000}}}`,
+	`{"v":1,"kind":"remote.delete","body":{"name":"old"}}`,
 	`{"v":1,"kind":"bucket.convert","body":{"id":4,"change":9,"step":"switch"}}`,
 }
 
 func TestCommandGolden(t *testing.T) {
 	seen := map[string]bool{}
 	kinds := map[Kind]bool{}
-	for _, c := range append(everyScript(), BucketConvert{ID: 4, Change: 9, Step: ConvertSwitch}) {
+	remote := Remote{Name: "old", URL: "https://host", Region: "eu", CA: "PEM", Sealed: []byte("sealed"), CreatedUnix: 8000}
+	for _, c := range append(everyScript(), RemotePut{remote}, RemoteDelete{"old"}, BucketConvert{ID: 4, Change: 9, Step: ConvertSwitch}) {
 		kinds[c.Kind()] = true
 		b, err := Encode(c)
 		if err != nil {

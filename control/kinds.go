@@ -53,6 +53,8 @@ var knownKinds = [...]kindRow{
 	{KindClusterSeal, 2, 1, true, decodeAs[ClusterSeal]},
 	{KindRootPut, 2, 1, true, decodeAs[RootPut]},
 	{KindBucketConvert, convertLevel, 1, true, decodeAs[BucketConvert]},
+	{KindRemotePut, DataServicesLevel, 1, true, decodeAs[RemotePut]},
+	{KindRemoteDelete, DataServicesLevel, 1, true, decodeAs[RemoteDelete]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {

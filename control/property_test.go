@@ -118,6 +118,10 @@ func drawCommand(t *rapid.T, v *View) Command {
 		return PolicyDelete{Name: fmt.Sprint("policy-", small("policy"))}
 	case KindBucketConvert:
 		return BucketConvert{ID: ais.BucketID(small("bucket")), Change: ais.ControlIndex(1 + small("change")), Step: ConvertSwitch}
+	case KindRemotePut:
+		return RemotePut{Remote{Name: fmt.Sprint("remote-", small("remote")), URL: "http://host", Sealed: []byte{1}}}
+	case KindRemoteDelete:
+		return RemoteDelete{Name: fmt.Sprint("remote-", small("remote"))}
 	case KindRootPut:
 		return RootPut{Root{Number: uint32(small("root")), Wrapped: []byte{1}}}
 	case KindClusterSeal:

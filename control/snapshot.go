@@ -32,6 +32,7 @@ type snapshot struct {
 	Policies   []*PolicyDocument `json:"policies,omitempty"` // by name
 	Seal       *Seal             `json:"seal,omitempty"`
 	Roots      []Root            `json:"roots,omitempty"`      // by number
+	Remotes    []*Remote         `json:"remotes,omitempty"`    // by name
 	Config     map[string]values `json:"config"`               // by node, the cluster's under ""
 	LeaseMost  int64             `json:"lease_most,omitempty"` // see View.LeaseMost; nanoseconds
 	Xactions   []*Xaction        `json:"xactions"`
@@ -71,6 +72,7 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 		Policies:   v.policies,
 		Seal:       v.seal,
 		Roots:      v.roots,
+		Remotes:    v.remotes,
 		Config:     v.set,
 		LeaseMost:  int64(v.leaseMost),
 		Xactions:   append([]*Xaction{}, v.xactions...),
@@ -144,7 +146,7 @@ func (s *snapshot) view() (*View, error) {
 		config:     newConfig(s.Config[""]),
 		next:       s.nextState,
 	}
-	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.register, s.proposals} {
+	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.register, s.proposals} {
 		if err := fill(v); err != nil {
 			return nil, err
 		}

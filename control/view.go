@@ -31,6 +31,7 @@ type View struct {
 	policies []*PolicyDocument // by name
 	seal     *Seal             // nil before there was one
 	roots    []Root            // by number
+	remotes  []*Remote         // by name
 
 	deletions []Deletion // by bucket: of those that are being deleted, which node asked
 

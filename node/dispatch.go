@@ -28,6 +28,7 @@ func (n *node) openDispatch() {
 		},
 		Removal: dispatch.Removal{Access: n.jobAccess(), Buckets: n.buckets}, Results: runner.CursorDir(filepath.Join(n.cfg.Dir, auditsBase)),
 		CaughtUp: func(ctx context.Context, m *cmap.Map) bool { return n.redundancy.CaughtUp(ctx, m) },
+		Remote:   n.remotes.Client,
 		Log:      n.log})
 }
 

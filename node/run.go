@@ -39,6 +39,7 @@ import (
 	"github.com/ais/ais/internal/nodenet"
 	"github.com/ais/ais/internal/nodestate"
 	"github.com/ais/ais/internal/observe"
+	"github.com/ais/ais/internal/remote"
 	"github.com/ais/ais/internal/routing"
 	"github.com/ais/ais/internal/users"
 	"github.com/ais/ais/internal/watch"
@@ -220,6 +221,7 @@ type node struct {
 	buckets *control.Buckets
 	people  *users.Directory
 	sealing *keyring.Sealing
+	remotes *remote.Pool
 	front   *front.Server
 	doors   frontend.Server
 

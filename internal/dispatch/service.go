@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/coded"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/nodestate"
+	"github.com/ais/ais/internal/remote"
 	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/runner"
 	"github.com/ais/ais/target"
@@ -38,6 +39,7 @@ type Config struct {
 	Access       job.Access
 	Removal      job.Removal
 	Results      job.Results
+	Remote       func(ctx context.Context, name string) (*remote.Client, error)
 	Sets         *coded.Sets
 	Target       func() (*target.Target, error) // fails until the disks are open, and on a node without any
 	UpdateBucket func(ctx context.Context, b ais.Bucket) (*ais.Bucket, error)
@@ -62,6 +64,7 @@ func New(c Config) *Service {
 		Guard: c.Guard, Objects: runner.JobObjects{Objects: c.Objects}, Access: c.Access, Sets: sets{c.Sets}, Home: disks, Volumes: disks, Recoder: disks}
 	s.env.Removal, s.env.Results, s.env.Checker = c.Removal, c.Results, checker{c.Target}
 	s.env.Mover, s.env.CaughtUp, s.env.NewID, s.env.Log = mover{c.Target}, c.CaughtUp, api.NewXactionID, c.Log
+	s.env.Remote = c.Remote
 	s.routes = []rpc.Route{heartbeat.Handle(s.serveHeartbeat), fence.Handle(s.serveFence), reports.Handle(s.serveReports)}
 	for _, k := range xact.All() {
 		if k.Routes != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/remote"
 	"github.com/ais/ais/internal/rpc"
 )
 
@@ -31,6 +32,8 @@ type Env struct {
 	Sets    Sets
 	Removal Removal
 	Results Results
+	// Remote returns the client of a remote. Call it for each batch of work, so that new keys take effect.
+	Remote func(ctx context.Context, name string) (*remote.Client, error)
 
 	// This node's target. On any other node, the calls return nothing or an error.
 	Home    Home

@@ -1,0 +1,73 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+)
+
+// Remotes prepares a remote for the control state: it tries the keys and seals them.
+type Remotes interface {
+	Define(ctx context.Context, r control.Remote, accessKey, secretKey string) (control.Remote, error)
+}
+
+func showRemote(v *control.View, r *control.Remote) Remote {
+	return Remote{Name: r.Name, URL: r.URL, Region: r.Region, CA: r.CA, Created: time.UnixMilli(r.CreatedUnix).UTC(),
+		UsedBy: append([]string{}, v.RemoteUsers(r.Name)...)}
+}
+
+func (h *Handler) listRemotes(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
+	view, out := h.config.State.View(), RemoteList{Remotes: []Remote{}}
+	for _, one := range view.Remotes() {
+		out.Remotes = append(out.Remotes, showRemote(view, one))
+	}
+	return answer(w, http.StatusOK, out)
+}
+
+func (h *Handler) createRemote(w http.ResponseWriter, r *http.Request) error {
+	var in RemoteCreate
+	if err := readInto(r, &in); err != nil {
+		return err
+	}
+	if err := control.CheckRemoteName(in.Name); err != nil {
+		return err
+	}
+	view := h.config.State.View()
+	if err := view.RequireDataServices("adding a remote"); err != nil {
+		return err
+	}
+	if h.config.Remotes == nil {
+		return noRoute(r.Method, r.URL.Path)
+	}
+	remote := control.Remote{Name: in.Name, URL: in.URL, Region: in.Region, CA: in.CA, CreatedUnix: time.Now().UnixMilli()}
+	if old, err := view.Remote(in.Name); err == nil && !in.Force {
+		return ais.NounErrorf(ais.Exists, control.NounRemote, "remote %q exists: use force to replace it", in.Name)
+	} else if err == nil {
+		remote.Revision, remote.CreatedUnix = old.Revision, old.CreatedUnix
+	}
+	remote, err := h.config.Remotes.Define(r.Context(), remote, in.AccessKey, in.SecretKey)
+	if err != nil {
+		return err
+	}
+	if _, _, err := h.config.State.Propose(r.Context(), control.RemotePut{Remote: remote}); err != nil {
+		return err
+	}
+	return answer(w, http.StatusCreated, showRemote(h.config.State.View(), &remote))
+}
+
+func (h *Handler) deleteRemote(w http.ResponseWriter, r *http.Request) error {
+	name := chi.URLParam(r, "remote")
+	if view := h.config.State.View(); view.RequireDataServices("") != nil {
+		_, err := view.Remote(name) // there is none yet
+		return err
+	}
+	return h.drop(w, r, control.RemoteDelete{Name: name})
+}

@@ -1,0 +1,2 @@
+// Package miniotest starts a real MinIO server on loopback for a test.
+package miniotest

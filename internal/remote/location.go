@@ -1,0 +1,58 @@
+package remote
+
+import (
+	"net/url"
+	"strconv"
+	"strings"
+
+	"github.com/minio/minio-go/v7/pkg/s3utils"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+)
+
+// Location is a bucket of a remote, and optionally a key prefix in it.
+type Location struct{ Remote, Bucket, Prefix string }
+
+// ParseLocation reads NAME/BUCKET[/PREFIX].
+func ParseLocation(text string) (Location, error) {
+	var at Location
+	at.Remote, at.Bucket, _ = strings.Cut(text, "/")
+	at.Bucket, at.Prefix, _ = strings.Cut(at.Bucket, "/")
+	if at.Bucket == "" || control.CheckRemoteName(at.Remote) != nil {
+		return at, invalid("%.100q does not name a remote bucket: write REMOTE/BUCKET", text)
+	}
+	if err := s3utils.CheckValidBucketName(at.Bucket); err != nil {
+		return at, invalid("remote bucket %.100q: %w", at.Bucket, err)
+	}
+	return at, nil
+}
+
+// String returns the text that ParseLocation reads, which is also a reference for control.View.RemoteUsers.
+func (l Location) String() string {
+	if l.Prefix == "" {
+		return l.Remote + "/" + l.Bucket
+	}
+	return l.Remote + "/" + l.Bucket + "/" + l.Prefix
+}
+
+// parseURL reads the address of a remote. Its errors do not quote the text, which may contain keys.
+func parseURL(text string) (*url.URL, error) {
+	u, err := url.Parse(strings.TrimSpace(text))
+	switch {
+	case strings.Contains(text, "@"):
+		return nil, invalid("the URL must not contain keys: give only the scheme, host and port")
+	case err != nil, u.Scheme != "http" && u.Scheme != "https", u.Hostname() == "":
+		return nil, invalid("the URL must have the form http://HOST[:PORT] or https://HOST[:PORT]")
+	case strings.Trim(u.Path, "/") != "" || u.RawQuery != "" || u.Fragment != "":
+		return nil, invalid("the URL must not contain a bucket, path or query: give only the scheme, host and port")
+	}
+	if port, err := strconv.ParseUint(u.Port(), 10, 16); u.Port() != "" && (err != nil || port == 0) {
+		return nil, invalid("the port of the URL must be between 1 and 65535")
+	}
+	return &url.URL{Scheme: u.Scheme, Host: strings.ToLower(strings.TrimSuffix(u.Host, ":"))}, nil
+}
+
+func invalid(format string, args ...any) error {
+	return ais.NounErrorf(ais.Invalid, control.NounRemote, format, args...)
+}
