@@ -32,6 +32,7 @@ func (n *node) openGateway(g *group) (err error) {
 	n.openCoded()
 	n.openBuckets(g)
 	n.openEvents()
+	n.openRemotes(g)
 	n.openDispatch()
 	n.openAuditor()
 	if err := n.openObserver(g); err != nil {

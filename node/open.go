@@ -10,7 +10,6 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/keyring"
-	"github.com/ais/ais/internal/remote"
 	"github.com/ais/ais/internal/users"
 	"github.com/ais/ais/mountpath"
 )
@@ -138,8 +137,6 @@ func (n *node) openPeople(g *group) {
 	n.roots = keyring.NewRoots(n.sealing)
 	n.people = users.New(n.replica, n.sealing)
 	g.start("sealing key", controlPhase, n.sealing.Run)
-	n.remotes = remote.NewPool(n.replica.View, n.sealing.Key)
-	g.start("remotes", controlPhase, n.remotes.Run)
 }
 
 // begin gives a new cluster what it needs: identity, secrets, a root key, its first node. A node of a
