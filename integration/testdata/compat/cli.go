@@ -27,7 +27,8 @@ func init() {
 		facts["environment"][name] = true
 		return ""
 	}
-	root, _ := newRoot(s)
+	root, g := newRoot(s)
+	_, _ = g.connect() // sends nothing; called only to record the variables that it reads
 	facts.addCommand("ais", root)
 	_, _ = readNodeConfig(root, s) // called only to record the variables that it reads
 	for _, setting := range node.Settings() {
