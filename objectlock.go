@@ -45,7 +45,7 @@ func (l ObjectLock) String() string {
 
 // ParseObjectLock reads what String wrote.
 func ParseObjectLock(s string) (ObjectLock, error) {
-	bad := Errorf(Invalid, "object lock %q: want enabled, or a mode with a time, as in governance 30 days", s)
+	bad := Errorf(Invalid, "object lock %q: want enabled, or a mode and a period, such as governance 30 days", s)
 	if s == "enabled" {
 		return ObjectLock{}, nil
 	}

@@ -66,11 +66,11 @@ func ReadSlotSet(b []byte) (*SlotSet, error) {
 	for len(b) > 0 {
 		skip, n := binary.Uvarint(b)
 		if n <= 0 {
-			return nil, Errorf(Invalid, "a set of slots is cut off")
+			return nil, Errorf(Invalid, "a set of slots is truncated")
 		}
 		run, k := binary.Uvarint(b[n:])
 		if k <= 0 {
-			return nil, Errorf(Invalid, "a set of slots is cut off")
+			return nil, Errorf(Invalid, "a set of slots is truncated")
 		}
 		b = b[n+k:]
 		if skip > Slots || run > Slots || run == 0 || next+skip+run > Slots || skip == 0 && next > 0 {

@@ -49,7 +49,7 @@ func ParseACL(s string) (ACL, error) {
 	var a ACL
 	for line := range strings.SplitSeq(s, "\n") {
 		if len(line) < 2 || strings.IndexByte("RWrwF", line[0]) < 0 {
-			return nil, ais.Errorf(ais.Corrupt, "access control list with a line %.80q", line)
+			return nil, ais.Errorf(ais.Corrupt, "invalid line in access control list: %.80q", line)
 		}
 		a = append(a, Grant{Permission: Permission(line[0]), To: line[1:]})
 	}

@@ -98,7 +98,7 @@ func (j *Judge) Rules(b *ais.Bucket) (*Rules, error) {
 	r, err := j.parse(b)
 	if err != nil {
 		// Whoever cannot read the rules lets nobody in.
-		return nil, ais.Errorf(ais.Internal, "bucket %q: who may do what: %w", b.Name, err)
+		return nil, ais.Errorf(ais.Internal, "bucket %q: access settings: %w", b.Name, err)
 	}
 	if j.cached.Add(int64(len(b.Properties[PolicyProperty]))) > rulesBytesMax {
 		j.cached.Store(0)
@@ -143,7 +143,7 @@ func (j *Judge) parse(b *ais.Bucket) (r *Rules, err error) {
 				return nil, err
 			}
 			if len(c.Rules) != 1 || !c.Rules[0].ObjectOwnership.Valid() {
-				return nil, ais.Errorf(ais.Corrupt, "ownership controls %.200q", text)
+				return nil, ais.Errorf(ais.Corrupt, "invalid ownership controls %.200q", text)
 			}
 			r.Ownership = c.Rules[0].ObjectOwnership
 		}

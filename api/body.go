@@ -54,7 +54,7 @@ func (b *body) finish() (tag ais.ETag, err error) {
 	}
 	b.md5.Sum(tag.Sum[:0])
 	if b.want != nil && !bytes.Equal(b.want, tag.Sum[:]) {
-		return tag, ais.NounErrorf(ais.Invalid, ais.NounBody, "the body has MD5 %x, Content-MD5 says %x", tag.Sum, b.want)
+		return tag, ais.NounErrorf(ais.Invalid, ais.NounBody, "the body has MD5 %x, but Content-MD5 is %x", tag.Sum, b.want)
 	}
 	return tag, nil
 }

@@ -127,7 +127,7 @@ func (h *Handler) createToken(w http.ResponseWriter, r *http.Request) error {
 	}
 	cred, ok := h.config.Credentials.Secret(who.AccessKey)
 	if !ok {
-		return ais.NounErrorf(ais.Denied, ais.NounKey, "the access key is gone")
+		return ais.NounErrorf(ais.Denied, ais.NounKey, "the access key no longer exists")
 	}
 	expires := askedOf(r).at.Add(life)
 	return answer(w, http.StatusCreated, Token{Token: auth.NewToken(cred, expires), Expires: expires.UTC()})

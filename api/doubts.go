@@ -32,7 +32,7 @@ func (h *Handler) checkDocument(w http.ResponseWriter, document []byte) error {
 		return err
 	}
 	if p.Extended() && h.config.State.View().Level() < extendedPolicyLevel {
-		return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "statements about other services than S3 need all nodes to be upgraded")
+		return ais.NounErrorf(ais.Invalid, ais.NounPolicy, "statements about services other than S3 need all nodes to be upgraded")
 	}
 	warnings := p.Warnings()
 	warn(w, warnings[:min(len(warnings), bucketNotesMax)]...)

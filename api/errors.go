@@ -80,9 +80,9 @@ func (h *Handler) word(err error, method, resource, requestID string) (status in
 	if status == http.StatusInternalServerError {
 		h.config.Log.Error("request failed", slog.String("request", requestID), slog.String("method", method),
 			slog.String("resource", resource), slog.String("kind", kind.String()), slog.Any("error", err))
-		message = "internal error: the node's log has it under this request id"
+		message = "internal error: search the node's log for this request id"
 		if kind == ais.Corrupt {
-			message = "the object is damaged: the node's log has more under this request id"
+			message = "the object is damaged: search the node's log for this request id"
 		}
 	}
 	return status, ErrorReply{ErrorDetail{Kind: kind.String(), Message: message, Resource: resource, RequestID: requestID}}

@@ -55,7 +55,7 @@ func New(c Config) (*Handler, error) {
 	if c.Objects == nil || c.Uploads == nil || c.Buckets == nil || c.State == nil || c.Peers == nil || c.Jobs == nil ||
 		c.Operator == nil || c.Joiner == nil || c.Verifier == nil || c.Credentials == nil || c.Encryption == nil || c.Judge == nil ||
 		c.Users == nil || c.Secrets == nil || c.Log == nil {
-		return nil, ais.Errorf(ais.Invalid, "api: every part of the configuration is needed")
+		return nil, ais.Errorf(ais.Invalid, "api: the configuration is incomplete")
 	}
 	h := &Handler{config: c, control: chi.NewRouter()}
 	h.gate = takeStores(&h.config)
@@ -136,7 +136,7 @@ func (h *Handler) route(ctx *fasthttp.RequestCtx, path, query []byte) error {
 
 // unsigned asks for credentials.
 func unsigned() error {
-	return ais.NounErrorf(ais.Denied, nounAnonymous, "this request is not signed: sign it by SigV4, or send a bearer token")
+	return ais.NounErrorf(ais.Denied, nounAnonymous, "this request is not signed: sign it with SigV4, or send a bearer token")
 }
 
 // nounAnonymous marks the one refusal that is 401.

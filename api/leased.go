@@ -62,7 +62,7 @@ func (h *Handler) startLeased(w http.ResponseWriter, r *http.Request, in *Xactio
 	status := http.StatusCreated
 	if ais.IsKind(err, ais.Exists) && result.Xaction != nil {
 		if !xact.Same(result.Xaction, x) {
-			return ais.NounErrorf(ais.Exists, control.NounXaction, "the key %.100q was used for another job: %s", in.Key, result.Xaction.ID)
+			return ais.NounErrorf(ais.Exists, control.NounXaction, "the idempotency key %.100q was used for another job: %s", in.Key, result.Xaction.ID)
 		}
 		status, err = http.StatusOK, nil
 	}

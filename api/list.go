@@ -54,7 +54,7 @@ func readVersions(q *ais.ListRequest, args url.Values) (err error) {
 		return nil
 	}
 	if !q.Versions || q.After == "" {
-		return ais.Errorf(ais.Invalid, "after_version goes with versions=true and after")
+		return ais.Errorf(ais.Invalid, "after_version requires versions=true and after")
 	}
 	v, err := ais.ParseVersionID(after)
 	q.AfterVersion = &v

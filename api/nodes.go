@@ -45,7 +45,7 @@ func (h *Handler) changeNodeAsked(w http.ResponseWriter, r *http.Request, do fun
 		m := h.config.State.View().Map()
 		n, ok := m.Node(id)
 		if !ok {
-			return ais.Errorf(ais.NotFound, "node %s is gone", id)
+			return ais.Errorf(ais.NotFound, "node %s is no longer in the cluster map", id)
 		}
 		return do(m, n)
 	})
@@ -186,7 +186,7 @@ func (h *Handler) forgetNode(w http.ResponseWriter, r *http.Request) error {
 		warn(w, losses...)
 		switch {
 		case n.ID == h.config.State.View().Primary().Node:
-			return ais.Errorf(ais.Precondition, "node %s is the primary: make another one the primary first", n.ID)
+			return ais.Errorf(ais.Precondition, "node %s is the primary: make another node the primary first", n.ID)
 		case force:
 			return h.propose(r, control.NodeForget{ID: n.ID})
 		case n.State != cmap.Out && n.State != cmap.Decommission:
@@ -224,7 +224,7 @@ func (h *Handler) forceNew(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 		if id := h.config.State.View().Cluster().ID; in.Confirm != id.String() {
-			return ais.Errorf(ais.Precondition, "confirm is %.40q and not the id of this cluster", in.Confirm)
+			return ais.Errorf(ais.Precondition, "confirm is %.40q, which is not the id of this cluster", in.Confirm)
 		}
 		return h.config.Operator.ForceNew(r.Context())
 	})

@@ -29,7 +29,7 @@ func parseQuery(raw string, known ...string) (url.Values, error) {
 		case len(known) == 0:
 			return nil, ais.Errorf(ais.Invalid, "unknown query parameter %q: this route takes none", name)
 		case !slices.Contains(known, name):
-			return nil, ais.Errorf(ais.Invalid, "unknown query parameter %q: known here are %s", name, strings.Join(known, ", "))
+			return nil, ais.Errorf(ais.Invalid, "unknown query parameter %q: this route takes %s", name, strings.Join(known, ", "))
 		case len(values) > 1:
 			return nil, ais.Errorf(ais.Invalid, "query parameter %q: more than one value", name)
 		}

@@ -126,7 +126,7 @@ func (h *Handler) createUser(w http.ResponseWriter, r *http.Request) error {
 	if u.ID == "" {
 		var id [32]byte
 		if _, err := rand.Read(id[:]); err != nil {
-			return ais.Errorf(ais.Internal, "draw a canonical id: %w", err)
+			return ais.Errorf(ais.Internal, "generate a canonical id: %w", err)
 		}
 		u.ID = hex.EncodeToString(id[:])
 	}

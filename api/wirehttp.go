@@ -95,7 +95,7 @@ func decodeStrict(b []byte, v any, knownOnly bool) error {
 		return err
 	}
 	if _, err := d.Token(); err != io.EOF {
-		return errors.New("there is more behind the JSON value")
+		return errors.New("unexpected data after the JSON value")
 	}
 	return nil
 }

@@ -137,7 +137,7 @@ func TestJudge(t *testing.T) {
 		"another map": {func(f *fleet) { f.at(nodeC).Stated.Map-- },
 			[]string{"open asked: node 000000000000000c did not report for map version 4", "open copies: the replicas of "}, 0},
 		"not asked": {func(f *fleet) { f.told = f.told[:2] },
-			[]string{"open asked: node 000000000000000c is alive and was not asked", "open copies"}, 0},
+			[]string{"open asked: node 000000000000000c is alive and was not checked", "open copies"}, 0},
 		"out": {func(f *fleet) {
 			f.m = must(f.m.SetStates([]cmap.StateChange{{ID: nodeC, State: cmap.Out}}))
 			f.m = must(f.m.Settle(f.m.Version()))
@@ -197,7 +197,7 @@ func TestBound(t *testing.T) {
 	if !slices.IsSortedFunc(got, func(a, b Finding) int { return int(a.Severity) - int(b.Severity) }) {
 		t.Error("the worst are not first")
 	}
-	if last := got[len(got)-1].Text; last != "and 25 more of this rule" {
+	if last := got[len(got)-1].Text; last != "and 25 more findings of this rule" {
 		t.Errorf("got %q at the end", last)
 	}
 	if !Failed(got) || Failed([]Finding{{Severity: Remark}}) || Failed(nil) {
@@ -224,13 +224,13 @@ func TestCompare(t *testing.T) {
 		"same":                    {[]replica.Item{a}, []replica.Item{a}, nil},
 		"a tombstone left":        {[]replica.Item{a, item(tomb, "b", 1, 2, 0)}, []replica.Item{a}, nil},
 		"a closed upload left":    {[]replica.Item{a}, []replica.Item{a, item(closed, "b", 1, 2, 0)}, nil},
-		"not on the copy":         {[]replica.Item{a}, nil, []string{`copies slot 5: object "one/a" is on node 000000000000000a, its home, and not on node 000000000000000b`}},
-		"not at home":             {nil, []replica.Item{a}, []string{`digest slot 5: object "one/a" is on node 000000000000000b, and not on node 000000000000000a, its home`}},
-		"deleted at home":         {[]replica.Item{item(tomb, "a", 1, 9, 0)}, []replica.Item{a}, []string{`digest slot 5: object "one/a" is on node 000000000000000b, and not`}},
+		"not on the copy":         {[]replica.Item{a}, nil, []string{`copies slot 5: object "one/a" is on node 000000000000000a, its home, but not on node 000000000000000b`}},
+		"not at home":             {nil, []replica.Item{a}, []string{`digest slot 5: object "one/a" is on node 000000000000000b, but not on node 000000000000000a, its home`}},
+		"deleted at home":         {[]replica.Item{item(tomb, "a", 1, 9, 0)}, []replica.Item{a}, []string{`digest slot 5: object "one/a" is on node 000000000000000b, but not`}},
 		"another content":         {[]replica.Item{a}, []replica.Item{item(entry, "a", 1, 1, 12)}, []string{`digest slot 5: object "one/a" has different content on node`}},
 		"older":                   {[]replica.Item{item(entry, "a", 1, 3, 11)}, []replica.Item{a}, []string{`digest slot 5: object "one/a" is older on node 000000000000000b`}},
 		"newer":                   {[]replica.Item{a}, []replica.Item{item(entry, "a", 1, 3, 11)}, []string{`digest slot 5: object "one/a" is newer on node 000000000000000b`}},
-		"another version":         {[]replica.Item{a}, []replica.Item{a, item(entry, "a", 2, 3, 11)}, []string{`digest slot 5: object "one/a" is on node 000000000000000b, and not`}},
+		"another version":         {[]replica.Item{a}, []replica.Item{a, item(entry, "a", 2, 3, 11)}, []string{`digest slot 5: object "one/a" is on node 000000000000000b, but not`}},
 		"a delete marker":         {[]replica.Item{item(marker, "a", 1, 1, 0)}, nil, []string{"copies slot 5: delete marker "}},
 		"an upload":               {[]replica.Item{item(replica.ItemUpload, "a", 0, 1, 0)}, nil, []string{"copies slot 5: upload "}},
 		"a part":                  {[]replica.Item{item(replica.ItemPart, "a", 0, 1, 0)}, nil, []string{"copies slot 5: part 0 of upload "}},

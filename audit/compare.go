@@ -118,9 +118,9 @@ func (d *Difference) Finding(bucket func(ais.BucketID) string) Finding {
 	switch {
 	case d.Other == none:
 		f.Rule = RuleCopies
-		f.Text = fmt.Sprintf("slot %d: %s is on node %s, its home, and not on node %s", d.Slot, what, d.Home, d.Node)
+		f.Text = fmt.Sprintf("slot %d: %s is on node %s, its home, but not on node %s", d.Slot, what, d.Home, d.Node)
 	case d.At == none:
-		f.Text = fmt.Sprintf("slot %d: %s is on node %s, and not on node %s, its home", d.Slot, what, d.Node, d.Home)
+		f.Text = fmt.Sprintf("slot %d: %s is on node %s, but not on node %s, its home", d.Slot, what, d.Node, d.Home)
 	case d.At == d.Other:
 		f.Text = fmt.Sprintf("slot %d: %s has different content on node %s than on node %s, its home", d.Slot, what, d.Node, d.Home)
 	case d.At.Less(d.Other):

@@ -61,7 +61,7 @@ func (j *judge) targets() {
 		if n.State == cmap.Out {
 			j.find(Remark, RuleAsked, n.ID, "node %s is out: its data was not checked", n.ID)
 		} else {
-			j.find(Open, RuleAsked, n.ID, "node %s is %s and was not asked", n.ID, n.State)
+			j.find(Open, RuleAsked, n.ID, "node %s is %s and was not checked", n.ID, n.State)
 		}
 	}
 }
@@ -71,7 +71,7 @@ func (j *judge) settled() {
 	if settled := j.m.Settled(); settled != j.m.Version() {
 		why := ""
 		if j.m.Cut() == j.m.Version() {
-			why = "; every copy that can be is whole"
+			why = "; all available replicas are in sync"
 		}
 		j.find(Wrong, RuleSettled, 0, "map version %d is not settled: the last settled version is %d%s", j.m.Version(), settled, why)
 	}
@@ -243,7 +243,7 @@ func (w *walk) sumUp() {
 		if s := w.strays[node]; s != nil {
 			severity, why := Wrong, ""
 			if w.m.Settled() != w.m.Version() {
-				severity, why = Open, "; it gives them up once the map is settled"
+				severity, why = Open, "; it drops them once the map is settled"
 			}
 			w.find(severity, RulePlacement, node, "node %s holds %s of %s not assigned to it (slot %d is the first)%s",
 				node, count(int(s.entries), "entry"), count(s.slots, "slot"), s.first, why)
@@ -275,7 +275,7 @@ func Bound(all []Finding) []Finding {
 		of := Finding{Severity: f.Severity, Rule: f.Rule}
 		if n := seen[of] - linesMax; n > 0 && !more[of] {
 			more[of] = true
-			of.Text = fmt.Sprintf("and %d more of this rule", n)
+			of.Text = fmt.Sprintf("and %d more findings of this rule", n)
 			kept = append(kept, of)
 		}
 	}

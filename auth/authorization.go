@@ -88,7 +88,7 @@ func (v *Verifier) header(s *scratch, req *Request) (id Identity, p Payload, err
 		return id, p, err
 	}
 	if skew := req.Now.Unix() - signedAt; skew > int64(v.config.SkewMax/time.Second) || -skew > int64(v.config.SkewMax/time.Second) {
-		return id, p, refuse(ClockSkew, "the request was signed at %s, it is %s here: the difference is too large",
+		return id, p, refuse(ClockSkew, "the request was signed at %s, but the server's time is %s: the difference is too large",
 			sig.date, req.Now.UTC().Format(dateLayout))
 	}
 	contentSHA := s.contentSHA
@@ -252,7 +252,7 @@ func (v *Verifier) verify(s *scratch, req *Request, sig *signature, payloadHash 
 	if !match {
 		hint := ""
 		if sig.except == "" && s.contentSHA == nil {
-			hint = "; there is no x-amz-content-sha256, so the body was taken for empty"
+			hint = "; x-amz-content-sha256 is missing, so the body was assumed to be empty"
 		}
 		return nil, Identity{}, refuseWith(SignatureMismatch,
 			[]string{"AWSAccessKeyId", accessKey, "StringToSign", string(s.text[len(hmacRoom):]), "SignatureProvided", string(sig.signature)},

@@ -141,7 +141,7 @@ func (r *plainReader) finish() error {
 		var one [1]byte
 		n, err := io.ReadFull(r.src, one[:])
 		if n > 0 {
-			r.err = refuse(OverlongBody, "the body goes on after its end")
+			r.err = refuse(OverlongBody, "the body is longer than declared")
 			return r.err
 		}
 		r.sourceEnded(err)

@@ -158,7 +158,7 @@ func (c *ChunkedReader) nextChunk() error {
 		if err := c.skipChunk(size); err != nil {
 			return err
 		}
-		return refuse(OverlongBody, "a chunk of %d bytes where %d were left of x-amz-decoded-content-length", size, missing)
+		return refuse(OverlongBody, "a chunk has %d bytes, but only %d remain of x-amz-decoded-content-length", size, missing)
 	case size > 0:
 		c.left = size
 		c.sum.Reset()
@@ -212,7 +212,7 @@ func (c *ChunkedReader) readEnd() error {
 		}
 	}
 	if c.buf[c.r] != '\r' || c.buf[c.r+1] != '\n' {
-		return refuse(MalformedChunk, "a chunk does not end where its size says")
+		return refuse(MalformedChunk, "a chunk does not match its declared size")
 	}
 	c.r += 2
 	return nil

@@ -87,7 +87,7 @@ func parsePayload(value []byte) (p Payload, err error) {
 // mismatch is the refusal of a body that has another hash than the request says.
 func mismatch(want []byte, got string) error {
 	return refuseWith(PayloadMismatch, []string{"ClientComputedContentSHA256", string(want), "S3ComputedContentSHA256", got},
-		"the body has SHA-256 %s, the request was signed for %.80s", got, want)
+		"the body has SHA-256 %s, but the request was signed for %.80s", got, want)
 }
 
 // frame adds what the chunked modes need beside the mode.

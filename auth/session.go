@@ -51,7 +51,7 @@ type session struct {
 func NewSession(clusterKey []byte, random io.Reader, r SessionRequest) (SessionCredential, error) {
 	var drawn [10 + 30]byte
 	if _, err := io.ReadFull(random, drawn[:]); err != nil {
-		return SessionCredential{}, refuse(AccessDenied, "draw temporary credentials: %v", err)
+		return SessionCredential{}, refuse(AccessDenied, "generate temporary credentials: %v", err)
 	}
 	const letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567"
 	name := []byte(sessionPrefix)
@@ -82,7 +82,7 @@ func NewSession(clusterKey []byte, random io.Reader, r SessionRequest) (SessionC
 
 // openSession reads a session token that came with a signature of accessKey.
 func (v *Verifier) openSession(token []byte, accessKey string) (*session, error) {
-	invalid := refuse(InvalidToken, "the session token is not of this cluster, or of another access key")
+	invalid := refuse(InvalidToken, "the session token belongs to another cluster or another access key")
 	if len(v.config.ClusterKey) == 0 || len(token) > sessionMax {
 		return nil, invalid
 	}
@@ -135,7 +135,7 @@ func (v *Verifier) credential(accessKey string, token []byte, cached *signingKey
 	}
 	parent, ok := v.keys.Secret(s.Parent)
 	if !ok {
-		return Credential{}, nil, refuse(InvalidToken, "the access key that the session token was made for does not exist any more")
+		return Credential{}, nil, refuse(InvalidToken, "the access key of the session token no longer exists")
 	}
 	return Credential{AccessKey: accessKey, Secret: s.Secret, User: parent.User, Root: parent.Root && s.shown.Policy == nil}, s, nil
 }

@@ -46,11 +46,11 @@ func (v *Verifier) bearer(authorization []byte, now time.Time) (Identity, error)
 func (v *Verifier) VerifyToken(token []byte, now time.Time) (Identity, error) {
 	s, ok := open(tokenVersion, token)
 	if !ok {
-		return Identity{}, refuse(InvalidToken, "the bearer token cannot be read")
+		return Identity{}, refuse(InvalidToken, "the bearer token is malformed")
 	}
 	cred, known := v.keys.Secret(s.accessKey)
 	if !known {
-		return Identity{}, refuse(UnknownAccessKey, "the bearer token is of an access key that does not exist")
+		return Identity{}, refuse(UnknownAccessKey, "the bearer token belongs to an access key that does not exist")
 	}
 	if !s.verify(tokenKey(cred.Secret), nil) {
 		return Identity{}, refuse(InvalidToken, "the bearer token's signature is wrong")
@@ -88,11 +88,11 @@ func (v *Verifier) ticket(s *scratch, req *Request) (Identity, error) {
 		}
 	}
 	if len(v.config.ClusterKey) == 0 {
-		return Identity{}, refuse(InvalidTicket, "tickets are not taken here")
+		return Identity{}, refuse(InvalidTicket, "this endpoint does not accept tickets")
 	}
 	t, ok := open(ticketMark, value)
 	if !ok {
-		return Identity{}, refuse(InvalidTicket, "the ticket cannot be read")
+		return Identity{}, refuse(InvalidTicket, "the ticket is malformed")
 	}
 	bound, err := ticketBound(req.Method, req.RawPath, &s.query)
 	if err != nil {
@@ -106,7 +106,7 @@ func (v *Verifier) ticket(s *scratch, req *Request) (Identity, error) {
 	}
 	cred, known := v.keys.Secret(t.accessKey)
 	if !known {
-		return Identity{}, refuse(UnknownAccessKey, "the ticket is of an access key that does not exist")
+		return Identity{}, refuse(UnknownAccessKey, "the ticket belongs to an access key that does not exist")
 	}
 	return Identity{Kind: Ticket, AccessKey: t.accessKey, Root: cred.Root, User: cred.User}, nil
 }

@@ -108,11 +108,11 @@ func (c *ChunkedReader) matchAnnounced() error {
 			}
 		}
 		if found != 1 {
-			return refuse(MalformedTrailer, "x-amz-trailer announced %.80q, which came %d times", name, found)
+			return refuse(MalformedTrailer, "x-amz-trailer announced %.80q, which was sent %d times", name, found)
 		}
 	}
 	if announced != len(c.trailers) {
-		return refuse(MalformedTrailer, "%d trailers came, x-amz-trailer announced %d", len(c.trailers), announced)
+		return refuse(MalformedTrailer, "received %d trailers, but x-amz-trailer announced %d", len(c.trailers), announced)
 	}
 	return nil
 }

@@ -36,9 +36,9 @@ func (c *Config) Validate() error {
 	case c.Region == "" || bytes.ContainsAny([]byte(c.Region), "/,= \t\r\n"):
 		return ais.NounErrorf(ais.Invalid, ais.NounConfig, "region %q: want a name without spaces, '/', ',' and '='", c.Region)
 	case c.SkewMax <= 0:
-		return ais.NounErrorf(ais.Invalid, ais.NounConfig, "greatest clock skew %v: want more than 0", c.SkewMax)
+		return ais.NounErrorf(ais.Invalid, ais.NounConfig, "maximum clock skew %v: want more than 0", c.SkewMax)
 	case c.PresignMax < time.Second:
-		return ais.NounErrorf(ais.Invalid, ais.NounConfig, "longest life of a presigned URL %v: want at least 1s", c.PresignMax)
+		return ais.NounErrorf(ais.Invalid, ais.NounConfig, "maximum lifetime of a presigned URL %v: want at least 1s", c.PresignMax)
 	case len(c.ClusterKey) > 0 && len(c.ClusterKey) < 16:
 		return ais.NounErrorf(ais.Invalid, ais.NounConfig, "cluster key of %d bytes: want at least 16", len(c.ClusterKey))
 	}

@@ -175,7 +175,7 @@ func (c *conn) readHead(r *reply) (framing, error) {
 	}
 	version, rest, ok := bytes.Cut(line, []byte(" "))
 	if !ok || len(rest) < 3 || !bytes.HasPrefix(version, []byte("HTTP/1.")) {
-		return f, ais.Errorf(ais.Invalid, "this is no HTTP reply: %.80q", line)
+		return f, ais.Errorf(ais.Invalid, "not an HTTP reply: %.80q", line)
 	}
 	if r.status, err = strconv.Atoi(string(rest[:3])); err != nil {
 		return f, ais.Errorf(ais.Invalid, "status line %.80q: %w", line, err)

@@ -69,7 +69,7 @@ func (p *Plan) Validate() error {
 	case p.Conns < 1:
 		return ais.Errorf(ais.Invalid, "%d connections: want at least one", p.Conns)
 	case p.Size < 0 || p.Size > ais.PartMax:
-		return ais.Errorf(ais.Invalid, "object size %d: want 0 to %d bytes, what a single PUT may carry", p.Size, int64(ais.PartMax))
+		return ais.Errorf(ais.Invalid, "object size %d: want 0 to %d bytes, the limit of a single PUT", p.Size, int64(ais.PartMax))
 	case p.Page < 1:
 		return ais.Errorf(ais.Invalid, "page of %d keys: want at least one", p.Page)
 	case p.Bucket == "":

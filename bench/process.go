@@ -41,7 +41,7 @@ func timeOf(pids []int) (sum processTime, err error) {
 func parseStat(b []byte) (processTime, error) {
 	fields := bytes.Fields(b[bytes.LastIndexByte(b, ')')+1:])
 	if len(fields) < 13 {
-		return processTime{}, ais.Errorf(ais.Invalid, "stat has %d fields behind the name", len(fields))
+		return processTime{}, ais.Errorf(ais.Invalid, "stat has %d fields after the name", len(fields))
 	}
 	var t [2]time.Duration
 	for i := range t {

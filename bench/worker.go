@@ -198,10 +198,10 @@ func (l *load) check(op Operation, key int64, r reply, err error) error {
 func (l *load) checkBody(key int64, r reply) error {
 	name := keyName(l.plan.Prefix, key)
 	if r.size != l.plan.Size {
-		return ais.Errorf(ais.Corrupt, "get %s: %d bytes came, want %d", name, r.size, l.plan.Size)
+		return ais.Errorf(ais.Corrupt, "get %s: received %d bytes, want %d", name, r.size, l.plan.Size)
 	}
 	if l.plan.Verify && !bytes.Equal(r.body, l.body(key)) {
-		return ais.Errorf(ais.Corrupt, "get %s: the bytes are not those that put writes", name)
+		return ais.Errorf(ais.Corrupt, "get %s: the content differs from what put writes", name)
 	}
 	return nil
 }

@@ -10,15 +10,15 @@ import (
 func (d *document) check() (*Map, error) {
 	switch {
 	case d.Generation == 0 || d.Version == 0 || d.Version > VersionMax:
-		return nil, ais.Errorf(ais.Invalid, "cluster map: generation %d, version %d: want 1 and more", d.Generation, d.Version)
+		return nil, ais.Errorf(ais.Invalid, "cluster map: generation %d, version %d: both must be at least 1", d.Generation, d.Version)
 	case d.Settled > d.Cut || d.Cut > d.Version || d.Cut == 0:
-		return nil, ais.Errorf(ais.Invalid, "cluster map: settled %d, cut %d, version %d: want them in order", d.Settled, d.Cut, d.Version)
+		return nil, ais.Errorf(ais.Invalid, "cluster map: settled %d, trimmed at %d, version %d: want them in order", d.Settled, d.Cut, d.Version)
 	case d.Settled != 0 && d.Base.Version != d.Settled || d.Base.Version == 0 || d.Base.Version > d.Cut:
-		return nil, ais.Errorf(ais.Invalid, "cluster map: settled %d, cut %d, but the chain begins at %d", d.Settled, d.Cut, d.Base.Version)
+		return nil, ais.Errorf(ais.Invalid, "cluster map: settled %d, trimmed at %d, but the placement history begins at %d", d.Settled, d.Cut, d.Base.Version)
 	case d.Touched > d.Version:
 		return nil, ais.Errorf(ais.Invalid, "cluster map: touched at %d of %d", d.Touched, d.Version)
 	case d.Everyone != nil && d.Settled != 0:
-		return nil, ais.Errorf(ais.Invalid, "cluster map: settled %d, but anybody may hold anything", d.Settled)
+		return nil, ais.Errorf(ais.Invalid, "cluster map: settled %d, but placement is marked as unknown", d.Settled)
 	case len(d.Nodes) > NodesMax || len(d.Changes) > ChangesMax:
 		return nil, ais.Errorf(ais.Exhausted, "cluster map: %d nodes, %d changes: too many", len(d.Nodes), len(d.Changes))
 	}
@@ -47,7 +47,7 @@ func (d *document) checkNodes() error {
 			return ais.Errorf(ais.Invalid, "cluster map: node %s is out of order", n.ID)
 		}
 		if seats[n.Seat] {
-			return ais.Errorf(ais.Invalid, "cluster map: seat %s is there twice", n.Seat)
+			return ais.Errorf(ais.Invalid, "cluster map: duplicate Raft member id %s", n.Seat)
 		}
 		seats[n.Seat] = true
 		if n.Since == 0 || n.Since > d.Version {
@@ -71,7 +71,7 @@ func (d *document) checkChain() (chain, error) {
 		before, ch := c.now(), &d.Changes[i]
 		// Between the settled placement and the cut nothing is kept.
 		if ch.Version <= before.version || ch.Version > d.Version || ch.Version < d.Cut {
-			return none, ais.Errorf(ais.Invalid, "cluster map: a change at version %d after %d, cut at %d", ch.Version, before.version, d.Cut)
+			return none, ais.Errorf(ais.Invalid, "cluster map: a change at version %d after %d, trimmed at %d", ch.Version, before.version, d.Cut)
 		}
 		members := ch.apply(before.members)
 		if err := checkMembers(members); err != nil {
@@ -79,16 +79,16 @@ func (d *document) checkChain() (chain, error) {
 		}
 		after := point{version: ch.Version, members: members}
 		if len(members) > NodesMax || !equalChange(changeBetween(before, &after), *ch) || slices.Equal(before.members, members) {
-			return none, ais.Errorf(ais.Invalid, "cluster map: the change at version %d is not as it must be", ch.Version)
+			return none, ais.Errorf(ais.Invalid, "cluster map: the change at version %d is invalid", ch.Version)
 		}
 		c = c.with(ch.Version, members)
 	}
 	if !slices.Equal(c.now().members, membersOf(d.Nodes)) {
-		return none, ais.Errorf(ais.Invalid, "cluster map: the chain does not end with the members of the map")
+		return none, ais.Errorf(ais.Invalid, "cluster map: the placement history does not end with the members of the map")
 	}
 	for i, id := range d.Everyone {
 		if id == 0 || i > 0 && d.Everyone[i-1] >= id || len(d.Everyone) > NodesMax {
-			return none, ais.Errorf(ais.Invalid, "cluster map: everyone is out of order")
+			return none, ais.Errorf(ais.Invalid, "cluster map: the list of possible holders is out of order")
 		}
 	}
 	c.everyone = d.Everyone

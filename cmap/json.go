@@ -101,7 +101,7 @@ func (m *Map) UnmarshalJSON(b []byte) error {
 		return ais.Errorf(ais.Invalid, "cluster map: %w", err)
 	}
 	if _, err := decoder.Token(); err != io.EOF {
-		return ais.Errorf(ais.Invalid, "cluster map: something follows it")
+		return ais.Errorf(ais.Invalid, "cluster map: trailing data")
 	}
 	read, err := d.check()
 	if err != nil {

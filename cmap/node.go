@@ -70,7 +70,7 @@ func (n *Node) check() error {
 	case n.ID == 0:
 		return ais.Errorf(ais.Invalid, "node: no id")
 	case n.Seat == 0:
-		return ais.Errorf(ais.Invalid, "node %s: no seat", n.ID)
+		return ais.Errorf(ais.Invalid, "node %s: no Raft member id", n.ID)
 	case n.Roles == 0 || n.Roles&^(ais.RoleProxy|ais.RoleTarget|ais.RoleWorker) != 0:
 		return ais.Errorf(ais.Invalid, "node %s: roles %d: want some of proxy, target, worker", n.ID, uint8(n.Roles))
 	case n.Epoch > ais.EpochMax:
@@ -80,7 +80,7 @@ func (n *Node) check() error {
 	case !n.IsTarget() && n.Weight != 0:
 		return ais.Errorf(ais.Invalid, "node %s: weight %d: only a target has one", n.ID, n.Weight)
 	case n.Unleased && !n.Planned():
-		return ais.Errorf(ais.Invalid, "node %s is %s: only a node in maintenance or decommission is noted to have no lease", n.ID, n.State)
+		return ais.Errorf(ais.Invalid, "node %s is %s: only a node in maintenance or decommission can be marked as having no lease", n.ID, n.State)
 	case int(n.State) >= len(stateNames()):
 		return ais.Errorf(ais.Invalid, "node %s: state %d: unknown", n.ID, uint8(n.State))
 	}

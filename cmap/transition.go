@@ -62,7 +62,7 @@ func (m *Map) Join(n Node) (*Map, error) {
 		return nil, err
 	}
 	if other, ok := m.BySeat(n.Seat); ok && other.ID != n.ID {
-		return nil, ais.Errorf(ais.Exists, "seat %s is that of node %s", n.Seat, other.ID)
+		return nil, ais.Errorf(ais.Exists, "Raft member id %s belongs to node %s", n.Seat, other.ID)
 	}
 	if !known {
 		if len(m.nodes) >= NodesMax {
@@ -91,7 +91,7 @@ func (m *Map) Start(starts []Start) (*Map, error) {
 			return ais.Errorf(ais.Precondition, "node %s: epoch %d is older than the map's %d", n.ID, s.Epoch, n.Epoch)
 		}
 		if s.Seat != n.Seat {
-			return ais.Errorf(ais.Precondition, "node %s: seat %s is not the map's %s: it must join", n.ID, s.Seat, n.Seat)
+			return ais.Errorf(ais.Precondition, "node %s: Raft member id %s differs from the map's %s: the node must join again", n.ID, s.Seat, n.Seat)
 		}
 		n.Epoch, n.Addresses, n.Versions, n.State = s.Epoch, s.Addresses, s.Versions, afterStart(n.State)
 		if s.Weight != 0 {
@@ -146,7 +146,7 @@ func (m *Map) Remove(id ais.NodeID) (*Map, error) {
 		return nil, ais.Errorf(ais.Precondition, "node %s is %s: only a node that is out or decommissioned is removed", id, n.State)
 	}
 	if n.IsTarget() && (m.settled == 0 || m.chain.has(id)) {
-		return nil, ais.Errorf(ais.Precondition, "node %s: no map without it is settled yet", id)
+		return nil, ais.Errorf(ais.Precondition, "node %s cannot be removed until a map without it has settled", id)
 	}
 	next := m.draft()
 	next.nodes = slices.Delete(next.nodes, i, i+1)
@@ -200,7 +200,7 @@ const generationGap = 1 << 20
 // any target may hold anything, and of the targets only the survivor is taken to be alive.
 func (m *Map) NextGeneration(survivor ais.NodeID) (*Map, error) {
 	if m.generation == 1<<16-1 {
-		return nil, ais.Errorf(ais.Exhausted, "generation %d is the last", m.generation)
+		return nil, ais.Errorf(ais.Exhausted, "generation %d is the highest possible", m.generation)
 	}
 	if _, ok := m.find(survivor); !ok {
 		return nil, notFound(survivor)
@@ -243,7 +243,7 @@ func (m *Map) Settle(v ais.MapVersion) (*Map, error) {
 		return nil, ais.Errorf(ais.Precondition, "settle %d: the newest map is %d", v, m.version)
 	}
 	if m.settled == v {
-		return nil, ais.Errorf(ais.Precondition, "map %d is settled", v)
+		return nil, ais.Errorf(ais.Precondition, "map %d is already settled", v)
 	}
 	members := 0
 	for i := range m.nodes {
@@ -268,10 +268,10 @@ func (m *Map) Settle(v ais.MapVersion) (*Map, error) {
 // has applied it, is for the caller to know. What is settled stays. No new version.
 func (m *Map) CutAt(v ais.MapVersion) (*Map, error) {
 	if v > m.version {
-		return nil, ais.Errorf(ais.Precondition, "cut at %d: the newest map is %d", v, m.version)
+		return nil, ais.Errorf(ais.Precondition, "trim the placement history at %d: the newest map is %d", v, m.version)
 	}
 	if v < m.cut || v == m.cut && m.chain.everyone == nil {
-		return nil, ais.Errorf(ais.Precondition, "cut at %d: the chain begins at %d", v, m.cut)
+		return nil, ais.Errorf(ais.Precondition, "trim the placement history at %d: it begins at %d", v, m.cut)
 	}
 	next := *m
 	next.cut = v
@@ -307,7 +307,7 @@ func changeAll[C any](m *Map, changes []C, apply func(*Node, C) error, idOf func
 		changed = changed || *n != m.nodes[i]
 	}
 	if !changed {
-		return nil, ais.Errorf(ais.Precondition, "nothing changes")
+		return nil, ais.Errorf(ais.Precondition, "the request changes nothing")
 	}
 	return next.finish(m)
 }
@@ -323,15 +323,15 @@ func (m *Map) draft() *Map {
 // finish completes a draft made from before.
 func (m *Map) finish(before *Map) (*Map, error) {
 	if m.version > VersionMax {
-		return nil, ais.Errorf(ais.Exhausted, "map version %d is the last", before.version)
+		return nil, ais.Errorf(ais.Exhausted, "map version %d is the highest possible", before.version)
 	}
 	members := membersOf(m.nodes)
 	if len(members) == 0 && len(before.chain.now().members) > 0 {
-		return nil, ais.Errorf(ais.Precondition, "no target would be left to hold anything")
+		return nil, ais.Errorf(ais.Precondition, "no target would be left to store data")
 	}
 	m.chain = before.chain.with(m.version, members)
 	if len(m.chain.points) > ChangesMax {
-		return nil, ais.Errorf(ais.Exhausted, "%d changes since map %d: they must settle first", ChangesMax, before.cut)
+		return nil, ais.Errorf(ais.Exhausted, "%d changes since map %d have not settled: wait for the rebalance to finish", ChangesMax, before.cut)
 	}
 	// Where there never was a target there is nothing to hand over: such a map is settled as it is,
 	// and so is the one with the first target. The last target is never removed, so a settled map

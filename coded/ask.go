@@ -111,7 +111,7 @@ func (s *Sets) readHere(v ais.VolumeID, p []byte, off int64) error {
 		return err
 	}
 	if !ok {
-		return ais.Errorf(ais.NotFound, "shard %s is not here", v)
+		return ais.Errorf(ais.NotFound, "shard %s is not on this node", v)
 	}
 	known := shelf.Folder.Damaged(v)
 	err := shelf.Folder.ReadAt(v, p, off)
@@ -130,7 +130,7 @@ func (s *Sets) servePlanned(request []byte) ([]byte, error) {
 		return nil, err
 	}
 	if s.opt.Home == nil {
-		return nil, ais.Errorf(ais.NotFound, "nothing is planned here")
+		return nil, ais.Errorf(ais.NotFound, "no coded set is planned on this node")
 	}
 	p := make([]byte, q.size)
 	set, i := q.volume.Shard()
@@ -198,7 +198,7 @@ func (s *Sets) serveRefers(request []byte) ([]byte, error) {
 		return nil, err
 	}
 	if mine := s.opt.Map().Version(); mine < q.version {
-		return nil, ais.Errorf(ais.StaleMap, "map %d is not applied here yet", q.version)
+		return nil, ais.Errorf(ais.StaleMap, "this node has not applied map version %d yet", q.version)
 	}
 	reply := make([]byte, len(q.sets))
 	if s.opt.Home == nil {

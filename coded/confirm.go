@@ -44,7 +44,7 @@ func (s *Sets) Confirm(ctx context.Context, set ais.SetID, least int) error {
 		}
 	}
 	if n := bits.OnesCount32(staying); n < least {
-		return ais.Errorf(ais.Unavailable, "coded set %s: %d of its %d shards are there for good, want %d", set, n, k+m, least)
+		return ais.Errorf(ais.Unavailable, "coded set %s: %d of its %d shards are durably stored, want %d", set, n, k+m, least)
 	}
 	return nil
 }

@@ -78,7 +78,7 @@ func (s *Sets) openAll(ctx context.Context, set ais.SetID, holders []ais.NodeID,
 	m := s.opt.Map()
 	for i, id := range holders {
 		if n, ok := m.Node(id); which>>i&1 != 0 && (!ok || n.State != cmap.Alive) {
-			return nil, ais.NounErrorf(ais.Unavailable, ais.NounNode, "node %v, which is to hold shard %d of set %s, is not alive", id, i, set)
+			return nil, ais.NounErrorf(ais.Unavailable, ais.NounNode, "node %v, the holder of shard %d of coded set %s, is not alive", id, i, set)
 		}
 	}
 	return sinks, atOnce(len(holders), func(i int) (err error) {

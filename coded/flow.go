@@ -235,7 +235,7 @@ func (t *thereSink) Finish(ctx context.Context) error {
 		return nil
 	}
 	if err == nil {
-		err = ais.Errorf(ais.Unavailable, "it says something else than that it has it")
+		err = ais.Errorf(ais.Unavailable, "the node did not confirm that it has the shard")
 	}
 	return t.wrap(err)
 }

@@ -95,7 +95,7 @@ func (s *Sets) idle(ctx context.Context, m *cmap.Map, sets []ais.SetID) []ais.Se
 	silent := eachTarget(m, func(id ais.NodeID) error {
 		reply, err := s.ask(ctx, id, routeRefers, sets, s.serveRefers)
 		if err == nil && len(reply) != len(sets) {
-			err = ais.Errorf(ais.Unavailable, "node %v says of %d sets whether it needs them, not of %d", id, len(reply), len(sets))
+			err = ais.Errorf(ais.Unavailable, "node %v reported on %d coded sets, expected %d", id, len(reply), len(sets))
 		}
 		if err != nil {
 			return err
@@ -176,7 +176,7 @@ func (s *Sets) drop(ctx context.Context, v ais.VolumeID, holder ais.NodeID) erro
 		return err
 	}
 	if all[0].staying>>i&1 == 0 {
-		return ais.Errorf(ais.Unavailable, "node %v is not sure to keep shard %d", holder, i)
+		return ais.Errorf(ais.Unavailable, "node %v has not confirmed that it keeps shard %d", holder, i)
 	}
 	for _, shelf := range *s.shelves.Load() {
 		if err := shelf.Folder.Remove(v); err != nil {

@@ -198,13 +198,13 @@ func (s *Sets) create(o order) (*shard.Writer, error) {
 		return nil, err
 	}
 	var able []Shelf
-	reason := ais.Errorf(ais.Unavailable, "no mountpath of node %v takes a shard", s.opt.Self)
+	reason := ais.Errorf(ais.Unavailable, "no mountpath of node %v can store a shard", s.opt.Self)
 	for _, shelf := range *s.shelves.Load() {
 		if shelf.Leaving {
 			continue
 		}
 		if shelf.Folder.Has(o.volume) && !shelf.Folder.Damaged(o.volume) {
-			return nil, ais.Errorf(ais.Exists, "shard %s is here", o.volume)
+			return nil, ais.Errorf(ais.Exists, "shard %s is already on this node", o.volume)
 		}
 		if err := shelf.Folder.Room(o.size); err != nil {
 			reason = err
@@ -233,7 +233,7 @@ func (s *Sets) choose(able []Shelf, v ais.VolumeID) (*Shelf, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if _, placing := s.placing[v]; placing {
-		return nil, ais.Errorf(ais.Exists, "shard %s is being written here", v)
+		return nil, ais.Errorf(ais.Exists, "shard %s is being written on this node", v)
 	}
 	var best *Shelf
 	var fewest int

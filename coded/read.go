@@ -78,7 +78,7 @@ func (s *Sets) fetch(ctx context.Context, q span) ([]byte, error) {
 	set, i := q.volume.Shard()
 	w, began := s.whereOf(set), time.Now()
 	if w.lacks(i) {
-		return nil, ais.Errorf(ais.NotFound, "shard %s is nowhere", q.volume)
+		return nil, ais.Errorf(ais.NotFound, "shard %s was not found on any node", q.volume)
 	}
 	b, err := s.fetchFrom(ctx, w.nodes[i], q)
 	if !ais.IsKind(err, ais.NotFound) {
@@ -97,7 +97,7 @@ func (s *Sets) fetch(ctx context.Context, q span) ([]byte, error) {
 
 func (s *Sets) fetchFrom(ctx context.Context, at ais.NodeID, q span) ([]byte, error) {
 	if n, ok := s.opt.Map().Node(at); at != s.opt.Self && (!ok || n.Still() && n.State != cmap.Decommission) {
-		return nil, ais.NounErrorf(ais.Unavailable, ais.NounNode, "node %v, which holds shard %s, is not there", at, q.volume)
+		return nil, ais.NounErrorf(ais.Unavailable, ais.NounNode, "node %v, which holds shard %s, is unavailable", at, q.volume)
 	}
 	return s.span(ctx, at, routeRead, q, s.serveRead)
 }
@@ -130,7 +130,7 @@ func (s *Sets) restore(ctx context.Context, set ais.SetID, lost uint32, off int6
 		required[i] = lost>>i&1 != 0 && pieces[i] == nil
 	}
 	if err := code.ReconstructSome(pieces, required); err != nil {
-		return nil, ais.Errorf(ais.Internal, "set %s: shards %b from others: %w", set, lost, err)
+		return nil, ais.Errorf(ais.Internal, "coded set %s: reconstruct shards %b: %w", set, lost, err)
 	}
 	return pieces, nil
 }
@@ -186,7 +186,7 @@ func (s *Sets) gather(ctx context.Context, set ais.SetID, lost uint32, off int64
 	timer := time.NewTimer(s.patient.get())
 	defer timer.Stop()
 	pieces := make([][]byte, k+m)
-	reason := ais.Errorf(ais.Unavailable, "nobody was asked") // the first
+	reason := ais.Errorf(ais.Unavailable, "no node was asked") // the first
 	for got < k && ended < asked {
 		select {
 		case o := <-outcomes:

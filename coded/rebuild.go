@@ -89,6 +89,6 @@ func (s *Sets) rebuild(ctx context.Context, set ais.SetID, progress func(int64))
 		return err
 	}
 	s.counts.mended.Add(int64(bits.OnesCount32(t.lost)))
-	s.log.Info("shards of a coded set were lost, and are there again", "set", set, "shards", bits.OnesCount32(t.lost))
+	s.log.Info("restored lost shards of a coded set", "set", set, "shards", bits.OnesCount32(t.lost))
 	return nil
 }

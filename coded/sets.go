@@ -141,7 +141,7 @@ func (s *Sets) code(k, m int) (reedsolomon.Encoder, error) {
 func shapeOf(set ais.SetID) (k, m int, err error) {
 	k, m, ok := set.Shape()
 	if !ok {
-		return 0, 0, ais.Errorf(ais.Invalid, "%s is no id of a coded set", set)
+		return 0, 0, ais.Errorf(ais.Invalid, "invalid coded set id %s", set)
 	}
 	return k, m, nil
 }

@@ -45,7 +45,7 @@ func (s *Sets) Run(ctx context.Context) error {
 		}
 		err := s.tendSets(ctx, all)
 		if err != nil && ctx.Err() == nil {
-			s.log.Warn("coded sets are not all as they should be", "err", err)
+			s.log.Warn("shard maintenance is incomplete", "err", err)
 		}
 		if due, known := s.Due(); err == nil && (due == 0 || !known) {
 			rest = tendRest
@@ -294,7 +294,7 @@ func (s *Sets) sizeOf(set ais.SetID) (int64, error) {
 			}
 		}
 	}
-	return 0, ais.Errorf(ais.Unavailable, "none of its shards is here any more")
+	return 0, ais.Errorf(ais.Unavailable, "none of its shards is on this node any more")
 }
 
 // paced is what a flow of so many shards tells of what it wrote: it waits for the allowance of bytes.
@@ -316,7 +316,7 @@ func (s *Sets) paced(progress func(int64), shards int) func(context.Context, int
 func (s *Sets) bring(ctx context.Context, v ais.VolumeID, to ais.NodeID) error {
 	shelf, ok := s.shelfOf(v)
 	if !ok {
-		return ais.Errorf(ais.NotFound, "shard %s is not here any more", v)
+		return ais.Errorf(ais.NotFound, "shard %s is no longer on this node", v)
 	}
 	h, err := shelf.Folder.Header(v)
 	if err != nil {

@@ -40,12 +40,12 @@ func (q span) append(b []byte) []byte {
 
 func readSpan(b []byte) (span, error) {
 	if len(b) != spanLen || b[0] != wireVersion {
-		return span{}, ais.Errorf(ais.Invalid, "span of a shard: %d bytes, version %d", len(b), first(b))
+		return span{}, ais.Errorf(ais.Invalid, "malformed shard range: %d bytes, version %d", len(b), first(b))
 	}
 	le := binary.LittleEndian
 	q := span{ais.VolumeID(le.Uint64(b[1:])), int64(le.Uint64(b[9:])), int(le.Uint32(b[17:]))}
 	if q.off < 0 || q.size > spanMost || !q.volume.Coded() {
-		return span{}, ais.Errorf(ais.Invalid, "span of %d bytes at %d of %s", q.size, q.off, q.volume)
+		return span{}, ais.Errorf(ais.Invalid, "invalid range of %d bytes at %d of %s", q.size, q.off, q.volume)
 	}
 	return q, nil
 }
@@ -72,7 +72,7 @@ func (o order) append(b []byte) []byte {
 
 func readOrder(b []byte) (order, error) {
 	if len(b) != orderLen || b[0] != wireVersion {
-		return order{}, ais.Errorf(ais.Invalid, "order of a shard: %d bytes, version %d", len(b), first(b))
+		return order{}, ais.Errorf(ais.Invalid, "malformed shard request: %d bytes, version %d", len(b), first(b))
 	}
 	le := binary.LittleEndian
 	return order{ais.VolumeID(le.Uint64(b[1:])), int64(le.Uint64(b[9:]))}, nil
@@ -98,7 +98,7 @@ func (q question) append(b []byte) []byte {
 
 func readQuestion(b []byte) (question, error) {
 	if len(b) < 9 || b[0] != wireVersion || (len(b)-9)%8 != 0 || len(b) > 9+8*setsAtOnce {
-		return question{}, ais.Errorf(ais.Invalid, "question about sets: %d bytes, version %d", len(b), first(b))
+		return question{}, ais.Errorf(ais.Invalid, "malformed coded set query: %d bytes, version %d", len(b), first(b))
 	}
 	le := binary.LittleEndian
 	q := question{version: ais.MapVersion(le.Uint64(b[1:])), sets: make([]ais.SetID, 0, (len(b)-9)/8)}
@@ -135,7 +135,7 @@ func appendHad(b []byte, all []had) []byte {
 // readHad reads what a node has of so many sets.
 func readHad(b []byte, sets int) ([]had, error) {
 	if len(b) != sets*hadLen {
-		return nil, ais.Errorf(ais.Unavailable, "answer about %d sets: %d bytes", sets, len(b))
+		return nil, ais.Errorf(ais.Unavailable, "malformed reply about %d coded sets: %d bytes", sets, len(b))
 	}
 	le := binary.LittleEndian
 	all := make([]had, sets)

@@ -279,7 +279,7 @@ func TestTwoAreForced(t *testing.T) {
 		r.start(r.nodes[id], false)
 	}
 	rivals := func(id ais.NodeID) bool {
-		return slices.ContainsFunc(r.nodes[id].machine.Status().Holds, func(s string) bool { return strings.Contains(s, "forced on both") })
+		return slices.ContainsFunc(r.nodes[id].machine.Status().Holds, func(s string) bool { return strings.Contains(s, "force-new was run on both") })
 	}
 	for _, id := range []ais.NodeID{1, 2} {
 		m := r.nodes[id]

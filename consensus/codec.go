@@ -50,7 +50,7 @@ func EncodeMessage(m *Message) ([]byte, error) {
 	case m.Raft != nil:
 		body, err := proto.MarshalOptions{Deterministic: true}.Marshal(m.Raft)
 		if err != nil {
-			return nil, ais.Errorf(ais.Internal, "encode a message of raft: %w", err)
+			return nil, ais.Errorf(ais.Internal, "encode a Raft message: %w", err)
 		}
 		return msgp.AppendBytes(msgp.AppendUint(b, kindRaft), body), nil
 	case m.Renewal != nil:
@@ -137,7 +137,7 @@ func DecodeMessage(b []byte) (*Message, error) {
 	r.array(4)
 	version := read(r, msgp.ReadUint64Bytes)
 	if r.err == nil && (version < 1 || version > WireVersion) {
-		return nil, ais.Errorf(ais.Invalid, "message of version %d: this ais knows versions 1 to %d", version, WireVersion)
+		return nil, ais.Errorf(ais.Invalid, "message of version %d: this ais supports versions 1 to %d", version, WireVersion)
 	}
 	m.Generation = ais.Generation(read(r, msgp.ReadUint16Bytes))
 	switch kind := read(r, msgp.ReadUint64Bytes); kind {
@@ -183,10 +183,10 @@ func DecodeMessage(b []byte) (*Message, error) {
 		}
 	}
 	if r.err == nil && uint(version) != m.wireVersion() {
-		r.err = ais.Errorf(ais.Invalid, "version %d: want %d for what it says", version, m.wireVersion())
+		r.err = ais.Errorf(ais.Invalid, "version %d: want %d for this content", version, m.wireVersion())
 	}
 	if r.err == nil && len(r.b) > 0 {
-		r.err = ais.Errorf(ais.Invalid, "%d bytes after the end", len(r.b))
+		r.err = ais.Errorf(ais.Invalid, "%d trailing bytes", len(r.b))
 	}
 	if r.err != nil {
 		return nil, ais.Errorf(ais.Invalid, "message: %w", r.err)

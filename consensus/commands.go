@@ -19,11 +19,11 @@ func (m *Machine) propose(p Propose) {
 		refuse(ais.Errorf(ais.Unavailable, "the new primary is %s: not yet serving", m.duties.State()))
 		return
 	case len(m.tickets) >= proposalsMax:
-		refuse(ais.Errorf(ais.Unavailable, "%d control commands are under way already", proposalsMax))
+		refuse(ais.Errorf(ais.Unavailable, "too many control commands in progress (%d)", proposalsMax))
 		return
 	}
 	if _, ok := m.tickets[p.ID]; ok {
-		refuse(ais.Errorf(ais.Unavailable, "the same command is under way already"))
+		refuse(ais.Errorf(ais.Unavailable, "the same command is already in progress"))
 		return
 	}
 	err := control.CheckLevel(m.view, p.Command)
@@ -58,7 +58,7 @@ func (m *Machine) checkJoin(n *cmap.Node) error {
 	if n.Seat == m.seat {
 		return nil // it is this process that was seen: the survivor of a lost quorum, from its new seat
 	}
-	return ais.Errorf(ais.Unavailable, "node %s runs at %s: another can take its place when that one has been silent for a lease", n.ID, known.Addresses.Cluster)
+	return ais.Errorf(ais.Unavailable, "node %s is running at %s: another process can replace it once it has been silent for one lease period", n.ID, known.Addresses.Cluster)
 }
 
 // append hands a command to Raft. After an error it is not in the log.
@@ -68,7 +68,7 @@ func (m *Machine) append(id control.ProposalID, c control.Command) error {
 		return err
 	}
 	if err := m.raft.Propose(entry); err != nil {
-		return ais.Errorf(ais.Unavailable, "the primary takes no command now: %w", err)
+		return ais.Errorf(ais.Unavailable, "the primary is not accepting commands: %w", err)
 	}
 	m.office.pendingBytes += len(entry)
 	return nil

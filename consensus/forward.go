@@ -59,7 +59,7 @@ func (f forwarder) Forward(ctx context.Context, to ais.NodeID, id control.Propos
 	}
 	var reply proposeReply
 	if err := json.Unmarshal(b, &reply); err != nil || reply.Index == 0 {
-		return 0, control.Result{}, ais.Errorf(ais.Internal, "node %s answers a proposal with %.100q", to, b)
+		return 0, control.Result{}, ais.Errorf(ais.Internal, "node %s sent a malformed reply to a proposal: %.100q", to, b)
 	}
 	result := control.Result{Bucket: reply.Bucket, Xaction: reply.Xaction, Index: reply.Index}
 	if r := reply.Refused; r != nil {

@@ -149,7 +149,7 @@ func (m *Machine) planMembers() {
 	o.confPending = m.now
 	if err := m.raft.ProposeConfChange(change); err != nil {
 		o.confPending = 0
-		m.refuse("change of members refused by raft")
+		m.refuse("raft refused a membership change")
 	}
 }
 

@@ -87,7 +87,7 @@ func (o *office) rivalry(now ais.Instant) string {
 	if o.rival.node == 0 || now-o.rival.since < rivalAfter || now-o.rival.last >= rivalLasts {
 		return ""
 	}
-	return fmt.Sprintf("node %s is primary, too, of the same generation: a new generation was forced on both. Stop one of the two, set its control state aside and join it anew; what was written there since is lost", o.rival.node)
+	return fmt.Sprintf("node %s is also primary in the same generation: force-new was run on both. Stop one of the two, move its control state aside and join it again; its writes since the split are lost", o.rival.node)
 }
 
 // followRole notes what Raft says of leadership.
@@ -134,10 +134,10 @@ func (m *Machine) leaveOffice() {
 	m.office = nil
 	for _, id := range slices.SortedFunc(mapKeys(m.tickets), compareIDs) {
 		m.effects.Outcomes = append(m.effects.Outcomes, Outcome{Ticket: m.tickets[id],
-			Err: ais.Errorf(ais.Unavailable, "the primary has changed; whether the command was taken is not known")})
+			Err: ais.Errorf(ais.Unavailable, "the primary has changed; command outcome unknown")})
 	}
 	clear(m.tickets)
-	m.log.Info("primary no more", "term", lost)
+	m.log.Info("no longer primary", "term", lost)
 	m.duty(term.Lost{Term: lost})
 }
 
@@ -194,7 +194,7 @@ func (m *Machine) finishFencing() {
 	if o.fenced {
 		m.duty(term.Fenced{Term: o.term})
 		m.effects.Duties = append(m.effects.Duties, Duty{Kind: DutyServe, Term: o.term})
-		m.log.Info("primary serves", "term", o.term)
+		m.log.Info("primary is serving", "term", o.term)
 	}
 }
 
@@ -206,7 +206,7 @@ func (m *Machine) proposeOwn(c control.Command) {
 	}
 	id := m.drawID()
 	if err := m.append(id, c); err != nil {
-		m.log.Warn("the primary's own command was not taken", "command", c.Kind(), "err", err)
+		m.log.Warn("the primary's own command was not accepted", "command", c.Kind(), "err", err)
 		return
 	}
 	o.proposed = id
@@ -307,7 +307,7 @@ func (m *Machine) decide() {
 // verdicts is what the judge has decided, as changes of the map.
 func (o *office) verdicts(m *Machine) (changes []cmap.StateChange) {
 	for _, v := range o.judge.Step(m.now, m.Map(), o.grantor) {
-		m.log.Warn("node judged", "node", v.Node, "state", v.State, "reason", v.Reason)
+		m.log.Warn("node state changed", "node", v.Node, "state", v.State, "reason", v.Reason)
 		o.why[v.Node] = v.Reason
 		changes = append(changes, cmap.StateChange{ID: v.Node, Epoch: v.Epoch, State: v.State})
 	}

@@ -126,7 +126,7 @@ func (p *Postman) carry(ctx context.Context, to ais.NodeID, box <-chan Message) 
 			continue
 		}
 		if !told && ctx.Err() == nil {
-			p.log.Info("peer does not take messages", "node", to, "err", err)
+			p.log.Info("cannot send messages to peer", "node", to, "err", err)
 			told = true
 		}
 		again := time.NewTimer(reopenAfter)
@@ -184,7 +184,7 @@ func receive(ctx context.Context, from transport.Peer, s transport.Stream, self 
 			return err
 		}
 		if len(header) != 1 || header[0] > frameIsPartial || len(whole)+len(part) > most {
-			return ais.Errorf(ais.Invalid, "node %s sends frames that are no message", from.Node)
+			return ais.Errorf(ais.Invalid, "node %s sent a malformed message", from.Node)
 		}
 		if header[0] == frameIsPartial {
 			whole = append(whole, part...)
@@ -198,7 +198,7 @@ func receive(ctx context.Context, from transport.Peer, s transport.Stream, self 
 			return err
 		}
 		if m.forProxies() && !from.Roles.Has(ais.RoleProxy) {
-			return ais.Errorf(ais.Denied, "node %s has the roles %s, and sends what only a proxy may say", from.Node, from.Roles)
+			return ais.Errorf(ais.Denied, "node %s has the roles %s, but sent a message that only a proxy may send", from.Node, from.Roles)
 		}
 		m.From, m.To = from.Node, self
 		deliver(Received{Message: *m})

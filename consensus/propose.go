@@ -23,7 +23,7 @@ func (r *Replica) Propose(ctx context.Context, c control.Command) (ais.ControlIn
 	if err := control.Check(c); err != nil {
 		return 0, control.Result{}, err
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, proposeMax, ais.Errorf(ais.Unavailable, "no primary has taken the command within %s", proposeMax))
+	ctx, cancel := context.WithTimeoutCause(ctx, proposeMax, ais.Errorf(ais.Unavailable, "no primary accepted the command within %s", proposeMax))
 	defer cancel()
 	id := r.opt.NewID()
 	var last error
@@ -45,7 +45,7 @@ func (r *Replica) Propose(ctx context.Context, c control.Command) (ais.ControlIn
 			if last == nil {
 				last = err
 			}
-			return 0, control.Result{}, ais.Errorf(ais.Unavailable, "no primary takes commands now: %w", last)
+			return 0, control.Result{}, ais.Errorf(ais.Unavailable, "no primary is accepting commands: %w", last)
 		}
 	}
 }
@@ -118,7 +118,7 @@ func (r *Replica) ProposeHere(ctx context.Context, id control.ProposalID, c cont
 	case o := <-done:
 		return o.Index, o.Result, o.Err
 	case <-ctx.Done():
-		return 0, control.Result{}, ais.Errorf(ais.Unavailable, "whether the command was taken is not known: %w", context.Cause(ctx))
+		return 0, control.Result{}, ais.Errorf(ais.Unavailable, "command outcome unknown: %w", context.Cause(ctx))
 	case <-r.done:
 		return 0, control.Result{}, r.endError()
 	}

@@ -141,7 +141,7 @@ func (r *Replica) stand() {
 		return
 	}
 	var s Stands
-	r.timed("say how its slots stand", func() { s = r.opt.Standing() })
+	r.timed("report slot status", func() { s = r.opt.Standing() })
 	r.machine.Step(r.opt.Clock(), s)
 }
 
@@ -153,7 +153,7 @@ func (r *Replica) timed(what string, f func()) {
 	began := time.Now()
 	f()
 	if took := time.Since(began); took > longMost {
-		r.machine.cfg.Logger.Warn("the control state stood still", "to", what, "took", took.Round(time.Millisecond))
+		r.machine.cfg.Logger.Warn("the control state was blocked", "to", what, "took", took.Round(time.Millisecond))
 	}
 }
 
@@ -191,7 +191,7 @@ func (r *Replica) perform() error {
 		// A lease counts under the state that it names: the state is seen before it.
 		if e.View != nil {
 			if r.opt.Applied != nil {
-				r.timed("follow a newer state", func() { r.opt.Applied(e.View) })
+				r.timed("apply a newer state", func() { r.opt.Applied(e.View) })
 			}
 			r.Publish(e.View)
 		}

@@ -94,7 +94,7 @@ func TestTheMapInTheState(t *testing.T) {
 		{MapSettle{Version: 2}, ais.Precondition, "newest map is 3"},
 		{MapSettle{Version: 3}, 0, ""},
 		{NodeState{[]cmap.StateChange{{ID: 2, State: cmap.Down}}}, 0, ""},
-		{NodeState{[]cmap.StateChange{{ID: 2, State: cmap.Down}}}, ais.Precondition, "nothing changes"},
+		{NodeState{[]cmap.StateChange{{ID: 2, State: cmap.Down}}}, ais.Precondition, "changes nothing"},
 		{NodeState{[]cmap.StateChange{{ID: 3, State: cmap.Down}}}, ais.NotFound, "not in the map"},
 		{MapSettle{Version: 4}, ais.Precondition, "is down"},
 		{NodeState{[]cmap.StateChange{{ID: 2, Epoch: 9, State: cmap.Out}}}, ais.Precondition, "epoch"},

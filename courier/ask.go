@@ -155,7 +155,7 @@ func mountQuestions(m *transport.Mux, r Receiver) {
 func decodeListUploads(b []byte) (*replica.ListHomed, error) {
 	q, err := replica.DecodeListHomed(b)
 	if err == nil && q.Uploads == nil {
-		return nil, ais.Errorf(ais.Invalid, "list of uploads: it asks for names")
+		return nil, ais.Errorf(ais.Invalid, "malformed request to list uploads: it asks for objects")
 	}
 	return q, err
 }

@@ -56,7 +56,7 @@ func (c *Courier) Run(ctx context.Context) error {
 	c.mu.Lock()
 	if c.run != nil || c.ended {
 		c.mu.Unlock()
-		return ais.Errorf(ais.Precondition, "courier: it has run already")
+		return ais.Errorf(ais.Precondition, "courier: already started")
 	}
 	c.run = func(carry func(context.Context)) { c.running.Go(func() { carry(ctx) }) }
 	for _, l := range c.lanes {
@@ -119,7 +119,7 @@ func (c *Courier) lane(to ais.NodeID, extents bool, number int) (*lane, error) {
 	return l, nil
 }
 
-func stopped() error { return ais.Errorf(ais.Unavailable, "courier: it does not run") }
+func stopped() error { return ais.Errorf(ais.Unavailable, "courier: not running") }
 
 // Write carries w to a node. done is called exactly once, from another goroutine, and must not block for long: with
 // nil when the records are durable there; the peer's errors keep their kind and noun; Unavailable means that it

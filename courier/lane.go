@@ -151,7 +151,7 @@ func (l *lane) await(ctx context.Context, w *waiter) error {
 		case <-w.letIn:
 			return nil
 		case <-t.C:
-			return ais.NounErrorf(ais.Unavailable, ais.NounNode, "node %v does not keep up: no room within %v", l.to, l.c.config.RoomWait)
+			return ais.NounErrorf(ais.Unavailable, ais.NounNode, "node %v is too slow: its send queue stayed full for %v", l.to, l.c.config.RoomWait)
 		}
 	}
 	select {
@@ -399,7 +399,7 @@ func (l *lane) hear(ctx context.Context, s transport.Stream) error {
 			}
 			outcome, bad := parseDone(p.body)
 			if bad == nil && p.kind != parcelDone {
-				bad = ais.Errorf(ais.Invalid, "a parcel of kind %d is no answer", p.kind)
+				bad = ais.Errorf(ais.Invalid, "message of kind %d is not a reply", p.kind)
 			}
 			if bad != nil {
 				return bad
@@ -472,14 +472,14 @@ func (l *lane) tick() {
 	stuck := false
 	for id, x := range l.items {
 		if l.now >= x.late {
-			late = append(late, answer{id: id, err: ais.NounErrorf(ais.Unavailable, ais.NounNode, "node %v has not answered in time", l.to)})
+			late = append(late, answer{id: id, err: ais.NounErrorf(ais.Unavailable, ais.NounNode, "node %v did not answer in time", l.to)})
 			stuck = stuck || id > l.sentID
 		}
 	}
 	cut := l.cut
 	l.mu.Unlock()
 	if stuck {
-		cut(ais.Errorf(ais.Unavailable, "nothing can be sent"))
+		cut(ais.Errorf(ais.Unavailable, "the stream is stalled"))
 		return
 	}
 	l.settle(late)

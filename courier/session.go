@@ -124,7 +124,7 @@ func (s *session) handle(ctx context.Context, p *parcel) error {
 		s.receiver.Stable(s.from, x)
 		s.release(size)
 	default:
-		return ais.Errorf(ais.Invalid, "a parcel of kind %d", p.kind)
+		return ais.Errorf(ais.Invalid, "unexpected message of kind %d", p.kind)
 	}
 	return nil
 }

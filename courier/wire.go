@@ -87,7 +87,7 @@ func (j *joiner) size(head []byte) (int, error) {
 	if n := binary.LittleEndian.Uint32(head); n <= uint32(j.most) {
 		return int(n), nil
 	}
-	return 0, ais.Errorf(ais.Invalid, "parcel of %d bytes: at most %d", binary.LittleEndian.Uint32(head), j.most)
+	return 0, ais.Errorf(ais.Invalid, "message of %d bytes: at most %d", binary.LittleEndian.Uint32(head), j.most)
 }
 
 func whole(head, body []byte) parcel {
@@ -120,7 +120,7 @@ func parseDone(b []byte) (err, bad error) {
 		return nil, nil
 	}
 	if len(b) < 2 || len(b) < 2+int(b[1]) || len(b) > 2+nounMost+messageMost {
-		return nil, ais.Errorf(ais.Invalid, "an answer of %d bytes is none", len(b))
+		return nil, ais.Errorf(ais.Invalid, "malformed reply of %d bytes", len(b))
 	}
 	kind := ais.Kind(b[0])
 	if kind > ais.Canceled {

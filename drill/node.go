@@ -59,7 +59,7 @@ type behind struct{ *node }
 func (b behind) View() *control.View { return b.view }
 
 func (b behind) Watch(context.Context, ais.ControlIndex) (*control.View, error) {
-	return nil, ais.Errorf(ais.Unavailable, "node %d has not heard of it yet", b.id)
+	return nil, ais.Errorf(ais.Unavailable, "node %d has not received it yet", b.id)
 }
 
 func (n *node) away(now time.Duration) bool { return now < n.back }

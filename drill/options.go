@@ -94,7 +94,7 @@ func ParseFault(text string) (f Fault, err error) {
 func (o *Options) resolve() (scenario, []Fault, error) {
 	s, ok := scenarios()[o.Scenario]
 	if !ok {
-		return s, nil, ais.Errorf(ais.NotFound, "there is no scenario %q; there are %s", o.Scenario, strings.Join(Scenarios(), ", "))
+		return s, nil, ais.Errorf(ais.NotFound, "unknown scenario %q; the scenarios are %s", o.Scenario, strings.Join(Scenarios(), ", "))
 	}
 	if o.Workers != 0 {
 		s.workers = o.Workers

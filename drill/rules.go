@@ -14,7 +14,7 @@ import (
 func (w *world) acted(m *message) error {
 	h := w.jobs[m.pass.Job]
 	if m.pass.Token < h.newest {
-		return ais.Errorf(ais.Internal, "job %s: item %d is done under token %d, after something was under %d", m.pass.Job, m.item, m.pass.Token, h.newest)
+		return ais.Errorf(ais.Internal, "job %s: item %d was done under token %d, after other work under token %d", m.pass.Job, m.item, m.pass.Token, h.newest)
 	}
 	h.newest = m.pass.Token
 	h.done[m.item] = m.pass.Token
@@ -71,7 +71,7 @@ func (w *world) tell(x *control.Xaction, h *history) error {
 	case x.State == control.XactionRunning && xact.InParts(x):
 		w.say("%s %s: every target starts its part", x.Kind, x.ID)
 	case x.State == control.XactionPending && c.Why != "":
-		w.say("%s %s: waits, since %s", x.Kind, x.ID, c.Why)
+		w.say("%s %s: pending: %s", x.Kind, x.ID, c.Why)
 	case x.State == control.XactionDuplicate:
 		w.say("%s %s: is a duplicate of %s", x.Kind, x.ID, xact.DuplicateOf(x))
 	case x.State.Finished():
@@ -105,7 +105,7 @@ func (w *world) strike(n *node, t *task) {
 		w.say("node %d hangs, with %s at %d%%", n.id, t.pass.Job, 100*t.at/total)
 	case "lose":
 		n.since, n.back, n.fell = w.now, w.now+f.For, true
-		w.say("node %d falls, with %s at %d%%", n.id, t.pass.Job, 100*t.at/total)
+		w.say("node %d fails, with %s at %d%%", n.id, t.pass.Job, 100*t.at/total)
 	}
 }
 
@@ -115,7 +115,7 @@ func (w *world) audit() error {
 	for _, id := range w.asked {
 		x, ok := w.state.View().Xaction(id)
 		if !ok {
-			return ais.Errorf(ais.Internal, "job %s has left the register", id)
+			return ais.Errorf(ais.Internal, "job %s is missing from the job table", id)
 		}
 		switch h := w.jobs[id]; {
 		case x.State == control.XactionDuplicate && xact.DuplicateOf(x) == w.asked[0] && len(h.done) == 0:

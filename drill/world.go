@@ -181,7 +181,7 @@ func (w *world) schedule() error {
 			return ais.Errorf(ais.Internal, "the only primary is refused: %s: %w", c.Kind(), err)
 		}
 	}
-	return ais.Errorf(ais.Internal, "the scheduler comes to no end")
+	return ais.Errorf(ais.Internal, "the scheduler does not terminate")
 }
 
 // judge puts nodes down whose lease has run out, and takes them back.

@@ -170,7 +170,7 @@ func (b *Body) fail(err error) error {
 		// Its header came in the moment in which idle connections were told to end.
 		err = ais.NounErrorf(ais.Unavailable, ais.NounBody, "the node is stopping: %w", err)
 	case errors.Is(err, os.ErrDeadlineExceeded):
-		err = ais.NounErrorf(ais.Canceled, ais.NounBody, "request body: no byte for %v: %w", b.conn.server.config.BodyTimeout, err)
+		err = ais.NounErrorf(ais.Canceled, ais.NounBody, "request body: no data received for %v: %w", b.conn.server.config.BodyTimeout, err)
 	case ais.KindOf(err) == ais.Internal:
 		err = ais.NounErrorf(ais.Canceled, ais.NounBody, "request body: %w", err)
 	}
@@ -211,7 +211,7 @@ func (b *Body) discard(limit int64) bool {
 func ReadAll(ctx *fasthttp.RequestCtx, limit int) ([]byte, error) {
 	b := RequestBody(ctx)
 	tooLarge := func() error {
-		return ais.NounErrorf(ais.Invalid, ais.NounSize, "request body: at most %d bytes here", limit)
+		return ais.NounErrorf(ais.Invalid, ais.NounSize, "request body: this route takes at most %d bytes", limit)
 	}
 	if b.Size() > int64(limit) {
 		return nil, tooLarge()

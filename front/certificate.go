@@ -44,9 +44,9 @@ func (c *Certificate) newest(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	defer c.mu.Unlock()
 	if c.changed() {
 		if err := c.load(); err != nil {
-			c.log.Error("the new certificate of the public port is not used", "err", err)
+			c.log.Error("cannot load the new certificate of the public port", "err", err)
 		} else {
-			c.log.Info("new certificate of the public port", "file", c.files[0], "until", c.pair.Leaf.NotAfter)
+			c.log.Info("loaded a new certificate for the public port", "file", c.files[0], "until", c.pair.Leaf.NotAfter)
 		}
 	}
 	return c.pair, nil

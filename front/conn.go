@@ -136,7 +136,7 @@ func (c *conn) nextHeader() error {
 		}
 		if err := c.fill(); err != nil {
 			if c.killed.Load() {
-				c.refuse(fasthttp.StatusRequestTimeout, "the request header did not come in time")
+				c.refuse(fasthttp.StatusRequestTimeout, "timed out waiting for the request header")
 				return nil
 			}
 			return err

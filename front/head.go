@@ -42,7 +42,7 @@ func parseFraming(head []byte) (f framing) {
 	case "HTTP/1.0":
 		f.http10, f.close = true, true
 	default:
-		return refuse(505, "HTTP/1.1 is spoken here")
+		return refuse(505, "unsupported HTTP version: use HTTP/1.1")
 	}
 	hosts, lengths, codings := 0, 0, 0
 	for {
@@ -80,20 +80,20 @@ func parseFraming(head []byte) (f framing) {
 			if isName(name, "transfer-encoding") {
 				codings++
 				if !isName(value, "chunked") {
-					return refuse(501, "the only transfer coding known is chunked")
+					return refuse(501, "unsupported transfer coding: only chunked is supported")
 				}
 			}
 		}
 	}
 	switch {
 	case hosts > 1 || hosts == 0 && !f.http10:
-		return refuse(400, "one Host header is needed")
+		return refuse(400, "exactly one Host header is required")
 	case lengths > 1:
 		return refuse(400, "more than one Content-Length")
 	case codings > 1:
 		return refuse(400, "more than one Transfer-Encoding")
 	case codings == 1 && lengths == 1:
-		return refuse(400, "Content-Length beside Transfer-Encoding")
+		return refuse(400, "both Content-Length and Transfer-Encoding are set")
 	case codings == 1 && f.http10:
 		return refuse(400, "Transfer-Encoding in HTTP/1.0")
 	case codings == 1:

@@ -86,7 +86,7 @@ func (c *Config) advertised(ctx context.Context) ([]netip.AddrPort, error) {
 		return nil, err
 	}
 	if resolved[0].Addr().IsUnspecified() {
-		return nil, ais.Errorf(ais.Invalid, "gossip: others cannot reach %s: say an address to advertise", address)
+		return nil, ais.Errorf(ais.Invalid, "gossip: other nodes cannot reach %s: set --advertise", address)
 	}
 	if resolved[0].Addr().IsLoopback() {
 		if outward, ok := c.outward(ctx, resolved[0]); ok {

@@ -239,7 +239,7 @@ func (g *Gossip) keepJoining(ctx context.Context, own string) {
 			wait = delay/2 + rand.N(delay)
 			if now := time.Now(); err != nil && now.Sub(told) >= aloneEvery {
 				told = now
-				g.config.Logger.Warn("gossip: nobody answers", "err", err)
+				g.config.Logger.Warn("gossip: no node answers", "err", err)
 			}
 		} else {
 			delay = joinDelayMin
@@ -307,7 +307,7 @@ func (g *Gossip) leave() {
 		epoch := g.config.Meta().Epoch
 		g.pass(notice{kind: noticeLeave, by: g.config.Node, about: g.config.Node, epoch: epoch})
 		if err := g.list.Leave(leaveTimeout); err != nil {
-			g.config.Logger.Warn("gossip: leave", "err", err)
+			g.config.Logger.Warn("gossip: cannot announce departure", "err", err)
 		}
 	}
 	_ = g.list.Shutdown() // closes port, and gives no error

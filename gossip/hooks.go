@@ -58,7 +58,7 @@ func (h *hooks) NotifyAlive(peer *memberlist.Node) error {
 func memberMeta(n *memberlist.Node) (Meta, error) {
 	m, err := DecodeMeta(n.Meta)
 	if err == nil && m.Node.String() != n.Name {
-		err = ais.Errorf(ais.Invalid, "gossip: member %q says it is %v", n.Name, m.Node)
+		err = ais.Errorf(ais.Invalid, "gossip: member %q identifies itself as %v", n.Name, m.Node)
 	}
 	return m, err
 }

@@ -123,7 +123,7 @@ func (w *logWriter) refusal(count *atomic.Uint64, message string) {
 	}
 	w.mu.Unlock()
 	if due {
-		w.logger.Warn("gossip refused", "why", message, "total", total)
+		w.logger.Warn("gossip message rejected", "why", message, "total", total)
 	}
 }
 

@@ -68,7 +68,7 @@ func DecodeMeta(b []byte) (m Meta, err error) {
 	case r.err != nil:
 		return Meta{}, ais.Errorf(ais.Invalid, "gossip: metadata: %w", r.err)
 	case len(r.rest) > 0:
-		return Meta{}, ais.Errorf(ais.Invalid, "gossip: metadata: %d bytes behind its end", len(r.rest))
+		return Meta{}, ais.Errorf(ais.Invalid, "gossip: metadata: %d trailing bytes", len(r.rest))
 	case version < metaVersion || count < metaFields || (version == metaVersion && count != metaFields):
 		return Meta{}, ais.Errorf(ais.Invalid, "gossip: metadata: %d fields in version %d", count, version)
 	case m.Node == 0 || epoch > uint64(ais.EpochMax) || len(m.Cluster) > addressBytesMax:

@@ -49,7 +49,7 @@ func decodeNotice(b []byte) (n notice, err error) {
 	}
 	known := n.kind == noticeAccuse && n.by != n.about || n.kind == noticeLeave && n.by == n.about
 	if !known || n.by == 0 || n.about == 0 || n.epoch > ais.EpochMax {
-		return notice{}, ais.Errorf(ais.Invalid, "gossip: notice %+v makes no sense", n)
+		return notice{}, ais.Errorf(ais.Invalid, "gossip: invalid notice %+v", n)
 	}
 	return n, nil
 }

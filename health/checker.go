@@ -86,7 +86,7 @@ func (c *Checker) Run(ctx context.Context) error {
 		case e := <-c.ended:
 			delete(c.probing, e.id)
 			if c.judge.Probed(c.opt.Clock(), e.id, e.result) && e.result.Fault != disk.NoFault {
-				c.opt.Log.Warn("a probe of a mountpath failed", "id", e.id, "err", e.result.Err)
+				c.opt.Log.Warn("mountpath probe failed", "id", e.id, "err", e.result.Err)
 			}
 			if c.opt.Probed != nil && e.result.Err == nil {
 				c.opt.Probed(e.id, e.result.Took)
@@ -155,7 +155,7 @@ func (c *Checker) carryOut(ctx context.Context, raising *sync.WaitGroup, v Verdi
 		log.Error("mountpath disabled")
 		c.opt.Disks.Disable(v.Disk, v.Reason)
 	case Recovered:
-		log.Warn("a mountpath that is out of service does well again: enable it if you trust it")
+		log.Warn("a disabled mountpath passes its probes again: enable it if you trust the disk")
 	case Enable:
 		if c.raising[v.Disk] {
 			return
@@ -163,7 +163,7 @@ func (c *Checker) carryOut(ctx context.Context, raising *sync.WaitGroup, v Verdi
 		c.raising[v.Disk] = true
 		raising.Go(func() {
 			if err := c.opt.Disks.Enable(ctx, v.Disk); err != nil {
-				log.Error("mountpath does well again, and cannot be enabled", "err", err)
+				log.Error("cannot enable a mountpath that passes its probes again", "err", err)
 			} else {
 				log.Warn("mountpath enabled")
 			}

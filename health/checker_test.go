@@ -116,7 +116,7 @@ func TestHangingDisk(t *testing.T) {
 			close(release)
 			pass(10 * time.Minute)
 		})
-		if want := "25.25s: -2 it hangs: a probe has not ended for 10s, while other disks answer"; got != want {
+		if want := "25.25s: -2 the disk hangs: a probe has not finished for 10s, while other disks respond"; got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
 		if held != 1 {

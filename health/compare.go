@@ -19,7 +19,7 @@ func (j *Judge) tooSlow(now ais.Instant, p *patient) error {
 		running = time.Duration(now - p.began)
 	}
 	if running >= hungAfter && j.witnessed(p) {
-		return fmt.Errorf("it hangs: a probe has not ended for %v, while other disks answer", running.Round(time.Second))
+		return fmt.Errorf("the disk hangs: a probe has not finished for %v, while other disks respond", running.Round(time.Second))
 	}
 	slow := p.slow
 	if slow > 0 && j.slowFor(p, running) {
@@ -29,7 +29,7 @@ func (j *Judge) tooSlow(now ais.Instant, p *patient) error {
 		return nil
 	}
 	usual, _ := j.usual(p)
-	return fmt.Errorf("it is too slow: for %v none of its probes took less than %v, and those of its peers take %v",
+	return fmt.Errorf("the disk is too slow: for %v no probe took less than %v, while probes of other disks take %v",
 		time.Duration(now-p.slowFrom).Round(time.Second), p.slowBest.Round(time.Millisecond), usual.Round(time.Millisecond))
 }
 

@@ -193,7 +193,7 @@ func (j *Judge) Step(now ais.Instant) (verdicts []Verdict) {
 		if p.state != Faulty || p.good < goodProbes || p.ruled {
 			continue
 		}
-		reason := fmt.Errorf("%d probes in a row went well", p.good)
+		reason := fmt.Errorf("%d probes in a row succeeded", p.good)
 		p.good = 0
 		if j.cfg.AutoEnable {
 			give(p, Enable, reason)

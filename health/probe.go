@@ -44,7 +44,7 @@ func strangerFault(err error) disk.Fault {
 	return disk.MajorFault
 }
 
-var errOther = errors.New("it gives back other bytes than were written")
+var errOther = errors.New("the data read back differs from the data written")
 
 // writeAndRead leaves nothing behind, unless it fails; then the next one clears it.
 func writeAndRead(fsys disk.FS, name string, seed uint64) error {

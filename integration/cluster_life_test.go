@@ -114,13 +114,13 @@ func TestClusterLife(t *testing.T) {
 // leaveGracefully restarts a node with SIGTERM. It is marked down because it returns its lease, not because that expires.
 func leaveGracefully(t testing.TB, f *fleet) {
 	first, n := f.nodes[0], f.nodes[2]
-	const unconfirmed = "left without a word from the primary" // a node waits only 2 s for the answer
+	const unconfirmed = "left without confirmation from the primary" // a node waits only 2 s for the answer
 	eventually(t, hangMax, "a node returns its lease", func() error {
 		f.makePrimary(first) // only the primary that marked the node down knows the reason
 		logged := len(n.logText())
 		n.stop()
 		timed(t, "leave-s", func() { f.awaitState(hangMax, first, f.id(n), "down") })
-		got, want := identityOf(f, first, n).Why, "gave its lease back"
+		got, want := identityOf(f, first, n).Why, "released its lease"
 		n.start()
 		f.agree(agreeMax)
 		if got == want {

@@ -245,7 +245,7 @@ func play(m *cmap.Map, script []event) (log string, err error) {
 		verdicts := j.Step(now, m, g)
 		log += fmt.Sprintln(now, verdicts, j.Holds(), j.Probes(now))
 		for _, v := range verdicts {
-			early := !g.MayReassign(now) && v.Reason != "gave its lease back"
+			early := !g.MayReassign(now) && v.Reason != "released its lease"
 			if v.State == cmap.Down && (!g.LeaseOut(now, v.Node) || early || !j.Shunned(v.Node)) {
 				return log, fmt.Errorf("at %v %v: lease out %t, may reassign %t, shunned %t", now, v, g.LeaseOut(now, v.Node), g.MayReassign(now), j.Shunned(v.Node))
 			}

@@ -20,7 +20,7 @@ func (j *Judge) Step(now ais.Instant, m *cmap.Map, l Leases) (verdicts []Verdict
 	if held != "" {
 		j.hold("%s", held)
 	} else if !l.MayReassign(now) {
-		j.hold("nobody is put down: leases of an earlier primary may still be in force")
+		j.hold("no node is marked down yet: leases from an earlier primary may still be valid")
 	}
 	for _, n := range nodes {
 		n.shunned = held == "" && n.state == cmap.Alive && j.convicted(now, n)
@@ -67,7 +67,7 @@ func (j *Judge) hold(format string, args ...any) {
 // held is why nobody is judged now; empty if all may be.
 func (j *Judge) held(now ais.Instant, nodes []*node) string {
 	if now < j.stopped {
-		return "nobody is judged: the primary itself stood still, less than one lease ago"
+		return "failure detection is paused: the primary itself stalled less than one lease period ago"
 	}
 	if j.settled {
 		return ""
@@ -86,7 +86,7 @@ func (j *Judge) held(now ais.Instant, nodes []*node) string {
 		j.settled = true
 		return ""
 	}
-	return fmt.Sprintf("nobody is judged until half of the %d alive targets have renewed with this primary, or for %s after its election: %d have",
+	return fmt.Sprintf("failure detection is paused until half of the %d alive targets have renewed with this primary, or for %s after its election: %d have renewed",
 		alive, longest, renewed)
 }
 
@@ -100,7 +100,7 @@ func (j *Judge) judge(now ais.Instant, n *node, nodes []*node, l Leases, may boo
 			state, reason = cmap.Down, n.reason
 		case n.hasGivenBack() && now >= l.Expiry(n.id):
 			// The node's own word, and final: nothing need be waited for, whoever gave the lease.
-			state, reason = cmap.Down, "gave its lease back"
+			state, reason = cmap.Down, "released its lease"
 		case may && l.MayReassign(now):
 			state, reason = j.judgeAlive(now, n, l)
 		}
@@ -134,14 +134,14 @@ func (j *Judge) judgeAlive(now ais.Instant, n *node, l Leases) (cmap.State, stri
 	case now < expiry:
 		return cmap.Alive, ""
 	case n.shunned:
-		return cmap.Down, "does not answer others, and its lease has run out"
+		return cmap.Down, "does not answer other nodes, and its lease has expired"
 	case now < silent:
 		return cmap.Alive, ""
 	case n.probe.answered && !n.probe.failing && now-n.probe.okAt < ais.Instant(probeFresh) && now < silent+lease:
-		j.hold("node %s is put down one lease later: it does not renew, but answers the primary", n.id)
+		j.hold("node %s will be marked down one lease period later: it does not renew its lease, but answers the primary", n.id)
 		return cmap.Alive, ""
 	}
-	return cmap.Down, "silent: its lease ran out a whole lease ago"
+	return cmap.Down, "silent: its lease expired a full lease period ago"
 }
 
 // renews reports whether a node that gets no lease asks for one, and did so since it was put where it is.
@@ -154,9 +154,9 @@ func (j *Judge) judgeDown(now ais.Instant, n *node, nodes []*node, may bool) (cm
 	if j.renews(now, n) {
 		switch {
 		case now < n.returnAt():
-			j.hold("node %s returns %s after it went down: it has fallen too often within an hour", n.id, n.wait)
+			j.hold("node %s may return %s after it went down: it has failed too often within an hour", n.id, n.wait)
 		case j.convicted(now, n):
-			j.hold("node %s does not return while others say that it does not answer", n.id)
+			j.hold("node %s stays down while other nodes report that it does not answer", n.id)
 		default:
 			return cmap.Alive, "renews its lease again"
 		}
@@ -172,7 +172,7 @@ func (j *Judge) judgeDown(now ais.Instant, n *node, nodes []*node, may bool) (cm
 		return cmap.Out, reason
 	}
 	if fell, targets := j.fellTogether(n, nodes); fell >= 2 && fell*100/targets > j.cfg.Brake {
-		j.hold("no target is put out: %d of %d went down within %s of one another, more than %d %%", fell, targets, j.cfg.OutAfter, j.cfg.Brake)
+		j.hold("no target is marked out: %d of %d went down within %s of one another, more than %d %%", fell, targets, j.cfg.OutAfter, j.cfg.Brake)
 		return cmap.Down, ""
 	}
 	return cmap.Out, reason

@@ -101,7 +101,7 @@ func (f *Filter) check() error {
 		return mistake(Malformed, "a Filter with several conditions needs And")
 	}
 	if f.And != nil && f.And.count() < 2 {
-		return mistake(Malformed, "And is for several conditions")
+		return mistake(Malformed, "And requires at least two conditions")
 	}
 	for _, c := range []*Conditions{&f.Conditions, f.And} {
 		if c == nil {

@@ -95,7 +95,7 @@ func Parse(text []byte) (*Configuration, error) {
 	}
 	c.disableDoubtful()
 	if err := c.Check(); err != nil {
-		return nil, ais.Errorf(ais.Corrupt, "lifecycle: the configuration that was kept: %w", err)
+		return nil, ais.Errorf(ais.Corrupt, "lifecycle: the stored configuration: %w", err)
 	}
 	return c, nil
 }

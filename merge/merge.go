@@ -144,5 +144,5 @@ func (m *merging[E, M]) result() (rows []row[E], truncated bool, end place[M]) {
 
 // stuck is the error for an answer that would make a list go round in a circle.
 func stuck(i int) error {
-	return ais.Errorf(ais.Internal, "source %d of a list has more, and says nothing behind the place it was asked for", i)
+	return ais.Errorf(ais.Internal, "listing source %d reports more results, but returned none after the requested position", i)
 }

@@ -18,7 +18,7 @@ func (n *node) certified() bool {
 	id, err := authority.Load(n.identityDir())
 	if err != nil {
 		if !ais.IsKind(err, ais.NotFound) {
-			n.log.Warn("the node's certificate is of no use", "err", err)
+			n.log.Warn("the node's certificate is unusable", "err", err)
 		}
 		return false
 	}
@@ -62,7 +62,7 @@ func newSecrets(c ais.ClusterID) (*control.Secrets, error) {
 	s := &control.Secrets{CACert: a.Certificate(), CAKey: a.Key(), GossipKey: make([]byte, 32), TicketKey: make([]byte, 32)}
 	for _, key := range [...][]byte{s.GossipKey, s.TicketKey} {
 		if _, err := rand.Read(key); err != nil {
-			return nil, ais.Errorf(ais.Internal, "draw a key: %w", err)
+			return nil, ais.Errorf(ais.Internal, "generate a key: %w", err)
 		}
 	}
 	return s, nil

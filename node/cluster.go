@@ -166,7 +166,7 @@ func (n *node) leave(ctx context.Context) error {
 	bye, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaveMax)
 	defer cancel()
 	if err := n.replica.Leave(bye); err != nil {
-		n.log.Info("left without a word from the primary", "err", err)
+		n.log.Info("left without confirmation from the primary", "err", err)
 	}
 	return nil
 }
@@ -181,7 +181,7 @@ func (n *node) followPeers(ctx context.Context) error {
 			n.book.Forget(m)
 			n.hintFromGossip()
 			if err := n.rememberPeers(m); err != nil {
-				n.log.Warn("the list of the other nodes is not written", "err", err)
+				n.log.Warn("cannot save the list of peers", "err", err)
 			}
 		}
 		var err error

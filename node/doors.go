@@ -82,7 +82,7 @@ func (n *node) followConfig(ctx context.Context) error {
 	// The parts were opened with an earlier view. A node that was down learns of changes while it starts.
 	view := n.replica.View()
 	if err := n.applyConfig(view.ConfigOf(n.id())); err != nil {
-		n.log.Error("configuration not applied", "error", err)
+		n.log.Error("cannot apply the configuration", "error", err)
 	}
 	for {
 		next, err := n.replica.Watch(ctx, view.Index())
@@ -101,7 +101,7 @@ func (n *node) followConfig(ctx context.Context) error {
 		}
 		n.log.Info("configuration changed", "keys", changed)
 		if err := n.applyConfig(now); err != nil {
-			n.log.Error("configuration not applied", "error", err)
+			n.log.Error("cannot apply the configuration", "error", err)
 		}
 	}
 }

@@ -40,7 +40,7 @@ func (n *node) fence(ctx context.Context, t ais.Term) error {
 		host, _ := n.book.Find(other.ID)
 		calls.Go(func() {
 			if _, err := n.network.Call(ctx, transport.Address{Node: other.ID, Host: host}, routeFence, notice); err != nil {
-				n.log.Debug("node not told of the new term", "node", other.ID, "err", err)
+				n.log.Debug("cannot notify a node of the new term", "node", other.ID, "err", err)
 			}
 		})
 	}
@@ -52,7 +52,7 @@ func (n *node) fence(ctx context.Context, t ais.Term) error {
 func (n *node) serveFence(ctx context.Context, from transport.Peer, request []byte) ([]byte, error) {
 	var notice fenceNotice
 	if err := json.Unmarshal(request, &notice); err != nil || notice.Node != from.Node {
-		return nil, ais.Errorf(ais.Invalid, "node %s sends a notice that is none: %.100q", from.Node, request)
+		return nil, ais.Errorf(ais.Invalid, "malformed notice from node %s: %.100q", from.Node, request)
 	}
 	for n.replica.Status().Term < notice.Term {
 		if err := wait(ctx, leasePoll); err != nil {

@@ -22,7 +22,7 @@ import (
 // It waits a full lease first: until then a target that the lost majority had served may still serve.
 func ForceNew(ctx context.Context, cfg Config, s Surroundings, snapshot string) (err error) {
 	if !cfg.Roles.Has(ais.RoleProxy) {
-		return ais.Errorf(ais.Precondition, "only a proxy can be primary: give this node the role proxy, too (it has %s)", cfg.Roles)
+		return ais.Errorf(ais.Precondition, "only a proxy can be primary: add the role proxy to this node (it has %s)", cfg.Roles)
 	}
 	n := &node{cfg: cfg, surroundings: s, log: s.Log}
 	defer func() { err = errors.Join(err, n.close()) }()
@@ -54,7 +54,7 @@ func ForceNew(ctx context.Context, cfg Config, s Surroundings, snapshot string) 
 		return err
 	}
 	lease := view.LeaseMost() // the life may have been shortened just now, and leases of the longer one are in force
-	n.log.Warn("starting a new generation, after a full lease", "generation", next.Map().Generation(), "lease", lease)
+	n.log.Warn("starting a new generation after one lease period", "generation", next.Map().Generation(), "lease", lease)
 	if err := wait(ctx, lease); err != nil {
 		return err
 	}
@@ -91,7 +91,7 @@ func (n *node) lastState(ctx context.Context, s *raftlog.Snapshot) (view *contro
 	defer func() { err = errors.Join(err, log.Close()) }()
 	n.boot = boot
 	if n.emptyLog() {
-		return nil, 0, ais.Errorf(ais.NotFound, "%s holds no control state: name a snapshot by --snapshot; copies lie on the mountpaths as .ais/control", n.logOptions.Dir)
+		return nil, 0, ais.Errorf(ais.NotFound, "%s holds no control state: pass a snapshot with --snapshot; each mountpath has a copy in .ais/control", n.logOptions.Dir)
 	}
 	if view, err = consensus.StateOf(boot, true); err != nil {
 		return nil, 0, err
@@ -114,6 +114,6 @@ func setStateAside(cfg Config, s Surroundings, newer ais.Generation) error {
 	if err != nil {
 		return err
 	}
-	s.Log.Warn("the cluster has gone on in a newer generation: the old control state is set aside, and this node joins anew", "aside", aside)
+	s.Log.Warn("the cluster has moved to a newer generation: this node sets its old control state aside and joins again", "aside", aside)
 	return nil
 }

@@ -48,7 +48,7 @@ func (p *generationProof) verify(key ed25519.PublicKey, cluster ais.ClusterID, a
 	case p.Cluster != cluster || p.Generation <= above:
 		return ais.Errorf(ais.Denied, "a proof for generation %d of cluster %s: want more than %d of %s", p.Generation, p.Cluster, above, cluster)
 	case !ed25519.Verify(key, proofText(p.Cluster, p.Generation), p.Signature):
-		return ais.Errorf(ais.Denied, "the proof of generation %d is not signed by the cluster's authority", p.Generation)
+		return ais.Errorf(ais.Denied, "the proof of generation %d is not signed by the cluster CA", p.Generation)
 	}
 	return nil
 }
@@ -57,11 +57,11 @@ func (p *generationProof) verify(key ed25519.PublicKey, cluster ais.ClusterID, a
 func authorityKey(certificate []byte) (ed25519.PublicKey, error) {
 	c, err := x509.ParseCertificate(certificate)
 	if err != nil {
-		return nil, ais.Errorf(ais.Corrupt, "the authority's certificate: %w", err)
+		return nil, ais.Errorf(ais.Corrupt, "the CA certificate: %w", err)
 	}
 	key, ok := c.PublicKey.(ed25519.PublicKey)
 	if !ok {
-		return nil, ais.Errorf(ais.Corrupt, "the authority's certificate has a key of another kind: %T", c.PublicKey)
+		return nil, ais.Errorf(ais.Corrupt, "the CA certificate has an unsupported key type: %T", c.PublicKey)
 	}
 	return key, nil
 }
@@ -70,7 +70,7 @@ func authorityKey(certificate []byte) (ed25519.PublicKey, error) {
 type outdated struct{ newer ais.Generation }
 
 func (e outdated) Error() string {
-	return fmt.Sprintf("the cluster has gone on in generation %d", e.newer)
+	return fmt.Sprintf("the cluster has moved to generation %d", e.newer)
 }
 
 // current refuses a host that is of an older generation than this node has seen the proof of. Others that
@@ -85,10 +85,10 @@ func (n *node) current(ctx context.Context, host string) error {
 	}
 	var p generationProof
 	if err := json.Unmarshal(b, &p); err != nil {
-		return ais.Errorf(ais.Internal, "%s answers with a proof that is none: %.100q", host, b)
+		return ais.Errorf(ais.Internal, "malformed generation proof from %s: %.100q", host, b)
 	}
 	if err := p.verify(n.authority, n.record.Cluster, n.record.Generation-1); err != nil {
-		return ais.Errorf(ais.Unavailable, "%s has not heard of generation %d yet: %w", host, n.record.Generation, err)
+		return ais.Errorf(ais.Unavailable, "%s does not know of generation %d yet: %w", host, n.record.Generation, err)
 	}
 	return nil
 }
@@ -115,6 +115,6 @@ func (n *node) followGeneration(ctx context.Context) error {
 		if err == nil {
 			return outdated{p.Generation}
 		}
-		n.log.Warn("a node speaks of a newer generation", "node", s.NewerFrom, "generation", s.Newer, "err", err)
+		n.log.Warn("a node reports a newer generation", "node", s.NewerFrom, "generation", s.Newer, "err", err)
 	}
 }

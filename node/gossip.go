@@ -20,7 +20,7 @@ func (n *node) startGossip(g *group) error {
 	}
 	n.talk.Store(talk)
 	g.start("gossip", controlPhase, talk.Run)
-	g.start("gossip's hints", controlPhase, func(ctx context.Context) error { return n.followHints(ctx, talk.Hints()) })
+	g.start("gossip hints", controlPhase, func(ctx context.Context) error { return n.followHints(ctx, talk.Hints()) })
 	return nil
 }
 

@@ -52,7 +52,7 @@ func (g *group) start(name string, in phase, run func(context.Context) error) {
 		case err != nil && (p.ctx.Err() == nil || !errors.Is(err, context.Canceled)):
 			g.fail(ais.Errorf(ais.KindOf(err), "%s: %w", name, err))
 		case p.ctx.Err() == nil:
-			g.fail(ais.Errorf(ais.Internal, "%s ended by itself", name))
+			g.fail(ais.Errorf(ais.Internal, "%s stopped unexpectedly", name))
 		}
 	})
 }

@@ -24,7 +24,7 @@ func (n *node) openLog() (err error) {
 		if asideErr != nil {
 			return asideErr
 		}
-		n.log.Error("the control log is damaged: set aside, and joining again without a vote", "aside", aside, "err", err)
+		n.log.Error("the control log is damaged: setting it aside and rejoining as a non-voter", "aside", aside, "err", err)
 		n.raftLog, n.boot, err = raftlog.Open(n.logOptions)
 	}
 	if err == nil {

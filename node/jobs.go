@@ -54,7 +54,7 @@ func (n *node) question(ctx context.Context, id ais.NodeID, route string, reques
 		return nil // that it answers is all
 	}
 	if err := json.Unmarshal(b, reply); err != nil {
-		return ais.Errorf(ais.Internal, "node %s answers %s with %.100q: %w", id, route, b, err)
+		return ais.Errorf(ais.Internal, "node %s sent a malformed reply to %s: %.100q: %w", id, route, b, err)
 	}
 	return nil
 }

@@ -121,10 +121,10 @@ func (n *node) clusterHosts() (hosts []string) {
 func (n *node) admitted(reply []byte, key ed25519.PrivateKey) error {
 	var a admitted
 	if err := json.Unmarshal(reply, &a); err != nil {
-		return ais.Errorf(ais.Invalid, "the answer to an admission is not readable: %w", err)
+		return ais.Errorf(ais.Invalid, "malformed admission reply: %w", err)
 	}
 	if n.record.Cluster != 0 && n.record.Cluster != a.Cluster {
-		return ais.Errorf(ais.Invalid, "this node is of cluster %s: it cannot join cluster %s", n.record.Cluster, a.Cluster)
+		return ais.Errorf(ais.Invalid, "this node belongs to cluster %s: it cannot join cluster %s", n.record.Cluster, a.Cluster)
 	}
 	if err := n.saveIdentity(&authority.Identity{CA: a.CA, Certificate: a.Certificate, Key: key}); err != nil {
 		return err
@@ -152,7 +152,7 @@ func (n *node) openJoins() {
 func (n *node) admit(_ context.Context, remote string, announced []byte) ([]byte, error) {
 	var in announcement
 	if err := json.Unmarshal(announced, &in); err != nil || in.Node == 0 || in.Roles == 0 {
-		return nil, ais.Errorf(ais.Invalid, "join: the announcement of %s is not readable: %.100q", remote, announced)
+		return nil, ais.Errorf(ais.Invalid, "join: malformed announcement from %s: %.100q", remote, announced)
 	}
 	view := n.replica.View()
 	s := view.Secrets()
@@ -170,7 +170,7 @@ func (n *node) admit(_ context.Context, remote string, announced []byte) ([]byte
 			out.Peers = append(out.Peers, peer{Node: other.ID, Addresses: other.Addresses})
 		}
 	}
-	n.log.Info("machine admitted", "remote", remote, "node", in.Node, "roles", in.Roles)
+	n.log.Info("node admitted", "remote", remote, "node", in.Node, "roles", in.Roles)
 	return json.Marshal(out)
 }
 
@@ -184,7 +184,7 @@ func (n joiner) Join(ctx context.Context, _ time.Time, remote string, body []byt
 	}
 	server, err := n.joins()
 	if err != nil {
-		n.log.Error("nobody can join", "err", err)
+		n.log.Error("cannot accept joining nodes", "err", err)
 		return http.StatusServiceUnavailable, nil
 	}
 	return server.Handle(ctx, consensus.BootClock(), remote, body)

@@ -133,7 +133,7 @@ func (n *node) joinAt(ctx context.Context, host string, request []byte) ([]byte,
 func (n *node) learnNodes(reply []byte) error {
 	var nodes []cmap.Node
 	if err := json.Unmarshal(reply, &nodes); err != nil {
-		return ais.Errorf(ais.Invalid, "the answer to a join is not readable: %w", err)
+		return ais.Errorf(ais.Invalid, "malformed join reply: %w", err)
 	}
 	for _, other := range nodes {
 		n.book.Hint(other.ID, other.Addresses.Cluster)

@@ -72,7 +72,7 @@ func (n *node) changeMountpath(ctx context.Context, order *mountpathOrder) ([]ap
 				err = t.Retire(ctx, p.ID, true, false)
 			}
 		default:
-			err = ais.Errorf(ais.Invalid, "%.100q is nothing that can be done about a mountpath", order.Verb)
+			err = ais.Errorf(ais.Invalid, "unknown mountpath action %.100q", order.Verb)
 		}
 	}
 	if err != nil {

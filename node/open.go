@@ -79,7 +79,7 @@ func (n *node) openCluster(g *group) error {
 		return err // what the log is sure of is applied without anybody else
 	}
 	if level := n.replica.View().Level(); level > control.Level {
-		return ais.Errorf(ais.Invalid, "the cluster uses commands of level %d, this ais knows level %d: it needs a newer ais", level, control.Level)
+		return ais.Errorf(ais.Invalid, "the cluster uses command level %d, but this ais supports level %d: it needs a newer ais", level, control.Level)
 	}
 	if err := n.openGateway(g); err != nil {
 		return err
@@ -107,7 +107,7 @@ func (n *node) openCluster(g *group) error {
 		return err
 	}
 	if id := n.replica.View().Cluster().ID; id != n.record.Cluster {
-		return ais.Errorf(ais.Invalid, "the control state is of cluster %s, this node of cluster %s", id, n.record.Cluster)
+		return ais.Errorf(ais.Invalid, "the control state belongs to cluster %s, but this node belongs to cluster %s", id, n.record.Cluster)
 	}
 	if !certified {
 		if err := n.certify(); err != nil {
@@ -149,7 +149,7 @@ func (n *node) begin(ctx context.Context) error {
 	}
 	me, known := n.replica.View().Map().Node(n.record.Node)
 	if known && me.Roles&^n.cfg.Roles != 0 {
-		return ais.Errorf(ais.Precondition, "node %s has the roles %s in the cluster and is started with %s: a node takes on roles, but drops none; remove it and join it anew", me.ID, me.Roles, n.cfg.Roles)
+		return ais.Errorf(ais.Precondition, "node %s has the roles %s in the cluster but was started with %s: roles can be added but not removed; remove the node and join it again", me.ID, me.Roles, n.cfg.Roles)
 	}
 	placed := known && me.Seat == n.boot.Seat && me.Roles == n.cfg.Roles
 	if !n.record.Forming && n.replica.View().Secrets() != nil && placed {
@@ -169,7 +169,7 @@ func (n *node) begin(ctx context.Context) error {
 		key = rootKey(n.replica.View()) // of a start that was cut short, perhaps before anybody had seen it
 	}
 	if key != nil && n.cfg.RootAccessKey == "" {
-		if _, err := fmt.Fprintf(n.surroundings.Announce, `This is the first start. The root key, shown this once; keep it:
+		if _, err := fmt.Fprintf(n.surroundings.Announce, `This is the first start. Save the root key; it is shown only once:
 
   access key  %s
   secret key  %s
@@ -208,11 +208,11 @@ func (n *node) openObjects(g *group) error {
 		g.fail(err) // the target still runs for a moment, to close its stores
 	}
 	if n.disks != nil {
-		g.start("target", storePhase, n.target.Run)              // from here on: it is Run that closes the stores
-		g.start("health of the disks", leavePhase, n.checkDisks) // ends before the stores do
+		g.start("target", storePhase, n.target.Run)      // from here on: it is Run that closes the stores
+		g.start("disk health", leavePhase, n.checkDisks) // ends before the stores do
 		g.start("mountpaths of coded sets", leavePhase, n.followShards)
 		g.start("coded sets", leavePhase, n.coded.Run)
-		g.start("word of the target", controlPhase, n.followTarget)
+		g.start("target status", controlPhase, n.followTarget)
 		g.start("buckets of the target", controlPhase, n.followBuckets)
 		g.start("copies of the control state", storePhase, n.keepCopies)
 		g.start("resilvers of the target", controlPhase, n.dispatch.TrackAsTarget)

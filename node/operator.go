@@ -33,7 +33,7 @@ func (n operator) SetPrimary(ctx context.Context, to ais.NodeID) error {
 	case !ok:
 		return ais.Errorf(ais.NotFound, "there is no node %s", to)
 	case !known.Roles.Has(ais.RoleProxy):
-		return ais.Errorf(ais.Precondition, "node %s is no proxy: it cannot be primary", to)
+		return ais.Errorf(ais.Precondition, "node %s is not a proxy: it cannot be primary", to)
 	case known.State != cmap.Alive:
 		return ais.Errorf(ais.Precondition, "node %s is %s: it cannot be primary", to, known.State)
 	}
@@ -46,7 +46,7 @@ func (n operator) SetPrimary(ctx context.Context, to ais.NodeID) error {
 			}
 		}
 		if err := wait(ctx, handoverAgain); err != nil {
-			return ais.Errorf(ais.Unavailable, "node %s has not become primary within %s: with two proxies one votes, and stays primary", to, handoverMax)
+			return ais.Errorf(ais.Unavailable, "node %s did not become primary within %s: with two proxies only one votes, and it stays primary", to, handoverMax)
 		}
 	}
 	return nil
@@ -85,11 +85,11 @@ func (n *node) serveSetPrimary(ctx context.Context, _ transport.Peer, request []
 func (n operator) ForceNew(context.Context) error {
 	s := n.replica.Status()
 	if s.Primary != 0 {
-		return ais.Errorf(ais.Precondition, "node %s is primary: a majority is up, and nothing needs force", s.Primary)
+		return ais.Errorf(ais.Precondition, "node %s is primary: the cluster has a quorum, so force-new is not needed", s.Primary)
 	}
 	n.group.fail(errForceNew)
 	return nil
 }
 
 // errForceNew is why a node runs again within its process; outdated is another.
-var errForceNew = errors.New("the operator starts a new generation")
+var errForceNew = errors.New("new generation requested by an operator")

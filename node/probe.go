@@ -85,6 +85,6 @@ func (n *node) serveProbe(ctx context.Context, _ transport.Peer, _ []byte) ([]by
 	case <-ended:
 		return nil, nil
 	case <-ctx.Done():
-		return nil, ais.Errorf(ais.Unavailable, "no disk of node %s answers: %w", n.record.Node, context.Cause(ctx))
+		return nil, ais.Errorf(ais.Unavailable, "no disk of node %s responds: %w", n.record.Node, context.Cause(ctx))
 	}
 }

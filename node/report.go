@@ -79,7 +79,7 @@ func (n *node) ask(ctx context.Context, id ais.NodeID, route string, reply any) 
 		return err
 	}
 	if err := json.Unmarshal(b, reply); err != nil {
-		return ais.Errorf(ais.Internal, "node %s answers %s with %.100q: %w", id, route, b, err)
+		return ais.Errorf(ais.Internal, "node %s sent a malformed reply to %s: %.100q: %w", id, route, b, err)
 	}
 	return nil
 }

@@ -253,7 +253,7 @@ func (n *node) lock() error {
 	}
 	lock, err := mountpath.LockFile(filepath.Join(n.cfg.Dir, "lock"))
 	if err != nil {
-		return ais.Errorf(ais.KindOf(err), "another node runs on %s: %w", n.cfg.Dir, err)
+		return ais.Errorf(ais.KindOf(err), "another node is running on %s: %w", n.cfg.Dir, err)
 	}
 	n.closers = append(n.closers, lock.Close)
 	return nil

@@ -271,7 +271,7 @@ func TestASecondNodeOnTheDirectoryIsRefused(t *testing.T) {
 	n := start(t, testConfig(t, dir))
 	defer n.stop()
 	err := Run(t.Context(), testConfig(t, dir), Surroundings{Log: slog.New(slog.DiscardHandler), Announce: io.Discard})
-	if err == nil || !strings.Contains(err.Error(), "another node runs on") {
+	if err == nil || !strings.Contains(err.Error(), "another node is running on") {
 		t.Errorf("got %v, want that another node runs there", err)
 	}
 }

@@ -74,7 +74,7 @@ func (p packed) ReadShard(v ais.VolumeID, b []byte, off int64) error {
 func (p packed) Hold(ctx context.Context, set ais.SetID) error {
 	data, _, ok := set.Shape()
 	if !ok {
-		return ais.Errorf(ais.Invalid, "%s is the id of no set", set)
+		return ais.Errorf(ais.Invalid, "invalid coded set id %s", set)
 	}
 	return p.sets.Confirm(ctx, set, data)
 }

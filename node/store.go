@@ -123,7 +123,7 @@ func (n *node) applied(v *control.View) {
 	}
 	if t := n.opened.Load(); t != nil {
 		if err := t.Apply(v.Map()); err != nil {
-			n.log.Error("slots that others hold now are not given up", "err", err)
+			n.log.Error("cannot drop slots that moved to other targets", "err", err)
 		}
 		if m := v.Map(); n.tended.Swap(m) != m {
 			n.coded.Changed()

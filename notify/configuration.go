@@ -76,7 +76,7 @@ func Parse(b []byte) (*Configuration, error) {
 // rules without one. What it says is for the client.
 func (c *Configuration) Check(hooks []Webhook) error {
 	if len(c.Others) > 0 {
-		return ais.Errorf(ais.Invalid, "Unable to validate the following destination configurations: %s. There are webhooks only, as queues.", c.Others[0].XMLName.Local)
+		return ais.Errorf(ais.Invalid, "Unable to validate the following destination configurations: %s. Only webhooks, configured as queues, are supported.", c.Others[0].XMLName.Local)
 	}
 	if len(c.Rules) > rulesMax {
 		return ais.Errorf(ais.Invalid, "A bucket can have at most %d notification configurations.", rulesMax)
@@ -185,10 +185,10 @@ func ParseWebhooks(text string) (hooks []Webhook, err error) {
 			return nil, ais.Errorf(ais.Invalid, "webhook %d: want NAME=URL, such as orders=https://shop.example.org/events", len(hooks)+1)
 		}
 		if name == "" || len(name) > 64 || strings.Trim(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_") != "" {
-			return nil, ais.Errorf(ais.Invalid, "webhook %d: a name has letters, digits, - and _ only", len(hooks)+1)
+			return nil, ais.Errorf(ais.Invalid, "webhook %d: a name may contain only letters, digits, - and _", len(hooks)+1)
 		}
 		if slices.ContainsFunc(hooks, func(h Webhook) bool { return h.Name == name }) {
-			return nil, ais.Errorf(ais.Invalid, "webhook %s is there twice", name)
+			return nil, ais.Errorf(ais.Invalid, "webhook %s is listed twice", name)
 		}
 		hooks = append(hooks, Webhook{name, address})
 	}

@@ -98,7 +98,7 @@ func (o *Outbox) Keep(ctx context.Context, b *ais.Bucket, e Event) error {
 			err = o.put(ctx, r.webhook(), body)
 		}
 		if err != nil {
-			return ais.Errorf(ais.Unavailable, "the change is made, its event is not kept: %w", err)
+			return ais.Errorf(ais.Unavailable, "the change succeeded, but its event could not be stored: %w", err)
 		}
 	}
 	return nil
@@ -134,7 +134,7 @@ func (o *Outbox) name(b *ais.Bucket, hook string) (string, error) {
 			return name, nil
 		}
 	}
-	return "", ais.Errorf(ais.Unavailable, "this node is the home of nothing")
+	return "", ais.Errorf(ais.Unavailable, "this node is not the home of any slot")
 }
 
 // message is the body of a request: the record of AWS, and beside it what receivers of MinIO's events look for.

@@ -148,12 +148,12 @@ func (s *Sender) drain(ctx context.Context, h Webhook) {
 		}
 		if left == 0 && err == nil {
 			if pause > lookEvery {
-				s.config.Log.Info("a webhook has taken all events that waited for it", "webhook", h.Name)
+				s.config.Log.Info("all pending events were delivered to a webhook", "webhook", h.Name)
 			}
 			return
 		}
 		if pause == lookEvery {
-			s.config.Log.Warn("events wait for a webhook", "webhook", h.Name, "left", left, "err", err)
+			s.config.Log.Warn("cannot deliver events to a webhook yet", "webhook", h.Name, "left", left, "err", err)
 		}
 		if !sleep(ctx, pause) {
 			return
@@ -232,7 +232,7 @@ func (s *Sender) post(ctx context.Context, h Webhook, b *ais.Bucket, name string
 	defer r.Close()
 	var body bytes.Buffer
 	if size := r.Object().Size; size > eventSizeMax {
-		return ais.Errorf(ais.Invalid, "event %q has %d bytes: it is none", name, size)
+		return ais.Errorf(ais.Invalid, "event %q is too large: %d bytes", name, size)
 	}
 	if err := r.WriteRange(ctx, &body, 0, r.Object().Size); err != nil {
 		return err
@@ -250,7 +250,7 @@ func (s *Sender) post(ctx context.Context, h Webhook, b *ais.Bucket, name string
 	defer resp.Body.Close()
 	_, _ = io.CopyN(io.Discard, resp.Body, answerMax) // so that the connection serves again; nobody reads it
 	if resp.StatusCode/100 != 2 {
-		return ais.Errorf(ais.Unavailable, "it answers %s", resp.Status)
+		return ais.Errorf(ais.Unavailable, "the webhook returned %s", resp.Status)
 	}
 	return nil
 }

@@ -49,7 +49,7 @@ func TestMalformed(t *testing.T) {
 		{statementText(`"Allow"`, `{"AWS":[]}`, `"s3:*"`, inPhotos, ""), "Invalid principal in policy"},
 		{statementText(`"Allow"`, `["*","alice"]`, `"s3:*"`, inPhotos, ""), "Invalid principal in policy"},
 		{statementText(`"Allow"`, `"nobody"`, `"s3:*"`, inPhotos, ""), "Invalid principal in policy"},
-		{`{"Version":"2012-10-17","Statement":{"Effect":"Allow","NotPrincipal":"alice","Action":"s3:*","Resource":"arn:aws:s3:::photos/*"}}`, "NotPrincipal is for statements that deny."},
+		{`{"Version":"2012-10-17","Statement":{"Effect":"Allow","NotPrincipal":"alice","Action":"s3:*","Resource":"arn:aws:s3:::photos/*"}}`, "NotPrincipal is allowed only in Deny statements."},
 		{with("", inPhotos, ""), "Missing required field Action"},
 		{with(`[]`, inPhotos, ""), "Policy has invalid action"},
 		{with(`"s3:"`, inPhotos, ""), "Policy has invalid action"},

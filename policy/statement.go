@@ -92,7 +92,7 @@ func (s *statement) parsePrincipal(m map[string]json.RawMessage, bucket string, 
 		return err
 	}
 	if not && !s.deny {
-		return malformed("NotPrincipal is for statements that deny.")
+		return malformed("NotPrincipal is allowed only in Deny statements.")
 	}
 	s.principals.not = not
 	invalid := malformed("Invalid principal in policy")

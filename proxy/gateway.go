@@ -100,12 +100,12 @@ type Gateway struct {
 func New(c Config) (*Gateway, error) {
 	if c.Self == 0 || c.Places == nil || c.Do == nil || c.Ready == nil || c.Behind == nil || c.Doors.S3 == nil ||
 		c.Doors.API == nil || c.Domains == nil || c.Verifier == nil || c.TicketKey == nil || c.Log == nil {
-		return nil, ais.Errorf(ais.Invalid, "proxy: every part of the configuration is needed")
+		return nil, ais.Errorf(ais.Invalid, "proxy: the configuration is incomplete")
 	}
 	l := c.Limits
 	if l.Hold < 0 || l.Held < 1 || l.Strangers < 0 || l.Retry <= 0 || l.Longer < l.Retry || l.Answer <= 0 || l.AskBytes < 0 ||
 		l.Patience <= 0 || l.Doubt <= 0 || l.KeepBytes < 0 || l.Kept < 0 {
-		return nil, ais.Errorf(ais.Invalid, "proxy: limits %+v", l)
+		return nil, ais.Errorf(ais.Invalid, "proxy: invalid limits %+v", l)
 	}
 	g := &Gateway{config: c, metrics: newMetrics(), slots: make(chan struct{}, l.Held),
 		others: make(chan struct{}, l.Strangers), keep: make(chan []byte, l.Kept)}

@@ -27,8 +27,8 @@ type passage struct {
 }
 
 const (
-	messageNobody = "the node that answers for this is not reachable just now"
-	messageBusy   = "too many requests wait for a node that is not reachable just now"
+	messageNobody = "the node that serves this request is temporarily unreachable"
+	messageBusy   = "too many requests are waiting for an unreachable node"
 )
 
 // run takes the request to its end. It goes round only while its body can be read from the beginning.

@@ -84,12 +84,12 @@ func acquireAnswer() *fasthttp.Response {
 func (p *passage) check(home Home, resp *fasthttp.Response) error {
 	if reason := resp.Header.Peek(headerNotServed); len(reason) > 0 {
 		p.notServed(home, string(reason))
-		return ais.Errorf(ais.StaleMap, "node %s does not serve it: %s", home.Node, reason)
+		return ais.Errorf(ais.StaleMap, "node %s refused the forwarded request: %s", home.Node, reason)
 	}
 	if resp.Header.ContentLength() < -1 && !p.ctx.IsHead() && !bodyless(resp) {
 		// Its end could not be told from that of the connection: no node answers so.
 		p.g.noted(home.Node, false)
-		return ais.Errorf(ais.Unavailable, "node %s gives a body without an end", home.Node)
+		return ais.Errorf(ais.Unavailable, "node %s sent a body without a length", home.Node)
 	}
 	p.g.noted(home.Node, true)
 	return nil
@@ -150,7 +150,7 @@ func (p *passage) failed(home Home, err error) (answered bool) {
 	if (p.safe() || neverServed(err)) && p.client.body.Rewind() {
 		return false
 	}
-	p.g.config.Log.Debug("pass on", "node", home.Node.String(), "err", err)
+	p.g.config.Log.Debug("cannot forward a request", "node", home.Node.String(), "err", err)
 	p.g.refuse(p.ctx, p.door, fasthttp.StatusServiceUnavailable, messageNobody)
 	return true
 }

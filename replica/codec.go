@@ -81,7 +81,7 @@ func (d *decoder) fail(err error) {
 // end reports the first error, with the name of the message; bytes that are left are one.
 func (d *decoder) end(what string) error {
 	if d.err == nil && len(d.b) > 0 {
-		d.fail(ais.Errorf(ais.Invalid, "%d bytes too many", len(d.b)))
+		d.fail(ais.Errorf(ais.Invalid, "%d trailing bytes", len(d.b)))
 	}
 	if d.err != nil {
 		return ais.Errorf(ais.Invalid, "%s: %w", what, d.err)
@@ -92,7 +92,7 @@ func (d *decoder) end(what string) error {
 // take gives the next n bytes; nil where there are fewer.
 func (d *decoder) take(n int) []byte {
 	if n > len(d.b) {
-		d.fail(ais.Errorf(ais.Invalid, "cut off: %d bytes are left of %d", len(d.b), n))
+		d.fail(ais.Errorf(ais.Invalid, "truncated: %d bytes are left of %d", len(d.b), n))
 		return nil
 	}
 	v := d.b[:n:n]
@@ -138,7 +138,7 @@ func (d *decoder) id16() (id [16]byte) {
 func (d *decoder) flags(known byte) byte {
 	f := d.u8()
 	if f&^known != 0 {
-		d.fail(ais.Errorf(ais.Invalid, "flags %#x: known are %#x", f, known))
+		d.fail(ais.Errorf(ais.Invalid, "unknown flags %#x: the known flags are %#x", f, known))
 		return 0
 	}
 	return f
@@ -150,7 +150,7 @@ func (d *decoder) bool() bool { return d.flags(1) != 0 }
 func (d *decoder) count(least int) int {
 	n := d.u32()
 	if uint64(n)*uint64(least) > uint64(len(d.b)) {
-		d.fail(ais.Errorf(ais.Invalid, "%d things of %d bytes or more in %d bytes", n, least, len(d.b)))
+		d.fail(ais.Errorf(ais.Invalid, "%d elements of at least %d bytes do not fit in %d bytes", n, least, len(d.b)))
 		return 0
 	}
 	return int(n)

@@ -236,7 +236,7 @@ func (r *Runner) account(x *control.Xaction, began time.Time, failure string, ob
 	s.Objects, s.Bytes, s.Steps, s.Seconds = s.Objects+objects, s.Bytes+bytes, s.Steps+steps, s.Seconds+time.Since(began).Seconds()
 	r.speeds[x.Kind] = s
 	r.mu.Unlock()
-	r.config.Log.Info("job ended here", "job", x.ID, "kind", x.Kind, "objects", objects, "bytes", bytes, "took", time.Since(began).Round(time.Millisecond), "err", failure)
+	r.config.Log.Info("job ended on this node", "job", x.ID, "kind", x.Kind, "objects", objects, "bytes", bytes, "took", time.Since(began).Round(time.Millisecond), "err", failure)
 }
 
 // wake fills a channel of one; what is in it already says the same.
@@ -286,7 +286,7 @@ func (r *Runner) tell(ctx context.Context) {
 	for {
 		under, cancel := context.WithTimeout(ctx, xact.BeatEvery)
 		if err := r.config.Tell(under, r.Beat()); err != nil && ctx.Err() == nil {
-			r.config.Log.Debug("the primary has not heard of this runner", "err", err)
+			r.config.Log.Debug("the primary has received no heartbeat from this runner", "err", err)
 		}
 		cancel()
 		select {

@@ -86,18 +86,18 @@ func newAEAD(key []byte) (cipher.AEAD, error) {
 func sealWith(aead cipher.AEAD, random io.Reader, b, secret []byte) ([]byte, error) {
 	nonce := make([]byte, aead.NonceSize())
 	if _, err := io.ReadFull(random, nonce); err != nil {
-		return nil, ais.Errorf(ais.Internal, "draw a nonce: %w", err)
+		return nil, ais.Errorf(ais.Internal, "generate a nonce: %w", err)
 	}
 	return aead.Seal(append(b, nonce...), nonce, secret, nil), nil
 }
 
 func openWith(aead cipher.AEAD, sealed []byte) ([]byte, error) {
 	if len(sealed) < aead.NonceSize() {
-		return nil, ais.Errorf(ais.Corrupt, "a sealed secret of %d bytes is too short", len(sealed))
+		return nil, ais.Errorf(ais.Corrupt, "an encrypted secret of %d bytes is too short", len(sealed))
 	}
 	secret, err := aead.Open(nil, sealed[:aead.NonceSize()], sealed[aead.NonceSize():], nil)
 	if err != nil {
-		return nil, ais.Errorf(ais.Corrupt, "a sealed secret does not open: %w", err)
+		return nil, ais.Errorf(ais.Corrupt, "cannot decrypt a secret: %w", err)
 	}
 	return secret, nil
 }
@@ -106,7 +106,7 @@ func openWith(aead cipher.AEAD, sealed []byte) ([]byte, error) {
 func (k *Key) Wrap(random io.Reader, secret string) ([]byte, error) {
 	salt := make([]byte, saltSize)
 	if _, err := io.ReadFull(random, salt); err != nil {
-		return nil, ais.Errorf(ais.Internal, "draw a salt: %w", err)
+		return nil, ais.Errorf(ais.Internal, "generate a salt: %w", err)
 	}
 	aead, err := stretched(secret, salt)
 	if err != nil {
@@ -134,7 +134,7 @@ func Unwrap(wrapped []byte, secret string) (*Key, error) {
 func stretched(secret string, salt []byte) (cipher.AEAD, error) {
 	key, err := pbkdf2.Key(sha256.New, secret, salt, stretches, KeySize)
 	if err != nil {
-		return nil, ais.Errorf(ais.Internal, "stretch a secret: %w", err)
+		return nil, ais.Errorf(ais.Internal, "derive a key from a secret: %w", err)
 	}
 	return newAEAD(key)
 }

@@ -259,14 +259,14 @@ func (f *Folder) look(v ais.VolumeID) (*file, disk.File, Header, error) {
 func (f *Folder) openFile(v ais.VolumeID, one *file) error {
 	h, err := f.opt.FS.OpenFile(f.name(v), disk.ReadOnly)
 	if errors.Is(err, fs.ErrNotExist) {
-		return ais.Errorf(ais.NotFound, "shard %s is gone from %s", v, f.dir)
+		return ais.Errorf(ais.NotFound, "shard %s is missing from %s", v, f.dir)
 	}
 	if err != nil {
 		return diskError(f.name(v), err)
 	}
 	header, err := readHeader(h)
 	if err == nil && (header.Volume != v || header.Cluster != f.opt.Cluster) {
-		err = ais.Errorf(ais.Corrupt, "it says that it is %s of cluster %s", header.Volume, header.Cluster)
+		err = ais.Errorf(ais.Corrupt, "its header identifies it as %s of cluster %s", header.Volume, header.Cluster)
 	}
 	if err != nil {
 		one.damaged.Store(true)

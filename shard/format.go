@@ -47,7 +47,7 @@ func (h *Header) check() error {
 	k, m, ok := set.Shape()
 	switch {
 	case !ok || i >= k+m:
-		return ais.Errorf(ais.Invalid, "%s is no id of a shard", h.Volume)
+		return ais.Errorf(ais.Invalid, "invalid shard id %s", h.Volume)
 	case h.Size < Align || h.Size > SizeMax || h.Size%Align != 0:
 		return ais.Errorf(ais.Invalid, "shard %s with a body of %d bytes: want a multiple of %d, at most %d", h.Volume, h.Size, Align, int64(SizeMax))
 	}
@@ -75,7 +75,7 @@ func DecodeHeader(b []byte) (Header, error) {
 	}
 	le := binary.LittleEndian
 	if got, want := format.HashBlock(b[:atHash]), le.Uint64(b[atHash:]); got != want {
-		return Header{}, ais.Errorf(ais.Corrupt, "header of a shard has the hash %016x, says %016x", got, want)
+		return Header{}, ais.Errorf(ais.Corrupt, "shard header has the hash %016x, expected %016x", got, want)
 	}
 	h := Header{Cluster: ais.ClusterID(le.Uint64(b[atCluster:])), Volume: ais.VolumeID(le.Uint64(b[atVolume:])), Size: int64(le.Uint64(b[atSize:]))}
 	switch v, checksum, required := le.Uint16(b[atVersion:]), b[atChecksum], le.Uint64(b[atRequired:]); {
@@ -114,9 +114,9 @@ func (h *Header) checkTail(b []byte) error {
 	tail := b[len(b)-tailSize:]
 	switch {
 	case format.HashBlock(b[:len(b)-hashSize]) != le.Uint64(tail[16:]):
-		return ais.Errorf(ais.Corrupt, "shard %s: its table of hashes is not what it was", h.Volume)
+		return ais.Errorf(ais.Corrupt, "shard %s: its hash table has changed", h.Volume)
 	case ais.VolumeID(le.Uint64(tail)) != h.Volume || int64(le.Uint64(tail[8:])) != h.blocks():
-		return ais.Errorf(ais.Corrupt, "shard %s: the table of hashes is of %016x", h.Volume, le.Uint64(tail))
+		return ais.Errorf(ais.Corrupt, "shard %s: the hash table belongs to %016x", h.Volume, le.Uint64(tail))
 	}
 	return nil
 }

@@ -51,7 +51,7 @@ func (f *Folder) begin(v ais.VolumeID) error {
 	case busy:
 		return ais.Errorf(ais.Exists, "shard %s is being written or removed in %s", v, f.dir)
 	case one != nil && !one.damaged.Load():
-		return ais.Errorf(ais.Exists, "shard %s is in %s", v, f.dir)
+		return ais.Errorf(ais.Exists, "shard %s already exists in %s", v, f.dir)
 	}
 	f.busy[v] = struct{}{}
 	return nil
@@ -167,7 +167,7 @@ func (f *Folder) adopt(w *Writer) error {
 		return errors.Join(diskError(f.dir, err), f.opt.FS.Remove(f.name(v)))
 	}
 	if !f.replace(v, &file{}) {
-		return ais.Errorf(ais.Unavailable, "%s was closed: shard %s may not be there for good", f.dir, v)
+		return ais.Errorf(ais.Unavailable, "%s was closed: shard %s may not be durable", f.dir, v)
 	}
 	w.ended = true
 	f.release(v)

@@ -62,12 +62,12 @@ func (a *agreement) seeCommits(w *world, n *node) error {
 		entry := agreedEntry{term: e.GetTerm(), data: hashEntry(e)}
 		switch have := a.newest[age(i)]; {
 		case i > have+1:
-			return fmt.Errorf("%s holds index %d as agreed on, nobody held %d before", n.name, i, have+1)
+			return fmt.Errorf("%s reports index %d as committed, but no node held %d before", n.name, i, have+1)
 		case i == have+1:
 			a.log[i], a.newest[age(i)] = entry, i
 			w.see(committed{n, e})
 		case a.log[i] != entry:
-			return fmt.Errorf("%s holds another entry at index %d (term %d) than was agreed on (term %d)", n.name, i, entry.term, a.log[i].term)
+			return fmt.Errorf("%s holds a different entry at index %d (term %d) than was committed (term %d)", n.name, i, entry.term, a.log[i].term)
 		}
 	}
 	return nil
@@ -80,14 +80,14 @@ func (a *agreement) seeSnapshot(n *node, s *raftlog.Snapshot) error {
 		return nil
 	}
 	if s.Index > a.newest[age(s.Index)] {
-		return fmt.Errorf("%s has a snapshot of index %d, agreed on is only %d", n.name, s.Index, a.newest[age(s.Index)])
+		return fmt.Errorf("%s has a snapshot of index %d, but only %d is committed", n.name, s.Index, a.newest[age(s.Index)])
 	}
 	if t := a.log[s.Index].term; t != s.Term {
-		return fmt.Errorf("%s has a snapshot of index %d in term %d, agreed on was term %d", n.name, s.Index, s.Term, t)
+		return fmt.Errorf("%s has a snapshot of index %d in term %d, but term %d was committed", n.name, s.Index, s.Term, t)
 	}
 	h := xxh3.Hash(s.Data)
 	if old, ok := a.states[s.Index]; ok && old != h {
-		return fmt.Errorf("%s has another snapshot of index %d than a node before it", n.name, s.Index)
+		return fmt.Errorf("%s has a different snapshot of index %d than an earlier node", n.name, s.Index)
 	}
 	a.states[s.Index] = h
 	return nil

@@ -59,7 +59,7 @@ func (g *growth) seeView(v viewed) error {
 		case next.generation < old.generation:
 			return fmt.Errorf("%s goes back from generation %d to %d", v.n.name, old.generation, next.generation)
 		case next.generation == old.generation && (next.settled < old.settled || next.cut < old.cut):
-			return fmt.Errorf("%s goes back from settled %d, cut %d to %d, %d", v.n.name, old.settled, old.cut, next.settled, next.cut)
+			return fmt.Errorf("%s goes back from settled %d, trimmed at %d to %d, %d", v.n.name, old.settled, old.cut, next.settled, next.cut)
 		}
 	}
 	g.of[v.n.id] = &next

@@ -76,7 +76,7 @@ func (l *leases) seeMap(w *world, m *cmap.Map) error {
 			continue
 		}
 		if until, now := n.machine.LeaseDeadline(), n.now(); until > now {
-			return fmt.Errorf("map %d has %s %s, whose lease goes on for %s of its clock", m.Version(), n.name, d.State, duration(until-now))
+			return fmt.Errorf("map %d has %s %s, whose lease is valid for another %s of its clock", m.Version(), n.name, d.State, duration(until-now))
 		}
 	}
 	return nil
@@ -113,7 +113,7 @@ func (l *leases) seeLease(w *world, s stepped) error {
 	if c, ok := l.came[renewal{n.id, g.by, g.Epoch, g.Sent}]; ok {
 		mine, theirs := w.now+n.clock.lasts(time.Duration(s.after-s.now)), c.at+c.clock.lasts(g.Life)
 		if mine > theirs {
-			return fmt.Errorf("%s has a lease until %v, n%d takes it for ended at %v", n.name, mine, g.by, theirs)
+			return fmt.Errorf("%s has a lease until %v, but n%d assumes that it ended at %v", n.name, mine, g.by, theirs)
 		}
 	}
 	if s.after <= s.now {
@@ -153,5 +153,5 @@ func (l *leases) grantFor(s stepped) (_ given, err error) {
 	case err != nil:
 		return given{}, err
 	}
-	return given{}, fmt.Errorf("%s has a lease until %d, which no grant that came gives", n.name, s.after)
+	return given{}, fmt.Errorf("%s has a lease until %d, which no received grant allows", n.name, s.after)
 }

@@ -31,7 +31,7 @@ func (order) see(w *world, what any) error {
 	for slot := range w.registers.slots {
 		history := registerHistory(w.registers.ops[slot], w.now)
 		if porcupine.CheckOperationsTimeout(registerModel(), history, orderLimit) == porcupine.Illegal {
-			return fmt.Errorf("the %d reads and writes of slot %d fit no order:\n%s", len(history), w.registers.slots[slot], describe(history))
+			return fmt.Errorf("the %d reads and writes of slot %d are not linearizable:\n%s", len(history), w.registers.slots[slot], describe(history))
 		}
 	}
 	if w.reference.Map().Generation() > 1 {
@@ -40,7 +40,7 @@ func (order) see(w *world, what any) error {
 	histories := bucketHistories(w)
 	for _, bucket := range slices.Sorted(maps.Keys(histories)) {
 		if porcupine.CheckOperationsTimeout(bucketOrder(), histories[bucket], orderLimit) == porcupine.Illegal {
-			return fmt.Errorf("the %d changes of bucket %s fit no order:\n%s", len(histories[bucket]), bucket, describe(histories[bucket]))
+			return fmt.Errorf("the %d changes of bucket %s are not linearizable:\n%s", len(histories[bucket]), bucket, describe(histories[bucket]))
 		}
 	}
 	return nil

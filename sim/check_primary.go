@@ -79,7 +79,7 @@ func (p *primary) seeDuty(n *node, d consensus.Duty) error {
 		case p.served[t] != nil:
 			return fmt.Errorf("term %d begins to serve twice", t)
 		case p.init && !p.begun[t]:
-			return fmt.Errorf("%s serves term %d before all agreed that it began", n.name, t)
+			return fmt.Errorf("%s serves term %d before its start was committed", n.name, t)
 		}
 		p.served[t] = n
 	case consensus.DutyEnd:
@@ -93,7 +93,7 @@ func (p *primary) seeRaft(n *node, m *raftpb.Message) error {
 	switch m.GetType() {
 	case raftpb.MsgApp, raftpb.MsgHeartbeat, raftpb.MsgTimeoutNow, raftpb.MsgSnap:
 		if old := p.leader[t]; old != 0 && old != seat {
-			return fmt.Errorf("%s speaks as primary of term %d for seat %x, it was seat %x", n.name, t, seat, old)
+			return fmt.Errorf("%s acts as primary of term %d with Raft member id %x, but the primary was %x", n.name, t, seat, old)
 		}
 		p.leader[t] = seat
 	case raftpb.MsgVote, raftpb.MsgPreVote:
@@ -138,7 +138,7 @@ func (p *primary) seeCommitted(e *raftpb.Entry) error {
 	case control.PrimaryBegin:
 		n := p.elected[e.GetTerm()]
 		if n == nil || n.id != c.Node || uint64(c.Term) != e.GetTerm() {
-			return fmt.Errorf("agreed on is that node %s begins term %d, in an entry of term %d", c.Node, c.Term, e.GetTerm())
+			return fmt.Errorf("the log commits that node %s begins term %d, in an entry of term %d", c.Node, c.Term, e.GetTerm())
 		}
 		p.begun[e.GetTerm()] = true
 	}

@@ -33,17 +33,17 @@ func (p *promise) see(_ *world, what any) error {
 		case b.Fresh:
 			return nil
 		case b.Seat != j.seat:
-			return fmt.Errorf("the log of %s gives seat %s, it was %s", what.n.name, b.Seat, j.seat)
+			return fmt.Errorf("the log of %s returns Raft member id %s, but it was %s", what.n.name, b.Seat, j.seat)
 		case b.Hard.GetTerm() != j.term || b.Hard.GetVote() != j.vote:
-			return fmt.Errorf("the log of %s gives term %d and vote %x, written were %d and %x", what.n.name, b.Hard.GetTerm(), b.Hard.GetVote(), j.term, j.vote)
+			return fmt.Errorf("the log of %s returns term %d and vote %x, but %d and %x were written", what.n.name, b.Hard.GetTerm(), b.Hard.GetVote(), j.term, j.vote)
 		case last != j.last() || b.Snapshot.Index != j.snapshot.Index:
-			return fmt.Errorf("the log of %s holds entries %d to %d, written were %d to %d", what.n.name, b.Snapshot.Index+1, last, j.snapshot.Index+1, j.last())
+			return fmt.Errorf("the log of %s holds entries %d to %d, but %d to %d were written", what.n.name, b.Snapshot.Index+1, last, j.snapshot.Index+1, j.last())
 		case b.Hard.GetCommit() != j.commit:
-			return fmt.Errorf("the log of %s gives commit %d, written was %d", what.n.name, b.Hard.GetCommit(), j.commit)
+			return fmt.Errorf("the log of %s returns commit %d, but %d was written", what.n.name, b.Hard.GetCommit(), j.commit)
 		}
 		for _, e := range b.Entries {
 			if w := j.entry(e.GetIndex()); w.GetTerm() != e.GetTerm() || hashEntry(w) != hashEntry(e) {
-				return fmt.Errorf("the log of %s gives another entry at index %d than was written", what.n.name, e.GetIndex())
+				return fmt.Errorf("the log of %s returns a different entry at index %d than was written", what.n.name, e.GetIndex())
 			}
 		}
 	case persisted:
@@ -57,7 +57,7 @@ func (p *promise) see(_ *world, what any) error {
 		}
 		b := ballot{j.seat, j.term}
 		if old := p.votes[b]; old != 0 && old != j.vote {
-			return fmt.Errorf("%s votes twice in term %d: for seats %x and %x", what.n.name, j.term, old, j.vote)
+			return fmt.Errorf("%s votes twice in term %d: for members %x and %x", what.n.name, j.term, old, j.vote)
 		}
 		p.votes[b] = j.vote
 	}

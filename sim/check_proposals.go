@@ -114,12 +114,12 @@ func (p *proposals) compare(v viewed) error {
 		return nil // equal states of one index are the affair of another checker
 	}
 	if got, want := len(v.view.Buckets()), len(p.buckets); got != want {
-		return fmt.Errorf("%s has %d buckets at index %d, the log makes %d", v.n.name, got, p.upTo, want)
+		return fmt.Errorf("%s has %d buckets at index %d, but the log yields %d", v.n.name, got, p.upTo, want)
 	}
 	for _, b := range v.view.Buckets() {
 		m := p.buckets[b.Name]
 		if m.revision != b.Revision || m.id != ais.ControlIndex(b.ID) || m.value != b.Properties[valueProperty] {
-			return fmt.Errorf("%s has bucket %s at revision %d with %q, the log makes revision %d with %q",
+			return fmt.Errorf("%s has bucket %s at revision %d with %q, but the log yields revision %d with %q",
 				v.n.name, b.Name, b.Revision, b.Properties[valueProperty], m.revision, m.value)
 		}
 	}
@@ -133,11 +133,11 @@ func (p *proposals) seeAnswer(o *operation) error {
 	v, ok := p.first[o.id]
 	switch {
 	case !ok:
-		return fmt.Errorf("%s was acknowledged at index %d, and is not agreed on", o.command.Kind(), o.outcome.Index)
+		return fmt.Errorf("%s was acknowledged at index %d, but is not committed", o.command.Kind(), o.outcome.Index)
 	case v.index != o.outcome.Index || p.byIndex[v.index] != o.id:
 		return fmt.Errorf("%s was acknowledged at index %d, it is in the log at %d", o.command.Kind(), o.outcome.Index, v.index)
 	case v.judged && v.ok != (o.outcome.Err == nil):
-		return fmt.Errorf("%s at index %d: by the log that it succeeds is %t, the answer was %q", o.command.Kind(), v.index, v.ok, fmt.Sprint(o.outcome.Err))
+		return fmt.Errorf("%s at index %d: the log yields success=%t, but the answer was %q", o.command.Kind(), v.index, v.ok, fmt.Sprint(o.outcome.Err))
 	}
 	return nil
 }

@@ -32,7 +32,7 @@ func (s *settling) see(w *world, what any) error {
 			continue
 		}
 		if uses := n.view.Map().Version(); uses < m.Cut() {
-			return fmt.Errorf("map %d is settled up to %d, cut at %d, and %s, which is %s, goes by map %d", m.Version(), m.Settled(), m.Cut(), n.name, t.State, uses)
+			return fmt.Errorf("map %d is settled up to %d, trimmed at %d, but %s, which is %s, uses map %d", m.Version(), m.Settled(), m.Cut(), n.name, t.State, uses)
 		}
 	}
 	return nil

@@ -257,7 +257,7 @@ func (f *faults) storm() {
 	w := f.w
 	w.net.weather = weather{loss: w.rng.IntN(300), doubled: w.rng.IntN(200), late: w.rng.IntN(200),
 		delay: time.Duration(1 + w.rng.Int64N(int64(100*time.Millisecond))), lateDelay: 10*time.Millisecond + time.Duration(w.rng.Int64N(int64(5*time.Second)))}
-	w.say(nil, "bad weather: %+v", w.net.weather)
+	w.say(nil, "unreliable network: %+v", w.net.weather)
 	f.undo(f.span(), func() { w.net.weather = calm() })
 }
 

@@ -75,7 +75,7 @@ func (n *node) followGeneration() {
 		n.live(generationEvery, n.followGeneration)
 		return
 	}
-	w.say(n, "learns of generation %d: it sets its log aside and joins anew", s.Newer)
+	w.say(n, "learns of generation %d: it sets its log aside and joins again", s.Newer)
 	n.generation = s.Newer
 	n.stop(false)
 	if err := n.storage.setAside(); err != nil {

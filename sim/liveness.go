@@ -76,14 +76,14 @@ func (w *world) standing() string {
 			continue
 		}
 		s := n.machine.Status()
-		fmt.Fprintf(&b, "\n  %s epoch %d seat %s term %d %s, primary n%d, map %d, index %d, voters %v, lease for %v, refused %v",
+		fmt.Fprintf(&b, "\n  %s epoch %d member %s term %d %s, primary n%d, map %d, index %d, voters %v, lease for %v, refused %v",
 			n.name, n.epoch, n.seat, s.Term, s.State, s.Primary, s.Map, s.Index, s.Voters, duration(n.lease-n.now()), s.Refused)
 		if len(s.Holds) > 0 {
 			fmt.Fprintf(&b, ", holds %q", s.Holds)
 		}
 	}
 	for _, d := range w.reference.Map().Nodes() {
-		fmt.Fprintf(&b, "\n  map: n%d %s %s epoch %d seat %s", d.ID, d.Roles, d.State, d.Epoch, d.Seat)
+		fmt.Fprintf(&b, "\n  map: n%d %s %s epoch %d member %s", d.ID, d.Roles, d.State, d.Epoch, d.Seat)
 	}
 	return b.String()
 }

@@ -95,7 +95,7 @@ func (o *operator) waver() {
 
 func (o *operator) setPrimary(to *node) {
 	if p := o.w.primary(); p != nil {
-		o.w.say(nil, "operator: %s shall be primary", to.name)
+		o.w.say(nil, "operator: make %s primary", to.name)
 		p.deliver(consensus.SetPrimary{Node: to.id})
 	}
 }
@@ -150,7 +150,7 @@ func (o *operator) wipe(n *node) {
 	if !w.votersWell(n) || w.count() <= 3 {
 		return
 	}
-	w.say(n, "is lost for ever")
+	w.say(n, "is permanently lost")
 	n.wanted, n.gone = false, true
 	n.stop(true)
 	o.remove(n, 0)

@@ -58,7 +58,7 @@ func (s *story) end() {
 func runStory(ctx context.Context, o Options, out io.Writer) error {
 	text, err := stories.ReadFile("testdata/" + o.Scenario + ".story")
 	if err != nil {
-		return ais.Errorf(ais.NotFound, "there is no scenario %q; there are %s", o.Scenario, strings.Join(Scenarios(), ", "))
+		return ais.Errorf(ais.NotFound, "unknown scenario %q; the scenarios are %s", o.Scenario, strings.Join(Scenarios(), ", "))
 	}
 	var lines io.Writer
 	if o.Trace {
@@ -254,9 +254,9 @@ func (s *story) create(ctx context.Context, args []string) {
 	case o.outcome.Err != nil:
 		w.say(nil, "bucket %s: %v", args[1], o.outcome.Err)
 	case took < 200*time.Millisecond:
-		w.say(nil, "bucket %s is made", args[1])
+		w.say(nil, "bucket %s is created", args[1])
 	default:
-		w.say(nil, "bucket %s is made, after %.1f s", args[1], took.Seconds())
+		w.say(nil, "bucket %s is created, after %.1f s", args[1], took.Seconds())
 	}
 }
 

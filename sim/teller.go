@@ -26,7 +26,7 @@ func (t *teller) see(w *world, what any) error {
 		case consensus.DutyServe:
 			w.say(what.n, "serves as primary")
 		case consensus.DutyEnd:
-			w.say(what.n, "is primary no more")
+			w.say(what.n, "is no longer primary")
 		}
 	case committed, renewed:
 		if m := w.reference.Map(); t.newest != nil && m.Version() > t.newest.Version() {
@@ -65,7 +65,7 @@ func differences(w *world, before, now *cmap.Map) string {
 		case old.State != d.State:
 			parts = append(parts, fmt.Sprintf("%s is %s", name(d.ID), d.State))
 		case old.Seat != d.Seat:
-			parts = append(parts, name(d.ID)+" has a new seat")
+			parts = append(parts, name(d.ID)+" has a new Raft member id")
 		case old.Epoch != d.Epoch:
 			parts = append(parts, name(d.ID)+" is a new process")
 		}

@@ -27,7 +27,7 @@ func (b *Body) Read(p []byte) (int, error) {
 		return 0, b.err
 	}
 	if b.stream == nil {
-		return 0, ais.Errorf(ais.Internal, "bytes are read before their write has a name")
+		return 0, ais.Errorf(ais.Internal, "the body was read before its write id was set")
 	}
 	n, err := b.from.Read(p)
 	b.stream.XOR(p[:n], p[:n], b.at)

@@ -79,7 +79,7 @@ func (e *Envelope) encode() []byte {
 // Decode reads an envelope. One that a newer ais wrote is kind Invalid, any other that cannot be read Corrupt.
 func Decode(b []byte) (*Envelope, error) {
 	if len(b) > 0 && b[0] > layout {
-		return nil, ais.Errorf(ais.Invalid, "the object is encrypted in layout %d, this ais knows up to %d: a newer one wrote it", b[0], layout)
+		return nil, ais.Errorf(ais.Invalid, "the object is encrypted in layout %d, this ais supports up to %d: a newer ais wrote it", b[0], layout)
 	}
 	if len(b) < headSize || b[0] != layout || b[1] < byte(Cluster) || b[1] > byte(Customer) || b[2] > flagInPieces|flagBucketKey || b[3] != 0 {
 		return nil, damaged("head")
@@ -99,7 +99,7 @@ func Decode(b []byte) (*Envelope, error) {
 	}
 	var err error
 	if e.pieces, err = decodePieces(b); err == nil && !e.InPieces {
-		err = damaged("pieces that should not be there")
+		err = damaged("unexpected pieces")
 	}
 	return e, err
 }
@@ -111,7 +111,7 @@ func TellsMD5(envelope []byte) bool {
 }
 
 func damaged(what string) error {
-	return ais.Errorf(ais.Corrupt, "the description of an object's encryption is damaged: %s", what)
+	return ais.Errorf(ais.Corrupt, "the object's encryption metadata is damaged: %s", what)
 }
 
 // Carry adds to the envelope of an object of which pieces it consists, so that it is right for the bytes wherever they
@@ -171,7 +171,7 @@ func decodePieces(b []byte) ([]Piece, error) {
 		pieces = append(pieces, p)
 	}
 	if len(b) > 0 {
-		return nil, damaged("bytes behind the pieces")
+		return nil, damaged("trailing data after the pieces")
 	}
 	return pieces, nil
 }

@@ -36,7 +36,7 @@ func New(random io.Reader, by *seal.Key, e Envelope) (*Key, []byte, error) {
 	k := &Key{}
 	for _, b := range [...][]byte{k.data[:], e.salt[:]} {
 		if _, err := io.ReadFull(random, b); err != nil {
-			return nil, nil, ais.Errorf(ais.Internal, "draw a key: %w", err)
+			return nil, nil, ais.Errorf(ais.Internal, "generate a key: %w", err)
 		}
 	}
 	sealed, err := by.Seal(random, purpose(&e), k.data[:])
@@ -44,7 +44,7 @@ func New(random io.Reader, by *seal.Key, e Envelope) (*Key, []byte, error) {
 		return nil, nil, err
 	}
 	if copy(e.sealed[:], sealed) != sealedSize || len(sealed) != sealedSize {
-		return nil, nil, ais.Errorf(ais.Internal, "a sealed key of %d bytes: want %d", len(sealed), sealedSize)
+		return nil, nil, ais.Errorf(ais.Internal, "a wrapped key of %d bytes: want %d", len(sealed), sealedSize)
 	}
 	return k, e.encode(), nil
 }

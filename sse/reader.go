@@ -33,7 +33,7 @@ func Read(r ais.ObjectReader, e *Envelope, key *Key) (ais.ObjectReader, error) {
 		size += d.pieces[i].Size
 	}
 	if size != r.Object().Size {
-		return nil, damaged("the pieces are not those of the object")
+		return nil, damaged("the pieces do not match the object")
 	}
 	return d, nil
 }

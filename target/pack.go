@@ -189,7 +189,7 @@ func (t *Target) Pack(ctx context.Context, r PackRequest) (*PackPlan, error) {
 	}
 	data, _, ok := r.Set.Shape()
 	if !ok {
-		return nil, ais.Errorf(ais.Invalid, "%s is the id of no set", r.Set)
+		return nil, ais.Errorf(ais.Invalid, "invalid coded set id %s", r.Set)
 	}
 	w, fresh := t.packs.walkOf(&r)
 	w.planning.Lock()

@@ -137,7 +137,7 @@ func (t *Target) begin(ctx context.Context) {
 	t.applying.Lock()
 	defer t.applying.Unlock()
 	if err := t.giveUp(ctx, t.cluster.Load()); err != nil && ctx.Err() == nil {
-		t.opt.Logger.Error("slots that others hold now are not given up", "err", err)
+		t.opt.Logger.Error("cannot drop slots that moved to other targets", "err", err)
 	}
 	t.arranging.Lock()
 	away := t.away()

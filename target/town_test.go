@@ -353,7 +353,7 @@ func (w *town) picture() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	m := w.newest()
-	text := fmt.Sprintf("map %d, settled %d, cut %d\n", m.Version(), m.Settled(), m.Cut())
+	text := fmt.Sprintf("map %d, settled %d, trimmed at %d\n", m.Version(), m.Settled(), m.Cut())
 	for _, c := range w.sorted() {
 		state := "gone"
 		if n, ok := m.Node(c.id); ok {

@@ -109,7 +109,7 @@ func (s *scheduler) leave(c chance) func(load, whole context.Context) {
 			}
 			return
 		}
-		s.ledger.event("%s is gone after %v", m.name(), round(time.Since(began)))
+		s.ledger.event("%s was removed after %v", m.name(), round(time.Since(began)))
 		s.fleet.end(whole, m, syscall.SIGTERM, time.Minute)
 		s.discard(m)
 		s.fleet.remove(m)
@@ -175,7 +175,7 @@ func (s *scheduler) discard(m *member) {
 // lose takes a node's data away for ever. It comes back as a new node. Half of the time the old one is forgotten as soon
 // as it is down.
 func (s *scheduler) lose(load, whole context.Context, c chance, m *member) error {
-	s.ledger.event("%s loses all it has", m.name())
+	s.ledger.event("%s loses all its data", m.name())
 	s.fleet.end(whole, m, syscall.SIGKILL, time.Minute)
 	old := s.fleet.idOf(m)
 	s.discard(m)
@@ -235,7 +235,7 @@ func (s *scheduler) handOver(load context.Context, c chance) {
 	s.mu.Lock()
 	clear(s.mu.falls)
 	s.mu.Unlock()
-	s.ledger.event("%s is to be primary", m.name())
+	s.ledger.event("%s is made primary", m.name())
 	s.done(nemesisPrimary)
 }
 
@@ -314,7 +314,7 @@ func (r *run) post(ctx context.Context, path string, body any) (*reply, error) {
 		}
 		k.body, k.header = b, map[string]string{"Content-Type": "application/json"}
 	}
-	last := error(ais.Errorf(ais.Unavailable, "no node runs"))
+	last := error(ais.Errorf(ais.Unavailable, "no node is running"))
 	for _, m := range r.fleet.running() {
 		got, err := r.client.do(ctx, m.index, k)
 		if err == nil && got.status < 500 {

@@ -96,7 +96,7 @@ func (c *client) do(ctx context.Context, node int, k *call) (*reply, error) {
 	}
 	to, err := u.Parse(r.header.Get("Location"))
 	if err != nil {
-		return nil, notSent{fmt.Errorf("redirected to nowhere: %w", err)}
+		return nil, notSent{fmt.Errorf("invalid redirect: %w", err)}
 	}
 	if req, err = c.request(ctx, to, k); err != nil {
 		return nil, notSent{err}

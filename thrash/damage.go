@@ -56,9 +56,9 @@ func (s *scheduler) damage(c chance) func(load, whole context.Context) {
 		what, hurt := "bits flipped", flipBit
 		switch {
 		case c.flavour < 20:
-			what, hurt = "stretches zeroed", zeroStretch
+			what, hurt = "ranges zeroed", zeroStretch
 		case c.flavour < 40:
-			what, hurt = "a file cut off", cutOff
+			what, hurt = "a file truncated", cutOff
 		}
 		s.ledger.event("volumes of %s are damaged: %s", m.name(), what)
 		for range wounds {

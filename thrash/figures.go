@@ -329,7 +329,7 @@ func (m *measuring) fall(ctx context.Context) error {
 	move.rate("", float64(m.Objects*m.Copies)/float64(m.Nodes))
 	loss.Moved = &move
 	m.figures.Loss = loss
-	m.say("%s was killed: writes again after %.2f s, down after %.2f s, out %.2f s, whole again %.2f s", n.name(), loss.Writes, loss.Down, loss.Out, loss.Whole)
+	m.say("%s was killed: writes again after %.2f s, down after %.2f s, out %.2f s, in sync again %.2f s", n.name(), loss.Writes, loss.Down, loss.Out, loss.Whole)
 	m.fleet.remove(n)
 	return nil
 }
@@ -359,7 +359,7 @@ func (m *measuring) homedAt(ctx context.Context, n *member) (keys []int, err err
 			return keys, nil
 		}
 	}
-	return nil, fmt.Errorf("among 1000 objects are %d whose home is %s", len(keys), n.name())
+	return nil, fmt.Errorf("of 1000 objects, %d have the home %s", len(keys), n.name())
 }
 
 // probe writes objects until that is accepted, and tells how long after the moment that was.

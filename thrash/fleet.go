@@ -93,7 +93,7 @@ func (f *fleet) findPorts(ctx context.Context, from uint32) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("no %d ports in a row are free", portsPerNode*nodesMax)
+	return fmt.Errorf("no %d consecutive ports are free", portsPerNode*nodesMax)
 }
 
 func portsFree(ctx context.Context, base int) bool {
@@ -389,7 +389,7 @@ func readyID(ctx context.Context, client *http.Client, url string) (string, erro
 		return "", err
 	}
 	if !health.Ready || health.ID == "" {
-		return "", errors.New("it says that it is not ready")
+		return "", errors.New("it reports that it is not ready")
 	}
 	return health.ID, nil
 }

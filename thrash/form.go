@@ -55,7 +55,7 @@ func (r *run) form(ctx context.Context) error {
 		return err
 	})
 	if err != nil && !ais.IsKind(err, ais.Exists) {
-		return fmt.Errorf("make the bucket: %w", err)
+		return fmt.Errorf("create the bucket: %w", err)
 	}
 	// Every node must know the bucket before clients ask for it.
 	for _, m := range r.fleet.members() {
@@ -66,7 +66,7 @@ func (r *run) form(ctx context.Context) error {
 	// A version of ais whose maps are never settled does not move objects: then nothing here waits for it.
 	r.settles = r.until(ctx, firstSettleMax, "the first map is settled", settled) == nil
 	if !r.settles {
-		r.ledger.note("no map was settled within %v of the start: nothing waits for copies to be whole, and no node leaves or is lost", firstSettleMax)
+		r.ledger.note("no map was settled within %v of the start: the run does not wait for replicas to be in sync, and no node leaves or is lost", firstSettleMax)
 	}
 	return ctx.Err()
 }
@@ -109,7 +109,7 @@ func (r *run) operator(m *member) (*api.Client, error) {
 // operate does something to the cluster by whichever node does it. It is not done by several where one has
 // refused it for good.
 func (r *run) operate(ctx context.Context, do func(*api.Client) error) error {
-	last := errors.New("no node runs")
+	last := errors.New("no node is running")
 	for _, m := range r.fleet.running() {
 		c, err := r.operator(m)
 		if err != nil {
@@ -164,7 +164,7 @@ func awaitCluster(ctx context.Context, every time.Duration, ask func(context.Con
 			last = err
 		}
 		if !pause(ctx, every) {
-			return fmt.Errorf("it did not come: %w", last)
+			return fmt.Errorf("the condition was not met: %w", last)
 		}
 	}
 }
@@ -219,7 +219,7 @@ func (r *run) describe(m *cmap.Map) string {
 		names[r.fleet.idOf(n)] = n.name()
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "map %d, settled %d, cut %d", m.Version(), m.Settled(), m.Cut())
+	fmt.Fprintf(&b, "map %d, settled %d, trimmed at %d", m.Version(), m.Settled(), m.Cut())
 	for _, n := range m.Nodes() {
 		name := names[n.ID.String()]
 		if name == "" {

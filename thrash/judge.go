@@ -30,7 +30,7 @@ func (r *run) judge(ctx context.Context) error {
 		r.ledger.violation(&Violation{Kind: Unhealed, Message: err.Error() + r.tails()})
 	}
 	if err := r.awaitSettled(ctx); !r.settles {
-		r.ledger.event("nobody waits for a settled map")
+		r.ledger.event("not waiting for a settled map")
 	} else if ctx.Err() != nil {
 		return ctx.Err()
 	} else if err != nil {
@@ -79,7 +79,7 @@ func (r *run) awaitSettled(ctx context.Context) error {
 	if !r.settles {
 		return nil
 	}
-	return r.until(ctx, settleMax, "every copy is whole under the newest map", settled)
+	return r.until(ctx, settleMax, "every replica is in sync under the newest map", settled)
 }
 
 func settled(c *api.Cluster) error {
@@ -88,7 +88,7 @@ func settled(c *api.Cluster) error {
 	}
 	for _, n := range c.Nodes {
 		if s := n.Shards; s != nil && (s.Due == nil || *s.Due > 0) {
-			return fmt.Errorf("%s does not say that all its coded sets are whole: %s", n.ID, strings.Join(c.Notes, "; "))
+			return fmt.Errorf("%s does not report all its coded sets as intact: %s", n.ID, strings.Join(c.Notes, "; "))
 		}
 	}
 	return nil
@@ -134,7 +134,7 @@ func (w *worker) readFromAll(ctx context.Context, h *History, members []*member)
 			id, ok := w.look(ctx, h, k, &asked{how: "GET"}, func() int { return m.index })
 			if !ok {
 				if ctx.Err() == nil {
-					w.ledger.violation(&Violation{Kind: Unhealed, Key: h.name, Message: fmt.Sprintf("%s does not answer a read of %s, though nothing is wrong any more", m.name(), h.name)})
+					w.ledger.violation(&Violation{Kind: Unhealed, Key: h.name, Message: fmt.Sprintf("%s does not answer a read of %s, although all faults have ended", m.name(), h.name)})
 				}
 				return
 			}
@@ -167,11 +167,11 @@ func (r *run) listAll(ctx context.Context) {
 		case ctx.Err() != nil:
 			return
 		case !ok:
-			r.ledger.violation(&Violation{Kind: Unhealed, Message: m.name() + " does not list the bucket, though nothing is wrong any more"})
+			r.ledger.violation(&Violation{Kind: Unhealed, Message: m.name() + " does not list the bucket, although all faults have ended"})
 		case from < 0:
 			first, from = entries, m.index
 		case !slices.Equal(first, entries):
-			r.ledger.violation(&Violation{Kind: Disagree, Message: fmt.Sprintf("node %d lists %d names, node %d %d: %s", from, len(first), m.index, len(entries), difference(first, entries))})
+			r.ledger.violation(&Violation{Kind: Disagree, Message: fmt.Sprintf("node %d lists %d keys, node %d %d: %s", from, len(first), m.index, len(entries), difference(first, entries))})
 		}
 	}
 }
@@ -200,7 +200,7 @@ func (r *run) audit(ctx context.Context) {
 		return
 	}
 	if help, err := exec.CommandContext(ctx, r.Program, "audit", "--help").Output(); err != nil || !strings.Contains(string(help), "ais audit") {
-		r.ledger.note("this ais has no audit: placement and copies were not proved")
+		r.ledger.note("this ais has no audit: placement and replicas were not verified")
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, auditMax)

@@ -33,7 +33,7 @@ func (w *worker) walk(ctx context.Context, prefix string, limit int, node func()
 			return false
 		}
 		if len(p.Entries) > limit {
-			w.ledger.violation(&Violation{Kind: Extra, Message: fmt.Sprintf("a page of %d names where at most %d were asked for", len(p.Entries), limit)})
+			w.ledger.violation(&Violation{Kind: Extra, Message: fmt.Sprintf("a page of %d keys where at most %d were requested", len(p.Entries), limit)})
 		}
 		see(p)
 		if p.Last || len(p.Entries) == 0 {
@@ -90,7 +90,7 @@ func (p *Page) read(body []byte) (next string, err error) {
 		return "", err
 	}
 	if answer.KeyCount != len(answer.Contents) || answer.IsTruncated && answer.NextContinuationToken == "" {
-		return "", fmt.Errorf("KeyCount %d with %d names, truncated %v, token %q", answer.KeyCount, len(answer.Contents), answer.IsTruncated, answer.NextContinuationToken)
+		return "", fmt.Errorf("KeyCount %d with %d keys, truncated %v, token %q", answer.KeyCount, len(answer.Contents), answer.IsTruncated, answer.NextContinuationToken)
 	}
 	for _, e := range answer.Contents {
 		p.Entries = append(p.Entries, Entry{Name: e.Key, Size: e.Size, ETag: strings.Trim(e.ETag, `"`)})

@@ -106,7 +106,7 @@ func checkPage(p *Page, all map[string]*History) []Violation {
 	var found []Violation
 	complain := func(kind Wrong, name, format string, args ...any) {
 		v := Violation{Kind: kind, Key: name, Message: fmt.Sprintf(format, args...) +
-			fmt.Sprintf("; page after %q by node %d, %s–%s, %d names", p.After, p.Node, stamp(p.From), stamp(p.To), len(p.Entries))}
+			fmt.Sprintf("; page after %q by node %d, %s–%s, %d keys", p.After, p.Node, stamp(p.From), stamp(p.To), len(p.Entries))}
 		if h := all[name]; h != nil {
 			v.History = h.tell()
 		}
@@ -125,7 +125,7 @@ func checkPage(p *Page, all map[string]*History) []Violation {
 		before = e.Name
 		listed[e.Name] = e
 		if h, ok := all[e.Name]; !ok {
-			complain(WrongBytes, e.Name, "nobody ever wrote %q", e.Name)
+			complain(WrongBytes, e.Name, "no client ever wrote %q", e.Name)
 		} else if !h.hadSize(e.Size, p.From) {
 			complain(WrongBytes, e.Name, "size %d: no value of this key has it", e.Size)
 		}
@@ -138,9 +138,9 @@ func checkPage(p *Page, all map[string]*History) []Violation {
 		e, shown := listed[name]
 		switch is := h.presenceDuring(p.From, p.To); {
 		case is == there && !shown:
-			complain(Missing, name, "%q was there all the time, and is not listed", name)
+			complain(Missing, name, "%q existed during the entire listing, but is not listed", name)
 		case is == gone && shown:
-			complain(Extra, name, "%q was deleted all the time, and is listed with %d bytes", name, e.Size)
+			complain(Extra, name, "%q was deleted during the entire listing, but is listed with %d bytes", name, e.Size)
 		}
 	}
 	return found

@@ -78,7 +78,7 @@ func checkBody(v *Value, a *asked, r *reply) error {
 		return nil
 	}
 	if strings.HasSuffix(a.how, "range") {
-		return fmt.Errorf("%w: %v: the whole of it in place of a range", ErrBytes, v.ID)
+		return fmt.Errorf("%w: %v: the entire object instead of a range", ErrBytes, v.ID)
 	}
 	if int64(len(r.body)) != v.Size {
 		return fmt.Errorf("%w: %v: %d bytes of %d", ErrBytes, v.ID, len(r.body), v.Size)

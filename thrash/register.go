@@ -109,7 +109,7 @@ func checkRegister(name string, base ID, ops []*Op, limit time.Duration) *Violat
 	}
 	culprit := firstLeft(info.PartialLinearizationsOperations(), all)
 	return &Violation{Kind: classify(culprit, ops), Key: name,
-		Message: fmt.Sprintf("no order of the operations explains: %v", culprit)}
+		Message: fmt.Sprintf("the history is not linearizable: %v", culprit)}
 }
 
 // firstLeft is the operation at which the longest explanation ends: of those that it leaves out, the first

@@ -228,7 +228,7 @@ func (r *Report) Summary() string {
 		}
 	}
 	if len(said) == 0 {
-		return "nothing is wrong"
+		return "no violations found"
 	}
 	return strings.Join(said, ", ")
 }

@@ -38,7 +38,7 @@ func (r *rooms) open(ctx context.Context, dir string) {
 // mount makes a filesystem for a mountpath that does not exist yet.
 func (r *rooms) mount(ctx context.Context, path string) error {
 	if os.Geteuid() != 0 {
-		return errors.New("it takes root")
+		return errors.New("it requires root")
 	}
 	image := path + ".img"
 	if err := os.MkdirAll(path, 0o700); err != nil {

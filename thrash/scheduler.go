@@ -283,9 +283,9 @@ func (s *scheduler) partition(load, _ context.Context, c chance, m *member) erro
 	what := "both ways"
 	switch c.flavour % 5 {
 	case 1, 3:
-		in, what = false, "what it sends"
+		in, what = false, "outgoing traffic"
 	case 2:
-		out, what = false, "what it receives"
+		out, what = false, "incoming traffic"
 	}
 	single := c.flavour%5 >= 3 && other != m
 	if single {
@@ -352,7 +352,7 @@ func (s *scheduler) full(load, _ context.Context, c chance, m *member) error {
 	if c.flavour < 50 {
 		leave = 0
 	}
-	s.ledger.event("fill %s for %v, but for %d MiB", m.name(), round(c.span), leave>>20)
+	s.ledger.event("fill the disk of %s for %v, leaving %d MiB", m.name(), round(c.span), leave>>20)
 	undo, err := fill(m.mountpath(), leave)
 	if err == nil {
 		pause(load, c.span)

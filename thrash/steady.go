@@ -165,7 +165,7 @@ func (m *measuring) get(ctx context.Context, node, key int) error {
 		return failedBy("get", m.path(key), node, r, err)
 	}
 	if !bytes.Equal(r.body, m.body(key)) {
-		return fmt.Errorf("get %s through node %d: other bytes", m.path(key), node)
+		return fmt.Errorf("get %s through node %d: wrong content", m.path(key), node)
 	}
 	return nil
 }

@@ -45,7 +45,7 @@ func (o *Options) Validate() error {
 	case o.Clients < 1 || o.Clients > 1000:
 		return fmt.Errorf("clients: %d: want 1 to 1000", o.Clients)
 	case o.Faults < 0 || o.Faults > 0 && len(o.Nemeses) == 0:
-		return fmt.Errorf("faults: %d: want 0 or more, and some nemeses", o.Faults)
+		return fmt.Errorf("faults: %d: want 0 or more, and at least one nemesis", o.Faults)
 	case o.Gap < 0 || o.Settle < 0:
 		return fmt.Errorf("gap %v, settle %v: want 0 or more", o.Gap, o.Settle)
 	case o.Port < 0 || o.Port > lastFirstPort:
@@ -67,7 +67,7 @@ func (o *Options) Validate() error {
 	}
 	for _, n := range o.Nemeses {
 		if !slices.Contains(Nemeses(), n) {
-			return fmt.Errorf("nemesis %q: there are %v, and all", n, Nemeses())
+			return fmt.Errorf("nemesis %q: want one of %v, or all", n, Nemeses())
 		}
 	}
 	return nil
@@ -208,7 +208,7 @@ func (r *run) tell(ctx context.Context) {
 
 func (r *run) reportDied() {
 	for _, m := range r.fleet.died() {
-		r.ledger.violation(&Violation{Kind: Unhealed, Message: m.name() + " ended by itself; the end of its log:\n" +
+		r.ledger.violation(&Violation{Kind: Unhealed, Message: m.name() + " exited unexpectedly; the end of its log:\n" +
 			tail(filepath.Join(r.Dir, m.name()+".log"), 20)})
 	}
 }

@@ -132,7 +132,7 @@ func mix(x uint64) uint64 {
 func DecodeValue(b []byte) (Value, error) {
 	h, ok := decodeHead(b)
 	if !ok || h.block != 0 || len(b) < headSize+2 {
-		return Value{}, fmt.Errorf("%w: no head of a value: % x", ErrBytes, b[:min(len(b), headSize)])
+		return Value{}, fmt.Errorf("%w: invalid value header: % x", ErrBytes, b[:min(len(b), headSize)])
 	}
 	v := Value{Run: h.run, ID: h.id, Size: int64(h.size)}
 	length := int(binary.LittleEndian.Uint16(b[headSize:]))
@@ -141,7 +141,7 @@ func DecodeValue(b []byte) (Value, error) {
 	}
 	v.Key = string(b[headSize+2 : headSize+2+length])
 	if crc32.Checksum([]byte(v.Key), castagnoli) != h.keySum {
-		return Value{}, fmt.Errorf("%w: key %q has another checksum", ErrBytes, v.Key)
+		return Value{}, fmt.Errorf("%w: key %q has a different checksum", ErrBytes, v.Key)
 	}
 	return v, nil
 }
@@ -178,7 +178,7 @@ func (v *Value) explain(got, want []byte, at int64, rest []byte) error {
 		if h, ok := decodeHead(rest[skip:]); ok && (h.id != v.ID || h.run != v.Run) {
 			whose = fmt.Sprintf("bytes of block %d of %v of run %08x", h.block, h.id, h.run)
 		} else if ok {
-			whose = fmt.Sprintf("damaged bytes, or those of another place: the next head is of block %d of the same value", h.block)
+			whose = fmt.Sprintf("damaged or misplaced bytes: the next header belongs to block %d of the same value", h.block)
 		}
 	}
 	if len(bytes.Trim(got[first:], "\x00")) == 0 {

@@ -86,7 +86,7 @@ func TestValueCheckFinds(t *testing.T) {
 	}{
 		{"torn", torn, "bytes of block 3 of w8.1"},
 		{"zeros", zeros, "zeros"},
-		{"another place", swapped, "another place"},
+		{"another place", swapped, "misplaced bytes"},
 		{"too long", append(v.Bytes(), 0), "of a value of 5120"},
 		{"another value", other.Bytes(), "bytes of block 0 of w8.1"},
 	} {

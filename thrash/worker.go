@@ -404,7 +404,7 @@ func (w *worker) multipart(ctx context.Context, h *History) {
 		UploadID string `xml:"UploadId"`
 	}
 	if err := xml.Unmarshal(r.body, &made); err != nil || made.UploadID == "" {
-		w.ledger.violation(&Violation{Kind: WrongBytes, Key: h.name, Message: fmt.Sprintf("the answer to the begin of an upload is not readable: %.200q", r.body)})
+		w.ledger.violation(&Violation{Kind: WrongBytes, Key: h.name, Message: fmt.Sprintf("malformed reply to the start of an upload: %.200q", r.body)})
 		return
 	}
 	upload := "uploadId=" + url.QueryEscape(made.UploadID)
@@ -430,7 +430,7 @@ func (w *worker) multipart(ctx context.Context, h *History) {
 // checkUpload wants an upload that was begun, and neither completed nor aborted, to be there.
 func (w *worker) checkUpload(h *History, id string, r *reply) {
 	if r != nil && r.status == http.StatusNotFound {
-		w.ledger.violation(&Violation{Kind: Lost, Key: h.name, Message: fmt.Sprintf("upload %s was begun, and is not there any more: %s", id, class(r, nil)), History: h.tell()})
+		w.ledger.violation(&Violation{Kind: Lost, Key: h.name, Message: fmt.Sprintf("upload %s was started, but no longer exists: %s", id, class(r, nil)), History: h.tell()})
 	}
 }
 

@@ -72,7 +72,7 @@ func (e *Endpoint) Self() Peer { return e.self }
 func (e *Endpoint) Run(ctx context.Context, ln net.Listener) error {
 	if e.ran.Swap(true) {
 		_ = ln.Close()
-		return ais.Errorf(ais.Precondition, "transport: the endpoint has run already")
+		return ais.Errorf(ais.Precondition, "transport: the endpoint was already started")
 	}
 	calls, end := context.WithCancel(context.WithoutCancel(ctx))
 	defer end()

@@ -81,7 +81,7 @@ func parsePart(b []byte) (f frame, payload int, err error) {
 	case err != nil:
 		return frame{}, 0, ais.Errorf(ais.Invalid, "frame: %w", err)
 	case len(b) != 0:
-		return frame{}, 0, ais.Errorf(ais.Invalid, "frame: %d bytes too many", len(b))
+		return frame{}, 0, ais.Errorf(ais.Invalid, "frame: %d trailing bytes", len(b))
 	case f.kind < frameData || f.kind > frameFail:
 		return frame{}, 0, ais.Errorf(ais.Invalid, "frame of kind %d", kind)
 	case len(f.header) > HeaderBytesMax || size > FrameBytesMax:
@@ -150,7 +150,7 @@ func parseError(b []byte) (*ais.Error, error) {
 		}
 	}
 	if err != nil || len(b) != 0 || len(noun) > math.MaxUint8 || len(message) > wireMessageMost {
-		return nil, ais.Errorf(ais.Invalid, "error of a peer is no error: %w", err)
+		return nil, ais.Errorf(ais.Invalid, "malformed error from a peer: %w", err)
 	}
 	if ais.Kind(kind) > ais.Canceled {
 		kind = uint8(ais.Internal)

@@ -117,9 +117,9 @@ func (l *memoryLinks) dial(ctx context.Context, to Address) (net.Conn, Peer, err
 		refused := &net.OpError{Op: "dial", Net: "memory", Err: syscall.ECONNREFUSED}
 		return nil, Peer{}, ais.Errorf(ais.Unavailable, "%s: %w", to, refused)
 	case peer.Cluster != l.self.Cluster:
-		return nil, Peer{}, ais.Errorf(ais.Unavailable, "%s: of cluster %v", to, peer.Cluster)
+		return nil, Peer{}, ais.Errorf(ais.Unavailable, "%s: the peer belongs to cluster %v", to, peer.Cluster)
 	case to.Node != 0 && peer.Node != to.Node:
-		return nil, Peer{}, ais.Errorf(ais.Unavailable, "%s: node %v answers", to, peer.Node)
+		return nil, Peer{}, ais.Errorf(ais.Unavailable, "%s: a different node, %v, answers at this address", to, peer.Node)
 	}
 	near, far := m.connect(way, l.self)
 	select {
@@ -128,7 +128,7 @@ func (l *memoryLinks) dial(ctx context.Context, to Address) (net.Conn, Peer, err
 	default:
 		delete(m.lanes, near.in)
 		delete(m.lanes, near.out)
-		return nil, Peer{}, ais.Errorf(ais.Unavailable, "%s: too many connections wait", to)
+		return nil, Peer{}, ais.Errorf(ais.Unavailable, "%s: too many pending connections", to)
 	}
 }
 
@@ -165,7 +165,7 @@ func (m *Memory) connect(way direction, self Peer) (near, far *memoryConn) {
 func (l *memoryLinks) welcome(_ context.Context, nc net.Conn) (net.Conn, Peer, error) {
 	c, ok := nc.(*memoryConn)
 	if !ok || c.peer.Cluster != l.self.Cluster {
-		return nil, Peer{}, ais.Errorf(ais.Denied, "memory: %v is no peer", nc.RemoteAddr())
+		return nil, Peer{}, ais.Errorf(ais.Denied, "memory: %v is not a peer", nc.RemoteAddr())
 	}
 	return c, c.peer, nil
 }

@@ -52,7 +52,7 @@ func (m *Mux) HandleHTTP(prefix string, rule Rule, h HTTPHandler) {
 
 func (m *Mux) add(r *route, bytesDefault int) {
 	if !strings.HasPrefix(r.path, "/") || strings.ContainsAny(r.path, "?# ") {
-		panic(fmt.Sprintf("transport: route %q is no path", r.path))
+		panic(fmt.Sprintf("transport: route %q is not a path", r.path))
 	}
 	if r.rule.MaxBytes <= 0 {
 		r.rule.MaxBytes = bytesDefault
@@ -62,7 +62,7 @@ func (m *Mux) add(r *route, bytesDefault int) {
 	}
 	r.slots = make(chan struct{}, r.rule.InFlight)
 	if m.taken(r) {
-		panic(fmt.Sprintf("transport: route %q is taken", r.path))
+		panic(fmt.Sprintf("transport: route %q is already registered", r.path))
 	}
 	if r.http != nil {
 		m.prefixes = append(m.prefixes, r)

@@ -67,7 +67,7 @@ func (s *server) allow(from Peer, uri []byte) (*route, error) {
 	case r.slots <- struct{}{}:
 		return r, nil
 	default:
-		return nil, ais.Errorf(ais.Unavailable, "%s serves %d requests already: %w", r.path, r.rule.InFlight, ErrBusy)
+		return nil, ais.Errorf(ais.Unavailable, "%s is already serving %d requests: %w", r.path, r.rule.InFlight, ErrBusy)
 	}
 }
 
@@ -173,7 +173,7 @@ func (s *server) serveStream(c *accepted, nc net.Conn) {
 	st.start()
 	err := r.stream(ctx, c.peer, st)
 	if s.streams.Err() != nil && err != nil {
-		err = ais.Errorf(ais.Unavailable, "node %v stops: %w", s.self.Node, err)
+		err = ais.Errorf(ais.Unavailable, "node %v is stopping: %w", s.self.Node, err)
 	}
 	st.settle(err, settleTime)
 }

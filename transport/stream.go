@@ -311,7 +311,7 @@ func (s *stream) fits(f *frame, size int) error {
 	case s.peerEnded:
 		return ais.Errorf(ais.Invalid, "stream: a frame after the end")
 	case s.cameBytes-s.takenBytes+window(len(f.header), size) > s.window:
-		return ais.Errorf(ais.Invalid, "stream: node %v sends more than the window of %d bytes", s.peer.Node, s.window)
+		return ais.Errorf(ais.Invalid, "stream: node %v exceeded the window of %d bytes", s.peer.Node, s.window)
 	}
 	return nil
 }
@@ -339,7 +339,7 @@ func (s *stream) arrive(f frame) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if f.taken < s.acked || f.taken > s.sent || f.takenBytes < s.ackedBytes || f.takenBytes > s.sentBytes {
-		return ais.Errorf(ais.Invalid, "stream: node %v says that it took %d frames of %d, %d bytes of %d",
+		return ais.Errorf(ais.Invalid, "stream: node %v acknowledged %d frames of %d, %d bytes of %d",
 			s.peer.Node, f.taken, s.sent, f.takenBytes, s.sentBytes)
 	}
 	if f.taken != s.acked || f.takenBytes != s.ackedBytes {

@@ -77,7 +77,7 @@ func rawChain(certificates []*x509.Certificate) (raw [][]byte) {
 
 func (l *tlsLinks) dial(ctx context.Context, to Address) (net.Conn, Peer, error) {
 	if by, ok := l.replaced.by(to, time.Now()); ok {
-		return nil, Peer{}, ais.Errorf(ais.Unavailable, "%s: node %v answers", to, by)
+		return nil, Peer{}, ais.Errorf(ais.Unavailable, "%s: a different node, %v, answers at this address", to, by)
 	}
 	d := net.Dialer{
 		KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: tcpProbeIdle, Interval: tcpProbeInterval, Count: tcpProbeCount},
@@ -94,7 +94,7 @@ func (l *tlsLinks) dial(ctx context.Context, to Address) (net.Conn, Peer, error)
 	config.VerifyConnection = func(cs tls.ConnectionState) (err error) {
 		if peer, err = l.verify(cs); err == nil && to.Node != 0 && peer.Node != to.Node {
 			l.replaced.note(to, peer.Node, time.Now())
-			err = ais.Errorf(ais.Unavailable, "node %v answers", peer.Node)
+			err = ais.Errorf(ais.Unavailable, "a different node, %v, answers at this address", peer.Node)
 		}
 		return err
 	}

@@ -91,7 +91,7 @@ func parseWindow(b []byte) (uint64, error) {
 // checkPath reports a path that would break the line it is written to.
 func checkPath(path []byte) error {
 	if len(path) == 0 || path[0] != '/' || bytes.ContainsFunc(path, func(r rune) bool { return r <= ' ' || r == 0x7f }) {
-		return ais.Errorf(ais.Invalid, "transport: %q is no path", path)
+		return ais.Errorf(ais.Invalid, "transport: %q is not a path", path)
 	}
 	return nil
 }

@@ -99,7 +99,7 @@ func (s *Store) Packable(idle time.Duration, all bool) map[ais.VolumeID]Packable
 func (s *Store) Plan(ctx context.Context, o PlanOptions) (p *Plan, looked []ais.VolumeID, err error) {
 	data, _, ok := o.Set.Shape()
 	if !ok {
-		return nil, nil, ais.Errorf(ais.Invalid, "%s is the id of no set", o.Set)
+		return nil, nil, ais.Errorf(ais.Invalid, "invalid coded set id %s", o.Set)
 	}
 	if err := s.enter(); err != nil {
 		return nil, nil, err

@@ -141,7 +141,7 @@ func holds(v *control.View, p Pass) error {
 	x, ok := v.Xaction(p.Job)
 	switch {
 	case !ok:
-		return job.Refuse(ais.Precondition, "job %.100q is over", p.Job)
+		return job.Refuse(ais.Precondition, "job %.100q has ended", p.Job)
 	case x.State.Finished():
 		return job.Refuse(ais.Precondition, "job %s is %s", x.ID, x.State)
 	case InParts(x) && p.Token > x.Token: // every target acts, under a revision of the running job

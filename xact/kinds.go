@@ -61,6 +61,6 @@ func startable(name string) (*job.Kind, error) {
 			names = append(names, kinds[i].Name)
 		}
 	}
-	return nil, job.Refuse(ais.Invalid, "there is no kind %.100q that can be started%s", name,
+	return nil, job.Refuse(ais.Invalid, "cannot start a job of kind %.100q%s", name,
 		typed.Suggest(name, names, "use one of "+strings.Join(names, ", ")))
 }

@@ -91,7 +91,7 @@ func (r *rig) settle() {
 		}
 		r.propose(c)
 	}
-	r.t.Fatal("the scheduler comes to no end")
+	r.t.Fatal("the scheduler does not terminate")
 }
 
 // pass lets time go by, with beats of all but some.

@@ -216,7 +216,7 @@ func lostForEver(v *control.View, x *control.Xaction) string {
 	}
 	for _, id := range buckets(x) {
 		if _, ok := v.BucketByID(id); !ok {
-			return "a bucket that it is about was deleted"
+			return "one of its buckets was deleted"
 		}
 	}
 	return ""
@@ -234,9 +234,9 @@ func (s *Scheduler) lost(now ais.Instant, v *control.View, x *control.Xaction, j
 	}
 	switch {
 	case now-last > ais.Instant(LostAfter):
-		return "node " + x.Node.String() + " was not heard of for " + LostAfter.String()
+		return "node " + x.Node.String() + " has sent no heartbeat for " + LostAfter.String()
 	case j.report.ID == "" && now-max(j.since, s.began) > ais.Instant(2*LostAfter):
-		return "node " + x.Node.String() + " has not begun it"
+		return "node " + x.Node.String() + " has not started it"
 	}
 	return ""
 }

@@ -137,10 +137,10 @@ func (c *Client) do(ctx context.Context, k *call) (*http.Response, error) {
 // asked.
 func (c *Client) follow(ctx context.Context, k *call, resp *http.Response, sent *sentBody) (*http.Response, *sentBody, error) {
 	closeBody(resp)
-	again := ais.Errorf(ais.Unavailable, "%s: sent on to another node, and the body cannot be sent again", k.method)
+	again := ais.Errorf(ais.Unavailable, "%s: redirected to another node, but the body cannot be sent again", k.method)
 	to, err := resp.Location()
 	if err != nil {
-		return nil, sent, ais.Errorf(ais.Unavailable, "%s: sent on to nowhere: %w", k.method, err)
+		return nil, sent, ais.Errorf(ais.Unavailable, "%s: invalid redirect: %w", k.method, err)
 	}
 	if !rewind(ctx, k.body, sent) {
 		return nil, sent, again

@@ -81,7 +81,7 @@ func (a *Auditor) Audit(ctx context.Context, deep bool) (*cmap.Map, *audit.Verdi
 		case !changed:
 			return nil, nil, err
 		case try == auditTries:
-			return nil, nil, ais.Errorf(ais.Unavailable, "the map has changed during each of %d audits: let it come to rest", try)
+			return nil, nil, ais.Errorf(ais.Unavailable, "the cluster map changed during each of %d audits: try again when it is stable", try)
 		}
 		if err := job.Sleep(ctx, auditPause); err != nil {
 			return nil, nil, ais.Errorf(ais.Canceled, "audit: %w", err)
@@ -110,7 +110,7 @@ func answeredNewer(q *audit.Question) bool {
 // compare lists the copies of the slots whose digests differ, and adds what differs in truth.
 func (a *Auditor) compare(ctx context.Context, m *cmap.Map, v *audit.Verdict) error {
 	if more := len(v.Suspects) - comparedMax; more > 0 {
-		v.Add(audit.Open, audit.RuleDigest, "the digests of %d more slots differ between their copies; they were not compared", more)
+		v.Add(audit.Open, audit.RuleDigest, "the digests of %d more slots differ between their replicas; they were not compared", more)
 		v.Suspects = v.Suspects[:comparedMax]
 	}
 	v.Proof.Compared = len(v.Suspects)
@@ -129,7 +129,7 @@ func (a *Auditor) compare(ctx context.Context, m *cmap.Map, v *audit.Verdict) er
 			differences, err := a.differences(ctx, m, s)
 			if err != nil {
 				if look == 0 {
-					v.Add(audit.Open, audit.RuleDigest, "slot %d: its copies cannot be compared: %v", s.Slot, err)
+					v.Add(audit.Open, audit.RuleDigest, "slot %d: cannot compare its replicas: %v", s.Slot, err)
 				}
 				continue
 			}
@@ -146,7 +146,7 @@ func (a *Auditor) compare(ctx context.Context, m *cmap.Map, v *audit.Verdict) er
 	}
 	v.Differ(stay, a.bucketName)
 	if len(left) > 0 && len(stay) == 0 {
-		v.Add(audit.Open, audit.RuleDigest, "%d slots are written to: their copies differ, but not twice in the same things", len(left))
+		v.Add(audit.Open, audit.RuleDigest, "%d slots are being written: their replicas differ, but no difference persisted", len(left))
 	}
 	return nil
 }

@@ -65,10 +65,10 @@ func (k *Buckets) Bucket(name string) (*ais.Bucket, error) {
 	case k.waiting <- struct{}{}:
 		defer func() { <-k.waiting }()
 	default:
-		return nil, ais.NounErrorf(ais.Unavailable, ais.NounBucket, "bucket %q is not known here, and too many ask for such: try again", name)
+		return nil, ais.NounErrorf(ais.Unavailable, ais.NounBucket, "bucket %q is not known to this node, and too many such lookups are in progress: try again", name)
 	}
 	if err := k.catchUp(); err != nil {
-		return nil, ais.NounErrorf(ais.Unavailable, ais.NounBucket, "bucket %q is not known here, and whether it exists cannot be found out: %w", name, err)
+		return nil, ais.NounErrorf(ais.Unavailable, ais.NounBucket, "cannot determine whether bucket %q exists: %w", name, err)
 	}
 	return k.Table.Bucket(name)
 }

@@ -73,7 +73,7 @@ func (c *Checker) ask(ctx context.Context, id ais.NodeID, b *ais.Bucket, seen ai
 	}
 	r, err := emptyCall.Call(ctx, c.network, id, request{Bucket: b.ID, Index: seen})
 	if err != nil {
-		return false, ais.Errorf(ais.KindOf(err), "node %s cannot say whether bucket %q is empty: %w", id, b.Name, err)
+		return false, ais.Errorf(ais.KindOf(err), "node %s cannot determine whether bucket %q is empty: %w", id, b.Name, err)
 	}
 	return r.Empty, nil
 }

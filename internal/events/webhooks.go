@@ -21,7 +21,7 @@ const webhookTimeout = 10 * time.Second
 func Webhooks(c *control.Config, log *slog.Logger) []notify.Webhook {
 	hooks, err := notify.ParseWebhooks(c.Get(control.NotifyWebhooks).Text())
 	if err != nil { // it was validated when it was set
-		log.Error("webhooks are not known", "err", err)
+		log.Error("cannot read the webhook configuration", "err", err)
 	}
 	return hooks
 }

@@ -139,7 +139,7 @@ func denied() error { return ais.Errorf(ais.Denied, "Access Denied") }
 // Admin allows changes to the cluster and access to its secrets: root keys only, without a session policy.
 func (c *Caller) Admin() error {
 	if !c.identity.Root {
-		return ais.NounErrorf(ais.Denied, ais.NounKey, "this takes a root key")
+		return ais.NounErrorf(ais.Denied, ais.NounKey, "this operation requires a root key")
 	}
 	return nil
 }

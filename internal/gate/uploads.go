@@ -17,7 +17,7 @@ func (c *Caller) CreateUpload(b *ais.Bucket, key string, a ais.Attributes) (*ais
 		return nil, err
 	}
 	if probe.Body != http.NoBody {
-		return nil, ais.Errorf(ais.Internal, "bucket %q takes only encrypted uploads", b.Name)
+		return nil, ais.Errorf(ais.Internal, "bucket %q accepts only encrypted uploads", b.Name)
 	}
 	return c.gate.config.Parts.CreateUpload(c.ctx, b, key, a)
 }

@@ -31,7 +31,7 @@ func (r *Roots) Newest(ctx context.Context) (uint32, *seal.Key, error) {
 			return 0, nil, err
 		}
 		if all = r.sealing.state.View().Roots(); len(all) == 0 {
-			return 0, nil, ais.Errorf(ais.Unavailable, "the first root key is on its way")
+			return 0, nil, ais.Errorf(ais.Unavailable, "the first encryption root key is being created")
 		}
 	}
 	number := all[len(all)-1].Number
@@ -47,13 +47,13 @@ func (r *Roots) Root(number uint32) (*seal.Key, error) {
 	if !tried {
 		all := r.sealing.state.View().Roots()
 		if number == 0 || int(number) > len(all) {
-			return nil, ais.Errorf(ais.Unavailable, "root key %d is not known here", number)
+			return nil, ais.Errorf(ais.Unavailable, "encryption root key %d is not known to this node", number)
 		}
 		key, _, _ = r.sealing.secret.Unwrap(all[number-1].Wrapped)
 		r.opened[number] = key
 	}
 	if key == nil {
-		return nil, ais.Errorf(ais.Unavailable, "root key %d was sealed by another secret of the cluster than this node has", number)
+		return nil, ais.Errorf(ais.Unavailable, "encryption root key %d was encrypted with a different cluster secret than this node has", number)
 	}
 	return key, nil
 }

@@ -47,7 +47,7 @@ func (s *Sealing) load() {
 		return
 	}
 	if err := s.open(sealed); err != nil {
-		s.log.Error("access keys of users do not work here: their secrets are sealed by another cluster secret", "error", err)
+		s.log.Error("access keys of users do not work on this node: their secrets are encrypted with a different cluster secret", "error", err)
 	}
 }
 
@@ -118,7 +118,7 @@ func (s *Sealing) Key(ctx context.Context) (*seal.Key, error) {
 	if key := s.key.Load(); key != nil {
 		return key, nil
 	}
-	return nil, ais.Errorf(ais.Unavailable, "the cluster's sealing key is just being made")
+	return nil, ais.Errorf(ais.Unavailable, "the cluster's sealing key is being created")
 }
 
 // SealSecret seals the secret of an access key.

@@ -20,13 +20,13 @@ func (s *State) Bucket(id ais.BucketID, revision ais.ControlIndex) (*ais.Bucket,
 	case ok && b.Revision >= revision:
 		return b, nil
 	case view.Index() < revision:
-		return nil, ais.Errorf(ais.StaleMap, "the state of node %s is %d: bucket %d was changed at %d", s.self, view.Index(), id, revision)
+		return nil, ais.Errorf(ais.StaleMap, "node %s is at control index %d, but bucket %d was changed at %d", s.self, view.Index(), id, revision)
 	}
 	return nil, bucketGone()
 }
 
 func bucketGone() error {
-	return ais.NounErrorf(ais.NotFound, ais.NounBucket, "the bucket does not exist any more")
+	return ais.NounErrorf(ais.NotFound, ais.NounBucket, "the bucket no longer exists")
 }
 
 // BucketOpen returns nil if a bucket accepts writes.

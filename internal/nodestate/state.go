@@ -99,9 +99,9 @@ func (s *State) CheckMember(from transport.Peer) error {
 	known, ok := m.Node(from.Node)
 	switch {
 	case ok && known.Roles&^from.Roles != 0:
-		return ais.Errorf(ais.Denied, "node %s shows a certificate for the roles %s, and has %s", from.Node, from.Roles, known.Roles)
+		return ais.Errorf(ais.Denied, "node %s presented a certificate for the roles %s, but has the roles %s", from.Node, from.Roles, known.Roles)
 	case !ok && len(m.Nodes()) > 0:
-		return ais.Errorf(ais.Denied, "node %s is not of this cluster's map", from.Node)
+		return ais.Errorf(ais.Denied, "node %s is not in this cluster's map", from.Node)
 	}
 	return nil
 }

@@ -28,7 +28,7 @@ start n3
 
 run 5s
 ----
-  13.9s  map 5: n3 has a new seat
+  13.9s  map 5: n3 has a new Raft member id
   13.9s  n3 has a lease
 
 show
@@ -40,4 +40,4 @@ n3: alive, lease
 
 create n3 photos
 ----
-  15.5s  bucket photos is made
+  15.5s  bucket photos is created

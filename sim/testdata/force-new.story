@@ -17,7 +17,7 @@ run 8s
 
 create n1 photos
 ----
-   8.4s  bucket photos is made
+   8.4s  bucket photos is created
 
 kill n1
 ----
@@ -49,17 +49,17 @@ run 2s
 ----
   24.4s  n3 is elected primary
   24.4s  n3 serves as primary
-  24.5s  map 1048582: n3 has a new seat
+  24.5s  map 1048582: n3 has a new Raft member id
   24.5s  n3 has a lease
 
 create n3 videos
 ----
-  26.5s  bucket videos is made
+  26.5s  bucket videos is created
 
 show
 ----
 primary: n3, voters: n3
-holds: nobody is put down: leases of an earlier primary may still be in force
+holds: no node is marked down yet: leases from an earlier primary may still be valid
 n1: down, off
 n2: down, off
 n3: alive, lease
@@ -92,7 +92,7 @@ start n1
 
 run 10s
 ----
-  32.2s  n1 learns of generation 2: it sets its log aside and joins anew
+  32.2s  n1 learns of generation 2: it sets its log aside and joins again
   32.4s  map 1048585: n1 is alive
   32.6s  n1 has a lease
 
@@ -107,4 +107,4 @@ n5: alive, lease
 
 create n1 letters
 ----
-  41.9s  bucket letters is made
+  41.9s  bucket letters is created

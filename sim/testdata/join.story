@@ -13,7 +13,7 @@ run 2s
 
 create n1 photos
 ----
-   2.2s  bucket photos is made
+   2.2s  bucket photos is created
 
 show
 ----
@@ -51,7 +51,7 @@ n3: alive, lease
 
 create n3 videos
 ----
-   8.6s  bucket videos is made
+   8.6s  bucket videos is created
 
 # A target that is no proxy learns for ever.
 

@@ -59,7 +59,7 @@ leave n1
 run 1s
 ----
   10.3s  map 7: n1 is down
-  10.3s  n1 is primary no more
+  10.3s  n1 is no longer primary
   10.4s  n2 is elected primary
   10.4s  n2 serves as primary
 
@@ -68,12 +68,12 @@ kill n1
 
 create n2 photos
 ----
-  11.4s  bucket photos is made
+  11.4s  bucket photos is created
 
 show
 ----
 primary: n2, voters: n1 n2 n3
-holds: nobody is put down: leases of an earlier primary may still be in force
+holds: no node is marked down yet: leases from an earlier primary may still be valid
 n1: down, off
 n2: alive, lease
 n3: alive, lease

@@ -24,7 +24,7 @@ cut n1 n2 | n3 n4 n5
 
 create n1 lost
 ----
-  11.3s  n1 is primary no more
+  11.3s  n1 is no longer primary
   11.4s  n5 is elected primary
   11.4s  n5 serves as primary
   15.9s  n2 has no lease any more
@@ -33,7 +33,7 @@ create n1 lost
 
 create n4 kept
 ----
-  20.7s  bucket kept is made
+  20.7s  bucket kept is created
 
 run 5s
 ----
@@ -68,4 +68,4 @@ n5: alive, lease
 
 create n1 photos
 ----
-  30.9s  bucket photos is made
+  30.9s  bucket photos is created

@@ -39,7 +39,7 @@ resume n1
 
 run 2s
 ----
-  68.3s  n1 is primary no more
+  68.3s  n1 is no longer primary
   68.3s  map 6: n1 is alive
   68.4s  n1 has a lease
 
@@ -52,4 +52,4 @@ n3: alive, lease
 
 create n1 photos
 ----
-  70.5s  bucket photos is made
+  70.5s  bucket photos is created

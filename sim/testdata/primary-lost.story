@@ -29,7 +29,7 @@ create n2 photos
 ----
    9.1s  n2 is elected primary
    9.1s  n2 serves as primary
-   9.3s  bucket photos is made, after 0.9 s
+   9.3s  bucket photos is created, after 0.9 s
 
 run 20s
 ----

@@ -19,7 +19,7 @@ set-primary n3
 
 run 2s
 ----
-   8.3s  n1 is primary no more
+   8.3s  n1 is no longer primary
    8.3s  n3 is elected primary
    8.3s  n3 serves as primary
 
@@ -32,4 +32,4 @@ n3: alive, lease
 
 create n1 photos
 ----
-  10.5s  bucket photos is made
+  10.5s  bucket photos is created

@@ -36,7 +36,7 @@ run 30s
 
 create n2 photos
 ----
-  78.4s  bucket photos is made
+  78.4s  bucket photos is created
 
 show
 ----

@@ -51,7 +51,7 @@ func New(random io.Reader, cluster ais.ClusterID) (*Authority, error) {
 	}
 	der, err := x509.CreateCertificate(nil, template, template, key.Public(), key)
 	if err != nil {
-		return nil, fmt.Errorf("authority: %w", err)
+		return nil, fmt.Errorf("CA: %w", err)
 	}
 	return Open(der, key.Seed())
 }
@@ -66,11 +66,11 @@ func Open(certificate, key []byte) (*Authority, error) {
 		return nil, err
 	}
 	if len(key) != ed25519.SeedSize {
-		return nil, ais.Errorf(ais.Invalid, "authority: a key of %d bytes: want %d", len(key), ed25519.SeedSize)
+		return nil, ais.Errorf(ais.Invalid, "CA: a key of %d bytes: want %d", len(key), ed25519.SeedSize)
 	}
 	a := &Authority{certificate: t.ca, key: ed25519.NewKeyFromSeed(key)}
 	if !a.key.Public().(ed25519.PublicKey).Equal(t.ca.PublicKey) {
-		return nil, ais.Errorf(ais.Invalid, "authority: the key is not that of the certificate")
+		return nil, ais.Errorf(ais.Invalid, "CA: the key does not match the certificate")
 	}
 	return a, nil
 }
@@ -88,10 +88,10 @@ func (a *Authority) Issue(random io.Reader, public ed25519.PublicKey, p Peer) ([
 		return nil, err
 	}
 	if want := clusterURI(p.Cluster).String(); a.certificate.URIs[0].String() != want {
-		return nil, ais.Errorf(ais.Denied, "authority: of cluster %s, not %v", a.certificate.URIs[0].Host, p.Cluster)
+		return nil, ais.Errorf(ais.Denied, "CA: belongs to cluster %s, not %v", a.certificate.URIs[0].Host, p.Cluster)
 	}
 	if len(public) != ed25519.PublicKeySize {
-		return nil, ais.Errorf(ais.Invalid, "authority: a public key of %d bytes: want %d", len(public), ed25519.PublicKeySize)
+		return nil, ais.Errorf(ais.Invalid, "CA: a public key of %d bytes: want %d", len(public), ed25519.PublicKeySize)
 	}
 	serial, err := newSerial(random)
 	if err != nil {
@@ -109,7 +109,7 @@ func (a *Authority) Issue(random io.Reader, public ed25519.PublicKey, p Peer) ([
 	}
 	der, err := x509.CreateCertificate(nil, template, a.certificate, public, a.key)
 	if err != nil {
-		return nil, fmt.Errorf("authority: node %v: %w", p.Node, err)
+		return nil, fmt.Errorf("CA: node %v: %w", p.Node, err)
 	}
 	return der, nil
 }
@@ -118,7 +118,7 @@ func (a *Authority) Issue(random io.Reader, public ed25519.PublicKey, p Peer) ([
 func newSerial(random io.Reader) (*big.Int, error) {
 	var b [16]byte
 	if _, err := io.ReadFull(random, b[:]); err != nil {
-		return nil, fmt.Errorf("authority: serial number: %w", err)
+		return nil, fmt.Errorf("CA: serial number: %w", err)
 	}
 	b[0] = b[0]&0x7f | 1
 	return new(big.Int).SetBytes(b[:]), nil
@@ -128,7 +128,7 @@ func newSerial(random io.Reader) (*big.Int, error) {
 func NewKey(random io.Reader) (ed25519.PrivateKey, error) {
 	var seed [ed25519.SeedSize]byte
 	if _, err := io.ReadFull(random, seed[:]); err != nil {
-		return nil, fmt.Errorf("authority: key: %w", err)
+		return nil, fmt.Errorf("CA: key: %w", err)
 	}
 	return ed25519.NewKeyFromSeed(seed[:]), nil
 }
@@ -144,17 +144,17 @@ type Trust struct {
 func NewTrust(certificate []byte) (*Trust, error) {
 	ca, err := x509.ParseCertificate(certificate)
 	if err != nil {
-		return nil, ais.Errorf(ais.Invalid, "authority: certificate: %w", err)
+		return nil, ais.Errorf(ais.Invalid, "CA: certificate: %w", err)
 	}
 	t := &Trust{ca: ca, roots: x509.NewCertPool()}
 	if _, ok := ca.PublicKey.(ed25519.PublicKey); !ok || !ca.IsCA || len(ca.URIs) != 1 {
-		return nil, ais.Errorf(ais.Invalid, "authority: the certificate is not that of an authority")
+		return nil, ais.Errorf(ais.Invalid, "CA: the certificate is not a CA certificate")
 	}
 	if err := t.cluster.UnmarshalText([]byte(ca.URIs[0].Host)); err != nil || clusterURI(t.cluster).String() != ca.URIs[0].String() {
-		return nil, ais.Errorf(ais.Invalid, "authority: %q names no cluster", ca.URIs[0])
+		return nil, ais.Errorf(ais.Invalid, "CA: %q names no cluster", ca.URIs[0])
 	}
 	if err := ca.CheckSignatureFrom(ca); err != nil {
-		return nil, ais.Errorf(ais.Invalid, "authority: certificate: %w", err)
+		return nil, ais.Errorf(ais.Invalid, "CA: certificate: %w", err)
 	}
 	t.roots.AddCert(ca)
 	return t, nil
@@ -167,14 +167,14 @@ func (t *Trust) Cluster() ais.ClusterID { return t.cluster }
 // vouch for is Denied.
 func (t *Trust) Verify(chain [][]byte) (Peer, error) {
 	if len(chain) != 1 {
-		return Peer{}, ais.Errorf(ais.Denied, "certificate: %d of them: want one", len(chain))
+		return Peer{}, ais.Errorf(ais.Denied, "certificate: got %d certificates, want one", len(chain))
 	}
 	c, err := x509.ParseCertificate(chain[0])
 	if err != nil {
 		return Peer{}, ais.Errorf(ais.Denied, "certificate: %w", err)
 	}
 	if c.IsCA || bytes.Equal(c.Raw, t.ca.Raw) {
-		return Peer{}, ais.Errorf(ais.Denied, "certificate: an authority is no node")
+		return Peer{}, ais.Errorf(ais.Denied, "certificate: a CA certificate cannot identify a node")
 	}
 	for _, usage := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
 		options := x509.VerifyOptions{Roots: t.roots, Intermediates: x509.NewCertPool(), CurrentTime: asOf, KeyUsages: []x509.ExtKeyUsage{usage}}
@@ -190,7 +190,7 @@ func (t *Trust) Verify(chain [][]byte) (Peer, error) {
 		return Peer{}, err
 	}
 	if p.Cluster != t.cluster {
-		return Peer{}, ais.Errorf(ais.Denied, "certificate: of cluster %v, not %v", p.Cluster, t.cluster)
+		return Peer{}, ais.Errorf(ais.Denied, "certificate: belongs to cluster %v, not %v", p.Cluster, t.cluster)
 	}
 	return p, nil
 }

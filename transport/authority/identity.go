@@ -36,7 +36,7 @@ func (id *Identity) Peer() (Peer, error) {
 		return Peer{}, ais.Errorf(ais.Invalid, "identity: %w", err)
 	}
 	if len(id.Key) != ed25519.PrivateKeySize || !id.Key.Public().(ed25519.PublicKey).Equal(c.PublicKey) {
-		return Peer{}, ais.Errorf(ais.Invalid, "identity: the key is not that of the certificate")
+		return Peer{}, ais.Errorf(ais.Invalid, "identity: the key does not match the certificate")
 	}
 	return p, nil
 }
@@ -130,7 +130,7 @@ func parseIdentity(b []byte) (*Identity, error) {
 		*part.to, b = block.Bytes, rest
 	}
 	if len(b) != 0 {
-		return nil, ais.Errorf(ais.Corrupt, "identity: %d bytes too many", len(b))
+		return nil, ais.Errorf(ais.Corrupt, "identity: %d trailing bytes", len(b))
 	}
 	parsed, err := x509.ParsePKCS8PrivateKey(key)
 	if err != nil {
@@ -138,7 +138,7 @@ func parseIdentity(b []byte) (*Identity, error) {
 	}
 	var ok bool
 	if id.Key, ok = parsed.(ed25519.PrivateKey); !ok {
-		return nil, ais.Errorf(ais.Corrupt, "identity: a key of another kind: %T", parsed)
+		return nil, ais.Errorf(ais.Corrupt, "identity: unsupported key type %T", parsed)
 	}
 	_, err = id.Peer()
 	return id, err

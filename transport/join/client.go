@@ -63,7 +63,7 @@ func (h *handshake) readReply(requestBytes, replyBytes []byte) ([]byte, error) {
 		return nil, err
 	}
 	if !proves(h.memberProof, r.proof, h.transcript[:], requestBytes, r.sealed) {
-		return nil, ais.Errorf(ais.Denied, "join: the node that answers does not know the cluster's secret")
+		return nil, ais.Errorf(ais.Denied, "join: the answering node does not know the cluster's secret")
 	}
 	plain, err := openOnce(h.memberSeal, r.sealed)
 	if err != nil {

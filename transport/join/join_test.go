@@ -110,7 +110,7 @@ func TestWrongSecret(t *testing.T) {
 	if len(m.admitted) != 0 || m.Counts().Failed != 1 {
 		t.Errorf("got %d admitted, %d failed; want 0 and 1", len(m.admitted), m.Counts().Failed)
 	}
-	if log := m.log.String(); !strings.Contains(log, "not this cluster's") || strings.Contains(log, "horse") || strings.Contains(log, "another") {
+	if log := m.log.String(); !strings.Contains(log, "wrong cluster secret") || strings.Contains(log, "horse") || strings.Contains(log, "another") {
 		t.Errorf("log: got %q; want the refusal without secrets", log)
 	}
 }

@@ -162,7 +162,7 @@ func (r *reading) text(most int) string {
 // end checks that nothing is left over.
 func (r *reading) end() error {
 	if r.err == nil && len(r.b) != 0 {
-		r.fail(ais.Errorf(ais.Invalid, "join: %d bytes too many", len(r.b)))
+		r.fail(ais.Errorf(ais.Invalid, "join: %d trailing bytes", len(r.b)))
 	}
 	if _, ok := r.err.(*ais.Error); r.err != nil && !ok {
 		r.err = ais.Errorf(ais.Invalid, "join: %w", r.err)

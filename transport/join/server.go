@@ -116,7 +116,7 @@ func (s *Server) Handle(ctx context.Context, now ais.Instant, remote string, bod
 	var err error
 	switch {
 	case r.err != nil:
-		err = ais.Errorf(ais.Invalid, "join: no message: %w", r.err)
+		err = ais.Errorf(ais.Invalid, "join: malformed message: %w", r.err)
 	case kind == kindHello:
 		answer, err = s.hello(now, body)
 	case kind == kindRequest:
@@ -154,7 +154,7 @@ func (s *Server) hello(now ais.Instant, body []byte) ([]byte, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.hellos.take(now) {
-		return nil, ais.Errorf(ais.Unavailable, "join: too many ask; try again")
+		return nil, ais.Errorf(ais.Unavailable, "join: too many requests; try again")
 	}
 	own, err := newShare(s.random)
 	if err != nil {
@@ -174,7 +174,7 @@ func (s *Server) hello(now ais.Instant, body []byte) ([]byte, error) {
 }
 
 // errStale is the answer to every ticket that is not good, whatever is wrong with it.
-var errStale = errors.New("the ticket is not valid any more; begin again")
+var errStale = errors.New("the ticket is no longer valid; start again")
 
 // request checks a joiner's proof and asks Admit.
 func (s *Server) request(ctx context.Context, now ais.Instant, remote string, body []byte) ([]byte, error) {
@@ -195,7 +195,7 @@ func (s *Server) request(ctx context.Context, now ais.Instant, remote string, bo
 	case s.admits <- struct{}{}:
 		defer func() { <-s.admits }()
 	default:
-		return nil, ais.Errorf(ais.Unavailable, "join: %d joins are under way; try again", admitsAtOnce)
+		return nil, ais.Errorf(ais.Unavailable, "join: %d joins are in progress; try again", admitsAtOnce)
 	}
 	var o outcome
 	if o.payload, err = s.admit(ctx, remote, announced); err == nil && len(o.payload) > payloadMost {
@@ -240,14 +240,14 @@ func (s *Server) check(now ais.Instant, remote string, m *request) (*handshake, 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.mayFail(now, remote) {
-		return nil, nil, ais.Errorf(ais.Unavailable, "join: too many requests without a proof came from here; try again")
+		return nil, nil, ais.Errorf(ais.Unavailable, "join: too many unauthenticated requests from this address; try again")
 	}
 	t, err := s.open(now, m.ticket)
 	if err != nil {
 		return nil, nil, ais.Errorf(ais.StaleMap, "join: %w", err)
 	}
 	if !s.proofs.take(now) {
-		return nil, nil, ais.Errorf(ais.Unavailable, "join: too many ask; try again")
+		return nil, nil, ais.Errorf(ais.Unavailable, "join: too many requests; try again")
 	}
 	h, err := t.handshake(s.secret, m.ticket)
 	if err != nil {
@@ -255,7 +255,7 @@ func (s *Server) check(now ais.Instant, remote string, m *request) (*handshake, 
 	}
 	if !proves(h.joinerProof, m.proof, h.transcript[:], m.sealed) {
 		s.failed(now, remote)
-		return nil, nil, ais.Errorf(ais.Denied, "join: the secret is not this cluster's")
+		return nil, nil, ais.Errorf(ais.Denied, "join: wrong cluster secret")
 	}
 	announced, err := openOnce(h.joinerSeal, m.sealed)
 	if err != nil {
@@ -265,7 +265,7 @@ func (s *Server) check(now ais.Instant, remote string, m *request) (*handshake, 
 		return nil, nil, ais.Errorf(ais.StaleMap, "join: %w", errStale)
 	}
 	if !s.makeRoom(now) {
-		return nil, nil, ais.Errorf(ais.Unavailable, "join: too many join; try again")
+		return nil, nil, ais.Errorf(ais.Unavailable, "join: too many nodes are joining; try again")
 	}
 	s.used[t.nonce] = now
 	return h, announced, nil

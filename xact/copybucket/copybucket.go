@@ -34,7 +34,7 @@ const (
 
 func check(s job.Start) error {
 	if job.OtherBucket(s.Job) == s.Job.Scope.Bucket {
-		return job.Refuse(ais.Invalid, "%s: a bucket is not copied to itself", Name)
+		return job.Refuse(ais.Invalid, "%s: a bucket cannot be copied to itself", Name)
 	}
 	return nil
 }

@@ -122,5 +122,5 @@ func (p progress) Lose(bucket ais.BucketID, key string) {
 	if b, err := p.env.Bucket(bucket); err == nil {
 		name = b.Name
 	}
-	p.Leave(name+"/"+key, ais.Errorf(ais.Corrupt, "no sound copy of it is left"))
+	p.Leave(name+"/"+key, ais.Errorf(ais.Corrupt, "no intact copy of it is left"))
 }

@@ -51,7 +51,7 @@ func begin(ctx context.Context, state job.Proposer, x *control.Xaction) (*contro
 		return nil, job.Refuse(ais.Precondition, "rebalance.enabled is false, which stops the nodes of an older release: set it to true first")
 	}
 	if i := slices.IndexFunc(v.Xactions(), func(o *control.Xaction) bool { return o.Key == x.Key }); i >= 0 && x.Key != "" {
-		return v.Xactions()[i], job.Refuse(ais.Exists, "the key was used before")
+		return v.Xactions()[i], job.Refuse(ais.Exists, "the idempotency key was used before")
 	}
 	for try := 1; ; try++ {
 		if _, _, err := state.Propose(ctx, control.MapTouch{}); err != nil {
