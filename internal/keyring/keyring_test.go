@@ -31,6 +31,20 @@ func TestOnlyAnotherSecretCountsAsChanged(t *testing.T) {
 	}
 }
 
+func TestKeyOfAnotherNodeIsOpenForTheFirstRequest(t *testing.T) {
+	c := nodetest.New(t, 2)
+	sealing := func(i int) *Sealing {
+		return NewSealing(c.Nodes[i], Secret{Current: "secret"}, slog.New(slog.DiscardHandler))
+	}
+	creator, other := sealing(0), sealing(1)
+	if _, err := creator.Key(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if other.Opened() == nil {
+		t.Error("the other node has the sealed key in its state, but has not opened it")
+	}
+}
+
 func TestRootKeyOpensOnAnotherNode(t *testing.T) {
 	c := nodetest.New(t, 2)
 	roots := func(i int) *Roots {

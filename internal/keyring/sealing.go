@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"log/slog"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/ais/ais"
@@ -19,6 +20,7 @@ type Sealing struct {
 	secret Secret
 	key    atomic.Pointer[seal.Key] // nil until it is opened, or while there is none
 	old    atomic.Bool              // it was wrapped by a former secret
+	loaded sync.Once                // unwrapping is slow, so it is tried once
 }
 
 // NewSealing returns the sealing key of a cluster. If the key exists it is opened now, so that the first request finds
@@ -29,8 +31,14 @@ func NewSealing(state control.Proposer, secret Secret, log *slog.Logger) *Sealin
 	return s
 }
 
-// Opened returns the key, or nil if there is none or the secret does not open it.
-func (s *Sealing) Opened() *seal.Key { return s.key.Load() }
+// Opened returns the key, or nil if there is none or the secret does not open it. It waits while a key that another
+// node has just created is opened, so that the cluster's first user is known at once.
+func (s *Sealing) Opened() *seal.Key {
+	if s.key.Load() == nil {
+		s.load()
+	}
+	return s.key.Load()
+}
 
 // wrappingSecret returns the spelling of the secret with which keys in the control state are wrapped.
 func (s *Sealing) wrappingSecret() string {
@@ -46,9 +54,11 @@ func (s *Sealing) load() {
 	if sealed == nil {
 		return
 	}
-	if err := s.open(sealed); err != nil {
-		s.log.Error("access keys of users do not work on this node: their secrets are encrypted with a different cluster secret", "error", err)
-	}
+	s.loaded.Do(func() {
+		if err := s.open(sealed); err != nil {
+			s.log.Error("access keys of users do not work on this node: their secrets are encrypted with a different cluster secret", "error", err)
+		}
+	})
 }
 
 // Run opens the key once another node creates it, and wraps it again if only a former secret opens it.
