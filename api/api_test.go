@@ -73,6 +73,10 @@ func TestDocument(t *testing.T) {
 		t.Errorf("list: got %+v, %v; want the prefix a/", page, err)
 	}
 
+	if changes, err := c.Changes(ctx, "photos", "", 0); err != nil || changes.Cursor == "" {
+		t.Errorf("changes: got %+v, %v", changes, err)
+	}
+
 	err = c.DeleteBucket(ctx, "photos", false)
 	wantKind(t, "delete a bucket that is not empty", err, ais.Exists)
 	if err := c.Delete(ctx, "photos", "a/b.txt", ""); err != nil {

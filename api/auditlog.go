@@ -20,7 +20,7 @@ import (
 // Configuration keys that hold no secret count as such fields. A field that is not listed is redacted.
 var (
 	auditedQuery  = [...]string{"force", "mountpath", "version", "prefix"}
-	auditedFields = [...]string{"access_key", "at", "bucket", "confirm", "disabled", "display_name", "dry_run", "email", "force", "groups", "id",
+	auditedFields = [...]string{"access_key", "at", "bucket", "confirm", "disabled", "display_name", "dry_run", "email", "feed", "force", "groups", "id",
 		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "parameters", "path", "policies", "policy", "statement", "user",
 		"version", "versioning", "weigh"}
 )

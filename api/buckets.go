@@ -25,7 +25,7 @@ func (h *Handler) show(b *ais.Bucket) Bucket {
 	}
 	return Bucket{ID: strconv.FormatUint(uint64(b.ID), 10), Name: b.Name, Created: time.UnixMilli(b.CreatedUnix).UTC(),
 		Owner: b.Owner, Policy: policy, Versioning: versioningNames[b.Versioning], MinCopies: b.MinCopies,
-		ObjectLock: b.Properties[ais.PropertyObjectLock], Region: b.Region, Converting: h.config.State.View().Converting(b)}
+		ObjectLock: b.Properties[ais.PropertyObjectLock], Region: b.Region, Feed: b.HasFeed(), Converting: h.config.State.View().Converting(b)}
 }
 
 // versioningNames are the states of versioning.
@@ -156,6 +156,9 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err := in.versions(&b); err != nil {
 			return err
 		}
+		if err := in.setFeed(view, &b); err != nil {
+			return err
+		}
 		warnings, err := policyCost(view, old, &b, in.Force)
 		if err != nil {
 			return err
@@ -232,7 +235,7 @@ func (c *BucketChange) actions() (actions []string) {
 	if c.ObjectLock != nil {
 		actions = append(actions, gate.PutLock)
 	}
-	if c.Name != nil || c.Policy != nil || c.MinCopies != nil || len(actions) == 0 {
+	if c.Name != nil || c.Policy != nil || c.MinCopies != nil || c.Feed != nil || len(actions) == 0 {
 		actions = append(actions, gate.ChangeBucket)
 	}
 	return actions

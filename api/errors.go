@@ -57,6 +57,9 @@ func statusOf(err error) int {
 		}
 		return http.StatusForbidden
 	case ais.Precondition:
+		if noun == ais.NounCursor {
+			return http.StatusGone
+		}
 		return http.StatusPreconditionFailed
 	case ais.StaleMap, ais.Unavailable:
 		return http.StatusServiceUnavailable

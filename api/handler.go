@@ -35,6 +35,7 @@ type Config struct {
 	Users       access.Users
 	Secrets     Secrets
 	Source      gate.Opener // optional; opens objects on any node
+	Feed        gate.Feed   // optional; without it there are no change feeds
 	Scheduled   job.State   // optional; State, if nodes run its jobs. Without it a request empties a bucket itself
 	Observer    Observer    // optional; without it there are no counters and logs
 	Remotes     Remotes     // optional; without it no remote can be added

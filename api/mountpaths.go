@@ -54,6 +54,11 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 			return err
 		}
 	}
+	if verb == DetachMountpath && in.Force { // forgets a disk that has failed
+		if err := h.expireLossyFeeds(r, 0); err != nil {
+			return err
+		}
+	}
 	all, err := h.config.Operator.ChangeMountpath(r.Context(), id, verb, in)
 	if err != nil {
 		return err

@@ -176,6 +176,11 @@ func (h *Handler) forgetNode(w http.ResponseWriter, r *http.Request) error {
 	return h.changeNodeAsked(w, r, func(_ *cmap.Map, n *cmap.Node) error {
 		if mountpath := query.Get("mountpath"); mountpath != "" { // a disk of it alone
 			warn(w, h.forgetCost(r, 0)...)
+			if force {
+				if err := h.expireLossyFeeds(r, 0); err != nil {
+					return err
+				}
+			}
 			_, err := h.config.Operator.ChangeMountpath(r.Context(), n.ID, ForgetMountpath, MountpathChange{Path: mountpath, Force: force})
 			return err
 		}
@@ -188,6 +193,11 @@ func (h *Handler) forgetNode(w http.ResponseWriter, r *http.Request) error {
 		case n.ID == h.config.State.View().Primary().Node:
 			return ais.Errorf(ais.Precondition, "node %s is the primary: make another node the primary first", n.ID)
 		case force:
+			if n.Still() { // any other node is refused
+				if err := h.expireLossyFeeds(r, n.ID); err != nil {
+					return err
+				}
+			}
 			return h.propose(r, control.NodeForget{ID: n.ID})
 		case n.State != cmap.Out && n.State != cmap.Decommission:
 			return ais.Errorf(ais.Precondition, "node %s is %s: decommission it first, and wait until its data has moved", n.ID, n.State)

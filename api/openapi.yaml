@@ -131,6 +131,30 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/ObjectPage"}}}
         "404": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/changes:
+    get:
+      tags: [objects]
+      operationId: listChanges
+      summary: Read the change feed of a bucket
+      description: |
+        The bucket must have `feed` set. Every change is reported at least once, and several changes of one version may
+        be reported as one. Needs `s3:ListBucket`, and `s3:ListBucketVersions` too if the bucket has ever had versioning.
+      parameters:
+        - {$ref: "#/components/parameters/bucket"}
+        - name: cursor
+          in: query
+          description: The cursor of the previous page. Without one, the feed starts with all that the bucket holds.
+          allowEmptyValue: true
+          schema: {type: string}
+        - {$ref: "#/components/parameters/limit"}
+      responses:
+        "200":
+          description: A page of changes, oldest first. It is empty only if the reader has caught up.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ChangePage"}}}
+        "400": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "410": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
   /v1/objects/{bucket}/{name}:
     parameters:
       - {$ref: "#/components/parameters/bucket"}
@@ -1271,6 +1295,7 @@ components:
         object_lock: {type: string, description: "`enabled`, or the default retention of new versions. Absent if Object Lock is off.", example: "governance 30 days"}
         min_copies: {type: integer, description: Replicas that must be available for a write. 0 uses the policy's default.}
         region: {type: string}
+        feed: {type: boolean, description: The change feed is on.}
         converting: {type: boolean, description: Stored objects are still being converted to a changed policy.}
         tolerance: {$ref: "#/components/schemas/Tolerance"}
     BucketCreate:
@@ -1313,7 +1338,29 @@ components:
         min_copies: {type: integer, minimum: 0, maximum: 16}
         versioning: {type: string, enum: [enabled, suspended], description: The server also accepts other letter case and `true` for `enabled`.}
         object_lock: {type: string, description: "`enabled`, or a mode and a period, such as `governance 30 days` or `compliance 2 years`. Requires versioning. Object Lock cannot be turned off again."}
+        feed: {type: boolean, description: Turns the change feed on or off. Turning it off expires all cursors.}
         force: {type: boolean, description: Allows a policy without redundancy.}
+    Change:
+      type: object
+      additionalProperties: false
+      required: [name, deleted, event, size]
+      properties:
+        name: {type: string}
+        deleted: {type: boolean, description: The key had no current object when the page was read.}
+        event: {type: string, enum: [written, delete_marker, removed], description: What became of the version.}
+        version: {type: string, description: The version that changed. Absent for the null version.}
+        size: {type: integer, format: int64, description: Of the current object; 0 if there is none.}
+        etag: {type: string, description: Of the current object.}
+        modified: {type: string, format: date-time, description: Of the current object.}
+        current_version: {type: string, description: Of the current object. Absent for the null version.}
+    ChangePage:
+      type: object
+      additionalProperties: false
+      required: [changes, cursor, more]
+      properties:
+        changes: {type: array, items: {$ref: "#/components/schemas/Change"}}
+        cursor: {type: string, description: Continues the feed after this page.}
+        more: {type: boolean, description: "If false, all changes that were acknowledged before the request have been reported."}
     BucketPage:
       type: object
       additionalProperties: false

@@ -33,12 +33,13 @@ func takeStores(c *Config) *gate.Gate {
 	if !ok {
 		judge = allowOnly{c.Judge, access.NewJudge(access.BucketOwnerEnforced)}
 	}
-	guarded := gate.Config{Objects: c.Objects, Uploads: c.Uploads, Buckets: c.Buckets, Encrypt: c.Encryption.Encrypt, Judge: judge, Users: c.Users,
+	guarded := gate.Config{Objects: c.Objects, Uploads: c.Uploads, Buckets: c.Buckets, Feed: c.Feed, Encrypt: c.Encryption.Encrypt, Judge: judge, Users: c.Users,
 		Region: c.State.View().Config().Get(control.S3Region).Text()}
 	if c.Source != nil {
 		guarded.Source = c.Source.Open
 	}
 	c.Objects, c.Uploads, c.Buckets, c.Source = nil, nil, nil, nil
+	c.Feed = nil
 	return gate.New(guarded)
 }
 
@@ -46,6 +47,8 @@ func takeStores(c *Config) *gate.Gate {
 var userRoutes = map[string]bool{
 	"GET /v1/buckets": true, "POST /v1/buckets": true,
 	"GET /v1/buckets/{bucket}": true, "PATCH /v1/buckets/{bucket}": true, "DELETE /v1/buckets/{bucket}": true,
+	"GET /v1/buckets/{bucket}/changes": true,
+
 	"GET /v1/cluster": true, "GET /v1/cluster/map": true,
 	"GET /v1/cluster/nodes/{node}/moves": true, "GET /v1/cluster/nodes/{node}/losses": true,
 	"GET /v1/config": true, "GET /v1/nodes/{node}/config": true, "GET /v1/nodes/{node}/mountpaths": true,

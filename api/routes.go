@@ -31,6 +31,7 @@ var routes = [...]route{
 	{http.MethodPatch, "/v1/buckets/{bucket}", (*Handler).changeBucket},
 	{http.MethodDelete, "/v1/buckets/{bucket}", (*Handler).deleteBucket},
 	{http.MethodGet, "/v1/buckets/{bucket}/objects", nil},
+	{http.MethodGet, "/v1/buckets/{bucket}/changes", (*Handler).getChanges},
 	{http.MethodGet, "/v1/objects/{bucket}/{name}", nil},
 	{http.MethodHead, "/v1/objects/{bucket}/{name}", nil},
 	{http.MethodPut, "/v1/objects/{bucket}/{name}", nil},

@@ -16,6 +16,7 @@ type Bucket struct {
 	MinCopies  int       `json:"min_copies"`            // 0: what the policy implies
 	ObjectLock string    `json:"object_lock,omitempty"` // "enabled", "governance 30 days"; "": versions cannot be locked
 	Region     string    `json:"region,omitempty"`
+	Feed       bool      `json:"feed,omitempty"` // the change feed is on
 	// Converting is set until stored objects follow a changed policy. Tolerance is set when buckets are read or listed.
 	Converting bool       `json:"converting,omitempty"`
 	Tolerance  *Tolerance `json:"tolerance,omitempty"`
@@ -35,6 +36,7 @@ type BucketChange struct {
 	MinCopies  *int    `json:"min_copies,omitempty"`
 	Versioning *string `json:"versioning,omitempty"`  // "enabled" or "suspended"
 	ObjectLock *string `json:"object_lock,omitempty"` // as Bucket has it; it stays for good
+	Feed       *bool   `json:"feed,omitempty"`        // turning it off expires all cursors
 	Force      bool    `json:"force,omitempty"`       // allows a policy without redundancy
 }
 

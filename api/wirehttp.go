@@ -64,7 +64,7 @@ func kindOfStatus(status int) ais.Kind {
 		return ais.Exists
 	case http.StatusUnauthorized, http.StatusForbidden:
 		return ais.Denied
-	case http.StatusPreconditionFailed, http.StatusNotModified:
+	case http.StatusPreconditionFailed, http.StatusNotModified, http.StatusGone:
 		return ais.Precondition
 	case http.StatusServiceUnavailable, http.StatusBadGateway, http.StatusGatewayTimeout, http.StatusTooManyRequests:
 		return ais.Unavailable

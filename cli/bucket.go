@@ -99,6 +99,7 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
   min_copies   replicas that must be available for a write
   versioning   enabled or suspended
   object_lock  enabled, or a default retention such as 'governance 30 days'
+  feed         true or false: the change feed, which 'ais changes' reads
 
 Object Lock cannot be turned off again. A convert job applies a new policy to the stored objects: see
 'ais show job convert'.`,
@@ -154,12 +155,18 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 				return change, usagef("min_copies: %w", err)
 			}
 			change.MinCopies = new(int(n))
+		case "feed":
+			on, err := typed.Bool(value)
+			if err != nil {
+				return change, usagef("feed: %w", err)
+			}
+			change.Feed = &on
 		case "versioning":
 			change.Versioning = &value
 		case "object_lock":
 			change.ObjectLock = &value
 		default:
-			known := []string{"name", "policy", "min_copies", "versioning", "object_lock"}
+			known := []string{"name", "policy", "min_copies", "versioning", "object_lock", "feed"}
 			if key == "copies" || key == "ec" {
 				return change, usagef("unknown bucket property %q: did you mean policy=%s?", key, arg)
 			}
@@ -179,6 +186,7 @@ func printBucket(s Surroundings, g *globals, b *api.Bucket) error {
 	t.add("min_copies", strconv.Itoa(b.MinCopies))
 	t.add("versioning", b.Versioning)
 	t.add("object_lock", orDash(b.ObjectLock))
+	t.add("feed", strconv.FormatBool(b.Feed))
 	t.add("region", orDash(b.Region))
 	if b.Converting {
 		t.add("converting", "yes; see 'ais show job convert'")

@@ -25,6 +25,7 @@ const (
 	ClusterOutAfter        Name = "cluster.out_after"
 	ECIdle                 Name = "ec.idle"
 	ECSetSize              Name = "ec.set_size"
+	FeedRetention          Name = "feed.retention"
 	JobsBandwidth          Name = "jobs.bandwidth"
 	JobsCPUs               Name = "jobs.cpus"
 	JobsMemory             Name = "jobs.memory"
@@ -120,6 +121,8 @@ var settings = [...]Setting{
 		Help: "How long a full volume must be unchanged before its objects in erasure-coded buckets are encoded."},
 	{Name: ECSetSize, Type: TypeSize, Default: "1GiB", Scope: ScopeNode, min: "1MiB", max: "64GiB",
 		Help: "Maximum amount of object data in one erasure-coded set."},
+	{Name: FeedRetention, Type: TypeDuration, Default: "168h", Scope: ScopeCluster, min: "1s", max: "8760h",
+		Help: "How long a cursor of a change feed stays valid at least. Buckets with a feed keep their deletions for up to twice as long."},
 	{Name: InspectBandwidth, Type: TypeSize, Default: "32MiB", Scope: ScopeNode,
 		Help: "Maximum bytes per second that background verification (scrub) reads from each mountpath; 0 means no limit."},
 	{Name: InspectPeriod, Type: TypeDuration, Default: "336h", Scope: ScopeNode, min: "1m", max: "87600h",

@@ -114,6 +114,7 @@ func (n *node) routes() *transport.Mux {
 		n.courier.Serve(m, n.local.Receiver())
 		n.emptiness.Serve(m)
 		n.handover.Serve(m)
+		n.state.Handle(m, n.feeds.Routes()...)
 		n.state.Handle(m, n.journals.Route())
 		m.Handle(routeHoldings, transport.Rule{}, n.member(n.serveHoldings))
 	}

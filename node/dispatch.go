@@ -22,7 +22,7 @@ func (n *node) openDispatch() {
 	n.dispatch = dispatch.New(dispatch.Config{State: n.state, Roles: n.cfg.Roles, Epoch: n.epoch, Clock: consensus.BootClock,
 		Primary: func() ais.NodeID { return n.replica.Status().Primary },
 		Network: n.network.ByID(), Guard: n.guard.Load(), Cursors: runner.CursorDir(filepath.Join(n.cfg.Dir, cursorsBase)),
-		Objects: n.everywhere, Access: n.jobAccess(), Sets: n.coded, Target: n.holds, UpdateBucket: n.buckets.UpdateBucket,
+		Objects: n.everywhere, Feed: n.feeds, Access: n.jobAccess(), Sets: n.coded, Target: n.holds, UpdateBucket: n.buckets.UpdateBucket,
 		Disks: func(ctx context.Context, id ais.NodeID) ([]ais.MountpathID, error) {
 			return api.DisksInService(ctx, peers{n}, id)
 		},

@@ -45,7 +45,7 @@ func (n *node) makeDoors(c *control.Config) (*frontend.Handlers, error) {
 		return nil, err
 	}
 	jobGate := gate.New(gate.Config{Objects: objects, Source: n.everywhere.Open, Encrypt: s3Handler.Encrypt, Judge: judge, Users: n.people, Region: signatures.Region})
-	rest, err := api.New(api.Config{Objects: objects, Uploads: objects, Buckets: n.catchup, State: n.catchup.State(), Scheduled: n.state,
+	rest, err := api.New(api.Config{Objects: objects, Uploads: objects, Feed: n.feeds, Buckets: n.catchup, State: n.catchup.State(), Scheduled: n.state,
 		Peers: peers{n}, Jobs: jobs{n}, Redundancy: &n.redundancy, Operator: operator{n}, Joiner: joiner{n}, Verifier: verifier, Credentials: n.people,
 		Judge: judge, Users: n.people, Secrets: n.sealing, Encryption: s3Handler, Source: n.everywhere, Observer: n.observer, Remotes: n.remotes, Log: n.log})
 	return &frontend.Handlers{S3: s3Handler, API: rest, Verifier: verifier, Jobs: jobGate,

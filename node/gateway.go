@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais/internal/catchup"
 	"github.com/ais/ais/internal/emptiness"
 	"github.com/ais/ais/internal/events"
+	"github.com/ais/ais/internal/feedservice"
 	"github.com/ais/ais/internal/handover"
 	"github.com/ais/ais/internal/local"
 	"github.com/ais/ais/internal/routing"
@@ -33,6 +34,7 @@ func (n *node) openGateway(g *group) (err error) {
 	n.openBuckets(g)
 	n.openEvents()
 	n.openRemotes(g)
+	n.feeds = &feedservice.Service{State: n.state, Network: n.network.ByID(), Target: n.holds, Log: n.log}
 	n.openDispatch()
 	n.openAuditor()
 	if err := n.openObserver(g); err != nil {

@@ -31,6 +31,7 @@ import (
 	"github.com/ais/ais/internal/dispatch"
 	"github.com/ais/ais/internal/emptiness"
 	"github.com/ais/ais/internal/events"
+	"github.com/ais/ais/internal/feedservice"
 	"github.com/ais/ais/internal/frontend"
 	"github.com/ais/ais/internal/handover"
 	"github.com/ais/ais/internal/keyring"
@@ -197,6 +198,7 @@ type node struct {
 	everywhere *everywhere.Store
 	local      *local.Store
 	handover   *handover.Service
+	feeds      *feedservice.Service
 	emptiness  *emptiness.Checker
 	catchup    *catchup.Buckets
 	events     *events.Emitter

@@ -210,7 +210,12 @@ func (t *Target) reconcile(ctx context.Context, c *candidate) error {
 					return err
 				}
 			}
-			if err := t.spread(ctx, c.s.slot, tn, mounts, it); err != nil {
+			if from[k] != t.opt.Self && t.hasFeed(it.Bucket) { // readers have passed its position
+				err = t.writeAnew(ctx, c.s, tn, mounts, it, false)
+			} else {
+				err = t.spread(ctx, c.s.slot, tn, mounts, it)
+			}
+			if err != nil {
 				return err
 			}
 		}

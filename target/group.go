@@ -30,6 +30,7 @@ type write struct {
 	tn      *tenure // in which it is counted; guarded by s.mu
 	former  *tenure // in which it is also counted while it is handed to a new home; guarded by s.mu
 	keys    nameKey
+	flight  flightID
 	lead    *volume.Store // where it is pending
 	pending *volume.Pending
 	records []replica.Record
@@ -91,6 +92,7 @@ func (t *Target) stamping(ctx context.Context, o *operation) (moved bool, err er
 	}
 	o.tn = s.tenure(t.opt.copiesAt(o.bucket.ID, s.m.Version()))
 	o.tn.ops++
+	o.flight = t.flights.begin(o.bucket.ID, t.clock)
 	return false, nil
 }
 
@@ -145,6 +147,7 @@ func (t *Target) drop(o *operation) {
 	o.s.mu.Lock()
 	defer o.s.mu.Unlock()
 	o.s.leave(o.tn)
+	t.flights.end(o.flight)
 }
 
 // commit brings a stamped entry to the whole group and makes it visible. When it returns nil the entry is
@@ -157,7 +160,7 @@ func (t *Target) drop(o *operation) {
 // StaleMap: another may have become the home since the entry was stamped, and nobody stamps under a map of which it is
 // not.
 func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p *volume.Pending, taken func()) error {
-	w := &write{t: t, s: o.s, tn: o.tn, keys: nameKey{o.bucket.ID, o.name}, lead: lead, pending: p,
+	w := &write{t: t, s: o.s, tn: o.tn, flight: o.flight, keys: nameKey{o.bucket.ID, o.name}, lead: lead, pending: p,
 		acks: make(chan ack, 4*(ais.CopiesMax+1)), held: map[member]bool{}, sent: map[member]bool{}}
 	for _, r := range p.Records() {
 		w.records = append(w.records, r)
@@ -244,6 +247,7 @@ func (t *Target) abandon(w *write) {
 // forget ends the operation. s.mu is held.
 func (w *write) forget() {
 	w.round.Store(-1)
+	w.t.flights.end(w.flight)
 	w.s.writes = slices.DeleteFunc(w.s.writes, func(x *write) bool { return x == w })
 	w.s.leave(w.tn)
 	if w.former != nil {

@@ -452,6 +452,7 @@ func (t *Target) writeAnew(ctx context.Context, s *slotState, tn *tenure, mounts
 		s.mu.Unlock()
 		t.steady.moved(s.slot, tn.copies())
 	}()
+	defer t.flights.end(t.flights.begin(it.Bucket, t.clock))
 	for i := range records {
 		if records[i], err = restamp(records[i], t.clock.Stamp()); err != nil {
 			return err

@@ -19,6 +19,7 @@ type operation struct {
 	ground *ground
 	lead   *volume.Store
 	tn     *tenure    // from stamping on: it is counted
+	flight flightID   // from stamping on
 	tx     *volume.Tx // who has the latch of the name, at lead
 	role   role       // in which this target was when it was asked
 	since  ais.Stamp  // and of what tenure, as a home

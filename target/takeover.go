@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
@@ -76,6 +77,8 @@ type untaken struct {
 	mu    sync.Mutex
 	m     *cmap.Map
 	slots map[ais.Slot]struct{}
+
+	interruptions atomic.Uint64 // counts the calls of unready
 }
 
 // under gives the slots under a map. When there is a newer one, or the word of more time is needed, all are looked at.
@@ -124,6 +127,7 @@ func (t *Target) unready(s *slotState) {
 		t.untaken.slots[s.slot] = struct{}{}
 	}
 	t.homedNow.Store(nil)
+	t.untaken.interruptions.Add(1)
 }
 
 // candidate is a slot to be taken over.

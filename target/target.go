@@ -110,6 +110,7 @@ type Target struct {
 
 	seal      sealing
 	untaken   untaken
+	flights   flights
 	fills     filling
 	packs     packing
 	answers   answers
@@ -209,7 +210,7 @@ func (t *Target) openStore(ctx context.Context, m *mount, rebuild bool) (*volume
 	o := volume.Options{
 		FS: m.path.FS, Dir: m.path.Data(), Cluster: t.opt.Disks.Cluster(), Target: t.opt.Disks.Target(), Mountpath: m.path.ID,
 		Clock: t.clock, Slot: t.slotOf, Copies: func(b ais.BucketID) uint8 { return uint8(t.opt.Copies(b)) }, Config: *config,
-		MapVersion: madeAt, Shards: t.opt.Shards, Hot: t.opt.Hot, DeferShards: t.opt.SetGone != nil,
+		MapVersion: madeAt, Shards: t.opt.Shards, Hot: t.opt.Hot, Retains: t.retains, DeferShards: t.opt.SetGone != nil,
 		CopiesAt: func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(t.opt.copiesAt(b, v)) },
 		Logger:   t.opt.Logger, Rebuild: rebuild, Now: func() int64 { return t.opt.Now().UnixMilli() },
 		Stores: func() int { return len(t.opt.Disks.Paths()) },

@@ -172,10 +172,13 @@ type client struct {
 	made int
 	seen map[string]string // by key: a value it saw
 	lag  int               // states by which its gateway is late at most
+
+	followers map[ais.BucketID]*follower
 }
 
 func (w *town) client(id int, seed uint64) *client {
-	return &client{w: w, id: id, rng: rand.New(rand.NewPCG(seed, 100+uint64(id))), seen: map[string]string{}, lag: 3}
+	return &client{w: w, id: id, rng: rand.New(rand.NewPCG(seed, 100+uint64(id))), seen: map[string]string{}, lag: 3,
+		followers: map[ais.BucketID]*follower{}}
 }
 
 // content is the bytes of a value.
@@ -603,6 +606,9 @@ func (c *client) run(rests time.Duration, done <-chan struct{}) {
 			c.list()
 		default:
 			c.upload()
+		}
+		if c.id%2 == 0 && c.rng.IntN(4) == 0 {
+			_ = c.follow(c.w.bucket[c.rng.IntN(len(c.w.bucket))]) // a failed page leaves the cursor where it was
 		}
 		timer := time.NewTimer(10*time.Millisecond + time.Duration(c.rng.Int64N(int64(rests))))
 		select {

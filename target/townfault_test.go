@@ -333,8 +333,11 @@ func runTown(t *testing.T, seed uint64, disks bool, extras ...func(*town, *rand.
 		if seed%5 == 0 { // there is time to purge tombstones
 			x.rests = 2 * purgeEvery
 		}
+		var all []*client
 		for i := range 3 {
-			clients.Go(func() { w.client(i, seed).run(x.rests/8, done) })
+			c := w.client(i, seed)
+			all = append(all, c)
+			clients.Go(func() { c.run(x.rests/8, done) })
 		}
 		evil.Go(func() { x.run(14) })
 		for _, beside := range besides {
@@ -347,6 +350,9 @@ func runTown(t *testing.T, seed uint64, disks bool, extras ...func(*town, *rand.
 		w.finishConversions()
 		w.audit()
 		w.finalReads()
+		for _, b := range w.bucket {
+			w.await("the change feed reaches its end", time.Minute, func() bool { return all[0].follow(b) == nil && all[2].follow(b) == nil })
+		}
 	})
 	if part, ok := h.check(); !ok {
 		dump(t, part)

@@ -174,6 +174,9 @@ func (r *run) listAll(ctx context.Context) {
 			r.ledger.violation(&Violation{Kind: Disagree, Message: fmt.Sprintf("node %d lists %d keys, node %d %d: %s", from, len(first), m.index, len(entries), difference(first, entries))})
 		}
 	}
+	if r.feed != nil && from >= 0 {
+		r.feed.compare(ctx, first)
+	}
 }
 
 // difference names the first few entries that one list has and another has not.

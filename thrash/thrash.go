@@ -88,7 +88,8 @@ type run struct {
 	ledger  *ledger
 	settles bool // maps are settled: objects move
 	rooms   rooms
-	wire    *network // nil where no nemesis needs it
+	feed    *follower // nil if the program has no change feed
+	wire    *network  // nil where no nemesis needs it
 
 	mu struct {
 		sync.Mutex
@@ -163,6 +164,10 @@ func (r *run) all(ctx context.Context) error {
 	if err := r.form(ctx); err != nil {
 		return err
 	}
+	var err error
+	if r.feed, err = r.newFollower(ctx); err != nil {
+		return err
+	}
 	r.ledger.event("%d nodes are ready", r.Nodes)
 	r.storm(ctx)
 	if ctx.Err() != nil {
@@ -184,6 +189,9 @@ func (r *run) storm(ctx context.Context) {
 	others.Go(func() { r.tell(aside) })
 	others.Go(func() { r.watch(aside) })
 	others.Go(func() { r.lookAfter(aside) })
+	if r.feed != nil {
+		others.Go(func() { r.feed.follow(aside) })
+	}
 	r.settledAt.Store(r.now())
 	s := newScheduler(r, &r.rooms)
 	others.Go(func() { s.schedule(load, ctx) })

@@ -80,6 +80,9 @@ func (s *Store) checkAccount() error {
 	if err := s.checkUsage(); err != nil {
 		return err
 	}
+	if err := s.checkChanges(); err != nil {
+		return err
+	}
 	return s.compareAccounts(sums)
 }
 

@@ -66,6 +66,19 @@ func (c *Clock) Stamp() ais.Stamp {
 	return ais.MakeStamp(uint16(m>>versionBits), m&(1<<versionBits-1), c.Epoch(), c.stamps.Add(1))
 }
 
+// Peek returns a stamp whose counter is below that of every stamp to come, and whose map is no newer.
+func (c *Clock) Peek() ais.Stamp {
+	m := c.moment.Load()
+	return ais.MakeStamp(uint16(m>>versionBits), m&(1<<versionBits-1), c.Epoch(), c.stamps.Load())
+}
+
+// Raise makes the stamps to come have a higher counter than this.
+func (c *Clock) Raise(counter uint64) {
+	for now := c.stamps.Load(); now < counter; now = c.stamps.Load() {
+		c.stamps.CompareAndSwap(now, counter)
+	}
+}
+
 func (c *Clock) Volume() ais.VolumeID { return ais.MakeVolumeID(c.Epoch(), c.volumes.Add(1)) }
 func (c *Clock) LSN() ais.LSN         { return ais.MakeLSN(c.Epoch(), c.lsns.Add(1)) }
 func (c *Clock) Write() ais.WriteID   { return ais.MakeWriteID(c.target, c.Epoch(), c.writes.Add(1)) }

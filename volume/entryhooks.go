@@ -1,6 +1,9 @@
 package volume
 
-import "github.com/ais/ais"
+import (
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/feed"
+)
 
 // An entry is an object version, a delete marker or a tombstone. Every entry enters the index through addEntry and leaves it
 // through removeEntry, whatever the cause: a write, replay, a floor or vacuum. A replaced entry is removed before its successor
@@ -15,6 +18,9 @@ func (b *batch) addEntry(slot ais.Slot, bucket ais.BucketID, name string, e *row
 	b.set()
 	b.account(slot, e.Copies, entryHash(b.scratch, bucket, name, e), e.Modified, +1)
 	b.count(slot, bucket, e.usage(+1))
+	b.key = changeKey(b.key[:0], bucket, feed.PositionOf(e.Modified, slot))
+	b.val = appendChange(b.val[:0], e.version(), name)
+	b.set()
 }
 
 // removeEntry removes what addEntry added.
@@ -23,4 +29,6 @@ func (b *batch) removeEntry(slot ais.Slot, bucket ais.BucketID, name string, x *
 	b.del()
 	b.account(slot, x.Copies, entryHash(b.scratch, bucket, name, x), x.Modified, -1)
 	b.count(slot, bucket, x.usage(-1))
+	b.key = changeKey(b.key[:0], bucket, feed.PositionOf(x.Modified, slot))
+	b.del()
 }

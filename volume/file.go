@@ -73,11 +73,12 @@ type file struct {
 	cut    bool                   // the file was shorter than that
 
 	retryAt    atomic.Int64 // Unix nanoseconds before which it is not vacuumed again, after a failure
-	tombsSince int64        // of a cold volume: counters.unshadowed when it was made, else -1
-	grouped    bool         // records are appended under mu, and not past the page cache
-	size       int64        // of the file when it was opened, for volumes of a past life
-	unreadable bool         // its header is damaged: no record of it can be verified
-	ahead      bool         // a past life was still appending to it, with space reserved ahead
+	retained   retainedTombs
+	tombsSince int64 // of a cold volume: counters.unshadowed when it was made, else -1
+	grouped    bool  // records are appended under mu, and not past the page cache
+	size       int64 // of the file when it was opened, for volumes of a past life
+	unreadable bool  // its header is damaged: no record of it can be verified
+	ahead      bool  // a past life was still appending to it, with space reserved ahead
 
 	// row is changed by the committer alone; others read the copy that Store.Volumes gives.
 	row volRow

@@ -79,8 +79,9 @@ func (s *Store) Garbage() []Garbage {
 		if !f.vacuumable(&row) || row.VacuumTo > 0 || row.Limit > 0 {
 			continue // one that was begun is gone on with
 		}
-		if row.Tombs > 0 && row.NewestTomb.Compare(purged) <= 0 && f.tombsSince < s.counters.unshadowed.Load() {
-			dead += row.Tombs
+		needed, released := f.retained.split(&s.opt)
+		if row.Tombs > 0 && row.NewestTomb.Compare(purged) <= 0 && (released || f.tombsSince < s.counters.unshadowed.Load()) {
+			dead += max(row.Tombs-needed, 0)
 		}
 		all = append(all, weighed{id: f.id, size: row.End - headerEnd - row.Footer, dead: dead, live: row.Live, last: row.LastUnix})
 	}

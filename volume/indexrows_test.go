@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/feed"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -68,6 +69,7 @@ func sampleKeys() map[string][]byte {
 		"by-id":   writeKey(nil, spaceUploadID, write),
 		"part":    partKey(nil, write, 10000),
 		"log":     logKey(nil, 0x1234, 2, sampleStamp(1001)),
+		"change":  changeKey(nil, 9, feed.PositionOf(sampleStamp(1001), 0x1234)),
 		"digest":  digestKey(nil, 0x1234, 2),
 		"volume":  volumeKey(nil, ais.MakeVolumeID(7, 42)),
 		"closed":  closedKey(nil, 9, name, write),

@@ -31,6 +31,7 @@ const (
 	// The spaces from spaceDerived on are new in index version 3; migrateIndex fills them.
 	spaceDerived byte = 0x60
 	spaceUsage   byte = 0x60 // bucket, slot → usage
+	spaceChange  byte = 0x68 // bucket, position in the change feed → version id, name
 )
 
 // appendEscaped appends name so that it can be followed by more key: a zero byte becomes 00 FF, and

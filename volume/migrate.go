@@ -26,6 +26,7 @@ func (s *Store) migrateIndex(ctx context.Context) error {
 	}
 	for _, step := range []func(*migration) error{
 		(*migration).countUsage,
+		(*migration).indexChanges,
 	} {
 		if err := step(m); err != nil {
 			if ctx.Err() != nil { // not an index error, which would start a rebuild

@@ -95,6 +95,8 @@ type Options struct {
 	// Hot says whether the objects of a bucket are not to lie in a set any more, for they are not to be packed, or into others:
 	// what is packed comes back. May be nil.
 	Hot func(ais.BucketID, ais.SetID) bool
+	// Retains reports whether vacuum must keep a tombstone even after its purge was agreed. May be nil.
+	Retains func(ais.BucketID, ais.Stamp, ais.Slot) bool
 	// Shards reads packed objects. Without it a store that has any serves all others.
 	Shards Shards
 	// Events gets what an operator should count; it must not block. May be nil.

@@ -62,6 +62,9 @@ func (b *batch) applyMove(m *move, src *file) error {
 	}
 	switch {
 	case live && m.file != nil:
+		if b.s.retains(m) {
+			m.file.retained.add(m)
+		}
 		return b.repoint(m)
 	case live && b.s.mayLeave(b.r, m, src):
 		return b.letGo(m)
@@ -81,7 +84,7 @@ func (b *batch) applyMove(m *move, src *file) error {
 // record of its key lies in any volume, and none lies uncounted in a part-vacuumed one. It is asked
 // before a record is copied: a copy that the index forgot would be a record that no shadow counts.
 func (s *Store) mayLeave(r pebble.Reader, m *move, src *file) bool {
-	if m.rec.Type != format.TypeTombstone || !s.purgeable(m.rec.Slot, m.rec.Modified) {
+	if m.rec.Type != format.TypeTombstone || !s.purgeable(m.rec.Slot, m.rec.Modified) || s.retains(m) {
 		return false
 	}
 	if m.isUploadTomb() {

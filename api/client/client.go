@@ -346,6 +346,9 @@ func replyError(resp *http.Response, k *call) error {
 		message = fmt.Sprintf("%s %s: %s", k.method, strings.TrimPrefix(name, "/v1"), message)
 	}
 	err := &ais.Error{Kind: kind, Message: message}
+	if told && resp.StatusCode == http.StatusGone {
+		err.Noun = ais.NounCursor
+	}
 	if !told && resp.StatusCode >= http.StatusBadRequest && !strings.HasPrefix(resp.Header.Get("Content-Type"), "application/json") {
 		err.Err = &ForeignResponseError{Status: resp.StatusCode}
 	}

@@ -38,6 +38,7 @@ type Config struct {
 	Objects      runner.Objects
 	Access       job.Access
 	Removal      job.Removal
+	Feed         job.Feed
 	Results      job.Results
 	Remote       func(ctx context.Context, name string) (*remote.Client, error)
 	Sets         *coded.Sets
@@ -62,6 +63,7 @@ func New(c Config) *Service {
 	s, disks := &Service{config: c}, storage{c.Target, c.Sets}
 	s.env = &job.Env{Self: c.State.Self(), State: c.State, Propose: s.propose, UpdateBucket: c.UpdateBucket, Disks: c.Disks, Peers: s,
 		Guard: c.Guard, Objects: runner.JobObjects{Objects: c.Objects}, Access: c.Access, Sets: sets{c.Sets}, Home: disks, Volumes: disks, Recoder: disks}
+	s.env.Feed = c.Feed
 	s.env.Removal, s.env.Results, s.env.Checker = c.Removal, c.Results, checker{c.Target}
 	s.env.Mover, s.env.CaughtUp, s.env.NewID, s.env.Log = mover{c.Target}, c.CaughtUp, api.NewXactionID, c.Log
 	s.env.Remote = c.Remote

@@ -58,6 +58,7 @@ type Config struct {
 	Uploads Uploads
 	Parts   Parts
 	Buckets Buckets
+	Feed    Feed // may be nil
 	Amend   func(context.Context, *ais.AmendRequest) (*ais.Object, error)
 	// Source and DeleteAll reach keys on any node. They default to Objects.
 	Source    func(context.Context, *ais.Bucket, string, *ais.VersionID) (ais.ObjectReader, error)

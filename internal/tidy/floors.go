@@ -38,6 +38,7 @@ var Floors = []Package{
 	{Path: "internal/auditlog", Floor: 1, Says: "Stores who did what, as JSON lines in files of bounded size."},
 	{Path: "internal/logring", Floor: 1, Says: "Keeps the most recent log messages in memory."},
 	{Path: "internal/rpc", Floor: 1, Says: "Typed calls between nodes."},
+	{Path: "internal/feed", Floor: 1, Siblings: []string{"cmap"}, Says: "One page of a change feed out of the parts of all homes."},
 	{Path: "internal/compress", Floor: 1, Says: "Compresses the data that a rebalance moves between nodes."},
 	{Path: "internal/budget", Floor: 1, Says: "Divides the resource limits of the process among its parts."},
 
@@ -94,6 +95,7 @@ var Floors = []Package{
 	{Path: "internal/catchup", Floor: 5, Says: "Lets a client use a changed bucket on any node at once."},
 	{Path: "internal/emptiness", Floor: 5, Says: "Decides whether a bucket is empty."},
 	{Path: "internal/events", Floor: 5, Siblings: []string{"everywhere"}, Says: "Connects the changes of objects to those who follow them."},
+	{Path: "internal/feedservice", Floor: 5, Siblings: []string{"target"}, Says: "Connects the change feed to a node."},
 	{Path: "internal/frontend", Floor: 5, Siblings: []string{"everywhere", "proxy", "internal/local"}, Says: "Serves client requests under the node's lease."},
 	{Path: "internal/handover", Floor: 5, Siblings: []string{"target"}, Says: "Carries the commit of an upload to the key's new home."},
 	{Path: "internal/local", Floor: 5, Siblings: []string{"courier", "target"}, Says: "This node's target as requests reach it."},

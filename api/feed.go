@@ -1,0 +1,93 @@
+package api
+
+import (
+	"net/http"
+	"time"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/feed"
+)
+
+var changeEvents = map[ais.ChangeKind]string{ais.ChangeWritten: "written", ais.ChangeMarker: "delete_marker", ais.ChangeRemoved: "removed"}
+
+func (h *Handler) getChanges(w http.ResponseWriter, r *http.Request) error {
+	query, err := readQuery(r, "cursor", "limit")
+	if err != nil {
+		return err
+	}
+	limit, err := readLimit(query.Get("limit"))
+	if err != nil {
+		return err
+	}
+	b, err := h.gate.Bucket(chi.URLParam(r, "bucket"))
+	if err != nil {
+		return err
+	}
+	askedOf(r).facts.listing = &ais.ListRequest{Bucket: b, Limit: limit} // policies see a listing without a prefix
+	page, err := askedOf(r).caller.Changes(b, query.Get("cursor"), limit)
+	if err != nil {
+		return err
+	}
+	out := ChangePage{Changes: make([]Change, len(page.Changes)), Cursor: page.Cursor, More: page.More}
+	for i := range page.Changes {
+		out.Changes[i] = showChange(&page.Changes[i])
+	}
+	return answer(w, http.StatusOK, out)
+}
+
+func showChange(c *ais.Change) Change {
+	shown := Change{Name: c.Name, Deleted: c.Deleted, Event: changeEvents[c.Kind]}
+	if !c.Version.IsNull() {
+		shown.Version = c.Version.String()
+	}
+	if !c.Current.IsNull() {
+		shown.CurrentVersion = c.Current.String()
+	}
+	if !c.Deleted {
+		shown.Size, shown.ETag, shown.Modified = c.Size, c.ETag.String(), time.UnixMilli(c.ModifiedUnix).UTC()
+	}
+	return shown
+}
+
+// setFeed turns the change feed on or off.
+func (c *BucketChange) setFeed(view *control.View, b *ais.Bucket) error {
+	if c.Feed == nil {
+		return nil
+	}
+	if *c.Feed {
+		if err := view.RequireDataServices("the change feed"); err != nil {
+			return err
+		}
+	}
+	feed.Set(b, *c.Feed, time.Now())
+	return nil
+}
+
+// expireLossyFeeds expires the cursors of the buckets that may lose objects when a node, or with 0 a failed disk, is
+// forgotten. Such a loss leaves no record for the feed. The feeds answer no reader until the loss is accepted.
+func (h *Handler) expireLossyFeeds(r *http.Request, without ais.NodeID) error {
+	var feeds []*ais.Bucket
+	for _, b := range h.config.State.View().Buckets() {
+		if b.HasFeed() && !b.Deleting {
+			feeds = append(feeds, b)
+		}
+	}
+	if len(feeds) == 0 {
+		return nil
+	}
+	all := h.tolerances(r.Context(), without)
+	for _, b := range feeds {
+		if t, known := all[b.ID]; known && t.Slots == 0 {
+			continue
+		}
+		next := *b
+		feed.Restart(&next, time.Now())
+		if err := h.propose(r, control.BucketUpdate{Bucket: next}); err != nil {
+			return ais.Errorf(ais.Unavailable, "cannot reset the change feed of bucket %q: %w", b.Name, err)
+		}
+	}
+	return nil
+}
