@@ -38,7 +38,7 @@ func New(v *control.View, r Request, id string, now int64) (*control.Xaction, er
 	case k.Scope != job.OfBucket && !k.BucketOptional && r.Bucket != "":
 		return nil, job.Refuse(ais.Invalid, "%s takes no bucket", k.Name)
 	case r.Bucket != "":
-		b, err := bucketNamed(v, r.Bucket)
+		b, err := bucketFor(k, v, r.Bucket)
 		if err != nil {
 			return nil, err
 		}
@@ -62,7 +62,7 @@ func New(v *control.View, r Request, id string, now int64) (*control.Xaction, er
 		}
 		x.Parameters[p.Name] = value
 		if p.Bucket {
-			b, err := bucketNamed(v, value)
+			b, err := bucketFor(k, v, value)
 			if err != nil {
 				return nil, err
 			}
@@ -133,10 +133,14 @@ func aim(k *job.Kind, s job.Start) error {
 	return nil
 }
 
-func bucketNamed(v *control.View, name string) (*ais.Bucket, error) {
+// bucketFor finds a bucket that a job of a kind can work on.
+func bucketFor(k *job.Kind, v *control.View, name string) (*ais.Bucket, error) {
 	b, ok := v.Bucket(name)
 	if !ok {
 		return nil, ais.NounErrorf(ais.NotFound, ais.NounBucket, "bucket %.100q does not exist", name)
+	}
+	if b.Deleting && !k.RemovesBucket {
+		return nil, job.Refuse(ais.Precondition, "bucket %q is being deleted", name)
 	}
 	return b, nil
 }

@@ -2,6 +2,7 @@ package expire
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"time"
 
@@ -19,7 +20,7 @@ var Kind = job.Kind{
 	Name: Name, Says: "Delete what lifecycle rules have expired, in one bucket or in all",
 	Way: job.Partitioned, Scope: job.OfBucket, Startable: true, BucketOptional: true, BySlot: true,
 	Tries: 10, Step: 30 * time.Second, Batch: 4, Memory: 16 << 20, Kept: 100,
-	Due: due, Work: work,
+	Check: check, Due: due, Work: work,
 }
 
 // The parameters of an automatic job. Each job carries forward what the next decision needs.
@@ -34,6 +35,26 @@ const (
 const retryAfter = time.Hour
 
 func hasRules(b *ais.Bucket) bool { return b.Properties[lifecycle.Property] != "" && !b.Deleting }
+
+func check(s job.Start) error {
+	b, named := s.View.BucketByID(s.Job.Scope.Bucket)
+	switch {
+	case named && !hasEnabledRule(b):
+		return job.Refuse(ais.Precondition, "bucket %q has no enabled lifecycle rule: add one with PutBucketLifecycleConfiguration first", b.Name)
+	case !named && !slices.ContainsFunc(s.View.Buckets(), hasEnabledRule):
+		return job.Refuse(ais.Precondition, "no bucket has an enabled lifecycle rule: add one with PutBucketLifecycleConfiguration first")
+	}
+	return nil
+}
+
+// hasEnabledRule also holds for rules that cannot be parsed, so that the job reports them.
+func hasEnabledRule(b *ais.Bucket) bool {
+	if !hasRules(b) {
+		return false
+	}
+	c, err := lifecycle.Parse([]byte(b.Properties[lifecycle.Property]))
+	return err != nil || slices.ContainsFunc(c.Rules, func(r lifecycle.Rule) bool { return r.Status == "Enabled" })
+}
 
 // number returns a parameter, or 0 if it is absent.
 func number(x *control.Xaction, name string) int64 {
