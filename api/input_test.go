@@ -113,3 +113,23 @@ func TestEmptyPatchChangesNothing(t *testing.T) {
 		t.Error("the key is enabled again")
 	}
 }
+
+func TestJobFiltersRefuseUnknownValues(t *testing.T) {
+	s := startUpgraded(t)
+	if _, _, err := s.state.Propose(t.Context(), control.XactionCreate{Xaction: control.Xaction{ID: "x", Kind: "future", Created: 1}}); err != nil {
+		t.Fatal(err)
+	}
+	for query, want := range map[string]struct {
+		status int
+		says   string
+	}{
+		"kind=nope":   {400, "use one of audit, convert"},
+		"state=nope":  {400, "use one of active, pending, assigned, running, completed, failed, aborted, stuck, duplicate"},
+		"kind=vacuum": {200, `"xactions":[]`},
+		"kind=future": {200, `"kind":"future"`},
+	} {
+		if status, body := s.sendAsTyped(t, "GET", "/v1/xactions?"+query, ""); status != want.status || !strings.Contains(body, want.says) {
+			t.Errorf("%s: got %d %s, want %+v", query, status, body, want)
+		}
+	}
+}

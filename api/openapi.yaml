@@ -613,7 +613,7 @@ paths:
       parameters:
         - name: kind
           in: query
-          description: Only jobs of this kind.
+          description: Only jobs of this kind. A name that is neither a known kind nor that of a recorded job is refused.
           schema: {type: string}
         - name: state
           in: query

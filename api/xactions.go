@@ -32,11 +32,16 @@ func (h *Handler) getXactions(w http.ResponseWriter, r *http.Request) error {
 	}
 	view, now := h.config.State.View(), askedOf(r).at
 	kind, state, node := query.Get("kind"), query.Get("state"), query.Get("node")
+	if err := checkKindFilter(view, kind); err != nil {
+		return err
+	}
 	var known control.XactionState
-	if state != "" && state != stateActive {
-		if err := known.UnmarshalText([]byte(state)); err != nil {
-			return err
+	if state != "" && state != stateActive && known.UnmarshalText([]byte(state)) != nil {
+		names := []string{stateActive}
+		for s := control.XactionPending; s <= control.XactionDuplicate; s++ {
+			names = append(names, s.String())
 		}
+		return unknownFilter("state", state, names)
 	}
 	if node != "" {
 		if _, err := h.nodeNamed(node); err != nil {
@@ -68,6 +73,22 @@ func (h *Handler) getXactions(w http.ResponseWriter, r *http.Request) error {
 		out.Candidates = slices.DeleteFunc(out.Candidates, func(c Candidate) bool { return !h.mayList(askedOf(r).caller, c.Bucket) })
 	}
 	return answer(w, http.StatusOK, out)
+}
+
+// checkKindFilter accepts the kinds of this release, and those of jobs that another release has recorded.
+func checkKindFilter(view *control.View, kind string) error {
+	if _, ok := xact.Lookup(kind); ok || kind == "" || slices.ContainsFunc(view.Xactions(), func(x *control.Xaction) bool { return x.Kind == kind }) {
+		return nil
+	}
+	var names []string
+	for _, k := range xact.All() {
+		names = append(names, k.Name)
+	}
+	return unknownFilter("kind", kind, names)
+}
+
+func unknownFilter(name, value string, known []string) error {
+	return ais.NounErrorf(ais.Invalid, control.NounXaction, "unknown job %s %.100q: use one of %s", name, value, strings.Join(known, ", "))
 }
 
 // concerns reports whether a node runs a job or a part of it, or is what it is about.
