@@ -23,6 +23,8 @@ type delivery struct {
 	posts  atomic.Int64
 	added  int
 	stop   func()
+
+	recovered atomic.Bool // the receiver accepts everything, whatever the path
 }
 
 func startDelivery(t *testing.T, path string) *delivery {
@@ -66,16 +68,25 @@ func (d *delivery) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, r.Context().Err()
 	case "/refuses":
 		status = http.StatusNotFound
+	case "/fails":
+		status = http.StatusServiceUnavailable
+	case "/judges": // an event may hold the status for it
+		_, _ = fmt.Fscan(r.Body, &status)
+	}
+	if d.recovered.Load() {
+		status = http.StatusOK
 	}
 	return &http.Response{StatusCode: status, Body: http.NoBody, Request: r}, nil
 }
 
-func (d *delivery) add(events int) {
+func (d *delivery) add(events int) { d.addWith(events, "{}") }
+
+func (d *delivery) addWith(events int, body string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for range events {
 		d.added++
-		d.bodies[fmt.Sprintf("orders/%06d", d.added)] = "{}"
+		d.bodies[fmt.Sprintf("orders/%06d", d.added)] = body
 	}
 }
 
@@ -133,4 +144,39 @@ func TestRemovedWebhookGetsNoMoreRequests(t *testing.T) {
 		d.stop()
 		d.expect(t, "on a former primary", 0, 0)
 	})
+}
+
+func TestFailingEventsBlockNoLaterOnes(t *testing.T) {
+	for _, test := range []struct {
+		status string
+		events int64
+		rounds time.Duration
+	}{{"400", 100, 1}, {"422", 900, 1}, {"400", 1100, 2}, {"500", 200, 3}} {
+		synctest.Test(t, func(t *testing.T) {
+			d := startDelivery(t, "/judges")
+			d.addWith(int(test.events), test.status)
+			<-time.After(3 * time.Minute)
+			d.add(5)
+			<-time.After(test.rounds * pauseMax)
+			d.expect(t, fmt.Sprint(test), 5, test.events)
+			d.setPath("/accepts")
+			d.expect(t, fmt.Sprint(test, ", corrected"), 5+test.events, 0)
+		})
+	}
+}
+
+func TestARoundIsBoundedAndLosesNothing(t *testing.T) {
+	for path, want := range map[string]int64{"/refuses": refusedPages * pageSize, "/fails": pageSize} {
+		synctest.Test(t, func(t *testing.T) {
+			d := startDelivery(t, path)
+			synctest.Wait()
+			d.add(1500)
+			<-time.After(lookEvery * 3 / 2)
+			if got := d.posts.Load(); got != want {
+				t.Errorf("%s: got %d requests in a round, want %d", path, got, want)
+			}
+			d.recovered.Store(true)
+			d.expect(t, path+", recovered", 1500, 0)
+		})
+	}
 }

@@ -3,6 +3,8 @@ package notify
 import (
 	"bytes"
 	"context"
+	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
@@ -17,6 +19,7 @@ import (
 const (
 	pageSize     = 100 // events that are under way to a webhook before those that it took are deleted
 	atOnce       = 8   // requests to one webhook at a time
+	refusedPages = 10  // pages of refused events after which a round ends
 	lookEvery    = time.Second
 	pauseMax     = time.Minute
 	answerMax    = 64 << 10 // bytes of an answer that are read
@@ -141,8 +144,13 @@ func (s *Sender) serve(ctx context.Context, h Webhook) {
 
 // drain repeats rounds, with growing pauses, until one leaves no event or ctx ends.
 func (s *Sender) drain(ctx context.Context, h Webhook) {
+	after := ""
 	for pause := lookEvery; ; pause = min(2*pause, pauseMax) {
-		left, err := s.round(ctx, h)
+		resumed := after != ""
+		left, err := s.round(ctx, h, &after)
+		if resumed && left == 0 && err == nil { // the webhook works, so the earlier events need not wait
+			left, err = s.round(ctx, h, &after)
+		}
 		if ctx.Err() != nil {
 			return
 		}
@@ -161,16 +169,18 @@ func (s *Sender) drain(ctx context.Context, h Webhook) {
 	}
 }
 
-// round tries each event that waits for a webhook once, and says how many are left; a webhook that takes nothing of a
-// whole page is not bothered with more.
-func (s *Sender) round(ctx context.Context, h Webhook) (left int, err error) {
+// round tries each event behind *after once, and says how many are left. It ends early at a page of which the webhook
+// takes nothing or, if the webhook refuses those events, at refusedPages such pages. It sets *after to where the next
+// round starts, so that no events can block later ones.
+func (s *Sender) round(ctx context.Context, h Webhook, after *string) (left int, err error) {
 	b, ok := s.config.Bucket()
 	if !ok {
 		return 0, nil
 	}
 	counts := s.countsOf(h.Name)
 	r := &ais.ListRequest{Bucket: b, Prefix: h.Name + "/", Limit: pageSize}
-	for {
+	for refused := 0; ; {
+		r.After = *after
 		page, e := s.config.List(ctx, r)
 		if e != nil {
 			return left, e
@@ -190,14 +200,20 @@ func (s *Sender) round(ctx context.Context, h Webhook) (left int, err error) {
 				left, err = left+1, o.Err // it will be told again
 			}
 		}
-		if !page.Truncated || len(taken) == 0 {
+		if !page.Truncated {
+			*after = ""
 			return left, err
 		}
-		r.After = page.Next
+		if *after = page.Next; len(taken) == 0 {
+			if refused++; refused == refusedPages || !errors.Is(e, errRefused) {
+				return left, err
+			}
+		}
 	}
 }
 
-// postAll posts events, a few at a time, and gives the deletes of those that were taken, with one of the errors of the others.
+// postAll posts events, a few at a time, and gives the deletes of those that were taken, with one of the errors of the others:
+// a refusal only if all are refusals.
 func (s *Sender) postAll(ctx context.Context, h Webhook, b *ais.Bucket, events []ais.ListEntry) (taken []*ais.DeleteRequest, err error) {
 	errs := make([]error, len(events))
 	places := make(chan struct{}, atOnce)
@@ -212,13 +228,18 @@ func (s *Sender) postAll(ctx context.Context, h Webhook, b *ais.Bucket, events [
 	all.Wait()
 	for i := range events {
 		if errs[i] != nil {
-			err = errs[i]
+			if err == nil || errors.Is(err, errRefused) {
+				err = fmt.Errorf("event %s: %w", events[i].Name, errs[i])
+			}
 			continue
 		}
 		taken = append(taken, &ais.DeleteRequest{Bucket: b, Name: events[i].Name})
 	}
 	return taken, err
 }
+
+// errRefused marks an answer that is about the request, and not about the state of the webhook.
+var errRefused = errors.New("refused")
 
 // post sends one event; nil if it was taken, or is gone.
 func (s *Sender) post(ctx context.Context, h Webhook, b *ais.Bucket, name string) error {
@@ -249,6 +270,9 @@ func (s *Sender) post(ctx context.Context, h Webhook, b *ais.Bucket, name string
 	}
 	defer resp.Body.Close()
 	_, _ = io.CopyN(io.Discard, resp.Body, answerMax) // so that the connection serves again; nobody reads it
+	if c := resp.StatusCode; c/100 == 4 && c != http.StatusRequestTimeout && c != http.StatusTooManyRequests {
+		return fmt.Errorf("%w with %s", errRefused, resp.Status)
+	}
 	if resp.StatusCode/100 != 2 {
 		return ais.Errorf(ais.Unavailable, "the webhook returned %s", resp.Status)
 	}
