@@ -1,6 +1,8 @@
 package control
 
 import (
+	"encoding/base64"
+	"encoding/binary"
 	"slices"
 	"strings"
 
@@ -23,11 +25,19 @@ type ResilverPart struct {
 	NewID          func() string
 }
 
-// resilvered are the targets that are done with a job.
-func (x *Xaction) resilvered() []string { return strings.Fields(x.Progress.Checkpoint) }
+// shortIDLevel is the command level from which every node reads shortID in a checkpoint.
+const shortIDLevel = 3
+
+// shortID spells a node id in 11 bytes instead of 16, so that 1,365 of them fit into a checkpoint.
+func shortID(id ais.NodeID) string {
+	return base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint64(nil, uint64(id)))
+}
 
 // Resilvered reports whether a target has finished its part of a resilver.
-func (x *Xaction) Resilvered(id ais.NodeID) bool { return slices.Contains(x.resilvered(), id.String()) }
+func (x *Xaction) Resilvered(id ais.NodeID) bool {
+	words := strings.Fields(x.Progress.Checkpoint)
+	return slices.Contains(words, shortID(id)) || slices.Contains(words, id.String())
+}
 
 // Resilvers reports whether a job is a resilver in which a target has a part.
 func (x *Xaction) Resilvers(id ais.NodeID) bool {
@@ -48,7 +58,7 @@ func (v *View) ResilverStopped(id ais.NodeID) bool {
 // resilvering are the targets that a job waits for: those that live, but for one that it is all about.
 func (v *View) resilvering(x *Xaction) (ids []ais.NodeID) {
 	for _, n := range v.nodes.Targets() {
-		if x.Resilvers(n.ID) && (n.State != cmap.Down && n.State != cmap.Out || x.Scope.Target == n.ID) && !slices.Contains(x.resilvered(), n.ID.String()) {
+		if x.Resilvers(n.ID) && (n.State != cmap.Down && n.State != cmap.Out || x.Scope.Target == n.ID) && !x.Resilvered(n.ID) {
 			ids = append(ids, n.ID)
 		}
 	}
@@ -59,6 +69,9 @@ func (v *View) resilvering(x *Xaction) (ids []ais.NodeID) {
 // be. The target proposes it, and asks again. now is in Unix milliseconds.
 func NextResilver(v *View, part *ResilverPart, now int64) Command {
 	id, known := part.Target.String(), part.Known || part.Run == ""
+	if v.level >= shortIDLevel {
+		id = shortID(part.Target)
+	}
 	for _, x := range v.xactions {
 		if x.Kind == KindResilver && x.Scope.Target != 0 && !x.State.Finished() {
 			if _, ok := v.nodes.Node(x.Scope.Target); !ok { // whoever sees it first says so
@@ -73,7 +86,7 @@ func NextResilver(v *View, part *ResilverPart, now int64) Command {
 			continue
 		}
 		u := XactionUpdate{ID: x.ID, Revision: x.Revision, State: XactionRunning, Time: now}
-		if slices.Contains(x.resilvered(), id) {
+		if x.Resilvered(part.Target) {
 			if len(v.resilvering(x)) == 0 {
 				u.State = XactionCompleted
 				return u

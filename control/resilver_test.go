@@ -85,3 +85,30 @@ func TestARunIsAJobOnce(t *testing.T) {
 		t.Error("another was started, and target 1 still counts as stopped")
 	}
 }
+
+func TestAResilverRecordsAThousandTargets(t *testing.T) {
+	const targets = 1000
+	m := fleetOf(t, 1, 2)
+	for level, size := range map[uint32]int{1: 16, shortIDLevel: 11} { // the first release reads only the long form
+		v := *m.View()
+		x := &Xaction{ID: "all", Kind: KindResilver, State: XactionRunning}
+		v.level, v.xactions = level, []*Xaction{x}
+		u := NextResilver(&v, &ResilverPart{Target: 1, Done: true}, 1).(XactionUpdate)
+		if x.Progress = *u.Progress; len(x.Progress.Checkpoint) != size || !x.Resilvered(1) || x.Resilvered(2) {
+			t.Errorf("level %d: got the checkpoint %q, want target 1 in %d bytes", level, x.Progress.Checkpoint, size)
+		}
+		if level < shortIDLevel {
+			continue
+		}
+		for id := ais.NodeID(2); id <= targets; id++ {
+			u = NextResilver(&v, &ResilverPart{Target: id, Done: true}, 1).(XactionUpdate)
+			if err := Check(u); err != nil {
+				t.Fatalf("target %d: %v", id, err)
+			}
+			x.Progress = *u.Progress
+		}
+		if u = NextResilver(&v, &ResilverPart{Target: 1, Done: true}, 1).(XactionUpdate); u.State != XactionCompleted {
+			t.Errorf("got %s after all targets, want completed", u.State)
+		}
+	}
+}

@@ -10,7 +10,7 @@ import (
 
 const (
 	refusedAgain = time.Second
-	idBytes      = 17 // of a node id in a checkpoint, with its separator
+	idBytes      = 17 // the most that a node id takes in a checkpoint, with its separator
 )
 
 func track(ctx context.Context, env *job.Env) {
