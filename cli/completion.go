@@ -111,18 +111,30 @@ func completePlace(ctx context.Context, g *globals, toComplete string) ([]string
 }
 
 // completeJob offers ids and kinds of the jobs that there are.
-func completeJob(ctx context.Context, g *globals, _ string) (names []string, _ cobra.ShellCompDirective) {
+func completeJob(ctx context.Context, g *globals, _ string) ([]string, cobra.ShellCompDirective) {
+	return jobNames(ctx, g, true), cobra.ShellCompDirectiveNoFileComp
+}
+
+// completeUnfinishedJob offers ids and kinds of the jobs that can be stopped.
+func completeUnfinishedJob(ctx context.Context, g *globals, _ string) ([]string, cobra.ShellCompDirective) {
+	return jobNames(ctx, g, false), cobra.ShellCompDirectiveNoFileComp
+}
+
+func jobNames(ctx context.Context, g *globals, withFinished bool) (names []string) {
 	ask(ctx, g, func(ctx context.Context, r *remote) error {
 		jobs, err := r.Xactions(ctx, "")
 		kinds := map[string]bool{}
 		for _, x := range jobs {
+			if ended(&x) && !withFinished {
+				continue
+			}
 			names = append(names, cobra.CompletionWithDesc(x.ID, x.Kind+", "+x.State))
 			kinds[x.Kind] = true
 		}
 		names = append(names, slices.Sorted(maps.Keys(kinds))...)
 		return err
 	})
-	return names, cobra.ShellCompDirectiveNoFileComp
+	return names
 }
 
 // completeKeys offers configuration keys with what they do; with assign, as KEY=, and behind the sign

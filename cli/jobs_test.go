@@ -240,3 +240,16 @@ func TestWaitJob(t *testing.T) {
 		})
 	}
 }
+
+func TestStopCompletesOnlyUnfinishedJobs(t *testing.T) {
+	jobs := []api.Xaction{moving(), {ID: "over", Kind: "vacuum", State: "completed"}}
+	c := &canned{t: t, replies: map[string]any{"GET /v1/xactions": api.Xactions{Xactions: jobs}}}
+	for command, want := range map[string]string{
+		"stop": "g1\trebalance, running\nrebalance\n:4\n",
+		"wait": "g1\trebalance, running\nover\tvacuum, completed\nrebalance\nvacuum\n:4\n",
+	} {
+		if _, got, _ := c.run("", "__complete", command, ""); got != want {
+			t.Errorf("%s: got %q, want %q", command, got, want)
+		}
+	}
+}

@@ -45,7 +45,7 @@ func newStop(s Surroundings, g *globals) *cobra.Command {
 			}
 			return nil
 		},
-		ValidArgsFunction: completeArgs(g, completeJob),
+		ValidArgsFunction: completeArgs(g, completeUnfinishedJob),
 	}
 }
 
