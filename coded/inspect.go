@@ -2,97 +2,78 @@ package coded
 
 import (
 	"context"
-	"math/bits"
-	"sync"
-	"time"
+	"slices"
 
 	"github.com/ais/ais"
-)
-
-// Every shard is read off its disk and verified once in each period: in each of its inspectParts parts those of one part of all ids,
-// which are random. So nothing has to be remembered.
-const (
-	inspectPeriod = 14 * 24 * time.Hour // without Options.InspectPeriod
-	inspectParts  = 14 * 24
+	"github.com/ais/ais/shard"
 )
 
 // Inspect reads the shards off a mountpath here, 0: off all, and verifies them, so many bytes a second at most (0: as fast as it goes). Damaged
 // ones are noted for Tend; it gives how many there are. progress, if not nil, hears how many bytes were read since it was called last.
 func (s *Sets) Inspect(ctx context.Context, at ais.MountpathID, bandwidth func() int64, progress func(bytes int64)) (damaged int, err error) {
-	var p pace
-	return s.inspect(ctx, at, func(ais.VolumeID) bool { return true }, func(bytes int64) {
-		if progress != nil {
-			progress(bytes)
-		}
-		_ = p.wait(ctx, bytes, bandwidth()) // ctx has ended
-	})
-}
-
-func (s *Sets) inspect(ctx context.Context, at ais.MountpathID, among func(ais.VolumeID) bool, progress func(int64)) (damaged int, err error) {
+	read := paced(ctx, bandwidth, progress)
 	for _, shelf := range *s.shelves.Load() {
-		for _, v := range shelf.Folder.List() {
-			if at != 0 && shelf.Mountpath != at || !among(v) {
-				continue
-			}
-			err := shelf.Folder.Verify(ctx, v, progress)
-			if ctx.Err() != nil {
-				return damaged, endedBy(ctx)
-			}
-			if ais.IsKind(err, ais.Corrupt) {
-				s.log.Warn("a shard is damaged", "shard", v, "mountpath", shelf.Mountpath, "err", err)
-				s.hurtSet(v)
-				damaged++
+		if at == 0 || shelf.Mountpath == at {
+			n, err := s.verify(ctx, shelf, shelf.Folder.List(), read)
+			if damaged += n; err != nil {
+				return damaged, err
 			}
 		}
 	}
 	return damaged, nil
 }
 
-// partOf is the part to which a shard belongs.
-func partOf(v ais.VolumeID) uint64 {
-	part, _ := bits.Mul64(uint64(v)<<1, inspectParts) // without the bit that all have
-	return part
+// InspectNext is Inspect for a small part of the shards of a mountpath: the one that has waited longest. It reports
+// false, and reads nothing, once all were verified after since, in Unix milliseconds. The mountpath records the progress.
+func (s *Sets) InspectNext(ctx context.Context, at ais.MountpathID, since int64, bandwidth func() int64, progress func(bytes int64)) (bool, error) {
+	folder := s.Folder(at)
+	if folder == nil {
+		return false, nil
+	}
+	shards, done := folder.Uninspected(since)
+	if done == nil {
+		return false, nil
+	}
+	if _, err := s.verify(ctx, Shelf{Mountpath: at, Folder: folder}, shards, paced(ctx, bandwidth, progress)); err != nil {
+		return false, err
+	}
+	if err := done(); err != nil { // it costs only repeated reads after a restart
+		s.log.Warn("cannot record the inspection of shards", "mountpath", at, "err", err)
+	}
+	return true, nil
 }
 
-// keepInspecting verifies part after part until ctx ends, on all disks at once.
-func (s *Sets) keepInspecting(ctx context.Context) {
-	for {
-		every := inspectPeriod / inspectParts
-		if s.opt.InspectPeriod != nil {
-			every = s.opt.InspectPeriod() / inspectParts
+// Folder returns the shards of a mountpath, or nil if it is not in service.
+func (s *Sets) Folder(at ais.MountpathID) *shard.Folder {
+	all := *s.shelves.Load()
+	if i := slices.IndexFunc(all, func(shelf Shelf) bool { return shelf.Mountpath == at }); i >= 0 {
+		return all[i].Folder
+	}
+	return nil
+}
+
+// paced returns a function that reports bytes to progress, which may be nil, and waits as long as they may take.
+func paced(ctx context.Context, bandwidth func() int64, progress func(bytes int64)) func(bytes int64) {
+	var p pace
+	return func(bytes int64) {
+		if progress != nil {
+			progress(bytes)
 		}
-		turn := time.Now().UnixNano() / int64(every)
-		among := func(v ais.VolumeID) bool { return partOf(v) == uint64(turn%inspectParts) }
-		var disks sync.WaitGroup
-		for _, shelf := range *s.shelves.Load() {
-			disks.Go(func() {
-				var p pace
-				rate := int64(float64(bytesAmong(&shelf, among)) / (every.Seconds() * 3 / 4))
-				_, _ = s.inspect(ctx, shelf.Mountpath, among, func(bytes int64) { _ = p.wait(ctx, bytes, max(rate, inspectLeast)) }) // ctx has ended
-			})
-		}
-		disks.Wait()
-		timer := time.NewTimer(time.Until(time.Unix(0, (turn+1)*int64(every))))
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			timer.Stop()
-			return
-		}
+		_ = p.wait(ctx, bytes, bandwidth()) // ctx has ended
 	}
 }
 
-// inspectLeast is how many bytes a second are read if there is less to do.
-const inspectLeast = 4 << 20
-
-// bytesAmong is the size of the bodies of some shards of a shelf.
-func bytesAmong(shelf *Shelf, among func(ais.VolumeID) bool) (sum int64) {
-	for _, v := range shelf.Folder.List() {
-		if among(v) {
-			if h, err := shelf.Folder.Header(v); err == nil {
-				sum += h.Size
-			}
+func (s *Sets) verify(ctx context.Context, shelf Shelf, shards []ais.VolumeID, progress func(int64)) (damaged int, err error) {
+	for _, v := range shards {
+		err := shelf.Folder.Verify(ctx, v, progress)
+		if ctx.Err() != nil {
+			return damaged, endedBy(ctx)
+		}
+		if ais.IsKind(err, ais.Corrupt) {
+			s.log.Warn("a shard is damaged", "shard", v, "mountpath", shelf.Mountpath, "err", err)
+			s.hurtSet(v)
+			damaged++
 		}
 	}
-	return sum
+	return damaged, nil
 }

@@ -44,8 +44,6 @@ type Options struct {
 	// Compress reports whether shards are compressed when they are moved or rebuilt. Nil is never.
 	Compress func() bool
 	Logger   *slog.Logger // nil logs nothing
-	// InspectPeriod is the time within which Run verifies every shard. Nil is two weeks.
-	InspectPeriod func() time.Duration
 }
 
 // Sets is a node's part in the coded sets. All methods may be used by many goroutines at once.

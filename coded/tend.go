@@ -5,7 +5,6 @@ import (
 	"maps"
 	"math/bits"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/ais/ais"
@@ -19,12 +18,9 @@ const (
 	restMost  = time.Minute
 )
 
-// Run tends until ctx ends: sets in which damage was noticed at once, all after a change, and once an hour. Meanwhile it inspects. What
+// Run tends until ctx ends: sets in which damage was noticed at once, all after a change, and once an hour. What
 // is lost it finds only: Rebuild is called by a job.
 func (s *Sets) Run(ctx context.Context) error {
-	var inspecting sync.WaitGroup
-	defer inspecting.Wait()
-	inspecting.Go(func() { s.keepInspecting(ctx) })
 	next, rest := time.Now().Add(tendEvery), tendRest
 	for {
 		timer := time.NewTimer(time.Until(next))

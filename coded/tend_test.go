@@ -155,7 +155,7 @@ func TestMostEndangeredFirst(t *testing.T) {
 	}
 }
 
-// TestInspectionFindsRot: nobody reads the damaged byte, and within two weeks it is found.
+// TestInspectionFindsRot: nobody reads the damaged byte, and an inspection finds it.
 func TestInspectionFindsRot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newTown(t, 1, 3)
@@ -169,10 +169,14 @@ func TestInspectionFindsRot(t *testing.T) {
 		}
 		ctx, stop := context.WithCancel(t.Context())
 		ended := make(chan error)
-		const period = 48 * time.Hour
-		one.opt.InspectPeriod = func() time.Duration { return period }
 		go func() { ended <- one.Run(ctx) }()
-		<-time.After(period + time.Minute)
+		for since, more := time.Now().UnixMilli(), true; more; {
+			var err error
+			if more, err = one.InspectNext(ctx, shelf.Mountpath, since, unpaced, nil); err != nil {
+				t.Error(err)
+			}
+		}
+		<-time.After(time.Minute)
 		stop()
 		if err := <-ended; err != nil {
 			t.Error(err)
@@ -194,15 +198,6 @@ func TestInspectionFindsRot(t *testing.T) {
 		n.check(set, data)
 		one.stop()
 	})
-	parts := map[uint64]int{}
-	for i := range uint64(20 * inspectParts) {
-		parts[partOf(ais.MakeSetID(i*0x9e3779b97f4a7c15, 4, 2).Volume(1))]++
-	}
-	for part, shards := range parts {
-		if part >= inspectParts || shards > 80 {
-			t.Errorf("part %d has %d of %d shards", part, shards, 20*inspectParts)
-		}
-	}
 }
 
 // TestMountpathIsEmptied: what lies on one that leaves moves to the others.

@@ -21,8 +21,7 @@ import (
 func (n *node) openCoded() {
 	o := coded.Options{Self: n.record.Node, Network: n.network, Find: n.book.Find, Map: func() *cmap.Map { return n.replica.View().Map() },
 		Lease: n.leased, Bandwidth: func() int64 { return n.configured().Get(control.RebalanceBandwidth).Size() }, Logger: n.log,
-		Compress:      func() bool { return n.dispatch.Filling().Compress },
-		InspectPeriod: func() time.Duration { return n.configured().Get(control.InspectPeriod).Duration() }}
+		Compress: func() bool { return n.dispatch.Filling().Compress }}
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		o.Home, o.MayRefer = codedHome{n}, n.mayRefer
 	}

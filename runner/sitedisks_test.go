@@ -156,6 +156,8 @@ func (s nodeSets) Encode(ctx context.Context, _ ais.SetID, home ais.NodeID, size
 
 func (nodeSets) Lacking() (int, int) { return 0, 0 }
 
-func (nodeSets) Inspect(context.Context, ais.MountpathID, func() int64, func(int64)) (int, error) {
-	return 0, nil
+func (nodeSets) Measure(ais.MountpathID) {}
+
+func (nodeSets) InspectNext(context.Context, ais.MountpathID, int64, func() int64, func(int64)) (bool, error) {
+	return false, nil
 }

@@ -47,6 +47,8 @@ type Folder struct {
 	scratch sync.Pool // *[]byte of BlockSize
 	uses    atomic.Uint64
 
+	inspected inspected
+
 	mu     sync.Mutex // guards what follows
 	closed bool
 	files  map[ais.VolumeID]*file
@@ -59,6 +61,7 @@ type file struct {
 	used    atomic.Uint64
 	readers atomic.Int32 // reads in progress: closing the file would make them start over
 	damaged atomic.Bool
+	size    atomic.Int64 // of the file; 0 until Measure has asked
 
 	mu     sync.Mutex // guards what follows
 	header Header     // once it was open
@@ -88,6 +91,7 @@ func Open(o Options) (*Folder, error) {
 			f.files[v] = &file{}
 		}
 	}
+	f.loadInspected()
 	return f, nil
 }
 

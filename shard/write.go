@@ -166,6 +166,9 @@ func (f *Folder) adopt(w *Writer) error {
 		f.replace(v, nil)
 		return errors.Join(diskError(f.dir, err), f.opt.FS.Remove(f.name(v)))
 	}
+	if f.Len() == 0 {
+		f.resetInspected()
+	}
 	if !f.replace(v, &file{}) {
 		return ais.Errorf(ais.Unavailable, "%s was closed: shard %s may not be durable", f.dir, v)
 	}

@@ -68,15 +68,22 @@ func (s storage) Vacuum(ctx context.Context, at ais.MountpathID, id ais.VolumeID
 	return t.Vacuum(ctx, at, id, walked)
 }
 
-// InspectionOf returns the inspection state of a disk as jobs see it.
-func InspectionOf(s *target.InspectionStatus) job.Inspection {
-	return job.Inspection{Mountpath: s.Mountpath, Bytes: s.Bytes, Oldest: s.Oldest, Hurt: s.Hurt, HurtSince: s.HurtSince}
+// InspectionOf returns the inspection state of a disk as jobs see it: its volumes and its shards together.
+func InspectionOf(s *target.InspectionStatus, sets *coded.Sets) job.Inspection {
+	disk := job.Inspection{Mountpath: s.Mountpath, Bytes: s.Bytes, Oldest: s.Oldest, Hurt: s.Hurt, HurtSince: s.HurtSince}
+	if f := sets.Folder(s.Mountpath); f != nil {
+		oldest, bytes := f.Inspection()
+		if disk.Bytes += bytes; oldest != 0 && (disk.Oldest == 0 || oldest < disk.Oldest) {
+			disk.Oldest = oldest
+		}
+	}
+	return disk
 }
 
 func (s storage) Inspections() (all []job.Inspection) {
 	if t, err := s.target(); err == nil {
 		for _, disk := range t.Inspections(0) {
-			all = append(all, InspectionOf(&disk))
+			all = append(all, InspectionOf(&disk, s.sets))
 		}
 	}
 	return all
@@ -149,4 +156,10 @@ type sets struct{ *coded.Sets }
 
 func (s sets) Encode(ctx context.Context, set ais.SetID, home ais.NodeID, size int64, progress func(bytes int64)) error {
 	return s.Sets.Encode(ctx, coded.Plan{Set: set, Home: home, Size: size}, progress)
+}
+
+func (s sets) Measure(at ais.MountpathID) {
+	if f := s.Folder(at); f != nil {
+		f.Measure()
+	}
 }

@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -15,7 +16,7 @@ import (
 // Name is the name of the kind.
 const Name = "inspect"
 
-// Kind inspects all disks at once, each at its own pace. The index records when each volume was inspected, so the
+// Kind inspects all disks at once, each at its own pace. Each disk records when its volumes and shards were inspected, so the
 // checkpoint is only the time at which the job started.
 var Kind = job.Kind{
 	Name: Name, Says: "Read and verify stored data, and repair damage from other copies",
@@ -52,7 +53,7 @@ func work(ctx context.Context, env *job.Env, t *job.Task) error {
 	return inspectAll(ctx, env, t)
 }
 
-// inspectDue reads the volumes that inspect.period asks for.
+// inspectDue reads the volumes and shards that inspect.period asks for.
 func inspectDue(ctx context.Context, env *job.Env, t *job.Task) error {
 	period := func() time.Duration { return env.Config().Get(control.InspectPeriod).Duration() }
 	due := func() (disks []ais.MountpathID) {
@@ -64,15 +65,46 @@ func inspectDue(ctx context.Context, env *job.Env, t *job.Task) error {
 		return disks
 	}
 	return job.EachDisk(ctx, t, due, func(id ais.MountpathID) error {
-		all, began := env.Volumes.Inspections(), time.Now()
-		i := slices.IndexFunc(all, func(disk job.Inspection) bool { return disk.Mountpath == id })
-		if i < 0 {
+		env.Sets.Measure(id)
+		disk, ok := stateOf(env, id)
+		if !ok {
 			return nil // it has just left service
 		}
+		began := time.Now()
 		request := job.InspectRequest{Mountpath: id, Since: began.Add(-period() / includeAfter).UnixMilli(),
-			Bandwidth: func() int64 { return pace(all[i], period(), limit(env), began) }}
-		return env.Volumes.Inspect(ctx, request, progress{t, env})
+			Bandwidth: func() int64 { return pace(disk, period(), limit(env), began) }}
+		if err := env.Volumes.Inspect(ctx, request, progress{t, env}); err != nil {
+			return errors.Join(err, inspectShards(ctx, env, t, request, nil))
+		}
+		// Shards can take days. New damage in a volume ends the pass, and the next one starts with that.
+		return inspectShards(ctx, env, t, request, func() bool {
+			disk, _ := stateOf(env, id)
+			return repairDue(disk, time.Now())
+		})
 	})
+}
+
+func stateOf(env *job.Env, id ais.MountpathID) (job.Inspection, bool) {
+	for _, disk := range env.Volumes.Inspections() {
+		if disk.Mountpath == id {
+			return disk, true
+		}
+	}
+	return job.Inspection{}, false
+}
+
+// inspectShards verifies the shards that a request covers, until interrupt, which may be nil, reports true.
+func inspectShards(ctx context.Context, env *job.Env, t *job.Task, r job.InspectRequest, interrupt func() bool) error {
+	read := func(bytes int64) {
+		t.ExpectMore(0, bytes)
+		t.Done(0, bytes)
+	}
+	for {
+		more, err := env.Sets.InspectNext(ctx, r.Mountpath, r.Since, r.Bandwidth, read)
+		if err != nil || !more || interrupt != nil && interrupt() {
+			return err
+		}
+	}
 }
 
 // inspectAll reads everything that an operator asked for, at inspect.bandwidth.
@@ -94,16 +126,13 @@ func inspectAll(ctx context.Context, env *job.Env, t *job.Task) error {
 	}
 	bandwidth := func() int64 { return limit(env) }
 	return job.EachDisk(ctx, t, func() []ais.MountpathID { return disks }, func(id ais.MountpathID) error {
-		if t.Job.Scope.Bucket == 0 { // damaged shards become candidates for a rebuild
-			read := func(bytes int64) {
-				t.ExpectMore(0, bytes)
-				t.Done(0, bytes)
-			}
-			if _, err := env.Sets.Inspect(ctx, id, bandwidth, read); err != nil {
+		request := job.InspectRequest{Mountpath: id, Bucket: t.Job.Scope.Bucket, Since: since, All: true, Bandwidth: bandwidth}
+		if request.Bucket == 0 {
+			if err := inspectShards(ctx, env, t, request, nil); err != nil {
 				return err
 			}
 		}
-		return env.Volumes.Inspect(ctx, job.InspectRequest{Mountpath: id, Bucket: t.Job.Scope.Bucket, Since: since, All: true, Bandwidth: bandwidth}, progress{t, env})
+		return env.Volumes.Inspect(ctx, request, progress{t, env})
 	})
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// A disk is due when its oldest volume has waited for 1/dueAfter of inspect.period. The pass then includes every volume
+	// A disk is due when its oldest data has waited for 1/dueAfter of inspect.period. The pass then includes everything
 	// that has waited for 1/includeAfter of it, and aims to end before the oldest has waited for finishBy.
 	dueAfter     = 2
 	includeAfter = 4
@@ -24,12 +24,16 @@ const (
 func urgency(disk job.Inspection, period time.Duration, now time.Time) (priority int, reason string) {
 	age := now.Sub(time.UnixMilli(disk.Oldest))
 	switch {
-	case disk.Hurt > 0 && now.Sub(time.UnixMilli(disk.HurtSince)) >= damageAgain:
+	case repairDue(disk, now):
 		return damagePriority, fmt.Sprintf("damaged volumes: %d", disk.Hurt)
 	case disk.Oldest > 0 && age >= period/dueAfter:
-		return int(min(100, 100*age.Seconds()/period.Seconds())), fmt.Sprintf("the oldest volume was last read %s ago", age.Round(time.Minute))
+		return int(min(100, 100*age.Seconds()/period.Seconds())), fmt.Sprintf("the oldest data was last read %s ago", age.Round(time.Minute))
 	}
 	return 0, ""
+}
+
+func repairDue(disk job.Inspection, now time.Time) bool {
+	return disk.Hurt > 0 && now.Sub(time.UnixMilli(disk.HurtSince)) >= damageAgain
 }
 
 // pace returns the bytes per second at which a pass that starts now reads a disk. A limit or a result of 0 is no limit.

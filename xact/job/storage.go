@@ -37,11 +37,11 @@ type Garbage struct {
 	Reason    string
 }
 
-// Inspection is the inspection state of a disk. Times are Unix milliseconds.
+// Inspection is the inspection state of a disk, with its volumes and its shards. Times are Unix milliseconds.
 type Inspection struct {
 	Mountpath ais.MountpathID
 	Bytes     int64
-	Oldest    int64 // when the volume that has waited longest was last read or written; 0: there is none
+	Oldest    int64 // when the data that has waited longest was last read or written; 0: there is none
 	Hurt      int   // volumes with known damage
 	HurtSince int64 // the earliest last inspection among them; 0: one was never inspected
 }
@@ -112,6 +112,9 @@ type Sets interface {
 	Lacking() (sets, spare int)
 	// Rebuild repairs those sets, the weakest first.
 	Rebuild(ctx context.Context, progress func(sets, bytes int64)) error
-	// Inspect verifies the shards on a disk.
-	Inspect(ctx context.Context, at ais.MountpathID, bandwidth func() int64, progress func(bytes int64)) (damaged int, err error)
+	// Measure updates the share of a disk's shards in Inspection.Bytes.
+	Measure(at ais.MountpathID)
+	// InspectNext verifies a small part of the shards on a disk. It reports false once all were verified after since,
+	// in Unix milliseconds. Damaged shards become work for Rebuild.
+	InspectNext(ctx context.Context, at ais.MountpathID, since int64, bandwidth func() int64, progress func(bytes int64)) (bool, error)
 }

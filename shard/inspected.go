@@ -1,0 +1,139 @@
+package shard
+
+import (
+	"encoding/json"
+	"math/bits"
+	"path"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/ais/ais"
+)
+
+const (
+	// inspectedBase is the file in Options.Dir that holds inspected.times, as a JSON array.
+	inspectedBase = "shards.inspected"
+	// parts is the number of equal ranges of ids. Ids are random, so each range has about as many shards.
+	parts = 256
+)
+
+// inspected records when the shards were verified. It keeps a time for each range of ids, so its size is fixed.
+type inspected struct {
+	bytes  atomic.Int64 // the last result of Measure
+	saving sync.Mutex   // one write of the file at a time
+	// times is guarded by Folder.mu. Every shard of a range was verified or written at or after its time, in Unix milliseconds.
+	times [parts]int64
+}
+
+func partOf(v ais.VolumeID) int {
+	part, _ := bits.Mul64(uint64(v)<<1, parts) // without the bit that all have
+	return int(part)
+}
+
+// Inspection returns since when all shards have been verified or written, in Unix milliseconds, and their size at
+// the last Measure. Both are 0 if there is no shard. It does not use the disk.
+func (f *Folder) Inspection() (oldest, bytes int64) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if len(f.files) == 0 {
+		return 0, 0
+	}
+	return slices.Min(f.inspected.times[:]), f.inspected.bytes.Load()
+}
+
+// Measure adds up the sizes of the shards for Inspection. It asks the disk once for each shard.
+func (f *Folder) Measure() {
+	sum := int64(0)
+	for _, v := range f.List() {
+		f.mu.Lock()
+		one := f.files[v]
+		f.mu.Unlock()
+		if one == nil {
+			continue
+		}
+		if one.size.Load() == 0 {
+			size, _ := f.opt.FS.Stat(f.name(v)) // Verify reports a file that cannot be read
+			one.size.Store(size)
+		}
+		sum += one.size.Load()
+	}
+	f.inspected.bytes.Store(sum)
+}
+
+// Uninspected returns the shards of the range of ids that has waited longest, or a nil done if every range was
+// inspected after since, in Unix milliseconds. The caller verifies them and then calls done, which records that.
+func (f *Folder) Uninspected(since int64) (shards []ais.VolumeID, done func() error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	times := f.inspected.times[:]
+	part := slices.Index(times, slices.Min(times))
+	if times[part] > since || len(f.files) == 0 {
+		return nil, nil
+	}
+	for v := range f.files {
+		if partOf(v) == part {
+			shards = append(shards, v)
+		}
+	}
+	began, empty := max(time.Now().UnixMilli(), since+1), len(shards) == 0
+	return shards, func() error {
+		f.mu.Lock()
+		times[part] = began
+		more := slices.Min(times) <= since
+		f.mu.Unlock()
+		if empty && more { // not worth a sync
+			return nil
+		}
+		return f.saveInspected()
+	}
+}
+
+// loadInspected reads the times. If there are none, the shards count as verified now.
+func (f *Folder) loadInspected() {
+	if len(f.files) == 0 {
+		return
+	}
+	var times []int64
+	b, err := f.opt.FS.ReadFile(path.Join(f.opt.Dir, inspectedBase))
+	if err != nil || json.Unmarshal(b, &times) != nil || len(times) != parts {
+		f.resetInspected()
+		return
+	}
+	now := time.Now().UnixMilli()
+	for i, at := range times {
+		f.inspected.times[i] = min(max(at, 1), now)
+	}
+}
+
+// resetInspected records that all shards are new.
+func (f *Folder) resetInspected() {
+	now := time.Now().UnixMilli()
+	f.mu.Lock()
+	for i := range f.inspected.times {
+		f.inspected.times[i] = now
+	}
+	f.mu.Unlock()
+	_ = f.saveInspected() // a full disk must still serve; the next inspection saves again, and reports a failure
+}
+
+func (f *Folder) saveInspected() error {
+	f.inspected.saving.Lock()
+	defer f.inspected.saving.Unlock()
+	f.mu.Lock()
+	times, closed := f.inspected.times, f.closed
+	f.mu.Unlock()
+	if closed {
+		return nil
+	}
+	b, err := json.Marshal(times)
+	if err != nil {
+		return err
+	}
+	name := path.Join(f.opt.Dir, inspectedBase)
+	if err := f.opt.FS.WriteFileSync(name, b); err != nil {
+		return diskError(name, err)
+	}
+	return nil
+}
