@@ -55,7 +55,7 @@ func TestGroupEndsWithTheFirstFailure(t *testing.T) {
 func TestGroupMissesAPartThatEndsByItself(t *testing.T) {
 	g := newGroup(t.Context())
 	g.start("store", storePhase, func(context.Context) error { return nil })
-	if err := g.wait(); err == nil || !strings.Contains(err.Error(), "store ended by itself") {
-		t.Errorf("got %v, want that the store ended by itself", err)
+	if err := g.wait(); err == nil || !strings.Contains(err.Error(), "store stopped unexpectedly") {
+		t.Errorf("got %v, want that the store stopped unexpectedly", err)
 	}
 }
