@@ -45,7 +45,9 @@ func (n *node) bootstrap(ctx context.Context, stored record) (members []string, 
 	if err != nil {
 		return nil, ais.Errorf(ais.KindOf(err), "public port: %w", err)
 	}
+	defer n.health.waiting.Store(nil)
 	d, err := bootstrap.Run(ctx, ln, bootstrap.Options{Secret: secret, Client: n.discovery, Log: n.log,
+		Waiting: func(why string) { n.health.waiting.Store(&why) },
 		Self: discovery.Status{Node: n.record.Node, Cluster: n.record.Cluster, Phase: phase, Roles: n.cfg.Roles,
 			Bootstrap: n.cfg.Bootstrap, RootKey: bootstrap.RootKeyDigest(n.cfg.RootAccessKey, n.cfg.RootSecretKey)},
 		Store: func(phase discovery.Phase, cluster ais.ClusterID) error {

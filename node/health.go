@@ -19,6 +19,8 @@ import (
 type health struct {
 	ready atomic.Bool
 	id    atomic.Pointer[string]
+	// waiting is why the node has no cluster yet, or nil.
+	waiting atomic.Pointer[string]
 }
 
 func (n *node) admin() *admin.Server {
@@ -33,6 +35,10 @@ func (n *node) reportHealth() admin.Health {
 		h.ID = *id
 	}
 	if !h.Ready {
+		h.Problems = []string{"the node is starting"}
+		if why := n.health.waiting.Load(); why != nil {
+			h.Problems[0] = *why
+		}
 		return h
 	}
 	if err := n.leased(); err != nil {
@@ -55,7 +61,10 @@ func (n *node) reportHealth() admin.Health {
 		serving++
 		h.Problems = append(h.Problems, storeProblems(&m)...)
 	}
-	h.Ready = h.Ready && serving > 0
+	if serving == 0 {
+		h.Problems = append(h.Problems, "no mountpath is in service")
+		h.Ready = false
+	}
 	return h
 }
 

@@ -35,6 +35,8 @@ type Options struct {
 	// Store makes a phase and a cluster id durable. The next start must pass them in Self.
 	Store func(discovery.Phase, ais.ClusterID) error
 	Log   *slog.Logger
+	// Waiting is called with a sentence for operators whenever the reason for waiting is logged.
+	Waiting func(why string)
 }
 
 // RootKeyDigest returns the value of discovery.Status.RootKey for a configured root key.
@@ -143,6 +145,11 @@ func (v *voter) log(ctx context.Context, d Decision, all answers) {
 	if causes != nil {
 		attributes = append(attributes, "err", strings.Join(causes, "; "))
 	}
+	why := fmt.Sprintf("%s: %s", notFormed, d.Reason)
+	if len(d.Addresses) > 0 {
+		why += " (" + strings.Join(d.Addresses, ", ") + ")"
+	}
+	v.Waiting(why)
 	v.Log.Log(ctx, level, "waiting to form or join the cluster", attributes...)
 }
 

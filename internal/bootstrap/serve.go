@@ -3,10 +3,12 @@ package bootstrap
 import (
 	"context"
 	"crypto/rand"
+	"fmt"
 	"io"
 	"log/slog"
 	"net"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/ais/ais"
@@ -51,8 +53,7 @@ type handler struct {
 
 func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.Method != http.MethodPost || r.URL.Path != join.Path {
-		w.Header().Set("Retry-After", "1")
-		http.Error(w, notFormed, http.StatusServiceUnavailable)
+		refuse(w, r)
 		return
 	}
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, join.MessageMost))
@@ -65,4 +66,19 @@ func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "application/octet-stream")
 	w.WriteHeader(status)
 	_, _ = w.Write(reply) // the sender asks again
+}
+
+// refuse answers a client with 503 in the error format of the API that it called, so that it can show the message.
+func refuse(w http.ResponseWriter, r *http.Request) {
+	const message = notFormed + "; start the other nodes of its bootstrap list, or see its log for the reason"
+	id := rand.Text()
+	contentType, body := "application/xml", fmt.Sprintf("<Error><Code>ServiceUnavailable</Code><Message>%s</Message><RequestId>%s</RequestId></Error>", message, id)
+	if strings.HasPrefix(r.URL.Path, "/v1/") {
+		contentType, body = "application/json", fmt.Sprintf(`{"error":{"kind":%q,"message":%q,"resource":"","request_id":%q}}`, ais.Unavailable, message, id)
+	}
+	w.Header().Set("Content-Type", contentType)
+	w.Header().Set("X-Amz-Request-Id", id)
+	w.Header().Set("Retry-After", "1")
+	w.WriteHeader(http.StatusServiceUnavailable)
+	_, _ = io.WriteString(w, body) // the client may have gone
 }
