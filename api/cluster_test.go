@@ -190,6 +190,10 @@ func TestClusterInTrouble(t *testing.T) {
 			s.fleet.silent[nodeB] = errors.New("must not be asked")
 			s.fleet.propose(t, control.NodeState{Changes: []cmap.StateChange{{ID: nodeB, State: cmap.Out}}})
 		}, api.StateOK, "1 mountpath in all, so an object has 1 copy, whatever the policy (copies=2) says"},
+		"the other disks are on a node that is down": {func(t *testing.T, s *service) {
+			s.fleet.silent[nodeB] = errors.New("must not be asked")
+			s.fleet.propose(t, control.NodeState{Changes: []cmap.StateChange{{ID: nodeB, State: cmap.Down}}})
+		}, api.StateDegraded, "1 of 2 targets alive, with 1 mountpath in service: new objects cannot get all copies"},
 		"rebalance disabled": {func(t *testing.T, s *service) {
 			s.fleet.propose(t, control.ConfigSet{Values: map[string]string{"rebalance.enabled": "false"}})
 			s.fleet.propose(t, control.NodeZone{ID: nodeA, Zone: "r3"})

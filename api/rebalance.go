@@ -102,6 +102,9 @@ func (s *survey) copies(view *control.View) (notes []string) {
 	}
 	switch {
 	case wanted <= alive:
+	case asked && mountpaths < wanted && alive < len(m.Members()):
+		notes = append(notes, fmt.Sprintf("%d of %d targets alive, with %s in service: new objects cannot get all copies of the policy%s (%s)",
+			alive, len(m.Members()), plural(mountpaths, "mountpath"), who, policy))
 	case asked && mountpaths < wanted:
 		notes = append(notes, fmt.Sprintf("%s in all, so an object has %s, whatever the policy%s (%s) says",
 			plural(mountpaths, "mountpath"), plural(mountpaths, "copy"), who, policy))
