@@ -1,8 +1,6 @@
 package cli
 
 import (
-	"fmt"
-
 	"github.com/spf13/cobra"
 
 	"github.com/ais/ais"
@@ -44,7 +42,7 @@ The command prints a line for each finding, and fails if a check failed or could
 					bad++
 				}
 			}
-			return ais.Errorf(ais.Corrupt, "the audit did not pass: %d findings", bad)
+			return ais.Errorf(ais.Corrupt, "the audit did not pass: %s", count(int64(bad), "finding"))
 		},
 	}
 	c.Flags().BoolVar(&deep, "deep", false, "also read and verify every record, as a job that continues if this command is interrupted")
@@ -54,18 +52,19 @@ The command prints a line for each finding, and fails if a check failed or could
 func printAudit(s Surroundings, g *globals, a *api.Audit) {
 	if !g.noHeaders {
 		notice(s.Stdout, "map      %s", describeMap(a.Map))
-		notice(s.Stdout, "asked    %d targets: %d slots in %d copies, %d entries", a.Targets, a.Slots, a.Copies, a.Entries)
+		notice(s.Stdout, "checked  %s: %s in %s, %s", count(int64(a.Targets), "target"), count(int64(a.Slots), "slot"),
+			count(int64(a.Copies), "replica"), count(int64(a.Entries), "index record"))
 		if a.Compared > 0 {
-			notice(s.Stdout, "compared %d slots entry by entry", a.Compared)
+			notice(s.Stdout, "compared the replicas of %s key by key", count(int64(a.Compared), "slot"))
 		}
 		if a.Deep {
-			notice(s.Stdout, "read     %d records of %d volumes, %s", a.Records, a.Volumes, g.units.size(a.Bytes))
+			notice(s.Stdout, "read     %s in %s, %s", count(int64(a.Records), "record"), count(int64(a.Volumes), "volume"), g.units.size(a.Bytes))
 		}
 	}
 	for _, f := range a.Findings {
 		notice(s.Stdout, "%-8s %s: %s", f.Severity, f.Rule, printable(f.Text))
 	}
 	if a.Proven {
-		notice(s.Stdout, "proven   in %s", fmt.Sprintf("%.1fs", a.Ended.Sub(a.Began).Seconds()))
+		notice(s.Stdout, "proven   in %.1fs: all checks passed", a.Ended.Sub(a.Began).Seconds())
 	}
 }

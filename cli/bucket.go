@@ -2,11 +2,13 @@ package cli
 
 import (
 	"context"
+	"fmt"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/typed"
 )
@@ -37,7 +39,7 @@ func newBucketCreate(s Surroundings, g *globals) *cobra.Command {
 				}
 				b, err := r.CreateBucket(c.Context(), create)
 				if err != nil {
-					return err
+					return needsPermission(err, "create bucket "+create.Name, "s3:CreateBucket")
 				}
 				made = append(made, b)
 				if !g.json {
@@ -74,7 +76,7 @@ func newBucketList(s Surroundings, g *globals) *cobra.Command {
 func listBuckets(ctx context.Context, s Surroundings, g *globals, r *remote) error {
 	buckets, err := r.Buckets(ctx)
 	if err != nil {
-		return err
+		return needsPermission(err, "list the buckets", "s3:ListAllMyBuckets")
 	}
 	if g.json {
 		return printJSON(s.Stdout, append([]api.Bucket{}, buckets...)) // [] where there is none, not null
@@ -202,8 +204,14 @@ func newBucketRemove(s Surroundings, g *globals) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				if err := r.DeleteBucket(c.Context(), name, force); err != nil {
+				switch err := r.DeleteBucket(c.Context(), name, force); {
+				case err == nil:
+				case force:
 					return err
+				case ais.IsKind(err, ais.Exists):
+					return fmt.Errorf("%w; add --force to delete it with all its objects and versions", err)
+				default:
+					return needsPermission(err, "remove bucket "+name, "s3:DeleteBucket")
 				}
 				if !g.json {
 					notice(s.Stdout, "%q removed", name)

@@ -58,6 +58,15 @@ func (c *connection) diagnose(err error) string {
 	return ""
 }
 
+// isUnreachable reports whether a request got no answer from a node, directly or through a load balancer.
+func isUnreachable(err error) bool {
+	if reply, ok := errors.AsType[*api.ForeignResponseError](err); ok {
+		return reply.Status >= http.StatusInternalServerError
+	}
+	_, failed := errors.AsType[*url.Error](err)
+	return failed && ais.IsKind(err, ais.Unavailable)
+}
+
 func (c *connection) diagnoseCertificate(err error) string {
 	cause := printable(strings.TrimPrefix(err.Error(), "x509: ")) // it can quote names from the certificate
 	if _, ok := errors.AsType[x509.HostnameError](err); ok {

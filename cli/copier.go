@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path"
 	"path/filepath"
@@ -61,14 +62,15 @@ func (c *copier) one(ctx context.Context, from, to place) error {
 	if to, err = nameDestination(from, to); err != nil {
 		return err
 	}
+	toStdout := to.path == standardStream || to.local() && isSameFile(to.path, c.s.Stdout)
 	switch {
 	case c.move && from == to:
 		return usagef("%s is both source and destination; nothing was moved", printable(from.String()))
-	case c.move && (from.path == standardStream || to.path == standardStream):
+	case c.move && (from.path == standardStream || toStdout):
 		return usagef("mv cannot use standard input or output: use 'ais cp'")
 	case c.dryRun:
 		return c.planOne(ctx, from, to, size)
-	case to.path == standardStream:
+	case toStdout:
 		return c.remote.stream(ctx, from.location, c.version, c.s.Stdout)
 	}
 	done := c.verbPast + " to " + cmp.Or(to.path, to.location.String())
@@ -87,6 +89,20 @@ func (c *copier) one(ctx context.Context, from, to place) error {
 			return c.copyObject(ctx, from.location, to.location, moved)
 		}}
 	})
+}
+
+// isSameFile reports whether a path, such as /dev/stdout, names the file that w writes to.
+func isSameFile(path string, w io.Writer) bool {
+	file, ok := w.(*os.File)
+	if !ok {
+		return false
+	}
+	open, err := file.Stat()
+	if err != nil {
+		return false
+	}
+	named, err := os.Stat(path)
+	return err == nil && os.SameFile(open, named)
 }
 
 // checkSource refuses a source that is not a single file or object. It returns the size of a file.

@@ -98,6 +98,28 @@ func TestErrorsCarryNoControlCharacters(t *testing.T) {
 	}
 }
 
+func TestErrorsNameTheNextStep(t *testing.T) {
+	for _, test := range []struct {
+		args          string
+		status        int
+		message, want string
+	}{
+		{"cat data/h", http.StatusServiceUnavailable, "the node is unreachable", "check the nodes with 'ais show cluster'"},
+		{"ls", http.StatusForbidden, "Access Denied", "this needs s3:ListAllMyBuckets"},
+		{"bucket create data", http.StatusForbidden, "Access Denied", "this needs s3:CreateBucket"},
+		{"bucket props data", http.StatusForbidden, "Access Denied", "no policy allows this request"},
+	} {
+		code, stderr := runAgainst(t, func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Retry-After", "0")
+			w.WriteHeader(test.status)
+			_, _ = fmt.Fprintf(w, `{"error":{"message":%q}}`, test.message)
+		}, strings.Fields(test.args)...)
+		if code != exitFailed || !strings.Contains(stderr, test.want) {
+			t.Errorf("%s: exit %d, %q; want %q", test.args, code, stderr, test.want)
+		}
+	}
+}
+
 func TestBarKnowsTheTotalBeforeTheFirstUpload(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{"a", "b", "c"} {

@@ -61,7 +61,11 @@ func (c *copier) download(ctx context.Context, from location, moved *countingWri
 func (c *copier) downloadFile(ctx context.Context, from location, file string, moved *countingWriter) error {
 	return c.download(ctx, from, moved, func(fill func(io.Writer) error) error {
 		dir := filepath.Dir(file)
-		if !existsLocally(dir) {
+		switch {
+		case existsLocally(dir):
+		case c.verb == "fetch": // the destination of get is always local
+			return fmt.Errorf("the directory %s does not exist: create it first", dir)
+		default:
 			return fmt.Errorf("the directory %s does not exist: create it, or write s3:// in front of a bucket", dir)
 		}
 		if err := createFile(file, fill); err != nil || !c.move {

@@ -132,14 +132,14 @@ func noteWaits(s Surroundings, x *api.Xaction) {
 // noteJob says what has no column.
 func noteJob(s Surroundings, g *globals, x *api.Xaction) {
 	if x.ObjectsTotal == 0 && x.Objects > 0 && x.Node != "" && !ended(x) {
-		notice(s.Stderr, "%d objects, %d per second, %s per second", x.Objects, x.ObjectsPerSecond, g.units.size(x.BytesPerSecond))
+		notice(s.Stderr, "%s, %d per second, %s per second", count(x.Objects, "object"), x.ObjectsPerSecond, g.units.size(x.BytesPerSecond))
 	}
 	if x.ObjectsTotal > 0 && !ended(x) {
 		until := ""
 		if x.EstimatedEnd != nil {
 			until = ", until " + shortMoment(x.EstimatedEnd) + " at this rate"
 		}
-		notice(s.Stderr, "%d%% of %d objects, %d per second, %s per second%s", x.Percent, x.ObjectsTotal, x.ObjectsPerSecond, g.units.size(x.BytesPerSecond), until)
+		notice(s.Stderr, "%d%% of %s, %d per second, %s per second%s", x.Percent, count(x.ObjectsTotal, "object"), x.ObjectsPerSecond, g.units.size(x.BytesPerSecond), until)
 	}
 	if x.Tries > 0 {
 		notice(s.Stderr, "%s without progress; last error: %s", count(x.Tries, "run"), printable(x.Why))

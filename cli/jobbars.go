@@ -52,9 +52,9 @@ func (b *jobBars) show(s Surroundings, g *globals, x *api.Xaction) {
 // objectsDone is how far a runner is. How much there is to do may not be known yet.
 func objectsDone(s decor.Statistics) string {
 	if s.Total <= 0 {
-		return fmt.Sprintf("  %d objects", s.Current)
+		return "  " + count(s.Current, "object")
 	}
-	return fmt.Sprintf("  %3d %%  %d of %d objects", min(s.Current, s.Total)*100/s.Total, s.Current, s.Total)
+	return fmt.Sprintf("  %3d %%  %d of %s", min(s.Current, s.Total)*100/s.Total, s.Current, count(s.Total, "object"))
 }
 
 // stop takes the bars away, and waits until the last line is drawn.

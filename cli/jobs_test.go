@@ -123,10 +123,10 @@ func TestAudit(t *testing.T) {
 		{Severity: "remark", Rule: "copies", Text: "2 targets are alive"}}, Began: began, Ended: began.Add(1500 * time.Millisecond),
 		Targets: 3, Slots: 100, Copies: 200, Entries: 3000, Records: 4000, Volumes: 6, Bytes: 1 << 20}
 	const want = `map      version 12, settled
-asked    3 targets: 100 slots in 200 copies, 3000 entries
-read     4000 records of 6 volumes, 1MiB
+checked  3 targets: 100 slots in 200 replicas, 3000 index records
+read     4000 records in 6 volumes, 1MiB
 remark   copies: 2 targets are alive
-proven   in 1.5s
+proven   in 1.5s: all checks passed
 `
 	c := &canned{t: t, replies: map[string]any{"GET /v1/cluster/audit?deep=true": a, "GET /v1/cluster/audit": a}}
 	if code, got, stderr := c.run("", "audit", "--deep"); code != 0 || got != want {
@@ -135,7 +135,7 @@ proven   in 1.5s
 	a.Proven, a.Findings = false, append([]api.AuditFinding{{Severity: "wrong", Rule: "digest", Text: "slot 5: object \"b/n\" is older"}}, a.Findings...)
 	c.replies["GET /v1/cluster/audit"] = a
 	code, got, stderr := c.run("", "audit", "--no-headers")
-	if code != 1 || got != "wrong    digest: slot 5: object \"b/n\" is older\nremark   copies: 2 targets are alive\n" || stderr != "ais: the audit did not pass: 1 findings\n" {
+	if code != 1 || got != "wrong    digest: slot 5: object \"b/n\" is older\nremark   copies: 2 targets are alive\n" || stderr != "ais: the audit did not pass: 1 finding\n" {
 		t.Errorf("what is wrong: got %d %q %q", code, got, stderr)
 	}
 	if code, got, _ := c.run("", "audit", "--json"); code != 1 || !strings.Contains(got, `    "proven": false,`) {

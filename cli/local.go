@@ -61,7 +61,7 @@ func createLocal(root *os.Root, name string, fill func(io.Writer) error) error {
 		return explainBlocked(name, err)
 	}
 	temporary := path.Join(dir, temporaryPrefix+rand.Text())
-	f, err := root.OpenFile(temporary, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o666)
+	f, err := createReplacement(root, temporary, name)
 	if err != nil {
 		return explainBlocked(name, err)
 	}
@@ -76,6 +76,21 @@ func createLocal(root *os.Root, name string, fill func(io.Writer) error) error {
 		return errors.Join(explainBlocked(name, err), root.Remove(temporary))
 	}
 	return nil
+}
+
+// createReplacement creates the file temporary, which is to be renamed to name. If name exists, the new file gets its
+// permissions while it is still empty, and is private until then.
+func createReplacement(root *os.Root, temporary, name string) (*os.File, error) {
+	const flags = os.O_CREATE | os.O_EXCL | os.O_WRONLY
+	old, err := root.Stat(name)
+	if err != nil || !old.Mode().IsRegular() {
+		return root.OpenFile(temporary, flags, 0o666)
+	}
+	f, err := root.OpenFile(temporary, flags, 0o600)
+	if err == nil {
+		copyPermissions(f, old)
+	}
+	return f, err
 }
 
 // explainBlocked words what happens where one object is named as the directory of another.

@@ -48,13 +48,15 @@ func (r *remote) failed(ctx context.Context, a objectAction, err error) error {
 		return r.missing(ctx, a)
 	case kind == ais.Precondition:
 		return ais.Errorf(kind, "cannot %s %s: another client replaced it meanwhile; run the command again", a.verb, at)
+	case kind == ais.Unavailable && !isUnreachable(err):
+		return oneLine(fmt.Errorf("cannot %s %s: %w; try again, or check the nodes with 'ais show cluster'", a.verb, at, err))
 	case kind != ais.Denied:
 		return oneLine(err)
 	case strings.Contains(text, "SSE-C"):
 		return ais.NounErrorf(kind, ais.NounName, "cannot %s %s: it is encrypted with a customer key (SSE-C); use an S3 client that has the key", a.verb, at)
 	case strings.Contains(text, "object lock"):
 		return ais.NounErrorf(kind, ais.NounLock, "cannot %s %s: the version is under retention or legal hold; 'ais stat --version' shows its lock", a.verb, at)
-	case strings.HasSuffix(strings.TrimSuffix(text, "."), "Access Denied"), strings.HasSuffix(text, "forbidden"):
+	case isAccessDenied(err):
 		return ais.Errorf(kind, "cannot %s %s: access denied; this needs %s", a.verb, at, a.permissions)
 	}
 	return oneLine(fmt.Errorf("cannot %s %s: %w", a.verb, at, err))

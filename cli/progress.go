@@ -61,6 +61,14 @@ func (p *progressBar) add(n int64) {
 	}
 }
 
+// above returns a writer for lines that must not be drawn over by the bar, which is shown on w.
+func (p *progressBar) above(w io.Writer) io.Writer {
+	if p == nil {
+		return w
+	}
+	return p.container
+}
+
 // stop takes the bar away, and waits until the last line is drawn.
 func (p *progressBar) stop() {
 	if p != nil {

@@ -12,7 +12,7 @@ func newPut(s Surroundings, g *globals) *cobra.Command {
 
 If KEY is missing or ends in a slash, the name of the file is added. Each file of a directory is stored
 as KEY followed by its relative path, so end KEY in a slash or add -r to get a folder. Links and
-devices below the directory are skipped.
+devices below the directory are skipped. A file whose size changes during the upload is not stored.
 
 The content type follows from the extension of the key or the file, or else from the first bytes.`,
 		Example: `  ais put report.pdf docs/2026/

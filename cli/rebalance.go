@@ -137,7 +137,7 @@ func printPlan(s Surroundings, g *globals, p *api.MovePlan) error {
 		notice(s.Stderr, "%s", printable(note))
 	}
 	if !g.noHeaders {
-		notice(s.Stdout, "\n%d slots, about %d objects and %s would be moved; nothing was done", slots, objects, g.units.size(bytes))
+		notice(s.Stdout, "\n%s, about %s and %s would be moved; nothing was done", count(int64(slots), "slot"), count(int64(objects), "object"), g.units.size(bytes))
 	}
 	return nil
 }

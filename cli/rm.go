@@ -19,8 +19,9 @@ func newRemove(s Surroundings, g *globals) *cobra.Command {
 		Short: "Delete objects, folders or versions",
 		Long: `Delete objects. It is an error if an object does not exist.
 
-With -r, delete a folder: 'rm -r logs/app' deletes logs/app/... but not logs/app2. With --prefix, delete
-every key that begins with KEY. Both accept a whole bucket, which they empty but do not remove.
+With -r, delete a folder: 'rm -r logs/app' deletes logs/app/... but neither logs/app2 nor an object
+logs/app. With --prefix, delete every key that begins with KEY. Both accept a whole bucket, which they
+empty but do not remove.
 
 In a versioned bucket, rm adds a delete marker and keeps the versions. --version and --all-versions
 delete permanently. Deleting the version of a delete marker restores the object.`,
@@ -45,6 +46,7 @@ delete permanently. Deleting the version of a delete marker restores the object.
 			}
 			return runBatch(c.Context(), s, g, parallel, "delete", "deleted", func(ctx context.Context, b *batch, add func(transfer) error) error {
 				b.dryRun, rm.bar, rm.add = rm.dryRun, b.bar, add
+				b.noun, rm.single = "deletions", len(targets) == 1
 				for _, at := range targets {
 					if err := rm.queue(ctx, at); err != nil {
 						return err
@@ -71,8 +73,9 @@ type remover struct {
 	prefix, recursive, allVersions, dryRun bool
 	version                                string
 
-	bar *progressBar
-	add func(transfer) error
+	single bool // the command has one argument
+	bar    *progressBar
+	add    func(transfer) error
 }
 
 func (rm *remover) parse(args []string, hasVersion bool) ([]location, error) {
@@ -96,25 +99,39 @@ func (rm *remover) queue(ctx context.Context, at location) error {
 		return err
 	}
 	if rm.recursive {
-		switch found, err := rm.queueListed(ctx, at.folder(), false); {
-		case err != nil || found || at.name == "":
+		if found, err := rm.queueListed(ctx, at.folder(), false); err != nil || found || at.name == "" {
 			return err
-		case at == at.folder():
-			return rm.add(transfer{name: at.String(), refused: emptyFolder(at)})
 		}
+		return rm.refuse(at, rm.noFolder(ctx, at))
 	}
 	if rm.allVersions {
 		found, err := rm.queueListed(ctx, at, true)
 		if err != nil || found {
 			return err
 		}
-		return rm.add(transfer{name: at.String(), refused: rm.remote.missing(ctx, deleting(at, ""))})
+		return rm.refuse(at, rm.remote.missing(ctx, deleting(at, "")))
 	}
 	size, err := rm.find(ctx, at)
 	if err != nil {
-		return rm.add(transfer{name: at.String(), refused: err})
+		return rm.refuse(at, err)
 	}
 	return rm.queueKey(at, []entry{{Size: size, Version: rm.version}})
+}
+
+// refuse reports an argument that cannot be deleted. The error of the only argument is that of the command.
+func (rm *remover) refuse(at location, err error) error {
+	if rm.single {
+		return err
+	}
+	return rm.add(transfer{name: at.String(), refused: err})
+}
+
+// noFolder is the error for an argument of -r under which there are no objects.
+func (rm *remover) noFolder(ctx context.Context, at location) error {
+	if _, err := rm.remote.Stat(ctx, at.bucket, at.name, ""); err == nil {
+		return ais.NounErrorf(ais.NotFound, ais.NounObject, "%s is an object, not a folder: omit -r to delete it", printable(at.String()))
+	}
+	return emptyFolder(at.folder())
 }
 
 // queueListed adds a deletion for each key under a prefix, or with exact only for the key at. A key is deleted only

@@ -5,6 +5,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"os/signal"
@@ -46,7 +47,7 @@ func TestScripts(t *testing.T) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"await": await, "await-command": awaitCommand, "load-env": loadEnv, "make-tree": makeTree, "same-tree": sameTree, "kill-node": killNode, "await-ready": awaitReady,
-			"s3": scriptS3, "capture": scriptCapture, "fill": scriptFill,
+			"s3": scriptS3, "capture": scriptCapture, "fill": scriptFill, "await-problem": awaitProblem,
 		},
 	})
 }
@@ -100,6 +101,26 @@ func awaitReady(ts *testscript.TestScript, neg bool, args []string) {
 	waitFor(ts, url, func() bool {
 		h, err := readHealth(context.Background(), client, url)
 		return err == nil && h.Ready
+	})
+}
+
+// await-problem PORT TEXT: waits until /readyz of the node with this public port gives 503 and the text.
+func awaitProblem(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 2 {
+		ts.Fatalf("usage: await-problem PORT TEXT")
+	}
+	port, err := strconv.Atoi(args[0])
+	ts.Check(err)
+	url := "http://127.0.0.1:" + strconv.Itoa(port+3) + "/readyz"
+	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+	waitFor(ts, url+" says "+args[1], func() bool {
+		resp, err := client.Get(url)
+		if err != nil {
+			return false
+		}
+		body, _ := io.ReadAll(resp.Body)
+		_ = resp.Body.Close()
+		return resp.StatusCode == http.StatusServiceUnavailable && strings.Contains(string(body), args[1])
 	})
 }
 

@@ -24,7 +24,24 @@ func newShowCluster(s Surroundings, g *globals) *cobra.Command {
 	return &cobra.Command{
 		Use:   "cluster",
 		Short: "Show the nodes, failure tolerance and warnings",
-		Args:  cobra.NoArgs,
+		Long: `Show the state of the cluster, its warnings, and tables of nodes, job runners and buckets.
+
+Nodes:
+  VOTE     the node's part in electing the primary
+  EPOCH    boot epoch: a counter that rises at each start of the node
+
+Job runners:
+  RUNNER   a node that runs background jobs, such as erasure coding
+  JOBS     jobs that it is running, and how many it can run at once
+  LOAD     load average per CPU
+  MEMORY   memory that its jobs may use
+  SEEN     time of its last heartbeat
+  NEAR     number of targets whose data is local to it or that it prefers (jobs.preferred_targets)
+  KINDS    kinds of jobs that it runs, with their speed in objects per second
+
+Buckets:
+  NODE TOLERANCE, DISK TOLERANCE  failures that the bucket survives now / by its policy`,
+		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			r, err := g.connect()
 			if err != nil {

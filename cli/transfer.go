@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -53,10 +54,11 @@ type syncCounts struct {
 	Deleted   int `json:"deleted"`
 }
 
-// batch runs transfers, a bounded number at once. One that fails is reported and does not stop the
-// others, unless nothing has worked at all.
+// batch runs transfers, a bounded number at once. One that fails is reported at once and does not stop the
+// others, unless nothing has worked at all or the endpoint stays unreachable.
 type batch struct {
 	parallel int
+	noun     string // for the count of failures; "transfers" if empty
 	bar      *progressBar
 	stderr   io.Writer
 	dryRun   bool
@@ -70,7 +72,9 @@ type batch struct {
 		failed []failure
 		// strikes counts the failures that are not due to one name.
 		strikes int
-		planned []action
+		// unreached counts the failures to reach the endpoint since the last success.
+		unreached int
+		planned   []action
 		// links and devices, which are not stored
 		skipped []string
 	}
@@ -106,7 +110,7 @@ func (b *batch) failures() error {
 	if b.counts != nil {
 		all += b.counts.Deleted
 	}
-	return ais.Errorf(ais.KindOf(b.mu.failed[0].err), "%d of %d transfers failed", len(b.mu.failed), all)
+	return ais.Errorf(ais.KindOf(b.mu.failed[0].err), "%d of %d %s failed", len(b.mu.failed), all, cmp.Or(b.noun, "transfers"))
 }
 
 // failure is a transfer that did not work.
@@ -118,6 +122,11 @@ type failure struct {
 
 // hopeless is how many transfers may fail before any has worked.
 const hopeless = 8
+
+// unreachableError ends a batch whose endpoint no longer answers. It wraps the last failure.
+type unreachableError struct{ error }
+
+func (e unreachableError) Unwrap() error { return e.error }
 
 // run hands the transfers that produce makes to the workers, and returns when all have ended. The
 // error is that of produce, or of ctx; or says that transfers failed.
@@ -175,6 +184,7 @@ func (b *batch) runOne(ctx context.Context, t transfer) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if err == nil {
+		b.mu.unreached = 0
 		if planned {
 			b.mu.planned = append(b.mu.planned, t.plan)
 		}
@@ -188,11 +198,18 @@ func (b *batch) runOne(ctx context.Context, t transfer) error {
 		return nil
 	}
 	b.mu.failed = append(b.mu.failed, failure{Name: t.name, Error: err.Error(), err: err})
-	if t.refused != nil || ais.NounOf(err) == ais.NounName || ais.NounOf(err) == ais.NounLock {
+	notice(b.bar.above(b.stderr), "%s: %s", printable(t.name), oneLine(err))
+	if isUnreachable(err) {
+		// One broken connection per worker is not enough: the next attempts must fail too.
+		if b.mu.unreached++; b.mu.unreached >= max(hopeless, 2*b.parallel) {
+			return unreachableError{err}
+		}
+	}
+	if t.refused != nil || errors.Is(err, errSizeChanged) || ais.NounOf(err) == ais.NounName || ais.NounOf(err) == ais.NounLock {
 		return nil // this says nothing about the other objects
 	}
 	if b.mu.strikes++; b.mu.done == 0 && b.mu.strikes >= hopeless && (b.counts == nil || *b.counts == syncCounts{}) {
-		return ais.Errorf(ais.KindOf(err), "the first %d transfers have all failed, the last with: %w", hopeless, oneLine(err))
+		return ais.Errorf(ais.KindOf(err), "the first %d %s have all failed, the last with: %w", hopeless, cmp.Or(b.noun, "transfers"), oneLine(err))
 	}
 	return nil
 }
@@ -277,9 +294,6 @@ func (b *batch) finish(w io.Writer, g *globals, title, verb string, began time.T
 	if g.json {
 		err = errors.Join(printJSON(w, s), err)
 	} else {
-		for _, f := range s.Failed {
-			fmt.Fprintf(b.stderr, "%s: %s\n", printable(f.Name), oneLine(f.err))
-		}
 		for _, name := range s.Skipped {
 			fmt.Fprintf(b.stderr, "%s: skipped: not a regular file\n", printable(name))
 		}
@@ -296,9 +310,10 @@ func (s *summary) print(w io.Writer, u units, verb, verbPast string) {
 		notice(w, "%s", a)
 	}
 	took := time.Duration(s.Seconds * float64(time.Second)).Round(10 * time.Millisecond)
-	line, deleted := fmt.Sprintf("%s %d objects, %s in %s", verbPast, s.Objects, u.size(s.Bytes), took), "deleted"
+	objects := count(int64(s.Objects), "object")
+	line, deleted := fmt.Sprintf("%s %s, %s in %s", verbPast, objects, u.size(s.Bytes), took), "deleted"
 	if s.DryRun {
-		line, deleted = fmt.Sprintf("dry run: would %s %d objects, %s", verb, s.Objects, u.size(s.Bytes)), "to delete"
+		line, deleted = fmt.Sprintf("dry run: would %s %s, %s", verb, objects, u.size(s.Bytes)), "to delete"
 	}
 	if s.syncCounts != nil {
 		line += fmt.Sprintf("; %d unchanged, %d %s", s.Unchanged, s.Deleted, deleted)

@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -80,7 +82,9 @@ func TestBatchGoesOnAfterAFailure(t *testing.T) {
 		t.Errorf("got %v, want that 5 of 50 failed, of kind Corrupt", err)
 	}
 	want := "n05: rotten\nn15: rotten\nn25: rotten\nn35: rotten\nn45: rotten\na-link: skipped: not a regular file\n"
-	if errs.String() != want || !strings.HasPrefix(out.String(), "moved 45 objects") {
+	lines := strings.SplitAfter(errs.String(), "\n")
+	slices.Sort(lines[:min(5, len(lines))]) // failures are printed in the order in which they occur
+	if strings.Join(lines, "") != want || !strings.HasPrefix(out.String(), "moved 45 objects") {
 		t.Errorf("told\n%s%s", errs, out)
 	}
 }
@@ -101,6 +105,29 @@ func TestBatchGivesUpWhereNothingWorks(t *testing.T) {
 	})
 	if !ais.IsKind(err, ais.Unavailable) || !strings.Contains(err.Error(), "no cluster") || tried.Load() > hopeless+2 {
 		t.Errorf("after %d tries: %v; want it to give up after %d", tried.Load(), err, hopeless)
+	}
+}
+
+func TestBatchReportsAtOnceAndStopsWhenTheEndpointDies(t *testing.T) {
+	s, _, errs := testSurroundings()
+	dead := ais.Errorf(ais.Unavailable, "%w", &url.Error{Op: "Put", Err: errors.New("refused")})
+	tried, failed := 0, 0
+	err := runBatch(t.Context(), s, testGlobals(), 1, "", "moved", func(_ context.Context, _ *batch, add func(transfer) error) error {
+		return visitAll(make([]item, 100), func(item) error {
+			return add(transfer{name: "x", do: func(context.Context, *countingWriter) error {
+				if printed := strings.Count(errs.String(), "\n"); printed != failed {
+					t.Errorf("%d of %d failures are printed", printed, failed)
+				}
+				if tried++; tried <= 41 && tried%2 == 1 { // scattered failures do not end the batch
+					return nil
+				}
+				failed++
+				return dead
+			}})
+		})
+	})
+	if tried != 41+hopeless || err == nil || !strings.HasPrefix(explain(err, testGlobals()), "stopped before all objects were processed: ") {
+		t.Errorf("after %d tries: %v; want it to stop after %d", tried, err, 41+hopeless)
 	}
 }
 

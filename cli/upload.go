@@ -50,6 +50,13 @@ func (c *copier) upload(ctx context.Context, name string, to location, moved *co
 }
 
 func (c *copier) uploadFile(ctx context.Context, file *os.File, info os.FileInfo, to location, moved *countingWriter) error {
+	body := &countedFile{file: file, size: info.Size(), moved: moved}
+	if !endsAt(file, info.Size()) {
+		if err := body.checkSize(); err != nil {
+			return err
+		}
+		return c.uploadStream(ctx, file, to, moved)
+	}
 	head := make([]byte, sniffSize)
 	n, err := file.ReadAt(head, 0)
 	if err != nil && !errors.Is(err, io.EOF) {
@@ -60,7 +67,18 @@ func (c *copier) uploadFile(ctx context.Context, file *os.File, info os.FileInfo
 		options.Metadata = map[string]string{timeMetadata: formatFileTime(info.ModTime())}
 	}
 	moved.setSize(info.Size())
-	return c.put(ctx, to, &countedFile{file, moved}, info.Size(), options)
+	err = c.put(ctx, to, body, info.Size(), options)
+	if errors.Is(err, errSizeChanged) {
+		return body.sizeChanged() // without the client's wrapping
+	}
+	return err
+}
+
+// endsAt reports whether the content of a file has the given size. Files in /proc and /sys report a size that is not theirs.
+func endsAt(file *os.File, size int64) bool {
+	var last [2]byte
+	n, err := file.ReadAt(last[:], max(size-1, 0))
+	return errors.Is(err, io.EOF) && int64(n) == min(size, 1)
 }
 
 func (c *copier) uploadStream(ctx context.Context, stream io.Reader, to location, moved *countingWriter) error {
@@ -119,14 +137,30 @@ func checkContentType(value string) error {
 	return nil
 }
 
-// countedFile counts what is read of a file. It can be rewound, so that the client may send it again.
+// countedFile counts what is read of a file. It can be rewound, so that the client may send it again. If the size of the
+// file changes, it withholds the last bytes, so that the server stores nothing.
 type countedFile struct {
-	*os.File
+	file  *os.File
+	size  int64
 	moved *countingWriter
 }
 
+var errSizeChanged = errors.New("its size changed while it was read")
+
 func (f *countedFile) Read(b []byte) (int, error) {
-	n, err := f.File.Read(b)
+	left := f.size - f.moved.n
+	if left == 0 {
+		return 0, io.EOF
+	}
+	n, err := f.file.Read(b[:min(int64(len(b)), left)])
+	if errors.Is(err, io.EOF) {
+		return 0, f.sizeChanged()
+	}
+	if int64(n) == left {
+		if err := f.checkSize(); err != nil {
+			return 0, err
+		}
+	}
 	f.moved.add(int64(n))
 	return n, err
 }
@@ -134,10 +168,18 @@ func (f *countedFile) Read(b []byte) (int, error) {
 // Seek takes back what was counted: the client seeks to the start only.
 func (f *countedFile) Seek(offset int64, whence int) (int64, error) {
 	f.moved.add(-f.moved.n)
-	return f.File.Seek(offset, whence)
+	return f.file.Seek(offset, whence)
 }
 
-// WriteTo hides that of os.File, which would pass the count by.
-func (f *countedFile) WriteTo(w io.Writer) (int64, error) {
-	return io.Copy(w, struct{ io.Reader }{f})
+func (f *countedFile) checkSize() error {
+	now, err := f.file.Stat()
+	if err == nil && now.Size() != f.size {
+		return f.sizeChanged()
+	}
+	return err
+}
+
+func (f *countedFile) sizeChanged() error {
+	return ais.NounErrorf(ais.Invalid, ais.NounBody, "%s was not stored: %w; run the command again, or upload a copy of the file",
+		printable(f.file.Name()), errSizeChanged)
 }
