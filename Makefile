@@ -85,7 +85,7 @@ lint: ## run golangci-lint on the files added after the first release
 	.ci/lint
 
 .PHONY: check
-check: ## vet, gofmt, the house rules, and a type check of the command for macOS and Windows
+check: ## run vet, gofmt and the repository checks, and type-check the command for macOS and Windows
 	go vet ./...
 	@out=$$(gofmt -l .); [ -z "$$out" ] || { echo "not formatted:"; echo "$$out"; exit 1; }
 	go test -count=1 ./internal/tidy
@@ -99,7 +99,7 @@ fuzz-short: ## run every fuzz target for five seconds
 	@.ci/fuzz 5s
 
 .PHONY: crash
-crash: ## the decisive test, long: crash the engine at more than 10,000 points
+crash: ## crash the storage engine at more than 10,000 points and verify recovery; slow
 	AIS_LONG=1 go test -timeout 2h -count=1 -v -run 'Crash|Decisive' ./volume/... ./mountpath ./target
 
 .PHONY: sim
@@ -107,11 +107,11 @@ sim: ## simulate SEEDS (2,000) clusters under faults; a failing seed is replayed
 	AIS_SIM_SEEDS=$(SEEDS) go test -timeout 12h -count=1 ./sim
 
 .PHONY: drills
-drills: ## jobs under faults, each scenario with 1,000 seeds; a failing one is replayed by 'ais sim --scenario NAME --seed N'
+drills: ## simulate jobs under faults, 1,000 seeds per scenario; replay one with 'ais sim --scenario NAME --seed N'
 	AIS_DRILL_SEEDS=1000 go test -timeout 1h -count=1 -run TestScenarios ./drill
 
 .PHONY: towns
-towns: ## targets on crashing disks, under faults, held to the rules of objects, for TOWNS (1-500)
+towns: ## simulate replication with crashing disks and other faults, for the seeds in TOWNS (1-500)
 	AIS_TOWN_SEEDS=$(TOWNS) go test -count=1 -timeout 2h -run '^TestTown(OfPolicies)?$$' ./target
 
 .PHONY: small-clusters
@@ -119,39 +119,39 @@ small-clusters: ## every sequence of up to three faults on 1 to 4 nodes; SAMPLE 
 	AIS_SAMPLE=$(or $(SAMPLE),0/1) go test -count=1 -timeout 6h -run '^TestSmallClusters$$' ./target
 
 .PHONY: mutants
-mutants: ## take the rules of replication out of the code, one at a time: a test must notice each
+mutants: ## mutation test: disable each replication safeguard in turn and check that a test fails
 	AIS_MUTANTS=all go test -count=1 -timeout 2h -v ./internal/mutants
 
 .PHONY: cluster
-cluster: build ## real clusters: kills, partitions, forged joins, rolling restarts
+cluster: build ## test real clusters with kills, partitions, forged joins and rolling restarts
 	go test -timeout 30m -count=1 -v -run '^TestCluster' ./integration
 
 .PHONY: cluster-long
-cluster-long: build ## the same with a hundred kills of the primary, fifty nodes, a minute's pause
+cluster-long: build ## run the cluster tests with 100 kills of the primary, 50 nodes and a one-minute pause
 	AIS_LONG=1 go test -timeout 3h -count=1 -v -run '^TestCluster' ./integration
 
 .PHONY: kill9
-kill9: ## kill a real node under load again and again, also while slots move among its disks
+kill9: ## kill a real node under load repeatedly, also while slots move between its disks
 	go test -timeout 15m -count=1 -v -run '^TestKill' ./integration
 
 .PHONY: kill9-long
-kill9-long: ## the same, a hundred kills of each kind
+kill9-long: ## run the kill9 tests with 100 kills of each kind
 	AIS_LONG=1 go test -timeout 2h -count=1 -v -run '^TestKill' ./integration
 
 .PHONY: clients
-clients: tools ## real clients: 1,000 files and one of 1 GiB in and out of each
+clients: tools ## upload and download 1,000 files and one of 1 GiB with each real S3 client
 	go test -timeout 30m -count=1 -v -run '^TestClient' ./integration
 
 .PHONY: clients-long
-clients-long: tools ## the same with 10,000 files and one of 5 GiB
+clients-long: tools ## run the client tests with 10,000 files and one of 5 GiB
 	AIS_LONG=1 go test -timeout 6h -count=1 -v -run '^TestClient' ./integration
 
 .PHONY: thrash
-thrash: build ## a real cluster under load and faults for DURATION (2h); SEED, NODES, CLIENTS, NEMESES
+thrash: build ## run a real cluster under load and faults for DURATION (2h); SEED, NODES, CLIENTS, NEMESES (fault kinds)
 	$(binary) thrash --seed $(SEED) --duration $(DURATION) --nodes $(NODES) --clients $(CLIENTS) --nemeses '$(NEMESES)'
 
 .PHONY: thrash-ci
-thrash-ci: build ## what CI runs of it, in less than three minutes: kills, stops, partitions, joins
+thrash-ci: build ## run the short thrash test of CI (under three minutes): kills, stops, partitions, joins
 	$(binary) thrash --seed $(SEED) --duration 100s --nemeses kill,stop,partition,join
 
 .PHONY: bench
@@ -163,5 +163,5 @@ figures: build ## measure a cluster on this machine: a join, a leave, a loss, a 
 	$(binary) bench cluster $(BENCH)
 
 .PHONY: clean
-clean: ## remove what the targets above made; the data of `make dev` stays
+clean: ## remove build and benchmark output; keep the data of `make dev`
 	rm -rf bin dist bench-data.*

@@ -196,7 +196,7 @@ func (g *Gossip) keepMeta(ctx context.Context) {
 		}
 		before := string(g.encodedMeta())
 		if err := g.readMeta(); err != nil {
-			g.config.Logger.Error("gossip", "err", err)
+			g.config.Logger.Error("gossip failed", "err", err)
 			continue
 		}
 		if string(g.encodedMeta()) != before {

@@ -106,7 +106,7 @@ func (w *logWriter) Write(p []byte) (int, error) {
 		}
 	default:
 		if w.logger.Enabled(w.ctx, level) && w.mayWrite(time.Now()) {
-			w.logger.Log(w.ctx, level, "memberlist", "says", message)
+			w.logger.Log(w.ctx, level, "gossip library message", "text", message)
 		}
 	}
 	return len(p), nil

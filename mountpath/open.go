@@ -107,7 +107,7 @@ func Open(ctx context.Context, o Options) (_ *Set, err error) {
 		switch {
 		case err == nil:
 			for _, note := range d.notes {
-				o.Logger.Error("mountpaths", "err", note)
+				o.Logger.Error("mountpath problem at startup", "err", note)
 			}
 			return newSet(op, files, d), nil
 		case useless == nil || !d.served:

@@ -345,7 +345,7 @@ func TestCopyBucket(t *testing.T) {
 		c.shelf.refuses["a/07"] = ais.Errorf(ais.Corrupt, "a block is damaged")
 		q := xact.Request{Kind: xact.CopyBucket, Bucket: "one", Parameters: map[string]string{"to": "two"}}
 		x := c.await(c.ask(q), control.XactionFailed)
-		if got := c.left("two"); len(got) != 95 || !strings.Contains(x.Error, `1 objects were skipped; the first is "a/07"`) {
+		if got := c.left("two"); len(got) != 95 || !strings.Contains(x.Error, `objects skipped: 1; the first is "a/07"`) {
 			t.Errorf("%d were copied, want all but one; %q", len(got), x.Error)
 		}
 		delete(c.shelf.refuses, "a/07")

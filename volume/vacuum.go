@@ -74,7 +74,7 @@ func (s *Store) runVacuum(ctx context.Context) {
 			err = errors.Join(err, e)
 		}
 		if err != nil && ctx.Err() == nil && s.broken() == nil {
-			s.opt.Logger.Error("vacuum", "mountpath", s.opt.Mountpath, "err", err)
+			s.opt.Logger.Error("vacuum failed", "mountpath", s.opt.Mountpath, "err", err)
 		}
 		select {
 		case <-ctx.Done():

@@ -231,7 +231,7 @@ func (s *Server) decided(remote string, err error) {
 		s.log.Warn("join refused", slog.String("remote", remote), slog.Any("error", err))
 		return
 	}
-	s.log.Info("join", slog.String("remote", remote))
+	s.log.Info("join request accepted", slog.String("remote", remote))
 }
 
 // check opens the ticket of a request and verifies its proof. The proof is used up by that: the same request

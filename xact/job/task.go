@@ -129,7 +129,7 @@ func (r Run) End(err error) {
 	defer r.mu.Unlock()
 	r.stop()
 	if err == nil && r.told.Left > 0 {
-		err = ais.Errorf(ais.Precondition, "%d objects were skipped; the first is %s", r.told.Left, r.told.First)
+		err = ais.Errorf(ais.Precondition, "objects skipped: %d; the first is %s", r.told.Left, r.told.First)
 	}
 	switch {
 	case err == nil:
