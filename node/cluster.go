@@ -102,7 +102,7 @@ func (n *node) routes() *transport.Mux {
 	m.Handle(routeMap, transport.Rule{}, n.member(n.serveMap))
 	n.state.Handle(m, n.auditor.Routes()...)
 	n.state.Handle(m, n.observer.Routes()...)
-	m.Handle(routeMountpath, transport.Rule{}, n.member(n.serveMountpath))
+	n.state.Handle(m, mountpathCall.Handle(n.serveMountpath))
 	m.Handle(routeSetPrimary, transport.Rule{}, n.member(n.serveSetPrimary))
 	m.Handle(routeFence, transport.Rule{Roles: ais.RoleProxy}, n.member(n.serveFence))
 	m.Handle(routeProbe, transport.Rule{Roles: ais.RoleProxy}, n.member(n.serveProbe))
@@ -115,7 +115,7 @@ func (n *node) routes() *transport.Mux {
 		n.emptiness.Serve(m)
 		n.handover.Serve(m)
 		n.state.Handle(m, n.journals.Route())
-		m.Handle(routeHoldings, transport.Rule{}, n.member(n.serveHoldings))
+		n.state.Handle(m, holdingsCall.Handle(n.serveHoldings))
 	}
 	m.HandleHTTP("/", transport.Rule{InFlight: n.networkBudget().Forwarded}, n.forwarded.Serve)
 	return m

@@ -2,12 +2,10 @@ package node
 
 import (
 	"context"
-	"encoding/json"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/target"
-	"github.com/ais/ais/transport"
 	"github.com/ais/ais/xact"
 )
 
@@ -35,26 +33,4 @@ func (n jobs) Rebalances(ctx context.Context, id ais.NodeID, versions []ais.MapV
 		all[v] = api.RebalanceStatus(s)
 	}
 	return all, err
-}
-
-// question calls another node with a value, and reads its reply into another.
-func (n *node) question(ctx context.Context, id ais.NodeID, route string, request, reply any) error {
-	host, ok := n.book.Find(id)
-	if !ok {
-		return ais.Errorf(ais.NotFound, "there is no node %s", id)
-	}
-	b, err := json.Marshal(request)
-	if err != nil {
-		return ais.Errorf(ais.Internal, "encode: %w", err)
-	}
-	if b, err = n.network.Call(ctx, transport.Address{Node: id, Host: host}, route, b); err != nil {
-		return err
-	}
-	if reply == nil {
-		return nil // that it answers is all
-	}
-	if err := json.Unmarshal(b, reply); err != nil {
-		return ais.Errorf(ais.Internal, "node %s sent a malformed reply to %s: %.100q: %w", id, route, b, err)
-	}
-	return nil
 }

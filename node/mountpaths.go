@@ -2,20 +2,18 @@ package node
 
 import (
 	"context"
-	"encoding/json"
 	"path/filepath"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target"
-	"github.com/ais/ais/transport"
 )
 
-// routeMountpath is the call by which a node is told to change one of its mountpaths: a mountpathOrder as JSON. The reply
-// is its mountpaths after that.
-const routeMountpath = "/node/mountpath"
+// mountpathCall has a node change one of its mountpaths, and returns its mountpaths after that.
+var mountpathCall = rpc.Method[mountpathOrder, []api.Mountpath]{Path: "/node/mountpath", JSON: true}
 
 type mountpathOrder struct {
 	Verb api.MountpathVerb `json:"verb"`
@@ -28,23 +26,11 @@ func (n operator) ChangeMountpath(ctx context.Context, id ais.NodeID, verb api.M
 	if id == n.record.Node {
 		return n.changeMountpath(ctx, &order)
 	}
-	all := []api.Mountpath{}
-	if err := n.question(ctx, id, routeMountpath, order, &all); err != nil {
-		return nil, err
-	}
-	return all, nil
+	return mountpathCall.Call(ctx, n.network.ByID(), id, order)
 }
 
-func (n *node) serveMountpath(ctx context.Context, _ transport.Peer, request []byte) ([]byte, error) {
-	order := &mountpathOrder{}
-	if err := json.Unmarshal(request, order); err != nil {
-		return nil, ais.Errorf(ais.Invalid, "mountpath: %w", err)
-	}
-	all, err := n.changeMountpath(ctx, order)
-	if err != nil {
-		return nil, err
-	}
-	return json.Marshal(all)
+func (n *node) serveMountpath(ctx context.Context, _ ais.NodeID, order mountpathOrder) ([]api.Mountpath, error) {
+	return n.changeMountpath(ctx, &order)
 }
 
 func (n *node) changeMountpath(ctx context.Context, order *mountpathOrder) ([]api.Mountpath, error) {

@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"encoding/json"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -14,15 +13,14 @@ import (
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/internal/tolerance"
-	"github.com/ais/ais/transport"
 )
 
-// routeHoldings takes a control index and returns a tolerance.Report made at or after it.
-const routeHoldings = "/target/holdings"
+var holdingsCall = rpc.Method[tolerance.Question, tolerance.Report]{Path: "/target/holdings"}
 
 const (
-	holdingsLevel = 3               // the command level of the first release that has routeHoldings
+	holdingsLevel = 3               // the command level of the first release that has holdingsCall
 	surveyMax     = 2 * time.Second // the wait for all targets
 	surveyTries   = 3               // a survey is repeated if the map changes meanwhile
 	surveyReuse   = 5 * time.Second // see api.Redundancy.RecentTolerances
@@ -76,19 +74,15 @@ func (n *node) holdings() (*tolerance.Report, error) {
 	return r, nil
 }
 
-func (n *node) serveHoldings(ctx context.Context, _ transport.Peer, request []byte) ([]byte, error) {
-	var index ais.ControlIndex
-	if err := json.Unmarshal(request, &index); err != nil {
-		return nil, ais.Errorf(ais.Invalid, "%s: %w", routeHoldings, err)
-	}
-	if err := n.catchup.Reach(ctx, index); err != nil {
-		return nil, err
+func (n *node) serveHoldings(ctx context.Context, _ ais.NodeID, q tolerance.Question) (tolerance.Report, error) {
+	if err := n.catchup.Reach(ctx, q.Index); err != nil {
+		return tolerance.Report{}, err
 	}
 	r, err := n.holdings()
 	if err != nil {
-		return nil, err
+		return tolerance.Report{}, err
 	}
-	return json.Marshal(r)
+	return *r, nil
 }
 
 // survey collects the reports under a state's map. It returns false if a target has a newer map.
@@ -98,8 +92,8 @@ func (n *node) survey(ctx context.Context, view *control.View) (s tolerance.Surv
 		if id == n.record.Node {
 			return n.holdings()
 		}
-		r := &tolerance.Report{}
-		return r, n.question(ctx, id, routeHoldings, view.Index(), r)
+		r, err := holdingsCall.Call(ctx, n.network.ByID(), id, tolerance.Question{Index: view.Index()})
+		return &r, err
 	})
 	for _, t := range s.Map.Targets() {
 		switch r := reports[t.ID]; {

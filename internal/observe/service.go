@@ -16,8 +16,8 @@ import (
 )
 
 var (
-	countersMethod = rpc.Method[rpc.None, api.NodeCounters]{Path: "/node/counters", JSON: true}
-	logMethod      = rpc.Method[api.LogQuery, api.LogPage]{Path: "/node/log", JSON: true}
+	countersMethod = rpc.Method[rpc.None, counters]{Path: "/node/counters"}
+	logMethod      = rpc.Method[logQuery, logPage]{Path: "/node/log"}
 )
 
 // Service implements api.Observer.
@@ -33,37 +33,52 @@ type Service struct {
 // Routes returns what other nodes call.
 func (s *Service) Routes() []rpc.Route {
 	return []rpc.Route{
-		countersMethod.Handle(func(context.Context, ais.NodeID, rpc.None) (api.NodeCounters, error) { return s.counters() }),
-		logMethod.Handle(func(_ context.Context, _ ais.NodeID, q api.LogQuery) (api.LogPage, error) { return s.log(q) }),
+		countersMethod.Handle(func(context.Context, ais.NodeID, rpc.None) (counters, error) { return s.counters() }),
+		logMethod.Handle(func(_ context.Context, _ ais.NodeID, q logQuery) (logPage, error) { return s.log(q) }),
 	}
 }
 
 // Counters implements api.Observer.
-func (s *Service) Counters(ctx context.Context, id ais.NodeID) (api.NodeCounters, error) {
+func (s *Service) Counters(ctx context.Context, id ais.NodeID) (out api.NodeCounters, err error) {
+	var c counters
 	if id == s.Self {
-		return s.counters()
+		c, err = s.counters()
+	} else {
+		c, err = countersMethod.Call(ctx, s.Network, id, rpc.None{})
 	}
-	return countersMethod.Call(ctx, s.Network, id, rpc.None{})
+	out = api.NodeCounters{Started: c.Started, UptimeSeconds: c.UptimeSeconds, Requests: c.Requests, ClientErrors: c.ClientErrors,
+		ServerErrors: c.ServerErrors, ReceivedBytes: c.ReceivedBytes, SentBytes: c.SentBytes, LatencySeconds: c.Seconds}
+	for _, l := range c.Latency {
+		out.Latency = append(out.Latency, api.LatencyBucket(l))
+	}
+	return out, err
 }
 
 // Log implements api.Observer.
-func (s *Service) Log(ctx context.Context, id ais.NodeID, q api.LogQuery) (api.LogPage, error) {
+func (s *Service) Log(ctx context.Context, id ais.NodeID, q api.LogQuery) (out api.LogPage, err error) {
+	var page logPage
 	if id == s.Self {
-		return s.log(q)
+		page, err = s.log(logQuery(q))
+	} else {
+		page, err = logMethod.Call(ctx, s.Network, id, logQuery(q))
 	}
-	return logMethod.Call(ctx, s.Network, id, q)
+	out = api.LogPage{Entries: []api.LogEntry{}, Cursor: page.Cursor, More: page.More, Missed: page.Missed}
+	for _, e := range page.Entries {
+		out.Entries = append(out.Entries, api.LogEntry(e))
+	}
+	return out, err
 }
 
-func (s *Service) counters() (api.NodeCounters, error) {
+func (s *Service) counters() (counters, error) {
 	server := s.Front.Load()
 	if server == nil {
-		return api.NodeCounters{}, ais.Errorf(ais.Unavailable, "the node is starting")
+		return counters{}, ais.Errorf(ais.Unavailable, "the node is starting")
 	}
 	t := server.Totals(isClientWork)
-	c := api.NodeCounters{Started: s.Started.UTC(), UptimeSeconds: time.Since(s.Started).Seconds(), Requests: t.Requests,
-		ClientErrors: t.ClientErrors, ServerErrors: t.ServerErrors, ReceivedBytes: t.ReceivedBytes, SentBytes: t.SentBytes, LatencySeconds: t.Seconds}
+	c := counters{Started: s.Started.UTC(), UptimeSeconds: time.Since(s.Started).Seconds(), Requests: t.Requests,
+		ClientErrors: t.ClientErrors, ServerErrors: t.ServerErrors, ReceivedBytes: t.ReceivedBytes, SentBytes: t.SentBytes, Seconds: t.Seconds}
 	for i, n := range t.Latency {
-		c.Latency = append(c.Latency, api.LatencyBucket{UpToSeconds: front.LatencyBound(i).Seconds(), Requests: n})
+		c.Latency = append(c.Latency, latency{UpToSeconds: front.LatencyBound(i).Seconds(), Requests: n})
 	}
 	return c, nil
 }
@@ -78,11 +93,11 @@ func isClientWork(operation string) bool {
 	return true
 }
 
-func (s *Service) log(q api.LogQuery) (api.LogPage, error) {
+func (s *Service) log(q logQuery) (logPage, error) {
 	least := slog.LevelDebug
 	if q.Severity != "" {
 		if err := least.UnmarshalText([]byte(q.Severity)); err != nil {
-			return api.LogPage{}, ais.Errorf(ais.Invalid, "severity: %w", err)
+			return logPage{}, ais.Errorf(ais.Invalid, "severity: %w", err)
 		}
 	}
 	if q.Limit < 1 || q.Limit > api.LogLimitMax {
@@ -95,21 +110,21 @@ func (s *Service) log(q api.LogQuery) (api.LogPage, error) {
 		return readRecords(s.Requests, q, least)
 	}
 	page, err := s.Messages.Read(q.Cursor, q.Limit, least)
-	out := api.LogPage{Entries: []api.LogEntry{}, Cursor: page.Cursor, More: page.More, Missed: page.Missed}
+	out := logPage{Cursor: page.Cursor, More: page.More, Missed: page.Missed}
 	for _, e := range page.Entries {
-		out.Entries = append(out.Entries, api.LogEntry{Time: e.Time, Severity: severity(e.Level), Message: e.Message, Fields: e.Fields})
+		out.Entries = append(out.Entries, logEntry{Time: e.Time, Severity: severity(e.Level), Message: e.Message, Fields: e.Fields})
 	}
 	return out, err
 }
 
-func readRecords(log *auditlog.Log, q api.LogQuery, least slog.Level) (api.LogPage, error) {
+func readRecords(log *auditlog.Log, q logQuery, least slog.Level) (logPage, error) {
 	page, err := log.Read(q.Cursor, q.Limit, least)
 	if err != nil && !ais.IsKind(err, ais.Invalid) {
-		return api.LogPage{}, ais.Errorf(ais.Unavailable, "read the %s log: %w", q.Log, err)
+		return logPage{}, ais.Errorf(ais.Unavailable, "read the %s log: %w", q.Log, err)
 	}
-	out := api.LogPage{Entries: []api.LogEntry{}, Cursor: page.Cursor, More: page.More, Missed: page.Missed}
+	out := logPage{Cursor: page.Cursor, More: page.More, Missed: page.Missed}
 	for _, e := range page.Entries {
-		out.Entries = append(out.Entries, api.LogEntry{Time: e.Time, Severity: severity(e.Severity), Record: e.Line})
+		out.Entries = append(out.Entries, logEntry{Time: e.Time, Severity: severity(e.Severity), Record: e.Line})
 	}
 	return out, err
 }

@@ -9,26 +9,6 @@ import (
 	"github.com/ais/ais/cmap"
 )
 
-// Report is what one target holds under one map. It travels as JSON.
-type Report struct {
-	Node     ais.NodeID                   `json:"node"`
-	Map      ais.MapVersion               `json:"map"`
-	Cut      ais.MapVersion               `json:"cut"`
-	Replicas []Replicas                   `json:"replicas"`
-	Sets     map[ais.BucketID][]ais.SetID `json:"sets"`   // that its entries point into
-	Shards   [][]ais.VolumeID             `json:"shards"` // the undamaged ones, for each disk in service
-	Lost     map[ais.BucketID]int         `json:"lost"`   // damaged objects that no replica could repair
-}
-
-// Replicas are slots that a target holds in the same way, for buckets with one copy count.
-type Replicas struct {
-	Copies int `json:"copies"`
-	// Disks has, for each replica set in a slot's history, the number of disks that hold all that the set
-	// acknowledged. A single element stands for all sets.
-	Disks []byte `json:"disks"`
-	Slots []byte `json:"slots"` // ais.SlotSet.AppendTo
-}
-
 // Failures is how many nodes, or else how many disks, may fail at once. -1 means that data is unreachable already.
 type Failures struct{ Nodes, Disks int }
 

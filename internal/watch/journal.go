@@ -18,38 +18,6 @@ const (
 	interestFor   = time.Minute
 )
 
-// Event is a change of an object.
-type Event struct {
-	Bucket     ais.BucketID `json:"bucket"`
-	BucketName string       `json:"bucket_name"`
-	Name       string       `json:"name"`
-	Key        string       `json:"key"`
-	Version    string       `json:"version,omitempty"`
-	ETag       string       `json:"etag,omitempty"`
-	Size       int64        `json:"size,omitempty"`
-	Sequencer  string       `json:"sequencer"`
-	Time       time.Time    `json:"time"`
-}
-
-// Cursor is a position in one target's journal. The zero value means "from now on".
-type Cursor struct {
-	Journal uint64 `json:"journal"` // changes when the target restarts
-	Next    uint64 `json:"next"`
-}
-
-// Poll asks for the events of a bucket, or of all buckets if that is 0.
-type Poll struct {
-	Bucket ais.BucketID `json:"bucket"`
-	Cursor Cursor       `json:"cursor"`
-}
-
-// Reply answers a Poll.
-type Reply struct {
-	Events  []Event `json:"events"`
-	Cursor  Cursor  `json:"cursor"`
-	Overrun bool    `json:"overrun"` // events were dropped before they were read
-}
-
 // Journal holds a target's recent events. The zero value is ready, and safe for concurrent use.
 type Journal struct {
 	active atomic.Bool

@@ -9,7 +9,7 @@ import (
 	"github.com/ais/ais/internal/rpc"
 )
 
-var pollCall = rpc.Method[Poll, Reply]{Path: "/target/watch", JSON: true}
+var pollCall = rpc.Method[Poll, Reply]{Path: "/target/watch"}
 
 // Targets reaches the journals of all targets from one node. It implements Cluster.
 type Targets struct {
