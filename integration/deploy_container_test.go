@@ -148,11 +148,7 @@ func (c *container) spawn(command []string) *process {
 	p, started := &process{cmd: cmd, log: log.Name(), ended: make(chan struct{})}, make(chan error)
 	go func() {
 		defer close(p.ended)
-		runtime.LockOSThread() // never unlocked, so the thread and its namespaces end with the goroutine
-		err := c.enterNamespaces()
-		if err == nil {
-			err = cmd.Start()
-		}
+		err := c.startInNamespaces(cmd)
 		started <- err
 		if err == nil {
 			p.err = cmd.Wait()
@@ -160,6 +156,28 @@ func (c *container) spawn(command []string) *process {
 	}()
 	succeed(c.t, <-started)
 	return p
+}
+
+// startInNamespaces returns its thread to the original namespaces. The thread must not end: it may have started the
+// processes of other tests, which Pdeathsig would kill then.
+func (c *container) startInNamespaces(cmd *exec.Cmd) error {
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	for _, kind := range []string{"net", "uts"} {
+		original, err := os.Open("/proc/thread-self/ns/" + kind)
+		if err != nil {
+			return err
+		}
+		defer func() {
+			if err := errors.Join(unix.Setns(int(original.Fd()), 0), original.Close()); err != nil {
+				panic(err) // other tests would run in the container's namespace
+			}
+		}()
+	}
+	if err := c.enterNamespaces(); err != nil {
+		return err
+	}
+	return cmd.Start()
 }
 
 func (c *container) enterNamespaces() error {
