@@ -17,7 +17,7 @@ import (
 	"github.com/ais/ais/internal/tolerance"
 )
 
-var holdingsCall = rpc.Method[tolerance.Question, tolerance.Report]{Path: "/target/holdings"}
+var holdingsCall = rpc.Method[tolerance.Question, tolerance.Answer]{Path: "/target/holdings"}
 
 const (
 	holdingsLevel = 3               // the command level of the first release that has holdingsCall
@@ -74,15 +74,15 @@ func (n *node) holdings() (*tolerance.Report, error) {
 	return r, nil
 }
 
-func (n *node) serveHoldings(ctx context.Context, _ ais.NodeID, q tolerance.Question) (tolerance.Report, error) {
+func (n *node) serveHoldings(ctx context.Context, _ ais.NodeID, q tolerance.Question) (tolerance.Answer, error) {
 	if err := n.catchup.Reach(ctx, q.Index); err != nil {
-		return tolerance.Report{}, err
+		return tolerance.Answer{}, err
 	}
 	r, err := n.holdings()
 	if err != nil {
-		return tolerance.Report{}, err
+		return tolerance.Answer{}, err
 	}
-	return *r, nil
+	return r.Answer(), nil
 }
 
 // survey collects the reports under a state's map. It returns false if a target has a newer map.
@@ -92,8 +92,8 @@ func (n *node) survey(ctx context.Context, view *control.View) (s tolerance.Surv
 		if id == n.record.Node {
 			return n.holdings()
 		}
-		r, err := holdingsCall.Call(ctx, n.network.ByID(), id, tolerance.Question{Index: view.Index()})
-		return &r, err
+		a, err := holdingsCall.Call(ctx, n.network.ByID(), id, tolerance.Question{Index: view.Index()})
+		return a.Report(), err
 	})
 	for _, t := range s.Map.Targets() {
 		switch r := reports[t.ID]; {

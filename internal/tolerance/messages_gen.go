@@ -8,6 +8,362 @@ import (
 )
 
 // MarshalMsg implements msgp.Marshaler
+func (z *Answer) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// map header, size 7
+	// string "node"
+	o = append(o, 0x87, 0xa4, 0x6e, 0x6f, 0x64, 0x65)
+	o = msgp.AppendUint64(o, uint64(z.Node))
+	// string "map"
+	o = append(o, 0xa3, 0x6d, 0x61, 0x70)
+	o = msgp.AppendUint64(o, uint64(z.Map))
+	// string "cut"
+	o = append(o, 0xa3, 0x63, 0x75, 0x74)
+	o = msgp.AppendUint64(o, uint64(z.Cut))
+	// string "replicas"
+	o = append(o, 0xa8, 0x72, 0x65, 0x70, 0x6c, 0x69, 0x63, 0x61, 0x73)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Replicas)))
+	for za0001 := range z.Replicas {
+		// map header, size 3
+		// string "copies"
+		o = append(o, 0x83, 0xa6, 0x63, 0x6f, 0x70, 0x69, 0x65, 0x73)
+		o = msgp.AppendInt(o, z.Replicas[za0001].Copies)
+		// string "disks"
+		o = append(o, 0xa5, 0x64, 0x69, 0x73, 0x6b, 0x73)
+		o = msgp.AppendBytes(o, z.Replicas[za0001].Disks)
+		// string "slots"
+		o = append(o, 0xa5, 0x73, 0x6c, 0x6f, 0x74, 0x73)
+		o = msgp.AppendBytes(o, z.Replicas[za0001].Slots)
+	}
+	// string "sets"
+	o = append(o, 0xa4, 0x73, 0x65, 0x74, 0x73)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Sets)))
+	for za0002 := range z.Sets {
+		// map header, size 2
+		// string "bucket"
+		o = append(o, 0x82, 0xa6, 0x62, 0x75, 0x63, 0x6b, 0x65, 0x74)
+		o = msgp.AppendUint64(o, uint64(z.Sets[za0002].Bucket))
+		// string "sets"
+		o = append(o, 0xa4, 0x73, 0x65, 0x74, 0x73)
+		o = msgp.AppendArrayHeader(o, uint32(len(z.Sets[za0002].Sets)))
+		for za0003 := range z.Sets[za0002].Sets {
+			o = msgp.AppendUint64(o, uint64(z.Sets[za0002].Sets[za0003]))
+		}
+	}
+	// string "shards"
+	o = append(o, 0xa6, 0x73, 0x68, 0x61, 0x72, 0x64, 0x73)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Shards)))
+	for za0004 := range z.Shards {
+		o = msgp.AppendArrayHeader(o, uint32(len(z.Shards[za0004])))
+		for za0005 := range z.Shards[za0004] {
+			o = msgp.AppendUint64(o, uint64(z.Shards[za0004][za0005]))
+		}
+	}
+	// string "lost"
+	o = append(o, 0xa4, 0x6c, 0x6f, 0x73, 0x74)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Lost)))
+	for za0006 := range z.Lost {
+		// map header, size 2
+		// string "bucket"
+		o = append(o, 0x82, 0xa6, 0x62, 0x75, 0x63, 0x6b, 0x65, 0x74)
+		o = msgp.AppendUint64(o, uint64(z.Lost[za0006].Bucket))
+		// string "objects"
+		o = append(o, 0xa7, 0x6f, 0x62, 0x6a, 0x65, 0x63, 0x74, 0x73)
+		o = msgp.AppendInt(o, z.Lost[za0006].Objects)
+	}
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *Answer) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var field []byte
+	_ = field
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	for zb0001 > 0 {
+		zb0001--
+		field, bts, err = msgp.ReadMapKeyZC(bts)
+		if err != nil {
+			err = msgp.WrapError(err)
+			return
+		}
+		switch msgp.UnsafeString(field) {
+		case "node":
+			{
+				var zb0002 uint64
+				zb0002, bts, err = msgp.ReadUint64Bytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Node")
+					return
+				}
+				z.Node = ais.NodeID(zb0002)
+			}
+		case "map":
+			{
+				var zb0003 uint64
+				zb0003, bts, err = msgp.ReadUint64Bytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Map")
+					return
+				}
+				z.Map = ais.MapVersion(zb0003)
+			}
+		case "cut":
+			{
+				var zb0004 uint64
+				zb0004, bts, err = msgp.ReadUint64Bytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Cut")
+					return
+				}
+				z.Cut = ais.MapVersion(zb0004)
+			}
+		case "replicas":
+			var zb0005 uint32
+			zb0005, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Replicas")
+				return
+			}
+			if cap(z.Replicas) >= int(zb0005) {
+				z.Replicas = (z.Replicas)[:zb0005]
+			} else {
+				z.Replicas = make([]Replicas, zb0005)
+			}
+			for za0001 := range z.Replicas {
+				var zb0006 uint32
+				zb0006, bts, err = msgp.ReadMapHeaderBytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Replicas", za0001)
+					return
+				}
+				for zb0006 > 0 {
+					zb0006--
+					field, bts, err = msgp.ReadMapKeyZC(bts)
+					if err != nil {
+						err = msgp.WrapError(err, "Replicas", za0001)
+						return
+					}
+					switch msgp.UnsafeString(field) {
+					case "copies":
+						z.Replicas[za0001].Copies, bts, err = msgp.ReadIntBytes(bts)
+						if err != nil {
+							err = msgp.WrapError(err, "Replicas", za0001, "Copies")
+							return
+						}
+					case "disks":
+						z.Replicas[za0001].Disks, bts, err = msgp.ReadBytesBytes(bts, z.Replicas[za0001].Disks)
+						if err != nil {
+							err = msgp.WrapError(err, "Replicas", za0001, "Disks")
+							return
+						}
+					case "slots":
+						z.Replicas[za0001].Slots, bts, err = msgp.ReadBytesBytes(bts, z.Replicas[za0001].Slots)
+						if err != nil {
+							err = msgp.WrapError(err, "Replicas", za0001, "Slots")
+							return
+						}
+					default:
+						bts, err = msgp.Skip(bts)
+						if err != nil {
+							err = msgp.WrapError(err, "Replicas", za0001)
+							return
+						}
+					}
+				}
+			}
+		case "sets":
+			var zb0007 uint32
+			zb0007, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Sets")
+				return
+			}
+			if cap(z.Sets) >= int(zb0007) {
+				z.Sets = (z.Sets)[:zb0007]
+			} else {
+				z.Sets = make([]bucketSets, zb0007)
+			}
+			for za0002 := range z.Sets {
+				var zb0008 uint32
+				zb0008, bts, err = msgp.ReadMapHeaderBytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Sets", za0002)
+					return
+				}
+				for zb0008 > 0 {
+					zb0008--
+					field, bts, err = msgp.ReadMapKeyZC(bts)
+					if err != nil {
+						err = msgp.WrapError(err, "Sets", za0002)
+						return
+					}
+					switch msgp.UnsafeString(field) {
+					case "bucket":
+						{
+							var zb0009 uint64
+							zb0009, bts, err = msgp.ReadUint64Bytes(bts)
+							if err != nil {
+								err = msgp.WrapError(err, "Sets", za0002, "Bucket")
+								return
+							}
+							z.Sets[za0002].Bucket = ais.BucketID(zb0009)
+						}
+					case "sets":
+						var zb0010 uint32
+						zb0010, bts, err = msgp.ReadArrayHeaderBytes(bts)
+						if err != nil {
+							err = msgp.WrapError(err, "Sets", za0002, "Sets")
+							return
+						}
+						if cap(z.Sets[za0002].Sets) >= int(zb0010) {
+							z.Sets[za0002].Sets = (z.Sets[za0002].Sets)[:zb0010]
+						} else {
+							z.Sets[za0002].Sets = make([]ais.SetID, zb0010)
+						}
+						for za0003 := range z.Sets[za0002].Sets {
+							{
+								var zb0011 uint64
+								zb0011, bts, err = msgp.ReadUint64Bytes(bts)
+								if err != nil {
+									err = msgp.WrapError(err, "Sets", za0002, "Sets", za0003)
+									return
+								}
+								z.Sets[za0002].Sets[za0003] = ais.SetID(zb0011)
+							}
+						}
+					default:
+						bts, err = msgp.Skip(bts)
+						if err != nil {
+							err = msgp.WrapError(err, "Sets", za0002)
+							return
+						}
+					}
+				}
+			}
+		case "shards":
+			var zb0012 uint32
+			zb0012, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Shards")
+				return
+			}
+			if cap(z.Shards) >= int(zb0012) {
+				z.Shards = (z.Shards)[:zb0012]
+			} else {
+				z.Shards = make([][]ais.VolumeID, zb0012)
+			}
+			for za0004 := range z.Shards {
+				var zb0013 uint32
+				zb0013, bts, err = msgp.ReadArrayHeaderBytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Shards", za0004)
+					return
+				}
+				if cap(z.Shards[za0004]) >= int(zb0013) {
+					z.Shards[za0004] = (z.Shards[za0004])[:zb0013]
+				} else {
+					z.Shards[za0004] = make([]ais.VolumeID, zb0013)
+				}
+				for za0005 := range z.Shards[za0004] {
+					{
+						var zb0014 uint64
+						zb0014, bts, err = msgp.ReadUint64Bytes(bts)
+						if err != nil {
+							err = msgp.WrapError(err, "Shards", za0004, za0005)
+							return
+						}
+						z.Shards[za0004][za0005] = ais.VolumeID(zb0014)
+					}
+				}
+			}
+		case "lost":
+			var zb0015 uint32
+			zb0015, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Lost")
+				return
+			}
+			if cap(z.Lost) >= int(zb0015) {
+				z.Lost = (z.Lost)[:zb0015]
+			} else {
+				z.Lost = make([]bucketLoss, zb0015)
+			}
+			for za0006 := range z.Lost {
+				var zb0016 uint32
+				zb0016, bts, err = msgp.ReadMapHeaderBytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Lost", za0006)
+					return
+				}
+				for zb0016 > 0 {
+					zb0016--
+					field, bts, err = msgp.ReadMapKeyZC(bts)
+					if err != nil {
+						err = msgp.WrapError(err, "Lost", za0006)
+						return
+					}
+					switch msgp.UnsafeString(field) {
+					case "bucket":
+						{
+							var zb0017 uint64
+							zb0017, bts, err = msgp.ReadUint64Bytes(bts)
+							if err != nil {
+								err = msgp.WrapError(err, "Lost", za0006, "Bucket")
+								return
+							}
+							z.Lost[za0006].Bucket = ais.BucketID(zb0017)
+						}
+					case "objects":
+						z.Lost[za0006].Objects, bts, err = msgp.ReadIntBytes(bts)
+						if err != nil {
+							err = msgp.WrapError(err, "Lost", za0006, "Objects")
+							return
+						}
+					default:
+						bts, err = msgp.Skip(bts)
+						if err != nil {
+							err = msgp.WrapError(err, "Lost", za0006)
+							return
+						}
+					}
+				}
+			}
+		default:
+			bts, err = msgp.Skip(bts)
+			if err != nil {
+				err = msgp.WrapError(err)
+				return
+			}
+		}
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z *Answer) Msgsize() (s int) {
+	s = 1 + 5 + msgp.Uint64Size + 4 + msgp.Uint64Size + 4 + msgp.Uint64Size + 9 + msgp.ArrayHeaderSize
+	for za0001 := range z.Replicas {
+		s += 1 + 7 + msgp.IntSize + 6 + msgp.BytesPrefixSize + len(z.Replicas[za0001].Disks) + 6 + msgp.BytesPrefixSize + len(z.Replicas[za0001].Slots)
+	}
+	s += 5 + msgp.ArrayHeaderSize
+	for za0002 := range z.Sets {
+		s += 1 + 7 + msgp.Uint64Size + 5 + msgp.ArrayHeaderSize + (len(z.Sets[za0002].Sets) * (msgp.Uint64Size))
+	}
+	s += 7 + msgp.ArrayHeaderSize
+	for za0004 := range z.Shards {
+		s += msgp.ArrayHeaderSize + (len(z.Shards[za0004]) * (msgp.Uint64Size))
+	}
+	s += 5 + msgp.ArrayHeaderSize + (len(z.Lost) * (16 + msgp.Uint64Size + msgp.IntSize))
+	return
+}
+
+// MarshalMsg implements msgp.Marshaler
 func (z Question) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
 	// map header, size 1
@@ -134,47 +490,20 @@ func (z *Replicas) Msgsize() (s int) {
 }
 
 // MarshalMsg implements msgp.Marshaler
-func (z *Report) MarshalMsg(b []byte) (o []byte, err error) {
+func (z bucketLoss) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 5
-	// string "node"
-	o = append(o, 0x85, 0xa4, 0x6e, 0x6f, 0x64, 0x65)
-	o = msgp.AppendUint64(o, uint64(z.Node))
-	// string "map"
-	o = append(o, 0xa3, 0x6d, 0x61, 0x70)
-	o = msgp.AppendUint64(o, uint64(z.Map))
-	// string "cut"
-	o = append(o, 0xa3, 0x63, 0x75, 0x74)
-	o = msgp.AppendUint64(o, uint64(z.Cut))
-	// string "replicas"
-	o = append(o, 0xa8, 0x72, 0x65, 0x70, 0x6c, 0x69, 0x63, 0x61, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Replicas)))
-	for za0001 := range z.Replicas {
-		// map header, size 3
-		// string "copies"
-		o = append(o, 0x83, 0xa6, 0x63, 0x6f, 0x70, 0x69, 0x65, 0x73)
-		o = msgp.AppendInt(o, z.Replicas[za0001].Copies)
-		// string "disks"
-		o = append(o, 0xa5, 0x64, 0x69, 0x73, 0x6b, 0x73)
-		o = msgp.AppendBytes(o, z.Replicas[za0001].Disks)
-		// string "slots"
-		o = append(o, 0xa5, 0x73, 0x6c, 0x6f, 0x74, 0x73)
-		o = msgp.AppendBytes(o, z.Replicas[za0001].Slots)
-	}
-	// string "shards"
-	o = append(o, 0xa6, 0x73, 0x68, 0x61, 0x72, 0x64, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Shards)))
-	for za0002 := range z.Shards {
-		o = msgp.AppendArrayHeader(o, uint32(len(z.Shards[za0002])))
-		for za0003 := range z.Shards[za0002] {
-			o = msgp.AppendUint64(o, uint64(z.Shards[za0002][za0003]))
-		}
-	}
+	// map header, size 2
+	// string "bucket"
+	o = append(o, 0x82, 0xa6, 0x62, 0x75, 0x63, 0x6b, 0x65, 0x74)
+	o = msgp.AppendUint64(o, uint64(z.Bucket))
+	// string "objects"
+	o = append(o, 0xa7, 0x6f, 0x62, 0x6a, 0x65, 0x63, 0x74, 0x73)
+	o = msgp.AppendInt(o, z.Objects)
 	return
 }
 
 // UnmarshalMsg implements msgp.Unmarshaler
-func (z *Report) UnmarshalMsg(bts []byte) (o []byte, err error) {
+func (z *bucketLoss) UnmarshalMsg(bts []byte) (o []byte, err error) {
 	var field []byte
 	_ = field
 	var zb0001 uint32
@@ -191,124 +520,105 @@ func (z *Report) UnmarshalMsg(bts []byte) (o []byte, err error) {
 			return
 		}
 		switch msgp.UnsafeString(field) {
-		case "node":
+		case "bucket":
 			{
 				var zb0002 uint64
 				zb0002, bts, err = msgp.ReadUint64Bytes(bts)
 				if err != nil {
-					err = msgp.WrapError(err, "Node")
+					err = msgp.WrapError(err, "Bucket")
 					return
 				}
-				z.Node = ais.NodeID(zb0002)
+				z.Bucket = ais.BucketID(zb0002)
 			}
-		case "map":
-			{
-				var zb0003 uint64
-				zb0003, bts, err = msgp.ReadUint64Bytes(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Map")
-					return
-				}
-				z.Map = ais.MapVersion(zb0003)
-			}
-		case "cut":
-			{
-				var zb0004 uint64
-				zb0004, bts, err = msgp.ReadUint64Bytes(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Cut")
-					return
-				}
-				z.Cut = ais.MapVersion(zb0004)
-			}
-		case "replicas":
-			var zb0005 uint32
-			zb0005, bts, err = msgp.ReadArrayHeaderBytes(bts)
+		case "objects":
+			z.Objects, bts, err = msgp.ReadIntBytes(bts)
 			if err != nil {
-				err = msgp.WrapError(err, "Replicas")
+				err = msgp.WrapError(err, "Objects")
 				return
 			}
-			if cap(z.Replicas) >= int(zb0005) {
-				z.Replicas = (z.Replicas)[:zb0005]
-			} else {
-				z.Replicas = make([]Replicas, zb0005)
+		default:
+			bts, err = msgp.Skip(bts)
+			if err != nil {
+				err = msgp.WrapError(err)
+				return
 			}
-			for za0001 := range z.Replicas {
-				var zb0006 uint32
-				zb0006, bts, err = msgp.ReadMapHeaderBytes(bts)
+		}
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z bucketLoss) Msgsize() (s int) {
+	s = 1 + 7 + msgp.Uint64Size + 8 + msgp.IntSize
+	return
+}
+
+// MarshalMsg implements msgp.Marshaler
+func (z *bucketSets) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// map header, size 2
+	// string "bucket"
+	o = append(o, 0x82, 0xa6, 0x62, 0x75, 0x63, 0x6b, 0x65, 0x74)
+	o = msgp.AppendUint64(o, uint64(z.Bucket))
+	// string "sets"
+	o = append(o, 0xa4, 0x73, 0x65, 0x74, 0x73)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Sets)))
+	for za0001 := range z.Sets {
+		o = msgp.AppendUint64(o, uint64(z.Sets[za0001]))
+	}
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *bucketSets) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var field []byte
+	_ = field
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	for zb0001 > 0 {
+		zb0001--
+		field, bts, err = msgp.ReadMapKeyZC(bts)
+		if err != nil {
+			err = msgp.WrapError(err)
+			return
+		}
+		switch msgp.UnsafeString(field) {
+		case "bucket":
+			{
+				var zb0002 uint64
+				zb0002, bts, err = msgp.ReadUint64Bytes(bts)
 				if err != nil {
-					err = msgp.WrapError(err, "Replicas", za0001)
+					err = msgp.WrapError(err, "Bucket")
 					return
 				}
-				for zb0006 > 0 {
-					zb0006--
-					field, bts, err = msgp.ReadMapKeyZC(bts)
+				z.Bucket = ais.BucketID(zb0002)
+			}
+		case "sets":
+			var zb0003 uint32
+			zb0003, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Sets")
+				return
+			}
+			if cap(z.Sets) >= int(zb0003) {
+				z.Sets = (z.Sets)[:zb0003]
+			} else {
+				z.Sets = make([]ais.SetID, zb0003)
+			}
+			for za0001 := range z.Sets {
+				{
+					var zb0004 uint64
+					zb0004, bts, err = msgp.ReadUint64Bytes(bts)
 					if err != nil {
-						err = msgp.WrapError(err, "Replicas", za0001)
+						err = msgp.WrapError(err, "Sets", za0001)
 						return
 					}
-					switch msgp.UnsafeString(field) {
-					case "copies":
-						z.Replicas[za0001].Copies, bts, err = msgp.ReadIntBytes(bts)
-						if err != nil {
-							err = msgp.WrapError(err, "Replicas", za0001, "Copies")
-							return
-						}
-					case "disks":
-						z.Replicas[za0001].Disks, bts, err = msgp.ReadBytesBytes(bts, z.Replicas[za0001].Disks)
-						if err != nil {
-							err = msgp.WrapError(err, "Replicas", za0001, "Disks")
-							return
-						}
-					case "slots":
-						z.Replicas[za0001].Slots, bts, err = msgp.ReadBytesBytes(bts, z.Replicas[za0001].Slots)
-						if err != nil {
-							err = msgp.WrapError(err, "Replicas", za0001, "Slots")
-							return
-						}
-					default:
-						bts, err = msgp.Skip(bts)
-						if err != nil {
-							err = msgp.WrapError(err, "Replicas", za0001)
-							return
-						}
-					}
-				}
-			}
-		case "shards":
-			var zb0007 uint32
-			zb0007, bts, err = msgp.ReadArrayHeaderBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Shards")
-				return
-			}
-			if cap(z.Shards) >= int(zb0007) {
-				z.Shards = (z.Shards)[:zb0007]
-			} else {
-				z.Shards = make([][]ais.VolumeID, zb0007)
-			}
-			for za0002 := range z.Shards {
-				var zb0008 uint32
-				zb0008, bts, err = msgp.ReadArrayHeaderBytes(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Shards", za0002)
-					return
-				}
-				if cap(z.Shards[za0002]) >= int(zb0008) {
-					z.Shards[za0002] = (z.Shards[za0002])[:zb0008]
-				} else {
-					z.Shards[za0002] = make([]ais.VolumeID, zb0008)
-				}
-				for za0003 := range z.Shards[za0002] {
-					{
-						var zb0009 uint64
-						zb0009, bts, err = msgp.ReadUint64Bytes(bts)
-						if err != nil {
-							err = msgp.WrapError(err, "Shards", za0002, za0003)
-							return
-						}
-						z.Shards[za0002][za0003] = ais.VolumeID(zb0009)
-					}
+					z.Sets[za0001] = ais.SetID(zb0004)
 				}
 			}
 		default:
@@ -324,14 +634,7 @@ func (z *Report) UnmarshalMsg(bts []byte) (o []byte, err error) {
 }
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
-func (z *Report) Msgsize() (s int) {
-	s = 1 + 5 + msgp.Uint64Size + 4 + msgp.Uint64Size + 4 + msgp.Uint64Size + 9 + msgp.ArrayHeaderSize
-	for za0001 := range z.Replicas {
-		s += 1 + 7 + msgp.IntSize + 6 + msgp.BytesPrefixSize + len(z.Replicas[za0001].Disks) + 6 + msgp.BytesPrefixSize + len(z.Replicas[za0001].Slots)
-	}
-	s += 7 + msgp.ArrayHeaderSize
-	for za0002 := range z.Shards {
-		s += msgp.ArrayHeaderSize + (len(z.Shards[za0002]) * (msgp.Uint64Size))
-	}
+func (z *bucketSets) Msgsize() (s int) {
+	s = 1 + 7 + msgp.Uint64Size + 5 + msgp.ArrayHeaderSize + (len(z.Sets) * (msgp.Uint64Size))
 	return
 }

@@ -8,14 +8,15 @@ import (
 )
 
 func TestReportSurvivesTheWire(t *testing.T) {
-	sent := Report{Node: 1 << 63, Map: 7, Cut: 5, Replicas: []Replicas{{Copies: 2, Disks: []byte{1, 2}, Slots: []byte{3}}},
+	sent := &Report{Node: 1 << 63, Map: 7, Cut: 5, Replicas: []Replicas{{Copies: 2, Disks: []byte{1, 2}, Slots: []byte{3}}},
 		Sets: map[ais.BucketID][]ais.SetID{4: {1 << 63, 9}}, Shards: [][]ais.VolumeID{{8}, {1<<63 + 1}}, Lost: map[ais.BucketID]int{4: 3}}
-	b, err := sent.MarshalMsg(nil)
+	answer := sent.Answer()
+	b, err := answer.MarshalMsg(nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var got Report
-	if _, err := got.UnmarshalMsg(b); err != nil || !reflect.DeepEqual(got, sent) {
+	var got Answer
+	if _, err := got.UnmarshalMsg(b); err != nil || !reflect.DeepEqual(got.Report(), sent) {
 		t.Errorf("got %+v, %v, want %+v", got, err, sent)
 	}
 }
