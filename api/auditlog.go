@@ -21,7 +21,7 @@ import (
 var (
 	auditedQuery  = [...]string{"force", "mountpath", "version", "prefix"}
 	auditedFields = [...]string{"access_key", "at", "bucket", "confirm", "disabled", "display_name", "dry_run", "email", "feed", "force", "groups", "id",
-		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "parameters", "path", "policies", "policy", "statement", "user",
+		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "parameters", "path", "policies", "policy", "quota_bytes", "quota_objects", "statement", "user",
 		"version", "versioning", "weigh"}
 )
 

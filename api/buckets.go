@@ -25,7 +25,8 @@ func (h *Handler) show(b *ais.Bucket) Bucket {
 	}
 	return Bucket{ID: strconv.FormatUint(uint64(b.ID), 10), Name: b.Name, Created: time.UnixMilli(b.CreatedUnix).UTC(),
 		Owner: b.Owner, Policy: policy, Versioning: versioningNames[b.Versioning], MinCopies: b.MinCopies,
-		ObjectLock: b.Properties[ais.PropertyObjectLock], Region: b.Region, Feed: b.HasFeed(), Converting: h.config.State.View().Converting(b)}
+		ObjectLock: b.Properties[ais.PropertyObjectLock], Region: b.Region, Feed: b.HasFeed(), Converting: h.config.State.View().Converting(b),
+		QuotaBytes: b.Quota().Bytes, QuotaObjects: b.Quota().Objects}
 }
 
 // versioningNames are the states of versioning.
@@ -45,19 +46,23 @@ func (h *Handler) listBuckets(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	tolerances := h.recentTolerances(r.Context())
+	var listed, measured []*ais.Bucket
 	for _, b := range buckets {
 		if b.Name <= after {
 			continue
 		}
-		if len(page.Buckets) == limit {
-			if limit > 0 {
-				page.Next = page.Buckets[limit-1].Name
-			}
+		if len(listed) == limit {
+			page.Next = listed[limit-1].Name
 			break
 		}
+		if listed = append(listed, b); askedOf(r).caller.Allow(gate.ListBucket, gate.Resource{Bucket: b}) == nil {
+			measured = append(measured, b)
+		}
+	}
+	tolerances, usages := h.figures(r.Context(), measured)
+	for _, b := range listed {
 		shown := h.show(b)
-		shown.Tolerance = showTolerance(tolerances, b.ID)
+		shown.Tolerance, shown.Usage = showTolerance(tolerances, b.ID), usages[b.Name]
 		page.Buckets = append(page.Buckets, shown)
 	}
 	return answer(w, http.StatusOK, page)
@@ -112,7 +117,8 @@ func (h *Handler) getBucket(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	shown := h.show(b)
-	shown.Tolerance = showTolerance(h.recentTolerances(r.Context()), b.ID)
+	tolerances, usages := h.figures(r.Context(), []*ais.Bucket{b})
+	shown.Tolerance, shown.Usage = showTolerance(tolerances, b.ID), usages[b.Name]
 	return answer(w, http.StatusOK, shown)
 }
 
@@ -157,6 +163,9 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 		if err := in.setFeed(view, &b); err != nil {
+			return err
+		}
+		if err := in.quotas(view, &b); err != nil {
 			return err
 		}
 		warnings, err := policyCost(view, old, &b, in.Force)

@@ -27,9 +27,14 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	var out *Cluster
 	var asking sync.WaitGroup
 	asking.Go(func() { out = h.survey(r.Context(), view.Map()).cluster(r.Context(), view) })
+	caller := askedOf(r).caller
+	var overQuota []string
+	if caller.Admin() == nil {
+		asking.Go(func() { overQuota = h.quotaNotes(r.Context(), view) })
+	}
 	tolerances := h.tolerances(r.Context(), 0)
 	asking.Wait()
-	caller := askedOf(r).caller
+	out.Notes = append(out.Notes, overQuota...)
 	out.addTolerances(view, tolerances, caller.Admin() == nil)
 	if caller.Admin() == nil {
 		out.Notes = append(out.Notes, h.doubts.notes(view)...)

@@ -26,6 +26,7 @@ type Config struct {
 	Peers       Peers
 	Jobs        Jobs
 	Redundancy  Redundancy // optional; without it no tolerance is reported
+	Meter       Meter      // optional; without it no usage is reported
 	Operator    Operator
 	Joiner      Joiner
 	Verifier    Verifier

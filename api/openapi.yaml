@@ -98,6 +98,20 @@ paths:
         "404": {$ref: "#/components/responses/Error"}
         "409": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/usage:
+    get:
+      tags: [buckets]
+      operationId: getUsage
+      summary: Read the objects, versions and bytes of a bucket
+      description: The figures come from counters, not from a listing. Requires `s3:ListBucket`.
+      parameters:
+        - {$ref: "#/components/parameters/bucket"}
+      responses:
+        "200":
+          description: The usage of the bucket.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Usage"}}}
+        "404": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
   /v1/buckets/{bucket}/objects:
     get:
       tags: [objects]
@@ -1298,6 +1312,25 @@ components:
         feed: {type: boolean, description: The change feed is on.}
         converting: {type: boolean, description: Stored objects are still being converted to a changed policy.}
         tolerance: {$ref: "#/components/schemas/Tolerance"}
+        quota_bytes: {type: integer, format: int64, description: The limit on all versions and open uploads. Absent if there is none.}
+        quota_objects: {type: integer, format: int64, description: The limit on the number of objects. Absent if there is none.}
+        usage: {$ref: "#/components/schemas/Usage"}
+    Usage:
+      description: What a bucket holds. Sizes are those that clients sent, before replication and erasure coding.
+      type: object
+      additionalProperties: false
+      required: [bucket, objects, versions, delete_markers, bytes, upload_bytes, approximate]
+      properties:
+        bucket: {type: string}
+        objects: {type: integer, format: int64, description: Keys whose newest version is not a delete marker.}
+        versions: {type: integer, format: int64, description: "Object versions, the current ones included."}
+        delete_markers: {type: integer, format: int64}
+        bytes: {type: integer, format: int64, description: The size of all versions.}
+        upload_bytes: {type: integer, format: int64, description: The size of the parts of open multipart uploads.}
+        approximate: {type: boolean, description: "A target does not answer, or data is being moved."}
+        quota_bytes: {type: integer, format: int64}
+        quota_objects: {type: integer, format: int64}
+        over_quota: {type: boolean, description: The bucket is at or above one of its limits.}
     BucketCreate:
       type: object
       additionalProperties: false
@@ -1340,6 +1373,8 @@ components:
         object_lock: {type: string, description: "`enabled`, or a mode and a period, such as `governance 30 days` or `compliance 2 years`. Requires versioning. Object Lock cannot be turned off again."}
         feed: {type: boolean, description: Turns the change feed on or off. Turning it off expires all cursors.}
         force: {type: boolean, description: Allows a policy without redundancy.}
+        quota_bytes: {type: integer, format: int64, minimum: 0, description: Limits all versions and open uploads; 0 removes the limit. Requires a root key.}
+        quota_objects: {type: integer, format: int64, minimum: 0, description: Limits the number of objects; 0 removes the limit. Requires a root key.}
     Change:
       type: object
       additionalProperties: false

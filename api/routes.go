@@ -30,6 +30,7 @@ var routes = [...]route{
 	{http.MethodGet, "/v1/buckets/{bucket}", (*Handler).getBucket},
 	{http.MethodPatch, "/v1/buckets/{bucket}", (*Handler).changeBucket},
 	{http.MethodDelete, "/v1/buckets/{bucket}", (*Handler).deleteBucket},
+	{http.MethodGet, "/v1/buckets/{bucket}/usage", (*Handler).getUsage},
 	{http.MethodGet, "/v1/buckets/{bucket}/objects", nil},
 	{http.MethodGet, "/v1/buckets/{bucket}/changes", (*Handler).getChanges},
 	{http.MethodGet, "/v1/objects/{bucket}/{name}", nil},

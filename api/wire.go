@@ -20,6 +20,10 @@ type Bucket struct {
 	// Converting is set until stored objects follow a changed policy. Tolerance is set when buckets are read or listed.
 	Converting bool       `json:"converting,omitempty"`
 	Tolerance  *Tolerance `json:"tolerance,omitempty"`
+	// A quota of 0 is no limit. Usage is set when buckets are read or listed, for a caller who may list the objects.
+	QuotaBytes   int64  `json:"quota_bytes,omitempty"`
+	QuotaObjects int64  `json:"quota_objects,omitempty"`
+	Usage        *Usage `json:"usage,omitempty"`
 }
 
 // BucketCreate asks for a new bucket.
@@ -38,6 +42,9 @@ type BucketChange struct {
 	ObjectLock *string `json:"object_lock,omitempty"` // as Bucket has it; it stays for good
 	Feed       *bool   `json:"feed,omitempty"`        // turning it off expires all cursors
 	Force      bool    `json:"force,omitempty"`       // allows a policy without redundancy
+	// A quota of 0 removes the limit. Only root may change quotas.
+	QuotaBytes   *int64 `json:"quota_bytes,omitempty"`
+	QuotaObjects *int64 `json:"quota_objects,omitempty"`
 }
 
 // BucketPage is buckets in name order. Next is set where there are more: ask again with after=Next.

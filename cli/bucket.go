@@ -81,10 +81,11 @@ func listBuckets(ctx context.Context, s Surroundings, g *globals, r *remote) err
 	if g.json {
 		return printJSON(s.Stdout, append([]api.Bucket{}, buckets...)) // [] where there is none, not null
 	}
-	t := table{headers: []string{"NAME", "POLICY", "CREATED", "NODE TOLERANCE", "DISK TOLERANCE"}}
+	t := table{headers: []string{"NAME", "POLICY", "CREATED", "NODE TOLERANCE", "DISK TOLERANCE", "OBJECTS", "SIZE"}}
 	for _, b := range buckets {
 		nodes, disks := toleranceCells(b.Tolerance)
-		t.add(b.Name, b.Policy, moment(b.Created), nodes, disks)
+		objects, size := usageCells(g, b.Usage)
+		t.add(b.Name, b.Policy, moment(b.Created), nodes, disks, objects, size)
 	}
 	return t.print(s.Stdout, !g.noHeaders)
 }
@@ -96,12 +97,14 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
 		Short: "Show or change the properties of a bucket",
 		Long: `Show the properties of a bucket, or change these:
 
-  name         the name of the bucket
-  policy       copies=N or ec=K+M; empty selects the cluster's default
-  min_copies   replicas that must be available for a write
-  versioning   enabled or suspended
-  object_lock  enabled, or a default retention such as 'governance 30 days'
-  feed         true or false: the change feed, which 'ais changes' reads
+  name           the name of the bucket
+  policy         copies=N or ec=K+M; empty selects the cluster's default
+  min_copies     replicas that must be available for a write
+  versioning     enabled or suspended
+  object_lock    enabled, or a default retention such as 'governance 30 days'
+  quota_bytes    limit on all versions and open uploads, such as 10Gi; 0 or none removes it
+  quota_objects  limit on the number of objects; 0 or none removes it
+  feed           true or false: the change feed, which 'ais changes' reads
 
 Object Lock cannot be turned off again. A convert job applies a new policy to the stored objects: see
 'ais show job convert'.`,
@@ -167,8 +170,16 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 			change.Versioning = &value
 		case "object_lock":
 			change.ObjectLock = &value
+		case "quota_bytes":
+			if change.QuotaBytes, err = parseQuota(key, value, typed.Size); err != nil {
+				return change, err
+			}
+		case "quota_objects":
+			if change.QuotaObjects, err = parseQuota(key, value, typed.Int); err != nil {
+				return change, err
+			}
 		default:
-			known := []string{"name", "policy", "min_copies", "versioning", "object_lock", "feed"}
+			known := []string{"name", "policy", "min_copies", "versioning", "object_lock", "quota_bytes", "quota_objects", "feed"}
 			if key == "copies" || key == "ec" {
 				return change, usagef("unknown bucket property %q: did you mean policy=%s?", key, arg)
 			}
@@ -190,6 +201,12 @@ func printBucket(s Surroundings, g *globals, b *api.Bucket) error {
 	t.add("object_lock", orDash(b.ObjectLock))
 	t.add("feed", strconv.FormatBool(b.Feed))
 	t.add("region", orDash(b.Region))
+	if b.QuotaBytes > 0 {
+		t.add("quota_bytes", g.units.size(b.QuotaBytes))
+	}
+	if b.QuotaObjects > 0 {
+		t.add("quota_objects", strconv.FormatInt(b.QuotaObjects, 10))
+	}
 	if b.Converting {
 		t.add("converting", "yes; see 'ais show job convert'")
 	}

@@ -74,7 +74,7 @@ func newRoot(s Surroundings) (*cobra.Command, *globals) {
 	root.AddCommand(
 		newDev(s), newNode(s),
 		newBucket(s, g), newList(s, g), newPut(s, g), newGet(s, g), newCopy(s, g), newRemove(s, g),
-		newStat(s, g), newCat(s, g), newMove(s, g), newFind(s, g), newChanges(s, g), newPresign(s, g), newSync(s, g),
+		newStat(s, g), newCat(s, g), newMove(s, g), newFind(s, g), newDiskUsage(s, g), newChanges(s, g), newPresign(s, g), newSync(s, g),
 		newShow(s, g), newConfig(s, g), newCluster(s, g), newStorage(s, g), newVolume(s, g),
 		newStart(s, g), newStop(s, g), newWait(s, g), newAudit(s, g), newAdvanced(s, g),
 		newUser(s, g), newKey(s, g), newPolicy(s, g),

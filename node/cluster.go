@@ -115,6 +115,7 @@ func (n *node) routes() *transport.Mux {
 		n.emptiness.Serve(m)
 		n.handover.Serve(m)
 		n.state.Handle(m, n.feeds.Routes()...)
+		n.state.Handle(m, n.meter.Route())
 		n.state.Handle(m, n.journals.Route())
 		n.state.Handle(m, holdingsCall.Handle(n.serveHoldings))
 	}

@@ -37,6 +37,7 @@ func (n *node) openGateway(g *group) (err error) {
 	n.feeds = &feedservice.Service{State: n.state, Network: n.network.ByID(), Target: n.holds, Log: n.log}
 	n.openDispatch()
 	n.openAuditor()
+	n.openUsage(g)
 	if err := n.openObserver(g); err != nil {
 		return err
 	}

@@ -42,6 +42,7 @@ import (
 	"github.com/ais/ais/internal/observe"
 	"github.com/ais/ais/internal/remote"
 	"github.com/ais/ais/internal/routing"
+	"github.com/ais/ais/internal/usage"
 	"github.com/ais/ais/internal/users"
 	"github.com/ais/ais/internal/watch"
 	"github.com/ais/ais/mountpath"
@@ -206,6 +207,8 @@ type node struct {
 	sender     *notify.Sender
 	roots      *keyring.Roots
 	redundancy redundancy
+	meter      *usage.Meter
+	quotas     *usage.Quotas
 
 	guard    atomic.Pointer[xact.Guard] // says which runners of jobs may change what lies here
 	dispatch *dispatch.Service

@@ -57,7 +57,7 @@ func (n *node) openTarget(ctx context.Context) (err error) {
 	}
 	n.metrics.MustRegister(events, storeMetrics{n.target, func() time.Duration { return n.configured().Get(control.InspectPeriod).Duration() }})
 	n.opened.Store(n.target)
-	n.local.Attach(n.target, n.events)
+	n.local.Attach(n.quotas.Enforce(n.target), n.events)
 	n.applied(n.replica.View()) // it may have moved on meanwhile
 	return nil
 }

@@ -83,6 +83,7 @@ const (
 	codeOperationAborted
 	codeOwnershipControlsNotFound
 	codePreconditionFailed
+	codeQuotaExceeded
 	codeRequestHeadersTooLarge
 	codeRequestTimeTooSkewed
 	codeRequestTimeout
@@ -179,6 +180,7 @@ var answers = [codeCount]answer{
 	codeOperationAborted:                  {409, "OperationAborted", "A conflicting conditional operation is currently in progress against this resource. Please try again."},
 	codeOwnershipControlsNotFound:         {404, "OwnershipControlsNotFoundError", "The bucket ownership controls were not found."},
 	codePreconditionFailed:                {412, "PreconditionFailed", "At least one of the pre-conditions you specified did not hold."},
+	codeQuotaExceeded:                     {403, "QuotaExceeded", "The write would exceed the quota of the bucket."},
 	codeRequestHeadersTooLarge:            {400, "RequestHeaderSectionTooLarge", "Your request header section exceeds the maximum allowed size."},
 	codeRequestTimeTooSkewed:              {403, "RequestTimeTooSkewed", "The difference between the request time and the current time is too large."},
 	codeRequestTimeout:                    {400, "RequestTimeout", "Your socket connection to the server was not read from or written to within the timeout period. Idle connections will be closed."},
@@ -261,6 +263,7 @@ var codeOf = map[kindNoun]code{
 	{ais.Unavailable, ""}:           codeServiceUnavailable,
 	{ais.Corrupt, ""}:               codeInternalError,
 	{ais.Exhausted, ""}:             codeInsufficientStorage,
+	{ais.Exhausted, ais.NounQuota}:  codeQuotaExceeded,
 	{ais.Exhausted, ais.NounSize}:   codeEntityTooLarge,
 	{ais.Exhausted, ais.NounUpload}: codeSlowDown,
 	{ais.Canceled, ""}:              codeServiceUnavailable,
@@ -290,6 +293,10 @@ func failureOf(err error) *failure {
 			}
 		case ais.Denied:
 			if noun == ais.NounPolicy {
+				f.message = e.Message
+			}
+		case ais.Exhausted:
+			if noun == ais.NounQuota {
 				f.message = e.Message
 			}
 		case ais.Unavailable, ais.StaleMap:

@@ -85,6 +85,9 @@ func (c *Caller) UpdateBucket(old *ais.Bucket, b ais.Bucket, named ...string) (*
 	if err := c.allowAll(old, actions); err != nil {
 		return nil, err
 	}
+	if b.Quota() != old.Quota() && !c.identity.Root { // else an owner could lift the limits set for it
+		return nil, ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key may change the quota of a bucket")
+	}
 	if b.Name != old.Name {
 		if err := c.allowRename(old, b.Name); err != nil {
 			return nil, err

@@ -99,6 +99,7 @@ var Floors = []Package{
 	{Path: "internal/frontend", Floor: 5, Siblings: []string{"everywhere", "proxy", "internal/local"}, Says: "Serves client requests under the node's lease."},
 	{Path: "internal/handover", Floor: 5, Siblings: []string{"target"}, Says: "Carries the commit of an upload to the key's new home."},
 	{Path: "internal/local", Floor: 5, Siblings: []string{"courier", "target"}, Says: "This node's target as requests reach it."},
+	{Path: "internal/usage", Floor: 5, Siblings: []string{"internal/local", "target"}, Says: "Holds buckets to their quotas by what the targets count."},
 	{Path: "internal/observe", Floor: 5, Siblings: []string{"api"}, Says: "Lets any node read what another has recorded about itself."},
 	{Path: "internal/routing", Floor: 5, Siblings: []string{"everywhere", "proxy"}, Says: "Connects the gateway to the cluster."},
 

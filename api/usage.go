@@ -1,0 +1,122 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/tolerance"
+)
+
+// Meter measures buckets.
+type Meter interface {
+	// Usage returns the usage of buckets, in their order.
+	Usage(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error)
+}
+
+func (h *Handler) getUsage(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
+	b, err := h.gate.Bucket(chi.URLParam(r, "bucket"))
+	if err != nil {
+		return err
+	}
+	if err := askedOf(r).caller.Allow(gate.ListBucket, gate.Resource{Bucket: b}); err != nil {
+		return err
+	}
+	if h.config.Meter == nil {
+		return ais.Errorf(ais.Unavailable, "this node does not measure bucket usage")
+	}
+	all, err := h.config.Meter.Usage(r.Context(), []*ais.Bucket{b})
+	if err != nil {
+		return err
+	}
+	return answer(w, http.StatusOK, showUsage(b, all[0]))
+}
+
+func showUsage(b *ais.Bucket, u ais.BucketUsage) *Usage {
+	q := b.Quota()
+	return &Usage{Bucket: b.Name, Objects: u.Objects, Versions: u.Versions, DeleteMarkers: u.DeleteMarkers, Bytes: u.Bytes,
+		UploadBytes: u.UploadBytes, Approximate: u.Approximate, QuotaBytes: q.Bytes, QuotaObjects: q.Objects, OverQuota: q.Reached(u.Usage)}
+}
+
+// usagesMax is how long a response that is not mainly about usage waits for it.
+const usagesMax = 3 * time.Second
+
+// usages returns the usage of buckets by name, or nothing if it cannot be had in time.
+func (h *Handler) usages(ctx context.Context, buckets []*ais.Bucket) map[string]*Usage {
+	if h.config.Meter == nil || len(buckets) == 0 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, usagesMax)
+	defer cancel()
+	all, err := h.config.Meter.Usage(ctx, buckets)
+	if err != nil {
+		return nil
+	}
+	shown := make(map[string]*Usage, len(buckets))
+	for i, b := range buckets {
+		shown[b.Name] = showUsage(b, all[i])
+	}
+	return shown
+}
+
+// figures asks the targets for the tolerance of all buckets and the usage of some, at the same time.
+func (h *Handler) figures(ctx context.Context, buckets []*ais.Bucket) (tolerances map[ais.BucketID]tolerance.Bucket, usages map[string]*Usage) {
+	var asking sync.WaitGroup
+	asking.Go(func() { usages = h.usages(ctx, buckets) })
+	tolerances = h.recentTolerances(ctx)
+	asking.Wait()
+	return tolerances, usages
+}
+
+// quotaNotes names the buckets that are at or above a quota.
+func (h *Handler) quotaNotes(ctx context.Context, view *control.View) (notes []string) {
+	limited := slices.DeleteFunc(slices.Clone(view.Buckets()), func(b *ais.Bucket) bool { return b.Quota() == ais.Quota{} })
+	usages := h.usages(ctx, limited)
+	for _, b := range limited {
+		u := usages[b.Name]
+		if u == nil || !u.OverQuota {
+			continue
+		}
+		used := fmt.Sprintf("%d of %d bytes", u.Bytes+u.UploadBytes, u.QuotaBytes)
+		if u.QuotaObjects > 0 && u.Objects >= u.QuotaObjects {
+			used = fmt.Sprintf("%d of %d objects", u.Objects, u.QuotaObjects)
+		}
+		notes = append(notes, fmt.Sprintf("bucket %s is over quota, with %s: writes that add to it are refused; see 'ais du %s'", b.Name, used, b.Name))
+	}
+	return bounded(notes)
+}
+
+// quotas applies the limits that the change names.
+func (c *BucketChange) quotas(view *control.View, b *ais.Bucket) error {
+	for property, limit := range map[string]*int64{ais.PropertyQuotaBytes: c.QuotaBytes, ais.PropertyQuotaObjects: c.QuotaObjects} {
+		if limit == nil {
+			continue
+		}
+		if *limit < 0 {
+			return ais.Errorf(ais.Invalid, "%s %d: want a positive limit, or 0 for none", property, *limit)
+		}
+		if err := view.RequireDataServices("a bucket quota"); err != nil {
+			return err
+		}
+		properties := map[string]string{} // others read b.Properties
+		maps.Copy(properties, b.Properties)
+		if delete(properties, property); *limit > 0 {
+			properties[property] = strconv.FormatInt(*limit, 10)
+		}
+		b.Properties = properties
+	}
+	return nil
+}

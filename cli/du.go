@@ -1,0 +1,124 @@
+package cli
+
+import (
+	"context"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
+)
+
+func newDiskUsage(s Surroundings, g *globals) *cobra.Command {
+	c := &cobra.Command{
+		Use:   "du [BUCKET]",
+		Short: "Show the objects, versions and bytes of buckets",
+		Long: `Show what a bucket holds, or each bucket that you may list. The figures come from counters, so the command
+takes the same time for any number of objects.
+
+SIZE covers all versions, before replication and erasure coding. UPLOADS is the size of the parts of open
+multipart uploads. A ~ marks figures that are approximate because a node does not answer or data is being
+moved. To set a quota, see 'ais bucket props --help'.`,
+		Example: "  ais du\n  ais du photos --json",
+		Args:    cobra.MaximumNArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			if len(args) == 1 {
+				at, err := parseLocation(args[0])
+				if err != nil {
+					return err
+				}
+				if at.name != "" {
+					return usagef("usage is counted per bucket, not per prefix: run 'ais du %s'", at.bucket)
+				}
+				args = []string{at.bucket}
+			}
+			r, err := g.connect()
+			if err != nil {
+				return err
+			}
+			all, err := readUsage(c.Context(), r, args)
+			switch {
+			case err != nil:
+				return err
+			case g.json && len(args) == 1:
+				return printJSON(s.Stdout, all[0])
+			case g.json:
+				return printJSON(s.Stdout, all)
+			}
+			t := table{headers: []string{"BUCKET", "OBJECTS", "VERSIONS", "SIZE", "UPLOADS", "QUOTA"}}
+			for _, u := range all {
+				objects, size := usageCells(g, u)
+				t.add(u.Bucket, objects, approximately(u, strconv.FormatInt(u.Versions, 10)), size, approximately(u, g.units.size(u.UploadBytes)), quotaCell(g, u))
+			}
+			return t.print(s.Stdout, !g.noHeaders)
+		},
+	}
+	c.ValidArgsFunction = completeArgs(g, completeBucket)
+	return c
+}
+
+// readUsage returns the usage of the one named bucket, or of all that the user may list.
+func readUsage(ctx context.Context, r *remote, named []string) ([]*api.Usage, error) {
+	if len(named) == 1 {
+		u, err := r.Usage(ctx, named[0])
+		return []*api.Usage{u}, err
+	}
+	buckets, err := r.Buckets(ctx)
+	if err != nil {
+		return nil, err
+	}
+	all := []*api.Usage{}
+	for _, b := range buckets {
+		if b.Usage == nil { // the route for one bucket says why
+			if b.Usage, err = r.Usage(ctx, b.Name); ais.IsKind(err, ais.Denied) || ais.IsKind(err, ais.NotFound) {
+				continue
+			} else if err != nil {
+				return nil, err
+			}
+		}
+		all = append(all, b.Usage)
+	}
+	return all, nil
+}
+
+func usageCells(g *globals, u *api.Usage) (objects, size string) {
+	if u == nil {
+		return "-", "-"
+	}
+	return approximately(u, strconv.FormatInt(u.Objects, 10)), approximately(u, g.units.size(u.Bytes))
+}
+
+func approximately(u *api.Usage, figure string) string {
+	if u.Approximate {
+		return "~" + figure
+	}
+	return figure
+}
+
+func quotaCell(g *globals, u *api.Usage) string {
+	var limits []string
+	if u.QuotaBytes > 0 {
+		limits = append(limits, g.units.size(u.QuotaBytes))
+	}
+	if u.QuotaObjects > 0 {
+		limits = append(limits, strconv.FormatInt(u.QuotaObjects, 10)+" objects")
+	}
+	if u.OverQuota {
+		return strings.Join(limits, ", ") + " (reached)"
+	}
+	return orDash(strings.Join(limits, ", "))
+}
+
+// parseQuota reads the value of a quota property with parse. An empty value, 0 and "none" remove the limit.
+func parseQuota(key, value string, parse func(string) (int64, error)) (*int64, error) {
+	if value = strings.TrimSpace(value); value == "" || strings.EqualFold(value, "none") {
+		return new(int64), nil
+	}
+	n, err := parse(value)
+	if err != nil {
+		return nil, usagef("%s: %w", key, err)
+	}
+	return &n, nil
+}
