@@ -279,6 +279,8 @@ type ListRequest struct {
 	Versions     bool
 	AfterVersion *VersionID
 	Limit        int // entries and common prefixes together; 0 gives an empty page
+	// Tags, if set, selects current versions by their tags. It excludes Delimiter and Versions.
+	Tags *TagFilter
 }
 
 // ListEntry is a name or a common prefix.

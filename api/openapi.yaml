@@ -139,6 +139,15 @@ paths:
           in: query
           description: With `versions` and `after`, continue after this version of that key.
           schema: {type: string}
+        - name: tag
+          in: query
+          description: |
+            `KEY=VALUE`: list only objects whose current version has this tag. If it is repeated, all tags must match. Write
+            an equals sign in KEY as `\=`. The search uses an index, requires `s3:GetObjectTagging`, and excludes `delimiter`
+            and `versions`.
+          style: form
+          explode: true
+          schema: {type: array, maxItems: 10, items: {type: string}}
       responses:
         "200":
           description: A page of objects and prefixes.

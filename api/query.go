@@ -30,7 +30,7 @@ func parseQuery(raw string, known ...string) (url.Values, error) {
 			return nil, ais.Errorf(ais.Invalid, "unknown query parameter %q: this route takes none", name)
 		case !slices.Contains(known, name):
 			return nil, ais.Errorf(ais.Invalid, "unknown query parameter %q: this route takes %s", name, strings.Join(known, ", "))
-		case len(values) > 1:
+		case len(values) > 1 && name != "tag": // the one parameter that is a list
 			return nil, ais.Errorf(ais.Invalid, "query parameter %q: more than one value", name)
 		}
 	}

@@ -14,15 +14,19 @@ import (
 func newFind(s Surroundings, g *globals) *cobra.Command {
 	var criteria findCriteria
 	var long, print0 bool
+	var tags []string
 	c := &cobra.Command{
 		Use:   "find BUCKET[/PREFIX]",
-		Short: "Find objects by name, size or age",
+		Short: "Find objects by name, size, age or tag",
 		Long: `Print BUCKET/KEY of each object under a prefix that meets all given conditions, in key order.
 
 --name takes a shell pattern with *, ? and [a-z]; quote it. The pattern is matched against the part of the
-key after the last slash, or against the whole key if it contains a slash. The command reads the whole
-listing of the prefix.`,
+key after the last slash, or against the whole key if it contains a slash.
+
+With --tag, the cluster looks the objects up in an index, and the time follows the number of matches. That
+needs the permission to read tags. Without --tag, the command reads the whole listing of the prefix.`,
 		Example: `  ais find pictures --name '*.jpg' --larger 10M
+  ais find pictures --tag project=apollo --tag state=final
   ais find s3://logs/app/ --older-than 30d --print0 | xargs -0 -r ais rm`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -34,7 +38,12 @@ listing of the prefix.`,
 				return usagef("--print0 prints only names: leave out --long and --json")
 			}
 			l := listing{bucket: at.bucket}
-			l.query.Prefix = at.name
+			l.query.Prefix, l.tags = at.name, tags
+			for _, tag := range tags {
+				if strings.Index(tag, "=") < 1 {
+					return usagef("--tag %q: want KEY=VALUE, such as project=apollo", tag)
+				}
+			}
 			if l.keep, err = criteria.filter(c.Flags().Changed, time.Now()); err != nil {
 				return err
 			}
@@ -50,6 +59,7 @@ listing of the prefix.`,
 		},
 	}
 	criteria.declare(c.Flags())
+	c.Flags().StringArrayVar(&tags, "tag", nil, "the object has this tag, given as `KEY=VALUE`; may be repeated")
 	c.Flags().BoolVarP(&long, "long", "l", false, "print time, size and key, as 'ais ls' does")
 	c.Flags().BoolVar(&print0, "print0", false, "end each name with a NUL byte and do not quote it, for 'xargs -0'")
 	c.ValidArgsFunction = completeArgs(g, completeObject)

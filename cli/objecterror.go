@@ -103,6 +103,8 @@ func (r *remote) listFailed(ctx context.Context, l listing, err error) error {
 		return ais.NounErrorf(ais.NotFound, ais.NounBucket, "%w", err)
 	case l.query.Versions:
 		a.permissions += "Versions"
+	case len(l.tags) > 0:
+		a.permissions += " and s3:GetObjectTagging"
 	}
 	return r.failed(ctx, a, err)
 }

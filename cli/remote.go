@@ -69,6 +69,7 @@ func (r *remote) Map(ctx context.Context, node string) (*cmap.Map, error) {
 type listing struct {
 	bucket string
 	query  api.ListQuery
+	tags   []string         // KEY=VALUE
 	limit  int64            // 0: all
 	keep   func(entry) bool // nil: all
 }
@@ -92,7 +93,7 @@ func (r *remote) list(ctx context.Context, l listing, each func(entry) error) er
 		if l.limit > 0 {
 			l.query.Limit = int(min(left, ais.ListLimitMax))
 		}
-		page, err := r.List(ctx, l.bucket, l.query)
+		page, err := r.ListTagged(ctx, l.bucket, l.tags, l.query)
 		if err != nil {
 			return r.listFailed(ctx, l, err)
 		}

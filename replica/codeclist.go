@@ -8,6 +8,7 @@ import (
 const (
 	listRawVersions = 1
 	listRawUploads  = 2
+	listRawTags     = 4
 
 	entryIsPrefix     = 1
 	entryDeleteMarker = 2
@@ -16,25 +17,27 @@ const (
 
 	requestVersions     = 1
 	requestAfterVersion = 2
+	requestTags         = 4
 )
 
 // AppendTo appends the bytes of l.
 func (l *ListRaw) AppendTo(b []byte) []byte {
 	b = appendU64(append(b, codecVersion), uint64(l.Map))
-	b = append(b, bit(l.Versions, listRawVersions)|bit(l.Uploads, listRawUploads))
+	b = append(b, bit(l.Versions, listRawVersions)|bit(l.Uploads, listRawUploads)|bit(l.Tags != nil, listRawTags))
 	b = appendU64(appendU64(b, uint64(l.Bucket)), uint64(l.Limit))
 	b = appendBlob(appendBlob(b, l.Prefix), l.After)
-	return appendSlots(b, l.Slots)
+	return appendSlots(appendTags(b, l.Tags), l.Slots)
 }
 
 // DecodeListRaw reads what ListRaw.AppendTo gives.
 func DecodeListRaw(b []byte) (*ListRaw, error) {
 	d := decode(b)
 	l := &ListRaw{Map: ais.MapVersion(d.u64())}
-	f := d.flags(listRawVersions | listRawUploads)
+	f := d.flags(listRawVersions | listRawUploads | listRawTags)
 	l.Versions, l.Uploads = f&listRawVersions != 0, f&listRawUploads != 0
 	l.Bucket, l.Limit = ais.BucketID(d.u64()), int(d.u64())
 	l.Prefix, l.After = d.text(), d.text()
+	l.Tags = d.tags(f&listRawTags != 0)
 	l.Slots = d.slots()
 	if err := d.end("raw list"); err != nil {
 		return nil, err
@@ -88,11 +91,11 @@ func (l *ListHomed) AppendTo(b []byte) []byte {
 	r := &l.Request
 	b = appendBucket(b, r.Bucket)
 	b = appendBlob(appendBlob(appendBlob(b, r.Prefix), r.Delimiter), r.After)
-	b = append(b, bit(r.Versions, requestVersions)|bit(r.AfterVersion != nil, requestAfterVersion))
+	b = append(b, bit(r.Versions, requestVersions)|bit(r.AfterVersion != nil, requestAfterVersion)|bit(r.Tags != nil, requestTags))
 	if r.AfterVersion != nil {
 		b = append(b, r.AfterVersion[:]...)
 	}
-	return appendU64(b, uint64(r.Limit))
+	return appendTags(appendU64(b, uint64(r.Limit)), r.Tags)
 }
 
 // DecodeListHomed reads what ListHomed.AppendTo gives: one of the two requests is set.
@@ -114,13 +117,14 @@ func DecodeListHomed(b []byte) (*ListHomed, error) {
 
 func (d *decoder) request() ais.ListRequest {
 	r := ais.ListRequest{Bucket: d.bucket(), Prefix: d.text(), Delimiter: d.text(), After: d.text()}
-	f := d.flags(requestVersions | requestAfterVersion)
+	f := d.flags(requestVersions | requestAfterVersion | requestTags)
 	r.Versions = f&requestVersions != 0
 	if f&requestAfterVersion != 0 {
 		v := ais.VersionID(d.id16())
 		r.AfterVersion = &v
 	}
 	r.Limit = int(d.u64())
+	r.Tags = d.tags(f&requestTags != 0)
 	return r
 }
 

@@ -204,10 +204,11 @@ type ListRaw struct {
 	Slots    *ais.SlotSet // only names in these
 	Bucket   ais.BucketID
 	Prefix   string
-	After    string // names behind it
-	Versions bool   // noncurrent versions and markers, too
-	Uploads  bool   // open uploads instead of entries
-	Limit    int    // names
+	After    string         // names behind it
+	Versions bool           // noncurrent versions and markers, too
+	Uploads  bool           // open uploads instead of entries
+	Limit    int            // names
+	Tags     *ais.TagFilter // only the names of which a version may match, without their rows
 }
 
 // RawEntry is one row of a ListRaw.

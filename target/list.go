@@ -143,7 +143,7 @@ func (t *Target) list(ctx context.Context, version ais.MapVersion, r *ais.ListRe
 		inside = r.After
 	}
 	if lacks := h.lacking(t, t.opt.Copies(r.Bucket.ID)); lacks.Count() > 0 {
-		if elsewhere, err = t.bringNames(ctx, h, lacks, r.Bucket, &replica.ListRaw{Prefix: r.Prefix, After: behind(r.After, r.Prefix, r.Delimiter), Versions: r.Versions, Limit: r.Limit}, r, inside, &bound); err != nil {
+		if elsewhere, err = t.bringNames(ctx, h, lacks, r.Bucket, &replica.ListRaw{Prefix: r.Prefix, After: behind(r.After, r.Prefix, r.Delimiter), Versions: r.Versions, Limit: r.Limit, Tags: r.Tags}, r, inside, &bound); err != nil {
 			return nil, err
 		}
 	}
@@ -160,6 +160,9 @@ func (t *Target) list(ctx context.Context, version ais.MapVersion, r *ais.ListRe
 		}
 		for _, p := range pages {
 			p.Entries = slices.DeleteFunc(p.Entries, func(e ais.ListEntry) bool { return !e.IsPrefix && hidden[e.Name] })
+		}
+		if r.Tags != nil {
+			dropUnmatched(elsewhere)
 		}
 		pages = append(pages, elsewhere)
 	}
@@ -265,7 +268,12 @@ func (t *Target) bringNames(ctx context.Context, h *homed, lacks *ais.SlotSet, b
 		if err != nil || found == nil || r == nil {
 			return err
 		}
-		entries := found.entries(r)
+		var entries []ais.ListEntry
+		if r.Tags == nil {
+			entries = found.entries(r)
+		} else if entries, err = found.tagged(r); err != nil {
+			return err
+		}
 		mu.Lock()
 		defer mu.Unlock()
 		out.Entries = append(out.Entries, entries...)
@@ -412,7 +420,8 @@ func (t *Target) rawNames(ctx context.Context, h *homed, lacks *ais.SlotSet, q *
 	if err := t.listable(h, lacks, t.opt.Copies(q.Bucket), replies, last); err != nil {
 		return nil, err
 	}
-	if t.ground.Load().restoredAt() != 0 { // keys that only this target has may have been deleted since the snapshot
+	// Keys that only this target has may have been deleted since its snapshot. Those that match only here may have been retagged.
+	if t.ground.Load().restoredAt() != 0 || q.Tags != nil {
 		own, err := t.ListRaw(ctx, t.opt.Self, q)
 		if err != nil {
 			return nil, err
@@ -515,7 +524,7 @@ func (t *Target) ListRaw(ctx context.Context, _ ais.NodeID, q *replica.ListRaw) 
 		}
 		keep := func(slot ais.Slot) bool { return q.Slots.Has(slot) && slices.Contains(t.heldOn(m, slot), mount) }
 		entries, next, more, err := st.ListRaw(volume.RawListRequest{Bucket: q.Bucket, Prefix: q.Prefix, After: q.After, Versions: q.Versions,
-			Uploads: q.Uploads, Limit: q.Limit, Keep: keep})
+			Uploads: q.Uploads, Limit: q.Limit, Keep: keep, Tags: q.Tags})
 		if err != nil {
 			return nil, err
 		}

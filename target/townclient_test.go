@@ -423,7 +423,9 @@ func (c *client) put() {
 	cond, text := c.condition(key)
 	q := putRequest(b, name, data)
 	q.Condition = cond
-	q.Seal = func() (ais.Attributes, error) { return ais.Attributes{ETag: tagOf([]byte(value))}, nil }
+	q.Seal = func() (ais.Attributes, error) {
+		return ais.Attributes{ETag: tagOf([]byte(value)), Tags: townTags(value)}, nil
+	}
 	called := c.w.history.now()
 	sent, err := c.write(b, name, func(ctx context.Context, t *Target) error {
 		p := *q
@@ -556,6 +558,9 @@ func (c *client) page(b *ais.Bucket, after string, limit int) (*ais.ListPage, er
 				// A page without names is no end: it is asked for what comes behind it.
 				for q := (ais.ListRequest{Bucket: b, After: after, Limit: limit}); ; q.After = p.Next {
 					p, err = t.List(ctx, 0, &replica.ListHomed{Map: m.Version(), Request: q})
+					if err == nil {
+						_, _ = usageOf(ctx, t, b, UsageHomed, nil) // starts running sums, which the audit checks
+					}
 					if err != nil || len(p.Entries) > 0 || !p.Truncated {
 						return err
 					}

@@ -202,6 +202,7 @@ func (w *town) living() (all []*citizen) {
 // audit proves where all lies, once the town is calm.
 func (w *town) audit() {
 	w.t.Helper()
+	defer w.auditUsage()
 	m := w.Newest()
 	type lies struct {
 		slot   ais.Slot

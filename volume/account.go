@@ -83,6 +83,9 @@ func (s *Store) checkAccount() error {
 	if err := s.checkChanges(); err != nil {
 		return err
 	}
+	if err := s.checkTags(); err != nil {
+		return err
+	}
 	return s.compareAccounts(sums)
 }
 

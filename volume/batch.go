@@ -29,6 +29,7 @@ type batch struct {
 	files   []*file                  // with a changed row
 	emptied *ais.SlotSet             // of which the last rows below a floor go
 	counted map[bucketSlot]ais.Usage // changes of usage that are not committed yet
+	failed  error                    // a read for a derived row failed, so the batch must not be committed
 	key     []byte
 	val     []byte
 	scratch []byte
@@ -49,6 +50,9 @@ func (s *Store) newBatch(indexed bool) *batch {
 // commit writes the batch, with the rows of the volumes and slots that it touched. It is not synced:
 // the volumes are the truth.
 func (b *batch) commit() error {
+	if b.failed != nil {
+		return b.failed
+	}
 	if err := b.writeUsage(); err != nil {
 		return err
 	}
@@ -198,7 +202,7 @@ func (s *Store) newestVersion(r pebble.Reader, bucket ais.BucketID, name string,
 
 // mergeEntry applies an entry record to the index by put-if-newer (rule R2: a maximum by version, in
 // whatever order records come). writes are what a COMMIT names.
-func (b *batch) mergeEntry(slot ais.Slot, bucket ais.BucketID, name string, e row, writes []writeOf) error {
+func (b *batch) mergeEntry(slot ais.Slot, bucket ais.BucketID, name string, e row, writes []writeOf, tags []ais.Pair) error {
 	x, at, cur, hasCur, err := b.s.find(b.r, b.key, bucket, name, e.version())
 	if err != nil {
 		return err
@@ -247,6 +251,7 @@ func (b *batch) mergeEntry(slot ais.Slot, bucket ais.BucketID, name string, e ro
 	}
 	b.enlive(e.Place, e.Kind == rowTomb, e.Modified)
 	b.addEntry(slot, bucket, name, &e)
+	b.addTags(bucket, name, &e, tags)
 	return nil
 }
 

@@ -212,7 +212,7 @@ func (b *batch) apply(r *format.Record, m *format.Meta, payload []byte, p place,
 				e.First = writes[0].ID
 			}
 		}
-		if err := b.mergeEntry(r.Slot, r.Bucket, string(r.Key), e, writes); err != nil {
+		if err := b.mergeEntry(r.Slot, r.Bucket, string(r.Key), e, writes, m.Attributes.Tags); err != nil {
 			return err
 		}
 		if r.Type == format.TypeCommit && !m.Upload.IsZero() {
@@ -227,7 +227,7 @@ func (b *batch) apply(r *format.Record, m *format.Meta, payload []byte, p place,
 		if !m.Version.IsNull() {
 			e.Created = ais.Stamp(m.Version) // the version that it deletes
 		}
-		return b.mergeEntry(r.Slot, r.Bucket, string(r.Key), e, nil)
+		return b.mergeEntry(r.Slot, r.Bucket, string(r.Key), e, nil, nil)
 	case format.TypeExtent:
 		return b.applyExtent(r, p)
 	case format.TypeUpload:

@@ -21,6 +21,9 @@ func audit(s *Store) error {
 	if err := s.checkAccount(); err != nil {
 		return fmt.Errorf("account: %w", err)
 	}
+	if err := auditTags(s); err != nil {
+		return err
+	}
 	if err := auditDigests(s); err != nil {
 		return err
 	}

@@ -301,6 +301,9 @@ func (l *life) adoptAgain() error {
 func (l *life) put(k nameKey, n *modelName) (*work, error) {
 	v := modelVersion{data: l.content(), known: true}
 	e := Entry{ModifiedUnix: l.now}
+	if len(v.data)%2 == 1 {
+		e.Attributes.Tags = *filterOf("size", fmt.Sprint(len(v.data)%3), "odd", "")
+	}
 	if e.Versioned = k.bucket == versionedBucket && l.rng.IntN(4) > 0; e.Versioned {
 		v.known = false
 	}
@@ -370,7 +373,7 @@ func (l *life) amend(k nameKey, n *modelName, id ais.VersionID) *work {
 		return after, l.within(k, func(t *Tx) error {
 			p, err := t.PrepareAmend(&id, func(o *ais.Object) (ais.Attributes, error) {
 				a := o.Attributes
-				a.CacheControl = note
+				a.CacheControl, a.Tags = note, *filterOf("note", note)
 				return a, nil
 			})
 			if err != nil {

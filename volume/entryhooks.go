@@ -11,7 +11,7 @@ import (
 //
 // Rows that are derived from entries are maintained here, in the same batch. Both functions overwrite b.key and b.val.
 
-// addEntry adds the slot log row and all derived rows of an entry.
+// addEntry adds the slot log row and the derived rows of an entry. Its tags, which the row lacks, follow through addTags.
 func (b *batch) addEntry(slot ais.Slot, bucket ais.BucketID, name string, e *row) {
 	b.key = logKey(b.key[:0], slot, e.Copies, e.Modified)
 	b.val = appendLogEntry(b.val[:0], bucket, e.version(), name)
@@ -23,7 +23,7 @@ func (b *batch) addEntry(slot ais.Slot, bucket ais.BucketID, name string, e *row
 	b.set()
 }
 
-// removeEntry removes what addEntry added.
+// removeEntry removes what addEntry and addTags added.
 func (b *batch) removeEntry(slot ais.Slot, bucket ais.BucketID, name string, x *row) {
 	b.key = logKey(b.key[:0], slot, x.Copies, x.Modified)
 	b.del()
@@ -31,4 +31,5 @@ func (b *batch) removeEntry(slot ais.Slot, bucket ais.BucketID, name string, x *
 	b.count(slot, bucket, x.usage(-1))
 	b.key = changeKey(b.key[:0], bucket, feed.PositionOf(x.Modified, slot))
 	b.del()
+	b.removeTags(bucket, name, x)
 }

@@ -50,6 +50,7 @@ func sampleRows() map[string][]byte {
 		"entry-commit": full.append(nil), "entry-inline": inline.append(nil), "entry-marker": marker.append(nil), "entry-tombstone": tomb.append(nil),
 		"upload": upload.append(nil), "part": part.append(nil), "extent": extent.append(nil), "volume": volume.append(nil),
 		"digest": digest.append(nil), "system": system,
+		"usage": appendUsage(nil, ais.Usage{Objects: 1, Versions: 2, DeleteMarkers: 3, Bytes: 5 << 40, UploadBytes: 300}),
 	}
 }
 
@@ -58,6 +59,9 @@ func sampleKeys() map[string][]byte {
 	write := ais.MakeWriteID(0x1122334455667788, 7, 99)
 	return map[string][]byte{
 		"meta":    metaKey(),
+		"usage":   usageKey(nil, bucketSlot{9, 0x1234}),
+		"tag":     tagKey(nil, 9, ais.Pair{Name: "k", Value: "v"}, name, ais.VersionID(sampleStamp(1000))),
+		"tags-of": tagsOfKey(nil, 9, name, ais.VersionID(sampleStamp(1000))),
 		"current": currentKey(nil, 9, name),
 		"version": versionKey(nil, 9, name, sampleStamp(1000)),
 		"null-at": nullAtKey(nil, 9, name),
@@ -126,6 +130,7 @@ func rowDecoders() map[string]func([]byte) (any, []byte, error) {
 		"part":   func(b []byte) (any, []byte, error) { x, err := decodePartRow(b); return x, x.append(nil), err },
 		"extent": func(b []byte) (any, []byte, error) { x, err := decodeExtentRow(b); return x, x.append(nil), err },
 		"volume": func(b []byte) (any, []byte, error) { x, err := decodeVolRow(b); return x, x.append(nil), err },
+		"usage":  func(b []byte) (any, []byte, error) { x, err := decodeUsage(b); return x, appendUsage(nil, x), err },
 		"digest": func(b []byte) (any, []byte, error) { x, err := decodeDigest(b); return x, x.append(nil), err },
 		"system": func(b []byte) (any, []byte, error) {
 			x, err := decodeSystemRow(b)

@@ -29,9 +29,13 @@ const (
 	spaceDeferred byte = 0x52 // key of a list of places → nothing: recovery could not read its shard
 
 	// The spaces from spaceDerived on are new in index version 3; migrateIndex fills them.
-	spaceDerived byte = 0x60
-	spaceUsage   byte = 0x60 // bucket, slot → usage
-	spaceChange  byte = 0x68 // bucket, position in the change feed → version id, name
+	spaceDerived    byte = 0x60
+	spaceUsage      byte = 0x60 // bucket, slot → usage
+	spaceTag        byte = 0x61 // bucket, escaped tag name, tag value and name, version id → nothing
+	spaceTagsOf     byte = 0x62 // bucket, escaped name, version id → the tags of the version
+	spaceTagBacklog byte = 0x63 // bucket → nothing: it has versions whose tags may not be indexed yet
+	spaceTagCursor  byte = 0x64 // → the slot log key before which the tags are indexed
+	spaceChange     byte = 0x68 // bucket, position in the change feed → version id, name
 )
 
 // appendEscaped appends name so that it can be followed by more key: a zero byte becomes 00 FF, and

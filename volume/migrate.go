@@ -27,6 +27,7 @@ func (s *Store) migrateIndex(ctx context.Context) error {
 	for _, step := range []func(*migration) error{
 		(*migration).countUsage,
 		(*migration).indexChanges,
+		(*migration).markTagBacklog,
 	} {
 		if err := step(m); err != nil {
 			if ctx.Err() != nil { // not an index error, which would start a rebuild

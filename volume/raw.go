@@ -17,6 +17,7 @@ type RawListRequest struct {
 	Uploads  bool                // open uploads instead of entries
 	Limit    int                 // names
 	Keep     func(ais.Slot) bool // only names in these slots; nil: all
+	Tags     *ais.TagFilter      // only the names of which a version may match, without their rows
 }
 
 // RawEntry is one row of a raw list.
@@ -36,6 +37,9 @@ func (s *Store) ListRaw(r RawListRequest) (entries []RawEntry, next string, more
 	defer s.leave()
 	if r.Limit <= 0 {
 		return nil, "", false, nil
+	}
+	if r.Tags != nil {
+		return s.listTaggedRaw(&r)
 	}
 	v := s.newSieve(r.Bucket, r.Keep)
 	snap := s.db.NewSnapshot()

@@ -54,6 +54,7 @@ func (s *Store) abandonIndex() {
 	clear(s.versioned)
 	clear(s.buried)
 	clear(s.coded)
+	s.tags.reset()
 }
 
 // loadFiles finds the volumes and reads their headers.
@@ -260,7 +261,7 @@ func (s *Store) loadIndex() error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(s.forBuckets(spaceVersion, s.setVersioned), s.forBuckets(spaceTomb, s.setBuried))
+	return errors.Join(s.forBuckets(spaceVersion, s.setVersioned), s.forBuckets(spaceTomb, s.setBuried), s.tags.load(s))
 }
 
 // loadVolume joins a volume's row with its file.

@@ -58,6 +58,7 @@ type Store struct {
 	buried    map[ais.BucketID]bool
 
 	usage   runningSums
+	tags    tagIndex
 	slots   *slotTable
 	writes  *writeTable
 	latches *latches
@@ -143,6 +144,7 @@ func Open(ctx context.Context, opt Options) (*Store, error) {
 	s.opt.FS = disk.RetryShortage(opt.FS, opt.Logger, func() { s.handles.shrink(0) })
 	s.handles.fs, s.handles.limit = s.opt.FS, s.opt.volumeFiles
 	s.system, s.drops, s.damaged = newSystemState(opt.MapVersion), newDrops(), make(map[damage]bool)
+	s.tags.reset()
 	s.config.Store(&opt.Config)
 	s.failure.ch = make(chan struct{})
 	s.small.class, s.small.queue = format.ClassSmall, make(chan *op, laneQueue)
@@ -199,6 +201,7 @@ func (s *Store) Run(ctx context.Context) error {
 	jobs.Go(func() { s.runReaper(ctx) })
 	jobs.Go(func() { s.runVacuum(ctx) })
 	jobs.Go(func() { s.runDropper(ctx) })
+	jobs.Go(func() { s.runTagBacklog(ctx) })
 	for i := range s.fills {
 		fill.Go(func() { s.runSmallLane(fillCtx, &s.fills[i]) })
 	}

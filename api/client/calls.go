@@ -72,6 +72,10 @@ type ListQuery struct {
 
 // List gives one page of names in byte order.
 func (c *Client) List(ctx context.Context, bucket string, q ListQuery) (*ObjectPage, error) {
+	return c.ListTagged(ctx, bucket, nil, q)
+}
+
+func (q ListQuery) values() url.Values {
 	query := url.Values{}
 	for name, value := range map[string]string{"prefix": q.Prefix, "delimiter": q.Delimiter, "after": q.After, "after_version": q.AfterVersion} {
 		if value != "" {
@@ -84,8 +88,7 @@ func (c *Client) List(ctx context.Context, bucket string, q ListQuery) (*ObjectP
 	if q.Versions {
 		query.Set("versions", "true")
 	}
-	page := new(ObjectPage)
-	return page, c.json(ctx, http.MethodGet, bucketPath(bucket)+"/objects", query, nil, page)
+	return query
 }
 
 // PutOptions are what is kept with an object beside its bytes, and conditions.

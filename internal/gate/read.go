@@ -68,5 +68,8 @@ func (c *Caller) List(r *ais.ListRequest) (*ais.ListPage, error) {
 	if err := c.Allow(action, Resource{Bucket: r.Bucket}); err != nil {
 		return nil, err
 	}
+	if r.Tags != nil {
+		return c.listTagged(r)
+	}
 	return c.gate.config.Objects.List(c.ctx, r)
 }
