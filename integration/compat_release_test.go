@@ -16,7 +16,7 @@ import (
 const workingTree = ".."
 
 // releasedCommits returns the commits in .ci/releases, oldest first.
-func releasedCommits(t *testing.T) (commits []string) {
+func releasedCommits(t testing.TB) (commits []string) {
 	t.Helper()
 	for line := range strings.Lines(sourceText(t, workingTree, ".ci/releases")) {
 		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
@@ -37,7 +37,7 @@ func forEachRelease(t *testing.T, test func(t *testing.T, source string)) {
 }
 
 // extractRelease writes the source of a commit to a temporary directory.
-func extractRelease(t *testing.T, commit string) string {
+func extractRelease(t testing.TB, commit string) string {
 	t.Helper()
 	for _, name := range []string{"git", "tar"} {
 		if _, err := exec.LookPath(name); err != nil {
@@ -54,7 +54,7 @@ func extractRelease(t *testing.T, commit string) string {
 }
 
 // buildSource builds ais from a source directory. With -trimpath, unchanged packages come from the build cache.
-func buildSource(t *testing.T, source string, flags ...string) string {
+func buildSource(t testing.TB, source string, flags ...string) string {
 	t.Helper()
 	bin := filepath.Join(t.TempDir(), "ais")
 	args := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", bin}
@@ -63,7 +63,7 @@ func buildSource(t *testing.T, source string, flags ...string) string {
 }
 
 // outputIn runs a program in dir and returns its standard output.
-func outputIn(t *testing.T, dir, name string, args ...string) []byte {
+func outputIn(t testing.TB, dir, name string, args ...string) []byte {
 	t.Helper()
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(t.Context(), name, args...)
@@ -76,7 +76,7 @@ func outputIn(t *testing.T, dir, name string, args ...string) []byte {
 	return out
 }
 
-func sourceText(t *testing.T, path ...string) string {
+func sourceText(t testing.TB, path ...string) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(path...))
 	if err != nil {

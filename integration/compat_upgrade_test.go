@@ -39,6 +39,7 @@ func TestCompatRollingUpgrade(t *testing.T) {
 				return err
 			})
 		}
+		d.verifyUsageAndTags()
 	})
 }
 
@@ -54,9 +55,10 @@ func TestCompatOfflineUpgrade(t *testing.T) {
 		}
 		f.begin(f.nodes...)
 		d.verify("after crash recovery")
+		d.verifyUsageAndTags()
 		d.verifyParity()
 
-		// A new index version is migrated by a rebuild, so the released volumes must be sufficient.
+		// An index can be lost, so the released volumes must be sufficient.
 		for _, n := range f.nodes {
 			n.stop()
 			if err := os.Rename(filepath.Join(n.mountpath(), ".ais", "index"), filepath.Join(n.dir, "old-index")); err != nil {

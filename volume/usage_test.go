@@ -26,7 +26,7 @@ func downgradeIndex(s *Store) error {
 	})
 }
 
-func everySlot() *ais.SlotSet {
+func fullSlotSet() *ais.SlotSet {
 	all := &ais.SlotSet{}
 	for i := range all {
 		all[i] = ^uint64(0)
@@ -37,7 +37,7 @@ func everySlot() *ais.SlotSet {
 func (c *script) wantUsage(when string, bucket ais.BucketID, want ais.Usage) {
 	c.t.Helper()
 	for _, read := range []func(ais.BucketID, *ais.SlotSet) (ais.Usage, error){c.s.Usage, c.s.RunningUsage} {
-		if got, err := read(bucket, everySlot()); err != nil || got != want {
+		if got, err := read(bucket, fullSlotSet()); err != nil || got != want {
 			c.t.Errorf("%s: got %+v, %v, want %+v", when, got, err, want)
 		}
 	}
@@ -77,12 +77,12 @@ func TestRunningUsageReadsNoRows(t *testing.T) {
 	c.put("a", []byte("x"))
 	c.wantUsage("first", plainBucket, ais.Usage{Objects: 1, Versions: 1, Bytes: 1})
 	c.put("b", []byte("x"))
-	if got, ok := c.s.usage.known(plainBucket, everySlot()); !ok || got.Objects != 2 {
+	if got, ok := c.s.usage.known(plainBucket, fullSlotSet()); !ok || got.Objects != 2 {
 		t.Errorf("the sum in memory: got %+v, %v, want 2 objects", got, ok)
 	}
 	c.delete("a")
 	c.delete("b")
-	if _, ok := c.s.usage.known(plainBucket, everySlot()); ok {
+	if _, ok := c.s.usage.known(plainBucket, fullSlotSet()); ok {
 		t.Error("an empty bucket still has a sum in memory")
 	}
 }

@@ -24,7 +24,7 @@ type collector struct {
 // Metrics returns a collector that measures all buckets at each scrape, while exports returns true and until ctx ends.
 func (m *Meter) Metrics(ctx context.Context, exports func() bool) prometheus.Collector {
 	desc := func(name, help string) *prometheus.Desc {
-		return prometheus.NewDesc(name, help, []string{"bucket"}, nil)
+		return prometheus.NewDesc(name, help+" Only voters report it.", []string{"bucket"}, nil)
 	}
 	return &collector{ctx, m, exports, []gauge{
 		{desc("ais_bucket_objects", "Objects in the bucket, not counting noncurrent versions."),

@@ -1,0 +1,90 @@
+package integration
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"os"
+	"sync"
+	"testing"
+
+	"github.com/ais/ais/api"
+)
+
+// verifyUsageAndTags checks the counters and the tag index that an upgraded cluster derives from the data of a release.
+func (d *releaseData) verifyUsageAndTags() {
+	ctx := d.t.Context()
+	eventually(d.t, compatWait, "usage and tag search agree with the listings", func() error {
+		var buckets api.BucketPage
+		if err := d.client.rest(ctx, http.MethodGet, "/v1/buckets", nil, &buckets); err != nil {
+			return err
+		}
+		for _, b := range buckets.Buckets {
+			listed, err := d.client.tryList(ctx, b.Name, true, 1000)
+			if err != nil {
+				return err
+			}
+			if b.Usage == nil || b.Usage.Approximate || b.Usage.Objects != int64(len(listed)) {
+				return fmt.Errorf("bucket %s: usage %+v, want exactly %d objects", b.Name, b.Usage, len(listed))
+			}
+		}
+		var found api.ObjectPage
+		if err := d.client.rest(ctx, http.MethodGet, "/v1/buckets/objects/objects?tag=team%3Dstorage", nil, &found); err != nil {
+			return err
+		}
+		if len(found.Objects) != 1 {
+			return fmt.Errorf("a tag search finds %+v, want one object", found.Objects)
+		}
+		return nil
+	})
+}
+
+// BenchmarkPutCPU compares the CPU time per 4 KiB PUT with that of the commit in AIS_BASE_COMMIT, or of the last release. The
+// bucket has no quota and the objects have no tags. Each iteration loads one node of each build, in alternating order.
+func BenchmarkPutCPU(b *testing.B) {
+	const clients, each, ratioMax = 16, 400, 1.05
+	releases := releasedCommits(b)
+	base := cmp.Or(os.Getenv("AIS_BASE_COMMIT"), releases[len(releases)-1])
+	var nodes []*node
+	for _, bin := range []string{buildSource(b, extractRelease(b, base)), program} {
+		f := &fleet{t: b, whole: b, ids: map[*node]string{}}
+		n := f.layOut()
+		n.bin = bin
+		n.start()
+		newRaw(n).makeBucket(b, "plain")
+		nodes = append(nodes, n)
+	}
+	var seconds [2]float64
+	body, rounds := make([]byte, 4<<10), 0
+	for ; b.Loop(); rounds++ {
+		for _, i := range []int{rounds % 2, 1 - rounds%2} {
+			var writers sync.WaitGroup
+			for client := range clients {
+				writers.Go(func() {
+					c := newRaw(nodes[i])
+					for k := range each {
+						r, err := c.do(b.Context(), call{method: http.MethodPut, path: fmt.Sprintf("/plain/%d-%d-%d", k, client, rounds), body: body})
+						if err != nil || r.status != http.StatusOK {
+							b.Errorf("PUT: %v, %v", r, err)
+							return
+						}
+					}
+				})
+			}
+			writers.Wait()
+		}
+		if rounds == 0 { // start-up and warm-up do not count
+			seconds = [2]float64{cpuSeconds(b, nodes[0]), cpuSeconds(b, nodes[1])}
+		}
+	}
+	if rounds < 2 {
+		b.Fatal("run it with -benchtime 30x")
+	}
+	puts := float64((rounds - 1) * clients * each)
+	before, now := cpuSeconds(b, nodes[0])-seconds[0], cpuSeconds(b, nodes[1])-seconds[1]
+	b.ReportMetric(1e6*before/puts, "base-µs/PUT")
+	b.ReportMetric(1e6*now/puts, "µs/PUT")
+	if b.ReportMetric(now/before, "ratio"); now/before > ratioMax {
+		b.Errorf("a PUT takes %.3f times the CPU time of %s, want at most %.2f", now/before, base, ratioMax)
+	}
+}
