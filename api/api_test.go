@@ -122,6 +122,7 @@ func TestDocument(t *testing.T) {
 	visitObserver(t, c)
 	visitCluster(t, s, c)
 	visitUsers(t, s, c)
+	visitUsage(t, s, c)
 	if token, err := c.Token(ctx, time.Minute); err != nil || token.Token == "" {
 		t.Errorf("token: got %+v, %v", token, err)
 	}

@@ -70,6 +70,10 @@ func codecs() []codec {
 			{Item: sampleItem(ItemEntry), Entry: sampleEntry()}, {Item: sampleItem(ItemUpload), Upload: sampleUpload()}}},
 			drawRawList, (*RawList).AppendTo, DecodeRawList),
 		of("ListHomed", &ListHomed{Map: 7, Request: sampleRequest()}, drawListHomed, (*ListHomed).AppendTo, DecodeListHomed),
+		of("ListRaw by tags", &ListRaw{Map: 7, Slots: sampleSlots(), Bucket: 5, Limit: 1000, Tags: &ais.TagFilter{{Name: "k", Value: "v"}}},
+			drawListRaw, (*ListRaw).AppendTo, DecodeListRaw),
+		of("ListHomed by tags", &ListHomed{Map: 7, Request: ais.ListRequest{Limit: 1000, Tags: &ais.TagFilter{{Name: "k", Value: "v"}, {Name: "empty"}}}},
+			drawListHomed, (*ListHomed).AppendTo, DecodeListHomed),
 		of("ListHomed of uploads", &ListHomed{Map: 7, Uploads: &ais.UploadListRequest{
 			Bucket: sampleBucket(), Prefix: "pre", Delimiter: "/", AfterName: "pref", AfterUpload: ais.WriteID{1, 15: 2}, Limit: 1000}},
 			drawListUploads, (*ListHomed).AppendTo, DecodeListHomed),
