@@ -151,12 +151,12 @@ func (s *Store) checkTags() error {
 			return err
 		}
 		if at == nowhere || !x.live() {
-			return fmt.Errorf("bucket %s: version %s of %q is gone, and still has tag rows", bucket, version, name)
+			return fmt.Errorf("bucket %d: version %s of %q is gone, and still has tag rows", bucket, version, name)
 		}
 		tags, err := decodeTags(v)
 		for _, tag := range tags {
 			if ok, err := s.isKey(s.db, tagKey(nil, bucket, tag, string(name), version)); err != nil || !ok {
-				return errors.Join(err, fmt.Errorf("bucket %s: %q lacks the row of its tag %q", bucket, name, tag.Name))
+				return errors.Join(err, fmt.Errorf("bucket %d: %q lacks the row of its tag %q", bucket, name, tag.Name))
 			}
 			unlisted--
 		}

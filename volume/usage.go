@@ -294,7 +294,7 @@ func (s *Store) checkUsage() error {
 	sums := map[ais.BucketID]ais.Usage{}
 	err = s.recount(scan, func(at bucketSlot, want ais.Usage) error {
 		if got := stored[at]; got != want {
-			return fmt.Errorf("bucket %s, slot %d: the usage row has %+v, a recount gives %+v", at.bucket, at.slot, got, want)
+			return fmt.Errorf("bucket %d, slot %d: the usage row has %+v, a recount gives %+v", at.bucket, at.slot, got, want)
 		}
 		delete(stored, at)
 		if sum := s.usage.sums[at.bucket]; sum != nil && sum.slots.Has(at.slot) {
@@ -311,7 +311,7 @@ func (s *Store) checkUsage() error {
 	}
 	for bucket, sum := range s.usage.sums {
 		if !sum.partial && sum.Usage != sums[bucket] {
-			return fmt.Errorf("bucket %s: the running sum is %+v, a recount gives %+v", bucket, sum.Usage, sums[bucket])
+			return fmt.Errorf("bucket %d: the running sum is %+v, a recount gives %+v", bucket, sum.Usage, sums[bucket])
 		}
 	}
 	return nil
