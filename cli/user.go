@@ -14,6 +14,7 @@ func newUser(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{Use: "user", Short: "Create, list, change and remove users", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(newUserCreate(s, g), newUserList(s, g), newUserShow(s, g), newUserSet(s, g), newUserRemove(s, g), newUserGroup(s, g))
+	c.AddCommand(newUserImport(s, g))
 	return c
 }
 

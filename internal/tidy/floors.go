@@ -115,6 +115,7 @@ var Floors = []Package{
 	{Path: "internal/compat", Floor: 7, Says: "Finds what a release provides that a later build lacks."},
 	{Path: "internal/faultfs", Floor: 7, Says: "A mounted filesystem that fails on command."},
 	{Path: "internal/mutants", Floor: 7, Says: "Takes rules out of the code to see that a test notices."},
+	{Path: "internal/minioiam", Floor: 2, Says: "Translates MinIO's IAM export without granting more than MinIO did."},
 	{Path: "internal/miniotest", Floor: 2, Says: "A real MinIO server for tests."},
 	{Path: "internal/prereq", Floor: 1, Says: "What happens to a test whose prerequisite is missing."},
 	{Path: "internal/testport", Floor: 1, Says: "Ports for the nodes that tests start."},

@@ -1,0 +1,96 @@
+package minioiam
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// common are the actions that mean the same in MinIO and ais. s3:CreateBucket is not among them: in ais the creator of a
+// bucket may do everything in it.
+var (
+	commonOnObjects = strings.Fields(`GetObject PutObject DeleteObject GetObjectTagging PutObjectTagging DeleteObjectTagging
+		GetObjectRetention PutObjectRetention GetObjectLegalHold PutObjectLegalHold BypassGovernanceRetention
+		GetObjectAttributes AbortMultipartUpload ListMultipartUploadParts RestoreObject`)
+	commonOnBuckets = strings.Fields(`ListAllMyBuckets DeleteBucket ListBucket ListBucketVersions ListBucketMultipartUploads GetBucketLocation
+		GetBucketVersioning PutBucketVersioning GetBucketPolicy PutBucketPolicy DeleteBucketPolicy GetBucketPolicyStatus
+		GetBucketTagging PutBucketTagging GetLifecycleConfiguration PutLifecycleConfiguration
+		GetEncryptionConfiguration PutEncryptionConfiguration GetBucketObjectLockConfiguration PutBucketObjectLockConfiguration
+		GetBucketNotification PutBucketNotification ListenBucketNotification`)
+)
+
+// derived are the actions of ais for requests that MinIO decides by another action, the base.
+var derived = [...]struct {
+	base    string
+	actions string
+	allowed granting
+}{
+	{"GetObject", "GetObjectVersion", withBase},
+	{"GetObjectTagging", "GetObjectVersionTagging", withBase},
+	{"ListBucket", "ListBucketVersions", withBase},
+	{"DeleteObject", "DeleteObjectVersion", withBoth},
+	{"PutObjectTagging", "PutObjectVersionTagging", withBoth},
+	{"DeleteObjectTagging", "DeleteObjectVersionTagging", withBoth},
+	{"GetObjectAttributes", "GetObjectVersionAttributes", withBoth},
+	{"GetObject", "GetObjectAttributes GetObjectVersionAttributes GetObjectTorrent GetObjectVersionTorrent", never},
+	{"GetObjectVersion", "GetObject GetObjectTorrent GetObjectVersionTorrent", never},
+	{"GetBucketPolicy", "GetBucketAcl GetObjectAcl GetObjectVersionAcl GetBucketWebsite GetBucketCORS", never},
+	{"PutBucketPolicy", "PutBucketAcl PutObjectAcl PutObjectVersionAcl PutBucketOwnershipControls PutBucketPublicAccessBlock PutBucketWebsite PutBucketCORS", never},
+	{"PutBucketTagging", "TagResource UntagResource", never},
+	{"GetBucketTagging", "ListTagsForResource", never},
+}
+
+// granting says when an Allow covers a derived action. A Deny of the base always does.
+type granting uint8
+
+const (
+	never    granting = iota
+	withBase          // if it allows the base
+	withBoth          // if it allows the base and names the action too
+)
+
+// names reports whether a statement applies to an action.
+func (s *statement) names(action string) bool {
+	matches := func(pattern string) bool {
+		pattern = strings.NewReplacer(`\*`, ".*", `\?`, ".").Replace(regexp.QuoteMeta(pattern))
+		if s.denies() != (len(s.NotAction) > 0) { // ignoring case is safe only where it restricts
+			pattern = "(?i)" + pattern
+		}
+		matched, _ := regexp.MatchString("^"+pattern+"$", "s3:"+action) // an error is no match
+		return matched
+	}
+	if len(s.NotAction) > 0 {
+		return !slices.ContainsFunc(s.NotAction, matches)
+	}
+	return slices.ContainsFunc(s.Action, matches)
+}
+
+// allowedActions lists what an Allow grants. Wildcards are expanded, because in ais they also match actions that MinIO lacks.
+func (s *statement) allowedActions() (actions []string, onBuckets bool) {
+	for _, action := range slices.Concat(commonOnObjects, commonOnBuckets) {
+		if s.names(action) {
+			actions, onBuckets = append(actions, "s3:"+action), onBuckets || slices.Contains(commonOnBuckets, action)
+		}
+	}
+	for _, d := range derived {
+		if d.allowed != never && s.names(d.base) && (d.allowed == withBase || s.names(d.actions)) {
+			actions = append(actions, "s3:"+d.actions)
+		}
+	}
+	return sorted(actions), onBuckets
+}
+
+// alsoDenied lists what a Deny must cover beyond the actions that it names.
+func (s *statement) alsoDenied() (actions []string) {
+	for _, d := range derived {
+		for action := range strings.FieldsSeq(d.actions) {
+			if s.names(d.base) && !s.names(action) {
+				actions = append(actions, "s3:"+action)
+			}
+		}
+	}
+	return sorted(actions)
+}
+
+// sorted sorts a list and drops repetitions. MinIO writes its sets in a random order.
+func sorted(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }

@@ -1,0 +1,157 @@
+package minioiam
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// Plan is what to create in ais. All lists are in name order.
+type Plan struct {
+	Policies []Policy
+	Groups   []Group
+	Users    []User
+	Notes    []Note
+}
+
+// Policy is a translated policy. Without a Document it has no effect, unless it is Broken.
+type Policy struct {
+	Name     string
+	Document json.RawMessage
+	// Broken says that the policy could not be translated. It may deny something, so whoever has it must get no access at all.
+	Broken bool
+}
+
+// Group is a group with the names of its policies, all of which are in the plan.
+type Group struct {
+	Name     string
+	Policies []string
+}
+
+// User is a user with the names of its policies and groups, all of which are in the plan.
+type User struct {
+	Name             string
+	Policies, Groups []string
+	Keys             []Key // its own, whose access key is its name, and then those of its service accounts
+}
+
+// Key is an access key.
+type Key struct {
+	Access, Secret string
+	Disabled       bool
+}
+
+// Note names something that is not carried over, or only in part.
+type Note struct {
+	Kind   string `json:"kind"` // policy, group, user or key
+	Name   string `json:"name"`
+	Reason string `json:"reason"`
+}
+
+// Note adds a note.
+func (p *Plan) Note(kind, name, format string, args ...any) {
+	p.Notes = append(p.Notes, Note{kind, name, fmt.Sprintf(format, args...)})
+}
+
+// builtIn are the policies that every MinIO has. They are carried over only if they are attached.
+var builtIn = [...]string{"consoleAdmin", "diagnostics", "readonly", "readwrite", "writeonly", "tablesAdmin"}
+
+func names[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
+
+// Plan translates the export.
+func (e *Export) Plan() *Plan {
+	p, attached := &Plan{}, map[string]bool{}
+	policiesOf := func(kind, name, list string) (found []string) {
+		for _, policy := range sorted(strings.Split(list, ",")) {
+			if policy = strings.TrimSpace(policy); e.policies[policy] != nil {
+				found, attached[policy] = append(found, policy), true
+			} else if policy != "" {
+				p.Note(kind, name, "its policy %s is not in the export", policy)
+			}
+		}
+		return found
+	}
+	groupsOf := map[string][]string{}
+	for _, name := range names(e.groups) {
+		g := Group{Name: name}
+		if e.groups[name].Status == "enabled" {
+			g.Policies = policiesOf("group", name, e.ofGroup[name].Policy)
+		} else {
+			p.Note("group", name, "it is disabled in MinIO, so it gets no policies")
+		}
+		for _, member := range sorted(e.groups[name].Members) {
+			groupsOf[member] = append(groupsOf[member], name)
+		}
+		p.Groups = append(p.Groups, g)
+	}
+	accountsOf := e.serviceKeys(p)
+	for _, name := range names(e.users) {
+		u := User{Name: name, Policies: policiesOf("user", name, e.ofUser[name].Policy), Groups: groupsOf[name]}
+		u.Keys = append([]Key{{Access: name, Secret: e.users[name].SecretKey}}, accountsOf[name]...)
+		for i := range u.Keys {
+			u.Keys[i].Disabled = u.Keys[i].Disabled || e.users[name].Status != "enabled"
+		}
+		if u.Keys[0].Secret == "" {
+			p.Note("user", name, "not imported: the export has no secret key for it")
+			continue
+		}
+		p.Users = append(p.Users, u)
+	}
+	e.noteExternal(p)
+	for _, name := range names(e.policies) {
+		if !attached[name] && slices.Contains(builtIn[:], name) {
+			continue
+		}
+		document, losses, err := translate(e.policies[name])
+		for _, loss := range losses {
+			p.Note("policy", name, "%s", loss)
+		}
+		if err != nil {
+			document = nil
+			p.Note("policy", name, "not imported: %v", err)
+		}
+		p.Policies = append(p.Policies, Policy{name, document, err != nil})
+	}
+	return p
+}
+
+// serviceKeys returns the keys of the service accounts that have exactly the permissions of their user, by user.
+func (e *Export) serviceKeys(p *Plan) map[string][]Key {
+	keys := map[string][]Key{}
+	for _, name := range names(e.accounts) {
+		a := e.accounts[name]
+		_, isUser := e.users[a.Parent]
+		_, expires := a.Claims["exp"]
+		limited := cmp.Or(string(a.SessionPolicy), "null") != "null" || a.Claims["sessionPolicy"] != nil || a.Claims["sa-policy"] != "inherited-policy"
+		switch {
+		case !isUser:
+			p.Note("key", name, "not imported: it belongs to %s, which is MinIO's root or an external identity", a.Parent)
+		case limited:
+			p.Note("key", name, "not imported: it has a policy of its own, and in ais it would have all permissions of %s", a.Parent)
+		case expires || a.Expiration != nil && a.Expiration.Unix() > 0:
+			p.Note("key", name, "not imported: it expires, and keys of ais do not")
+		case a.SecretKey == "":
+			p.Note("key", name, "not imported: the export has no secret key for it")
+		default:
+			keys[a.Parent] = append(keys[a.Parent], Key{name, a.SecretKey, a.Status != "on" && a.Status != "enabled"})
+		}
+	}
+	return keys
+}
+
+func (e *Export) noteExternal(p *Plan) {
+	const reason = "not imported: ais has no LDAP or OpenID identities"
+	for _, name := range sorted(append(names(e.ofUser), names(e.ofExternal)...)) {
+		if _, local := e.users[name]; !local {
+			p.Note("user", name, reason)
+		}
+	}
+	for _, name := range names(e.ofGroup) {
+		if _, local := e.groups[name]; !local {
+			p.Note("group", name, reason)
+		}
+	}
+}
