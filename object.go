@@ -104,6 +104,7 @@ type Attributes struct {
 	Owner      string // access key id of the writer, or ""
 	Encryption []byte // how the bytes are encrypted: package sse. Of an opened object it is whole, and good for a copy of the bytes
 	ACL        []byte // opaque
+	Imported   []byte // opaque; says which version of which remote an import copied
 	Unknown    []byte // encoded attributes that this version does not know; carried verbatim
 }
 
@@ -192,6 +193,8 @@ type Condition struct {
 	IfUnmodifiedSince int64  // Unix seconds; 0 unset
 	IfSize            *int64 // current version has this size (conditional delete)
 	IfModifiedTime    int64  // current version was modified in exactly this Unix second; 0 unset
+	// IfNewest names the newest version, delete markers included. Only the home evaluates it; Check does not.
+	IfNewest *Newest
 }
 
 // Versioning is the state of a bucket.
@@ -216,6 +219,8 @@ type PutRequest struct {
 	Seal      func() (Attributes, error)
 	Condition Condition
 	Origin    Origin
+	// ModifiedUnix is the time to record, in milliseconds; 0 is now.
+	ModifiedUnix int64
 	// Forwarded is set by the store if another target committed the write, under its own lease.
 	Forwarded bool
 }
@@ -250,6 +255,8 @@ type DeleteRequest struct {
 	Bypass    bool // whoever asks may delete what is under a retention of governance
 	Condition Condition
 	Ordered   bool // the delete gets a stamp, and so its place among the writes of the name, even if nothing is there
+	// ModifiedUnix is the time to record for a delete marker, in milliseconds; 0 is now. It is not sent between nodes.
+	ModifiedUnix int64
 }
 
 // DeleteResult says what a delete did. Deleting what is not there is no error.
@@ -348,6 +355,8 @@ type CompleteRequest struct {
 	Parts     []CompletedPart
 	Condition Condition
 	Seal      func(Attributes, []PartInfo) (Attributes, error)
+	// ModifiedUnix is the time to record, in milliseconds; 0 is now.
+	ModifiedUnix int64
 }
 
 // UploadListRequest asks for one page of open uploads in order of name, then id.

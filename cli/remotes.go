@@ -120,3 +120,11 @@ func completeRemote(ctx context.Context, g *globals, _ string) (names []string, 
 	})
 	return names, cobra.ShellCompDirectiveNoFileComp
 }
+
+func completeRemoteBucket(ctx context.Context, g *globals, text string) ([]string, cobra.ShellCompDirective) {
+	names, directive := completeRemote(ctx, g, text)
+	for i := range names {
+		names[i] += "/"
+	}
+	return names, directive | cobra.ShellCompDirectiveNoSpace
+}

@@ -16,6 +16,7 @@ import (
 func newStart(s Surroundings, g *globals) *cobra.Command {
 	var dry, follow bool
 	var key, bucket string
+	var addOptions func(*job.Kind, *api.XactionStart) error
 	c := &cobra.Command{
 		Use:   "start KIND [ARGS]",
 		Short: "Start a job",
@@ -25,6 +26,9 @@ duplicate. A rebalance resumes where a stopped one ended.`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			k, start, err := readStart(args, bucket)
+			if err == nil {
+				err = addOptions(k, &start)
+			}
 			if err != nil {
 				return err
 			}
@@ -76,6 +80,7 @@ duplicate. A rebalance resumes where a stopped one ended.`,
 			return completeArgs(g, startCompleters(args)...)(c, args, toComplete)
 		},
 	}
+	addOptions = kindFlags(c.Flags())
 	c.Flags().BoolVar(&dry, "dry-run", false, "for a rebalance, show what would move and start nothing")
 	c.Flags().BoolVar(&follow, "progress", false, "wait for the job to end, with a progress bar on a terminal")
 	c.Flags().StringVar(&bucket, "bucket", "", "limit the job to this bucket")

@@ -7,9 +7,11 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/typed"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/job"
@@ -46,7 +48,13 @@ func argumentsOf(k *job.Kind) (all []argument) {
 	for _, p := range k.Parameters {
 		a := argument{word: strings.ToUpper(p.Name), says: p.Says, parameter: p.Name, required: p.Required, complete: completeNone}
 		switch {
-		case p.Name == xact.ParameterPrefix:
+		case p.Name == xact.ParameterPrefix, p.Flag:
+			continue
+		case p.Leading != "":
+			if a.word = p.Leading; p.Name == control.RemoteParameter {
+				a.complete = completeRemoteBucket
+			}
+			all = slices.Insert(all, 0, a)
 			continue
 		case p.Name == xact.ParameterTarget:
 			a.word, a.complete = "NODE", completeNode
@@ -70,7 +78,39 @@ func usageOf(k *job.Kind) string {
 			usage, open = usage+" ["+a.word, open+"]"
 		}
 	}
-	return usage + open
+	usage += open
+	for _, p := range k.Parameters {
+		if p.Flag {
+			usage += " [--" + p.Name + "]"
+		}
+	}
+	return usage
+}
+
+// kindFlags declares the options of all kinds as flags. The returned function copies those that are set to a request.
+func kindFlags(flags *pflag.FlagSet) func(*job.Kind, *api.XactionStart) error {
+	set := map[string]*bool{}
+	for _, k := range xact.All() {
+		for _, p := range k.Parameters {
+			if says := "for " + k.Name + ": " + p.Says; p.Flag && set[p.Name] != nil {
+				flags.Lookup(p.Name).Usage += "; " + says
+			} else if p.Flag {
+				set[p.Name] = flags.Bool(p.Name, false, says)
+			}
+		}
+	}
+	return func(k *job.Kind, start *api.XactionStart) error {
+		for name, on := range set {
+			if !*on {
+				continue
+			}
+			if !slices.ContainsFunc(k.Parameters, func(p job.Parameter) bool { return p.Flag && p.Name == name }) {
+				return usagef("--%s does not apply here; usage: ais start %s", name, usageOf(k))
+			}
+			start.Parameters[name] = "true"
+		}
+		return nil
+	}
 }
 
 func kindNames() (names []string) {

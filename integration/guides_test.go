@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/ais/ais/internal/miniotest"
 	"github.com/ais/ais/internal/testport"
 )
 
@@ -36,6 +37,11 @@ func TestGuides(t *testing.T) {
 			if filepath.Base(page) == "README.md" { // its reader is in a checkout where `make dev` runs
 				symlink(t, cluster, filepath.Join(shell.dir, "dev"))
 				symlink(t, shell.bin, filepath.Join(shell.dir, "bin"))
+			}
+			if strings.Contains(script, "$MINIO_URL") {
+				old := miniotest.Start(t)
+				symlink(t, miniotest.Program(t, "mc"), filepath.Join(shell.bin, "mc"))
+				shell.env = []string{"MINIO_URL=" + old.URL, "MINIO_ROOT_USER=" + old.AccessKey, "MINIO_ROOT_PASSWORD=" + old.SecretKey}
 			}
 			if err := shell.run(t.Context(), filepath.Join(cluster, "env")); err != nil {
 				t.Errorf("%s: %v", strings.TrimPrefix(page, "../"), err)
@@ -108,6 +114,7 @@ func guideScript(page string) string {
 type guideShell struct {
 	script, log    string // files
 	dir, bin, home string
+	env            []string
 }
 
 // guidePrograms finds the programs that a guide may use besides ais and the base system.
@@ -140,6 +147,7 @@ func (s *guideShell) run(ctx context.Context, envFile string) error {
 	cmd.Dir = s.dir
 	cmd.Env = append(environment(), "HOME="+s.home, "PATH="+s.bin+":/usr/bin:/bin:"+os.Getenv("PATH"),
 		"PYTHONUSERBASE="+filepath.Join(os.Getenv("HOME"), ".local"))
+	cmd.Env = append(cmd.Env, s.env...)
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	err = cmd.Run()

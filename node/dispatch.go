@@ -28,8 +28,8 @@ func (n *node) openDispatch() {
 		},
 		Removal: dispatch.Removal{Access: n.jobAccess(), Buckets: n.buckets}, Results: runner.CursorDir(filepath.Join(n.cfg.Dir, auditsBase)),
 		CaughtUp: func(ctx context.Context, m *cmap.Map) bool { return n.redundancy.CaughtUp(ctx, m) },
-		Remote:   n.remotes.Client,
-		Log:      n.log})
+		Remote:   n.remotes.Client, ImportStore: n.local, ImportRules: n.importRules(),
+		Log: n.log})
 }
 
 func (n *node) deletes() dispatch.Deletes {
@@ -40,6 +40,15 @@ func (n *node) jobAccess() dispatch.Access {
 	return dispatch.Access{State: n.state, Gate: func() *gate.Gate {
 		if d := n.doors.Load(); d != nil {
 			return d.Jobs
+		}
+		return nil
+	}}
+}
+
+func (n *node) importRules() dispatch.ImportRules {
+	return dispatch.ImportRules{Access: n.jobAccess(), Envelopes: func() gate.Envelopes {
+		if d := n.doors.Load(); d != nil {
+			return d.Envelopes
 		}
 		return nil
 	}}

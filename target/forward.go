@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -23,6 +24,8 @@ type Received struct {
 	Condition  ais.Condition
 	Upload     ais.WriteID // zero unless it is a part
 	Part       int
+	// ModifiedUnix is the time to record for an object, in milliseconds; 0 is now.
+	ModifiedUnix int64
 
 	Inline []byte
 	Write  ais.WriteID // of the extents; zero if the body is Inline
@@ -69,7 +72,7 @@ func (t *Target) Commit(ctx context.Context, b *ais.Bucket, r *Received) (Commit
 
 func (t *Target) commitHere(ctx context.Context, o *operation, r *Received, p *payload) (done Committed, err error) {
 	if r.Upload.IsZero() {
-		entry := volume.Entry{Attributes: r.Attributes, ModifiedUnix: t.opt.Now().UnixMilli(), Payload: p.inline, Staged: p.staged}
+		entry := volume.Entry{Attributes: r.Attributes, ModifiedUnix: cmp.Or(r.ModifiedUnix, t.opt.Now().UnixMilli()), Payload: p.inline, Staged: p.staged}
 		done.Object, err = t.put(ctx, o, &r.Condition, entry, p.taken)
 	} else {
 		done.Part, err = t.putPart(ctx, o, r, p)

@@ -105,7 +105,7 @@ func (t *Target) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error
 	if err != nil {
 		return nil, err
 	}
-	done, forwarded, err := t.store(ctx, o, Received{Attributes: attributes, Condition: r.Condition}, &p)
+	done, forwarded, err := t.store(ctx, o, Received{Attributes: attributes, Condition: r.Condition, ModifiedUnix: r.ModifiedUnix}, &p)
 	r.Forwarded = forwarded
 	return done.Object, err
 }
@@ -162,6 +162,9 @@ func (t *Target) check(ctx context.Context, o *operation, tx *volume.Tx, c *ais.
 	}
 	found, err := t.look(ctx, o)
 	if err != nil {
+		return err
+	}
+	if err := checkNewest(tx, found, c.IfNewest); err != nil {
 		return err
 	}
 	if found != nil {
@@ -368,7 +371,7 @@ func (t *Target) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteRe
 	}
 	now := t.opt.Now().UnixMilli()
 	if r.Version == nil && t.newest(r.Bucket).Versioning != ais.VersioningOff {
-		x, err := t.put(ctx, o, &r.Condition, volume.Entry{ModifiedUnix: now, Marker: true}, func() {})
+		x, err := t.put(ctx, o, &r.Condition, volume.Entry{ModifiedUnix: cmp.Or(r.ModifiedUnix, now), Marker: true}, func() {})
 		if err != nil {
 			return none, err
 		}

@@ -2,6 +2,7 @@ package target
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 
 	"github.com/ais/ais"
@@ -230,7 +231,7 @@ func (t *Target) complete(ctx context.Context, o *operation, tx *volume.Tx, c *v
 	if err := t.check(ctx, o, tx, &r.Condition); err != nil {
 		return nil, err
 	}
-	return tx.Prepare(volume.Entry{Attributes: attributes, ModifiedUnix: t.opt.Now().UnixMilli(), Parts: parts, Upload: r.Upload,
+	return tx.Prepare(volume.Entry{Attributes: attributes, ModifiedUnix: cmp.Or(r.ModifiedUnix, t.opt.Now().UnixMilli()), Parts: parts, Upload: r.Upload,
 		Versioned: t.newest(r.Bucket).Versioning == ais.VersioningEnabled})
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/xact/deleteprefix"
 	"github.com/ais/ais/xact/ec"
 	"github.com/ais/ais/xact/expire"
+	"github.com/ais/ais/xact/importbucket"
 	"github.com/ais/ais/xact/inspect"
 	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/rebalance"
@@ -29,6 +30,7 @@ var kinds = [...]job.Kind{
 	deleteprefix.Kind,
 	ec.Kind,
 	expire.Kind,
+	importbucket.Kind,
 	inspect.Kind,
 	rebalance.Kind,
 	rebuild.Kind,

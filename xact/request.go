@@ -54,7 +54,9 @@ func New(v *control.View, r Request, id string, now int64) (*control.Xaction, er
 		switch {
 		case p.Required && value == "" && !(given && p.Empty):
 			return nil, job.Refuse(ais.Invalid, "%s needs the parameter %s: %s", k.Name, p.Name, p.Says)
-		case !given || value == "":
+		case p.Flag && value != "" && value != "true" && value != "false":
+			return nil, job.Refuse(ais.Invalid, "%s: the parameter %s is true or false, not %.40q", k.Name, p.Name, value)
+		case !given || value == "" || p.Flag && value == "false":
 			continue
 		}
 		if x.Parameters == nil {

@@ -41,6 +41,8 @@ type Config struct {
 	Feed         job.Feed
 	Results      job.Results
 	Remote       func(ctx context.Context, name string) (*remote.Client, error)
+	ImportStore  job.ImportStore
+	ImportRules  job.ImportRules
 	Sets         *coded.Sets
 	Target       func() (*target.Target, error) // fails until the disks are open, and on a node without any
 	UpdateBucket func(ctx context.Context, b ais.Bucket) (*ais.Bucket, error)
@@ -66,7 +68,7 @@ func New(c Config) *Service {
 	s.env.Feed = c.Feed
 	s.env.Removal, s.env.Results, s.env.Checker = c.Removal, c.Results, checker{c.Target}
 	s.env.Mover, s.env.CaughtUp, s.env.NewID, s.env.Log = mover{c.Target}, c.CaughtUp, api.NewXactionID, c.Log
-	s.env.Remote = c.Remote
+	s.env.Remote, s.env.ImportStore, s.env.ImportRules = c.Remote, c.ImportStore, c.ImportRules
 	s.routes = []rpc.Route{heartbeat.Handle(s.serveHeartbeat), fence.Handle(s.serveFence), reports.Handle(s.serveReports)}
 	for _, k := range xact.All() {
 		if k.Routes != nil {

@@ -28,13 +28,14 @@ type S3Handler interface {
 
 // Handlers is everything that is built for one configuration.
 type Handlers struct {
-	S3       S3Handler
-	API      Handler
-	Verifier *auth.Verifier
-	Jobs     *gate.Gate // authorizes what jobs do
-	Audit    Auditing
-	Domains  []string // s3.domain
-	Sites    []string // s3.website_domain
+	S3        S3Handler
+	API       Handler
+	Verifier  *auth.Verifier
+	Jobs      *gate.Gate     // authorizes what jobs do
+	Envelopes gate.Envelopes // encrypts what jobs write
+	Audit     Auditing
+	Domains   []string // s3.domain
+	Sites     []string // s3.website_domain
 }
 
 // Server dispatches requests to the newest Handlers. Set State, and call Store, before the first request.

@@ -82,6 +82,7 @@ type session struct {
 	identity auth.Identity
 	facts    Facts
 	now      time.Time
+	imports  bool // the caller is the import of the bucket
 
 	on     Resource        // of the current or last decision
 	wanted *ais.Attributes // the tags and lock that the operation sets; nil until they are known
@@ -193,6 +194,9 @@ func (c *Caller) decide(action string, on Resource) error {
 		if failure != nil && !ais.IsKind(failure, ais.NotFound) {
 			return failure // a Deny must not lapse because the object's tags could not be read
 		}
+	}
+	if err == nil {
+		err = c.checkImport(action, on.Bucket)
 	}
 	if err == nil && !c.conditional && c.granted == "" {
 		c.granted, c.grantedOn = action, on

@@ -51,6 +51,7 @@ func sampleMeta() Meta {
 			Owner:              "AKEXAMPLE",
 			Encryption:         []byte{0xee, 0x01},
 			ACL:                []byte("<acl/>"),
+			Imported:           []byte("mark"),
 			Unknown:            []byte{0x00, 0x10, 0x03, 0x00, 'n', 'e', 'w'}, // tag 4096, three bytes
 		},
 	}
@@ -162,6 +163,8 @@ func TestGoldenBytes(t *testing.T) {
 		golden(t, "record-"+strings.ToLower(typ.String()), encodeRecord(&r, payload))
 	}
 	m := sampleMeta()
+	golden(t, "metadata-imported", AppendMeta(nil, &Meta{Attributes: ais.Attributes{Imported: m.Attributes.Imported}}))
+	m.Attributes.Imported = nil // an optional entry that came after the first release
 	golden(t, "metadata", AppendMeta(nil, &m))
 	golden(t, "commit", AppendCommit(nil, sampleParts()))
 	golden(t, "footer", AppendFooter(nil, sampleFooter()))

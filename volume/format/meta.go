@@ -50,6 +50,7 @@ const (
 	tagEncryption         tag = 31
 	tagACL                tag = 32
 	tagHoldLifted         tag = 33
+	tagImported           tag = 40
 )
 
 // entryHead is the length of a tag with its length, valueMax that of the longest value, in bytes.
@@ -125,6 +126,9 @@ func appendAttributes(dst []byte, a *ais.Attributes) []byte {
 	}
 	if a.LegalHold == ais.LegalHoldOff {
 		dst = appendEntry(dst, tagHoldLifted, 0)
+	}
+	if len(a.Imported) > 0 {
+		dst = append(appendEntry(dst, tagImported, len(a.Imported)), a.Imported...)
 	}
 	return append(dst, a.Unknown...)
 }

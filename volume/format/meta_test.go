@@ -82,11 +82,11 @@ func drawMeta(t *rapid.T) Meta {
 		WebsiteRedirect: text.Draw(t, "redirect"), StorageClass: text.Draw(t, "class"), User: pairs("user"), Tags: pairs("tag"),
 		Retention: ais.Retention{Mode: ais.RetentionMode(rapid.Byte().Draw(t, "mode")), UntilUnix: rapid.Int64().Draw(t, "until")},
 		LegalHold: ais.LegalHold(rapid.IntRange(0, 2).Draw(t, "hold")), Owner: text.Draw(t, "owner"),
-		Encryption: some(20).Draw(t, "encryption"), ACL: some(20).Draw(t, "acl"),
+		Encryption: some(20).Draw(t, "encryption"), ACL: some(20).Draw(t, "acl"), Imported: some(20).Draw(t, "imported"),
 	}
 	for range rapid.IntRange(0, 2).Draw(t, "unknown") {
 		value := some(9).Draw(t, "unknown value")
-		m.Attributes.Unknown = entry(m.Attributes.Unknown, tag(rapid.IntRange(34, 1<<15-1).Draw(t, "unknown tag")), value)
+		m.Attributes.Unknown = entry(m.Attributes.Unknown, tag(rapid.IntRange(int(tagImported)+1, 1<<15-1).Draw(t, "unknown tag")), value)
 	}
 	return m
 }

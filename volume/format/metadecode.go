@@ -153,6 +153,8 @@ func (d *metaDecoder) attribute(a *ais.Attributes, t tag, value []byte) (err err
 		if err = d.once(t, value, 0); err == nil && a.LegalHold == ais.LegalHoldNone {
 			a.LegalHold = ais.LegalHoldOff
 		}
+	case tagImported:
+		err = d.bytesOnce(&a.Imported, t, value)
 	case tagACL:
 		err = d.bytesOnce(&a.ACL, t, value)
 	default:

@@ -34,7 +34,10 @@ const (
 // retryAfter is the time from a failed job to the next full pass.
 const retryAfter = time.Hour
 
-func hasRules(b *ais.Bucket) bool { return b.Properties[lifecycle.Property] != "" && !b.Deleting }
+// hasRules is false during an import, whose next pass would copy expired objects again.
+func hasRules(b *ais.Bucket) bool {
+	return b.Properties[lifecycle.Property] != "" && !b.Deleting && b.Properties[ais.PropertyImport] == ""
+}
 
 func check(s job.Start) error {
 	b, named := s.View.BucketByID(s.Job.Scope.Bucket)

@@ -36,11 +36,13 @@ type Env struct {
 	Remote func(ctx context.Context, name string) (*remote.Client, error)
 
 	// This node's target. On any other node, the calls return nothing or an error.
-	Home    Home
-	Volumes Volumes
-	Recoder Recoder
-	Checker Checker
-	Mover   Mover
+	Home        Home
+	Volumes     Volumes
+	Recoder     Recoder
+	Checker     Checker
+	ImportStore ImportStore
+	ImportRules ImportRules
+	Mover       Mover
 
 	// CaughtUp reports whether a target is away and the others have nothing left to move under a map.
 	CaughtUp func(ctx context.Context, m *cmap.Map) bool

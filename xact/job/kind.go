@@ -52,8 +52,10 @@ type Parameter struct {
 	Name     string
 	Says     string // help text
 	Required bool
-	Empty    bool // a required parameter may be given as the empty string
-	Bucket   bool // the value names a bucket that must exist; the job also records its id
+	Empty    bool   // a required parameter may be given as the empty string
+	Bucket   bool   // the value names a bucket that must exist; the job also records its id
+	Flag     bool   // an option with the value "true"; the CLI takes it as --NAME
+	Leading  string // if set, the CLI takes the parameter before the bucket, and shows this word for it
 }
 
 // Parameters with a fixed meaning.

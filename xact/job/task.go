@@ -89,6 +89,9 @@ func (t *Task) Leave(name string, why error) {
 	}
 }
 
+// Left returns how many objects this run and the earlier ones could not process.
+func (t *Task) Left() int64 { return t.report().Left }
+
 func (t *Task) report() Report {
 	t.mu.Lock()
 	defer t.mu.Unlock()

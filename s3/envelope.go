@@ -1,0 +1,41 @@
+package s3
+
+import (
+	"context"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/sse"
+)
+
+// NewEnvelope returns the encryption envelope for an object that a job writes: by the bucket's default, or by the
+// cluster's key if the bucket has none and required is set. Otherwise it returns nil.
+func (h *Handler) NewEnvelope(ctx context.Context, b *ais.Bucket, multipart, required bool) ([]byte, error) {
+	byDefault, err := bucketEncryption.parsed(h, b)
+	w := wish{Envelope: sse.Envelope{Method: sse.Cluster, InPieces: multipart}}
+	switch {
+	case err != nil:
+		return nil, err
+	case byDefault != nil && byDefault.method != sse.None:
+		w.Method, w.KeyID, w.BucketKey = byDefault.method, byDefault.keyID, byDefault.bucketKey
+	case !required:
+		return nil, nil
+	}
+	if w.Method == sse.Named && w.KeyID == "" {
+		w.KeyID = DefaultKeyID
+	}
+	e, err := h.encrypt(ctx, w)
+	if err != nil {
+		return nil, err
+	}
+	e.end()
+	return e.envelope, nil
+}
+
+// OpenEnvelope returns the key in an envelope that NewEnvelope made. The caller wipes it.
+func (h *Handler) OpenEnvelope(envelope []byte) (*sse.Key, error) {
+	e, err := sse.Decode(envelope)
+	if err != nil {
+		return nil, err
+	}
+	return h.open(e, nil)
+}

@@ -1,0 +1,132 @@
+package importbucket
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"mime"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/minio/minio-go/v7"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/remote"
+)
+
+// details are the attributes of a version that can change without a new modification time.
+type details struct {
+	tags      []ais.Pair
+	retention ais.Retention
+	hold      ais.LegalHold
+}
+
+func detailsOf(a *ais.Attributes) details { return details{a.Tags, a.Retention, a.LegalHold} }
+
+func (d details) apply(a *ais.Attributes) {
+	a.Tags, a.Retention, a.LegalHold = d.tags, d.retention, d.hold
+}
+
+// fingerprint is equal for details that have the same effect.
+func (d details) fingerprint() string {
+	tags := slices.SortedFunc(slices.Values(d.tags), func(a, b ais.Pair) int { return cmp.Compare(a.Name, b.Name) })
+	return string(digest(fmt.Sprintf("%q %d %d %t", tags, d.retention.Mode, d.retention.UntilUnix, d.hold == ais.LegalHoldOn)))
+}
+
+func pairs(m map[string]string) (all []ais.Pair) {
+	for _, name := range slices.Sorted(maps.Keys(m)) {
+		all = append(all, ais.Pair{Name: name, Value: m[name]})
+	}
+	return all
+}
+
+func lockIn(h http.Header) (d details, err error) {
+	if d.retention, err = readRetention(h.Get("X-Amz-Object-Lock-Mode"), h.Get("X-Amz-Object-Lock-Retain-Until-Date")); err != nil {
+		return d, err
+	}
+	d.hold = readHold(h.Get("X-Amz-Object-Lock-Legal-Hold"))
+	return d, nil
+}
+
+func readRetention(mode, until string) (ais.Retention, error) {
+	if mode == "" {
+		return ais.Retention{}, nil
+	}
+	m, ok := ais.ParseRetentionMode(strings.ToUpper(mode))
+	date, err := time.Parse(time.RFC3339, until)
+	if !ok || err != nil {
+		return ais.Retention{}, ais.Errorf(ais.Invalid, "its retention is not readable: mode %.40q, until %.40q", mode, until)
+	}
+	return ais.Retention{Mode: m, UntilUnix: date.Unix()}, nil
+}
+
+func readHold(status string) ais.LegalHold {
+	switch strings.ToUpper(status) {
+	case "ON":
+		return ais.LegalHoldOn
+	case "OFF":
+		return ais.LegalHoldOff
+	}
+	return ais.LegalHoldNone
+}
+
+// details completes what the headers of a read say. S3 omits the lock headers if the keys lack a permission, so their
+// absence is confirmed by requests that would be denied.
+func (o *object) details(ctx context.Context, h http.Header) (details, error) {
+	d, err := lockIn(h)
+	if err != nil {
+		return d, err
+	}
+	if count := h.Get("X-Amz-Tagging-Count"); count != "" && count != "0" {
+		tags, err := o.remote.GetObjectTagging(ctx, o.at.Bucket, o.key, minio.GetObjectTaggingOptions{VersionID: o.ID})
+		if err != nil {
+			return d, fmt.Errorf("read its tags: %w", o.readError(err))
+		}
+		d.tags = pairs(tags.ToMap())
+	}
+	if o.locks && d.retention.Mode == ais.RetentionNone {
+		mode, until, err := o.remote.GetObjectRetention(ctx, o.at.Bucket, o.key, o.ID)
+		if err != nil && !unsupported(err) {
+			return d, fmt.Errorf("read its retention: %w", o.readError(err))
+		}
+		if err == nil && mode != nil && until != nil {
+			if d.retention, err = readRetention(string(*mode), until.Format(time.RFC3339)); err != nil {
+				return d, err
+			}
+		}
+	}
+	if o.locks && d.hold == ais.LegalHoldNone {
+		status, err := o.remote.GetObjectLegalHold(ctx, o.at.Bucket, o.key, minio.GetObjectLegalHoldOptions{VersionID: o.ID})
+		if err != nil && !unsupported(err) {
+			return d, fmt.Errorf("read its legal hold: %w", o.readError(err))
+		}
+		if err == nil && status != nil && *status == minio.LegalHoldEnabled {
+			d.hold = ais.LegalHoldOn
+		}
+	}
+	return d, nil
+}
+
+// attributes returns all that is stored with the version, except its digests and encryption.
+func (o *object) attributes(ctx context.Context, h http.Header) (ais.Attributes, error) {
+	a := ais.Attributes{ContentType: h.Get("Content-Type"), CacheControl: h.Get("Cache-Control"), ContentDisposition: h.Get("Content-Disposition"),
+		ContentEncoding: h.Get("Content-Encoding"), ContentLanguage: h.Get("Content-Language"), Expires: remote.Expires(h),
+		WebsiteRedirect: h.Get("X-Amz-Website-Redirect-Location"), Imported: newMark(o.at, o.key, o.version)}
+	for _, name := range slices.Sorted(maps.Keys(h)) {
+		if user, ok := strings.CutPrefix(strings.ToLower(name), "x-amz-meta-"); ok && user != "" {
+			value := strings.Join(h[name], ",")
+			if strings.ContainsFunc(value, func(c rune) bool { return c < ' ' && c != '\t' || c == 0x7f }) {
+				value = mime.QEncoding.Encode("UTF-8", value) // minio-go has decoded it, and no header could carry it so
+			}
+			a.User = append(a.User, ais.Pair{Name: user, Value: value})
+		}
+	}
+	d, err := o.details(ctx, h)
+	d.apply(&a)
+	return a, err
+}
+
+func encrypted(h http.Header) bool { return h.Get("X-Amz-Server-Side-Encryption") != "" }

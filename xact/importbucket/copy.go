@@ -1,0 +1,189 @@
+package importbucket
+
+import (
+	"bytes"
+	"context"
+	"crypto/md5"
+	"errors"
+	"hash"
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/minio/minio-go/v7"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/checksum"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/sse"
+)
+
+// throttleBytes is how much a download reads before it asks jobs.bandwidth.
+const throttleBytes = 256 << 10
+
+// copy stores a version. It keeps the parts of a multipart object if the source can return them.
+func (h *home) copy(ctx context.Context) (added *ais.Object, err error) {
+	for range 2 { // the first mismatch may be damage in transit
+		err = errNoParts
+		if tag, ok := ais.ParseETag(h.ETag); ok && tag.Parts > 0 && tag.Parts <= ais.PartsMax {
+			added, err = h.copyParts(ctx, tag)
+		}
+		if errors.Is(err, errNoParts) {
+			added, err = h.copyWhole(ctx)
+		}
+		if !ais.IsKind(err, ais.Corrupt) {
+			break
+		}
+	}
+	return added, err
+}
+
+func (h *home) copyWhole(ctx context.Context) (*ais.Object, error) {
+	options := h.pinned()
+	options.Set("X-Amz-Checksum-Mode", "ENABLED")
+	r, err := h.get(ctx, options)
+	if err != nil {
+		return nil, err
+	}
+	defer r.close()
+	if r.size >= 0 && r.size != h.Size {
+		return nil, ais.NounErrorf(ais.Precondition, nounChanged, "the source lists %d bytes and returns %d", h.Size, r.size)
+	}
+	a, err := h.admit(ctx, r.header)
+	if err != nil {
+		return nil, err
+	}
+	if a.Encryption, err = h.env.ImportRules.NewEnvelope(ctx, h.bucket, false, encrypted(r.header)); err != nil {
+		return nil, err
+	}
+	d := h.download(ctx, r, h.Size)
+	if a.Checksum = wholeChecksum(r.header); a.Checksum.Algorithm != ais.ChecksumNone {
+		d.checksum = checksum.New(a.Checksum.Algorithm)
+	}
+	put := &ais.PutRequest{Bucket: h.bucket, Name: h.key, Size: h.Size, Body: d, Condition: h.onTop(), Origin: ais.OriginCopy, ModifiedUnix: h.Modified,
+		Seal: func() (_ ais.Attributes, err error) {
+			a.ETag, err = h.verifyWhole(ctx, d, r.header, a.Checksum)
+			return a, err
+		}}
+	if a.Encryption != nil {
+		key, err := h.env.ImportRules.OpenEnvelope(a.Encryption)
+		if err != nil {
+			return nil, err
+		}
+		defer key.Wipe()
+		body := sse.NewBody(d, key)
+		body.Name(ais.WriteID{})
+		put.Body = body
+	}
+	added, err := h.store.Put(ctx, put)
+	return added, d.explain(err)
+}
+
+// admit reads the attributes of the version, and authorizes storing it.
+func (h *home) admit(ctx context.Context, header http.Header) (ais.Attributes, error) {
+	a, err := h.attributes(ctx, header)
+	if err != nil {
+		return a, err
+	}
+	if _, locks := h.bucket.ObjectLock(); !locks && (a.Retention.Mode != ais.RetentionNone || a.LegalHold == ais.LegalHoldOn) {
+		return a, ais.Errorf(ais.Precondition, "it is locked, and bucket %q has no object lock", h.bucket.Name)
+	}
+	return a, h.env.ImportRules.AllowImport(ctx, h.job, h.bucket, h.key, nil, &a)
+}
+
+// wholeChecksum returns the checksum of all bytes that a reply carries, if any. That of a multipart object may be one
+// of the parts' checksums even without a suffix, so it is not used.
+func wholeChecksum(h http.Header) ais.Checksum {
+	for _, algorithm := range checksum.All() {
+		if value, err := checksum.Decode(algorithm, h.Get(checksum.Header(algorithm))); err == nil && !strings.Contains(h.Get("ETag"), "-") {
+			return ais.Checksum{Algorithm: algorithm, Value: value}
+		}
+	}
+	return ais.Checksum{}
+}
+
+// verifyWhole checks a finished download, and returns the ETag to store. Clients take an ETag without a part count for
+// the MD5, so one that is not is replaced.
+func (h *home) verifyWhole(ctx context.Context, d *download, header http.Header, sum ais.Checksum) (ais.ETag, error) {
+	got := d.etag()
+	listed, parsed := ais.ParseETag(h.ETag)
+	switch {
+	case d.checksum != nil && !bytes.Equal(d.checksum.Sum(nil), sum.Value):
+		return got, mismatch("its " + checksum.Name(sum.Algorithm) + " checksum")
+	case got == listed, d.checksum != nil:
+		return got, nil
+	case parsed && listed.Parts == 0 && !encrypted(header):
+		return got, mismatch("its ETag")
+	}
+	err := h.readAgain(ctx, h.pinned(), h.Size, got)
+	if parsed && listed.Parts > 0 {
+		return listed, err
+	}
+	return got, err
+}
+
+// readAgain verifies bytes for which the source has no usable digest: a second download must give the same MD5.
+func (h *home) readAgain(ctx context.Context, options minio.GetObjectOptions, size int64, first ais.ETag) error {
+	r, err := h.get(ctx, options)
+	if err != nil {
+		return err
+	}
+	defer r.close()
+	d := h.download(ctx, r, size)
+	if _, err := io.Copy(io.Discard, d); err != nil {
+		return err
+	}
+	if d.etag() != first {
+		return mismatch("a second download")
+	}
+	return nil
+}
+
+func mismatch(what string) error {
+	return ais.Errorf(ais.Corrupt, "the bytes that the source returns do not match %s", what)
+}
+
+// download reads a body of a known size, computes its digests, and obeys jobs.bandwidth.
+type download struct {
+	ctx      context.Context
+	home     *home
+	body     io.Reader
+	left     int64
+	unpaid   int64
+	md5      hash.Hash
+	checksum hash.Hash // may be nil
+	err      error
+}
+
+func (h *home) download(ctx context.Context, r *reply, size int64) *download {
+	return &download{ctx: ctx, home: h, body: r.body, left: size, md5: md5.New()}
+}
+
+func (d *download) Read(p []byte) (int, error) {
+	if d.left == 0 {
+		return 0, io.EOF
+	}
+	n, err := d.body.Read(p[:min(int64(len(p)), d.left)])
+	d.md5.Write(p[:n])
+	if d.checksum != nil {
+		d.checksum.Write(p[:n])
+	}
+	d.left, d.unpaid = d.left-int64(n), d.unpaid+int64(n)
+	switch {
+	case err != nil && d.left > 0:
+		d.err = ais.NounErrorf(ais.Unavailable, control.NounRemote, "remote %q broke off the download of %q: %w", d.home.at.Remote, d.home.key, err)
+	case d.unpaid >= throttleBytes || d.left == 0:
+		d.err, d.unpaid = d.home.env.Transfer(d.ctx, nil, d.unpaid), 0
+	}
+	return n, d.err
+}
+
+func (d *download) etag() ais.ETag { return ais.ETag{Sum: [md5.Size]byte(d.md5.Sum(nil))} }
+
+// explain returns the cause of a failed write: the store reports a broken body as the client's fault.
+func (d *download) explain(err error) error {
+	if err != nil && d.err != nil {
+		return d.err
+	}
+	return err
+}
