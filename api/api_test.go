@@ -123,6 +123,7 @@ func TestDocument(t *testing.T) {
 	visitCluster(t, s, c)
 	visitUsers(t, s, c)
 	visitUsage(t, s, c)
+	visitRemotes(t, s)
 	if token, err := c.Token(ctx, time.Minute); err != nil || token.Token == "" {
 		t.Errorf("token: got %+v, %v", token, err)
 	}

@@ -22,6 +22,7 @@ var (
 	auditedQuery  = [...]string{"force", "mountpath", "version", "prefix"}
 	auditedFields = [...]string{"access_key", "at", "bucket", "confirm", "disabled", "display_name", "dry_run", "email", "feed", "force", "groups", "id",
 		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "parameters", "path", "policies", "policy", "quota_bytes", "quota_objects", "statement", "user",
+		"region", "url",
 		"version", "versioning", "weigh"}
 )
 
@@ -78,8 +79,10 @@ func auditExchange(ctx *fasthttp.RequestCtx, body []byte, w *buffered) {
 		return
 	}
 	record.Body = redactBody(body)
-	if record.Operation == "POST /v1/remotes" { // both keys of a remote are secret
-		maps.DeleteFunc(record.Body, func(name string, _ json.RawMessage) bool { return strings.EqualFold(name, "access_key") })
+	if record.Operation == "POST /v1/remotes" { // both keys of a remote are secret, and a mistaken URL may contain them
+		maps.DeleteFunc(record.Body, func(name string, value json.RawMessage) bool {
+			return strings.EqualFold(name, "access_key") || bytes.ContainsAny(value, `@?\`)
+		})
 	}
 	if record.Operation == "POST /v1/buckets" {
 		var create BucketCreate

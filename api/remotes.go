@@ -64,6 +64,9 @@ func (h *Handler) createRemote(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) deleteRemote(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
 	name := chi.URLParam(r, "remote")
 	if view := h.config.State.View(); view.RequireDataServices("") != nil {
 		_, err := view.Remote(name) // there is none yet

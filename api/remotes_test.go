@@ -1,0 +1,48 @@
+package api_test
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"github.com/ais/ais/control"
+)
+
+// anyRemote accepts every remote.
+type anyRemote struct{}
+
+func (anyRemote) Define(_ context.Context, r control.Remote, _, _ string) (control.Remote, error) {
+	r.Sealed = []byte("sealed")
+	return r, nil
+}
+
+const remoteBody = `{"name":"old","url":"https://minio.example","access_key":"hidden-key","secret_key":"hidden-secret"`
+
+func visitRemotes(t *testing.T, s *service) {
+	if s.state.View().Level() < control.Level {
+		if _, _, err := s.state.Propose(t.Context(), control.ClusterLevel{Level: control.Level}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, c := range []struct {
+		method, path, body string
+		status             int
+	}{
+		{"POST", "", remoteBody + "}", 201},
+		{"POST", "", remoteBody + "}", 409},
+		{"POST", "", remoteBody + `,"force":true}`, 201},
+		{"GET", "", "", 200},
+		{"DELETE", "/old", "", 204},
+		{"DELETE", "/old", "", 404},
+	} {
+		if status, _, body := s.raw(t, c.method, "/v1/remotes"+c.path, c.body, nil); status != c.status || strings.Contains(body, "hidden") {
+			t.Errorf("%+v: got %d %s", c, status, body)
+		}
+	}
+}
+
+func TestRemotesWaitForTheUpgrade(t *testing.T) {
+	if status, _, body := start(t).raw(t, "POST", "/v1/remotes", remoteBody+"}", nil); status != 503 || !strings.Contains(body, "upgraded") {
+		t.Errorf("got %d %s", status, body)
+	}
+}
