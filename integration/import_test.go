@@ -144,7 +144,7 @@ func (m minioImport) faults(t *testing.T) {
 			return bytes.Replace(bytes.Replace(b, []byte("transit"), []byte("TRANSIT"), 1), []byte("bbbb"), []byte("BBBB"), 1)
 		})
 	})
-	if x := m.finish(m.start(source, bucket, "--final"), "do not match its ETag"); !strings.HasPrefix(x.Error, "2 ") {
+	if x := m.finish(m.start(source, bucket, "--final"), "do not match its ETag"); !strings.Contains(x.Error, "skipped: 2;") {
 		t.Errorf("got %q, want two damaged versions", x.Error)
 	}
 	if got := importHistory(t, m.local, bucket); len(got) != 8 {
@@ -256,6 +256,11 @@ func (m minioImport) remoteKeys(t *testing.T) {
 	m.finish(m.start("old/photos", "photos", "--force"), "does not know the access key")
 	m.ais("rm", "photos/own") // a job that never began has left the bucket writable
 
+	m.ais("user", "create", "user", "--policy", "readwrite", "--access-key", "USERKEY", "--secret-key", "user-secret")
+	user := newRaw(m.asked)
+	user.key, user.secret = "USERKEY", "user-secret"
+	user.want(t, 403, "", "GET /v1/remotes")
+
 	shown := m.ais("remote", "ls", "--json") + string(exportOf(t, m.asked))
 	for _, n := range m.nodes {
 		shown += n.logText() + auditFiles(t, n)[0]
@@ -287,7 +292,7 @@ func TestImportFromAnotherCluster(t *testing.T) {
 	importPut(t, r.local, bucket, "in/taken", "local", none)
 	r.addRemote("site", there.url(), rootKey, rootSecret)
 
-	if x := r.finish(r.start("site/data/in/", bucket), "SSE-C"); !strings.HasPrefix(x.Error, "2 ") || !strings.Contains(r.asked.logText(), "in/taken") {
+	if x := r.finish(r.start("site/data/in/", bucket), "SSE-C"); !strings.Contains(x.Error, "skipped: 2;") || !strings.Contains(r.asked.logText(), "in/taken") {
 		t.Errorf("got %q, want two objects, and the second in the log", x.Error)
 	}
 	importPut(t, old, bucket, "in/replaced", "other", none)
