@@ -101,11 +101,12 @@ type Attributes struct {
 	Tags       []Pair
 	Retention  Retention
 	LegalHold  LegalHold
-	Owner      string // access key id of the writer, or ""
-	Encryption []byte // how the bytes are encrypted: package sse. Of an opened object it is whole, and good for a copy of the bytes
-	ACL        []byte // opaque
-	Imported   []byte // opaque; says which version of which remote an import copied
-	Unknown    []byte // encoded attributes that this version does not know; carried verbatim
+	Owner      string   // access key id of the writer, or ""
+	Encryption []byte   // how the bytes are encrypted: package sse. Of an opened object it is whole, and good for a copy of the bytes
+	ACL        []byte   // opaque
+	Imported   []byte   // opaque; says which version of which remote an import copied
+	Archive    *Archive // nil unless the version is archived or waits for that
+	Unknown    []byte   // encoded attributes that this version does not know; carried verbatim
 }
 
 // RetentionMode is the mode of an object lock.
@@ -244,6 +245,9 @@ type AmendRequest struct {
 	// leaves all as it was. Nobody else writes the name meanwhile. It must not wait for anything, and may be called again
 	// if the object moves on its disk.
 	Change func(*Object) (Attributes, error)
+	// Content is the stored bytes of a stub that Change ends; they must match Archive.SHA256. A Change that makes a stub
+	// releases the bytes.
+	Content io.Reader
 }
 
 // DeleteRequest deletes the current version (Version nil), which under versioning adds a delete
@@ -286,7 +290,7 @@ type ListRequest struct {
 	Versions     bool
 	AfterVersion *VersionID
 	Limit        int // entries and common prefixes together; 0 gives an empty page
-	// Tags, if set, selects current versions by their tags. It excludes Delimiter and Versions.
+	// Tags, if set, selects current versions by their tags. It excludes Delimiter and, unless it is an ArchiveFilter, Versions.
 	Tags *TagFilter
 }
 

@@ -10,6 +10,7 @@ type Usage struct {
 	DeleteMarkers int64
 	Bytes         int64 // of all versions
 	UploadBytes   int64 // of the parts of open multipart uploads
+	ReleasedBytes int64 // the part of Bytes that is only in the archive
 }
 
 // Add adds other to u.
@@ -19,6 +20,7 @@ func (u *Usage) Add(other Usage) {
 	u.DeleteMarkers += other.DeleteMarkers
 	u.Bytes += other.Bytes
 	u.UploadBytes += other.UploadBytes
+	u.ReleasedBytes += other.ReleasedBytes
 }
 
 // The bucket properties that hold a Quota, as decimal numbers.

@@ -51,7 +51,7 @@ func (h *Handler) createRemote(w http.ResponseWriter, r *http.Request) error {
 	if old, err := view.Remote(in.Name); err == nil && !in.Force {
 		return ais.NounErrorf(ais.Exists, control.NounRemote, "remote %q exists: use force to replace it", in.Name)
 	} else if err == nil {
-		remote.Revision, remote.CreatedUnix = old.Revision, old.CreatedUnix
+		remote.Revision, remote.CreatedUnix, remote.Abandoned = old.Revision, old.CreatedUnix, old.Abandoned
 	}
 	remote, err := h.config.Remotes.Define(r.Context(), remote, in.AccessKey, in.SecretKey)
 	if err != nil {

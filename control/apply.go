@@ -169,6 +169,9 @@ func (c BucketUpdate) apply(next *View, at ais.ControlIndex) (Result, error) {
 		next.byName = slices.Insert(slices.Clone(next.byName), i, &b)
 		next.byName = slices.DeleteFunc(next.byName, func(x *ais.Bucket) bool { return x == old })
 	}
+	if b.Archive() == "" && old.ArchiveClosing() {
+		next.abandonArchive(old, at)
+	}
 	return next.put(&b, at), nil
 }
 
@@ -190,7 +193,7 @@ func (c BucketDelete) apply(next *View, at ais.ControlIndex) (Result, error) {
 
 func (c BucketDeleted) check() error { return nil }
 
-func (c BucketDeleted) apply(next *View, _ ais.ControlIndex) (Result, error) {
+func (c BucketDeleted) apply(next *View, at ais.ControlIndex) (Result, error) {
 	b, err := next.beingDeleted(c.ID, c.Revision)
 	if err != nil {
 		return Result{}, err
@@ -200,6 +203,7 @@ func (c BucketDeleted) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	next.byID = slices.DeleteFunc(slices.Clone(next.byID), same)
 	next.setHistory(b.ID, nil)
 	next.endDeletion(b.ID)
+	next.abandonArchive(b, at)
 	return Result{}, nil
 }
 

@@ -41,6 +41,8 @@ type Remote struct {
 	Sealed      []byte           `json:"sealed"`           // both keys, sealed by the key of the cluster
 	CreatedUnix int64            `json:"created"`          // milliseconds
 	Revision    ais.ControlIndex `json:"revision,omitempty"`
+	// Abandoned lists the archives that no bucket uses until they are emptied, as NAME/BUCKET/DIRECTORY.
+	Abandoned []string `json:"abandoned,omitempty"`
 }
 
 // RemotePut adds a remote, or replaces the revision that it names.

@@ -215,6 +215,9 @@ func (s *Store) copyOne(ctx context.Context, c *ais.CopyRequest, name string, mo
 	}
 	defer r.Close()
 	o := r.Object()
+	if err := o.CheckContent(); err != nil {
+		return 0, ais.Errorf(ais.Invalid, "%w", err) // Precondition would count as written by a client
+	}
 	a := o.Attributes
 	lock, _ := c.To.ObjectLock()
 	a.Retention, a.LegalHold, a.ACL = lock.Retention(time.Now()), ais.LegalHoldNone, nil // what was copied keeps its own

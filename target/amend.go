@@ -5,21 +5,33 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/volume"
 )
 
-// Amend changes the attributes of one version, and nothing else of it.
+// Amend changes the attributes of one version, and nothing else of it, unless it releases or stages the content.
 func (t *Target) Amend(ctx context.Context, r *ais.AmendRequest) (*ais.Object, error) {
 	if err := ais.CheckName(r.Name); err != nil {
 		return nil, err
+	}
+	o, err := t.operate(r.Bucket, r.Name)
+	if err != nil {
+		return nil, err
+	}
+	var content refill
+	if r.Content != nil {
+		if err := t.beginUpload(ctx, r.Bucket.ID); err != nil {
+			return nil, err
+		}
+		defer t.endUpload()
+		defer content.release()
+		if err := content.receive(ctx, t, o, r); err != nil {
+			return nil, err
+		}
 	}
 	if err := t.enter(r.Bucket.ID); err != nil {
 		return nil, err
 	}
 	defer t.leave(r.Bucket.ID)
-	o, err := t.operate(r.Bucket, r.Name)
-	if err != nil {
-		return nil, err
-	}
 	tx, found, err := t.hold(ctx, o)
 	if err != nil {
 		return nil, err
@@ -29,12 +41,17 @@ func (t *Target) Amend(ctx context.Context, r *ais.AmendRequest) (*ais.Object, e
 		t.drop(o)
 		return nil, err
 	}
-	p, err := tx.PrepareAmend(r.Version, r.Change)
+	var p *volume.Pending
+	if r.Content != nil {
+		p, err = content.prepare(tx, r)
+	} else {
+		p, err = tx.PrepareAmend(r.Version, r.Change)
+	}
 	if err != nil {
 		t.drop(o)
 		return nil, err
 	}
-	if err := t.commit(ctx, o, o.lead, p, func() {}); err != nil {
+	if err := t.commit(ctx, o, o.lead, p, content.taken); err != nil {
 		return nil, err
 	}
 	return p.Object, nil

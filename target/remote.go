@@ -69,6 +69,9 @@ func (r *remoteReader) WriteRange(ctx context.Context, w io.Writer, offset, size
 	if offset < 0 || size < 0 || offset+size > r.object.Size {
 		return ais.Errorf(ais.Invalid, "range %d+%d of an object of %d bytes", offset, size, r.object.Size)
 	}
+	if err := r.object.CheckContent(); err != nil {
+		return err
+	}
 	if r.parts == nil {
 		_, err := io.Copy(w, bytes.NewReader(r.inline[offset:offset+size]))
 		return err

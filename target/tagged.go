@@ -1,6 +1,7 @@
 package target
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/ais/ais"
@@ -9,6 +10,9 @@ import (
 // tagged returns what a tag search shows of a key whose current version may be on another target. If that version does not match,
 // the entry is a placeholder that hides an outdated local match; dropUnmatched removes it afterwards.
 func (f *finding) tagged(r *ais.ListRequest) ([]ais.ListEntry, error) {
+	if r.Tags.OfArchive() {
+		return f.archived(r)
+	}
 	entries := f.entries(r)
 	if len(entries) > 0 {
 		o, err := f.stat(&entries[0].Version)
@@ -22,6 +26,46 @@ func (f *finding) tagged(r *ais.ListRequest) ([]ais.ListEntry, error) {
 	return []ais.ListEntry{{Name: f.o.name, DeleteMarker: true}}, nil
 }
 
+// archived is tagged for a listing by archive state, which covers all versions, in descending order of their ids.
+func (f *finding) archived(r *ais.ListRequest) ([]ais.ListEntry, error) {
+	shown := []ais.ListEntry{{Name: f.o.name, DeleteMarker: true}}
+	for _, e := range f.entries(&ais.ListRequest{Versions: true}) {
+		if e.DeleteMarker || e.Name == r.After && (r.AfterVersion == nil || bytes.Compare(e.Version[:], r.AfterVersion[:]) >= 0) {
+			continue
+		}
+		o, err := f.stat(&e.Version)
+		if err != nil && !ais.IsKind(err, ais.NotFound) {
+			return nil, err
+		}
+		if err == nil && r.Tags.Matches(o.Attributes.SearchTags()) {
+			shown = append(shown, e)
+		}
+	}
+	slices.SortFunc(shown, func(a, b ais.ListEntry) int { return bytes.Compare(b.Version[:], a.Version[:]) })
+	return shown, nil
+}
+
 func dropUnmatched(p *ais.ListPage) {
 	p.Entries = slices.DeleteFunc(p.Entries, func(e ais.ListEntry) bool { return e.DeleteMarker })
+}
+
+// HoldsArchived reports whether the index may have a version in an archive state, in a slot of which this target is the
+// home. It asks no other target.
+func (t *Target) HoldsArchived(b *ais.Bucket, state ais.ArchiveState) bool {
+	h, err := t.homes(t.cluster.Load().Version())
+	if err != nil {
+		return false
+	}
+	t.switching.RLock()
+	defer t.switching.RUnlock()
+	mounts, on, err := h.leads(t, t.opt.Copies(b.ID))
+	for i := 0; err == nil && i < len(mounts); i++ {
+		if st := mounts[i].store.Load(); st != nil {
+			page, err := st.List(&ais.ListRequest{Bucket: b, Versions: true, Tags: ais.ArchiveFilter(state), Limit: 1}, on[i].Has)
+			if err == nil && (len(page.Entries) > 0 || page.Truncated) {
+				return true
+			}
+		}
+	}
+	return false
 }

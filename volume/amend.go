@@ -10,17 +10,22 @@ import (
 // PrepareAmend forms a record that gives one version of the name (nil: the current one) the attributes that
 // change makes of it. Its version id, its place among the versions, its time and its bytes stay: those of a large
 // object in the extents where they are, which the new record names as the old one did. What is not there is
-// NotFound as in Open, a delete marker too.
+// NotFound as in Open, a delete marker too. A change that makes the version a stub drops its bytes.
 func (t *Tx) PrepareAmend(v *ais.VersionID, change func(*ais.Object) (ais.Attributes, error)) (*Pending, error) {
+	return t.PrepareRefill(v, nil, change)
+}
+
+// PrepareRefill is PrepareAmend for a change that ends a stub. The caller ends the staged writes of the content.
+func (t *Tx) PrepareRefill(v *ais.VersionID, content *Content, change func(*ais.Object) (ais.Attributes, error)) (*Pending, error) {
 	for tries := 0; ; tries++ {
-		p, err := t.prepareAmend(v, change)
+		p, err := t.prepareAmend(v, content, change)
 		if !errors.Is(err, errMoved) || tries > movesMax {
 			return p, err
 		}
 	}
 }
 
-func (t *Tx) prepareAmend(v *ais.VersionID, change func(*ais.Object) (ais.Attributes, error)) (*Pending, error) {
+func (t *Tx) prepareAmend(v *ais.VersionID, content *Content, change func(*ais.Object) (ais.Attributes, error)) (*Pending, error) {
 	s := t.s
 	x, latest, err := s.lookup(t.bucket, t.name, v)
 	if err != nil {
@@ -45,14 +50,10 @@ func (t *Tx) prepareAmend(v *ais.VersionID, change func(*ais.Object) (ais.Attrib
 	o.meta.Created = x.Created
 	o.rec.Flags, o.rec.Logical = rec.Flags, rec.Logical
 	o.payload = wire[rec.HeadLen():][:rec.Stored]
-	if rec.Type == format.TypeCommit {
-		parts, err := format.DecodeCommit(o.payload)
-		if err != nil {
-			return nil, err
-		}
-		o.writes = writesOfParts(parts)
-	}
 	if o.meta.Attributes, err = change(object); err != nil {
+		return nil, err
+	}
+	if err := o.setContent(object, content); err != nil {
 		return nil, err
 	}
 	if err := t.form(o, false); err != nil {

@@ -237,7 +237,7 @@ func (b *batch) mergeEntry(slot ais.Slot, bucket ais.BucketID, name string, e ro
 			}
 		}
 	}
-	if e.Kind == rowCommit && (b.replay || b.adopted || len(writes) == 1) {
+	if e.Kind == rowCommit && (b.replay || b.adopted || len(writes) == 1 || x.stub()) {
 		b.unstage(writes)
 	}
 	current, err := b.insertEntry(bucket, name, &e, &x, at, &cur, hasCur)

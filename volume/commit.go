@@ -212,7 +212,7 @@ func (b *batch) apply(r *format.Record, m *format.Meta, payload []byte, p place,
 				e.First = writes[0].ID
 			}
 		}
-		if err := b.mergeEntry(r.Slot, r.Bucket, string(r.Key), e, writes, m.Attributes.Tags); err != nil {
+		if err := b.mergeEntry(r.Slot, r.Bucket, string(r.Key), e, writes, m.Attributes.SearchTags()); err != nil {
 			return err
 		}
 		if r.Type == format.TypeCommit && !m.Upload.IsZero() {
@@ -244,9 +244,11 @@ func (b *batch) apply(r *format.Record, m *format.Meta, payload []byte, p place,
 
 // writesOfParts names the writes of a COMMIT's parts.
 func writesOfParts(parts []format.CommitPart) []writeOf {
-	w := make([]writeOf, len(parts))
+	w := make([]writeOf, 0, len(parts))
 	for i := range parts {
-		w[i] = writeOf{parts[i].Write, parts[i].Extents}
+		if !parts[i].Write.IsZero() { // the parts of a stub have none
+			w = append(w, writeOf{parts[i].Write, parts[i].Extents})
+		}
 	}
 	return w
 }

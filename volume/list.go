@@ -76,6 +76,9 @@ func (s *Store) List(r *ais.ListRequest, keep func(ais.Slot) bool) (*ais.ListPag
 	if r.Limit <= 0 {
 		return &ais.ListPage{}, nil
 	}
+	if r.Tags != nil && r.Tags.OfArchive() {
+		return s.listArchived(r, keep)
+	}
 	if r.Tags != nil {
 		return s.listTagged(r, keep)
 	}

@@ -106,6 +106,9 @@ func (l *logged) item() Item {
 func rowItem(bucket ais.BucketID, name string, x *row) Item {
 	it := Item{Kind: ItemEntry, Copies: x.Copies, Bucket: bucket, Name: name, Version: x.version(), Modified: x.Modified,
 		Created: x.Created, Size: x.Size, Hash: x.PayloadHash}
+	if x.stub() {
+		it.Size = 0 // it has no payload to move
+	}
 	switch x.Kind {
 	case rowMarker:
 		it.Kind = ItemMarker

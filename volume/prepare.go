@@ -58,6 +58,9 @@ func (t *Tx) form(o *op, mayUseReserve bool) error {
 func (t *Tx) Prepare(e Entry) (*Pending, error) {
 	s := t.s
 	o := t.op(format.TypePut)
+	if e.Attributes.Archive != nil { // a copy must not share the locator of its source
+		e.Attributes = e.Attributes.Unarchived()
+	}
 	o.meta = format.Meta{ModifiedUnix: e.ModifiedUnix, Attributes: e.Attributes, Upload: e.Upload}
 	if !e.Versioned {
 		o.rec.Flags |= format.FlagNullVersion

@@ -454,6 +454,9 @@ func (rd *Reader) WriteRange(ctx context.Context, w io.Writer, offset, size int6
 	if offset < 0 || size < 0 || offset+size > rd.object.Size {
 		return ais.Errorf(ais.Invalid, "range %d+%d of an object of %d bytes", offset, size, rd.object.Size)
 	}
+	if err := rd.object.CheckContent(); err != nil {
+		return err
+	}
 	if rd.row.Kind == rowInline {
 		_, err := w.Write(rd.inline[offset : offset+size])
 		return err

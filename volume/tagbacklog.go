@@ -168,5 +168,5 @@ func (s *Store) storedTags(l *logged) ([]ais.Pair, error) {
 	if err != nil {
 		return nil, err
 	}
-	return o.Attributes.Tags, nil
+	return o.Attributes.SearchTags(), nil
 }

@@ -28,7 +28,7 @@ func auditTags(s *Store) error {
 			return err
 		}
 		got, err := s.tagsOf(s.db, bucket, name, r.version())
-		if err == nil && !slices.Equal(got, m.Attributes.Tags) {
+		if err == nil && !slices.Equal(got, m.Attributes.SearchTags()) {
 			return fmt.Errorf("tags of %q: the index has %v, the record %v", name, got, m.Attributes.Tags)
 		}
 		return err

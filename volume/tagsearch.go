@@ -85,7 +85,7 @@ func (q *tagSearch) run(visit func(snap pebble.Reader, name string) (accepted bo
 	if len(q.filter) == 0 {
 		return ais.Errorf(ais.Invalid, "a tag search needs a tag")
 	}
-	if s.tags.hasBacklog(q.bucket) {
+	if s.tags.hasBacklog(q.bucket) && !q.filter.OfArchive() {
 		return ais.Errorf(ais.Unavailable, "the tags of objects stored before the upgrade are still being indexed on mountpath %s: try again later", s.opt.Mountpath)
 	}
 	snap := s.db.NewSnapshot()

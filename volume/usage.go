@@ -155,6 +155,9 @@ func appendUsage(b []byte, u ais.Usage) []byte {
 	for _, n := range [...]int64{u.Objects, u.Versions, u.DeleteMarkers, u.Bytes, u.UploadBytes} {
 		b = binary.AppendUvarint(b, uint64(n))
 	}
+	if u.ReleasedBytes != 0 {
+		b = binary.AppendUvarint(b, uint64(u.ReleasedBytes))
+	}
 	return b
 }
 
@@ -162,6 +165,9 @@ func decodeUsage(v []byte) (ais.Usage, error) {
 	d := decoder{b: v}
 	u := ais.Usage{Objects: int64(d.uvarint()), Versions: int64(d.uvarint()), DeleteMarkers: int64(d.uvarint()),
 		Bytes: int64(d.uvarint()), UploadBytes: int64(d.uvarint())}
+	if len(d.b) > 0 {
+		u.ReleasedBytes = int64(d.uvarint())
+	}
 	if d.bad {
 		return ais.Usage{}, ais.Errorf(ais.Corrupt, "malformed usage row of %d bytes", len(v))
 	}
@@ -171,6 +177,8 @@ func decodeUsage(v []byte) (ais.Usage, error) {
 // usage is what an entry adds (sign +1) or removes (-1). Objects are counted where the current row of a key comes or goes.
 func (r *row) usage(sign int64) ais.Usage {
 	switch {
+	case r.stub():
+		return ais.Usage{Versions: sign, Bytes: sign * r.Size, ReleasedBytes: sign * r.Size}
 	case r.live():
 		return ais.Usage{Versions: sign, Bytes: sign * r.Size}
 	case r.Kind == rowMarker:

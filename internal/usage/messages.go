@@ -24,5 +24,6 @@ type counts struct {
 	DeleteMarkers int64 `msg:"m,omitempty"`
 	Bytes         int64 `msg:"b,omitempty"`
 	UploadBytes   int64 `msg:"u,omitempty"`
+	ReleasedBytes int64 `msg:"r,omitempty"`
 	Incomplete    bool  `msg:"i,omitempty"`
 }

@@ -10,8 +10,8 @@ import (
 func (z *counts) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
 	// check for omitted fields
-	zb0001Len := uint32(6)
-	var zb0001Mask uint8 /* 6 bits */
+	zb0001Len := uint32(7)
+	var zb0001Mask uint8 /* 7 bits */
 	_ = zb0001Mask
 	if z.Objects == 0 {
 		zb0001Len--
@@ -33,9 +33,13 @@ func (z *counts) MarshalMsg(b []byte) (o []byte, err error) {
 		zb0001Len--
 		zb0001Mask |= 0x10
 	}
-	if z.Incomplete == false {
+	if z.ReleasedBytes == 0 {
 		zb0001Len--
 		zb0001Mask |= 0x20
+	}
+	if z.Incomplete == false {
+		zb0001Len--
+		zb0001Mask |= 0x40
 	}
 	// variable map header, size zb0001Len
 	o = append(o, 0x80|uint8(zb0001Len))
@@ -68,6 +72,11 @@ func (z *counts) MarshalMsg(b []byte) (o []byte, err error) {
 			o = msgp.AppendInt64(o, z.UploadBytes)
 		}
 		if (zb0001Mask & 0x20) == 0 { // if not omitted
+			// string "r"
+			o = append(o, 0xa1, 0x72)
+			o = msgp.AppendInt64(o, z.ReleasedBytes)
+		}
+		if (zb0001Mask & 0x40) == 0 { // if not omitted
 			// string "i"
 			o = append(o, 0xa1, 0x69)
 			o = msgp.AppendBool(o, z.Incomplete)
@@ -124,6 +133,12 @@ func (z *counts) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "UploadBytes")
 				return
 			}
+		case "r":
+			z.ReleasedBytes, bts, err = msgp.ReadInt64Bytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "ReleasedBytes")
+				return
+			}
 		case "i":
 			z.Incomplete, bts, err = msgp.ReadBoolBytes(bts)
 			if err != nil {
@@ -144,7 +159,7 @@ func (z *counts) UnmarshalMsg(bts []byte) (o []byte, err error) {
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z *counts) Msgsize() (s int) {
-	s = 1 + 2 + msgp.Int64Size + 2 + msgp.Int64Size + 2 + msgp.Int64Size + 2 + msgp.Int64Size + 2 + msgp.Int64Size + 2 + msgp.BoolSize
+	s = 1 + 2 + msgp.Int64Size + 2 + msgp.Int64Size + 2 + msgp.Int64Size + 2 + msgp.Int64Size + 2 + msgp.Int64Size + 2 + msgp.Int64Size + 2 + msgp.BoolSize
 	return
 }
 

@@ -51,6 +51,7 @@ const (
 	tagACL                tag = 32
 	tagHoldLifted         tag = 33
 	tagImported           tag = 40
+	tagArchive            tag = 48
 )
 
 // entryHead is the length of a tag with its length, valueMax that of the longest value, in bytes.
@@ -129,6 +130,9 @@ func appendAttributes(dst []byte, a *ais.Attributes) []byte {
 	}
 	if len(a.Imported) > 0 {
 		dst = append(appendEntry(dst, tagImported, len(a.Imported)), a.Imported...)
+	}
+	if a.Archive != nil {
+		dst = appendArchive(dst, a.Archive)
 	}
 	return append(dst, a.Unknown...)
 }

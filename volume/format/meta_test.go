@@ -86,7 +86,7 @@ func drawMeta(t *rapid.T) Meta {
 	}
 	for range rapid.IntRange(0, 2).Draw(t, "unknown") {
 		value := some(9).Draw(t, "unknown value")
-		m.Attributes.Unknown = entry(m.Attributes.Unknown, tag(rapid.IntRange(int(tagImported)+1, 1<<15-1).Draw(t, "unknown tag")), value)
+		m.Attributes.Unknown = entry(m.Attributes.Unknown, tag(rapid.IntRange(int(tagArchive)+1, 1<<15-1).Draw(t, "unknown tag")), value)
 	}
 	return m
 }
@@ -128,6 +128,8 @@ func TestDamagedMetadata(t *testing.T) {
 		"pair with a name too long":    entry(nil, tagTag, []byte{2, 0, 'a'}),
 		"legal hold with a value":      entry(nil, tagLegalHold|tagMust, []byte{1}),
 		"retention without a deadline": entry(nil, tagRetention|tagMust, []byte{1}),
+		"short archive state":          entry(nil, tagArchive|tagMust, []byte{1}),
+		"archive state without texts":  entry(nil, tagArchive|tagMust, append([]byte{1}, make([]byte, archiveFixed)...)),
 		"good entry, then rest":        append(entry(nil, tagOwner, []byte("x")), 0),
 	} {
 		if m, err := DecodeMeta(b); !ais.IsKind(err, ais.Corrupt) || !reflect.DeepEqual(m, Meta{}) {
