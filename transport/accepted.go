@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/ais/ais/internal/bufpool"
 	"github.com/valyala/fasthttp"
 )
 
@@ -22,7 +23,9 @@ type accepted struct {
 	expects   bool          // the peer waits for 100 Continue
 	forwards  bool          // it carries forwarded requests
 	upgraded  *upgrade      // the connection becomes this stream, which sets its own deadlines
+	worker    *trunkWorker  // set if the requests come from a trunk
 	slot      *route        // to be freed once the reply has left; nil if there is none
+	reply     []byte        // to be recycled once it has left
 	hijacked  chan net.Conn // gives the connection back when fasthttp is done with it
 
 	idle   atomic.Bool  // between requests
@@ -112,6 +115,8 @@ func (c *accepted) end(ctx *fasthttp.RequestCtx) {
 }
 
 func (c *accepted) freeSlot() {
+	bufpool.Put(c.reply)
+	c.reply = nil
 	if c.slot != nil {
 		c.slot.free()
 		c.slot = nil

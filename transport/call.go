@@ -31,12 +31,7 @@ func (e *Endpoint) Call(ctx context.Context, to Address, route string, request [
 // call sends a request and reads the reply; good says that the connection can be used again.
 func (l *lease) call(ctx context.Context, route string, request []byte) (reply []byte, good bool, err error) {
 	w := l.writer
-	_, _ = w.WriteString("POST " + callPrefix + route + " HTTP/1.1\r\nHost: ais\r\nContent-Length: " + strconv.Itoa(len(request)) + "\r\n")
-	if deadline, ok := ctx.Deadline(); ok {
-		ms := max(time.Until(deadline).Milliseconds(), 1)
-		_, _ = w.WriteString(headerTimeout + ": " + strconv.FormatInt(min(ms, 1<<30), 10) + "\r\n")
-	}
-	_, _ = w.WriteString("\r\n")
+	_, _ = w.Write(appendCallHeader(ctx, w.AvailableBuffer(), route, len(request)))
 	_, _ = w.Write(request)
 	if err := w.Flush(); err != nil { // of everything above
 		// The peer may have answered before it had read all: that it refuses, and why.
@@ -47,6 +42,16 @@ func (l *lease) call(ctx context.Context, route string, request []byte) (reply [
 		return nil, false, err
 	}
 	return l.readReply()
+}
+
+func appendCallHeader(ctx context.Context, b []byte, route string, size int) []byte {
+	b = append(append(b, "POST "+callPrefix...), route...)
+	b = strconv.AppendInt(append(b, " HTTP/1.1\r\nHost: ais\r\nContent-Length: "...), int64(size), 10)
+	if deadline, ok := ctx.Deadline(); ok {
+		ms := max(time.Until(deadline).Milliseconds(), 1)
+		b = strconv.AppendInt(append(b, "\r\n"+headerTimeout+": "...), min(ms, 1<<30), 10)
+	}
+	return append(b, "\r\n\r\n"...)
 }
 
 // isRefusal reports whether err has a kind, so that it is not of the network.
@@ -67,7 +72,7 @@ func (l *lease) readReply() (reply []byte, good bool, err error) {
 	case size > l.e.config.ReplyBytes:
 		return nil, false, ais.Errorf(ais.Exhausted, "%s: a reply of %d bytes: at most %d", l.what.to, size, l.e.config.ReplyBytes)
 	}
-	reply = make([]byte, size)
+	reply = newPayload(size)
 	if _, err := io.ReadFull(l.reader, reply); err != nil {
 		return nil, false, unexpected(err)
 	}

@@ -15,17 +15,22 @@
 // that answers is the one it meant. Then every request passes Admit (is the peer still in the map?) and the Rule of
 // its route (roles, bytes, requests in flight). A route that is not in the Mux does not exist.
 //
+// CallShort and DoShort share one connection to each peer, the trunk, and fall back to the pool whenever the trunk has not
+// served a request.
+//
 // Memory is the same Endpoint over pipes in the process: one implementation of calls, streams and limits, two
 // of what lies below (links), so one suite of tests holds for both. Its faults act on bytes under way, as a
 // network's do, per direction. Under testing/synctest its clock is the bubble's. There, handlers of HTTP must not use
 // RequestCtx.Error or reset the reply's header: fasthttp would start the goroutine that renders dates.
 //
 // Goroutines: Run accepts, sweeps idle connections, and serves each connection by one goroutine, which is also
-// that of its handlers. A stream has two at each end, one per direction. Do has one more while it sends a body that
+// that of its handlers. A stream has two at each end, one per direction. So has a trunk, and one for each request that it
+// serves. Do has one more while it sends a body that
 // is a stream. All end before Run returns, but those of callers who still hold a stream's body.
 //
 // Locks: server.mu guards the accepted connections, client.mu the dialed ones, stream.mu all of a stream but its
-// reader. None is held while another is taken, nor over I/O. In Memory: Memory.mu before lane.mu.
+// reader. None is held over I/O, or while another is taken, except client.mu before trunk.mu before outbox.mu.
+// In Memory: Memory.mu before lane.mu.
 //
 // Bounds: see Config and Rule; each names its reaction. A stream's receiver holds at most Window bytes of frames, its
 // sender as many that are not taken by the peer.

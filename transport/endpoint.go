@@ -33,6 +33,7 @@ type Endpoint struct {
 	counts   counts
 	refusals refusals
 	client
+	scratchPool
 }
 
 // links is what lies below an endpoint: TLS over TCP, or memory.
@@ -58,7 +59,8 @@ func newEndpoint(self Peer, l links, o Options) (*Endpoint, error) {
 	}
 	return &Endpoint{
 		config: o.Config, mux: o.Mux, admit: o.Admit, log: o.Logger, self: self, links: l,
-		client: client{pools: map[errand]*pool{}, conns: map[*dialed]struct{}{}},
+		client: client{pools: map[errand]*pool{}, conns: map[*dialed]struct{}{},
+			trunks: map[Address]*trunk{}, opening: map[*trunk]context.CancelFunc{}},
 	}, nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/bufpool"
 	"github.com/valyala/fasthttp"
 )
 
@@ -48,7 +49,16 @@ func (l *lease) exchange(req *fasthttp.Request, resp *fasthttp.Response) (good b
 // writeHeader buffers the header of a request. The path gets the prefix of HTTP routes. The writer keeps any error.
 func (l *lease) writeHeader(req *fasthttp.Request, expect bool) {
 	var h fasthttp.RequestHeader
-	req.Header.CopyTo(&h)
+	copyForwarded(&h, req, expect)
+	_ = h.Write(l.writer)
+	if h.ContentLength() == -1 {
+		_, _ = l.writer.WriteString(chunkLead)
+	}
+}
+
+// copyForwarded makes h the header with which req travels to the peer.
+func copyForwarded(h *fasthttp.RequestHeader, req *fasthttp.Request, expect bool) {
+	req.Header.CopyTo(h)
 	h.SetRequestURI(httpPrefix + string(req.Header.RequestURI()))
 	if !expect {
 		h.Del("Expect")
@@ -64,10 +74,6 @@ func (l *lease) writeHeader(req *fasthttp.Request, expect bool) {
 		h.SetContentLength(max(h.ContentLength(), -1))
 	} else if size := len(req.Body()); size > 0 || h.ContentLength() > 0 || h.ContentLength() == -1 {
 		h.SetContentLength(size)
-	}
-	_ = h.Write(l.writer)
-	if h.ContentLength() == -1 {
-		_, _ = l.writer.WriteString(chunkLead)
 	}
 }
 
@@ -121,9 +127,10 @@ func sendBody(w *bufio.Writer, body io.Reader, size int) error {
 		}
 		_, _ = w.WriteString("\r\n\r\n") // chunkLead was the size of the last chunk
 	}
+	buf := bufpool.Get(min(max(size, 0), gatherBytes))
+	defer bufpool.Put(buf)
 	for left := size; left > 0; {
-		buf := w.AvailableBuffer()[:min(left, w.Available())]
-		n, err := body.Read(buf)
+		n, err := body.Read(buf[:min(left, len(buf))])
 		_, _ = w.Write(buf[:n])
 		if err := w.Flush(); err != nil {
 			return err

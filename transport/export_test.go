@@ -2,7 +2,6 @@ package transport
 
 import (
 	"context"
-	"crypto/tls"
 	"net"
 
 	"golang.org/x/sys/unix"
@@ -17,7 +16,7 @@ func (m *Memory) DialForTest(ctx context.Context, from string, self Peer, to str
 
 // UserTimeoutForTest returns TCP_USER_TIMEOUT of a handler's connection.
 func UserTimeoutForTest(nc net.Conn) (ms int, err error) {
-	raw, err := nc.(*accepted).Conn.(*tls.Conn).NetConn().(*net.TCPConn).SyscallConn()
+	raw, err := nc.(*accepted).Conn.(*tlsConn).NetConn().(*net.TCPConn).SyscallConn()
 	if err == nil {
 		_ = raw.Control(func(fd uintptr) { ms, err = unix.GetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT) })
 	}

@@ -3,7 +3,6 @@ package transport
 import (
 	"bytes"
 	"context"
-	"crypto/tls"
 	"net"
 	"strconv"
 
@@ -47,7 +46,7 @@ func (c *accepted) followClient() {
 		return
 	}
 	c.forwards = true
-	if tc, ok := c.Conn.(*tls.Conn); ok {
+	if tc, ok := c.Conn.(*tlsConn); ok {
 		if tcp, ok := tc.NetConn().(*net.TCPConn); ok {
 			if raw, err := tcp.SyscallConn(); err == nil {
 				_ = setUserTimeout(raw, 0) // it also expires on a live peer's zero window

@@ -80,6 +80,8 @@ type Rule struct {
 	// InFlight bounds the requests (streams: open ones) that are served at once; one more is refused as
 	// Unavailable. 0 is the default: 256.
 	InFlight int
+	// ReuseReplies says that a call's handler keeps no reference to its reply, so the buffer can be recycled once it is sent.
+	ReuseReplies bool
 }
 
 // FrameBytesMax bounds the payload of a frame, and HeaderBytesMax its header.

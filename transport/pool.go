@@ -19,7 +19,9 @@ type client struct {
 	passing int // users of the pools of Do
 	pools   map[errand]*pool
 	conns   map[*dialed]struct{} // all that are open: idle, of a request, of a stream
-	opened  sync.WaitGroup       // streams; added to under mu while not closed
+	opened  sync.WaitGroup       // streams and trunks; added to under mu while not closed
+	trunks  map[Address]*trunk
+	opening map[*trunk]context.CancelFunc
 }
 
 // errand is what a pool is for. Calls and requests that are passed on do not share one: clients that are
@@ -310,6 +312,7 @@ func (e *Endpoint) sweep(ctx context.Context) {
 			for _, d := range e.takeOld(now) {
 				e.hangUp(d)
 			}
+			e.sweepTrunks(now)
 		}
 	}
 }
@@ -337,6 +340,9 @@ func (e *Endpoint) shut() {
 		cut(d.Conn)
 	}
 	clear(e.conns)
+	for _, cancel := range e.opening {
+		cancel()
+	}
 	e.mu.Unlock()
 	e.opened.Wait()
 }

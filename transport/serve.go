@@ -22,6 +22,10 @@ func (s *server) serve(ctx *fasthttp.RequestCtx) {
 	defer c.end(ctx)
 	c.restoreBody(&ctx.Request)
 	uri := ctx.Request.Header.RequestURI()
+	if string(uri) == trunkPath {
+		s.acceptTrunk(ctx, c)
+		return
+	}
 	r, err := s.allow(c.peer, uri)
 	if err != nil {
 		s.counts.refused.Add(1)
@@ -46,6 +50,9 @@ func (s *server) serve(ctx *fasthttp.RequestCtx) {
 		c.followClient()
 		ctx.Request.SetRequestURIBytes(uri[len(httpPrefix):])
 		r.http(ctx, c.peer)
+		if c.worker != nil {
+			c.worker.dropLong(ctx)
+		}
 	}
 }
 
@@ -117,6 +124,9 @@ func (s *server) serveCall(ctx *fasthttp.RequestCtx, c *accepted, r *route) {
 		return
 	}
 	ctx.Response.SetBodyRaw(reply)
+	if r.rule.ReuseReplies {
+		c.reply = reply
+	}
 }
 
 func readRequest(ctx *fasthttp.RequestCtx, r *route) ([]byte, error) {
@@ -138,13 +148,13 @@ func readRequest(ctx *fasthttp.RequestCtx, r *route) ([]byte, error) {
 
 // upgrade is what a connection is to become once fasthttp has let go of it.
 type upgrade struct {
-	route *route
+	route *route // nil for a trunk
 	room  uint64
 }
 
 func (s *server) upgrade(ctx *fasthttp.RequestCtx, c *accepted, r *route) {
 	room, err := parseWindow(ctx.Request.Header.Peek(headerWindow))
-	if err == nil && (!ctx.IsPost() || string(ctx.Request.Header.Peek("Upgrade")) != upgradeToken || ctx.Request.Header.ContentLength() > 0) {
+	if err == nil && (c.worker != nil || !ctx.IsPost() || string(ctx.Request.Header.Peek("Upgrade")) != upgradeToken || ctx.Request.Header.ContentLength() > 0) {
 		err = ais.Errorf(ais.Invalid, "%s: want POST with Upgrade: %s", r.path, upgradeToken)
 	}
 	if err != nil {

@@ -164,7 +164,11 @@ func (s *server) serveConn(ctx context.Context, nc net.Conn) {
 	c.idle.Store(true)
 	_ = s.http.ServeConn(c) // it ends in an error whenever a peer goes away
 	if c.upgraded != nil && !c.closed.Load() {
-		s.serveStream(c, <-c.hijacked)
+		if nc := <-c.hijacked; c.upgraded.route == nil {
+			s.serveTrunk(c, nc)
+		} else {
+			s.serveStream(c, nc)
+		}
 	}
 	c.linger()
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/bufpool"
 )
 
 // stream is one end of a Stream. Two goroutines carry its bytes, receiveFrames and sendFrames; both
@@ -319,8 +320,16 @@ func (s *stream) fits(f *frame, size int) error {
 // payloadChunk is how much of a payload may come in one deadline.
 const payloadChunk = 64 << 10
 
+// newPayload returns a buffer that is about to be filled. A large one comes from bufpool, where its user may return it.
+func newPayload(size int) []byte {
+	if size < payloadChunk {
+		return make([]byte, size)
+	}
+	return bufpool.Get(size)
+}
+
 func (s *stream) readPayload(size int) ([]byte, error) {
-	p := make([]byte, size)
+	p := newPayload(size)
 	for at := 0; at < size; {
 		if err := s.extend(); err != nil {
 			return nil, err

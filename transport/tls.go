@@ -30,6 +30,8 @@ func New(id authority.Identity, o Options) (*Endpoint, error) {
 		MinVersion:   tls.VersionTLS13,
 		NextProtos:   []string{protocolWire},
 		Certificates: []tls.Certificate{certificate},
+
+		DynamicRecordSizingDisabled: true,
 	}
 	l := &tlsLinks{trust: trust, client: base.Clone(), server: &base}
 	l.server.ClientAuth = tls.RequireAnyClientCert // any, as far as the library goes: welcome asks the authority
@@ -98,7 +100,7 @@ func (l *tlsLinks) dial(ctx context.Context, to Address) (net.Conn, Peer, error)
 		}
 		return err
 	}
-	tc := tls.Client(nc, config)
+	tc := newTLSConn(nc, tls.Client, config)
 	if err := tc.HandshakeContext(ctx); err != nil {
 		_ = nc.Close()
 		return nil, Peer{}, ais.Errorf(ais.Unavailable, "%s: %w", to, err)
@@ -124,7 +126,7 @@ func (l *tlsLinks) welcome(ctx context.Context, nc net.Conn) (net.Conn, Peer, er
 			_ = limitSilence("", "", raw)
 		}
 	}
-	tc := tls.Server(nc, l.server)
+	tc := newTLSConn(nc, tls.Server, l.server)
 	if err := tc.HandshakeContext(ctx); err != nil {
 		return nil, Peer{}, err
 	}
@@ -134,8 +136,8 @@ func (l *tlsLinks) welcome(ctx context.Context, nc net.Conn) (net.Conn, Peer, er
 
 // quiet looks into the socket: between two requests there is nothing in it, not even the end.
 func (l *tlsLinks) quiet(nc net.Conn) bool {
-	tc, ok := nc.(*tls.Conn)
-	if !ok {
+	tc, ok := nc.(*tlsConn)
+	if !ok || tc.socket.ahead != nil {
 		return false
 	}
 	tcp, ok := tc.NetConn().(*net.TCPConn)

@@ -59,6 +59,24 @@ func (n *Network) Do(ctx context.Context, to transport.Address, req *fasthttp.Re
 	return e.Do(ctx, to, req, resp)
 }
 
+// CallShort is transport.Endpoint.CallShort.
+func (n *Network) CallShort(ctx context.Context, to transport.Address, route string, request []byte) ([]byte, error) {
+	e, err := n.Endpoint()
+	if err != nil {
+		return nil, err
+	}
+	return e.CallShort(ctx, to, route, request)
+}
+
+// DoShort is transport.Endpoint.DoShort.
+func (n *Network) DoShort(ctx context.Context, to transport.Address, req *fasthttp.Request, resp *fasthttp.Response) error {
+	e, err := n.Endpoint()
+	if err != nil {
+		return err
+	}
+	return e.DoShort(ctx, to, req, resp)
+}
+
 // ByID returns the network as a caller of nodes by id. A node that the book does not have is Unavailable.
 func (n *Network) ByID() rpc.Caller { return byID{n} }
 

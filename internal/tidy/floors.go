@@ -17,6 +17,7 @@ type Package struct {
 var Floors = []Package{
 	{Path: ".", Floor: 0, Says: "The nouns: ids, names, versions, attributes, requests, error kinds."},
 	{Path: "internal/typed", Floor: 0, Says: "Reads values as people type them."},
+	{Path: "internal/bufpool", Floor: 0, Says: "Recycles byte buffers."},
 
 	{Path: "disk", Floor: 1, Says: "Files as the engine needs them: a real disk, one in memory that can crash."},
 	{Path: "volume/format", Floor: 1, Says: "The bytes of volumes on disk."},

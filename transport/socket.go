@@ -1,0 +1,127 @@
+package transport
+
+import (
+	"crypto/tls"
+	"net"
+	"sync"
+	"syscall"
+
+	"github.com/ais/ais/internal/bufpool"
+)
+
+const (
+	recordBytes = 16 << 10  // the largest TLS record
+	gatherBytes = 256 << 10 // records that leave in one system call
+	aheadBytes  = 128 << 10 // records that arrive in one
+)
+
+// tlsConn is a TLS connection that moves many records in one system call. crypto/tls makes a call for each record, which
+// costs more than encrypting it.
+type tlsConn struct {
+	*tls.Conn
+	socket *socket
+}
+
+// newTLSConn wraps a socket. side is tls.Client or tls.Server.
+func newTLSConn(nc net.Conn, side func(net.Conn, *tls.Config) *tls.Conn, config *tls.Config) *tlsConn {
+	s := &socket{Conn: nc}
+	if tcp, ok := nc.(*net.TCPConn); ok {
+		s.raw, _ = tcp.SyscallConn() // without it there is no reading ahead
+	}
+	return &tlsConn{Conn: side(s, config), socket: s}
+}
+
+// NetConn returns the socket.
+func (c *tlsConn) NetConn() net.Conn { return c.socket.Conn }
+
+func (c *tlsConn) Write(p []byte) (int, error) {
+	if len(p) <= recordBytes {
+		return c.Conn.Write(p)
+	}
+	// The last record carries the others with it, so that every wait for the socket happens inside tls.Conn.Write,
+	// where Close can interrupt it.
+	last := (len(p) - 1) / recordBytes * recordBytes
+	c.socket.hold(true)
+	n, err := c.Conn.Write(p[:last])
+	c.socket.hold(false)
+	if err != nil {
+		return n, err
+	}
+	k, err := c.Conn.Write(p[last:])
+	return n + k, err
+}
+
+// socket can hold writes back until a later one, and reads ahead while a large transfer lasts. It holds no buffer while it
+// is idle.
+type socket struct {
+	net.Conn
+
+	// These belong to the reader.
+	raw    syscall.RawConn
+	bulk   bool   // the last read returned a full record or more
+	ahead  []byte // from bufpool; nil when all of it is used
+	unread []byte // of ahead
+
+	mu      sync.Mutex // crypto/tls also writes while it reads
+	holding bool
+	held    []byte // from bufpool; nil between writes
+}
+
+func (s *socket) hold(on bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.holding = on
+}
+
+func (s *socket) Write(p []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.held == nil {
+		if !s.holding {
+			return s.Conn.Write(p)
+		}
+		s.held = bufpool.Get(gatherBytes)[:0]
+	}
+	if s.held = append(s.held, p...); s.holding && len(s.held) < gatherBytes {
+		return len(p), nil
+	}
+	_, err := s.Conn.Write(s.held)
+	bufpool.Put(s.held)
+	s.held = nil
+	if err != nil {
+		return 0, err
+	}
+	return len(p), nil
+}
+
+func (s *socket) Read(p []byte) (int, error) {
+	if s.bulk && s.ahead == nil && s.raw != nil {
+		s.readAhead()
+	}
+	if s.ahead == nil {
+		n, err := s.Conn.Read(p)
+		s.bulk = n >= recordBytes
+		return n, err
+	}
+	n := copy(p, s.unread)
+	if s.unread = s.unread[n:]; len(s.unread) == 0 {
+		bufpool.Put(s.ahead)
+		s.ahead = nil
+	}
+	return n, nil
+}
+
+// readAhead waits for bytes and takes all that fit. After an error or a timeout it has none, and the plain read that
+// follows reports why the connection ended.
+func (s *socket) readAhead() {
+	_ = s.raw.Read(func(fd uintptr) bool {
+		buf := bufpool.Get(aheadBytes)
+		n, err := syscall.Read(int(fd), buf[:cap(buf)])
+		if n <= 0 {
+			bufpool.Put(buf)
+			return err != syscall.EAGAIN
+		}
+		s.ahead, s.unread, s.bulk = buf, buf[:n], n >= recordBytes
+		return true
+	})
+}
