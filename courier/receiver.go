@@ -35,3 +35,7 @@ type Receiver interface {
 	List(ctx context.Context, from ais.NodeID, q *replica.ListHomed) (*ais.ListPage, error)
 	ListUploads(ctx context.Context, from ais.NodeID, q *replica.ListHomed) (*ais.UploadPage, error)
 }
+
+// ExtentBorrower marks a Receiver that keeps no reference to an extent after Extent has returned, so that its buffer can
+// be reused.
+type ExtentBorrower interface{ BorrowsExtents() }

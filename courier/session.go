@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/bufpool"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/transport"
 )
@@ -36,6 +37,8 @@ type stacked struct {
 	x    *replica.Extent
 	id   uint64
 	size int
+
+	buffer []byte // goes back to bufpool when the extent is stored; may be nil
 }
 
 // Bounds of a session beside Config.TakenBytes; while one is reached nothing is read.
@@ -78,18 +81,23 @@ func (s *session) serve(ctx context.Context, stream transport.Stream) error {
 func (s *session) read(ctx context.Context, stream transport.Stream) error {
 	join := joiner{most: ParcelMax}
 	for {
-		_, piece, err := stream.Receive(ctx)
+		_, frame, err := stream.Receive(ctx)
 		if err != nil {
 			return err
 		}
-		for len(piece) > 0 {
+		aliased := false
+		for piece := frame; len(piece) > 0; {
 			p, ok, err := join.next(&piece)
 			if err == nil && ok {
+				aliased = aliased || !p.own
 				err = s.handle(ctx, &p)
 			}
 			if err != nil {
 				return err
 			}
+		}
+		if !aliased {
+			bufpool.Put(frame)
 		}
 	}
 }
@@ -115,7 +123,11 @@ func (s *session) handle(ctx context.Context, p *parcel) error {
 			s.answer(id, size, err)
 			return nil
 		}
-		s.stack(ctx, stacked{x: x, id: id, size: size})
+		next := stacked{x: x, id: id, size: size}
+		if _, borrows := s.receiver.(ExtentBorrower); borrows && p.own {
+			next.buffer = p.body
+		}
+		s.stack(ctx, next)
 	case parcelStable:
 		x, err := replica.DecodeStable(p.body)
 		if err != nil {
@@ -236,5 +248,6 @@ func (s *session) store(ctx context.Context, write ais.WriteID, of *stack) {
 		of.waiting = of.waiting[1:]
 		s.mu.Unlock()
 		s.answer(x.id, x.size, s.receiver.Extent(ctx, s.from, x.x))
+		bufpool.Put(x.buffer)
 	}
 }

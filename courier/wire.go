@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/bufpool"
 )
 
 // RouteParcels is the stream on which a peer's parcels come. The payloads of its frames, joined, are parcels one behind
@@ -32,6 +33,7 @@ type parcel struct {
 	kind parcelKind
 	id   uint64
 	body []byte
+	own  bool // the body is a buffer from bufpool
 }
 
 // appendHead appends what stands before a body of so many bytes.
@@ -43,7 +45,8 @@ func appendHead(b []byte, kind parcelKind, id uint64, size int) []byte {
 // joiner makes parcels of the frames of a stream.
 type joiner struct {
 	head []byte // of a parcel that has begun, at most parcelHead bytes
-	body []byte // of one whose head is there; its capacity is the size
+	body []byte // of one whose head is there; its length is the size
+	have int    // bytes of body that have come
 	most int    // bytes of a body
 }
 
@@ -71,14 +74,15 @@ func (j *joiner) next(piece *[]byte) (p parcel, ok bool, err error) {
 		if err != nil {
 			return parcel{}, false, err
 		}
-		j.body = make([]byte, 0, size)
+		j.body, j.have = bufpool.Get(size), 0
 	}
-	n := min(cap(j.body)-len(j.body), len(b))
-	j.body, *piece = append(j.body, b[:n]...), b[n:]
-	if len(j.body) < cap(j.body) {
+	n := copy(j.body[j.have:], b)
+	j.have, *piece = j.have+n, b[n:]
+	if j.have < len(j.body) {
 		return parcel{}, false, nil
 	}
 	p = whole(j.head, j.body)
+	p.own = true
 	j.head, j.body = j.head[:0], nil
 	return p, true, nil
 }

@@ -51,6 +51,9 @@ func (r Receiver) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 	t.Write(from, w, done)
 }
 
+// BorrowsExtents implements courier.ExtentBorrower: a store copies each extent into a buffer of its own.
+func (Receiver) BorrowsExtents() {}
+
 // Extent implements courier.Receiver.
 func (r Receiver) Extent(ctx context.Context, from ais.NodeID, x *replica.Extent) error {
 	t, err := r.target()
