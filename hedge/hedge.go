@@ -2,6 +2,7 @@ package hedge
 
 import (
 	"context"
+	"sync"
 	"time"
 )
 
@@ -21,76 +22,107 @@ type Answer[T any] struct {
 // nothing for patience. The first good answer counts; others that come nevertheless go to drop, with their context
 // ended. Where all fail, errs has the error of each; n is at least 1.
 func First[T any](ctx context.Context, n int, patience time.Duration, try Try[T], drop func(T)) (a Answer[T], errs []error) {
-	type outcome struct {
-		i     int
-		value T
-		err   error
+	r := &race[T]{ctx: ctx, patience: patience, try: try, drop: drop, attempts: make([]attempt, 0, n)}
+	r.mu.Lock()
+	r.timer = time.AfterFunc(patience, r.silent)
+	first := r.begin()
+	r.mu.Unlock()
+	r.run(first, 0) // it nearly always answers, and needs no goroutine
+	r.running.Wait()
+	r.timer.Stop()
+	if r.won {
+		return r.answer, nil
 	}
-	outcomes := make(chan outcome, n)
-	cancels := make([]context.CancelFunc, 0, n)
-	done := make([]bool, n)
-	ask := func() {
-		i := len(cancels)
-		own, cancel := context.WithCancel(ctx)
-		cancels = append(cancels, cancel)
-		go func() {
-			v, err := try(own, i)
-			outcomes <- outcome{i, v, err}
-		}()
+	for _, x := range r.attempts {
+		errs = append(errs, x.err)
 	}
-	errs = make([]error, n)
-	timer := time.NewTimer(patience)
-	defer timer.Stop()
-	won := false
-	finish := func(o outcome) {
-		done[o.i] = true
-		switch {
-		case o.err != nil:
-			errs[o.i] = o.err
-			cancels[o.i]()
-		case won:
-			cancels[o.i]()
-			drop(o.value)
-		default:
-			won = true
-			a.Value, a.From, a.Release = o.value, o.i, cancels[o.i]
+	return r.answer, append(errs, make([]error, n-len(errs))...)
+}
+
+// race is one call of First.
+type race[T any] struct {
+	ctx      context.Context
+	patience time.Duration
+	try      Try[T]
+	drop     func(T)
+	running  sync.WaitGroup
+
+	mu       sync.Mutex // guards what follows until the last attempt has ended
+	timer    *time.Timer
+	attempts []attempt // its capacity is n
+	open     int       // attempts that have not ended
+	won      bool
+	answer   Answer[T]
+}
+
+type attempt struct {
+	cancel context.CancelFunc
+	done   bool
+	late   bool
+	err    error
+}
+
+// begin counts the next attempt and returns its context. r.mu is held.
+func (r *race[T]) begin() context.Context {
+	ctx, cancel := context.WithCancel(r.ctx)
+	r.attempts = append(r.attempts, attempt{cancel: cancel})
+	r.open++
+	r.running.Add(1)
+	return ctx
+}
+
+// askNext starts another attempt, if there is one. r.mu is held.
+func (r *race[T]) askNext() {
+	if i := len(r.attempts); i < cap(r.attempts) && r.ctx.Err() == nil {
+		go r.run(r.begin(), i)
+		r.timer.Reset(r.patience)
+	}
+}
+
+func (r *race[T]) run(ctx context.Context, i int) {
+	defer r.running.Done()
+	value, err := r.try(ctx, i)
+	if r.finish(i, value, err) {
+		r.drop(value)
+	}
+}
+
+// finish records an outcome, and reports whether it is a good answer that came too late.
+func (r *race[T]) finish(i int, value T, err error) (surplus bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	x := &r.attempts[i]
+	x.done, x.err = true, err
+	r.open--
+	if err != nil || r.won {
+		x.cancel()
+		if !r.won {
+			r.askNext()
+		}
+		return err == nil
+	}
+	r.won = true
+	r.answer.Value, r.answer.From, r.answer.Release = value, i, x.cancel
+	for other := range r.attempts {
+		if other != i {
+			r.attempts[other].cancel()
 		}
 	}
-	ask()
-	for ended := 0; ended < len(cancels); {
-		select {
-		case o := <-outcomes:
-			ended++
-			was := won
-			finish(o)
-			switch {
-			case won && !was:
-				for i, cancel := range cancels {
-					if i != a.From {
-						cancel()
-					}
-				}
-			case !won && len(cancels) < n && ctx.Err() == nil:
-				ask()
-				timer.Reset(patience)
-			}
-		case <-timer.C:
-			if won {
-				continue
-			}
-			for i := range cancels {
-				if !done[i] && (len(a.Late) == 0 || a.Late[len(a.Late)-1] < i) {
-					a.Late = append(a.Late, i)
-				}
-			}
-			if len(cancels) < n && ctx.Err() == nil {
-				ask()
-				timer.Reset(patience)
-			}
+	return false
+}
+
+// silent is called when the newest attempt has said nothing for r.patience.
+func (r *race[T]) silent() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.won || r.open == 0 {
+		return
+	}
+	for i := range r.attempts {
+		if x := &r.attempts[i]; !x.done && !x.late {
+			x.late = true
+			r.answer.Late = append(r.answer.Late, i)
 		}
 	}
-	if won {
-		return a, nil
-	}
-	return a, errs
+	r.askNext()
 }
