@@ -41,7 +41,7 @@ func (n *node) startReplica(g *group) (err error) {
 		return err
 	}
 	n.logOwned = true // Run closes it
-	n.state = nodestate.New(n.record.Node, n.replica, consensus.BootClock)
+	n.state = nodestate.New(n.record.Node, n.replica, consensus.LeaseClock())
 	n.book.Map = n.state.Map
 	n.guard.Store(xact.NewGuard(n.replica))
 	g.start("post", controlPhase, n.postman.Run)
