@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/bufpool"
 	"github.com/ais/ais/internal/compress"
 	"github.com/ais/ais/transport"
 )
@@ -74,7 +75,7 @@ const (
 // Serve puts the routes into a mux. admit refuses who is not of the cluster any more.
 func (s *Sets) Serve(m *transport.Mux, admit func(transport.Peer) error) {
 	call := func(route string, roles ais.Roles, most int, h func([]byte) ([]byte, error)) {
-		m.Handle(route, transport.Rule{Roles: roles, InFlight: most}, func(_ context.Context, from transport.Peer, request []byte) ([]byte, error) {
+		m.Handle(route, transport.Rule{Roles: roles, InFlight: most, ReuseReplies: route == routeRead}, func(_ context.Context, from transport.Peer, request []byte) ([]byte, error) {
 			if err := admit(from); err != nil {
 				return nil, err
 			}
@@ -96,16 +97,17 @@ func (s *Sets) Serve(m *transport.Mux, admit func(transport.Peer) error) {
 }
 
 func (s *Sets) serveRead(request []byte) ([]byte, error) {
+	raw := takeRawFlag(request)
 	q, err := readSpan(request)
 	if err != nil {
 		return nil, err
 	}
-	p := make([]byte, q.size)
-	return p, s.readHere(q.volume, p, q.off)
+	p := bufpool.Get(q.size)
+	return p, s.readHere(q.volume, p, q.off, raw)
 }
 
 // readHere reads a shard that lies here, wherever.
-func (s *Sets) readHere(v ais.VolumeID, p []byte, off int64) error {
+func (s *Sets) readHere(v ais.VolumeID, p []byte, off int64, raw bool) error {
 	shelf, ok := s.shelfOf(v)
 	if err := s.opened(); !ok && err != nil {
 		return err
@@ -114,7 +116,11 @@ func (s *Sets) readHere(v ais.VolumeID, p []byte, off int64) error {
 		return ais.Errorf(ais.NotFound, "shard %s is not on this node", v)
 	}
 	known := shelf.Folder.Damaged(v)
-	err := shelf.Folder.ReadAt(v, p, off)
+	read := shelf.Folder.ReadAt
+	if raw && !known {
+		read = shelf.Folder.ReadRawAt
+	}
+	err := read(v, p, off)
 	if ais.IsKind(err, ais.Corrupt) {
 		if !known {
 			s.log.Warn("a shard is damaged", "shard", v, "mountpath", shelf.Mountpath, "err", err)

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/hedge"
+	"github.com/ais/ais/internal/bufpool"
 	"github.com/ais/ais/shard"
 )
 
@@ -15,9 +16,13 @@ import (
 // the shard lies; from others, if it is lost, damaged or slow. All that it gives was verified. If too few shards of the set can be
 // read, the error is of kind Unavailable and says how many.
 func (s *Sets) ReadShard(ctx context.Context, v ais.VolumeID, p []byte, off int64) error {
+	return s.readShard(ctx, v, p, off, false)
+}
+
+func (s *Sets) readShard(ctx context.Context, v ais.VolumeID, p []byte, off int64, raw bool) error {
 	s.counts.reads.Add(1)
 	s.counts.readBytes.Add(int64(len(p)))
-	err := s.readHere(v, p, off)
+	err := s.readHere(v, p, off, raw)
 	if err == nil {
 		s.counts.readsHere.Add(1)
 	}
@@ -26,7 +31,7 @@ func (s *Sets) ReadShard(ctx context.Context, v ais.VolumeID, p []byte, off int6
 	}
 	for len(p) > 0 {
 		n := min(len(p), spanMost)
-		if err := s.readThere(ctx, span{v, off, n}, p[:n]); err != nil {
+		if err := s.readThere(ctx, span{v, off, n}, p[:n], raw); err != nil {
 			return err
 		}
 		p, off = p[n:], off+int64(n)
@@ -35,7 +40,7 @@ func (s *Sets) ReadShard(ctx context.Context, v ais.VolumeID, p []byte, off int6
 }
 
 // readThere asks the holder, and computes the range from other shards if that fails or takes long.
-func (s *Sets) readThere(ctx context.Context, q span, p []byte) error {
+func (s *Sets) readThere(ctx context.Context, q span, p []byte, raw bool) error {
 	set, i := q.volume.Shard()
 	if _, _, err := shapeOf(set); err != nil {
 		return err
@@ -43,7 +48,7 @@ func (s *Sets) readThere(ctx context.Context, q span, p []byte) error {
 	try := func(ctx context.Context, way int) ([]byte, error) {
 		if way == 0 {
 			began := time.Now()
-			b, err := s.fetch(ctx, q)
+			b, err := s.fetch(ctx, q, raw)
 			if err == nil || ctx.Err() != nil { // given up for the other way: it took at least so long
 				s.patient.note(time.Since(began))
 			}
@@ -70,17 +75,20 @@ func (s *Sets) readThere(ctx context.Context, q span, p []byte) error {
 		}
 	}
 	copy(p, a.Value)
+	if a.From == 0 {
+		bufpool.Put(a.Value)
+	}
 	return nil
 }
 
 // fetch asks for a range of a shard where it is thought to lie; if it is not there, where it lies.
-func (s *Sets) fetch(ctx context.Context, q span) ([]byte, error) {
+func (s *Sets) fetch(ctx context.Context, q span, raw bool) ([]byte, error) {
 	set, i := q.volume.Shard()
 	w, began := s.whereOf(set), time.Now()
 	if w.lacks(i) {
 		return nil, ais.Errorf(ais.NotFound, "shard %s was not found on any node", q.volume)
 	}
-	b, err := s.fetchFrom(ctx, w.nodes[i], q)
+	b, err := s.fetchFrom(ctx, w.nodes[i], q, raw)
 	if !ais.IsKind(err, ais.NotFound) {
 		return b, err
 	}
@@ -92,12 +100,15 @@ func (s *Sets) fetch(ctx context.Context, q span) ([]byte, error) {
 		s.hurtSet(q.volume)
 		return nil, err
 	}
-	return s.fetchFrom(ctx, now.nodes[i], q)
+	return s.fetchFrom(ctx, now.nodes[i], q, raw)
 }
 
-func (s *Sets) fetchFrom(ctx context.Context, at ais.NodeID, q span) ([]byte, error) {
+func (s *Sets) fetchFrom(ctx context.Context, at ais.NodeID, q span, raw bool) ([]byte, error) {
 	if n, ok := s.opt.Map().Node(at); at != s.opt.Self && (!ok || n.Still() && n.State != cmap.Decommission) {
 		return nil, ais.NounErrorf(ais.Unavailable, ais.NounNode, "node %v, which holds shard %s, is unavailable", at, q.volume)
+	}
+	if raw && at != s.opt.Self {
+		return s.rawSpan(ctx, at, q)
 	}
 	return s.span(ctx, at, routeRead, q, s.serveRead)
 }
@@ -170,7 +181,7 @@ func (s *Sets) gather(ctx context.Context, set ais.SetID, lost uint32, off int64
 		i := order[asked]
 		asked++
 		go func() {
-			b, err := s.fetch(ctx, span{set.Volume(i), off, size})
+			b, err := s.fetch(ctx, span{set.Volume(i), off, size}, false)
 			outcomes <- outcome{i, b, err}
 		}()
 	}

@@ -47,6 +47,10 @@ func (b *Body) Rewind() bool {
 	return true
 }
 
+// Replay has the next Read begin with the first byte again, even if the body has failed: its error then follows the
+// kept bytes. All that was read must have been kept.
+func (b *Body) Replay() { b.kept.at = 0 }
+
 // Forget ends Keep and gives the buffer back.
 func (b *Body) Forget() []byte {
 	buf := b.kept.bytes

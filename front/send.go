@@ -21,6 +21,9 @@ func SendObject(ctx *fasthttp.RequestCtx, r ais.ObjectReader, offset, size int64
 	if r, ok := ctx.UserValue(resumptionKey{}).(Resumption); ok && r.Skip <= size {
 		offset, size = offset+r.Skip, size-r.Skip
 	}
+	if sendLocated(ctx, r, offset, size) {
+		return
+	}
 	s := &sendStream{}
 	if c, ok := ctx.Conn().(*conn); ok && c.send.object == nil {
 		s = &c.send

@@ -43,9 +43,9 @@ func (n *node) openGateway(g *group) (err error) {
 	}
 	n.doors.State = n.state
 	n.gateway, err = proxy.New(proxy.Config{
-		Self: n.record.Node, Places: routing.NewPlaces(n.state), Do: others.Forward, Ready: n.local.Ready, Behind: func() {},
+		Self: n.record.Node, Places: routing.NewPlaces(n.state), Do: others.Forward, DoShort: others.ForwardShort, Ready: n.local.Ready, Behind: func() {},
 		Doors: n.doors.Front(), Domains: n.doors.Domains, Sites: n.doors.Sites, Form: n.doors.Form, Verifier: n.doors.Verifier,
-		TicketKey: n.state.TicketKey, Limits: proxy.DefaultLimits(), Log: n.log,
+		OpenLocated: n.openLocated(g.ctx), TicketKey: n.state.TicketKey, Limits: proxy.DefaultLimits(), Log: n.log,
 	})
 	if err != nil {
 		return err

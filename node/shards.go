@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"io"
 	"slices"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/ais/ais/internal/budget"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/shard"
+	"github.com/ais/ais/volume"
 )
 
 // openCoded makes this node's part in coded sets. What lies here of them comes with the mountpaths.
@@ -59,6 +61,15 @@ type packed struct {
 	sets *coded.Sets
 }
 
+// openLocated returns proxy.Config.OpenLocated. Only targets may read shards.
+func (n *node) openLocated(ctx context.Context) func([]byte) (io.ReadCloser, int64, error) {
+	if !n.cfg.Roles.Has(ais.RoleTarget) {
+		return nil
+	}
+	shards := packed{ctx: context.WithoutCancel(ctx), sets: n.coded}
+	return func(located []byte) (io.ReadCloser, int64, error) { return volume.OpenLocated(shards, located) }
+}
+
 // packedMax is how long a store waits for a range of a shard.
 const packedMax = 20 * time.Second
 
@@ -67,6 +78,13 @@ func (p packed) ReadShard(v ais.VolumeID, b []byte, off int64) error {
 	ctx, cancel := context.WithTimeout(p.ctx, packedMax)
 	defer cancel()
 	return p.sets.ReadShard(ctx, v, b, off)
+}
+
+// ReadShardRaw implements volume.RawShards.
+func (p packed) ReadShardRaw(v ais.VolumeID, b []byte, off int64) error {
+	ctx, cancel := context.WithTimeout(p.ctx, packedMax)
+	defer cancel()
+	return p.sets.ReadShardRaw(ctx, v, b, off)
 }
 
 // Hold implements volume.Shards: as many shards as are needed to read it are there to stay.

@@ -2,6 +2,7 @@ package proxy
 
 import (
 	"context"
+	"io"
 	"log/slog"
 	"time"
 
@@ -31,6 +32,11 @@ type Config struct {
 	Self   ais.NodeID
 	Places Places
 	Do     Do
+	// DoShort, if set, replaces Do for requests whose body is in memory and whose reply is probably short. transport's
+	// Endpoint.DoShort is one.
+	DoShort Do
+	// OpenLocated, if set, opens the bytes that a front.Locator on another node has described, and returns their number.
+	OpenLocated func(located []byte) (io.ReadCloser, int64, error)
 
 	// Ready is nil if this node would serve a request for a name just now: as its home, or a read as one
 	// of its copies. Without a name: if it would serve any of those it is the home of. What it would do has

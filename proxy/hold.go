@@ -24,6 +24,8 @@ type passage struct {
 	slot  chan struct{} // where it has its place while it is held
 	pause time.Duration
 	keeps bool // the beginning of the body is kept
+
+	locateFailed bool // the bytes must come from the serving node
 }
 
 const (

@@ -14,6 +14,7 @@ type metrics struct {
 	cut       prometheus.Counter // the home died in the middle of the reply
 	received  prometheus.Counter // served here for another node
 	elsewhere prometheus.Counter // of those passed: by another node than the first that was asked
+	located   prometheus.Counter // of those passed: the bytes were read from shards here
 	stale     prometheus.Counter // refused to another node: its map or ours is old
 	unready   prometheus.Counter // refused to another node: this one may not serve
 }
@@ -21,7 +22,7 @@ type metrics struct {
 func newMetrics() *metrics {
 	m := &metrics{
 		vec: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "ais_gateway_requests_total", Help: "Object requests that involved another node. On the sender: passed (forwarded), elsewhere (answered by another replica), redirected, held (had to wait), asked (checked before sending the body), failed (503), cut (response broke off). On the receiver: received, refused_stale, refused_unready.",
+			Name: "ais_gateway_requests_total", Help: "Object requests that involved another node. On the sender: passed (forwarded), elsewhere (answered by another replica), located (read from shards by the sender), redirected, held (had to wait), asked (checked before sending the body), failed (503), cut (response broke off). On the receiver: received, refused_stale, refused_unready.",
 		}, []string{"event"}),
 		holding: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "ais_gateway_holding", Help: "Requests waiting for the responsible node to become available.",
@@ -29,7 +30,7 @@ func newMetrics() *metrics {
 	}
 	for name, counter := range map[string]*prometheus.Counter{
 		"passed": &m.passed, "redirected": &m.redirect, "held": &m.held, "asked": &m.asked, "failed": &m.failed,
-		"cut": &m.cut, "elsewhere": &m.elsewhere, "received": &m.received, "refused_stale": &m.stale, "refused_unready": &m.unready,
+		"cut": &m.cut, "located": &m.located, "elsewhere": &m.elsewhere, "received": &m.received, "refused_stale": &m.stale, "refused_unready": &m.unready,
 	} {
 		*counter = m.vec.WithLabelValues(name)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/bufpool"
 	"github.com/ais/ais/transport"
 )
 
@@ -47,13 +48,16 @@ func (p *passage) passOn(home Home) (answered bool) {
 	front.SetOperation(p.ctx, "passed on")
 	req, resp := fasthttp.AcquireRequest(), acquireAnswer()
 	p.fill(req, false)
-	if p.client.body.Size() != 0 {
+	if body := p.smallBody(); body != nil {
+		defer bufpool.Put(body)
+		req.SetBodyRaw(body)
+	} else if p.client.body.Size() != 0 {
 		req.SetBodyStream(&p.client, int(p.client.body.Size()))
 		if !p.client.body.Arrived() {
 			req.Header.Set("Expect", "100-continue") // the home decides whether the client is asked for the body
 		}
 	}
-	err := p.g.config.Do(a.ctx, home, req, resp)
+	err := p.g.do(a.ctx, home, req, resp)
 	a.answered()
 	fasthttp.ReleaseRequest(req)
 	if err != nil {
@@ -64,6 +68,9 @@ func (p *passage) passOn(home Home) (answered bool) {
 	answer := &reply{resp: resp, cancel: a.end, metrics: p.g.metrics}
 	if err := p.check(home, resp); err != nil {
 		answer.drop()
+		return p.usedUp()
+	}
+	if !p.followLocation(answer) {
 		return p.usedUp()
 	}
 	p.g.metrics.passed.Inc()
@@ -116,7 +123,7 @@ func (p *passage) ask(home Home) (good bool, err error) {
 	req.Header.SetContentLength(0)
 	resp.StreamBody = true
 	p.g.metrics.asked.Inc()
-	if err := p.g.config.Do(a.ctx, home, req, resp); err != nil {
+	if err := p.g.do(a.ctx, home, req, resp); err != nil {
 		p.g.noteError(home.Node, err)
 		return false, err
 	}
@@ -246,6 +253,7 @@ func (p *passage) fill(req *fasthttp.Request, ask bool) {
 	}
 	to.Del("Expect")
 	to.Set(headerPassed, m.String())
+	p.offerLocate(to)
 	to.Set(headerChannel, channels[front.ChannelOf(p.ctx)])
 	to.SetBytesV(headerRequest, front.RequestID(p.ctx))
 	to.Set(headerClient, p.ctx.RemoteIP().String())
@@ -289,7 +297,7 @@ func (p *passage) give(r *reply) {
 		return
 	}
 	if r.left = size; p.resumable(r) {
-		to.SetBodyStream(&download{p: *p, source: r, size: size}, size)
+		front.Relay(p.ctx, &download{p: *p, source: r, size: size}, size)
 		return
 	}
 	to.ImmediateHeaderFlush = size < 0 // the first event of a stream may be far off

@@ -63,6 +63,9 @@ func (p *passage) passToAny(nodes []Home) bool {
 	}
 	end := answer.Value.cancel
 	answer.Value.cancel = func() { end(); answer.Release() }
+	if !p.followLocation(answer.Value) {
+		return false
+	}
 	p.g.metrics.passed.Inc()
 	p.give(answer.Value)
 	return true
@@ -74,7 +77,7 @@ func (p *passage) passOne(ctx context.Context, to Home, whole *fasthttp.Request)
 	req, resp := fasthttp.AcquireRequest(), acquireAnswer()
 	defer fasthttp.ReleaseRequest(req)
 	whole.Header.CopyTo(&req.Header)
-	err := p.g.config.Do(a.ctx, to, req, resp)
+	err := p.g.do(a.ctx, to, req, resp)
 	a.answered()
 	if err != nil {
 		a.end()

@@ -62,7 +62,10 @@ func restoreRequest(ctx *fasthttp.RequestCtx, m mark) (id [16]byte) {
 		ctx.SetRemoteAddr(&net.TCPAddr{IP: ip}) // policies ask for it
 	}
 	copy(id[:], header.Peek(headerRequest))
-	for _, name := range [...]string{headerPassed, headerChannel, headerClient, headerRequest, "Expect"} {
+	if len(header.Peek(headerLocate)) > 0 {
+		front.AllowLocated(ctx)
+	}
+	for _, name := range [...]string{headerLocate, headerPassed, headerChannel, headerClient, headerRequest, "Expect"} {
 		header.Del(name)
 	}
 	for _, h := range renamedHeaders {

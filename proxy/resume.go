@@ -24,13 +24,18 @@ type download struct {
 	size   int
 	// resumedAt is the number of bytes that were left at the last resumption, and tries counts those without progress.
 	resumedAt, tries int
+	stall            *time.Timer // ends the source; nil until its first read
 }
 
 func (d *download) Read(b []byte) (int, error) {
 	for {
-		stall := time.AfterFunc(stallMax, d.source.cancel)
+		if d.stall == nil {
+			d.stall = time.AfterFunc(stallMax, d.source.cancel)
+		} else {
+			d.stall.Reset(stallMax)
+		}
 		n, err := d.source.Read(b)
-		stall.Stop()
+		d.stall.Stop()
 		if err == nil || err == io.EOF || d.source.left == 0 || !d.resume() {
 			return n, err
 		}
@@ -52,6 +57,7 @@ func (d *download) resume() bool {
 		return false
 	}
 	var req fasthttp.Request
+	p.locateFailed = true
 	p.fill(&req, false)
 	req.Header.Set(headerPassed, mark{door: p.door, skip: int64(d.size - d.source.left), began: p.ctx.Time().Unix()}.String())
 	ctx, cancel := context.WithCancel(front.Context(p.ctx))
@@ -76,7 +82,7 @@ func (d *download) resume() bool {
 				return false
 			}
 			d.source.drop()
-			d.source = next
+			d.source, d.stall = next, nil
 			return true
 		}
 		select {

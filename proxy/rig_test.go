@@ -179,7 +179,7 @@ func start(t testing.TB, id ais.NodeID, b *board, change ...func(*Config)) *node
 		Limits:    quick(), Log: slog.New(slog.DiscardHandler),
 	}
 	if overTransport(t) {
-		config.Do = n.network.do
+		config.Do, config.DoShort = n.network.do, n.network.doShort
 	}
 	for _, f := range change {
 		f(&config)

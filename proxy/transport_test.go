@@ -60,6 +60,13 @@ func (p *tlsPort) do(ctx context.Context, to Home, req *fasthttp.Request, resp *
 	return e.Do(ctx, transport.Address{Node: to.Node, Host: to.Cluster}, req, resp)
 }
 
+func (p *tlsPort) doShort(ctx context.Context, to Home, req *fasthttp.Request, resp *fasthttp.Response) error {
+	p.mu.Lock()
+	e := p.endpoint
+	p.mu.Unlock()
+	return e.DoShort(ctx, transport.Address{Node: to.Node, Host: to.Cluster}, req, resp)
+}
+
 // openTransport opens the port for other nodes as an endpoint.
 func (n *node) openTransport(address string) {
 	n.t.Helper()

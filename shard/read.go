@@ -14,6 +14,15 @@ import (
 // ReadAt reads len(p) bytes of a shard from an offset, which counts from the start of the file and lies in the body. All that
 // it gives was verified. Errors: NotFound where the shard is not here, Corrupt where the disk does not give what was written.
 func (f *Folder) ReadAt(v ais.VolumeID, p []byte, off int64) error {
+	return f.readAt(v, p, off, true)
+}
+
+// ReadRawAt is ReadAt without verification, for a caller that has checksums of its own.
+func (f *Folder) ReadRawAt(v ais.VolumeID, p []byte, off int64) error {
+	return f.readAt(v, p, off, false)
+}
+
+func (f *Folder) readAt(v ais.VolumeID, p []byte, off int64, verified bool) error {
 	for {
 		one, h, header, err := f.look(v)
 		if err != nil {
@@ -23,7 +32,11 @@ func (f *Folder) ReadAt(v ais.VolumeID, p []byte, off int64) error {
 			return ais.Errorf(ais.Invalid, "shard %s: %d bytes at %d are not in its body, which ends at %d", v, len(p), off, header.end())
 		}
 		one.readers.Add(1)
-		err = f.read(h, &header, p, off-HeaderSize)
+		if verified {
+			err = f.read(h, &header, p, off-HeaderSize)
+		} else {
+			_, err = h.ReadAt(p, off)
+		}
 		one.readers.Add(-1)
 		if errors.Is(err, fs.ErrClosed) {
 			continue // others were read since, or it was removed, or written anew

@@ -80,6 +80,14 @@ func (r *mendingReader) Parts() []ais.PartInfo {
 	return nil
 }
 
+// Locate implements front.Locator.
+func (r *mendingReader) Locate(offset, size int64) []byte {
+	if stored, ok := r.ObjectReader.(*volume.Reader); ok {
+		return stored.Locate(offset, size)
+	}
+	return nil
+}
+
 // sentWriter counts what has gone through.
 type sentWriter struct {
 	io.Writer

@@ -327,6 +327,9 @@ func (t *Target) stand(o *operation) error {
 // unwritten is nil if all that is here of a name is on the whole group. Acknowledging needs the whole group, so a
 // whole copy has all that was ever acknowledged; of the rest only the home knows what becomes of it.
 func (t *Target) unwritten(o *operation) error {
+	if o.lead.AllStable(o.s.slot) {
+		return nil
+	}
 	items, err := o.lead.NameItems(o.bucket.ID, o.name)
 	if err != nil {
 		return err

@@ -251,10 +251,18 @@ func (s *Store) open(r *row, bucket ais.BucketID, name string, latest bool) (*Re
 // load reads the whole record and verifies it.
 func (rd *Reader) load(f *file, bucket ais.BucketID, name string, latest bool) error {
 	r := &rd.row
-	if err := f.readFull(rd.buf, r.Place.Off); err != nil {
-		return err
-	}
-	rec, err := rd.s.checkHead(f, r, name, rd.buf)
+	rest := rd.buf[r.Place.HeadLen:]
+	verify := r.Kind == rowInline && rd.s.config.Load().VerifyGet || r.Kind == rowCommit
+	var rec format.Record
+	err := rd.s.readChecked(f, rd.buf, r.Place.Off, verify, func() (err error) {
+		if rec, err = rd.s.checkHead(f, r, name, rd.buf); err != nil || !verify {
+			return err
+		}
+		if err := format.VerifyPayload(&rec, rest); err != nil {
+			return ais.Errorf(ais.Corrupt, "volume %s: record at %d: %w", f.id, r.Place.Off, err)
+		}
+		return nil
+	})
 	if err != nil {
 		return err
 	}
@@ -263,12 +271,6 @@ func (rd *Reader) load(f *file, bucket ais.BucketID, name string, latest bool) e
 		return err
 	}
 	rd.object = *o
-	rest := rd.buf[r.Place.HeadLen:]
-	if r.Kind == rowInline && rd.s.config.Load().VerifyGet || r.Kind == rowCommit {
-		if err := format.VerifyPayload(&rec, rest); err != nil {
-			return ais.Errorf(ais.Corrupt, "volume %s: record at %d: %w", f.id, r.Place.Off, err)
-		}
-	}
 	if uint64(len(rest)) < rec.Stored {
 		return ais.Errorf(ais.Corrupt, "volume %s: record at %d is longer than its index entry says", f.id, r.Place.Off)
 	}
@@ -545,15 +547,15 @@ func (rd *Reader) sendVerified(f *file, w io.Writer, x *extentRow, in, n int64) 
 	defer rd.s.reads.put(buf)
 	var table format.Table
 	if verify {
-		var err error
 		raw := make([]byte, rec.TableLen())
-		if len(raw) > 0 {
-			if err = f.readFull(raw, payload+x.Stored); err != nil {
-				return err
+		err := rd.s.readChecked(f, raw, payload+x.Stored, true, func() (err error) {
+			if table, err = format.ParseTable(&rec, raw); err != nil {
+				return fmt.Errorf("volume %s: extent at %d: %w", f.id, x.Place.Off, err)
 			}
-		}
-		if table, err = format.ParseTable(&rec, raw); err != nil {
-			return fmt.Errorf("volume %s: extent at %d: %w", f.id, x.Place.Off, err)
+			return nil
+		})
+		if err != nil {
+			return err
 		}
 	}
 	for pos := in - in%ais.BlockSize; pos < in+n; {
@@ -562,15 +564,17 @@ func (rd *Reader) sendVerified(f *file, w io.Writer, x *extentRow, in, n int64) 
 			k = min(k, (last-pos+ais.BlockSize-1)/ais.BlockSize*ais.BlockSize)
 		}
 		chunk := buf[:k]
-		if err := f.readFull(chunk, payload+pos); err != nil {
-			return err
-		}
-		if verify {
-			for b := int64(0); b < k; b += ais.BlockSize {
-				if err := table.VerifyBlock(int((pos+b)/ais.BlockSize), chunk[b:min(b+ais.BlockSize, k)]); err != nil {
-					return fmt.Errorf("volume %s: extent at %d: %w", f.id, x.Place.Off, err)
-				}
+		err := rd.s.readChecked(f, chunk, payload+pos, verify, func() error {
+			if !verify {
+				return nil
 			}
+			if err := verifyBlocks(&table, pos, chunk); err != nil {
+				return fmt.Errorf("volume %s: extent at %d: %w", f.id, x.Place.Off, err)
+			}
+			return nil
+		})
+		if err != nil {
+			return err
 		}
 		from, to := max(in-pos, 0), min(in+n-pos, k)
 		if _, err := w.Write(chunk[from:to]); err != nil {

@@ -39,11 +39,12 @@ type slotTable struct {
 
 type slotState struct {
 	Digest
-	newest ais.Stamp
-	drawn  ais.Stamp // the newest stamp drawn here that has landed
-	home   ais.Stamp // every stamp drawn here up to it has landed
-	dirty  bool      // the committer is about to write the digest
-	moved  bool      // Stable has moved since the digest was written
+	newest  ais.Stamp
+	drawn   ais.Stamp // the newest stamp drawn here that has landed
+	home    ais.Stamp // every stamp drawn here up to it has landed
+	bounded bool      // newest also covers the entries of earlier lives
+	dirty   bool      // the committer is about to write the digest
+	moved   bool      // Stable has moved since the digest was written
 }
 
 func newSlotTable() *slotTable {

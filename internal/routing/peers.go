@@ -33,6 +33,15 @@ func (p *Peers) Forward(ctx context.Context, to proxy.Home, req *fasthttp.Reques
 	return p.reported(to.Node, p.Network.Do(ctx, address, req, resp))
 }
 
+// ForwardShort implements proxy.Config.DoShort.
+func (p *Peers) ForwardShort(ctx context.Context, to proxy.Home, req *fasthttp.Request, resp *fasthttp.Response) error {
+	address, err := p.Network.Address(to.Node)
+	if err != nil {
+		return err
+	}
+	return p.reported(to.Node, p.Network.DoShort(ctx, address, req, resp))
+}
+
 // List implements everywhere.Lists.
 func (p *Peers) List(ctx context.Context, to ais.NodeID, q *replica.ListHomed) (*ais.ListPage, error) {
 	if to == p.Self {

@@ -1,0 +1,50 @@
+package proxy
+
+import (
+	"io"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais/front"
+	"github.com/ais/ais/transport"
+)
+
+// headerLocate tells the serving node that the gateway can read coded sets itself. The bytes of an erasure-coded object
+// then cross the network once, from the holder of the shard to the gateway.
+const headerLocate = "Ais-Locate"
+
+// offerLocate sets or removes headerLocate.
+func (p *passage) offerLocate(h *fasthttp.RequestHeader) {
+	if p.g.config.OpenLocated != nil && p.ctx.IsGet() && !p.locateFailed {
+		h.Set(headerLocate, "1")
+	} else {
+		h.Del(headerLocate)
+	}
+}
+
+// followLocation replaces a body that is a location with the bytes found there. If those cannot be read, it drops the
+// reply and reports false. The next attempt then leaves the read, and the wording of its error, to the serving node.
+func (p *passage) followLocation(r *reply) bool {
+	h := &r.resp.Header
+	if len(h.Peek(front.HeaderLocated)) == 0 {
+		return true
+	}
+	if h.Del(front.HeaderLocated); h.StatusCode()/100 != 2 || p.g.config.OpenLocated == nil {
+		return true
+	}
+	located, err := io.ReadAll(io.LimitReader(r.resp.BodyStream(), transport.ShortBytesMax))
+	var body io.ReadCloser
+	var size int64
+	if err == nil {
+		body, size, err = p.g.config.OpenLocated(located)
+	}
+	if err != nil {
+		p.g.config.Log.Debug("cannot read an object from its shards", "err", err)
+		p.locateFailed = true
+		r.drop()
+		return false
+	}
+	r.resp.SetBodyStream(body, int(size)) // closes the previous stream
+	p.g.metrics.located.Inc()
+	return true
+}

@@ -1,0 +1,57 @@
+package proxy
+
+import (
+	"context"
+	"io"
+	"time"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/transport"
+)
+
+// smallBodyWait is how long the gateway waits for the rest of a small body. A slower client's body is streamed, so that
+// the home's refusal does not wait for it.
+const smallBodyWait = 20 * time.Millisecond
+
+// isShort reports whether a request without a streamed body may go through Config.DoShort: it is a read, or has a short
+// reply. A copy and a POST can stream their replies, and a customer key must not stay in shared buffers.
+func (g *Gateway) isShort(h *fasthttp.RequestHeader) bool {
+	return g.config.DoShort != nil && len(h.Peek("X-Amz-Server-Side-Encryption-Customer-Key")) == 0 &&
+		(h.IsGet() || h.IsHead() || h.IsDelete() || h.IsPut() && len(h.Peek("X-Amz-Copy-Source")) == 0)
+}
+
+// do forwards a request in the cheapest way that suits it.
+func (g *Gateway) do(ctx context.Context, to Home, req *fasthttp.Request, resp *fasthttp.Response) error {
+	if !req.IsBodyStream() && g.isShort(&req.Header) {
+		return g.config.DoShort(ctx, to, req, resp)
+	}
+	return g.config.Do(ctx, to, req, resp)
+}
+
+// smallBody reads the whole body into a buffer from bufpool, so that the request can share a connection with others. It
+// returns nil, with the body rewound, if the body is large or slow, or if the client waits for 100 Continue.
+func (p *passage) smallBody() []byte {
+	body := p.client.body
+	size := body.Size()
+	if !p.keeps || size <= 0 || size > int64(min(transport.ShortBytesMax, p.g.config.Limits.KeepBytes)) {
+		return nil
+	}
+	if !p.g.isShort(&p.ctx.Request.Header) || !body.Arrived() && len(p.ctx.Request.Header.Peek("Expect")) > 0 {
+		return nil
+	}
+	resume := make(chan func(), 1)
+	timer := time.AfterFunc(smallBodyWait, func() { resume <- body.Interrupt() })
+	buf := bufpool.Get(int(size))
+	_, err := io.ReadFull(body, buf)
+	if !timer.Stop() {
+		(<-resume)()
+	}
+	if err != nil {
+		bufpool.Put(buf)
+		body.Replay()
+		return nil
+	}
+	return buf
+}
