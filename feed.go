@@ -30,6 +30,7 @@ type Change struct {
 	Name    string
 	Version VersionID // the version that changed; the null version in a bucket without versioning
 	Kind    ChangeKind
+	Stamp   Stamp // of the record that is reported; it orders the changes of one key
 
 	// The other fields describe the key's current object when the page was read, which may be another version.
 	Deleted      bool // there is none; the fields below are zero

@@ -22,7 +22,7 @@ var (
 	auditedQuery  = [...]string{"force", "mountpath", "version", "prefix"}
 	auditedFields = [...]string{"access_key", "at", "bucket", "confirm", "disabled", "display_name", "dry_run", "email", "feed", "force", "groups", "id",
 		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "parameters", "path", "policies", "policy", "quota_bytes", "quota_objects", "statement", "user",
-		"region", "url",
+		"region", "replicate", "url",
 		"version", "versioning", "weigh"}
 )
 

@@ -26,7 +26,7 @@ func (h *Handler) show(b *ais.Bucket) Bucket {
 	return Bucket{ID: strconv.FormatUint(uint64(b.ID), 10), Name: b.Name, Created: time.UnixMilli(b.CreatedUnix).UTC(),
 		Owner: b.Owner, Policy: policy, Versioning: versioningNames[b.Versioning], MinCopies: b.MinCopies,
 		ObjectLock: b.Properties[ais.PropertyObjectLock], Region: b.Region, Feed: b.HasFeed(), Converting: h.config.State.View().Converting(b),
-		QuotaBytes: b.Quota().Bytes, QuotaObjects: b.Quota().Objects}
+		QuotaBytes: b.Quota().Bytes, QuotaObjects: b.Quota().Objects, Replicate: b.ReplicatesTo()}
 }
 
 // versioningNames are the states of versioning.
@@ -166,6 +166,9 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 		if err := in.quotas(view, &b); err != nil {
+			return err
+		}
+		if err := h.setReplication(r, &in, view, &b); err != nil {
 			return err
 		}
 		warnings, err := policyCost(view, old, &b, in.Force)

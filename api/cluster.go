@@ -38,6 +38,7 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	out.addTolerances(view, tolerances, caller.Admin() == nil)
 	if caller.Admin() == nil {
 		out.Notes = append(out.Notes, h.doubts.notes(view)...)
+		out.Notes = append(out.Notes, replicationNotes(view)...)
 	}
 	for i := range out.Nodes {
 		out.Nodes[i].Mountpaths = showDisksTo(caller, out.Nodes[i].Mountpaths)

@@ -112,6 +112,20 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Usage"}}}
         "404": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/replication:
+    get:
+      tags: [buckets]
+      operationId: getReplication
+      summary: Read the state of a bucket's replication to a remote
+      description: Requires `s3:ListBucket`. The texts of errors are shown to root only. A bucket that is not replicated answers 404.
+      parameters:
+        - {$ref: "#/components/parameters/bucket"}
+      responses:
+        "200":
+          description: The state of the replication.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ReplicationStatus"}}}
+        "404": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
   /v1/buckets/{bucket}/objects:
     get:
       tags: [objects]
@@ -1319,6 +1333,7 @@ components:
         min_copies: {type: integer, description: Replicas that must be available for a write. 0 uses the policy's default.}
         region: {type: string}
         feed: {type: boolean, description: The change feed is on.}
+        replicate: {type: string, description: "The destination of the bucket's replication, as `REMOTE/BUCKET[/PREFIX]`. Absent if there is none."}
         converting: {type: boolean, description: Stored objects are still being converted to a changed policy.}
         tolerance: {$ref: "#/components/schemas/Tolerance"}
         quota_bytes: {type: integer, format: int64, description: The limit on all versions and open uploads. Absent if there is none.}
@@ -1340,6 +1355,33 @@ components:
         quota_bytes: {type: integer, format: int64}
         quota_objects: {type: integer, format: int64}
         over_quota: {type: boolean, description: The bucket is at or above one of its limits.}
+    ReplicationStatus:
+      type: object
+      additionalProperties: false
+      required: [bucket, destination, state, lag_seconds, pending, pending_more, failed, failed_more, skipped, skipped_more, prune_needed, data_lost]
+      properties:
+        bucket: {type: string}
+        destination: {type: string}
+        state: {type: string, enum: [synced, syncing, failing]}
+        lag_seconds: {type: integer, format: int64, description: "The age of the oldest change that is not at the destination, failed keys included."}
+        pending: {type: integer, description: "Changes that wait, up to 1,000. It is -1 if the change feed cannot be read."}
+        pending_more: {type: boolean}
+        failed: {type: array, description: Up to 40 keys that are being retried., items: {$ref: "#/components/schemas/ReplicationKey"}}
+        failed_more: {type: boolean, description: Further keys have failed. They are retried too.}
+        skipped: {type: array, description: Up to 20 keys that cannot be replicated until they change., items: {$ref: "#/components/schemas/ReplicationKey"}}
+        skipped_more: {type: boolean}
+        last_error: {type: string, description: It stays after the replication has recovered.}
+        last_error_time: {type: string, format: date-time}
+        prune_needed: {type: boolean, description: The destination may still have objects that were deleted.}
+        data_lost: {type: boolean, description: The destination may have objects that the cluster has lost.}
+    ReplicationKey:
+      type: object
+      additionalProperties: false
+      required: [name, reason, since]
+      properties:
+        name: {type: string}
+        reason: {type: string}
+        since: {type: string, format: date-time}
     BucketCreate:
       type: object
       additionalProperties: false
@@ -1381,7 +1423,8 @@ components:
         versioning: {type: string, enum: [enabled, suspended], description: The server also accepts other letter case and `true` for `enabled`.}
         object_lock: {type: string, description: "`enabled`, or a mode and a period, such as `governance 30 days` or `compliance 2 years`. Requires versioning. Object Lock cannot be turned off again."}
         feed: {type: boolean, description: Turns the change feed on or off. Turning it off expires all cursors.}
-        force: {type: boolean, description: Allows a policy without redundancy.}
+        replicate: {type: string, description: "Replicates the bucket to `REMOTE/BUCKET[/PREFIX]` and turns its feed on; the empty string ends that. Requires a root key."}
+        force: {type: boolean, description: "Allows a policy without redundancy, and a destination that cannot be listed now."}
         quota_bytes: {type: integer, format: int64, minimum: 0, description: Limits all versions and open uploads; 0 removes the limit. Requires a root key.}
         quota_objects: {type: integer, format: int64, minimum: 0, description: Limits the number of objects; 0 removes the limit. Requires a root key.}
     Change:

@@ -47,7 +47,7 @@ func takeStores(c *Config) *gate.Gate {
 var userRoutes = map[string]bool{
 	"GET /v1/buckets": true, "POST /v1/buckets": true,
 	"GET /v1/buckets/{bucket}": true, "PATCH /v1/buckets/{bucket}": true, "DELETE /v1/buckets/{bucket}": true,
-	"GET /v1/buckets/{bucket}/changes": true, "GET /v1/buckets/{bucket}/usage": true,
+	"GET /v1/buckets/{bucket}/changes": true, "GET /v1/buckets/{bucket}/usage": true, "GET /v1/buckets/{bucket}/replication": true,
 
 	"GET /v1/cluster": true, "GET /v1/cluster/map": true,
 	"GET /v1/cluster/nodes/{node}/moves": true, "GET /v1/cluster/nodes/{node}/losses": true,

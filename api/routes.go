@@ -33,6 +33,7 @@ var routes = [...]route{
 	{http.MethodGet, "/v1/buckets/{bucket}/usage", (*Handler).getUsage},
 	{http.MethodGet, "/v1/buckets/{bucket}/objects", nil},
 	{http.MethodGet, "/v1/buckets/{bucket}/changes", (*Handler).getChanges},
+	{http.MethodGet, "/v1/buckets/{bucket}/replication", (*Handler).getReplication},
 	{http.MethodGet, "/v1/objects/{bucket}/{name}", nil},
 	{http.MethodHead, "/v1/objects/{bucket}/{name}", nil},
 	{http.MethodPut, "/v1/objects/{bucket}/{name}", nil},

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -105,6 +106,7 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
   quota_bytes    limit on all versions and open uploads, such as 10Gi; 0 or none removes it
   quota_objects  limit on the number of objects; 0 or none removes it
   feed           true or false: the change feed, which 'ais changes' reads
+  replicate      REMOTE/BUCKET[/PREFIX] to keep a copy there, or none; see 'ais show replication'
 
 Object Lock cannot be turned off again. A convert job applies a new policy to the stored objects: see
 'ais show job convert'.`,
@@ -138,7 +140,7 @@ Object Lock cannot be turned off again. A convert job applies a new policy to th
 			return printBucket(s, g, b)
 		},
 	}
-	c.Flags().BoolVar(&force, "force", false, "allow a policy without redundancy (copies=1)")
+	c.Flags().BoolVar(&force, "force", false, "allow a policy without redundancy (copies=1), or a destination that cannot be listed now")
 	c.ValidArgsFunction = completeArgs(g, completeBucket)
 	return c
 }
@@ -166,6 +168,11 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 				return change, usagef("feed: %w", err)
 			}
 			change.Feed = &on
+		case "replicate":
+			if slices.Contains([]string{"none", "off", "false"}, strings.ToLower(strings.TrimSpace(value))) {
+				value = ""
+			}
+			change.Replicate = &value
 		case "versioning":
 			change.Versioning = &value
 		case "object_lock":
@@ -179,7 +186,7 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 				return change, err
 			}
 		default:
-			known := []string{"name", "policy", "min_copies", "versioning", "object_lock", "quota_bytes", "quota_objects", "feed"}
+			known := []string{"name", "policy", "min_copies", "versioning", "object_lock", "quota_bytes", "quota_objects", "feed", "replicate"}
 			if key == "copies" || key == "ec" {
 				return change, usagef("unknown bucket property %q: did you mean policy=%s?", key, arg)
 			}
@@ -201,6 +208,9 @@ func printBucket(s Surroundings, g *globals, b *api.Bucket) error {
 	t.add("object_lock", orDash(b.ObjectLock))
 	t.add("feed", strconv.FormatBool(b.Feed))
 	t.add("region", orDash(b.Region))
+	if b.Replicate != "" {
+		t.add("replicate", b.Replicate)
+	}
 	if b.QuotaBytes > 0 {
 		t.add("quota_bytes", g.units.size(b.QuotaBytes))
 	}

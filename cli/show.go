@@ -17,6 +17,7 @@ func newShow(s Surroundings, g *globals) *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(newShowCluster(s, g), newShowMap(s, g), newShowConfig(s, g), newShowRebalance(s, g), newShowJob(s, g), newShowStorage(s, g), newShowInspect(s, g),
 		newShowPerformance(s, g), newShowLog(s, g))
+	c.AddCommand(newShowReplication(s, g))
 	return c
 }
 

@@ -160,6 +160,7 @@ func (c BucketUpdate) apply(next *View, at ais.ControlIndex) (Result, error) {
 	if err := next.notePolicy(old, b.Policy, at); err != nil {
 		return Result{}, err
 	}
+	next.noteReplication(old, &b, at)
 	if c.Rename != "" && c.Rename != old.Name {
 		i, found := searchName(next.byName, c.Rename)
 		if found {
@@ -202,6 +203,7 @@ func (c BucketDeleted) apply(next *View, at ais.ControlIndex) (Result, error) {
 	next.byName = slices.DeleteFunc(slices.Clone(next.byName), same)
 	next.byID = slices.DeleteFunc(slices.Clone(next.byID), same)
 	next.setHistory(b.ID, nil)
+	next.noteReplication(b, &ais.Bucket{ID: b.ID}, 0)
 	next.endDeletion(b.ID)
 	next.abandonArchive(b, at)
 	return Result{}, nil

@@ -65,6 +65,7 @@ var goldenCommands = []string{
 	`{"v":1,"kind":"root.put","body":{"root":{"number":1,"wrapped":"d3JhcHBlZA==","created":7000}}}`,
 	`{"v":1,"kind":"remote.put","body":{"remote":{"name":"old","url":"https://host","region":"eu","ca":"PEM","sealed":"c2VhbGVk","created":8000}}}`,
 	`{"v":1,"kind":"remote.delete","body":{"name":"old"}}`,
+	`{"v":1,"kind":"replication.update","body":{"bucket":4,"replication":{"bound":5,"revision":6,"due":true,"progress":"p"},"job":"j","token":7}}`,
 	`{"v":1,"kind":"bucket.convert","body":{"id":4,"change":9,"step":"switch"}}`,
 }
 
@@ -72,7 +73,7 @@ func TestCommandGolden(t *testing.T) {
 	seen := map[string]bool{}
 	kinds := map[Kind]bool{}
 	remote := Remote{Name: "old", URL: "https://host", Region: "eu", CA: "PEM", Sealed: []byte("sealed"), CreatedUnix: 8000}
-	for _, c := range append(everyScript(), RemotePut{remote}, RemoteDelete{"old"}, BucketConvert{ID: 4, Change: 9, Step: ConvertSwitch}) {
+	for _, c := range append(everyScript(), RemotePut{remote}, RemoteDelete{"old"}, ReplicationUpdate{4, Replication{5, 6, true, "p"}, "j", 7}, BucketConvert{ID: 4, Change: 9, Step: ConvertSwitch}) {
 		kinds[c.Kind()] = true
 		b, err := Encode(c)
 		if err != nil {

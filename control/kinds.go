@@ -55,6 +55,7 @@ var knownKinds = [...]kindRow{
 	{KindBucketConvert, convertLevel, 1, true, decodeAs[BucketConvert]},
 	{KindRemotePut, DataServicesLevel, 1, true, decodeAs[RemotePut]},
 	{KindRemoteDelete, DataServicesLevel, 1, true, decodeAs[RemoteDelete]},
+	{KindReplicationUpdate, DataServicesLevel, 1, false, decodeAs[ReplicationUpdate]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {

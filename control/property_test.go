@@ -122,6 +122,9 @@ func drawCommand(t *rapid.T, v *View) Command {
 		return RemotePut{Remote{Name: fmt.Sprint("remote-", small("remote")), URL: "http://host", Sealed: []byte{1}}}
 	case KindRemoteDelete:
 		return RemoteDelete{Name: fmt.Sprint("remote-", small("remote"))}
+	case KindReplicationUpdate:
+		id, revision := bucket()
+		return ReplicationUpdate{Bucket: id, Replication: Replication{Bound: revision, Revision: revision}}
 	case KindRootPut:
 		return RootPut{Root{Number: uint32(small("root")), Wrapped: []byte{1}}}
 	case KindClusterSeal:

@@ -39,6 +39,8 @@ type snapshot struct {
 	Recent     []*outcome        `json:"recent"` // by index
 
 	Histories map[ais.BucketID]*ais.CopyHistory `json:"copy_histories,omitempty"`
+
+	Replications map[ais.BucketID]*Replication `json:"replications,omitempty"`
 	nextState
 }
 
@@ -80,6 +82,7 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 		Histories:  v.histories,
 		nextState:  v.next,
 	}
+	s.Replications = v.replications
 	if s.Config == nil {
 		s.Config = map[string]values{}
 	}
@@ -146,7 +149,7 @@ func (s *snapshot) view() (*View, error) {
 		config:     newConfig(s.Config[""]),
 		next:       s.nextState,
 	}
-	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.register, s.proposals} {
+	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.replicationList, s.register, s.proposals} {
 		if err := fill(v); err != nil {
 			return nil, err
 		}

@@ -37,6 +37,8 @@ type View struct {
 
 	histories map[ais.BucketID]*ais.CopyHistory // of buckets whose policy has changed
 
+	replications map[ais.BucketID]*Replication // of buckets that are replicated to a remote
+
 	xactions []*Xaction // in the order of creation; ids and keys are unique
 	recent   []*outcome // of the last proposals, by index; ids are unique; at most recentMax
 

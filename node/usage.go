@@ -19,7 +19,8 @@ func (n *node) openUsage(g *group) {
 	}}
 	n.quotas = &usage.Quotas{Measure: n.meter.Usage, Targets: func() int { return len(n.state.Map().Members()) }}
 	// Only voters export the figures, which bounds the number of measurements.
-	n.metrics.MustRegister(n.meter.Metrics(g.ctx, func() bool {
+	exports := func() bool {
 		return n.health.ready.Load() && slices.Contains(n.replica.Status().VoterSeats, n.boot.Seat)
-	}))
+	}
+	n.metrics.MustRegister(n.meter.Metrics(g.ctx, exports), n.dispatch.ReplicationMetrics(exports))
 }

@@ -125,7 +125,7 @@ var operations = [...]operation{
 	{name: "PutBucketNotificationConfiguration", method: methodPut, on: onBucket, sub: "notification", serve: bucketNotification.put},
 	{name: "GetBucketReplication", method: methodGet, on: onBucket, sub: "replication", serve: none(codeNoSuchReplication)},
 	{name: "PutBucketReplication", method: methodPut, on: onBucket, sub: "replication"},
-	{name: "DeleteBucketReplication", method: methodDelete, on: onBucket, sub: "replication", serve: (*request).nothingToDelete},
+	{name: "DeleteBucketReplication", method: methodDelete, on: onBucket, sub: "replication", serve: (*request).deleteReplication},
 	{name: "GetBucketWebsite", method: methodGet, on: onBucket, sub: "website", serve: bucketWebsite.get},
 	{name: "PutBucketWebsite", method: methodPut, on: onBucket, sub: "website", serve: bucketWebsite.put},
 	{name: "DeleteBucketWebsite", method: methodDelete, on: onBucket, sub: "website", serve: bucketWebsite.remove},

@@ -20,6 +20,14 @@ func (r *request) nothingToDelete() error {
 	return nil
 }
 
+// deleteReplication does not report success for a bucket that continues to be replicated.
+func (r *request) deleteReplication() error {
+	if r.bucket.ReplicatesTo() != "" {
+		return failWith(codeInvalidBucketState, "The bucket is replicated by its property 'replicate'. Change that with 'ais bucket props'.")
+	}
+	return r.nothingToDelete()
+}
+
 // stat finds the object, or the version of it, that the request is about.
 func (r *request) stat() (*ais.Object, error) {
 	v, err := r.readVersion()

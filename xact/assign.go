@@ -57,6 +57,7 @@ func isWide(x *control.Xaction) bool { return x.Scope.Target == 0 && !job.Automa
 func (s *Scheduler) ready(now ais.Instant, v *control.View) (ready []*control.Xaction, busy map[lane]int, wide map[string]int) {
 	busy, wide = map[lane]int{}, map[string]int{}
 	user, writer := map[ais.BucketID]string{}, map[ais.BucketID]string{} // the first exclusive job that uses, or writes to, a bucket
+	first := map[work]string{}
 	for _, x := range v.Xactions() {
 		k, ok := Lookup(x.Kind)
 		if !ok || k.Way == job.Fleet || x.State.Finished() {
@@ -73,6 +74,9 @@ func (s *Scheduler) ready(now ais.Instant, v *control.View) (ready []*control.Xa
 				user[b] = cmp.Or(user[b], x.ID)
 			}
 			writer[to] = cmp.Or(writer[to], x.ID)
+		}
+		if w := (work{x.Kind, x.Scope}); k.Continuous {
+			blocker, first[w] = cmp.Or(blocker, first[w]), cmp.Or(first[w], x.ID)
 		}
 		j := s.jobs[x.ID]
 		switch {

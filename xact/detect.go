@@ -48,10 +48,10 @@ func Detect(env *job.Env, k *job.Kind, now time.Time) []Candidate {
 	return found
 }
 
-// marked gives the candidates of a partitioned kind the parameter of an automatic job.
+// marked gives the candidates of a partitioned or continuous kind the parameter of an automatic job.
 func marked(k *job.Kind, found []job.Candidate) (all []Candidate) {
 	for _, c := range found {
-		if k.Way == job.Partitioned {
+		if k.Way == job.Partitioned || k.Continuous {
 			parameters := map[string]string{job.ParameterAutomatic: "true"}
 			maps.Copy(parameters, c.Parameters)
 			c.Parameters = parameters
@@ -138,6 +138,8 @@ func workOf(v *control.View) map[work]workState {
 		switch {
 		case shared && !job.Automatic(x):
 			continue
+		case x.State == control.XactionFailed && k.Continuous:
+			rest = automaticGap
 		case x.State == control.XactionAborted, x.State == control.XactionFailed && !shared:
 			rest = RestAfter
 		case shared: // a target whose part failed rests by itself, and the others go on

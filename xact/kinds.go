@@ -18,6 +18,7 @@ import (
 	"github.com/ais/ais/xact/rebalance"
 	"github.com/ais/ais/xact/rebuild"
 	"github.com/ais/ais/xact/removebucket"
+	"github.com/ais/ais/xact/replicate"
 	"github.com/ais/ais/xact/resilver"
 	"github.com/ais/ais/xact/vacuum"
 )
@@ -35,6 +36,7 @@ var kinds = [...]job.Kind{
 	rebalance.Kind,
 	rebuild.Kind,
 	removebucket.Kind,
+	replicate.Kind,
 	resilver.Kind,
 	vacuum.Kind,
 }

@@ -26,6 +26,8 @@ type Bucket struct {
 	QuotaBytes   int64  `json:"quota_bytes,omitempty"`
 	QuotaObjects int64  `json:"quota_objects,omitempty"`
 	Usage        *Usage `json:"usage,omitempty"`
+	// Replicate is the destination of the bucket's replication, as REMOTE/BUCKET[/PREFIX].
+	Replicate string `json:"replicate,omitempty"`
 }
 
 // BucketCreate asks for a new bucket.
@@ -47,6 +49,8 @@ type BucketChange struct {
 	// A quota of 0 removes the limit. Only root may change quotas.
 	QuotaBytes   *int64 `json:"quota_bytes,omitempty"`
 	QuotaObjects *int64 `json:"quota_objects,omitempty"`
+	// Replicate sets the destination, or with "" removes it. Only root may. Force skips the check that it can be listed.
+	Replicate *string `json:"replicate,omitempty"`
 }
 
 // BucketPage is buckets in name order. Next is set where there are more: ask again with after=Next.

@@ -241,3 +241,11 @@ groups:
         annotations:
           summary: Webhook {{ $labels.webhook }} accepts no events
           description: Repair the receiver or correct notify.webhooks. Events are kept and sent again.
+
+      - alert: AisBucketReplicationLagging
+        expr: max by (job, bucket) (ais_bucket_replication_lag_seconds) > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The remote copy of bucket {{ $labels.bucket }} is {{ $value | humanizeDuration }} behind
+          description: Run `ais show replication BUCKET` for the last error and the keys that failed. No change is dropped meanwhile.

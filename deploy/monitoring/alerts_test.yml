@@ -294,3 +294,20 @@ tests:
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="AisWebhookFailing"}', value: 1}
+
+  - name: the destination of a replicated bucket is down, and returns
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_bucket_replication_lag_seconds{job="ais", instance="a", bucket="photos"}', values: 0+60x30 0x30}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 18m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="AisBucketReplicationLagging"}', value: 1}
+      - expr: *firing
+        eval_time: 35m
+        exp_samples: []

@@ -62,6 +62,12 @@ func decodeCursor(text string, b *ais.Bucket) (c cursor, err error) {
 	return c, nil
 }
 
+// Span returns the position that a cursor has reached, and the end of the feed at its first page.
+func Span(text string, b *ais.Bucket) (at, start Position, err error) {
+	c, err := decodeCursor(text, b)
+	return c.at, c.start, err
+}
+
 // check returns nil if the feed can be continued from c in a state and a generation of the cluster.
 func (c cursor) check(s State, generation ais.Generation) error {
 	expired := func(why string) error {

@@ -41,7 +41,7 @@ func (e *Entry) SetCurrent(o *ais.Object) {
 }
 
 func (e *Entry) change() ais.Change {
-	return ais.Change{Name: e.Name, Version: e.Version, Kind: e.Kind, Deleted: e.Deleted, Current: e.Current, Size: e.Size,
+	return ais.Change{Name: e.Name, Version: e.Version, Kind: e.Kind, Stamp: e.Position.Stamp(), Deleted: e.Deleted, Current: e.Current, Size: e.Size,
 		ETag: ais.ETag{Sum: e.Sum, Parts: e.Parts}, ModifiedUnix: e.ModifiedUnix}
 }
 

@@ -88,6 +88,9 @@ func (c *Caller) UpdateBucket(old *ais.Bucket, b ais.Bucket, named ...string) (*
 	if b.Quota() != old.Quota() && !c.identity.Root { // else an owner could lift the limits set for it
 		return nil, ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key may change the quota of a bucket")
 	}
+	if b.ReplicatesTo() != old.ReplicatesTo() && !c.identity.Root { // the keys of a remote are root's
+		return nil, ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key may change the replication of a bucket")
+	}
 	if b.Name != old.Name {
 		if err := c.allowRename(old, b.Name); err != nil {
 			return nil, err

@@ -73,6 +73,13 @@ func (c *Caller) deleteVersions(b *ais.Bucket) error {
 			return err
 		}
 	}
+	if now, err := c.gate.Bucket(b.Name); err != nil || now.ID != b.ID {
+		return err
+	} else if now.ReplicatesTo() != "" { // these deletes must not reach the remote copy
+		if _, err := c.gate.config.Buckets.UpdateBucket(c.ctx, now.WithReplication("")); err != nil {
+			return err
+		}
+	}
 	ctx := c.changeContext(b)
 	return c.eachVersionPage(b, ais.ListLimitMax, func(page []ais.ListEntry) error {
 		if err := c.allowPurge(b, page); err != nil {

@@ -64,7 +64,7 @@ const (
 	ParameterTo        = "to"        // the bucket that the job writes to
 	ParameterTarget    = "target"    // a node id, copied to the job's scope
 	ParameterMountpath = "mountpath" // a mountpath id of that node, copied to the job's scope
-	ParameterAutomatic = "automatic" // marks a partitioned job that a detector asked for
+	ParameterAutomatic = "automatic" // marks a job that a detector asked for
 )
 
 // Kind defines a kind of job. The CLI, REST validation, metrics and the scheduler all derive from it.
@@ -80,6 +80,9 @@ type Kind struct {
 	BucketOptional bool
 	// Exclusive makes a job wait while an earlier exclusive job writes to one of its buckets, or uses the one it writes to.
 	Exclusive bool
+	// Continuous says that the jobs of a bucket continue each other's work. They run one at a time, and a failure does not
+	// suspend automatic ones, because the kind paces its own retries.
+	Continuous bool
 	// Preempted says that a newer cluster map ends the job and starts another.
 	Preempted bool
 	// Window is how long after a job completed an identical request without a key counts as its duplicate.

@@ -71,7 +71,7 @@ const upgradedLevel = 3
 // Upgraded reports whether every node knows partitioned jobs, jobs that cover all buckets, and their calls.
 func Upgraded(v *control.View) bool { return v.Level() >= upgradedLevel }
 
-// Automatic reports whether a detector asked for a job of a partitioned kind.
+// Automatic reports whether a detector asked for a job of a partitioned or continuous kind.
 func Automatic(x *control.Xaction) bool { return x.Parameters[ParameterAutomatic] != "" }
 
 // LastAutomatic returns the automatic job of a kind that completed or failed last, or nil.

@@ -178,6 +178,11 @@ func (r *removal) countUploads(_ context.Context, _ *ais.Bucket, page []ais.Uplo
 }
 
 func (r *removal) delete(ctx context.Context, b *ais.Bucket, page []ais.ListEntry) (failed error) {
+	if b.ReplicatesTo() != "" { // these deletes must not reach the remote copy
+		if _, err := r.env.UpdateBucket(ctx, b.WithReplication("")); err != nil {
+			return ais.Errorf(ais.Unavailable, "turn off the replication of bucket %q: %w", b.Name, err)
+		}
+	}
 	requests := make([]*ais.DeleteRequest, len(page))
 	for i := range page {
 		requests[i] = &ais.DeleteRequest{Bucket: b, Name: page[i].Name, Version: &page[i].Version}

@@ -1,0 +1,148 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/feed"
+	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/remote"
+	"github.com/ais/ais/xact/removebucket"
+	"github.com/ais/ais/xact/replicate"
+)
+
+// Replication answers what the control state does not hold about the replication of buckets.
+type Replication interface {
+	// ProbeDestination checks that a destination exists and can be listed.
+	ProbeDestination(ctx context.Context, at remote.Location) error
+	PendingChanges(ctx context.Context, of *replicate.Status) (count int, more bool, err error)
+}
+
+const (
+	probeMax   = 15 * time.Second
+	pendingMax = 3 * time.Second
+)
+
+func (h *Handler) getReplication(w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
+	b, err := h.gate.Bucket(chi.URLParam(r, "bucket"))
+	if err != nil {
+		return err
+	}
+	caller := askedOf(r).caller
+	askedOf(r).facts.listing = &ais.ListRequest{Bucket: b, Limit: ais.ListLimitMax} // the status names keys under any prefix
+	if err := caller.Allow(gate.ListBucket, gate.Resource{Bucket: b}); err != nil {
+		return err
+	}
+	s, err := replicate.StatusOf(h.config.State.View(), b, time.Now())
+	if err != nil {
+		return err
+	}
+	out := showReplication(b, s, caller.Admin() == nil)
+	if h.config.Replication != nil {
+		ctx, cancel := context.WithTimeout(r.Context(), pendingMax)
+		defer cancel()
+		if count, more, err := h.config.Replication.PendingChanges(ctx, s); err == nil {
+			out.Pending, out.PendingMore = count, more
+		}
+	}
+	switch {
+	case s.Failing:
+		out.State = "failing"
+	case s.Working || out.Pending != 0:
+		out.State = "syncing"
+	}
+	return answer(w, http.StatusOK, out)
+}
+
+func showReplication(b *ais.Bucket, s *replicate.Status, root bool) ReplicationStatus {
+	out := ReplicationStatus{Bucket: b.Name, Destination: b.ReplicatesTo(), State: "synced", LagSeconds: int64(s.Lag / time.Second), Pending: -1,
+		Failed: []ReplicationKey{}, FailedMore: s.FailedMore, Skipped: []ReplicationKey{}, SkippedMore: s.SkippedMore,
+		LastError: s.LastError, LastErrorTime: s.LastErrorTime, PruneNeeded: s.PruneNeeded, DataLost: s.DataLost}
+	const withheld = "the reason is shown to root only" // it can name the address of the remote
+	for _, k := range s.Failed {
+		if !root {
+			k.Reason = withheld
+		}
+		out.Failed = append(out.Failed, ReplicationKey(k))
+	}
+	for _, k := range s.Skipped {
+		out.Skipped = append(out.Skipped, ReplicationKey(k))
+	}
+	if !root && out.LastError != "" {
+		out.LastError = withheld
+	}
+	return out
+}
+
+// setReplication sets or removes the destination of a bucket, and keeps the change feed on while it has one.
+func (h *Handler) setReplication(r *http.Request, c *BucketChange, view *control.View, b *ais.Bucket) error {
+	if c.Replicate != nil {
+		if err := askedOf(r).caller.Admin(); err != nil { // before the remote is asked
+			return ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key may change the replication of a bucket")
+		}
+		to, err := h.destination(r.Context(), view, b, strings.TrimSpace(*c.Replicate), c.Force)
+		if err != nil {
+			return err
+		}
+		*b = b.WithReplication(to)
+	}
+	if b.ReplicatesTo() == "" {
+		return nil
+	}
+	if c.Feed != nil && !*c.Feed {
+		return ais.Errorf(ais.Invalid, "the replication of bucket %q needs its change feed: turn off both, with replicate=none feed=false", b.Name)
+	}
+	feed.Set(b, true, time.Now())
+	return nil
+}
+
+func (h *Handler) destination(ctx context.Context, view *control.View, b *ais.Bucket, text string, force bool) (string, error) {
+	if text == "" {
+		return "", nil
+	}
+	if err := view.RequireDataServices("replication to a remote"); err != nil {
+		return "", err
+	}
+	at, err := replicate.Destination(view, b, text)
+	if err != nil {
+		return "", err
+	}
+	if slices.ContainsFunc(view.Xactions(), func(x *control.Xaction) bool {
+		return x.Kind == removebucket.Name && x.Scope.Bucket == b.ID && !x.State.Finished()
+	}) {
+		return "", ais.Errorf(ais.Invalid, "bucket %q is being removed", b.Name)
+	}
+	if force || h.config.Replication == nil || at.String() == b.ReplicatesTo() {
+		return at.String(), nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, probeMax)
+	defer cancel()
+	if err := h.config.Replication.ProbeDestination(ctx, at); err != nil {
+		return "", ais.NounErrorf(ais.Invalid, control.NounRemote, "cannot list %s (use force to set it anyway): %w", at, err)
+	}
+	return at.String(), nil
+}
+
+// replicationNotes names the buckets whose replication needs an operator.
+func replicationNotes(view *control.View) (notes []string) {
+	for _, b := range view.Buckets() {
+		if b.ReplicatesTo() == "" {
+			continue
+		}
+		if s, err := replicate.StatusOf(view, b, time.Now()); err == nil && s.Failing {
+			notes = append(notes, fmt.Sprintf("the replication of bucket %s is failing, with a lag of %s: see 'ais show replication %s'", b.Name, s.Lag, b.Name))
+		}
+	}
+	return bounded(notes)
+}

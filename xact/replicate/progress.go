@@ -1,0 +1,253 @@
+package replicate
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/feed"
+)
+
+// Bounds of what the control state holds for one bucket.
+const (
+	failedMax  = 40
+	skippedMax = 20
+	reasonMax  = 300
+)
+
+const (
+	retryMin    = 5 * time.Second
+	retryMax    = time.Hour   // between attempts at a key
+	runRetryMax = time.Minute // between attempts at a destination that is down
+	// lateAfter is how long a request without an answer may still take effect: S3 refuses an older signature.
+	lateAfter = 15 * time.Minute
+)
+
+// progress is control.Replication.Progress. Times are Unix seconds, and 0 is none.
+//
+// Every change before Cursor is at the destination, or its key is in Failed or Skipped, or it is after the cursor of
+// Overflow or Replay.
+type progress struct {
+	Cursor     string `json:"cursor,omitempty"`
+	CursorTime int64  `json:"cursor_time,omitempty"`
+	URL        string `json:"url,omitempty"` // of the remote that Cursor holds for
+
+	// Behind is a time up to which all changes are before Cursor. It is 0 if no later change is known.
+	Behind int64 `json:"behind,omitempty"`
+	// Sample was the end of the feed at SampleTime. It advances Behind while the job never catches up.
+	Sample     feed.Position `json:"sample,omitzero"`
+	SampleTime int64         `json:"sample_time,omitempty"`
+
+	// History changes when the cluster gives up data as lost.
+	History history `json:"history,omitzero"`
+	// DeletesAfter is the position after which deletions are replicated. It is feed.End during the pass after a loss.
+	DeletesAfter feed.Position `json:"deletes_after,omitzero"`
+
+	Failed      []entry `json:"failed,omitempty"`
+	Skipped     []entry `json:"skipped,omitempty"`
+	SkippedMore bool    `json:"skipped_more,omitempty"`
+
+	Overflow *rewind  `json:"overflow,omitempty"` // covers the failures for which Failed had no room
+	Late     []rewind `json:"late,omitempty"`     // at most two; they cover what a late request could undo
+	Replay   *rewind  `json:"replay,omitempty"`   // is being read, beside Cursor
+
+	Running   bool   `json:"running,omitempty"`  // a run has begun and not ended
+	Ended     int64  `json:"ended,omitempty"`    // the last run
+	Failures  int    `json:"failures,omitempty"` // runs in a row
+	Error     string `json:"error,omitempty"`
+	ErrorTime int64  `json:"error_time,omitempty"`
+
+	PruneNeeded bool `json:"prune_needed,omitempty"`
+	DataLost    bool `json:"data_lost,omitempty"`
+}
+
+type history struct {
+	Epoch      ais.ControlIndex `json:"epoch"`
+	Generation ais.Generation   `json:"generation"`
+}
+
+// entry is a key that was not replicated.
+type entry struct {
+	Name    string `json:"name"`
+	Deleted []byte `json:"deleted,omitempty"` // item.deleted
+	Reason  string `json:"reason"`
+	Since   int64  `json:"since"`
+	Tries   int    `json:"tries,omitempty"`
+	At      int64  `json:"at,omitempty"` // the next attempt
+}
+
+// rewind is a place from which the feed must be read again.
+type rewind struct {
+	Cursor string `json:"cursor"`
+	At     int64  `json:"at,omitempty"`    // when to start
+	Since  int64  `json:"since,omitempty"` // the first failure that it covers
+	Tries  int    `json:"tries,omitempty"`
+}
+
+// progressOf reads a record. Unreadable progress counts as none, so the replication starts over.
+func progressOf(record *control.Replication) *progress {
+	p := new(progress)
+	if json.Unmarshal([]byte(record.Progress), p) != nil {
+		return new(progress)
+	}
+	return p
+}
+
+func (p *progress) String() string {
+	text, _ := json.Marshal(p) // no field can fail
+	return string(text)
+}
+
+func backoff(tries int, most time.Duration) int64 {
+	return int64(min(retryMin<<min(max(tries-1, 0), 20), most) / time.Second)
+}
+
+func reason(err error) string {
+	text := err.Error()
+	return strings.ToValidUTF8(text[:min(len(text), reasonMax)], "")
+}
+
+// deletion returns the newest deletion of a key that is still to be replicated.
+func (p *progress) deletion(name string) (newest ais.Stamp) {
+	for _, list := range [][]entry{p.Failed, p.Skipped} {
+		for _, e := range list {
+			if e.Name == name {
+				copy(newest[:], e.Deleted)
+			}
+		}
+	}
+	return newest
+}
+
+// note records the outcome for a key. It reports false for a failure that does not fit.
+func (p *progress) note(it item, outcome error, now int64) (kept bool) {
+	e := entry{Name: it.name, Since: now}
+	forget := func(old entry) bool {
+		if old.Name == it.name {
+			e.Since, e.Tries = old.Since, old.Tries
+		}
+		return old.Name == it.name
+	}
+	if p.Failed, p.Skipped = slices.DeleteFunc(p.Failed, forget), slices.DeleteFunc(p.Skipped, forget); outcome == nil {
+		return true
+	}
+	if e.Reason = reason(outcome); !it.deleted.IsZero() {
+		e.Deleted = it.deleted[:]
+	}
+	if ais.NounOf(outcome) == nounSkipped {
+		if len(p.Skipped) < skippedMax {
+			p.Skipped = append(p.Skipped, e)
+		} else {
+			p.SkippedMore = true
+		}
+		return true
+	}
+	p.Error, p.ErrorTime = e.Reason, now
+	if len(p.Failed) == failedMax {
+		return false
+	}
+	e.Tries++
+	e.At = now + backoff(e.Tries, retryMax)
+	p.Failed = append(p.Failed, e)
+	return true
+}
+
+// earlier returns the earlier of two cursors.
+func earlier(b *ais.Bucket, x, y string) string {
+	at, _, _ := feed.Span(x, b) // the empty cursor is at zero
+	if other, _, _ := feed.Span(y, b); other.Less(at) {
+		return y
+	}
+	return x
+}
+
+// overflow schedules a replay for a failure in the page after from.
+func (p *progress) overflow(b *ais.Bucket, from rewind, now int64) {
+	next := rewind{Cursor: from.Cursor, Since: from.Since, Tries: from.Tries + 1}
+	if next.Since == 0 {
+		next.Since = now
+	}
+	if old := p.Overflow; old != nil {
+		next.Cursor, next.Since, next.Tries = earlier(b, old.Cursor, next.Cursor), min(old.Since, next.Since), max(old.Tries, next.Tries)
+		next.At = old.At
+	} else {
+		next.At = now + backoff(next.Tries, retryMax)
+	}
+	p.Overflow = &next
+}
+
+// doubt schedules a replay of the changes after Cursor, for when the requests that are in flight can no longer land.
+// Only the second replay is ever postponed, so constant doubts cannot prevent all of them.
+func (p *progress) doubt(now int64) {
+	at := now + int64(lateAfter/time.Second)
+	if len(p.Late) == 2 {
+		p.Late[1].At = at
+		return
+	}
+	p.Late = append(p.Late, rewind{Cursor: p.Cursor, At: at})
+}
+
+// startReplay starts a rewind that is due, unless one is being read.
+func (p *progress) startReplay(now int64) {
+	switch {
+	case p.Replay != nil:
+	case len(p.Late) > 0 && p.Late[0].At <= now:
+		p.Replay, p.Late = new(p.Late[0]), p.Late[1:]
+	case p.Overflow != nil && p.Overflow.At <= now:
+		p.Replay, p.Overflow = p.Overflow, nil
+	}
+}
+
+// resync has all keys compared again, beside the new changes.
+func (p *progress) resync() {
+	if p.Replay == nil {
+		p.Replay = new(rewind)
+	}
+	p.Replay.Cursor, p.SkippedMore = "", false
+}
+
+// restart begins a full pass, after the feed has refused Cursor. That pass is not told of all deletions.
+func (p *progress) restart(lost bool) {
+	p.Cursor, p.Overflow, p.Replay, p.SampleTime, p.SkippedMore, p.PruneNeeded = "", nil, nil, 0, false, true
+	if lost {
+		p.DeletesAfter, p.DataLost = feed.End(), true
+	}
+}
+
+// resting reports whether the last run failed too recently for another.
+func (p *progress) resting(now int64) bool {
+	return p.Failures > 0 && now < p.Ended+backoff(p.Failures, runRetryMax)
+}
+
+// hasWork reports whether a job has something to do even if the feed has no new change.
+func (p *progress) hasWork(now int64) bool {
+	return p.Behind != 0 || p.Failures > 0 || p.Replay != nil || p.Overflow != nil && p.Overflow.At <= now ||
+		len(p.Late) > 0 && p.Late[0].At <= now || slices.ContainsFunc(p.Failed, func(e entry) bool { return e.At <= now })
+}
+
+// failedMore reports whether there are failures that Failed does not name.
+func (p *progress) failedMore() bool {
+	return p.Overflow != nil || p.Replay != nil && p.Replay.Since != 0
+}
+
+// lag returns the age in seconds of the oldest change that is known not to be at the destination.
+func (p *progress) lag(now int64) (seconds int64) {
+	since := func(t int64) {
+		if t != 0 {
+			seconds = max(seconds, now-t)
+		}
+	}
+	since(p.Behind)
+	for _, e := range p.Failed {
+		since(e.Since)
+	}
+	for _, r := range []*rewind{p.Overflow, p.Replay} {
+		if r != nil {
+			since(r.Since)
+		}
+	}
+	return seconds
+}

@@ -1,0 +1,339 @@
+package replicate
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/feed"
+	"github.com/ais/ais/internal/remote"
+	"github.com/ais/ais/xact/job"
+)
+
+const (
+	pollEvery   = 500 * time.Millisecond // of the feed, by a job that has caught up
+	commitEvery = 2 * time.Second
+	idleMax     = 5 * time.Second // an automatic job waits so long for further changes
+	turnMax     = time.Minute     // then it gives its worker slot to other buckets
+)
+
+// run is one run of a job.
+type run struct {
+	*progress
+	env       *job.Env
+	task      *job.Task
+	bucket    *ais.Bucket // as of the start of the run
+	bound     ais.ControlIndex
+	to        remote.Location
+	pruning   bool
+	pruned    string // the checkpoint
+	behind    int64  // Behind as of the last commit
+	committed time.Time
+	caughtUp  int64 // when the last complete page was read
+	changed   bool  // there is progress to commit
+}
+
+func now() int64 { return time.Now().Unix() }
+
+func work(ctx context.Context, env *job.Env, t *job.Task) error {
+	view := env.State.View()
+	b, ok := view.BucketByID(t.Job.Scope.Bucket)
+	record := view.Replications()[t.Job.Scope.Bucket]
+	err := errUnbound()
+	if ok && record != nil {
+		r := &run{progress: progressOf(record), env: env, task: t, bucket: b, bound: record.Bound, caughtUp: now()}
+		if r.to, err = remote.ParseLocation(b.ReplicatesTo()); err != nil {
+			return err
+		}
+		err = r.end(ctx, r.run(ctx))
+		if r.checkBound() == nil {
+			return err
+		}
+		err = errUnbound()
+	}
+	if job.Automatic(t.Job) {
+		return nil
+	}
+	return err
+}
+
+func errUnbound() error {
+	return ais.NounErrorf(ais.Precondition, ais.NounBucket, "the replication of the bucket was turned off or has another destination")
+}
+
+func (r *run) checkBound() error {
+	if record := r.env.State.View().Replications()[r.bucket.ID]; record == nil || record.Bound != r.bound {
+		return errUnbound()
+	}
+	return nil
+}
+
+func (r *run) run(ctx context.Context) error {
+	if err := r.begin(ctx); err != nil {
+		return err
+	}
+	began, active, reached := time.Now(), time.Now(), false
+	for {
+		busy, complete, err := r.step(ctx)
+		if err != nil {
+			return err
+		}
+		if reached = (reached || complete) && r.Cursor != ""; busy {
+			active = time.Now()
+		}
+		switch automatic := job.Automatic(r.task.Job); {
+		case automatic && (time.Since(active) >= idleMax || time.Since(began) >= turnMax || r.awaited()):
+			return nil
+		case !automatic && reached && r.Replay == nil && !r.pruning:
+			return nil
+		}
+		if r.changed && (!complete || time.Since(r.committed) >= commitEvery) {
+			if err := r.commit(ctx); err != nil {
+				return err
+			}
+		}
+		if complete && r.Replay == nil && !r.pruning {
+			if err := job.Sleep(ctx, pollEvery); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+func (r *run) begin(ctx context.Context) error {
+	if r.Running { // the last runner may have left requests in flight
+		r.doubt(now())
+	}
+	r.Running = true
+	requested := !job.Automatic(r.task.Job)
+	r.pruning = option(r.task.Job, ParameterPrune)
+	if requested {
+		for i := range r.Failed {
+			r.Failed[i].At = 0
+		}
+		if r.Overflow != nil {
+			r.Overflow.At = 0
+		}
+	}
+	if option(r.task.Job, ParameterResync) && r.task.At == "" {
+		r.resync()
+	}
+	if err := r.commit(ctx); err != nil || !requested {
+		return err
+	}
+	r.pruned = cmp.Or(r.task.At, checkpointBegun)
+	r.task.Reached(r.pruned)
+	d, err := r.destination(ctx)
+	if err != nil {
+		return err
+	}
+	return Probe(ctx, d.Client, r.to)
+}
+
+// step does one batch of each kind of work, so that none delays new changes for long. complete reports that all changes
+// from before the call have been dealt with.
+func (r *run) step(ctx context.Context) (busy, complete bool, err error) {
+	if url := urlOf(r.env.State.View(), r.to); url != r.URL {
+		if r.URL != "" { // another server, perhaps
+			r.resync()
+		}
+		r.URL = url
+	}
+	r.startReplay(now())
+	r.changed = r.changed || r.Cursor == ""
+	if busy, complete, err = r.follow(ctx); err != nil {
+		return false, false, err
+	}
+	for _, do := range []func(context.Context) (bool, error){r.retry, r.replay, r.prune} {
+		did, err := do(ctx)
+		if err != nil {
+			return false, false, err
+		}
+		busy = busy || did
+	}
+	r.changed, r.Failures = r.changed || busy || r.Behind != r.behind || r.Failures > 0, 0
+	r.task.Pulse()
+	return busy, complete, nil
+}
+
+// follow replicates the page after the cursor.
+func (r *run) follow(ctx context.Context) (busy, complete bool, err error) {
+	asked := now()
+	page, err := r.read(ctx, r.Cursor)
+	if ais.IsCursorExpired(err) {
+		r.restart(false)
+		page, err = r.read(ctx, "")
+	}
+	if err != nil {
+		return false, false, err
+	}
+	at, start, err := feed.Span(page.Cursor, r.bucket)
+	if err != nil {
+		return false, false, err
+	}
+	if r.DeletesAfter == (feed.Position{}) {
+		r.DeletesAfter = start
+	}
+	if busy = len(page.Changes) > 0; busy {
+		r.Behind = cmp.Or(r.Behind, r.caughtUp)
+	}
+	if err := r.apply(ctx, page.Changes, rewind{Cursor: r.Cursor}); err != nil {
+		return false, false, err
+	}
+	if r.Cursor, r.CursorTime = page.Cursor, asked; page.More {
+		return busy, false, r.sample(ctx, at)
+	}
+	if r.Behind, r.SampleTime, r.caughtUp = 0, 0, asked; busy {
+		r.Behind = asked
+	}
+	if r.DeletesAfter == feed.End() {
+		r.DeletesAfter = at
+	}
+	return busy, true, nil
+}
+
+// read returns a page. If data has been given up as lost, it restarts the replication and reports an expired cursor.
+func (r *run) read(ctx context.Context, cursor string) (*ais.ChangePage, error) {
+	page, failed := r.env.Feed.Changes(ctx, r.bucket.ID, cursor, ais.ChangesMax)
+	b, err := r.env.Bucket(r.bucket.ID)
+	if err != nil {
+		return nil, err
+	}
+	state, err := feed.StateOf(b)
+	if err != nil {
+		return nil, err
+	}
+	old := r.History
+	if r.History = (history{state.Epoch, r.env.State.View().Map().Generation()}); old != (history{}) && old != r.History {
+		r.restart(true)
+		return nil, ais.NounErrorf(ais.Precondition, ais.NounCursor, "the cluster has given up data as lost")
+	}
+	return page, failed
+}
+
+// sample advances Behind when the cursor has passed what was the end of the feed at a known time.
+func (r *run) sample(ctx context.Context, at feed.Position) error {
+	if r.SampleTime != 0 && at.Less(r.Sample) {
+		return nil
+	}
+	r.Behind = max(r.Behind, r.SampleTime)
+	asked := now()
+	page, err := r.env.Feed.Changes(ctx, r.bucket.ID, "", 1)
+	if err != nil {
+		return err
+	}
+	_, end, err := feed.Span(page.Cursor, r.bucket)
+	if err == nil {
+		r.Sample, r.SampleTime = end, asked
+	}
+	return err
+}
+
+// replay replicates one page of a part of the feed that was read before.
+func (r *run) replay(ctx context.Context) (busy bool, err error) {
+	from := r.Replay
+	if from == nil {
+		return false, nil
+	}
+	page, err := r.read(ctx, from.Cursor)
+	if ais.IsCursorExpired(err) {
+		from.Cursor, r.PruneNeeded = "", true
+		return true, nil
+	}
+	if err == nil {
+		err = r.apply(ctx, page.Changes, *from)
+	}
+	if err != nil {
+		return false, err
+	}
+	if from.Cursor = page.Cursor; !page.More {
+		r.Replay = nil
+	}
+	return true, nil
+}
+
+// retry repeats the failed keys that are due.
+func (r *run) retry(ctx context.Context) (busy bool, err error) {
+	var items []item
+	for _, e := range r.Failed {
+		if e.At <= now() {
+			items = append(items, item{e.Name, r.deletion(e.Name)})
+		}
+	}
+	return len(items) > 0, r.replicate(ctx, items, rewind{}) // each of them has its place in Failed
+}
+
+// apply replicates the keys of the page after from.
+func (r *run) apply(ctx context.Context, changes []ais.Change, from rewind) error {
+	var items []item
+	index, deletes := map[string]int{}, false
+	for _, c := range changes {
+		i, seen := index[c.Name]
+		if !seen {
+			i, index[c.Name], items = len(items), len(items), append(items, item{c.Name, r.deletion(c.Name)})
+		}
+		if c.Kind != ais.ChangeWritten && items[i].deleted.Less(c.Stamp) {
+			items[i].deleted, deletes = c.Stamp, true
+		}
+	}
+	// The removal of a bucket turns off its replication before it deletes. A commit after the page was read proves that
+	// this has not happened, however old this node's view is.
+	if deletes || len(items) > 0 && (r.behind == 0 && r.Behind != 0 || r.Cursor == "") {
+		if err := r.commit(ctx); err != nil {
+			return err
+		}
+	}
+	return r.replicate(ctx, items, from)
+}
+
+// awaited reports whether another job waits for this one.
+func (r *run) awaited() bool {
+	return slices.ContainsFunc(r.env.State.View().Xactions(), func(x *control.Xaction) bool {
+		return x.Kind == Name && x.Scope == r.task.Job.Scope && x.ID != r.task.Job.ID && !x.State.Finished()
+	})
+}
+
+// end records how the run went, and returns the result of the job.
+func (r *run) end(ctx context.Context, failure error) error {
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	if r.Running, r.Ended = false, now(); failure != nil && ais.NounOf(failure) != control.NounXaction {
+		r.Failures, r.Error, r.ErrorTime = r.Failures+1, reason(failure), r.Ended
+	}
+	if failure == nil && r.Behind != 0 { // the last page had changes
+		asked := now()
+		if page, err := r.env.Feed.Changes(ctx, r.bucket.ID, r.Cursor, 1); err == nil && len(page.Changes) == 0 {
+			r.Cursor, r.CursorTime, r.Behind = page.Cursor, asked, 0
+		}
+	}
+	if err := r.commit(ctx); err != nil {
+		return cmp.Or(failure, err)
+	}
+	switch automatic := job.Automatic(r.task.Job); {
+	case failure != nil && automatic:
+		return ais.Errorf(ais.Precondition, "%w", failure) // Watch starts the next attempt
+	case failure != nil || automatic:
+		return failure
+	case len(r.Failed) > 0:
+		return ais.Errorf(ais.Precondition, "objects were not replicated ('ais show replication %s' lists them); the first is %q: %s",
+			r.bucket.Name, r.Failed[0].Name, r.Failed[0].Reason)
+	case r.failedMore():
+		return ais.Errorf(ais.Unavailable, "objects were not replicated: %s", r.Error)
+	}
+	return nil
+}
+
+// commit stores the progress. It fails if the job has another runner, or the bucket another destination.
+func (r *run) commit(ctx context.Context) error {
+	pass := r.task.Pass()
+	err := r.env.Propose(ctx, control.ReplicationUpdate{Bucket: r.bucket.ID, Job: pass.Job, Token: pass.Token,
+		Replication: control.Replication{Bound: r.bound, Due: r.Running || r.hasWork(now()) && !r.resting(now()), Progress: r.String()}})
+	if err == nil {
+		r.behind, r.committed, r.changed = r.Behind, time.Now(), false
+	}
+	return err
+}

@@ -1,0 +1,83 @@
+package replicate
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/feed"
+	"github.com/ais/ais/xact/job"
+)
+
+// Status is the state of a bucket's replication, as of the job's last commit.
+type Status struct {
+	Lag                     time.Duration // of the oldest change that is not at the destination, failed keys included
+	Working                 bool          // changes wait, or objects are being compared again
+	Failing                 bool          // the last run failed, or keys did
+	Failed, Skipped         []Key
+	FailedMore, SkippedMore bool // the lists are incomplete
+	LastError               string
+	LastErrorTime           time.Time
+	PruneNeeded             bool // deletions may have been missed
+	DataLost                bool // the destination may have objects that the cluster has lost
+
+	bucket ais.BucketID
+	cursor string
+}
+
+// Key is a key that was not replicated.
+type Key struct {
+	Name, Reason string
+	Since        time.Time
+}
+
+// StatusOf returns the status of a bucket. The error is of kind NotFound if it is not replicated.
+func StatusOf(v *control.View, b *ais.Bucket, now time.Time) (*Status, error) {
+	record := v.Replications()[b.ID]
+	if record == nil {
+		return nil, notReplicated(ais.NotFound, b)
+	}
+	p := progressOf(record)
+	keys := func(entries []entry) (all []Key) {
+		for _, e := range entries {
+			all = append(all, Key{e.Name, e.Reason, time.Unix(e.Since, 0).UTC()})
+		}
+		return all
+	}
+	s := &Status{Lag: time.Duration(p.lag(now.Unix())) * time.Second, Working: p.Behind != 0 || p.Replay != nil || p.Cursor == "",
+		Failing: p.Failures > 0 || len(p.Failed) > 0 || p.failedMore(), Failed: keys(p.Failed), Skipped: keys(p.Skipped), FailedMore: p.failedMore(),
+		SkippedMore: p.SkippedMore, LastError: p.Error, PruneNeeded: p.PruneNeeded, DataLost: p.DataLost, bucket: b.ID, cursor: p.Cursor}
+	if p.ErrorTime != 0 {
+		s.LastErrorTime = time.Unix(p.ErrorTime, 0).UTC()
+	}
+	return s, nil
+}
+
+// Pending counts the changes that wait, up to one page of the feed.
+func (s *Status) Pending(ctx context.Context, changes job.Feed) (count int, more bool, err error) {
+	page, err := changes.Changes(ctx, s.bucket, s.cursor, ais.ChangesMax)
+	if ais.IsCursorExpired(err) {
+		page, err = changes.Changes(ctx, s.bucket, "", ais.ChangesMax)
+	}
+	if err != nil {
+		return 0, false, err
+	}
+	return len(page.Changes), page.More, nil
+}
+
+// Passed reports whether replication needs the content of a version no longer. That also holds without replication.
+func Passed(v *control.View, b *ais.Bucket, o *ais.Object) bool {
+	record := v.Replications()[b.ID]
+	if record == nil || !o.Latest {
+		return true
+	}
+	p := progressOf(record)
+	passed := func(cursor string) bool {
+		at, _, err := feed.Span(cursor, b)
+		return err == nil && feed.PositionOf(o.Modified, 0).Less(at)
+	}
+	return passed(p.Cursor) && (p.Overflow == nil || passed(p.Overflow.Cursor)) && (p.Replay == nil || passed(p.Replay.Cursor)) &&
+		!slices.ContainsFunc(p.Failed, func(e entry) bool { return e.Name == o.Name })
+}

@@ -1,0 +1,62 @@
+package replicate
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/remote"
+	"github.com/ais/ais/xact/job"
+)
+
+const (
+	watchEvery = 2 * time.Second       // each bucket
+	watchGap   = 20 * time.Millisecond // between any two, which bounds the load with many buckets
+)
+
+// Watch marks the replications that need a job as due, until ctx ends. The primary runs it. An idle bucket costs one
+// empty page of its feed in each round, and no command.
+func Watch(ctx context.Context, env *job.Env) {
+	for job.Sleep(ctx, watchEvery) == nil {
+		for _, id := range slices.Sorted(maps.Keys(env.State.View().Replications())) {
+			if err := watch(ctx, env, id); err != nil {
+				env.Log.Debug("a replication is not marked as due yet", "bucket", id, "err", err)
+			}
+			if job.Sleep(ctx, watchGap) != nil {
+				return
+			}
+		}
+	}
+}
+
+func watch(ctx context.Context, env *job.Env, id ais.BucketID) error {
+	view := env.State.View()
+	b, ok := view.BucketByID(id)
+	record := view.Replications()[id]
+	if !ok || record == nil || slices.ContainsFunc(view.Xactions(), func(x *control.Xaction) bool {
+		return x.Kind == Name && x.Scope.Bucket == id && x.State == control.XactionRunning
+	}) {
+		return nil
+	}
+	p, next, asked := progressOf(record), *record, now()
+	if p.Behind == 0 {
+		// The lag also grows while no job can run, or the feed cannot be read.
+		if page, err := env.Feed.Changes(ctx, id, p.Cursor, 1); err != nil || len(page.Changes) > 0 {
+			p.Behind = asked
+			next.Progress = p.String()
+		}
+	}
+	to, err := remote.ParseLocation(b.ReplicatesTo())
+	if err != nil {
+		return err
+	}
+	aging := time.Duration(asked-p.CursorTime)*time.Second > view.Config().Get(control.FeedRetention).Duration()/2
+	next.Due = next.Due || (p.hasWork(asked) || aging || p.URL != urlOf(view, to)) && !p.resting(asked)
+	if next == *record {
+		return nil
+	}
+	return env.Propose(ctx, control.ReplicationUpdate{Bucket: id, Replication: next})
+}
