@@ -10,6 +10,10 @@ import (
 // headLife is how long a signed head is sent again: servers accept a signature for 15 minutes.
 const headLife = 5 * time.Minute
 
+// headsMax is the largest key space whose heads are kept. In a larger one, keys rarely repeat and the heads would
+// take gigabytes.
+const headsMax = 1 << 20
+
 // head is the bytes of a request up to and with the empty line.
 type head struct {
 	bytes []byte
@@ -29,7 +33,7 @@ func newHeads(p *Plan, t target) *heads {
 	h := &heads{plan: p, target: t, cache: map[string][]atomic.Pointer[head]{},
 		signer: signer{access: p.AccessKey, secret: p.SecretKey, region: p.Region, host: t.host}}
 	for _, op := range []Operation{Put, Get, Head, Delete} {
-		if p.Op == op || p.Op == Mixed {
+		if (p.Op == op || p.Op == Mixed) && p.Keys <= headsMax {
 			h.cache[op.method()] = make([]atomic.Pointer[head], p.Keys)
 		}
 	}

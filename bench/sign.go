@@ -4,7 +4,9 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
+	"hash"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -13,9 +15,40 @@ import (
 const payloadHash = "UNSIGNED-PAYLOAD"
 
 // signer makes the headers of AWS Signature Version 4 for requests without a signed body.
-// Immutable, so any number of goroutines may use it.
+// Any number of goroutines may use it.
 type signer struct {
 	access, secret, region, host string
+
+	seconds sync.Pool // of *second
+}
+
+// second holds what all signatures of one second have in common.
+type second struct {
+	unix      int64
+	mac       hash.Hash // keyed with the day's signing key
+	canonical string    // the canonical request after its query
+	toSign    string    // the string to sign before its digest
+	headers   string    // up to the signature
+	scratch   []byte
+}
+
+func (s *signer) newSecond(now time.Time) *second {
+	const signed = "host;x-amz-content-sha256;x-amz-date"
+	moment := now.UTC().Format("20060102T150405Z")
+	day := moment[:len("20060102")]
+	scope := day + "/" + s.region + "/s3/aws4_request"
+	key := []byte("AWS4" + s.secret)
+	for _, step := range []string{day, s.region, "s3", "aws4_request"} {
+		h := hmac.New(sha256.New, key)
+		h.Write([]byte(step))
+		key = h.Sum(nil)
+	}
+	return &second{unix: now.Unix(), mac: hmac.New(sha256.New, key),
+		canonical: strings.Join([]string{"", "host:" + s.host, "x-amz-content-sha256:" + payloadHash, "x-amz-date:" + moment, "",
+			signed, payloadHash}, "\n"),
+		toSign: "AWS4-HMAC-SHA256\n" + moment + "\n" + scope + "\n",
+		headers: "x-amz-content-sha256: " + payloadHash + "\r\nx-amz-date: " + moment + "\r\n" +
+			"Authorization: AWS4-HMAC-SHA256 Credential=" + s.access + "/" + scope + ", SignedHeaders=" + signed + ", Signature="}
 }
 
 // appendHeaders appends the headers that authenticate a request, each ending in CRLF. Path and query
@@ -24,27 +57,20 @@ func (s *signer) appendHeaders(b []byte, now time.Time, method, path, query stri
 	if s.access == "" {
 		return b
 	}
-	const signed = "host;x-amz-content-sha256;x-amz-date"
-	moment := now.UTC().Format("20060102T150405Z")
-	day := moment[:len("20060102")]
-	scope := day + "/" + s.region + "/s3/aws4_request"
-
-	canonical := strings.Join([]string{method, path, query,
-		"host:" + s.host, "x-amz-content-sha256:" + payloadHash, "x-amz-date:" + moment, "",
-		signed, payloadHash}, "\n")
-	digest := sha256.Sum256([]byte(canonical))
-	toSign := strings.Join([]string{"AWS4-HMAC-SHA256", moment, scope, hex.EncodeToString(digest[:])}, "\n")
-
-	key := []byte("AWS4" + s.secret)
-	for _, step := range []string{day, s.region, "s3", "aws4_request", toSign} {
-		h := hmac.New(sha256.New, key)
-		h.Write([]byte(step))
-		key = h.Sum(nil)
+	x, _ := s.seconds.Get().(*second)
+	if x == nil || x.unix != now.Unix() {
+		x = s.newSecond(now)
 	}
-	b = append(b, "x-amz-content-sha256: "+payloadHash+"\r\nx-amz-date: "+moment+"\r\n"...)
-	b = append(b, "Authorization: AWS4-HMAC-SHA256 Credential="+s.access+"/"+scope...)
-	b = append(b, ", SignedHeaders="+signed+", Signature="...)
-	b = hex.AppendEncode(b, key)
+	defer s.seconds.Put(x)
+	text := append(append(x.scratch[:0], method...), '\n')
+	text = append(append(text, path...), '\n')
+	text = append(append(text, query...), x.canonical...)
+	digest := sha256.Sum256(text)
+	text = hex.AppendEncode(append(text[:0], x.toSign...), digest[:])
+	x.mac.Reset()
+	x.mac.Write(text)
+	x.scratch = x.mac.Sum(text[:0])
+	b = hex.AppendEncode(append(b, x.headers...), x.scratch)
 	return append(b, "\r\n"...)
 }
 

@@ -185,23 +185,21 @@ func (w *worker) put(ctx context.Context, now time.Time, key int64) (result, err
 
 // check turns a reply that is no success into an error with what the server said.
 func (l *load) check(op Operation, key int64, r reply, err error) error {
-	name := keyName(l.plan.Prefix, key)
 	if err != nil {
-		return ais.Errorf(ais.Unavailable, "%s %s: %w", op, name, err)
+		return ais.Errorf(ais.Unavailable, "%s %s: %w", op, keyName(l.plan.Prefix, key), err)
 	}
 	if r.status/100 != 2 {
-		return ais.Errorf(ais.Internal, "%s %s: %s", op, name, r.said())
+		return ais.Errorf(ais.Internal, "%s %s: %s", op, keyName(l.plan.Prefix, key), r.said())
 	}
 	return nil
 }
 
 func (l *load) checkBody(key int64, r reply) error {
-	name := keyName(l.plan.Prefix, key)
 	if r.size != l.plan.Size {
-		return ais.Errorf(ais.Corrupt, "get %s: received %d bytes, want %d", name, r.size, l.plan.Size)
+		return ais.Errorf(ais.Corrupt, "get %s: received %d bytes, want %d", keyName(l.plan.Prefix, key), r.size, l.plan.Size)
 	}
 	if l.plan.Verify && !bytes.Equal(r.body, l.body(key)) {
-		return ais.Errorf(ais.Corrupt, "get %s: the content differs from what put writes", name)
+		return ais.Errorf(ais.Corrupt, "get %s: the content differs from what put writes", keyName(l.plan.Prefix, key))
 	}
 	return nil
 }
