@@ -29,6 +29,8 @@ CLIENTS ?= 16
 NEMESES ?= all
 # BENCH is what `make bench` and `make figures` hand to `ais bench suite` and `ais bench cluster`.
 BENCH ?=
+# COMPARE is what `make compare` hands to `ais bench compare`.
+COMPARE ?=
 # PLATFORMS are those that `make dist` builds for. Its VERSION, such as v1.2.3, comes from git by default.
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
@@ -157,6 +159,11 @@ thrash-ci: build ## run the short thrash test of CI (under three minutes): kills
 .PHONY: bench
 bench: build ## measure a node on this machine's disk: throughput, latency, server CPU
 	.ci/bench $(BENCH)
+
+.PHONY: compare
+compare: build ## measure ais beside MinIO, Garage and SeaweedFS (15 minutes); writes bin/compare.md and bin/compare.svg
+	@.ci/peers
+	$(binary) bench compare --chart bin/compare.svg $(COMPARE) | tee bin/compare.md
 
 .PHONY: figures
 figures: build ## measure a cluster on this machine: a join, a leave, a loss, a restart, with 100,000 objects (some minutes)

@@ -52,7 +52,7 @@ The bucket is created if it does not exist, and the objects are left in it.`,
 	f.BoolVar(&p.Prepare, "prepare", false, "write every key once before measuring")
 	f.BoolVar(&p.Verify, "verify", false, "for --op get, compare every byte with what put writes")
 	c.PreRun = func(*cobra.Command, []string) { p.Op = bench.Operation(op) }
-	c.AddCommand(newBenchSuite(s, g), newBenchCluster(s, g))
+	c.AddCommand(newBenchSuite(s, g), newBenchCluster(s, g), newBenchCompare(s, g))
 	return c
 }
 

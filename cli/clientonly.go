@@ -36,6 +36,10 @@ func newBenchCluster(Surroundings, *globals) *cobra.Command {
 	return linuxOnly("cluster", "Measure the recovery of a local cluster")
 }
 
+func newBenchCompare(Surroundings, *globals) *cobra.Command {
+	return linuxOnly("compare", "Measure ais beside other S3 servers")
+}
+
 // nodeFlags declares the flags that select the offline form of force-new, so that it can be refused by name.
 func nodeFlags(c *cobra.Command) {
 	c.Flags().String("dir", "", "directory of a stopped node (Linux only)")

@@ -107,7 +107,8 @@ var Floors = []Package{
 	{Path: "node", Floor: 6, Says: "Reads configuration, builds the parts, runs them; the only package that knows everybody."},
 
 	{Path: "bench", Floor: 7, Says: "A load generator for any S3 endpoint."},
-	{Path: "cli", Floor: 7, Siblings: []string{"bench", "drill", "sim", "thrash"}, Says: "The commands."},
+	{Path: "cli", Floor: 7, Siblings: []string{"bench", "drill", "internal/compare", "sim", "thrash"}, Says: "The commands."},
+	{Path: "internal/compare", Floor: 7, Siblings: []string{"bench"}, Says: "Measures ais beside other S3 servers."},
 	{Path: "cmd/ais", Floor: 7, Siblings: []string{"cli", "bench"}, Says: "A main of a few lines."},
 	{Path: "sim", Floor: 7, Says: "A whole cluster in one goroutine under simulated faults, held to its rules."},
 	{Path: "drill", Floor: 7, Says: "Jobs with their runners in one goroutine under faults, held to their rules."},
