@@ -290,7 +290,9 @@ func (m minioReplica) kills(t *testing.T) {
 	m.ais("rm", bucket+"/deleted")
 	m.put(bucket, "second", append(replicateKeys("new", 20), "replaced")...)
 	importPutParts(t, m.local, bucket, "parts", minio.PutObjectOptions{}, 1, 2)
-	m.await(bucket, "reports the outage", func(s apiclient.ReplicationStatus) bool { return s.State == "failing" && s.Pending > 0 && s.LagSeconds > 0 })
+	m.await(bucket, "reports the outage", func(s apiclient.ReplicationStatus) bool {
+		return s.State == "failing" && s.Pending > 0 && s.LagSeconds > 0
+	})
 
 	var held atomic.Bool
 	m.proxy.inject(func(_ http.ResponseWriter, r *http.Request, _ http.Handler) bool {
