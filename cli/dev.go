@@ -21,6 +21,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/budget"
 	"github.com/ais/ais/mountpath"
 )
 
@@ -31,6 +32,7 @@ type devOptions struct {
 	port       int
 	mountpaths int
 	tls        bool
+	memory     int64 // of all nodes together; 0: the default of one node
 }
 
 // devPorts are the ports of a node, as cluster.json shows them.
@@ -82,6 +84,8 @@ A larger --nodes adds nodes.`,
 	c.Flags().IntVar(&o.nodes, "nodes", 0, fmt.Sprintf("number of nodes (default: as in the previous run, or %d)", devNodesDefault))
 	c.Flags().IntVar(&o.port, "port", 0, fmt.Sprintf("public port of the first node (default: as in the previous run, or %d)", devPortDefault))
 	c.Flags().IntVar(&o.mountpaths, "mountpaths", 0, fmt.Sprintf("mountpaths of each node (default: as in the previous run, or %d)", devMountpathsDefault))
+	c.Flags().Var(bytesFlag{&o.memory}, "memory", "memory budget, divided equally among the nodes; each gets at least 256MiB (default: that of one 'ais node')")
+	c.Flags().Lookup("memory").DefValue = ""
 	c.Flags().BoolVar(&o.tls, "tls", false, "serve HTTPS with a generated certificate, DIR/tls.crt; later runs in DIR keep HTTPS")
 	return c
 }
@@ -140,7 +144,7 @@ func runDev(ctx context.Context, s Surroundings, o devOptions) error {
 	if err != nil {
 		return err
 	}
-	d := &dev{surroundings: s, dir: dir, env: env, tls: certificate}
+	d := &dev{surroundings: s, dir: dir, env: env, tls: certificate, memory: max(budget.NodeMemory(o.memory)/int64(o.nodes), budget.MemoryMin)}
 	// Until the nodes are ready there is no cluster to describe.
 	if err := os.Remove(d.clusterFile()); err != nil && !os.IsNotExist(err) {
 		return err
@@ -211,6 +215,7 @@ type dev struct {
 	dir          string
 	env          devEnv
 	tls          devTLS
+	memory       int64 // budget of each node
 	nodes        []*devNode
 }
 
@@ -320,6 +325,7 @@ func (d *dev) command(ctx context.Context, n *devNode) (*exec.Cmd, *os.File, err
 	args := []string{"node", "--dir", n.Dir, "--listen", n.address(),
 		"--admin", net.JoinHostPort("127.0.0.1", strconv.Itoa(n.Ports.Admin))}
 	args = append(args, "--allow-shared-filesystem") // the mountpaths are directories side by side
+	args = append(args, "--memory", strconv.FormatInt(d.memory, 10))
 	args = append(args, d.tls.arguments()...)
 	for _, m := range n.Mountpaths {
 		args = append(args, "--mountpath", m)

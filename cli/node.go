@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/ais/ais/internal/budget"
 	"github.com/ais/ais/node"
 )
 
@@ -35,7 +36,8 @@ AIS_CLUSTER_SECRET, AIS_ROOT_ACCESS_KEY, AIS_ROOT_SECRET_KEY and AIS_METRICS_TOK
 for each, as in AIS_CLUSTER_SECRET_FILE. If no root key is set, the node that creates the cluster
 generates one and prints it once.
 
-The Go heap has a soft limit of 128 MiB plus 320 MiB per mountpath. Set GOMEMLIMIT to change it.`,
+The index cache, the buffers and the Go runtime's limit all follow from --memory. GOMEMLIMIT overrides
+the runtime's limit, and lowers a budget that is above it.`,
 		Example: `  # A single node
   ais node --dir /var/lib/ais
 
@@ -48,10 +50,9 @@ The Go heap has a soft limit of 128 MiB plus 320 MiB per mountpath. Set GOMEMLIM
 			if err != nil {
 				return usageError{err}
 			}
-			heap := heapLimit{s.Getenv}
-			heap.Fit(len(cfg.Mountpaths))
+			limitMemory(s, &cfg)
 			return node.Run(c.Context(), cfg, node.Surroundings{
-				Log: newLogger(s.Stderr, cfg), Announce: s.Stdout, Version: thisBuild().Version, Heap: heap})
+				Log: newLogger(s.Stderr, cfg), Announce: s.Stdout, Version: thisBuild().Version})
 		},
 	}
 	nodeFlags(c)
@@ -98,21 +99,13 @@ func newLogger(w io.Writer, cfg node.Config) *slog.Logger {
 	return slog.New(slog.NewTextHandler(w, o))
 }
 
-// Memory of a node. The Go heap holds, per mountpath, bodies on their way to disk
-// (limits.uploads_memory, 128 MiB), the cache of the index (64 MiB) and its memtables (twice 64 MiB).
-// Little of it changes from request to request, so collections are rare and cheap. The limit
-// (GOMEMLIMIT) keeps the heap from growing to twice that much before one comes; it lies above all of
-// it, for near the limit the process would do little but collect.
-const (
-	heapLimitBase      = 128 << 20 // bytes
-	heapLimitMountpath = 320 << 20 // bytes
-)
-
-// heapLimit implements node.Heap.
-type heapLimit struct{ getenv func(string) string }
-
-func (h heapLimit) Fit(mountpaths int) {
-	if h.getenv("GOMEMLIMIT") == "" {
-		debug.SetMemoryLimit(heapLimitBase + heapLimitMountpath*int64(mountpaths))
+// limitMemory sets the Go runtime's limit from the node's budget. GOMEMLIMIT overrides that limit. It then bounds the
+// budget, because with caches above the limit the process would do little but collect garbage.
+func limitMemory(s Surroundings, cfg *node.Config) {
+	total := budget.NodeMemory(cfg.Memory)
+	if s.Getenv("GOMEMLIMIT") == "" {
+		debug.SetMemoryLimit(budget.Divide(total).Runtime)
+	} else if limit := debug.SetMemoryLimit(-1); limit < total {
+		cfg.Memory = max(limit, budget.MemoryMin)
 	}
 }

@@ -18,7 +18,7 @@ import (
 func newVolume(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{Use: "volume", Short: "Check, rebuild and show the volumes of a stopped node", Args: cobra.NoArgs,
 		Long: `Check, rebuild and show the volumes of a stopped node. Give these commands the same --dir and --mountpath
-flags as 'ais node', or the same configuration file.`,
+flags as 'ais node', or the same configuration file. Without --index-dir, each index stays where it is.`,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(newVolumeCheck(s, g), newVolumeRebuild(s, g), newVolumeShow(s, g))
 	return c
@@ -35,6 +35,7 @@ func offline(s Surroundings, use, short string, rebuild bool, run func(ctx conte
 			if err != nil {
 				return usageError{err}
 			}
+			limitMemory(s, &cfg)
 			o := offlineRun{each: func(ctx context.Context, use func(context.Context, string, *volume.Store) error) error {
 				return node.Offline(ctx, cfg, node.Surroundings{Log: slog.New(slog.NewTextHandler(s.Stderr,
 					&slog.HandlerOptions{Level: max(cfg.LogLevel, slog.LevelWarn)})), Announce: s.Stdout}, rebuild, use)

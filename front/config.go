@@ -21,6 +21,8 @@ type Config struct {
 	// Observe is called for every request whose header can be parsed, before its handler; api tells REST from S3. It
 	// returns nil for a request that it does not follow. Nil: none is followed.
 	Observe func(ctx *fasthttp.RequestCtx, api bool) Observation
+	// Admit is called for every request within the limit of Requests, with the number in flight. False means 503. May be nil.
+	Admit func(inFlight int64) bool
 
 	Connections   int           // open connections; one more gets 503 and is closed
 	Requests      int           // requests in flight; one more gets 503

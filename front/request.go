@@ -80,6 +80,8 @@ func (s *Server) serve(ctx *fasthttp.RequestCtx) {
 		s.errorReply(&ctx.Response, c, f.refusal, f.complain)
 	case s.inFlight.Load() > int64(s.config.Requests):
 		s.errorReply(&ctx.Response, c, fasthttp.StatusServiceUnavailable, "too many requests in flight")
+	case s.config.Admit != nil && !s.config.Admit(s.inFlight.Load()):
+		s.errorReply(&ctx.Response, c, fasthttp.StatusServiceUnavailable, "too many requests in flight for the node's memory budget")
 	case r.door == doorAPI:
 		s.handlers.API(ctx)
 	default:

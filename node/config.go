@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/budget"
 )
 
 // Config is all that a node is told when it starts. What can be changed while it runs is in the
@@ -24,6 +25,12 @@ type Config struct {
 	Admin      string    // host:port of metrics, health, profiles; "" is Listen's host, port + 3
 	Advertise  string    // host at which other machines reach this one; "" is that of each address
 	Mountpaths []string  // where objects lie, on a node that is a target; none is Dir/mountpath
+
+	// IndexDir is an existing directory for the indexes of all mountpaths. "": each is on its mountpath.
+	IndexDir string
+	// Memory is the node's budget in bytes. 0: three quarters of the cgroup's limit, or else half of the machine's memory.
+	// The limit of the Go runtime is the caller's to set.
+	Memory int64
 
 	// TLSCert and TLSKey are PEM files with the certificate of the public port and its key. Both "": plain HTTP.
 	TLSCert, TLSKey string
@@ -91,6 +98,9 @@ func (c *Config) Validate() error {
 	}
 	if c.MetricsToken != "" && len(c.MetricsToken) < secretMin {
 		return ais.Errorf(ais.Invalid, "metrics-token has %d characters: use at least %d, for example from `openssl rand -hex 16`", len(c.MetricsToken), secretMin)
+	}
+	if c.Memory != 0 && c.Memory < budget.MemoryMin {
+		return ais.Errorf(ais.Invalid, "memory is %d bytes: a node needs at least %dMiB; give a size such as 4GiB", c.Memory, budget.MemoryMin>>20)
 	}
 	if c.LogFormat != "text" && c.LogFormat != "json" {
 		return ais.Errorf(ais.Invalid, "log-format %q: use text or json", c.LogFormat)
@@ -204,7 +214,15 @@ func (c *Config) validatePaths() error {
 		if len(c.Mountpaths) > 0 {
 			return ais.Errorf(ais.Invalid, "mountpath: a node with the roles %s holds no objects; add the role target, or remove the mountpaths", c.Roles)
 		}
+		if c.IndexDir != "" {
+			return ais.Errorf(ais.Invalid, "index-dir: a node with the roles %s has no index; add the role target, or remove the setting", c.Roles)
+		}
 		return nil
+	}
+	if c.IndexDir != "" {
+		if c.IndexDir, err = filepath.Abs(c.IndexDir); err != nil {
+			return ais.Errorf(ais.Invalid, "index-dir: %w", err)
+		}
 	}
 	if len(c.Mountpaths) == 0 {
 		c.Mountpaths = []string{filepath.Join(c.Dir, "mountpath")}

@@ -14,9 +14,9 @@ func (n *node) frontConfig() front.Config {
 	c, f := n.configured(), front.Default()
 	f.TrustedProxies = frontend.TrustedProxies(n.state, n.log)
 	f.CurrentDomains = func() []string { return slices.Concat(n.doors.Domains(), n.doors.Sites()) }
-	b := n.networkBudget()
-	f.Connections = n.capped(control.LimitsConnections, b.Clients)
-	f.Requests = n.capped(control.LimitsRequests, b.Requests)
+	b, ample := n.networkBudget(), budget.Process().Network(int(c.Get(control.LimitsHeaderSize).Size()))
+	f.Connections = n.capped(control.LimitsConnections, b.Clients, ample.Clients)
+	f.Requests = n.capped(control.LimitsRequests, b.Requests, ample.Requests)
 	f.HeaderBytes = int(c.Get(control.LimitsHeaderSize).Size())
 	f.HeaderTimeout = c.Get(control.LimitsHeaderTimeout).Duration()
 	f.IdleTimeout = c.Get(control.LimitsIdleTimeout).Duration()
@@ -26,12 +26,15 @@ func (n *node) frontConfig() front.Config {
 	return f
 }
 
-// capped returns the value of a setting, or most if the process cannot afford more.
-func (n *node) capped(key control.Name, most int) int {
+// capped returns the value of a setting, or most if the node cannot afford more. ample is most without a memory budget.
+func (n *node) capped(key control.Name, most, ample int) int {
 	value := int(n.configured().Get(key).Int())
 	if value > most {
-		limits := budget.Process()
-		n.log.Warn("setting lowered to fit the open-file and memory limits", "key", key, "configured", value, "effective", most,
+		limits, log := n.limits(), n.log.Warn
+		if value <= ample { // only the budget is in the way, as it is meant to be
+			log = n.log.Info
+		}
+		log("setting lowered to fit the open-file and memory limits", "key", key, "configured", value, "effective", most,
 			"open_files", limits.Files, "memory_bytes", limits.MemoryBytes)
 	}
 	return min(value, most)

@@ -20,7 +20,7 @@ import (
 
 // openGateway builds the parts that a request passes on its way to a target.
 func (n *node) openGateway(g *group) (err error) {
-	if n.courier, err = courier.New(courier.Default(), n.network, n.book.Find, n.log); err != nil {
+	if n.courier, err = courier.New(n.courierConfig(), n.network, n.book.Find, n.log); err != nil {
 		return err
 	}
 	g.start("courier", controlPhase, n.courier.Run)

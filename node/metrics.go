@@ -35,6 +35,12 @@ func storeMetricTable() []storeMetric {
 		{"free_bytes", "Free space of the filesystem.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return s.Free }},
 		{"reserve_bytes", "Free space reserved for deletes and vacuum. Client writes fail when only this is left.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return s.Reserve }},
 		{"index_bytes", "Size of the index.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return s.Index }},
+		{"index_separate", "1 if the index is in index-dir, 0 if it is on the mountpath.", prometheus.GaugeValue, func(s *volume.Stats) int64 {
+			if s.IndexSeparate {
+				return 1
+			}
+			return 0
+		}},
 		{"live_bytes", "Bytes of records that are in use.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return s.Live }},
 		{"dead_bytes", "Bytes of deleted or overwritten records that vacuum can reclaim.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return s.Dead }},
 		{"records", "Records in all volumes.", prometheus.GaugeValue, func(s *volume.Stats) int64 { return s.Records }},

@@ -8,7 +8,7 @@ import (
 
 // networkBudget returns what the limits of the process leave for the network.
 func (n *node) networkBudget() budget.Network {
-	return budget.Process().Network(int(n.configured().Get(control.LimitsHeaderSize).Size()))
+	return n.limits().Network(int(n.configured().Get(control.LimitsHeaderSize).Size()))
 }
 
 // passedHeader is how much longer the header of a request may get on its way from one node to another.

@@ -26,6 +26,9 @@ func Offline(ctx context.Context, cfg Config, s Surroundings, rebuild bool, use 
 	if _, err := disk.OS().Stat(state); err != nil {
 		return ais.Errorf(ais.NotFound, "no node has run on %s: %w", cfg.Dir, err)
 	}
+	if err := cfg.checkIndexDir(); err != nil {
+		return err
+	}
 	if err := n.lock(); err != nil {
 		return err
 	}
@@ -47,11 +50,12 @@ func Offline(ctx context.Context, cfg Config, s Surroundings, rebuild bool, use 
 		return err
 	}
 	var errs []error
+	memory := n.openStoreMemory()
 	clock := volume.NewClock(n.disks.Target(), n.disks.Epoch(), uint16(view.Map().Generation()), uint64(view.Map().Version()))
 	for i, p := range n.disks.Paths() {
 		err := p.Err()
 		if err == nil {
-			err = n.useStore(ctx, i, view, clock, rebuild, use)
+			err = n.useStore(ctx, i, view, clock, memory, rebuild, use)
 		}
 		if err != nil {
 			errs = append(errs, ais.Errorf(ais.KindOf(err), "mountpath %s: %w", p.Dir, err))
@@ -61,7 +65,7 @@ func Offline(ctx context.Context, cfg Config, s Surroundings, rebuild bool, use 
 }
 
 // useStore opens and runs the store of one mountpath for as long as use takes.
-func (n *node) useStore(ctx context.Context, i int, view *control.View, clock *volume.Clock, rebuild bool, use func(context.Context, string, *volume.Store) error) error {
+func (n *node) useStore(ctx context.Context, i int, view *control.View, clock *volume.Clock, memory *volume.Memory, rebuild bool, use func(context.Context, string, *volume.Store) error) error {
 	p, seed := n.disks.Paths()[i], uint64(view.Cluster().HashSeed)
 	st, err := volume.Open(ctx, volume.Options{
 		FS: p.FS, Dir: p.Data(), Cluster: n.disks.Cluster(), Target: n.disks.Target(), Mountpath: p.ID, Clock: clock,
@@ -69,6 +73,7 @@ func (n *node) useStore(ctx context.Context, i int, view *control.View, clock *v
 		Copies:   func(b ais.BucketID) uint8 { return uint8(view.CopiesAt(b, view.Map().Version())) },
 		CopiesAt: func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(view.CopiesAt(b, v)) },
 		Config:   volumeConfig(view.ConfigOf(n.record.Node.String())), Logger: n.log, Rebuild: rebuild,
+		Memory: memory, Index: volume.IndexDevice{FS: disk.OS(), Dir: n.cfg.IndexDir, Stay: true},
 		Now: func() int64 { return time.Now().UnixMilli() },
 	})
 	if err != nil {

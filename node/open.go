@@ -21,6 +21,9 @@ const firstLease = time.Second
 // doors. It returns when all that the last life had acknowledged can be served.
 func (n *node) open(g *group) (err error) {
 	ctx := g.ctx
+	if err := n.cfg.checkIndexDir(); err != nil {
+		return err
+	}
 	if err := n.reservePorts(ctx); err != nil {
 		return err
 	}
@@ -235,6 +238,7 @@ func (n *node) openDoors() error {
 	n.doors.Store(d)
 	config := n.frontConfig()
 	config.Observe = n.requestAuditor().Observe
+	config.Admit = n.openAdmission().Admit
 	n.front = front.New(config, n.frontHandlers(), n.log)
 	n.observer.Front.Store(n.front)
 	n.metrics.MustRegister(n.front.Metrics())

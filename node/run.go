@@ -147,7 +147,7 @@ func (n *node) openAndServe(g *group) error {
 	g.start("configuration", storePhase, n.followConfig)
 	n.health.ready.Store(true)
 	n.log.Info("ready", "listen", publicPort.Addr(), "tls", certificate != nil, "admin", n.cfg.Admin, "node", n.record.Node,
-		"congestion", congestion, "took", time.Since(n.began).Round(time.Millisecond))
+		"congestion", congestion, "memory_bytes", n.shares().Total, "took", time.Since(n.began).Round(time.Millisecond))
 	return nil
 }
 

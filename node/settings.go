@@ -130,6 +130,13 @@ func directSettings() []Setting {
 				c.Mountpaths = v
 				return nil
 			}},
+		{Name: "index-dir", Usage: "existing directory on a fast device for the indexes of all mountpaths (default: each index is on its mountpath)",
+			apply: text(func(c *Config) *string { return &c.IndexDir })},
+		{Name: "memory", Usage: "memory budget of the node, such as 4GiB (default: 3/4 of the cgroup's limit, or else half of the machine's memory)",
+			apply: one(func(c *Config, v string) (err error) {
+				c.Memory, err = typed.Size(v)
+				return err
+			})},
 		{Name: "allow-shared-filesystem", Usage: "accept several mountpaths on one filesystem; for trials only", Switch: true,
 			apply: truth(func(c *Config) *bool { return &c.AllowSharedFilesystem })},
 		{Name: "root-access-key", Usage: "access key of the root key; used only when the cluster is created", Secret: true,

@@ -18,6 +18,8 @@ func (n *node) openTarget(ctx context.Context) (err error) {
 	events := newStoreEvents()
 	view := n.replica.View()
 	n.state.Applying(view)
+	memory := n.openStoreMemory()
+	n.metrics.MustRegister(indexCacheMetrics(memory)...)
 	n.target, err = target.Open(ctx, target.Options{
 		Self: n.record.Node, Disks: n.disks, Seed: uint64(view.Cluster().HashSeed), Map: view.Map(),
 		BucketOpen:  n.state.BucketOpen,
@@ -42,9 +44,11 @@ func (n *node) openTarget(ctx context.Context) (err error) {
 		Shards:      packed{ctx: context.WithoutCancel(ctx), sets: n.coded},
 		Hot:         n.isHot,
 		Volume:      volumeConfig(n.configured()),
+		Memory:      memory,
+		Index:       n.openIndexDevice(),
 		Logger:      n.log, Events: func(m ais.MountpathID, e volume.Event) {
 			events.WithLabelValues(m.String(), e.Kind.String()).Inc()
-			if p := n.disks.Arrangement().Path(m); p != nil && e.Err != nil {
+			if p := n.disks.Arrangement().Path(m); p != nil && e.Err != nil && !e.IndexDevice {
 				p.Traffic.Note(e.Err) // of the index, which Pebble writes by itself
 			}
 			if e.Kind == volume.EventVacuumed && e.Volume.Coded() {

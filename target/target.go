@@ -69,6 +69,9 @@ type Options struct {
 	Resilvering func() bool
 	Volume      volume.Config
 	Logger      *slog.Logger
+	// Memory and Index are as in volume.Options.
+	Memory *volume.Memory
+	Index  volume.IndexDevice
 	// Events gets what happens in the stores; it must not block. May be nil.
 	Events func(ais.MountpathID, volume.Event)
 	// Now gives the wall clock, for display and for ages. Nil: time.Now.
@@ -213,7 +216,7 @@ func (t *Target) openStore(ctx context.Context, m *mount, rebuild bool) (*volume
 		MapVersion: madeAt, Shards: t.opt.Shards, Hot: t.opt.Hot, Retains: t.retains, DeferShards: t.opt.SetGone != nil,
 		CopiesAt: func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(t.opt.copiesAt(b, v)) },
 		Logger:   t.opt.Logger, Rebuild: rebuild, Now: func() int64 { return t.opt.Now().UnixMilli() },
-		Stores: func() int { return len(t.opt.Disks.Paths()) },
+		Stores: func() int { return len(t.opt.Disks.Paths()) }, Memory: t.opt.Memory, Index: t.opt.Index,
 		Events: func(e volume.Event) {
 			switch e.Kind { // what was marked whole may be so no more
 			case volume.EventDamage, volume.EventCorruptRead, volume.EventMissing, volume.EventPoisoned:

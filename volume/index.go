@@ -3,7 +3,6 @@ package volume
 import (
 	"errors"
 	"fmt"
-	"path"
 	"runtime"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -30,9 +29,8 @@ func (quiet) Fatalf(string, ...any) {}
 
 // openIndex opens the index at dir, which is made if it is not there.
 func (s *Store) openIndex(dir string) (*pebble.DB, *disk.Fuse, error) {
-	fuse := disk.NewFuse(disk.PebbleFS(s.opt.FS), func(err error) { s.indexBlew(err) })
-	// Pebble takes the memory of its memtables out of the cache.
-	cache := pebble.NewCache(s.opt.Config.IndexCache + 2*s.opt.Config.IndexMemtable)
+	fuse := disk.NewFuse(disk.PebbleFS(s.place.fs), func(err error) { s.indexBlew(err) })
+	cache, memtable := s.opt.indexMemory()
 	defer cache.Unref()
 	// MaxOpenFiles cannot go below 64 tables.
 	tables := s.opt.indexFiles()
@@ -42,7 +40,7 @@ func (s *Store) openIndex(dir string) (*pebble.DB, *disk.Fuse, error) {
 		FileCache:                   files,
 		Cache:                       cache,
 		DisableWAL:                  true, // the volumes are the log
-		MemTableSize:                uint64(s.opt.Config.IndexMemtable),
+		MemTableSize:                uint64(memtable),
 		MemTableStopWritesThreshold: 4,
 		L0CompactionThreshold:       4,
 		LBaseMaxBytes:               256 << 20,
@@ -71,7 +69,7 @@ func (s *Store) openIndex(dir string) (*pebble.DB, *disk.Fuse, error) {
 	return db, fuse, nil
 }
 
-func (s *Store) indexDir() string { return path.Join(s.opt.Dir, "index") }
+func (s *Store) indexDir() string { return s.place.index() }
 
 // indexError gives an error of the index its mark; nil stays nil.
 func (s *Store) indexError(err error) error {

@@ -17,7 +17,7 @@ type Config struct {
 	VacuumAsked    bool          // no vacuum is begun but by Store.Vacuum, while there is room
 	VacuumMinAge   time.Duration // a volume is not vacuumed again (or at all) sooner after its last record
 	VerifyGet      bool          // hash payload before it leaves; off: bytes go by sendfile
-	IndexCache     int64         // bytes of Pebble's block cache
+	IndexCache     int64         // bytes of Pebble's block cache; not used with Options.Memory
 	IndexMemtable  int64         // bytes of a memtable; it is flushed when full
 	FlushInterval  time.Duration // the index is flushed at least so often, if it has changed
 	FlushBytes     int64         // and when so many bytes of volumes are indexed and not flushed
@@ -103,6 +103,10 @@ type Options struct {
 	Events func(Event)
 	// Stores returns how many stores share the descriptors and memory of the process. Nil means one.
 	Stores func() int
+	// Memory, if set, replaces the store's own index cache, and may lower Config.IndexMemtable and Config.StageBuffers.
+	Memory *Memory
+	// Index says where the index is kept. Open moves it there. If a separate device fails, Open uses the mountpath.
+	Index IndexDevice
 	// Rebuild: throw the index away and make it anew from the volumes.
 	Rebuild bool
 	// Now gives Unix milliseconds, for display and for the age of uploads.
@@ -127,6 +131,8 @@ type Event struct {
 	// Bucket and Name are what was read, of EventCorruptRead, where that is known.
 	Bucket ais.BucketID
 	Name   string
+	// IndexDevice is set if Err comes from an index on a separate device, and so says nothing about the mountpath.
+	IndexDevice bool
 }
 
 // EventKind says what happened.

@@ -11,17 +11,18 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 )
 
 // rebuild makes the index from the volumes alone, beside the old one, and swaps by rename: a crash
 // anywhere leaves the old index, or none, and the next start begins again.
 func (s *Store) rebuild(ctx context.Context) error {
-	fresh := path.Join(s.opt.Dir, "index.rebuild")
-	if err := s.removeTree(fresh); err != nil {
-		return err
+	fresh := s.place.rebuilt()
+	if err := removeDir(s.place.fs, fresh); err != nil {
+		return s.place.blame(err)
 	}
-	if err := s.opt.FS.MkdirAll(fresh); err != nil {
-		return fmt.Errorf("index: %w", err)
+	if err := s.place.fs.MkdirAll(fresh); err != nil {
+		return s.place.blame(fmt.Errorf("index: %w", err))
 	}
 	for _, f := range s.fileList() {
 		if f.missing.Load() {
@@ -84,14 +85,14 @@ func (s *Store) swapIndex(fresh string) error {
 		return s.indexError(err)
 	}
 	s.db = nil
-	if err := s.removeTree(s.indexDir()); err != nil {
-		return err
+	if err := removeDir(s.place.fs, s.indexDir()); err != nil {
+		return s.place.blame(err)
 	}
-	if err := s.opt.FS.Rename(fresh, s.indexDir()); err != nil {
-		return fmt.Errorf("index: %w", err)
+	if err := s.place.fs.Rename(fresh, s.indexDir()); err != nil {
+		return s.place.blame(fmt.Errorf("index: %w", err))
 	}
-	if err := s.opt.FS.SyncDir(s.opt.Dir); err != nil {
-		return fmt.Errorf("index: %w", err)
+	if err := s.place.fs.SyncDir(s.place.dir); err != nil {
+		return s.place.blame(fmt.Errorf("index: %w", err))
 	}
 	db, fuse, err := s.openIndex(s.indexDir())
 	s.db, s.fuse = db, fuse
@@ -101,9 +102,9 @@ func (s *Store) swapIndex(fresh string) error {
 	return err
 }
 
-// removeTree removes a directory of plain files, and is content if there is none.
-func (s *Store) removeTree(dir string) error {
-	names, err := s.opt.FS.List(dir)
+// removeDir removes a directory of plain files, and is content if there is none.
+func removeDir(on disk.FS, dir string) error {
+	names, err := on.List(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -111,14 +112,14 @@ func (s *Store) removeTree(dir string) error {
 		return fmt.Errorf("remove %s: %w", dir, err)
 	}
 	for _, n := range names {
-		if err := s.opt.FS.Remove(path.Join(dir, n)); err != nil {
+		if err := on.Remove(path.Join(dir, n)); err != nil {
 			return fmt.Errorf("remove %s: %w", dir, err)
 		}
 	}
-	if err := s.opt.FS.Remove(dir); err != nil {
+	if err := on.Remove(dir); err != nil {
 		return fmt.Errorf("remove %s: %w", dir, err)
 	}
-	return s.opt.FS.SyncDir(path.Dir(dir))
+	return on.SyncDir(path.Dir(dir))
 }
 
 // noteMissing compares the volumes with the newest list of them that any volume holds.

@@ -27,6 +27,9 @@ func (s *Store) recover(ctx context.Context) error {
 	if err := s.loadFiles(); err != nil {
 		return err
 	}
+	if err := s.placeIndex(ctx); err != nil {
+		return err
+	}
 	if !s.opt.Rebuild {
 		err := s.recoverIndexed(ctx)
 		if err == nil || !IsIndexError(err) {
@@ -142,15 +145,12 @@ func readHeader(f *file) (format.VolumeHeader, error) {
 // recoverIndexed opens the index and replays the tails.
 func (s *Store) recoverIndexed(ctx context.Context) error {
 	if len(s.files) > 0 {
-		if names, err := s.opt.FS.List(s.indexDir()); errors.Is(err, fs.ErrNotExist) || err == nil && len(names) == 0 {
+		if names, err := s.place.fs.List(s.indexDir()); errors.Is(err, fs.ErrNotExist) || err == nil && len(names) == 0 {
 			return s.indexError(fmt.Errorf("the mountpath has volumes but no index"))
 		}
 	}
-	if err := s.opt.FS.MkdirAll(s.indexDir()); err != nil {
-		return err
-	}
-	if err := s.opt.FS.SyncDir(s.opt.Dir); err != nil {
-		return err
+	if err := makeDir(s.place.fs, s.indexDir()); err != nil {
+		return s.place.blame(err)
 	}
 	db, fuse, err := s.openIndex(s.indexDir())
 	s.db, s.fuse = db, fuse

@@ -1,7 +1,8 @@
 package volume
 
 import (
-	"github.com/ais/ais"
+	"github.com/cockroachdb/pebble/v2"
+
 	"github.com/ais/ais/internal/budget"
 )
 
@@ -21,7 +22,18 @@ func (o *Options) volumeFiles() int { return max(2, budget.VolumeFiles()/2/o.sto
 // indexFiles returns how many tables the index keeps open. The upper bound is Pebble's default.
 func (o *Options) indexFiles() int { return min(max(4, budget.IndexFiles()/o.stores()), 1000) }
 
-// stageBuffers returns Config.StageBuffers, limited to the store's share of a quarter of the memory.
+// stageBuffers returns Config.StageBuffers, limited to the store's share of the memory.
 func (o *Options) stageBuffers() int {
-	return min(o.Config.StageBuffers, max(4, int(budget.Memory()/4/ais.ExtentMax)/o.stores()))
+	if o.Memory == nil {
+		return min(o.Config.StageBuffers, NewMemory(0, budget.Memory()/4).stageBuffers(o.stores()))
+	}
+	return min(o.Config.StageBuffers, o.Memory.stageBuffers(o.stores()))
+}
+
+// indexMemory returns a reference to the index cache, and the size of a memtable.
+func (o *Options) indexMemory() (*pebble.Cache, int64) {
+	if o.Memory == nil { // Pebble takes the memory of its memtables out of the cache
+		return pebble.NewCache(o.Config.IndexCache + 2*o.Config.IndexMemtable), o.Config.IndexMemtable
+	}
+	return o.Memory.indexCache(), min(o.Config.IndexMemtable, o.Memory.memtableBytes(o.stores()))
 }

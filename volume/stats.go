@@ -4,6 +4,7 @@ package volume
 type Stats struct {
 	Total, Free, Reserve int64 // of the filesystem
 	Index                int64
+	IndexSeparate        bool // the index is on a separate device
 	Refusing             bool // a client's write was refused for lack of space within the last minute
 	Volumes              int
 	Quarantined, Missing int
@@ -20,7 +21,7 @@ type Stats struct {
 func (s *Store) Stats() Stats {
 	x := Stats{Refusing: s.opt.Now() < s.space.refusing.Load(), Total: s.space.total.Load(), Free: s.space.free.Load(), Reserve: s.reserve(), Index: s.space.index.Load(),
 		Vacuumed: s.counters.vacuumed.Load(), Reclaimed: s.counters.reclaimed.Load(),
-		Torn: s.counters.torn.Load(), Damaged: s.counters.damaged.Load(), Failed: s.failed.Load()}
+		Torn: s.counters.torn.Load(), Damaged: s.counters.damaged.Load(), Failed: s.failed.Load(), IndexSeparate: s.place.separate}
 	for _, f := range s.fileList() {
 		row, dead := f.known()
 		x.Volumes++

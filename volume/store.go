@@ -26,8 +26,10 @@ type Store struct {
 	opt    Options
 	config atomic.Pointer[Config]
 
-	db   *pebble.DB
-	fuse *disk.Fuse
+	place     indexPlace
+	linkToken string // of a separate index
+	db        *pebble.DB
+	fuse      *disk.Fuse
 
 	handles handleCache
 	filesMu sync.RWMutex
@@ -116,6 +118,17 @@ type counters struct {
 // Open opens the store at opt.Dir, replays what the index lacks, and rebuilds the index if it is gone
 // or broken. It starts no goroutine of its own (the index has some) and serves nothing: Run does.
 func Open(ctx context.Context, opt Options) (*Store, error) {
+	s, err := openStore(ctx, opt)
+	if opt.Index.Dir == "" || !IsIndexError(err) || ctx.Err() != nil {
+		return s, err
+	}
+	opt.Logger.Error("cannot use the index directory; the index stays on the mountpath until the next start",
+		"mountpath", opt.Mountpath, "dir", opt.Index.Dir, "err", err)
+	opt.Index.Dir, opt.Index.Stay = "", false
+	return openStore(ctx, opt)
+}
+
+func openStore(ctx context.Context, opt Options) (*Store, error) {
 	if err := opt.Config.Validate(); err != nil {
 		return nil, err
 	}
@@ -142,6 +155,7 @@ func Open(ctx context.Context, opt Options) (*Store, error) {
 		buffers:      newStageBuffers(opt.stageBuffers()),
 	}
 	s.opt.FS = disk.RetryShortage(opt.FS, opt.Logger, func() { s.handles.shrink(0) })
+	s.opt.Index.FS = disk.RetryShortage(cmp.Or(opt.Index.FS, opt.FS), opt.Logger, func() { s.handles.shrink(0) })
 	s.handles.fs, s.handles.limit = s.opt.FS, s.opt.volumeFiles
 	s.system, s.drops, s.damaged = newSystemState(opt.MapVersion), newDrops(), make(map[damage]bool)
 	s.tags.reset()
@@ -226,6 +240,9 @@ func (s *Store) Run(ctx context.Context) error {
 	}
 	if err == nil {
 		err = s.flushIndex()
+	}
+	if err == nil && s.place.separate {
+		err = s.renewLink()
 	}
 	s.gate.close()
 	s.closeAll()
@@ -381,6 +398,7 @@ func (s *Store) event(e Event) {
 	}
 	log(e.Kind.String(), "mountpath", s.opt.Mountpath, "volume", e.Volume, "offset", e.Offset, "bytes", e.Bytes, "err", e.Err)
 	s.noteDamage(&e)
+	e.IndexDevice = s.place.separate && (e.Kind == EventIndexBroken || IsIndexError(e.Err))
 	if s.opt.Events != nil {
 		s.opt.Events(e)
 	}

@@ -12,13 +12,14 @@ import (
 )
 
 // Memory returns the bytes that the whole process may use: the machine's memory, or its cgroup's limit if that is lower.
-func Memory() int64 {
-	machine := int64(1 << 40) // if the kernel does not say
+func Memory() int64 { return min(machineMemory(), cgroupMemory(os.DirFS("/"))) }
+
+func machineMemory() int64 {
 	var info syscall.Sysinfo_t
-	if syscall.Sysinfo(&info) == nil {
-		machine = int64(info.Totalram) * int64(info.Unit)
+	if syscall.Sysinfo(&info) != nil {
+		return 1 << 40
 	}
-	return min(machine, cgroupMemory(os.DirFS("/")))
+	return int64(info.Totalram) * int64(info.Unit)
 }
 
 // cgroupMemory returns the lowest memory limit of the process's cgroup and its ancestors, or math.MaxInt64. Walking up

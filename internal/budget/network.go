@@ -12,7 +12,7 @@ type Network struct {
 // Estimates of stacks, TLS state and buffers, without the buffers that hold a request header.
 const (
 	clientBytes  = 32 << 10
-	requestBytes = 160 << 10
+	requestBytes = 288 << 10 // a download holds 260 KiB of verified data
 	peerBytes    = 96 << 10
 )
 
@@ -21,7 +21,7 @@ const (
 func (l Limits) Network(headerBytes int) Network {
 	fit := func(part int64, each int) int { return int(l.MemoryBytes / part / int64(each)) }
 	n := Network{
-		Clients:  max(16, min(l.fileShare(8, 20), fit(4, clientBytes+headerBytes))),
+		Clients:  max(16, min(l.fileShare(8, 20), fit(8, clientBytes+headerBytes))),
 		Requests: max(16, fit(4, requestBytes+3*headerBytes)),
 		Peers:    max(16, min(l.fileShare(6, 3), max(256, fit(16, peerBytes+headerBytes)), 8192)),
 		Admin:    max(8, min(l.Files/64, 128)),

@@ -15,9 +15,9 @@ func TestSharesLeaveAReserve(t *testing.T) {
 // The first three rows are the examples in docs/reference/limits.md.
 func TestNetwork(t *testing.T) {
 	for limits, want := range map[Limits]Network{
-		{1024, 16 << 30}:  {256, 16384, 192, 96, 16},
-		{65536, 1 << 30}:  {4096, 1024, 512, 256, 128},
-		{65536, 16 << 30}: {39424, 16384, 6528, 3264, 128},
+		{1024, 16 << 30}:  {256, 10922, 192, 96, 16},
+		{65536, 1 << 30}:  {2048, 682, 512, 256, 128},
+		{65536, 16 << 30}: {32768, 10922, 6528, 3264, 128},
 		{1, 1}:            {16, 16, 16, 8, 8},
 	} {
 		if got := limits.Network(32 << 10); got != want {

@@ -39,7 +39,7 @@ func (s *Service) Filling() target.Filling {
 	c := s.config.State.Config()
 	allowed, stopped := rebalance.Allowed(s.env, s.config.State.View())
 	return target.Filling{Enabled: allowed, Aborted: stopped,
-		Multiplier: int(c.Get(control.RebalanceMultiplier).Int()), Bandwidth: c.Get(control.RebalanceBandwidth).Size(),
+		Multiplier: s.config.Memory.Multiplier(int(c.Get(control.RebalanceMultiplier).Int())), Bandwidth: c.Get(control.RebalanceBandwidth).Size(),
 		Compress: c.Get(control.RebalanceCompression).Text() == "always", SourceTimeout: c.Get(control.RebalanceDestRetryTime).Duration()}
 }
 

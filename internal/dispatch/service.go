@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/coded"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/budget"
 	"github.com/ais/ais/internal/nodestate"
 	"github.com/ais/ais/internal/remote"
 	"github.com/ais/ais/internal/rpc"
@@ -48,6 +49,7 @@ type Config struct {
 	UpdateBucket func(ctx context.Context, b ais.Bucket) (*ais.Bucket, error)
 	Disks        func(ctx context.Context, target ais.NodeID) ([]ais.MountpathID, error)
 	CaughtUp     func(ctx context.Context, m *cmap.Map) bool
+	Memory       budget.Shares // zero: the settings alone count
 	Log          *slog.Logger
 }
 
@@ -138,7 +140,7 @@ func (s *Service) serveReports(context.Context, ais.NodeID, rpc.None) ([]xact.Re
 func (s *Service) describe(b *xact.Beat) {
 	c := s.config.State.Config()
 	b.Epoch, b.Load, b.Prefers = s.config.Epoch(), load(), c.PreferredTargets()
-	b.Limits = xact.Limits{Tasks: int(c.Get(control.JobsTasks).Int()), Memory: c.Get(control.JobsMemory).Size()}
+	b.Limits = xact.Limits{Tasks: int(c.Get(control.JobsTasks).Int()), Memory: s.config.Memory.JobBytes(c.Get(control.JobsMemory).Size())}
 	if t, err := s.config.Target(); err == nil {
 		b.Free = freeSpace(t)
 	}

@@ -43,7 +43,8 @@ service:
   annotations: {}
 clusterDomain: cluster.local
 
-# A node sizes its connection and request limits from the memory limit. Add 512Mi for each further data volume.
+# A node takes 3/4 of the memory limit as its budget for caches, buffers and requests, whatever its number of volumes.
+# Without a limit it takes half of the machine's memory. See docs/sizing.md.
 resources:
   requests:
     cpu: 500m

@@ -1,0 +1,34 @@
+package node
+
+import (
+	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/volume"
+)
+
+// checkIndexDir keeps a node from rebuilding all of its indexes only because their device is not mounted yet.
+func (c *Config) checkIndexDir() error {
+	if c.IndexDir == "" {
+		return nil
+	}
+	if _, err := disk.OS().List(c.IndexDir); err != nil {
+		return ais.Errorf(ais.Unavailable, "index-dir: %w; mount its device or create the directory, or remove the setting to rebuild the indexes on the mountpaths", err)
+	}
+	return nil
+}
+
+// openIndexDevice returns where the indexes belong, and removes those of detached mountpaths from there.
+func (n *node) openIndexDevice() volume.IndexDevice {
+	d := volume.IndexDevice{FS: disk.OS(), Dir: n.cfg.IndexDir}
+	if d.Dir == "" {
+		return d
+	}
+	var members []ais.MountpathID
+	for _, p := range n.disks.Paths() {
+		members = append(members, p.ID)
+	}
+	if err := d.RemoveOthers(n.disks.Target(), members); err != nil {
+		n.log.Warn("cannot remove the indexes of former mountpaths", "dir", d.Dir, "err", err)
+	}
+	return d
+}
