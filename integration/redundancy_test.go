@@ -228,6 +228,9 @@ func TestRestoredNodeRejoins(t *testing.T) {
 	values := f.smallBucket("plain", "copies=2")
 	n, restored := f.nodes[0], f.nodes[2]
 	data := filepath.Join(restored.dir, "data")
+	wantCLI(t, n, "", "bucket", "create", "single", "--policy", "copies=1")
+	f.awaitSettled(hangMax)
+	replicated, single := followFeed(t, newRaw(n), "plain"), followFeed(t, newRaw(n), "single")
 	// Only the first snapshot is from an earlier incarnation. Nothing but the objects tells the second one apart.
 	for round, restarted := range []bool{true, false} {
 		restored.pauseProcess()
@@ -256,6 +259,8 @@ func TestRestoredNodeRejoins(t *testing.T) {
 		}
 		f.agree(hangMax)
 		f.audited(hangMax, n, true)
+		replicated.wantEqualToListing()
+		single.wantExpired()
 	}
 }
 

@@ -34,7 +34,7 @@ func (n *node) openGateway(g *group) (err error) {
 	n.openBuckets(g)
 	n.openEvents()
 	n.openRemotes(g)
-	n.feeds = &feedservice.Service{State: n.state, Network: n.network.ByID(), Target: n.holds, Log: n.log}
+	n.feeds = &feedservice.Service{State: n.state, Network: n.network.ByID(), Target: n.holds, Update: n.buckets.UpdateBucket, Log: n.log}
 	n.openDispatch()
 	n.openAuditor()
 	n.openUsage(g)

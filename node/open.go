@@ -219,6 +219,7 @@ func (n *node) openObjects(g *group) error {
 		g.start("buckets of the target", controlPhase, n.followBuckets)
 		g.start("copies of the control state", storePhase, n.keepCopies)
 		g.start("resilvers of the target", controlPhase, n.dispatch.TrackAsTarget)
+		g.start("losses of the target", leavePhase, func(ctx context.Context) error { return n.feeds.WatchLosses(ctx, n.target, n.cfg.Dir) })
 		g.start("weight of the target", controlPhase, n.followWeight)
 	}
 	g.start("lease", leavePhase, n.leave)

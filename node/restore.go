@@ -147,6 +147,9 @@ func (n *node) finishRestore(ctx context.Context) error {
 			return ok && me.Epoch == n.epoch()
 		})
 		if err == nil {
+			err = n.feeds.Restored(ctx)
+		}
+		if err == nil {
 			err = n.target.Restored(ctx, upTo)
 		}
 		if err != nil {

@@ -205,17 +205,18 @@ func (t *Target) reconcile(ctx context.Context, c *candidate) error {
 			if !behind {
 				continue
 			}
+			if t.hasFeed(it.Bucket) { // readers may have passed its position on a home that lacked it
+				if err := t.repairWithNewStamp(ctx, c.s, tn, mounts, it, from[k]); err != nil {
+					return err
+				}
+				continue
+			}
 			if from[k] != t.opt.Self {
 				if _, err := t.pull(ctx, from[k], c.s.slot, []replica.Item{*it}, mounts, false); err != nil {
 					return err
 				}
 			}
-			if from[k] != t.opt.Self && t.hasFeed(it.Bucket) { // readers have passed its position
-				err = t.writeAnew(ctx, c.s, tn, mounts, it, false)
-			} else {
-				err = t.spread(ctx, c.s.slot, tn, mounts, it)
-			}
-			if err != nil {
+			if err := t.spread(ctx, c.s.slot, tn, mounts, it); err != nil {
 				return err
 			}
 		}

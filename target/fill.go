@@ -402,6 +402,9 @@ func (t *Target) knowsAll(m *cmap.Map, slot ais.Slot, classes []int) bool {
 		if st.Home() != t.opt.Self {
 			return false // what was never acknowledged the home decides on
 		}
+		if t.needsNewStamps(lead, slot, class) {
+			return false // the backfill assigns them
+		}
 		own := lead.SlotDigest(slot, uint8(class))
 		for _, mount := range mounts {
 			store := mount.store.Load()

@@ -420,6 +420,14 @@ func (t *Target) dropName(ctx context.Context, from ais.NodeID, slot ais.Slot, m
 // its old stamp lies behind what others know to be everywhere. It is ordered among the writes of the name by the
 // name's latch, which the caller may have: else the new stamp could outdo a write that was acknowledged meanwhile.
 func (t *Target) writeAnew(ctx context.Context, s *slotState, tn *tenure, mounts []*mount, it *replica.Item, latched bool) error {
+	return t.writeAnewFrom(ctx, s, tn, mounts, it, latched, func() (*volume.Store, []replica.Record, error) {
+		return t.readRecords(ctx, mounts, it, false)
+	})
+}
+
+// writeAnewFrom is writeAnew for the records that read returns, with the store that has their payload.
+func (t *Target) writeAnewFrom(ctx context.Context, s *slotState, tn *tenure, mounts []*mount, it *replica.Item, latched bool,
+	read func() (*volume.Store, []replica.Record, error)) error {
 	if !latched {
 		lead, err := t.leadOf(tn.standing().Map, s.slot, tn.copies())
 		if err != nil {
@@ -439,7 +447,7 @@ func (t *Target) writeAnew(ctx context.Context, s *slotState, tn *tenure, mounts
 	if newest := own[keyOf(it)]; err != nil || newest != nil && it.Modified.Less(newest.Modified) {
 		return err
 	}
-	from, records, err := t.readRecords(ctx, mounts, it, false)
+	from, records, err := read()
 	if err != nil || len(records) == 0 {
 		return err
 	}

@@ -69,6 +69,8 @@ func (k *marking) flush(ctx context.Context) {
 		return
 	}
 	t := k.t
+	t.untaken.marking.Add(1)
+	defer t.untaken.marking.Add(-1)
 	most := t.copiesMost()
 	type markOn struct {
 		mount *mount

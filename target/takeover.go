@@ -79,6 +79,7 @@ type untaken struct {
 	slots map[ais.Slot]struct{}
 
 	interruptions atomic.Uint64 // counts the calls of unready
+	marking       atomic.Int32  // flushes of marks under way: their slots look in sync, and may still need a takeover
 }
 
 // under gives the slots under a map. When there is a newer one, or the word of more time is needed, all are looked at.

@@ -220,6 +220,7 @@ func (s *Store) judgeDamage() {
 		}
 		s.systemMu.Unlock()
 	}
+	s.noteLossesAtOpen()
 	s.opened.Store(true)
 }
 

@@ -26,6 +26,8 @@ type systemState struct {
 	settled ais.MapVersion
 	made    ais.MapVersion // when the store was made
 	hasMade bool           // a record says so
+
+	lossAtOpen ais.LSN // of the last loss that was known when the store had opened
 }
 
 func newSystemState(made ais.MapVersion) systemState {

@@ -1,8 +1,10 @@
 package feedservice
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
@@ -29,9 +31,12 @@ var (
 // Service is one node's share of the change feeds. It is safe for concurrent use.
 type Service struct {
 	State   *nodestate.State
-	Network rpc.Caller                     // to other nodes
-	Target  func() (*target.Target, error) // fails until the disks are open, and on a node without any
+	Network rpc.Caller                                             // to other nodes
+	Target  func() (*target.Target, error)                         // fails until the disks are open, and on a node without any
+	Update  func(context.Context, ais.Bucket) (*ais.Bucket, error) // refused if the bucket has changed
 	Log     *slog.Logger
+
+	handled atomic.Uint64 // the ais.LSN of the last loss of this target that has expired the cursors it concerns
 }
 
 // Changes implements job.Feed.
@@ -84,7 +89,7 @@ func sleep(ctx context.Context, d time.Duration) {
 }
 
 // Expire advances the state of all feeds until ctx ends. The primary runs it.
-func (s *Service) Expire(ctx context.Context, update func(context.Context, ais.Bucket) (*ais.Bucket, error)) {
+func (s *Service) Expire(ctx context.Context) {
 	for ; ctx.Err() == nil; sleep(ctx, expireTick) {
 		view := s.State.View()
 		retention := view.Config().Get(control.FeedRetention).Duration()
@@ -101,7 +106,7 @@ func (s *Service) Expire(ctx context.Context, update func(context.Context, ais.B
 					}
 					next := *b
 					state.Advance(end, time.Now()).Store(&next)
-					_, err = update(ctx, next) // refused if the bucket has changed
+					_, err = s.Update(ctx, next)
 					return err
 				})
 			}
@@ -159,7 +164,8 @@ func (s *Service) servePart(ctx context.Context, _ ais.NodeID, q feed.Query) (fe
 	if err != nil {
 		return feed.Part{}, err
 	}
-	return f.Part(ctx, b, q)
+	part, err := f.Part(ctx, b, q)
+	return part, cmp.Or(err, s.checkLosses(f.Target))
 }
 
 func (s *Service) serveRows(ctx context.Context, _ ais.NodeID, q feed.Query) (feed.Rows, error) {
@@ -167,5 +173,6 @@ func (s *Service) serveRows(ctx context.Context, _ ais.NodeID, q feed.Query) (fe
 	if err != nil {
 		return feed.Rows{}, err
 	}
-	return f.Rows(ctx, q)
+	rows, err := f.Rows(ctx, q)
+	return rows, cmp.Or(err, s.checkLosses(f.Target))
 }

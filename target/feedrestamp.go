@@ -1,0 +1,61 @@
+package target
+
+import (
+	"context"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/replica"
+	"github.com/ais/ais/volume"
+)
+
+// Readers of a change feed may have passed the position of a record that no home has served. Such a record must get a
+// new stamp before it becomes visible.
+
+// needsNewStamps reports whether a store of this home has an uncommitted record of an earlier home in a bucket with a feed.
+func (t *Target) needsNewStamps(st *volume.Store, slot ais.Slot, class int) bool {
+	if st.SlotDigest(slot, uint8(class)).Count == 0 {
+		return false
+	}
+	uncommitted := map[itemKey]*replica.Item{}
+	if logAfter(st, slot, class, st.Stable(slot, uint8(class)), uncommitted) != nil {
+		return true
+	}
+	s := t.slots.at(slot)
+	s.mu.Lock()
+	t.refresh(s)
+	l, ready := looking{t: t, since: s.since}, s.ready
+	s.mu.Unlock()
+	for _, it := range uncommitted {
+		if t.hasFeed(it.Bucket) && (!ready || !l.ownTenure(it)) {
+			return true
+		}
+	}
+	return false
+}
+
+// repairWithNewStamp writes an item of a replica to all replicas again. The home never stores it under its old stamp:
+// after a crash, the replicas would be equal and nothing would report the repair.
+func (t *Target) repairWithNewStamp(ctx context.Context, s *slotState, tn *tenure, mounts []*mount, it *replica.Item, from ais.NodeID) error {
+	if from == t.opt.Self {
+		return t.writeAnew(ctx, s, tn, mounts, it, false)
+	}
+	lead, err := t.leadOf(tn.standing().Map, s.slot, tn.copies())
+	if err != nil {
+		return err
+	}
+	reply, err := askSource(ctx, t.opt.Peers.Fetch, from, &replica.Fetch{Slot: s.slot, Items: []replica.Item{*it}, Bytes: fetchBytes})
+	if err != nil {
+		return err
+	}
+	if len(reply.Records) != 1 {
+		return ais.Errorf(ais.Internal, "node %s returned %d of 1 records of slot %d", from, len(reply.Records), s.slot)
+	}
+	records := reply.Records[0]
+	if len(records) == 0 {
+		return nil // a later write has replaced it
+	}
+	if err := t.takePayload(ctx, from, s.slot, lead, records, false); err != nil {
+		return err
+	}
+	return t.writeAnewFrom(ctx, s, tn, mounts, it, false, func() (*volume.Store, []replica.Record, error) { return lead, records, nil })
+}

@@ -1,0 +1,151 @@
+package target
+
+import (
+	"context"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/feed"
+	"github.com/ais/ais/volume"
+)
+
+// These tests make a record visible whose position no home has served.
+
+// onVolumeSync calls f before each sync of a volume of a node.
+func onVolumeSync(c *citizen, f func() error) {
+	c.mem.SetHook(func(op disk.Op) error {
+		if op.Kind != disk.OpSync || !strings.HasSuffix(op.Name, ".vol") {
+			return nil
+		}
+		return f()
+	})
+}
+
+// Node 1 has lost nothing but is not in sync, as after the return of a disk, so node 2 takes over without its record.
+func TestFeedReportsARecordThatOnlyAWitnessHad(t *testing.T) {
+	runScript(t, 3, 3, func(s *script) {
+		f := s.follow()
+		s.enableFeed(f, 1)
+		s.fill(false)
+		witness, slot, slots := s.nodes[1].target, s.slot(s.key), &ais.SlotSet{}
+		slots.Add(slot)
+		st := witness.mountsOf(slot)[0].store.Load()
+		mark, _ := st.Mark(slot)
+		if err := st.SetMarks(s.ctx, volume.Mark{Version: mark.Version, Above: mark.Above, Doubt: true}, slots); err != nil {
+			t.Fatal(err)
+		}
+		witness.marks.Add(1)
+		s.links.drop(writeMessages, 3, 2)
+		s.startPut(3, "new")
+		s.kill(3)
+		s.wantMirrored(f, "old")
+		s.kill(2)
+		s.awaitBackfill(1)
+		s.wantValue("new", 1)
+		s.wantMirrored(f, "new")
+	})
+}
+
+// Node 4 has taken over between the end of its backfill and its mark, and has yet to adopt the record of node 1.
+func TestFeedWaitsForATakeoverAtTheEndOfABackfill(t *testing.T) {
+	runScript(t, 3, 3, func(s *script) {
+		f := s.follow()
+		s.strandOnThirdReplica()
+		s.addNode()
+		s.wantValue("old", 4)
+		home, slot, slots := s.nodes[4].target, s.slot(s.key), &ais.SlotSet{}
+		slots.Add(slot)
+		k := newMarking(home, home.Map(), slots)
+		k.add(s.ctx, slot, ais.Stamp{}, 0)
+		k.add(s.ctx, slot-1, ais.Stamp{}, 0)
+		earlier, syncing := home.slots.at(slot-1), make(chan struct{})
+		signal := sync.OnceFunc(func() { close(syncing) })
+		onVolumeSync(s.nodes[4], func() error { signal(); return nil })
+
+		marks := home.marks.Load()
+		earlier.mu.Lock() // stops the flush after the marks are written
+		s.all.Go(func() { k.flush(s.ctx) })
+		for <-syncing; home.marks.Load() == marks; {
+			runtime.Gosched()
+		}
+		part, err := Feed{Target: home}.Part(s.ctx, s.b, feed.Query{Map: home.Map().Version(), Bucket: s.b.ID, Limit: 10, Until: feed.Watermark(home.clock.Stamp())})
+		earlier.mu.Unlock()
+		if !ais.IsKind(err, ais.Unavailable) {
+			t.Errorf("got %+v, %v, want no part before the takeover", part, err)
+		}
+		s.step()
+		s.wantValue("new", 4)
+		s.wantMirrored(f, "new")
+	})
+}
+
+// The repair has fetched the record and waits for the lock of its key when the home loses power.
+func TestFeedReportsARepairThatACrashInterrupts(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		f := s.newFollower(s.b)
+		s.enableFeed(f, 2)
+		home := s.nodes[2]
+		(&wrecker{teller: s.teller}).forget(home, s.key)
+		s.wantMirrored(f, absent)
+		tx, err := home.target.mountsOf(s.slot(s.key))[0].store.Load().Begin(s.ctx, s.b.ID, s.key)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ctx, cancel := context.WithCancel(s.ctx)
+		repair := s.start(func() (string, error) { return "", home.target.compareCopies(ctx, home.target.mounts(), func() {}) })
+		s.sleep(2 * compareAgain)
+		cancel()
+		if <-repair.done; repair.err == nil {
+			t.Fatal("the repair was not interrupted")
+		}
+		tx.End()
+		home.crash(disk.LoseAll)
+		s.revive(2)
+		if err := home.target.compareCopies(s.ctx, home.target.mounts(), func() {}); err != nil {
+			t.Fatal(err)
+		}
+		s.wantValue("old", 2)
+		s.wantMirrored(f, "old")
+	})
+}
+
+// The replica that had lost the record was the home while the reader passed it.
+func TestFeedReportsARepairOfAFormerHome(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		f := s.newFollower(s.b)
+		s.enableFeed(f, 2)
+		home, w := s.nodes[2].target, &wrecker{teller: s.teller}
+		s.wantMirrored(f, "old")
+		delete(f.mirror, s.key)
+		w.forget(s.nodes[1], s.key)
+		if err := home.compareCopies(s.ctx, home.mounts(), func() {}); err != nil {
+			t.Fatal(err)
+		}
+		s.wantMirrored(f, "old")
+	})
+}
+
+func TestFeedRepairFetchesALargePayload(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		f := s.newFollower(s.b)
+		s.enableFeed(f, 2)
+		home, body := s.nodes[2], content("large", 3*ais.InlineMax)
+		if _, err := home.target.Put(s.ctx, putRequest(s.b, s.key, body)); err != nil {
+			t.Fatal(err)
+		}
+		s.sleep(2 * stableEvery)
+		(&wrecker{teller: s.teller}).forget(home, s.key)
+		s.wantMirrored(f, absent)
+		if err := home.target.compareCopies(s.ctx, home.target.mounts(), func() {}); err != nil {
+			t.Fatal(err)
+		}
+		s.wantConverged("large", 2, 1)
+		if _, err := f.read(s.Newest(), 10); err != nil || f.mirror[s.key] != tagOf(body) {
+			t.Errorf("the mirror has %v, %v, want the repaired object", f.mirror[s.key], err)
+		}
+	})
+}

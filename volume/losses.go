@@ -1,0 +1,39 @@
+package volume
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/ais/ais"
+)
+
+// LossesAfter adds to slots those that may have lost keys through damage that was found after an LSN. It returns the
+// LSN of the last finding, or after if there is none. Findings outlast restarts.
+//
+// A write that fails while the store is open is a finding without slots, because it loses no acknowledged key.
+func (s *Store) LossesAfter(after ais.LSN, slots *ais.SlotSet) ais.LSN {
+	s.systemMu.RLock()
+	defer s.systemMu.RUnlock()
+	last := after
+	for _, l := range s.system.allLosses() {
+		if last = max(last, l.lsn); after < l.lsn && l.lsn <= s.system.lossAtOpen {
+			for i, word := range l.slots {
+				slots[i] |= word
+			}
+		}
+	}
+	return last
+}
+
+func (t *systemState) allLosses() []*loss {
+	return append(slices.Collect(maps.Values(t.losses)), t.pending...)
+}
+
+// noteLossesAtOpen ends the findings of recovery.
+func (s *Store) noteLossesAtOpen() {
+	s.systemMu.Lock()
+	defer s.systemMu.Unlock()
+	for _, l := range s.system.allLosses() {
+		s.system.lossAtOpen = max(s.system.lossAtOpen, l.lsn)
+	}
+}
