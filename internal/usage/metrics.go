@@ -1,7 +1,10 @@
 package usage
 
 import (
+	"cmp"
 	"context"
+	"slices"
+	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -14,19 +17,28 @@ type gauge struct {
 	value func(ais.BucketUsage, ais.Quota) (value int64, exported bool)
 }
 
+// reportedMax bounds the buckets that a scrape reports. It measures at most twice as many.
+const reportedMax = 1000
+
 type collector struct {
 	ctx     context.Context
 	meter   *Meter
 	exports func() bool
 	gauges  []gauge
+	omitted *prometheus.Desc
+
+	mu       sync.Mutex            // one scrape at a time
+	reported map[ais.BucketID]bool // by the last scrape
+	next     int                   // where in the list of buckets the next scrape looks for larger ones
 }
 
-// Metrics returns a collector that measures all buckets at each scrape, while exports returns true and until ctx ends.
+// Metrics returns a collector that measures buckets at each scrape, while exports returns true and until ctx ends.
 func (m *Meter) Metrics(ctx context.Context, exports func() bool) prometheus.Collector {
 	desc := func(name, help string) *prometheus.Desc {
 		return prometheus.NewDesc(name, help+" Only voters report it.", []string{"bucket"}, nil)
 	}
-	return &collector{ctx, m, exports, []gauge{
+	omitted := prometheus.NewDesc("ais_bucket_usage_omitted", "Buckets whose usage is not among the 1,000 that are reported. Only voters report it.", nil, nil)
+	return &collector{ctx: ctx, meter: m, exports: exports, omitted: omitted, gauges: []gauge{
 		{desc("ais_bucket_objects", "Objects in the bucket, not counting noncurrent versions."),
 			func(u ais.BucketUsage, _ ais.Quota) (int64, bool) { return u.Objects, true }},
 		{desc("ais_bucket_versions", "Object versions in the bucket, the current ones included."),
@@ -46,6 +58,7 @@ func (m *Meter) Metrics(ctx context.Context, exports func() bool) prometheus.Col
 
 // Describe implements prometheus.Collector.
 func (c *collector) Describe(ch chan<- *prometheus.Desc) {
+	ch <- c.omitted
 	for _, g := range c.gauges {
 		ch <- g.desc
 	}
@@ -58,17 +71,56 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	}
 	ctx, cancel := context.WithTimeout(c.ctx, 2*answerMax)
 	defer cancel()
-	buckets := c.meter.State.Buckets()
-	all, err := c.meter.Usage(ctx, buckets)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	all := c.meter.State.Buckets()
+	buckets := c.candidates(all)
+	usage, err := c.meter.Usage(ctx, buckets)
 	if err != nil {
 		return // the node's other metrics are still wanted
 	}
+	rows := make([]measured, len(buckets))
 	for i, b := range buckets {
-		quota := b.Quota()
+		rows[i] = measured{b, usage[i], b.Quota()}
+	}
+	slices.SortFunc(rows, func(a, b measured) int {
+		return cmp.Or(cmp.Compare(b.rank(), a.rank()), cmp.Compare(a.bucket.ID, b.bucket.ID))
+	})
+	rows = rows[:min(len(rows), reportedMax)]
+	c.reported = make(map[ais.BucketID]bool, len(rows))
+	for _, row := range rows {
+		c.reported[row.bucket.ID] = true
 		for _, g := range c.gauges {
-			if value, ok := g.value(all[i], quota); ok {
-				ch <- prometheus.MustNewConstMetric(g.desc, prometheus.GaugeValue, float64(value), b.Name)
+			if value, ok := g.value(row.usage, row.quota); ok {
+				ch <- prometheus.MustNewConstMetric(g.desc, prometheus.GaugeValue, float64(value), row.bucket.Name)
 			}
 		}
 	}
+	ch <- prometheus.MustNewConstMetric(c.omitted, prometheus.GaugeValue, float64(len(all)-len(rows)))
+}
+
+// candidates returns the buckets of the last scrape, and the next ones in turn that may displace them.
+func (c *collector) candidates(all []*ais.Bucket) (buckets []*ais.Bucket) {
+	for i, b := range all {
+		if c.reported[b.ID] || (i+len(all)-c.next%len(all))%len(all) < reportedMax {
+			buckets = append(buckets, b)
+		}
+	}
+	c.next = (c.next + reportedMax) % max(len(all), 1)
+	return buckets
+}
+
+type measured struct {
+	bucket *ais.Bucket
+	usage  ais.BucketUsage
+	quota  ais.Quota
+}
+
+// rank puts the buckets with a quota first, and then the largest.
+func (m measured) rank() uint64 {
+	size := uint64(max(m.usage.Bytes+m.usage.UploadBytes, 0))
+	if m.quota != (ais.Quota{}) {
+		return 1<<63 | size
+	}
+	return size
 }
