@@ -175,6 +175,9 @@ func (h *Handler) newKey(r *http.Request, user, accessKey, secret string) (madeK
 	if err := control.Check(control.KeyPut{Key: *key}); err != nil {
 		return madeKey{}, err
 	}
+	if err := control.CheckLevel(h.config.State.View(), control.KeyPut{Key: *key}); err != nil { // before its user is created
+		return madeKey{}, err
+	}
 	if _, ok := h.config.State.View().Key(key.AccessKey); ok {
 		return madeKey{}, ais.NounErrorf(ais.Exists, ais.NounKey, "access key %q exists", key.AccessKey)
 	}

@@ -3,6 +3,7 @@ package control
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 	"unicode/utf8"
 
@@ -273,8 +274,8 @@ func (c KeyPut) check() error {
 	}
 	for _, r := range k.AccessKey {
 		alnum := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9'
-		if !alnum && r != '-' && r != '_' && r != '.' {
-			return ais.NounErrorf(ais.Invalid, ais.NounKey, "access key %q: may have only letters, digits, '-', '_' and '.'", k.AccessKey)
+		if !alnum && r != '-' && r != '_' && r != '.' && !strings.ContainsRune(mailSigns, r) {
+			return ais.NounErrorf(ais.Invalid, ais.NounKey, "access key %q: may have only letters, digits and any of -_.@+", k.AccessKey)
 		}
 	}
 	if k.Sealed != nil {

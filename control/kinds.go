@@ -108,6 +108,9 @@ func levelOf(row *kindRow, c Command) uint32 {
 	second := false // whether it says what level 2 brought
 	switch c := c.(type) {
 	case KeyPut:
+		if isMailKey(c.Key.AccessKey) {
+			return DataServicesLevel
+		}
 		second = c.version() == 2
 	case BucketCreate:
 		second = namesCopies(c.Bucket.Policy)

@@ -4,6 +4,7 @@ package control
 
 import (
 	"bytes"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -17,15 +18,15 @@ func TestNote(t *testing.T) {
 		t.Errorf("encoded: got %s, %v, want %s", b, err, golden)
 	}
 	v := walk(t, scripted(t, 1), []step{{NodeJoin{node(1, ais.RoleProxy, Level)}, 0, ""}})
-	if err := CheckLevel(v, note); !ais.IsKind(err, ais.Unavailable) || !strings.Contains(err.Error(), "cluster.note needs command level 3, the cluster is at level 1") {
+	if err := CheckLevel(v, note); !ais.IsKind(err, ais.Unavailable) || !strings.Contains(err.Error(), fmt.Sprintf("cluster.note needs command level %d, the cluster is at level 1", Level)) {
 		t.Errorf("a note at level 1: got %v, want kind Unavailable", err)
 	}
 	if b := stateBytes(t, v); bytes.Contains(b, []byte("note")) {
 		t.Errorf("a state without a note, which the version before must be able to read: %s", b)
 	}
-	v = walk(t, v, []step{{ClusterLevel{3}, 0, ""}})
+	v = walk(t, v, []step{{ClusterLevel{Level}, 0, ""}})
 	if err := CheckLevel(v, note); err != nil {
-		t.Errorf("a note at level 3: %v", err)
+		t.Errorf("a note at level %d: %v", Level, err)
 	}
 	v = walk(t, v, []step{{note, 0, ""}})
 	if got := reread(t, v).Note(); got != note.Text {

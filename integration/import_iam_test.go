@@ -38,7 +38,8 @@ var importPolicies = map[string]string{
 // exportFromMinIO defines users in MinIO and returns its export, with the access keys. A secret is its key + "-secret".
 func exportFromMinIO(t *testing.T, source *miniotest.Server) (file string, keys []string) {
 	type object = map[string]any
-	policies, users, mappings := object{}, object{}, object{"reader": object{"policy": "readonly"}, "disabled": object{"policy": "readwrite"}}
+	policies, users, mappings := object{}, object{}, object{"reader": object{"policy": "readonly"}, "disabled": object{"policy": "readwrite"},
+		"ann+s3@example.com": object{"policy": "objects"}, "ann lee": object{"policy": "objects"}}
 	for name, statements := range importPolicies {
 		policies[name] = json.RawMessage(`{"Version":"2012-10-17","Statement":[` + strings.ReplaceAll(statements, "@", "arn:aws:s3:::") + `]}`)
 		mappings[name] = object{"policy": name}
@@ -131,7 +132,7 @@ func TestImportedUsersMayDoNoMoreThanInMinIO(t *testing.T) {
 		t.Error("a dry run has changed the users")
 	}
 	report := r.ais("user", "import", file)
-	for _, want := range []string{"minio-readonly", "minio-off", "has a policy of its own", "s3:CreateBucket", "another user of this name"} {
+	for _, want := range []string{"minio-readonly", "minio-off", "has a policy of its own", "s3:CreateBucket", "another user of this name", "ann lee"} {
 		if !strings.Contains(report, want) || strings.Contains(report, "-secret") {
 			t.Errorf("the report lacks %q, or shows a secret:\n%s", want, report)
 		}
@@ -142,7 +143,7 @@ func TestImportedUsersMayDoNoMoreThanInMinIO(t *testing.T) {
 	}
 	for _, key := range keys {
 		there, here := importAbilities(t, source.Client, key), importAbilities(t, r.local, key)
-		exact := slices.Contains([]string{"objects", "getter", "home", "reader", "member", "service"}, key)
+		exact := slices.Contains([]string{"objects", "getter", "home", "reader", "member", "service", "ann+s3@example.com"}, key)
 		if slices.ContainsFunc(here, func(a string) bool { return !slices.Contains(there, a) }) || exact && (len(here) == 0 || !slices.Equal(here, there)) {
 			t.Errorf("%s may %v in MinIO and %v in ais", key, there, here)
 		}
