@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -39,7 +40,9 @@ func TestCompatRollingUpgrade(t *testing.T) {
 				return err
 			})
 		}
+		d.verifyIndexesConverted()
 		d.verifyUsageAndTags()
+		d.verifyFeeds()
 	})
 }
 
@@ -55,7 +58,9 @@ func TestCompatOfflineUpgrade(t *testing.T) {
 		}
 		f.begin(f.nodes...)
 		d.verify("after crash recovery")
+		d.verifyIndexesConverted()
 		d.verifyUsageAndTags()
+		d.verifyFeeds()
 		d.verifyParity()
 
 		// An index can be lost, so the released volumes must be sufficient.
@@ -70,6 +75,10 @@ func TestCompatOfflineUpgrade(t *testing.T) {
 		// After a rebuild, some erasure-coded objects may be served from replicas. Their bytes are still verified.
 		d.packedBytes = 0
 		d.verify("after rebuilding the indexes")
+		if !strings.Contains(f.nodes[0].metrics(), `kind="rebuilt"`) {
+			t.Error("the metrics do not show the rebuild, so verifyIndexesConverted cannot see one")
+		}
+		d.verifyUsageAndTags()
 	})
 }
 

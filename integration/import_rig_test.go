@@ -176,9 +176,8 @@ type importFault func(w http.ResponseWriter, r *http.Request, next http.Handler)
 
 // importProxy stands before MinIO, cuts listings into pages of three entries, and injects faults.
 type importProxy struct {
-	url       string
-	fault     atomic.Pointer[importFault]
-	downloads atomic.Int64
+	url   string
+	fault atomic.Pointer[importFault]
 }
 
 func startImportProxy(t testing.TB, source *miniotest.Server) *importProxy {
@@ -195,9 +194,6 @@ func startImportProxy(t testing.TB, source *miniotest.Server) *importProxy {
 		}}
 	p := &importProxy{}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if importDownloads(r) {
-			p.downloads.Add(1)
-		}
 		if fault := p.fault.Load(); fault == nil || *fault == nil || !(*fault)(w, r, next) {
 			next.ServeHTTP(w, r)
 		}

@@ -13,8 +13,10 @@ import (
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/encrypt"
+	"github.com/minio/minio-go/v7/pkg/sse"
 	"github.com/minio/minio-go/v7/pkg/tags"
 
+	"github.com/ais/ais/api"
 	"github.com/ais/ais/internal/miniotest"
 )
 
@@ -35,6 +37,7 @@ func TestImportFromMinIO(t *testing.T) {
 	m.addRemote("old", m.proxy.url, source.AccessKey, source.SecretKey)
 	f.run(t, "history and cutover", m.history)
 	f.run(t, "a faulty source", m.faults)
+	f.run(t, "other kinds of buckets", m.destinations)
 	f.run(t, "kills", m.kills)
 	f.run(t, "keys of the remote", m.remoteKeys)
 }
@@ -95,17 +98,20 @@ func (m minioImport) history(t *testing.T) {
 		remove("deleted", marker.VersionID)
 		break
 	}
-	var heads atomic.Int64
-	m.proxy.downloads.Store(0)
+	var read sync.Map // by URL, because a step may be repeated
 	m.proxy.inject(func(_ http.ResponseWriter, r *http.Request, _ http.Handler) bool {
-		if r.Method == http.MethodHead {
-			heads.Add(1)
+		if r.Method == http.MethodHead || importDownloads(r) {
+			read.Store(r.Method+" "+r.URL.String(), r.Method)
 		}
 		return false
 	})
 	m.finish(m.start("old/"+bucket, bucket), "")
-	if m.proxy.downloads.Load() > 2 || heads.Load() > 6 { // 1 and 3, unless a step is repeated
-		t.Errorf("one new and three changed versions took %d downloads and %d HEAD requests", m.proxy.downloads.Load(), heads.Load())
+	count := map[any]int{}
+	for _, method := range read.Range {
+		count[method]++
+	}
+	if count[http.MethodGet] != 1 || count[http.MethodHead] > 4 {
+		t.Errorf("one new and three changed versions took %v", count)
 	}
 	m.wantHistory(bucket, want, "own") // only the final pass deletes
 
@@ -175,6 +181,45 @@ func (m minioImport) faults(t *testing.T) {
 	m.wantHistory(bucket, want)
 	m.finish(m.start(source, bucket, "--release"), "")
 	m.ais("rm", bucket+"/early")
+}
+
+// destinations imports into a bucket with a quota and default encryption, and into an erasure-coded one with a target away.
+func (m minioImport) destinations(t *testing.T) {
+	const bucket, keys = "mixed", 8
+	old, root := m.source.Client, newRaw(m.asked)
+	m.source.Bucket(bucket, false)
+	for i := range keys {
+		importPut(t, old, bucket, fmt.Sprint("key-", i), strings.Repeat("x", 1+i*40_000), minio.PutObjectOptions{})
+	}
+	want := importHistory(t, old, bucket)
+
+	m.ais("bucket", "create", "limited")
+	importOK(t, m.local.SetBucketEncryption(t.Context(), "limited", sse.NewConfigurationSSES3()))
+	m.ais("bucket", "props", "limited", "quota_bytes=100Ki")
+	id := m.start("old/"+bucket, "limited", "--final")
+	m.awaitJob(m.asked, id, "meets the quota", func(x *api.Xaction) bool { return strings.Contains(x.Why, "quota") })
+	m.refuses("read-only", "put", "-", "limited/new")
+	m.ais("bucket", "props", "limited", "quota_bytes=none")
+	m.finish(id, "")
+	encrypted := importHistory(t, m.local, "limited")
+	if got := strings.Join(encrypted, "\n"); strings.Count(got, "AES256") != keys || strings.ReplaceAll(got, "AES256", "") != strings.Join(want, "\n") {
+		t.Errorf("got\n%s\nwant these, encrypted:\n%s", got, strings.Join(want, "\n"))
+	}
+
+	root.want(t, 201, "coded", `POST /v1/buckets {"name":"@","policy":"ec=1+1"}`)
+	m.awaitSettled(hangMax)
+	away := m.nodes[1]
+	away.stop()
+	m.finish(m.start("old/"+bucket, "coded", "--final"), "")
+	m.wantHistory("coded", want)
+	m.begin(away)
+	m.awaitSettled(hangMax)
+	m.ais("start", "ec", "coded")
+	m.ais("wait", "ec")
+	m.wantHistory("coded", want)
+	if read := m.nodes[0].counter("ais_coded_read_bytes_total") + away.counter("ais_coded_read_bytes_total"); read == 0 {
+		t.Error("no imported object was read from shards")
+	}
 }
 
 func (m minioImport) kills(t *testing.T) {
@@ -305,7 +350,7 @@ func TestImportFromAnotherCluster(t *testing.T) {
 	there.kill()
 	id := r.start("site/data/in/", bucket, "--final")
 	there.start()
-	if x := r.finish(id, ""); x.Objects != 1 {
+	if x := r.finish(id, ""); x.Objects > 1 { // a copy whose answer was lost is not counted
 		t.Errorf("the second pass copied %d objects, want 1", x.Objects)
 	}
 	special := []string{"outside", "in/taken", "in/named", "in/named-parts", "in/expires"}

@@ -2,18 +2,23 @@ package integration
 
 import (
 	"cmp"
+	"context"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"os"
+	"strings"
 	"sync"
 	"testing"
+
+	"github.com/minio/minio-go/v7"
 
 	"github.com/ais/ais/api"
 )
 
 // verifyUsageAndTags checks the counters and the tag index that an upgraded cluster derives from the data of a release.
 func (d *releaseData) verifyUsageAndTags() {
-	ctx := d.t.Context()
+	ctx, versions := d.t.Context(), importClient(d.t, d.fleet.nodes[0].address(), rootKey, rootSecret)
 	eventually(d.t, compatWait, "usage and tag search agree with the listings", func() error {
 		var buckets api.BucketPage
 		if err := d.client.rest(ctx, http.MethodGet, "/v1/buckets", nil, &buckets); err != nil {
@@ -24,8 +29,22 @@ func (d *releaseData) verifyUsageAndTags() {
 			if err != nil {
 				return err
 			}
-			if b.Usage == nil || b.Usage.Approximate || b.Usage.Objects != int64(len(listed)) {
-				return fmt.Errorf("bucket %s: usage %+v, want exactly %d objects", b.Name, b.Usage, len(listed))
+			want := api.Usage{Bucket: b.Name, Objects: int64(len(listed))}
+			for o := range versions.ListObjectsIter(ctx, b.Name, minio.ListObjectsOptions{Recursive: true, WithVersions: true}) {
+				switch {
+				case o.Err != nil:
+					return o.Err
+				case o.IsDeleteMarker:
+					want.DeleteMarkers++
+				default:
+					want.Versions, want.Bytes = want.Versions+1, want.Bytes+o.Size
+				}
+			}
+			if want.UploadBytes, err = uploadBytes(ctx, minio.Core{Client: versions}, b.Name); err != nil {
+				return err
+			}
+			if b.Usage == nil || *b.Usage != want {
+				return fmt.Errorf("bucket %s: usage %+v, want %+v", b.Name, b.Usage, want)
 			}
 		}
 		var found api.ObjectPage
@@ -37,6 +56,39 @@ func (d *releaseData) verifyUsageAndTags() {
 		}
 		return nil
 	})
+}
+
+// uploadBytes returns the size of the parts of a bucket's open uploads.
+func uploadBytes(ctx context.Context, c minio.Core, bucket string) (sum int64, err error) {
+	for u := range c.ListIncompleteUploads(ctx, bucket, "", true) {
+		page, err := c.ListObjectParts(ctx, bucket, u.Key, u.UploadID, 0, 1000)
+		if err = cmp.Or(u.Err, err); err != nil {
+			return 0, err
+		}
+		for _, part := range page.ObjectParts {
+			sum += part.Size
+		}
+	}
+	return sum, nil
+}
+
+// verifyFeeds checks that the feed of each bucket reports the objects of a release.
+func (d *releaseData) verifyFeeds() {
+	var buckets api.BucketPage
+	importOK(d.t, json.Unmarshal(d.client.want(d.t, 200, "", "GET /v1/buckets").body, &buckets))
+	for _, b := range buckets.Buckets {
+		f := followFeed(d.t, d.client, b.Name)
+		f.wantEqualToListing()
+	}
+}
+
+// verifyIndexesConverted checks that no node has rebuilt an index.
+func (d *releaseData) verifyIndexesConverted() {
+	for _, n := range d.fleet.nodes {
+		if !strings.Contains(n.logText(), "upgrading the index") || strings.Contains(n.metrics(), `kind="rebuilt"`) {
+			d.t.Errorf("the node at %s has not converted its index in place", n.address())
+		}
+	}
 }
 
 // BenchmarkPutCPU compares the CPU time per 4 KiB PUT with that of the commit in AIS_BASE_COMMIT, or of the last release. The
