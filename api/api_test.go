@@ -125,6 +125,7 @@ func TestDocument(t *testing.T) {
 	visitUsage(t, s, c)
 	visitRemotes(t, s)
 	visitReplication(t, s, c)
+	visitArchive(t, s, c)
 	if token, err := c.Token(ctx, time.Minute); err != nil || token.Token == "" {
 		t.Errorf("token: got %+v, %v", token, err)
 	}

@@ -19,8 +19,8 @@ import (
 // auditedQuery and auditedFields are the query parameters and the body fields whose values the audit log copies.
 // Configuration keys that hold no secret count as such fields. A field that is not listed is redacted.
 var (
-	auditedQuery  = [...]string{"force", "mountpath", "version", "prefix"}
-	auditedFields = [...]string{"access_key", "at", "bucket", "confirm", "disabled", "display_name", "dry_run", "email", "feed", "force", "groups", "id",
+	auditedQuery  = [...]string{"force", "mountpath", "version", "prefix", "step", "locator"}
+	auditedFields = [...]string{"access_key", "archive", "at", "bucket", "confirm", "disabled", "display_name", "dry_run", "email", "feed", "force", "groups", "id",
 		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "parameters", "path", "policies", "policy", "quota_bytes", "quota_objects", "statement", "user",
 		"region", "replicate", "url",
 		"version", "versioning", "weigh"}
@@ -30,7 +30,8 @@ var (
 // not administrative. Administrative is every write that is not to an object, and the export, which reveals secrets.
 func (h *Handler) Audit(ctx *fasthttp.RequestCtx, all bool) *auditlog.Record {
 	path, query := front.Target(ctx)
-	administrative := !ctx.IsGet() && !ctx.IsHead() && !bytes.HasPrefix(path, []byte(objectsPrefix)) || string(path) == "/v1/cluster/export"
+	ofObject := bytes.HasPrefix(path, []byte(objectsPrefix)) || bytes.HasPrefix(path, []byte(archivePrefix))
+	administrative := !ctx.IsGet() && !ctx.IsHead() && !ofObject || string(path) == "/v1/cluster/export"
 	if !administrative && !all {
 		return nil
 	}

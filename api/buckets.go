@@ -23,7 +23,9 @@ func (h *Handler) show(b *ais.Bucket) Bucket {
 	if policy == "" {
 		policy = h.config.State.View().Config().Get(control.BucketPolicy).String()
 	}
-	return Bucket{ID: strconv.FormatUint(uint64(b.ID), 10), Name: b.Name, Created: time.UnixMilli(b.CreatedUnix).UTC(),
+	archive, archiveState := showArchive(h.config.State.View(), b)
+	return Bucket{Archive: archive, ArchiveState: archiveState,
+		ID: strconv.FormatUint(uint64(b.ID), 10), Name: b.Name, Created: time.UnixMilli(b.CreatedUnix).UTC(),
 		Owner: b.Owner, Policy: policy, Versioning: versioningNames[b.Versioning], MinCopies: b.MinCopies,
 		ObjectLock: b.Properties[ais.PropertyObjectLock], Region: b.Region, Feed: b.HasFeed(), Converting: h.config.State.View().Converting(b),
 		QuotaBytes: b.Quota().Bytes, QuotaObjects: b.Quota().Objects, Replicate: b.ReplicatesTo()}
@@ -140,6 +142,11 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 				return err
 			}
 		}
+		if in.Archive != nil { // before anything is said about the remotes
+			if err := askedOf(r).caller.Admin(); err != nil {
+				return err
+			}
+		}
 		if in == (BucketChange{Force: in.Force}) {
 			return answer(w, http.StatusOK, h.show(old))
 		}
@@ -175,6 +182,11 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
+		notes, err := in.setArchive(view, &b)
+		if err != nil {
+			return err
+		}
+		warnings = append(warnings, notes...)
 		changed, err := askedOf(r).caller.UpdateBucket(old, b, in.actions()...)
 		if err == nil {
 			warn(w, warnings...)

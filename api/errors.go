@@ -60,6 +60,9 @@ func statusOf(err error) int {
 		if noun == ais.NounCursor {
 			return http.StatusGone
 		}
+		if noun == ais.NounArchived {
+			return http.StatusConflict
+		}
 		return http.StatusPreconditionFailed
 	case ais.StaleMap, ais.Unavailable:
 		return http.StatusServiceUnavailable

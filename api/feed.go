@@ -1,6 +1,7 @@
 package api
 
 import (
+	"maps"
 	"net/http"
 	"time"
 
@@ -68,10 +69,11 @@ func (c *BucketChange) setFeed(view *control.View, b *ais.Bucket) error {
 
 // expireLossyFeeds expires the cursors of the buckets that may lose objects when a node, or with 0 a failed disk, is
 // forgotten. Such a loss leaves no record for the feed. The feeds answer no reader until the loss is accepted.
+// It also suspends the cleanup of their archives, which may hold the last copies of those objects.
 func (h *Handler) expireLossyFeeds(r *http.Request, without ais.NodeID) error {
 	var feeds []*ais.Bucket
 	for _, b := range h.config.State.View().Buckets() {
-		if b.HasFeed() && !b.Deleting {
+		if (b.HasFeed() || b.Archive() != "") && !b.Deleting {
 			feeds = append(feeds, b)
 		}
 	}
@@ -84,9 +86,13 @@ func (h *Handler) expireLossyFeeds(r *http.Request, without ais.NodeID) error {
 			continue
 		}
 		next := *b
-		feed.Restart(&next, time.Now())
+		next.Properties = maps.Clone(b.Properties)
+		delete(next.Properties, ais.PropertyArchiveIntact)
+		if b.HasFeed() {
+			feed.Restart(&next, time.Now())
+		}
 		if err := h.propose(r, control.BucketUpdate{Bucket: next}); err != nil {
-			return ais.Errorf(ais.Unavailable, "cannot reset the change feed of bucket %q: %w", b.Name, err)
+			return ais.Errorf(ais.Unavailable, "cannot record the loss in bucket %q: %w", b.Name, err)
 		}
 	}
 	return nil

@@ -129,6 +129,9 @@ func (h *Handler) route(ctx *fasthttp.RequestCtx, path, query []byte) error {
 	if rest, ok := bytes.CutPrefix(path, []byte(objectsPrefix)); ok {
 		return h.object(ctx, &who, rest, query)
 	}
+	if rest, ok := bytes.CutPrefix(path, []byte(archivePrefix)); ok {
+		return h.archived(ctx, &who, rest, query)
+	}
 	if bucket, ok := listedBucket(ctx, path); ok {
 		return h.list(ctx, &who, bucket, query)
 	}

@@ -40,18 +40,7 @@ func (h *Handler) object(ctx *fasthttp.RequestCtx, who *asked, rest, query []byt
 	}
 	front.SetOperation(ctx, operation)
 	r := objectRequest{ctx: ctx, who: who}
-	bucket, name, ok := bytes.Cut(rest, []byte{'/'})
-	if !ok {
-		return ais.NounErrorf(ais.Invalid, ais.NounName, "want %s{bucket}/{name}", objectsPrefix)
-	}
-	var err error
-	if r.name, err = url.PathUnescape(string(name)); err != nil {
-		return ais.NounErrorf(ais.Invalid, ais.NounName, "malformed name: %w", err)
-	}
-	if err := ais.CheckName(r.name); err != nil {
-		return err
-	}
-	if r.bucket, err = h.gate.Bucket(string(bucket)); err != nil {
+	if err := h.locate(&r, objectsPrefix, rest); err != nil {
 		return err
 	}
 	if len(query) > 0 {
@@ -76,13 +65,29 @@ func (h *Handler) object(ctx *fasthttp.RequestCtx, who *asked, rest, query []byt
 	return serve(h, &r)
 }
 
+// locate sets the bucket and the name of a request from the path behind a prefix.
+func (h *Handler) locate(r *objectRequest, prefix string, rest []byte) (err error) {
+	bucket, name, ok := bytes.Cut(rest, []byte{'/'})
+	if !ok {
+		return ais.NounErrorf(ais.Invalid, ais.NounName, "want %s{bucket}/{name}", prefix)
+	}
+	if r.name, err = url.PathUnescape(string(name)); err != nil {
+		return ais.NounErrorf(ais.Invalid, ais.NounName, "malformed name: %w", err)
+	}
+	if err := ais.CheckName(r.name); err != nil {
+		return err
+	}
+	r.bucket, err = h.gate.Bucket(string(bucket))
+	return err
+}
+
 func (h *Handler) getObject(r *objectRequest) error {
 	reader, err := r.who.caller.Open(gate.GetObject, gate.Resource{Bucket: r.bucket, Key: r.name, Version: r.version})
 	if err != nil {
 		return err
 	}
 	var piece span
-	if len(reader.Object().Attributes.Encryption) > 0 {
+	if err = reader.Object().CheckContent(); err == nil && len(reader.Object().Attributes.Encryption) > 0 {
 		var clear ais.ObjectReader
 		if clear, err = h.config.Encryption.Decrypt(reader); err == nil {
 			reader = clear

@@ -237,6 +237,7 @@ paths:
           content: *anyBytes
         "304": {description: Not modified.}
         "404": {$ref: "#/components/responses/Error"}
+        "409": {$ref: "#/components/responses/Error"}
         "412": {$ref: "#/components/responses/Error"}
         "416": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
@@ -306,6 +307,75 @@ paths:
         "204": {description: Deleted.}
         "404": {$ref: "#/components/responses/Error"}
         "412": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/archive:
+    get:
+      tags: [objects]
+      operationId: listArchive
+      summary: List the versions in an archive state
+      description: Reads an index, so the cost follows the number of matches. Needs `s3:ListBucketVersions`.
+      parameters:
+        - {$ref: "#/components/parameters/bucket"}
+        - {name: state, in: query, description: All of them by default., schema: {type: string, enum: [pending, copied, released, restoring, restored, failed]}}
+        - {name: prefix, in: query, description: Only keys with this prefix., schema: {type: string}}
+        - {name: after, in: query, description: The `next` of the previous page., schema: {type: string}}
+        - {name: after_version, in: query, description: The `next_version` of the previous page., schema: {type: string}}
+        - {$ref: "#/components/parameters/limit"}
+      responses:
+        "200":
+          description: A page of versions in key order. It can be empty and still have `next`.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ArchivePage"}}}
+        "404": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/archive/{bucket}/{name}:
+    parameters:
+      - {$ref: "#/components/parameters/bucket"}
+      - {name: name, in: path, required: true, description: "The object key, as for `/v1/objects`.", schema: {type: string, minLength: 1}}
+      - {name: redirect, in: query, description: "As for `/v1/objects`.", schema: {type: boolean, default: true}}
+      - {$ref: "#/components/parameters/version"}
+    get:
+      tags: [objects]
+      operationId: getArchiveState
+      summary: Read the archive state or the stored bytes of a version
+      parameters:
+        - name: content
+          in: query
+          description: Returns the bytes as they are stored, which for an encrypted object is the ciphertext. `Range` applies.
+          schema: {type: boolean, default: false}
+      responses:
+        "200":
+          description: The state, or the stored bytes.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/ArchivedObject"}}
+            application/octet-stream: {schema: {type: string, format: binary}}
+        "206": {description: A range of the stored bytes., content: *anyBytes}
+        "404": {$ref: "#/components/responses/Error"}
+        "409": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
+    put:
+      tags: [objects]
+      operationId: archiveStep
+      summary: Change the archive state of a version
+      description: |
+        `request` queues the version for the archive, and `restore` for staging. The other steps are for the agent of a
+        bucket with `archive=external`. 409 means that the version's state does not allow the step.
+      parameters:
+        - {name: step, in: query, required: true, description: What to do., schema: {type: string, enum: [request, copied, release, restore, stage, fail]}}
+        - {name: class, in: query, description: For `request`., schema: {type: string, enum: [GLACIER, DEEP_ARCHIVE], default: GLACIER}}
+        - {name: days, in: query, description: For `restore`., schema: {type: integer, minimum: 1, maximum: 36500}}
+        - {name: locator, in: query, description: "For `copied`, `release` and `fail`: identifies the agent's copy.", schema: {type: string, maxLength: 1024}}
+        - {name: sha256, in: query, description: "For `copied`: the hash of the copy as it was read back, in hexadecimal.", schema: {type: string}}
+        - {name: reason, in: query, description: For `fail`., schema: {type: string}}
+      requestBody:
+        description: For `stage`, the stored bytes.
+        content: *anyBytes
+      responses:
+        "200":
+          description: The state after the step.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ArchivedObject"}}}
+        "400": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "409": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
   /v1/cluster:
     get:
@@ -1339,6 +1409,40 @@ components:
         quota_bytes: {type: integer, format: int64, description: The limit on all versions and open uploads. Absent if there is none.}
         quota_objects: {type: integer, format: int64, description: The limit on the number of objects. Absent if there is none.}
         usage: {$ref: "#/components/schemas/Usage"}
+        archive: {type: string, description: "`REMOTE/BUCKET/DIRECTORY` or `external`. Absent if the bucket has no archive."}
+        archive_state: {type: string, enum: [active, closing, cleanup_suspended]}
+    ArchivedObject:
+      type: object
+      additionalProperties: false
+      required: [name, version, id, size, state]
+      properties:
+        name: {type: string}
+        version: {type: string}
+        id: {type: string, description: "Unique to this content within the bucket, also among the null versions of a key."}
+        size: {type: integer, format: int64}
+        state: {type: string, enum: [resident, pending, copied, released, restoring, restored, failed]}
+        class: {type: string}
+        locator: {type: string, description: Identifies the copy in the archive.}
+        sha256: {type: string, description: "Of the stored bytes, once the copy is verified."}
+        expiry: {type: string, format: date-time, description: Of a restore.}
+        error: {type: string, description: Why the last restore failed.}
+    ArchiveEntry:
+      type: object
+      additionalProperties: false
+      required: [name, version, size, modified]
+      properties:
+        name: {type: string}
+        version: {type: string}
+        size: {type: integer, format: int64}
+        modified: {type: string, format: date-time}
+    ArchivePage:
+      type: object
+      additionalProperties: false
+      required: [objects]
+      properties:
+        objects: {type: array, items: {$ref: "#/components/schemas/ArchiveEntry"}}
+        next: {type: string}
+        next_version: {type: string}
     Usage:
       description: What a bucket holds. Sizes are those that clients sent, before replication and erasure coding.
       type: object
@@ -1351,6 +1455,7 @@ components:
         delete_markers: {type: integer, format: int64}
         bytes: {type: integer, format: int64, description: The size of all versions.}
         upload_bytes: {type: integer, format: int64, description: The size of the parts of open multipart uploads.}
+        released_bytes: {type: integer, format: int64, description: The part of `bytes` that is only in the archive.}
         approximate: {type: boolean, description: "A target does not answer, or data is being moved."}
         quota_bytes: {type: integer, format: int64}
         quota_objects: {type: integer, format: int64}
@@ -1427,6 +1532,7 @@ components:
         force: {type: boolean, description: "Allows a policy without redundancy, and a destination that cannot be listed now."}
         quota_bytes: {type: integer, format: int64, minimum: 0, description: Limits all versions and open uploads; 0 removes the limit. Requires a root key.}
         quota_objects: {type: integer, format: int64, minimum: 0, description: Limits the number of objects; 0 removes the limit. Requires a root key.}
+        archive: {type: string, description: "`REMOTE/BUCKET[/PREFIX]`, `external` or `off`. Requires a root key."}
     Change:
       type: object
       additionalProperties: false

@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"context"
 	"maps"
 	"net/http"
 	"strconv"
@@ -38,6 +39,11 @@ func takeStores(c *Config) *gate.Gate {
 	if c.Source != nil {
 		guarded.Source = c.Source.Open
 	}
+	if store, ok := c.Objects.(interface {
+		Amend(context.Context, *ais.AmendRequest) (*ais.Object, error)
+	}); ok {
+		guarded.Amend = store.Amend
+	}
 	c.Objects, c.Uploads, c.Buckets, c.Source = nil, nil, nil, nil
 	c.Feed = nil
 	return gate.New(guarded)
@@ -48,6 +54,7 @@ var userRoutes = map[string]bool{
 	"GET /v1/buckets": true, "POST /v1/buckets": true,
 	"GET /v1/buckets/{bucket}": true, "PATCH /v1/buckets/{bucket}": true, "DELETE /v1/buckets/{bucket}": true,
 	"GET /v1/buckets/{bucket}/changes": true, "GET /v1/buckets/{bucket}/usage": true, "GET /v1/buckets/{bucket}/replication": true,
+	"GET /v1/buckets/{bucket}/archive": true,
 
 	"GET /v1/cluster": true, "GET /v1/cluster/map": true,
 	"GET /v1/cluster/nodes/{node}/moves": true, "GET /v1/cluster/nodes/{node}/losses": true,

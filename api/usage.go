@@ -48,7 +48,7 @@ func (h *Handler) getUsage(w http.ResponseWriter, r *http.Request) error {
 func showUsage(b *ais.Bucket, u ais.BucketUsage) *Usage {
 	q := b.Quota()
 	return &Usage{Bucket: b.Name, Objects: u.Objects, Versions: u.Versions, DeleteMarkers: u.DeleteMarkers, Bytes: u.Bytes,
-		UploadBytes: u.UploadBytes, Approximate: u.Approximate, QuotaBytes: q.Bytes, QuotaObjects: q.Objects, OverQuota: q.Reached(u.Usage)}
+		UploadBytes: u.UploadBytes, ReleasedBytes: u.ReleasedBytes, Approximate: u.Approximate, QuotaBytes: q.Bytes, QuotaObjects: q.Objects, OverQuota: q.Reached(u.Usage)}
 }
 
 // usagesMax is how long a response that is not mainly about usage waits for it.

@@ -26,6 +26,9 @@ type Bucket struct {
 	Usage        *Usage `json:"usage,omitempty"`
 	// Replicate is the destination of the bucket's replication, as REMOTE/BUCKET[/PREFIX].
 	Replicate string `json:"replicate,omitempty"`
+	// Archive is REMOTE/BUCKET/DIRECTORY or "external". ArchiveState is "active", "closing" or "cleanup_suspended".
+	Archive      string `json:"archive,omitempty"`
+	ArchiveState string `json:"archive_state,omitempty"`
 }
 
 // BucketCreate asks for a new bucket.
@@ -49,6 +52,8 @@ type BucketChange struct {
 	QuotaObjects *int64 `json:"quota_objects,omitempty"`
 	// Replicate sets the destination, or with "" removes it. Only root may. Force skips the check that it can be listed.
 	Replicate *string `json:"replicate,omitempty"`
+	// Archive is REMOTE/BUCKET[/PREFIX], "external" or "off". Only root may change it.
+	Archive *string `json:"archive,omitempty"`
 }
 
 // BucketPage is buckets in name order. Next is set where there are more: ask again with after=Next.

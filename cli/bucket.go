@@ -107,6 +107,7 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
   quota_objects  limit on the number of objects; 0 or none removes it
   feed           true or false: the change feed, which 'ais changes' reads
   replicate      REMOTE/BUCKET[/PREFIX] to keep a copy there, or none; see 'ais show replication'
+  archive        REMOTE/BUCKET[/PREFIX] or external: where lifecycle transitions move objects; off brings them back
 
 Object Lock cannot be turned off again. A convert job applies a new policy to the stored objects: see
 'ais show job convert'.`,
@@ -173,6 +174,8 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 				value = ""
 			}
 			change.Replicate = &value
+		case "archive":
+			change.Archive = &value
 		case "versioning":
 			change.Versioning = &value
 		case "object_lock":
@@ -186,7 +189,7 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 				return change, err
 			}
 		default:
-			known := []string{"name", "policy", "min_copies", "versioning", "object_lock", "quota_bytes", "quota_objects", "feed", "replicate"}
+			known := []string{"name", "policy", "min_copies", "versioning", "object_lock", "quota_bytes", "quota_objects", "feed", "replicate", "archive"}
 			if key == "copies" || key == "ec" {
 				return change, usagef("unknown bucket property %q: did you mean policy=%s?", key, arg)
 			}
@@ -216,6 +219,10 @@ func printBucket(s Surroundings, g *globals, b *api.Bucket) error {
 	}
 	if b.QuotaObjects > 0 {
 		t.add("quota_objects", strconv.FormatInt(b.QuotaObjects, 10))
+	}
+	if b.Archive != "" {
+		t.add("archive", b.Archive)
+		t.add("archive_state", b.ArchiveState)
 	}
 	if b.Converting {
 		t.add("converting", "yes; see 'ais show job convert'")

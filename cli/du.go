@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -18,7 +19,8 @@ func newDiskUsage(s Surroundings, g *globals) *cobra.Command {
 		Long: `Show what a bucket holds, or each bucket that you may list. The figures come from counters, so the command
 takes the same time for any number of objects.
 
-SIZE covers all versions, before replication and erasure coding. UPLOADS is the size of the parts of open
+SIZE covers all versions, before replication and erasure coding. It includes archived objects; if there are any,
+RELEASED is the part that takes no space in the cluster. UPLOADS is the size of the parts of open
 multipart uploads. A ~ marks figures that are approximate because a node does not answer or data is being
 moved. To set a quota, see 'ais bucket props --help'.`,
 		Example: "  ais du\n  ais du photos --json",
@@ -48,9 +50,14 @@ moved. To set a quota, see 'ais bucket props --help'.`,
 				return printJSON(s.Stdout, all)
 			}
 			t := table{headers: []string{"BUCKET", "OBJECTS", "VERSIONS", "SIZE", "UPLOADS", "QUOTA"}}
+			if slices.ContainsFunc(all, func(u *api.Usage) bool { return u.ReleasedBytes > 0 }) {
+				t.headers = append(t.headers, "RELEASED")
+			}
 			for _, u := range all {
 				objects, size := usageCells(g, u)
-				t.add(u.Bucket, objects, approximately(u, strconv.FormatInt(u.Versions, 10)), size, approximately(u, g.units.size(u.UploadBytes)), quotaCell(g, u))
+				row := []string{u.Bucket, objects, approximately(u, strconv.FormatInt(u.Versions, 10)), size, approximately(u, g.units.size(u.UploadBytes)), quotaCell(g, u),
+					approximately(u, g.units.size(u.ReleasedBytes))}
+				t.add(row[:len(t.headers)]...)
 			}
 			return t.print(s.Stdout, !g.noHeaders)
 		},

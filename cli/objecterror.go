@@ -46,6 +46,8 @@ func (r *remote) failed(ctx context.Context, a objectAction, err error) error {
 	switch kind := ais.KindOf(err); {
 	case kind == ais.NotFound:
 		return r.missing(ctx, a)
+	case ais.NounOf(err) == ais.NounArchived:
+		return oneLine(fmt.Errorf("cannot %s %s: %w; see 'ais archive restore'", a.verb, at, err))
 	case kind == ais.Precondition:
 		return ais.Errorf(kind, "cannot %s %s: another client replaced it meanwhile; run the command again", a.verb, at)
 	case kind == ais.Unavailable && !isUnreachable(err):

@@ -27,7 +27,7 @@ type Rule struct {
 	Expiration *Expiration           `xml:"Expiration"`
 	Noncurrent *NoncurrentExpiration `xml:"NoncurrentVersionExpiration"`
 	Abort      *Abort                `xml:"AbortIncompleteMultipartUpload"`
-	// Transitions are kept and change nothing: there are no tiers to move objects to.
+	// Transitions act only in a bucket with an archive.
 	Transitions           []Transition           `xml:"Transition"`
 	NoncurrentTransitions []NoncurrentTransition `xml:"NoncurrentVersionTransition"`
 }
@@ -73,14 +73,14 @@ type Abort struct {
 	Days *int `xml:"DaysAfterInitiation"`
 }
 
-// Transition would move objects to another storage class.
+// Transition moves objects to another storage class.
 type Transition struct {
 	Days  *int   `xml:"Days"`
 	Date  string `xml:"Date,omitempty"`
 	Class string `xml:"StorageClass"`
 }
 
-// NoncurrentTransition would move versions that are not current.
+// NoncurrentTransition moves versions that are not current.
 type NoncurrentTransition struct {
 	Days  *int   `xml:"NoncurrentDays"`
 	Keep  *int   `xml:"NewerNoncurrentVersions"`

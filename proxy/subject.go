@@ -73,6 +73,9 @@ const objectsPrefix = "/v1/objects/"
 func apiSubject(h *head) subject {
 	rest, ok := bytes.CutPrefix(h.path, []byte(objectsPrefix))
 	if !ok {
+		rest, ok = bytes.CutPrefix(h.path, []byte("/v1/archive/"))
+	}
+	if !ok {
 		return subject{}
 	}
 	switch string(h.method) {

@@ -71,7 +71,9 @@ func (r *request) openSource(withTags bool) (copySource, ais.ObjectReader, error
 		return src, nil, sourceMissing(err, &src)
 	}
 	c := r.readCondition(sourceConditions)
-	err = c.Check(reader.Object())
+	if err = c.Check(reader.Object()); err == nil {
+		err = reader.Object().CheckContent()
+	}
 	if err == nil && withTags && len(reader.Object().Attributes.Tags) > 0 {
 		err = r.caller.AllowDetail(gate.GetTagging, on, reader.Object())
 	}

@@ -40,6 +40,8 @@ const (
 	codeInvalidEncryptionAlgorithm
 	codeInvalidLocationConstraint
 	codeInvalidObjectName
+	codeInvalidObjectState
+	codeRestoreInProgress
 	codeInvalidPart
 	codeInvalidPartNumber
 	codeInvalidPartOrder
@@ -133,6 +135,8 @@ var answers = [codeCount]answer{
 	codeInvalidEncryptionAlgorithm:        {400, "InvalidEncryptionAlgorithmError", "The Encryption request you specified is not valid. Supported value: AES256."},
 	codeInvalidLocationConstraint:         {400, "InvalidLocationConstraint", "The specified location-constraint is not valid"},
 	codeInvalidObjectName:                 {400, "InvalidObjectName", "The object name is not valid UTF-8."},
+	codeInvalidObjectState:                {403, "InvalidObjectState", "The operation is not valid for the object's storage class."},
+	codeRestoreInProgress:                 {409, "RestoreAlreadyInProgress", "Object restore is already in progress."},
 	codeInvalidPart:                       {400, "InvalidPart", "One or more of the specified parts could not be found.  The part may not have been uploaded, or the specified entity tag may not match the part's entity tag."},
 	codeInvalidPartNumber:                 {416, "InvalidPartNumber", "The requested partnumber is not satisfiable."},
 	codeInvalidPartOrder:                  {400, "InvalidPartOrder", "The list of parts was not in ascending order. Parts must be ordered by part number."},
@@ -256,18 +260,19 @@ var codeOf = map[kindNoun]code{
 	{ais.Invalid, ais.NounBucket}:   codeInvalidBucketName,
 	{ais.Invalid, ais.NounUpload}:   codeNoSuchUpload,
 
-	{ais.Denied, ""}:                codeAccessDenied,
-	{ais.Denied, ais.NounLock}:      codeObjectLocked,
-	{ais.Precondition, ""}:          codePreconditionFailed,
-	{ais.StaleMap, ""}:              codeServiceUnavailable,
-	{ais.Unavailable, ""}:           codeServiceUnavailable,
-	{ais.Corrupt, ""}:               codeInternalError,
-	{ais.Exhausted, ""}:             codeInsufficientStorage,
-	{ais.Exhausted, ais.NounQuota}:  codeQuotaExceeded,
-	{ais.Exhausted, ais.NounSize}:   codeEntityTooLarge,
-	{ais.Exhausted, ais.NounUpload}: codeSlowDown,
-	{ais.Canceled, ""}:              codeServiceUnavailable,
-	{ais.Canceled, ais.NounBody}:    codeRequestTimeout,
+	{ais.Denied, ""}:                     codeAccessDenied,
+	{ais.Denied, ais.NounLock}:           codeObjectLocked,
+	{ais.Precondition, ""}:               codePreconditionFailed,
+	{ais.Precondition, ais.NounArchived}: codeInvalidObjectState,
+	{ais.StaleMap, ""}:                   codeServiceUnavailable,
+	{ais.Unavailable, ""}:                codeServiceUnavailable,
+	{ais.Corrupt, ""}:                    codeInternalError,
+	{ais.Exhausted, ""}:                  codeInsufficientStorage,
+	{ais.Exhausted, ais.NounQuota}:       codeQuotaExceeded,
+	{ais.Exhausted, ais.NounSize}:        codeEntityTooLarge,
+	{ais.Exhausted, ais.NounUpload}:      codeSlowDown,
+	{ais.Canceled, ""}:                   codeServiceUnavailable,
+	{ais.Canceled, ais.NounBody}:         codeRequestTimeout,
 }
 
 // failureOf turns any error into an S3 answer. An error that nobody gave a meaning is InternalError:
@@ -304,7 +309,11 @@ func failureOf(err error) *failure {
 				f.message = e.Message
 			}
 		case ais.Precondition:
-			f.detail = []ais.Pair{{Name: "Condition", Value: string(noun)}}
+			if noun == ais.NounArchived {
+				f.message = e.Message
+			} else {
+				f.detail = []ais.Pair{{Name: "Condition", Value: string(noun)}}
+			}
 		case ais.NotFound:
 			if noun == ais.NounMarker {
 				f.headers = []ais.Pair{{Name: headerDeleteMarker, Value: "true"}}

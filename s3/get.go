@@ -94,6 +94,10 @@ func (r *request) getObject() error {
 	if err != nil {
 		return r.reading(err, v)
 	}
+	if err := reader.Object().CheckContent(); err != nil {
+		_ = reader.Close() // nothing was read
+		return err
+	}
 	u, err := r.unlockRead(reader.Object())
 	if err == nil {
 		reader, err = u.read(reader)

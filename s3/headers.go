@@ -178,6 +178,9 @@ func (r *request) setObject(o *ais.Object) {
 	r.setIf(headerWebsiteRedirect, a.WebsiteRedirect)
 	r.set(headerStorageClass, cmp.Or(a.StorageClass, storageClasses[0]))
 	r.setExpiration(o)
+	if a.Archive != nil {
+		r.setRestore(o)
+	}
 	if len(a.Tags) > 0 && r.maySee(gate.GetTagging, o) {
 		r.setInt(headerTaggingCount, int64(len(a.Tags)))
 	}

@@ -62,7 +62,7 @@ func (r *request) setExpiration(o *ais.Object) {
 	r.setBytes(headerExpiration, append(b, '"'))
 }
 
-// The values of x-amz-transition-default-minimum-object-size. Like transitions, it is stored and returned.
+// The values of x-amz-transition-default-minimum-object-size.
 const (
 	transitionSizeDefault = "all_storage_classes_128K"
 	transitionSizeVaries  = "varies_by_storage_class"

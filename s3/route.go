@@ -175,7 +175,7 @@ var operations = [...]operation{
 	{name: "GetObjectAttributes", method: methodGet, on: onObject, sub: "attributes", serve: (*request).getObjectAttributes},
 	{name: "GetObjectTorrent", method: methodGet, on: onObject, sub: "torrent"},
 	{name: "SelectObjectContent", method: methodPost, on: onObject, sub: "select"},
-	{name: "RestoreObject", method: methodPost, on: onObject, sub: "restore"},
+	{name: "RestoreObject", method: methodPost, on: onObject, sub: "restore", serve: (*request).restoreObject},
 	{name: "RenameObject", method: methodPut, on: onObject, sub: "renameObject"},
 }
 

@@ -23,10 +23,10 @@ import (
 // An SDK input is implemented (testdata/sdk-inputs.txt), ignored or refused (both in docs/reference/s3.md).
 var (
 	ignoredInputs = strings.Fields(`RequestPayer MFA Token ConfirmRemoveSelfBucketAccess SkipDestinationValidation AnnotationDirective
-OptionalObjectAttributes DisplayName`)
+OptionalObjectAttributes DisplayName Tier RestoreRequest.Description`)
 	refusedInputs = strings.Fields(`WriteOffsetBytes ObjectLockEventHold ObjectLockEventHoldDurationDays ObjectLockEventHoldDurationYears
 EventHold EventHoldDuration DefaultEventHold BucketNamespace CreateBucketConfiguration.Location CreateBucketConfiguration.Bucket
-LoggingEnabled EventBridgeConfiguration`)
+LoggingEnabled EventBridgeConfiguration RestoreRequest.Type SelectParameters OutputLocation`)
 )
 
 // leaves returns the paths of all fields of an input.

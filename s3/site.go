@@ -114,6 +114,10 @@ func (r *request) openPage(key string) (ais.ObjectReader, error) {
 	if err != nil {
 		return nil, r.reading(err, nil)
 	}
+	if err := reader.Object().CheckContent(); err != nil {
+		_ = reader.Close() // nothing was read
+		return nil, err
+	}
 	return reader, nil
 }
 

@@ -119,6 +119,7 @@ func isExtra(name string) bool {
 var unsupportedElements = map[string]bool{
 	"DefaultEventHold": true, "EventHold": true, "EventHoldDuration": true, "Location": true, "Bucket": true, "LoggingEnabled": true,
 	"ExcludedPrefixes": true, "ExcludeFolders": true, "ExpiredObjectAllVersions": true, "DelMarkerExpiration": true, "AllVersionsExpiration": true,
+	"SelectParameters": true, "OutputLocation": true,
 }
 
 // malformedXML is MalformedXML with its reason.

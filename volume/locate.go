@@ -26,7 +26,7 @@ type piece struct {
 // Locate describes where a range of the object is stored, so that another node can read it with OpenLocated. It returns
 // nil unless the range is unencrypted and lies entirely in extents of coded sets.
 func (rd *Reader) Locate(offset, size int64) []byte {
-	if rd.row.Kind != rowCommit || len(rd.object.Attributes.Encryption) > 0 || offset < 0 || size > locateMax {
+	if rd.row.Kind != rowCommit || rd.row.stub() || len(rd.object.Attributes.Encryption) > 0 || offset < 0 || size > locateMax {
 		return nil
 	}
 	var located []byte

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/xact/archive"
 	"github.com/ais/ais/xact/audit"
 	"github.com/ais/ais/xact/convert"
 	"github.com/ais/ais/xact/copybucket"
@@ -25,6 +26,8 @@ import (
 
 // kinds registers every kind, in the order of their names. Nobody writes to it.
 var kinds = [...]job.Kind{
+	archive.Kind,
+	archive.CleanKind,
 	audit.Kind,
 	convert.Kind,
 	copybucket.Kind,
@@ -38,6 +41,7 @@ var kinds = [...]job.Kind{
 	removebucket.Kind,
 	replicate.Kind,
 	resilver.Kind,
+	archive.StageKind,
 	vacuum.Kind,
 }
 

@@ -349,6 +349,9 @@ func replyError(resp *http.Response, k *call) error {
 	if told && resp.StatusCode == http.StatusGone {
 		err.Noun = ais.NounCursor
 	}
+	if kind == ais.Precondition && resp.StatusCode == http.StatusConflict {
+		err.Noun = ais.NounArchived
+	}
 	if !told && resp.StatusCode >= http.StatusBadRequest && !strings.HasPrefix(resp.Header.Get("Content-Type"), "application/json") {
 		err.Err = &ForeignResponseError{Status: resp.StatusCode}
 	}

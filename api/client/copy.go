@@ -127,7 +127,7 @@ func (p *copying) keepStorage(h http.Header) {
 			h.Set(name, v)
 		}
 	}
-	if class := p.source.StorageClass; class != "" && class != "STANDARD" {
+	if class := p.source.StorageClass; class != "" && class != "STANDARD" && class != "GLACIER" && class != "DEEP_ARCHIVE" { // a copy is not archived
 		h.Set(s3StorageClass, class)
 	}
 }

@@ -67,7 +67,9 @@ func (c *Client) Describe(ctx context.Context, bucket, name, version string) (*D
 	if d.Parts > 0 {
 		k.query.Set("partNumber", "1")
 		setCondition(k.header, d.ETag, "")
-		if resp, err = c.do(ctx, k); err != nil {
+		if resp, err = c.do(ctx, k); ais.IsKind(err, ais.Invalid) { // part numbers need not start at 1
+			return d, nil
+		} else if err != nil {
 			return nil, err
 		}
 		d.PartSize = resp.ContentLength

@@ -105,6 +105,8 @@ func s3Error(resp *http.Response, body []byte) error {
 		e.Noun = ais.NounVersion
 	case "MethodNotAllowed": // the answer to a read of a delete marker
 		e.Kind, e.Noun, e.Message = ais.NotFound, ais.NounMarker, "the version is a delete marker"
+	case "InvalidObjectState":
+		e.Kind, e.Noun = ais.Precondition, ais.NounArchived
 	case "InvalidAccessKeyId":
 		e.Message = "the access key does not exist or is disabled"
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // TransitionProperty holds the x-amz-transition-default-minimum-object-size of a lifecycle configuration.
-const TransitionProperty = "lifecycleTransitionSize"
+const TransitionProperty = lifecycle.SizeProperty
 
 // propertyActions gives the actions that set and remove a bucket property. Removal defaults to the first. A property
 // that is not listed needs ChangeBucket.
@@ -90,6 +90,9 @@ func (c *Caller) UpdateBucket(old *ais.Bucket, b ais.Bucket, named ...string) (*
 	}
 	if b.ReplicatesTo() != old.ReplicatesTo() && !c.identity.Root { // the keys of a remote are root's
 		return nil, ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key may change the replication of a bucket")
+	}
+	if (b.Archive() != old.Archive() || b.ArchiveClosing() != old.ArchiveClosing()) && !c.identity.Root { // it uses the keys of a remote
+		return nil, ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key may change the archive of a bucket")
 	}
 	if b.Name != old.Name {
 		if err := c.allowRename(old, b.Name); err != nil {

@@ -68,7 +68,7 @@ func (c *Caller) List(r *ais.ListRequest) (*ais.ListPage, error) {
 	if err := c.Allow(action, Resource{Bucket: r.Bucket}); err != nil {
 		return nil, err
 	}
-	if r.Tags != nil {
+	if r.Tags != nil && !r.Tags.OfArchive() {
 		return c.listTagged(r)
 	}
 	return c.gate.config.Objects.List(c.ctx, r)

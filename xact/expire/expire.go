@@ -17,7 +17,7 @@ const Name = "expire"
 
 // Kind covers all buckets with one job a day, and the changed buckets with one more after a change.
 var Kind = job.Kind{
-	Name: Name, Says: "Delete what lifecycle rules have expired, in one bucket or in all",
+	Name: Name, Says: "Apply the lifecycle rules and end expired restores, in one bucket or in all",
 	Way: job.Partitioned, Scope: job.OfBucket, Startable: true, BucketOptional: true, BySlot: true,
 	Tries: 10, Step: 30 * time.Second, Batch: 4, Memory: 16 << 20, Kept: 100,
 	Check: check, Due: due, Work: work,
@@ -39,9 +39,13 @@ func hasRules(b *ais.Bucket) bool {
 	return b.Properties[lifecycle.Property] != "" && !b.Deleting && b.Properties[ais.PropertyImport] == ""
 }
 
+// hasWork also holds for a bucket whose restores may expire.
+func hasWork(b *ais.Bucket) bool { return hasRules(b) || archives(b) }
+
 func check(s job.Start) error {
 	b, named := s.View.BucketByID(s.Job.Scope.Bucket)
 	switch {
+	case named && archives(b), !named && slices.ContainsFunc(s.View.Buckets(), archives):
 	case named && !hasEnabledRule(b):
 		return job.Refuse(ais.Precondition, "bucket %q has no enabled lifecycle rule: add one with PutBucketLifecycleConfiguration first", b.Name)
 	case !named && !slices.ContainsFunc(s.View.Buckets(), hasEnabledRule):
@@ -68,7 +72,7 @@ func number(x *control.Xaction, name string) int64 {
 func due(v *control.View, now time.Time) []job.Candidate {
 	newest := int64(0)
 	for _, b := range v.Buckets() {
-		if int64(b.Revision) > newest && hasRules(b) {
+		if int64(b.Revision) > newest && hasWork(b) {
 			newest = int64(b.Revision)
 		}
 	}
@@ -102,8 +106,13 @@ func due(v *control.View, now time.Time) []job.Candidate {
 
 func work(ctx context.Context, env *job.Env, t *job.Task) error {
 	since := ais.ControlIndex(number(t.Job, parameterSince))
-	want := func(b *ais.Bucket) bool { return b.Revision > since && hasRules(b) }
+	want := func(b *ais.Bucket) bool { return b.Revision > since && hasWork(b) }
 	return job.EachBucket(ctx, env, t, want, func(scan *job.Scan) error {
+		if archives(scan.Bucket) {
+			if err := endRestores(ctx, env, t, scan.Bucket, time.UnixMilli(t.Job.Created)); err != nil || !hasRules(scan.Bucket) {
+				return err
+			}
+		}
 		rules, err := lifecycle.Parse([]byte(scan.Bucket.Properties[lifecycle.Property]))
 		if err != nil {
 			return err

@@ -31,7 +31,11 @@ func (s *sweep) run(ctx context.Context) error {
 			return err
 		}
 	}
-	for _, prefix := range s.rules.Prefixes() {
+	prefixes := s.rules.Prefixes()
+	if archives(s.scan.Bucket) {
+		prefixes = s.rules.ArchivePrefixes()
+	}
+	for _, prefix := range prefixes {
 		err := s.scan.Versions(ctx, prefix, func(page []ais.ListEntry, last bool) (string, error) { return s.page(ctx, page, last) })
 		if err != nil {
 			return err
@@ -86,7 +90,7 @@ func (s *sweep) page(ctx context.Context, entries []ais.ListEntry, last bool) (f
 	return finished, nil
 }
 
-// judge adds the held version to s.due if a rule expires it.
+// judge adds the held version to s.due if a rule expires it, and otherwise applies the transitions.
 func (s *sweep) judge(ctx context.Context) error {
 	e, b := s.held, s.scan.Bucket
 	if s.rules.Tagged(e.Name) && !e.DeleteMarker {
@@ -106,7 +110,7 @@ func (s *sweep) judge(ctx context.Context) error {
 	r := &ais.DeleteRequest{Bucket: b, Name: e.Name}
 	switch verdict, _ := s.rules.Judge(&s.facts, s.now); verdict {
 	case lifecycle.Keep:
-		return nil
+		return s.transition(ctx)
 	case lifecycle.Remove:
 		r.Version = new(e.Version)
 	case lifecycle.Expire: // only if it is still the current version

@@ -43,16 +43,19 @@ type Env struct {
 	ImportStore ImportStore
 	ImportRules ImportRules
 	Mover       Mover
+	// HoldsArchived is a cheap test of whether EachArchived may find anything.
+	HoldsArchived func(b *ais.Bucket, state ais.ArchiveState) bool
 
 	// CaughtUp reports whether a target is away and the others have nothing left to move under a map.
 	CaughtUp func(ctx context.Context, m *cmap.Map) bool
 	NewID    func() string // generates the id of a job
 	Log      *slog.Logger
 
-	moved  movedCache
-	coded  atomic.Pointer[codedBuckets]
-	limits limits
-	seen   struct {
+	moved     movedCache
+	coded     atomic.Pointer[codedBuckets]
+	archiving atomic.Pointer[codedBuckets]
+	limits    limits
+	seen      struct {
 		sync.Mutex
 		spans map[any]span
 	}

@@ -1,0 +1,10 @@
+// Package archive holds the steps that change the archive state of an object version.
+//
+//	resident ─Request→ pending ─Copied→ copied ─Release→ released ─Restore→ restoring ─Staged→ restored
+//	                      ↑                                  ↑                  │ Fail             │
+//	                      └─────────── Expire ───────────────┴──────────────────┼──────────────────┘
+//	                                                                          failed
+//
+// A step is a pure function that the store runs under the key's lock, through ais.AmendRequest. Jobs, the S3 API and
+// external agents all use these steps. The package moves no data, and has no goroutines or locks.
+package archive

@@ -1,0 +1,166 @@
+package archive
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"io"
+	"time"
+
+	"github.com/ais/ais"
+	steps "github.com/ais/ais/internal/archive"
+	"github.com/ais/ais/xact/job"
+)
+
+// mover moves the versions of one bucket.
+type mover struct {
+	env    *job.Env
+	task   *job.Task
+	bucket *ais.Bucket
+}
+
+// apply runs a step on the version o. The step is made from the bucket as it is under the key's lock.
+func (m *mover) apply(ctx context.Context, o *ais.Object, content io.Reader, step func(*ais.Bucket) steps.Step) error {
+	_, err := m.env.ImportStore.Amend(ctx, &ais.AmendRequest{Bucket: m.bucket, Name: o.Name, Version: &o.Version, Content: content,
+		Change: func(now *ais.Object) (ais.Attributes, error) {
+			b, err := m.env.Bucket(m.bucket.ID)
+			if err == nil && b.Archive() != m.bucket.Archive() {
+				err = steps.ErrUnchanged
+			}
+			if err != nil {
+				return now.Attributes, err
+			}
+			return step(b).Of(o).Change(now)
+		}})
+	return err
+}
+
+// store returns the archive. Its transfers count as the job's activity and against jobs.bandwidth.
+func (m *mover) store(ctx context.Context, location string) (*store, error) {
+	s, err := openStore(ctx, m.env, location)
+	if err == nil {
+		s.moved = func(bytes int) error {
+			m.task.Pulse()
+			return m.env.Transfer(ctx, m.task, int64(bytes))
+		}
+	}
+	return s, err
+}
+
+// archive takes a pending version through copy, verification and release.
+func (m *mover) archive(ctx context.Context, e *ais.ListEntry) error {
+	o, err := m.env.ImportStore.Stat(ctx, m.bucket, e.Name, &e.Version)
+	if err != nil || o.Attributes.Archive == nil || o.Attributes.Archive.State != ais.ArchivePending {
+		return err
+	}
+	s, err := m.store(ctx, m.bucket.Archive())
+	if err != nil {
+		return err
+	}
+	a := o.Attributes.Archive
+	at, sum := copyOf(o, a.Locator), a.SHA256
+	intact := a.Verified() && a.Store == m.bucket.Archive() // a restored version has a copy already
+	if intact {
+		if err := s.verify(ctx, at, o.Size, sum); errors.Is(err, errDamaged) {
+			m.env.Log.Warn("archiving an object again", "bucket", m.bucket.Name, "key", o.Name, "err", err)
+			intact = false
+		} else if err != nil {
+			return err
+		}
+	}
+	if !intact {
+		if at, sum, err = m.upload(ctx, s, o); err != nil {
+			return err
+		}
+	}
+	err = m.apply(ctx, o, nil, func(b *ais.Bucket) steps.Step {
+		return steps.Copied(b, at.locator, sum).Then(steps.Release(b, at.locator))
+	})
+	switch {
+	case err == nil:
+		m.task.Done(1, o.Size)
+	case ais.IsKind(err, ais.Invalid): // its stub would be too large; left pending, it would be uploaded for ever
+		return errors.Join(err, m.apply(ctx, o, nil, func(b *ais.Bucket) steps.Step { return steps.Copied(b, at.locator, sum) }))
+	}
+	return err
+}
+
+// upload makes a new copy and reads it back. Each attempt has its own locator, so a late request of an earlier attempt
+// cannot replace a verified copy.
+func (m *mover) upload(ctx context.Context, s *store, o *ais.Object) (at remoteCopy, sum [sha256.Size]byte, err error) {
+	at = copyOf(o, rand.Text())
+	if err := m.apply(ctx, o, nil, func(b *ais.Bucket) steps.Step { return steps.Begin(b, at.locator) }); err != nil {
+		return at, sum, err
+	}
+	if earlier := o.Attributes.Archive.Locator; earlier != "" {
+		_ = s.remove(ctx, copyOf(o, earlier)) // otherwise the cleanup does it
+	}
+	r, err := m.env.Objects.Open(ctx, m.bucket, o.Name, &o.Version)
+	if err != nil {
+		return at, sum, err
+	}
+	defer func() { _ = r.Close() }() // it was only read
+	if r.Object().Created != o.Created {
+		return at, sum, steps.ErrUnchanged
+	}
+	if sum, err = s.put(ctx, at, r); err != nil {
+		return at, sum, err
+	}
+	return at, sum, s.verify(ctx, at, o.Size, sum)
+}
+
+// stage brings back the content of a stub. For an archive that is being removed, it also makes versions resident.
+func (m *mover) stage(ctx context.Context, e *ais.ListEntry) error {
+	o, err := m.env.ImportStore.Stat(ctx, m.bucket, e.Name, &e.Version)
+	if err != nil || o.Attributes.Archive == nil {
+		return err
+	}
+	a := o.Attributes.Archive
+	if !a.IsStub() || !managed(m.bucket) {
+		return m.apply(ctx, o, nil, func(b *ais.Bucket) steps.Step { return whileClosing(b, steps.Recall) })
+	}
+	s, err := m.store(ctx, a.Store)
+	if err != nil {
+		return err
+	}
+	content := s.open(ctx, copyOf(o, a.Locator), o.Size)
+	defer content.close()
+	err = m.apply(ctx, o, content, func(b *ais.Bucket) steps.Step {
+		if b.ArchiveClosing() {
+			return steps.Staged(time.Now).Then(steps.Recall)
+		}
+		return steps.Staged(time.Now)
+	})
+	if ais.IsKind(err, ais.Invalid) && ais.NounOf(err) == ais.NounPayload {
+		err = s.damaged("has another SHA-256 than the object had")
+	}
+	switch {
+	case err == nil:
+		m.task.Done(1, o.Size)
+	case errors.Is(err, errDamaged):
+		return m.fail(ctx, o, err)
+	}
+	return err
+}
+
+func whileClosing(b *ais.Bucket, step steps.Step) steps.Step {
+	if b.ArchiveClosing() {
+		return step
+	}
+	return func(*ais.Object, ais.Archive) (*ais.Archive, error) { return nil, steps.ErrUnchanged }
+}
+
+// fail records in the stub that its copy is unusable. An automatic job succeeds, because its failure would delay all
+// other restores on this target.
+func (m *mover) fail(ctx context.Context, o *ais.Object, why error) error {
+	locator := o.Attributes.Archive.Locator
+	if err := m.apply(ctx, o, nil, func(*ais.Bucket) steps.Step { return steps.Fail(locator, why.Error()) }); err != nil {
+		return err
+	}
+	m.env.Log.Error("cannot restore an archived object", "bucket", m.bucket.Name, "key", o.Name, "version", o.Version, "locator", locator, "err", why)
+	if job.Automatic(m.task.Job) {
+		return nil
+	}
+	return why
+}

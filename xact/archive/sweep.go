@@ -1,0 +1,149 @@
+package archive
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/minio/minio-go/v7"
+
+	"github.com/ais/ais"
+	steps "github.com/ais/ais/internal/archive"
+	"github.com/ais/ais/xact/job"
+)
+
+// sweepBatch is how many unused copies are deleted after one check that the bucket has lost no data.
+const sweepBatch = 256
+
+// sweep is one pass over an archive.
+type sweep struct {
+	cleaner
+	store  *store
+	bucket *ais.Bucket // nil if no bucket uses the archive
+	unused []garbage
+}
+
+// garbage is an unused copy, or an unfinished upload of one.
+type garbage struct {
+	copy   remoteCopy
+	upload string
+	size   int64
+}
+
+// sweep deletes the copies in an archive to which no version of b refers. It leaves objects that are not copies.
+func (c cleaner) sweep(ctx context.Context, location string, b *ais.Bucket) error {
+	store, err := openStore(ctx, c.env, location)
+	if err != nil {
+		return err
+	}
+	s := &sweep{cleaner: c, store: store, bucket: b}
+	if err := s.checkIntact(); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancel(ctx) // ends the listings
+	defer cancel()
+	client, at := store.client, store.at
+	for o := range client.ListObjectsIter(ctx, at.Bucket, minio.ListObjectsOptions{Prefix: at.Prefix + "/", Recursive: true}) {
+		if o.Err != nil {
+			return client.Error(o.Err)
+		}
+		if err := s.examine(ctx, o.Key, garbage{size: o.Size}); err != nil {
+			return err
+		}
+	}
+	for key, id, more := "", "", true; more; {
+		page, err := store.core.ListMultipartUploads(ctx, at.Bucket, at.Prefix+"/", key, id, "", 0)
+		if err != nil {
+			return cmp.Or(s.flush(ctx), client.Error(err))
+		}
+		for _, u := range page.Uploads {
+			if err := s.examine(ctx, u.Key, garbage{upload: u.UploadID}); err != nil {
+				return err
+			}
+		}
+		key, id, more = page.NextKeyMarker, page.NextUploadIDMarker, page.IsTruncated && len(page.Uploads) > 0
+	}
+	return cmp.Or(s.flush(ctx), ctx.Err()) // minio-go ends a canceled listing without an error
+}
+
+func (s *sweep) examine(ctx context.Context, path string, g garbage) (err error) {
+	s.task.Pulse()
+	var ours bool
+	if g.copy, ours = s.store.parse(path); !ours {
+		return nil
+	}
+	if s.bucket != nil {
+		used, err := s.used(ctx, path, g.copy)
+		if err != nil && !job.General(err) {
+			s.task.Leave(path, err)
+			return nil
+		}
+		if err != nil || used {
+			return err
+		}
+	}
+	if s.unused = append(s.unused, g); len(s.unused) < sweepBatch {
+		return nil
+	}
+	return s.flush(ctx)
+}
+
+// used reports whether a copy may still be needed. A version gets its locator before the upload begins, and never gets the
+// same one twice, so a copy that is unused once stays so.
+func (s *sweep) used(ctx context.Context, path string, c remoteCopy) (_ bool, err error) {
+	if c.key == "" {
+		if c.key, err = s.store.longKey(ctx, path); steps.Overtaken(err) {
+			return true, nil // an unfinished upload has no readable metadata
+		} else if err != nil || c.key == "" {
+			return true, err
+		}
+	}
+	r, err := s.env.Objects.Open(ctx, s.bucket, c.key, &c.version)
+	if steps.Overtaken(err) {
+		return false, nil
+	}
+	if err != nil {
+		return true, err
+	}
+	a := r.Object().Attributes.Archive
+	return a != nil && a.Locator == c.locator, r.Close()
+}
+
+// checkIntact refuses to go on after a loss of data, when a missing stub no longer proves a deletion.
+func (s *sweep) checkIntact() error {
+	if s.bucket == nil {
+		return nil
+	}
+	b, err := s.env.Bucket(s.bucket.ID)
+	if err != nil || b.ArchiveIntact(s.env.State.View().Map().Generation()) {
+		return err
+	}
+	return ais.Errorf(ais.Precondition, "the cleanup is suspended, because bucket %q may have lost objects whose last copy is in %s: save what you need, then run 'ais start %s %s --force'",
+		b.Name, s.store.at, CleanName, b.Name)
+}
+
+// flush deletes what was found. A loss is recorded before it takes effect, so the targets that answered know of it.
+func (s *sweep) flush(ctx context.Context) error {
+	if len(s.unused) == 0 {
+		return nil
+	}
+	if err := s.agree(ctx); err != nil {
+		return err
+	}
+	if err := s.checkIntact(); err != nil {
+		return err
+	}
+	for _, g := range s.unused {
+		var err error
+		if g.upload == "" {
+			err = s.store.remove(ctx, g.copy)
+		} else {
+			err = s.store.client.Error(s.store.core.AbortMultipartUpload(ctx, s.store.at.Bucket, s.store.path(g.copy), g.upload))
+		}
+		if err != nil && ais.NounOf(err) != ais.NounUpload {
+			return err
+		}
+		s.task.Done(1, g.size)
+	}
+	s.unused = s.unused[:0]
+	return nil
+}

@@ -1,0 +1,63 @@
+package expire
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/archive"
+	"github.com/ais/ais/lifecycle"
+	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/replicate"
+)
+
+// archives reports whether transitions act on a bucket. Without an archive they do not, whatever its rules say.
+func archives(b *ais.Bucket) bool { return b.Archive() != "" && !b.ArchiveClosing() && !b.Deleting }
+
+// transition queues the held version for the archive if a rule wants that. The archive job or an agent moves it.
+func (s *sweep) transition(ctx context.Context) error {
+	e, b := s.held, s.scan.Bucket
+	if !archives(b) || archive.IsClass(e.StorageClass) {
+		return nil
+	}
+	minSize := int64(lifecycle.SmallObject)
+	if b.Properties[lifecycle.SizeProperty] != "" {
+		minSize = 0
+	}
+	class := s.rules.Archives(&s.facts, minSize, s.now)
+	if class == "" {
+		return nil
+	}
+	return apply(ctx, s.env, s.task, b, e, func(o *ais.Object, a ais.Archive) (*ais.Archive, error) {
+		if a.State != 0 || o.ModifiedUnix != e.ModifiedUnix || o.Attributes.ETag != e.ETag {
+			return nil, archive.ErrUnchanged // on its way already, or overwritten since the listing
+		}
+		if !replicate.Passed(s.env.State.View(), b, o) {
+			return nil, archive.ErrUnchanged // a stub cannot be replicated, so the next pass decides again
+		}
+		return archive.Request(b, class)(o, a)
+	})
+}
+
+// endRestores releases the restored versions whose time is over.
+func endRestores(ctx context.Context, env *job.Env, t *job.Task, b *ais.Bucket, now time.Time) error {
+	return job.EachArchived(ctx, env, b, ais.ArchiveRestored, func(e *ais.ListEntry) error {
+		return apply(ctx, env, t, b, e, archive.Expire(b, now))
+	})
+}
+
+func apply(ctx context.Context, env *job.Env, t *job.Task, b *ais.Bucket, e *ais.ListEntry, step archive.Step) error {
+	t.Pulse()
+	_, err := env.ImportStore.Amend(ctx, &ais.AmendRequest{Bucket: b, Name: e.Name, Version: &e.Version, Change: step.Change})
+	switch {
+	case err == nil:
+		t.Done(1, 0)
+	case errors.Is(err, archive.ErrUnchanged), archive.Overtaken(err):
+	case job.General(err):
+		return err
+	default:
+		t.Leave(e.Name, err)
+	}
+	return nil
+}
