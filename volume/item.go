@@ -122,12 +122,16 @@ func (s *Store) wire(p place, references bool) ([]byte, format.Record, error) {
 // readWire reads and verifies a record and gives it as it travels: at offset 0 of volume 0, without the LSN of
 // its coming here. errMoved: the index knows a newer place.
 func (s *Store) readWire(p place) ([]byte, format.Record, error) {
+	return s.readWireInto(make([]byte, p.Size), p)
+}
+
+// readWireInto is readWire with a buffer of the record's size.
+func (s *Store) readWireInto(b []byte, p place) ([]byte, format.Record, error) {
 	f := s.file(p.Volume)
 	if f == nil || !f.acquire() {
 		return nil, format.Record{}, s.moved(p)
 	}
 	defer f.release()
-	b := make([]byte, p.Size)
 	if err := f.readFull(b, p.Off); err != nil {
 		return nil, format.Record{}, err
 	}
