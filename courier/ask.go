@@ -15,6 +15,7 @@ const (
 	RouteSeal        = "/courier/seal"
 	RouteLook        = "/courier/look"
 	RouteScan        = "/courier/scan"
+	RouteScanSlots   = "/courier/scan-slots"
 	RouteFetch       = "/courier/fetch"
 	RouteFetchExtent = "/courier/fetch-extent"
 	RoutePacked      = "/courier/packed"
@@ -39,6 +40,11 @@ func (c *Courier) Look(ctx context.Context, to ais.NodeID, q *replica.Look) (*re
 // Scan asks for a page of what a node holds of a slot.
 func (c *Courier) Scan(ctx context.Context, to ais.NodeID, q *replica.Scan) (*replica.Scanned, error) {
 	return ask(ctx, c, to, RouteScan, q, replica.DecodeScanned)
+}
+
+// ScanSlots asks for the first page of many slots. A node of an older release answers NotFound.
+func (c *Courier) ScanSlots(ctx context.Context, to ais.NodeID, q *replica.ScanSlots) (*replica.ScannedSlots, error) {
+	return ask(ctx, c, to, RouteScanSlots, q, replica.DecodeScannedSlots)
 }
 
 // Fetch asks for the records of items. They alias one buffer, which is the caller's.
@@ -139,6 +145,14 @@ func mountQuestions(m *transport.Mux, r Receiver) {
 	told := heavy
 	told.Roles = lists.Roles // an audit is made by whichever node is asked for it
 	mount(m, RouteScan, told, replica.DecodeScan, r.Scan, (*replica.Scanned).AppendTo)
+	if s, ok := r.(SlotScanner); ok {
+		mount(m, RouteScanSlots, heavy, replica.DecodeScanSlots, s.ScanSlots, func(a *replica.ScannedSlots, b []byte) []byte {
+			if a.Release != nil {
+				defer a.Release()
+			}
+			return a.AppendTo(b)
+		})
+	}
 	mount(m, RouteFetch, heavy, replica.DecodeFetch, r.Fetch, (*replica.Fetched).AppendTo)
 	mount(m, RouteFetchExtent, heavy, replica.DecodeFetchExtent, r.FetchExtent, (*replica.FetchedExtent).AppendTo)
 	mount(m, RoutePacked, heavy, replica.DecodePacked, r.Packed, (*replica.Repointed).AppendTo)

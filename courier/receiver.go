@@ -39,3 +39,8 @@ type Receiver interface {
 // ExtentBorrower marks a Receiver that keeps no reference to an extent after Extent has returned, so that its buffer can
 // be reused.
 type ExtentBorrower interface{ BorrowsExtents() }
+
+// SlotScanner is implemented by a Receiver that also answers RouteScanSlots.
+type SlotScanner interface {
+	ScanSlots(ctx context.Context, from ais.NodeID, q *replica.ScanSlots) (*replica.ScannedSlots, error)
+}

@@ -81,6 +81,10 @@ func codecs() []codec {
 			drawListPage, func(p *ais.ListPage, b []byte) []byte { return AppendListPage(b, p) }, DecodeListPage),
 		of("UploadPage", &ais.UploadPage{Uploads: []ais.Upload{*sampleUpload()}, Prefixes: []string{"a/", "b/"}, Truncated: true, NextName: "next", NextUpload: ais.WriteID{3}},
 			drawUploadPage, func(p *ais.UploadPage, b []byte) []byte { return AppendUploadPage(b, p) }, DecodeUploadPage),
+		of("ScanSlots", &ScanSlots{Map: 7, Bytes: 1 << 20, Slots: []SlotCopies{{0x1234, 3}, {65535, 1}}}, drawScanSlots, (*ScanSlots).AppendTo, DecodeScanSlots),
+		of("ScannedSlots", &ScannedSlots{Busy: true, Pages: []Scanned{
+			{Word: sampleWord(), Items: []Item{sampleItem(ItemMarker)}, More: true, Records: [][]Record{{Record("put")}}}, {Word: sampleWord()}}},
+			drawScannedSlots, (*ScannedSlots).AppendTo, DecodeScannedSlots),
 	}
 }
 

@@ -218,29 +218,32 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 		}
 	})
 	t.fills.begin(m.Version(), lacking.Count(), t.opt.Now())
+	t.fills.reads.backfilling.Store(true)
+	defer t.fills.reads.backfilling.Store(false)
 	marks := newMarking(t, m, lacking)
 	defer marks.flush(ctx)
 	rest := t.compare(ctx, m, lacking, marks)
 	marks.flush(ctx)
 	filled := filledSlots{t: t, m: m, marks: marks}
 	defer filled.settle(ctx, 0)
-	fillOne := func(ctx context.Context, slot ais.Slot) error {
+	fillOne := func(ctx context.Context, slot ais.Slot, bulk firstPages) {
 		if f := t.opt.Filling(); !f.Enabled && !t.trivial(m) {
 			cancel()
-			return nil
+			return
 		}
-		above, err := t.fillSlot(ctx, m, slot)
+		above, err := t.fillSlot(ctx, m, slot, bulk)
 		if err != nil {
 			if ctx.Err() == nil {
 				t.fills.failed(err)
 				t.opt.Logger.Debug("slot backfill is incomplete", "slot", slot, "map", m.Version(), "err", err)
 			}
-			return nil // the others go on
+			return // the others go on
 		}
 		filled.add(slot, above)
 		filled.settle(ctx, filledAtOnce)
-		return nil
 	}
+	throttle := t.newThrottle()
+	rest = t.fillInBulk(ctx, m, throttle, rest, fillOne)
 	for batch := range slices.Chunk(rest, fillBatch) {
 		if ctx.Err() != nil {
 			return
@@ -253,13 +256,18 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 			}
 			batch = t.compare(ctx, m, again, marks)
 		}
-		sideBySide(ctx, fillWorkers*max(1, t.opt.Filling().Multiplier), batch, fillOne)
+		sideBySide(ctx, fillWorkers*max(1, t.opt.Filling().Multiplier), batch, func(ctx context.Context, slot ais.Slot) error {
+			ctx, s := throttle.stepper(ctx)
+			defer s.rest(ctx)
+			fillOne(ctx, slot, firstPages{})
+			return nil
+		})
 	}
 }
 
 // filledAtOnce is how many filled slots are brought in line with the other copies at once: that takes a question to each of
 // those, however many slots it is about.
-const filledAtOnce = 32
+const filledAtOnce = 256
 
 // filledSlots are slots that were filled and are yet to be brought in line with the other copies.
 type filledSlots struct {
@@ -484,7 +492,7 @@ func (t *Target) holdsSame(m *cmap.Map, slot ais.Slot, classes []int, id ais.Nod
 
 // fillSlot brings here all of a slot that this target is to hold and lacks, for the counts of copies above the one that
 // it gives: of that and those below nobody knows any more what there was.
-func (t *Target) fillSlot(ctx context.Context, m *cmap.Map, slot ais.Slot) (above int, err error) {
+func (t *Target) fillSlot(ctx context.Context, m *cmap.Map, slot ais.Slot, bulk firstPages) (above int, err error) {
 	classes := t.classes()
 	s := t.slots.at(slot)
 	s.mu.Lock()
@@ -500,7 +508,7 @@ func (t *Target) fillSlot(ctx context.Context, m *cmap.Map, slot ais.Slot) (abov
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		tn := s.tenure(class)
-		return &slotFill{t: t, s: s, m: m, tn: tn, st: tn.standing(), class: class, mounts: t.locals(m, slot, class)}
+		return &slotFill{t: t, s: s, m: m, tn: tn, st: tn.standing(), class: class, mounts: t.locals(m, slot, class), bulk: bulk}
 	}
 	var failed error
 	var filled []int

@@ -19,6 +19,7 @@ func TestBackfillReturnsToBulkComparison(t *testing.T) {
 		w.join()
 		w.settled()
 
+		w.links.singleScans.Store(true)
 		words, scans := w.links.drop(wordsMessages, 2, 1), w.links.hold(scanMessages, 2, 1)
 		w.join()
 		w.await("the new node scans a single slot", time.Minute, func() bool { return scans.latest() != nil })

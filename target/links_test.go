@@ -31,6 +31,9 @@ type links struct {
 	scans      atomic.Int64 // scan requests, blocked or not
 	fetchDelay atomic.Int64 // the time.Duration that each fetch takes
 
+	singleScans atomic.Bool // sources do not know ScanSlots, as in the first release
+	editBulk    atomic.Pointer[func(*replica.ScannedSlots)]
+
 	mu      sync.Mutex
 	blocked map[link]*blockage
 }
@@ -138,6 +141,21 @@ func (p linkedPeers) Scan(ctx context.Context, to ais.NodeID, q *replica.Scan) (
 		return nil, err
 	}
 	return p.Peers.Scan(ctx, to, q)
+}
+
+func (p linkedPeers) ScanSlots(ctx context.Context, to ais.NodeID, q *replica.ScanSlots) (*replica.ScannedSlots, error) {
+	if p.town.links.singleScans.Load() {
+		return nil, ais.Errorf(ais.NotFound, "no such route")
+	}
+	p.town.links.scans.Add(1)
+	if err := p.admit(ctx, scanMessages, to, q); err != nil {
+		return nil, err
+	}
+	reply, err := p.Peers.(slotScanner).ScanSlots(ctx, to, q)
+	if edit := p.town.links.editBulk.Load(); edit != nil && err == nil {
+		(*edit)(reply)
+	}
+	return reply, err
 }
 
 func (p linkedPeers) Words(ctx context.Context, to ais.NodeID, q *replica.Words) (*replica.Worded, error) {

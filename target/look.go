@@ -326,6 +326,7 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 	if len(stale) > 0 {
 		return true, l.dropStale(ctx, stale)
 	}
+	leave := l.o.brief || l.o.newest && len(best) == 1 && l.t.fills.reads.note(l.o.name)
 	// Parts come last: a store lists them only with their upload, so a later look would fetch them again.
 	for _, k := range slices.SortedFunc(maps.Keys(best), func(a, b itemKey) int { return cmp.Compare(a.part, b.part) }) {
 		b, sure := best[k], stable[k]
@@ -333,7 +334,7 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 			l.partial = true
 			continue
 		}
-		if b.from != 0 && (!sure || b.item.Size <= adoptMost && !l.o.brief || b.item.Kind != replica.ItemEntry) {
+		if b.from != 0 && (!sure || b.item.Size <= adoptMost && !leave || b.item.Kind != replica.ItemEntry) {
 			switch _, err := l.t.pull(ctx, b.from, l.o.s.slot, []replica.Item{b.item}, l.mounts, false); {
 			case ais.IsKind(err, ais.Exhausted) && sure && b.item.Kind == replica.ItemEntry:
 				l.remote = append(l.remote, b) // it is read where it lies

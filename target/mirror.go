@@ -112,7 +112,7 @@ func (t *Target) fillMirror(ctx context.Context, lead *volume.Store, mirror *mou
 		after = items[len(items)-1].Modified
 		t.turning.Lock() // a settled map must not give up the mirror in between
 		if err == nil && slices.Contains(t.writeOn(t.cluster.Load(), held.Slot, int(held.Copies)), mirror) {
-			err = t.copyItemsTo(ctx, nil, lead, to, items, false)
+			err = t.copyItemsTo(ctx, lead, to, items, false)
 		}
 		t.turning.Unlock()
 	}

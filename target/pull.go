@@ -30,6 +30,9 @@ func (t *Target) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items
 			return g, err
 		}
 		q := &replica.Fetch{Slot: slot, Items: items[:min(len(items), fetchItems)], Bytes: fetchBytes, References: true}
+		if stepperOf(ctx).yielding() {
+			q.Items, q.Bytes = q.Items[:min(len(q.Items), firstPageItems)], stepBytesBusy
+		}
 		reply, err := askSource(ctx, t.opt.Peers.Fetch, from, q)
 		if err != nil {
 			return g, err
@@ -48,47 +51,15 @@ func (t *Target) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items
 }
 
 // take adopts fetched records.
-func (t *Target) take(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, records [][]replica.Record, to []*mount, cold bool) (g gain, err error) {
-	acks := make(chan error, len(records)*len(to))
-	waiting := 0
-	packed := references{}
-	defer func() {
-		for range waiting {
-			if e := <-acks; e != nil && err == nil {
-				err = e
-			}
-		}
-	}()
-	for i, rs := range records {
-		if len(rs) == 0 {
-			continue
-		}
-		for _, m := range to {
-			st, err := m.serving()
-			if err != nil {
-				return g, err
-			}
-			if volume.IsReference(rs[0]) {
-				packed.add(st, items[i].Copies, plain(rs))
-				continue
-			}
-			if err := t.takePayload(ctx, from, slot, st, rs, cold); err != nil {
-				return g, err
-			}
-			waiting++
-			st.Adopt(plain(rs), volume.AdoptOptions{Cold: cold, Copies: items[i].Copies}, func(err error) { acks <- err })
-		}
-		if k := items[i].Kind; k == replica.ItemEntry || k == replica.ItemPart {
-			g.objects++
-		}
-		g.bytes += items[i].Size
-	}
-	return g, packed.take(ctx)
+func (t *Target) take(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, records [][]replica.Record, to []*mount, cold bool) (gain, error) {
+	in := newIntake(t, from, cold)
+	in.add(ctx, slot, items, records, to)
+	return in.wait(ctx)
 }
 
 // takePayload fetches the extents that records refer to and that a store lacks.
 func (t *Target) takePayload(ctx context.Context, from ais.NodeID, slot ais.Slot, st *volume.Store, records []replica.Record, cold bool) error {
-	missing, err := st.Missing(plain(records))
+	missing, err := missingWrites(st, plain(records))
 	if err != nil {
 		return err
 	}

@@ -41,6 +41,8 @@ type filling struct {
 
 	caughtUp atomic.Uint64 // the map version under which no backfill is due, or 0
 
+	reads firstReads
+
 	foreground atomic.Int64 // when a client's operation was served last: Unix nanoseconds
 	spent      int64        // bytes taken out of the allowance
 	spentFrom  time.Time
@@ -184,7 +186,7 @@ func (t *Target) Rebalance(v ais.MapVersion) (RebalanceStatus, bool) {
 
 // Yielding to clients.
 const (
-	busyFor  = 50 * time.Millisecond // after an operation of a client
+	busyFor  = 250 * time.Millisecond // after an operation of a client
 	restMost = 100 * time.Millisecond
 	window   = time.Second // in which the allowance is counted
 )
@@ -201,14 +203,16 @@ func inBackground(ctx context.Context) context.Context {
 	return context.WithValue(ctx, backgroundKey{}, true)
 }
 
-// pace makes a fill wait: as long as its last step took while clients are served, so that half of what the disks and
-// the network can do is theirs; and for the allowance of bytes.
+// pace makes background work wait for the allowance of bytes, and yield to clients: a backfill as its throttle says, and
+// other work for as long as the last step of a backfill took.
 func (t *Target) pace(ctx context.Context) error {
 	if ctx.Value(backgroundKey{}) == nil {
 		return nil
 	}
+	s := stepperOf(ctx)
+	s.rest(ctx)
 	now := time.Now()
-	if t.clientsServed() {
+	if s == nil && t.clientsServed() {
 		t.pause(ctx, min(time.Duration(t.fills.lastBatch.Load()), restMost))
 	}
 	if limit := t.opt.Filling().Bandwidth; limit > 0 {
@@ -226,5 +230,5 @@ func (t *Target) pace(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return ais.Errorf(ais.Canceled, "backfill: %w", err)
 	}
-	return nil
+	return s.next(ctx)
 }

@@ -259,6 +259,15 @@ func (t *Target) Scan(ctx context.Context, _ ais.NodeID, q *replica.Scan) (*repl
 	}
 	t.switching.RLock()
 	defer t.switching.RUnlock()
+	out, err := t.scanPage(q)
+	if err == nil && q.Bytes > 0 {
+		out.Records, _ = t.give(ctx, q.Slot, out.Items, min(q.Bytes, scanBytes), true) // why one cannot be read Fetch will tell
+	}
+	return out, err
+}
+
+// scanPage answers a scan, without records. t.switching is held for reading.
+func (t *Target) scanPage(q *replica.Scan) (*replica.Scanned, error) {
 	before, _ := t.word(q.Slot, int(q.Copies))
 	limit := max(1, min(q.Limit, replica.ScanMax))
 	incomplete := t.incomplete(t.heldOn(t.cluster.Load(), q.Slot), int(q.Copies))
@@ -300,9 +309,6 @@ func (t *Target) Scan(ctx context.Context, _ ais.NodeID, q *replica.Scan) (*repl
 	after.Stable = before.Stable
 	if out.Word = after; incomplete {
 		out.Word.Groups, out.Word.Home = nil, false
-	}
-	if q.Bytes > 0 {
-		out.Records, _ = t.give(ctx, q.Slot, out.Items, min(q.Bytes, scanBytes), true) // why one cannot be read Fetch will tell
 	}
 	return out, nil
 }

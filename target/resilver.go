@@ -1,9 +1,11 @@
 package target
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
@@ -16,7 +18,7 @@ import (
 const (
 	resilverAgain   = 200 * time.Millisecond // what could not be moved is tried again, less and less often
 	resilverLongest = 5 * time.Second
-	resilverWorkers = 256                    // slots copied side by side: mostly each waits for a sync that all share
+	resilverWorkers = 16                     // for each unit of rebalance.multiplier; on a disk that is not cached each waits for its reads
 	shiftSlots      = 512                    // slots that change their mountpath together: writers of them wait meanwhile
 	shiftEvery      = 250 * time.Millisecond // and those that are ready do after this at the latest
 )
@@ -213,39 +215,79 @@ func (t *Target) resilverAll(ctx context.Context, g *ground, astray *ais.SlotSet
 		}
 	}
 	t.resilver.wait(waiting)
-	for part := range slices.Chunk(free, 8*shiftSlots) {
-		moved += t.shiftTogether(ctx, part)
-	}
-	ready, few := make(chan *shift, shiftSlots), t.newHands()
-	var shifting sync.WaitGroup
+	ready, throttle := make(chan *shift, shiftSlots), t.newThrottle()
+	moved += t.shiftFree(ctx, throttle, free)
+	var shifting, workers sync.WaitGroup
 	shifting.Go(func() { moved += t.shiftReady(ctx, ready) })
-	epoch := g.arrangement.Epoch
-	_ = sideBySide(ctx, resilverWorkers, copies, func(ctx context.Context, slot ais.Slot) error {
-		now := t.ground.Load()
-		if t.cluster.Load() != m || now.arrangement.Epoch != epoch || now.arrangement.Aim != g.arrangement.Aim || t.opt.Resilvering != nil && !t.opt.Resilvering() {
-			cancel() // it begins anew
-			return nil
-		}
-		x := t.plan(m, now, slot, classes)
-		if x == nil {
-			return nil
-		}
-		if err := t.bringOver(ctx, &hand{of: few}, x); err != nil {
-			if ctx.Err() == nil {
-				t.resilver.failed(slot, err)
-				t.opt.Logger.Debug("cannot move a slot to its mountpath yet", "slot", slot, "err", err)
+	var taken atomic.Int64
+	next := func() *shift {
+		for ctx.Err() == nil {
+			i, now := int(taken.Add(1))-1, t.ground.Load()
+			if i >= len(copies) {
+				break
 			}
-			return nil // the others go on
-		}
-		select {
-		case ready <- x:
-		case <-ctx.Done():
+			if t.cluster.Load() != m || now.arrangement.Epoch != g.arrangement.Epoch || now.arrangement.Aim != g.arrangement.Aim || t.opt.Resilvering != nil && !t.opt.Resilvering() {
+				cancel() // it begins anew
+			} else if x := t.plan(m, now, copies[i], classes); x != nil {
+				return x
+			}
 		}
 		return nil
-	})
+	}
+	for range min(len(copies), resilverWorkers*max(1, t.opt.Filling().Multiplier)) {
+		workers.Go(func() {
+			ctx, s := throttle.stepper(ctx)
+			for more := true; more && s.next(ctx) == nil; {
+				var copied []*shift
+				copied, more = t.copyStep(ctx, next, s.stepBytes())
+				s.rest(ctx)
+				for _, x := range copied {
+					ready <- x
+				}
+			}
+			s.rest(ctx)
+		})
+	}
+	workers.Wait()
 	close(ready)
 	shifting.Wait()
 	return moved
+}
+
+// shiftFree switches slots that need no copying. Their writers wait meanwhile, so with clients the batches are smaller.
+func (t *Target) shiftFree(ctx context.Context, p *throttle, free []*shift) (moved int) {
+	s := &stepper{of: p} // not in ctx: nothing may rest while writers wait
+	defer s.rest(ctx)
+	for len(free) > 0 && s.next(ctx) == nil {
+		n := min(len(free), 8*shiftSlots)
+		if s.yielding() {
+			n = min(n, shiftSlots)
+		}
+		moved, free = moved+t.shiftTogether(ctx, free[:n]), free[n:]
+	}
+	return moved
+}
+
+// copyStep copies slots from next until they have so many bytes. It returns those that may switch their mountpaths,
+// and whether next may have more.
+func (t *Target) copyStep(ctx context.Context, next func() *shift, bytes int) (copied []*shift, more bool) {
+	failed := func(x *shift, err error) bool { // the others go on
+		if err != nil && ctx.Err() == nil {
+			t.resilver.failed(x.slot, err)
+			t.opt.Logger.Debug("cannot move a slot to its mountpath yet", "slot", x.slot, "err", err)
+		}
+		return err != nil
+	}
+	var bulk bulkCopy
+	for more = true; more && bulk.bytes < bytes && len(copied) < bulkSlotsMax; {
+		x := next()
+		if more = x != nil; more && !failed(x, t.cleanNewPlaces(ctx, x)) {
+			bulk.add(x, bytes)
+			copied = append(copied, x)
+		}
+	}
+	bulk.run(ctx, t)
+	return slices.DeleteFunc(copied, func(x *shift) bool { return failed(x, t.bringOver(ctx, x)) }), more
 }
 
 // skipUnused takes slots for moved that there are not, in a test of few slots.
@@ -342,8 +384,7 @@ func (t *Target) retireEmpty(ctx context.Context) (any, full bool) {
 
 // copySlot brings all that a store holds of a slot, for one count of copies, to another: until both hold the same, or a
 // few rounds have not been enough because it is written to.
-func (t *Target) copySlot(ctx context.Context, h *hand, from, to *volume.Store, slot ais.Slot, class int) error {
-	defer h.wait(ctx)
+func (t *Target) copySlot(ctx context.Context, from, to *volume.Store, slot ais.Slot, class int) error {
 	anew := to.SlotDigest(slot, uint8(class)).Count == 0
 	for range copyRounds {
 		if sameDigest(from, to, slot, class) {
@@ -351,9 +392,6 @@ func (t *Target) copySlot(ctx context.Context, h *hand, from, to *volume.Store, 
 		}
 		var after ais.Stamp
 		for more := true; more; {
-			if err := h.work(ctx); err != nil {
-				return err
-			}
 			var items []volume.Item
 			var err error
 			if items, more, err = from.Log(slot, uint8(class), after, copyItems); err != nil {
@@ -363,7 +401,7 @@ func (t *Target) copySlot(ctx context.Context, h *hand, from, to *volume.Store, 
 				break
 			}
 			after = items[len(items)-1].Modified
-			if err := t.copyItemsTo(ctx, h, from, to, items, anew); err != nil {
+			if err := t.copyItemsTo(ctx, from, to, items, anew); err != nil {
 				return err
 			}
 		}
@@ -374,8 +412,7 @@ func (t *Target) copySlot(ctx context.Context, h *hand, from, to *volume.Store, 
 
 const (
 	copyRounds = 3
-	copyItems  = 256       // of one page, adopted together
-	copyBytes  = 256 << 10 // or so many bytes, by each of resilverWorkers
+	copyItems  = 256 // of one page
 )
 
 func sameDigest(a, b *volume.Store, slot ais.Slot, class int) bool {
@@ -385,82 +422,21 @@ func sameDigest(a, b *volume.Store, slot ais.Slot, class int) bool {
 
 // copyItemsTo has a store adopt what another holds here, and first what that refers to. anew says that it had nothing of the
 // slot.
-func (t *Target) copyItemsTo(ctx context.Context, h *hand, from, to *volume.Store, items []volume.Item, anew bool) (err error) {
-	acks := make(chan error, len(items))
-	waiting, held := 0, 0 // adoptions under way, and the bytes of their records
-	packed := references{}
-	var objects, bytes int64
-	settle := func() {
-		if waiting > 0 {
-			h.wait(ctx)
-		}
-		for ; waiting > 0; waiting-- {
-			if e := <-acks; e != nil && err == nil {
-				err = e
+func (t *Target) copyItemsTo(ctx context.Context, from, to *volume.Store, items []volume.Item, anew bool) error {
+	k, s := diskCopy{t: t, storePair: storePair{from, to}, anew: anew}, stepperOf(ctx)
+	for len(items) > 0 {
+		err := s.next(ctx)
+		for bytes := s.stepBytes(); err == nil && len(items) > 0 && k.held < bytes; items = items[1:] {
+			var records [][]byte
+			if records, err = from.ReadItem(ctx, items[0], true); err == nil {
+				err = k.add(ctx, &items[0], records)
 			}
 		}
-		held = 0
-	}
-	defer func() {
-		settle()
-		t.resilver.copied(objects, bytes)
-	}()
-	for i := range items {
-		if err := ctx.Err(); err != nil {
-			return ais.Errorf(ais.Canceled, "copy a slot: %w", err)
-		}
-		records, err := from.ReadItem(ctx, items[i], true)
-		if err != nil {
+		if err = cmp.Or(err, k.wait(ctx)); err != nil {
 			return err
 		}
-		if len(records) == 0 {
-			continue // something newer has taken its place
-		}
-		if volume.IsReference(records[0]) {
-			packed.add(to, items[i].Copies, records)
-		} else {
-			if err := t.copyPayload(ctx, from, to, records); err != nil {
-				return err
-			}
-			waiting++
-			for _, r := range records {
-				held += len(r)
-			}
-			to.Adopt(records, volume.AdoptOptions{Cold: true, Copies: items[i].Copies, New: anew}, func(err error) { acks <- err })
-		}
-		if k := items[i].Kind; k == volume.ItemEntry || k == volume.ItemPart {
-			objects, bytes = objects+1, bytes+items[i].Size
-		}
-		if held >= copyBytes {
-			if settle(); err == nil {
-				err = h.work(ctx)
-			}
-			if err != nil {
-				return err
-			}
-		}
 	}
-	return packed.take(ctx)
-}
-
-// copyPayload brings the extents to another mountpath that records refer to.
-func (t *Target) copyPayload(ctx context.Context, from, to *volume.Store, records [][]byte) error {
-	refers := false
-	for _, r := range records {
-		writes, err := volume.CommitWrites(r)
-		if err != nil {
-			return err
-		}
-		refers = refers || len(writes) > 0
-	}
-	if !refers {
-		return nil
-	}
-	missing, err := to.Missing(records)
-	if err != nil {
-		return err
-	}
-	return bringWrites(ctx, to, missing, true, func(w ais.WriteID, seq uint32) ([]byte, error) { return from.ReadExtent(ctx, w, seq, true) })
+	return nil
 }
 
 // placesOf is the place of each local copy of a slot among its copies.

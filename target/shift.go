@@ -128,28 +128,33 @@ func (x *shift) there() bool {
 }
 
 // bringOver copies what the new places lack, while the slot is in use.
-func (t *Target) bringOver(ctx context.Context, h *hand, x *shift) error {
+func (t *Target) bringOver(ctx context.Context, x *shift) error {
 	if x.back {
-		return t.bringTogether(ctx, h, x)
+		return t.bringTogether(ctx, x)
 	}
 	lead, err := x.from[0].serving()
 	if err != nil {
 		return err
-	}
-	for _, to := range x.to {
-		if !slices.Contains(x.from, to) {
-			if err := t.cleanFor(ctx, x, to); err != nil {
-				return err
-			}
-		}
 	}
 	for _, l := range x.lacks {
 		st, err := l.to.serving()
 		if err != nil {
 			return err
 		}
-		if err := t.copySlot(ctx, h, lead, st, x.slot, l.class); err != nil {
+		if err := t.copySlot(ctx, lead, st, x.slot, l.class); err != nil {
 			return err
+		}
+	}
+	return nil
+}
+
+// cleanNewPlaces must precede the copying of a slot.
+func (t *Target) cleanNewPlaces(ctx context.Context, x *shift) error {
+	for _, to := range x.to {
+		if !x.back && !slices.Contains(x.from, to) {
+			if err := t.cleanFor(ctx, x, to); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -181,7 +186,7 @@ func (t *Target) cleanFor(ctx context.Context, x *shift, to *mount) error {
 
 // bringTogether joins what a mountpath that is back held of a slot with what has come since: on the newer of the two, put if
 // newer. Where the slot is to lie on the one that is back, the little that is new goes there.
-func (t *Target) bringTogether(ctx context.Context, h *hand, x *shift) error {
+func (t *Target) bringTogether(ctx context.Context, x *shift) error {
 	if x.after == nil {
 		first, err := x.to[0].serving()
 		if err != nil {
@@ -207,12 +212,7 @@ func (t *Target) bringTogether(ctx context.Context, h *hand, x *shift) error {
 				if len(items) == 0 {
 					break
 				}
-				if err := h.work(ctx); err != nil {
-					return err
-				}
-				err := t.copyItemsTo(ctx, h, pair.from, st, items, false)
-				h.wait(ctx)
-				if err != nil {
+				if err := t.copyItemsTo(ctx, pair.from, st, items, false); err != nil {
 					return err
 				}
 				x.after[key] = items[len(items)-1].Modified
@@ -355,7 +355,7 @@ func (t *Target) rests(x *shift) bool {
 // finish copies what is new, now that nobody writes the slot, and makes sure that all is there.
 func (t *Target) finish(ctx context.Context, x *shift) error {
 	if x.back {
-		return t.bringTogether(ctx, nil, x)
+		return t.bringTogether(ctx, x)
 	}
 	lead, err := x.from[0].serving()
 	if err != nil {
@@ -367,7 +367,7 @@ func (t *Target) finish(ctx context.Context, x *shift) error {
 		if err != nil {
 			return err
 		}
-		if err := t.copySlot(ctx, nil, lead, st, x.slot, l.class); err != nil {
+		if err := t.copySlot(ctx, lead, st, x.slot, l.class); err != nil {
 			return err
 		}
 		if !sameDigest(lead, st, x.slot, l.class) {

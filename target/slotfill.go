@@ -21,6 +21,7 @@ type slotFill struct {
 	st     *replica.Standing
 	class  int
 	mounts []*mount
+	bulk   firstPages
 
 	after ais.Stamp // all up to it is here
 	have  map[itemKey]*replica.Item
@@ -43,6 +44,10 @@ func (f *slotFill) begin() error {
 		if i == 0 || stable.Less(f.after) {
 			f.after = stable
 		}
+	}
+	if items, ok := f.bulk.held(f.s.slot, f.class, f.mounts); ok && f.after.IsZero() {
+		f.have = newestOf(items)
+		return nil
 	}
 	for _, m := range f.mounts {
 		st, err := m.serving()
@@ -71,14 +76,7 @@ func (f *slotFill) keptSinceMark(on *mount, st *volume.Store) bool {
 func (f *slotFill) scan(ctx context.Context, from ais.NodeID) error {
 	after := f.after
 	for page := 0; ; page++ {
-		q := &replica.Scan{Map: f.m.Version(), Slot: f.s.slot, Copies: uint8(f.class), After: after, Limit: replica.ScanMax}
-		if len(f.have) == 0 { // whatever is there is lacking here
-			if err := f.t.pace(ctx); err != nil {
-				return err
-			}
-			q.Bytes = scanBytes
-		}
-		reply, err := askSource(ctx, f.t.opt.Peers.Scan, from, q)
+		reply, err := f.page(ctx, from, after, page == 0)
 		if err != nil {
 			return err
 		}
@@ -105,9 +103,6 @@ func (f *slotFill) scan(ctx context.Context, from ais.NodeID) error {
 		}
 		began := time.Now()
 		given := min(len(reply.Records), len(lack))
-		if q.Bytes == 0 {
-			given = 0
-		}
 		g, err := f.t.take(ctx, from, f.s.slot, lack[:given], reply.Records[:given], f.mounts, true)
 		if err == nil {
 			var more gain
@@ -129,6 +124,33 @@ func (f *slotFill) scan(ctx context.Context, from ais.NodeID) error {
 		}
 		after = reply.Items[len(reply.Items)-1].Modified
 	}
+}
+
+// page returns the items after a stamp. Records come with them only if all are lacking here.
+func (f *slotFill) page(ctx context.Context, from ais.NodeID, after ais.Stamp, first bool) (*replica.Scanned, error) {
+	if first && after.IsZero() {
+		if reply := f.bulk.take(from, f.s.slot, f.class); reply != nil {
+			return reply, nil
+		}
+	}
+	q := &replica.Scan{Map: f.m.Version(), Slot: f.s.slot, Copies: uint8(f.class), After: after, Limit: replica.ScanMax}
+	s := stepperOf(ctx)
+	if s.yielding() {
+		q.Limit = firstPageItems
+	}
+	if len(f.have) == 0 {
+		q.Bytes = s.stepBytes()
+	}
+	if q.Bytes > 0 || s.yielding() {
+		if err := f.t.pace(ctx); err != nil {
+			return nil, err
+		}
+	}
+	reply, err := askSource(ctx, f.t.opt.Peers.Scan, from, q)
+	if err == nil && q.Bytes == 0 {
+		reply.Records = nil
+	}
+	return reply, err
 }
 
 // fromHome fills a copy that is not the home's from the home, once that is whole. What is here above what was

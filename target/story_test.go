@@ -330,7 +330,7 @@ func TestAbortAtNinetyPercent(t *testing.T) {
 		v := s.Newest().Version()
 		done := func() int { r, _ := c.target.Rebalance(v); return int(r.ObjRcv) }
 		s.mu.Lock()
-		s.filling = Filling{Enabled: true, Multiplier: 1, Version: v}
+		s.filling = Filling{Enabled: true, Multiplier: 1, Version: v, Bandwidth: 32 << 10} // one slot in each call
 		s.asked = func() {
 			if done() >= moves*9/10 {
 				s.filling.Enabled, s.filling.Aborted = false, true

@@ -93,6 +93,8 @@ type Target struct {
 	small  sync.Pool // *[]byte of InlineMax+1 bytes: bodies on their way in
 	tiny   sync.Pool // *[]byte of tinyBody bytes
 
+	stepBuffers stepBuffers
+
 	life         context.Context // of what no caller ends
 	stores       context.Context // of the stores, once they run
 	arranging    turn            // one change of the mountpaths at a time

@@ -95,6 +95,11 @@ func (r Receiver) Scan(ctx context.Context, from ais.NodeID, q *replica.Scan) (*
 	return answer(ctx, r, from, q, Target.Scan)
 }
 
+// ScanSlots implements courier.SlotScanner.
+func (r Receiver) ScanSlots(ctx context.Context, from ais.NodeID, q *replica.ScanSlots) (*replica.ScannedSlots, error) {
+	return answer(ctx, r, from, q, Target.ScanSlots)
+}
+
 // Fetch implements courier.Receiver.
 func (r Receiver) Fetch(ctx context.Context, from ais.NodeID, q *replica.Fetch) (*replica.Fetched, error) {
 	return answer(ctx, r, from, q, Target.Fetch)

@@ -28,6 +28,7 @@ type Objects interface {
 type Target interface {
 	Objects
 	courier.Receiver
+	courier.SlotScanner
 	Ready(b *ais.Bucket, key string, write bool) error
 	AllReady() bool
 	Commit(ctx context.Context, b *ais.Bucket, r *target.Received) (target.Committed, error)

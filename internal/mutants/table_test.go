@@ -102,6 +102,8 @@ func table() []mutation {
 			"target/slotfill.go", edits{"return st.DropName(ctx, it.Bucket, it.Name, it.Modified, records)": "return nil"}},
 		{"a replica backfills only from an in-sync home", "target", "TestBackfillWaitsForInSyncHome",
 			"target/slotfill.go", edits{"if !f.first.Whole || !f.first.Home {": "if false {"}},
+		{"a record of a bulk scan counts only if it was stored", "target", "TestBackfillFetchesWhatABulkScanDidNotDeliver",
+			"target/bulkfill.go", edits{"page == nil || !slices.Equal(p.stored[key], mounts)": "page == nil", "st == nil || st.SlotDigest(slot, key.Copies).Count != uint64(len(page.Items))": "st == nil"}},
 		{"a slot is empty only if it is empty on every witness", "target", "TestBackfillDoesNotTakeSlotForEmpty",
 			"target/words.go", edits{"if !a.empty.Has(x.slot) || len(w.Pending) > 0 {": "if false {"}},
 		{"a backfilling replica ignores an announced watermark", "target", "TestBackfillingReplicaIgnoresWatermark",
