@@ -1,0 +1,224 @@
+package integration
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/ais/ais/api"
+	"github.com/ais/ais/bench"
+)
+
+// The objects are a quarter each of 4, 8, 12 and 16 KiB, with two copies.
+const (
+	moveBucket = "bench"
+	moveSizes  = 4
+)
+
+// BenchmarkMoveSpeed compares a rebalance from three nodes to four, and a resilver from one disk to two, with those of
+// the last release.
+func BenchmarkMoveSpeed(b *testing.B) {
+	const objects, speedupMin = 100_000, 4
+	releases := releasedCommits(b)
+	release := buildSource(b, extractRelease(b, releases[len(releases)-1]))
+	var rebalance, resilver, cpu [2]float64
+	for b.Loop() {
+		for i, bin := range []string{release, program} {
+			c := startMoveCluster(b, bin, objects)
+			before := c.cpuSeconds()
+			rebalance[i] += secondsOf(c.rebalance)
+			cpu[i] += c.cpuSeconds() - before
+			c.calm()
+			resilver[i] += secondsOf(c.resilver)
+			b.Logf("%s: rebalance %.1f s with %.1f s of CPU, resilver %.1f s", []string{"release", "this build"}[i], rebalance[i], cpu[i], resilver[i])
+			c.end()
+		}
+	}
+	b.ReportMetric(rebalance[0]/rebalance[1], "rebalance-speedup")
+	b.ReportMetric(cpu[0]/cpu[1], "rebalance-cpu-saving")
+	b.ReportMetric(resilver[0]/resilver[1], "resilver-speedup")
+	if got := rebalance[0] / rebalance[1]; got < speedupMin {
+		b.Errorf("the rebalance is %.2f times as fast as that of the release, want at least %d", got, speedupMin)
+	}
+}
+
+// BenchmarkMoveLatency compares the clients' p99 during a rebalance and a resilver with that just before. It reports the
+// rebalance also without its first and last seconds, in which the nodes apply a new map.
+func BenchmarkMoveLatency(b *testing.B) {
+	const objects, slowdownMax, idleFor, mapChange = 30_000, 2, 6 * time.Second, 3 * time.Second
+	for b.Loop() {
+		c := startMoveCluster(b, program, objects)
+		clients := []*raw{newRaw(c.nodes[0]), newRaw(c.nodes[1]), newRaw(c.nodes[2])}
+		load := func(while func()) map[string][]sample { return steadyLoad(b, clients, objects, while) }
+		idle := func() { _ = pause(b.Context(), idleFor) }
+		compare := func(name string, before, during map[string][]sample, margin time.Duration) {
+			var text []string
+			for _, method := range []string{http.MethodGet, http.MethodPut} {
+				was, is := p99Within(before[method], 0), p99Within(during[method], margin)
+				ratio := float64(is) / float64(was)
+				b.ReportMetric(ratio, name+"-"+method+"-p99-ratio")
+				text = append(text, fmt.Sprintf("%s p99 %v, idle %v (%.2f times)", method, is.Round(time.Microsecond), was.Round(time.Microsecond), ratio))
+				if ratio > slowdownMax {
+					b.Fail()
+				}
+			}
+			b.Logf("%s, %d GETs: %s; want at most %d times", name, len(during[http.MethodGet]), strings.Join(text, "; "), slowdownMax)
+		}
+		load(c.calm) // opens the connections
+		before, during := load(idle), load(c.rebalance)
+		compare("rebalance", before, during, 0)
+		compare("rebalance-middle", before, during, mapChange)
+		load(c.calm)
+		compare("resilver", load(idle), load(c.resilver), 0)
+		c.audited(hangMax, c.nodes[0], false)
+		c.end()
+	}
+}
+
+func secondsOf(run func()) float64 {
+	began := time.Now()
+	run()
+	return time.Since(began).Seconds()
+}
+
+// moveCluster begins as three nodes with objects.
+type moveCluster struct{ *fleet }
+
+func startMoveCluster(b *testing.B, bin string, objects int) moveCluster {
+	c := moveCluster{&fleet{t: b, whole: b, ids: map[*node]string{}}}
+	for range 3 {
+		n := c.layOut("--allow-shared-filesystem")
+		n.bin = bin
+		n.start()
+	}
+	c.agree(hangMax)
+	c.awaitSettled(hangMax)
+	newRaw(c.nodes[0]).makeBucket(b, moveBucket)
+	c.calm()
+	for size := 1; size <= moveSizes; size++ {
+		p := bench.Default()
+		p.Endpoint, p.AccessKey, p.SecretKey, p.Bucket = c.nodes[size%3].url(), rootKey, rootSecret, moveBucket
+		p.Prefix, p.Size, p.Keys, p.Conns = fmt.Sprintf("s%d-", 4*size), int64(size)*4<<10, int64(objects/moveSizes), 128
+		p.Op, p.Prepare, p.Warmup, p.Duration, p.ErrorMax = bench.Head, true, 0, time.Millisecond, 0
+		if _, err := bench.Run(b.Context(), p); err != nil {
+			b.Fatal(err)
+		}
+	}
+	c.calm()
+	return c
+}
+
+// calm lets the background work that follows a change end, which no status reports.
+func (c moveCluster) calm() { _ = pause(c.t.Context(), 2*time.Second) }
+
+func (c moveCluster) cpuSeconds() (sum float64) {
+	for _, n := range c.nodes {
+		sum += cpuSeconds(c.t, n)
+	}
+	return sum
+}
+
+func (c moveCluster) end() {
+	for _, n := range c.nodes {
+		n.kill()
+		n.forgetData()
+	}
+}
+
+// rebalance lasts from the start of a fourth process until the map is settled.
+func (c moveCluster) rebalance() {
+	n := c.layOut("--allow-shared-filesystem")
+	n.bin = c.nodes[0].bin
+	n.start()
+	client := newRaw(c.nodes[0])
+	c.poll(func() bool {
+		var state api.Cluster
+		return client.rest(c.t.Context(), "GET", "/v1/cluster", nil, &state) == nil && len(state.Nodes) == 4 && state.Map.Settled == state.Map.Version
+	})
+}
+
+// resilver gives the new node a second disk.
+func (c moveCluster) resilver() {
+	n := c.nodes[3]
+	path := filepath.Join(n.dir, "second")
+	if err := os.Mkdir(path, 0o700); err != nil {
+		c.t.Fatal(err)
+	}
+	if err := newRaw(n).rest(c.t.Context(), "POST", "/v1/nodes/"+c.id(n)+"/mountpaths/"+string(api.AttachMountpath), api.MountpathChange{Path: path}, nil); err != nil {
+		c.t.Fatal(err)
+	}
+	c.poll(func() bool {
+		moving, err := c.moving(n)
+		return err == nil && moving == 0
+	})
+}
+
+// poll asks seldom enough not to load the cluster.
+func (c moveCluster) poll(done func() bool) {
+	ctx, cancel := context.WithTimeout(c.t.Context(), hangMax)
+	defer cancel()
+	for !done() {
+		if err := pause(ctx, 100*time.Millisecond); err != nil {
+			c.t.Fatalf("the move has not ended: %v", err)
+		}
+	}
+}
+
+// sample is a request: when it was sent since the load began, and how long it took.
+type sample struct{ at, took time.Duration }
+
+// p99Within ignores the requests within a margin of the start and the end.
+func p99Within(samples []sample, margin time.Duration) time.Duration {
+	var end time.Duration
+	for _, s := range samples {
+		end = max(end, s.at)
+	}
+	var took []time.Duration
+	for _, s := range samples {
+		if s.at >= margin && s.at <= end-margin {
+			took = append(took, s.took)
+		}
+	}
+	return percentile(took, 99)
+}
+
+// steadyLoad sends 500 requests a second while a function runs, and returns their latencies by method. One in five is
+// a PUT of 4 KiB, and the others GET a random object. A request does not wait for earlier ones, so a stall counts in full.
+func steadyLoad(t testing.TB, clients []*raw, objects int, while func()) map[string][]sample {
+	var mu sync.Mutex
+	var all sync.WaitGroup
+	latencies, body, start := map[string][]sample{}, make([]byte, 4<<10), time.Now()
+	send := func(i int) {
+		k := call{method: http.MethodGet, path: fmt.Sprintf("/%s/s%d-%010d", moveBucket, 4*(1+rand.IntN(moveSizes)), rand.IntN(objects/moveSizes))}
+		if i%5 == 0 {
+			k = call{method: http.MethodPut, path: fmt.Sprintf("/%s/new-%d", moveBucket, rand.Uint64()), body: body}
+		}
+		began := time.Now()
+		r, err := clients[i%len(clients)].do(t.Context(), k)
+		took := time.Since(began)
+		if err != nil || r.status != http.StatusOK {
+			t.Errorf("%s %s: %v, %v", k.method, k.path, r, err)
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		latencies[k.method] = append(latencies[k.method], sample{began.Sub(start), took})
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	defer all.Wait()
+	defer stop()
+	all.Go(func() {
+		const every = 2 * time.Millisecond
+		for i := 0; pause(ctx, time.Until(start.Add(time.Duration(i)*every))) == nil; i++ {
+			all.Go(func() { send(i) })
+		}
+	})
+	while()
+	return latencies
+}
