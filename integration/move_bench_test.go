@@ -74,6 +74,7 @@ func BenchmarkMoveLatency(b *testing.B) {
 		load(c.calm) // opens the connections
 		before, during := load(idle), load(c.rebalance)
 		compare("rebalance", before, during, 0)
+		b.Logf("slowest GET and PUT of each half second, in ms:\n%v\n%v", timeline(during[http.MethodGet]), timeline(during[http.MethodPut]))
 		compare("rebalance-middle", before, during, mapChange)
 		load(c.calm)
 		compare("resilver", load(idle), load(c.resilver), 0)
@@ -187,6 +188,16 @@ func p99Within(samples []sample, margin time.Duration) time.Duration {
 		}
 	}
 	return percentile(took, 99)
+}
+
+// timeline returns the longest latency of each half second, in milliseconds.
+func timeline(samples []sample) (slowest []int64) {
+	for _, s := range samples {
+		i := int(s.at / (time.Second / 2))
+		slowest = append(slowest, make([]int64, max(0, i+1-len(slowest)))...)
+		slowest[i] = max(slowest[i], s.took.Milliseconds())
+	}
+	return slowest
 }
 
 // steadyLoad sends 500 requests a second while a function runs, and returns their latencies by method. One in five is

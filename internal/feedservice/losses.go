@@ -2,6 +2,7 @@ package feedservice
 
 import (
 	"context"
+	"maps"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -95,14 +96,27 @@ func soleHolder(m *cmap.Map, id ais.NodeID, slots *ais.SlotSet) (copies int) {
 
 func (s *Service) reset(ctx context.Context, id ais.BucketID) error {
 	b, ok := s.State.BucketByID(id)
-	if !ok || !b.HasFeed() {
+	if !ok {
 		return nil
 	}
-	next := *b
-	feed.Restart(&next, time.Now())
+	next, changed := afterLoss(b, time.Now())
+	if !changed {
+		return nil
+	}
 	if _, err := s.Update(ctx, next); err != nil {
 		return err
 	}
-	s.Log.Warn("the cursors of a change feed have expired, because objects may be lost", "bucket", b.Name)
+	s.Log.Warn("objects may be lost: the bucket's feed cursors have expired, and the cleanup of its archive is suspended", "bucket", b.Name)
 	return nil
+}
+
+// afterLoss returns a bucket whose feed and archive cleanup do not take lost keys for deleted ones.
+func afterLoss(b *ais.Bucket, now time.Time) (next ais.Bucket, changed bool) {
+	next = *b
+	next.Properties = maps.Clone(b.Properties)
+	delete(next.Properties, ais.PropertyArchiveIntact)
+	if b.HasFeed() {
+		feed.Restart(&next, now)
+	}
+	return next, b.HasFeed() || len(next.Properties) != len(b.Properties)
 }
