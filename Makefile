@@ -80,6 +80,14 @@ compat: ## check the Go API, the interfaces and an upgrade against every release
 generate: ## regenerate the message encoders and the reference pages
 	go generate ./...
 
+.PHONY: console
+console: ## rebuild the web console's committed files from its sources; needs Node.js
+	.ci/console build
+
+.PHONY: console-check
+console-check: ## type-check and lint the web console, and check that its committed files are current
+	.ci/console check
+
 .PHONY: lint
 lint: ## run golangci-lint on the files added after the first release
 	.ci/lint
@@ -87,7 +95,7 @@ lint: ## run golangci-lint on the files added after the first release
 .PHONY: check
 check: ## run vet, gofmt and the repository checks, and type-check the command for macOS and Windows
 	go vet ./...
-	@out=$$(gofmt -l .); [ -z "$$out" ] || { echo "not formatted:"; echo "$$out"; exit 1; }
+	@out=$$(gofmt -l . | sed '/node_modules/d'); [ -z "$$out" ] || { echo "not formatted:"; echo "$$out"; exit 1; }
 	go test -count=1 ./internal/tidy
 
 .PHONY: fuzz

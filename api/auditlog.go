@@ -19,7 +19,7 @@ import (
 // auditedQuery and auditedFields are the query parameters and the body fields whose values the audit log copies.
 // Configuration keys that hold no secret count as such fields. A field that is not listed is redacted.
 var (
-	auditedQuery  = [...]string{"force", "mountpath", "version", "prefix"}
+	auditedQuery  = [...]string{"dry_run", "force", "mountpath", "version", "prefix"}
 	auditedFields = [...]string{"access_key", "at", "bucket", "confirm", "disabled", "display_name", "dry_run", "email", "feed", "force", "groups", "id",
 		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "parameters", "path", "policies", "policy", "quota_bytes", "quota_objects", "statement", "user",
 		"region", "url",

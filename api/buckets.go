@@ -33,7 +33,7 @@ func (h *Handler) show(b *ais.Bucket) Bucket {
 var versioningNames = [...]string{ais.VersioningOff: "off", ais.VersioningEnabled: "enabled", ais.VersioningSuspended: "suspended"}
 
 func (h *Handler) listBuckets(w http.ResponseWriter, r *http.Request) error {
-	query, err := readQuery(r, "after", "limit")
+	query, err := readQuery(r, "after", "limit", "mine")
 	if err != nil {
 		return err
 	}
@@ -42,7 +42,15 @@ func (h *Handler) listBuckets(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	page, after := BucketPage{Buckets: []Bucket{}}, query.Get("after")
-	buckets, err := askedOf(r).caller.Buckets()
+	mine, err := readBool(query, "mine")
+	if err != nil {
+		return err
+	}
+	list := askedOf(r).caller.Buckets
+	if mine {
+		list = askedOf(r).caller.OwnBuckets
+	}
+	buckets, err := list()
 	if err != nil {
 		return err
 	}

@@ -204,7 +204,7 @@ func (h *Handler) getKinds(w http.ResponseWriter, r *http.Request) error {
 	for _, k := range xact.All() {
 		shown := XactionKind{Name: k.Name, Says: k.Says, Way: k.Way.String(), Scope: k.Scope.String(), Startable: k.Startable, Parameters: []XactionParameter{}}
 		for _, p := range k.Parameters {
-			shown.Parameters = append(shown.Parameters, XactionParameter{Name: p.Name, Says: p.Says, Required: p.Required})
+			shown.Parameters = append(shown.Parameters, XactionParameter{Name: p.Name, Says: p.Says, Required: p.Required, Flag: p.Flag})
 		}
 		out.Kinds = append(out.Kinds, shown)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -31,7 +32,12 @@ func (h *Handler) getMountpaths(w http.ResponseWriter, r *http.Request) error {
 
 // changeMountpath has a node do something about one of its disks.
 func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error {
-	if _, err := readQuery(r); err != nil {
+	query, err := readQuery(r, "dry_run")
+	if err != nil {
+		return err
+	}
+	dryRun, err := readBool(query, "dry_run")
+	if err != nil {
 		return err
 	}
 	id, err := h.nodeNamed(chi.URLParam(r, "node"))
@@ -54,6 +60,9 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 			return err
 		}
 	}
+	if dryRun {
+		return h.previewMountpath(w, r, id, verb, in)
+	}
 	if verb == DetachMountpath && in.Force { // forgets a disk that has failed
 		if err := h.expireLossyFeeds(r, 0); err != nil {
 			return err
@@ -70,6 +79,29 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 		warn(w, diskCost(h.config.State.View(), id, all)...)
 	}
 	return answer(w, http.StatusOK, Mountpaths{Mountpaths: append([]Mountpath{}, all...)})
+}
+
+// previewMountpath answers a dry run with the node's disks as they are, and with the warnings of the change.
+func (h *Handler) previewMountpath(w http.ResponseWriter, r *http.Request, id ais.NodeID, verb MountpathVerb, in MountpathChange) error {
+	if verb != DetachMountpath && verb != DisableMountpath || in.Force {
+		return ais.Errorf(ais.Invalid, "dry_run is supported only for detach and disable, without force")
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), askMax)
+	defer cancel()
+	report, err := h.config.Peers.Node(ctx, id)
+	if err != nil {
+		return err
+	}
+	left := slices.DeleteFunc(slices.Clone(report.Mountpaths), func(m Mountpath) bool { return m.Path == filepath.Clean(in.Path) || m.ID == in.Path })
+	enabled := func(m Mountpath) bool { return m.State == StateEnabled }
+	switch {
+	case len(left) == len(report.Mountpaths):
+		return ais.Errorf(ais.NotFound, "node %s has no mountpath %q", id, in.Path)
+	case slices.ContainsFunc(report.Mountpaths, enabled) && !slices.ContainsFunc(left, enabled):
+		return ais.Errorf(ais.Precondition, "mountpath %s is the last disk in service on node %s: attach another first", in.Path, id)
+	}
+	warn(w, diskCost(h.config.State.View(), id, left)...)
+	return answer(w, http.StatusOK, Mountpaths{Mountpaths: report.Mountpaths})
 }
 
 // note is what an operator should know of a disk; "" is nothing.

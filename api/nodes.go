@@ -65,18 +65,22 @@ func (h *Handler) setState(r *http.Request, n *cmap.Node, to cmap.State) error {
 	return h.propose(r, control.NodeState{Changes: []cmap.StateChange{{ID: n.ID, State: to}}})
 }
 
-// readForce reads a query whose only parameter is force.
-func readForce(r *http.Request) (bool, error) {
-	query, err := readQuery(r, "force")
+// readForceAndDryRun reads a query that has no other parameters.
+func readForceAndDryRun(r *http.Request) (force, dryRun bool, err error) {
+	query, err := readQuery(r, "force", "dry_run")
 	if err != nil {
-		return false, err
+		return false, false, err
 	}
-	return readBool(query, "force")
+	if force, err = readBool(query, "force"); err != nil {
+		return false, false, err
+	}
+	dryRun, err = readBool(query, "dry_run")
+	return force, dryRun, err
 }
 
 // maintainNode plans a node down. Unless it is forced, all that is readable must stay so.
 func (h *Handler) maintainNode(w http.ResponseWriter, r *http.Request) error {
-	force, err := readForce(r)
+	force, dryRun, err := readForceAndDryRun(r)
 	if err != nil {
 		return err
 	}
@@ -93,13 +97,16 @@ func (h *Handler) maintainNode(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 		warn(w, warnings...)
+		if dryRun {
+			return nil
+		}
 		return h.setState(r, n, cmap.Maintenance)
 	})
 }
 
 // decommissionNode plans a node out. Unless it is forced, the others must be able to do without it.
 func (h *Handler) decommissionNode(w http.ResponseWriter, r *http.Request) error {
-	force, err := readForce(r)
+	force, dryRun, err := readForceAndDryRun(r)
 	if err != nil {
 		return err
 	}
@@ -112,6 +119,9 @@ func (h *Handler) decommissionNode(w http.ResponseWriter, r *http.Request) error
 			return err
 		}
 		warn(w, warnings...)
+		if dryRun {
+			return nil
+		}
 		return h.setState(r, n, cmap.Decommission)
 	})
 }

@@ -34,6 +34,12 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/after"}
         - {$ref: "#/components/parameters/limit"}
+        - name: mine
+          in: query
+          description: |
+            List only the buckets that the caller owns, or that its policies let it list by their exact names. This
+            needs no `s3:ListAllMyBuckets`. It is refused if that action is explicitly denied, or under a session policy.
+          schema: {type: boolean, default: false}
       responses:
         "200":
           description: A page of buckets.
@@ -360,8 +366,8 @@ paths:
       summary: Read the request counters of all nodes
       description: |
         Root only. The counters run since each node started; rates are the differences between two replies. A request
-        counts when it has finished, on the node that the client connected to. Health checks, redirects, event streams
-        and requests for counters or logs are left out.
+        counts when it has finished, on the node that the client connected to. Health checks, redirects, event streams,
+        the console's files and requests for the cluster status, the job list, counters or logs are left out.
       responses:
         "200":
           description: One entry per node.
@@ -413,6 +419,7 @@ paths:
           in: query
           description: Accept that some data is unreadable while the node is offline.
           schema: {type: boolean, default: false}
+        - {$ref: "#/components/parameters/dryRun"}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         "403": {$ref: "#/components/responses/Error"}
@@ -450,6 +457,7 @@ paths:
           in: query
           description: Skip the redundancy and capacity checks.
           schema: {type: boolean, default: false}
+        - {$ref: "#/components/parameters/dryRun"}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         "403": {$ref: "#/components/responses/Error"}
@@ -641,6 +649,7 @@ paths:
           in: path
           required: true
           schema: {type: string, enum: [attach, detach, disable, enable]}
+        - {$ref: "#/components/parameters/dryRun"}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/MountpathChange"}}}
@@ -1068,6 +1077,13 @@ components:
       in: query
       description: Maximum number of entries in the page.
       schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}
+    dryRun:
+      name: dry_run
+      in: query
+      description: |
+        Change nothing, and return the refusal or the Ais-Warning headers that the request would get. For a disk, only
+        `detach` and `disable` without `force` accept it.
+      schema: {type: boolean, default: false}
     version:
       name: version
       in: query
@@ -1696,6 +1712,7 @@ components:
                     name: {type: string}
                     says: {type: string}
                     required: {type: boolean}
+                    flag: {type: boolean, description: "The parameter is an option, whose only value is `true`."}
     Runner:
       type: object
       description: The job capacity and job statistics of a node.

@@ -21,10 +21,11 @@ func (d *dev) greet() {
 	fmt.Fprintf(w, `ais is running on this machine: %s.
 
   S3 and REST   %s
+  web console   %s/_console/
   access key    %s
   secret key    %s
 
-`, what, where, d.env.AccessKey, d.env.SecretKey)
+`, what, where, d.env.Endpoint, d.env.AccessKey, d.env.SecretKey)
 	t := table{headers: []string{"  NODE", "ENDPOINT", "METRICS", "PROCESS", "DATA", "LOG"}}
 	var pids []string
 	for _, n := range d.nodes {

@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/console"
 	"github.com/ais/ais/internal/events"
 	"github.com/ais/ais/internal/frontend"
 	"github.com/ais/ais/internal/gate"
@@ -69,10 +70,11 @@ func domains(c *control.Config, name control.Name) []string {
 	return strings.Fields(c.Get(name).Text())
 }
 
-// frontHandlers returns what the public port serves: the gateway, and behind it the handlers.
+// frontHandlers returns what the public port serves: the console, the gateway, and behind it the handlers.
 func (n *node) frontHandlers() front.Handlers {
 	h := n.doors.Front()
-	h.S3, h.API = n.gateway.S3, n.gateway.API
+	web := console.New(n.bucketDomains)
+	h.S3, h.API = web.Wrap(n.gateway.S3), web.Wrap(n.gateway.API)
 	return h
 }
 

@@ -13,7 +13,7 @@ import (
 func (n *node) frontConfig() front.Config {
 	c, f := n.configured(), front.Default()
 	f.TrustedProxies = frontend.TrustedProxies(n.state, n.log)
-	f.CurrentDomains = func() []string { return slices.Concat(n.doors.Domains(), n.doors.Sites()) }
+	f.CurrentDomains = n.bucketDomains
 	b := n.networkBudget()
 	f.Connections = n.capped(control.LimitsConnections, b.Clients)
 	f.Requests = n.capped(control.LimitsRequests, b.Requests)
@@ -25,6 +25,9 @@ func (n *node) frontConfig() front.Config {
 	f.DrainTimeout = c.Get(control.LimitsDrainTimeout).Duration()
 	return f
 }
+
+// bucketDomains returns the names under which buckets and their websites have hosts of their own.
+func (n *node) bucketDomains() []string { return slices.Concat(n.doors.Domains(), n.doors.Sites()) }
 
 // capped returns the value of a setting, or most if the process cannot afford more.
 func (n *node) capped(key control.Name, most int) int {

@@ -102,6 +102,15 @@ func (s *statement) match(r *Request) bool {
 	return true
 }
 
+// Names reports whether a statement allows the action of r on its resource by the exact name, under any conditions.
+// Whoever holds such a policy knows that name, which a wildcard would not have told them.
+func (p *Policy) Names(r *Request) bool {
+	exact := func(g glob) bool { return g.text == r.Resource }
+	return slices.ContainsFunc(p.statements, func(s statement) bool {
+		return !s.deny && !s.resources.not && s.actions.match(lower(r.Action), r) && slices.ContainsFunc(s.resources.globs, exact)
+	})
+}
+
 // Asks reports whether the policy has a condition on a key that begins with prefix, in lower case.
 func (p *Policy) Asks(prefix string) bool {
 	return slices.ContainsFunc(p.statements, func(s statement) bool {

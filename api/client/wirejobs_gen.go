@@ -56,6 +56,7 @@ type XactionParameter struct {
 	Name     string `json:"name"`
 	Says     string `json:"says"`
 	Required bool   `json:"required"`
+	Flag     bool   `json:"flag,omitempty"` // an option, whose only value is "true"
 }
 
 // Candidate is work that was found, and that no job does yet.

@@ -49,6 +49,28 @@ func (c *Caller) Buckets() (visible []*ais.Bucket, err error) {
 	return visible, nil
 }
 
+// OwnBuckets returns, in name order, the buckets that the caller owns or that its own policies let it list by their
+// exact names. The caller knows those names, so it needs no permission unless listing buckets is explicitly denied.
+func (c *Caller) OwnBuckets() (own []*ais.Bucket, err error) {
+	u := c.identity.User
+	if u == nil || c.identity.Session != nil && c.identity.Session.Policy != nil { // the holder may not be the user
+		return nil, denied()
+	}
+	if err := c.NotDenied("s3:ListAllMyBuckets", Resource{}); err != nil {
+		return nil, err
+	}
+	for _, b := range c.gate.config.Buckets.Buckets() {
+		names := func(p *policy.Policy) bool {
+			return p.Names(&policy.Request{Action: ListBucket, Resource: policy.ResourcePrefix + b.Name})
+		}
+		if !c.reserved(b) && (b.Owner == u.ID || slices.ContainsFunc(u.Policies, names)) {
+			own = append(own, b)
+		}
+	}
+	slices.SortFunc(own, func(a, b *ais.Bucket) int { return cmp.Compare(a.Name, b.Name) })
+	return own, nil
+}
+
 // CreateBucket creates a bucket that the caller owns. Its initial settings need the permissions that changing them would.
 func (c *Caller) CreateBucket(b ais.Bucket) (*ais.Bucket, error) {
 	if c.identity.User == nil {

@@ -86,7 +86,7 @@ func (s *Service) counters() (counters, error) {
 // isClientWork leaves out monitoring, redirects (the request comes again) and streams (their duration is no latency).
 func isClientWork(operation string) bool {
 	switch operation {
-	case "Health", "GET /v1/cluster/performance", "GET /v1/nodes/{node}/log", "redirect",
+	case "Health", "Console", "GET /v1/cluster", "GET /v1/xactions", "GET /v1/cluster/performance", "GET /v1/nodes/{node}/log", "redirect",
 		"ListenNotification", "ListenBucketNotification", "GET /v1/xactions/{id}/events":
 		return false
 	}

@@ -93,6 +93,7 @@ var Floors = []Package{
 	{Path: "admin", Floor: 5, Says: "The operator's port: metrics, health, profiles."},
 	{Path: "internal/auditor", Floor: 5, Siblings: []string{"api"}, Says: "Conducts an audit of the cluster."},
 	{Path: "internal/catchup", Floor: 5, Says: "Lets a client use a changed bucket on any node at once."},
+	{Path: "internal/console", Floor: 5, Says: "Serves the web console."},
 	{Path: "internal/emptiness", Floor: 5, Says: "Decides whether a bucket is empty."},
 	{Path: "internal/events", Floor: 5, Siblings: []string{"everywhere"}, Says: "Connects the changes of objects to those who follow them."},
 	{Path: "internal/feedservice", Floor: 5, Siblings: []string{"target"}, Says: "Connects the change feed to a node."},

@@ -39,7 +39,7 @@ type Problem struct {
 func (p Problem) String() string { return p.Where + ": " + p.What }
 
 // Load reads a repository. Folders whose name begins with "." are not entered, except .ci; nor are
-// bin, testdata and vendor.
+// bin, node_modules, testdata and vendor.
 func Load(root fs.FS) (*Tree, error) {
 	t := &Tree{
 		Fset:     token.NewFileSet(),
@@ -73,7 +73,7 @@ func Load(root fs.FS) (*Tree, error) {
 
 func enter(base, name string) error {
 	hidden := strings.HasPrefix(base, ".") && name != "." && name != ".ci"
-	if hidden || slices.Contains([]string{"bin", "testdata", "vendor"}, base) {
+	if hidden || slices.Contains([]string{"bin", "node_modules", "testdata", "vendor"}, base) {
 		return fs.SkipDir
 	}
 	return nil

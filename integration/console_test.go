@@ -1,0 +1,42 @@
+package integration
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"syscall"
+	"testing"
+
+	"github.com/ais/ais/internal/prereq"
+)
+
+// TestConsole runs the browser tests in internal/console/ui/test against a three-node cluster.
+func TestConsole(t *testing.T) {
+	t.Parallel()
+	const sources = "../internal/console/ui"
+	chromium := requireProgram(t, "chromium")
+	requireProgram(t, "curl")
+	nodejs, err := filepath.Abs("../bin/_tools/node/bin/node") // .ci/console installs it if the machine's is too old
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := os.Stat(nodejs); err != nil {
+		if nodejs, err = exec.LookPath("node"); err != nil {
+			prereq.Missing(t, describeProgram("node"))
+		}
+	}
+	if _, err := os.Stat(sources + "/node_modules/playwright-core"); err != nil {
+		prereq.Missing(t, "the console's npm packages")
+	}
+
+	cmd := exec.CommandContext(t.Context(), nodejs, "--test-reporter=spec", "test/console.test.js")
+	cmd.Dir = sources
+	cmd.Env = append(environment(), "HOME="+t.TempDir(), "PATH=/usr/bin:/bin:"+os.Getenv("PATH"),
+		"CHROMIUM="+chromium, "AIS_BIN="+program, "AIS_DEV_DIR="+startDevCluster(t))
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	output, err := cmd.CombinedOutput()
+	t.Logf("%s", output)
+	if err != nil {
+		t.Error(err)
+	}
+}

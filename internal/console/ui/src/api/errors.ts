@@ -1,0 +1,40 @@
+import { parseXML, textOf } from "./xml";
+
+/** A refusal by the cluster. Status 0 means that no reply arrived. */
+export class ApiError extends Error {
+  constructor(
+    readonly status: number,
+    readonly code: string,
+    message: string,
+    /** The region that the cluster expects in signatures, if that was the complaint. */
+    readonly region = "",
+  ) {
+    super(message);
+  }
+}
+
+export const unreachable = () => new ApiError(0, "Unreachable", "The node does not answer.");
+
+export const hasStatus = (error: unknown, ...statuses: number[]) => error instanceof ApiError && statuses.includes(error.status);
+
+export const isTemporary = (error: unknown) => hasStatus(error, 0, 502, 503, 504);
+
+/** Reads an error reply of the REST API, of S3, or of a proxy in between. */
+export function errorOf(status: number, body: string): ApiError {
+  const fallback = status === 403 ? "Access denied." : `The request failed with status ${status}.`;
+  try {
+    if (body.startsWith("{")) {
+      const { error } = JSON.parse(body);
+      return new ApiError(status, error.kind, error.message);
+    }
+    const xml = parseXML(body);
+    return new ApiError(status, textOf(xml, "Code"), textOf(xml, "Message") || fallback, textOf(xml, "Region"));
+  } catch {
+    return new ApiError(status, "", fallback);
+  }
+}
+
+/** Turns a 404 into undefined, for a configuration that is not set. */
+export function unlessMissing(error: unknown): undefined {
+  if (!hasStatus(error, 404)) throw error;
+}

@@ -1,0 +1,94 @@
+// Reading, tagging, restoring and deleting objects.
+import { inParallel } from "../lib/pool";
+import { multipart, partSize } from "./multipart";
+import { get, v1 } from "./rest";
+import { bucketPath, getXML, objectPath, resultOf, sendDocument } from "./s3";
+import { call, liveSession } from "./session";
+import { encode, presignedURL, type Parameters } from "./sigv4";
+import { now } from "./transport";
+import type { Schema } from "./types";
+import { element, leaf, textOf } from "./xml";
+
+/** An object, or one of its versions. */
+export interface ObjectRef {
+  bucket: string;
+  key: string;
+  version?: string;
+}
+
+export type Tag = [name: string, value: string];
+
+const pathOf = (ref: ObjectRef) => objectPath(ref.bucket, ref.key);
+
+export const baseName = (key: string) => key.slice(key.lastIndexOf("/") + 1) || key;
+
+export const listObjects = (bucket: string, query: Parameters, signal?: AbortSignal) =>
+  get<Schema["ObjectPage"]>(v1`/buckets/${bucket}/objects`, signal, query);
+
+export const headObject = async (ref: ObjectRef, signal?: AbortSignal) =>
+  (await call({ method: "HEAD", path: pathOf(ref), query: { versionId: ref.version }, signal })).headers;
+
+export async function readText(ref: ObjectRef, limit: number, signal: AbortSignal) {
+  const headers = { range: `bytes=0-${limit - 1}` };
+  return (await call({ method: "GET", path: pathOf(ref), query: { versionId: ref.version }, headers, signal })).text;
+}
+
+/** Returns a link for this browser. It is a download, unless it is given a type to be shown as. */
+export async function privateLink(ref: ObjectRef, show?: { type: string; inline?: boolean }) {
+  const query = {
+    versionId: ref.version,
+    "response-cache-control": "no-store",
+    "response-content-type": show?.type,
+    "response-content-disposition": `${show?.inline ? "inline" : "attachment"}; filename*=UTF-8''${encode(baseName(ref.key))}`,
+  };
+  return presignedURL(pathOf(ref), query, 3600, (await liveSession()).temporary, now());
+}
+
+export async function getTags(ref: ObjectRef, signal?: AbortSignal): Promise<Tag[]> {
+  const reply = await getXML(pathOf(ref), { tagging: "", versionId: ref.version }, signal);
+  return [...reply.querySelectorAll("Tag")].map((tag) => [textOf(tag, "Key"), textOf(tag, "Value")]);
+}
+
+export function putTags(ref: ObjectRef, tags: Tag[]) {
+  const set = tags.map(([name, value]) => element("Tag", leaf("Key", name), leaf("Value", value)));
+  return sendDocument("PUT", pathOf(ref), { tagging: "", versionId: ref.version }, element("Tagging", element("TagSet", ...set)));
+}
+
+const copyBytesMax = 5 * 1024 ** 3;
+const attribute = /^(content-(type|encoding|language|disposition)|expires|cache-control|x-amz-meta-.*)$/;
+const encryption = /^x-amz-server-side-encryption(-aws-kms-key-id)?$/;
+
+/** Copies a version onto its own key, which makes it the current one. */
+export async function restoreVersion(ref: Required<ObjectRef>, size: number, signal: AbortSignal) {
+  const path = pathOf(ref);
+  const source = { "x-amz-copy-source": `${path}?versionId=${encode(ref.version)}` };
+  const stored = [...(await headObject(ref, signal))];
+  const matching = (pattern: RegExp) => Object.fromEntries(stored.filter(([name]) => pattern.test(name)));
+  if (size <= copyBytesMax) {
+    resultOf(await call({ method: "PUT", path, headers: { ...source, ...matching(encryption) }, signal }));
+    return;
+  }
+  const headers = { ...matching(attribute), ...matching(encryption) };
+  if (stored.some(([name]) => name === "x-amz-tagging-count")) {
+    headers["x-amz-tagging"] = (await getTags(ref, signal)).map((tag) => tag.map(encode).join("=")).join("&");
+  }
+  await multipart(path, headers, size, partSize(size, 1024 ** 3), signal, async (query, start, end) => {
+    const range = { "x-amz-copy-source-range": `bytes=${start}-${end - 1}` };
+    return textOf(resultOf(await call({ method: "PUT", path, query, headers: { ...source, ...range }, signal })), "ETag");
+  });
+}
+
+export const deleteObject = (ref: ObjectRef, signal?: AbortSignal) =>
+  call({ method: "DELETE", path: pathOf(ref), query: { versionId: ref.version }, signal });
+
+/** Deletes up to 1,000 keys. */
+export async function deleteKeys(bucket: string, keys: string[], signal: AbortSignal) {
+  const fitsXML = (key: string) => !/[\p{Cc}\ufffe\uffff]/u.test(key);
+  const others = keys.filter((key) => !fitsXML(key));
+  await inParallel(others, 4, (key) => deleteObject({ bucket, key }, signal));
+  const batch = keys.filter(fitsXML).map((key) => element("Object", leaf("Key", key)));
+  if (batch.length === 0) return;
+  const body = element("Delete", leaf("Quiet", true), ...batch);
+  const failure = resultOf(await sendDocument("POST", bucketPath(bucket), { delete: "" }, body, signal)).querySelector("Error");
+  if (failure) throw new Error(`“${textOf(failure, "Key")}” was not deleted: ${textOf(failure, "Message")}`);
+}

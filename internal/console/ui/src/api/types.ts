@@ -1,0 +1,10 @@
+// schema.d.ts is generated from api/openapi.yaml by `npm run check`.
+import type { components } from "./schema";
+
+export type Schema = components["schemas"];
+export type Bucket = Schema["Bucket"];
+export type Cluster = Schema["Cluster"];
+export type ClusterNode = Schema["Node"];
+export type Disk = Schema["Mountpath"];
+export type Job = Schema["Xaction"];
+export type StoredObject = Schema["Object"];

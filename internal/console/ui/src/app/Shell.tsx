@@ -1,0 +1,68 @@
+import { LogOut, Menu, Moon, SearchX, Sun } from "lucide-preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { signOut, type Session } from "../api/session";
+import { useStore } from "../lib/store";
+import { UploadTray } from "../pages/objects/UploadTray";
+import { IconButton } from "../ui/Button";
+import { Dialogs } from "../ui/Dialog";
+import { Empty } from "../ui/States";
+import { Toasts } from "../ui/Toasts";
+import { Brand } from "./Brand";
+import { Connection } from "./Connection";
+import { pages } from "./pages";
+import { href, route } from "./router";
+import { dark, toggleTheme } from "./theme";
+
+/** The menu and the current page. */
+export function Shell({ session }: { session: Session }) {
+  const current = useStore(route);
+  const isDark = useStore(dark);
+  const [menuOpen, setMenuOpen] = useState(false);
+  const main = useRef<HTMLElement>(null);
+  const page = pages.find(({ path }) => path === (current.page || (session.root ? "overview" : "objects")));
+
+  useEffect(() => {
+    document.title = `${page?.title ?? "Not found"} · ais`;
+    if (!main.current?.contains(document.activeElement)) main.current?.focus({ preventScroll: true });
+    scrollTo(0, 0);
+  }, [page, current.name]);
+
+  return (
+    <div class="shell">
+      <button class="skip button" onClick={() => main.current?.focus()}>
+        Skip to content
+      </button>
+      <header class="sidebar" data-open={menuOpen}>
+        <div class="sidebar-top">
+          <Brand />
+          <IconButton icon={Menu} label="Menu" aria-expanded={menuOpen} onClick={() => setMenuOpen(!menuOpen)} />
+        </div>
+        <nav aria-label="Pages">
+          {pages
+            .filter(({ admin }) => session.root || !admin)
+            .map((item) => (
+              <a key={item.path} href={href(item.path)} aria-current={item === page ? "page" : undefined} onClick={() => setMenuOpen(false)}>
+                <item.icon size={18} />
+                {item.title}
+              </a>
+            ))}
+        </nav>
+        <div class="account">
+          <span class="avatar" aria-hidden="true">{session.user.charAt(0)}</span>
+          <span class="grow truncate strong">{session.user}</span>
+          <IconButton icon={isDark ? Sun : Moon} label={isDark ? "Use the light theme" : "Use the dark theme"} onClick={toggleTheme} />
+          <IconButton icon={LogOut} label="Sign out" onClick={signOut} />
+        </div>
+      </header>
+      <main ref={main} tabIndex={-1}>
+        <Connection />
+        {page ? <page.view route={current} /> : <Empty icon={SearchX} title="There is no such page">Choose a page from the menu.</Empty>}
+      </main>
+      <div class="corner">
+        <Toasts />
+        <UploadTray />
+      </div>
+      <Dialogs />
+    </div>
+  );
+}

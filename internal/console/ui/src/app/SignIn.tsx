@@ -1,0 +1,39 @@
+import { signIn, signOut } from "../api/session";
+import { Button } from "../ui/Button";
+import { Modal } from "../ui/Dialog";
+import { Field, SecretField } from "../ui/Field";
+import { Form } from "../ui/Form";
+import { Notice } from "../ui/Notice";
+import { Brand } from "./Brand";
+
+export function SignIn() {
+  return (
+    <main class="signin">
+      <div class="card">
+        <Brand />
+        <h1>Sign in</h1>
+        <p class="muted">Use an access key of this cluster.</p>
+        <Form submit="Sign in" onSubmit={(form) => signIn(form.text("access"), form.raw("secret"))}>
+          <Field label="Access key" name="access" required autofocus />
+          <SecretField />
+          {!isSecureContext && <Notice tone="warn">This connection is not encrypted. Use HTTPS outside a trusted network.</Notice>}
+        </Form>
+      </div>
+      <p class="muted small">The secret key is not sent or stored. A session lasts one hour, and ends when you reload or close the tab.</p>
+    </main>
+  );
+}
+
+/** Covers the page, so that forms and uploads continue after the sign-in. */
+export function SessionEnded({ accessKey }: { accessKey: string }) {
+  return (
+    <Modal title="Your session has ended">
+      <Form submit="Sign in" onSubmit={(form) => signIn(accessKey, form.raw("secret"))} secondary={<Button onClick={signOut}>Sign out</Button>}>
+        <p>
+          Enter the secret key of <code>{accessKey}</code> to continue. If that key was disabled or removed, sign out.
+        </p>
+        <SecretField />
+      </Form>
+    </Modal>
+  );
+}

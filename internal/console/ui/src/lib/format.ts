@@ -1,0 +1,41 @@
+const units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
+
+const rounded = (n: number) => n.toLocaleString("en-US", { maximumFractionDigits: n < 10 ? 2 : n < 100 ? 1 : 0 });
+
+export const count = (n: number) => Math.round(n).toLocaleString("en-US");
+
+export const plural = (n: number, noun: string) => `${count(n)} ${noun}${n === 1 ? "" : "s"}`;
+
+export const sentence = (text: string) => text.charAt(0).toUpperCase() + text.slice(1) + (/[.?]$/.test(text) ? "" : ".");
+
+export const sum = <T>(list: T[], value: (item: T) => number) => list.reduce((total, item) => total + value(item), 0);
+
+export function bytes(n: number): string {
+  const unit = n < 1024 ? 0 : Math.min(Math.floor(Math.log2(n) / 10), units.length - 1);
+  return `${unit ? rounded(n / 1024 ** unit) : Math.round(n)} ${units[unit]}`;
+}
+
+/** Reads a size such as "1.5 GiB" or "10GB". A unit without B, as in "10G", is binary. */
+export function parseBytes(text: string): number {
+  const match = /^(\d+(?:\.\d+)?)\s*(?:([kmgtp])(ib?|b)?|b)?$/i.exec(text.trim());
+  if (!match) throw new Error(`“${text}” is not a size. Write a number and a unit, such as 500 GiB.`);
+  const power = match[2] ? "kmgtp".indexOf(match[2].toLowerCase()) + 1 : 0;
+  return Math.ceil(Number(match[1]) * (match[3]?.toLowerCase() === "b" ? 1000 : 1024) ** power);
+}
+
+/** Writes a size so that parseBytes returns it unchanged. */
+export const exactBytes = (n: number) => (parseBytes(bytes(n).replaceAll(",", "")) === n ? bytes(n).replaceAll(",", "") : `${n} B`);
+
+export const latency = (seconds: number) => (seconds < 1 ? `${rounded(seconds * 1000)} ms` : `${rounded(seconds)} s`);
+
+export function duration(seconds: number): string {
+  const s = Math.max(0, Math.round(seconds));
+  if (s < 60) return `${s} s`;
+  if (s < 3600) return `${Math.floor(s / 60)} min`;
+  if (s < 86400) return `${Math.floor(s / 3600)} h ${Math.floor((s % 3600) / 60)} min`;
+  return plural(Math.floor(s / 86400), "day");
+}
+
+const dates = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "short" });
+
+export const dateTime = (time: string | number) => dates.format(new Date(time));

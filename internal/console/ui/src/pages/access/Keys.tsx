@@ -1,0 +1,85 @@
+import { Ban, CirclePlay } from "lucide-preact";
+import { change, v1 } from "../../api/rest";
+import { session } from "../../api/session";
+import type { Schema } from "../../api/types";
+import { dateTime } from "../../lib/format";
+import { Button, IconButton } from "../../ui/Button";
+import { CopyField } from "../../ui/CopyField";
+import { Modal, openDialog, useClose } from "../../ui/Dialog";
+import { Select } from "../../ui/Field";
+import type { Values } from "../../ui/Form";
+import { FormDialog } from "../../ui/FormDialog";
+import { Notice } from "../../ui/Notice";
+import { Badge } from "../../ui/Status";
+import { Table } from "../../ui/Table";
+import type { Directory } from "./directory";
+import { RemoveButton } from "./Rows";
+
+type Key = Schema["AccessKey"];
+
+const isOwn = (key: Key) => key.access_key === session.value?.accessKey;
+
+const effect = (key: Key) =>
+  `Clients, sessions and shared links that use this key of ${key.user} stop working at once.${isOwn(key) ? " You are signed in with it." : ""}`;
+
+export const Keys = ({ directory }: { directory: Directory }) => (
+  <Table
+    label="Access keys"
+    rows={directory.keys}
+    id={(key) => key.access_key}
+    columns={[
+      { title: "Access key", kind: "main", cell: (key) => <><span class="mono">{key.access_key}</span> {isOwn(key) && <Badge tone="info">This session</Badge>}</> },
+      { title: "User", cell: (key) => key.user },
+      { title: "Created", optional: true, cell: (key) => <span class="muted">{dateTime(key.created)}</span> },
+      { title: "State", optional: true, cell: (key) => (key.disabled ? <Badge>Disabled</Badge> : <Badge tone="good">Active</Badge>) },
+      {
+        title: "Actions",
+        kind: "narrow",
+        cell: (key) => (
+          <>
+            <IconButton icon={key.disabled ? CirclePlay : Ban} label={`${key.disabled ? "Enable" : "Disable"} ${key.access_key}`} onClick={() => openDialog(<Toggle accessKey={key} />)} />
+            <RemoveButton name={key.access_key} path={() => v1`/keys/${key.access_key}`} effect={effect(key)} />
+          </>
+        ),
+      },
+    ]}
+  />
+);
+
+function Toggle({ accessKey: key }: { accessKey: Key }) {
+  const verb = key.disabled ? "Enable" : "Disable";
+  return (
+    <FormDialog
+      title={`${verb} ${key.access_key}`}
+      submit={verb}
+      done={`The key is ${verb.toLowerCase()}d.`}
+      confirm={isOwn(key) ? key.access_key : undefined}
+      onSubmit={async () => change("PATCH", v1`/keys/${key.access_key}`, { disabled: !key.disabled })}
+    >
+      <p>{key.disabled ? "The key works again at once." : `${effect(key)} It can be enabled again.`}</p>
+    </FormDialog>
+  );
+}
+
+export function CreateKey({ directory }: { directory: Directory }) {
+  async function create(form: Values) {
+    openDialog(<NewSecret {...(await change<Key>("POST", v1`/keys`, { user: form.raw("user") })).data} />);
+  }
+  return (
+    <FormDialog title="Create an access key" submit="Create" onSubmit={create}>
+      <Select label="User" name="user" required help="The key has all the rights of this user." options={[["", "Choose…"], ...directory.users.map(({ name }): [string, string] => [name, name])]} />
+    </FormDialog>
+  );
+}
+
+export function NewSecret({ user, access_key, secret_key = "" }: Pick<Key, "user" | "access_key" | "secret_key">) {
+  const close = useClose();
+  return (
+    <Modal title={`New access key of ${user}`} onClose={close}>
+      <Notice tone="warn">Copy the secret key now. It cannot be shown again.</Notice>
+      <CopyField label="Access key" value={access_key} />
+      <CopyField label="Secret key" value={secret_key} />
+      <div class="form-actions"><Button kind="primary" onClick={close}>Done</Button></div>
+    </Modal>
+  );
+}

@@ -1,0 +1,73 @@
+import { FolderOpen, Trash2 } from "lucide-preact";
+import { change, get, v1 } from "../../api/rest";
+import type { Bucket } from "../../api/types";
+import { href, navigate } from "../../app/router";
+import { bytes, count, dateTime, plural } from "../../lib/format";
+import { useQuery } from "../../lib/query";
+import { Button } from "../../ui/Button";
+import { openDialog } from "../../ui/Dialog";
+import { Check } from "../../ui/Field";
+import { FormDialog } from "../../ui/FormDialog";
+import { PageHeader, Stat } from "../../ui/Layout";
+import { Loaded } from "../../ui/States";
+import { AccessPolicy } from "./AccessPolicy";
+import { Lifecycle } from "./Lifecycle";
+import { ObjectLock } from "./ObjectLock";
+import { Quota } from "./Quota";
+import { Redundancy } from "./Redundancy";
+import { Replication } from "./Replication";
+import { Versioning } from "./Versioning";
+
+export function BucketDetail({ name }: { name: string }) {
+  const query = useQuery(name, (signal) => get<Bucket>(v1`/buckets/${name}`, signal), 5000);
+  const current = query.data;
+  return (
+    <>
+      <PageHeader title={name} about={current && `Created ${dateTime(current.created)}`} back={["Buckets", href("buckets")]}>
+        {current && <Button icon={Trash2} onClick={() => openDialog(<DeleteBucket bucket={current} />)}>Delete bucket</Button>}
+        <a class="button primary" href={href("objects", name)}><FolderOpen size={16} /> Browse objects</a>
+      </PageHeader>
+      <Loaded query={query}>
+        {(bucket) => (
+          <>
+            {bucket.usage && (
+              <div class="stats">
+                <Stat label="Size" value={bytes(bucket.usage.bytes)}>{bucket.usage.approximate ? "approximate at the moment" : "of all versions, before redundancy"}</Stat>
+                <Stat label="Objects" value={count(bucket.usage.objects)}>current keys</Stat>
+                <Stat label="Versions" value={count(bucket.usage.versions)}>and {plural(bucket.usage.delete_markers, "delete marker")}</Stat>
+                <Stat label="Open uploads" value={bytes(bucket.usage.upload_bytes)}>in unfinished parts</Stat>
+              </div>
+            )}
+            <div class="columns">
+              <Redundancy bucket={bucket} />
+              <Quota bucket={bucket} />
+              <Versioning bucket={bucket} />
+              <ObjectLock bucket={bucket} />
+            </div>
+            <Lifecycle bucket={name} />
+            <div class="columns">
+              <AccessPolicy bucket={name} />
+              <Replication bucket={bucket} />
+            </div>
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+const DeleteBucket = ({ bucket: { name, usage } }: { bucket: Bucket }) => (
+  <FormDialog
+    title={`Delete ${name}`}
+    submit="Delete"
+    confirm={name}
+    done="The bucket was deleted."
+    onSubmit={async (form, signal) => {
+      await change("DELETE", v1`/buckets/${name}`, undefined, { force: form.has("force") });
+      if (!signal.aborted) navigate(href("buckets"));
+    }}
+  >
+    <p>The bucket and its settings are removed. This cannot be undone.</p>
+    <Check name="force" label="Also delete everything in it" help={usage && `${plural(usage.versions, "object version")}, ${bytes(usage.bytes)}. A job does this, and continues if you close the dialog.`} />
+  </FormDialog>
+);

@@ -1,0 +1,16 @@
+import type { Schema } from "../../api/types";
+import { plural } from "../../lib/format";
+import { Badge } from "../../ui/Status";
+
+type Figures = Schema["Tolerance"];
+
+export const isUnreadable = (t: Figures) => !!(t.unreadable_slots || t.unreadable_sets || t.unreadable_objects);
+
+export const isDegraded = (t: Figures) => t.nodes < t.promised_nodes || t.disks < t.promised_disks;
+
+/** How many more failures a bucket survives. */
+export function Tolerance({ of }: { of?: Figures }) {
+  if (!of) return <span class="muted">–</span>;
+  if (isUnreadable(of)) return <Badge tone="bad">Partly unreadable</Badge>;
+  return <Badge tone={isDegraded(of) || of.disks === 0 ? "warn" : "good"}>{plural(of.nodes, "node")} or {plural(of.disks, "disk")}</Badge>;
+}

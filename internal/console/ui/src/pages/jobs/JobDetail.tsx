@@ -1,0 +1,65 @@
+import { Square } from "lucide-preact";
+import { change, get, v1 } from "../../api/rest";
+import { isRoot } from "../../api/session";
+import type { Job } from "../../api/types";
+import { href } from "../../app/router";
+import { count, dateTime, sentence } from "../../lib/format";
+import { useQuery } from "../../lib/query";
+import { Button } from "../../ui/Button";
+import { openDialog } from "../../ui/Dialog";
+import { FormDialog } from "../../ui/FormDialog";
+import { Card, Facts, PageHeader } from "../../ui/Layout";
+import { Notice } from "../../ui/Notice";
+import { Loaded } from "../../ui/States";
+import { Parts } from "./Parts";
+import { isFinished, JobState, Progress } from "./Progress";
+
+export function JobDetail({ id }: { id: string }) {
+  const query = useQuery(id, (signal) => get<Job>(v1`/xactions/${id}`, signal), 1000);
+  const current = query.data;
+  return (
+    <>
+      <PageHeader title={current?.kind ?? "Job"} about={id} back={["Jobs", href("jobs")]}>
+        {current && isRoot() && !isFinished(current) && <Button icon={Square} onClick={() => openDialog(<StopJob job={current} />)}>Stop</Button>}
+      </PageHeader>
+      <Loaded query={query}>
+        {(job) => (
+          <>
+            {job.error && <Notice tone={job.state === "failed" ? "bad" : "plain"} title={job.state === "failed" ? "Why it failed" : "Why it ended"}>{sentence(job.error)}</Notice>}
+            {job.why && !job.error?.includes(job.why) && <Notice tone="warn" title="Last error">{sentence(job.why)}</Notice>}
+            {job.waiting && <Notice tone="info" title="Why it waits">{sentence(job.waiting)}</Notice>}
+            <Card title="Progress" actions={<JobState job={job} />}>
+              <Progress job={job} detailed />
+              <Parts job={job} />
+            </Card>
+            <Card title="Details">
+              <Facts
+                rows={[
+                  ["Bucket", job.bucket && <a href={href("buckets", job.bucket)}>{job.bucket}</a>],
+                  ["Duplicate of", job.duplicate_of && <a href={href("jobs", job.duplicate_of)}>{job.duplicate_of}</a>],
+                  ["Runs on", job.node],
+                  ["Target", job.target],
+                  ["Parameters", Object.entries(job.parameters ?? {}).map(([name, value]) => `${name}=${value}`).join(", ")],
+                  ["Objects skipped", job.left && count(job.left)],
+                  ["Attempts without progress", job.tries],
+                  ["Created", dateTime(job.created)],
+                  ["Started", job.started && dateTime(job.started)],
+                  ["Ended", job.ended && dateTime(job.ended)],
+                ]}
+              />
+            </Card>
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+const StopJob = ({ job }: { job: Job }) => (
+  <FormDialog title={`Stop ${job.kind}`} submit="Stop the job" danger done="The job was stopped." onSubmit={() => change("POST", v1`/xactions/${job.id}/stop`)}>
+    <p>
+      Work that is done stays done.{" "}
+      {job.kind === "rebalance" ? "Missing replicas are not restored until the next rebalance." : "If the cluster started the job by itself, it may start it again later."}
+    </p>
+  </FormDialog>
+);

@@ -1,0 +1,49 @@
+import { now } from "../../api/transport";
+import type { Job } from "../../api/types";
+import { bytes, duration, plural, sentence } from "../../lib/format";
+import { Badge, Meter, type Tone } from "../../ui/Status";
+
+const states: Record<Job["state"] | "unknown", [Tone, string]> = {
+  pending: ["warn", "Waiting"],
+  assigned: ["info", "Starting"],
+  running: ["info", "Running"],
+  completed: ["good", "Completed"],
+  failed: ["bad", "Failed"],
+  aborted: ["plain", "Stopped"],
+  stuck: ["warn", "Stuck"],
+  duplicate: ["plain", "Duplicate"],
+  unknown: ["warn", "Not answering"],
+};
+
+export const isFinished = (job: Job) => ["completed", "failed", "aborted", "duplicate"].includes(job.state);
+
+export const JobState = ({ job }: { job: { state: keyof typeof states } }) => <Badge tone={states[job.state][0]}>{states[job.state][1]}</Badge>;
+
+/** Why a job failed, waits or retries. */
+export function reasonOf(job: Job): string | undefined {
+  const reason = job.error || (isFinished(job) ? undefined : job.why || job.waiting);
+  return reason && sentence(reason);
+}
+
+function timeLeft(job: Job): string {
+  if (!job.estimated_end) return "estimating the time left";
+  return `about ${duration(Math.max(1, (Date.parse(job.estimated_end) - now()) / 1000))} left`;
+}
+
+export function Progress({ job, detailed }: { job: Job; detailed?: boolean }) {
+  const figures = [plural(job.objects, "object"), bytes(job.bytes)];
+  if (isFinished(job)) return <p class="muted">{figures.join(" · ")}</p>;
+  const running = job.state === "running";
+  const words = [
+    job.percent > 0 && `${job.percent}%`,
+    running && (job.percent > 0 || job.estimated_end) && timeLeft(job),
+    ...(detailed || job.percent === 0 ? figures : []),
+    detailed && job.bytes_per_second && `${bytes(job.bytes_per_second)}/s`,
+  ];
+  return (
+    <div class="progress">
+      <Meter label={`Progress of ${job.kind}`} share={running && job.percent === 0 ? undefined : job.percent / 100} />
+      <p class="muted small">{words.filter(Boolean).join(" · ")}</p>
+    </div>
+  );
+}

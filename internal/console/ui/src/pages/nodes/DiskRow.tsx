@@ -1,0 +1,34 @@
+import { CirclePlay, HardDrive, Unplug } from "lucide-preact";
+import { isRoot } from "../../api/session";
+import type { ClusterNode, Disk } from "../../api/types";
+import { bytes, plural, sentence } from "../../lib/format";
+import { IconButton } from "../../ui/Button";
+import { openDialog } from "../../ui/Dialog";
+import { Badge, fullness, Meter } from "../../ui/Status";
+import { DetachDisk, EnableDisk } from "./DiskActions";
+
+export function DiskRow({ node, disk }: { node: ClusterNode; disk: Disk }) {
+  const share = disk.total ? 1 - disk.free / disk.total : 0;
+  const damaged = disk.inspection?.objects?.map((object) => `${object.bucket}/${object.name}`).join(", ");
+  return (
+    <div class="disk" role="group" aria-label={`Disk ${disk.path}`}>
+      <div class="row">
+        <HardDrive size={16} class="muted" />
+        <span class="grow truncate path mono" title={disk.path}><bdi>{disk.path}</bdi></span>
+        {disk.state !== "enabled" && <Badge tone={disk.state === "lost" ? "bad" : "warn"}>{disk.state}</Badge>}
+        {disk.full && <Badge tone="bad">full</Badge>}
+        {isRoot() && (disk.state === "lost" || disk.state === "disabled") && (
+          <IconButton icon={CirclePlay} label="Enable" onClick={() => openDialog(<EnableDisk node={node} disk={disk} />)} />
+        )}
+        {isRoot() && disk.state !== "detaching" && <IconButton icon={Unplug} label="Detach" onClick={() => openDialog(<DetachDisk node={node} disk={disk} />)} />}
+      </div>
+      <Meter label="Space in use" share={share} tone={fullness(share)} />
+      <p class="muted small">
+        {bytes(disk.used)} stored · {bytes(disk.free)} free of {bytes(disk.total)}
+        {!!disk.leaving && ` · ${plural(disk.leaving, "slot")} to move`}
+      </p>
+      {disk.error && <p class="small bad toned">{sentence(disk.error)}</p>}
+      {damaged && <p class="small bad toned name">No intact copy: {damaged}</p>}
+    </div>
+  );
+}

@@ -1,0 +1,74 @@
+import { ChevronRight, FolderPlus, FolderUp, Settings2, Upload } from "lucide-preact";
+import { Fragment } from "preact";
+import { useRef } from "preact/hooks";
+import { get, v1 } from "../../api/rest";
+import { isRoot } from "../../api/session";
+import type { Bucket } from "../../api/types";
+import { uploadFile } from "../../api/upload";
+import { href } from "../../app/router";
+import { bytes, plural } from "../../lib/format";
+import { useQuery } from "../../lib/query";
+import { Button } from "../../ui/Button";
+import { openDialog } from "../../ui/Dialog";
+import { Field } from "../../ui/Field";
+import { FormDialog } from "../../ui/FormDialog";
+import { PageHeader } from "../../ui/Layout";
+import { DropZone } from "./DropZone";
+import { Listing } from "./Listing";
+import { enqueue } from "./uploads";
+
+export type Place = { bucket: string; prefix: string };
+
+export function Folder({ bucket, prefix }: Place) {
+  const { data: details } = useQuery(bucket, (signal) => get<Bucket>(v1`/buckets/${bucket}`, signal), 15_000);
+  const files = useRef<HTMLInputElement>(null);
+  const folder = useRef<HTMLInputElement>(null);
+  const usage = details?.usage;
+
+  function chosen({ currentTarget: input }: { currentTarget: HTMLInputElement }) {
+    enqueue(bucket, [...(input.files ?? [])].map((file) => ({ key: prefix + (file.webkitRelativePath || file.name), file })));
+    input.value = "";
+  }
+
+  return (
+    <>
+      <PageHeader
+        title={bucket}
+        back={isRoot() ? ["Buckets", href("buckets")] : undefined}
+        about={usage && `${plural(usage.objects, "object")} · ${bytes(usage.bytes)}${usage.quota_bytes ? ` of ${bytes(usage.quota_bytes)}` : ""}`}
+      >
+        {details && <a class="button" href={href("buckets", bucket)}><Settings2 size={16} /> Bucket settings</a>}
+        <Button icon={FolderPlus} onClick={() => openDialog(<NewFolder bucket={bucket} prefix={prefix} />)}>New folder</Button>
+        <Button icon={FolderUp} onClick={() => folder.current?.click()}>Upload a folder</Button>
+        <Button icon={Upload} kind="primary" onClick={() => files.current?.click()}>Upload files</Button>
+        <input ref={files} type="file" multiple hidden onChange={chosen} />
+        <input ref={folder} type="file" hidden onChange={chosen} {...{ webkitdirectory: true }} />
+      </PageHeader>
+      <div class="card">
+        <Listing bucket={bucket} prefix={prefix} versioned={details?.versioning !== "off"} heading={<Breadcrumbs bucket={bucket} prefix={prefix} />} />
+      </div>
+      <DropZone bucket={bucket} prefix={prefix} />
+    </>
+  );
+}
+
+function Breadcrumbs({ bucket, prefix }: Place) {
+  const parts = prefix.match(/[^/]*\/|[^/]+$/g) ?? [];
+  return (
+    <nav class="breadcrumbs grow" aria-label="Folder">
+      <a href={href("objects", bucket)}>{bucket}</a>
+      {parts.map((part, i) => (
+        <Fragment key={i}>
+          <ChevronRight size={14} />
+          <a class="name" href={href("objects", bucket, { prefix: parts.slice(0, i + 1).join("") })}>{part.replace(/(.)\/$/, "$1")}</a>
+        </Fragment>
+      ))}
+    </nav>
+  );
+}
+
+const NewFolder = ({ bucket, prefix }: Place) => (
+  <FormDialog title="New folder" submit="Create" onSubmit={(form, signal) => uploadFile(bucket, `${prefix}${form.text("name")}/`, new Blob(), signal)}>
+    <Field label="Name" name="name" required pattern="[^\/]*[^\/\s][^\/]*" title="A name without slashes" />
+  </FormDialog>
+);

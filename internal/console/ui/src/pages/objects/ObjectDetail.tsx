@@ -1,0 +1,63 @@
+import { Download, Link, Trash2 } from "lucide-preact";
+import { hasStatus } from "../../api/errors";
+import { baseName, headObject } from "../../api/objects";
+import { bytes, count, dateTime } from "../../lib/format";
+import { useQuery } from "../../lib/query";
+import { Button } from "../../ui/Button";
+import { Modal, openDialog, useClose } from "../../ui/Dialog";
+import { Facts } from "../../ui/Layout";
+import { Notice } from "../../ui/Notice";
+import { Loaded } from "../../ui/States";
+import { DeleteEntries } from "./DeleteEntries";
+import { download } from "./links";
+import { Preview } from "./Preview";
+import { Share } from "./Share";
+import { Tags } from "./Tags";
+import { Versions } from "./Versions";
+
+export function ObjectDetail({ bucket, name: key }: { bucket: string; name: string }) {
+  const close = useClose();
+  const object = { bucket, key };
+  const query = useQuery(key, (signal) => headObject(object, signal));
+  const remove = <DeleteEntries bucket={bucket} prefix={key.slice(0, key.lastIndexOf("/") + 1)} keys={[key]} onDone={close} />;
+  return (
+    <Modal title={baseName(key)} kind="drawer" onClose={close}>
+      {hasStatus(query.error, 404) ? (
+        <Notice tone="plain">This object is deleted.</Notice>
+      ) : (
+        <Loaded query={query}>
+          {(headers) => (
+            <>
+              <div class="row wrap">
+                <Button kind="primary" icon={Download} onClick={() => download(object)}>Download</Button>
+                <Button icon={Link} onClick={() => openDialog(<Share object={object} />)}>Share</Button>
+                <Button icon={Trash2} onClick={() => openDialog(remove)}>Delete</Button>
+              </div>
+              <Preview key={headers.get("etag")} object={object} headers={headers} />
+              <Facts rows={[["Key", <span class="name">{key}</span>], ...factsOf(headers)]} />
+              <Tags object={object} />
+            </>
+          )}
+        </Loaded>
+      )}
+      <Versions object={object} />
+    </Modal>
+  );
+}
+
+function factsOf(headers: Headers): [string, string | null][] {
+  const size = Number(headers.get("content-length"));
+  const modified = headers.get("last-modified");
+  const until = headers.get("x-amz-object-lock-retain-until-date");
+  const metadata = [...headers].filter(([name]) => name.startsWith("x-amz-meta-"));
+  return [
+    ["Size", size < 1024 ? bytes(size) : `${bytes(size)} (${count(size)} bytes)`],
+    ["Type", headers.get("content-type")],
+    ["Modified", modified && dateTime(modified)],
+    ["ETag", headers.get("etag")?.replaceAll('"', "") ?? null],
+    ["Encryption", headers.get("x-amz-server-side-encryption")],
+    ["Locked until", until && `${dateTime(until)} (${headers.get("x-amz-object-lock-mode")?.toLowerCase()})`],
+    ["Legal hold", headers.get("x-amz-object-lock-legal-hold")],
+    ...metadata.map(([name, value]): [string, string] => [name.replace("x-amz-meta-", "Metadata: "), value]),
+  ];
+}

@@ -1,0 +1,51 @@
+import { Database } from "lucide-preact";
+import { useEffect } from "preact/hooks";
+import { listBuckets } from "../../api/rest";
+import { isRoot } from "../../api/session";
+import { href, type Route } from "../../app/router";
+import { bytes, plural } from "../../lib/format";
+import { useQuery } from "../../lib/query";
+import { Button } from "../../ui/Button";
+import { openDialog } from "../../ui/Dialog";
+import { PageHeader } from "../../ui/Layout";
+import { Loaded } from "../../ui/States";
+import { NoBuckets } from "../buckets/Buckets";
+import { Folder } from "./Folder";
+import { OpenLocation } from "./OpenLocation";
+
+export function Objects({ route }: { route: Route }) {
+  const prefix = route.query.get("prefix") ?? "";
+  return route.name ? <Folder key={`${route.name}/${prefix}`} bucket={route.name} prefix={prefix} /> : <BucketChoice />;
+}
+
+function BucketChoice() {
+  const query = useQuery("buckets", listBuckets);
+  const only = query.data?.length === 1 ? query.data[0]?.name : undefined;
+  useEffect(() => void (only && location.replace(href("objects", only))), [only]);
+  return (
+    <>
+      <PageHeader title="Objects" about="Choose a bucket.">
+        {!isRoot() && <Button onClick={() => openDialog(<OpenLocation />)}>Open by name</Button>}
+      </PageHeader>
+      <Loaded query={query}>
+        {(buckets) =>
+          buckets.length === 0 ? (
+            <div class="card"><NoBuckets /></div>
+          ) : (
+            <div class="tiles">
+              {buckets.map(({ name, usage }) => (
+                <a key={name} class="card choice" href={href("objects", name)}>
+                  <span class="empty-icon accent"><Database size={20} /></span>
+                  <span class="grow">
+                    <span class="strong block name">{name}</span>
+                    {usage && <span class="muted small">{plural(usage.objects, "object")} · {bytes(usage.bytes)}</span>}
+                  </span>
+                </a>
+              ))}
+            </div>
+          )
+        }
+      </Loaded>
+    </>
+  );
+}

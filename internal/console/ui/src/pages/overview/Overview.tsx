@@ -1,0 +1,90 @@
+import { get, listBuckets, v1 } from "../../api/rest";
+import type { Bucket, Cluster } from "../../api/types";
+import { href } from "../../app/router";
+import { bytes, count, plural, sum } from "../../lib/format";
+import { useQuery } from "../../lib/query";
+import { Card, PageHeader, Stat } from "../../ui/Layout";
+import { Loaded } from "../../ui/States";
+import { fullness, Meter } from "../../ui/Status";
+import { Table } from "../../ui/Table";
+import { Tolerance } from "../buckets/Tolerance";
+import { capacityOf } from "../nodes/capacity";
+import { isServing, NodeState } from "../nodes/NodeState";
+import { Safety } from "./Safety";
+import { Traffic } from "./Traffic";
+import { Warnings } from "./Warnings";
+
+export function Overview() {
+  const cluster = useQuery("cluster", (signal) => get<Cluster>(v1`/cluster`, signal), 3000);
+  const buckets = useQuery("buckets", listBuckets, 10_000);
+  return (
+    <>
+      <PageHeader title="Overview" about={cluster.data && `Cluster ${cluster.data.id}`} />
+      <Loaded query={cluster}>
+        {(status) => (
+          <>
+            <Safety cluster={status} stale={!!cluster.error} empty={buckets.data?.length === 0} />
+            <Warnings notes={status.notes} />
+            <Totals cluster={status} buckets={buckets.data} />
+            <Traffic />
+            <div class="columns">
+              <NodeList cluster={status} />
+              {!!buckets.data?.length && <LargestBuckets buckets={buckets.data} cluster={status} />}
+            </div>
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+function Totals({ cluster: { nodes }, buckets }: { cluster: Cluster; buckets?: Bucket[] }) {
+  const disks = nodes.flatMap((node) => node.mountpaths);
+  const { total, free, used, share } = capacityOf(disks);
+  const silent = nodes.filter((node) => node.roles.includes("target") && node.mountpaths.length === 0).length;
+  return (
+    <div class="stats">
+      <Stat label="Free capacity" value={bytes(free)}>
+        <Meter label="Capacity in use" share={share} tone={fullness(share)} />
+        of {bytes(total)} raw{silent > 0 && `, without ${plural(silent, "node")}`}
+      </Stat>
+      <Stat label="Stored data" value={buckets ? bytes(sum(buckets, (b) => b.usage?.bytes ?? 0)) : "–"}>{bytes(used)} on disk, with redundancy</Stat>
+      <Stat label="Objects" value={buckets ? count(sum(buckets, (b) => b.usage?.objects ?? 0)) : "–"}>{buckets && `in ${plural(buckets.length, "bucket")}`}</Stat>
+      <Stat label="Nodes serving" value={`${nodes.filter(isServing).length} of ${nodes.length}`}>
+        {plural(disks.filter((disk) => disk.state === "enabled").length, "disk")} in service
+      </Stat>
+    </div>
+  );
+}
+
+const rowsMax = 5;
+
+const NodeList = ({ cluster }: { cluster: Cluster }) => (
+  <Card title="Nodes" actions={<a href={href("nodes")}>All nodes</a>}>
+    <Table
+      label="Nodes"
+      rows={cluster.nodes.toSorted((a, b) => Number(isServing(a)) - Number(isServing(b))).slice(0, rowsMax)}
+      id={(node) => node.id}
+      columns={[
+        { title: "Address", kind: "main", cell: (node) => <span class="strong">{node.addresses.public}</span> },
+        { title: "On disk", kind: "number", optional: true, cell: (node) => (node.mountpaths.length ? bytes(capacityOf(node.mountpaths).used) : "–") },
+        { title: "State", cell: (node) => <NodeState node={node} /> },
+      ]}
+    />
+  </Card>
+);
+
+const LargestBuckets = ({ buckets, cluster }: { buckets: Bucket[]; cluster: Cluster }) => (
+  <Card title="Largest buckets" actions={<a href={href("buckets")}>All buckets</a>}>
+    <Table
+      label="Largest buckets"
+      rows={buckets.toSorted((a, b) => (b.usage?.bytes ?? 0) - (a.usage?.bytes ?? 0)).slice(0, rowsMax)}
+      id={(b) => b.id}
+      columns={[
+        { title: "Name", kind: "main", cell: (b) => <a class="item" href={href("objects", b.name)}>{b.name}</a> },
+        { title: "Size", kind: "number", cell: (b) => (b.usage ? bytes(b.usage.bytes) : "–") },
+        { title: "Can lose", optional: true, cell: (b) => <Tolerance of={cluster.buckets?.find((row) => row.bucket === b.name)?.tolerance ?? b.tolerance} /> },
+      ]}
+    />
+  </Card>
+);

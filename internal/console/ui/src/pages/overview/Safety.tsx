@@ -1,0 +1,58 @@
+import { ShieldAlert, ShieldCheck, ShieldQuestionMark, ShieldX } from "lucide-preact";
+import type { Cluster } from "../../api/types";
+import { plural } from "../../lib/format";
+import type { Tone } from "../../ui/Status";
+import { isDegraded, isUnreadable } from "../buckets/Tolerance";
+
+const icons = { good: ShieldCheck, info: ShieldCheck, plain: ShieldQuestionMark, warn: ShieldAlert, bad: ShieldX };
+
+interface Props {
+  cluster: Cluster;
+  /** The last request for the status failed. */
+  stale: boolean;
+  /** There are no buckets. */
+  empty: boolean;
+}
+
+/** Answers the first question: is the data safe, and how many failures can it take? */
+export function Safety(props: Props) {
+  const rows = props.cluster.buckets ?? [];
+  const [tone, title, detail] = verdict(props);
+  const Icon = icons[tone];
+  return (
+    <section class={`card safety ${tone}`} aria-label="Data safety">
+      <span class="safety-icon"><Icon size={28} /></span>
+      <div class="grow" role="status">
+        <h2>{title}</h2>
+        <p class="muted">{detail}</p>
+      </div>
+      {rows.length > 0 && !props.stale && (
+        <p class="margin">
+          <span class="muted small">Every bucket survives the loss of</span>{" "}
+          <strong>
+            {plural(Math.min(...rows.map((row) => row.tolerance.nodes)), "node")} <span class="muted">or</span>{" "}
+            {plural(Math.min(...rows.map((row) => row.tolerance.disks)), "disk")}
+          </strong>
+        </p>
+      )}
+    </section>
+  );
+}
+
+function verdict({ cluster, stale, empty }: Props): [Tone, string, string] {
+  const rows = cluster.buckets ?? [];
+  const named = (list: typeof rows) => (list.length === 1 ? `Bucket ${list[0]!.bucket}` : plural(list.length, "bucket"));
+  const unreadable = rows.filter((row) => isUnreadable(row.tolerance));
+  const degraded = rows.filter((row) => isDegraded(row.tolerance));
+  const unprotected = rows.filter((row) => row.tolerance.disks === 0);
+
+  if (stale) return ["plain", "The current state is unknown", "The figures below are from the last successful update."];
+  if (unreadable.length) return ["bad", "Some data is unreadable", `${named(unreadable)} cannot be read in full until the missing nodes or disks return.`];
+  if (!cluster.primary) return ["bad", "The cluster has no primary", "It accepts no changes, and stops serving objects when the leases expire."];
+  if (degraded.length) return ["warn", "Redundancy is reduced", `All data is readable. ${named(degraded)} can take fewer failures than configured.`];
+  if (unprotected.length) return ["warn", "Some data has no redundancy", `${named(unprotected)} would lose data if one disk failed.`];
+  if (cluster.state !== "ok") return ["warn", "The cluster needs attention", "A node or a disk is out of service or full."];
+  if (empty) return ["good", "The cluster is ready", "Create a bucket to start storing data."];
+  if (rows.length === 0) return ["info", "The cluster is serving", "Failure tolerance is shown to root, once all nodes can report it."];
+  return ["good", "Your data is safe", "Every bucket has the full redundancy of its policy."];
+}

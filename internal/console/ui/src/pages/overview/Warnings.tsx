@@ -1,0 +1,31 @@
+import { href } from "../../app/router";
+import { sentence } from "../../lib/format";
+import { Card } from "../../ui/Layout";
+import { Notice } from "../../ui/Notice";
+import { adviceFor, type Advice } from "./advice";
+
+const order = ["bad", "warn", "info"];
+
+/** The cluster's notes, most urgent first. Notes with the same next step are shown together. */
+export function Warnings({ notes }: { notes: string[] }) {
+  const groups = new Map<string, Advice & { notes: string[] }>();
+  for (const note of notes) {
+    const advice = adviceFor(note);
+    groups.set(advice.step, { ...advice, notes: [...(groups.get(advice.step)?.notes ?? []), note] });
+  }
+  if (groups.size === 0) return null;
+  return (
+    <Card title="Warnings">
+      <div class="warnings">
+        {[...groups.values()]
+          .sort((a, b) => order.indexOf(a.tone) - order.indexOf(b.tone))
+          .map(({ tone, step, page, notes }) => (
+            <Notice key={step} tone={tone} action={page && <a class="button" href={href(page)}>Open {page}</a>}>
+              {notes.map((note) => <p key={note}>{sentence(note)}</p>)}
+              <p class="muted"><span class="strong">Next step:</span> {step}</p>
+            </Notice>
+          ))}
+      </div>
+    </Card>
+  );
+}

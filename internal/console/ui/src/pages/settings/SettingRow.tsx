@@ -1,0 +1,73 @@
+import { Undo2 } from "lucide-preact";
+import { useId, useState } from "preact/hooks";
+import { change } from "../../api/rest";
+import { isRoot } from "../../api/session";
+import type { Schema } from "../../api/types";
+import { sentence } from "../../lib/format";
+import { refresh } from "../../lib/query";
+import { Button, IconButton } from "../../ui/Button";
+import { Badge } from "../../ui/Status";
+import { toast, toastWarnings } from "../../ui/Toasts";
+
+export type Setting = Schema["Setting"];
+
+export function SettingRow({ setting, path, ofNode }: { setting: Setting; path: string; ofNode: boolean }) {
+  const id = useId();
+  const [draft, setDraft] = useState<string>();
+  const [error, setError] = useState("");
+  const { name } = setting;
+  const edited = draft !== undefined && draft !== setting.value;
+
+  async function save(value: string | null) {
+    try {
+      toastWarnings((await change("PATCH", path, { [name]: value })).warnings);
+      toast(`${name} was ${value === null ? "reset" : "saved"}.${setting.at_start ? " It takes effect when a node restarts." : ""}`);
+      edit(undefined);
+      refresh();
+    } catch (caught) {
+      setError(sentence((caught as Error).message));
+    }
+    document.getElementById(id)?.focus();
+  }
+
+  function edit(value: string | undefined) {
+    setDraft(value);
+    setError("");
+  }
+
+  const control = { id, value: draft ?? setting.value, disabled: !isRoot(), "aria-describedby": id + "-help", "aria-invalid": !!error };
+  return (
+    <form
+      class="setting"
+      aria-label={`Setting ${name}`}
+      onSubmit={(event) => {
+        event.preventDefault();
+        if (edited) void save(draft);
+      }}
+    >
+      <div>
+        <div class="row wrap">
+          <label for={id} class="mono strong name">{name}</label>
+          {setting.set && <Badge tone="info">Changed</Badge>}
+          {setting.at_start && <Badge>Needs a restart</Badge>}
+        </div>
+        <p id={id + "-help"} class="muted small">{setting.description}</p>
+      </div>
+      <div>
+        <div class="row">
+          {setting.type === "bool" ? (
+            <select {...control} onChange={(event) => edit(event.currentTarget.value)}>
+              <option>true</option>
+              <option>false</option>
+            </select>
+          ) : (
+            <input {...control} autocomplete="off" autocapitalize="off" spellcheck={false} onInput={(event) => edit(event.currentTarget.value)} />
+          )}
+          {edited && <Button type="submit" kind="primary">Save</Button>}
+          {!edited && setting.set && isRoot() && <IconButton icon={Undo2} label={ofNode ? "Use the cluster's value" : "Reset to the default"} onClick={() => save(null)} />}
+        </div>
+        {error ? <p class="small bad toned" role="alert">{error}</p> : <p class="muted small">Default: {setting.default || "empty"}</p>}
+      </div>
+    </form>
+  );
+}

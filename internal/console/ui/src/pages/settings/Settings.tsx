@@ -1,0 +1,46 @@
+import { SearchX } from "lucide-preact";
+import { useState } from "preact/hooks";
+import { get, v1 } from "../../api/rest";
+import type { Schema } from "../../api/types";
+import { useQuery } from "../../lib/query";
+import { Check, SearchBox } from "../../ui/Field";
+import { Card, PageHeader } from "../../ui/Layout";
+import { Empty, Loaded } from "../../ui/States";
+import { SettingRow, type Setting } from "./SettingRow";
+
+const sectionOf = (setting: Setting) => setting.name.split(".")[0]!;
+
+export function Settings() {
+  const [node, setNode] = useState("");
+  const [search, setSearch] = useState("");
+  const [onlyChanged, setOnlyChanged] = useState(false);
+  const path = node ? v1`/nodes/${node}/config` : v1`/config`;
+  const query = useQuery(path, (signal) => get<Schema["Settings"]>(path, signal));
+  const map = useQuery("map", (signal) => get<Schema["Map"]>(v1`/cluster/map`, signal));
+  const matches = (s: Setting) =>
+    (!node || s.scope === "node") && (!onlyChanged || s.set) && `${s.name} ${s.description}`.toLowerCase().includes(search.trim().toLowerCase());
+  return (
+    <>
+      <PageHeader title="Settings" about={node ? "A value that is set on a node overrides the cluster's value." : "A change reaches all nodes at once."} />
+      <div class="row wrap toolbar">
+        <SearchBox label="Search settings" value={search} onInput={setSearch} />
+        <select aria-label="Applies to" onChange={(event) => setNode(event.currentTarget.value)}>
+          <option value="">The whole cluster</option>
+          {map.data?.nodes.map(({ id, addresses }) => <option key={id} value={id}>Node {addresses.public}</option>)}
+        </select>
+        <Check label="Only changed" checked={onlyChanged} onChange={() => setOnlyChanged(!onlyChanged)} />
+      </div>
+      <Loaded query={query}>
+        {({ settings }) => {
+          const shown = settings.filter(matches);
+          if (shown.length === 0) return <Empty icon={SearchX} title="No setting matches" />;
+          return [...new Set(shown.map(sectionOf))].map((section) => (
+            <Card key={section} title={section}>
+              <div>{shown.filter((s) => sectionOf(s) === section).map((s) => <SettingRow key={s.name} setting={s} path={path} ofNode={!!node} />)}</div>
+            </Card>
+          ));
+        }}
+      </Loaded>
+    </>
+  );
+}

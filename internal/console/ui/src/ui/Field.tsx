@@ -1,0 +1,78 @@
+import { Search } from "lucide-preact";
+import type { ComponentChildren, InputHTMLAttributes, SelectHTMLAttributes } from "preact";
+import { useId } from "preact/hooks";
+
+interface Labelled {
+  label: string;
+  help?: ComponentChildren;
+}
+
+/** Connects a label and a help text to a control. */
+export function Labels({ label, help, children }: Labelled & { children: (ids: { id: string; "aria-describedby"?: string }) => ComponentChildren }) {
+  const id = useId();
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      {children({ id, "aria-describedby": help ? id + "-help" : undefined })}
+      {help && <p id={id + "-help"} class="muted small">{help}</p>}
+    </div>
+  );
+}
+
+type InputProps = Pick<InputHTMLAttributes<HTMLInputElement>, "name" | "required" | "autofocus" | "defaultValue" | "placeholder" | "pattern" | "title" | "min" | "max" | "maxLength" | "readOnly" | "onInput" | "autocomplete">;
+
+export const Field = ({ label, help, type = "text", ...rest }: Labelled & InputProps & { type?: "text" | "number" | "email" | "url" | "password" }) => (
+  <Labels label={label} help={help}>
+    {(ids) => <input type={type as "text"} autocomplete="off" autocapitalize="off" spellcheck={false} {...ids} {...rest} />}
+  </Labels>
+);
+
+/** Asks password managers not to save the secret: they would also fill it into a stored page of this origin. */
+export const SecretField = ({ help }: { help?: string }) => (
+  <Field label="Secret key" name="secret" type="password" autocomplete="one-time-code" required help={help} />
+);
+
+type SelectProps = Pick<SelectHTMLAttributes<HTMLSelectElement>, "name" | "required"> & {
+  options: [value: string, label: string][];
+  initial?: string;
+  onChoose?: (value: string) => void;
+};
+
+export const Select = ({ label, help, options, initial, onChoose, ...rest }: Labelled & SelectProps) => (
+  <Labels label={label} help={help}>
+    {(ids) => (
+      <select {...ids} {...rest} onChange={(event) => onChoose?.(event.currentTarget.value)}>
+        {options.map(([value, text]) => (
+          <option key={value} value={value} ref={(option) => void (option && option.toggleAttribute("selected", value === initial))}>{text}</option>
+        ))}
+      </select>
+    )}
+  </Labels>
+);
+
+type CheckProps = Pick<InputHTMLAttributes<HTMLInputElement>, "name" | "value" | "required" | "checked" | "defaultChecked" | "onChange">;
+
+export const Check = ({ label, help, ...rest }: Labelled & CheckProps) => (
+  <label class="check">
+    <input type="checkbox" {...rest} />
+    <span>
+      {label}
+      {help && <span class="muted small block">{help}</span>}
+    </span>
+  </label>
+);
+
+/** Several checkboxes with one name. */
+export const Choices = ({ label, name, all, chosen }: { label: string; name: string; all: string[]; chosen: string[] }) => (
+  <fieldset class="choices">
+    <legend>{label}</legend>
+    {all.map((value) => <Check key={value} label={value} name={name} value={value} defaultChecked={chosen.includes(value)} />)}
+  </fieldset>
+);
+
+export const SearchBox = ({ label, value, onInput }: { label: string; value: string; onInput: (value: string) => void }) => (
+  <div class="search">
+    <Search size={16} />
+    <input type="search" aria-label={label} placeholder={label} value={value} autocapitalize="off" spellcheck={false} onInput={(event) => onInput(event.currentTarget.value)} />
+  </div>
+);

@@ -1,0 +1,60 @@
+import type { ComponentChildren } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { sentence } from "../lib/format";
+import { Button } from "./Button";
+import { Notice } from "./Notice";
+
+export interface Values {
+  /** A field without surrounding white space. */
+  text(name: string): string;
+  raw(name: string): string;
+  all(name: string): string[];
+  has(name: string): boolean;
+}
+
+export interface FormProps {
+  submit: string;
+  danger?: boolean;
+  disabled?: boolean;
+  /** An error that it throws is shown in the form. The signal ends when the form is closed. */
+  onSubmit: (values: Values, signal: AbortSignal) => Promise<unknown>;
+  secondary?: ComponentChildren;
+  children?: ComponentChildren;
+}
+
+export function Form({ submit, danger, disabled, onSubmit, secondary, children }: FormProps) {
+  const [busy, setBusy] = useState(false);
+  const [error, setError] = useState<Error>();
+  const [closed] = useState(() => new AbortController());
+  useEffect(() => () => closed.abort(), [closed]);
+
+  async function run(form: HTMLFormElement) {
+    const data = new FormData(form);
+    const raw = (name: string) => String(data.get(name) ?? "");
+    setBusy(true);
+    setError(undefined);
+    try {
+      await onSubmit({ raw, text: (name) => raw(name).trim(), all: (name) => data.getAll(name).map(String), has: (name) => data.has(name) }, closed.signal);
+    } catch (caught) {
+      setError(caught as Error);
+    }
+    setBusy(false);
+  }
+
+  return (
+    <form
+      class="stack"
+      onSubmit={(event) => {
+        event.preventDefault();
+        if (!busy && !disabled) void run(event.currentTarget);
+      }}
+    >
+      {children}
+      {error && <Notice tone="bad">{sentence(error.message)}</Notice>}
+      <div class="form-actions">
+        {secondary}
+        <Button type="submit" kind={danger ? "danger" : "primary"} disabled={disabled} aria-busy={busy}>{submit}</Button>
+      </div>
+    </form>
+  );
+}

@@ -1,0 +1,33 @@
+import { useState } from "preact/hooks";
+import { policyProblem } from "../lib/policy";
+import { Button } from "./Button";
+import { Labels } from "./Field";
+
+interface Props {
+  initial: string;
+  /** A bucket policy names principals; a user policy does not. */
+  forBucket?: boolean;
+  templates: Record<string, object>;
+}
+
+/** The form field "document". It checks the structure while the user types; the cluster checks the rest on saving. */
+export function PolicyEditor({ initial, forBucket = false, templates }: Props) {
+  const [text, setText] = useState(initial);
+  const problem = policyProblem(text, forBucket);
+  return (
+    <>
+      <div class="row wrap">
+        <span class="muted small">Start from</span>
+        {Object.entries(templates).map(([name, document]) => (
+          <Button key={name} onClick={() => setText(JSON.stringify(document, null, 2))}>{name}</Button>
+        ))}
+      </div>
+      <Labels label="Policy document" help={<span class={text && (problem ? "bad" : "good") + " toned"} role="status">{problem ?? "The structure is valid."}</span>}>
+        {(ids) => (
+          <textarea {...ids} name="document" class="mono" rows={16} spellcheck={false} value={text} aria-invalid={!!text && !!problem}
+            ref={(area) => area?.setCustomValidity(problem ?? "")} onInput={(event) => setText(event.currentTarget.value)} />
+        )}
+      </Labels>
+    </>
+  );
+}

@@ -1,0 +1,67 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { button, fill, goTo, open, region, see, submit, topDialog } from "./browser.js";
+import { createBucket, keysOf, put, rest, s3 } from "./cluster.js";
+
+test("jobs are started and followed, and a failure shows its reason", async (t) => {
+  await createBucket("work");
+  for (const key of ["old/1", "new/1"]) await put("work", key, "x");
+  const Statement = { Effect: "Deny", Principal: "*", Action: "s3:DeleteObject", Resource: "arn:aws:s3:::work/new/*" };
+  await s3("PUT", "/work?policy=", JSON.stringify({ Version: "2012-10-17", Statement }));
+  const page = await open(t, "jobs");
+  for (const [prefix, outcome] of [["old/", "Completed"], ["new/", "Failed"]]) {
+    await goTo(page, "Jobs");
+    await button(page, "Start a job").click();
+    await submit(page, { Kind: "delete-prefix", Bucket: "work", Prefix: prefix }, "work");
+    await see(region(page, "Progress"), outcome);
+  }
+  await see(page.getByRole("alert"), "new/1");
+  assert.deepEqual(await keysOf("work"), ["new/1"]);
+});
+
+test("policies, users and keys are managed", async (t) => {
+  const page = await open(t, "access/policies");
+  await button(page, "Create a policy").click();
+  await fill(page, { Name: "auditors", "Policy document": "{" });
+  await see(topDialog(page), "This is not valid JSON.");
+  await fill(page, { "Policy document": '{"Statement": {"Effect": "Allow", "Action": "s3:*", "Resource": "*", "Typo": 1}}' });
+  await button(page, "Save").click();
+  await topDialog(page).getByRole("alert").waitFor(); // the cluster's refusal
+  await button(page, "Read one bucket").click();
+  await submit(page);
+  await button(page, "Edit auditors").waitFor();
+
+  await page.getByRole("link", { name: "Users" }).click();
+  await button(page, "Create a user").click();
+  await submit(page, { Name: "ada", auditors: true, ownbuckets: false });
+  const key = await topDialog(page).getByLabel("Access key", { exact: true }).inputValue();
+  assert.equal((await topDialog(page).getByLabel("Secret key").inputValue()).length, 40);
+  await button(page, "Done").click();
+  assert.deepEqual((await rest("GET", "/users/ada")).policies, ["auditors"]);
+
+  await page.getByRole("link", { name: "Access keys" }).click();
+  await button(page, `Disable ${key}`).click();
+  await submit(page);
+  assert.equal((await rest("GET", "/keys?user=ada")).keys[0].disabled, true);
+  await page.getByRole("link", { name: "Users" }).click();
+  await button(page, "Remove ada").click();
+  await submit(page, {}, "ada");
+  await assert.rejects(rest("GET", "/users/ada"), /NotFound/);
+});
+
+test("a setting is validated, changed and reset", async (t) => {
+  const page = await open(t, "settings");
+  const stored = async () => (await rest("GET", "/config")).settings.find(({ name }) => name === "vacuum.garbage");
+  const row = page.getByRole("form", { name: "Setting vacuum.garbage" });
+  await see(row, `Default: ${(await stored()).default}`);
+  await row.getByRole("textbox").fill("much");
+  await button(row, "Save").click();
+  await row.getByRole("alert").waitFor();
+  await row.getByRole("textbox").fill("45%");
+  await button(row, "Save").click();
+  await see(row, "Changed");
+  assert.equal((await stored()).value, "45%");
+  await button(row, "Reset to the default").click();
+  await see(page, "vacuum.garbage was reset.");
+  assert.equal((await stored()).set, false);
+});

@@ -1,0 +1,77 @@
+// One headless Chromium for all tests, and the steps that they share.
+import assert from "node:assert/strict";
+import { after } from "node:test";
+import { chromium } from "playwright-core";
+import { endpoint, patienceMs, root } from "./cluster.js";
+
+/** The same node under a name that is not a secure context, like a server's address on a LAN. */
+export const insecureEndpoint = endpoint.replace("127.0.0.1", "ais.test");
+
+const browser = await chromium.launch({
+  executablePath: process.env.CHROMIUM,
+  args: ["--disable-gpu", "--disable-quic", "--no-proxy-server", "--host-resolver-rules=MAP ais.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
+  timeout: patienceMs,
+});
+after(() => browser.close());
+
+/** Opens a tab in a new profile. The test fails if the console throws, breaks its content policy or contacts another host. */
+export async function newPage(t, options) {
+  const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, reducedMotion: "reduce", ...options });
+  context.setDefaultTimeout(Number(process.env.AIS_STEP_MS ?? patienceMs));
+  const page = await context.newPage();
+  const problems = [];
+  page.on("pageerror", (error) => problems.push(error.stack));
+  page.on("console", (message) => /Content Security Policy|Trusted/.test(message.text()) && problems.push(message.text()));
+  page.on("request", (request) => /^http:\/\/(127\.0\.0\.1|ais\.test):/.test(request.url()) || problems.push(request.url()));
+  t.after(async () => {
+    if (!t.passed) t.diagnostic(await page.evaluate(() => document.body.innerText).catch(String));
+    await context.close();
+    assert.deepEqual(problems, []);
+  });
+  return page;
+}
+
+export async function signIn(page, key = root) {
+  await page.getByLabel("Access key").fill(key.access);
+  await page.getByLabel("Secret key").fill(key.secret);
+  await page.keyboard.press("Enter");
+  await page.getByRole("main").getByRole("heading", { name: "Sign in" }).waitFor({ state: "detached" });
+}
+
+/** Opens a route of the console and signs in. */
+export async function open(t, route, { key, origin = endpoint, ...options } = {}) {
+  const page = await newPage(t, options);
+  await page.goto(`${origin}/_console/#/${route}`);
+  await signIn(page, key);
+  return page;
+}
+
+export const see = (scope, text) => scope.getByText(text).first().waitFor();
+export const button = (scope, name) => scope.getByRole("button", { name, exact: true });
+export const region = (scope, name) => scope.getByRole("region", { name, exact: true });
+export const topDialog = (page) => page.getByRole("dialog").last();
+export const goTo = (page, title) => page.getByRole("navigation", { name: "Pages" }).getByRole("link", { name: title }).click();
+
+/** Fills in the fields of the top dialog by their labels. */
+export async function fill(page, fields) {
+  for (const [label, value] of Object.entries(fields)) {
+    const field = topDialog(page).getByLabel(label, { exact: true });
+    if (typeof value === "boolean") await field.setChecked(value);
+    else if (await field.evaluate((element) => element.tagName === "SELECT")) await field.selectOption(value);
+    else await field.fill(value);
+  }
+}
+
+/** Submits the top dialog and waits until it has closed. With a name, it checks that the dialog insists on that name. */
+export async function submit(page, fields = {}, name) {
+  await fill(page, fields);
+  const action = topDialog(page).locator("button[type=submit]");
+  if (name) {
+    await fill(page, { [`Type “${name}” to confirm`]: name + "x" });
+    assert.ok(await action.isDisabled());
+    await fill(page, { [`Type “${name}” to confirm`]: name });
+  }
+  const dialog = await topDialog(page).elementHandle();
+  await action.click();
+  await dialog.waitForElementState("hidden");
+}

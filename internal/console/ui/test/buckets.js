@@ -1,0 +1,70 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { button, fill, open, region, see, submit, topDialog } from "./browser.js";
+import { createBucket, endpoint, eventually, put, read, rest, root, s3 } from "./cluster.js";
+
+test("a bucket is created, configured and deleted", async (t) => {
+  const page = await open(t, "buckets");
+  await button(page, "Create a bucket").click();
+  await submit(page, { Name: "records", Redundancy: "copies=3" });
+  await see(region(page, "Redundancy"), "3 copies");
+
+  await button(page, "Edit Redundancy").click();
+  await submit(page, { Redundancy: "copies=2" }, "records");
+  await button(page, "Edit Quota").click();
+  await fill(page, { "Size limit": "lots" });
+  await button(page, "Save").click();
+  await see(topDialog(page), "is not a size");
+  await submit(page, { "Size limit": "1.5 GiB", "Object limit": "1000" });
+  await button(page, "Edit Versioning").click();
+  await submit(page);
+  await button(page, "Edit Object Lock").click();
+  await submit(page, { "Default retention": "governance", Period: "2" }, "records");
+  const { policy, quota_bytes, quota_objects, versioning, object_lock } = await rest("GET", "/buckets/records");
+  assert.deepEqual([policy, quota_bytes, quota_objects, versioning, object_lock], ["copies=2", 1.5 * 2 ** 30, 1000, "enabled", "governance 2 days"]);
+
+  await button(page, "Edit Access policy").click();
+  await fill(page, { "Policy document": '{"Statement": [{"Effect": "Allow", "Action": "s3:*", "Resource": "*"}]}' });
+  await see(topDialog(page), "Statement 1 needs a Principal.");
+  await button(page, "Public read").click();
+  await submit(page);
+  await region(page, "Access policy").getByText("Public", { exact: true }).waitFor();
+
+  await button(page, "Delete bucket").click();
+  await submit(page, {}, "records");
+  await assert.rejects(rest("GET", "/buckets/records"), /NotFound/);
+});
+
+test("editing a lifecycle rule keeps what the form does not show", async (t) => {
+  await createBucket("logs");
+  const filter = "<Filter><And><Prefix>a/</Prefix><Tag><Key>kind</Key><Value>debug</Value></Tag></And></Filter>";
+  const rule = `<Rule><ID>tagged</ID>${filter}<Status>Enabled</Status><Expiration><Days>9</Days></Expiration></Rule>`;
+  await s3("PUT", "/logs?lifecycle=", `<LifecycleConfiguration>${rule}</LifecycleConfiguration>`);
+  const page = await open(t, "buckets/logs");
+  await button(page, "Edit tagged").click();
+  await submit(page, { "Days until an object expires": "30" }, "logs");
+  await button(page, "Add a rule").click();
+  await submit(page, { "Rule name": "a & b", "Days until an unfinished upload is aborted": "7" }, "logs");
+  await see(page, "Abort uploads after 7 days");
+  assert.ok((await s3("GET", "/logs?lifecycle=")).includes(rule.replace(">9<", ">30<")));
+
+  for (const name of ["tagged", "a & b"]) {
+    await button(page, `Remove ${name}`).click();
+    await submit(page, {}, name);
+  }
+  await see(page, "There are no rules.");
+});
+
+test("a bucket is replicated to a new remote", async (t) => {
+  await createBucket("origin");
+  await createBucket("mirror");
+  await put("origin", "a.txt", "replicated");
+  const page = await open(t, "buckets/origin");
+  await button(page, "Edit Replication").click();
+  await submit(page, { "Remote name": "backup", URL: endpoint, "Access key": root.access, "Secret key": root.secret, "Destination bucket": "mirror" });
+  await see(region(page, "Replication"), "backup/mirror");
+  await eventually(async () => assert.equal(await read("mirror", "a.txt"), "replicated"));
+  await button(page, "Stop replicating").click();
+  await submit(page, {}, "origin");
+  assert.equal((await rest("GET", "/buckets/origin")).replicate, undefined);
+});

@@ -1,0 +1,101 @@
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { mkdir } from "node:fs/promises";
+import { join } from "node:path";
+import { test } from "node:test";
+import { button, goTo, open, region, see, submit, topDialog } from "./browser.js";
+import { createBucket, dir, eventually, nodes, put, read, rest } from "./cluster.js";
+
+const cardOf = (page, node) => region(page, `Node ${node.id}`);
+const stateOf = async (node) => (await rest("GET", "/cluster/map")).nodes.find(({ id }) => id === node.id).state;
+
+test("a disk is attached and detached", async (t) => {
+  const path = join(dir, "extra");
+  await mkdir(path);
+  const page = await open(t, "nodes");
+  await see(page, "Primary");
+  await button(cardOf(page, nodes[1]), "Attach a disk").click();
+  await submit(page, { Directory: path });
+  const disk = page.getByRole("group", { name: `Disk ${path}` });
+  await button(disk, "Detach").click();
+  await see(topDialog(page), "no loss of redundancy");
+  await submit(page, {}, path);
+  await disk.waitFor({ state: "detached" });
+});
+
+test("maintenance and decommission show their consequences first, and can be taken back", async (t) => {
+  await rest("POST", "/buckets", { name: "triple", policy: "copies=3" });
+  const page = await open(t, "nodes");
+  const card = cardOf(page, nodes[2]);
+
+  await button(card, "Decommission").click();
+  await see(topDialog(page), "The cluster refuses this");
+  await see(topDialog(page), "the tolerance of bucket triple drops from 2 nodes to 1");
+  await see(topDialog(page), "will move to 2 nodes");
+  await button(page, "Cancel").click();
+  await rest("DELETE", "/buckets/triple");
+
+  await button(card, "Start maintenance").click();
+  await see(topDialog(page), "Effect on redundancy");
+  assert.equal(await stateOf(nodes[2]), "alive");
+  await submit(page);
+  await see(card, "In maintenance");
+  await button(card, "End maintenance").click();
+  await submit(page);
+  await see(card, "Serving");
+  await eventually(async () => {
+    const { state, map } = await rest("GET", "/cluster");
+    assert.deepEqual([state, map.settled], ["ok", map.version]);
+  });
+});
+
+test("a rebalance is followed and stopped", async (t) => {
+  await createBucket("bulk");
+  await Promise.all(Array.from({ length: 30 }, (_, i) => put("bulk", `${i}`, randomBytes(1 << 19).toString("hex"))));
+  await rest("PATCH", "/config", { "rebalance.bandwidth": "8KiB" }); // it cannot finish during the test
+  const page = await open(t, "nodes");
+  const card = cardOf(page, nodes[2]);
+  await button(card, "Decommission").click();
+  await submit(page, {}, nodes[2].id);
+  await see(region(page, "Rebalance"), "Running");
+  await region(page, "Rebalance").getByRole("progressbar").waitFor();
+  await region(page, "Rebalance").getByRole("link", { name: "Details" }).click();
+  await button(page, "Stop").click();
+  await submit(page);
+  await see(region(page, "Progress"), "Stopped");
+
+  await rest("PATCH", "/config", { "rebalance.bandwidth": null });
+  await goTo(page, "Nodes and disks");
+  await button(card, "Cancel decommission").click();
+  await submit(page);
+  await eventually(async () => {
+    const { state, map } = await rest("GET", "/cluster");
+    assert.deepEqual([state, map.settled], ["ok", map.version]);
+  });
+});
+
+test("the page follows the death of another node, and then of its own", async (t) => {
+  const page = await open(t, "overview");
+  await see(page, "Your data is safe");
+  await see(region(page, "Data safety"), "1 node or 1 disk");
+
+  process.kill(nodes[2].pid, "SIGKILL");
+  await see(page, "Redundancy is reduced");
+  await see(page, "2 of 3");
+  await see(region(page, "Warnings"), "Next step: Start the node");
+  await goTo(page, "Nodes and disks");
+  await cardOf(page, nodes[2]).getByText("Down", { exact: true }).waitFor();
+
+  await page.evaluate(() => (location.hash = "#/objects/bulk"));
+  await see(page, "Upload files");
+  await page.locator("input[type=file][multiple]").setInputFiles({ name: "late.txt", mimeType: "text/plain", buffer: Buffer.from("late") });
+  await see(region(page, "Uploads"), "1 of 1 file uploaded");
+  assert.equal(await read("bulk", "late.txt"), "late");
+
+  await goTo(page, "Overview");
+  await region(page, "Data safety").waitFor();
+  process.kill(nodes[0].pid, "SIGKILL");
+  await see(page, /Connection to .* lost/);
+  await see(page, "The current state is unknown");
+  await page.getByRole("link", { name: `127.0.0.1:${nodes[1].ports.public}` }).waitFor();
+});

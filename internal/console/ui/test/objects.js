@@ -1,0 +1,114 @@
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { test } from "node:test";
+import { button, fill, insecureEndpoint, open, region, see, submit, topDialog } from "./browser.js";
+import { ais, createBucket, dir, keysOf, put, read, rest, root, s3 } from "./cluster.js";
+
+async function drop(page, files) {
+  const session = await page.context().newCDPSession(page);
+  for (const type of ["dragEnter", "dragOver", "drop"]) {
+    await session.send("Input.dispatchDragEvent", { type, x: 700, y: 400, data: { items: [], files, dragOperationsMask: 1 } });
+  }
+}
+
+const large = { path: join(dir, "large.bin"), content: randomBytes(17 << 20) };
+
+test("dropped files and folders are uploaded over plain HTTP, in parts if they are large", async (t) => {
+  await createBucket("drops", { versioning: "enabled", object_lock: "governance 1 days" }); // this requires checksums
+  await mkdir(join(dir, "trip/empty"), { recursive: true });
+  await writeFile(join(dir, "trip/café + 100%.txt"), "notes");
+  await writeFile(large.path, large.content);
+  const page = await open(t, "objects/drops", { origin: insecureEndpoint });
+  await see(page, "This folder is empty");
+  await drop(page, [join(dir, "trip"), large.path]);
+  await see(region(page, "Uploads"), "3 of 3 files uploaded");
+
+  assert.deepEqual(await keysOf("drops"), ["large.bin", "trip/café + 100%.txt", "trip/empty/"]);
+  assert.match((await rest("GET", "/buckets/drops/objects")).objects[0].etag, /-2$/);
+  assert.ok(large.content.equals(Buffer.from(await ais(["get", "drops/large.bin", "-"]), "latin1")));
+
+  await page.getByRole("link", { name: "trip/" }).click();
+  const download = page.waitForEvent("download");
+  await button(page, "Download café + 100%.txt").click();
+  assert.equal(await readFile(await (await download).path(), "utf8"), "notes");
+});
+
+test("a cancelled upload leaves no parts, and a refused one says why", async (t) => {
+  await createBucket("cancelled");
+  const page = await open(t, "objects/cancelled");
+  const held = new Promise((resolve) => page.route(/partNumber=2/, resolve));
+  await page.locator("input[type=file][multiple]").setInputFiles(large.path);
+  await held;
+  await button(page, "Cancel large.bin").click();
+  await see(region(page, "Uploads"), "cancelled");
+  assert.doesNotMatch(await s3("GET", "/cancelled?uploads="), /<Upload>/);
+  assert.deepEqual(await keysOf("cancelled"), []);
+
+  await page.locator("input[type=file][multiple]").setInputFiles({ name: "x".repeat(1100), mimeType: "text/plain", buffer: Buffer.from("x") });
+  await see(region(page, "Uploads"), /too long/i);
+});
+
+test("an object is shared, tagged, deleted and restored", async (t) => {
+  await createBucket("docs", { versioning: "enabled" });
+  await put("docs", "report.txt", "first");
+  await put("docs", "report.txt", "second");
+  const page = await open(t, "objects/docs");
+  await button(page, "report.txt").click();
+  await see(page.getByLabel("Preview"), "second");
+
+  for (const fields of [{}, { "Valid for": "7 days", "Secret key": root.secret }]) {
+    await button(page, "Share").click();
+    await fill(page, fields);
+    await button(page, "Create the link").click();
+    assert.equal(await (await fetch(await page.getByLabel("Link", { exact: true }).inputValue())).text(), "second");
+    await button(topDialog(page), "Close").click();
+  }
+
+  await button(page, "Edit tags").click();
+  await submit(page, { "Name of tag 1": "stage", "Value of tag 1": "final" });
+  await see(region(page, "Tags"), "stage = final");
+
+  await button(page, "Delete").click();
+  await submit(page, {}, "report.txt");
+  await see(page, "This folder is empty");
+  await page.getByLabel("Show deleted").check();
+  await button(page, "report.txt Deleted").click();
+  await button(page, "Restore this version").last().click();
+  await submit(page);
+  await see(page.getByLabel("Preview"), "first");
+  assert.equal(await read("docs", "report.txt"), "first");
+});
+
+test("a large folder is loaded one page at a time", async (t) => {
+  await createBucket("many");
+  await Promise.all(Array.from({ length: 130 }, (_, i) => put("many", `logs/${1000 + i}`, "x")));
+  await put("many", "logs-kept", "x");
+  const page = await open(t, "objects/many?prefix=logs/");
+  await button(page, "1099").waitFor();
+  assert.equal(await page.locator("tbody tr").count(), 100);
+  await button(page, "Next").click();
+  await button(page, "1129").waitFor();
+  await page.getByLabel("Name starts with").fill("105");
+  await button(page, "1050").waitFor();
+  assert.equal(await page.locator("tbody tr").count(), 10);
+
+  await page.getByRole("link", { name: "many" }).click();
+  await page.getByLabel("Select logs/").check();
+  await button(page, "Delete 1 selected").click();
+  await submit(page, {}, "logs");
+  assert.deepEqual(await keysOf("many"), ["logs-kept"]);
+});
+
+test("a key with dot segments is not mistaken for another", async (t) => {
+  await createBucket("dots");
+  await put("dots", "a/../b.txt", "dotted");
+  await put("dots", "b.txt", "plain");
+  const page = await open(t, "objects/dots?prefix=a/../");
+  await button(page, "b.txt").click();
+  await see(page.getByLabel("Preview"), "dotted");
+  await button(page, "Delete").click();
+  await submit(page, {}, "b.txt");
+  assert.deepEqual(await keysOf("dots"), ["b.txt"]);
+});
