@@ -1,7 +1,8 @@
 // A bucket's lifecycle rules. What the console does not edit, such as tag filters, is written back unchanged.
 import { unlessMissing } from "./errors";
-import { bucketPath, getXML, sendDocument } from "./s3";
+import { bucketPath, resultOf, sendDocument } from "./s3";
 import { call } from "./session";
+import type { Reply } from "./transport";
 import { element, leaf, textOf } from "./xml";
 
 /** The periods are in days, and empty if the rule has no such action. */
@@ -37,9 +38,15 @@ const extras: Record<string, (e: Element) => string> = {
   "Transition, NoncurrentVersionTransition": (e) => `Move to ${textOf(e, "StorageClass")}`,
 };
 
-export async function getRules(bucket: string, signal?: AbortSignal): Promise<Rule[]> {
-  const reply = await getXML(bucketPath(bucket), { lifecycle: "" }, signal).catch(unlessMissing);
-  return [...(reply?.querySelectorAll("Rule") ?? [])].map((source) => {
+const query = { lifecycle: "" };
+const minimumSize = "x-amz-transition-default-minimum-object-size";
+
+const read = (bucket: string, signal?: AbortSignal) => call({ method: "GET", path: bucketPath(bucket), query, signal }).catch(unlessMissing);
+
+export const getRules = async (bucket: string, signal?: AbortSignal) => rulesOf(await read(bucket, signal));
+
+function rulesOf(reply?: Reply): Rule[] {
+  return [...(reply ? resultOf(reply).querySelectorAll("Rule") : [])].map((source) => {
     const [expire = "", noncurrent = "", abort = ""] = periods.map(([, action, days]) => textOf(source, `${action} > ${days}`));
     return {
       id: textOf(source, "ID"),
@@ -80,10 +87,12 @@ function writeRule(fields: RuleFields, old?: Element): string {
 
 /** Adds a rule (no id), replaces one, or removes one (no fields). It rereads the rules, to keep others' recent changes. */
 export async function changeRule(bucket: string, id: string | undefined, fields?: RuleFields) {
-  const stored = await getRules(bucket);
+  const reply = await read(bucket);
+  const stored = rulesOf(reply);
   const rules = stored.flatMap((rule) => (rule.id !== id ? [write(rule.source)] : fields ? [writeRule(fields, rule.source)] : []));
   if (fields && !stored.some((rule) => rule.id === id)) rules.push(writeRule(fields));
-  const [path, query] = [bucketPath(bucket), { lifecycle: "" }];
+  const path = bucketPath(bucket);
+  const headers = Object.fromEntries([...(reply?.headers ?? [])].filter(([name]) => name === minimumSize));
   if (rules.length === 0) await call({ method: "DELETE", path, query });
-  else await sendDocument("PUT", path, query, element("LifecycleConfiguration", ...rules));
+  else await sendDocument("PUT", path, query, element("LifecycleConfiguration", ...rules), { headers });
 }

@@ -5,7 +5,7 @@ import { errorOf } from "./errors";
 import { segment } from "./rest";
 import { call } from "./session";
 import { encode, type Parameters } from "./sigv4";
-import type { Reply } from "./transport";
+import type { Reply, Request } from "./transport";
 import { parseXML } from "./xml";
 
 export const bucketPath = (bucket: string) => "/" + segment(bucket);
@@ -29,5 +29,5 @@ export function resultOf(reply: Reply): Element {
 export const getXML = async (path: string, query: Parameters, signal?: AbortSignal) =>
   resultOf(await call({ method: "GET", path, query, signal }));
 
-export const sendDocument = (method: string, path: string, query: Parameters, body: string, signal?: AbortSignal) =>
-  call({ method, path, query, body, signal, headers: { "content-md5": base64(md5(utf8ToBytes(body))) } });
+export const sendDocument = (method: string, path: string, query: Parameters, body: string, rest: Pick<Request, "signal" | "headers"> = {}) =>
+  call({ method, path, query, body, signal: rest.signal, headers: { ...rest.headers, "content-md5": base64(md5(utf8ToBytes(body))) } });

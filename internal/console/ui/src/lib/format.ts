@@ -6,7 +6,8 @@ export const count = (n: number) => Math.round(n).toLocaleString("en-US");
 
 export const plural = (n: number, noun: string) => `${count(n)} ${noun}${n === 1 ? "" : "s"}`;
 
-export const sentence = (text: string) => text.charAt(0).toUpperCase() + text.slice(1) + (/[.?]$/.test(text) ? "" : ".");
+/** Capitalizes a message of the cluster, unless it begins with an identifier, and ends it with a full stop. */
+export const sentence = (text: string) => text.replace(/^[a-z](?=[a-z]*(:? |$))/, (c) => c.toUpperCase()) + (/[.?]$/.test(text) ? "" : ".");
 
 export const sum = <T>(list: T[], value: (item: T) => number) => list.reduce((total, item) => total + value(item), 0);
 

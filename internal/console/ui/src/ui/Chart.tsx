@@ -50,7 +50,7 @@ function options(element: HTMLElement, { series, format, binary }: Props): uPlot
   return {
     width: element.clientWidth,
     height,
-    padding: [10, 8, 0, 0],
+    padding: [10, 24, 0, 0],
     cursor: { y: false, drag: { x: false, y: false } },
     scales: {
       x: { range: (_, min, max) => (max ? [Math.min(min, max - spanSecondsMin), max] : [null, null]) },
@@ -58,7 +58,7 @@ function options(element: HTMLElement, { series, format, binary }: Props): uPlot
     },
     axes: [
       { ...axis, size: 26, space: 110, grid: { show: false }, values: (_, ticks) => ticks.map(clock) },
-      { ...axis, size: 70, space: 34, grid: { stroke: color("--line"), width: 1 }, values: (_, ticks) => ticks.map(format), ...(binary && { incrs: powersOfTwo }) },
+      { ...axis, size: binary ? 70 : 54, space: 34, grid: { stroke: color("--line"), width: 1 }, values: (_, ticks) => ticks.map(format), ...(binary && { incrs: powersOfTwo }) },
     ],
     series: [
       { label: "Time", class: "unseen" },

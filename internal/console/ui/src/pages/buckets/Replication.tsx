@@ -24,7 +24,7 @@ export const Replication = ({ bucket }: BucketProps) => (
 const states = { synced: ["good", "In sync"], syncing: ["info", "Catching up"], failing: ["bad", "Failing"] } as const;
 
 function Status({ bucket }: BucketProps) {
-  const query = useQuery(bucket.name, (signal) => get<Schema["Replication"]>(v1`/buckets/${bucket.name}/replication`, signal), 3000);
+  const query = useQuery(bucket.name, (signal) => get<Schema["ReplicationStatus"]>(v1`/buckets/${bucket.name}/replication`, signal), 3000);
   return (
     <Loaded query={query}>
       {(status) => (

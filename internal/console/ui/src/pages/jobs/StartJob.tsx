@@ -81,7 +81,7 @@ function Arguments({ kind, buckets, targets }: { kind: Kind; buckets: Options; t
     <>
       {(kind.scope === "bucket" || optional) && <Select label="Bucket" name="bucket" required={!optional} options={[["", optional ? "All buckets" : "Choose…"], ...buckets]} />}
       {kind.parameters.map(({ name, says, required, flag }) => {
-        const field = { name: "p-" + name, label: sentence(name).slice(0, -1), help: sentence(says) };
+        const field = { name: "p-" + name, label: name.charAt(0).toUpperCase() + name.slice(1), help: sentence(says) };
         if (flag) return <Check key={name} {...field} value="true" />;
         if (name === "to") return <Select key={name} {...field} required={required} options={[["", "Choose…"], ...buckets]} />;
         if (name === "target") return <Select key={name} {...field} help={undefined} options={[["", "All targets"], ...targets]} />;

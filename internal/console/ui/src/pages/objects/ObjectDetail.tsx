@@ -33,7 +33,11 @@ export function ObjectDetail({ bucket, name: key }: { bucket: string; name: stri
                 <Button icon={Link} onClick={() => openDialog(<Share object={object} />)}>Share</Button>
                 <Button icon={Trash2} onClick={() => openDialog(remove)}>Delete</Button>
               </div>
-              <Preview key={headers.get("etag")} object={object} headers={headers} />
+              {isArchived(headers) ? (
+                <Notice tone="info">This object is archived. To read it, first bring it back with “ais archive restore”.</Notice>
+              ) : (
+                <Preview key={headers.get("etag")} object={object} headers={headers} />
+              )}
               <Facts rows={[["Key", <span class="name">{key}</span>], ...factsOf(headers)]} />
               <Tags object={object} />
             </>
@@ -45,6 +49,9 @@ export function ObjectDetail({ bucket, name: key }: { bucket: string; name: stri
   );
 }
 
+const isArchived = (headers: Headers) =>
+  /^(GLACIER|DEEP_ARCHIVE)$/.test(headers.get("x-amz-storage-class") ?? "") && !headers.get("x-amz-restore")?.includes('"false"');
+
 function factsOf(headers: Headers): [string, string | null][] {
   const size = Number(headers.get("content-length"));
   const modified = headers.get("last-modified");
@@ -55,6 +62,7 @@ function factsOf(headers: Headers): [string, string | null][] {
     ["Type", headers.get("content-type")],
     ["Modified", modified && dateTime(modified)],
     ["ETag", headers.get("etag")?.replaceAll('"', "") ?? null],
+    ["Storage class", headers.get("x-amz-storage-class")],
     ["Encryption", headers.get("x-amz-server-side-encryption")],
     ["Locked until", until && `${dateTime(until)} (${headers.get("x-amz-object-lock-mode")?.toLowerCase()})`],
     ["Legal hold", headers.get("x-amz-object-lock-legal-hold")],

@@ -46,7 +46,7 @@ function Totals({ cluster: { nodes }, buckets }: { cluster: Cluster; buckets?: B
     <div class="stats">
       <Stat label="Free capacity" value={bytes(free)}>
         <Meter label="Capacity in use" share={share} tone={fullness(share)} />
-        of {bytes(total)} raw{silent > 0 && `, without ${plural(silent, "node")}`}
+        {Math.round(share * 100)}% of {bytes(total)} in use{silent > 0 && `, without ${plural(silent, "node")}`}
       </Stat>
       <Stat label="Stored data" value={buckets ? bytes(sum(buckets, (b) => b.usage?.bytes ?? 0)) : "–"}>{bytes(used)} on disk, with redundancy</Stat>
       <Stat label="Objects" value={buckets ? count(sum(buckets, (b) => b.usage?.objects ?? 0)) : "–"}>{buckets && `in ${plural(buckets.length, "bucket")}`}</Stat>
