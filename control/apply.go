@@ -160,6 +160,7 @@ func (c BucketUpdate) apply(next *View, at ais.ControlIndex) (Result, error) {
 	if err := next.notePolicy(old, b.Policy, at); err != nil {
 		return Result{}, err
 	}
+	next.noteReplication(old, &b, at)
 	if c.Rename != "" && c.Rename != old.Name {
 		i, found := searchName(next.byName, c.Rename)
 		if found {
@@ -168,6 +169,9 @@ func (c BucketUpdate) apply(next *View, at ais.ControlIndex) (Result, error) {
 		b.Name = c.Rename
 		next.byName = slices.Insert(slices.Clone(next.byName), i, &b)
 		next.byName = slices.DeleteFunc(next.byName, func(x *ais.Bucket) bool { return x == old })
+	}
+	if b.Archive() == "" && old.ArchiveClosing() {
+		next.abandonArchive(old, at)
 	}
 	return next.put(&b, at), nil
 }
@@ -190,7 +194,7 @@ func (c BucketDelete) apply(next *View, at ais.ControlIndex) (Result, error) {
 
 func (c BucketDeleted) check() error { return nil }
 
-func (c BucketDeleted) apply(next *View, _ ais.ControlIndex) (Result, error) {
+func (c BucketDeleted) apply(next *View, at ais.ControlIndex) (Result, error) {
 	b, err := next.beingDeleted(c.ID, c.Revision)
 	if err != nil {
 		return Result{}, err
@@ -199,7 +203,9 @@ func (c BucketDeleted) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	next.byName = slices.DeleteFunc(slices.Clone(next.byName), same)
 	next.byID = slices.DeleteFunc(slices.Clone(next.byID), same)
 	next.setHistory(b.ID, nil)
+	next.noteReplication(b, &ais.Bucket{ID: b.ID}, 0)
 	next.endDeletion(b.ID)
+	next.abandonArchive(b, at)
 	return Result{}, nil
 }
 
