@@ -202,7 +202,8 @@ func (h *Handler) getKinds(w http.ResponseWriter, r *http.Request) error {
 	}
 	out := XactionKinds{Kinds: []XactionKind{}}
 	for _, k := range xact.All() {
-		shown := XactionKind{Name: k.Name, Says: k.Says, Way: k.Way.String(), Scope: k.Scope.String(), Startable: k.Startable, Parameters: []XactionParameter{}}
+		shown := XactionKind{Name: k.Name, Says: k.Says, Way: k.Way.String(), Scope: k.Scope.String(), Startable: k.Startable,
+			BucketOptional: k.BucketOptional, Parameters: []XactionParameter{}}
 		for _, p := range k.Parameters {
 			shown.Parameters = append(shown.Parameters, XactionParameter{Name: p.Name, Says: p.Says, Required: p.Required, Flag: p.Flag})
 		}

@@ -49,7 +49,7 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 		return ais.Errorf(ais.NotFound, "unknown mountpath operation %.40q: use attach, detach, disable or enable", verb)
 	}
 	var in MountpathChange
-	if err := readInto(r, &in); err != nil {
+	if err := readBody(r, &in); err != nil {
 		return err
 	}
 	if in.Path == "" {

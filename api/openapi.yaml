@@ -1745,6 +1745,7 @@ components:
               way: {type: string, enum: [fleet, leased, partitioned], description: Every target runs a part of a fleet or partitioned job. A leased job runs on one node at a time.}
               scope: {type: string, enum: [cluster, bucket, volume, target]}
               startable: {type: boolean, description: An operator can start this kind. Other kinds start automatically.}
+              bucket_optional: {type: boolean, description: "The kind takes a bucket, and covers all buckets without one."}
               parameters:
                 type: array
                 items:

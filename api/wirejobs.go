@@ -47,6 +47,8 @@ type XactionKind struct {
 	Scope      string             `json:"scope"`     // "cluster", "bucket" or "target"
 	Startable  bool               `json:"startable"` // by people; the others begin by themselves
 	Parameters []XactionParameter `json:"parameters"`
+	// BucketOptional: the kind takes a bucket, and covers all buckets without one.
+	BucketOptional bool `json:"bucket_optional,omitempty"`
 }
 
 // XactionParameter is a parameter of a kind.

@@ -9,7 +9,10 @@ test("jobs are started and followed, and a failure shows its reason", async (t) 
   const Statement = { Effect: "Deny", Principal: "*", Action: "s3:DeleteObject", Resource: "arn:aws:s3:::work/new/*" };
   await s3("PUT", "/work?policy=", JSON.stringify({ Version: "2012-10-17", Statement }));
   const page = await open(t, "jobs");
-  for (const [prefix, outcome] of [["old/", "Completed"], ["new/", "Failed"]]) {
+  for (const [prefix, outcome] of [
+    ["old/", "Completed"],
+    ["new/", "Failed"],
+  ]) {
     await goTo(page, "Jobs");
     await button(page, "Start a job").click();
     await submit(page, { Kind: "delete-prefix", Bucket: "work", Prefix: prefix }, "work");

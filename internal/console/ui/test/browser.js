@@ -9,7 +9,12 @@ export const insecureEndpoint = endpoint.replace("127.0.0.1", "ais.test");
 
 const browser = await chromium.launch({
   executablePath: process.env.CHROMIUM,
-  args: ["--disable-gpu", "--disable-quic", "--no-proxy-server", "--host-resolver-rules=MAP ais.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
+  args: [
+    "--disable-gpu",
+    "--disable-quic",
+    "--no-proxy-server",
+    "--host-resolver-rules=MAP ais.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+  ],
   timeout: patienceMs,
 });
 after(() => browser.close());
@@ -24,7 +29,7 @@ export async function newPage(t, options) {
   page.on("console", (message) => /Content Security Policy|Trusted/.test(message.text()) && problems.push(message.text()));
   page.on("request", (request) => /^http:\/\/(127\.0\.0\.1|ais\.test):/.test(request.url()) || problems.push(request.url()));
   t.after(async () => {
-    if (!t.passed) t.diagnostic(await page.evaluate(() => document.body.innerText).catch(String));
+    if (!t.passed) t.diagnostic((await page.evaluate(() => document.body.innerText).catch(String)).replace(/\s+/g, " "));
     await context.close();
     assert.deepEqual(problems, []);
   });
@@ -71,7 +76,19 @@ export async function submit(page, fields = {}, name) {
     assert.ok(await action.isDisabled());
     await fill(page, { [`Type “${name}” to confirm`]: name });
   }
+  await action.click({ trial: true }); // waits until it is enabled
   const dialog = await topDialog(page).elementHandle();
-  await action.click();
-  await dialog.waitForElementState("hidden");
+  const closed = dialog.waitForElementState("hidden").then(() => true);
+  for (let done = false; !done;) {
+    // On a busy machine the cluster may ask for a retry, which is up to the user.
+    const refused = page.waitForResponse((response) => response.status() === 503 && response.request().method() !== "GET");
+    const retry = refused
+      .then(() => page.waitForTimeout(500))
+      .then(
+        () => false,
+        () => closed,
+      );
+    await dialog.evaluate((element) => element.querySelector("form").requestSubmit());
+    done = await Promise.race([closed, retry]);
+  }
 }

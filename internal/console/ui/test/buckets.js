@@ -21,7 +21,10 @@ test("a bucket is created, configured and deleted", async (t) => {
   await button(page, "Edit Object Lock").click();
   await submit(page, { "Default retention": "governance", Period: "2" }, "records");
   const { policy, quota_bytes, quota_objects, versioning, object_lock } = await rest("GET", "/buckets/records");
-  assert.deepEqual([policy, quota_bytes, quota_objects, versioning, object_lock], ["copies=2", 1.5 * 2 ** 30, 1000, "enabled", "governance 2 days"]);
+  assert.deepEqual(
+    [policy, quota_bytes, quota_objects, versioning, object_lock],
+    ["copies=2", 1.5 * 2 ** 30, 1000, "enabled", "governance 2 days"],
+  );
 
   await button(page, "Edit Access policy").click();
   await fill(page, { "Policy document": '{"Statement": [{"Effect": "Allow", "Action": "s3:*", "Resource": "*"}]}' });
@@ -61,7 +64,13 @@ test("a bucket is replicated to a new remote", async (t) => {
   await put("origin", "a.txt", "replicated");
   const page = await open(t, "buckets/origin");
   await button(page, "Edit Replication").click();
-  await submit(page, { "Remote name": "backup", URL: endpoint, "Access key": root.access, "Secret key": root.secret, "Destination bucket": "mirror" });
+  await submit(page, {
+    "Remote name": "backup",
+    URL: endpoint,
+    "Access key": root.access,
+    "Secret key": root.secret,
+    "Destination bucket": "mirror",
+  });
   await see(region(page, "Replication"), "backup/mirror");
   await eventually(async () => assert.equal(await read("mirror", "a.txt"), "replicated"));
   await button(page, "Stop replicating").click();

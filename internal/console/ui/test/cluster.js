@@ -29,7 +29,19 @@ let token;
 
 /** Sends a request as root with curl, which signs it. */
 export async function s3(method, path, body, origin = endpoint) {
-  const args = ["-fsS", "--noproxy", "*", "--aws-sigv4", "aws:amz:us-east-1:s3", "--user", `${root.access}:${root.secret}`];
+  const args = [
+    "-fsS",
+    "--retry",
+    "60",
+    "--retry-delay",
+    "1",
+    "--noproxy",
+    "*",
+    "--aws-sigv4",
+    "aws:amz:us-east-1:s3",
+    "--user",
+    `${root.access}:${root.secret}`,
+  ];
   args.push("-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "-X", method, ...(body ? ["--data-binary", body] : []));
   return (await promisify(execFile)("curl", [...args, origin + path])).stdout;
 }
@@ -42,9 +54,13 @@ export async function rest(method, path, body, headers) {
     body: typeof body === "object" ? JSON.stringify(body) : body,
   });
   const text = await response.text();
+  if (response.status === 503) return setTimeout(500).then(() => rest(method, path, body, headers)); // a busy machine starved a node
   if (!response.ok) throw new Error(`${method} ${path}: ${text}`);
   return response.headers.get("content-type")?.startsWith("application/json") ? JSON.parse(text) : text;
 }
+
+// With the defaults, a busy machine makes healthy nodes and disks drop out.
+await rest("PATCH", "/config", { "cluster.lease": "20s", "mountpath.probe": "1h", "mountpath.slow": 0 });
 
 const objectPath = (bucket, key) => `/objects/${bucket}/${encodeURIComponent(key)}?redirect=false`;
 

@@ -16,12 +16,21 @@ test("store pages that anyone can open", async () => {
   const Statement = { Effect: "Allow", Principal: "*", Action: "s3:GetObject", Resource: "arn:aws:s3:::public/*" };
   await s3("PUT", "/public?policy=", JSON.stringify({ Version: "2012-10-17", Statement }));
   for (const [key, [type, body]] of Object.entries(pages)) await put("public", key, body, { "content-type": type });
-  await put("public", "worker.js", "onfetch = (event) => event.respondWith(new Response('taken'))", { "content-type": "text/javascript" });
+  await put("public", "worker.js", "onfetch = (event) => event.respondWith(new Response('taken'))", {
+    "content-type": "text/javascript",
+  });
   await put("public", markup, "text", { "x-ais-meta-note": markup });
 });
 
 /** Runs a function as the stored page's own script, and returns its result or "blocked". */
-const attempt = (stored, action) => stored.evaluate((code) => Promise.resolve().then(() => window.run(code)).catch(() => "blocked"), `(${action})()`);
+const attempt = (stored, action) =>
+  stored.evaluate(
+    (code) =>
+      Promise.resolve()
+        .then(() => window.run(code))
+        .catch(() => "blocked"),
+    `(${action})()`,
+  );
 
 for (const origin of [endpoint, insecureEndpoint]) {
   for (const key of Object.keys(pages)) {
@@ -40,8 +49,14 @@ for (const origin of [endpoint, insecureEndpoint]) {
       const handle = await attempt(stored, () => window.victim.document.documentElement.textContent);
       assert.doesNotMatch(handle, /Full access/);
       assert.notEqual(await attempt(stored, async () => (await fetch("/v1/users", { credentials: "include" })).status), 200);
-      assert.notEqual(await attempt(stored, async () => (await fetch("/v1/users", { cache: "only-if-cached", mode: "same-origin" })).status), 200);
-      assert.match(await attempt(stored, () => document.cookie + Object.values(localStorage) + Object.values(sessionStorage)), /^(blocked)?$/);
+      assert.notEqual(
+        await attempt(stored, async () => (await fetch("/v1/users", { cache: "only-if-cached", mode: "same-origin" })).status),
+        200,
+      );
+      assert.match(
+        await attempt(stored, () => document.cookie + Object.values(localStorage) + Object.values(sessionStorage)),
+        /^(blocked)?$/,
+      );
 
       const framed = async () => {
         const frame = Object.assign(document.createElementNS("http://www.w3.org/1999/xhtml", "iframe"), { src: "/_console/" });
@@ -51,7 +66,10 @@ for (const origin of [endpoint, insecureEndpoint]) {
       assert.equal(await attempt(stored, framed), "blocked");
 
       for (const scope of ["/", "/_console/", "/public/"]) {
-        assert.equal(await attempt(stored, `() => navigator.serviceWorker.register("/public/worker.js", { scope: "${scope}" })`), "blocked");
+        assert.equal(
+          await attempt(stored, `() => navigator.serviceWorker.register("/public/worker.js", { scope: "${scope}" })`),
+          "blocked",
+        );
       }
     });
   }

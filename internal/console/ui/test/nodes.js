@@ -58,6 +58,7 @@ test("a rebalance is followed and stopped", async (t) => {
   await button(card, "Decommission").click();
   await submit(page, {}, nodes[2].id);
   await see(region(page, "Rebalance"), "Running");
+  await see(region(page, "Rebalance"), /about .* left/);
   await region(page, "Rebalance").getByRole("progressbar").waitFor();
   await region(page, "Rebalance").getByRole("link", { name: "Details" }).click();
   await button(page, "Stop").click();
@@ -88,7 +89,9 @@ test("the page follows the death of another node, and then of its own", async (t
 
   await page.evaluate(() => (location.hash = "#/objects/bulk"));
   await see(page, "Upload files");
-  await page.locator("input[type=file][multiple]").setInputFiles({ name: "late.txt", mimeType: "text/plain", buffer: Buffer.from("late") });
+  await page
+    .locator("input[type=file][multiple]")
+    .setInputFiles({ name: "late.txt", mimeType: "text/plain", buffer: Buffer.from("late") });
   await see(region(page, "Uploads"), "1 of 1 file uploaded");
   assert.equal(await read("bulk", "late.txt"), "late");
 

@@ -46,7 +46,9 @@ test("a cancelled upload leaves no parts, and a refused one says why", async (t)
   assert.doesNotMatch(await s3("GET", "/cancelled?uploads="), /<Upload>/);
   assert.deepEqual(await keysOf("cancelled"), []);
 
-  await page.locator("input[type=file][multiple]").setInputFiles({ name: "x".repeat(1100), mimeType: "text/plain", buffer: Buffer.from("x") });
+  await page
+    .locator("input[type=file][multiple]")
+    .setInputFiles({ name: "x".repeat(1100), mimeType: "text/plain", buffer: Buffer.from("x") });
   await see(region(page, "Uploads"), /too long/i);
 });
 

@@ -49,7 +49,11 @@ test("a user with one bucket lands in it, is denied the rest, and is asked again
   const user = await rest("POST", "/users", { name: "tina", policies: ["team"] });
   const page = await open(t, "", { key: { access: user.access_key, secret: user.secret_key } });
   await see(page, "plan.txt");
-  assert.deepEqual(await page.getByRole("navigation", { name: "Pages" }).getByRole("link").allInnerTexts(), ["Buckets", "Objects", "Jobs"]);
+  assert.deepEqual(await page.getByRole("navigation", { name: "Pages" }).getByRole("link").allInnerTexts(), [
+    "Buckets",
+    "Objects",
+    "Jobs",
+  ]);
   for (const route of ["objects/private", "access"]) {
     await page.goto(`${endpoint}/_console/#/${route}`);
     await page.getByRole("heading", { name: route === "access" ? "Access" : "private" }).waitFor();
@@ -77,7 +81,8 @@ test("the console works by keyboard, in the dark, and at phone width", async (t)
   assert.equal(await focused(), "Create a bucket");
   await page.keyboard.press("Enter");
   await page.getByRole("dialog").waitFor();
-  await page.keyboard.type("typed\n");
+  await page.keyboard.type("typed");
+  await submit(page);
   await region(page, "Lifecycle").waitFor();
 
   const background = () => page.evaluate(() => getComputedStyle(document.body).backgroundColor);

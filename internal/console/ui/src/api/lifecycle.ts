@@ -41,7 +41,8 @@ const extras: Record<string, (e: Element) => string> = {
 const query = { lifecycle: "" };
 const minimumSize = "x-amz-transition-default-minimum-object-size";
 
-const read = (bucket: string, signal?: AbortSignal) => call({ method: "GET", path: bucketPath(bucket), query, signal }).catch(unlessMissing);
+const read = (bucket: string, signal?: AbortSignal) =>
+  call({ method: "GET", path: bucketPath(bucket), query, signal }).catch(unlessMissing);
 
 export const getRules = async (bucket: string, signal?: AbortSignal) => rulesOf(await read(bucket, signal));
 
@@ -56,7 +57,9 @@ function rulesOf(reply?: Reply): Rule[] {
       noncurrent,
       abort,
       source,
-      extras: Object.entries(extras).flatMap(([selector, say]) => [...source.querySelectorAll(selector)].map(say)).filter(Boolean),
+      extras: Object.entries(extras)
+        .flatMap(([selector, say]) => [...source.querySelectorAll(selector)].map(say))
+        .filter(Boolean),
     };
   });
 }
@@ -89,7 +92,9 @@ function writeRule(fields: RuleFields, old?: Element): string {
 export async function changeRule(bucket: string, id: string | undefined, fields?: RuleFields) {
   const reply = await read(bucket);
   const stored = rulesOf(reply);
-  const rules = stored.flatMap((rule) => (rule.id !== id ? [write(rule.source)] : fields ? [writeRule(fields, rule.source)] : []));
+  const rules = stored.flatMap((rule) =>
+    rule.id !== id ? [write(rule.source)] : fields ? [writeRule(fields, rule.source)] : [],
+  );
   if (fields && !stored.some((rule) => rule.id === id)) rules.push(writeRule(fields));
   const path = bucketPath(bucket);
   const headers = Object.fromEntries([...(reply?.headers ?? [])].filter(([name]) => name === minimumSize));

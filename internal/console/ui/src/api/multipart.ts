@@ -39,7 +39,9 @@ export async function multipart(
   try {
     const parts = Array.from({ length: Math.ceil(size / step) }, () => "");
     await inParallel(parts, partsAtOnce, async (_, i) => {
-      const etag = await retrying(signal, () => sendPart({ uploadId, partNumber: i + 1 }, i * step, Math.min(size, (i + 1) * step)));
+      const etag = await retrying(signal, () =>
+        sendPart({ uploadId, partNumber: i + 1 }, i * step, Math.min(size, (i + 1) * step)),
+      );
       parts[i] = element("Part", leaf("PartNumber", i + 1), leaf("ETag", etag));
     });
     const body = element("CompleteMultipartUpload", ...parts);

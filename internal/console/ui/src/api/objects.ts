@@ -89,6 +89,8 @@ export async function deleteKeys(bucket: string, keys: string[], signal: AbortSi
   const batch = keys.filter(fitsXML).map((key) => element("Object", leaf("Key", key)));
   if (batch.length === 0) return;
   const body = element("Delete", leaf("Quiet", true), ...batch);
-  const failure = resultOf(await sendDocument("POST", bucketPath(bucket), { delete: "" }, body, { signal })).querySelector("Error");
+  const failure = resultOf(await sendDocument("POST", bucketPath(bucket), { delete: "" }, body, { signal })).querySelector(
+    "Error",
+  );
   if (failure) throw new Error(`“${textOf(failure, "Key")}” was not deleted: ${textOf(failure, "Message")}`);
 }

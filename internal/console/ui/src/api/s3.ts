@@ -29,5 +29,18 @@ export function resultOf(reply: Reply): Element {
 export const getXML = async (path: string, query: Parameters, signal?: AbortSignal) =>
   resultOf(await call({ method: "GET", path, query, signal }));
 
-export const sendDocument = (method: string, path: string, query: Parameters, body: string, rest: Pick<Request, "signal" | "headers"> = {}) =>
-  call({ method, path, query, body, signal: rest.signal, headers: { ...rest.headers, "content-md5": base64(md5(utf8ToBytes(body))) } });
+export const sendDocument = (
+  method: string,
+  path: string,
+  query: Parameters,
+  body: string,
+  rest: Pick<Request, "signal" | "headers"> = {},
+) =>
+  call({
+    method,
+    path,
+    query,
+    body,
+    signal: rest.signal,
+    headers: { ...rest.headers, "content-md5": base64(md5(utf8ToBytes(body))) },
+  });

@@ -36,7 +36,8 @@ export async function verify(accessKey: string, secretKey: string): Promise<{ cr
       return { credentials, arn: textOf(await sts("Action=GetCallerIdentity", credentials), "Arn") };
     } catch (error) {
       if (!(error instanceof ApiError) || attempt === 3) throw error;
-      if (/^(InvalidAccessKeyId|SignatureDoesNotMatch)$/.test(error.code)) throw new Error("The access key or the secret key is wrong.");
+      if (/^(InvalidAccessKeyId|SignatureDoesNotMatch)$/.test(error.code))
+        throw new Error("The access key or the secret key is wrong.");
       if (error.region) credentials.region = error.region;
       else if (error.code !== "RequestTimeTooSkewed") throw error; // that reply has corrected the clock
     }

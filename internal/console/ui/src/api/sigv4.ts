@@ -31,7 +31,10 @@ export const hash = (text: string) => bytesToHex(sha256(utf8ToBytes(text)));
 
 function queryString(query: Parameters = {}): string {
   const names = Object.keys(query).filter((name) => query[name] !== undefined);
-  return names.sort().map((name) => `${encode(name)}=${encode(String(query[name]))}`).join("&");
+  return names
+    .sort()
+    .map((name) => `${encode(name)}=${encode(String(query[name]))}`)
+    .join("&");
 }
 
 export function urlOf({ path, query }: Target): string {
@@ -46,7 +49,14 @@ function sign(target: Target, payload: string, credentials: Credentials, stamp: 
   const headers: Record<string, string> = { ...target.headers, host: location.host };
   const names = Object.keys(headers).sort();
   const lines = names.map((name) => `${name}:${headers[name]!.trim().replace(/ +/g, " ")}\n`).join("");
-  const request = [target.method, target.path.replaceAll("%2F", "/"), queryString(target.query), lines, names.join(";"), payload].join("\n");
+  const request = [
+    target.method,
+    target.path.replaceAll("%2F", "/"),
+    queryString(target.query),
+    lines,
+    names.join(";"),
+    payload,
+  ].join("\n");
   const scope = scopeOf(stamp, credentials.region);
   let mac: Uint8Array = utf8ToBytes("AWS4" + credentials.secretKey);
   for (const text of [...scope, [algorithm, stamp, scope.join("/"), hash(request)].join("\n")]) {
@@ -66,7 +76,13 @@ export function signedHeaders(target: Target, payload: string, credentials: Cred
 }
 
 /** Returns a URL that allows one GET request for some seconds. */
-export function presignedURL(path: string, parameters: Parameters, seconds: number, credentials: Credentials, time: number): string {
+export function presignedURL(
+  path: string,
+  parameters: Parameters,
+  seconds: number,
+  credentials: Credentials,
+  time: number,
+): string {
   const stamp = stampOf(time);
   const query = {
     ...parameters,

@@ -27,7 +27,9 @@ export const now = () => Date.now() + clockOffsetMs;
 
 export async function send(request: Request, credentials: Credentials): Promise<Reply> {
   const { body, signal } = request;
-  const headers = new Headers(signedHeaders(request, body instanceof Blob ? unsignedPayload : hash(body ?? ""), credentials, now()));
+  const headers = new Headers(
+    signedHeaders(request, body instanceof Blob ? unsignedPayload : hash(body ?? ""), credentials, now()),
+  );
   let reply: Reply;
   try {
     reply = await (body instanceof Blob ? upload(request, headers, body) : exchange(request, headers));
@@ -48,7 +50,14 @@ async function exchange(request: Request, headers: Headers): Promise<Reply> {
   const signals = request.signal ? [request.signal] : [];
   if (method === "GET" || method === "HEAD") signals.push(AbortSignal.timeout(readTimeoutMs));
   // Stored pages can read this origin's HTTP cache, so no reply may enter it.
-  const response = await fetch(urlOf(request), { method, headers, body, cache: "no-store", redirect: "error", signal: AbortSignal.any(signals) });
+  const response = await fetch(urlOf(request), {
+    method,
+    headers,
+    body,
+    cache: "no-store",
+    redirect: "error",
+    signal: AbortSignal.any(signals),
+  });
   return { status: response.status, headers: response.headers, text: await response.text() };
 }
 
@@ -64,7 +73,11 @@ function upload(request: Request, headers: Headers, body: Blob): Promise<Reply> 
     xhr.onloadend = () => {
       request.signal?.removeEventListener("abort", abort);
       if (xhr.status === 0) return reject(unreachable());
-      resolve({ status: xhr.status, headers: new Headers({ etag: xhr.getResponseHeader("etag") ?? "" }), text: xhr.responseText });
+      resolve({
+        status: xhr.status,
+        headers: new Headers({ etag: xhr.getResponseHeader("etag") ?? "" }),
+        text: xhr.responseText,
+      });
     };
     request.signal?.addEventListener("abort", abort);
     xhr.send(body);

@@ -18,7 +18,13 @@ async function checksum(blob: Blob, signal: AbortSignal): Promise<string> {
 }
 
 /** Stores a file, in parts if it is large. onProgress receives the number of bytes sent. */
-export async function uploadFile(bucket: string, key: string, file: Blob, signal: AbortSignal, onProgress?: (sent: number) => void) {
+export async function uploadFile(
+  bucket: string,
+  key: string,
+  file: Blob,
+  signal: AbortSignal,
+  onProgress?: (sent: number) => void,
+) {
   const path = objectPath(bucket, key);
   const attributes = { "content-type": file.type || "application/octet-stream" };
   const sentFrom = new Map<number, number>();

@@ -24,7 +24,9 @@ export function Connection() {
         <p class="row wrap">
           Sign in on another node:
           {others.map((address) => (
-            <a key={address} href={`${location.protocol}//${address}/_console/${location.hash}`}>{address}</a>
+            <a key={address} href={`${location.protocol}//${address}/_console/${location.hash}`}>
+              {address}
+            </a>
           ))}
         </p>
       )}

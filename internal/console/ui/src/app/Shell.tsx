@@ -41,22 +41,39 @@ export function Shell({ session }: { session: Session }) {
           {pages
             .filter(({ admin }) => session.root || !admin)
             .map((item) => (
-              <a key={item.path} href={href(item.path)} aria-current={item === page ? "page" : undefined} onClick={() => setMenuOpen(false)}>
+              <a
+                key={item.path}
+                href={href(item.path)}
+                aria-current={item === page ? "page" : undefined}
+                onClick={() => setMenuOpen(false)}
+              >
                 <item.icon size={18} />
                 {item.title}
               </a>
             ))}
         </nav>
         <div class="account">
-          <span class="avatar" aria-hidden="true">{session.user.charAt(0)}</span>
+          <span class="avatar" aria-hidden="true">
+            {session.user.charAt(0)}
+          </span>
           <span class="grow truncate strong">{session.user}</span>
-          <IconButton icon={isDark ? Sun : Moon} label={isDark ? "Use the light theme" : "Use the dark theme"} onClick={toggleTheme} />
+          <IconButton
+            icon={isDark ? Sun : Moon}
+            label={isDark ? "Use the light theme" : "Use the dark theme"}
+            onClick={toggleTheme}
+          />
           <IconButton icon={LogOut} label="Sign out" onClick={signOut} />
         </div>
       </header>
       <main ref={main} tabIndex={-1}>
         <Connection />
-        {page ? <page.view route={current} /> : <Empty icon={SearchX} title="There is no such page">Choose a page from the menu.</Empty>}
+        {page ? (
+          <page.view route={current} />
+        ) : (
+          <Empty icon={SearchX} title="There is no such page">
+            Choose a page from the menu.
+          </Empty>
+        )}
       </main>
       <div class="corner">
         <Toasts />

@@ -16,10 +16,14 @@ export function SignIn() {
         <Form submit="Sign in" onSubmit={(form) => signIn(form.text("access"), form.raw("secret"))}>
           <Field label="Access key" name="access" required autofocus />
           <SecretField />
-          {!isSecureContext && <Notice tone="warn">This connection is not encrypted. Use HTTPS outside a trusted network.</Notice>}
+          {!isSecureContext && (
+            <Notice tone="warn">This connection is not encrypted. Use HTTPS outside a trusted network.</Notice>
+          )}
         </Form>
       </div>
-      <p class="muted small">The secret key is not sent or stored. A session lasts one hour, and ends when you reload or close the tab.</p>
+      <p class="muted small">
+        The secret key is not sent or stored. A session lasts one hour, and ends when you reload or close the tab.
+      </p>
     </main>
   );
 }
@@ -28,7 +32,11 @@ export function SignIn() {
 export function SessionEnded({ accessKey }: { accessKey: string }) {
   return (
     <Modal title="Your session has ended">
-      <Form submit="Sign in" onSubmit={(form) => signIn(accessKey, form.raw("secret"))} secondary={<Button onClick={signOut}>Sign out</Button>}>
+      <Form
+        submit="Sign in"
+        onSubmit={(form) => signIn(accessKey, form.raw("secret"))}
+        secondary={<Button onClick={signOut}>Sign out</Button>}
+      >
         <p>
           Enter the secret key of <code>{accessKey}</code> to continue. If that key was disabled or removed, sign out.
         </p>

@@ -7,7 +7,8 @@ export const count = (n: number) => Math.round(n).toLocaleString("en-US");
 export const plural = (n: number, noun: string) => `${count(n)} ${noun}${n === 1 ? "" : "s"}`;
 
 /** Capitalizes a message of the cluster, unless it begins with an identifier, and ends it with a full stop. */
-export const sentence = (text: string) => text.replace(/^[a-z](?=[a-z]*(:? |$))/, (c) => c.toUpperCase()) + (/[.?]$/.test(text) ? "" : ".");
+export const sentence = (text: string) =>
+  text.replace(/^[a-z](?=[a-z]*(:? |$))/, (c) => c.toUpperCase()) + (/[.?]$/.test(text) ? "" : ".");
 
 export const sum = <T>(list: T[], value: (item: T) => number) => list.reduce((total, item) => total + value(item), 0);
 
@@ -25,7 +26,8 @@ export function parseBytes(text: string): number {
 }
 
 /** Writes a size so that parseBytes returns it unchanged. */
-export const exactBytes = (n: number) => (parseBytes(bytes(n).replaceAll(",", "")) === n ? bytes(n).replaceAll(",", "") : `${n} B`);
+export const exactBytes = (n: number) =>
+  parseBytes(bytes(n).replaceAll(",", "")) === n ? bytes(n).replaceAll(",", "") : `${n} B`;
 
 export const latency = (seconds: number) => (seconds < 1 ? `${rounded(seconds * 1000)} ms` : `${rounded(seconds)} s`);
 

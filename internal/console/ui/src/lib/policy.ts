@@ -8,7 +8,8 @@ export const allow = (actions: string[], ...resources: string[]) => ({
   Resource: resources.map((resource) => "arn:aws:s3:::" + resource),
 });
 
-const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null && !Array.isArray(value);
+const isObject = (value: unknown): value is Record<string, unknown> =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** Returns the first mistake in the structure of a document. */
 export function policyProblem(text: string, forBucket: boolean): string | undefined {

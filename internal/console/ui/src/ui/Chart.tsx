@@ -58,7 +58,14 @@ function options(element: HTMLElement, { series, format, binary }: Props): uPlot
     },
     axes: [
       { ...axis, size: 26, space: 110, grid: { show: false }, values: (_, ticks) => ticks.map(clock) },
-      { ...axis, size: binary ? 70 : 54, space: 34, grid: { stroke: color("--line"), width: 1 }, values: (_, ticks) => ticks.map(format), ...(binary && { incrs: powersOfTwo }) },
+      {
+        ...axis,
+        size: binary ? 70 : 54,
+        space: 34,
+        grid: { stroke: color("--line"), width: 1 },
+        values: (_, ticks) => ticks.map(format),
+        ...(binary && { incrs: powersOfTwo }),
+      },
     ],
     series: [
       { label: "Time", class: "unseen" },

@@ -15,7 +15,9 @@ export function CopyField({ label, value, help }: { label: string; value: string
       {(ids) => (
         <div class="row">
           <input ref={input} class="mono" readOnly value={value} {...ids} />
-          <Button icon={copied ? Check : Copy} onClick={copy}>{copied ? "Copied" : "Copy"}</Button>
+          <Button icon={copied ? Check : Copy} onClick={copy}>
+            {copied ? "Copied" : "Copy"}
+          </Button>
         </div>
       )}
     </Labels>

@@ -23,7 +23,9 @@ export function Dialogs() {
   return (
     <>
       {useStore(opened).map(({ id, view }) => (
-        <Close.Provider key={id} value={() => opened.set(opened.value.filter((other) => other.id !== id))}>{view}</Close.Provider>
+        <Close.Provider key={id} value={() => opened.set(opened.value.filter((other) => other.id !== id))}>
+          {view}
+        </Close.Provider>
       ))}
     </>
   );
@@ -61,7 +63,9 @@ export function Modal({ title, kind, onClose, children }: ModalProps) {
     >
       <div class="dialog-body">
         <div class="card-header">
-          <h2 id={id} class="grow name">{title}</h2>
+          <h2 id={id} class="grow name">
+            {title}
+          </h2>
           {onClose && <IconButton icon={X} label="Close" onClick={onClose} />}
         </div>
         {children}

@@ -8,20 +8,48 @@ interface Labelled {
 }
 
 /** Connects a label and a help text to a control. */
-export function Labels({ label, help, children }: Labelled & { children: (ids: { id: string; "aria-describedby"?: string }) => ComponentChildren }) {
+export function Labels({
+  label,
+  help,
+  children,
+}: Labelled & { children: (ids: { id: string; "aria-describedby"?: string }) => ComponentChildren }) {
   const id = useId();
   return (
     <div class="field">
       <label for={id}>{label}</label>
       {children({ id, "aria-describedby": help ? id + "-help" : undefined })}
-      {help && <p id={id + "-help"} class="muted small">{help}</p>}
+      {help && (
+        <p id={id + "-help"} class="muted small">
+          {help}
+        </p>
+      )}
     </div>
   );
 }
 
-type InputProps = Pick<InputHTMLAttributes<HTMLInputElement>, "name" | "required" | "autofocus" | "defaultValue" | "placeholder" | "pattern" | "title" | "min" | "max" | "maxLength" | "readOnly" | "onInput" | "autocomplete">;
+type InputProps = Pick<
+  InputHTMLAttributes<HTMLInputElement>,
+  | "name"
+  | "required"
+  | "autofocus"
+  | "defaultValue"
+  | "placeholder"
+  | "pattern"
+  | "title"
+  | "min"
+  | "max"
+  | "maxLength"
+  | "readOnly"
+  | "onInput"
+  | "autocomplete"
+>;
 
-export const Field = ({ label, help, type = "text", ...rest }: Labelled & InputProps & { type?: "text" | "number" | "email" | "url" | "password" }) => (
+export const Field = ({
+  label,
+  help,
+  type = "text",
+  ...rest
+}: Labelled & InputProps & { type?: "text" | "number" | "email" | "url" | "password" }) => (
   <Labels label={label} help={help}>
     {(ids) => <input type={type as "text"} autocomplete="off" autocapitalize="off" spellcheck={false} {...ids} {...rest} />}
   </Labels>
@@ -43,14 +71,23 @@ export const Select = ({ label, help, options, initial, onChoose, ...rest }: Lab
     {(ids) => (
       <select {...ids} {...rest} onChange={(event) => onChoose?.(event.currentTarget.value)}>
         {options.map(([value, text]) => (
-          <option key={value} value={value} ref={(option) => void (option && option.toggleAttribute("selected", value === initial))}>{text}</option>
+          <option
+            key={value}
+            value={value}
+            ref={(option) => void (option && option.toggleAttribute("selected", value === initial))}
+          >
+            {text}
+          </option>
         ))}
       </select>
     )}
   </Labels>
 );
 
-type CheckProps = Pick<InputHTMLAttributes<HTMLInputElement>, "name" | "value" | "required" | "checked" | "defaultChecked" | "onChange">;
+type CheckProps = Pick<
+  InputHTMLAttributes<HTMLInputElement>,
+  "name" | "value" | "required" | "checked" | "defaultChecked" | "onChange"
+>;
 
 export const Check = ({ label, help, ...rest }: Labelled & CheckProps) => (
   <label class="check">
@@ -66,13 +103,23 @@ export const Check = ({ label, help, ...rest }: Labelled & CheckProps) => (
 export const Choices = ({ label, name, all, chosen }: { label: string; name: string; all: string[]; chosen: string[] }) => (
   <fieldset class="choices">
     <legend>{label}</legend>
-    {all.map((value) => <Check key={value} label={value} name={name} value={value} defaultChecked={chosen.includes(value)} />)}
+    {all.map((value) => (
+      <Check key={value} label={value} name={name} value={value} defaultChecked={chosen.includes(value)} />
+    ))}
   </fieldset>
 );
 
 export const SearchBox = ({ label, value, onInput }: { label: string; value: string; onInput: (value: string) => void }) => (
   <div class="search">
     <Search size={16} />
-    <input type="search" aria-label={label} placeholder={label} value={value} autocapitalize="off" spellcheck={false} onInput={(event) => onInput(event.currentTarget.value)} />
+    <input
+      type="search"
+      aria-label={label}
+      placeholder={label}
+      value={value}
+      autocapitalize="off"
+      spellcheck={false}
+      onInput={(event) => onInput(event.currentTarget.value)}
+    />
   </div>
 );

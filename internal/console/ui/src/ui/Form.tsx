@@ -34,7 +34,10 @@ export function Form({ submit, danger, disabled, onSubmit, secondary, children }
     setBusy(true);
     setError(undefined);
     try {
-      await onSubmit({ raw, text: (name) => raw(name).trim(), all: (name) => data.getAll(name).map(String), has: (name) => data.has(name) }, closed.signal);
+      await onSubmit(
+        { raw, text: (name) => raw(name).trim(), all: (name) => data.getAll(name).map(String), has: (name) => data.has(name) },
+        closed.signal,
+      );
     } catch (caught) {
       setError(caught as Error);
     }
@@ -53,7 +56,9 @@ export function Form({ submit, danger, disabled, onSubmit, secondary, children }
       {error && <Notice tone="bad">{sentence(error.message)}</Notice>}
       <div class="form-actions">
         {secondary}
-        <Button type="submit" kind={danger ? "danger" : "primary"} disabled={disabled} aria-busy={busy}>{submit}</Button>
+        <Button type="submit" kind={danger ? "danger" : "primary"} disabled={disabled} aria-busy={busy}>
+          {submit}
+        </Button>
       </div>
     </form>
   );

@@ -37,7 +37,9 @@ export function FormDialog({ title, wide, confirm, done, onSubmit, children, ...
         }}
       >
         {children}
-        {wanted !== undefined && <Field label={`Type “${wanted}” to confirm`} onInput={(event) => setTyped(event.currentTarget.value)} />}
+        {wanted !== undefined && (
+          <Field label={`Type “${wanted}” to confirm`} onInput={(event) => setTyped(event.currentTarget.value)} />
+        )}
       </Form>
     </Modal>
   );

@@ -5,10 +5,19 @@ interface Heading {
   about?: ComponentChildren;
 }
 
-export const PageHeader = ({ title, about, back, children }: Heading & { back?: [string, string]; children?: ComponentChildren }) => (
+export const PageHeader = ({
+  title,
+  about,
+  back,
+  children,
+}: Heading & { back?: [string, string]; children?: ComponentChildren }) => (
   <div class="page-header">
     <div class="grow">
-      {back && <a class="back" href={back[1]}>← {back[0]}</a>}
+      {back && (
+        <a class="back" href={back[1]}>
+          ← {back[0]}
+        </a>
+      )}
       <h1>{title}</h1>
       {about && <p class="muted">{about}</p>}
     </div>
@@ -16,7 +25,12 @@ export const PageHeader = ({ title, about, back, children }: Heading & { back?: 
   </div>
 );
 
-export const Card = ({ title, about, actions, children }: Heading & { actions?: ComponentChildren; children?: ComponentChildren }) => (
+export const Card = ({
+  title,
+  about,
+  actions,
+  children,
+}: Heading & { actions?: ComponentChildren; children?: ComponentChildren }) => (
   <section class="card" aria-label={title}>
     <div class="card-header">
       <div class="grow">
@@ -40,19 +54,23 @@ export const Stat = ({ label, value, children }: { label: string; value: string;
 /** A list of names and values. Rows without a value are left out. */
 export const Facts = ({ rows }: { rows: [string, ComponentChildren][] }) => (
   <dl class="facts">
-    {rows.filter(([, value]) => value).map(([name, value]) => (
-      <div key={name}>
-        <dt>{name}</dt>
-        <dd>{value}</dd>
-      </div>
-    ))}
+    {rows
+      .filter(([, value]) => value)
+      .map(([name, value]) => (
+        <div key={name}>
+          <dt>{name}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
   </dl>
 );
 
 export const Tabs = ({ tabs, current }: { tabs: [label: string, href: string][]; current: string }) => (
   <nav class="tabs" aria-label="Sections">
     {tabs.map(([label, href]) => (
-      <a key={href} href={href} aria-current={href === current ? "page" : undefined}>{label}</a>
+      <a key={href} href={href} aria-current={href === current ? "page" : undefined}>
+        {label}
+      </a>
     ))}
   </nav>
 );

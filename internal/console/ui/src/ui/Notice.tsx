@@ -4,7 +4,17 @@ import type { Tone } from "./Status";
 
 const icons = { good: CircleCheck, info: Info, plain: Info, warn: TriangleAlert, bad: CircleAlert };
 
-export function Notice({ tone, title, action, children }: { tone: Tone; title?: string; action?: ComponentChildren; children?: ComponentChildren }) {
+export function Notice({
+  tone,
+  title,
+  action,
+  children,
+}: {
+  tone: Tone;
+  title?: string;
+  action?: ComponentChildren;
+  children?: ComponentChildren;
+}) {
   const Icon = icons[tone];
   return (
     <div class={`notice ${tone}`} role={tone === "bad" ? "alert" : undefined}>

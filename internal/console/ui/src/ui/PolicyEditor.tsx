@@ -19,13 +19,31 @@ export function PolicyEditor({ initial, forBucket = false, templates }: Props) {
       <div class="row wrap">
         <span class="muted small">Start from</span>
         {Object.entries(templates).map(([name, document]) => (
-          <Button key={name} onClick={() => setText(JSON.stringify(document, null, 2))}>{name}</Button>
+          <Button key={name} onClick={() => setText(JSON.stringify(document, null, 2))}>
+            {name}
+          </Button>
         ))}
       </div>
-      <Labels label="Policy document" help={<span class={text && (problem ? "bad" : "good") + " toned"} role="status">{problem ?? "The structure is valid."}</span>}>
+      <Labels
+        label="Policy document"
+        help={
+          <span class={text && (problem ? "bad" : "good") + " toned"} role="status">
+            {problem ?? "The structure is valid."}
+          </span>
+        }
+      >
         {(ids) => (
-          <textarea {...ids} name="document" class="mono" rows={16} spellcheck={false} value={text} aria-invalid={!!text && !!problem}
-            ref={(area) => area?.setCustomValidity(problem ?? "")} onInput={(event) => setText(event.currentTarget.value)} />
+          <textarea
+            {...ids}
+            name="document"
+            class="mono"
+            rows={16}
+            spellcheck={false}
+            value={text}
+            aria-invalid={!!text && !!problem}
+            ref={(area) => area?.setCustomValidity(problem ?? "")}
+            onInput={(event) => setText(event.currentTarget.value)}
+          />
         )}
       </Labels>
     </>

@@ -7,9 +7,21 @@ import { refresh, type Query } from "../lib/query";
 import { Button } from "./Button";
 import { Notice } from "./Notice";
 
-export const Empty = ({ icon: Icon, title, action, children }: { icon: LucideIcon; title: string; action?: ComponentChildren; children?: ComponentChildren }) => (
+export const Empty = ({
+  icon: Icon,
+  title,
+  action,
+  children,
+}: {
+  icon: LucideIcon;
+  title: string;
+  action?: ComponentChildren;
+  children?: ComponentChildren;
+}) => (
   <div class="empty">
-    <span class="empty-icon"><Icon size={22} /></span>
+    <span class="empty-icon">
+      <Icon size={22} />
+    </span>
     <p class="strong">{title}</p>
     <p class="muted">{children}</p>
     {action}
@@ -26,10 +38,29 @@ export const Loading = () => (
 
 export function Failure({ error }: { error: Error }) {
   const reason = sentence(error.message);
-  if (hasStatus(error, 403)) return <Empty icon={Lock} title="You do not have access">{reason} An administrator can change your permissions.</Empty>;
-  if (hasStatus(error, 404)) return <Empty icon={SearchX} title="Not found">{reason}</Empty>;
-  if (isTemporary(error)) return <Empty icon={CloudOff} title="Temporarily unavailable">{reason} The console keeps trying.</Empty>;
-  return <Empty icon={CircleAlert} title="Could not load this" action={<Button onClick={refresh}>Try again</Button>}>{reason}</Empty>;
+  if (hasStatus(error, 403))
+    return (
+      <Empty icon={Lock} title="You do not have access">
+        {reason} An administrator can change your permissions.
+      </Empty>
+    );
+  if (hasStatus(error, 404))
+    return (
+      <Empty icon={SearchX} title="Not found">
+        {reason}
+      </Empty>
+    );
+  if (isTemporary(error))
+    return (
+      <Empty icon={CloudOff} title="Temporarily unavailable">
+        {reason} The console keeps trying.
+      </Empty>
+    );
+  return (
+    <Empty icon={CircleAlert} title="Could not load this" action={<Button onClick={refresh}>Try again</Button>}>
+      {reason}
+    </Empty>
+  );
 }
 
 /** Shows a query's data, or that it is loading, denied, failed or out of date. */
@@ -37,7 +68,11 @@ export function Loaded<T>({ query: { data, error }, children }: { query: Query<T
   if (data === undefined) return error ? <Failure error={error} /> : <Loading />;
   return (
     <>
-      {error && !hasStatus(error, 0) && <Notice tone="warn" title="This may be out of date">{sentence(error.message)}</Notice>}
+      {error && !hasStatus(error, 0) && (
+        <Notice tone="warn" title="This may be out of date">
+          {sentence(error.message)}
+        </Notice>
+      )}
       {children(data)}
     </>
   );

@@ -11,7 +11,17 @@ export interface Column<T> {
   optional?: boolean;
 }
 
-export function Table<T>({ label, rows, id, columns }: { label: string; rows: T[]; id: (row: T) => string; columns: Column<T>[] }) {
+export function Table<T>({
+  label,
+  rows,
+  id,
+  columns,
+}: {
+  label: string;
+  rows: T[];
+  id: (row: T) => string;
+  columns: Column<T>[];
+}) {
   const classOf = (column: Column<T>) => `${column.kind ?? ""} ${column.optional ? "optional" : ""}`;
   return (
     <div class="table">
@@ -28,7 +38,11 @@ export function Table<T>({ label, rows, id, columns }: { label: string; rows: T[
         <tbody>
           {rows.map((row) => (
             <tr key={id(row)}>
-              {columns.map((column) => <td key={column.title} class={classOf(column)}>{column.cell(row)}</td>)}
+              {columns.map((column) => (
+                <td key={column.title} class={classOf(column)}>
+                  {column.cell(row)}
+                </td>
+              ))}
             </tr>
           ))}
         </tbody>

@@ -23,7 +23,9 @@ export function toastWarnings(warnings: string[] = []) {
 export const Toasts = () => (
   <div class="toasts" aria-live="polite">
     {useStore(toasts).map(({ text, tone }) => (
-      <Notice key={text} tone={tone} action={<IconButton icon={X} label="Dismiss" onClick={() => dismiss(text)} />}>{text}</Notice>
+      <Notice key={text} tone={tone} action={<IconButton icon={X} label="Dismiss" onClick={() => dismiss(text)} />}>
+        {text}
+      </Notice>
     ))}
   </div>
 );

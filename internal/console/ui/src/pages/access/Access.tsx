@@ -25,7 +25,11 @@ export function Access({ route }: { route: Route }) {
   return (
     <>
       <PageHeader title="Access" about="Who may use the cluster, and what they may do.">
-        {current && <Button kind="primary" icon={Plus} onClick={() => openDialog(<Editor directory={current} />)}>{add}</Button>}
+        {current && (
+          <Button kind="primary" icon={Plus} onClick={() => openDialog(<Editor directory={current} />)}>
+            {add}
+          </Button>
+        )}
       </PageHeader>
       <Tabs tabs={tabs.map((tab) => [tab.title, href("access", tab.name)])} current={href("access", name)} />
       <div class="card">

@@ -9,7 +9,12 @@ import { nameField, namesOf, unused, type Directory } from "./directory";
 import { EditButton, Names, RemoveButton } from "./Rows";
 
 export function Groups({ directory }: { directory: Directory }) {
-  if (directory.groups.length === 0) return <Empty icon={UsersRound} title="No groups yet">A group gives the same policies to all its members.</Empty>;
+  if (directory.groups.length === 0)
+    return (
+      <Empty icon={UsersRound} title="No groups yet">
+        A group gives the same policies to all its members.
+      </Empty>
+    );
   return (
     <Table
       label="Groups"
@@ -25,7 +30,11 @@ export function Groups({ directory }: { directory: Directory }) {
           cell: (group) => (
             <>
               <EditButton name={group.name} editor={<GroupEditor directory={directory} group={group} />} />
-              <RemoveButton name={group.name} path={() => v1`/groups/${group.name}`} effect="Only a group without members can be removed." />
+              <RemoveButton
+                name={group.name}
+                path={() => v1`/groups/${group.name}`}
+                effect="Only a group without members can be removed."
+              />
             </>
           ),
         },
@@ -39,7 +48,9 @@ export const GroupEditor = ({ directory, group }: { directory: Directory; group?
     title={group ? `Edit ${group.name}` : "Create a group"}
     submit="Save"
     done="The group was saved."
-    onSubmit={async (form) => change("PUT", v1`/groups/${group?.name ?? unused(form.text("name"), directory.groups)}`, { policies: form.all("policies") })}
+    onSubmit={async (form) =>
+      change("PUT", v1`/groups/${group?.name ?? unused(form.text("name"), directory.groups)}`, { policies: form.all("policies") })
+    }
   >
     {!group && <Field {...nameField} />}
     <Choices label="Policies" name="policies" all={namesOf(directory.policies)} chosen={group?.policies ?? []} />

@@ -28,16 +28,32 @@ export const Keys = ({ directory }: { directory: Directory }) => (
     rows={directory.keys}
     id={(key) => key.access_key}
     columns={[
-      { title: "Access key", kind: "main", cell: (key) => <><span class="mono">{key.access_key}</span> {isOwn(key) && <Badge tone="info">This session</Badge>}</> },
+      {
+        title: "Access key",
+        kind: "main",
+        cell: (key) => (
+          <>
+            <span class="mono">{key.access_key}</span> {isOwn(key) && <Badge tone="info">This session</Badge>}
+          </>
+        ),
+      },
       { title: "User", cell: (key) => key.user },
       { title: "Created", optional: true, cell: (key) => <span class="muted">{dateTime(key.created)}</span> },
-      { title: "State", optional: true, cell: (key) => (key.disabled ? <Badge>Disabled</Badge> : <Badge tone="good">Active</Badge>) },
+      {
+        title: "State",
+        optional: true,
+        cell: (key) => (key.disabled ? <Badge>Disabled</Badge> : <Badge tone="good">Active</Badge>),
+      },
       {
         title: "Actions",
         kind: "narrow",
         cell: (key) => (
           <>
-            <IconButton icon={key.disabled ? CirclePlay : Ban} label={`${key.disabled ? "Enable" : "Disable"} ${key.access_key}`} onClick={() => openDialog(<Toggle accessKey={key} />)} />
+            <IconButton
+              icon={key.disabled ? CirclePlay : Ban}
+              label={`${key.disabled ? "Enable" : "Disable"} ${key.access_key}`}
+              onClick={() => openDialog(<Toggle accessKey={key} />)}
+            />
             <RemoveButton name={key.access_key} path={() => v1`/keys/${key.access_key}`} effect={effect(key)} />
           </>
         ),
@@ -67,7 +83,13 @@ export function CreateKey({ directory }: { directory: Directory }) {
   }
   return (
     <FormDialog title="Create an access key" submit="Create" onSubmit={create}>
-      <Select label="User" name="user" required help="The key has all the rights of this user." options={[["", "Choose…"], ...directory.users.map(({ name }): [string, string] => [name, name])]} />
+      <Select
+        label="User"
+        name="user"
+        required
+        help="The key has all the rights of this user."
+        options={[["", "Choose…"], ...directory.users.map(({ name }): [string, string] => [name, name])]}
+      />
     </FormDialog>
   );
 }
@@ -79,7 +101,11 @@ export function NewSecret({ user, access_key, secret_key = "" }: Pick<Key, "user
       <Notice tone="warn">Copy the secret key now. It cannot be shown again.</Notice>
       <CopyField label="Access key" value={access_key} />
       <CopyField label="Secret key" value={secret_key} />
-      <div class="form-actions"><Button kind="primary" onClick={close}>Done</Button></div>
+      <div class="form-actions">
+        <Button kind="primary" onClick={close}>
+          Done
+        </Button>
+      </div>
     </Modal>
   );
 }

@@ -13,7 +13,9 @@ import { EditButton, Names, RemoveButton } from "./Rows";
 type Policy = Schema["PolicyDocument"];
 
 const templates = {
-  "Read one bucket": policyOf(allow(["ListBucket", "ListBucketVersions", "GetObject", "GetObjectVersion", "GetObjectTagging"], "BUCKET", "BUCKET/*")),
+  "Read one bucket": policyOf(
+    allow(["ListBucket", "ListBucketVersions", "GetObject", "GetObjectVersion", "GetObjectTagging"], "BUCKET", "BUCKET/*"),
+  ),
   "Full access to one bucket": policyOf(allow(["*"], "BUCKET", "BUCKET/*")),
 };
 
@@ -28,12 +30,20 @@ export const Policies = ({ directory }: { directory: Directory }) => (
       {
         title: "Policy",
         kind: "main",
-        cell: (policy) => <button class="item row" onClick={() => openDialog(<Viewer policy={policy} />)}>{policy.name} {policy.canned && <Badge>Built in</Badge>}</button>,
+        cell: (policy) => (
+          <button class="item row" onClick={() => openDialog(<Viewer policy={policy} />)}>
+            {policy.name} {policy.canned && <Badge>Built in</Badge>}
+          </button>
+        ),
       },
       {
         title: "Attached to",
         optional: true,
-        cell: (policy) => <Names names={namesOf([...directory.users, ...directory.groups].filter((holder) => holder.policies.includes(policy.name)))} />,
+        cell: (policy) => (
+          <Names
+            names={namesOf([...directory.users, ...directory.groups].filter((holder) => holder.policies.includes(policy.name)))}
+          />
+        ),
       },
       {
         title: "Actions",
@@ -42,7 +52,11 @@ export const Policies = ({ directory }: { directory: Directory }) => (
           !policy.canned && (
             <>
               <EditButton name={policy.name} editor={<NamedPolicyEditor directory={directory} policy={policy} />} />
-              <RemoveButton name={policy.name} path={() => v1`/policies/${policy.name}`} effect="Only a policy that no user or group has can be removed." />
+              <RemoveButton
+                name={policy.name}
+                path={() => v1`/policies/${policy.name}`}
+                effect="Only a policy that no user or group has can be removed."
+              />
             </>
           ),
       },
@@ -64,7 +78,9 @@ export const NamedPolicyEditor = ({ directory, policy }: { directory: Directory;
     wide
     submit="Save"
     done="The policy was saved."
-    onSubmit={async (form) => change("PUT", v1`/policies/${policy?.name ?? unused(form.text("name"), directory.policies)}`, form.text("document"))}
+    onSubmit={async (form) =>
+      change("PUT", v1`/policies/${policy?.name ?? unused(form.text("name"), directory.policies)}`, form.text("document"))
+    }
   >
     {!policy && <Field {...nameField} />}
     <PolicyEditor initial={policy ? textOf(policy) : ""} templates={templates} />

@@ -8,13 +8,29 @@ import { FormDialog } from "../../ui/FormDialog";
 import { Badge } from "../../ui/Status";
 
 export const Names = ({ names }: { names: string[] }) =>
-  names.length === 0 ? <span class="muted">None</span> : <div class="row wrap names">{names.map((name) => <Badge key={name}>{name}</Badge>)}</div>;
+  names.length === 0 ? (
+    <span class="muted">None</span>
+  ) : (
+    <div class="row wrap names">
+      {names.map((name) => (
+        <Badge key={name}>{name}</Badge>
+      ))}
+    </div>
+  );
 
-export const EditButton = ({ name, editor }: { name: string; editor: VNode }) => <IconButton icon={Pencil} label={`Edit ${name}`} onClick={() => openDialog(editor)} />;
+export const EditButton = ({ name, editor }: { name: string; editor: VNode }) => (
+  <IconButton icon={Pencil} label={`Edit ${name}`} onClick={() => openDialog(editor)} />
+);
 
 export function RemoveButton({ name, path, effect }: { name: string; path: () => string; effect: string }) {
   const dialog = (
-    <FormDialog title={`Remove ${name}`} submit="Remove" done={`${name} was removed.`} confirm={name} onSubmit={async () => change("DELETE", path())}>
+    <FormDialog
+      title={`Remove ${name}`}
+      submit="Remove"
+      done={`${name} was removed.`}
+      confirm={name}
+      onSubmit={async () => change("DELETE", path())}
+    >
       <p>{effect}</p>
     </FormDialog>
   );

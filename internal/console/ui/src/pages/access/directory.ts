@@ -19,7 +19,14 @@ export const namesOf = (list: { name: string }[]) => list.map(({ name }) => name
 const rule = "Letters, digits and any of - _ . @ + = ,";
 
 /** The field for the name of a user, group or policy. */
-export const nameField = { label: "Name", name: "name", required: true, pattern: "[A-Za-z0-9_.@+=,\\-]+", title: rule, help: rule };
+export const nameField = {
+  label: "Name",
+  name: "name",
+  required: true,
+  pattern: "[A-Za-z0-9_.@+=,\\-]+",
+  title: rule,
+  help: rule,
+};
 
 /** Refuses a name that is taken, where the API would replace the existing entry. */
 export function unused(name: string, list: { name: string }[]): string {

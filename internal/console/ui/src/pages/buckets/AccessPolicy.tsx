@@ -23,13 +23,23 @@ async function load(bucket: string, signal: AbortSignal) {
 export function AccessPolicy({ bucket }: { bucket: string }) {
   const query = useQuery(bucket, (signal) => load(bucket, signal));
   return (
-    <Property title="Access policy" about="Grants or denies access, in addition to user policies." editor={query.data && <Editor bucket={bucket} text={query.data.text} />}>
+    <Property
+      title="Access policy"
+      about="Grants or denies access, in addition to user policies."
+      editor={query.data && <Editor bucket={bucket} text={query.data.text} />}
+    >
       <Loaded query={query}>
         {({ text, isPublic }) => (
           <>
-            <Facts rows={[["Policy", isPublic ? <Badge tone="warn">Public</Badge> : <Badge>{text ? "Custom" : "None"}</Badge>]]} />
+            <Facts
+              rows={[["Policy", isPublic ? <Badge tone="warn">Public</Badge> : <Badge>{text ? "Custom" : "None"}</Badge>]]}
+            />
             {text && <pre tabIndex={0}>{text}</pre>}
-            {text && <button class="link" onClick={() => openDialog(<Remove bucket={bucket} />)}>Remove the policy</button>}
+            {text && (
+              <button class="link" onClick={() => openDialog(<Remove bucket={bucket} />)}>
+                Remove the policy
+              </button>
+            )}
           </>
         )}
       </Loaded>
@@ -38,20 +48,35 @@ export function AccessPolicy({ bucket }: { bucket: string }) {
 }
 
 const Editor = ({ bucket, text }: { bucket: string; text: string }) => (
-  <FormDialog title="Edit the access policy" wide submit="Save" done="The policy was saved." onSubmit={async (form) => void (await sendDocument("PUT", bucketPath(bucket), { policy: "" }, form.text("document")))}>
+  <FormDialog
+    title="Edit the access policy"
+    wide
+    submit="Save"
+    done="The policy was saved."
+    onSubmit={async (form) => void (await sendDocument("PUT", bucketPath(bucket), { policy: "" }, form.text("document")))}
+  >
     <PolicyEditor
       forBucket
       initial={text}
       templates={{
         "Public read": policyOf({ Principal: "*", ...allow(["GetObject"], `${bucket}/*`) }),
-        "One user": policyOf({ Principal: { AWS: "USER" }, ...allow(["ListBucket", "GetObject", "PutObject", "DeleteObject"], bucket, `${bucket}/*`) }),
+        "One user": policyOf({
+          Principal: { AWS: "USER" },
+          ...allow(["ListBucket", "GetObject", "PutObject", "DeleteObject"], bucket, `${bucket}/*`),
+        }),
       }}
     />
   </FormDialog>
 );
 
 const Remove = ({ bucket }: { bucket: string }) => (
-  <FormDialog title="Remove the access policy" submit="Remove" done="The policy was removed." confirm={bucket} onSubmit={async () => void (await call({ method: "DELETE", path: bucketPath(bucket), query: { policy: "" } }))}>
+  <FormDialog
+    title="Remove the access policy"
+    submit="Remove"
+    done="The policy was removed."
+    confirm={bucket}
+    onSubmit={async () => void (await call({ method: "DELETE", path: bucketPath(bucket), query: { policy: "" } }))}
+  >
     <p>Whatever the policy allows or denies stops applying at once.</p>
   </FormDialog>
 );

@@ -24,18 +24,32 @@ export function BucketDetail({ name }: { name: string }) {
   return (
     <>
       <PageHeader title={name} about={current && `Created ${dateTime(current.created)}`} back={["Buckets", href("buckets")]}>
-        {current && <Button icon={Trash2} onClick={() => openDialog(<DeleteBucket bucket={current} />)}>Delete bucket</Button>}
-        <a class="button primary" href={href("objects", name)}><FolderOpen size={16} /> Browse objects</a>
+        {current && (
+          <Button icon={Trash2} onClick={() => openDialog(<DeleteBucket bucket={current} />)}>
+            Delete bucket
+          </Button>
+        )}
+        <a class="button primary" href={href("objects", name)}>
+          <FolderOpen size={16} /> Browse objects
+        </a>
       </PageHeader>
       <Loaded query={query}>
         {(bucket) => (
           <>
             {bucket.usage && (
               <div class="stats">
-                <Stat label="Size" value={bytes(bucket.usage.bytes)}>{bucket.usage.approximate ? "approximate at the moment" : "of all versions, before redundancy"}</Stat>
-                <Stat label="Objects" value={count(bucket.usage.objects)}>current keys</Stat>
-                <Stat label="Versions" value={count(bucket.usage.versions)}>and {plural(bucket.usage.delete_markers, "delete marker")}</Stat>
-                <Stat label="Open uploads" value={bytes(bucket.usage.upload_bytes)}>in unfinished parts</Stat>
+                <Stat label="Size" value={bytes(bucket.usage.bytes)}>
+                  {bucket.usage.approximate ? "approximate at the moment" : "of all versions, before redundancy"}
+                </Stat>
+                <Stat label="Objects" value={count(bucket.usage.objects)}>
+                  current keys
+                </Stat>
+                <Stat label="Versions" value={count(bucket.usage.versions)}>
+                  and {plural(bucket.usage.delete_markers, "delete marker")}
+                </Stat>
+                <Stat label="Open uploads" value={bytes(bucket.usage.upload_bytes)}>
+                  in unfinished parts
+                </Stat>
               </div>
             )}
             <div class="columns">
@@ -68,6 +82,13 @@ const DeleteBucket = ({ bucket: { name, usage } }: { bucket: Bucket }) => (
     }}
   >
     <p>The bucket and its settings are removed. This cannot be undone.</p>
-    <Check name="force" label="Also delete everything in it" help={usage && `${plural(usage.versions, "object version")}, ${bytes(usage.bytes)}. A job does this, and continues if you close the dialog.`} />
+    <Check
+      name="force"
+      label="Also delete everything in it"
+      help={
+        usage &&
+        `${plural(usage.versions, "object version")}, ${bytes(usage.bytes)}. A job does this, and continues if you close the dialog.`
+      }
+    />
   </FormDialog>
 );

@@ -28,7 +28,9 @@ function BucketList() {
     <>
       <PageHeader title="Buckets" about="Usage, redundancy and settings of each bucket.">
         <SearchBox label="Filter buckets" value={filter} onInput={setFilter} />
-        <Button kind="primary" icon={Plus} onClick={() => openDialog(<CreateBucket />)}>Create a bucket</Button>
+        <Button kind="primary" icon={Plus} onClick={() => openDialog(<CreateBucket />)}>
+          Create a bucket
+        </Button>
       </PageHeader>
       <div class="card">
         <Loaded query={query}>
@@ -49,7 +51,9 @@ export const NoBuckets = () => (
     title="No buckets yet"
     action={
       <div class="row wrap">
-        <Button kind="primary" icon={Plus} onClick={() => openDialog(<CreateBucket />)}>Create your first bucket</Button>
+        <Button kind="primary" icon={Plus} onClick={() => openDialog(<CreateBucket />)}>
+          Create your first bucket
+        </Button>
         {!isRoot() && <Button onClick={() => openDialog(<OpenLocation />)}>Open a bucket by name</Button>}
       </div>
     }
@@ -69,7 +73,10 @@ const BucketTable = ({ rows }: { rows: Bucket[] }) => (
         kind: "main",
         cell: (b) => (
           <div class="row wrap">
-            <a class="item row" href={href("buckets", b.name)}><Database size={16} class="accent" />{b.name}</a>
+            <a class="item row" href={href("buckets", b.name)}>
+              <Database size={16} class="accent" />
+              {b.name}
+            </a>
             {b.versioning === "enabled" && <Badge>Versioned</Badge>}
             {b.object_lock && <Badge>Object Lock</Badge>}
             {b.replicate && <Badge>Replicated</Badge>}
@@ -78,10 +85,27 @@ const BucketTable = ({ rows }: { rows: Bucket[] }) => (
         ),
       },
       { title: "Objects", kind: "number", optional: true, cell: (b) => (b.usage ? count(b.usage.objects) : "–") },
-      { title: "Size", kind: "number", cell: (b) => <>{b.usage ? bytes(b.usage.bytes) : "–"}{!!b.quota_bytes && <span class="muted optional"> of {bytes(b.quota_bytes)}</span>}</> },
+      {
+        title: "Size",
+        kind: "number",
+        cell: (b) => (
+          <>
+            {b.usage ? bytes(b.usage.bytes) : "–"}
+            {!!b.quota_bytes && <span class="muted optional"> of {bytes(b.quota_bytes)}</span>}
+          </>
+        ),
+      },
       { title: "Redundancy", optional: true, cell: (b) => describePolicy(b.policy) },
       { title: "Can lose", optional: true, cell: (b) => <Tolerance of={b.tolerance} /> },
-      { title: "Actions", kind: "narrow", cell: (b) => <Button icon={FolderOpen} aria-label={`Browse ${b.name}`} onClick={() => navigate(href("objects", b.name))}><span class="optional">Browse</span></Button> },
+      {
+        title: "Actions",
+        kind: "narrow",
+        cell: (b) => (
+          <Button icon={FolderOpen} aria-label={`Browse ${b.name}`} onClick={() => navigate(href("objects", b.name))}>
+            <span class="optional">Browse</span>
+          </Button>
+        ),
+      },
     ]}
   />
 );

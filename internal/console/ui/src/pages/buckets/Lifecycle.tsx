@@ -20,7 +20,11 @@ function describe({ prefix, expire, noncurrent, abort, extras }: Rule): string {
 
 export function Lifecycle({ bucket }: { bucket: string }) {
   const query = useQuery(bucket, (signal) => getRules(bucket, signal));
-  const add = query.data && <Button icon={Plus} onClick={() => openDialog(<Editor bucket={bucket} />)}>Add a rule</Button>;
+  const add = query.data && (
+    <Button icon={Plus} onClick={() => openDialog(<Editor bucket={bucket} />)}>
+      Add a rule
+    </Button>
+  );
   return (
     <Card title="Lifecycle" about="Rules that remove old objects, versions and uploads." actions={add}>
       <Loaded query={query}>
@@ -33,15 +37,32 @@ export function Lifecycle({ bucket }: { bucket: string }) {
               rows={rules}
               id={(rule) => rule.id}
               columns={[
-                { title: "Rule", kind: "main", cell: (rule) => <><p class="strong">{rule.id}</p><p class="muted small">{describe(rule)}</p></> },
+                {
+                  title: "Rule",
+                  kind: "main",
+                  cell: (rule) => (
+                    <>
+                      <p class="strong">{rule.id}</p>
+                      <p class="muted small">{describe(rule)}</p>
+                    </>
+                  ),
+                },
                 { title: "State", cell: (rule) => (rule.enabled ? <Badge tone="good">Enabled</Badge> : <Badge>Disabled</Badge>) },
                 {
                   title: "Actions",
                   kind: "narrow",
                   cell: (rule) => (
                     <>
-                      <IconButton icon={Pencil} label={`Edit ${rule.id}`} onClick={() => openDialog(<Editor bucket={bucket} rule={rule} />)} />
-                      <IconButton icon={Trash2} label={`Remove ${rule.id}`} onClick={() => openDialog(<Remove bucket={bucket} rule={rule} />)} />
+                      <IconButton
+                        icon={Pencil}
+                        label={`Edit ${rule.id}`}
+                        onClick={() => openDialog(<Editor bucket={bucket} rule={rule} />)}
+                      />
+                      <IconButton
+                        icon={Trash2}
+                        label={`Remove ${rule.id}`}
+                        onClick={() => openDialog(<Remove bucket={bucket} rule={rule} />)}
+                      />
                     </>
                   ),
                 },
@@ -66,7 +87,13 @@ function Editor({ bucket, rule }: { bucket: string; rule?: Rule }) {
       abort: form.text("abort"),
     });
   return (
-    <FormDialog title={rule ? "Edit the lifecycle rule" : "Add a lifecycle rule"} submit="Save" done="The rule was saved." confirm={bucket} onSubmit={save}>
+    <FormDialog
+      title={rule ? "Edit the lifecycle rule" : "Add a lifecycle rule"}
+      submit="Save"
+      done="The rule was saved."
+      confirm={bucket}
+      onSubmit={save}
+    >
       <p>The rule also applies to existing objects, and may delete them soon after you save it.</p>
       <div class="pair">
         <Field label="Rule name" name="rule" required maxLength={255} defaultValue={rule?.id} />
@@ -82,7 +109,13 @@ function Editor({ bucket, rule }: { bucket: string; rule?: Rule }) {
 }
 
 const Remove = ({ bucket, rule }: { bucket: string; rule: Rule }) => (
-  <FormDialog title="Remove the lifecycle rule" submit="Remove" done="The rule was removed." confirm={rule.id} onSubmit={() => changeRule(bucket, rule.id)}>
+  <FormDialog
+    title="Remove the lifecycle rule"
+    submit="Remove"
+    done="The rule was removed."
+    confirm={rule.id}
+    onSubmit={() => changeRule(bucket, rule.id)}
+  >
     <p>{describe(rule)}</p>
   </FormDialog>
 );

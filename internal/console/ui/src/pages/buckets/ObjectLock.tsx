@@ -39,12 +39,28 @@ function Editor({ bucket }: BucketProps) {
         })
       }
     >
-      {!bucket.object_lock && <Notice tone="warn">This enables Object Lock and versioning. Neither can be turned off again.</Notice>}
-      <Select label="Default retention" initial={mode} onChoose={setMode} options={Object.entries(modes).map(([value, [label]]) => [value, label])} help={modes[mode]?.[1]} />
+      {!bucket.object_lock && (
+        <Notice tone="warn">This enables Object Lock and versioning. Neither can be turned off again.</Notice>
+      )}
+      <Select
+        label="Default retention"
+        initial={mode}
+        onChoose={setMode}
+        options={Object.entries(modes).map(([value, [label]]) => [value, label])}
+        help={modes[mode]?.[1]}
+      />
       {mode !== "enabled" && (
         <div class="pair">
           <Field label="Period" name="period" type="number" min={1} required defaultValue={period} />
-          <Select label="Unit" name="unit" initial={unit.startsWith("year") ? "years" : "days"} options={[["days", "Days"], ["years", "Years"]]} />
+          <Select
+            label="Unit"
+            name="unit"
+            initial={unit.startsWith("year") ? "years" : "days"}
+            options={[
+              ["days", "Days"],
+              ["years", "Years"],
+            ]}
+          />
         </div>
       )}
     </FormDialog>

@@ -8,8 +8,26 @@ import { Card } from "../../ui/Layout";
 
 export type BucketProps = { bucket: Bucket };
 
-export const changeBucket = (bucket: Bucket, properties: Schema["BucketChange"]) => change("PATCH", v1`/buckets/${bucket.name}`, properties);
+export const changeBucket = (bucket: Bucket, properties: Schema["BucketChange"]) =>
+  change("PATCH", v1`/buckets/${bucket.name}`, properties);
 
-export const Property = ({ editor, ...card }: { title: string; about: string; editor?: VNode | false; children: ComponentChildren }) => (
-  <Card {...card} actions={editor && <Button aria-label={`Edit ${card.title}`} onClick={() => openDialog(editor)}>Edit</Button>} />
+export const Property = ({
+  editor,
+  ...card
+}: {
+  title: string;
+  about: string;
+  editor?: VNode | false;
+  children: ComponentChildren;
+}) => (
+  <Card
+    {...card}
+    actions={
+      editor && (
+        <Button aria-label={`Edit ${card.title}`} onClick={() => openDialog(editor)}>
+          Edit
+        </Button>
+      )
+    }
+  />
 );

@@ -35,9 +35,24 @@ const Editor = ({ bucket }: BucketProps) => (
     title="Edit the quota"
     submit="Save"
     done="The quota was changed."
-    onSubmit={async (form) => changeBucket(bucket, { quota_bytes: parseBytes(form.text("bytes") || "0"), quota_objects: Number(form.text("objects")) })}
+    onSubmit={async (form) =>
+      changeBucket(bucket, { quota_bytes: parseBytes(form.text("bytes") || "0"), quota_objects: Number(form.text("objects")) })
+    }
   >
-    <Field label="Size limit" name="bytes" placeholder="No limit" defaultValue={bucket.quota_bytes ? exactBytes(bucket.quota_bytes) : ""} help="Such as 500 GiB. All versions and open uploads count." />
-    <Field label="Object limit" name="objects" type="number" min={0} placeholder="No limit" defaultValue={String(bucket.quota_objects ?? "")} />
+    <Field
+      label="Size limit"
+      name="bytes"
+      placeholder="No limit"
+      defaultValue={bucket.quota_bytes ? exactBytes(bucket.quota_bytes) : ""}
+      help="Such as 500 GiB. All versions and open uploads count."
+    />
+    <Field
+      label="Object limit"
+      name="objects"
+      type="number"
+      min={0}
+      placeholder="No limit"
+      defaultValue={String(bucket.quota_objects ?? "")}
+    />
   </FormDialog>
 );

@@ -17,7 +17,10 @@ const presets: [string, string][] = [
 ];
 
 export const describePolicy = (policy: string) =>
-  policy.replace(/copies=(\d+)/, (_, n) => (n === "1" ? "1 copy" : `${n} copies`)).replace("ec=", "Erasure coding ").replace(",", ", ");
+  policy
+    .replace(/copies=(\d+)/, (_, n) => (n === "1" ? "1 copy" : `${n} copies`))
+    .replace("ec=", "Erasure coding ")
+    .replace(",", ", ");
 
 function failuresSurvived(policy: string): number | undefined {
   const [, parity, copies] = /^(?:ec=\d+\+(\d+)|copies=(\d+))/i.exec(policy.replaceAll(" ", "")) ?? [];
@@ -40,7 +43,16 @@ export function PolicyField({ current, onChoose }: { current: string; onChoose?:
           onChoose?.(value === "other" ? current : value);
         }}
       />
-      {choice === "other" && <Field label="Policy" name="policy" required defaultValue={current} help="copies=N, or ec=K+M for K data and M parity shards." onInput={(event) => onChoose?.(event.currentTarget.value)} />}
+      {choice === "other" && (
+        <Field
+          label="Policy"
+          name="policy"
+          required
+          defaultValue={current}
+          help="copies=N, or ec=K+M for K data and M parity shards."
+          onInput={(event) => onChoose?.(event.currentTarget.value)}
+        />
+      )}
     </>
   );
 }
@@ -63,13 +75,37 @@ function Editor({ bucket }: BucketProps) {
   const [before, after] = [failuresSurvived(bucket.policy) ?? 0, failuresSurvived(policy)];
   const lower = after !== undefined && after < before;
   const save = (form: Values) =>
-    changeBucket(bucket, { policy: policy === bucket.policy ? undefined : form.text("policy"), min_copies: Number(form.text("min")), force: lower && after === 0 });
+    changeBucket(bucket, {
+      policy: policy === bucket.policy ? undefined : form.text("policy"),
+      min_copies: Number(form.text("min")),
+      force: lower && after === 0,
+    });
   return (
-    <FormDialog title="Edit redundancy" submit="Save" done="The redundancy was changed." confirm={lower ? bucket.name : undefined} onSubmit={save}>
+    <FormDialog
+      title="Edit redundancy"
+      submit="Save"
+      done="The redundancy was changed."
+      confirm={lower ? bucket.name : undefined}
+      onSubmit={save}
+    >
       <p>A job converts the stored objects. They stay readable and writable meanwhile.</p>
       <PolicyField current={bucket.policy} onChoose={setPolicy} />
-      <Field label="Replicas needed to write" name="min" type="number" min={1} max={16} defaultValue={String(bucket.min_copies || "")} help="Leave it empty for the default: one less than the number of copies." />
-      {lower && <Notice tone="warn">{after === 0 ? "The bucket will lose data when any one disk fails." : `The failures that the bucket survives drop from ${before} to ${after}.`}</Notice>}
+      <Field
+        label="Replicas needed to write"
+        name="min"
+        type="number"
+        min={1}
+        max={16}
+        defaultValue={String(bucket.min_copies || "")}
+        help="Leave it empty for the default: one less than the number of copies."
+      />
+      {lower && (
+        <Notice tone="warn">
+          {after === 0
+            ? "The bucket will lose data when any one disk fails."
+            : `The failures that the bucket survives drop from ${before} to ${after}.`}
+        </Notice>
+      )}
     </FormDialog>
   );
 }

@@ -15,16 +15,28 @@ import { Badge } from "../../ui/Status";
 import { changeBucket, Property, type BucketProps } from "./Property";
 
 export const Replication = ({ bucket }: BucketProps) => (
-  <Property title="Replication" about="Keeps a copy in another ais cluster or S3 store." editor={isRoot() && <Editor bucket={bucket} />}>
+  <Property
+    title="Replication"
+    about="Keeps a copy in another ais cluster or S3 store."
+    editor={isRoot() && <Editor bucket={bucket} />}
+  >
     {bucket.replicate ? <Status bucket={bucket} /> : <Facts rows={[["State", <Badge>Off</Badge>]]} />}
-    {bucket.replicate && isRoot() && <button class="link" onClick={() => openDialog(<Stop bucket={bucket} />)}>Stop replicating</button>}
+    {bucket.replicate && isRoot() && (
+      <button class="link" onClick={() => openDialog(<Stop bucket={bucket} />)}>
+        Stop replicating
+      </button>
+    )}
   </Property>
 );
 
 const states = { synced: ["good", "In sync"], syncing: ["info", "Catching up"], failing: ["bad", "Failing"] } as const;
 
 function Status({ bucket }: BucketProps) {
-  const query = useQuery(bucket.name, (signal) => get<Schema["ReplicationStatus"]>(v1`/buckets/${bucket.name}/replication`, signal), 3000);
+  const query = useQuery(
+    bucket.name,
+    (signal) => get<Schema["ReplicationStatus"]>(v1`/buckets/${bucket.name}/replication`, signal),
+    3000,
+  );
   return (
     <Loaded query={query}>
       {(status) => (
@@ -38,8 +50,14 @@ function Status({ bucket }: BucketProps) {
             ]}
           />
           {status.last_error && status.state === "failing" && <Notice tone="bad">{sentence(status.last_error)}</Notice>}
-          {status.data_lost && <Notice tone="warn">This cluster has lost data. The destination may hold the only copy of some objects.</Notice>}
-          {status.prune_needed && <Notice tone="warn">The destination may still hold objects that were deleted here. A replicate job with the option prune removes them.</Notice>}
+          {status.data_lost && (
+            <Notice tone="warn">This cluster has lost data. The destination may hold the only copy of some objects.</Notice>
+          )}
+          {status.prune_needed && (
+            <Notice tone="warn">
+              The destination may still hold objects that were deleted here. A replicate job with the option prune removes them.
+            </Notice>
+          )}
           <Objects title="Failed objects" objects={status.failed} />
           <Objects title="Skipped objects" objects={status.skipped} />
         </>
@@ -67,7 +85,12 @@ function Editor({ bucket }: BucketProps) {
   async function save(form: Values) {
     const name = remote === newRemote ? form.text("remote") : remote;
     if (remote === newRemote) {
-      await change("POST", v1`/remotes`, { name, url: form.text("url"), access_key: form.text("access"), secret_key: form.raw("secret") });
+      await change("POST", v1`/remotes`, {
+        name,
+        url: form.text("url"),
+        access_key: form.text("access"),
+        secret_key: form.raw("secret"),
+      });
       setChoice(name); // it exists now, also if the next step fails
     }
     return changeBucket(bucket, { replicate: `${name}/${form.text("destination")}` });
@@ -75,10 +98,21 @@ function Editor({ bucket }: BucketProps) {
 
   return (
     <FormDialog title="Edit replication" submit="Save" done="Replication is set up." disabled={!query.data} onSubmit={save}>
-      <p>Existing objects and all later writes and deletes go to the destination, and replace objects with the same keys there.</p>
+      <p>
+        Existing objects and all later writes and deletes go to the destination, and replace objects with the same keys there.
+      </p>
       <Loaded query={query}>
         {({ remotes }) => (
-          <Select key={remotes.length} label="Remote" initial={remote} onChoose={setChoice} options={[...remotes.map(({ name, url }): [string, string] => [name, `${name} (${url})`]), [newRemote, "Add a remote…"]]} />
+          <Select
+            key={remotes.length}
+            label="Remote"
+            initial={remote}
+            onChoose={setChoice}
+            options={[
+              ...remotes.map(({ name, url }): [string, string] => [name, `${name} (${url})`]),
+              [newRemote, "Add a remote…"],
+            ]}
+          />
         )}
       </Loaded>
       {query.data && remote === newRemote && (
@@ -89,13 +123,27 @@ function Editor({ bucket }: BucketProps) {
           <SecretField />
         </div>
       )}
-      <Field label="Destination bucket" name="destination" required defaultValue={path.join("/")} help="BUCKET or BUCKET/PREFIX. The bucket must exist on the remote." />
+      <Field
+        label="Destination bucket"
+        name="destination"
+        required
+        defaultValue={path.join("/")}
+        help="BUCKET or BUCKET/PREFIX. The bucket must exist on the remote."
+      />
     </FormDialog>
   );
 }
 
 const Stop = ({ bucket }: BucketProps) => (
-  <FormDialog title="Stop replicating" submit="Stop" done="Replication has stopped." confirm={bucket.name} onSubmit={() => changeBucket(bucket, { replicate: "" })}>
-    <p>The objects at <code>{bucket.replicate}</code> stay, but are no longer updated.</p>
+  <FormDialog
+    title="Stop replicating"
+    submit="Stop"
+    done="Replication has stopped."
+    confirm={bucket.name}
+    onSubmit={() => changeBucket(bucket, { replicate: "" })}
+  >
+    <p>
+      The objects at <code>{bucket.replicate}</code> stay, but are no longer updated.
+    </p>
   </FormDialog>
 );

@@ -12,5 +12,9 @@ export const isDegraded = (t: Figures) => t.nodes < t.promised_nodes || t.disks 
 export function Tolerance({ of }: { of?: Figures }) {
   if (!of) return <span class="muted">–</span>;
   if (isUnreadable(of)) return <Badge tone="bad">Partly unreadable</Badge>;
-  return <Badge tone={isDegraded(of) || of.disks === 0 ? "warn" : "good"}>{plural(of.nodes, "node")} or {plural(of.disks, "disk")}</Badge>;
+  return (
+    <Badge tone={isDegraded(of) || of.disks === 0 ? "warn" : "good"}>
+      {plural(of.nodes, "node")} or {plural(of.disks, "disk")}
+    </Badge>
+  );
 }

@@ -20,14 +20,33 @@ export function JobDetail({ id }: { id: string }) {
   return (
     <>
       <PageHeader title={current?.kind ?? "Job"} about={id} back={["Jobs", href("jobs")]}>
-        {current && isRoot() && !isFinished(current) && <Button icon={Square} onClick={() => openDialog(<StopJob job={current} />)}>Stop</Button>}
+        {current && isRoot() && !isFinished(current) && (
+          <Button icon={Square} onClick={() => openDialog(<StopJob job={current} />)}>
+            Stop
+          </Button>
+        )}
       </PageHeader>
       <Loaded query={query}>
         {(job) => (
           <>
-            {job.error && <Notice tone={job.state === "failed" ? "bad" : "plain"} title={job.state === "failed" ? "Why it failed" : "Why it ended"}>{sentence(job.error)}</Notice>}
-            {job.why && !job.error?.includes(job.why) && <Notice tone="warn" title="Last error">{sentence(job.why)}</Notice>}
-            {job.waiting && <Notice tone="info" title="Why it waits">{sentence(job.waiting)}</Notice>}
+            {job.error && (
+              <Notice
+                tone={job.state === "failed" ? "bad" : "plain"}
+                title={job.state === "failed" ? "Why it failed" : "Why it ended"}
+              >
+                {sentence(job.error)}
+              </Notice>
+            )}
+            {job.why && !job.error?.includes(job.why) && (
+              <Notice tone="warn" title="Last error">
+                {sentence(job.why)}
+              </Notice>
+            )}
+            {job.waiting && (
+              <Notice tone="info" title="Why it waits">
+                {sentence(job.waiting)}
+              </Notice>
+            )}
             <Card title="Progress" actions={<JobState job={job} />}>
               <Progress job={job} detailed />
               <Parts job={job} />
@@ -39,7 +58,12 @@ export function JobDetail({ id }: { id: string }) {
                   ["Duplicate of", job.duplicate_of && <a href={href("jobs", job.duplicate_of)}>{job.duplicate_of}</a>],
                   ["Runs on", job.node],
                   ["Target", job.target],
-                  ["Parameters", Object.entries(job.parameters ?? {}).map(([name, value]) => `${name}=${value}`).join(", ")],
+                  [
+                    "Parameters",
+                    Object.entries(job.parameters ?? {})
+                      .map(([name, value]) => `${name}=${value}`)
+                      .join(", "),
+                  ],
                   ["Objects skipped", job.left && count(job.left)],
                   ["Attempts without progress", job.tries],
                   ["Created", dateTime(job.created)],
@@ -56,10 +80,18 @@ export function JobDetail({ id }: { id: string }) {
 }
 
 const StopJob = ({ job }: { job: Job }) => (
-  <FormDialog title={`Stop ${job.kind}`} submit="Stop the job" danger done="The job was stopped." onSubmit={() => change("POST", v1`/xactions/${job.id}/stop`)}>
+  <FormDialog
+    title={`Stop ${job.kind}`}
+    submit="Stop the job"
+    danger
+    done="The job was stopped."
+    onSubmit={() => change("POST", v1`/xactions/${job.id}/stop`)}
+  >
     <p>
       Work that is done stays done.{" "}
-      {job.kind === "rebalance" ? "Missing replicas are not restored until the next rebalance." : "If the cluster started the job by itself, it may start it again later."}
+      {job.kind === "rebalance"
+        ? "Missing replicas are not restored until the next rebalance."
+        : "If the cluster started the job by itself, it may start it again later."}
     </p>
   </FormDialog>
 );

@@ -20,28 +20,50 @@ export const Jobs = ({ route }: { route: Route }) => (route.name ? <JobDetail id
 
 function JobList() {
   const query = useQuery("jobs", (signal) => get<Schema["Xactions"]>(v1`/xactions`, signal), 2000);
-  const detected = useQuery("detected", (signal) => get<Schema["Xactions"]>(v1`/xactions`, signal, { state: "pending", candidates: true }), 10_000);
+  const detected = useQuery(
+    "detected",
+    (signal) => get<Schema["Xactions"]>(v1`/xactions`, signal, { state: "pending", candidates: true }),
+    10_000,
+  );
   const [filter, setFilter] = useState("");
   const candidates = detected.data?.candidates ?? [];
-  const matches = (job: Job) => [job.id, job.kind, job.bucket, job.state].join(" ").toLowerCase().includes(filter.trim().toLowerCase());
+  const matches = (job: Job) =>
+    [job.id, job.kind, job.bucket, job.state].join(" ").toLowerCase().includes(filter.trim().toLowerCase());
   return (
     <>
       <PageHeader title="Jobs" about="Long-running work. It continues when you close the console.">
         <SearchBox label="Filter jobs" value={filter} onInput={setFilter} />
-        {isRoot() && <Button kind="primary" icon={Play} onClick={() => openDialog(<StartJob />)}>Start a job</Button>}
+        {isRoot() && (
+          <Button kind="primary" icon={Play} onClick={() => openDialog(<StartJob />)}>
+            Start a job
+          </Button>
+        )}
       </PageHeader>
       <Loaded query={query}>
         {({ xactions }) => {
           const jobs = xactions.filter(matches).reverse();
           return (
             <>
-              <JobTable title="In progress" jobs={jobs.filter((job) => !isFinished(job))} none={filter ? "No running job matches" : "No job is running"} />
+              <JobTable
+                title="In progress"
+                jobs={jobs.filter((job) => !isFinished(job))}
+                none={filter ? "No running job matches" : "No job is running"}
+              />
               {candidates.length > 0 && (
                 <Card title="Detected work" about="The cluster starts these jobs by itself, the most urgent first.">
-                  {candidates.slice(0, 10).map((work, i) => <p key={i}><span class="strong">{work.kind}</span> {work.bucket ?? work.target} <span class="muted">{sentence(work.reason)}</span></p>)}
+                  {candidates.slice(0, 10).map((work, i) => (
+                    <p key={i}>
+                      <span class="strong">{work.kind}</span> {work.bucket ?? work.target}{" "}
+                      <span class="muted">{sentence(work.reason)}</span>
+                    </p>
+                  ))}
                 </Card>
               )}
-              <JobTable title="Finished" jobs={jobs.filter(isFinished)} none={filter ? "No finished job matches" : "No job has finished yet"} />
+              <JobTable
+                title="Finished"
+                jobs={jobs.filter(isFinished)}
+                none={filter ? "No finished job matches" : "No job has finished yet"}
+              />
             </>
           );
         }}
@@ -65,7 +87,9 @@ const JobTable = ({ title, jobs, none }: { title: string; jobs: Job[]; none: str
             kind: "main",
             cell: (job) => (
               <>
-                <a class="item" href={href("jobs", job.id)}>{job.kind} <span class="muted">{job.bucket ?? job.id}</span></a>
+                <a class="item" href={href("jobs", job.id)}>
+                  {job.kind} <span class="muted">{job.bucket ?? job.id}</span>
+                </a>
                 {reasonOf(job) && <p class={`small ${job.state === "failed" ? "bad toned" : "muted"}`}>{reasonOf(job)}</p>}
               </>
             ),

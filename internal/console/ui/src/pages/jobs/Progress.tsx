@@ -17,7 +17,9 @@ const states: Record<Job["state"] | "unknown", [Tone, string]> = {
 
 export const isFinished = (job: Job) => ["completed", "failed", "aborted", "duplicate"].includes(job.state);
 
-export const JobState = ({ job }: { job: { state: keyof typeof states } }) => <Badge tone={states[job.state][0]}>{states[job.state][1]}</Badge>;
+export const JobState = ({ job }: { job: { state: keyof typeof states } }) => (
+  <Badge tone={states[job.state][0]}>{states[job.state][1]}</Badge>
+);
 
 /** Why a job failed, waits or retries. */
 export function reasonOf(job: Job): string | undefined {

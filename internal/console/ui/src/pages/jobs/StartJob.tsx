@@ -12,9 +12,6 @@ import { Loaded } from "../../ui/States";
 type Kind = Schema["XactionKinds"]["kinds"][number];
 type Options = [string, string][];
 
-/** The kinds that take a bucket, and cover all buckets without one. */
-const bucketOptional = ["ec", "expire", "inspect"];
-
 /** The kinds that delete or overwrite objects, and the options that make other kinds do so. */
 const destructiveKinds = ["delete-prefix", "remove-bucket", "copy-bucket"];
 const destructiveFlags = ["final", "prune"];
@@ -28,7 +25,9 @@ async function loadChoices(signal: AbortSignal) {
   return {
     kinds: kinds.filter((kind) => kind.startable),
     buckets: buckets.map(({ name }) => [name, name]) as Options,
-    targets: map.nodes.filter((node) => node.roles.includes("target")).map((node) => [node.id, `${node.addresses.public} (${node.id})`]) as Options,
+    targets: map.nodes
+      .filter((node) => node.roles.includes("target"))
+      .map((node) => [node.id, `${node.addresses.public} (${node.id})`]) as Options,
   };
 }
 
@@ -50,7 +49,13 @@ export function StartJob() {
   }
 
   return (
-    <FormDialog title="Start a job" submit="Start" disabled={!kind} confirm={destructive && affected ? affected : undefined} onSubmit={start}>
+    <FormDialog
+      title="Start a job"
+      submit="Start"
+      disabled={!kind}
+      confirm={destructive && affected ? affected : undefined}
+      onSubmit={start}
+    >
       <Loaded query={query}>
         {({ kinds, ...options }) => (
           <>
@@ -76,15 +81,23 @@ export function StartJob() {
 }
 
 function Arguments({ kind, buckets, targets }: { kind: Kind; buckets: Options; targets: Options }) {
-  const optional = bucketOptional.includes(kind.name);
+  const optional = kind.bucket_optional;
   return (
     <>
-      {(kind.scope === "bucket" || optional) && <Select label="Bucket" name="bucket" required={!optional} options={[["", optional ? "All buckets" : "Choose…"], ...buckets]} />}
+      {(kind.scope === "bucket" || optional) && (
+        <Select
+          label="Bucket"
+          name="bucket"
+          required={!optional}
+          options={[["", optional ? "All buckets" : "Choose…"], ...buckets]}
+        />
+      )}
       {kind.parameters.map(({ name, says, required, flag }) => {
         const field = { name: "p-" + name, label: name.charAt(0).toUpperCase() + name.slice(1), help: sentence(says) };
         if (flag) return <Check key={name} {...field} value="true" />;
         if (name === "to") return <Select key={name} {...field} required={required} options={[["", "Choose…"], ...buckets]} />;
-        if (name === "target") return <Select key={name} {...field} help={undefined} options={[["", "All targets"], ...targets]} />;
+        if (name === "target")
+          return <Select key={name} {...field} help={undefined} options={[["", "All targets"], ...targets]} />;
         return <Field key={name} {...field} required={required && name !== "prefix"} />;
       })}
     </>

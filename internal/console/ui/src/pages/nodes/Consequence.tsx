@@ -34,15 +34,25 @@ export function Consequence({ path, body, risk, children, ...dialog }: Props) {
     }
   });
   return (
-    <FormDialog {...dialog} disabled={!preview.data?.warnings} onSubmit={async (form) => void (await change("POST", path, body, { force: form.has("force") || undefined }))}>
+    <FormDialog
+      {...dialog}
+      disabled={!preview.data?.warnings}
+      onSubmit={async (form) => void (await change("POST", path, body, { force: form.has("force") || undefined }))}
+    >
       {children}
       <Loaded query={preview}>
         {({ refusal, warnings }) => (
           <>
-            {refusal && <Notice tone="bad" title="The cluster refuses this">{sentence(refusal)}</Notice>}
+            {refusal && (
+              <Notice tone="bad" title="The cluster refuses this">
+                {sentence(refusal)}
+              </Notice>
+            )}
             {!!warnings?.length && (
               <Notice tone="warn" title="Effect on redundancy">
-                {warnings.map((warning) => <p key={warning}>{sentence(warning)}</p>)}
+                {warnings.map((warning) => (
+                  <p key={warning}>{sentence(warning)}</p>
+                ))}
               </Notice>
             )}
             {!refusal && warnings?.length === 0 && <Notice tone="good">The cluster's checks found no loss of redundancy.</Notice>}

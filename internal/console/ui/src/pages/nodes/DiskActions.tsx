@@ -15,7 +15,15 @@ export const AttachDisk = ({ node }: { node: ClusterNode }) => (
     onSubmit={(form) => change("POST", v1`/nodes/${node.id}/mountpaths/attach`, { path: form.text("path") })}
   >
     <p>A resilver moves a share of this node's data to the new disk. The node keeps serving, and redundancy does not change.</p>
-    <Field label="Directory" name="path" required pattern="/.*" title="An absolute path" placeholder="/mnt/disk3" help="The disk must be mounted there on the node." />
+    <Field
+      label="Directory"
+      name="path"
+      required
+      pattern="/.*"
+      title="An absolute path"
+      placeholder="/mnt/disk3"
+      help="The disk must be mounted there on the node."
+    />
   </FormDialog>
 );
 
@@ -37,7 +45,14 @@ export const DetachDisk = ({ node, disk }: Props) => (
 );
 
 export const EnableDisk = ({ node, disk }: Props) => (
-  <FormDialog title="Enable the disk" submit="Enable" done="The disk is enabled." onSubmit={() => change("POST", v1`/nodes/${node.id}/mountpaths/enable`, { path: disk.id })}>
-    <p><code>{disk.path}</code> returns to service, and a resilver moves its share of the node's data back to it.</p>
+  <FormDialog
+    title="Enable the disk"
+    submit="Enable"
+    done="The disk is enabled."
+    onSubmit={() => change("POST", v1`/nodes/${node.id}/mountpaths/enable`, { path: disk.id })}
+  >
+    <p>
+      <code>{disk.path}</code> returns to service, and a resilver moves its share of the node's data back to it.
+    </p>
   </FormDialog>
 );

@@ -14,13 +14,17 @@ export function DiskRow({ node, disk }: { node: ClusterNode; disk: Disk }) {
     <div class="disk" role="group" aria-label={`Disk ${disk.path}`}>
       <div class="row">
         <HardDrive size={16} class="muted" />
-        <span class="grow truncate path mono" title={disk.path}><bdi>{disk.path}</bdi></span>
+        <span class="grow truncate path mono" title={disk.path}>
+          <bdi>{disk.path}</bdi>
+        </span>
         {disk.state !== "enabled" && <Badge tone={disk.state === "lost" ? "bad" : "warn"}>{disk.state}</Badge>}
         {disk.full && <Badge tone="bad">full</Badge>}
         {isRoot() && (disk.state === "lost" || disk.state === "disabled") && (
           <IconButton icon={CirclePlay} label="Enable" onClick={() => openDialog(<EnableDisk node={node} disk={disk} />)} />
         )}
-        {isRoot() && disk.state !== "detaching" && <IconButton icon={Unplug} label="Detach" onClick={() => openDialog(<DetachDisk node={node} disk={disk} />)} />}
+        {isRoot() && disk.state !== "detaching" && (
+          <IconButton icon={Unplug} label="Detach" onClick={() => openDialog(<DetachDisk node={node} disk={disk} />)} />
+        )}
       </div>
       <Meter label="Space in use" share={share} tone={fullness(share)} />
       <p class="muted small">

@@ -20,7 +20,17 @@ export function Movement({ cluster }: { cluster: Cluster }) {
   return (
     <>
       {shown.map((job) => (
-        <Card key={job.id} title={titles[job.kind]![0]} about={titles[job.kind]![1]} actions={<><JobState job={job} /><a href={href("jobs", job.id)}>Details</a></>}>
+        <Card
+          key={job.id}
+          title={titles[job.kind]![0]}
+          about={titles[job.kind]![1]}
+          actions={
+            <>
+              <JobState job={job} />
+              <a href={href("jobs", job.id)}>Details</a>
+            </>
+          }
+        >
           <Progress job={job} detailed />
           {!isFinished(job) && <Parts job={job} names={new Map(cluster.nodes.map((node) => [node.id, node.addresses.public]))} />}
         </Card>

@@ -32,10 +32,18 @@ export function Decommission({ node }: Props) {
       path={v1`/cluster/nodes/${node.id}/decommission`}
       risk="The remaining nodes may lack the space or the redundancy for the data."
     >
-      <p>The node's data moves to the other nodes, and then it leaves the cluster for good. You can cancel until the move has finished.</p>
+      <p>
+        The node's data moves to the other nodes, and then it leaves the cluster for good. You can cancel until the move has
+        finished.
+      </p>
       {moves.length > 0 && (
         <p class="strong">
-          About {bytes(sum(moves, (move) => move.bytes_in))} in {plural(sum(moves, (move) => move.objects_in), "object")} will move to {plural(moves.length, "node")}.
+          About {bytes(sum(moves, (move) => move.bytes_in))} in{" "}
+          {plural(
+            sum(moves, (move) => move.objects_in),
+            "object",
+          )}{" "}
+          will move to {plural(moves.length, "node")}.
         </p>
       )}
       <ThisNode node={node} />
@@ -46,11 +54,18 @@ export function Decommission({ node }: Props) {
 export function Activate({ node }: Props) {
   const action = node.state === "maintenance" ? "End maintenance" : "Cancel decommission";
   return (
-    <FormDialog title={`${action} of ${node.addresses.public}`} submit={action} done="The node is returning to service." onSubmit={() => change("POST", v1`/cluster/nodes/${node.id}/activate`)}>
+    <FormDialog
+      title={`${action} of ${node.addresses.public}`}
+      submit={action}
+      done="The node is returning to service."
+      onSubmit={() => change("POST", v1`/cluster/nodes/${node.id}/activate`)}
+    >
       <p>The node serves again as soon as it is running, and backfills the writes that it missed.</p>
     </FormDialog>
   );
 }
 
 const ThisNode = ({ node }: Props) =>
-  node.addresses.public === location.host ? <p class="strong">This console uses that node. To keep managing the cluster, sign in on another one.</p> : null;
+  node.addresses.public === location.host ? (
+    <p class="strong">This console uses that node. To keep managing the cluster, sign in on another one.</p>
+  ) : null;

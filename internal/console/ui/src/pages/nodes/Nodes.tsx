@@ -21,12 +21,20 @@ export function Nodes() {
   const map = query.data?.map;
   return (
     <>
-      <PageHeader title="Nodes and disks" about={map && `Cluster map version ${map.version}, ${map.settled === map.version ? "with all replicas in sync" : "not yet settled"}`} />
+      <PageHeader
+        title="Nodes and disks"
+        about={
+          map &&
+          `Cluster map version ${map.version}, ${map.settled === map.version ? "with all replicas in sync" : "not yet settled"}`
+        }
+      />
       <Loaded query={query}>
         {(cluster) => (
           <>
             <Movement cluster={cluster} />
-            {[...new Set(cluster.nodes.map((node) => node.zone))].sort().map((zone) => <Zone key={zone} zone={zone} cluster={cluster} />)}
+            {[...new Set(cluster.nodes.map((node) => node.zone))].sort().map((zone) => (
+              <Zone key={zone} zone={zone} cluster={cluster} />
+            ))}
           </>
         )}
       </Loaded>
@@ -41,10 +49,14 @@ function Zone({ zone, cluster }: { zone: string; cluster: Cluster }) {
     <section class="stack">
       <h2 class="row">
         <MapPin size={16} class="muted" /> {zone ? `Zone ${zone}` : "No zone"}
-        <span class="muted small">{nodes.filter(isServing).length} of {plural(nodes.length, "node")} serving</span>
+        <span class="muted small">
+          {nodes.filter(isServing).length} of {plural(nodes.length, "node")} serving
+        </span>
       </h2>
       <div class="tiles">
-        {nodes.map((node) => <NodeCard key={node.id} node={node} primary={node.id === cluster.primary} />)}
+        {nodes.map((node) => (
+          <NodeCard key={node.id} node={node} primary={node.id === cluster.primary} />
+        ))}
       </div>
     </section>
   );
@@ -62,8 +74,14 @@ function NodeCard({ node, primary }: { node: ClusterNode; primary: boolean }) {
         <NodeState node={node} />
       </div>
       <div class="row wrap">
-        {primary && <Badge tone="info"><Crown size={12} /> Primary</Badge>}
-        {[...node.roles, ...(node.vote && !primary ? ["voter"] : [])].map((role) => <Badge key={role}>{role}</Badge>)}
+        {primary && (
+          <Badge tone="info">
+            <Crown size={12} /> Primary
+          </Badge>
+        )}
+        {[...node.roles, ...(node.vote && !primary ? ["voter"] : [])].map((role) => (
+          <Badge key={role}>{role}</Badge>
+        ))}
       </div>
       <p class="muted small">
         {node.started && `Up ${duration((now() - Date.parse(node.started)) / 1000)} · `}Version {node.version}
@@ -71,16 +89,30 @@ function NodeCard({ node, primary }: { node: ClusterNode; primary: boolean }) {
       </p>
       {node.why && node.state !== "alive" && <p>{sentence(node.why)}</p>}
       <div class="disks grow">
-        {node.mountpaths.map((disk) => <DiskRow key={disk.id} node={node} disk={disk} />)}
-        {node.mountpaths.length === 0 && <p class="muted">{target ? "The node's disks are unknown while it does not answer." : "This node stores no objects."}</p>}
+        {node.mountpaths.map((disk) => (
+          <DiskRow key={disk.id} node={node} disk={disk} />
+        ))}
+        {node.mountpaths.length === 0 && (
+          <p class="muted">
+            {target ? "The node's disks are unknown while it does not answer." : "This node stores no objects."}
+          </p>
+        )}
         {isRoot() && target && node.started && (
-          <button class="link row" onClick={() => openDialog(<AttachDisk node={node} />)}><Plus size={14} /> Attach a disk</button>
+          <button class="link row" onClick={() => openDialog(<AttachDisk node={node} />)}>
+            <Plus size={14} /> Attach a disk
+          </button>
         )}
       </div>
       {isRoot() && (
         <div class="row wrap">
-          {(node.state === "alive" || node.state === "down") && <Button onClick={() => openDialog(<Maintenance node={node} />)}>Start maintenance</Button>}
-          {node.state === "maintenance" && <Button kind="primary" onClick={() => openDialog(<Activate node={node} />)}>End maintenance</Button>}
+          {(node.state === "alive" || node.state === "down") && (
+            <Button onClick={() => openDialog(<Maintenance node={node} />)}>Start maintenance</Button>
+          )}
+          {node.state === "maintenance" && (
+            <Button kind="primary" onClick={() => openDialog(<Activate node={node} />)}>
+              End maintenance
+            </Button>
+          )}
           {node.state === "decommission" ? (
             <Button onClick={() => openDialog(<Activate node={node} />)}>Cancel decommission</Button>
           ) : (

@@ -29,14 +29,29 @@ export function DeleteEntries({ bucket, prefix, keys, onDone }: Place & { keys: 
     onDone?.();
   }
 
-  const parts = [objects.length > 0 && plural(objects.length, "object"), folders.length > 0 && `${plural(folders.length, "folder")} with all contents`];
+  const parts = [
+    objects.length > 0 && plural(objects.length, "object"),
+    folders.length > 0 && `${plural(folders.length, "folder")} with all contents`,
+  ];
   return (
-    <FormDialog title={`Delete ${name || plural(keys.length, "item")}`} submit="Delete" done="Deleted." confirm={name || bucket} onSubmit={(_, signal) => run(signal)}>
+    <FormDialog
+      title={`Delete ${name || plural(keys.length, "item")}`}
+      submit="Delete"
+      done="Deleted."
+      confirm={name || bucket}
+      onSubmit={(_, signal) => run(signal)}
+    >
       <p>
         This deletes {parts.filter(Boolean).join(" and ")}.{" "}
-        {details.data?.versioning === "enabled" ? "The versions are kept, and can be restored under “Show deleted”." : "It cannot be undone."}
+        {details.data?.versioning === "enabled"
+          ? "The versions are kept, and can be restored under “Show deleted”."
+          : "It cannot be undone."}
       </p>
-      {deleted > 0 && <p class="muted" role="status">{plural(deleted, "object")} deleted so far. Cancel stops the rest.</p>}
+      {deleted > 0 && (
+        <p class="muted" role="status">
+          {plural(deleted, "object")} deleted so far. Cancel stops the rest.
+        </p>
+      )}
     </FormDialog>
   );
 }

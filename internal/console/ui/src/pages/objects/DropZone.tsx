@@ -10,7 +10,9 @@ export function DropZone({ bucket, prefix }: Place) {
   useEffect(() => {
     const abort = new AbortController();
     const on = (type: "dragover" | "dragleave" | "drop", handle: (event: DragEvent, data: DataTransfer) => void) =>
-      addEventListener(type, (event) => event.dataTransfer?.types.includes("Files") && handle(event, event.dataTransfer), { signal: abort.signal });
+      addEventListener(type, (event) => event.dataTransfer?.types.includes("Files") && handle(event, event.dataTransfer), {
+        signal: abort.signal,
+      });
     on("dragover", (event) => {
       event.preventDefault();
       setOver(true);
@@ -27,7 +29,9 @@ export function DropZone({ bucket, prefix }: Place) {
   return (
     <div class="drop">
       <CloudUpload size={40} />
-      <p class="strong name">Drop to upload to {bucket}/{prefix}</p>
+      <p class="strong name">
+        Drop to upload to {bucket}/{prefix}
+      </p>
     </div>
   );
 }
@@ -45,7 +49,10 @@ async function collect(data: DataTransfer, prefix: string): Promise<Source[]> {
 async function walk(entry: FileSystemEntry, prefix: string, sources: Source[]) {
   const key = prefix + entry.name;
   if (entry.isFile) {
-    sources.push({ key, file: await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject)) });
+    sources.push({
+      key,
+      file: await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject)),
+    });
     return;
   }
   const reader = (entry as FileSystemDirectoryEntry).createReader();

@@ -19,15 +19,27 @@ export interface Entry {
 
 const icons = { image: FileImage, video: FilePlay, audio: FileMusic, pdf: FileText, text: FileText, other: File };
 
-export function EntryTable({ bucket, prefix, entries, selected, onSelect }: Place & { entries: Entry[]; selected: string[]; onSelect: (keys: string[]) => void }) {
+export function EntryTable({
+  bucket,
+  prefix,
+  entries,
+  selected,
+  onSelect,
+}: Place & { entries: Entry[]; selected: string[]; onSelect: (keys: string[]) => void }) {
   const all = entries.filter(({ object }) => !object?.deleted).map(({ key }) => key);
   const allSelected = selected.length > 0 && selected.length === all.length;
   const nameOf = (key: string) => key.slice(prefix.length);
-  const toggle = (key: string) => onSelect(selected.includes(key) ? selected.filter((other) => other !== key) : [...selected, key]);
+  const toggle = (key: string) =>
+    onSelect(selected.includes(key) ? selected.filter((other) => other !== key) : [...selected, key]);
 
   function name({ key, object }: Entry) {
     if (!object) {
-      return <a class="item row" href={href("objects", bucket, { prefix: key })}><Folder size={17} class="accent folder" /><span class="name">{nameOf(key)}</span></a>;
+      return (
+        <a class="item row" href={href("objects", bucket, { prefix: key })}>
+          <Folder size={17} class="accent folder" />
+          <span class="name">{nameOf(key)}</span>
+        </a>
+      );
     }
     const Icon = icons[mediaOf(key).kind];
     return (
@@ -48,17 +60,40 @@ export function EntryTable({ bucket, prefix, entries, selected, onSelect }: Plac
         {
           title: "Selection",
           kind: "narrow",
-          header: <input type="checkbox" aria-label="Select all on this page" checked={allSelected} onChange={() => onSelect(allSelected ? [] : all)} />,
-          cell: ({ key, object }) => !object?.deleted && <input type="checkbox" aria-label={`Select ${nameOf(key)}`} checked={selected.includes(key)} onChange={() => toggle(key)} />,
+          header: (
+            <input
+              type="checkbox"
+              aria-label="Select all on this page"
+              checked={allSelected}
+              onChange={() => onSelect(allSelected ? [] : all)}
+            />
+          ),
+          cell: ({ key, object }) =>
+            !object?.deleted && (
+              <input
+                type="checkbox"
+                aria-label={`Select ${nameOf(key)}`}
+                checked={selected.includes(key)}
+                onChange={() => toggle(key)}
+              />
+            ),
         },
         { title: "Name", kind: "main", cell: name },
         { title: "Size", kind: "number", cell: ({ object }) => object && !object.deleted && bytes(object.size) },
-        { title: "Modified", optional: true, cell: ({ object }) => object && <span class="muted">{dateTime(object.modified)}</span> },
+        {
+          title: "Modified",
+          optional: true,
+          cell: ({ object }) => object && <span class="muted">{dateTime(object.modified)}</span>,
+        },
         {
           title: "Actions",
           kind: "narrow",
           optional: true,
-          cell: ({ key, object }) => object && !object.deleted && <IconButton icon={Download} label={`Download ${nameOf(key)}`} onClick={() => download({ bucket, key })} />,
+          cell: ({ key, object }) =>
+            object &&
+            !object.deleted && (
+              <IconButton icon={Download} label={`Download ${nameOf(key)}`} onClick={() => download({ bucket, key })} />
+            ),
         },
       ]}
     />

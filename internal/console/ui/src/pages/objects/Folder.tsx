@@ -26,7 +26,10 @@ export function Folder({ bucket, prefix }: Place) {
   const usage = details?.usage;
 
   function chosen({ currentTarget: input }: { currentTarget: HTMLInputElement }) {
-    enqueue(bucket, [...(input.files ?? [])].map((file) => ({ key: prefix + (file.webkitRelativePath || file.name), file })));
+    enqueue(
+      bucket,
+      [...(input.files ?? [])].map((file) => ({ key: prefix + (file.webkitRelativePath || file.name), file })),
+    );
     input.value = "";
   }
 
@@ -35,17 +38,35 @@ export function Folder({ bucket, prefix }: Place) {
       <PageHeader
         title={bucket}
         back={isRoot() ? ["Buckets", href("buckets")] : undefined}
-        about={usage && `${plural(usage.objects, "object")} · ${bytes(usage.bytes)}${usage.quota_bytes ? ` of ${bytes(usage.quota_bytes)}` : ""}`}
+        about={
+          usage &&
+          `${plural(usage.objects, "object")} · ${bytes(usage.bytes)}${usage.quota_bytes ? ` of ${bytes(usage.quota_bytes)}` : ""}`
+        }
       >
-        {details && <a class="button" href={href("buckets", bucket)}><Settings2 size={16} /> Bucket settings</a>}
-        <Button icon={FolderPlus} onClick={() => openDialog(<NewFolder bucket={bucket} prefix={prefix} />)}>New folder</Button>
-        <Button icon={FolderUp} onClick={() => folder.current?.click()}>Upload a folder</Button>
-        <Button icon={Upload} kind="primary" onClick={() => files.current?.click()}>Upload files</Button>
+        {details && (
+          <a class="button" href={href("buckets", bucket)}>
+            <Settings2 size={16} /> Bucket settings
+          </a>
+        )}
+        <Button icon={FolderPlus} onClick={() => openDialog(<NewFolder bucket={bucket} prefix={prefix} />)}>
+          New folder
+        </Button>
+        <Button icon={FolderUp} onClick={() => folder.current?.click()}>
+          Upload a folder
+        </Button>
+        <Button icon={Upload} kind="primary" onClick={() => files.current?.click()}>
+          Upload files
+        </Button>
         <input ref={files} type="file" multiple hidden onChange={chosen} />
         <input ref={folder} type="file" hidden onChange={chosen} {...{ webkitdirectory: true }} />
       </PageHeader>
       <div class="card">
-        <Listing bucket={bucket} prefix={prefix} versioned={details?.versioning !== "off"} heading={<Breadcrumbs bucket={bucket} prefix={prefix} />} />
+        <Listing
+          bucket={bucket}
+          prefix={prefix}
+          versioned={details?.versioning !== "off"}
+          heading={<Breadcrumbs bucket={bucket} prefix={prefix} />}
+        />
       </div>
       <DropZone bucket={bucket} prefix={prefix} />
     </>
@@ -60,7 +81,9 @@ function Breadcrumbs({ bucket, prefix }: Place) {
       {parts.map((part, i) => (
         <Fragment key={i}>
           <ChevronRight size={14} />
-          <a class="name" href={href("objects", bucket, { prefix: parts.slice(0, i + 1).join("") })}>{part.replace(/(.)\/$/, "$1")}</a>
+          <a class="name" href={href("objects", bucket, { prefix: parts.slice(0, i + 1).join("") })}>
+            {part.replace(/(.)\/$/, "$1")}
+          </a>
         </Fragment>
       ))}
     </nav>
@@ -68,7 +91,11 @@ function Breadcrumbs({ bucket, prefix }: Place) {
 }
 
 const NewFolder = ({ bucket, prefix }: Place) => (
-  <FormDialog title="New folder" submit="Create" onSubmit={(form, signal) => uploadFile(bucket, `${prefix}${form.text("name")}/`, new Blob(), signal)}>
+  <FormDialog
+    title="New folder"
+    submit="Create"
+    onSubmit={(form, signal) => uploadFile(bucket, `${prefix}${form.text("name")}/`, new Blob(), signal)}
+  >
     <Field label="Name" name="name" required pattern="[^\/]*[^\/\s][^\/]*" title="A name without slashes" />
   </FormDialog>
 );

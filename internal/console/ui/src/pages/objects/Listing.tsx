@@ -25,7 +25,13 @@ interface View {
 }
 
 async function loadPage({ bucket, prefix }: Place, view: View, signal: AbortSignal) {
-  const query = { prefix: prefix + view.search, delimiter: "/", after: view.cursors.at(-1), limit: pageSize, versions: view.deleted || undefined };
+  const query = {
+    prefix: prefix + view.search,
+    delimiter: "/",
+    after: view.cursors.at(-1),
+    limit: pageSize,
+    versions: view.deleted || undefined,
+  };
   const page = await listObjects(bucket, query, signal);
   // In a listing of versions, a cursor without a version skips the remaining versions of its key.
   const objects = page.objects.filter((object) => object.name !== prefix && (!view.deleted || object.latest));
@@ -52,7 +58,9 @@ export function Listing({ versioned, heading, ...place }: Place & { versioned: b
       <div class="row wrap toolbar">
         {heading}
         {chosen.length > 0 && (
-          <Button icon={Trash2} kind="danger" onClick={() => openDialog(<DeleteEntries {...place} keys={chosen} />)}>Delete {count(chosen.length)} selected</Button>
+          <Button icon={Trash2} kind="danger" onClick={() => openDialog(<DeleteEntries {...place} keys={chosen} />)}>
+            Delete {count(chosen.length)} selected
+          </Button>
         )}
         {versioned && <Check label="Show deleted" checked={view.deleted} onChange={() => show({ deleted: !view.deleted })} />}
         <SearchBox label="Name starts with" value={view.search} onInput={(search) => show({ search })} />
@@ -61,18 +69,39 @@ export function Listing({ versioned, heading, ...place }: Place & { versioned: b
       <Loaded query={query}>
         {({ entries }) => {
           if (entries.length > 0) return <EntryTable {...place} entries={entries} selected={chosen} onSelect={setSelected} />;
-          if (view.search || next || cursors.length > 0) return <Empty icon={SearchX} title="No matching names">The search is case-sensitive, and matches the start of a name.</Empty>;
-          return <Empty icon={CloudUpload} title="This folder is empty">Drop files or folders here to upload them.</Empty>;
+          if (view.search || next || cursors.length > 0)
+            return (
+              <Empty icon={SearchX} title="No matching names">
+                The search is case-sensitive, and matches the start of a name.
+              </Empty>
+            );
+          return (
+            <Empty icon={CloudUpload} title="This folder is empty">
+              Drop files or folders here to upload them.
+            </Empty>
+          );
         }}
       </Loaded>
       {hasStatus(query.error, 403) && (
-        <button class="link centered" onClick={() => openDialog(<OpenLocation bucket={place.bucket} />)}>Open a folder by name</button>
+        <button class="link centered" onClick={() => openDialog(<OpenLocation bucket={place.bucket} />)}>
+          Open a folder by name
+        </button>
       )}
       {(next || cursors.length > 0) && (
         <div class="row pager">
-          <span class="muted grow" role="status">Page {count(cursors.length + 1)}</span>
-          <Button icon={ChevronLeft} aria-disabled={cursors.length === 0} onClick={() => cursors.length > 0 && show({ cursors: cursors.slice(0, -1) })}>Previous</Button>
-          <Button icon={ChevronRight} aria-disabled={!next} onClick={() => next && show({ cursors: [...cursors, next] })}>Next</Button>
+          <span class="muted grow" role="status">
+            Page {count(cursors.length + 1)}
+          </span>
+          <Button
+            icon={ChevronLeft}
+            aria-disabled={cursors.length === 0}
+            onClick={() => cursors.length > 0 && show({ cursors: cursors.slice(0, -1) })}
+          >
+            Previous
+          </Button>
+          <Button icon={ChevronRight} aria-disabled={!next} onClick={() => next && show({ cursors: [...cursors, next] })}>
+            Next
+          </Button>
         </div>
       )}
     </>

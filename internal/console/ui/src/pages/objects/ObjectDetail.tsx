@@ -29,9 +29,15 @@ export function ObjectDetail({ bucket, name: key }: { bucket: string; name: stri
           {(headers) => (
             <>
               <div class="row wrap">
-                <Button kind="primary" icon={Download} onClick={() => download(object)}>Download</Button>
-                <Button icon={Link} onClick={() => openDialog(<Share object={object} />)}>Share</Button>
-                <Button icon={Trash2} onClick={() => openDialog(remove)}>Delete</Button>
+                <Button kind="primary" icon={Download} onClick={() => download(object)}>
+                  Download
+                </Button>
+                <Button icon={Link} onClick={() => openDialog(<Share object={object} />)}>
+                  Share
+                </Button>
+                <Button icon={Trash2} onClick={() => openDialog(remove)}>
+                  Delete
+                </Button>
               </div>
               {isArchived(headers) ? (
                 <Notice tone="info">This object is archived. To read it, first bring it back with “ais archive restore”.</Notice>

@@ -30,15 +30,23 @@ function BucketChoice() {
       <Loaded query={query}>
         {(buckets) =>
           buckets.length === 0 ? (
-            <div class="card"><NoBuckets /></div>
+            <div class="card">
+              <NoBuckets />
+            </div>
           ) : (
             <div class="tiles">
               {buckets.map(({ name, usage }) => (
                 <a key={name} class="card choice" href={href("objects", name)}>
-                  <span class="empty-icon accent"><Database size={20} /></span>
+                  <span class="empty-icon accent">
+                    <Database size={20} />
+                  </span>
                   <span class="grow">
                     <span class="strong block name">{name}</span>
-                    {usage && <span class="muted small">{plural(usage.objects, "object")} · {bytes(usage.bytes)}</span>}
+                    {usage && (
+                      <span class="muted small">
+                        {plural(usage.objects, "object")} · {bytes(usage.bytes)}
+                      </span>
+                    )}
                   </span>
                 </a>
               ))}

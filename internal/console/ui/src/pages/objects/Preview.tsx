@@ -16,9 +16,18 @@ export function Preview({ object, headers }: { object: ObjectRef; headers: Heade
   const size = Number(headers.get("content-length"));
   const media = mediaOf(object.key, headers.get("content-type") ?? "");
   if (size === 0) return <Unavailable reason="The object is empty." />;
+  if (headers.has("content-encoding") && media.kind === "text")
+    return <Unavailable reason="There is no preview of compressed text." />;
   if (media.kind === "other") return <Unavailable reason="There is no preview for this type." />;
   if (media.kind === "image" && size > imageBytesMax) return <Unavailable reason="The image is too large for a preview." />;
-  if (media.kind === "pdf") return <div class="preview"><Button icon={ExternalLink} onClick={() => openPDF(object)}>Open the PDF in a new tab</Button></div>;
+  if (media.kind === "pdf")
+    return (
+      <div class="preview">
+        <Button icon={ExternalLink} onClick={() => openPDF(object)}>
+          Open the PDF in a new tab
+        </Button>
+      </div>
+    );
   return media.kind === "text" ? <Text object={object} size={size} /> : <Player object={object} media={media} />;
 }
 
@@ -30,7 +39,9 @@ function Text({ object, size }: { object: ObjectRef; size: number }) {
     <Loaded query={query}>
       {(text) => (
         <>
-          <pre tabIndex={0} aria-label="Preview">{text}</pre>
+          <pre tabIndex={0} aria-label="Preview">
+            {text}
+          </pre>
           {size > textBytesMax && <p class="muted small">These are the first {bytes(textBytesMax)}.</p>}
         </>
       )}

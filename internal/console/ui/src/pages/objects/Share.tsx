@@ -20,22 +20,36 @@ export function Share({ object }: { object: ObjectRef }) {
     const { accessKey, temporary, expires } = await liveSession();
     const credentials = seconds ? (await verify(accessKey, form.raw("secret"))).credentials : temporary;
     const life = seconds || Math.ceil((expires - now()) / 1000);
-    setLink({ url: presignedURL(objectPath(object.bucket, object.key), {}, life, credentials, now()), until: now() + life * 1000 });
+    setLink({
+      url: presignedURL(objectPath(object.bucket, object.key), {}, life, credentials, now()),
+      until: now() + life * 1000,
+    });
   }
 
   return (
     <Modal title="Share a link" onClose={useClose()}>
       {link ? (
-        <CopyField label="Link" value={link.url} help={`It works until ${dateTime(link.until)}, unless your access key is disabled before then.`} />
+        <CopyField
+          label="Link"
+          value={link.url}
+          help={`It works until ${dateTime(link.until)}, unless your access key is disabled before then.`}
+        />
       ) : (
         <Form submit="Create the link" onSubmit={create}>
           <p>Anyone with the link can read this object without signing in.</p>
           <Select
             label="Valid for"
             onChoose={(value) => setSeconds(Number(value))}
-            options={[["0", `This session, until ${dateTime(session.value?.expires ?? 0)}`], ["3600", "1 hour"], [String(day), "1 day"], [String(7 * day), "7 days"]]}
+            options={[
+              ["0", `This session, until ${dateTime(session.value?.expires ?? 0)}`],
+              ["3600", "1 hour"],
+              [String(day), "1 day"],
+              [String(7 * day), "7 days"],
+            ]}
           />
-          {seconds > 0 && <SecretField help="A link that outlasts the session is signed with your secret key. The link does not contain it." />}
+          {seconds > 0 && (
+            <SecretField help="A link that outlasts the session is signed with your secret key. The link does not contain it." />
+          )}
         </Form>
       )}
     </Modal>

@@ -16,9 +16,24 @@ export function Tags({ object }: { object: ObjectRef }) {
   const query = useQuery(object.key, (signal) => getTags(object, signal));
   const current = query.data;
   return (
-    <Card title="Tags" actions={current && <Button onClick={() => openDialog(<Editor object={object} tags={current} />)}>Edit tags</Button>}>
+    <Card
+      title="Tags"
+      actions={current && <Button onClick={() => openDialog(<Editor object={object} tags={current} />)}>Edit tags</Button>}
+    >
       <Loaded query={query}>
-        {(tags) => <div class="row wrap tags">{tags.length === 0 ? <span class="muted">No tags</span> : tags.map(([name, value]) => <Badge key={name}>{name} = {value}</Badge>)}</div>}
+        {(tags) => (
+          <div class="row wrap tags">
+            {tags.length === 0 ? (
+              <span class="muted">No tags</span>
+            ) : (
+              tags.map(([name, value]) => (
+                <Badge key={name}>
+                  {name} = {value}
+                </Badge>
+              ))
+            )}
+          </div>
+        )}
       </Loaded>
     </Card>
   );
@@ -30,7 +45,13 @@ function Editor({ object, tags }: { object: ObjectRef; tags: Tag[] }) {
 
   async function save(form: Values) {
     const values = form.all("value");
-    await putTags(object, form.all("tag").map((name, i): Tag => [name, values[i] ?? ""]).filter(([name, value]) => name || value));
+    await putTags(
+      object,
+      form
+        .all("tag")
+        .map((name, i): Tag => [name, values[i] ?? ""])
+        .filter(([name, value]) => name || value),
+    );
   }
 
   function add() {
@@ -42,12 +63,30 @@ function Editor({ object, tags }: { object: ObjectRef; tags: Tag[] }) {
     <FormDialog title="Edit tags" submit="Save" done="The tags were saved." onSubmit={save}>
       {rows.map((id, i) => (
         <div key={id} class="row">
-          <input name="tag" aria-label={`Name of tag ${i + 1}`} placeholder="Name" maxLength={128} autocomplete="off" defaultValue={tags[id]?.[0]} />
-          <input name="value" aria-label={`Value of tag ${i + 1}`} placeholder="Value" maxLength={256} autocomplete="off" defaultValue={tags[id]?.[1]} />
+          <input
+            name="tag"
+            aria-label={`Name of tag ${i + 1}`}
+            placeholder="Name"
+            maxLength={128}
+            autocomplete="off"
+            defaultValue={tags[id]?.[0]}
+          />
+          <input
+            name="value"
+            aria-label={`Value of tag ${i + 1}`}
+            placeholder="Value"
+            maxLength={256}
+            autocomplete="off"
+            defaultValue={tags[id]?.[1]}
+          />
           <IconButton icon={X} label={`Remove tag ${i + 1}`} onClick={() => setRows(rows.filter((other) => other !== id))} />
         </div>
       ))}
-      {rows.length < tagsMax && <button type="button" class="link row" onClick={add}><Plus size={14} /> Add a tag</button>}
+      {rows.length < tagsMax && (
+        <button type="button" class="link row" onClick={add}>
+          <Plus size={14} /> Add a tag
+        </button>
+      )}
     </FormDialog>
   );
 }

@@ -20,15 +20,29 @@ export function UploadTray() {
     <section class="card tray" aria-label="Uploads">
       <div class="card-header">
         <div class="grow">
-          <h2 aria-live={active ? "off" : "polite"}>{count(having("done").length)} of {plural(all.length, "file")} uploaded</h2>
-          <p class="muted small">{bytes(sent)} of {bytes(total)}{failed > 0 && ` · ${count(failed)} failed`}</p>
+          <h2 aria-live={active ? "off" : "polite"}>
+            {count(having("done").length)} of {plural(all.length, "file")} uploaded
+          </h2>
+          <p class="muted small">
+            {bytes(sent)} of {bytes(total)}
+            {failed > 0 && ` · ${count(failed)} failed`}
+          </p>
         </div>
         {!active && failed > 0 && <Button onClick={retryFailed}>Retry</Button>}
-        {active ? <Button onClick={() => all.forEach(cancel)}>Cancel all</Button> : <IconButton icon={X} label="Close" onClick={() => uploads.set([])} />}
+        {active ? (
+          <Button onClick={() => all.forEach(cancel)}>Cancel all</Button>
+        ) : (
+          <IconButton icon={X} label="Close" onClick={() => uploads.set([])} />
+        )}
       </div>
       {active && <Meter label="All uploads" share={sent / total} />}
       <ul tabIndex={0}>
-        {order.flatMap(having).slice(0, rowsMax).map((upload) => <Row key={upload.id} upload={upload} />)}
+        {order
+          .flatMap(having)
+          .slice(0, rowsMax)
+          .map((upload) => (
+            <Row key={upload.id} upload={upload} />
+          ))}
         {all.length > rowsMax && <li class="muted small">and {count(all.length - rowsMax)} more</li>}
       </ul>
     </section>
@@ -38,7 +52,9 @@ export function UploadTray() {
 const Row = ({ upload }: { upload: Upload }) => (
   <li>
     <div class="row">
-      <span class="grow truncate" title={upload.key}>{upload.key}</span>
+      <span class="grow truncate" title={upload.key}>
+        {upload.key}
+      </span>
       {upload.state === "sending" ? (
         <span class="muted small">{Math.floor((100 * upload.sent) / (upload.file.size || 1))}%</span>
       ) : (

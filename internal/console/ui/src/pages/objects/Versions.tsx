@@ -23,8 +23,15 @@ export function Versions({ object }: { object: ObjectRef }) {
   const [cursors, setCursors] = useState<string[]>([]);
   const after = cursors.at(-1);
   const query = useQuery(`${object.key}/${after}`, async (signal) => {
-    const page = await listObjects(object.bucket, { prefix: object.key, versions: true, limit: pageSize, after: after && object.key, after_version: after }, signal);
-    return { versions: page.objects.filter(({ name }) => name === object.key), next: page.next === object.key ? page.next_version : undefined };
+    const page = await listObjects(
+      object.bucket,
+      { prefix: object.key, versions: true, limit: pageSize, after: after && object.key, after_version: after },
+      signal,
+    );
+    return {
+      versions: page.objects.filter(({ name }) => name === object.key),
+      next: page.next === object.key ? page.next_version : undefined,
+    };
   });
   const only = !after && query.data?.versions.length === 1 ? query.data.versions[0] : undefined;
   if (only && refOf({ object, version: only }).version === "null") return null; // an unversioned object
@@ -38,7 +45,15 @@ export function Versions({ object }: { object: ObjectRef }) {
               rows={versions}
               id={(version) => version.version ?? ""}
               columns={[
-                { title: "Modified", kind: "main", cell: (v) => <span title={v.version}>{dateTime(v.modified)} {v.latest && <Badge tone="info">Current</Badge>}</span> },
+                {
+                  title: "Modified",
+                  kind: "main",
+                  cell: (v) => (
+                    <span title={v.version}>
+                      {dateTime(v.modified)} {v.latest && <Badge tone="info">Current</Badge>}
+                    </span>
+                  ),
+                },
                 { title: "Size", kind: "number", cell: (v) => (v.deleted ? "Delete marker" : bytes(v.size)) },
                 { title: "Actions", kind: "narrow", cell: (version) => <Actions object={object} version={version} /> },
               ]}
@@ -58,20 +73,41 @@ export function Versions({ object }: { object: ObjectRef }) {
 
 const Actions = (props: Props) => (
   <>
-    {!props.version.deleted && !props.version.latest && <IconButton icon={History} label="Restore this version" onClick={() => openDialog(<Restore {...props} />)} />}
-    {!props.version.deleted && <IconButton icon={Download} label="Download this version" onClick={() => download(refOf(props))} />}
+    {!props.version.deleted && !props.version.latest && (
+      <IconButton icon={History} label="Restore this version" onClick={() => openDialog(<Restore {...props} />)} />
+    )}
+    {!props.version.deleted && (
+      <IconButton icon={Download} label="Download this version" onClick={() => download(refOf(props))} />
+    )}
     <IconButton icon={Trash2} label="Delete this version" onClick={() => openDialog(<Delete {...props} />)} />
   </>
 );
 
 const Restore = (props: Props) => (
-  <FormDialog title="Restore this version" submit="Restore" done="The version was restored." onSubmit={(_, signal) => restoreVersion(refOf(props), props.version.size, signal)}>
-    <p>A copy of the version of {dateTime(props.version.modified)} becomes the current one. While versioning is enabled, all other versions are kept.</p>
+  <FormDialog
+    title="Restore this version"
+    submit="Restore"
+    done="The version was restored."
+    onSubmit={(_, signal) => restoreVersion(refOf(props), props.version.size, signal)}
+  >
+    <p>
+      A copy of the version of {dateTime(props.version.modified)} becomes the current one. While versioning is enabled, all other
+      versions are kept.
+    </p>
   </FormDialog>
 );
 
 const Delete = (props: Props) => (
-  <FormDialog title="Delete this version" submit="Delete" done="The version was deleted." confirm={baseName(props.object.key)} onSubmit={async () => void (await deleteObject(refOf(props)))}>
-    <p>The {props.version.deleted ? "delete marker" : "version"} of {dateTime(props.version.modified)} is removed. This cannot be undone.</p>
+  <FormDialog
+    title="Delete this version"
+    submit="Delete"
+    done="The version was deleted."
+    confirm={baseName(props.object.key)}
+    onSubmit={async () => void (await deleteObject(refOf(props)))}
+  >
+    <p>
+      The {props.version.deleted ? "delete marker" : "version"} of {dateTime(props.version.modified)} is removed. This cannot be
+      undone.
+    </p>
   </FormDialog>
 );

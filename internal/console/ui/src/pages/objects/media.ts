@@ -7,7 +7,9 @@ const byExtension = new Map<string, string>([
   ...["png", "jpeg", "gif", "webp", "avif", "bmp"].map((name) => [name, "image/" + name] as const),
   ...["mp4", "webm"].map((name) => [name, "video/" + name] as const),
   ...["ogg", "wav", "flac"].map((name) => [name, "audio/" + name] as const),
-  ..."txt md log csv tsv json jsonl yaml yml toml ini conf xml html htm css js ts go py sh sql".split(" ").map((name) => [name, "text/plain"] as const),
+  ..."txt md log csv tsv json jsonl yaml yml toml ini conf xml html htm css js ts go py sh sql"
+    .split(" ")
+    .map((name) => [name, "text/plain"] as const),
   ["jpg", "image/jpeg"],
   ["svg", "image/svg+xml"],
   ["mp3", "audio/mpeg"],

@@ -47,7 +47,7 @@ export function enqueue(bucket: string, sources: Source[]) {
 
 async function work() {
   running++;
-  for (let upload; (upload = waiting.pop()); ) {
+  for (let upload; (upload = waiting.pop());) {
     if (upload.state === "waiting") await send(upload);
   }
   running--;
@@ -82,7 +82,10 @@ export function retryFailed() {
   const failed = uploads.value.filter((upload) => upload.state === "failed");
   uploads.set(uploads.value.filter((upload) => upload.state !== "failed"));
   for (const bucket of new Set(failed.map((upload) => upload.bucket))) {
-    enqueue(bucket, failed.filter((upload) => upload.bucket === bucket));
+    enqueue(
+      bucket,
+      failed.filter((upload) => upload.bucket === bucket),
+    );
   }
 }
 

@@ -48,8 +48,12 @@ function Totals({ cluster: { nodes }, buckets }: { cluster: Cluster; buckets?: B
         <Meter label="Capacity in use" share={share} tone={fullness(share)} />
         {Math.round(share * 100)}% of {bytes(total)} in use{silent > 0 && `, without ${plural(silent, "node")}`}
       </Stat>
-      <Stat label="Stored data" value={buckets ? bytes(sum(buckets, (b) => b.usage?.bytes ?? 0)) : "–"}>{bytes(used)} on disk, with redundancy</Stat>
-      <Stat label="Objects" value={buckets ? count(sum(buckets, (b) => b.usage?.objects ?? 0)) : "–"}>{buckets && `in ${plural(buckets.length, "bucket")}`}</Stat>
+      <Stat label="Stored data" value={buckets ? bytes(sum(buckets, (b) => b.usage?.bytes ?? 0)) : "–"}>
+        {bytes(used)} on disk, with redundancy
+      </Stat>
+      <Stat label="Objects" value={buckets ? count(sum(buckets, (b) => b.usage?.objects ?? 0)) : "–"}>
+        {buckets && `in ${plural(buckets.length, "bucket")}`}
+      </Stat>
       <Stat label="Nodes serving" value={`${nodes.filter(isServing).length} of ${nodes.length}`}>
         {plural(disks.filter((disk) => disk.state === "enabled").length, "disk")} in service
       </Stat>
@@ -67,7 +71,12 @@ const NodeList = ({ cluster }: { cluster: Cluster }) => (
       id={(node) => node.id}
       columns={[
         { title: "Address", kind: "main", cell: (node) => <span class="strong">{node.addresses.public}</span> },
-        { title: "On disk", kind: "number", optional: true, cell: (node) => (node.mountpaths.length ? bytes(capacityOf(node.mountpaths).used) : "–") },
+        {
+          title: "On disk",
+          kind: "number",
+          optional: true,
+          cell: (node) => (node.mountpaths.length ? bytes(capacityOf(node.mountpaths).used) : "–"),
+        },
         { title: "State", cell: (node) => <NodeState node={node} /> },
       ]}
     />
@@ -81,9 +90,21 @@ const LargestBuckets = ({ buckets, cluster }: { buckets: Bucket[]; cluster: Clus
       rows={buckets.toSorted((a, b) => (b.usage?.bytes ?? 0) - (a.usage?.bytes ?? 0)).slice(0, rowsMax)}
       id={(b) => b.id}
       columns={[
-        { title: "Name", kind: "main", cell: (b) => <a class="item" href={href("objects", b.name)}>{b.name}</a> },
+        {
+          title: "Name",
+          kind: "main",
+          cell: (b) => (
+            <a class="item" href={href("objects", b.name)}>
+              {b.name}
+            </a>
+          ),
+        },
         { title: "Size", kind: "number", cell: (b) => (b.usage ? bytes(b.usage.bytes) : "–") },
-        { title: "Can lose", optional: true, cell: (b) => <Tolerance of={cluster.buckets?.find((row) => row.bucket === b.name)?.tolerance ?? b.tolerance} /> },
+        {
+          title: "Can lose",
+          optional: true,
+          cell: (b) => <Tolerance of={cluster.buckets?.find((row) => row.bucket === b.name)?.tolerance ?? b.tolerance} />,
+        },
       ]}
     />
   </Card>

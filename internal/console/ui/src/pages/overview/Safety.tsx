@@ -21,7 +21,9 @@ export function Safety(props: Props) {
   const Icon = icons[tone];
   return (
     <section class={`card safety ${tone}`} aria-label="Data safety">
-      <span class="safety-icon"><Icon size={28} /></span>
+      <span class="safety-icon">
+        <Icon size={28} />
+      </span>
       <div class="grow" role="status">
         <h2>{title}</h2>
         <p class="muted">{detail}</p>
@@ -47,12 +49,21 @@ function verdict({ cluster, stale, empty }: Props): [Tone, string, string] {
   const unprotected = rows.filter((row) => row.tolerance.disks === 0);
 
   if (stale) return ["plain", "The current state is unknown", "The figures below are from the last successful update."];
-  if (unreadable.length) return ["bad", "Some data is unreadable", `${named(unreadable)} cannot be read in full until the missing nodes or disks return.`];
-  if (!cluster.primary) return ["bad", "The cluster has no primary", "It accepts no changes, and stops serving objects when the leases expire."];
-  if (degraded.length) return ["warn", "Redundancy is reduced", `All data is readable. ${named(degraded)} can take fewer failures than configured.`];
-  if (unprotected.length) return ["warn", "Some data has no redundancy", `${named(unprotected)} would lose data if one disk failed.`];
+  if (unreadable.length)
+    return [
+      "bad",
+      "Some data is unreadable",
+      `${named(unreadable)} cannot be read in full until the missing nodes or disks return.`,
+    ];
+  if (!cluster.primary)
+    return ["bad", "The cluster has no primary", "It accepts no changes, and stops serving objects when the leases expire."];
+  if (degraded.length)
+    return ["warn", "Redundancy is reduced", `All data is readable. ${named(degraded)} can take fewer failures than configured.`];
+  if (unprotected.length)
+    return ["warn", "Some data has no redundancy", `${named(unprotected)} would lose data if one disk failed.`];
   if (cluster.state !== "ok") return ["warn", "The cluster needs attention", "A node or a disk is out of service or full."];
   if (empty) return ["good", "The cluster is ready", "Create a bucket to start storing data."];
-  if (rows.length === 0) return ["info", "The cluster is serving", "Failure tolerance is shown to root, once all nodes can report it."];
+  if (rows.length === 0)
+    return ["info", "The cluster is serving", "Failure tolerance is shown to root, once all nodes can report it."];
   return ["good", "Your data is safe", "Every bucket has the full redundancy of its policy."];
 }

@@ -31,13 +31,23 @@ export function Traffic() {
   const query = useQuery("traffic", sample, everyMs);
   const last = query.data?.at(-1)?.rates;
   const times = query.data?.map(({ time }) => time) ?? [];
-  const line = (label: string, rate: keyof Rates) => ({ label, values: query.data?.map(({ rates }) => rates?.[rate] ?? null) ?? [] });
+  const line = (label: string, rate: keyof Rates) => ({
+    label,
+    values: query.data?.map(({ rates }) => rates?.[rate] ?? null) ?? [],
+  });
   const failing = last?.errors ? `, ${count(Math.ceil(last.errors))} failing` : "";
   return (
     <div class="columns">
       <Card title="Throughput" about={last ? `${count(last.requests)} requests per second${failing}` : "Measuring…"}>
         <Loaded query={query}>
-          {() => <Chart times={times} series={[line("Read", "sent"), line("Write", "received")]} format={(n) => `${bytes(n)}/s`} binary />}
+          {() => (
+            <Chart
+              times={times}
+              series={[line("Read", "sent"), line("Write", "received")]}
+              format={(n) => `${bytes(n)}/s`}
+              binary
+            />
+          )}
         </Loaded>
       </Card>
       <Card title="Latency" about="From the request to the end of the reply">

@@ -20,9 +20,23 @@ export function Warnings({ notes }: { notes: string[] }) {
         {[...groups.values()]
           .sort((a, b) => order.indexOf(a.tone) - order.indexOf(b.tone))
           .map(({ tone, step, page, notes }) => (
-            <Notice key={step} tone={tone} action={page && <a class="button" href={href(page)}>Open {page}</a>}>
-              {notes.map((note) => <p key={note}>{sentence(note)}</p>)}
-              <p class="muted"><span class="strong">Next step:</span> {step}</p>
+            <Notice
+              key={step}
+              tone={tone}
+              action={
+                page && (
+                  <a class="button" href={href(page)}>
+                    Open {page}
+                  </a>
+                )
+              }
+            >
+              {notes.map((note) => (
+                <p key={note}>{sentence(note)}</p>
+              ))}
+              <p class="muted">
+                <span class="strong">Next step:</span> {step}
+              </p>
             </Notice>
           ))}
       </div>

@@ -21,7 +21,9 @@ export function SettingRow({ setting, path, ofNode }: { setting: Setting; path: 
   async function save(value: string | null) {
     try {
       toastWarnings((await change("PATCH", path, { [name]: value })).warnings);
-      toast(`${name} was ${value === null ? "reset" : "saved"}.${setting.at_start ? " It takes effect when a node restarts." : ""}`);
+      toast(
+        `${name} was ${value === null ? "reset" : "saved"}.${setting.at_start ? " It takes effect when a node restarts." : ""}`,
+      );
       edit(undefined);
       refresh();
     } catch (caught) {
@@ -35,7 +37,13 @@ export function SettingRow({ setting, path, ofNode }: { setting: Setting; path: 
     setError("");
   }
 
-  const control = { id, value: draft ?? setting.value, disabled: !isRoot(), "aria-describedby": id + "-help", "aria-invalid": !!error };
+  const control = {
+    id,
+    value: draft ?? setting.value,
+    disabled: !isRoot(),
+    "aria-describedby": id + "-help",
+    "aria-invalid": !!error,
+  };
   return (
     <form
       class="setting"
@@ -47,11 +55,15 @@ export function SettingRow({ setting, path, ofNode }: { setting: Setting; path: 
     >
       <div>
         <div class="row wrap">
-          <label for={id} class="mono strong name">{name}</label>
+          <label for={id} class="mono strong name">
+            {name}
+          </label>
           {setting.set && <Badge tone="info">Changed</Badge>}
           {setting.at_start && <Badge>Needs a restart</Badge>}
         </div>
-        <p id={id + "-help"} class="muted small">{setting.description}</p>
+        <p id={id + "-help"} class="muted small">
+          {setting.description}
+        </p>
       </div>
       <div>
         <div class="row">
@@ -61,12 +73,34 @@ export function SettingRow({ setting, path, ofNode }: { setting: Setting; path: 
               <option>false</option>
             </select>
           ) : (
-            <input {...control} autocomplete="off" autocapitalize="off" spellcheck={false} onInput={(event) => edit(event.currentTarget.value)} />
+            <input
+              {...control}
+              autocomplete="off"
+              autocapitalize="off"
+              spellcheck={false}
+              onInput={(event) => edit(event.currentTarget.value)}
+            />
           )}
-          {edited && <Button type="submit" kind="primary">Save</Button>}
-          {!edited && setting.set && isRoot() && <IconButton icon={Undo2} label={ofNode ? "Use the cluster's value" : "Reset to the default"} onClick={() => save(null)} />}
+          {edited && (
+            <Button type="submit" kind="primary">
+              Save
+            </Button>
+          )}
+          {!edited && setting.set && isRoot() && (
+            <IconButton
+              icon={Undo2}
+              label={ofNode ? "Use the cluster's value" : "Reset to the default"}
+              onClick={() => save(null)}
+            />
+          )}
         </div>
-        {error ? <p class="small bad toned" role="alert">{error}</p> : <p class="muted small">Default: {setting.default || "empty"}</p>}
+        {error ? (
+          <p class="small bad toned" role="alert">
+            {error}
+          </p>
+        ) : (
+          <p class="muted small">Default: {setting.default || "empty"}</p>
+        )}
       </div>
     </form>
   );

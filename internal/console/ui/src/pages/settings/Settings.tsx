@@ -18,15 +18,24 @@ export function Settings() {
   const query = useQuery(path, (signal) => get<Schema["Settings"]>(path, signal));
   const map = useQuery("map", (signal) => get<Schema["Map"]>(v1`/cluster/map`, signal));
   const matches = (s: Setting) =>
-    (!node || s.scope === "node") && (!onlyChanged || s.set) && `${s.name} ${s.description}`.toLowerCase().includes(search.trim().toLowerCase());
+    (!node || s.scope === "node") &&
+    (!onlyChanged || s.set) &&
+    `${s.name} ${s.description}`.toLowerCase().includes(search.trim().toLowerCase());
   return (
     <>
-      <PageHeader title="Settings" about={node ? "A value that is set on a node overrides the cluster's value." : "A change reaches all nodes at once."} />
+      <PageHeader
+        title="Settings"
+        about={node ? "A value that is set on a node overrides the cluster's value." : "A change reaches all nodes at once."}
+      />
       <div class="row wrap toolbar">
         <SearchBox label="Search settings" value={search} onInput={setSearch} />
         <select aria-label="Applies to" onChange={(event) => setNode(event.currentTarget.value)}>
           <option value="">The whole cluster</option>
-          {map.data?.nodes.map(({ id, addresses }) => <option key={id} value={id}>Node {addresses.public}</option>)}
+          {map.data?.nodes.map(({ id, addresses }) => (
+            <option key={id} value={id}>
+              Node {addresses.public}
+            </option>
+          ))}
         </select>
         <Check label="Only changed" checked={onlyChanged} onChange={() => setOnlyChanged(!onlyChanged)} />
       </div>
@@ -36,7 +45,13 @@ export function Settings() {
           if (shown.length === 0) return <Empty icon={SearchX} title="No setting matches" />;
           return [...new Set(shown.map(sectionOf))].map((section) => (
             <Card key={section} title={section}>
-              <div>{shown.filter((s) => sectionOf(s) === section).map((s) => <SettingRow key={s.name} setting={s} path={path} ofNode={!!node} />)}</div>
+              <div>
+                {shown
+                  .filter((s) => sectionOf(s) === section)
+                  .map((s) => (
+                    <SettingRow key={s.name} setting={s} path={path} ofNode={!!node} />
+                  ))}
+              </div>
             </Card>
           ));
         }}
