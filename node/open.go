@@ -21,6 +21,9 @@ const firstLease = time.Second
 // doors. It returns when all that the last life had acknowledged can be served.
 func (n *node) open(g *group) (err error) {
 	ctx := g.ctx
+	if err := n.cfg.checkIndexDir(); err != nil {
+		return err
+	}
 	if err := n.reservePorts(ctx); err != nil {
 		return err
 	}
@@ -216,6 +219,7 @@ func (n *node) openObjects(g *group) error {
 		g.start("buckets of the target", controlPhase, n.followBuckets)
 		g.start("copies of the control state", storePhase, n.keepCopies)
 		g.start("resilvers of the target", controlPhase, n.dispatch.TrackAsTarget)
+		g.start("losses of the target", leavePhase, func(ctx context.Context) error { return n.feeds.WatchLosses(ctx, n.target, n.cfg.Dir) })
 		g.start("weight of the target", controlPhase, n.followWeight)
 	}
 	g.start("lease", leavePhase, n.leave)
@@ -235,6 +239,7 @@ func (n *node) openDoors() error {
 	n.doors.Store(d)
 	config := n.frontConfig()
 	config.Observe = n.requestAuditor().Observe
+	config.Admit = n.openAdmission().Admit
 	n.front = front.New(config, n.frontHandlers(), n.log)
 	n.observer.Front.Store(n.front)
 	n.metrics.MustRegister(n.front.Metrics())

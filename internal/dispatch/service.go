@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/coded"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/budget"
 	"github.com/ais/ais/internal/nodestate"
 	"github.com/ais/ais/internal/remote"
 	"github.com/ais/ais/internal/rpc"
@@ -48,6 +49,7 @@ type Config struct {
 	UpdateBucket func(ctx context.Context, b ais.Bucket) (*ais.Bucket, error)
 	Disks        func(ctx context.Context, target ais.NodeID) ([]ais.MountpathID, error)
 	CaughtUp     func(ctx context.Context, m *cmap.Map) bool
+	Memory       budget.Shares // zero: the settings alone count
 	Log          *slog.Logger
 }
 
@@ -69,6 +71,7 @@ func New(c Config) *Service {
 	s.env.Removal, s.env.Results, s.env.Checker = c.Removal, c.Results, checker{c.Target}
 	s.env.Mover, s.env.CaughtUp, s.env.NewID, s.env.Log = mover{c.Target}, c.CaughtUp, api.NewXactionID, c.Log
 	s.env.Remote, s.env.ImportStore, s.env.ImportRules = c.Remote, c.ImportStore, c.ImportRules
+	s.env.HoldsArchived = disks.holdsArchived
 	s.routes = []rpc.Route{heartbeat.Handle(s.serveHeartbeat), fence.Handle(s.serveFence), reports.Handle(s.serveReports)}
 	for _, k := range xact.All() {
 		if k.Routes != nil {
@@ -138,7 +141,7 @@ func (s *Service) serveReports(context.Context, ais.NodeID, rpc.None) ([]xact.Re
 func (s *Service) describe(b *xact.Beat) {
 	c := s.config.State.Config()
 	b.Epoch, b.Load, b.Prefers = s.config.Epoch(), load(), c.PreferredTargets()
-	b.Limits = xact.Limits{Tasks: int(c.Get(control.JobsTasks).Int()), Memory: c.Get(control.JobsMemory).Size()}
+	b.Limits = xact.Limits{Tasks: int(c.Get(control.JobsTasks).Int()), Memory: s.config.Memory.JobBytes(c.Get(control.JobsMemory).Size())}
 	if t, err := s.config.Target(); err == nil {
 		b.Free = freeSpace(t)
 	}
