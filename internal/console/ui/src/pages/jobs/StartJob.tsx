@@ -14,7 +14,7 @@ type Options = [string, string][];
 
 /** The kinds that delete or overwrite objects, and the options that make other kinds do so. */
 const destructiveKinds = ["delete-prefix", "remove-bucket", "copy-bucket"];
-const destructiveFlags = ["final", "prune"];
+const destructiveFlags = ["final", "force", "prune"];
 
 async function loadChoices(signal: AbortSignal) {
   const [{ kinds }, buckets, map] = await Promise.all([
@@ -38,7 +38,7 @@ export function StartJob() {
   const [values, setValues] = useState<FormData>();
   const kind = query.data?.kinds.find((other) => other.name === name);
   const destructive = destructiveKinds.includes(name) || destructiveFlags.some((flag) => values?.has("p-" + flag));
-  const affected = String(values?.get("p-to") || values?.get("bucket") || "");
+  const affected = String(values?.get("p-to") || values?.get("bucket") || name);
 
   async function start(form: Values) {
     const given = kind!.parameters.filter((p) => p.required || form.raw("p-" + p.name));
@@ -53,7 +53,7 @@ export function StartJob() {
       title="Start a job"
       submit="Start"
       disabled={!kind}
-      confirm={destructive && affected ? affected : undefined}
+      confirm={destructive ? affected : undefined}
       onSubmit={start}
     >
       <Loaded query={query}>
