@@ -60,7 +60,7 @@ export async function rest(method, path, body, headers) {
 }
 
 // With the defaults, a busy machine makes healthy nodes and disks drop out.
-await rest("PATCH", "/config", { "cluster.lease": "20s", "mountpath.probe": "1h", "mountpath.slow": 0 });
+await rest("PATCH", "/config", { "cluster.lease": "12s", "mountpath.probe": "1h", "mountpath.slow": 0 });
 
 const objectPath = (bucket, key) => `/objects/${bucket}/${encodeURIComponent(key)}?redirect=false`;
 

@@ -83,6 +83,7 @@ test("the page follows the death of another node, and then of its own", async (t
   process.kill(nodes[2].pid, "SIGKILL");
   await see(page, "Redundancy is reduced");
   await see(page, "2 of 3");
+  await see(region(page, "Warnings"), "is down and does not answer");
   await see(region(page, "Warnings"), "Next step: Start the node");
   await goTo(page, "Nodes and disks");
   await cardOf(page, nodes[2]).getByText("Down", { exact: true }).waitFor();

@@ -49,13 +49,7 @@ export function StartJob() {
   }
 
   return (
-    <FormDialog
-      title="Start a job"
-      submit="Start"
-      disabled={!kind}
-      confirm={destructive ? affected : undefined}
-      onSubmit={start}
-    >
+    <FormDialog title="Start a job" submit="Start" disabled={!kind} confirm={destructive ? affected : undefined} onSubmit={start}>
       <Loaded query={query}>
         {({ kinds, ...options }) => (
           <>

@@ -24,7 +24,7 @@ export function Overview() {
         {(status) => (
           <>
             <Safety cluster={status} stale={!!cluster.error} empty={buckets.data?.length === 0} />
-            <Warnings notes={status.notes} />
+            <Warnings cluster={status} />
             <Totals cluster={status} buckets={buckets.data} />
             <Traffic />
             <div class="columns">

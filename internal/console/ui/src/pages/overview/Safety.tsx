@@ -17,6 +17,7 @@ interface Props {
 /** Answers the first question: is the data safe, and how many failures can it take? */
 export function Safety(props: Props) {
   const rows = props.cluster.buckets ?? [];
+  const spare = Math.min(...rows.map((row) => row.tolerance.disks));
   const [tone, title, detail] = verdict(props);
   const Icon = icons[tone];
   return (
@@ -28,12 +29,17 @@ export function Safety(props: Props) {
         <h2>{title}</h2>
         <p class="muted">{detail}</p>
       </div>
-      {rows.length > 0 && !props.stale && (
+      {rows.length > 0 && !props.stale && spare === 0 && (
+        <p class="margin">
+          <span class="muted small">The weakest bucket survives</span> <strong>No further failure</strong>
+        </p>
+      )}
+      {rows.length > 0 && !props.stale && spare > 0 && (
         <p class="margin">
           <span class="muted small">Every bucket survives the loss of</span>{" "}
           <strong>
             {plural(Math.min(...rows.map((row) => row.tolerance.nodes)), "node")} <span class="muted">or</span>{" "}
-            {plural(Math.min(...rows.map((row) => row.tolerance.disks)), "disk")}
+            {plural(spare, "disk")}
           </strong>
         </p>
       )}

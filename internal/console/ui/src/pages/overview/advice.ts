@@ -77,7 +77,12 @@ const rows: [phrases: string[], tone: Tone, step: string, page?: string][] = [
     "Bring back what is missing and let running jobs finish. If the cluster is too small, add nodes or change the policy.",
     "buckets",
   ],
-  [["the replication of bucket"], "warn", "Read the cause in the bucket's settings. Once it is removed, replication catches up.", "buckets"],
+  [
+    ["the replication of bucket"],
+    "warn",
+    "Read the cause in the bucket's settings. Once it is removed, replication catches up.",
+    "buckets",
+  ],
   [["is over quota"], "warn", "Delete objects or old versions, or raise the quota.", "buckets"],
   [["is doubtful"], "warn", "Replace the policy or rule with a corrected one."],
   [["more like these", "more doubtful rule"], "info", "Deal with the warnings above to see the rest.", "buckets"],
