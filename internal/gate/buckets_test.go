@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
@@ -20,7 +21,9 @@ func (fixedBuckets) Buckets() []*ais.Bucket {
 }
 
 func TestOwnBucketsRevealsNoNameThatTheCallerLacks(t *testing.T) {
-	g := New(Config{Buckets: fixedBuckets{}, Users: userTable{}, Judge: access.NewJudge(access.BucketOwnerEnforced)})
+	g := New(Config{Buckets: fixedBuckets{}, Source: func(context.Context, *ais.Bucket, string, *ais.VersionID) (ais.ObjectReader, error) {
+		return taggedObject{}, nil
+	}, Users: userTable{}, Judge: access.NewJudge(access.BucketOwnerEnforced)})
 	list := func(statement string, limited bool) string {
 		p, err := policy.Parse([]byte(`{"Statement": {` + statement + `}}`))
 		if err != nil {
