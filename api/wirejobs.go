@@ -47,6 +47,8 @@ type XactionKind struct {
 	Scope      string             `json:"scope"`     // "cluster", "bucket" or "target"
 	Startable  bool               `json:"startable"` // by people; the others begin by themselves
 	Parameters []XactionParameter `json:"parameters"`
+	// BucketOptional: the kind takes a bucket, and covers all buckets without one.
+	BucketOptional bool `json:"bucket_optional,omitempty"`
 }
 
 // XactionParameter is a parameter of a kind.
@@ -54,6 +56,7 @@ type XactionParameter struct {
 	Name     string `json:"name"`
 	Says     string `json:"says"`
 	Required bool   `json:"required"`
+	Flag     bool   `json:"flag,omitempty"` // an option, whose only value is "true"
 }
 
 // Candidate is work that was found, and that no job does yet.
