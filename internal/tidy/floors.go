@@ -40,6 +40,9 @@ var Floors = []Package{
 	{Path: "internal/rpc", Floor: 1, Says: "Typed calls between nodes."},
 	{Path: "internal/feed", Floor: 1, Siblings: []string{"cmap"}, Says: "One page of a change feed out of the parts of all homes."},
 	{Path: "internal/compress", Floor: 1, Says: "Compresses the data that a rebalance moves between nodes."},
+	{Path: "internal/block/pdu", Floor: 1, Says: "The framing of iSCSI."},
+	{Path: "internal/block/scsi", Floor: 1, Says: "Presents a block device as a SCSI disk."},
+	{Path: "internal/block/scsi/scsitest", Floor: 1, Siblings: []string{"internal/block/scsi"}, Says: "A block device in memory for tests."},
 	{Path: "internal/budget", Floor: 1, Says: "Divides the resource limits of the process among its parts."},
 
 	{Path: "health", Floor: 2, Says: "Which disks are sick, by their traffic, by probes, beside their peers."},
@@ -47,6 +50,8 @@ var Floors = []Package{
 	{Path: "judge", Floor: 2, Says: "Which nodes are down, out, or back."},
 	{Path: "term", Floor: 2, Says: "The life of one primary's term."},
 	{Path: "access", Floor: 2, Says: "Who may do what, by all that says so."},
+	{Path: "internal/block/iscsi", Floor: 2, Says: "Serves SCSI disks to iSCSI initiators."},
+	{Path: "internal/block/initiator", Floor: 2, Says: "A small iSCSI initiator for fault tests."},
 	{Path: "internal/watch", Floor: 2, Says: "Live object events for connected clients."},
 	{Path: "internal/tolerance", Floor: 2, Says: "How many failures a bucket survives, by what the targets hold."},
 	{Path: "replica", Floor: 2, Says: "What the copies of a slot must know of each other for an answer to be final."},

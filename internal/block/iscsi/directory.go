@@ -3,6 +3,8 @@ package iscsi
 import (
 	"context"
 	"net"
+	"slices"
+	"strings"
 
 	"github.com/ais/ais/internal/block/scsi"
 )
@@ -30,6 +32,11 @@ type Access struct {
 	CHAP Credentials
 	// Mutual, if it has a secret, is what the target proves to an initiator that asks. The two secrets must differ.
 	Mutual Credentials
+}
+
+func (a Access) allows(initiator string) bool {
+	return len(a.Initiators) == 0 ||
+		slices.ContainsFunc(a.Initiators, func(name string) bool { return strings.ToLower(name) == initiator })
 }
 
 // Credentials are a CHAP name with its secret.

@@ -34,7 +34,7 @@ var ErrGone = errors.New("device is no longer served here")
 //	Corrupt                          MEDIUM ERROR
 //	Exhausted                        DATA PROTECT, SPACE ALLOCATION FAILED WRITE PROTECT
 //	Unavailable with ais.NounLost    MEDIUM ERROR
-//	Unavailable, StaleMap, Canceled  as ErrGone
+//	Unavailable, StaleMap, Canceled  no status; the connection is closed and the initiator repeats the command
 //	any other                        HARDWARE ERROR, INTERNAL TARGET FAILURE
 type Device interface {
 	// Info is called for every command and must not block.

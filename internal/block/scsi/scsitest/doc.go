@@ -1,0 +1,2 @@
+// Package scsitest provides a block device in memory for tests.
+package scsitest
