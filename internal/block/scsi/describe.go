@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"math"
-	"math/bits"
 )
 
 // The identity in INQUIRY data, padded to the widths of its fields. Hosts build device paths from it.
@@ -96,7 +95,7 @@ func blockLimits(info Info) []byte {
 	be.PutUint32(page[24:], maxUnmapRanges)
 	be.PutUint32(page[28:], chunk)
 	page[32] = 0x80 // chunks are aligned to block 0
-	be.PutUint64(page[36:], MaxDiscard/BlockSize)
+	be.PutUint64(page[36:], maxWriteSame/BlockSize)
 	return page[4:]
 }
 
@@ -111,8 +110,8 @@ func readCapacity16(c *command) Result {
 	data := make([]byte, 32)
 	binary.BigEndian.PutUint64(data, lastBlock(c.info))
 	binary.BigEndian.PutUint32(data[8:], BlockSize)
-	// File systems take the physical block as their sector size, and many accept no more than 4 KiB.
-	data[13] = byte(bits.TrailingZeros(uint(min(c.info.ChunkSize, 4096) / BlockSize)))
+	// The chunk is not reported as the physical block: file systems take that as their sector size, and many accept
+	// no more than 4 KiB. Hosts learn it from the block limits.
 	data[14] = 0xc0 // thinly provisioned; discarded blocks are zeros
 	return reply(data, binary.BigEndian.Uint32(c.CDB[10:]))
 }

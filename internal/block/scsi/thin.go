@@ -8,6 +8,10 @@ import (
 // maxUnmapRanges is the most ranges in one UNMAP. Together they may cover MaxDiscard bytes.
 const maxUnmapRanges = 256
 
+// maxWriteSame is the most bytes that one WRITE SAME covers. It is less than MaxDiscard, since they may all have to
+// be written before the initiator's timeout.
+const maxWriteSame = 16 << 20
+
 // Flags of WRITE SAME.
 const (
 	sameUnmap       = 0x08
@@ -31,7 +35,7 @@ func writeSame(c *command) Result {
 	if flags&sameUnsupported != 0 || flags&sameNoData != 0 && c.CDB[0] == 0x41 {
 		return invalidField(1)
 	}
-	s, r := c.checkedSpan(MaxDiscard)
+	s, r := c.checkedSpan(maxWriteSame)
 	if r.Failed() {
 		return r
 	}
