@@ -162,6 +162,10 @@ bench: build ## measure a node on this machine's disk: throughput, latency, serv
 figures: build ## measure a cluster on this machine: a join, a leave, a loss, a restart, with 100,000 objects (some minutes)
 	$(binary) bench cluster $(BENCH)
 
+.PHONY: bench-block
+bench-block: tools ## measure a block device beside tgt (as root, with Debian's tgt), on three nodes, and across a failover
+	go test -timeout 1h -run '^$$' -bench '^BenchmarkISCSI' -benchtime 1x ./integration
+
 .PHONY: clean
 clean: ## remove build and benchmark output; keep the data of `make dev`
 	rm -rf bin dist bench-data.*

@@ -42,7 +42,7 @@ func newTestCertificate(t *testing.T) testCertificate {
 }
 
 // shipped returns a file of deploy/ with the parts replaced that an operator adapts.
-func shipped(t *testing.T, name string, adapt map[string]string) string {
+func shipped(t testing.TB, name string, adapt map[string]string) string {
 	t.Helper()
 	text := sourceText(t, "..", "deploy", name)
 	for example, actual := range adapt {
@@ -55,7 +55,7 @@ func shipped(t *testing.T, name string, adapt map[string]string) string {
 }
 
 // startDaemon runs a program until the test ends, and returns the file that gets its output.
-func startDaemon(t *testing.T, name string, args ...string) (log string) {
+func startDaemon(t testing.TB, name string, args ...string) (log string) {
 	cmd := exec.CommandContext(t.Context(), requireProgram(t, name), args...)
 	out, err := os.Create(filepath.Join(t.TempDir(), "log"))
 	if err != nil {

@@ -135,7 +135,7 @@ func tool(ctx context.Context, env []string, name string, args ...string) error 
 }
 
 // config writes a client's configuration file and gives its path.
-func config(t *testing.T, text string) string {
+func config(t testing.TB, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "config")
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {

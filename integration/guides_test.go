@@ -33,7 +33,11 @@ func TestGuides(t *testing.T) {
 		t.Run(strings.TrimSuffix(filepath.Base(page), ".md"), func(t *testing.T) {
 			t.Parallel()
 			shell := newGuideShell(t, script)
-			cluster := startDevCluster(t)
+			var flags []string
+			if strings.Contains(script, "ais block ") {
+				flags = []string{"--iscsi"}
+			}
+			cluster := startDevCluster(t, flags...)
 			if filepath.Base(page) == "README.md" { // its reader is in a checkout where `make dev` runs
 				symlink(t, cluster, filepath.Join(shell.dir, "dev"))
 				symlink(t, shell.bin, filepath.Join(shell.dir, "bin"))
@@ -118,7 +122,7 @@ type guideShell struct {
 }
 
 // guidePrograms finds the programs that a guide may use besides ais and the base system.
-var guidePrograms = regexp.MustCompile(`(?m)(?:^|[\s(|])(aws|curl|jq|openssl|python3|rclone|restic|s3cmd)\s`)
+var guidePrograms = regexp.MustCompile(`(?m)(?:^|[\s(|])(aws|curl|e2fsck|iscsi-ls|jq|mke2fs|openssl|python3|qemu-img|qemu-io|rclone|restic|s3cmd)\s`)
 
 func newGuideShell(t *testing.T, script string) *guideShell {
 	t.Helper()
@@ -162,12 +166,12 @@ func (s *guideShell) run(ctx context.Context, envFile string) error {
 
 // startDevCluster runs `ais dev` until the test ends. It returns the cluster's directory once all three nodes vote
 // and the map is settled, which happens before a reader has typed a command.
-func startDevCluster(t *testing.T) string {
+func startDevCluster(t *testing.T, flags ...string) string {
 	t.Helper()
 	dir, port := t.TempDir(), testport.Take(t, 30)
 	first := &node{t: t, port: port, log: filepath.Join(dir, "node0.log")}
 	var output strings.Builder
-	cmd := exec.Command(program, "dev", "--dir", dir, "--port", strconv.Itoa(port))
+	cmd := exec.Command(program, append([]string{"dev", "--dir", dir, "--port", strconv.Itoa(port)}, flags...)...)
 	cmd.Env = append(environment(), "AIS_ROOT_ACCESS_KEY="+rootKey, "AIS_ROOT_SECRET_KEY="+rootSecret)
 	cmd.Stdout, cmd.Stderr = &output, &output
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}

@@ -18,6 +18,7 @@ type Conn struct {
 	in        pdu.Reader
 	out       pdu.Writer // belongs to the caller that has set flushing
 	session   [6]byte
+	lun       uint64
 	segment   int           // the most data in one PDU to the target
 	immediate int           // the most data that goes with a command
 	stopped   chan struct{} // closed when the reader has returned
@@ -95,6 +96,7 @@ func (c *Conn) do(ctx context.Context, cdb [16]byte, out, in []byte) error {
 	}
 	h := pdu.New(pdu.Command, flags, 0)
 	h.Set(pdu.ExpectedLength, uint32(len(out)+len(in)))
+	h.SetLUN(c.lun)
 	copy(h[32:], cdb[:])
 	k := &call{in: in, events: make(chan pdu.Header, 1)}
 
@@ -137,6 +139,7 @@ func (c *Conn) sendData(r2t *pdu.Header, out []byte) {
 			h[1] = pdu.Final
 		}
 		h.Set(pdu.TransferTag, r2t.Get(pdu.TransferTag))
+		h.SetLUN(c.lun)
 		h.Set(pdu.DataSN, number)
 		h.Set(pdu.BufferOffset, uint32(offset))
 		c.unsent = append(c.unsent, outgoing{h, out[offset:next]})

@@ -20,6 +20,7 @@ import (
 type Config struct {
 	Portal       string // host:port
 	Target       string
+	LUN          uint8
 	Name         string // of the initiator
 	User, Secret string // for CHAP; optional
 	Digests      bool   // ask for header and data digests
@@ -38,7 +39,7 @@ const (
 	maxSegment   = 256 << 10
 )
 
-// Dial logs in to LUN 0 of a target. Ctx limits only the login.
+// Dial logs in to a target. Ctx limits only the login.
 func Dial(ctx context.Context, config Config) (*Conn, error) {
 	address := config.Portal
 	for redirects := 0; ; redirects++ {
@@ -60,6 +61,7 @@ func dial(ctx context.Context, address string, config Config) (*Conn, error) {
 		return nil, err
 	}
 	c := newConn(conn)
+	c.lun = uint64(config.LUN) << 48
 	c.in.From = bufio.NewReaderSize(conn, 128<<10)
 	stop := context.AfterFunc(ctx, func() { _ = c.fail(ctx.Err()) })
 	err = c.login(config)
