@@ -23,6 +23,7 @@ var (
 	auditedFields = [...]string{"access_key", "at", "bucket", "confirm", "disabled", "display_name", "dry_run", "email", "feed", "force", "groups", "id",
 		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "parameters", "path", "policies", "policy", "quota_bytes", "quota_objects", "statement", "user",
 		"region", "url",
+		"accept_loss", "chap_user", "chunk_size", "copies", "initiators", "size", "source",
 		"version", "versioning", "weigh"}
 )
 

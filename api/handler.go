@@ -40,6 +40,7 @@ type Config struct {
 	Scheduled   job.State   // optional; State, if nodes run its jobs. Without it a request empties a bucket itself
 	Observer    Observer    // optional; without it there are no counters and logs
 	Remotes     Remotes     // optional; without it no remote can be added
+	Devices     Devices     // optional; without it there are no block devices
 	Log         *slog.Logger
 }
 

@@ -55,7 +55,7 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 		}
 	}
 	if verb == DetachMountpath && in.Force { // forgets a disk that has failed
-		if err := h.expireLossyFeeds(r, 0); err != nil {
+		if err := h.prepareLoss(r, 0); err != nil {
 			return err
 		}
 	}

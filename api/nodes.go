@@ -177,7 +177,7 @@ func (h *Handler) forgetNode(w http.ResponseWriter, r *http.Request) error {
 		if mountpath := query.Get("mountpath"); mountpath != "" { // a disk of it alone
 			warn(w, h.forgetCost(r, 0)...)
 			if force {
-				if err := h.expireLossyFeeds(r, 0); err != nil {
+				if err := h.prepareLoss(r, 0); err != nil {
 					return err
 				}
 			}
@@ -194,7 +194,7 @@ func (h *Handler) forgetNode(w http.ResponseWriter, r *http.Request) error {
 			return ais.Errorf(ais.Precondition, "node %s is the primary: make another node the primary first", n.ID)
 		case force:
 			if n.Still() { // any other node is refused
-				if err := h.expireLossyFeeds(r, n.ID); err != nil {
+				if err := h.prepareLoss(r, n.ID); err != nil {
 					return err
 				}
 			}

@@ -25,6 +25,7 @@ tags:
   - {name: jobs}
   - {name: users}
   - {name: remotes}
+  - {name: devices}
 paths:
   /v1/buckets:
     get:
@@ -1021,6 +1022,97 @@ paths:
       responses:
         "204": {description: Deleted.}
         default: {$ref: "#/components/responses/Error"}
+  /v1/devices:
+    get:
+      tags: [devices]
+      operationId: listDevices
+      summary: List block devices
+      responses:
+        "200":
+          description: All devices.
+          content: {application/json: {schema: {$ref: "#/components/schemas/DeviceList"}}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [devices]
+      operationId: createDevice
+      summary: Create a block device, empty or as a clone of a snapshot
+      description: A clone is in the state `cloning` until a job has copied its source.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/DeviceCreate"}}}
+      responses:
+        "201":
+          description: The device.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Device"}}}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/devices/{device}:
+    parameters:
+      - {name: device, in: path, required: true, schema: {type: string}}
+    get:
+      tags: [devices]
+      operationId: getDevice
+      summary: Show a block device with its sessions
+      responses:
+        "200":
+          description: The device.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Device"}}}
+        default: {$ref: "#/components/responses/Error"}
+    patch:
+      tags: [devices]
+      operationId: changeDevice
+      summary: Grow a block device, change its access rules, or accept a loss
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/DeviceChange"}}}
+      responses:
+        "200":
+          description: The device.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Device"}}}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      tags: [devices]
+      operationId: deleteDevice
+      summary: Remove a block device
+      description: I/O ends at once. The device is in the state `removing` until a job has deleted its contents.
+      parameters:
+        - name: force
+          in: query
+          description: Remove it even if it has sessions or snapshots.
+          schema: {type: boolean, default: false}
+      responses:
+        "204": {description: The removal has begun.}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/devices/{device}/snapshots:
+    parameters:
+      - {name: device, in: path, required: true, schema: {type: string}}
+    post:
+      tags: [devices]
+      operationId: createSnapshot
+      summary: Take a snapshot of a block device
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/DeviceSnapshotCreate"}}}
+      responses:
+        "201":
+          description: The device.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Device"}}}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/devices/{device}/snapshots/{snapshot}:
+    parameters:
+      - {name: device, in: path, required: true, schema: {type: string}}
+      - {name: snapshot, in: path, required: true, schema: {type: string}}
+    delete:
+      tags: [devices]
+      operationId: deleteSnapshot
+      summary: Remove a snapshot
+      parameters:
+        - name: force
+          in: query
+          description: Remove it even if it has sessions.
+          schema: {type: boolean, default: false}
+      responses:
+        "204": {description: Deleted.}
+        default: {$ref: "#/components/responses/Error"}
   /v1/openapi.yaml:
     get:
       tags: [cluster]
@@ -1298,6 +1390,81 @@ components:
       required: [remotes]
       properties:
         remotes: {type: array, items: {$ref: "#/components/schemas/Remote"}}
+    Device:
+      type: object
+      additionalProperties: false
+      required: [name, state, size, chunk_size, copies, serial, created, target, url, owner, initiators, snapshots]
+      properties:
+        name: {type: string}
+        state: {type: string, enum: [ready, cloning, removing, offline]}
+        offline: {type: string, description: Why data may have been lost.}
+        source: {type: string, description: "DEVICE@SNAPSHOT, while it is being cloned."}
+        size: {type: integer, format: int64}
+        used: {type: integer, format: int64, description: "Bytes of one copy, with snapshots. Absent if the targets did not answer."}
+        chunk_size: {type: integer}
+        copies: {type: integer}
+        serial: {type: string}
+        created: {type: string, format: date-time}
+        target: {type: string, description: The iSCSI name.}
+        url: {type: string, description: "iscsi://PORTAL/TARGET/0. Empty while no portal is known."}
+        owner: {type: string, description: Id of the node that serves the device. Empty while there is none.}
+        initiators: {type: array, items: {type: string}, description: Allowed initiator names. Empty allows all.}
+        chap_user: {type: string}
+        snapshots: {type: array, items: {$ref: "#/components/schemas/DeviceSnapshot"}}
+        sessions: {type: array, items: {$ref: "#/components/schemas/DeviceSession"}}
+    DeviceSnapshot:
+      type: object
+      additionalProperties: false
+      required: [name, size, created, target, url]
+      properties:
+        name: {type: string}
+        size: {type: integer, format: int64}
+        created: {type: string, format: date-time}
+        target: {type: string}
+        url: {type: string}
+    DeviceSession:
+      type: object
+      additionalProperties: false
+      required: [initiator, remote, target, since]
+      properties:
+        initiator: {type: string}
+        remote: {type: string}
+        target: {type: string}
+        since: {type: string, format: date-time}
+    DeviceList:
+      type: object
+      additionalProperties: false
+      required: [devices]
+      properties:
+        devices: {type: array, items: {$ref: "#/components/schemas/Device"}}
+    DeviceCreate:
+      type: object
+      additionalProperties: false
+      required: [name]
+      properties:
+        name: {type: string, description: "Up to 48 lower-case letters, digits, dots and hyphens."}
+        size: {type: integer, format: int64, description: "Bytes, a multiple of 512. Required unless there is a source."}
+        source: {type: string, description: DEVICE@SNAPSHOT to copy.}
+        chunk_size: {type: integer, description: "A power of two from 4096 to 131072. The default is 16384."}
+        copies: {type: integer, description: "The default is that of bucket.policy, or of the source."}
+        initiators: {type: array, items: {type: string}, description: "Without this and CHAP, a clone gets the rules of its source."}
+        chap_user: {type: string}
+        chap_secret: {type: string, description: 12 to 255 printable ASCII characters.}
+    DeviceChange:
+      type: object
+      additionalProperties: false
+      properties:
+        size: {type: integer, format: int64, description: At least the current size.}
+        initiators: {type: array, items: {type: string}, description: Replaces the list. Empty allows all.}
+        chap_user: {type: string, description: Empty turns CHAP off. Any other needs chap_secret.}
+        chap_secret: {type: string}
+        accept_loss: {type: boolean, description: Bring an offline device back.}
+    DeviceSnapshotCreate:
+      type: object
+      additionalProperties: false
+      required: [name]
+      properties:
+        name: {type: string}
     PolicyList:
       type: object
       additionalProperties: false

@@ -85,6 +85,13 @@ var routes = [...]route{
 	{http.MethodGet, "/v1/remotes", (*Handler).listRemotes},
 	{http.MethodPost, "/v1/remotes", (*Handler).createRemote},
 	{http.MethodDelete, "/v1/remotes/{remote}", (*Handler).deleteRemote},
+	{http.MethodGet, "/v1/devices", (*Handler).listDevices},
+	{http.MethodPost, "/v1/devices", (*Handler).createDevice},
+	{http.MethodGet, "/v1/devices/{device}", (*Handler).getDevice},
+	{http.MethodPatch, "/v1/devices/{device}", (*Handler).changeDevice},
+	{http.MethodDelete, "/v1/devices/{device}", (*Handler).deleteDevice},
+	{http.MethodPost, "/v1/devices/{device}/snapshots", (*Handler).createSnapshot},
+	{http.MethodDelete, "/v1/devices/{device}/snapshots/{snapshot}", (*Handler).deleteSnapshot},
 	{http.MethodGet, documentPath, nil},
 }
 

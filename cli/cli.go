@@ -83,6 +83,7 @@ func newRoot(s Surroundings) (*cobra.Command, *globals) {
 	root.AddCommand(newManual())
 	root.AddCommand(newProfile(s, g))
 	root.AddCommand(newRemotes(s, g))
+	root.AddCommand(newBlock(s, g))
 	completeProfileFlag(root, g)
 	// cobra's own completion command, which writes to where root does.
 	root.InitDefaultCompletionCmd()

@@ -31,6 +31,7 @@ type devOptions struct {
 	port       int
 	mountpaths int
 	tls        bool
+	iscsi      bool
 }
 
 // devPorts are the ports of a node, as cluster.json shows them.
@@ -39,6 +40,8 @@ type devPorts struct {
 	Cluster int `json:"cluster"`
 	Gossip  int `json:"gossip"`
 	Admin   int `json:"admin"`
+	Portal  int `json:"iscsi_portal,omitempty"`
+	Access  int `json:"iscsi_access,omitempty"`
 }
 
 // devNode is a node of the cluster on this machine, as cluster.json shows it.
@@ -83,6 +86,7 @@ A larger --nodes adds nodes.`,
 	c.Flags().IntVar(&o.port, "port", 0, fmt.Sprintf("public port of the first node (default: as in the previous run, or %d)", devPortDefault))
 	c.Flags().IntVar(&o.mountpaths, "mountpaths", 0, fmt.Sprintf("mountpaths of each node (default: as in the previous run, or %d)", devMountpathsDefault))
 	c.Flags().BoolVar(&o.tls, "tls", false, "serve HTTPS with a generated certificate, DIR/tls.crt; later runs in DIR keep HTTPS")
+	c.Flags().BoolVar(&o.iscsi, "iscsi", false, "serve block devices over iSCSI, with each node's portal on its public port + 4 and its access listener on + 5")
 	return c
 }
 
@@ -199,6 +203,9 @@ func mountpathDir(node string, i int) string { return filepath.Join(node, "mount
 func layOut(dir string, i int, o devOptions) *devNode {
 	p := o.port + devPortsPerNode*i
 	n := &devNode{Dir: nodeDir(dir, i), Ports: devPorts{Public: p, Cluster: p + 1, Gossip: p + 2, Admin: p + 3}, log: nodeDir(dir, i) + ".log"}
+	if o.iscsi {
+		n.Ports.Portal, n.Ports.Access = p+4, p+5
+	}
 	for m := range o.mountpaths {
 		n.Mountpaths = append(n.Mountpaths, mountpathDir(n.Dir, m))
 	}
@@ -321,6 +328,9 @@ func (d *dev) command(ctx context.Context, n *devNode) (*exec.Cmd, *os.File, err
 		"--admin", net.JoinHostPort("127.0.0.1", strconv.Itoa(n.Ports.Admin))}
 	args = append(args, "--allow-shared-filesystem") // the mountpaths are directories side by side
 	args = append(args, d.tls.arguments()...)
+	if n.Ports.Portal != 0 {
+		args = append(args, "--iscsi")
+	}
 	for _, m := range n.Mountpaths {
 		args = append(args, "--mountpath", m)
 	}

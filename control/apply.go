@@ -227,7 +227,7 @@ func (v *View) endDeletion(id ais.BucketID) {
 func (v *View) seen(id ais.BucketID, revision ais.ControlIndex) (*ais.Bucket, error) {
 	b, ok := v.BucketByID(id)
 	switch {
-	case !ok:
+	case !ok || IsDeviceBucket(b.Name):
 		return nil, ais.NounErrorf(ais.NotFound, ais.NounBucket, "bucket with id %d does not exist", id)
 	case b.Deleting:
 		return nil, deletingError(b)

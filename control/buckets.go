@@ -59,8 +59,14 @@ func notFound(name string) error {
 	return ais.NounErrorf(ais.NotFound, ais.NounBucket, "bucket %q does not exist", name)
 }
 
-// Buckets is all buckets in name order; the slice belongs to the state.
-func (b *Buckets) Buckets() []*ais.Bucket { return b.state.View().Buckets() }
+// Buckets is all buckets in name order, without those of block devices; the slice belongs to the state.
+func (b *Buckets) Buckets() []*ais.Bucket {
+	view := b.state.View()
+	if len(view.devices) == 0 {
+		return view.Buckets()
+	}
+	return without(view.Buckets(), func(b *ais.Bucket) bool { return IsDeviceBucket(b.Name) })
+}
 
 // CreateBucket makes a bucket. A creation time of 0 is now; without a policy it gets the one that is the
 // cluster's default at this moment, for good. The error is of kind Exists if the name is

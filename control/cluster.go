@@ -157,6 +157,7 @@ func (v *View) NextGeneration(survivor ais.NodeID) (*View, error) {
 	}
 	next := v.advanced((v.index/generationGap + 1) * generationGap)
 	next.nodes, next.grantIndex = m, next.index
+	next.suspendDevices("the cluster was restarted with force-new")
 	return next, nil
 }
 

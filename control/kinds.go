@@ -55,6 +55,13 @@ var knownKinds = [...]kindRow{
 	{KindBucketConvert, convertLevel, 1, true, decodeAs[BucketConvert]},
 	{KindRemotePut, DataServicesLevel, 1, true, decodeAs[RemotePut]},
 	{KindRemoteDelete, DataServicesLevel, 1, true, decodeAs[RemoteDelete]},
+	{KindDeviceCreate, BlockLevel, 1, true, decodeAs[DeviceCreate]},
+	{KindDeviceUpdate, BlockLevel, 1, true, decodeAs[DeviceUpdate]},
+	{KindDeviceClaim, BlockLevel, 1, false, decodeAs[DeviceClaim]},
+	{KindDeviceStep, BlockLevel, 1, true, decodeAs[DeviceStep]},
+	{KindSnapshotCreate, BlockLevel, 1, true, decodeAs[SnapshotCreate]},
+	{KindSnapshotDelete, BlockLevel, 1, true, decodeAs[SnapshotDelete]},
+	{KindBlockAnnounce, BlockLevel, 1, false, decodeAs[BlockAnnounce]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {

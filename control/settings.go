@@ -18,6 +18,7 @@ type Name string
 const (
 	AuditLogRequests       Name = "audit_log.requests"
 	AuditLogSize           Name = "audit_log.size"
+	BlockPortal            Name = "block.portal"
 	BucketPolicy           Name = "bucket.policy"
 	ChecksumVerifyGet      Name = "checksum.verify_get"
 	ClusterBrake           Name = "cluster.brake"
@@ -107,6 +108,8 @@ var settings = [...]Setting{
 		Help: "Whether every client request is logged. Administrative requests always are."},
 	{Name: AuditLogSize, Type: TypeSize, Default: "128MiB", Scope: ScopeNode, min: "8MiB", max: "1024GiB",
 		Help: "Disk space for the audit log of a node, and as much again for its request log; the oldest lines are deleted first."},
+	{Name: BlockPortal, Type: TypeText, Scope: ScopeCluster, check: checkPortal,
+		Help: "HOST:PORT of the balancer or virtual IP in front of the iSCSI portals, for discovery and device URLs. If empty, they name one proxy."},
 	{Name: BucketPolicy, Type: TypePolicy, Default: "copies=2", Scope: ScopeCluster,
 		Help: "Redundancy policy of buckets that are created without one: copies=N or ec=K+M. A cluster with one mountpath stores one copy."},
 	{Name: ChecksumVerifyGet, Type: TypeBool, Default: "true", Scope: ScopeNode,

@@ -39,6 +39,9 @@ type snapshot struct {
 	Recent     []*outcome        `json:"recent"` // by index
 
 	Histories map[ais.BucketID]*ais.CopyHistory `json:"copy_histories,omitempty"`
+
+	Devices   []*Device       `json:"devices,omitempty"`         // by id
+	Endpoints []BlockEndpoint `json:"block_endpoints,omitempty"` // by node
 	nextState
 }
 
@@ -78,6 +81,8 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 		Xactions:   append([]*Xaction{}, v.xactions...),
 		Recent:     append([]*outcome{}, v.recent...),
 		Histories:  v.histories,
+		Devices:    v.devices,
+		Endpoints:  v.endpoints,
 		nextState:  v.next,
 	}
 	if s.Config == nil {
@@ -146,7 +151,7 @@ func (s *snapshot) view() (*View, error) {
 		config:     newConfig(s.Config[""]),
 		next:       s.nextState,
 	}
-	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.register, s.proposals} {
+	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.blockDevices, s.register, s.proposals} {
 		if err := fill(v); err != nil {
 			return nil, err
 		}

@@ -33,6 +33,9 @@ type View struct {
 	roots    []Root            // by number
 	remotes  []*Remote         // by name
 
+	devices   []*Device       // by id; each has the bucket of that id
+	endpoints []BlockEndpoint // by node
+
 	deletions []Deletion // by bucket: of those that are being deleted, which node asked
 
 	histories map[ais.BucketID]*ais.CopyHistory // of buckets whose policy has changed
@@ -80,10 +83,11 @@ func (v *View) Index() ais.ControlIndex { return v.index }
 // Cluster is the identity of the cluster; its ID is 0 before the first command.
 func (v *View) Cluster() Cluster { return v.cluster }
 
-// Bucket finds a bucket by name, one that is being deleted too (see ais.Bucket.Deleting).
+// Bucket finds a bucket by name, one that is being deleted too (see ais.Bucket.Deleting). It does not find the bucket
+// of a block device, which closes that to every request and job that names a bucket.
 func (v *View) Bucket(name string) (*ais.Bucket, bool) {
 	i, ok := searchName(v.byName, name)
-	if !ok {
+	if !ok || IsDeviceBucket(name) {
 		return nil, false
 	}
 	return v.byName[i], true
@@ -98,7 +102,7 @@ func (v *View) BucketByID(id ais.BucketID) (*ais.Bucket, bool) {
 	return v.byID[i], true
 }
 
-// Buckets is all buckets, in name order.
+// Buckets is all buckets, in name order, with those of block devices.
 func (v *View) Buckets() []*ais.Bucket { return v.byName }
 
 // Deletion says which incarnation of which node runs the delete of a bucket. There is none for a bucket

@@ -108,6 +108,7 @@ func (n *node) routes() *transport.Mux {
 	m.Handle(routeProbe, transport.Rule{Roles: ais.RoleProxy}, n.member(n.serveProbe))
 	n.state.Handle(m, n.dispatch.Routes()...)
 	n.catchup.Serve(m)
+	n.block.Serve(m)
 	n.everywhere.Serve(m, n.state.CheckMember)
 	n.coded.Serve(m, n.state.CheckMember)
 	if n.cfg.Roles.Has(ais.RoleTarget) {

@@ -25,6 +25,11 @@ type Config struct {
 	Advertise  string    // host at which other machines reach this one; "" is that of each address
 	Mountpaths []string  // where objects lie, on a node that is a target; none is Dir/mountpath
 
+	// ISCSIPortal and ISCSIAccess are the host:port of the iSCSI listeners. "" turns one off, unless ISCSI is set: then
+	// they are Listen's host with port + 4 (on a proxy) and port + 5.
+	ISCSI                    bool
+	ISCSIPortal, ISCSIAccess string
+
 	// TLSCert and TLSKey are PEM files with the certificate of the public port and its key. Both "": plain HTTP.
 	TLSCert, TLSKey string
 
@@ -127,6 +132,9 @@ func (c *Config) validateAddresses() error {
 		if _, _, err := splitAddress(*other.address); err != nil {
 			return ais.Errorf(ais.Invalid, "%s: %w", other.name, err)
 		}
+	}
+	if err := c.validateISCSI(host, port); err != nil {
+		return err
 	}
 	if err := c.validateContacts(); err != nil {
 		return err

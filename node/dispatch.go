@@ -29,7 +29,8 @@ func (n *node) openDispatch() {
 		Removal: dispatch.Removal{Access: n.jobAccess(), Buckets: n.buckets}, Results: runner.CursorDir(filepath.Join(n.cfg.Dir, auditsBase)),
 		CaughtUp: func(ctx context.Context, m *cmap.Map) bool { return n.redundancy.CaughtUp(ctx, m) },
 		Remote:   n.remotes.Client, ImportStore: n.local, ImportRules: n.importRules(),
-		Log: n.log})
+		Chunks: deviceChunks{n.block.Chunks, n.emptiness},
+		Log:    n.log})
 }
 
 func (n *node) deletes() dispatch.Deletes {

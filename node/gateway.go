@@ -35,6 +35,7 @@ func (n *node) openGateway(g *group) (err error) {
 	n.openEvents()
 	n.openRemotes(g)
 	n.feeds = &feedservice.Service{State: n.state, Network: n.network.ByID(), Target: n.holds, Log: n.log}
+	n.openBlock(g)
 	n.openDispatch()
 	n.openAuditor()
 	n.openUsage(g)

@@ -11,7 +11,10 @@ import (
 )
 
 // reservations release the ports that the node holds until the parts that serve them start.
-type reservations struct{ public, cluster, gossip, gossipUDP func() }
+type reservations struct {
+	public, cluster, gossip, gossipUDP func()
+	iscsi                              [2]func()
+}
 
 // reservePorts binds the ports that open late, so that a node with a port conflict fails before it joins a cluster.
 func (n *node) reservePorts(ctx context.Context) error {
@@ -34,7 +37,7 @@ func (n *node) reservePorts(ctx context.Context) error {
 	}
 	r.gossipUDP = func() { _ = udp.Close() }
 	n.closers = append(n.closers, func() error { r.gossipUDP(); return nil })
-	return nil
+	return n.reserveISCSI(ctx)
 }
 
 // listenPublic opens the public port. It also returns the congestion control in use.

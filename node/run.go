@@ -26,6 +26,7 @@ import (
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/gossip"
 	"github.com/ais/ais/internal/auditor"
+	"github.com/ais/ais/internal/block"
 	"github.com/ais/ais/internal/catchup"
 	"github.com/ais/ais/internal/discovery"
 	"github.com/ais/ais/internal/dispatch"
@@ -136,6 +137,9 @@ func (n *node) openAndServe(g *group) error {
 	if err := n.open(g); err != nil {
 		return err
 	}
+	if err := n.serveISCSI(g); err != nil {
+		return err
+	}
 	publicPort, congestion, err := n.listenPublic(g.ctx)
 	if err != nil {
 		return ais.Errorf(ais.KindOf(err), "public port: %w", err)
@@ -214,6 +218,7 @@ type node struct {
 	dispatch *dispatch.Service
 	auditor  *auditor.Auditor
 	observer *observe.Service
+	block    *block.Service
 
 	// Of what starts late, for the metrics.
 	talk       atomic.Pointer[gossip.Gossip]

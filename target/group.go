@@ -45,7 +45,7 @@ type write struct {
 	m      *cmap.Map                // that lives is of; guarded by s.mu
 	lives  map[ais.NodeID]ais.Epoch // the processes of the group: what a former one had, the next may have lost
 	local  bool                     // it is durable in lead
-	full   bool                     // a copy has no room
+	full   atomic.Bool              // a copy has no room
 	resent bool                     // a copy was sent the payload
 }
 
@@ -448,8 +448,7 @@ func (w *write) answered(ctx context.Context, a ack) error {
 	}
 	w.wait[a.from] = min(max(2*w.wait[a.from], resendFirst), resendLongest)
 	w.again[a.from] = time.Now().Add(w.wait[a.from])
-	if ais.IsKind(a.err, ais.Exhausted) && !w.full {
-		w.full = true
+	if ais.IsKind(a.err, ais.Exhausted) && !w.full.Swap(true) {
 		return a.err
 	}
 	return nil

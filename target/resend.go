@@ -51,7 +51,7 @@ func (w *write) drivePatiently(ctx context.Context) (done bool, err error) {
 		turn, cancel := context.WithTimeout(ctx, writePatience)
 		done, err = w.drive(turn)
 		cancel()
-		if done || !w.resent || w.full {
+		if done || !w.resent || w.full.Load() {
 			break
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais/xact/convert"
 	"github.com/ais/ais/xact/copybucket"
 	"github.com/ais/ais/xact/deleteprefix"
+	"github.com/ais/ais/xact/device"
 	"github.com/ais/ais/xact/ec"
 	"github.com/ais/ais/xact/expire"
 	"github.com/ais/ais/xact/importbucket"
@@ -28,6 +29,9 @@ var kinds = [...]job.Kind{
 	convert.Kind,
 	copybucket.Kind,
 	deleteprefix.Kind,
+	device.Clone,
+	device.Remove,
+	device.Trim,
 	ec.Kind,
 	expire.Kind,
 	importbucket.Kind,

@@ -7,7 +7,7 @@ import (
 	"github.com/ais/ais/control"
 )
 
-// State is the control state for administrative requests. It acknowledges a change of keys, users, groups or policies
+// State is the control state for administrative requests. It acknowledges a change of keys, users, groups, policies or devices
 // only when every reachable node has applied it, so a new key works, and a revoked one fails, on any node at once.
 type State struct {
 	control.Proposer
@@ -22,7 +22,8 @@ func (s State) Propose(ctx context.Context, c control.Command) (ais.ControlIndex
 	at, result, err := s.Proposer.Propose(ctx, c)
 	switch c.Kind() {
 	case control.KindKeyPut, control.KindKeyDelete, control.KindUserPut, control.KindUserDelete,
-		control.KindGroupPut, control.KindGroupDelete, control.KindPolicyPut, control.KindPolicyDelete:
+		control.KindGroupPut, control.KindGroupDelete, control.KindPolicyPut, control.KindPolicyDelete,
+		control.KindDeviceCreate, control.KindDeviceUpdate, control.KindDeviceStep, control.KindSnapshotCreate, control.KindSnapshotDelete:
 		if err == nil {
 			s.buckets.spread(ctx, at)
 		}

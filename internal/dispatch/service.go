@@ -39,6 +39,7 @@ type Config struct {
 	Access       job.Access
 	Removal      job.Removal
 	Feed         job.Feed
+	Chunks       job.Chunks
 	Results      job.Results
 	Remote       func(ctx context.Context, name string) (*remote.Client, error)
 	ImportStore  job.ImportStore
@@ -66,6 +67,7 @@ func New(c Config) *Service {
 	s.env = &job.Env{Self: c.State.Self(), State: c.State, Propose: s.propose, UpdateBucket: c.UpdateBucket, Disks: c.Disks, Peers: s,
 		Guard: c.Guard, Objects: runner.JobObjects{Objects: c.Objects}, Access: c.Access, Sets: sets{c.Sets}, Home: disks, Volumes: disks, Recoder: disks}
 	s.env.Feed = c.Feed
+	s.env.Chunks = c.Chunks
 	s.env.Removal, s.env.Results, s.env.Checker = c.Removal, c.Results, checker{c.Target}
 	s.env.Mover, s.env.CaughtUp, s.env.NewID, s.env.Log = mover{c.Target}, c.CaughtUp, api.NewXactionID, c.Log
 	s.env.Remote, s.env.ImportStore, s.env.ImportRules = c.Remote, c.ImportStore, c.ImportRules

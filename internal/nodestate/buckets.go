@@ -62,6 +62,15 @@ func (s *State) Applying(v *control.View) {
 	}
 }
 
+// Applied returns the newest view, which is never older than the map of this node's target.
+func (s *State) Applied() *control.View {
+	view := s.View()
+	if v := s.applying.Load(); v != nil && v.Index() > view.Index() {
+		return v
+	}
+	return view
+}
+
 // CopyHistories returns the changes of copy counts in the view of Applying, so they are never older than the target's
 // map. Applying must have been called.
 func (s *State) CopyHistories() map[ais.BucketID]*ais.CopyHistory {

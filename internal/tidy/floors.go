@@ -92,6 +92,8 @@ var Floors = []Package{
 	{Path: "internal/dispatch", Floor: 5, Siblings: []string{"api", "coded", "runner", "target"}, Says: "Connects the job model to a node."},
 	{Path: "admin", Floor: 5, Says: "The operator's port: metrics, health, profiles."},
 	{Path: "internal/auditor", Floor: 5, Siblings: []string{"api"}, Says: "Conducts an audit of the cluster."},
+	{Path: "internal/block", Floor: 5, Siblings: []string{"api", "internal/block/chunk"}, Says: "Makes a node the portal or the owner of block devices."},
+	{Path: "internal/block/chunk", Floor: 5, Siblings: []string{"target"}, Says: "Stores the contents of block devices as objects."},
 	{Path: "internal/catchup", Floor: 5, Says: "Lets a client use a changed bucket on any node at once."},
 	{Path: "internal/emptiness", Floor: 5, Says: "Decides whether a bucket is empty."},
 	{Path: "internal/events", Floor: 5, Siblings: []string{"everywhere"}, Says: "Connects the changes of objects to those who follow them."},

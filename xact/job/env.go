@@ -32,6 +32,7 @@ type Env struct {
 	Sets    Sets
 	Removal Removal
 	Results Results
+	Chunks  Chunks
 	// Remote returns the client of a remote. Call it for each batch of work, so that new keys take effect.
 	Remote func(ctx context.Context, name string) (*remote.Client, error)
 

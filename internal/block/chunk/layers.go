@@ -1,0 +1,153 @@
+package chunk
+
+import (
+	"context"
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/target"
+)
+
+// step applies a verb to a locked chunk. It returns the verb of the next step, or 0 if the op is done.
+func (h *Home) step(ctx context.Context, k Key, d *control.Device, r *request, v verb, o *op) (next verb, err error) {
+	atMost := uint64(target.TopLayer)
+	if r.Frozen {
+		atMost = r.Layer
+	}
+	switch v {
+	case verbRead:
+		return 0, read(ctx, k, atMost, o)
+	case verbProbe:
+		o.allocated, err = probe(k, atMost)
+		return 0, err
+	case verbWrite:
+		return h.write(ctx, k, d, o.Patches)
+	case verbDiscard:
+		if int(o.Length) == d.ChunkSize {
+			return discard(ctx, k, d)
+		}
+		return h.zero(ctx, k, d, o)
+	case verbTrim:
+		return trim(ctx, k, d)
+	}
+	return 0, ais.Errorf(ais.Invalid, "unknown chunk operation %d", v)
+}
+
+func read(ctx context.Context, k Key, atMost uint64, o *op) error {
+	n := 0
+	err := k.Read(ctx, atMost, func(content []byte) { n = copy(o.into, content[min(int(o.Offset), len(content)):]) })
+	clear(o.into[n:])
+	o.allocated = n > 0
+	return err
+}
+
+func probe(k Key, atMost uint64) (allocated bool, err error) {
+	top, ok, err := k.Top()
+	if err != nil || !ok || top.Number <= atMost {
+		return top.Size > 0, err
+	}
+	layers, err := k.Layers()
+	i := slices.IndexFunc(layers, func(l target.Layer) bool { return l.Number <= atMost })
+	return i >= 0 && layers[i].Size > 0, err
+}
+
+// write applies patches to the newest layer and stores the result as the device's current layer.
+func (h *Home) write(ctx context.Context, k Key, d *control.Device, patches []patch) (verb, error) {
+	if len(patches) == 1 && len(patches[0].Data) == d.ChunkSize {
+		return put(ctx, k, d, patches[0].Data)
+	}
+	return h.modify(ctx, k, d, func(content []byte) []byte {
+		for _, p := range patches {
+			if old, end := len(content), int(p.Offset)+len(p.Data); end > old {
+				content = content[:end]
+				clear(content[old:])
+			}
+			copy(content[p.Offset:], p.Data)
+		}
+		return content
+	})
+}
+
+// zero discards a part of a chunk.
+func (h *Home) zero(ctx context.Context, k Key, d *control.Device, o *op) (verb, error) {
+	if top, _, err := k.Top(); err != nil || top.Size <= int64(o.Offset) && k.Settled() {
+		return 0, err
+	}
+	return h.modify(ctx, k, d, func(content []byte) []byte {
+		if end := int(o.Offset + o.Length); end < len(content) {
+			clear(content[o.Offset:end])
+			return content
+		}
+		return content[:min(int(o.Offset), len(content))]
+	})
+}
+
+// modify stores what change makes of the chunk's content. The slice that change gets has room for a whole chunk.
+func (h *Home) modify(ctx context.Context, k Key, d *control.Device, change func([]byte) []byte) (verb, error) {
+	buffer := h.buffers.Get().(*[control.ChunkSizeMax]byte)
+	defer h.buffers.Put(buffer)
+	n := 0
+	if err := k.Read(ctx, target.TopLayer, func(content []byte) { n = copy(buffer[:], content) }); err != nil {
+		return 0, err
+	}
+	return put(ctx, k, d, change(buffer[:n]))
+}
+
+// put stores the current layer. It asks for a trim if that hides a layer which no snapshot reads.
+func put(ctx context.Context, k Key, d *control.Device, content []byte) (next verb, err error) {
+	if d.Layer > 0 {
+		top, ok, err := k.Top()
+		if err != nil {
+			return 0, err
+		}
+		if ok && top.Number < d.Layer && !d.HasSnapshotIn(top.Number, d.Layer) {
+			next = verbTrim
+		}
+	}
+	return next, k.Put(ctx, d.Layer, content)
+}
+
+// discard makes a whole chunk read as zeros. It prefers tombstones, which a full disk still accepts.
+func discard(ctx context.Context, k Key, d *control.Device) (verb, error) {
+	top, ok, err := k.Top()
+	settled := k.Settled()
+	switch {
+	case err != nil:
+		return 0, err
+	case settled && (!ok || top.Size == 0):
+		return 0, nil
+	case d.Layer == 0:
+		return 0, k.Delete(ctx, 0)
+	case !settled:
+		return put(ctx, k, d, nil) // an empty layer also hides what a node that is away has
+	}
+	layers, err := k.Layers()
+	if err != nil {
+		return 0, err
+	}
+	oldest := layers[len(layers)-1].Number
+	if d.HasSnapshotIn(oldest, d.Layer) {
+		return put(ctx, k, d, nil)
+	}
+	return verbDiscard, k.Delete(ctx, oldest) // oldest first: deleting the top would expose the layer below
+}
+
+// trim deletes one layer whose absence changes neither the device nor a snapshot.
+func trim(ctx context.Context, k Key, d *control.Device) (verb, error) {
+	layers, err := k.Layers()
+	if err != nil {
+		return 0, err
+	}
+	for i, l := range slices.Backward(layers) {
+		unread := i > 0 && !d.HasSnapshotIn(l.Number, layers[i-1].Number)
+		hidesNothing := i == len(layers)-1 && l.Size == 0 && k.Settled()
+		if d.State == control.DeviceRemoving || unread || hidesNothing {
+			if len(layers) == 1 {
+				return 0, k.Delete(ctx, l.Number)
+			}
+			return verbTrim, k.Delete(ctx, l.Number)
+		}
+	}
+	return 0, nil
+}

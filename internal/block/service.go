@@ -1,0 +1,171 @@
+package block
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"log/slog"
+	"net"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/api"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/block/chunk"
+	"github.com/ais/ais/internal/block/iscsi"
+	"github.com/ais/ais/internal/nodestate"
+	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/seal"
+	"github.com/ais/ais/transport"
+)
+
+// Config is what a Service is made of.
+type Config struct {
+	State   *nodestate.State
+	Network rpc.Caller
+	Epoch   func() ais.Epoch
+	Store   chunk.Store
+	// Key returns the cluster's sealing key.
+	Key func(context.Context) (*seal.Key, error)
+	// Report tells the primary about a target that does not answer. It must not block.
+	Report func(ais.NodeID)
+	Log    *slog.Logger
+}
+
+// Listener is an open port with the address at which initiators reach it. The zero value is none.
+type Listener struct {
+	net.Listener
+	Advertised string
+}
+
+// Service is one node's part in serving block devices.
+type Service struct {
+	// Chunks is for jobs.
+	Chunks *chunk.Client
+
+	config         Config
+	portal, access *iscsi.Server
+	metrics        *metrics
+
+	mu      sync.Mutex
+	exports map[ais.BucketID]*export
+}
+
+// New returns a service. It starts nothing.
+func New(c Config) *Service {
+	s := &Service{config: c, exports: map[ais.BucketID]*export{},
+		Chunks: &chunk.Client{State: c.State, Network: c.Network, Home: chunk.NewHome(c.State, c.Store), Report: c.Report}}
+	s.metrics = newMetrics(s)
+	server := func(serves bool) *iscsi.Server {
+		return iscsi.NewServer(iscsi.Config{Directory: directory{s, serves}, Log: c.Log, Observer: s.metrics,
+			Portal: func() string { return c.State.View().Config().Get(control.BlockPortal).Text() }})
+	}
+	s.portal, s.access = server(false), server(true)
+	return s
+}
+
+// Serve adds the routes that other nodes call.
+func (s *Service) Serve(m *transport.Mux) {
+	s.Chunks.Home.Serve(m)
+	s.config.State.Handle(m, statusCall.Handle(s.serveStatus))
+}
+
+// Run serves the listeners until ctx ends, and closes them.
+func (s *Service) Run(ctx context.Context, portal, access Listener) error {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	var running sync.WaitGroup
+	var errs [2]error
+	if portal.Listener != nil {
+		running.Go(func() { errs[0] = s.portal.Serve(ctx, portal.Listener); stop() })
+	}
+	if access.Listener != nil {
+		running.Go(func() { errs[1] = s.access.Serve(ctx, access.Listener); stop() })
+	}
+	running.Go(func() { s.propose(ctx, portal.Advertised, access.Advertised) })
+	s.follow(ctx)
+	running.Wait()
+	return errors.Join(errs[:]...)
+}
+
+// Seal returns the CHAP secret of a device as the control state keeps it.
+func (s *Service) Seal(ctx context.Context, serial, secret string) ([]byte, error) {
+	key, err := s.config.Key(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return key.Seal(rand.Reader, secretPurpose(serial), []byte(secret))
+}
+
+// Reseal returns the sealed CHAP secret of a device for another serial number.
+func (s *Service) Reseal(ctx context.Context, from *control.Device, serial string) ([]byte, error) {
+	secret, err := s.secret(ctx, from)
+	if err != nil {
+		return nil, err
+	}
+	return s.Seal(ctx, serial, secret)
+}
+
+func (s *Service) secret(ctx context.Context, d *control.Device) (string, error) {
+	key, err := s.config.Key(ctx)
+	if err != nil {
+		return "", ais.Errorf(ais.Unavailable, "open the sealing key: %w", err)
+	}
+	secret, err := key.Open(secretPurpose(d.Serial), d.Access.Sealed)
+	if err != nil {
+		return "", ais.Errorf(ais.Unavailable, "open the CHAP secret of device %q: %w", d.Name, err)
+	}
+	return string(secret), nil
+}
+
+func secretPurpose(serial string) string { return "device " + serial }
+
+var statusCall = rpc.Method[statusRequest, status]{Path: "/block/status"}
+
+// statusMax is how long an owner has to answer.
+const statusMax = 2 * time.Second
+
+// Sessions asks the owner of a device for its sessions. The owner first applies the device's record, so after an answer
+// its requests carry at least the record's token. A device without a live owner has no sessions.
+func (s *Service) Sessions(ctx context.Context, d *control.Device) ([]api.DeviceSession, error) {
+	if _, ok := s.config.State.View().OwnerOf(d); !ok {
+		return nil, nil
+	}
+	answer, err := s.askOwner(ctx, d, true)
+	sessions := make([]api.DeviceSession, len(answer.Sessions))
+	for i, one := range answer.Sessions {
+		sessions[i] = api.DeviceSession{Target: one.Target, Initiator: one.Initiator, Remote: one.Remote, Since: time.UnixMilli(one.Since).UTC()}
+	}
+	return sessions, err
+}
+
+func (s *Service) askOwner(ctx context.Context, d *control.Device, sessions bool) (status, error) {
+	ctx, cancel := context.WithTimeout(ctx, statusMax)
+	defer cancel()
+	q := statusRequest{Device: uint64(d.ID), Index: uint64(max(d.Token, d.Revision)), Sessions: sessions}
+	if d.Owner.Node == s.config.State.Self() {
+		return s.serveStatus(ctx, d.Owner.Node, q)
+	}
+	return statusCall.Call(ctx, s.config.Network, d.Owner.Node, q)
+}
+
+func (s *Service) serveStatus(ctx context.Context, _ ais.NodeID, q statusRequest) (status, error) {
+	if err := s.config.State.Reach(ctx, ais.ControlIndex(q.Index)); err != nil {
+		return status{}, ais.Errorf(ais.Unavailable, "node %s has not applied control index %d: %w", s.config.State.Self(), q.Index, err)
+	}
+	d, err := s.config.State.View().DeviceByID(ais.BucketID(q.Device))
+	if err != nil {
+		return status{}, err
+	}
+	answer := status{Serving: s.unit(d, nil) != nil}
+	if q.Sessions {
+		for _, one := range s.access.Sessions() {
+			if strings.HasPrefix(one.Target, d.Target(nil)) {
+				answer.Sessions = append(answer.Sessions, session{Target: one.Target, Initiator: one.Initiator, Remote: one.Remote, Since: one.Since.UnixMilli()})
+			}
+		}
+	}
+	return answer, nil
+}

@@ -1,0 +1,173 @@
+package device
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/xact/job"
+)
+
+// The names of the kinds.
+const (
+	CloneName  = "device-clone"
+	RemoveName = "device-remove"
+	TrimName   = "device-trim"
+)
+
+// copyStep is the range of a clone between two checkpoints, in bytes.
+const copyStep = 16 << 20
+
+// Clone fills a device from a snapshot.
+var Clone = job.Kind{
+	Name: CloneName, Says: "Copy a snapshot of a block device to a new device",
+	Way: job.Leased, Scope: job.OfBucket,
+	Tries: 10, Step: time.Minute, Batch: 1, Memory: 16 << 20, Kept: 100,
+	Due:  due(CloneName, "it is a new clone", func(d *control.Device) bool { return d.State == control.DeviceCloning && d.Offline == "" }),
+	Work: clone,
+}
+
+// Remove deletes the chunks of a device, and then its record.
+var Remove = job.Kind{
+	Name: RemoveName, Says: "Delete the contents of a removed block device",
+	Way: job.Leased, Scope: job.OfBucket, RemovesBucket: true,
+	Tries: 10, Step: time.Minute, Batch: 1, Memory: 16 << 20, Kept: 100,
+	Due:  due(RemoveName, "it was removed", func(d *control.Device) bool { return d.State == control.DeviceRemoving }),
+	Work: remove,
+}
+
+// Trim deletes the versions of chunks that only removed snapshots read.
+var Trim = job.Kind{
+	Name: TrimName, Says: "Reclaim the space of a block device's removed snapshots",
+	Way: job.Leased, Scope: job.OfBucket,
+	Tries: 10, Step: time.Minute, Batch: 1, Memory: 16 << 20, Kept: 100,
+	Due:  due(TrimName, "a snapshot was removed", func(d *control.Device) bool { return d.Untrimmed != 0 }),
+	Work: trim,
+}
+
+func due(kind, reason string, wanted func(*control.Device) bool) func(*control.View, time.Time) []job.Candidate {
+	return func(v *control.View, now time.Time) (found []job.Candidate) {
+		for _, d := range v.Devices() {
+			if b, ok := v.BucketByID(d.ID); ok && wanted(d) {
+				found = append(found, job.Candidate{Kind: kind, Scope: control.XactionScope{Bucket: d.ID}, Reason: reason, Detected: now.UnixMilli(),
+					Parameters: map[string]string{job.ParameterBucketName: b.Name}})
+			}
+		}
+		return found
+	}
+}
+
+// current returns the job's device, or nil if it is gone.
+func current(env *job.Env, t *job.Task) *control.Device {
+	d, _ := env.State.View().DeviceByID(t.Job.Scope.Bucket) // the only error is NotFound
+	return d
+}
+
+func clone(ctx context.Context, env *job.Env, t *job.Task) error {
+	cloning := func() bool { d := current(env, t); return d != nil && d.State == control.DeviceCloning }
+	d := current(env, t)
+	if d == nil || d.State != control.DeviceCloning {
+		return nil
+	}
+	t.Expect(0, d.Size)
+	offset, _ := strconv.ParseInt(t.At, 10, 64) // 0 without a checkpoint
+	for offset < d.Size {
+		length, chunks := min(copyStep, d.Size-offset), 0
+		err := env.Compute(ctx, t, func() (err error) {
+			chunks, err = env.Chunks.Copy(ctx, d, offset, length)
+			return err
+		})
+		if !cloning() {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		offset += length
+		t.Done(int64(chunks), length)
+		t.Reached(strconv.FormatInt(offset, 10))
+		if err := env.Transfer(ctx, t, int64(chunks*d.ChunkSize)); err != nil {
+			return err
+		}
+	}
+	return env.Propose(ctx, control.DeviceStep{ID: d.ID, Step: control.StepCloned})
+}
+
+func trim(ctx context.Context, env *job.Env, t *job.Task) error {
+	for {
+		d := current(env, t)
+		if d == nil || d.Untrimmed == 0 {
+			return nil
+		}
+		// The checkpoint is valid only for the removal that it names: a later one frees earlier chunks too.
+		var seen ais.ControlIndex
+		var after string
+		if _, err := fmt.Sscan(t.At, &seen, &after); err != nil || seen != d.Untrimmed {
+			after = ""
+		}
+		if err := sweep(ctx, env, t, d, after); err != nil {
+			return err
+		}
+		if err := env.Propose(ctx, control.DeviceStep{ID: d.ID, Step: control.StepTrimmed, Seen: d.Untrimmed}); err != nil {
+			return err
+		}
+	}
+}
+
+func remove(ctx context.Context, env *job.Env, t *job.Task) error {
+	for {
+		d := current(env, t)
+		b, err := env.Bucket(t.Job.Scope.Bucket)
+		if d == nil || err != nil {
+			return nil
+		}
+		if err := sweep(ctx, env, t, d, ""); err != nil {
+			return err
+		}
+		empty, err := env.Chunks.Empty(ctx, b)
+		if err != nil {
+			return err
+		}
+		if empty {
+			return env.Propose(ctx, control.DeviceStep{ID: d.ID, Step: control.StepRemoved})
+		}
+	}
+}
+
+// sweep trims the chunks after a key that may have a version to spare.
+func sweep(ctx context.Context, env *job.Env, t *job.Task, d *control.Device, after string) error {
+	b, err := env.Bucket(d.ID)
+	if err != nil {
+		return err
+	}
+	for more := true; more; {
+		err := env.Compute(ctx, t, func() error {
+			page, err := env.Objects.List(ctx, &ais.ListRequest{Bucket: b, After: after, Versions: true, Limit: ais.ListLimitMax})
+			if err != nil {
+				return err
+			}
+			var keys []string
+			for i := range page.Entries {
+				e := &page.Entries[i]
+				cut := page.Truncated && e.Name == page.Next // its other versions are not listed
+				if spare := d.State == control.DeviceRemoving || !e.Latest || e.Size == 0 || cut; spare && (len(keys) == 0 || keys[len(keys)-1] != e.Name) {
+					keys = append(keys, e.Name)
+				}
+			}
+			if err := env.Chunks.Trim(ctx, d, keys); err != nil {
+				return err
+			}
+			more, after = page.Truncated, page.Next
+			t.Done(int64(len(keys)), 0)
+			t.Reached(fmt.Sprint(uint64(d.Untrimmed), " ", after))
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
