@@ -124,6 +124,7 @@ func TestDocument(t *testing.T) {
 	visitUsers(t, s, c)
 	visitUsage(t, s, c)
 	visitRemotes(t, s)
+	visitDevices(t, s)
 	if token, err := c.Token(ctx, time.Minute); err != nil || token.Token == "" {
 		t.Errorf("token: got %+v, %v", token, err)
 	}

@@ -63,6 +63,7 @@ Progress goes to stderr every ten seconds, and the result to stdout.`,
 	f.DurationVar(&o.Duration, "duration", o.Duration, "how long to run load and faults, excluding recovery and the final checks")
 	f.IntVar(&o.Nodes, "nodes", o.Nodes, "initial number of nodes")
 	f.IntVar(&o.Clients, "clients", o.Clients, "number of clients, each with one request in flight")
+	f.IntVar(&o.Devices, "devices", 0, "number of block devices that iSCSI initiators write, discard, snapshot and verify")
 	f.IntVar(&o.Disks, "mountpaths", 0, "mountpaths of each node (default: as many as the faults need)")
 	f.StringVar(&nemeses, "nemeses", nemeses, "comma-separated faults to inject: "+strings.Join(thrash.Nemeses(), ", ")+", all; \"\" is none")
 	f.StringVar(&o.Dir, "dir", "", "directory for data and logs, kept after the run (default: a temporary directory, kept if a check fails)")

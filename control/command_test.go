@@ -66,13 +66,20 @@ var goldenCommands = []string{
 	`{"v":1,"kind":"remote.put","body":{"remote":{"name":"old","url":"https://host","region":"eu","ca":"PEM","sealed":"c2VhbGVk","created":8000}}}`,
 	`{"v":1,"kind":"remote.delete","body":{"name":"old"}}`,
 	`{"v":1,"kind":"bucket.convert","body":{"id":4,"change":9,"step":"switch"}}`,
+	`{"v":1,"kind":"device.create","body":{"name":"vm","serial":"0123456789abcdef","size":8192,"chunk_size":4096,"copies":2,"created":9000,"access":{"initiators":["iqn.a"],"chap_user":"u","sealed":"c2VhbGVk"},"source":{"device":3,"layer":1}}}`,
+	`{"v":1,"kind":"device.update","body":{"id":4,"revision":5,"size":8192,"access":{}}}`,
+	`{"v":1,"kind":"device.claim","body":{"id":4,"token":5,"node":"00000000000000a1","epoch":2,"renew":true}}`,
+	`{"v":1,"kind":"device.step","body":{"id":4,"step":"trimmed","seen":7}}`,
+	`{"v":1,"kind":"device.snapshot","body":{"id":4,"name":"s","created":9000}}`,
+	`{"v":1,"kind":"device.unsnapshot","body":{"id":4,"name":"s"}}`,
+	`{"v":1,"kind":"block.announce","body":{"endpoint":{"node":"00000000000000a1","epoch":2,"portal":"h:4","access":"h:5"}}}`,
 }
 
 func TestCommandGolden(t *testing.T) {
 	seen := map[string]bool{}
 	kinds := map[Kind]bool{}
 	remote := Remote{Name: "old", URL: "https://host", Region: "eu", CA: "PEM", Sealed: []byte("sealed"), CreatedUnix: 8000}
-	for _, c := range append(everyScript(), RemotePut{remote}, RemoteDelete{"old"}, BucketConvert{ID: 4, Change: 9, Step: ConvertSwitch}) {
+	for _, c := range append(append(everyScript(), deviceCommands()...), RemotePut{remote}, RemoteDelete{"old"}, BucketConvert{ID: 4, Change: 9, Step: ConvertSwitch}) {
 		kinds[c.Kind()] = true
 		b, err := Encode(c)
 		if err != nil {

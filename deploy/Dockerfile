@@ -18,6 +18,7 @@ USER 65532:65532
 ENV AIS_DIR=/var/lib/ais AIS_LISTEN=0.0.0.0:8080
 VOLUME /var/lib/ais
 EXPOSE 8080 8081 8082 8082/udp 8083
+# For block devices, set AIS_ISCSI_PORTAL=0.0.0.0:3260 and AIS_ISCSI_ACCESS=0.0.0.0:3261, and publish both ports.
 HEALTHCHECK --interval=5s --timeout=3s --start-period=5m CMD ["wget", "-q", "-O", "-", "http://127.0.0.1:8083/readyz"]
 ENTRYPOINT ["/usr/bin/ais"]
 CMD ["node"]

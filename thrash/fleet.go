@@ -38,6 +38,8 @@ const (
 	clusterPort
 	gossipPort
 	adminPort
+	portalPort
+	accessPort
 	ports
 )
 
@@ -70,6 +72,7 @@ type fleet struct {
 	secret  string
 	joining string // the secret by which nodes join
 	disks   int    // of each node; 0 is one
+	iscsi   bool   // nodes serve block devices
 	base    int    // first port
 	subnet  string // "127.64.7": of the addresses that nodes advertise; "" where nothing lies between them
 
@@ -233,6 +236,9 @@ func (f *fleet) start(m *member, alone bool) error {
 		for i := range disks {
 			args = append(args, "--mountpath", m.disk(i))
 		}
+	}
+	if f.iscsi {
+		args = append(args, "--iscsi")
 	}
 	if m.host != "" {
 		args = append(args, "--advertise", m.host)

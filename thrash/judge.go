@@ -46,6 +46,9 @@ func (r *run) judge(ctx context.Context) error {
 	}
 	r.readAll(ctx)
 	r.listAll(ctx)
+	for _, h := range r.hosts {
+		h.finish(ctx)
+	}
 	r.audit(ctx)
 	r.reportDied()
 	r.ledger.line(lineEvery)

@@ -79,7 +79,7 @@ func (n *network) open(m *member) error {
 		return nil
 	}
 	var lc net.ListenConfig
-	for offset := publicPort; offset <= gossipPort; offset++ {
+	for _, offset := range [...]int{publicPort, clusterPort, gossipPort, accessPort} {
 		l, err := lc.Listen(n.ctx, "tcp", net.JoinHostPort(m.host, strconv.Itoa(m.port+offset)))
 		if err != nil {
 			return err

@@ -19,6 +19,7 @@ type Options struct {
 	Duration time.Duration // of load and faults; healing and the last checks come after
 	Nodes    int           // to begin with
 	Clients  int
+	Devices  int           // block devices, each with an iSCSI initiator
 	Think    time.Duration // the pause of each client between two requests
 	Faults   int           // the load goes on after Duration until so many have fired
 	Gap      time.Duration // the longest pause between two attempts at a fault; 0 is 6 s
@@ -44,6 +45,8 @@ func (o *Options) Validate() error {
 		return fmt.Errorf("nodes: %d: want 1 to %d", o.Nodes, nodesMax-2)
 	case o.Clients < 1 || o.Clients > 1000:
 		return fmt.Errorf("clients: %d: want 1 to 1000", o.Clients)
+	case o.Devices < 0 || o.Devices > devicesMax:
+		return fmt.Errorf("devices: %d: want 0 to %d", o.Devices, devicesMax)
 	case o.Faults < 0 || o.Faults > 0 && len(o.Nemeses) == 0:
 		return fmt.Errorf("faults: %d: want 0 or more, and at least one nemesis", o.Faults)
 	case o.Gap < 0 || o.Settle < 0:
@@ -89,7 +92,8 @@ type run struct {
 	settles bool // maps are settled: objects move
 	rooms   rooms
 	feed    *follower // nil if the program has no change feed
-	wire    *network  // nil where no nemesis needs it
+	hosts   []*host
+	wire    *network // nil where no nemesis needs it
 
 	mu struct {
 		sync.Mutex
@@ -125,6 +129,7 @@ func Run(ctx context.Context, o Options) (report *Report, err error) {
 	r.ledger = newLedger(&o, r.number, r.now)
 	r.fleet = newFleet(o.Program, o.Dir)
 	r.fleet.disks = o.Disks
+	r.fleet.iscsi = o.Devices > 0
 	r.names = newNames(r.number, r.now)
 	r.client = newClient(r.fleet.access, r.fleet.secret, r.fleet.address)
 	r.bucket = fmt.Sprintf("thrash-%08x", r.number)
@@ -168,6 +173,9 @@ func (r *run) all(ctx context.Context) error {
 	if r.feed, err = r.newFollower(ctx); err != nil {
 		return err
 	}
+	if err := r.createDevices(ctx); err != nil {
+		return err
+	}
 	r.ledger.event("%d nodes are ready", r.Nodes)
 	r.storm(ctx)
 	if ctx.Err() != nil {
@@ -185,6 +193,9 @@ func (r *run) storm(ctx context.Context) {
 	var clients, others sync.WaitGroup
 	for i := range r.Clients {
 		clients.Go(func() { newWorker(r, i+1).work(load) })
+	}
+	for _, h := range r.hosts {
+		clients.Go(func() { h.work(load) })
 	}
 	others.Go(func() { r.tell(aside) })
 	others.Go(func() { r.watch(aside) })

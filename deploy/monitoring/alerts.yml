@@ -241,3 +241,11 @@ groups:
         annotations:
           summary: Webhook {{ $labels.webhook }} accepts no events
           description: Repair the receiver or correct notify.webhooks. Events are kept and sent again.
+
+      - alert: AisBlockDeviceDown
+        expr: max by (job, state) (ais_block_devices{state=~"unowned|offline"}) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $value }} block devices are {{ $labels.state }} and serve no I/O'
+          description: Run "ais block ls". For unowned, start a node with an iSCSI access listener. For offline, see "ais block accept-loss --help".

@@ -294,3 +294,18 @@ tests:
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="AisWebhookFailing"}', value: 1}
+
+  - name: a block device has no owner
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x20}
+      - {series: 'ais_block_devices{job="ais", instance="a", state="served"}', values: 3x20}
+      - {series: 'ais_block_devices{job="ais", instance="a", state="unowned"}', values: 0 1 0x8 1x10}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="AisBlockDeviceDown"}', value: 1}

@@ -63,6 +63,28 @@ func table() []mutation {
 		{"a restarted home waits until the map names its incarnation", "target", "TestRestartedHomeWaitsForFencing",
 			"target/takeover.go", edits{"me.Epoch != t.clock.Epoch()": "false && me.Epoch != t.clock.Epoch()"}},
 
+		// Block devices.
+		{"a home refuses an outdated device token", "internal/block/chunk", "TestPausedOwnerChangesNothing",
+			"internal/block/chunk/home.go", edits{"uint64(d.Token) != r.Token:": "false:"}},
+		{"a write ends with the claim under which it began", "internal/block/chunk", "TestWriteDoesNotOutliveItsClaim",
+			"internal/block/chunk/disk.go", edits{"d.Owner != o.owner ||": ""}},
+		{"an unanswered write costs a token", "internal/block/chunk", "TestDelayedDuplicateDoesNotUndoALaterWrite",
+			"internal/block/chunk/client.go", edits{"a.doubt = d.Token": "a.doubt = 0"}},
+		{"a home answers for chunks only under its lease", "internal/block/chunk", "TestHomeWithoutALeaseAnswersNothing",
+			"internal/block/chunk/home.go", edits{"err = h.state.Lease()": "err = nil"}},
+		{"a partial write does not hide damage", "internal/block/chunk", "TestDamageIsNeverZeros",
+			"internal/block/chunk/layers.go", edits{"n = copy(buffer[:], content) }); err != nil {": "n = copy(buffer[:], content) }); false {"}},
+		{"a discard exposes no older layer", "internal/block/chunk", "TestDiskMatchesModel",
+			"internal/block/chunk/layers.go", edits{"if d.HasSnapshotIn(oldest, d.Layer) {": "if false {"}},
+		{"a discard overrides what an absent node may hold", "internal/block/chunk", "TestDiscardOfAnAbsentChunkIsRecordedWhileANodeIsAway",
+			"internal/block/chunk/layers.go", edits{"settled := k.Settled()": "settled := true"}},
+		{"a chunk is not read beside an unfinished write", "target", "TestHoldWaitsForAnUnfinishedWrite",
+			"target/objects.go", edits{"if w.keys == key {": "if false && w.keys == key {"}},
+		{"a backfilling home asks every in-sync replica for a chunk", "target", "TestHoldShowsNoValueThatABackfillReplaces",
+			"target/held.go", edits{"if whole || len(st.Group()) < 3 {": "if whole || true {"}},
+		{"a chunk stays locked from its read to its write", "target", "TestHoldSerializesUpdates",
+			"target/held.go", edits{"defer tx.End()": "tx.End()"}},
+
 		// Takeover.
 		{"a takeover waits for nodes that may still serve", "target", "TestTakeoverWaitsForEveryFormerHome",
 			"target/seal.go", edits{"range st.Before(t.opt.Self) {": "range st.Before(t.opt.Self)[:0] {"}},

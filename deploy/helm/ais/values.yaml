@@ -25,6 +25,11 @@ tls:
   # A Secret of type kubernetes.io/tls. It switches the S3 port to HTTPS.
   existingSecret: ""
 
+iscsi:
+  # Serve block devices: the Service gets a portal on port 3260. It redirects to port 3261 of a pod, so initiators must
+  # resolve the pods' names and reach their addresses.
+  enabled: false
+
 # Kubernetes does not allow changes to these values after installation.
 persistence:
   # Node identity and Raft log. An empty storageClass selects the default class.

@@ -12,6 +12,9 @@ spec:
   selector: {{- include "ais.selector" . | nindent 4 }}
   ports:
     - {name: s3, port: {{ .Values.service.port }}, targetPort: s3}
+    {{- if .Values.iscsi.enabled }}
+    - {name: iscsi, port: 3260, targetPort: iscsi-portal}
+    {{- end }}
 ---
 apiVersion: v1
 kind: Service

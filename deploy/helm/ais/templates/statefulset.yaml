@@ -83,6 +83,10 @@ spec:
             - {name: AIS_TLS_CERT, value: /etc/ais/tls/tls.crt}
             - {name: AIS_TLS_KEY, value: /etc/ais/tls/tls.key}
             {{- end }}
+            {{- if .Values.iscsi.enabled }}
+            - {name: AIS_ISCSI_PORTAL, value: "0.0.0.0:3260"}
+            - {name: AIS_ISCSI_ACCESS, value: "0.0.0.0:3261"}
+            {{- end }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -92,6 +96,10 @@ spec:
             - {name: gossip-tcp, containerPort: 8082}
             - {name: gossip-udp, containerPort: 8082, protocol: UDP}
             - {name: admin, containerPort: 8083}
+            {{- if .Values.iscsi.enabled }}
+            - {name: iscsi-portal, containerPort: 3260}
+            - {name: iscsi-access, containerPort: 3261}
+            {{- end }}
           # /healthz answers during recovery and without a quorum, so neither causes a restart.
           livenessProbe:
             httpGet: {path: /healthz, port: admin}

@@ -1,0 +1,116 @@
+package api_test
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/api"
+	"github.com/ais/ais/api/client"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/tolerance"
+)
+
+// usedDevices has a session on every device.
+type usedDevices struct{}
+
+func (usedDevices) Seal(_ context.Context, serial, _ string) ([]byte, error) {
+	return []byte(serial), nil
+}
+
+func (usedDevices) Reseal(_ context.Context, _ *control.Device, serial string) ([]byte, error) {
+	return []byte(serial), nil
+}
+
+func (usedDevices) Sessions(_ context.Context, d *control.Device) ([]api.DeviceSession, error) {
+	return []api.DeviceSession{{Initiator: "iqn.host", Remote: "host:1", Target: d.Target(nil)}}, nil
+}
+
+func (s *service) enableDevices(t *testing.T) {
+	if s.state.View().Level() < control.Level {
+		s.fleet.propose(t, control.ClusterLevel{Level: control.Level})
+	}
+}
+
+func visitDevices(t *testing.T, s *service) {
+	s.enableDevices(t)
+	s.fleet.propose(t, control.ConfigSet{Values: map[string]string{string(control.BlockPortal): "balancer:3260"}})
+	for _, c := range []struct {
+		method, path, body string
+		status             int
+		says               string
+	}{
+		{"POST", "", `{"name":"vm","size":4096,"initiators":["IQN.Host"],"chap_user":"u","chap_secret":"hidden-secret"}`, 201, "no node serves iSCSI"},
+		{"POST", "", `{"name":"vm","size":4096}`, 409, "exists"},
+		{"POST", "", `{"name":"other"}`, 400, "size"},
+		{"POST", "", `{"name":"other","size":4096,"chap_user":"u","chap_secret":"hidden"}`, 400, "12 to 255"},
+		{"GET", "", "", 200, `"url":"iscsi://balancer:3260/iqn.`},
+		{"GET", "/vm", "", 200, `"initiator":"iqn.host"`},
+		{"GET", "/none", "", 404, "does not exist"},
+		{"PATCH", "/vm", `{"size":8192}`, 200, `"chap_user":"u"`},
+		{"PATCH", "/vm", `{"size":4096}`, 400, "cannot shrink"},
+		{"PATCH", "/vm", `{"chap_user":"v"}`, 400, "both a user and a secret"},
+		{"POST", "/vm/snapshots", `{"name":"s"}`, 201, `:s/0"`},
+		{"POST", "", `{"name":"clone","source":"vm"}`, 400, "DEVICE@SNAPSHOT"},
+		{"POST", "", `{"name":"clone","source":"vm@s"}`, 201, `"initiators":["iqn.host"],"chap_user":"u"`},
+		{"PATCH", "/vm", `{"initiators":[],"chap_user":""}`, 200, `"initiators":[],"snapshots"`},
+		{"DELETE", "/vm", "", 409, "1 snapshot"},
+		{"DELETE", "/vm/snapshots/s", "", 412, "being cloned"},
+		{"DELETE", "/clone?force=true", "", 204, ""},
+		{"DELETE", "/vm/snapshots/s", "", 204, ""},
+		{"DELETE", "/vm", "", 409, "is logged in"},
+		{"DELETE", "/vm?force=true", "", 204, ""},
+		{"GET", "/vm", "", 200, `"state":"removing"`},
+	} {
+		status, header, body := s.raw(t, c.method, "/v1/devices"+c.path, c.body, nil)
+		if said := header.Get(api.HeaderWarning) + body; status != c.status || !strings.Contains(said, c.says) || strings.Contains(said, "hidden") {
+			t.Errorf("%+v: got %d %s", c, status, said)
+		}
+	}
+}
+
+func TestDevicesWaitForTheUpgrade(t *testing.T) {
+	start(t).wantReply(t, "POST", "/v1/devices", `{"name":"vm","size":4096}`, http.StatusServiceUnavailable, "upgraded")
+}
+
+func TestDevicesAreForRoot(t *testing.T) {
+	s := start(t)
+	s.enableDevices(t)
+	s.wantReply(t, "POST", "/v1/devices", `{"name":"vm","size":4096}`, http.StatusCreated, "")
+	user, err := client.New(client.Options{Endpoint: s.endpoint, AccessKey: otherKey, Secret: otherSecret})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer user.Close()
+	ctx := t.Context()
+	failure := func(_ any, err error) error { return err }
+	for i, err := range []error{failure(user.Devices(ctx)), failure(user.Device(ctx, "vm")), failure(user.CreateDevice(ctx, client.DeviceCreate{Name: "own", Size: 512})),
+		failure(user.ChangeDevice(ctx, "vm", client.DeviceChange{})), failure(user.CreateSnapshot(ctx, "vm", "s")),
+		user.DeleteSnapshot(ctx, "vm", "s", true), user.DeleteDevice(ctx, "vm", true)} {
+		if !ais.IsKind(err, ais.Denied) {
+			t.Errorf("call %d: got %v, want kind Denied", i, err)
+		}
+	}
+}
+
+func TestForgettingDataTakesDevicesOffline(t *testing.T) {
+	node := "/v1/cluster/nodes/" + nodeB.String()
+	for _, request := range [][2]string{
+		{node + "/forget?force=true", ""},
+		{node + "/forget?force=true&mountpath=/data", ""},
+		{"/v1/nodes/" + nodeB.String() + "/mountpaths/detach", `{"path": "/data", "force": true}`},
+	} {
+		for lost, state := range []string{"ready", "offline"} {
+			s := startSurveyed(t, "copies=2", tolerance.Bucket{Slots: lost}, tolerance.Bucket{Slots: lost})
+			s.enableDevices(t)
+			s.wantReply(t, "POST", "/v1/devices", `{"name":"vm","size":4096}`, http.StatusCreated, "")
+			s.fleet.propose(t, control.NodeState{Changes: []cmap.StateChange{{ID: nodeB, State: cmap.Down}}})
+			s.wantReply(t, "POST", request[0], request[1], http.StatusOK, "")
+			s.wantReply(t, "GET", "/v1/devices/vm", "", http.StatusOK, `"state":"`+state+`"`)
+			s.wantReply(t, "PATCH", "/v1/devices/vm", `{"accept_loss":true}`, http.StatusOK, `"state":"ready"`)
+		}
+	}
+}

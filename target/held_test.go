@@ -1,0 +1,145 @@
+package target
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"sync"
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/disk"
+)
+
+func readLayer(ctx context.Context, t *Target, b *ais.Bucket, key string, atMost uint64) (got []byte, err error) {
+	err = t.Hold(ctx, b, key, func(h *Held) error { return h.Read(ctx, atMost, func(p []byte) { got = bytes.Clone(p) }) })
+	return got, err
+}
+
+// readHeld returns the script's key as Hold shows it at a node.
+func (s *script) readHeld(id ais.NodeID) (value string, err error) {
+	_, err = s.at(s.ctx, id, func(ctx context.Context, t *Target) error {
+		got, err := readLayer(ctx, t, s.b, s.key, TopLayer)
+		if err == nil {
+			value, err = valueOf(got)
+		}
+		return err
+	})
+	return value, err
+}
+
+func TestLayersSurviveReplicationAndRestarts(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		change := func(do func(*Held) error) {
+			if err := s.home(s.key).target.Hold(s.ctx, s.b, s.sibling, do); err != nil {
+				t.Fatal(err)
+			}
+		}
+		put := func(n uint64, text string) { change(func(h *Held) error { return h.Put(s.ctx, n, []byte(text)) }) }
+		put(0, "zero")
+		put(2, "replaced")
+		put(5, "deleted")
+		change(func(h *Held) error { return h.Delete(s.ctx, 5) })
+		put(2, "two")
+		put(5, "five")
+		put(7, "")
+		check := func(when string) {
+			for atMost, want := range map[uint64]string{0: "zero", 1: "zero", 2: "two", 4: "two", 6: "five", 7: "", TopLayer: ""} {
+				if got, err := readLayer(s.ctx, s.home(s.key).target, s.b, s.sibling, atMost); err != nil || string(got) != want {
+					t.Errorf("%s, up to layer %d: got %q, %v, want %q", when, atMost, got, err, want)
+				}
+			}
+			change(func(h *Held) error {
+				got, err := h.Layers()
+				if want := []Layer{{7, 0}, {5, 4}, {2, 3}, {0, 4}}; !slices.Equal(got, want) {
+					t.Errorf("%s: got the layers %v, want %v", when, got, want)
+				}
+				return err
+			})
+		}
+		check("at the first home")
+		s.kill(2)
+		check("at its replica")
+		s.revive(2)
+		check("after a restart")
+		s.fill(false)
+		s.addNode()
+		check("at a backfilling home")
+		s.settleMap()
+		check("after the backfill")
+	})
+}
+
+// The write has been given up as unknown, but goes on. A read of the old value would be followed by one of the new.
+func TestHoldWaitsForAnUnfinishedWrite(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		dropped := s.links.drop(writeMessages, 2, 1)
+		put := s.startPut(2, "new")
+		if <-put.done; put.err == nil {
+			t.Fatal("a write without its replica succeeded")
+		}
+		if got, err := s.readHeld(2); err == nil {
+			t.Errorf("got %q while a write of the key was unfinished", got)
+		}
+		dropped.lift()
+		s.sleep(townLife)
+		if got, err := s.readHeld(2); got != "new" {
+			t.Errorf("got %q, %v, want the finished write", got, err)
+		}
+	})
+}
+
+// The home dies when its write has reached one of two replicas, and an empty node takes over.
+func TestHoldShowsNoValueThatABackfillReplaces(t *testing.T) {
+	for lacking := ais.NodeID(1); lacking <= 2; lacking++ {
+		runScript(t, 3, 3, func(s *script) {
+			s.fill(false)
+			s.links.drop(writeMessages, 3, lacking)
+			s.startPut(3, "new")
+			s.addNodeInsteadOf(3)
+			first, err := s.readHeld(4)
+			if err != nil {
+				t.Fatal(err)
+			}
+			s.awaitBackfill(4)
+			if later, err := s.readHeld(4); later != first {
+				t.Errorf("node %d lacks the write: read %q, and after the backfill %q, %v", lacking, first, later, err)
+			}
+		})
+	}
+}
+
+func TestHoldSerializesUpdates(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		const writers = 8
+		home := s.home(s.key).target
+		var writing sync.WaitGroup
+		for i := range byte(writers) {
+			writing.Go(func() {
+				err := home.Hold(s.ctx, s.b, s.sibling, func(h *Held) error {
+					var old []byte
+					if err := h.Read(s.ctx, TopLayer, func(p []byte) { old = bytes.Clone(p) }); err != nil {
+						return err
+					}
+					return h.Put(s.ctx, 0, append(old, i))
+				})
+				if err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		writing.Wait()
+		if got, err := readLayer(s.ctx, home, s.b, s.sibling, TopLayer); len(got) != writers {
+			t.Errorf("got %v, %v, want one byte of each writer", got, err)
+		}
+	})
+}
+
+// addNodeInsteadOf cuts the power of the home and lets a new node take over before any other can.
+func (s *script) addNodeInsteadOf(home ais.NodeID) {
+	s.nodes[home].crash(disk.LoseAll)
+	s.addNode()
+	s.setState(cmap.Down, home)
+	s.sleep(townLife)
+}
