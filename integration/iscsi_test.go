@@ -37,7 +37,7 @@ func (c *iscsiCluster) checkAccessRules(t *testing.T) {
 			if bytes.Contains(out, []byte(login.want)) {
 				return nil
 			}
-			if bytes.Contains(out, []byte("Vendor:")) || bytes.Contains(out, []byte(" failure")) {
+			if bytes.Contains(out, []byte("Vendor:")) || bytes.Contains(out, []byte("Status:")) && !bytes.Contains(out, []byte("Service unavailable")) {
 				t.Fatalf("%+v: got %s", login, out)
 			}
 			return fmt.Errorf("%+v: got %s", login, out) // no portal or owner was ready in time

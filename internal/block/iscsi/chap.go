@@ -1,7 +1,6 @@
 package iscsi
 
 import (
-	"bytes"
 	"crypto/md5"
 	"crypto/rand"
 	"crypto/sha1"
@@ -11,6 +10,7 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"hash"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -26,9 +26,6 @@ const (
 	wantResponse
 	authDone
 )
-
-// maxChallenge is the longest challenge that an initiator may send, in bytes (RFC 7143, section 12.1.3).
-const maxChallenge = 1024
 
 // authentication is the target's side of the security stage: CHAP (RFC 1994) if the target has a secret, else none.
 type authentication struct {
@@ -65,7 +62,7 @@ func (a *authentication) step(access Access, text pdu.Text, answer *pdu.Text) er
 	case a.state == wantAlgorithm:
 		return a.sendChallenge(text.Get("CHAP_A"), answer)
 	case a.state == wantResponse:
-		return a.verify(access, text, answer)
+		return a.verify(access, text)
 	}
 	return refuse(statusAuthFailed, "unexpected key %q after authentication", text[0].Key)
 }
@@ -93,41 +90,16 @@ func (a *authentication) sendChallenge(algorithms string, answer *pdu.Text) erro
 	return nil
 }
 
-func (a *authentication) verify(access Access, text pdu.Text, answer *pdu.Text) error {
-	want := a.response(a.id, access.CHAP.Secret, a.challenge)
-	if subtle.ConstantTimeCompare(decodeBinary(text.Get("CHAP_R")), want) != 1 || text.Get("CHAP_N") != access.CHAP.User {
+func (a *authentication) verify(access Access, text pdu.Text) error {
+	a.hash.Write(slices.Concat([]byte{a.id}, []byte(access.CHAP.Secret), a.challenge))
+	if subtle.ConstantTimeCompare(decodeBinary(text.Get("CHAP_R")), a.hash.Sum(nil)) != 1 || text.Get("CHAP_N") != access.CHAP.User {
 		return refuse(statusAuthFailed, "wrong CHAP name or secret")
 	}
 	if text.Get("CHAP_I") != "" || text.Get("CHAP_C") != "" {
-		if err := a.prove(access, text, answer); err != nil {
-			return err
-		}
+		return refuse(statusAuthFailed, "mutual CHAP is not supported")
 	}
 	a.state = authDone
 	return nil
-}
-
-// prove answers the initiator's challenge in mutual CHAP.
-func (a *authentication) prove(access Access, text pdu.Text, answer *pdu.Text) error {
-	var id int
-	challenge := decodeBinary(text.Get("CHAP_C"))
-	switch {
-	case access.Mutual.Secret == "" || access.Mutual.Secret == access.CHAP.Secret:
-		return refuse(statusAuthFailed, "the initiator asks for mutual CHAP, but the target has no secret of its own")
-	case lesser(&id, text.Get("CHAP_I"), 0, 255, 255) == rejected || len(challenge) == 0 || len(challenge) > maxChallenge:
-		return refuse(statusAuthFailed, "invalid CHAP challenge")
-	case bytes.Equal(challenge, a.challenge):
-		return refuse(statusAuthFailed, "the initiator returned the target's own CHAP challenge")
-	}
-	answer.Add("CHAP_N", access.Mutual.User)
-	answer.Add("CHAP_R", "0x"+hex.EncodeToString(a.response(byte(id), access.Mutual.Secret, challenge)))
-	return nil
-}
-
-func (a *authentication) response(id byte, secret string, challenge []byte) []byte {
-	a.hash.Reset()
-	a.hash.Write(append(append([]byte{id}, secret...), challenge...))
-	return a.hash.Sum(nil)
 }
 
 // decodeBinary decodes a value in hexadecimal (0x) or base64 (0b). It returns nil for an invalid one.

@@ -17,21 +17,19 @@ type Directory interface {
 	// any other tells the initiator to try again. It is called before authentication, so it must be cheap, and it
 	// must return when ctx ends.
 	Access(ctx context.Context, target string) (Access, error)
-	// Route is called after authentication and says where the target is served. During a takeover it should wait:
-	// ctx ends after Config.RouteTimeout. Errors mean the same as for Access. Local is the address at which the
-	// initiator reached this node.
+	// Route says where the target is served. It is called for an allowed initiator name, but before CHAP. During a
+	// takeover it should wait: ctx ends after Config.RouteTimeout. Errors mean the same as for Access. Local is the
+	// address at which the initiator reached this node.
 	Route(ctx context.Context, target string, local net.Addr) (Route, error)
 }
 
-// Access says who may log in to a target. Portals and owners both enforce it.
+// Access says who may log in to a target. A portal checks the name; the owner checks the name and CHAP.
 type Access struct {
 	// Initiators are the allowed initiator names, compared without regard to case. Empty allows all.
 	// Discovery shows a target only to these.
 	Initiators []string
 	// CHAP, if it has a secret, is what the initiator must prove.
 	CHAP Credentials
-	// Mutual, if it has a secret, is what the target proves to an initiator that asks. The two secrets must differ.
-	Mutual Credentials
 }
 
 func (a Access) allows(initiator string) bool {

@@ -45,7 +45,7 @@ func FuzzLogin(f *testing.F) {
 		message{with(textRequest(pdu.NoTag), pdu.CmdSN, firstCmdSN), text("SendTargets=All")}))
 	f.Fuzz(func(t *testing.T, stream []byte) {
 		withServer(t, func(t *testing.T, f *fixture) {
-			f.directory.set("locked", Access{CHAP: Credentials{"u", "secret"}, Mutual: Credentials{"t", "other"}})
+			f.directory.set("locked", Access{CHAP: Credentials{"u", "secret"}})
 			f.feed(stream)
 			for _, s := range f.Sessions() {
 				if s.Target != disk {

@@ -269,7 +269,7 @@ func (l *login) answer(text pdu.Text) (answer pdu.Text, err error) {
 	return answer, nil
 }
 
-// identify reads who logs in to what, and checks that the initiator's name is allowed.
+// identify reads who logs in to what, checks that the initiator's name is allowed, and routes the login.
 func (l *login) identify(text pdu.Text) (err error) {
 	initiator, target := text.Get("InitiatorName"), text.Get("TargetName")
 	if len(initiator) > maxNameLength || len(target) > maxNameLength {
@@ -298,25 +298,31 @@ func (l *login) identify(text pdu.Text) (err error) {
 	if !c.access.allows(c.initiator) {
 		return refuse(statusForbidden, "the initiator name is not allowed")
 	}
+	return l.route(ctx)
+}
+
+// route finds the unit, or redirects the login. A redirection must answer the first request, before authentication:
+// libiscsi does not start its login again at the new address, but continues from where it was.
+func (l *login) route(ctx context.Context) error {
+	route, err := l.server.config.Directory.Route(ctx, l.conn.target, l.conn.LocalAddr())
+	if err != nil {
+		return refuseLookup(err)
+	}
+	if l.unit = route.Unit; l.unit == nil {
+		return &refusal{status: statusMoved, reason: "served at " + route.Redirect,
+			answer: pdu.Text{{Key: "TargetAddress", Value: route.Redirect + "," + portalGroup}}}
+	}
 	return nil
 }
 
-// attach finds the unit of an authenticated login, or redirects it.
+// attach lets an authenticated login take the place of its initiator's earlier sessions.
 func (l *login) attach() error {
 	if l.discovery {
 		return nil
 	}
-	c, directory := l.conn, l.server.config.Directory
+	c := l.conn
 	ctx, cancel := context.WithTimeout(c.ctx, l.server.config.RouteTimeout)
 	defer cancel()
-	route, err := directory.Route(ctx, c.target, c.LocalAddr())
-	if err != nil {
-		return refuseLookup(err)
-	}
-	if route.Unit == nil {
-		return &refusal{status: statusMoved, reason: "served at " + route.Redirect,
-			answer: pdu.Text{{Key: "TargetAddress", Value: route.Redirect + "," + portalGroup}}}
-	}
 	// Access is checked twice: first so that a revoked initiator closes no session, then because Recheck sees this
 	// connection only once it is registered.
 	if err := l.confirmAccess(ctx); err != nil {
@@ -325,7 +331,6 @@ func (l *login) attach() error {
 	if err := l.server.replace(ctx, c); err != nil {
 		return err
 	}
-	l.unit = route.Unit
 	return l.confirmAccess(ctx)
 }
 

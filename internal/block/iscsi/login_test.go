@@ -76,23 +76,18 @@ func TestCHAP(t *testing.T) {
 		algorithms   string
 		sum          func([]byte) []byte
 		user, secret string
-		challenge    string // of the initiator; "same" returns the target's
-		mutual       string // the target's secret
+		more         []string // keys beside the response
 		want         uint16
 	}{
-		"MD5":               {"5", md, "u", "secret", "", "", 0},
-		"SHA-256 preferred": {"99,7,5", sha, "u", "secret", "", "", 0},
-		"wrong secret":      {"5", md, "u", "guess", "", "", statusAuthFailed},
-		"wrong user":        {"5", md, "v", "secret", "", "", statusAuthFailed},
-		"mutual":            {"5", md, "u", "secret", "0x141", "other", 0},
-		"mutual, wrong":     {"5", md, "u", "guess", "0x141", "other", statusAuthFailed},
-		"mutual, not set":   {"5", md, "u", "secret", "0x141", "", statusAuthFailed},
-		"mutual, shared":    {"5", md, "u", "secret", "0x141", "secret", statusAuthFailed},
-		"reflection":        {"5", md, "u", "secret", "same", "other", statusAuthFailed},
+		"MD5":               {"5", md, "u", "secret", nil, 0},
+		"SHA-256 preferred": {"99,7,5", sha, "u", "secret", nil, 0},
+		"wrong secret":      {"5", md, "u", "guess", nil, statusAuthFailed},
+		"wrong user":        {"5", md, "v", "secret", nil, statusAuthFailed},
+		"mutual":            {"5", md, "u", "secret", []string{"CHAP_I=9", "CHAP_C=0x141"}, statusAuthFailed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withServer(t, func(t *testing.T, f *fixture) {
-				f.directory.set(disk, Access{CHAP: Credentials{"u", "secret"}, Mutual: Credentials{"t", c.mutual}})
+				f.directory.set(disk, Access{CHAP: Credentials{"u", "secret"}})
 				p := f.connect()
 				// Each request asks to leave the security stage, which the target must not grant early.
 				leave := loginRequest(pdu.Transit | stageFullFeature)
@@ -102,18 +97,8 @@ func TestCHAP(t *testing.T) {
 				offer := p.loginStatus(0)
 				id, _ := strconv.Atoi(offer.Get("CHAP_I"))
 				response := c.sum(slices.Concat([]byte{byte(id)}, []byte(c.secret), decodeBinary(offer.Get("CHAP_C"))))
-				pairs := []string{"CHAP_N=" + c.user, "CHAP_R=0b" + base64.StdEncoding.EncodeToString(response)}
-				if c.challenge != "" {
-					pairs = append(pairs, "CHAP_I=9", "CHAP_C="+strings.Replace(c.challenge, "same", offer.Get("CHAP_C"), 1))
-				}
-				p.send(leave, text(pairs...))
-				proof, want := p.loginStatus(c.want).Get("CHAP_R"), ""
-				if c.want == 0 && c.challenge != "" {
-					want = fmt.Sprintf("0x%x", md([]byte("\x09other\x01\x41")))
-				}
-				if proof != want {
-					t.Errorf("got the target's response %q, want %q", proof, want)
-				}
+				p.send(leave, text(append(c.more, "CHAP_N="+c.user, "CHAP_R=0b"+base64.StdEncoding.EncodeToString(response))...))
+				p.loginStatus(c.want)
 				if c.want == 0 {
 					p.request(testUnitReady(1), nil)
 					p.good(1)
@@ -138,8 +123,10 @@ func TestPortalHoldsALoginDuringTakeover(t *testing.T) {
 		p.startLogin("a")
 		p.loginStatus(statusUnavailable)
 
+		// The redirection answers the first request, although the target has a secret.
+		f.directory.set(disk, Access{CHAP: Credentials{"u", "secret"}})
 		p = f.connect()
-		p.startLogin("a")
+		p.send(loginRequest(securityToOperational), text("InitiatorName=a", "TargetName="+disk, "AuthMethod=CHAP,None"))
 		p.silent()
 		owner <- "[::1]:3261"
 		if got, want := p.loginStatus(statusMoved).Get("TargetAddress"), "[::1]:3261,1"; got != want {

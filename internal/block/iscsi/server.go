@@ -270,5 +270,5 @@ func (s *Server) Recheck(ctx context.Context) {
 }
 
 func (c *connection) stillAllowed(now Access) bool {
-	return now.allows(c.initiator) && now.CHAP == c.access.CHAP && now.Mutual == c.access.Mutual
+	return now.allows(c.initiator) && now.CHAP == c.access.CHAP
 }

@@ -153,6 +153,14 @@ func TestWriteSameFillsExactlyItsRange(t *testing.T) {
 	}
 }
 
+func TestBlockOfTheWrongSizeIsRefused(t *testing.T) {
+	n := attach(t, scsitest.NewMemory(1<<20, chunk))
+	for _, size := range []int{0, 256, 1536} {
+		expect(t, "WRITE SAME", run(n, cdb16(writeSame16, 0, 0, 1), make([]byte, size)), "5/2400")
+		expect(t, "COMPARE AND WRITE", run(n, cdb16(compareWrite, 0, 0, 1), make([]byte, size)), "5/2400")
+	}
+}
+
 func TestRefusedUnmapChangesNothing(t *testing.T) {
 	n := attach(t, scsitest.NewMemory(1<<30, chunk))
 	expect(t, "WRITE", run(n, cdb16(write16, 0, 0, 1), blocks(1, 1)), "good")
