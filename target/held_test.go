@@ -3,6 +3,7 @@ package target
 import (
 	"bytes"
 	"context"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"testing"
@@ -142,4 +143,41 @@ func (s *script) addNodeInsteadOf(home ais.NodeID) {
 	s.addNode()
 	s.setState(cmap.Down, home)
 	s.sleep(townLife)
+}
+
+func TestHoldReportsDamage(t *testing.T) {
+	for _, verifyGet := range []bool{true, false} {
+		runScript(t, 2, 2, func(s *script) {
+			home := s.nodes[2].target
+			config := townConfig()
+			config.VerifyGet = verifyGet
+			if err := home.SetConfig(config); err != nil {
+				t.Fatal(err)
+			}
+			store := func(value string) *wrecker {
+				data := content(value, 4096)
+				if err := home.Hold(s.ctx, s.b, s.sibling, func(h *Held) error { return h.Put(s.ctx, 0, data) }); err != nil {
+					t.Fatal(err)
+				}
+				return &wrecker{teller: s.teller, rng: rand.New(rand.NewPCG(1, 1)), values: map[string][]byte{s.sibling: data}}
+			}
+			w := store("one replica damaged")
+			if !w.rot(s.nodes[2], s.sibling) {
+				t.Fatal("the home does not hold the layer")
+			}
+			if got, err := readLayer(s.ctx, home, s.b, s.sibling, TopLayer); !bytes.Equal(got, w.values[s.sibling]) {
+				t.Errorf("verify_get %v: got %d other bytes, %v, want the layer repaired", verifyGet, len(got), err)
+			}
+			w = store("both replicas damaged")
+			w.rot(s.nodes[1], s.sibling)
+			w.rot(s.nodes[2], s.sibling)
+			if got, err := readLayer(s.ctx, home, s.b, s.sibling, TopLayer); !ais.IsKind(err, ais.Corrupt) {
+				t.Errorf("verify_get %v: got %d bytes, %v, want kind Corrupt", verifyGet, len(got), err)
+			}
+			w = store("written again")
+			if got, err := readLayer(s.ctx, home, s.b, s.sibling, TopLayer); !bytes.Equal(got, w.values[s.sibling]) {
+				t.Errorf("verify_get %v: got %d other bytes, %v, want the new layer", verifyGet, len(got), err)
+			}
+		})
+	}
 }

@@ -11,7 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
-	"github.com/ais/ais/api/client"
+	rest "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/block/initiator"
 )
 
@@ -35,21 +35,21 @@ const (
 // that it notices one that lands late.
 type host struct {
 	*run
-	device   client.Device
+	device   rest.Device
 	random   *rand.Rand
 	sequence atomic.Uint32
 	content  *sectors
 
-	snapshot *client.DeviceSnapshot // nil while there is none
+	snapshot *rest.DeviceSnapshot // nil while there is none
 	frozen   *sectors               // its content
 	taken    int
 }
 
 // administer calls do with a client of the nodes in turn, until one is not unavailable.
-func (r *run) administer(ctx context.Context, do func(context.Context, *client.Client) error) error {
+func (r *run) administer(ctx context.Context, do func(context.Context, *rest.Client) error) error {
 	last := errors.New("no node is running")
 	for _, m := range r.fleet.running() {
-		c, err := client.New(client.Options{Endpoint: "http://" + m.listen(publicPort), AccessKey: r.fleet.access, Secret: r.fleet.secret})
+		c, err := rest.New(rest.Options{Endpoint: "http://" + m.listen(publicPort), AccessKey: r.fleet.access, Secret: r.fleet.secret})
 		if err != nil {
 			return err
 		}
@@ -69,9 +69,9 @@ func (r *run) createDevices(ctx context.Context) error {
 	for i := range r.Devices {
 		h := &host{run: r, random: rand.New(rand.NewPCG(r.Seed, 0xb10c+uint64(i))), content: newSectors(r.number+uint32(i), cells*cellSectors)}
 		// Three copies have failure cases that two do not.
-		create := client.DeviceCreate{Name: fmt.Sprintf("thrash-%d", i), Size: cells * cellSectors * sectorSize, Copies: 2 + i%2, ChunkSize: chunkSectors * sectorSize}
+		create := rest.DeviceCreate{Name: fmt.Sprintf("thrash-%d", i), Size: cells * cellSectors * sectorSize, Copies: 2 + i%2, ChunkSize: chunkSectors * sectorSize}
 		err := r.until(ctx, formMax, "a block device", func(*api.Cluster) error {
-			return r.administer(ctx, func(ctx context.Context, c *client.Client) error {
+			return r.administer(ctx, func(ctx context.Context, c *rest.Client) error {
 				d, err := c.CreateDevice(ctx, create)
 				if ais.IsKind(err, ais.Exists) {
 					d, err = c.Device(ctx, create.Name)
@@ -174,8 +174,8 @@ func (h *host) refused(ctx context.Context, err error) bool {
 	}
 	h.ledger.failure(fmt.Sprintf("block sense %x/%04x", status.Key, status.Code))
 	if status.Key == senseMediumError { // forgetting a node may take a device offline, though no fault here loses data
-		_ = h.administer(ctx, func(ctx context.Context, c *client.Client) error { // repeated at the next such error
-			_, err := c.ChangeDevice(ctx, h.device.Name, client.DeviceChange{AcceptLoss: true})
+		_ = h.administer(ctx, func(ctx context.Context, c *rest.Client) error { // repeated at the next such error
+			_, err := c.ChangeDevice(ctx, h.device.Name, rest.DeviceChange{AcceptLoss: true})
 			return err
 		})
 	}
@@ -196,14 +196,14 @@ func (h *host) turnSnapshot(ctx context.Context) {
 		if h.readAll(ctx, h.snapshot.Target, h.frozen) == nil {
 			name := h.snapshot.Name
 			h.snapshot = nil
-			err := h.administer(ctx, func(ctx context.Context, c *client.Client) error {
+			err := h.administer(ctx, func(ctx context.Context, c *rest.Client) error {
 				return c.DeleteSnapshot(ctx, h.device.Name, name, true)
 			})
 			h.ledger.request("block unsnapshot", 1, err != nil)
 		}
 		return
 	}
-	err := h.administer(ctx, func(ctx context.Context, c *client.Client) error {
+	err := h.administer(ctx, func(ctx context.Context, c *rest.Client) error {
 		h.taken++ // an attempt that got no answer may still take its snapshot later
 		name := fmt.Sprint("s", h.taken)
 		d, err := c.CreateSnapshot(ctx, h.device.Name, name)
