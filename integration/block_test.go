@@ -24,7 +24,7 @@ func TestBlockCommands(t *testing.T) {
 		if err != nil {
 			t.Fatalf("ais block %s: %v", args, err)
 		}
-		return []byte(out)
+		return out
 	}
 	show := func(args ...string) (d api.Device) {
 		t.Helper()
