@@ -28,8 +28,8 @@ type Devices interface {
 
 const (
 	chapSecretMin, chapSecretMax = 12, 255
-	// claimMax is how long the creation of a device waits for its first owner.
-	claimMax = 3 * time.Second
+	// The creation of a device waits so long for the listeners of a cluster that has just started, and for its first owner.
+	announceMax, claimMax = 300 * time.Millisecond, 3 * time.Second
 	// snapshotMax is how long a new snapshot waits for the owner to learn of it, or to be replaced.
 	snapshotMax = 30 * time.Second
 	devicePoll  = 20 * time.Millisecond
@@ -172,8 +172,10 @@ func (h *Handler) createDevice(w http.ResponseWriter, r *http.Request) error {
 	if result.Bucket == nil {
 		return ais.NounErrorf(ais.NotFound, control.NounDevice, "device %q was removed by another request", in.Name)
 	}
-	endpoints := v.BlockEndpoints()
-	if !slices.ContainsFunc(endpoints, func(e control.BlockEndpoint) bool { return e.Access != "" }) {
+	served := func(context.Context, *control.Device) bool {
+		return slices.ContainsFunc(h.config.State.View().BlockEndpoints(), func(e control.BlockEndpoint) bool { return e.Access != "" })
+	}
+	if !h.awaitDevice(r.Context(), result.Bucket.ID, announceMax, served) {
 		warn(w, "no node serves iSCSI: start at least one with --iscsi")
 	} else if create.Source == nil {
 		h.awaitDevice(r.Context(), result.Bucket.ID, claimMax, func(_ context.Context, d *control.Device) bool { return d.Owner.Node != 0 })

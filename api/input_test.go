@@ -90,12 +90,13 @@ func TestEmptyPatchChangesNothing(t *testing.T) {
 		{"POST", "/v1/buckets", `{"name": "bucket", "policy": "copies=3", "min_copies": 2}`},
 		{"POST", "/v1/users", `{"name": "alice", "access_key": "ALICEKEY", "secret_key": "alice-secret-key"}`},
 		{"PATCH", "/v1/keys/ALICEKEY", `{"disabled": true}`},
+		{"POST", "/v1/devices", `{"name": "vm", "size": 512}`},
 	} {
 		if status, _, body := s.raw(t, step[0], step[1], step[2], nil); status >= 300 {
 			t.Fatalf("%v: got %d %s", step, status, body)
 		}
 	}
-	names := strings.NewReplacer("{node}", node, "{bucket}", "bucket", "{user}", "alice", "{key}", "ALICEKEY")
+	names := strings.NewReplacer("{device}", "vm", "{node}", node, "{bucket}", "bucket", "{user}", "alice", "{key}", "ALICEKEY")
 	for _, route := range append(api.Routes(), "PATCH /v1/users/root") {
 		method, path, _ := strings.Cut(route, " ")
 		if method != http.MethodPatch {

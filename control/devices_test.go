@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"pgregory.net/rapid"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 )
@@ -158,4 +160,30 @@ func TestInvalidDevices(t *testing.T) {
 			t.Errorf("%+v: got %v, want kind Invalid with %q", c, err, says)
 		}
 	}
+}
+
+func drawDeviceCommand(t *rapid.T, v *View, kind Kind, node ais.NodeID) Command {
+	name, d := rapid.SampledFrom([]string{"a", "b"}).Draw(t, "name"), &Device{}
+	if len(v.devices) > 0 {
+		d = rapid.SampledFrom(v.devices).Draw(t, "device")
+	}
+	switch kind {
+	case KindDeviceCreate:
+		c := newDevice(name)
+		if len(d.Snapshots) > 0 {
+			c.Source = &CloneSource{Device: d.ID, Layer: d.Snapshots[0].Layer}
+		}
+		return c
+	case KindDeviceUpdate:
+		return DeviceUpdate{ID: d.ID, Revision: d.Revision, Size: 2 << 20}
+	case KindDeviceClaim:
+		return DeviceClaim{ID: d.ID, Token: d.Token, Node: node, Epoch: 1, Renew: rapid.Bool().Draw(t, "renew")}
+	case KindDeviceStep:
+		return DeviceStep{ID: d.ID, Seen: d.Untrimmed, Step: rapid.SampledFrom([]DeviceStepName{StepCloned, StepTrimmed, StepOnline, StepRemove, StepRemoved}).Draw(t, "step")}
+	case KindSnapshotCreate:
+		return SnapshotCreate{ID: d.ID, Name: name}
+	case KindSnapshotDelete:
+		return SnapshotDelete{ID: d.ID, Name: name}
+	}
+	return BlockAnnounce{BlockEndpoint{Node: node, Epoch: 1, Access: "h:5"}}
 }

@@ -122,6 +122,8 @@ func drawCommand(t *rapid.T, v *View) Command {
 		return RemotePut{Remote{Name: fmt.Sprint("remote-", small("remote")), URL: "http://host", Sealed: []byte{1}}}
 	case KindRemoteDelete:
 		return RemoteDelete{Name: fmt.Sprint("remote-", small("remote"))}
+	case KindDeviceCreate, KindDeviceUpdate, KindDeviceClaim, KindDeviceStep, KindSnapshotCreate, KindSnapshotDelete, KindBlockAnnounce:
+		return drawDeviceCommand(t, v, kind, nodeID())
 	case KindRootPut:
 		return RootPut{Root{Number: uint32(small("root")), Wrapped: []byte{1}}}
 	case KindClusterSeal:

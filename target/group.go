@@ -448,8 +448,11 @@ func (w *write) answered(ctx context.Context, a ack) error {
 	}
 	w.wait[a.from] = min(max(2*w.wait[a.from], resendFirst), resendLongest)
 	w.again[a.from] = time.Now().Add(w.wait[a.from])
-	if ais.IsKind(a.err, ais.Exhausted) && !w.full.Swap(true) {
-		return a.err
+	if ais.IsKind(a.err, ais.Exhausted) {
+		w.t.full.note(a.from.node)
+		if !w.full.Swap(true) {
+			return a.err
+		}
 	}
 	return nil
 }

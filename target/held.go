@@ -241,6 +241,10 @@ func (h *Held) open(ctx context.Context, v *ais.VersionID) (ais.ObjectReader, er
 // Put stores a layer of at most ais.InlineMax bytes on all replicas. After an error the layer may still be stored, but
 // not after the next Hold of the key has succeeded.
 func (h *Held) Put(ctx context.Context, number uint64, content []byte) error {
+	// Each further write would stay unfinished and block its key, and too many of them block their slots.
+	if h.t.full.among(h.o.tn.standing().Group()) {
+		return ais.Errorf(ais.Exhausted, "a replica of slot %d is full", h.o.s.slot)
+	}
 	p, err := h.o.tx.PrepareVersion(layerVersion(number), content, h.t.opt.Now().UnixMilli())
 	return h.commit(ctx, p, err)
 }

@@ -2,6 +2,7 @@ package target
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"math/rand/v2"
 	"slices"
@@ -180,4 +181,28 @@ func TestHoldReportsDamage(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestFullReplicaLeavesOneUnfinishedWrite(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		home, full := s.nodes[2].target, s.links.drop(writeMessages, 2, 1)
+		full.answer = ais.Errorf(ais.Exhausted, "no space")
+		put := func(key string) error {
+			return home.Hold(s.ctx, s.b, key, func(h *Held) error { return h.Put(s.ctx, 0, []byte("new")) })
+		}
+		for _, key := range []string{s.key, s.key, s.sibling} {
+			if err := put(key); !ais.IsKind(err, ais.Exhausted) {
+				t.Errorf("write of %s: got %v, want kind Exhausted", key, err)
+			}
+			s.sleep(townLife)
+		}
+		if got, err := readLayer(s.ctx, home, s.b, s.sibling, TopLayer); got != nil || err != nil {
+			t.Errorf("the key whose write was refused: got %q, %v, want it absent", got, err)
+		}
+		full.lift()
+		s.sleep(townLife)
+		if err := cmp.Or(put(s.key), put(s.sibling)); err != nil {
+			t.Errorf("with space again: %v", err)
+		}
+	})
 }

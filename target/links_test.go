@@ -40,6 +40,7 @@ type blockage struct {
 	link
 	links  *links
 	holds  bool
+	answer error // if set, a dropped message fails with it
 	lifted chan struct{}
 	last   any // the latest message intercepted; guarded by links.mu
 }
@@ -99,6 +100,9 @@ func (b *blockage) wait(ctx context.Context) error {
 			return nil
 		case <-ctx.Done():
 		}
+	}
+	if b.answer != nil {
+		return b.answer
 	}
 	return ais.Errorf(ais.Unavailable, "the test dropped a %s message from node %d to node %d", b.kind, b.from, b.to)
 }

@@ -114,6 +114,7 @@ type Target struct {
 	fills     filling
 	packs     packing
 	answers   answers
+	full      fullReplicas
 	stuck     chan *write // writes whose clients do not wait any more
 	resends   resendCount
 	confirmed confirmations
