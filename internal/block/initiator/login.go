@@ -138,7 +138,11 @@ func (c *Conn) exchange(flags byte, pairs ...string) (pdu.Text, error) {
 	h := pdu.New(pdu.LoginRequest|pdu.Immediate, flags, 0)
 	copy(h[8:], c.session[:])
 	h.Set(pdu.ExpStatSN, c.expStatSN)
-	c.out.Add(&h, []byte(strings.Join(pairs, "\x00")+"\x00"))
+	var text []byte
+	for _, pair := range pairs {
+		text = append(append(text, pair...), 0)
+	}
+	c.out.Add(&h, text)
 	if err := c.out.Flush(); err != nil {
 		return nil, err
 	}
@@ -154,9 +158,16 @@ func (c *Conn) exchange(flags byte, pairs ...string) (pdu.Text, error) {
 		address, _, _ := strings.Cut(answer.Get("TargetAddress"), ",")
 		return nil, &LoginError{Status: status, Address: address}
 	}
-	if h.Opcode() != pdu.LoginResponse || flags == toFullFeature && h[1] != flags {
+	if h.Opcode() != pdu.LoginResponse {
 		return nil, pdu.Malformed("unexpected login response % x", h[:2])
 	}
 	c.expStatSN, c.maxCmdSN = h.Get(pdu.StatSN)+1, h.Get(pdu.MaxCmdSN)
-	return answer, err
+	if err != nil || flags != toFullFeature || h.Has(pdu.Transit) {
+		return answer, err
+	}
+	if len(pairs) == 0 {
+		return nil, pdu.Malformed("the target does not end the login")
+	}
+	more, err := c.exchange(flags) // tgt takes one more round after it has declared its own keys
+	return append(answer, more...), err
 }
