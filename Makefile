@@ -164,7 +164,7 @@ figures: build ## measure a cluster on this machine: a join, a leave, a loss, a 
 
 .PHONY: bench-block
 bench-block: tools ## measure a block device beside tgt (as root, with Debian's tgt), on three nodes, and across a failover
-	go test -timeout 1h -run '^$$' -bench '^BenchmarkISCSI' -benchtime 1x ./integration
+	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkISCSI' -benchtime 1x ./integration
 
 .PHONY: clean
 clean: ## remove build and benchmark output; keep the data of `make dev`

@@ -125,12 +125,11 @@ func measureDevice(b *testing.B, nodes int) (rates []float64) {
 		stored, volumes := storedBytes(b, c.nodes), vacuumed()
 		rate, bytes := load.measure(b, conn)
 		rates = append(rates, rate)
-		b.ReportMetric(rate, load.name)
+		line := fmt.Sprintf("%s: %.0f", load.name, rate)
 		if load.write {
-			kind, _, _ := strings.Cut(load.name, "-")
-			b.ReportMetric((storedBytes(b, c.nodes)-stored)/bytes, kind+"-amplification")
-			b.ReportMetric(vacuumed()-volumes, kind+"-vacuumed-volumes")
+			line += fmt.Sprintf(", write amplification %.1f, %.0f volumes vacuumed", (storedBytes(b, c.nodes)-stored)/bytes, vacuumed()-volumes)
 		}
+		b.Log(line) // metrics are not printed if the benchmark misses a goal
 	}
 	for _, n := range c.nodes {
 		b.Logf("peak memory of node %s: %d MiB", c.id(n), n.peakMemory()>>20)
