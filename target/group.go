@@ -33,7 +33,7 @@ type write struct {
 	flight  flightID
 	lead    *volume.Store // where it is pending
 	pending *volume.Pending
-	records []replica.Record
+	records []replica.Record // see wire
 
 	acks   chan ack
 	held   map[member]bool      // who has it durably, in this tenure
@@ -162,9 +162,6 @@ func (t *Target) drop(o *operation) {
 func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p *volume.Pending, taken func()) error {
 	w := &write{t: t, s: o.s, tn: o.tn, flight: o.flight, keys: nameKey{o.bucket.ID, o.name}, lead: lead, pending: p,
 		acks: make(chan ack, 4*(ais.CopiesMax+1)), held: map[member]bool{}, sent: map[member]bool{}}
-	for _, r := range p.Records() {
-		w.records = append(w.records, r)
-	}
 	if err := w.enlist(); err != nil {
 		p.Abandon()
 		t.drop(o)
@@ -188,6 +185,7 @@ func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p
 	if done {
 		return err
 	}
+	w.wire() // the caller may reuse the payload from here on
 	select {
 	case t.stuck <- w:
 	default:
@@ -195,6 +193,16 @@ func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p
 		w.giveIn()
 	}
 	return err
+}
+
+// wire returns the records as they are sent. They are a copy of the payload, which a sole replica never needs.
+func (w *write) wire() []replica.Record {
+	if w.records == nil {
+		for _, r := range w.pending.Records() {
+			w.records = append(w.records, r)
+		}
+	}
+	return w.records
 }
 
 // enlist has the slot know of a write that was stamped, if this target is the home still.
@@ -275,10 +283,14 @@ func (w *write) members() (all []member) {
 // send sends the write to all who lack it. It reports who must have it.
 func (w *write) send() (all []member) {
 	w.s.mu.Lock()
-	all = w.members()
+	if all = w.members(); len(all) == 0 {
+		w.s.mu.Unlock()
+		return nil
+	}
 	msg := replica.Write{Slot: w.s.slot, Copies: uint8(w.tn.copies()), Epoch: w.t.epochFor(w.tn.standing(), w.keys.bucket), Incarnation: w.t.clock.Epoch(),
-		Stable: w.t.stableAtHome(w.lead, w.s.slot, w.tn.copies()), Records: w.records}
+		Stable: w.t.stableAtHome(w.lead, w.s.slot, w.tn.copies())}
 	w.s.mu.Unlock()
+	msg.Records = w.wire()
 	now := time.Now()
 	for _, to := range all {
 		if w.held[to] || w.sent[to] || w.again[to].After(now) {

@@ -25,7 +25,7 @@ func (w *write) handOn(ctx context.Context) error {
 	if len(group) == 0 || group[0] == w.t.opt.Self || !next || !w.local {
 		return lost
 	}
-	msg := replica.Write{Slot: w.s.slot, Copies: uint8(copies), Epoch: epoch, Incarnation: w.t.clock.Epoch(), HandedOn: true, Records: w.records}
+	msg := replica.Write{Slot: w.s.slot, Copies: uint8(copies), Epoch: epoch, Incarnation: w.t.clock.Epoch(), HandedOn: true, Records: w.wire()}
 	for i := 0; i < len(group); {
 		if group[i] == w.t.opt.Self {
 			i++
