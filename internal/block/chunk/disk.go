@@ -11,6 +11,9 @@ import (
 	"github.com/ais/ais/internal/block/scsi"
 )
 
+// allocatedMax is the length in bytes after which Extent stops following allocated chunks.
+const allocatedMax = 4 << 20
+
 // Disk is a device during one period of ownership, or a snapshot. It implements scsi.Device.
 type Disk struct {
 	client    *Client
@@ -101,9 +104,10 @@ func (k *Disk) Discard(ctx context.Context, offset, length int64) error {
 	return k.run(ctx, verbDiscard, k.split(offset, length))
 }
 
-// Extent implements scsi.Device. It probes growing batches of chunks, so a short extent is cheap.
+// Extent implements scsi.Device. It probes growing batches of chunks, so a short extent is cheap. QEMU asks before
+// large reads, so an allocated extent ends early.
 func (k *Disk) Extent(ctx context.Context, offset, length int64) (n int64, allocated bool, err error) {
-	for batch := readRun * k.chunkSize; n < length; batch *= 4 {
+	for batch := readRun * k.chunkSize; n < length && (!allocated || n < allocatedMax); batch *= 4 {
 		ops := k.split(offset+n, min(batch, length-n))
 		if err := k.run(ctx, verbProbe, ops); err != nil {
 			return 0, false, err
