@@ -40,6 +40,8 @@ type snapshot struct {
 
 	Histories map[ais.BucketID]*ais.CopyHistory `json:"copy_histories,omitempty"`
 
+	Replications map[ais.BucketID]*Replication `json:"replications,omitempty"`
+
 	Devices   []*Device       `json:"devices,omitempty"`         // by id
 	Endpoints []BlockEndpoint `json:"block_endpoints,omitempty"` // by node
 	nextState
@@ -85,6 +87,7 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 		Endpoints:  v.endpoints,
 		nextState:  v.next,
 	}
+	s.Replications = v.replications
 	if s.Config == nil {
 		s.Config = map[string]values{}
 	}
@@ -151,7 +154,7 @@ func (s *snapshot) view() (*View, error) {
 		config:     newConfig(s.Config[""]),
 		next:       s.nextState,
 	}
-	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.blockDevices, s.register, s.proposals} {
+	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.replicationList, s.blockDevices, s.register, s.proposals} {
 		if err := fill(v); err != nil {
 			return nil, err
 		}
