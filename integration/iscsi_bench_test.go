@@ -2,6 +2,7 @@ package integration
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -111,7 +112,11 @@ func openFilled(b *testing.B, config initiator.Config) *initiator.Conn {
 func measureDevice(b *testing.B, nodes int) (rates []float64) {
 	c := startISCSICluster(b, nodes)
 	c.set(map[string]string{"volume.size": benchVolumeSize})
-	d := c.create(api.DeviceCreate{Name: "bench", Size: benchDeviceSize})
+	chunkKiB, err := strconv.Atoi(cmp.Or(os.Getenv("AIS_CHUNK_KIB"), "0")) // 0 is the default size
+	if err != nil {
+		b.Fatal(err)
+	}
+	d := c.create(api.DeviceCreate{Name: "bench", Size: benchDeviceSize, ChunkSize: chunkKiB << 10})
 	conn := openFilled(b, initiator.Config{Portal: c.portal, Target: d.Target})
 	// Overwrite until vacuum has begun, and as many chunks as make half of the device.
 	vacuumed := func() float64 { return sumSeries(c.nodes, "ais_store_vacuumed_total") }
