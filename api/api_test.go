@@ -126,6 +126,7 @@ func TestDocument(t *testing.T) {
 	visitRemotes(t, s)
 	visitReplication(t, s, c)
 	visitArchive(t, s, c)
+	visitDevices(t, s)
 	if token, err := c.Token(ctx, time.Minute); err != nil || token.Token == "" {
 		t.Errorf("token: got %+v, %v", token, err)
 	}

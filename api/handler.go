@@ -41,6 +41,7 @@ type Config struct {
 	Observer    Observer    // optional; without it there are no counters and logs
 	Remotes     Remotes     // optional; without it no remote can be added
 	Replication Replication // optional; without it destinations are not probed, and pending changes not counted
+	Devices     Devices     // optional; without it there are no block devices
 	Log         *slog.Logger
 }
 

@@ -33,6 +33,7 @@ type devOptions struct {
 	mountpaths int
 	tls        bool
 	memory     int64 // of all nodes together; 0: the default of one node
+	iscsi      bool
 }
 
 // devPorts are the ports of a node, as cluster.json shows them.
@@ -41,6 +42,8 @@ type devPorts struct {
 	Cluster int `json:"cluster"`
 	Gossip  int `json:"gossip"`
 	Admin   int `json:"admin"`
+	Portal  int `json:"iscsi_portal,omitempty"`
+	Access  int `json:"iscsi_access,omitempty"`
 }
 
 // devNode is a node of the cluster on this machine, as cluster.json shows it.
@@ -87,6 +90,7 @@ A larger --nodes adds nodes.`,
 	c.Flags().Var(bytesFlag{&o.memory}, "memory", "memory budget, divided equally among the nodes; each gets at least 256MiB (default: that of one 'ais node')")
 	c.Flags().Lookup("memory").DefValue = ""
 	c.Flags().BoolVar(&o.tls, "tls", false, "serve HTTPS with a generated certificate, DIR/tls.crt; later runs in DIR keep HTTPS")
+	c.Flags().BoolVar(&o.iscsi, "iscsi", false, "serve block devices over iSCSI, with each node's portal on its public port + 4 and its access listener on + 5")
 	return c
 }
 
@@ -203,6 +207,9 @@ func mountpathDir(node string, i int) string { return filepath.Join(node, "mount
 func layOut(dir string, i int, o devOptions) *devNode {
 	p := o.port + devPortsPerNode*i
 	n := &devNode{Dir: nodeDir(dir, i), Ports: devPorts{Public: p, Cluster: p + 1, Gossip: p + 2, Admin: p + 3}, log: nodeDir(dir, i) + ".log"}
+	if o.iscsi {
+		n.Ports.Portal, n.Ports.Access = p+4, p+5
+	}
 	for m := range o.mountpaths {
 		n.Mountpaths = append(n.Mountpaths, mountpathDir(n.Dir, m))
 	}
@@ -327,6 +334,9 @@ func (d *dev) command(ctx context.Context, n *devNode) (*exec.Cmd, *os.File, err
 	args = append(args, "--allow-shared-filesystem") // the mountpaths are directories side by side
 	args = append(args, "--memory", strconv.FormatInt(d.memory, 10))
 	args = append(args, d.tls.arguments()...)
+	if n.Ports.Portal != 0 {
+		args = append(args, "--iscsi")
+	}
 	for _, m := range n.Mountpaths {
 		args = append(args, "--mountpath", m)
 	}

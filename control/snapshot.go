@@ -41,6 +41,9 @@ type snapshot struct {
 	Histories map[ais.BucketID]*ais.CopyHistory `json:"copy_histories,omitempty"`
 
 	Replications map[ais.BucketID]*Replication `json:"replications,omitempty"`
+
+	Devices   []*Device       `json:"devices,omitempty"`         // by id
+	Endpoints []BlockEndpoint `json:"block_endpoints,omitempty"` // by node
 	nextState
 }
 
@@ -80,6 +83,8 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 		Xactions:   append([]*Xaction{}, v.xactions...),
 		Recent:     append([]*outcome{}, v.recent...),
 		Histories:  v.histories,
+		Devices:    v.devices,
+		Endpoints:  v.endpoints,
 		nextState:  v.next,
 	}
 	s.Replications = v.replications
@@ -149,7 +154,7 @@ func (s *snapshot) view() (*View, error) {
 		config:     newConfig(s.Config[""]),
 		next:       s.nextState,
 	}
-	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.replicationList, s.register, s.proposals} {
+	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.replicationList, s.blockDevices, s.register, s.proposals} {
 		if err := fill(v); err != nil {
 			return nil, err
 		}

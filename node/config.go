@@ -32,6 +32,11 @@ type Config struct {
 	// The limit of the Go runtime is the caller's to set.
 	Memory int64
 
+	// ISCSIPortal and ISCSIAccess are the host:port of the iSCSI listeners. "" turns one off, unless ISCSI is set: then
+	// they are Listen's host with port + 4 (on a proxy) and port + 5.
+	ISCSI                    bool
+	ISCSIPortal, ISCSIAccess string
+
 	// TLSCert and TLSKey are PEM files with the certificate of the public port and its key. Both "": plain HTTP.
 	TLSCert, TLSKey string
 
@@ -137,6 +142,9 @@ func (c *Config) validateAddresses() error {
 		if _, _, err := splitAddress(*other.address); err != nil {
 			return ais.Errorf(ais.Invalid, "%s: %w", other.name, err)
 		}
+	}
+	if err := c.validateISCSI(host, port); err != nil {
+		return err
 	}
 	if err := c.validateContacts(); err != nil {
 		return err

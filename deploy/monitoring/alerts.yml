@@ -249,3 +249,11 @@ groups:
         annotations:
           summary: The remote copy of bucket {{ $labels.bucket }} is {{ $value | humanizeDuration }} behind
           description: Run `ais show replication BUCKET` for the last error and the keys that failed. No change is dropped meanwhile.
+
+      - alert: AisBlockDeviceDown
+        expr: max by (job, state) (ais_block_devices{state=~"unowned|offline"}) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $value }} block devices are {{ $labels.state }} and serve no I/O'
+          description: Run "ais block ls". For unowned, start a node with an iSCSI access listener. For offline, see "ais block accept-loss --help".

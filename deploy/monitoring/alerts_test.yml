@@ -311,3 +311,18 @@ tests:
       - expr: *firing
         eval_time: 35m
         exp_samples: []
+
+  - name: a block device has no owner
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x20}
+      - {series: 'ais_block_devices{job="ais", instance="a", state="served"}', values: 3x20}
+      - {series: 'ais_block_devices{job="ais", instance="a", state="unowned"}', values: 0 1 0x8 1x10}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="AisBlockDeviceDown"}', value: 1}
