@@ -84,7 +84,7 @@ func TestDevOptions(t *testing.T) {
 		}
 	}
 	n := layOut("/d", 1, devOptions{port: 8080, mountpaths: 2})
-	if n.Ports != (devPorts{8090, 8091, 8092, 8093}) || n.Dir != "/d/node1" || !slices.Equal(n.Mountpaths, []string{"/d/node1/mountpath0", "/d/node1/mountpath1"}) {
+	if n.Ports != (devPorts{Public: 8090, Cluster: 8091, Gossip: 8092, Admin: 8093}) || n.Dir != "/d/node1" || !slices.Equal(n.Mountpaths, []string{"/d/node1/mountpath0", "/d/node1/mountpath1"}) {
 		t.Errorf("node 1 is laid out as %+v", n)
 	}
 }

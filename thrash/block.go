@@ -41,7 +41,7 @@ type host struct {
 	content  *sectors
 
 	snapshot *rest.DeviceSnapshot // nil while there is none
-	frozen   *sectors               // its content
+	frozen   *sectors             // its content
 	taken    int
 }
 

@@ -53,7 +53,7 @@ func withCluster(t *testing.T, devices int, test func(*cluster)) {
 
 func accessOf(id ais.NodeID) string { return fmt.Sprintf("node%d:3261", uint64(id)) }
 
-func (c *cluster) rest() { time.Sleep(3 * lookEvery) }
+func (c *cluster) rest() { <-time.After(3 * lookEvery) }
 
 func (c *cluster) view() *control.View { return c.Nodes[2].View() }
 
@@ -129,7 +129,8 @@ func TestLoginWaitsForTheNextOwner(t *testing.T) {
 		c.wantServed(0, 0, 0)
 		routed := make(chan iscsi.Route, 1)
 		go func() { routed <- route(3, false) }()
-		if time.Sleep(5 * time.Second); len(routed) > 0 {
+		<-time.After(5 * time.Second)
+		if len(routed) > 0 {
 			t.Fatalf("got %+v while the owner had no lease", <-routed)
 		}
 		c.setState(1, cmap.Down)

@@ -225,7 +225,7 @@ func (c *Client) sendTo(ctx context.Context, home ais.NodeID, r *request) (answe
 		err = errors.New("wrong number of results")
 	}
 	if err != nil {
-		fail(ais.Errorf(ais.Unavailable, "node %s: %v", home, err))
+		fail(ais.Errorf(ais.Unavailable, "node %s: %w", home, err))
 		return false
 	}
 	for i, got := range answer.Results {

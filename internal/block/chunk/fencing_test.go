@@ -70,7 +70,7 @@ func TestLaggingHomeDoesNotServeANewToken(t *testing.T) {
 		offset := r.offsetAt(r.id, 3)
 		r.Nodes[2].Lag(true)
 		done := r.writeInBackground(r.failOver(), offset, 2)
-		time.Sleep(time.Minute)
+		<-time.After(time.Minute)
 		if len(done) > 0 {
 			t.Fatalf("the write ended with %v before its home knew the token", <-done)
 		}
