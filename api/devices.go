@@ -388,3 +388,11 @@ func (h *Handler) prepareLoss(r *http.Request, without ais.NodeID) error {
 	}
 	return h.expireLossyFeeds(r, without)
 }
+
+func readForce(r *http.Request) (bool, error) {
+	query, err := readQuery(r, "force")
+	if err != nil {
+		return false, err
+	}
+	return readBool(query, "force")
+}
