@@ -154,7 +154,7 @@ thrash: build ## run a real cluster under load and faults for DURATION (2h); SEE
 
 .PHONY: thrash-ci
 thrash-ci: build ## run the short thrash test of CI (under three minutes): kills, stops, partitions, joins
-	$(binary) thrash --seed $(SEED) --duration 100s --nemeses kill,stop,partition,join
+	$(binary) thrash --seed $(SEED) --duration 100s --devices 2 --nemeses kill,stop,partition,join
 
 .PHONY: bench
 bench: build ## measure a node on this machine's disk: throughput, latency, server CPU
