@@ -66,6 +66,13 @@ func (f httpFacts) Fact(key string) []string {
 	return HTTPFact(f.ctx, &auth.Identity{}, time.Time{}, key)
 }
 
+type soleBucket struct {
+	Buckets
+	bucket *ais.Bucket
+}
+
+func (s soleBucket) Bucket(string) (*ais.Bucket, error) { return s.bucket, nil }
+
 func TestChangesNameTheCallerWhereEventsAreWanted(t *testing.T) {
 	request := &fasthttp.RequestCtx{}
 	request.SetRemoteAddr(&net.TCPAddr{IP: net.IPv4(192, 0, 2, 7)})
@@ -77,7 +84,7 @@ func TestChangesNameTheCallerWhereEventsAreWanted(t *testing.T) {
 		changes    int
 	}{{&access.User{ID: "id-of-alice"}, rules, "id-of-alice", 5}, {nil, rules, "Anonymous", 5}, {nil, nil, "", 0}} {
 		w, b := &witness{}, &ais.Bucket{Name: "photos", Properties: test.properties}
-		c := New(Config{Objects: w, Uploads: w, Parts: w, Judge: w, Users: w,
+		c := New(Config{Objects: w, Uploads: w, Parts: w, Judge: w, Users: w, Buckets: soleBucket{bucket: b},
 			Encrypt: func(_ context.Context, _ *ais.Bucket, body io.Reader) (io.Reader, func(*ais.Attributes), error) {
 				return body, nil, nil
 			}}).NewCaller()
