@@ -10,8 +10,6 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
 )
 
 func readLayer(ctx context.Context, t *Target, b *ais.Bucket, key string, atMost uint64) (got []byte, err error) {
@@ -92,24 +90,26 @@ func TestHoldWaitsForAnUnfinishedWrite(t *testing.T) {
 	})
 }
 
-// The home dies when its write has reached one of two replicas, and an empty node takes over.
+// The home dies when its write has reached node 1 but not node 2. An empty node takes over before node 2 has
+// reconciled the two, and asks node 2 first.
 func TestHoldShowsNoValueThatABackfillReplaces(t *testing.T) {
-	for lacking := ais.NodeID(1); lacking <= 2; lacking++ {
-		runScript(t, 3, 3, func(s *script) {
-			s.fill(false)
-			s.links.drop(writeMessages, 3, lacking)
-			s.startPut(3, "new")
-			s.addNodeInsteadOf(3)
-			first, err := s.readHeld(4)
-			if err != nil {
-				t.Fatal(err)
-			}
-			s.awaitBackfill(4)
-			if later, err := s.readHeld(4); later != first {
-				t.Errorf("node %d lacks the write: read %q, and after the backfill %q, %v", lacking, first, later, err)
-			}
-		})
-	}
+	runScript(t, 3, 3, func(s *script) {
+		s.fill(false)
+		s.links.drop(writeMessages, 3, 2)
+		s.links.drop(scanMessages, 2, 1)
+		s.startPut(3, "new")
+		s.kill(3)
+		s.addNode()
+		s.sleep(townLife)
+		first, err := s.readHeld(4)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.awaitBackfill(4)
+		if later, err := s.readHeld(4); later != first {
+			t.Errorf("read %q, and after the backfill %q, %v", first, later, err)
+		}
+	})
 }
 
 func TestHoldSerializesUpdates(t *testing.T) {
@@ -136,14 +136,6 @@ func TestHoldSerializesUpdates(t *testing.T) {
 			t.Errorf("got %v, %v, want one byte of each writer", got, err)
 		}
 	})
-}
-
-// addNodeInsteadOf cuts the power of the home and lets a new node take over before any other can.
-func (s *script) addNodeInsteadOf(home ais.NodeID) {
-	s.nodes[home].crash(disk.LoseAll)
-	s.addNode()
-	s.setState(cmap.Down, home)
-	s.sleep(townLife)
 }
 
 func TestHoldReportsDamage(t *testing.T) {
