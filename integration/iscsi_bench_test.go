@@ -2,6 +2,7 @@ package integration
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -111,7 +112,11 @@ func openFilled(b *testing.B, config initiator.Config) *initiator.Conn {
 func measureDevice(b *testing.B, nodes int) (rates []float64) {
 	c := startISCSICluster(b, nodes)
 	c.set(map[string]string{"volume.size": benchVolumeSize})
-	d := c.create(api.DeviceCreate{Name: "bench", Size: benchDeviceSize})
+	chunkKiB, err := strconv.Atoi(cmp.Or(os.Getenv("AIS_CHUNK_KIB"), "0")) // 0 is the default size
+	if err != nil {
+		b.Fatal(err)
+	}
+	d := c.create(api.DeviceCreate{Name: "bench", Size: benchDeviceSize, ChunkSize: chunkKiB << 10})
 	conn := openFilled(b, initiator.Config{Portal: c.portal, Target: d.Target})
 	// Overwrite until vacuum has begun, and as many chunks as make half of the device.
 	vacuumed := func() float64 { return sumSeries(c.nodes, "ais_store_vacuumed_total") }
@@ -125,12 +130,11 @@ func measureDevice(b *testing.B, nodes int) (rates []float64) {
 		stored, volumes := storedBytes(b, c.nodes), vacuumed()
 		rate, bytes := load.measure(b, conn)
 		rates = append(rates, rate)
-		b.ReportMetric(rate, load.name)
+		line := fmt.Sprintf("%s: %.0f", load.name, rate)
 		if load.write {
-			kind, _, _ := strings.Cut(load.name, "-")
-			b.ReportMetric((storedBytes(b, c.nodes)-stored)/bytes, kind+"-amplification")
-			b.ReportMetric(vacuumed()-volumes, kind+"-vacuumed-volumes")
+			line += fmt.Sprintf(", write amplification %.1f, %.0f volumes vacuumed", (storedBytes(b, c.nodes)-stored)/bytes, vacuumed()-volumes)
 		}
+		b.Log(line) // metrics are not printed if the benchmark misses a goal
 	}
 	for _, n := range c.nodes {
 		b.Logf("peak memory of node %s: %d MiB", c.id(n), n.peakMemory()>>20)
