@@ -76,6 +76,13 @@ func TestDevicesWaitForTheUpgrade(t *testing.T) {
 	start(t).wantReply(t, "POST", "/v1/devices", `{"name":"vm","size":4096}`, http.StatusServiceUnavailable, "upgraded")
 }
 
+func TestDeviceURLsNameThePortalSetting(t *testing.T) {
+	s := start(t)
+	s.enableDevices(t)
+	s.fleet.propose(t, control.ConfigSet{Values: map[string]string{string(control.BlockPortal): "vip:3260"}})
+	s.wantReply(t, "POST", "/v1/devices", `{"name":"vm","size":4096}`, http.StatusCreated, `"url":"iscsi://vip:3260/`)
+}
+
 func TestDevicesAreForRoot(t *testing.T) {
 	s := start(t)
 	s.enableDevices(t)

@@ -38,6 +38,7 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 		control.AuditLogRequests: {test: "node/observe_test.go:TestAuditLogSettings"},
 		control.AuditLogSize:     {test: "node/observe_test.go:TestAuditLogSettings"},
 
+		control.BlockPortal:       {test: "api/devices_test.go:TestDeviceURLsNameThePortalSetting"},
 		control.BucketPolicy:      when("copies=1", func() bool { return n.newBucket().Policy == "copies=1" }),
 		control.ChecksumVerifyGet: when("false", func() bool { return !stores().VerifyGet }),
 
@@ -47,6 +48,8 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 
 		control.ECIdle:    when("7m", func() bool { return n.packRequest().Idle == 7*time.Minute }),
 		control.ECSetSize: when("7MiB", func() bool { return n.packRequest().Size == 7<<20 }),
+
+		control.FeedRetention: {test: "integration/replicate_test.go:TestReplicateToAnotherCluster"},
 
 		control.InspectBandwidth: when("7MiB", func() bool { return n.inspectBandwidth() == 7<<20 }),
 		control.InspectPeriod:    when("1h", func() bool { return n.inspectionDue(time.Hour) }),

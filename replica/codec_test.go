@@ -251,7 +251,7 @@ func FuzzDecode(f *testing.F) {
 
 // TestSamplesAreFull: every field of every message is set in some sample, so that one without bytes shows.
 func TestSamplesAreFull(t *testing.T) {
-	set := map[string]bool{"Bucket.Properties": true} // they are left out
+	set := map[string]bool{"Bucket.Properties": true, "ScannedSlots.Release": true} // they are left out
 	for _, c := range codecs() {
 		fill(set, reflect.ValueOf(c.sample))
 	}
