@@ -1,4 +1,4 @@
-// The cluster under test: a new `ais dev` with three nodes, in the directory AIS_DEV_DIR, and the binary AIS_BIN.
+// The cluster under test: a new `ais dev --iscsi` with three nodes, in the directory AIS_DEV_DIR, and the binary AIS_BIN.
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

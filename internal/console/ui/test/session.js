@@ -54,9 +54,9 @@ test("a user with one bucket lands in it, is denied the rest, and is asked again
     "Objects",
     "Jobs",
   ]);
-  for (const route of ["objects/private", "access"]) {
+  for (const route of ["objects/private", "access", "devices"]) {
     await page.goto(`${endpoint}/_console/#/${route}`);
-    await page.getByRole("heading", { name: route === "access" ? "Access" : "private" }).waitFor();
+    await page.getByRole("heading", { name: { access: "Access", devices: "Block devices" }[route] ?? "private" }).waitFor();
     await see(page, "You do not have access");
   }
 
@@ -90,7 +90,7 @@ test("the console works by keyboard, in the dark, and at phone width", async (t)
   await page.emulateMedia({ colorScheme: "light" });
   await page.waitForFunction((old) => getComputedStyle(document.body).backgroundColor !== old, dark);
 
-  for (const title of ["Overview", "Nodes and disks", "Buckets", "Objects", "Jobs", "Access", "Settings"]) {
+  for (const title of ["Overview", "Nodes and disks", "Buckets", "Objects", "Block devices", "Jobs", "Access", "Settings"]) {
     await button(page, "Menu").click();
     await goTo(page, title);
     await page.getByRole("heading", { name: title, level: 1 }).waitFor();

@@ -5,6 +5,7 @@ export type Schema = components["schemas"];
 export type Bucket = Schema["Bucket"];
 export type Cluster = Schema["Cluster"];
 export type ClusterNode = Schema["Node"];
+export type Device = Schema["Device"];
 export type Disk = Schema["Mountpath"];
 export type Job = Schema["Xaction"];
 export type StoredObject = Schema["Object"];

@@ -1,7 +1,18 @@
-import { Database, FolderOpen, Gauge, KeyRound, ListChecks, Server, SlidersHorizontal, type LucideIcon } from "lucide-preact";
+import {
+  Cylinder,
+  Database,
+  FolderOpen,
+  Gauge,
+  KeyRound,
+  ListChecks,
+  Server,
+  SlidersHorizontal,
+  type LucideIcon,
+} from "lucide-preact";
 import type { ComponentType } from "preact";
 import { Access } from "../pages/access/Access";
 import { Buckets } from "../pages/buckets/Buckets";
+import { Devices } from "../pages/devices/Devices";
 import { Jobs } from "../pages/jobs/Jobs";
 import { Nodes } from "../pages/nodes/Nodes";
 import { Objects } from "../pages/objects/Objects";
@@ -25,6 +36,7 @@ export const pages: Page[] = [
   { path: "nodes", title: "Nodes and disks", icon: Server, view: Nodes, admin: true },
   { path: "buckets", title: "Buckets", icon: Database, view: Buckets },
   { path: "objects", title: "Objects", icon: FolderOpen, view: Objects },
+  { path: "devices", title: "Block devices", icon: Cylinder, view: Devices, admin: true },
   { path: "jobs", title: "Jobs", icon: ListChecks, view: Jobs },
   { path: "access", title: "Access", icon: KeyRound, view: Access, admin: true },
   { path: "settings", title: "Settings", icon: SlidersHorizontal, view: Settings, admin: true },

@@ -1,4 +1,5 @@
 import { Square } from "lucide-preact";
+import { deviceOf } from "../../api/devices";
 import { change, get, v1 } from "../../api/rest";
 import { isRoot } from "../../api/session";
 import type { Job } from "../../api/types";
@@ -17,6 +18,7 @@ import { isFinished, JobState, Progress } from "./Progress";
 export function JobDetail({ id }: { id: string }) {
   const query = useQuery(id, (signal) => get<Job>(v1`/xactions/${id}`, signal), 1000);
   const current = query.data;
+  const device = deviceOf(current?.bucket ?? "");
   return (
     <>
       <PageHeader title={current?.kind ?? "Job"} about={id} back={["Jobs", href("jobs")]}>
@@ -54,7 +56,8 @@ export function JobDetail({ id }: { id: string }) {
             <Card title="Details">
               <Facts
                 rows={[
-                  ["Bucket", job.bucket && <a href={href("buckets", job.bucket)}>{job.bucket}</a>],
+                  ["Device", device && <a href={href("devices", device)}>{device}</a>],
+                  ["Bucket", !device && job.bucket && <a href={href("buckets", job.bucket)}>{job.bucket}</a>],
                   ["Duplicate of", job.duplicate_of && <a href={href("jobs", job.duplicate_of)}>{job.duplicate_of}</a>],
                   ["Runs on", job.node],
                   ["Target", job.target],

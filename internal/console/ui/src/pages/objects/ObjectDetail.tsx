@@ -1,4 +1,6 @@
 import { Download, Link, Trash2 } from "lucide-preact";
+import { useState } from "preact/hooks";
+import { stubOf } from "../../api/archive";
 import { hasStatus } from "../../api/errors";
 import { baseName, headObject } from "../../api/objects";
 import { bytes, count, dateTime } from "../../lib/format";
@@ -8,6 +10,7 @@ import { Modal, openDialog, useClose } from "../../ui/Dialog";
 import { Facts } from "../../ui/Layout";
 import { Notice } from "../../ui/Notice";
 import { Loaded } from "../../ui/States";
+import { Archived } from "./Archived";
 import { DeleteEntries } from "./DeleteEntries";
 import { download } from "./links";
 import { Preview } from "./Preview";
@@ -18,7 +21,14 @@ import { Versions } from "./Versions";
 export function ObjectDetail({ bucket, name: key }: { bucket: string; name: string }) {
   const close = useClose();
   const object = { bucket, key };
-  const query = useQuery(key, (signal) => headObject(object, signal));
+  const [restoring, setRestoring] = useState(false);
+  async function load(signal: AbortSignal) {
+    const headers = await headObject(object, signal);
+    const stub = await stubOf(object, headers, signal);
+    setRestoring(stub?.state === "restoring");
+    return { headers, stub };
+  }
+  const query = useQuery(key, load, restoring ? 3000 : undefined);
   const remove = <DeleteEntries bucket={bucket} prefix={key.slice(0, key.lastIndexOf("/") + 1)} keys={[key]} onDone={close} />;
   return (
     <Modal title={baseName(key)} kind="drawer" onClose={close}>
@@ -26,10 +36,10 @@ export function ObjectDetail({ bucket, name: key }: { bucket: string; name: stri
         <Notice tone="plain">This object is deleted.</Notice>
       ) : (
         <Loaded query={query}>
-          {(headers) => (
+          {({ headers, stub }) => (
             <>
               <div class="row wrap">
-                <Button kind="primary" icon={Download} onClick={() => download(object)}>
+                <Button kind="primary" icon={Download} disabled={!!stub} onClick={() => download(object)}>
                   Download
                 </Button>
                 <Button icon={Link} onClick={() => openDialog(<Share object={object} />)}>
@@ -39,8 +49,8 @@ export function ObjectDetail({ bucket, name: key }: { bucket: string; name: stri
                   Delete
                 </Button>
               </div>
-              {isArchived(headers) ? (
-                <Notice tone="info">This object is archived. To read it, first bring it back with “ais archive restore”.</Notice>
+              {stub ? (
+                <Archived object={object} stub={stub} />
               ) : (
                 <Preview key={headers.get("etag")} object={object} headers={headers} />
               )}
@@ -55,13 +65,11 @@ export function ObjectDetail({ bucket, name: key }: { bucket: string; name: stri
   );
 }
 
-const isArchived = (headers: Headers) =>
-  /^(GLACIER|DEEP_ARCHIVE)$/.test(headers.get("x-amz-storage-class") ?? "") && !headers.get("x-amz-restore")?.includes('"false"');
-
 function factsOf(headers: Headers): [string, string | null][] {
   const size = Number(headers.get("content-length"));
   const modified = headers.get("last-modified");
   const until = headers.get("x-amz-object-lock-retain-until-date");
+  const restored = /expiry-date="(.+)"/.exec(headers.get("x-amz-restore") ?? "")?.[1];
   const metadata = [...headers].filter(([name]) => name.startsWith("x-amz-meta-"));
   return [
     ["Size", size < 1024 ? bytes(size) : `${bytes(size)} (${count(size)} bytes)`],
@@ -69,6 +77,7 @@ function factsOf(headers: Headers): [string, string | null][] {
     ["Modified", modified && dateTime(modified)],
     ["ETag", headers.get("etag")?.replaceAll('"', "") ?? null],
     ["Storage class", headers.get("x-amz-storage-class")],
+    ["Restored until", restored ? dateTime(restored) : null],
     ["Encryption", headers.get("x-amz-server-side-encryption")],
     ["Locked until", until && `${dateTime(until)} (${headers.get("x-amz-object-lock-mode")?.toLowerCase()})`],
     ["Legal hold", headers.get("x-amz-object-lock-legal-hold")],

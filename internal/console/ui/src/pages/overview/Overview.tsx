@@ -1,5 +1,6 @@
+import { listDevices } from "../../api/devices";
 import { get, listBuckets, v1 } from "../../api/rest";
-import type { Bucket, Cluster } from "../../api/types";
+import type { Bucket, Cluster, Device } from "../../api/types";
 import { href } from "../../app/router";
 import { bytes, count, plural, sum } from "../../lib/format";
 import { useQuery } from "../../lib/query";
@@ -17,15 +18,22 @@ import { Warnings } from "./Warnings";
 export function Overview() {
   const cluster = useQuery("cluster", (signal) => get<Cluster>(v1`/cluster`, signal), 3000);
   const buckets = useQuery("buckets", listBuckets, 10_000);
+  const devices = useQuery("devices", listDevices, 10_000).data ?? [];
+  const offline = devices.filter(({ state }) => state === "offline");
   return (
     <>
       <PageHeader title="Overview" about={cluster.data && `Cluster ${cluster.data.id}`} />
       <Loaded query={cluster}>
         {(status) => (
           <>
-            <Safety cluster={status} stale={!!cluster.error} empty={buckets.data?.length === 0} />
-            <Warnings cluster={status} />
-            <Totals cluster={status} buckets={buckets.data} />
+            <Safety
+              cluster={status}
+              stale={!!cluster.error}
+              empty={buckets.data?.length === 0 && devices.length === 0}
+              offline={offline}
+            />
+            <Warnings cluster={status} offline={offline} />
+            <Totals cluster={status} buckets={buckets.data} devices={devices} />
             <Traffic />
             <div class="columns">
               <NodeList cluster={status} />
@@ -38,7 +46,7 @@ export function Overview() {
   );
 }
 
-function Totals({ cluster: { nodes }, buckets }: { cluster: Cluster; buckets?: Bucket[] }) {
+function Totals({ cluster: { nodes }, buckets, devices }: { cluster: Cluster; buckets?: Bucket[]; devices: Device[] }) {
   const disks = nodes.flatMap((node) => node.mountpaths);
   const { total, free, used, share } = capacityOf(disks);
   const silent = nodes.filter((node) => node.roles.includes("target") && node.mountpaths.length === 0).length;
@@ -48,7 +56,10 @@ function Totals({ cluster: { nodes }, buckets }: { cluster: Cluster; buckets?: B
         <Meter label="Capacity in use" share={share} tone={fullness(share)} />
         {Math.round(share * 100)}% of {bytes(total)} in use{silent > 0 && `, without ${plural(silent, "node")}`}
       </Stat>
-      <Stat label="Stored data" value={buckets ? bytes(sum(buckets, (b) => b.usage?.bytes ?? 0)) : "–"}>
+      <Stat
+        label="Stored data"
+        value={buckets ? bytes(sum(buckets, (b) => b.usage?.bytes ?? 0) + sum(devices, (d) => d.used ?? 0)) : "–"}
+      >
         {bytes(used)} on disk, with redundancy
       </Stat>
       <Stat label="Objects" value={buckets ? count(sum(buckets, (b) => b.usage?.objects ?? 0)) : "–"}>

@@ -1,5 +1,6 @@
 import { ShieldAlert, ShieldCheck, ShieldQuestionMark, ShieldX } from "lucide-preact";
-import type { Cluster } from "../../api/types";
+import { deviceOf } from "../../api/devices";
+import type { Cluster, Device } from "../../api/types";
 import { plural } from "../../lib/format";
 import type { Tone } from "../../ui/Status";
 import { isDegraded, isUnreadable } from "../buckets/Tolerance";
@@ -10,8 +11,9 @@ interface Props {
   cluster: Cluster;
   /** The last request for the status failed. */
   stale: boolean;
-  /** There are no buckets. */
+  /** There are no buckets and no devices. */
   empty: boolean;
+  offline: Device[];
 }
 
 /** Answers the first question: is the data safe, and how many failures can it take? */
@@ -47,9 +49,24 @@ export function Safety(props: Props) {
   );
 }
 
-function verdict({ cluster, stale, empty }: Props): [Tone, string, string] {
+function describe(buckets: string[], devices: string[]): string {
+  if (buckets.length + devices.length === 1) return buckets.length ? `Bucket ${buckets[0]}` : `Device ${devices[0]}`;
+  return [buckets.length && plural(buckets.length, "bucket"), devices.length && plural(devices.length, "device")]
+    .filter(Boolean)
+    .join(" and ");
+}
+
+/** Names rows of the cluster's status, which has a hidden bucket for each device. */
+function named(rows: { bucket: string }[]): string {
+  const names = rows.map(({ bucket }) => bucket);
+  return describe(
+    names.filter((name) => !deviceOf(name)),
+    names.flatMap((name) => deviceOf(name) ?? []),
+  );
+}
+
+function verdict({ cluster, stale, empty, offline }: Props): [Tone, string, string] {
   const rows = cluster.buckets ?? [];
-  const named = (list: typeof rows) => (list.length === 1 ? `Bucket ${list[0]!.bucket}` : plural(list.length, "bucket"));
   const unreadable = rows.filter((row) => isUnreadable(row.tolerance));
   const degraded = rows.filter((row) => isDegraded(row.tolerance));
   const unprotected = rows.filter((row) => row.tolerance.disks === 0);
@@ -63,6 +80,15 @@ function verdict({ cluster, stale, empty }: Props): [Tone, string, string] {
     ];
   if (!cluster.primary)
     return ["bad", "The cluster has no primary", "It accepts no changes, and stops serving objects when the leases expire."];
+  if (offline.length)
+    return [
+      "bad",
+      "Some data is offline",
+      `${describe(
+        [],
+        offline.map(({ name }) => name),
+      )} may have lost data.`,
+    ];
   if (degraded.length)
     return ["warn", "Redundancy is reduced", `All data is readable. ${named(degraded)} can take fewer failures than configured.`];
   if (unprotected.length)

@@ -1,4 +1,4 @@
-import type { Cluster } from "../../api/types";
+import type { Cluster, Device } from "../../api/types";
 import { href } from "../../app/router";
 import { sentence } from "../../lib/format";
 import { Card } from "../../ui/Layout";
@@ -8,12 +8,13 @@ import { adviceFor, type Advice } from "./advice";
 const order = ["bad", "warn", "info"];
 
 /** The cluster's notes, most urgent first. Notes with the same next step are shown together. */
-export function Warnings({ cluster }: { cluster: Cluster }) {
+export function Warnings({ cluster, offline }: { cluster: Cluster; offline: Device[] }) {
   const absent = cluster.nodes
     .filter((node) => node.state === "down" || node.state === "out")
     .map((node) => `node ${node.id} (${node.addresses.public}) is ${node.state} and does not answer`);
+  const devices = offline.map((device) => `device ${device.name} is offline: ${device.offline}`);
   const groups = new Map<string, Advice & { notes: string[] }>();
-  for (const note of [...absent, ...cluster.notes]) {
+  for (const note of [...devices, ...absent, ...cluster.notes]) {
     const advice = adviceFor(note);
     groups.set(advice.step, { ...advice, notes: [...(groups.get(advice.step)?.notes ?? []), note] });
   }

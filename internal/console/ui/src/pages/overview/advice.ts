@@ -10,6 +10,7 @@ export interface Advice {
 // The phrases are those of the status notes in docs/guides/recover.md. A test checks that none is missing.
 // The first row with a phrase that the note contains applies.
 const rows: [phrases: string[], tone: Tone, step: string, page?: string][] = [
+  [[" is offline: "], "bad", "Run “ais block accept-loss”, and then check the device's file system.", "devices"],
   [
     ["no primary answers"],
     "bad",
@@ -92,5 +93,5 @@ export function adviceFor(note: string): Advice {
   const row = rows.find(([phrases]) => phrases.some((phrase) => note.includes(phrase)));
   if (!row)
     return { tone: "info", step: "Check the nodes and running jobs. “ais show cluster” gives the details.", page: "nodes" };
-  return { tone: row[1], step: row[2], page: row[3] };
+  return { tone: row[1], step: row[2], page: row[3] === "buckets" && note.startsWith("bucket block:") ? "devices" : row[3] };
 }

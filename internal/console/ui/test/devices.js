@@ -1,0 +1,56 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { button, fill, goTo, open, region, see, submit, topDialog } from "./browser.js";
+import { eventually, rest } from "./cluster.js";
+
+test("a block device is created, resized, snapshotted, cloned and removed", async (t) => {
+  const page = await open(t, "devices");
+  const initiators = ["iqn.2026-01.com.example:a", "iqn.2026-01.com.example:b"];
+  const stored = async (name) => {
+    const device = await rest("GET", `/devices/${name}`);
+    return [device.size, device.chunk_size, device.initiators, device.chap_user];
+  };
+  await see(page, "ais dev --iscsi");
+  await button(page, "Create a device").click();
+  await fill(page, { Name: "vm1", Size: "large", "Chunk size": "65536", "Allowed initiators": initiators.join(", ") });
+  await button(page, "Create").click();
+  await see(topDialog(page), "is not a size");
+  await submit(page, { Size: "1 MiB", "CHAP user": "host", "CHAP secret": "0123456789abcdef" });
+  const url = await region(page, "Connection").getByLabel("URL").inputValue();
+  assert.match(url, /^iscsi:\/\/127\.0\.0\.1:\d+\/iqn\..*:vm1:\w+\/0$/);
+
+  await button(page, "Resize").click();
+  await submit(page, { Size: "2 MiB" });
+  await button(page, "Take a snapshot").click();
+  await submit(page, { Name: "base" });
+  await button(page, "Clone base").click();
+  await submit(page, { Name: "vm2" });
+  await page.getByRole("heading", { name: "vm2", exact: true }).waitFor();
+  await see(region(page, "Connection"), "Ready");
+  for (const name of ["vm1", "vm2"]) assert.deepEqual(await stored(name), [2 << 20, 65536, initiators, "host"]);
+
+  // A job names the device's hidden bucket, which has no page of its own.
+  const job = (await rest("GET", "/xactions")).xactions.find(({ bucket }) => bucket === "block:vm2");
+  await page.evaluate((id) => (location.hash = `#/jobs/${id}`), job.id);
+  await region(page, "Details").getByRole("link", { name: "vm2", exact: true }).click();
+  await button(page, "Remove device").click();
+  await submit(page, {}, "vm2");
+
+  // Only the loss of data takes a device offline, so the reply is made up.
+  const offline = { ...(await rest("GET", "/devices/vm1")), state: "offline", offline: "a disk was forgotten" };
+  await page.route("**/v1/devices", (route) => route.fulfill({ json: { devices: [offline] } }));
+  await page.route("**/v1/devices/vm1", (route) => route.fulfill({ json: offline }));
+  await goTo(page, "Overview");
+  await see(region(page, "Data safety"), "Device vm1 may have lost data");
+  await region(page, "Warnings").getByRole("link", { name: "Open devices" }).click();
+  await page.getByRole("link", { name: "vm1", exact: true }).click();
+  await see(page.getByRole("alert"), "ais block accept-loss vm1");
+  await page.unrouteAll({ behavior: "ignoreErrors" });
+
+  await button(page, "Remove base").click();
+  await submit(page, {}, "base");
+  await button(page, "Remove device").click();
+  await submit(page, {}, "vm1");
+  await eventually(async () => assert.deepEqual((await rest("GET", "/devices")).devices, []));
+  await see(page, "No devices yet");
+});
