@@ -1,6 +1,7 @@
 package proxy
 
 import (
+	"bytes"
 	"context"
 	"io"
 	"log/slog"
@@ -140,13 +141,22 @@ func (g *Gateway) serve(ctx *fasthttp.RequestCtx, d door) {
 	if !subject.named() && d == doorS3 && ctx.IsPost() {
 		subject = g.formSubject(ctx)
 	}
-	// The REST handler of any node refuses an upload without a length. An older home would store an empty object.
-	if !subject.named() || d == doorAPI && ctx.IsPut() && !front.RequestBody(ctx).Declared() {
+	if !subject.named() || d == doorAPI && uploadsWithoutLength(ctx) {
 		g.local(ctx, d)
 		return
 	}
 	p := passage{g: g, ctx: ctx, door: d, subject: subject, client: clientBody{body: front.RequestBody(ctx)}}
 	p.run()
+}
+
+// uploadsWithoutLength reports a REST upload that any node refuses. An older home would store an empty object. Other
+// PUTs, such as the archive steps, need no body and belong to the home.
+func uploadsWithoutLength(ctx *fasthttp.RequestCtx) bool {
+	if !ctx.IsPut() || front.RequestBody(ctx).Declared() {
+		return false
+	}
+	path, _ := front.Target(ctx)
+	return bytes.HasPrefix(path, []byte(objectsPrefix))
 }
 
 // local has the request served by this node.

@@ -280,6 +280,10 @@ func TestUndeclaredLengthIsRefused(t *testing.T) {
 	if home.served("") != 1 || home.served("s3 PUT /bbb/n") != 1 {
 		t.Errorf("the home served %v, want the S3 request alone", home.seen)
 	}
+	raw(t, gateway.public, "PUT /v1/archive/bbb/n?redirect=false&step=release HTTP/1.1\r\nHost: h\r\n\r\n")
+	if home.served("") != 2 {
+		t.Errorf("the home served %v, want also the archive step, which needs no length", home.seen)
+	}
 }
 
 // TestHomeDiesInTheMiddle: what the client gets must not look whole.
