@@ -25,6 +25,7 @@ func visitReplication(t *testing.T, s *service, c *api.Client) {
 		{"PATCH", bucket, `{"replicate":"old/there"}`, 400, "ais remote add"},
 		{"POST", "/v1/remotes", remoteBody + "}", 201, ""},
 		{"PATCH", bucket, `{"replicate":"old"}`, 400, "REMOTE/BUCKET"},
+		{"PATCH", bucket, `{"replicate":"old/there//a"}`, 400, "segment"},
 		{"PATCH", bucket, `{"replicate":"old/there/a"}`, 200, `"old/there/a/"`},
 		{"GET", bucket, "", 200, `"feed":true`},
 		{"GET", status, "", 200, `"syncing"`},

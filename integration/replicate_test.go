@@ -202,6 +202,19 @@ func (m minioReplica) contents(t *testing.T) {
 		t.Errorf("got %d uploads and %+v, want those of reverted and empty, and nothing skipped", uploads.Load(), s)
 	}
 
+	// MinIO takes the first two for other keys, and rejects the rest.
+	odd := []string{"/described", "dir__XLDIR__", "a//b", "../up", "a/ ../b", strings.Repeat("long", 100)}
+	m.put(bucket, "", "dir/")
+	m.put(bucket, "odd", odd...)
+	m.flush("were not replicated", bucket)
+	m.await(bucket, "reports the odd keys", func(s apiclient.ReplicationStatus) bool { return len(s.Failed) == len(odd) })
+	m.wantEqual(bucket, odd...)
+	for _, key := range odd {
+		importOK(t, m.local.RemoveObject(ctx, bucket, key, minio.RemoveObjectOptions{}))
+	}
+	m.flush("", bucket, "--resync")
+	m.wantEqual(bucket)
+
 	m.ais("user", "create", "user", "--policy", "readwrite", "--access-key", "USERKEY", "--secret-key", "user-secret")
 	user, err := api.NewClient(api.ClientOptions{Endpoint: m.asked.url(), AccessKey: "USERKEY", Secret: "user-secret", Region: region})
 	importOK(t, err)
@@ -357,7 +370,7 @@ func TestReplicateToAnotherCluster(t *testing.T) {
 	r, back := replicateRig{first, second.local}, replicateRig{second, first.local}
 	r.addRemote("second", second.asked.url(), rootKey, rootSecret)
 	r.bind(bucket)
-	r.put(bucket, "first", "a//b", "deleted", "kept")
+	r.put(bucket, "first", "a//b", "/kept", "a/../kept", "deleted", "kept")
 	importPut(t, r.local, bucket, "large", strings.Repeat("0123456789abcdef", 4<<20)+"!", minio.PutObjectOptions{DisableMultipart: true})
 	newRaw(r.asked).must(t, call{method: "PUT", path: "/data/odd", body: []byte("x"), header: http.Header{"Expires": {"0"}, "X-Amz-Tagging": {"city=K%C3%B6ln"}}})
 	r.flush("", bucket)

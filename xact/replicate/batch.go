@@ -40,7 +40,9 @@ func (r *run) replicate(ctx context.Context, items []item, from rewind) error {
 
 func (r *run) destination(ctx context.Context) (destination, error) {
 	c, err := r.env.Remote(ctx, r.to.Remote)
-	return destination{Client: c, at: r.to}, err
+	d := destination{Client: c, at: r.to}
+	d.literal = sync.OnceValues(func() (bool, error) { return d.probeLiteral(ctx) })
+	return d, err
 }
 
 // each calls do for count keys, several at a time. No error of one key says whether the others would fail too, so a

@@ -19,6 +19,8 @@ type destination struct {
 	*remote.Client
 	at    remote.Location
 	trace *httptrace.ClientTrace // counts the writes that get no answer
+	// literal is probeLiteral, asked once for a batch.
+	literal func() (bool, error)
 }
 
 func (d destination) key(name string) string { return d.at.Prefix + name }
@@ -40,6 +42,9 @@ func (d destination) stat(ctx context.Context, name string) (*copied, error) {
 }
 
 func (d destination) remove(ctx context.Context, name string) error {
+	if err := d.checkKey(name); err != nil {
+		return err
+	}
 	return d.Error(d.RemoveObject(d.writing(ctx), d.at.Bucket, d.key(name), minio.RemoveObjectOptions{}))
 }
 

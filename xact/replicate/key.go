@@ -51,7 +51,7 @@ func (r *run) sync(ctx context.Context, d destination, it item) (err error) {
 			return skip("it is encrypted with a customer's key (SSE-C)")
 		}
 	}
-	there, err := d.stat(ctx, it.name)
+	there, err := r.copyOf(ctx, d, it.name)
 	if err != nil {
 		return err
 	}
@@ -93,7 +93,10 @@ func (r *run) syncAbsent(ctx context.Context, d destination, it item) error {
 	if !r.justifies(it, nil) {
 		return nil
 	}
-	there, err := d.stat(ctx, it.name)
+	there, err := r.copyOf(ctx, d, it.name)
+	if ais.NounOf(err) == nounForeignKey {
+		return nil
+	}
 	if err != nil || there == nil || !r.justifies(it, there) {
 		return err
 	}

@@ -5,9 +5,11 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"mime"
 	"net/http"
 	"net/url"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/remote"
@@ -19,6 +21,8 @@ const (
 	markHeader       = metaPrefix + "Ais-Replica"
 	encryptionHeader = "X-Amz-Server-Side-Encryption"
 	metadataMax      = 2048 // S3's limit on user metadata
+
+	defaultType = "binary/octet-stream" // what S3 answers for an object without a type
 )
 
 // mark is the user metadata that tells what a copy was made of. Its text is the fields, joined by dots.
@@ -28,23 +32,24 @@ type mark struct {
 	content string    // digest of its ETag, size and headers
 	tags    string    // digest of its tags when it was sent
 	etag    string    // that the upload has at a store that follows S3
+	key     string    // digest of its key
 }
 
 func (m mark) String() string {
-	return fmt.Sprintf("%s.%x.%s.%s.%s", m.source, m.created[:], m.content, m.tags, m.etag)
+	return fmt.Sprintf("%s.%x.%s.%s.%s.%s", m.source, m.created[:], m.content, m.tags, m.etag, m.key)
 }
 
 // parseMark returns the zero mark for any other text.
 func parseMark(text string) mark {
 	f := strings.Split(text, ".")
-	if len(f) != 5 {
+	if len(f) != 6 {
 		return mark{}
 	}
 	created, err := hex.DecodeString(f[1])
 	if err != nil || len(created) != len(ais.Stamp{}) {
 		return mark{}
 	}
-	return mark{f[0], ais.Stamp(created), f[2], f[3], f[4]}
+	return mark{f[0], ais.Stamp(created), f[2], f[3], f[4], f[5]}
 }
 
 // digest hashes values. fmt prints maps in the order of their keys.
@@ -67,7 +72,7 @@ type object struct {
 func describe(b *ais.Bucket, from *ais.Object) *object {
 	a := &from.Attributes
 	o := &object{Object: from, header: http.Header{}, tags: map[string]string{}}
-	for name, value := range map[string]string{"Content-Type": cmp.Or(a.ContentType, "application/octet-stream"), "Cache-Control": a.CacheControl,
+	for name, value := range map[string]string{"Content-Type": cmp.Or(a.ContentType, defaultType), "Cache-Control": a.CacheControl,
 		"Content-Disposition": a.ContentDisposition, "Content-Encoding": a.ContentEncoding, "Content-Language": a.ContentLanguage,
 		"Expires": a.Expires, "X-Amz-Website-Redirect-Location": a.WebsiteRedirect} {
 		if value != "" {
@@ -84,25 +89,46 @@ func describe(b *ais.Bucket, from *ais.Object) *object {
 	for _, p := range a.Tags {
 		o.tags[p.Name] = p.Value
 	}
-	o.mark = mark{source: sourceOf(b), created: from.Created, tags: digest(o.tags),
+	o.mark = mark{source: sourceOf(b), created: from.Created, tags: digest(o.tags), key: digest(from.Name),
 		content: digest(fmt.Sprint(a.ETag.String(), " ", from.Size, o.encrypted()), o.header)}
 	return o
 }
 
 func (o *object) encrypted() bool { return len(o.Attributes.Encryption) > 0 }
 
-// request returns the headers of an upload that is to get an ETag. Metadata that leaves no room goes without a mark.
-func (o *object) request(etag ais.ETag) http.Header {
-	h, m := o.header.Clone(), o.mark
-	m.etag = etag.String()
-	h.Set(markHeader, m.String())
-	size := 0
+// encoded returns headers whose user metadata is ASCII, in the RFC 2047 words with which the S3 API returns it.
+func encoded(h http.Header) http.Header {
+	h = h.Clone()
+	for name, values := range h {
+		if strings.HasPrefix(name, metaPrefix) {
+			for i, value := range values {
+				if utf8.ValidString(value) {
+					values[i] = mime.QEncoding.Encode("UTF-8", value)
+				}
+			}
+		}
+	}
+	return h
+}
+
+func metadataSize(h http.Header) (size int) {
 	for name, values := range h {
 		if strings.HasPrefix(name, metaPrefix) {
 			size += len(name) + len(strings.Join(values, ","))
 		}
 	}
-	if size > metadataMax {
+	return size
+}
+
+// request returns the headers of an upload that is to get an ETag. Metadata that leaves no room goes without a mark.
+func (o *object) request(etag ais.ETag) http.Header {
+	h, m := encoded(o.header), o.mark
+	if metadataSize(h) > metadataMax { // the plain UTF-8 is shorter
+		h = o.header.Clone()
+	}
+	m.etag = etag.String()
+	h.Set(markHeader, m.String())
+	if metadataSize(h) > metadataMax {
 		h.Del(markHeader)
 	}
 	if o.encrypted() {
@@ -148,5 +174,5 @@ func (o *object) matches(c *copied) bool {
 			theirs.Attributes.User = append(theirs.Attributes.User, ais.Pair{Name: strings.ToLower(user), Value: strings.Join(values, ",")})
 		}
 	}
-	return digest(describe(&ais.Bucket{}, &theirs).header) == digest(o.header)
+	return digest(encoded(describe(&ais.Bucket{}, &theirs).header)) == digest(encoded(o.header))
 }

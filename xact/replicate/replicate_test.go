@@ -60,6 +60,11 @@ func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusBadRequest)
 	case query.Has("list-type"):
 		_, _ = io.WriteString(w, "<ListBucketResult/>")
+	case strings.HasSuffix(r.URL.Path, "/invalid"):
+		w.WriteHeader(http.StatusBadRequest)
+	case query.Has("uploads"):
+		_, _ = io.WriteString(w, "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>")
+	case query.Has("uploadId"): // under any key
 	case query.Has("tagging"):
 		_, _ = io.WriteString(w, "<Tagging><TagSet/></Tagging>")
 	case r.Method == http.MethodDelete:
@@ -123,7 +128,12 @@ func (s *site) propose(c control.Command) control.Result {
 // apply reports one change of the key, and returns what the destination has then.
 func (s *site) apply(kind ais.ChangeKind, at byte) string {
 	s.t.Helper()
-	if err := s.run.apply(s.t.Context(), []ais.Change{{Name: "key", Kind: kind, Stamp: stamp(at)}}, rewind{}); err != nil {
+	return s.applyTo("key", kind, at)
+}
+
+func (s *site) applyTo(name string, kind ais.ChangeKind, at byte) string {
+	s.t.Helper()
+	if err := s.run.apply(s.t.Context(), []ais.Change{{Name: name, Kind: kind, Stamp: stamp(at)}}, rewind{}); err != nil {
 		s.t.Fatal(err)
 	}
 	s.mu.Lock()
@@ -210,6 +220,39 @@ func TestOnlyADeletionRemovesOrRevertsACopy(t *testing.T) {
 				t.Errorf("the copy is %q, want %q; progress %s", got, c.want, s.run.progress)
 			}
 		})
+	}
+}
+
+// The site's destination takes all keys for the same one.
+func TestAKeyNeverReachesTheCopyOfAnother(t *testing.T) {
+	for name, occupied := range map[string]bool{"/key": false, "a//key": false, "./key": false, "a/../key": false, "key__XLDIR__": false,
+		"invalid": false, "key/": true, "KEY": true} {
+		s, want := newSite(t), ""
+		if occupied {
+			s.object = version("copied", 20)
+			want = s.apply(ais.ChangeWritten, 20)
+		}
+		s.object = version("other", 30)
+		s.object.object.Name = name
+		if got := s.applyTo(name, ais.ChangeWritten, 30); got != want || len(s.run.Failed) != 1 {
+			t.Errorf("writing %q: the copy is %q, want %q and a failure; progress %s", name, got, want, s.run.progress)
+		}
+		s.object = version("copied", 20)
+		s.apply(ais.ChangeWritten, 20)
+		s.object = nil
+		if got := s.applyTo(name, ais.ChangeRemoved, 40); got != "copied" || len(s.run.Failed) != 0 {
+			t.Errorf("deleting %q: the copy is %q, want it kept and no failure; progress %s", name, got, s.run.progress)
+		}
+	}
+}
+
+func TestACopyHasTheHeadersThatS3Returns(t *testing.T) {
+	long := strings.Repeat("ü", 900)
+	for value, want := range map[string]string{"plain": "plain", "ü": "=?UTF-8?q?=C3=BC?=", long: long} {
+		o := describe(&ais.Bucket{}, &ais.Object{Attributes: ais.Attributes{User: []ais.Pair{{Name: "note", Value: value}}}})
+		if h := o.request(ais.ETag{}); h.Get(metaPrefix+"Note") != want || h.Get("Content-Type") != "binary/octet-stream" {
+			t.Errorf("%.20q: got %v", value, h)
+		}
 	}
 }
 

@@ -1,0 +1,94 @@
+package replicate
+
+import (
+	"context"
+	"crypto/rand"
+	"slices"
+	"strings"
+
+	"github.com/minio/minio-go/v7"
+
+	"github.com/ais/ais"
+)
+
+// nounForeignKey marks a key under which the destination cannot hold a copy.
+const nounForeignKey ais.Noun = "foreign-key"
+
+// ambiguous reports whether a store that keeps objects in files may take a key for another one. MinIO drops leading
+// slashes, and stores the key DIR/ as DIR__XLDIR__.
+func ambiguous(key string) bool {
+	return strings.HasSuffix(key, "__XLDIR__") || slices.ContainsFunc(strings.Split(strings.TrimSuffix(key, "/"), "/"), func(segment string) bool {
+		return segment == "" || segment == "." || segment == ".."
+	})
+}
+
+// refused reports whether the store has answered that this one request is invalid.
+func refused(err error) bool { return ais.IsKind(err, ais.Invalid) && ais.NounOf(err) == "" }
+
+// checkKey fails if a request for a key could reach the copy of another.
+func (d destination) checkKey(name string) error {
+	if !ambiguous(d.key(name)) {
+		return nil
+	}
+	if literal, err := d.literal(); err != nil || literal {
+		return err
+	}
+	return ais.NounErrorf(ais.Invalid, nounForeignKey,
+		"remote %q treats keys as paths, and would reject this one or take it for another: rename or delete the object", d.Name)
+}
+
+// probeLiteral reports whether the store keeps ambiguous keys apart. It starts an upload under each form of such a key, and
+// tries to continue it under the plain form. No object is created.
+func (d destination) probeLiteral(ctx context.Context) (bool, error) {
+	core, dir := minio.Core{Client: d.Client.Client}, "ais-probe-"+rand.Text()
+	for _, name := range []string{dir + "//x", "/" + dir + "/x", dir + "/./x", dir + "/y/../x"} {
+		id, err := core.NewMultipartUpload(ctx, d.at.Bucket, d.key(name), minio.PutObjectOptions{})
+		if err = d.Error(err); refused(err) {
+			return false, nil
+		} else if err != nil {
+			return false, err
+		}
+		_, err = core.PutObjectPart(ctx, d.at.Bucket, d.key(dir+"/x"), id, 1, strings.NewReader("x"), 1, minio.PutObjectPartOptions{DisableContentSha256: true})
+		_ = core.AbortMultipartUpload(ctx, d.at.Bucket, d.key(name), id) // a failure costs only space
+		if err = d.Error(err); ais.NounOf(err) != ais.NounUpload {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// lists reports whether the store lists exactly this key.
+func (d destination) lists(ctx context.Context, name string) (bool, error) {
+	for o := range d.ListObjectsIter(ctx, d.at.Bucket, minio.ListObjectsOptions{Prefix: d.key(name), Recursive: true, MaxKeys: 1}) {
+		if err := d.Error(o.Err); refused(err) {
+			return false, Probe(ctx, d.Client, d.at) // if other listings work, the key is the reason
+		} else if err != nil {
+			return false, err
+		}
+		return o.Key == d.key(name), nil
+	}
+	return false, context.Cause(ctx)
+}
+
+// copyOf returns the copy of a key, or nil. An error with nounForeignKey means that there is none and can be none.
+func (r *run) copyOf(ctx context.Context, d destination, name string) (*copied, error) {
+	if err := d.checkKey(name); err != nil {
+		return nil, err
+	}
+	there, err := d.stat(ctx, name)
+	var foreign error
+	switch {
+	case refused(err):
+		foreign = ais.NounErrorf(ais.Invalid, nounForeignKey, "%w", err)
+	case there != nil && there.mark.source == sourceOf(r.bucket) && there.mark.key != digest(name):
+		foreign = ais.NounErrorf(ais.Invalid, nounForeignKey, "remote %q takes this key for another one, whose copy was kept: rename or delete the object", d.Name)
+	default:
+		return there, err
+	}
+	if listed, err := d.lists(ctx, name); err != nil {
+		return nil, err
+	} else if !listed {
+		return nil, foreign
+	}
+	return there, err
+}
