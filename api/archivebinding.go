@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"maps"
+	"net/http"
 	"path"
 	"strconv"
 	"strings"
@@ -72,6 +73,21 @@ func (c *BucketChange) setArchive(view *control.View, b *ais.Bucket) (warnings [
 		warnings = append(warnings, fmt.Sprintf("the lifecycle transitions of bucket %s are active from now on: the objects that they archive must be restored before they are read", b.Name))
 	}
 	return warnings, nil
+}
+
+// probeArchive checks that the new archive of a bucket, if it has one, can be listed.
+func (h *Handler) probeArchive(r *http.Request, old, b *ais.Bucket, force bool) error {
+	if b.Archive() == old.Archive() || b.Archive() == ais.ArchiveExternal || force {
+		return nil
+	}
+	if err := askedOf(r).caller.Admin(); err != nil { // before the remote is asked
+		return ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key may change the archive of a bucket")
+	}
+	at, err := remote.ParseLocation(b.Archive() + "/")
+	if err != nil {
+		return err
+	}
+	return h.probe(r.Context(), at)
 }
 
 // newArchive returns a new directory under a location. No two buckets or clusters get the same, so a cleanup sees only its own copies.

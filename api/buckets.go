@@ -194,6 +194,9 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
+		if err := h.probeArchive(r, old, &b, in.Force); err != nil {
+			return err
+		}
 		warnings = append(warnings, notes...)
 		changed, err := askedOf(r).caller.UpdateBucket(old, b, in.actions()...)
 		if err == nil {

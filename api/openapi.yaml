@@ -1712,7 +1712,7 @@ components:
         object_lock: {type: string, description: "`enabled`, or a mode and a period, such as `governance 30 days` or `compliance 2 years`. Requires versioning. Object Lock cannot be turned off again."}
         feed: {type: boolean, description: Turns the change feed on or off. Turning it off expires all cursors.}
         replicate: {type: string, description: "Replicates the bucket to `REMOTE/BUCKET[/PREFIX]` and turns its feed on; the empty string ends that. Requires a root key."}
-        force: {type: boolean, description: "Allows a policy without redundancy, and a destination that cannot be listed now."}
+        force: {type: boolean, description: "Allows a policy without redundancy, and a destination or archive that cannot be listed now."}
         quota_bytes: {type: integer, format: int64, minimum: 0, description: Limits all versions and open uploads; 0 removes the limit. Requires a root key.}
         quota_objects: {type: integer, format: int64, minimum: 0, description: Limits the number of objects; 0 removes the limit. Requires a root key.}
         archive: {type: string, description: "`REMOTE/BUCKET[/PREFIX]`, `external` or `off`. Requires a root key."}

@@ -2,7 +2,9 @@ package api
 
 import (
 	"context"
+	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/go-chi/chi/v5"
@@ -60,7 +62,23 @@ func (h *Handler) createRemote(w http.ResponseWriter, r *http.Request) error {
 	if _, _, err := h.config.State.Propose(r.Context(), control.RemotePut{Remote: remote}); err != nil {
 		return err
 	}
+	warn(w, movedArchives(view, &remote)...)
 	return answer(w, http.StatusCreated, showRemote(h.config.State.View(), &remote))
+}
+
+// movedArchives warns of the archives that a replaced remote now looks for at another address.
+func movedArchives(before *control.View, r *control.Remote) (warnings []string) {
+	old, err := before.Remote(r.Name)
+	if err != nil || old.URL == r.URL {
+		return nil
+	}
+	for _, b := range before.Buckets() {
+		if strings.HasPrefix(b.Archive(), r.Name+"/") {
+			warnings = append(warnings, fmt.Sprintf("bucket %s has archived to %s: its released objects can be restored only if %s has the same copies; otherwise set the old URL again",
+				b.Name, old.URL, r.URL))
+		}
+	}
+	return warnings
 }
 
 func (h *Handler) deleteRemote(w http.ResponseWriter, r *http.Request) error {

@@ -2,9 +2,11 @@ package api_test
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"testing"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 )
 
@@ -44,5 +46,26 @@ func visitRemotes(t *testing.T, s *service) {
 func TestRemotesWaitForTheUpgrade(t *testing.T) {
 	if status, _, body := start(t).raw(t, "POST", "/v1/remotes", remoteBody+"}", nil); status != 503 || !strings.Contains(body, "upgraded") {
 		t.Errorf("got %d %s", status, body)
+	}
+}
+
+func TestMovingARemoteWithAnArchiveWarns(t *testing.T) {
+	s := start(t)
+	visitRemotes(t, s)
+	if _, err := s.buckets.CreateBucket(t.Context(), ais.Bucket{Name: "vault"}); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		method, path, body string
+		warns              bool
+	}{
+		{"POST", "/v1/remotes", remoteBody + "}", false},
+		{"PATCH", "/v1/buckets/vault", `{"archive":"old/cold"}`, false},
+		{"POST", "/v1/remotes", remoteBody + `,"force":true}`, false},
+		{"POST", "/v1/remotes", strings.Replace(remoteBody, "minio", "other", 1) + `,"force":true}`, true},
+	} {
+		if status, header, body := s.raw(t, c.method, c.path, c.body, nil); status >= 300 || strings.Contains(fmt.Sprint(header), "bucket vault has archived") != c.warns {
+			t.Errorf("%+v: got %d %v %s", c, status, header, body)
+		}
 	}
 }

@@ -123,15 +123,23 @@ func (h *Handler) destination(ctx context.Context, view *control.View, b *ais.Bu
 	}) {
 		return "", ais.Errorf(ais.Invalid, "bucket %q is being removed", b.Name)
 	}
-	if force || h.config.Replication == nil || at.String() == b.ReplicatesTo() {
+	if force || at.String() == b.ReplicatesTo() {
 		return at.String(), nil
+	}
+	return at.String(), h.probe(ctx, at)
+}
+
+// probe checks that a remote location exists and can be listed.
+func (h *Handler) probe(ctx context.Context, at remote.Location) error {
+	if h.config.Replication == nil {
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, probeMax)
 	defer cancel()
 	if err := h.config.Replication.ProbeDestination(ctx, at); err != nil {
-		return "", ais.NounErrorf(ais.Invalid, control.NounRemote, "cannot list %s (use force to set it anyway): %w", at, err)
+		return ais.NounErrorf(ais.Invalid, control.NounRemote, "cannot list %s (use force to set it anyway): %w", at, err)
 	}
-	return at.String(), nil
+	return nil
 }
 
 // replicationNotes names the buckets whose replication needs an operator.

@@ -141,7 +141,7 @@ Object Lock cannot be turned off again. A convert job applies a new policy to th
 			return printBucket(s, g, b)
 		},
 	}
-	c.Flags().BoolVar(&force, "force", false, "allow a policy without redundancy (copies=1), or a destination that cannot be listed now")
+	c.Flags().BoolVar(&force, "force", false, "allow a policy without redundancy (copies=1), or a destination or archive that cannot be listed now")
 	c.ValidArgsFunction = completeArgs(g, completeBucket)
 	return c
 }

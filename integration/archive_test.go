@@ -159,7 +159,7 @@ func (m minioArchive) faults(t *testing.T) {
 	m.proxy.inject(func(w http.ResponseWriter, _ *http.Request, _ http.Handler) bool {
 		return importRefuse(w, http.StatusForbidden, "InvalidAccessKeyId")
 	})
-	m.ais("bucket", "props", bucket, "archive=far/cold")
+	m.ais("bucket", "props", bucket, "archive=far/cold", "--force")
 	m.await(bucket, "pending", 3)
 	m.job("does not know the access key", "archive", bucket)
 
@@ -365,6 +365,7 @@ func (m minioArchive) cleanup(t *testing.T) {
 		}
 		return err
 	})
+	m.awaitCopies("site/", 1)  // by the job that removed it
 	m.job("", "archive-clean") // the automatic job may still rest after the wrong keys
 	m.awaitCopies("", 1)
 	m.await("photos", "", 0)
@@ -434,7 +435,7 @@ func (r archiveRig) anotherCluster(t *testing.T) {
 	importOK(t, far.MakeBucket(t.Context(), "cold", minio.MakeBucketOptions{}))
 	r.addRemote("site", there.url(), rootKey, rootSecret)
 	r.ais("bucket", "create", bucket)
-	for want, value := range map[string]string{"does not exist": "absent/cold", "REMOTE/BUCKET": "site", "segment": "site/cold/a/../b"} {
+	for want, value := range map[string]string{"does not exist": "absent/cold", "REMOTE/BUCKET": "site", "segment": "site/cold/a/../b", "has no bucket": "site/nope"} {
 		r.refuses(want, "bucket", "props", bucket, "archive="+value)
 	}
 	customer, err := encrypt.NewSSEC(bytes.Repeat([]byte{7}, 32))

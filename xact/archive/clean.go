@@ -139,7 +139,7 @@ func (c cleaner) update(ctx context.Context, b *ais.Bucket, change func(map[stri
 	return updated, c.env.Reach(ctx, updated.Revision)
 }
 
-// close waits until no version has an archive state, and then removes the archive from the bucket.
+// close waits until no version has an archive state, and then removes the archive from the bucket and empties it.
 func (c cleaner) close(ctx context.Context, id ais.BucketID) error {
 	for {
 		b, err := c.env.Bucket(id)
@@ -159,7 +159,10 @@ func (c cleaner) close(ctx context.Context, id ais.BucketID) error {
 				delete(p, ais.PropertyArchiveClosing)
 				delete(p, ais.PropertyArchiveIntact)
 			})
-			return err
+			if err != nil {
+				return err
+			}
+			return c.emptyIfAbandoned(ctx, b.Archive())
 		}
 		if left, err = c.first(ctx, b, ais.ArchiveFailed); err != nil {
 			return err
@@ -187,6 +190,16 @@ func (c cleaner) first(ctx context.Context, b *ais.Bucket, state ais.ArchiveStat
 		}
 		list.After, list.AfterVersion = page.Next, &page.NextVersion
 	}
+}
+
+// emptyIfAbandoned empties an archive that was just removed, unless it is external or its cleanup was suspended.
+func (c cleaner) emptyIfAbandoned(ctx context.Context, location string) error {
+	for _, r := range c.env.State.View().Remotes() {
+		if slices.Contains(r.Abandoned, location) {
+			return c.empty(ctx, r.Name, location)
+		}
+	}
+	return nil
 }
 
 // empty deletes all copies in an archive that no bucket uses, and then forgets it.
