@@ -52,14 +52,14 @@ func TestMalformed(t *testing.T) {
 		{`{"Version":"2012-10-17","Statement":{"Effect":"Allow","NotPrincipal":"alice","Action":"s3:*","Resource":"arn:aws:s3:::photos/*"}}`, "NotPrincipal is allowed only in Deny statements."},
 		{with("", inPhotos, ""), "Missing required field Action"},
 		{with(`[]`, inPhotos, ""), "Policy has invalid action"},
-		{with(`"s3:"`, inPhotos, ""), "Policy has invalid action"},
-		{with(`"s4:GetObject"`, inPhotos, ""), "Policy has invalid action"},
-		{with(`"s3:????"`, inPhotos, ""), "Policy has invalid action"},
+		{with(`"s3:"`, inPhotos, ""), `Policy has invalid action: "s3:"`},
+		{with(`"s4:GetObject"`, inPhotos, ""), `Policy has invalid action: "s4:GetObject"`},
+		{with(`"s3:????"`, inPhotos, ""), `Policy has invalid action: "s3:????"`},
 		{with(`"s3:*"`, "", ""), "Missing required field Resource"},
-		{with(`"s3:*"`, `""`, ""), "Policy has invalid resource"},
-		{with(`"s3:*"`, `"arn:aws:iam:::photos"`, ""), "Policy has invalid resource"},
-		{with(`"s3:*"`, `"arn:aws:s3:::/photos"`, ""), "Policy has invalid resource"},
-		{with(`"s3:*"`, `"arn:aws:s3:::my-photos"`, ""), "Policy has invalid resource"},
+		{with(`"s3:*"`, `""`, ""), `Policy has invalid resource: ""`},
+		{with(`"s3:*"`, `"arn:aws:iam:::photos"`, ""), `Policy has invalid resource: "arn:aws:iam:::photos"`},
+		{with(`"s3:*"`, `"arn:aws:s3:::/photos"`, ""), `Policy has invalid resource: "arn:aws:s3:::/photos"`},
+		{with(`"s3:*"`, `"arn:aws:s3:::my-photos"`, ""), `Policy has invalid resource: "arn:aws:s3:::my-photos"`},
 		{with(`"s3:GetObject"`, `"arn:aws:s3:::photos"`, ""), mismatch},
 		{with(`"s3:Abort*"`, `"arn:aws:s3:::photos"`, ""), mismatch},
 		{with(`["s3:GetObject","s3:ListBucket"]`, inPhotos, ""), mismatch},
@@ -88,7 +88,7 @@ func TestMalformed(t *testing.T) {
 	}
 	for document, want := range map[string]string{
 		statementText(`"Allow"`, `"*"`, `"s3:*"`, `"*"`, ""):        "Policy document should not specify a principal.",
-		statementText(`"Allow"`, "", `"everything"`, `"*"`, ""):     "Policy has invalid action",
+		statementText(`"Allow"`, "", `"everything"`, `"*"`, ""):     `Policy has invalid action: "everything"`,
 		statementText(`"Allow"`, "", `"sts:AssumeRole"`, `"*"`, ""): "",
 	} {
 		if _, err := Parse([]byte(document)); (err == nil) != (want == "") || err != nil && err.Error() != want {

@@ -145,7 +145,7 @@ func (s *statement) parseActions(m map[string]json.RawMessage, bucket bool) ([]s
 	for i, name := range names {
 		names[i] = lower(name)
 		if names[i] != "*" && (!strings.Contains(name, ":") || bucket && !actionKnown(names[i])) {
-			return nil, malformed("Policy has invalid action")
+			return nil, malformed("Policy has invalid action: %.200q", name)
 		}
 		s.actions.globs = append(s.actions.globs, compile(names[i], false))
 	}
@@ -159,10 +159,9 @@ func (s *statement) parseResources(m map[string]json.RawMessage, bucket string) 
 	if err != nil {
 		return nil, err
 	}
-	invalid := malformed("Policy has invalid resource")
 	names, ok := texts(b, false)
 	if !ok || len(names) == 0 {
-		return nil, invalid
+		return nil, malformed("Policy has invalid resource")
 	}
 	s.resources.not = not
 	for i, name := range names {
@@ -179,7 +178,7 @@ func (s *statement) parseResources(m map[string]json.RawMessage, bucket string) 
 		}
 		first, _, _ := strings.Cut(path, "/")
 		if !ours || first == "" || bucket != "" && bucket != anyBucket && !strings.Contains(first, "${") && !matchGlob(compile(first, false).text, bucket) {
-			return nil, invalid
+			return nil, malformed("Policy has invalid resource: %.200q", name)
 		}
 	}
 	return names, nil
