@@ -117,8 +117,11 @@ func (h *Handler) deviceOf(r *http.Request) (*control.View, *control.Device, err
 	if h.config.Devices == nil {
 		return nil, nil, noRoute(r.Method, r.URL.Path)
 	}
-	v := h.config.State.View()
-	d, err := v.Device(chi.URLParam(r, "device"))
+	v, name := h.config.State.View(), chi.URLParam(r, "device")
+	if device, _, ok := strings.Cut(name, "@"); ok {
+		return nil, nil, invalidDevice("%.100q names a snapshot, but a device is needed here, such as %.100q", name, device)
+	}
+	d, err := v.Device(name)
 	return v, d, err
 }
 
@@ -297,7 +300,7 @@ func (h *Handler) deleteDevice(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if !force && len(d.Snapshots) > 0 {
-		return ais.NounErrorf(ais.Exists, control.NounDevice, "device %q has %s: remove them first, or use force", d.Name, plural(len(d.Snapshots), "snapshot"))
+		return ais.NounErrorf(ais.Exists, control.NounDevice, "device %q has %s: remove them first, or use --force", d.Name, plural(len(d.Snapshots), "snapshot"))
 	}
 	if err := h.checkUnused(r, d, nil, force); err != nil {
 		return err
@@ -320,7 +323,7 @@ func (h *Handler) checkUnused(r *http.Request, d *control.Device, s *control.Dev
 	}
 	for _, one := range sessions {
 		if one.Target == d.Target(s) {
-			return ais.NounErrorf(ais.Exists, control.NounDevice, "%s at %s is logged in to %s: log out first, or use force", one.Initiator, one.Remote, one.Target)
+			return ais.NounErrorf(ais.Exists, control.NounDevice, "%s at %s is logged in to %s: log out first, or use --force", one.Initiator, one.Remote, one.Target)
 		}
 	}
 	return nil

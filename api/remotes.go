@@ -51,7 +51,7 @@ func (h *Handler) createRemote(w http.ResponseWriter, r *http.Request) error {
 	}
 	remote := control.Remote{Name: in.Name, URL: in.URL, Region: in.Region, CA: in.CA, CreatedUnix: time.Now().UnixMilli()}
 	if old, err := view.Remote(in.Name); err == nil && !in.Force {
-		return ais.NounErrorf(ais.Exists, control.NounRemote, "remote %q exists: use force to replace it", in.Name)
+		return ais.NounErrorf(ais.Exists, control.NounRemote, "remote %q exists: use --force to replace it", in.Name)
 	} else if err == nil {
 		remote.Revision, remote.CreatedUnix, remote.Abandoned = old.Revision, old.CreatedUnix, old.Abandoned
 	}

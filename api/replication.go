@@ -137,7 +137,7 @@ func (h *Handler) probe(ctx context.Context, at remote.Location) error {
 	ctx, cancel := context.WithTimeout(ctx, probeMax)
 	defer cancel()
 	if err := h.config.Replication.ProbeDestination(ctx, at); err != nil {
-		return ais.NounErrorf(ais.Invalid, control.NounRemote, "cannot list %s (use force to set it anyway): %w", at, err)
+		return ais.NounErrorf(ais.Invalid, control.NounRemote, "cannot list %s (use --force to set it anyway): %w", at, err)
 	}
 	return nil
 }

@@ -3,12 +3,14 @@ package cli
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 )
 
@@ -122,14 +124,44 @@ func newBlockList(s Surroundings, g *globals) *cobra.Command {
 
 func newBlockShow(s Surroundings, g *globals) *cobra.Command {
 	return &cobra.Command{
-		Use:               "show NAME",
-		Short:             "Show a device with its URL, owner, snapshots and sessions",
+		Use:               "show DEVICE[@SNAPSHOT]",
+		Short:             "Show a device with its URL, owner, snapshots and sessions, or one snapshot",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: completeArgs(g, completeDevice),
-		RunE: showingDevice(s, g, func(c *cobra.Command, r *remote, args []string) (*api.Device, error) {
-			return r.Device(c.Context(), args[0])
-		}),
+		RunE: func(c *cobra.Command, args []string) error {
+			r, err := g.connect()
+			if err != nil {
+				return err
+			}
+			name, snapshot, isSnapshot := strings.Cut(args[0], "@")
+			d, err := r.Device(c.Context(), name)
+			if err != nil {
+				return err
+			}
+			if isSnapshot {
+				return printSnapshot(s, g, d, snapshot)
+			}
+			return printDevice(s, g, d)
+		},
 	}
+}
+
+func printSnapshot(s Surroundings, g *globals, d *api.Device, name string) error {
+	i := slices.IndexFunc(d.Snapshots, func(one api.DeviceSnapshot) bool { return one.Name == name })
+	if i < 0 {
+		return ais.Errorf(ais.NotFound, "device %q has no snapshot %q", d.Name, name)
+	}
+	one := d.Snapshots[i]
+	if g.json {
+		return printJSON(s.Stdout, one)
+	}
+	t := table{headers: []string{"PROPERTY", "VALUE"}}
+	t.add("name", d.Name+"@"+one.Name)
+	t.add("created", one.Created.Local().Format(time.DateTime))
+	t.add("size", g.units.size(one.Size))
+	t.add("target", one.Target)
+	t.add("url", cmp.Or(one.URL, "-"))
+	return t.print(s.Stdout, !g.noHeaders)
 }
 
 func printDevice(s Surroundings, g *globals, d *api.Device) error {
