@@ -6,10 +6,14 @@ import { createBucket, endpoint, eventually, put, read, rest, root, s3 } from ".
 test("a bucket is created, configured and deleted", async (t) => {
   const page = await open(t, "buckets");
   await button(page, "Create a bucket").click();
+  await fill(page, { Redundancy: "ec=4+2" });
+  await see(topDialog(page), "With 3 storage nodes, this policy survives the loss of 1 node, not 2.");
   await submit(page, { Name: "records", Redundancy: "copies=3" });
   await see(region(page, "Redundancy"), "3 copies");
 
   await button(page, "Edit Redundancy").click();
+  await fill(page, { Redundancy: "ec=4+2" });
+  await see(topDialog(page), "The node failures that the bucket survives drop from 2 to 1.");
   await submit(page, { Redundancy: "copies=2" }, "records");
   await button(page, "Edit Quota").click();
   await fill(page, { "Size limit": "lots" });
@@ -29,6 +33,10 @@ test("a bucket is created, configured and deleted", async (t) => {
   await button(page, "Edit Access policy").click();
   await fill(page, { "Policy document": '{"Statement": [{"Effect": "Allow", "Action": "s3:*", "Resource": "*"}]}' });
   await see(topDialog(page), "Statement 1 needs a Principal.");
+  const Statement = { Effect: "Allow", Principal: "*", Action: "s3:GetObjekt", Resource: "arn:aws:s3:::records/*" };
+  await fill(page, { "Policy document": JSON.stringify({ Statement }) });
+  await button(page, "Save").click();
+  await see(topDialog(page).getByRole("alert"), 'invalid action: "s3:GetObjekt"');
   await button(page, "Public read").click();
   await submit(page);
   await region(page, "Access policy").getByText("Public", { exact: true }).waitFor();

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
-import { button, fill, insecureEndpoint, open, region, see, submit, topDialog } from "./browser.js";
+import { button, fill, goTo, insecureEndpoint, open, region, see, submit, topDialog } from "./browser.js";
 import { ais, createBucket, dir, keysOf, put, read, rest, root, s3 } from "./cluster.js";
 
 async function drop(page, files) {
@@ -78,9 +78,52 @@ test("an object is shared, tagged, deleted and restored", async (t) => {
   await page.getByLabel("Show deleted").check();
   await button(page, "report.txt Deleted").click();
   await button(page, "Restore this version").last().click();
+  await see(topDialog(page), "All other versions are kept.");
   await submit(page);
   await see(page.getByLabel("Preview"), "first");
   assert.equal(await read("docs", "report.txt"), "first");
+});
+
+test("a restore names the version that it destroys, and the grants that it drops", async (t) => {
+  await createBucket("paused", { versioning: "enabled" });
+  await put("paused", "a.txt", "old");
+  const acl = await s3("GET", "/paused/a.txt?acl=");
+  const everyone = `<Grantee xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:type="Group"><URI>http://acs.amazonaws.com/groups/global/AllUsers</URI></Grantee>`;
+  await s3("PUT", "/paused/a.txt?acl=", acl.replace("<Grant>", `<Grant>${everyone}<Permission>READ</Permission></Grant><Grant>`));
+  await rest("PATCH", "/buckets/paused", { versioning: "suspended" });
+  await put("paused", "a.txt", "only copy");
+  const page = await open(t, "objects/paused");
+  await button(page, "a.txt").click();
+  await button(page, "Restore this version").click();
+  await see(topDialog(page), "Versioning is suspended, so the copy destroys the version of");
+  await see(topDialog(page), "has a private ACL");
+  await submit(page, {}, "a.txt");
+  assert.equal(await read("paused", "a.txt"), "old");
+});
+
+test("an upload replaces an unversioned object only after a confirmation", async (t) => {
+  await createBucket("plain");
+  await put("plain", "a.txt", "only copy");
+  const page = await open(t, "objects/plain");
+  const upload = (name) =>
+    page.locator("input[type=file][multiple]").setInputFiles({ name, mimeType: "text/plain", buffer: Buffer.from("new") });
+  await upload("a.txt");
+  await button(page, "Replace").click();
+  assert.equal(await read("plain", "a.txt"), "only copy");
+  await submit(page, {}, "a.txt");
+  await see(region(page, "Uploads"), "1 of 1 file uploaded");
+  assert.equal(await read("plain", "a.txt"), "new");
+  await goTo(page, "Buckets");
+  await region(page, "Uploads").waitFor({ state: "detached" });
+
+  await page.evaluate(() => (location.hash = "#/objects/plain"));
+  await page.route("**/plain/b.txt", async (route) => {
+    if (route.request().method() === "PUT") await put("plain", "b.txt", "another writer");
+    await route.continue();
+  });
+  await upload("b.txt");
+  await see(region(page, "Uploads"), "1 name taken");
+  assert.equal(await read("plain", "b.txt"), "another writer");
 });
 
 test("a large folder is loaded one page at a time", async (t) => {

@@ -24,7 +24,7 @@ export async function retrying<T>(signal: AbortSignal, attempt: () => Promise<T>
   }
 }
 
-/** Runs a multipart upload, and aborts it if it fails or is cancelled. sendPart returns the part's ETag. */
+/** Runs a multipart upload, and aborts it if it fails or is cancelled. sendPart returns the part's ETag. The conditions apply to the completion. */
 export async function multipart(
   path: string,
   headers: Record<string, string>,
@@ -32,6 +32,7 @@ export async function multipart(
   step: number,
   signal: AbortSignal,
   sendPart: (query: Parameters, start: number, end: number) => Promise<string>,
+  conditions: Record<string, string> = {},
 ) {
   // Creation and completion are not interrupted: without their replies, the outcome would be unknown.
   const created = await retrying(signal, () => call({ method: "POST", path, query: { uploads: "" }, headers }));
@@ -45,7 +46,7 @@ export async function multipart(
       parts[i] = element("Part", leaf("PartNumber", i + 1), leaf("ETag", etag));
     });
     const body = element("CompleteMultipartUpload", ...parts);
-    resultOf(await retrying(signal, () => call({ method: "POST", path, query: { uploadId }, body })));
+    resultOf(await retrying(signal, () => call({ method: "POST", path, query: { uploadId }, headers: conditions, body })));
   } catch (error) {
     await call({ method: "DELETE", path, query: { uploadId } }).catch(() => {}); // the first error is the one to report
     throw error;

@@ -1,12 +1,13 @@
 // Reading, tagging, restoring and deleting objects.
 import { inParallel } from "../lib/pool";
+import { ApiError, hasStatus, isTemporary } from "./errors";
 import { multipart, partSize } from "./multipart";
 import { get, v1 } from "./rest";
 import { bucketPath, getXML, objectPath, resultOf, sendDocument } from "./s3";
 import { call, liveSession } from "./session";
 import { encode, presignedURL, type Parameters } from "./sigv4";
 import { now } from "./transport";
-import type { Schema } from "./types";
+import type { Bucket, Schema } from "./types";
 import { element, leaf, textOf } from "./xml";
 
 /** An object, or one of its versions. */
@@ -54,11 +55,29 @@ export function putTags(ref: ObjectRef, tags: Tag[]) {
   return sendDocument("PUT", pathOf(ref), { tagging: "", versionId: ref.version }, element("Tagging", element("TagSet", ...set)));
 }
 
+/** The bucket's versioning state, or undefined if the user may not read it. */
+export const versioningOf = (bucket: string, signal?: AbortSignal) =>
+  get<Bucket>(v1`/buckets/${bucket}`, signal).then(({ versioning }) => versioning, unlessRefused);
+
+/** Turns a refusal into undefined. A failure that is worth a retry remains an error. */
+export function unlessRefused(error: unknown): undefined {
+  if (!(error instanceof ApiError) || isTemporary(error)) throw error;
+}
+
+/** Neither the object nor the version exists, or it is a delete marker. */
+export const isAbsent = (error: unknown) => hasStatus(error, 404, 405);
+
+/** Reports whether an object's ACL grants access to anyone but its owner. */
+export async function hasGrants(ref: ObjectRef, signal: AbortSignal): Promise<boolean> {
+  const acl = await getXML(pathOf(ref), { acl: "", versionId: ref.version }, signal);
+  return [...acl.querySelectorAll("Grantee")].some((grantee) => textOf(grantee, "ID") !== textOf(acl, "Owner > ID"));
+}
+
 const copyBytesMax = 5 * 1024 ** 3;
 const attribute = /^(content-(type|encoding|language|disposition)|expires|cache-control|x-amz-meta-.*)$/;
 const encryption = /^x-amz-server-side-encryption(-aws-kms-key-id)?$/;
 
-/** Copies a version onto its own key, which makes it the current one. */
+/** Copies a version onto its own key, which makes it the current one. The copy has a private ACL. */
 export async function restoreVersion(ref: Required<ObjectRef>, size: number, signal: AbortSignal) {
   const path = pathOf(ref);
   const source = { "x-amz-copy-source": `${path}?versionId=${encode(ref.version)}` };

@@ -19,6 +19,8 @@ export function Shell({ session }: { session: Session }) {
   const isDark = useStore(dark);
   const [menuOpen, setMenuOpen] = useState(false);
   const main = useRef<HTMLElement>(null);
+  const corner = useRef<HTMLDivElement>(null);
+  const [covered, setCovered] = useState(0);
   const page = pages.find(({ path }) => path === (current.page || (session.root ? "overview" : "objects")));
 
   useEffect(() => {
@@ -26,6 +28,14 @@ export function Shell({ session }: { session: Session }) {
     if (!main.current?.contains(document.activeElement)) main.current?.focus({ preventScroll: true });
     scrollTo(0, 0);
   }, [page, current.name]);
+
+  // The page ends with as much free space as the messages cover, so that everything can be scrolled clear of them.
+  useEffect(() => {
+    const element = corner.current!;
+    const resize = new ResizeObserver(() => setCovered(element.offsetHeight));
+    resize.observe(element);
+    return () => resize.disconnect();
+  }, []);
 
   return (
     <div class="shell">
@@ -74,8 +84,9 @@ export function Shell({ session }: { session: Session }) {
             Choose a page from the menu.
           </Empty>
         )}
+        {covered > 16 && <div style={{ height: `${covered}px` }} />}
       </main>
-      <div class="corner">
+      <div ref={corner} class="corner">
         <Toasts />
         <UploadTray />
       </div>

@@ -42,6 +42,12 @@ export function Chart(props: Props) {
 
 const dataOf = ({ times, series }: Props): uPlot.AlignedData => [times, ...series.map(({ values }) => values)];
 
+/** Uses the samples themselves: uPlot widens the range of a single one to years. */
+function timeRange(times: ArrayLike<number>): uPlot.Range.MinMax {
+  const last = times[times.length - 1] ?? Date.now() / 1000;
+  return [Math.min(times[0] ?? last, last - spanSecondsMin), last];
+}
+
 function options(element: HTMLElement, { series, format, binary }: Props): uPlot.Options {
   const style = getComputedStyle(element);
   const color = (name: string) => style.getPropertyValue(name);
@@ -53,7 +59,7 @@ function options(element: HTMLElement, { series, format, binary }: Props): uPlot
     padding: [10, 24, 0, 0],
     cursor: { y: false, drag: { x: false, y: false } },
     scales: {
-      x: { range: (_, min, max) => (max ? [Math.min(min, max - spanSecondsMin), max] : [null, null]) },
+      x: { range: (chart) => timeRange(chart.data[0]) },
       y: { range: (_, _min, max) => [0, Math.max((max ?? 0) * 1.2, binary ? 1024 : 0.002)] },
     },
     axes: [

@@ -27,8 +27,8 @@ export function PolicyEditor({ initial, forBucket = false, templates }: Props) {
       <Labels
         label="Policy document"
         help={
-          <span class={text && (problem ? "bad" : "good") + " toned"} role="status">
-            {problem ?? "The structure is valid."}
+          <span class={text && problem ? "bad toned" : undefined} role="status">
+            {problem ?? "The cluster checks the actions, resources and conditions when you save."}
           </span>
         }
       >

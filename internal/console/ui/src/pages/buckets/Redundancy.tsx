@@ -1,5 +1,9 @@
 import { useState } from "preact/hooks";
+import { get, v1 } from "../../api/rest";
+import type { Cluster } from "../../api/types";
 import { href } from "../../app/router";
+import { plural } from "../../lib/format";
+import { useQuery } from "../../lib/query";
 import { Field, Select } from "../../ui/Field";
 import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
@@ -10,9 +14,9 @@ import { Tolerance } from "./Tolerance";
 
 const presets: [string, string][] = [
   ["", "The cluster's default"],
-  ["copies=2", "2 copies: survives 1 failure, 2 × the space"],
-  ["copies=3", "3 copies: survives 2 failures, 3 × the space"],
-  ["ec=4+2", "Erasure coding 4+2: survives 2 failures, 1.5 × the space"],
+  ["copies=2", "2 copies: 2 × space, survives 1 failure with 2+ nodes"],
+  ["copies=3", "3 copies: 3 × space, survives 2 failures with 3+ nodes"],
+  ["ec=4+2", "Erasure coding 4+2: 1.5 × space, survives 2 failures with 6+ nodes"],
   ["copies=1", "1 copy: no redundancy"],
 ];
 
@@ -22,15 +26,39 @@ export const describePolicy = (policy: string) =>
     .replace("ec=", "Erasure coding ")
     .replace(",", ", ");
 
-function failuresSurvived(policy: string): number | undefined {
-  const [, parity, copies] = /^(?:ec=\d+\+(\d+)|copies=(\d+))/i.exec(policy.replaceAll(" ", "")) ?? [];
-  return parity ? Number(parity) : copies ? Number(copies) - 1 : undefined;
+/** The node failures that a policy survives on so many targets, or with enough of them. It follows tolerance.Achievable. */
+function failuresSurvived(policy: string, targets = Infinity): number | undefined {
+  const [, data, parity, copies] = (/^(?:ec=(\d\d?)\+(\d\d?)|copies=(\d+))/i.exec(policy.replaceAll(" ", "")) ?? []).map(Number);
+  if (copies) return Math.min(copies, targets) - 1;
+  if (!data || !parity) return undefined;
+  // The shards are spread evenly, and the nodes with the most fail first.
+  const shards = data + parity;
+  const lostWith = (failed: number) => failed * Math.floor(shards / targets) + Math.min(failed, shards % targets);
+  let failures = 0;
+  while (lostWith(failures + 1) <= parity) failures++;
+  return failures;
+}
+
+/** The number of nodes that store data, if the user may see it. */
+function useTargets(): number | undefined {
+  const nodes = useQuery("cluster", (signal) => get<Cluster>(v1`/cluster`, signal)).data?.nodes;
+  return (
+    nodes?.filter(({ roles, state }) => roles.includes("target") && state !== "out" && state !== "decommission").length ||
+    undefined
+  );
 }
 
 /** The form field "policy". */
 export function PolicyField({ current, onChoose }: { current: string; onChoose?: (policy: string) => void }) {
   const options = presets.filter(([value]) => value || !current);
   const [choice, setChoice] = useState(options.some(([value]) => value === current) ? current : "other");
+  const [policy, setPolicy] = useState(current);
+  const targets = useTargets();
+  const [promised, here] = [failuresSurvived(policy), failuresSurvived(policy, targets)];
+  function choose(value: string) {
+    setPolicy(value);
+    onChoose?.(value);
+  }
   return (
     <>
       <Select
@@ -40,7 +68,7 @@ export function PolicyField({ current, onChoose }: { current: string; onChoose?:
         options={[...options, ["other", "Other…"]]}
         onChoose={(value) => {
           setChoice(value);
-          onChoose?.(value === "other" ? current : value);
+          choose(value === "other" ? current : value);
         }}
       />
       {choice === "other" && (
@@ -50,8 +78,13 @@ export function PolicyField({ current, onChoose }: { current: string; onChoose?:
           required
           defaultValue={current}
           help="copies=N, or ec=K+M for K data and M parity shards."
-          onInput={(event) => onChoose?.(event.currentTarget.value)}
+          onInput={(event) => choose(event.currentTarget.value)}
         />
+      )}
+      {targets !== undefined && here !== undefined && here !== promised && (
+        <Notice tone="warn">
+          With {plural(targets, "storage node")}, this policy survives the loss of {plural(here, "node")}, not {promised}.
+        </Notice>
       )}
     </>
   );
@@ -73,7 +106,9 @@ export const Redundancy = ({ bucket }: BucketProps) => (
 function Editor({ bucket }: BucketProps) {
   const [policy, setPolicy] = useState(bucket.policy);
   const [before, after] = [failuresSurvived(bucket.policy) ?? 0, failuresSurvived(policy)];
-  const lower = after !== undefined && after < before;
+  const targets = useTargets();
+  const [nodesBefore, nodesAfter] = [failuresSurvived(bucket.policy, targets) ?? 0, failuresSurvived(policy, targets) ?? 0];
+  const lower = after !== undefined && (after < before || nodesAfter < nodesBefore);
   const save = (form: Values) =>
     changeBucket(bucket, {
       policy: policy === bucket.policy ? undefined : form.text("policy"),
@@ -103,7 +138,9 @@ function Editor({ bucket }: BucketProps) {
         <Notice tone="warn">
           {after === 0
             ? "The bucket will lose data when any one disk fails."
-            : `The failures that the bucket survives drop from ${before} to ${after}.`}
+            : nodesAfter < nodesBefore
+              ? `The node failures that the bucket survives drop from ${nodesBefore} to ${nodesAfter}.`
+              : `The failures that the policy promises to survive drop from ${before} to ${after}.`}
         </Notice>
       )}
     </FormDialog>

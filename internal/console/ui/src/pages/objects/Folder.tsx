@@ -4,7 +4,7 @@ import { useRef } from "preact/hooks";
 import { get, v1 } from "../../api/rest";
 import { isRoot } from "../../api/session";
 import type { Bucket } from "../../api/types";
-import { uploadFile } from "../../api/upload";
+import { uploadSafely } from "../../api/upload";
 import { href } from "../../app/router";
 import { bytes, plural } from "../../lib/format";
 import { useQuery } from "../../lib/query";
@@ -94,7 +94,7 @@ const NewFolder = ({ bucket, prefix }: Place) => (
   <FormDialog
     title="New folder"
     submit="Create"
-    onSubmit={(form, signal) => uploadFile(bucket, `${prefix}${form.text("name")}/`, new Blob(), signal)}
+    onSubmit={(form, signal) => uploadSafely({ bucket, key: `${prefix}${form.text("name")}/` }, new Blob(), undefined, signal)}
   >
     <Field label="Name" name="name" required pattern="[^\/]*[^\/\s][^\/]*" title="A name without slashes" />
   </FormDialog>

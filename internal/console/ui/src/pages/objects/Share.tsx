@@ -13,7 +13,7 @@ import { Form, type Values } from "../../ui/Form";
 const day = 86_400;
 
 export function Share({ object }: { object: ObjectRef }) {
-  const [seconds, setSeconds] = useState(0); // 0: as long as the session
+  const [seconds, setSeconds] = useState(0); // 0: until the session's credentials expire
   const [link, setLink] = useState<{ url: string; until: number }>();
 
   async function create(form: Values) {
@@ -32,23 +32,26 @@ export function Share({ object }: { object: ObjectRef }) {
         <CopyField
           label="Link"
           value={link.url}
-          help={`It works until ${dateTime(link.until)}, unless your access key is disabled before then.`}
+          help={`It works until ${dateTime(link.until)}, also after you sign out, unless your access key is disabled before then.`}
         />
       ) : (
         <Form submit="Create the link" onSubmit={create}>
-          <p>Anyone with the link can read this object without signing in.</p>
+          <p>
+            Anyone with the link can read this object without signing in. Signing out or closing the browser does not end the
+            link.
+          </p>
           <Select
             label="Valid for"
             onChoose={(value) => setSeconds(Number(value))}
             options={[
-              ["0", `This session, until ${dateTime(session.value?.expires ?? 0)}`],
+              ["0", `Until ${dateTime(session.value?.expires ?? 0)}`],
               ["3600", "1 hour"],
               [String(day), "1 day"],
               [String(7 * day), "7 days"],
             ]}
           />
           {seconds > 0 && (
-            <SecretField help="A link that outlasts the session is signed with your secret key. The link does not contain it." />
+            <SecretField help="A link with this lifetime is signed with your secret key. The link does not contain it." />
           )}
         </Form>
       )}

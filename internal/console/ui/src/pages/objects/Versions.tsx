@@ -1,6 +1,6 @@
 import { Download, History, Trash2 } from "lucide-preact";
 import { useState } from "preact/hooks";
-import { baseName, deleteObject, listObjects, restoreVersion, type ObjectRef } from "../../api/objects";
+import { baseName, deleteObject, listObjects, type ObjectRef } from "../../api/objects";
 import type { StoredObject } from "../../api/types";
 import { bytes, dateTime } from "../../lib/format";
 import { useQuery } from "../../lib/query";
@@ -12,6 +12,7 @@ import { Loaded } from "../../ui/States";
 import { Badge } from "../../ui/Status";
 import { Table } from "../../ui/Table";
 import { download } from "./links";
+import { Restore } from "./Restore";
 
 const pageSize = 50;
 
@@ -74,27 +75,17 @@ export function Versions({ object }: { object: ObjectRef }) {
 const Actions = (props: Props) => (
   <>
     {!props.version.deleted && !props.version.latest && (
-      <IconButton icon={History} label="Restore this version" onClick={() => openDialog(<Restore {...props} />)} />
+      <IconButton
+        icon={History}
+        label="Restore this version"
+        onClick={() => openDialog(<Restore source={refOf(props)} version={props.version} />)}
+      />
     )}
     {!props.version.deleted && (
       <IconButton icon={Download} label="Download this version" onClick={() => download(refOf(props))} />
     )}
     <IconButton icon={Trash2} label="Delete this version" onClick={() => openDialog(<Delete {...props} />)} />
   </>
-);
-
-const Restore = (props: Props) => (
-  <FormDialog
-    title="Restore this version"
-    submit="Restore"
-    done="The version was restored."
-    onSubmit={(_, signal) => restoreVersion(refOf(props), props.version.size, signal)}
-  >
-    <p>
-      A copy of the version of {dateTime(props.version.modified)} becomes the current one. While versioning is enabled, all other
-      versions are kept.
-    </p>
-  </FormDialog>
 );
 
 const Delete = (props: Props) => (

@@ -4,6 +4,7 @@ import type { Cluster, Device } from "../../api/types";
 import { plural } from "../../lib/format";
 import type { Tone } from "../../ui/Status";
 import { isDegraded, isUnreadable } from "../buckets/Tolerance";
+import { isServing } from "../nodes/NodeState";
 
 const icons = { good: ShieldCheck, info: ShieldCheck, plain: ShieldQuestionMark, warn: ShieldAlert, bad: ShieldX };
 
@@ -65,6 +66,14 @@ function named(rows: { bucket: string }[]): string {
   );
 }
 
+/** Explains a degraded state that no bucket's figures account for. Only root gets those figures. */
+function causeOf({ nodes, buckets }: Cluster): string {
+  if (!nodes.every(isServing)) return "A node is out of service.";
+  if (nodes.some((node) => node.mountpaths.some((disk) => disk.state !== "enabled"))) return "A disk is out of service.";
+  if (buckets?.length) return "All nodes are serving. The warnings below give the cause.";
+  return "All nodes are serving, but a bucket or device has less redundancy than its policy promises, or a disk is full. Root can see which.";
+}
+
 function verdict({ cluster, stale, empty, offline }: Props): [Tone, string, string] {
   const rows = cluster.buckets ?? [];
   const unreadable = rows.filter((row) => isUnreadable(row.tolerance));
@@ -93,7 +102,7 @@ function verdict({ cluster, stale, empty, offline }: Props): [Tone, string, stri
     return ["warn", "Redundancy is reduced", `All data is readable. ${named(degraded)} can take fewer failures than configured.`];
   if (unprotected.length)
     return ["warn", "Some data has no redundancy", `${named(unprotected)} would lose data if one disk failed.`];
-  if (cluster.state !== "ok") return ["warn", "The cluster needs attention", "A node or a disk is out of service or full."];
+  if (cluster.state !== "ok") return ["warn", "The cluster needs attention", causeOf(cluster)];
   if (empty) return ["good", "The cluster is ready", "Create a bucket to start storing data."];
   if (rows.length === 0)
     return ["info", "The cluster is serving", "Failure tolerance is shown to root, once all nodes can report it."];

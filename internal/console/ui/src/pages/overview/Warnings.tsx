@@ -7,7 +7,7 @@ import { adviceFor, type Advice } from "./advice";
 
 const order = ["bad", "warn", "info"];
 
-/** The cluster's notes, most urgent first. Notes with the same next step are shown together. */
+/** The cluster's notes, most urgent first. Notes with the same next step and page are shown together. */
 export function Warnings({ cluster, offline }: { cluster: Cluster; offline: Device[] }) {
   const absent = cluster.nodes
     .filter((node) => node.state === "down" || node.state === "out")
@@ -16,7 +16,8 @@ export function Warnings({ cluster, offline }: { cluster: Cluster; offline: Devi
   const groups = new Map<string, Advice & { notes: string[] }>();
   for (const note of [...devices, ...absent, ...cluster.notes]) {
     const advice = adviceFor(note);
-    groups.set(advice.step, { ...advice, notes: [...(groups.get(advice.step)?.notes ?? []), note] });
+    const key = advice.step + advice.page;
+    groups.set(key, { ...advice, notes: [...(groups.get(key)?.notes ?? []), note] });
   }
   if (groups.size === 0) return null;
   return (
@@ -26,7 +27,7 @@ export function Warnings({ cluster, offline }: { cluster: Cluster; offline: Devi
           .sort((a, b) => order.indexOf(a.tone) - order.indexOf(b.tone))
           .map(({ tone, step, page, notes }) => (
             <Notice
-              key={step}
+              key={step + page}
               tone={tone}
               action={
                 page && (
