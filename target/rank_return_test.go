@@ -30,22 +30,25 @@ func (s *script) putBeside(b *ais.Bucket) {
 // A node that drops to third rank keeps the slot for a bucket with three copies, and gives up a bucket with two.
 // When it is second again, its old commit watermark says nothing about that bucket.
 func TestNodeThatRegainsItsRankGetsTheRecordsThatItGaveUp(t *testing.T) {
-	runScript(t, 2, 2, func(s *script) {
-		s.putBeside(s.bucket[1])
-		s.addNode()
-		s.settleMap()
-		if items := s.stored(1); len(items) != 0 {
-			t.Fatalf("node 1 has not given up the key: %v", items)
-		}
-		s.kill(3)
-		s.setState(cmap.Out, 3)
-		s.settleMap()
-		if items := s.stored(1); len(items) != 1 {
-			t.Errorf("node 1 is in sync with %d records of the key, want 1", len(items))
-		}
-		s.kill(2)
-		s.wantValue("old", 1)
-	}, 3)
+	for _, single := range []bool{false, true} {
+		runScript(t, 2, 2, func(s *script) {
+			s.links.singleScans.Store(single) // a bulk scan always begins with the first record
+			s.putBeside(s.bucket[1])
+			s.addNode()
+			s.settleMap()
+			if items := s.stored(1); len(items) != 0 {
+				t.Fatalf("node 1 has not given up the key: %v", items)
+			}
+			s.kill(3)
+			s.setState(cmap.Out, 3)
+			s.settleMap()
+			if items := s.stored(1); len(items) != 1 {
+				t.Errorf("node 1 is in sync with %d records of the key, want 1", len(items))
+			}
+			s.kill(2)
+			s.wantValue("old", 1)
+		}, 3)
+	}
 }
 
 // rankWalk changes ranks and copy counts in random order, with at most one node away. The key is never written again.
