@@ -169,7 +169,7 @@ bench: build ## measure a node on this machine's disk: throughput, latency, serv
 	.ci/bench $(BENCH)
 
 .PHONY: compare
-compare: build ## measure ais beside MinIO, Garage and SeaweedFS (15 minutes); writes bin/compare.md and bin/compare.svg
+compare: build ## measure ais beside MinIO, Garage and SeaweedFS (about 20 minutes); writes bin/compare.md and bin/compare.svg
 	@.ci/peers
 	$(binary) bench compare --chart bin/compare.svg $(COMPARE) | tee bin/compare.md
 
