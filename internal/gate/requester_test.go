@@ -66,8 +66,11 @@ func (f httpFacts) Fact(key string) []string {
 	return HTTPFact(f.ctx, &auth.Identity{}, time.Time{}, key)
 }
 
+// unusedBuckets has another name than the method Buckets, so that it can be embedded.
+type unusedBuckets = Buckets
+
 type soleBucket struct {
-	Buckets
+	unusedBuckets
 	bucket *ais.Bucket
 }
 
