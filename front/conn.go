@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais/internal/rawtcp"
 )
 
 // conn is one connection. It stands between the socket and fasthttp: it cuts the byte stream into
@@ -21,7 +23,7 @@ import (
 type conn struct {
 	net.Conn
 	server *Server
-	tcp    *net.TCPConn    // the bare TCP connection; nil where bytes are coded on the way (TLS)
+	tcp    *rawtcp.Conn    // the bare TCP connection; nil where bytes are coded on the way (TLS)
 	raw    syscall.RawConn // of tcp
 	info   syscall.RawConn // of the TCP connection below, coded or not; nil where there is none
 	ready  func(fd uintptr) bool
@@ -37,8 +39,6 @@ type conn struct {
 	body   Body
 	send   sendStream
 	tail   []byte // goes out behind the next Write, in one call
-	iov    [2][]byte
-	vector net.Buffers
 
 	request requestState
 	waits   uint32
@@ -64,9 +64,9 @@ const (
 )
 
 func newConn(s *Server, nc net.Conn) *conn {
-	c := &conn{Conn: nc, server: s, served: true}
+	c := &conn{Conn: rawtcp.Wrap(nc), server: s, served: true}
 	c.body.conn, c.send.conn = c, c
-	if tcp, ok := nc.(*net.TCPConn); ok {
+	if tcp, ok := c.Conn.(*rawtcp.Conn); ok {
 		if raw, err := tcp.SyscallConn(); err == nil {
 			c.tcp, c.raw, c.info, c.ready = tcp, raw, raw, c.readReady
 		}
@@ -203,21 +203,16 @@ func (c *conn) readReady(fd uintptr) bool {
 	if c.buf == nil {
 		c.buf = c.server.buffers.take()
 	}
-	for {
-		n, err := syscall.Read(int(fd), *c.buf) // unlike unix.Read, the race detector orders it after writes to a net.Conn
-		switch err {
-		case syscall.EINTR:
-			continue
-		case syscall.EAGAIN:
-			c.release()
-			return false
-		}
-		c.w = max(0, n)
-		if err != nil {
-			c.readErr = os.NewSyscallError("read", err)
-		}
-		return true
+	n, err := rawtcp.ReadNow(fd, *c.buf)
+	if err == syscall.EAGAIN {
+		c.release()
+		return false
 	}
+	c.w = n
+	if err != nil {
+		c.readErr = os.NewSyscallError("read", err)
+	}
+	return true
 }
 
 // fill reads more into the buffer, behind what is there.
@@ -321,13 +316,9 @@ func (c *conn) sayContinue() error {
 func (c *conn) Write(p []byte) (n int, err error) {
 	c.enter(waitWrite)
 	if c.tail != nil {
-		c.iov = [2][]byte{p, c.tail}
-		c.vector = c.iov[:]
-		var all int64
-		all, err = c.vector.WriteTo(c.tcp)
-		c.request.out += all
-		c.tail, c.iov, c.vector = nil, [2][]byte{}, nil
-		n = int(min(all, int64(len(p))))
+		n, err = c.tcp.WriteBoth(p, c.tail)
+		c.request.out += int64(n)
+		c.tail, n = nil, min(n, len(p))
 	} else {
 		n, err = c.Conn.Write(p)
 		c.request.out += int64(n)

@@ -176,7 +176,7 @@ func (w *socketWriter) Socket() (*net.TCPConn, error) {
 	}
 	w.bare = true
 	w.conn.enter(waitWrite)
-	return w.conn.tcp, nil
+	return w.conn.tcp.TCPConn, nil
 }
 
 var (

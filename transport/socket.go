@@ -7,6 +7,7 @@ import (
 	"syscall"
 
 	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/rawtcp"
 )
 
 const (
@@ -24,7 +25,7 @@ type tlsConn struct {
 
 // newTLSConn wraps a socket. side is tls.Client or tls.Server.
 func newTLSConn(nc net.Conn, side func(net.Conn, *tls.Config) *tls.Conn, config *tls.Config) *tlsConn {
-	s := &socket{Conn: nc}
+	s := &socket{Conn: rawtcp.Wrap(nc), bare: nc}
 	if tcp, ok := nc.(*net.TCPConn); ok {
 		s.raw, _ = tcp.SyscallConn() // without it there is no reading ahead
 	}
@@ -32,7 +33,7 @@ func newTLSConn(nc net.Conn, side func(net.Conn, *tls.Config) *tls.Conn, config 
 }
 
 // NetConn returns the socket.
-func (c *tlsConn) NetConn() net.Conn { return c.socket.Conn }
+func (c *tlsConn) NetConn() net.Conn { return c.socket.bare }
 
 func (c *tlsConn) Write(p []byte) (int, error) {
 	if len(p) <= recordBytes {
@@ -55,6 +56,7 @@ func (c *tlsConn) Write(p []byte) (int, error) {
 // is idle.
 type socket struct {
 	net.Conn
+	bare net.Conn // as it was dialed or accepted
 
 	// These belong to the reader.
 	raw    syscall.RawConn
@@ -116,7 +118,7 @@ func (s *socket) Read(p []byte) (int, error) {
 func (s *socket) readAhead() {
 	_ = s.raw.Read(func(fd uintptr) bool {
 		buf := bufpool.Get(aheadBytes)
-		n, err := syscall.Read(int(fd), buf[:cap(buf)])
+		n, err := rawtcp.ReadNow(fd, buf[:cap(buf)])
 		if n <= 0 {
 			bufpool.Put(buf)
 			return err != syscall.EAGAIN

@@ -18,6 +18,7 @@ var Floors = []Package{
 	{Path: ".", Floor: 0, Says: "The nouns: ids, names, versions, attributes, requests, error kinds."},
 	{Path: "internal/typed", Floor: 0, Says: "Reads values as people type them."},
 	{Path: "internal/bufpool", Floor: 0, Says: "Recycles byte buffers."},
+	{Path: "internal/rawtcp", Floor: 0, Says: "Socket calls that do not wake the scheduler."},
 
 	{Path: "disk", Floor: 1, Says: "Files as the engine needs them: a real disk, one in memory that can crash."},
 	{Path: "volume/format", Floor: 1, Says: "The bytes of volumes on disk."},

@@ -1,0 +1,7 @@
+// Package rawtcp reads and writes TCP connections with less work for the Go scheduler than package net.
+//
+// The runtime treats every system call as one that may block. It wakes its monitor thread, which gives the processor to
+// another thread if the call takes more than about 20 µs. A socket of package net never blocks, so that work is wasted.
+// This package makes the same calls without announcing them, and still waits in the runtime's poller, so deadlines and
+// Close work as usual.
+package rawtcp
