@@ -218,24 +218,25 @@ func (h *Held) Read(ctx context.Context, atMost uint64, use func([]byte)) error 
 		}
 		version = new(layerVersion(top.Number))
 	}
-	r, err := h.open(ctx, version)
+	err := h.read(ctx, version, use)
 	if version == nil && ais.IsKind(err, ais.NotFound) && ais.NounOf(err) == ais.NounObject {
 		return nil
 	}
-	if err != nil {
-		return err
-	}
-	use(r.Inline())
-	return r.Close()
+	return err
 }
 
-func (h *Held) open(ctx context.Context, v *ais.VersionID) (ais.ObjectReader, error) {
+func (h *Held) read(ctx context.Context, v *ais.VersionID, use func([]byte)) error {
 	if h.found != nil {
 		if i, err := h.found.row(v); err != nil || h.found.rows[i].record != nil {
-			return h.found.open(ctx, h.t, v)
+			r, err := h.found.open(ctx, h.t, v)
+			if err != nil {
+				return err
+			}
+			use(r.Inline())
+			return r.Close()
 		}
 	}
-	return h.o.lead.OpenVerified(h.o.bucket.ID, h.o.name, v)
+	return h.o.lead.ReadInline(h.o.bucket.ID, h.o.name, v, use)
 }
 
 // Put stores a layer of at most ais.InlineMax bytes on all replicas. After an error the layer may still be stored, but

@@ -30,6 +30,7 @@ type batch struct {
 	emptied *ais.SlotSet             // of which the last rows below a floor go
 	counted map[bucketSlot]ais.Usage // changes of usage that are not committed yet
 	failed  error                    // a read for a derived row failed, so the batch must not be committed
+	rows    rowChanges
 	key     []byte
 	val     []byte
 	scratch []byte
@@ -39,7 +40,7 @@ func (s *Store) newBatch(indexed bool) *batch {
 	b := &batch{s: s}
 	if indexed {
 		b.b = s.db.NewIndexedBatch()
-		b.r = b.b
+		b.r = &ownWrites{b.b, &b.rows}
 	} else {
 		b.b = s.db.NewBatch()
 		b.r = s.db
@@ -73,7 +74,7 @@ func (b *batch) commit() error {
 		b.emptiedNow()
 		return nil
 	}
-	err := b.s.usage.commit(b.b, b.counted)
+	err := b.rows.publish(b.s.rows.rowCache, func() error { return b.s.usage.commit(b.b, b.counted) })
 	if err == nil {
 		b.emptiedNow()
 	}
@@ -86,6 +87,7 @@ func (b *batch) commit() error {
 // reset makes the batch fit for the next commit.
 func (b *batch) reset() {
 	b.b.Reset()
+	b.rows.reset()
 	clear(b.counted)
 	b.emptied = nil
 }
@@ -94,8 +96,21 @@ func (b *batch) close() { _ = b.b.Close() }
 
 // set writes b.val at b.key. A batch in memory cannot fail short of a bug, so the error is kept for
 // the commit, which repeats it.
-func (b *batch) set() { _ = b.b.Set(b.key, b.val, nil) }
-func (b *batch) del() { _ = b.b.Delete(b.key, nil) }
+func (b *batch) set() {
+	_ = b.b.Set(b.key, b.val, nil)
+	b.changed(b.val)
+}
+
+func (b *batch) del() {
+	_ = b.b.Delete(b.key, nil)
+	b.changed(nil)
+}
+
+func (b *batch) changed(value []byte) {
+	if isCached(b.key) {
+		b.rows.note(b.s.rows.idOf(b.key), value)
+	}
+}
 
 func (b *batch) touch(f *file) {
 	if !slices.Contains(b.files, f) {
@@ -117,17 +132,12 @@ func get(r pebble.Reader, key []byte) (v []byte, ok bool, done func() error, err
 
 // rowAt reads and decodes the row at key.
 func (s *Store) rowAt(r pebble.Reader, key []byte) (row, bool, error) {
-	v, c, err := r.Get(key)
-	if err != nil {
-		if errors.Is(err, pebble.ErrNotFound) {
-			return row{}, false, nil
-		}
-		return row{}, false, s.indexError(err)
+	var room cachedRow
+	v, err := s.readRow(r, key, &room)
+	if err != nil || len(v) == 0 {
+		return row{}, false, err
 	}
 	x, err := decodeRow(v)
-	if e := c.Close(); err == nil {
-		err = s.indexError(e)
-	}
 	return x, err == nil, err
 }
 

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -329,7 +328,7 @@ func (s *Store) unpackList(ctx context.Context, f *file, key []byte) error {
 	if err != nil {
 		return err
 	}
-	run := &vacuumRun{s: s, f: f, began: time.Now()}
+	run := &vacuumRun{s: s, f: f}
 	bytes := int64(0)
 	err = s.readPlaces(&y, x.LSN, func(w *window, t *taken) error {
 		bytes += t.at.Size
@@ -373,7 +372,7 @@ func (s *Store) unpackList(ctx context.Context, f *file, key []byte) error {
 		return b.dropSystem(key)
 	})
 	if err == nil {
-		run.rest(ctx)
+		s.cold.pace.rest(ctx, s)
 	}
 	return err
 }

@@ -165,10 +165,10 @@ func (t *slotTable) forget(slots *ais.SlotSet) (changed []slotKey) {
 
 // Bounds of one batch of dropped rows: writers wait behind it.
 const (
-	dropRows = 256
+	dropRows = 64
 	// dropRowsWhole is how many rows of a slot that somebody waits for go before the store is asked if it still works.
 	dropRowsWhole = 4096
-	dropSlots     = 512
+	dropSlots     = 128
 	dropTick      = time.Second
 )
 
@@ -177,9 +177,12 @@ const (
 func (s *Store) runDropper(ctx context.Context) {
 	tick := time.NewTicker(dropTick)
 	defer tick.Stop()
+	var p pace
 	for {
 		for s.drops.left.Load() > 0 && ctx.Err() == nil && s.broken() == nil {
-			if err := s.commitFunc((*batch).dropSome); err != nil {
+			p.resume(ctx, s)
+			err := s.commitFunc((*batch).dropSome)
+			if p.stop(s); err != nil {
 				if ctx.Err() == nil && s.broken() == nil {
 					s.opt.Logger.Error("cannot drop slots", "mountpath", s.opt.Mountpath, "err", err)
 				}

@@ -1,8 +1,7 @@
 package volume
 
 import (
-	"cmp"
-	"slices"
+	"math/bits"
 
 	"github.com/ais/ais"
 )
@@ -21,23 +20,22 @@ func (s *Store) HeldSlots() []HeldSlot {
 		return nil
 	}
 	defer s.leave()
-	var l []HeldSlot
 	kept := s.kept()
+	l := make([]HeldSlot, 0, kept.Count())
 	for slot := range kept.All() {
 		if s.clear(slot) != nil { // some of its buckets were given up
 			return nil
 		}
 	}
-	s.slots.mu.Lock()
-	for k, st := range s.slots.digests {
-		if st.Count > 0 && kept.Has(k.slot) {
-			l = append(l, HeldSlot{Slot: k.slot, Copies: k.copies, Digest: st.Digest})
+	counts := s.HeldCounts()
+	for slot := range kept.All() {
+		for left := counts; left != 0; left &= left - 1 {
+			k := slotKey{slot, uint8(bits.TrailingZeros32(left))}
+			if d := s.slots.get(k); d.Count > 0 { // one at a time, because every write needs the table's lock
+				l = append(l, HeldSlot{Slot: slot, Copies: k.copies, Digest: d})
+			}
 		}
 	}
-	s.slots.mu.Unlock()
-	slices.SortFunc(l, func(a, b HeldSlot) int {
-		return cmp.Or(cmp.Compare(a.Slot, b.Slot), cmp.Compare(a.Copies, b.Copies))
-	})
 	return l
 }
 
@@ -70,10 +68,22 @@ func (t *slotTable) held() *ais.SlotSet {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	all := &ais.SlotSet{}
-	for k, st := range t.digests {
-		if st.Count > 0 {
-			all.Add(k.slot)
+	for _, set := range t.filled {
+		for w := range all {
+			all[w] |= set[w]
 		}
 	}
 	return all
+}
+
+// noteCount keeps filled in step with a digest's count. The caller holds mu, or is recovery.
+func (t *slotTable) noteCount(k slotKey, count uint64) {
+	if t.filled[k.copies] == nil {
+		t.filled[k.copies] = &ais.SlotSet{}
+	}
+	if count > 0 {
+		t.filled[k.copies].Add(k.slot)
+	} else {
+		t.filled[k.copies].Remove(k.slot)
+	}
 }

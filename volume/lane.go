@@ -309,7 +309,7 @@ func (f *file) appendOps(ops []*op, iov *[][]byte, size int64) error {
 	if err := f.reserve(off, min(preallocStep, size/4), size); err != nil {
 		return errors.Join(errNoRoom, err)
 	}
-	if _, err := f.mu.writing.WriteVec(v, start); err != nil {
+	if err := writeOverlapped(f.mu.writing, v, start); err != nil {
 		return fmt.Errorf("volume %s: append %d bytes at %d: %w", f.id, off-start, start, err)
 	}
 	for i := range v {

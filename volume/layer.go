@@ -1,7 +1,10 @@
 package volume
 
 import (
+	"errors"
+
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/bufpool"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -20,27 +23,49 @@ func (t *Tx) PrepareVersion(v ais.VersionID, payload []byte, modifiedUnix int64)
 	return &Pending{s: t.s, o: o}, nil
 }
 
-// OpenVerified is Open for an inline object, and verifies its payload even if Config.VerifyGet is off.
-func (s *Store) OpenVerified(bucket ais.BucketID, name string, v *ais.VersionID) (*Reader, error) {
-	config := s.config.Load()
-	rd, err := s.Open(bucket, name, v)
-	if err != nil || rd.row.Kind != rowInline || config.VerifyGet && s.config.Load() == config {
-		return rd, err
+// ReadInline passes the payload of an inline object to use, which must not keep it. The payload is verified even if
+// Config.VerifyGet is off. v and the errors are those of Open.
+func (s *Store) ReadInline(bucket ais.BucketID, name string, v *ais.VersionID, use func([]byte)) error {
+	if err := s.enter(); err != nil {
+		return err
 	}
-	at := rd.row.Place
-	f := s.file(at.Volume)
-	if f == nil { // a vacuum has removed the volume since the read
-		_ = rd.Close() // nothing was read
-		return s.OpenVerified(bucket, name, v)
+	defer s.leave()
+	for tries := 0; ; tries++ {
+		r, _, err := s.lookup(bucket, name, v)
+		if err != nil {
+			return err
+		}
+		if err = s.readInline(&r, name, use); !errors.Is(err, errMoved) || tries > movesMax {
+			return s.corruptRead(&r, bucket, name, err)
+		}
 	}
-	rec, n, err := format.DecodeHead(rd.buf, f.placeID, at.Off)
+}
+
+func (s *Store) readInline(r *row, name string, use func([]byte)) error {
+	if r.Kind != rowInline {
+		return ais.Errorf(ais.Invalid, "object %q is not stored inline", name)
+	}
+	f := s.file(r.Place.Volume)
+	if f == nil || !f.acquire() {
+		return s.moved(r.Place)
+	}
+	defer f.release()
+	record := bufpool.Get(int(r.Place.Size))
+	defer bufpool.Put(record)
+	var payload []byte
+	err := s.readChecked(f, record, r.Place.Off, true, func() error {
+		rec, err := s.checkHead(f, r, name, record)
+		if err != nil {
+			return err
+		}
+		if err := format.VerifyPayload(&rec, record[r.Place.HeadLen:]); err != nil {
+			return ais.Errorf(ais.Corrupt, "volume %s: record at %d: %w", f.id, r.Place.Off, err)
+		}
+		payload = record[r.Place.HeadLen:][:rec.Stored]
+		return nil
+	})
 	if err == nil {
-		err = format.VerifyPayload(&rec, rd.buf[n:])
+		use(payload)
 	}
-	if err != nil {
-		err = s.corruptRead(&rd.row, bucket, name, ais.Errorf(ais.Corrupt, "volume %s: record at %d: %w", f.id, at.Off, err))
-		_ = rd.Close() // nothing was read
-		return nil, err
-	}
-	return rd, nil
+	return err
 }

@@ -12,14 +12,15 @@ import (
 // and an allowance for upload buffers. It is safe for concurrent use.
 type Memory struct {
 	indexBytes, uploadBytes int64
+	rows                    *rowCache
 
 	mu    sync.Mutex
 	cache *pebble.Cache // nil before the first store opens, and after Close
 }
 
-// NewMemory returns the memory for any number of stores. indexBytes includes their memtables.
+// NewMemory returns the memory for any number of stores. indexBytes is for index blocks, rows and memtables.
 func NewMemory(indexBytes, uploadBytes int64) *Memory {
-	return &Memory{indexBytes: indexBytes, uploadBytes: uploadBytes}
+	return &Memory{indexBytes: indexBytes, uploadBytes: uploadBytes, rows: newRowCache(indexBytes / 8 * 3)}
 }
 
 // indexCache returns a reference, which the caller releases. Pebble subtracts each memtable from the cache.
@@ -27,7 +28,7 @@ func (m *Memory) indexCache() *pebble.Cache {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.cache == nil {
-		m.cache = pebble.NewCache(m.indexBytes / 8 * 7) // Pebble does not count its entries, or the allocator's rounding
+		m.cache = pebble.NewCache(m.indexBytes / 16 * 9) // of 10/16: Pebble does not count its entries, or the allocator's rounding
 	}
 	m.cache.Ref()
 	return m.cache
@@ -35,7 +36,7 @@ func (m *Memory) indexCache() *pebble.Cache {
 
 // memtableBytes leaves most of the cache for blocks while each store has its usual two memtables, and some when all have
 // the five of a write stall.
-func (m *Memory) memtableBytes(stores int) int64 { return max(1<<20, m.indexBytes/8/int64(stores)) }
+func (m *Memory) memtableBytes(stores int) int64 { return max(1<<20, m.indexBytes/12/int64(stores)) }
 
 func (m *Memory) stageBuffers(stores int) int {
 	return max(4, int(m.uploadBytes/ais.ExtentMax)/stores)

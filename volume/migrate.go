@@ -4,8 +4,6 @@ import (
 	"context"
 	"encoding/binary"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
 )
 
@@ -53,9 +51,8 @@ type migration struct {
 
 // put writes a row, and commits the batch when it is full. The row may not be readable before the migration ends.
 func (m *migration) put(key, value []byte) error {
-	if err := m.b.Set(key, value, pebble.NoSync); err != nil {
-		return m.s.indexError(err)
-	}
+	m.key, m.val = append(m.key[:0], key...), append(m.val[:0], value...)
+	m.set()
 	if m.b.Count() < replayBatch {
 		return nil
 	}

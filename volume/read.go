@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"sync"
 	"syscall"
 
 	"github.com/cockroachdb/pebble/v2"
 	"golang.org/x/sys/unix"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/bufpool"
 	"github.com/ais/ais/sse"
 	"github.com/ais/ais/volume/format"
 )
@@ -39,35 +39,6 @@ type Reader struct {
 	closed  bool
 }
 
-// bufferPool recycles read buffers by size class.
-type bufferPool struct{ small, large sync.Pool }
-
-const smallRead = 16 << 10
-
-func (p *bufferPool) get(n int) []byte {
-	pool, size := &p.small, smallRead
-	if n > smallRead {
-		pool, size = &p.large, readChunk+largeAlign
-	}
-	if n > size {
-		return make([]byte, n)
-	}
-	if b, ok := pool.Get().(*[]byte); ok {
-		return (*b)[:n]
-	}
-	return make([]byte, n, size)
-}
-
-func (p *bufferPool) put(b []byte) {
-	b = b[:cap(b)]
-	switch cap(b) {
-	case smallRead:
-		p.small.Put(&b)
-	case readChunk + largeAlign:
-		p.large.Put(&b)
-	}
-}
-
 // movesMax is how often a read follows an entry that vacuum or other writers move under it.
 const movesMax = 1000
 
@@ -86,16 +57,16 @@ func (s *Store) Stat(bucket ais.BucketID, name string, v *ais.VersionID) (*ais.O
 		if err != nil {
 			return nil, err
 		}
-		buf := s.reads.get(r.Place.HeadLen)
+		buf := bufpool.Get(r.Place.HeadLen)
 		rec, err := s.readHead(&r, name, buf)
 		if err == nil {
 			var o *ais.Object
 			if o, err = objectOf(&r, &rec, bucket, name, latest); err == nil {
-				s.reads.put(buf)
+				bufpool.Put(buf)
 				return o, nil
 			}
 		}
-		s.reads.put(buf)
+		bufpool.Put(buf)
 		if !errors.Is(err, errMoved) || tries > movesMax {
 			return nil, s.corruptRead(&r, bucket, name, err)
 		}
@@ -149,8 +120,8 @@ func (s *Store) lookup(bucket ais.BucketID, name string, v *ais.VersionID) (r ro
 			return row{}, false, err
 		}
 	}
-	var scratch [ais.NameMax + 16]byte
 	if v == nil {
+		var scratch [128]byte
 		r, ok, err := s.rowAt(s.db, currentKey(scratch[:0], bucket, name))
 		if err != nil || ok {
 			return r, true, s.readError(err)
@@ -164,7 +135,7 @@ func (s *Store) lookup(bucket ais.BucketID, name string, v *ais.VersionID) (r ro
 		}
 		return row{}, false, ais.NounErrorf(ais.NotFound, ais.NounObject, "no object %q", name)
 	}
-	x, at, _, hasCur, err := s.find(s.db, scratch[:0], bucket, name, *v)
+	x, at, _, hasCur, err := s.find(s.db, nil, bucket, name, *v)
 	if err != nil {
 		return row{}, false, s.readError(err)
 	}
@@ -234,7 +205,7 @@ func (s *Store) open(r *row, bucket ais.BucketID, name string, latest bool) (*Re
 		return nil, s.moved(r.Place)
 	}
 	defer f.release()
-	rd := &Reader{s: s, row: *r, buf: s.reads.get(int(r.Place.Size))}
+	rd := &Reader{s: s, row: *r, buf: bufpool.Get(int(r.Place.Size))}
 	if err := rd.load(f, bucket, name, latest); err != nil {
 		rd.unpin()
 		return nil, err
@@ -290,7 +261,7 @@ func (rd *Reader) load(f *file, bucket ais.BucketID, name string, latest bool) e
 			}
 			a.Encryption = sse.Carry(a.Encryption, pieces)
 		}
-		rd.s.reads.put(rd.buf)
+		bufpool.Put(rd.buf)
 		rd.buf = nil
 	}
 	return nil
@@ -438,7 +409,7 @@ func (rd *Reader) Close() error {
 func (rd *Reader) unpin() {
 	rd.closed = true
 	if rd.buf != nil {
-		rd.s.reads.put(rd.buf)
+		bufpool.Put(rd.buf)
 		rd.buf, rd.inline = nil, nil
 	}
 	for i := range rd.extents {
@@ -543,8 +514,8 @@ func (rd *Reader) sendVerified(f *file, w io.Writer, x *extentRow, in, n int64) 
 	verify := rd.s.config.Load().VerifyGet
 	rec := format.Record{Stored: uint64(x.Stored), PayloadHash: x.PayloadHash}
 	payload := x.Place.Off + int64(x.Place.HeadLen)
-	buf := rd.s.reads.get(readChunk)
-	defer rd.s.reads.put(buf)
+	buf := bufpool.Get(readChunk)
+	defer bufpool.Put(buf)
 	var table format.Table
 	if verify {
 		raw := make([]byte, rec.TableLen())

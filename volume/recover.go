@@ -255,7 +255,9 @@ func (s *Store) loadIndex() error {
 			return errors.Join(err, fmt.Errorf("digest row %x", k))
 		}
 		s.slots.counts.Or(1 << k[3])
-		s.slots.digests[slotKey{ais.Slot(binary.BigEndian.Uint16(k[1:])), k[3]}] = &slotState{Digest: d, newest: d.Stable}
+		key := slotKey{ais.Slot(binary.BigEndian.Uint16(k[1:])), k[3]}
+		s.slots.digests[key] = &slotState{Digest: d, newest: d.Stable}
+		s.slots.noteCount(key, d.Count)
 		return nil
 	})
 	if err != nil {

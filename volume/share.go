@@ -37,3 +37,10 @@ func (o *Options) indexMemory() (*pebble.Cache, int64) {
 	}
 	return o.Memory.indexCache(), min(o.Config.IndexMemtable, o.Memory.memtableBytes(o.stores()))
 }
+
+func (o *Options) rowCache() *rowCache {
+	if o.Memory == nil {
+		return newRowCache(o.Config.IndexCache / 2)
+	}
+	return o.Memory.rows
+}

@@ -34,6 +34,7 @@ type slotTable struct {
 	mu       sync.Mutex
 	digests  map[slotKey]*slotState
 	inflight map[slotKey][]ais.Stamp // stamps drawn here whose records are in no index yet
+	filled   map[uint8]*ais.SlotSet  // by count of copies: the slots whose digest counts anything
 	counts   atomic.Uint32           // bit c: digests has, or had, something for c copies; read without mu
 }
 
@@ -48,7 +49,7 @@ type slotState struct {
 }
 
 func newSlotTable() *slotTable {
-	return &slotTable{digests: make(map[slotKey]*slotState), inflight: make(map[slotKey][]ais.Stamp)}
+	return &slotTable{digests: make(map[slotKey]*slotState), inflight: make(map[slotKey][]ais.Stamp), filled: map[uint8]*ais.SlotSet{}}
 }
 
 // stamp draws a stamp and notes it as on its way in one step, so that stable never passes it.
@@ -167,6 +168,9 @@ func (t *slotTable) change(k slotKey, hash [2]uint64, modified ais.Stamp, sign i
 		st.Sum[0] -= hash[0]
 		st.Sum[1] -= hash[1]
 		st.Count--
+	}
+	if st.Count <= 1 {
+		t.noteCount(k, st.Count)
 	}
 	first = !st.dirty
 	st.dirty = true

@@ -30,6 +30,7 @@ type Store struct {
 	linkToken string // of a separate index
 	db        *pebble.DB
 	fuse      *disk.Fuse
+	rows      cachedIndex // of db
 
 	handles handleCache
 	filesMu sync.RWMutex
@@ -81,7 +82,6 @@ type Store struct {
 	commits   chan *unit
 	// namesInBatch is the committer's: hashes of the names in the batch that it is about to make.
 	namesInBatch map[uint64]struct{}
-	reads        bufferPool
 	buffers      *stageBuffers
 	spool        spool
 

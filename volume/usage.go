@@ -204,15 +204,17 @@ func (b *batch) writeUsage() error {
 			continue
 		}
 		b.key = usageKey(b.key[:0], at)
-		v, ok, done, err := get(b.s.db, b.key)
-		if ok {
-			var stored ais.Usage
-			stored, err = decodeUsage(v)
-			err = errors.Join(err, done())
-			u.Add(stored)
-		}
+		var room cachedRow
+		v, err := b.s.readRow(b.s.db, b.key, &room)
 		if err != nil {
-			return b.s.indexError(err)
+			return err
+		}
+		if len(v) > 0 {
+			stored, err := decodeUsage(v)
+			if err != nil {
+				return b.s.indexError(err)
+			}
+			u.Add(stored)
 		}
 		if u == (ais.Usage{}) {
 			b.del()

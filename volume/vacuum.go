@@ -23,7 +23,7 @@ import (
 
 // Bounds of one step: what is copied, synced and repointed together.
 const (
-	vacuumBytes   = 64 << 20
+	vacuumBytes   = 8 << 20
 	vacuumRecords = 4096
 	coldGroup     = 1 << 20 // bytes of small records written at once
 )
@@ -49,6 +49,7 @@ type coldLanes struct {
 	large largeLane
 	seen  int64 // of Store.sealNow
 	iov   [][]byte
+	pace  pace
 }
 
 // runVacuum is the vacuum's goroutine.
@@ -159,6 +160,8 @@ type move struct {
 
 // vacuum empties one volume.
 func (s *Store) vacuum(ctx context.Context, f *file) error {
+	s.cold.pace.resume(ctx, s)
+	defer s.cold.pace.stop(s)
 	if f.id.Coded() {
 		return s.unpack(ctx, f)
 	}
@@ -175,14 +178,13 @@ func (s *Store) vacuum(ctx context.Context, f *file) error {
 				to = min(to, size)
 			}
 		}
-		v.began = time.Now()
 		gaps, err := f.scan(from, to, true, func(x *found) error {
 			if err := ctx.Err(); err != nil {
 				return err
 			}
 			stepped, err := v.record(x)
 			if stepped && err == nil {
-				v.rest(ctx)
+				s.cold.pace.rest(ctx, s)
 			}
 			return err
 		})
@@ -292,9 +294,9 @@ type vacuumRun struct {
 	ops    []*op // small records not yet written
 	opFrom []int // their moves
 	held   int64
-	began  time.Time // of the step
 	// unshadowed: the volume held records whose going may let a tombstone go.
 	unshadowed bool
+	payloads   []byte // of ops
 }
 
 // record looks at one record, and copies it if it is live. It reports whether a step was ended.
@@ -340,8 +342,12 @@ func (v *vacuumRun) record(x *found) (stepped bool, err error) {
 // hold keeps a small record to be written with others.
 func (v *vacuumRun) hold(x *found) {
 	mv := &v.moves[len(v.moves)-1]
-	o := &op{rec: mv.rec, payload: slices.Clone(x.payload)}
-	_, o.table = format.HashPayload(o.payload, nil) // the scan verified it: the same table again
+	from := len(v.payloads)
+	v.payloads = append(v.payloads, x.payload...)
+	o := &op{rec: mv.rec, payload: v.payloads[from:]}
+	if o.rec.TableLen() > 0 {
+		_, o.table = format.HashPayload(o.payload, nil) // the scan verified it: the same table again
+	}
 	o.head = format.AppendHead(nil, &o.rec)
 	v.ops = append(v.ops, o)
 	v.opFrom = append(v.opFrom, len(v.moves)-1)
@@ -381,7 +387,7 @@ func (v *vacuumRun) writeHeld() error {
 		mv.to = place{Volume: o.file.id, Off: o.at.From, Size: o.at.To - o.at.From, HeadLen: mv.from.HeadLen}
 	}
 	v.bytes += v.held
-	v.ops, v.opFrom, v.held = v.ops[:0], v.opFrom[:0], 0
+	v.ops, v.opFrom, v.held, v.payloads = v.ops[:0], v.opFrom[:0], 0, v.payloads[:0]
 	return nil
 }
 
@@ -404,25 +410,6 @@ func (v *vacuumRun) copyExtent(x *found) error {
 	mv.to = place{Volume: f.id, Off: at.From, Size: at.To - at.From, HeadLen: mv.from.HeadLen}
 	v.bytes += n
 	return nil
-}
-
-// vacuumRest is how long vacuum rests between two steps while there is room, in times of what the step
-// took, and restMax the longest rest: requests come first. Where space is short it does not rest.
-const (
-	vacuumRest = 3
-	restMax    = 2 * time.Second
-)
-
-func (v *vacuumRun) rest(ctx context.Context) {
-	if v.s.space.free.Load() >= 3*v.s.reserve() {
-		t := time.NewTimer(min(vacuumRest*time.Since(v.began), restMax))
-		defer t.Stop()
-		select {
-		case <-t.C:
-		case <-ctx.Done():
-		}
-	}
-	v.began = time.Now()
 }
 
 // forget gives up the copies of a step that failed. They lie in the cold lane for good: each casts a

@@ -1,0 +1,109 @@
+package volume
+
+import (
+	"bytes"
+	"crypto/rand"
+	"encoding/binary"
+	"errors"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/minio/highwayhash"
+)
+
+// cachedIndex is the part of a rowCache that belongs to one open index. Each has a random secret, so indexes share no
+// rows, and a client cannot choose keys that collide.
+type cachedIndex struct {
+	*rowCache
+	secret [highwayhash.Size]byte
+}
+
+func newCachedIndex(c *rowCache) cachedIndex {
+	x := cachedIndex{rowCache: c}
+	_, _ = rand.Read(x.secret[:]) // it never fails
+	return x
+}
+
+// isCached selects the rows that every read or write looks up. They must change only through batch.set and batch.del.
+func isCached(key []byte) bool { return key[0] == spaceCurrent || key[0] == spaceUsage }
+
+func (x *cachedIndex) idOf(key []byte) rowID {
+	sum := highwayhash.Sum128(key, x.secret[:])
+	return rowID{binary.LittleEndian.Uint64(sum[:]), binary.LittleEndian.Uint64(sum[8:]) | 1}
+}
+
+// readRow returns the value at key, in room if it fits. It is empty if there is no such row.
+func (s *Store) readRow(r pebble.Reader, key []byte, room *cachedRow) ([]byte, error) {
+	own, inBatch := r.(*ownWrites)
+	if !isCached(key) || !inBatch && r != pebble.Reader(s.db) { // a snapshot is older than the cache
+		return s.copyRow(r, key, room)
+	}
+	id := s.rows.idOf(key)
+	if inBatch && own.changes.has(id) {
+		return s.copyRow(r, key, room)
+	}
+	hit, ticket := s.rows.get(id, room)
+	if hit {
+		return room.value[:room.size], nil
+	}
+	value, err := s.copyRow(s.db, key, room)
+	if err == nil {
+		s.rows.fill(id, value, ticket)
+	}
+	return value, err
+}
+
+func (s *Store) copyRow(r pebble.Reader, key []byte, room *cachedRow) ([]byte, error) {
+	v, closer, err := r.Get(bytes.Clone(key)) // so that a hit leaves the key on the stack
+	if errors.Is(err, pebble.ErrNotFound) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, s.indexError(err)
+	}
+	value := append(room.value[:0], v...)
+	return value, s.indexError(closer.Close())
+}
+
+// ownWrites reads the index with the changes of a batch that is not committed yet.
+type ownWrites struct {
+	*pebble.Batch
+	changes *rowChanges
+}
+
+// rowChanges are the cached rows that a batch sets or deletes.
+type rowChanges struct {
+	last   map[rowID]span // the final value of each, in values
+	values []byte
+}
+
+func (c *rowChanges) note(id rowID, value []byte) {
+	if c.last == nil {
+		c.last = map[rowID]span{}
+	}
+	from := int64(len(c.values))
+	c.values = append(c.values, value...)
+	c.last[id] = span{from, int64(len(c.values))}
+}
+
+func (c *rowChanges) has(id rowID) bool {
+	_, ok := c.last[id]
+	return ok
+}
+
+func (c *rowChanges) reset() {
+	clear(c.last)
+	c.values = c.values[:0]
+}
+
+// publish calls commit, which writes the changes to the index, and brings the cache up to date.
+func (c *rowChanges) publish(cache *rowCache, commit func() error) error {
+	for id := range c.last {
+		cache.begin(id)
+	}
+	err := commit()
+	for id, at := range c.last {
+		cache.end(id, c.values[at.From:at.To], err == nil)
+	}
+	c.reset()
+	return err
+}
