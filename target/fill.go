@@ -18,18 +18,22 @@ const (
 	fillAgain   = 200 * time.Millisecond // what could not be filled is tried again
 	fillLater   = time.Second            // it is looked again whether fills are allowed
 	marksEvery  = 256                    // slots that are marked whole by one record
-	fillStates  = 4096                   // slots that one question compares
+	fillStates  = 512                    // slots that one question compares
 	fillBatch   = 512                    // slots filled one by one before the next bulk comparison
 	fillWorkers = 4                      // slots filled side by side, for each unit of rebalance.multiplier
 )
 
 // runFill fills what this target lacks, whenever there is something.
 func (t *Target) runFill(ctx context.Context) {
+	var m *cmap.Map
 	for ctx.Err() == nil {
+		if m != t.cluster.Load() {
+			t.yieldToTakeover(ctx)
+		}
 		changed := t.news.next()
 		wait := time.Duration(0)
-		m := t.cluster.Load()
-		lacking, due := t.lackingSlots(m)
+		m = t.cluster.Load()
+		lacking, due := t.lackingSlots(ctx, m)
 		if lacking > 0 {
 			t.fills.lose()
 		}
@@ -51,7 +55,7 @@ func (t *Target) runFill(ctx context.Context) {
 			t.fills.complete(m.Version(), t.opt.Now()) // the rest waits for who is down
 		case how.Enabled || t.trivial(m):
 			t.fillAll(ctx, m, due)
-			if _, left := t.lackingSlots(m); left.Count() == 0 && !t.resilver.runs() {
+			if _, left := t.lackingSlots(ctx, m); left.Count() == 0 && !t.resilver.runs() {
 				continue
 			}
 			wait = fillAgain
@@ -91,14 +95,16 @@ func (t *Target) CaughtUp() ais.MapVersion {
 // lackingSlots counts the slots that are not whole here as far as this target is to hold them; less than 0 if the
 // map changes meanwhile. due are those of them that are to be filled: what this target holds only as long as
 // another is down is not, for that one comes back, or is put out.
-func (t *Target) lackingSlots(m *cmap.Map) (lacking int, due *ais.SlotSet) {
+func (t *Target) lackingSlots(ctx context.Context, m *cmap.Map) (lacking int, due *ais.SlotSet) {
 	due = &ais.SlotSet{}
 	classes := t.classes()
 	most := 1
 	if n := len(classes); n > 0 {
 		most = classes[n-1]
 	}
+	pass := slotPass{t: t}
 	for _, slot := range t.scope {
+		pass.next(ctx)
 		s := t.slots.at(slot)
 		s.mu.Lock()
 		t.refresh(s)
@@ -310,7 +316,9 @@ func (t *Target) compare(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet,
 	most, classes := t.copiesMost(), t.classes()
 	byNode := map[ais.NodeID]*ais.SlotSet{}
 	var same []ais.Slot
+	pass := slotPass{t: t}
 	for slot := range lacking.All() {
+		pass.next(ctx)
 		if t.trivial(m) && t.untouched(m, slot, classes) || t.knowsAll(m, slot, classes) {
 			same = append(same, slot)
 			continue
@@ -436,6 +444,7 @@ func (t *Target) compareWith(ctx context.Context, m *cmap.Map, id ais.NodeID, sl
 		list = append(list, slot)
 	}
 	for part := range slices.Chunk(list, fillStates) {
+		t.yieldToClients(ctx)
 		asked := &ais.SlotSet{}
 		for _, slot := range part {
 			asked.Add(slot)

@@ -41,12 +41,11 @@ type write struct {
 	again  map[member]time.Time // when a copy that failed is tried again
 	silent map[member]bool      // whose last answer was none; an error is an answer
 	wait   map[member]time.Duration
-	round  atomic.Int64             // grows with each tenure: answers of earlier ones do not count; -1: it has ended
-	m      *cmap.Map                // that lives is of; guarded by s.mu
-	lives  map[ais.NodeID]ais.Epoch // the processes of the group: what a former one had, the next may have lost
-	local  bool                     // it is durable in lead
-	full   atomic.Bool              // a copy has no room
-	resent bool                     // a copy was sent the payload
+	round  atomic.Int64 // grows with each tenure: answers of earlier ones do not count; -1: it has ended
+	m      *cmap.Map    // names the processes of the group: what a former one had, the next may have lost; guarded by s.mu
+	local  bool         // it is durable in lead
+	full   atomic.Bool  // a copy has no room
+	resent bool         // a copy was sent the payload
 }
 
 // member is one that must have a write: a node, or further local copies of this one.
@@ -160,8 +159,7 @@ func (t *Target) drop(o *operation) {
 // StaleMap: another may have become the home since the entry was stamped, and nobody stamps under a map of which it is
 // not.
 func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p *volume.Pending, taken func()) error {
-	w := &write{t: t, s: o.s, tn: o.tn, flight: o.flight, keys: nameKey{o.bucket.ID, o.name}, lead: lead, pending: p,
-		acks: make(chan ack, 4*(ais.CopiesMax+1)), held: map[member]bool{}, sent: map[member]bool{}}
+	w := &write{t: t, s: o.s, tn: o.tn, flight: o.flight, keys: nameKey{o.bucket.ID, o.name}, lead: lead, pending: p}
 	if err := w.enlist(); err != nil {
 		p.Abandon()
 		t.drop(o)
@@ -226,20 +224,18 @@ func (w *write) enlist() error {
 // sameLives reports whether the members of the group are the processes that they were, and notes them. s.mu is held,
 // and the slot fresh.
 func (w *write) sameLives() bool {
-	if w.m == w.s.m {
+	old := w.m
+	if w.m = w.s.m; old == nil || old == w.m {
 		return true
 	}
 	same := true
-	lives := map[ais.NodeID]ais.Epoch{}
 	for _, id := range w.tn.standing().Group() {
-		if n, ok := w.s.m.Node(id); ok {
-			lives[id] = n.Epoch
-			if was, known := w.lives[id]; known && was != n.Epoch {
+		if n, ok := w.m.Node(id); ok {
+			if was, known := old.Node(id); known && was.Epoch != n.Epoch {
 				same = false
 			}
 		}
 	}
-	w.m, w.lives = w.s.m, lives
 	return same
 }
 
@@ -291,6 +287,9 @@ func (w *write) send() (all []member) {
 		Stable: w.t.stableAtHome(w.lead, w.s.slot, w.tn.copies())}
 	w.s.mu.Unlock()
 	msg.Records = w.wire()
+	if w.acks == nil {
+		w.acks, w.held, w.sent = make(chan ack, 4*(ais.CopiesMax+1)), map[member]bool{}, map[member]bool{}
+	}
 	now := time.Now()
 	for _, to := range all {
 		if w.held[to] || w.sent[to] || w.again[to].After(now) {
@@ -318,8 +317,6 @@ func (w *write) drive(ctx context.Context) (done bool, err error) {
 	accuse := time.NewTicker(accuseAfter)
 	defer accuse.Stop()
 	began := time.Now()
-	retry := time.NewTimer(time.Hour)
-	defer retry.Stop()
 	for {
 		changed := w.t.news.next()
 		home := w.follow()
@@ -330,8 +327,9 @@ func (w *write) drive(ctx context.Context) (done bool, err error) {
 		if w.complete(all) {
 			return true, w.release()
 		}
+		var retry <-chan time.Time
 		if d, ok := w.nextTry(); ok {
-			retry.Reset(d)
+			retry = time.After(d)
 		}
 		select {
 		case a := <-w.acks:
@@ -339,7 +337,7 @@ func (w *write) drive(ctx context.Context) (done bool, err error) {
 				return false, err
 			}
 		case <-changed:
-		case <-retry.C:
+		case <-retry:
 		case <-accuse.C:
 			now := time.Now()
 			for _, to := range all {

@@ -97,7 +97,7 @@ func (t *Target) Apply(m *cmap.Map) error {
 	}
 	var err error
 	if t.begun.Load() {
-		t.tellStables() // a new home has to copy whatever is not known to be committed
+		t.tellStables(t.steady.count()) // a new home has to copy whatever is not known to be committed
 		err = t.giveUp(t.life, m)
 	}
 	t.clock.SetMap(uint16(m.Generation()), uint64(m.Version()))
@@ -264,7 +264,7 @@ func (t *Target) endOlder(ctx context.Context) bool {
 			continue
 		}
 		s.mu.Lock()
-		if s.m != nil {
+		if s.busy() { // any other slot is refreshed before its next operation
 			t.refresh(s)
 		}
 		var ends []chan struct{}
@@ -322,7 +322,7 @@ func (t *Target) runAsking(ctx context.Context) {
 
 // ask asks one target until it goes by the newest map, or is known to be away.
 func (t *Target) ask(ctx context.Context, id ais.NodeID) {
-	for ctx.Err() == nil {
+	for again := askAgain / 8; ctx.Err() == nil; again = min(2*again, askAgain) { // a node that has just joined answers soon
 		m := t.cluster.Load()
 		n, ok := m.Node(id)
 		t.seal.mu.Lock()
@@ -336,7 +336,7 @@ func (t *Target) ask(ctx context.Context, id ais.NodeID) {
 		reply, err := t.opt.Peers.Seal(call, id, &replica.Seal{Map: m.Version()})
 		cancel()
 		if err != nil || reply.Map < m.Version() {
-			t.pause(ctx, askAgain)
+			t.pause(ctx, again)
 		}
 		if err != nil {
 			continue

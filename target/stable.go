@@ -55,12 +55,24 @@ func (s *stables) takings() []taking {
 	return l
 }
 
-func (s *stables) take() map[slotClass]struct{} {
+func (s *stables) count() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	m := s.moves
-	s.moves = map[slotClass]struct{}{}
-	return m
+	return len(s.moves)
+}
+
+// take removes and returns up to n slots.
+func (s *stables) take(n int) (l []slotClass) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for k := range s.moves {
+		if len(l) == n {
+			break
+		}
+		l = append(l, k)
+		delete(s.moves, k)
+	}
+	return l
 }
 
 // stableAtHome is how far a slot is on its whole group, as the home knows: nothing if the copy here is not whole.
@@ -115,8 +127,9 @@ func (t *Target) wholeIsStable(s *slotState, classes []int) {
 
 // settleTaken makes stable what slots held that were taken over.
 func (t *Target) settleTaken(ctx context.Context) {
+	pass := slotPass{t: t}
 	for _, x := range t.steady.takings() {
-		if ctx.Err() != nil {
+		if pass.next(ctx); ctx.Err() != nil {
 			return
 		}
 		x.s.mu.Lock()
@@ -159,7 +172,10 @@ func (t *Target) runStables(ctx context.Context) {
 			told = m
 		}
 		t.settleTaken(ctx)
-		t.tellStables()
+		for left := t.steady.count(); left > 0; left -= passSlots {
+			t.tellStables(passSlots) // a replica applies no write of this home while it reads the message
+			t.yieldToClients(ctx)
+		}
 	}
 }
 
@@ -177,9 +193,10 @@ func (t *Target) tellAgain(m *cmap.Map) {
 	}
 }
 
-func (t *Target) tellStables() {
+// tellStables tells the copies of up to n slots.
+func (t *Target) tellStables(n int) {
 	byNode := map[ais.NodeID]*replica.Stable{}
-	for k := range t.steady.take() {
+	for _, k := range t.steady.take(n) {
 		s := t.slots.at(k.slot)
 		s.mu.Lock()
 		t.refresh(s)

@@ -2,7 +2,6 @@ package target
 
 import (
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/ais/ais"
@@ -14,7 +13,7 @@ import (
 const surveyAge = time.Second
 
 type slotSurvey struct {
-	mu       sync.Mutex
+	turn     chan struct{} // holds an item while somebody uses the fields below; a survey pauses, so this is no mutex
 	at       time.Time
 	m        *cmap.Map
 	epoch    ais.Epoch
@@ -49,8 +48,8 @@ func (t *Target) Holdings() *tolerance.Report {
 
 func (t *Target) surveySlots() (*cmap.Map, []tolerance.Replicas) {
 	y := &t.survey
-	y.mu.Lock()
-	defer y.mu.Unlock()
+	y.turn <- struct{}{}
+	defer func() { <-y.turn }()
 	classes := t.opt.countsInUse(func(b ais.BucketID) uint32 { return 1 << t.opt.Copies(b) })
 	m, marks, stores := t.cluster.Load(), t.marks.Load(), len(t.openStores())
 	recent := time.Since(y.at) < surveyAge && (t.CaughtUp() != m.Version() || t.resilver.runs())
@@ -61,7 +60,9 @@ func (t *Target) surveySlots() (*cmap.Map, []tolerance.Replicas) {
 	for _, class := range classes {
 		byDisks := map[string]*ais.SlotSet{}
 		var disks []byte
+		pass := slotPass{t: t}
 		for _, slot := range t.scope {
+			pass.next(t.life)
 			if disks = t.disksOf(disks[:0], m, slot, class); len(disks) == 0 {
 				continue
 			}

@@ -168,6 +168,7 @@ func Open(ctx context.Context, opt Options) (*Target, error) {
 	t.seal.init(opt.Clock(), opt.Map)
 	t.fills.init()
 	t.steady.init()
+	t.survey.turn = make(chan struct{}, 1)
 	t.writes.open = make(map[ais.BucketID]int)
 	t.writes.left = sync.NewCond(&t.writes.mu)
 	t.config.Store(&opt.Volume)

@@ -12,7 +12,7 @@ import (
 // The size of a step, in bytes of objects, and the rest after it.
 const (
 	stepBytesIdle = 1 << 20
-	stepBytesBusy = 256 << 10
+	stepBytesBusy = 96 << 10
 	stepItemBytes = 512 // what an item counts beside its payload, so that empty objects fill a step too
 	restFactor    = 2   // a rest lasts this many times as long as the step before it
 	stepRestMax   = time.Second
