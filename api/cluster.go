@@ -39,6 +39,7 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	if caller.Admin() == nil {
 		out.Notes = append(out.Notes, h.doubts.notes(view)...)
 		out.Notes = append(out.Notes, replicationNotes(view)...)
+		out.Notes = append(out.Notes, deviceNotes(view)...)
 	}
 	for i := range out.Nodes {
 		out.Nodes[i].Mountpaths = showDisksTo(caller, out.Nodes[i].Mountpaths)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -113,6 +114,16 @@ func (h *Handler) listDevices(w http.ResponseWriter, r *http.Request) error {
 }
 
 // deviceOf finds the device of a request's path.
+// deviceNotes names the devices that wait for an operator.
+func deviceNotes(view *control.View) (notes []string) {
+	for _, d := range view.Devices() {
+		if d.Offline != "" && d.State != control.DeviceRemoving {
+			notes = append(notes, fmt.Sprintf("device %s is offline: %s; see 'ais block accept-loss --help'", d.Name, d.Offline))
+		}
+	}
+	return bounded(notes)
+}
+
 func (h *Handler) deviceOf(r *http.Request) (*control.View, *control.Device, error) {
 	if h.config.Devices == nil {
 		return nil, nil, noRoute(r.Method, r.URL.Path)

@@ -118,6 +118,9 @@ func TestForgettingDataTakesDevicesOffline(t *testing.T) {
 			s.fleet.propose(t, control.NodeState{Changes: []cmap.StateChange{{ID: nodeB, State: cmap.Down}}})
 			s.wantReply(t, "POST", request[0], request[1], http.StatusOK, "")
 			s.wantReply(t, "GET", "/v1/devices/vm", "", http.StatusOK, `"state":"`+state+`"`)
+			if lost > 0 {
+				s.wantReply(t, "GET", "/v1/cluster", "", http.StatusOK, "device vm is offline: ")
+			}
 			s.wantReply(t, "PATCH", "/v1/devices/vm", `{"accept_loss":true}`, http.StatusOK, `"state":"ready"`)
 		}
 	}
