@@ -3,6 +3,7 @@ package integration
 import (
 	"bufio"
 	"cmp"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/block/initiator"
 	"github.com/ais/ais/internal/prereq"
 	"github.com/ais/ais/internal/testport"
@@ -132,7 +134,8 @@ func measureDevice(b *testing.B, nodes int) (rates []float64) {
 		rates = append(rates, rate)
 		line := fmt.Sprintf("%s: %.0f", load.name, rate)
 		if load.write {
-			line += fmt.Sprintf(", write amplification %.1f, %.0f volumes vacuumed", (storedBytes(b, c.nodes)-stored)/bytes, vacuumed()-volumes)
+			line += fmt.Sprintf(", write amplification %.1f, %.0f volumes vacuumed, the volumes hold %.1f times the device",
+				(storedBytes(b, c.nodes)-stored)/bytes, vacuumed()-volumes, volumeBytes(b, c.nodes)/benchDeviceSize)
 		}
 		b.Log(line) // metrics are not printed if the benchmark misses a goal
 	}
@@ -154,6 +157,45 @@ func storedBytes(b *testing.B, nodes []*node) (sum float64) {
 		sum += bytes
 	}
 	return sum
+}
+
+func volumeBytes(b *testing.B, nodes []*node) (sum float64) {
+	for _, n := range nodes {
+		names, err := filepath.Glob(filepath.Join(n.mountpath(), ".ais", "volumes", "*.vol"))
+		if err != nil {
+			b.Fatal(err)
+		}
+		for _, name := range names {
+			if info, err := os.Stat(name); err == nil { // or else it has just been vacuumed
+				sum += float64(info.Size())
+			}
+		}
+	}
+	return sum
+}
+
+// appendRate returns the bytes per second of a loop that does nothing but append a batch to a preallocated file and sync it.
+func appendRate(b *testing.B, batch int) float64 {
+	name := filepath.Join(b.TempDir(), "log")
+	f, err := disk.OS().OpenFile(name, disk.Create)
+	if err == nil {
+		err = f.Preallocate(0, benchDeviceSize)
+	}
+	data, began := make([]byte, batch), time.Now()
+	_, _ = rand.NewChaCha8([32]byte{}).Read(data) // it never fails
+	for at := int64(0); at < benchDeviceSize && err == nil; at += int64(batch) {
+		if _, err = f.WriteAt(data, at); err == nil {
+			err = f.Sync()
+		}
+	}
+	took := time.Since(began)
+	if err != nil {
+		b.Fatal(err)
+	}
+	if err := errors.Join(f.Close(), os.Remove(name)); err != nil {
+		b.Fatal(err)
+	}
+	return benchDeviceSize / took.Seconds()
 }
 
 // startTgt serves a file on loopback with synchronous writes, a thread for each command, and large PDUs.
@@ -192,6 +234,9 @@ func BenchmarkISCSIBesideTgt(b *testing.B) {
 		rate, _ := load.measure(b, conn)
 		theirs = append(theirs, rate)
 	}
+	const chunk = 16 << 10
+	b.Logf("a bare loop appends and syncs %.0f chunks/s in batches of %d, and %.0f MiB/s in batches of 8 MiB",
+		appendRate(b, benchQueueDepth*chunk)/chunk, benchQueueDepth, appendRate(b, 8<<20)/(1<<20))
 	for i, ours := range measureDevice(b, 1) {
 		load, report := diskLoads[i], b.Logf
 		if ours < load.goal*theirs[i] {
