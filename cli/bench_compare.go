@@ -20,6 +20,7 @@ func newBenchCompare(s Surroundings, g *globals) *cobra.Command {
 		Short: "Measure ais beside MinIO, Garage and SeaweedFS on this machine",
 		Long: `Start each system in turn on loopback, run the same loads against it, and print Markdown tables of the medians.
 A system is ais, aisec (ais with ec=2+1), minio, garage or weed, followed by its number of nodes.
+bare and barec are a server that does only the unavoidable work, with two copies and with one.
 The data needs up to 10 GB in --dir and is removed afterwards. 'make compare' installs the other servers.`,
 		Example: `  ais bench compare --systems ais1,ais3 --rows get-4KiB,put-4KiB --rounds 1`,
 		Args:    cobra.NoArgs,
@@ -54,7 +55,7 @@ The data needs up to 10 GB in --dir and is removed afterwards. 'make compare' in
 	f.StringVar(&chart, "chart", "", "write a bar chart to this SVG file")
 	f.StringVar(&o.Dir, "dir", o.Dir, "directory on the disk to measure")
 	f.IntVar(&o.Port, "port", o.Port, "first port to use; each node takes ten")
-	f.StringVar(&o.Peers, "peers", o.Peers, "directory with the programs minio, garage and weed")
+	f.StringVar(&o.Peers, "peers", o.Peers, "directory with the programs minio, garage, weed and bare")
 	f.StringVar(&o.Program, "ais", "", "ais binary to measure (default: this one)")
 	return c
 }

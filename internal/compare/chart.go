@@ -25,14 +25,15 @@ const (
 // are scaled to the fastest system in their panel.
 func (r *Result) SVG() []byte {
 	var counts []int
-	for _, s := range r.systems {
+	shown := slices.DeleteFunc(slices.Clone(r.systems), system.isFloor)
+	for _, s := range shown {
 		counts = append(counts, s.nodes)
 	}
 	slices.Sort(counts)
 	var panels [][]system
 	lines := 0 // of one operation
 	for _, nodes := range slices.Compact(counts) {
-		panel := slices.DeleteFunc(slices.Clone(r.systems), func(s system) bool { return s.nodes != nodes })
+		panel := slices.DeleteFunc(slices.Clone(shown), func(s system) bool { return s.nodes != nodes })
 		panels, lines = append(panels, panel), max(lines, len(panel)+1)
 	}
 	top, rowHeight := 2*lineHeight, lines*lineHeight+lineHeight/2

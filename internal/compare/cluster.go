@@ -47,6 +47,8 @@ func (o *Options) program(s system) (string, error) {
 	name := o.Program
 	if s.isPeer() {
 		name = filepath.Join(o.Peers, s.product)
+	} else if s.isFloor() {
+		name = filepath.Join(o.Peers, "bare")
 	}
 	if _, err := os.Stat(name); err != nil {
 		return "", ais.Errorf(ais.NotFound, "%s is not installed ('make compare' installs the peers): %w", products[s.product], err)
@@ -89,7 +91,7 @@ func (c *cluster) address(offset int) string { return "127.0.0.1:" + strconv.Ito
 // start returns when the system has stored objects over all of its connections.
 func (c *cluster) start(ctx context.Context) error {
 	start := map[string]func(context.Context) error{"ais": c.startAIS, "aisec": c.startAIS,
-		"minio": c.startMinIO, "garage": c.startGarage, "weed": c.startSeaweedFS}[c.product]
+		"minio": c.startMinIO, "garage": c.startGarage, "weed": c.startSeaweedFS, "bare": c.startFloor, "barec": c.startFloor}[c.product]
 	if err := start(ctx); err != nil {
 		return err
 	}
@@ -201,7 +203,7 @@ func (c *cluster) stop() {
 	for _, s := range c.servers {
 		_ = s.cmd.Process.Signal(syscall.SIGTERM) // it may have ended
 		// `ais dev` limits the time itself, and must outlive its nodes.
-		if c.isPeer() {
+		if !c.isAIS() {
 			defer time.AfterFunc(stopMax, func() { _ = s.cmd.Process.Kill() }).Stop()
 		}
 	}

@@ -20,7 +20,7 @@ import (
 // Options describe a comparison. Start from Default.
 type Options struct {
 	Program  string   // the ais binary
-	Peers    string   // directory with minio, garage and weed
+	Peers    string   // directory with minio, garage, weed and bare
 	Dir      string   // on the disk to measure
 	Port     int      // the first of Ports ports on loopback
 	Systems  []string // a product and a node count, such as ais3
@@ -38,7 +38,7 @@ const nodesMax = 8
 // Default returns the options of the published comparison.
 func Default() Options {
 	o := Options{Peers: "bin/_tools/peers/bin", Dir: ".", Port: 19000, Rounds: 3, Duration: 3 * time.Second, Progress: io.Discard,
-		Systems: []string{"ais1", "minio1", "ais3", "minio3", "garage3", "weed3", "aisec3"}}
+		Systems: []string{"ais1", "minio1", "ais3", "minio3", "garage3", "weed3", "aisec3", "bare1", "bare3", "barec3"}}
 	for _, r := range rows {
 		o.Rows = append(o.Rows, r.name)
 	}
@@ -60,7 +60,7 @@ var rows = []row{
 	{"put-4KiB", "new-small/", bench.Put, 4 << 10, 1 << 30, 16},
 	{"get-1MiB", "medium/", bench.Get, 1 << 20, 150, 16},
 	{"put-1MiB", "new-medium/", bench.Put, 1 << 20, 1 << 30, 16},
-	{"get-64MiB", "large/", bench.Get, 64 << 20, 6, 4},
+	{"get-64MiB", "large/", bench.Get, 64 << 20, 12, 4},
 	{"put-64MiB", "new-large/", bench.Put, 64 << 20, 1 << 30, 4},
 }
 
@@ -77,11 +77,14 @@ type system struct {
 	nodes   int
 }
 
-var products = map[string]string{"ais": "ais", "aisec": "ais, erasure-coded", "minio": "MinIO", "garage": "Garage", "weed": "SeaweedFS"}
+var products = map[string]string{"ais": "ais", "aisec": "ais, erasure-coded", "minio": "MinIO", "garage": "Garage", "weed": "SeaweedFS",
+	"bare": "the bare server", "barec": "the bare server"}
 
 func (s system) String() string { return s.product + strconv.Itoa(s.nodes) }
 
-func (s system) isPeer() bool { return s.product != "ais" && s.product != "aisec" }
+func (s system) isAIS() bool { return s.product == "ais" || s.product == "aisec" }
+
+func (s system) isPeer() bool { return !s.isAIS() && !s.isFloor() }
 
 func parseSystem(name string) (system, error) {
 	product := strings.TrimRight(name, "0123456789")
@@ -89,7 +92,7 @@ func parseSystem(name string) (system, error) {
 	s := system{product, nodes}
 	switch {
 	case err != nil || products[product] == "" || nodes < 1 || nodes > nodesMax || s.String() != name:
-		return s, ais.Errorf(ais.Invalid, "system %q: want ais, aisec, minio, garage or weed, followed by 1 to %d nodes, such as ais3", name, nodesMax)
+		return s, ais.Errorf(ais.Invalid, "system %q: want ais, aisec, minio, garage, weed, bare or barec, followed by 1 to %d nodes, such as ais3", name, nodesMax)
 	case product == "aisec" && nodes < 3:
 		return s, ais.Errorf(ais.Invalid, "system %s: ec=2+1 needs at least three nodes", name)
 	}
@@ -191,6 +194,9 @@ func (o *Options) measure(ctx context.Context, s system, loads []row, result *Re
 	}
 	stored := map[string]bool{}
 	for _, r := range loads {
+		if s.isFloor() && r.op == bench.List {
+			continue
+		}
 		p := c.plan(r)
 		if r.op != bench.Put && !stored[r.prefix] {
 			if err := c.store(ctx, p); err != nil {

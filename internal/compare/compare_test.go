@@ -54,6 +54,28 @@ func TestTables(t *testing.T) {
 	}
 }
 
+func TestFloorTables(t *testing.T) {
+	r := exampleResult(t)
+	chart := r.SVG()
+	r.systems = append(r.systems, system{"bare", 1}, system{"bare", 3}, system{"barec", 3})
+	for name, cpu := range map[string]float64{"bare1": 5, "bare3": 10, "barec3": 16} {
+		r.Samples = append(r.Samples, Sample{name, "get-4KiB", &bench.Report{OpsPerSecond: 24000, ServerCPUPerOp: cpu}})
+	}
+	got := r.Markdown()
+	for _, want := range []string{
+		"| GET 4 KiB | 12,000 | 3,000 SeaweedFS | 4.00 |", // the bare server is no peer
+		"| GET 4 KiB | 24,000 | 8.00 | 0.50 | 10 µs | 5 µs | 2.00 | 1.25 |\n",
+		"| GET 4 KiB | 16 µs | 10 µs | 1.60 | 1.20 |\n",
+	} {
+		if !strings.Contains(got, want) {
+			t.Errorf("%q is missing from\n%s", want, got)
+		}
+	}
+	if !slices.Equal(r.SVG(), chart) {
+		t.Error("the chart shows the bare server")
+	}
+}
+
 func TestChartScalesBarsToTheFastest(t *testing.T) {
 	var chart struct {
 		Bars []struct {

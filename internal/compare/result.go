@@ -75,6 +75,10 @@ func (r *Result) Markdown() string {
 			out += r.againstPeers(s) + r.againstDisk(s)
 		case "aisec":
 			out += r.againstCopies(s)
+		case "bare":
+			out += r.againstFloor(s) + r.againstDisk(s)
+		case "barec":
+			out += r.codedFloor(s)
 		}
 	}
 	return out + r.allFigures()
@@ -116,7 +120,7 @@ func (r *Result) againstDisk(s system) string {
 			lines = append(lines, []string{of.title(), number(payload), number(written), fmt.Sprintf("%.0f %%", 100*written/median(r.DiskMBPerSecond))})
 		}
 	}
-	return table(counted(s.nodes, "node")+", against the disk", []string{"operation", "MB/s from clients", "MB/s to the disk", "of its synced write rate"}, lines)
+	return table(counted(s.nodes, "node")+", "+products[s.product]+" against the disk", []string{"operation", "MB/s from clients", "MB/s to the disk", "of its synced write rate"}, lines)
 }
 
 func (r *Result) againstCopies(s system) string {
@@ -135,6 +139,9 @@ func (r *Result) allFigures() string {
 	var lines [][]string
 	for _, of := range r.rows {
 		for _, s := range r.systems {
+			if s.isFloor() && of.op == bench.List {
+				continue
+			}
 			f := r.figures(s, of)
 			line := []string{of.title(), s.String(), number(f.rate), number(f.slowest) + " to " + number(f.fastest), duration(f.p99), duration(f.cpu), strconv.FormatInt(f.failed, 10)}
 			if f.rate == 0 {

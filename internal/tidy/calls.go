@@ -47,7 +47,7 @@ var bans = []ban{
 	{What: "net/http.HandleFunc", Instead: "a mux of one's own"},
 	{What: "net/http.ListenAndServe", Instead: "package front"},
 	{What: "net/http.NewRequest", Instead: "http.NewRequestWithContext", Tests: true},
-	{What: "os.Exit", Instead: "an error: only main exits", But: []string{"cmd/ais"}, Tests: true},
+	{What: "os.Exit", Instead: "an error: only main exits", But: []string{"cmd/ais", "internal/compare/bare"}, Tests: true},
 	{What: "os.Getenv", Instead: "a Config field", But: []string{"cmd/ais", "cli", "node", "internal/prereq"}, Tests: true},
 	{What: "os.LookupEnv", Instead: "a Config field", But: []string{"cmd/ais", "cli", "node"}, Tests: true},
 	{What: "github.com/prometheus/client_golang/prometheus.DefaultGatherer", Instead: "a registry that is passed in"},

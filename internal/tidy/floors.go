@@ -119,6 +119,7 @@ var Floors = []Package{
 	{Path: "bench", Floor: 7, Says: "A load generator for any S3 endpoint."},
 	{Path: "cli", Floor: 7, Siblings: []string{"bench", "drill", "internal/compare", "sim", "thrash"}, Says: "The commands."},
 	{Path: "internal/compare", Floor: 7, Siblings: []string{"bench"}, Says: "Measures ais beside other S3 servers."},
+	{Path: "internal/compare/bare", Floor: 7, Only: []int{0, 1}, Says: "A server that does only the work that no cluster can avoid."},
 	{Path: "cmd/ais", Floor: 7, Siblings: []string{"cli", "bench"}, Says: "A main of a few lines."},
 	{Path: "sim", Floor: 7, Says: "A whole cluster in one goroutine under simulated faults, held to its rules."},
 	{Path: "drill", Floor: 7, Says: "Jobs with their runners in one goroutine under faults, held to their rules."},
