@@ -26,6 +26,9 @@ type slotSurvey struct {
 // Holdings reports which slots this target holds, and which coded sets and damaged objects each bucket has here.
 func (t *Target) Holdings() *tolerance.Report {
 	m, replicas := t.surveySlots()
+	if m != t.cluster.Load() { // a survey pauses for clients, and one of an older map is incomplete
+		m, replicas = t.surveySlots()
+	}
 	r := &tolerance.Report{Node: t.opt.Self, Map: m.Version(), Cut: m.Cut(), Replicas: replicas,
 		Sets: map[ais.BucketID][]ais.SetID{}, Lost: map[ais.BucketID]int{}}
 	for _, st := range t.openStores() {
