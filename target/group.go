@@ -41,11 +41,12 @@ type write struct {
 	again  map[member]time.Time // when a copy that failed is tried again
 	silent map[member]bool      // whose last answer was none; an error is an answer
 	wait   map[member]time.Duration
-	round  atomic.Int64 // grows with each tenure: answers of earlier ones do not count; -1: it has ended
-	m      *cmap.Map    // names the processes of the group: what a former one had, the next may have lost; guarded by s.mu
-	local  bool         // it is durable in lead
-	full   atomic.Bool  // a copy has no room
-	resent bool         // a copy was sent the payload
+	round  atomic.Int64             // grows with each tenure: answers of earlier ones do not count; -1: it has ended
+	m      *cmap.Map                // that lives is of; guarded by s.mu
+	lives  map[ais.NodeID]ais.Epoch // the processes of the group: what a former one had, the next may have lost
+	local  bool                     // it is durable in lead
+	full   atomic.Bool              // a copy has no room
+	resent bool                     // a copy was sent the payload
 }
 
 // member is one that must have a write: a node, or further local copies of this one.
@@ -224,18 +225,20 @@ func (w *write) enlist() error {
 // sameLives reports whether the members of the group are the processes that they were, and notes them. s.mu is held,
 // and the slot fresh.
 func (w *write) sameLives() bool {
-	old := w.m
-	if w.m = w.s.m; old == nil || old == w.m {
+	if w.m == w.s.m {
 		return true
 	}
 	same := true
+	lives := map[ais.NodeID]ais.Epoch{}
 	for _, id := range w.tn.standing().Group() {
-		if n, ok := w.m.Node(id); ok {
-			if was, known := old.Node(id); known && was.Epoch != n.Epoch {
+		if n, ok := w.s.m.Node(id); ok {
+			lives[id] = n.Epoch
+			if was, known := w.lives[id]; known && was != n.Epoch {
 				same = false
 			}
 		}
 	}
+	w.m, w.lives = w.s.m, lives
 	return same
 }
 
