@@ -274,22 +274,17 @@ func (h *Handler) changeDevice(w http.ResponseWriter, r *http.Request) error {
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
-	_, d, err := h.deviceOf(r)
-	if err != nil {
-		return err
-	}
-	update := control.DeviceUpdate{ID: d.ID, Revision: d.Revision, Size: *cmp.Or(in.Size, &d.Size), Access: d.Access}
-	if in.Initiators != nil {
-		update.Access.Initiators = initiatorNames(*in.Initiators)
-	}
-	chap := in.CHAPUser != nil || in.CHAPSecret != ""
-	if chap {
-		if err := h.setCHAP(r.Context(), &update.Access, d.Serial, *cmp.Or(in.CHAPUser, &d.Access.CHAPUser), in.CHAPSecret); err != nil {
+	var d *control.Device
+	for try := 1; ; try++ {
+		var err error
+		if _, d, err = h.deviceOf(r); err != nil {
 			return err
 		}
-	}
-	if chap || in.Size != nil || in.Initiators != nil {
-		if err := h.propose(r, update); err != nil {
+		if err = h.updateDevice(r, d, &in); err == nil {
+			break
+		}
+		// Jobs change the device too, for example when they finish trimming a snapshot.
+		if !ais.IsKind(err, ais.Precondition) || try == changeTries {
 			return err
 		}
 	}
@@ -299,6 +294,22 @@ func (h *Handler) changeDevice(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	return h.answerDevice(w, http.StatusOK, d.ID)
+}
+
+// updateDevice applies a change of size or access. It fails with Precondition if d is not the current record.
+func (h *Handler) updateDevice(r *http.Request, d *control.Device, in *DeviceChange) error {
+	update := control.DeviceUpdate{ID: d.ID, Revision: d.Revision, Size: *cmp.Or(in.Size, &d.Size), Access: d.Access}
+	if in.Initiators != nil {
+		update.Access.Initiators = initiatorNames(*in.Initiators)
+	}
+	if in.CHAPUser != nil || in.CHAPSecret != "" {
+		if err := h.setCHAP(r.Context(), &update.Access, d.Serial, *cmp.Or(in.CHAPUser, &d.Access.CHAPUser), in.CHAPSecret); err != nil {
+			return err
+		}
+	} else if in.Size == nil && in.Initiators == nil {
+		return nil
+	}
+	return h.propose(r, update)
 }
 
 func (h *Handler) deleteDevice(w http.ResponseWriter, r *http.Request) error {

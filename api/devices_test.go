@@ -14,10 +14,18 @@ import (
 	"github.com/ais/ais/internal/tolerance"
 )
 
-// usedDevices has a session on every device.
-type usedDevices struct{}
+// usedDevices has a session on every device. Its trim jobs end while a secret is being sealed.
+type usedDevices struct{ state *control.Memory }
 
-func (usedDevices) Seal(_ context.Context, serial, _ string) ([]byte, error) {
+func (u usedDevices) Seal(ctx context.Context, serial, _ string) ([]byte, error) {
+	for _, d := range u.state.View().Devices() {
+		if d.Untrimmed == 0 {
+			continue
+		}
+		if _, _, err := u.state.Propose(ctx, control.DeviceStep{ID: d.ID, Step: control.StepTrimmed, Seen: d.Untrimmed}); err != nil {
+			return nil, err
+		}
+	}
 	return []byte(serial), nil
 }
 
@@ -82,6 +90,18 @@ func TestDeviceURLsNameThePortalSetting(t *testing.T) {
 	s.enableDevices(t)
 	s.fleet.propose(t, control.ConfigSet{Values: map[string]string{string(control.BlockPortal): "vip:3260"}})
 	s.wantReply(t, "POST", "/v1/devices", `{"name":"vm","size":4096}`, http.StatusCreated, `"url":"iscsi://vip:3260/`)
+}
+
+func TestDeviceChangeSurvivesTheEndOfAJob(t *testing.T) {
+	s := start(t)
+	s.enableDevices(t)
+	s.wantReply(t, "POST", "/v1/devices", `{"name":"vm","size":4096}`, http.StatusCreated, "")
+	s.wantReply(t, "POST", "/v1/devices/vm/snapshots", `{"name":"s"}`, http.StatusCreated, "")
+	s.wantReply(t, "DELETE", "/v1/devices/vm/snapshots/s?force=true", "", http.StatusNoContent, "")
+	s.wantReply(t, "PATCH", "/v1/devices/vm", `{"size":8192,"chap_user":"u","chap_secret":"hidden-secret"}`, http.StatusOK, `"size":8192`)
+	if d := s.state.View().Devices()[0]; d.Untrimmed != 0 || d.Access.CHAPUser != "u" {
+		t.Errorf("got %+v, want the job's step and the change", d)
+	}
 }
 
 func TestDevicesAreForRoot(t *testing.T) {
