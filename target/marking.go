@@ -71,6 +71,25 @@ func (k *marking) flush(ctx context.Context) {
 	t := k.t
 	t.untaken.marking.Add(1)
 	defer t.untaken.marking.Add(-1)
+	k.write(ctx)
+	t.fills.done(k.slots.Count())
+	t.marks.Add(1)
+	t.recovered(ctx, &k.slots)
+	classes := t.classes()
+	for slot := range k.slots.All() {
+		t.advance(slot, classes, k.since[slot])
+	}
+	clear(k.since)
+	clear(k.above)
+	k.slots, k.n = ais.SlotSet{}, 0
+}
+
+// write marks the slots that are still where they were filled. No slot switches its mountpath meanwhile: the resilver would
+// carry the mark to the new one without the last records, or leave it behind without any.
+func (k *marking) write(ctx context.Context) {
+	t := k.t
+	t.turning.Lock()
+	defer t.turning.Unlock()
 	most := t.copiesMost()
 	type markOn struct {
 		mount *mount
@@ -111,16 +130,6 @@ func (k *marking) flush(ctx context.Context) {
 			t.opt.Logger.Warn("cannot mark slots as in sync", "mountpath", key.mount.path.Dir, "err", err)
 		}
 	}
-	t.fills.done(k.slots.Count())
-	t.marks.Add(1)
-	t.recovered(ctx, &k.slots)
-	classes := t.classes()
-	for slot := range k.slots.All() {
-		t.advance(slot, classes, k.since[slot])
-	}
-	clear(k.since)
-	clear(k.above)
-	k.slots, k.n = ais.SlotSet{}, 0
 }
 
 // says reports whether the mark of local copy j says already that it is whole for counts of copies above one. It stays then: it may

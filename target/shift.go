@@ -27,9 +27,9 @@ type shift struct {
 	lacks   []lack
 	// back: mountpaths that are back hold something of the slot that nobody else here has. What they hold is brought
 	// together with what came since.
-	back  bool
-	after map[brought]ais.Stamp // of back slots: all up to it was brought
-	had   ais.MapVersion        // of back slots: since when the first new place had lost nothing, before anything was brought
+	back   bool
+	merged map[brought]merged // of back slots
+	had    ais.MapVersion     // of back slots: since when the first new place had lost nothing, before anything was brought
 }
 
 // mostOf is the highest of some counts of copies, at least 1.
@@ -187,35 +187,20 @@ func (t *Target) cleanFor(ctx context.Context, x *shift, to *mount) error {
 // bringTogether joins what a mountpath that is back held of a slot with what has come since: on the newer of the two, put if
 // newer. Where the slot is to lie on the one that is back, the little that is new goes there.
 func (t *Target) bringTogether(ctx context.Context, x *shift) error {
-	if x.after == nil {
+	if x.merged == nil {
 		first, err := x.to[0].serving()
 		if err != nil {
 			return err
 		}
-		x.after, x.had = map[brought]ais.Stamp{}, first.Since(x.slot)
+		x.merged, x.had = map[brought]merged{}, first.Since(x.slot)
 	}
 	for _, pair := range t.together(x) {
 		for class := 1; class <= ais.CopiesMax; class++ {
 			if pair.from.HeldCounts()&(1<<class) == 0 {
 				continue
 			}
-			key := brought{pair.from, lack{pair.to, class}}
-			st, err := pair.to.serving()
-			if err != nil {
+			if err := t.merge(ctx, x, brought{pair.from, lack{pair.to, class}}); err != nil {
 				return err
-			}
-			for more := true; more; {
-				var items []volume.Item
-				if items, more, err = pair.from.Log(x.slot, uint8(class), x.after[key], copyItems); err != nil {
-					return err
-				}
-				if len(items) == 0 {
-					break
-				}
-				if err := t.copyItemsTo(ctx, pair.from, st, items, false); err != nil {
-					return err
-				}
-				x.after[key] = items[len(items)-1].Modified
 			}
 		}
 	}

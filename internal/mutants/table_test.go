@@ -45,6 +45,10 @@ func table() []mutation {
 			"target/look.go", edits{"newest != nil && it.Modified.Less(newest.Modified)": "newest != nil && false"}},
 		{"a backfill does not resume at the watermark of records that were given up", "target", "TestNodeThatRegainsItsRankGetsTheRecordsThatItGaveUp",
 			"target/slotfill.go", edits{"marked.Version() >= f.m.Settled() ||": "true ||"}},
+		{"a returning disk gets what was backfilled during its merge", "target", "TestReturningDiskGetsRecordsBackfilledDuringItsMerge",
+			"target/mergedisks.go", edits{"sameRecords(last.from, before) &&": "last.from.Count > 0 &&"}},
+		{"a slot is not marked while it switches its disk", "target", "TestSlotIsNotMarkedWhileItSwitchesItsDisk",
+			"target/marking.go", edits{"t.turning.Lock()\n\tdefer t.turning.Unlock()": ""}},
 		{"restored disks are not in sync", "target", "TestRestoredDisksAreNotTrusted",
 			"target/ground.go", edits{"if mark.Version <= g.restoredAt() {": "if false {"}},
 
