@@ -173,6 +173,9 @@ func (c *citizen) start() {
 	} {
 		c.life.Go(func() { _ = run(ctx) }) // what a crash breaks, breaks
 	}
+	if w.beside != nil {
+		c.life.Go(func() { w.beside(ctx, c, target) })
+	}
 }
 
 func (c *citizen) newID() (uint64, error) {

@@ -465,6 +465,7 @@ func (t *Target) compareWith(ctx context.Context, m *cmap.Map, id ais.NodeID, sl
 		for _, slot := range part {
 			if !reply.Lacking.Has(slot) && t.holdsSame(m, slot, classes, id, theirs[slot]) {
 				same.Add(slot)
+				t.adoptWatermarks(m, slot, id, theirs[slot])
 			}
 		}
 	}

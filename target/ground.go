@@ -99,6 +99,11 @@ func (g *ground) missed(slot ais.Slot) (since ais.MapVersion, ok bool) {
 	return since, ok
 }
 
+// missedOn reports whether a mountpath was lost with something of a slot, and has not been merged with the others since.
+func (g *ground) missedOn(m *mount, slot ais.Slot) bool {
+	return slices.ContainsFunc(g.arrangement.Missed, func(x mountpath.Missed) bool { return x.Mountpath == m.path.ID && x.Slots.Has(slot) })
+}
+
 // outdated reports whether a mark of a slot says how a mountpath stood before it was lost, which was not brought together
 // with what has come since.
 func (g *ground) outdated(m *mount, slot ais.Slot, mark volume.Mark) bool {

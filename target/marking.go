@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -108,9 +109,9 @@ func (k *marking) write(ctx context.Context) {
 			}
 			above := index
 			if j > 0 {
-				above = t.placement(k.m).LocalPlace(slot, j)
+				above = max(t.placement(k.m).LocalPlace(slot, j), cmp.Or(t.narrowed.to, k.m).LocalPlace(slot, t.opt.Self, j))
 			}
-			if above = max(above, k.above[slot]); k.says(slot, j, mount, above) {
+			if above = max(above, k.above[slot]); k.says(slot, j, mount, above) || k.awaitsMerge(slot, mount) {
 				continue
 			}
 			key := markOn{mount, above}
@@ -137,4 +138,15 @@ func (k *marking) write(ctx context.Context) {
 func (k *marking) says(slot ais.Slot, j int, on *mount, above int) bool {
 	st := on.store.Load()
 	return st != nil && k.t.mountReach(k.m, k.t.placement(k.m).Groups(slot, ais.CopiesMax), slot, j, on, st) <= above
+}
+
+// awaitsMerge reports whether a mountpath has returned with a mark for counts that this backfill could not fill. That mark
+// must stay: after the merge it is the only proof that the target has those records.
+func (k *marking) awaitsMerge(slot ais.Slot, on *mount) bool {
+	st := on.store.Load()
+	if st == nil {
+		return false
+	}
+	mark, ok := st.Mark(slot)
+	return ok && int(mark.Above) < k.above[slot] && k.ground.missedOn(on, slot)
 }

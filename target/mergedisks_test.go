@@ -1,9 +1,11 @@
 package target
 
 import (
+	"sync/atomic"
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/transport"
 )
 
@@ -58,4 +60,38 @@ func TestSlotIsNotMarkedWhileItSwitchesItsDisk(t *testing.T) {
 		s.settleMap()
 		s.wantConverged("old", 3, 2)
 	})
+}
+
+// The first disk returns, but the second fails before the two are merged. Until it returns too, nobody can vouch for the slot.
+func TestDisksThatFailInTurnAreAWitnessOnceBothAreBack(t *testing.T) {
+	runScript(t, 1, 1, func(s *script) {
+		var merging atomic.Bool
+		merging.Store(true)
+		s.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) { o.Resilvering = merging.Load }
+		s.nodes[1].crash(disk.LoseAll)
+		s.revive(1)
+		s.settleMap()
+		node := s.nodes[1].target
+		enable := func(id ais.MountpathID) {
+			if err := node.Enable(s.ctx, id, ""); err != nil {
+				t.Fatal(err)
+			}
+		}
+		first := node.mountsOf(s.slot(s.key))[0].path.ID
+		if err := node.Retire(s.ctx, first, false, false); err != nil { // once it has given the slot up, only a mark can vouch for it
+			t.Fatal(err)
+		}
+		s.sleep(2 * fillLater)
+		enable(first)
+		s.sleep(2 * fillLater)
+		merging.Store(false)
+		enable(s.loseFirstDisk(1))
+		second := s.loseFirstDisk(1)
+		s.addNode()
+		enable(second)
+		merging.Store(true)
+		s.sleep(2 * fillLater)
+		s.settleMap()
+		s.wantConverged("old", 2)
+	}, 2)
 }

@@ -119,11 +119,12 @@ func (r *resilvering) failed(slot ais.Slot, err error) {
 // runResilver moves slots to the mountpaths on which they are to lie, whenever some do not, and takes those out of
 // service that are to go and are empty.
 func (t *Target) runResilver(ctx context.Context) {
-	again := resilverAgain
+	again, swept := resilverAgain, true
 	for ctx.Err() == nil {
 		changed := t.news.next()
 		g := t.ground.Load()
 		astray := g.astray()
+		swept = swept && astray.Count() == 0
 		wait := time.Duration(0)
 		switch {
 		case !t.begun.Load() || t.unborn.Load():
@@ -141,6 +142,14 @@ func (t *Target) runResilver(ctx context.Context) {
 				t.news.tell()
 			}
 			wait = fillLater
+		case !swept: // a change of plan leaves copies behind that never became a slot's location
+			t.applying.Lock()
+			err := t.sweep(ctx, t.cluster.Load())
+			t.applying.Unlock()
+			if swept = true; err != nil && ctx.Err() == nil {
+				t.opt.Logger.Error("cannot drop the data of moved slots", "err", err)
+			}
+			continue
 		default:
 			any, full := t.retireEmpty(ctx)
 			if any {

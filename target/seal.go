@@ -167,12 +167,13 @@ func (t *Target) beginning() error {
 // after that one, so all it holds came under older ones.
 func (t *Target) giveUp(ctx context.Context, m *cmap.Map) error {
 	settled := ais.MapVersion(replica.MomentOf(m.Generation(), m.Settled()))
-	if m.Settled() == 0 {
-		return nil
-	}
 	// What is brought to a mountpath counts from the moment in which its slot is turned over: no slot may be between the two.
 	t.turning.Lock()
 	defer t.turning.Unlock()
+	narrowing := t.narrowMarks(ctx, m)
+	if m.Settled() == 0 {
+		return narrowing
+	}
 	mounts := t.mounts()
 	errs := make([]error, len(mounts))
 	var disks sync.WaitGroup // at once: whoever goes by the map waits for it
@@ -183,7 +184,7 @@ func (t *Target) giveUp(ctx context.Context, m *cmap.Map) error {
 	}
 	disks.Wait()
 	t.marks.Add(1)
-	return errors.Join(errs...)
+	return errors.Join(append(errs, narrowing)...)
 }
 
 func (t *Target) giveUpOn(ctx context.Context, mount *mount, st *volume.Store, m *cmap.Map) error {

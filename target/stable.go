@@ -2,6 +2,7 @@ package target
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -149,6 +150,16 @@ func (t *Target) stableHere(s *slotState, class int) {
 			if newest, err := st.Newest(s.slot, uint8(class)); err == nil {
 				st.SetStable(s.slot, uint8(class), newest)
 			}
+		}
+	}
+}
+
+// adoptWatermarks takes the commit watermarks of a slot from its home, which has the same records. The home sends them
+// once under each map, and this replica has ignored them if it was not in sync then.
+func (t *Target) adoptWatermarks(m *cmap.Map, slot ais.Slot, from ais.NodeID, states map[int]replica.SlotState) {
+	for class, state := range states {
+		if group := m.Group(slot, class); len(group) > 0 && group[0] == from && slices.Contains(group, t.opt.Self) && slices.Contains(t.classes(), class) {
+			t.setStable(t.locals(m, slot, class), slot, state.Copies, state.Stable)
 		}
 	}
 }

@@ -100,12 +100,13 @@ type Target struct {
 	arranging    turn            // one change of the mountpaths at a time
 	arrangedAt   ais.MapVersion  // the last map under which slots changed mountpaths; guarded by arranging
 	turning      turn            // held while slots are turned over to other mountpaths; taken after arranging
+	narrowed     narrowed        // guarded by turning
 	switching    sync.RWMutex    // held for writing while slots change their mountpaths; by who reads several together
 	unborn       atomic.Bool     // the map does not know this life of the target yet, and something was lost before it
 	regained     regained        // of slots that were brought together: what no record says
 	resilver     resilvering
 	begun        atomic.Bool // what was to be given up at the start is
-	applying     sync.Mutex  // one map at a time
+	applying     turn        // one map at a time
 	cluster      atomic.Pointer[cmap.Map]
 	slots        *slotTable
 	scope        []ais.Slot    // all of them
@@ -150,7 +151,7 @@ func Open(ctx context.Context, opt Options) (*Target, error) {
 		opt.Now = time.Now
 	}
 	t := &Target{opt: opt, life: context.WithoutCancel(ctx), slots: &slotTable{}, stuck: make(chan *write, stuckMax), hurts: make(chan hurt, hurtsMax),
-		arranging: make(turn, 1), turning: make(turn, 1),
+		applying: make(turn, 1), arranging: make(turn, 1), turning: make(turn, 1),
 		clock: volume.NewClock(opt.Disks.Target(), opt.Disks.Epoch(), uint16(opt.Map.Generation()), uint64(opt.Map.Version()))}
 	t.scope = opt.few
 	if t.scope == nil {

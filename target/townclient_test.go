@@ -386,6 +386,9 @@ func (c *client) outcome(a act, called int64, sent bool, err error) {
 func (c *client) key() (*ais.Bucket, string, string) {
 	b := c.w.bucket[c.rng.IntN(len(c.w.bucket))]
 	name := c.w.keys[c.rng.IntN(len(c.w.keys))]
+	if c.w.hot > 0 && c.rng.IntN(4) > 0 {
+		name = c.w.keys[c.rng.IntN(c.w.hot)]
+	}
 	return b, name, b.Name + "/" + name
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/volume"
 )
 
 // nemesis does so many evil things to a town. Joins and leaves are the commonest.
@@ -239,12 +240,34 @@ func (w *town) audit() {
 			}
 		}
 		for _, d := range all {
-			if d != want {
+			if d != want && !w.differOnlyInTombstones(group, k.slot, k.copies) {
 				w.t.Errorf("the copies of slot %d (copies %d, group %v) differ: %v%s", k.slot, k.copies, group, all, w.contents(group, k.slot, k.copies))
 				break
 			}
 		}
 	}
+}
+
+// differOnlyInTombstones reports whether a purge explains why the copies of a slot differ: each replica purges alone.
+func (w *town) differOnlyInTombstones(group []ais.NodeID, slot ais.Slot, copies int) bool {
+	distinct := map[string]bool{}
+	for _, id := range group {
+		t := w.nodes[id].target
+		for _, m := range t.locals(t.Map(), slot, copies) {
+			items, _, err := m.store.Load().Log(slot, uint8(copies), ais.Stamp{}, 1000)
+			if err != nil {
+				return false
+			}
+			text := ""
+			for _, it := range items {
+				if it.Kind == volume.ItemEntry || it.Kind == volume.ItemMarker {
+					text += fmt.Sprint(it.Bucket, it.Name, it.Modified, ";")
+				}
+			}
+			distinct[text] = true
+		}
+	}
+	return time.Since(w.when[0]) > 2*purgeEvery && len(distinct) == 1
 }
 
 // contents is what the copies of a slot hold, for a failure.
@@ -301,6 +324,10 @@ func townKeys(n int) (keys []string) {
 }
 
 func runTown(t *testing.T, seed uint64, disks bool, extras ...func(*town, *rand.Rand) func()) {
+	runTownOf(t, seed, disks, townKeys(3), extras...)
+}
+
+func runTownOf(t *testing.T, seed uint64, disks bool, keys []string, extras ...func(*town, *rand.Rand) func()) {
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("seed %d does not replay exactly, because goroutine order varies. Repeat it until it fails:\n"+
@@ -310,7 +337,7 @@ func runTown(t *testing.T, seed uint64, disks bool, extras ...func(*town, *rand.
 	var h *history
 	synctest.Test(t, func(t *testing.T) {
 		rng := rand.New(rand.NewPCG(seed, 9))
-		w := newTown(t, seed, townKeys(3), []int{1 + rng.IntN(3), 2}[:1+rng.IntN(2)]...)
+		w := newTown(t, seed, keys, []int{1 + rng.IntN(3), 2}[:1+rng.IntN(2)]...)
 		h = &w.history
 		for _, b := range w.bucket {
 			for _, k := range w.keys {

@@ -16,17 +16,18 @@ const (
 
 // follower mirrors the ETags of a bucket from its change feed alone.
 type follower struct {
-	w      *town
-	b      *ais.Bucket
-	cursor string
-	mirror map[string]ais.ETag
+	w       *town
+	b       *ais.Bucket
+	cursor  string
+	mirror  map[string]ais.ETag
+	current time.Time // when it last reached the end, or began
 }
 
 // newFollower returns a reader of a bucket's feed. Targets need not know that it is on, except to retain tombstones.
 func (w *town) newFollower(of *ais.Bucket) *follower {
 	b := *of
 	feed.Restart(&b, time.Now())
-	return &follower{w: w, b: &b, mirror: map[string]ais.ETag{}}
+	return &follower{w: w, b: &b, mirror: map[string]ais.ETag{}, current: time.Now()}
 }
 
 // read makes one attempt at a page and applies it to the mirror.
@@ -78,7 +79,7 @@ func (f *follower) Part(ctx context.Context, home ais.NodeID, q feed.Query) (fee
 // follow reads the feed of a bucket to its end. By then the mirror is a read of every key, and enters the history as one.
 func (c *client) follow(b *ais.Bucket) error {
 	f := c.followers[b.ID]
-	if f == nil {
+	if f == nil || time.Since(f.current) > purgeEvery { // a town retains no tombstones for cursors
 		f = c.w.newFollower(b)
 		c.followers[b.ID] = f
 	}
@@ -91,6 +92,7 @@ func (c *client) follow(b *ais.Bucket) error {
 		if page.More {
 			continue
 		}
+		f.current = time.Now()
 		for _, name := range c.w.keys {
 			value := ""
 			if tag, ok := f.mirror[name]; ok {

@@ -139,7 +139,11 @@ func (t *Target) disksPicture() (text string) {
 			}
 		}
 	}
-	for slot := range g.astray().All() {
+	astray := g.astray()
+	for _, slot := range t.scope {
+		if !astray.Has(slot) {
+			continue
+		}
 		s := t.slots.at(slot)
 		text += fmt.Sprintf("\n  slot %d is astray: ready %v, writes %d, received %d, anew %d, staged %d, held still %v, busy %v, lies on", slot, s.ready, len(s.writes), len(s.received), s.anew, s.staged, s.shift != nil, s.busy())
 		for _, m := range t.heldOn(t.cluster.Load(), slot) {

@@ -155,18 +155,19 @@ func (w *town) forward(ctx context.Context, to ais.NodeID, r *Received) (Committ
 // TestTownOfPolicies is TestTown while the copy count of a bucket keeps changing, often before the last change has
 // finished, and with uploads that follow their slot.
 func TestTownOfPolicies(t *testing.T) {
-	changePolicies := func(w *town, rng *rand.Rand) func() {
-		w.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) { o.Forward = w.forward }
-		return func() {
-			for range 5 {
-				rest := time.Duration(rng.Int64N(int64(time.Second)))
-				w.convert(w.bucket[0], 1+rng.IntN(3), rest, 2*townLife)
-				w.sleep(2 * rest)
-			}
-		}
-	}
 	from, to := seeds(t, 4)
 	for seed := from; seed <= to; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { runTown(t, seed, seed%4 == 0, changePolicies) })
+	}
+}
+
+func changePolicies(w *town, rng *rand.Rand) func() {
+	w.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) { o.Forward = w.forward }
+	return func() {
+		for range 5 {
+			rest := time.Duration(rng.Int64N(int64(time.Second)))
+			w.convert(w.bucket[0], 1+rng.IntN(3), rest, 2*townLife)
+			w.sleep(2 * rest)
+		}
 	}
 }

@@ -49,6 +49,10 @@ func table() []mutation {
 			"target/mergedisks.go", edits{"sameRecords(last.from, before) &&": "last.from.Count > 0 &&"}},
 		{"a slot is not marked while it switches its disk", "target", "TestSlotIsNotMarkedWhileItSwitchesItsDisk",
 			"target/marking.go", edits{"t.turning.Lock()\n\tdefer t.turning.Unlock()": ""}},
+		{"a second local replica is not in sync for the counts that it has handed over", "target", "TestSecondDiskDoesNotVouchForCopiesThatItHandedOver",
+			"target/narrowmarks.go", edits{"if int(mark.Above) >= place {": "if place >= 0 {"}},
+		{"a returned disk keeps its mark until it is merged", "target", "TestDisksThatFailInTurnAreAWitnessOnceBothAreBack",
+			"target/marking.go", edits{"ok && int(mark.Above) < k.above[slot]": "false && ok && int(mark.Above) < k.above[slot]"}},
 		{"restored disks are not in sync", "target", "TestRestoredDisksAreNotTrusted",
 			"target/ground.go", edits{"if mark.Version <= g.restoredAt() {": "if false {"}},
 

@@ -1,0 +1,72 @@
+package target
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/replica"
+	"github.com/ais/ais/volume"
+)
+
+// narrowed is the last call of narrowMarks.
+type narrowed struct {
+	to   *cmap.Map // no later mark may claim more than this map allows, even if it was found under an older one
+	done bool
+}
+
+// narrowMarks limits the in-sync marks of further local replicas to the copy counts that they hold under m. When the
+// history is shortened, such a replica stops getting the records of the counts that other nodes have taken over. The map
+// cannot tell that later, and the loss of the first disk would make the old mark that of the whole target.
+// It must precede the use of m. t.turning is held.
+func (t *Target) narrowMarks(ctx context.Context, m *cmap.Map) error {
+	g, last := t.ground.Load(), t.narrowed.to
+	t.narrowed.to = m
+	if t.narrowed.done && last.Generation() == m.Generation() && last.Settled() == m.Settled() && last.Cut() == m.Cut() {
+		return nil
+	}
+	var errs []error
+	for _, on := range g.mounts {
+		st := on.store.Load()
+		if st == nil || len(g.mounts) == 1 {
+			continue
+		}
+		for mark, slots := range t.tooWide(g, m, on, st) {
+			errs = append(errs, st.SetMarks(ctx, mark, slots))
+			t.marks.Add(1)
+		}
+	}
+	err := errors.Join(errs...)
+	t.narrowed.done = err == nil
+	return err
+}
+
+// tooWide returns the slots whose marks on a mountpath claim too much, by the mark that they should have.
+func (t *Target) tooWide(g *ground, m *cmap.Map, on *mount, st *volume.Store) map[volume.Mark]*ais.SlotSet {
+	wide := map[volume.Mark]*ais.SlotSet{}
+	dropping := m.Settled() > 0 && st.LastSettled() < ais.MapVersion(replica.MomentOf(m.Generation(), m.Settled()))
+	for _, slot := range t.scope {
+		j := slices.Index(g.order(slot), on)
+		if j <= 0 {
+			continue
+		}
+		mark, ok := st.Mark(slot)
+		if !ok || g.missedOn(on, slot) {
+			continue // the mark of a disk that has returned describes the time before its loss
+		}
+		place := min(m.LocalPlace(slot, t.opt.Self, j), ais.CopiesMax)
+		if dropping {
+			place = max(place, t.settledPlace(m, slot, on))
+		}
+		if int(mark.Above) >= place {
+			continue
+		}
+		if mark.Above = uint8(place); wide[mark] == nil {
+			wide[mark] = &ais.SlotSet{}
+		}
+		wide[mark].Add(slot)
+	}
+	return wide
+}
