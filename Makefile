@@ -122,7 +122,7 @@ drills: ## simulate jobs under faults, 1,000 seeds per scenario; replay one with
 
 .PHONY: towns
 towns: ## simulate replication with crashing disks and other faults, for the seeds in TOWNS (1-500)
-	AIS_TOWN_SEEDS=$(TOWNS) go test -count=1 -timeout 2h -run '^TestTown(OfPolicies)?$$' ./target
+	AIS_TOWN_SEEDS=$(TOWNS) go test -count=1 -timeout 4h -run '^TestTown(OfPolicies|OfDisks|InSlowMotion)?$$' ./target
 
 .PHONY: small-clusters
 small-clusters: ## every sequence of up to three faults on 1 to 4 nodes; SAMPLE (k/n) runs every n-th from the k-th

@@ -14,10 +14,12 @@ const sectorSize = 512
 type sectors struct {
 	device uint32     // is part of every sector's content
 	values [][]uint32 // by sector: the last acknowledged or read value, then the later ones with an unknown outcome
+	// interrupted has, by sector, the writes with an unknown outcome since the last acknowledged one. Reads do not clear it.
+	interrupted [][]uint32
 }
 
 func newSectors(device uint32, count int) *sectors {
-	s := &sectors{device: device, values: make([][]uint32, count)}
+	s := &sectors{device: device, values: make([][]uint32, count), interrupted: make([][]uint32, count)}
 	for i := range s.values {
 		s.values[i] = []uint32{0}
 	}
@@ -25,9 +27,9 @@ func newSectors(device uint32, count int) *sectors {
 }
 
 func (s *sectors) clone() *sectors {
-	c := &sectors{device: s.device, values: make([][]uint32, len(s.values))}
+	c := &sectors{device: s.device, values: make([][]uint32, len(s.values)), interrupted: make([][]uint32, len(s.values))}
 	for i := range s.values {
-		c.values[i] = slices.Clone(s.values[i])
+		c.values[i], c.interrupted[i] = slices.Clone(s.values[i]), slices.Clone(s.interrupted[i])
 	}
 	return c
 }
@@ -51,7 +53,9 @@ func (s *sectors) fill(p []byte, first int, sequence uint32) {
 func (s *sectors) wrote(first, count int, sequence uint32, acknowledged bool) {
 	for i := first; i < first+count; i++ {
 		if acknowledged {
-			s.values[i] = s.values[i][:0]
+			s.values[i], s.interrupted[i] = s.values[i][:0], nil
+		} else {
+			s.interrupted[i] = append(s.interrupted[i], sequence)
 		}
 		s.values[i] = append(s.values[i], sequence)
 	}
@@ -74,7 +78,11 @@ func (s *sectors) check(p []byte, first int) *Violation {
 		case got != 0 && (allowed[0] == 0 || got > allowed[0]):
 			kind = Resurrected
 		}
-		return &Violation{Kind: kind, Message: fmt.Sprintf("sector %d holds write %d, want one of %d (0 is zeros)", i, got, allowed)}
+		message := fmt.Sprintf("sector %d holds write %d, want one of %d (0 is zeros)", i, got, allowed)
+		if slices.Contains(s.interrupted[i], got) {
+			message += "; that write was interrupted, and no acknowledged one has followed it"
+		}
+		return &Violation{Kind: kind, Message: message}
 	}
 	return nil
 }

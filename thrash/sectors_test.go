@@ -1,6 +1,9 @@
 package thrash
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestSectors(t *testing.T) {
 	type step struct {
@@ -31,6 +34,9 @@ func TestSectors(t *testing.T) {
 			s.fill(p, 1, x.sequence)
 			if v := s.check(p, 1); v != nil {
 				got = v.Kind
+				if strings.Contains(v.Message, "interrupted") != (name == "lands after a read") {
+					t.Errorf("%s: got the message %q", name, v.Message)
+				}
 			}
 		}
 		if got != c.want {
