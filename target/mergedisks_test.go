@@ -1,6 +1,7 @@
 package target
 
 import (
+	"errors"
 	"sync/atomic"
 	"testing"
 
@@ -94,4 +95,23 @@ func TestDisksThatFailInTurnAreAWitnessOnceBothAreBack(t *testing.T) {
 		s.settleMap()
 		s.wantConverged("old", 2)
 	}, 2)
+}
+
+// The write was on the disk that stood in, and that disk is gone for good. Node 2 still has it.
+func TestReturningDiskDoesNotVouchForAForgottenStandIn(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		s.mounts = []string{"/mnt/a", "/mnt/b", "/mnt/c"}
+		s.addNode()
+		s.settleMap()
+		s.fill(false)
+		home, first := s.nodes[3].target, s.loseFirstDisk(3)
+		s.wantAcknowledged(s.startPut(3, "new"))
+		if err := errors.Join(home.Forget(s.ctx, s.loseFirstDisk(3)), home.Enable(s.ctx, first, "")); err != nil {
+			t.Fatal(err)
+		}
+		s.sleep(2 * fillLater)
+		s.wantValue("new", 3)
+		s.settleMap()
+		s.wantConverged("new", 3, 2)
+	})
 }

@@ -440,6 +440,9 @@ func (t *Target) markTogether(x *shift) (mark volume.Mark, ok bool) {
 		}
 	}
 	mark.Doubt = mark.Doubt || !t.nobodyElse(x)
+	if since, forgotten := t.ground.Load().forgotten(x.slot); forgotten && mark.Version <= since {
+		mark.Above = ais.CopiesMax // one part is gone for good; this also replaces the mark of a disk that has returned
+	}
 	return mark, ok
 }
 

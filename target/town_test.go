@@ -49,6 +49,7 @@ type town struct {
 	disks    bool          // targets have three mountpaths each
 	asked    func()        // called when a target asks how to fill, if it is set
 	history  history
+	acked    acknowledged
 
 	// Set before the first node joins:
 	mounts []string                                                      // of every target, if not nil

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sort"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/anishathalye/porcupine"
@@ -430,14 +431,19 @@ func (c *client) put() {
 		return ais.Attributes{ETag: tagOf([]byte(value)), Tags: townTags(value)}, nil
 	}
 	called := c.w.history.now()
+	var stamp atomic.Pointer[ais.Stamp]
 	sent, err := c.write(b, name, func(ctx context.Context, t *Target) error {
 		p := *q
 		p.Body = bytes.NewReader(data)
-		_, err := t.Put(ctx, &p)
+		o, err := t.Put(ctx, &p)
+		if err == nil {
+			stamp.Store(&o.Modified)
+		}
 		return err
 	})
 	c.outcome(act{key: key, kind: "put", value: value, cond: text}, called, sent, err)
 	if err == nil {
+		c.w.noteAcknowledged(b, name, *stamp.Load())
 		c.seen[key] = value
 	}
 }

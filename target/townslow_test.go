@@ -23,7 +23,7 @@ const (
 func TestTownInSlowMotion(t *testing.T) {
 	from, to := seeds(t, 3)
 	for seed := from; seed <= to; seed++ {
-		extras := []func(*town, *rand.Rand) func(){slowJobs}
+		extras := []func(*town, *rand.Rand) func(){watchWitnesses, slowJobs}
 		if seed%3 == 0 {
 			extras = []func(*town, *rand.Rand) func(){changePolicies, slowJobs}
 		}

@@ -53,6 +53,8 @@ func table() []mutation {
 			"target/narrowmarks.go", edits{"if int(mark.Above) >= place {": "if place >= 0 {"}},
 		{"a returned disk keeps its mark until it is merged", "target", "TestDisksThatFailInTurnAreAWitnessOnceBothAreBack",
 			"target/marking.go", edits{"ok && int(mark.Above) < k.above[slot]": "false && ok && int(mark.Above) < k.above[slot]"}},
+		{"a returned disk does not vouch for a forgotten one", "target", "TestReturningDiskDoesNotVouchForAForgottenStandIn",
+			"target/shift.go", edits{"forgotten && mark.Version <= since {": "false && forgotten && mark.Version <= since {"}},
 		{"restored disks are not in sync", "target", "TestRestoredDisksAreNotTrusted",
 			"target/ground.go", edits{"if mark.Version <= g.restoredAt() {": "if false {"}},
 
