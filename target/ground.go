@@ -6,6 +6,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
 
@@ -99,9 +100,11 @@ func (g *ground) missed(slot ais.Slot) (since ais.MapVersion, ok bool) {
 	return since, ok
 }
 
-// missedOn reports whether a mountpath was lost with something of a slot, and has not been merged with the others since.
-func (g *ground) missedOn(m *mount, slot ais.Slot) bool {
-	return slices.ContainsFunc(g.arrangement.Missed, func(x mountpath.Missed) bool { return x.Mountpath == m.path.ID && x.Slots.Has(slot) })
+// missedSince reports whether a mountpath was lost with something of a slot, under a map or a later one, and has not been merged yet.
+func (g *ground) missedSince(m *mount, slot ais.Slot, v replica.Moment) bool {
+	return slices.ContainsFunc(g.arrangement.Missed, func(x mountpath.Missed) bool {
+		return x.Mountpath == m.path.ID && x.Slots.Has(slot) && v <= replica.Moment(x.Since)
+	})
 }
 
 // outdated reports whether a mark of a slot says how a mountpath stood before it was lost, which was not brought together

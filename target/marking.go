@@ -148,5 +148,5 @@ func (k *marking) awaitsMerge(slot ais.Slot, on *mount) bool {
 		return false
 	}
 	mark, ok := st.Mark(slot)
-	return ok && int(mark.Above) < k.above[slot] && k.ground.missedOn(on, slot)
+	return ok && int(mark.Above) < k.above[slot] && k.ground.missedSince(on, slot, 0)
 }

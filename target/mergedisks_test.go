@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/transport"
 )
@@ -63,16 +64,39 @@ func TestSlotIsNotMarkedWhileItSwitchesItsDisk(t *testing.T) {
 	})
 }
 
+// restartWithResilverSwitch restarts a node with a resilver that runs only while the switch is on, as it is at first.
+func (s *script) restartWithResilverSwitch(id ais.NodeID) (*Target, *atomic.Bool) {
+	on := new(atomic.Bool)
+	on.Store(true)
+	s.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) { o.Resilvering = on.Load }
+	s.nodes[id].crash(disk.LoseAll)
+	s.revive(id)
+	s.settleMap()
+	return s.nodes[id].target, on
+}
+
+func TestMapThatSettledBeforeALossSparesTheReturnedDisk(t *testing.T) {
+	runScript(t, 1, 1, func(s *script) {
+		node, merging := s.restartWithResilverSwitch(1)
+		merging.Store(false)
+		s.change((*cmap.Map).Touch)
+		s.step()
+		s.stall(1)
+		s.settleMap()
+		if err := node.Enable(s.ctx, s.loseFirstDisk(1), ""); err != nil {
+			t.Fatal(err)
+		}
+		s.skipToNewestMap(1)
+		merging.Store(true)
+		s.sleep(2 * townLife)
+		s.wantValue("old", 1)
+	})
+}
+
 // The first disk returns, but the second fails before the two are merged. Until it returns too, nobody can vouch for the slot.
 func TestDisksThatFailInTurnAreAWitnessOnceBothAreBack(t *testing.T) {
 	runScript(t, 1, 1, func(s *script) {
-		var merging atomic.Bool
-		merging.Store(true)
-		s.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) { o.Resilvering = merging.Load }
-		s.nodes[1].crash(disk.LoseAll)
-		s.revive(1)
-		s.settleMap()
-		node := s.nodes[1].target
+		node, merging := s.restartWithResilverSwitch(1)
 		enable := func(id ais.MountpathID) {
 			if err := node.Enable(s.ctx, id, ""); err != nil {
 				t.Fatal(err)

@@ -53,7 +53,7 @@ func (t *Target) tooWide(g *ground, m *cmap.Map, on *mount, st *volume.Store) ma
 			continue
 		}
 		mark, ok := st.Mark(slot)
-		if !ok || g.missedOn(on, slot) {
+		if !ok || g.missedSince(on, slot, 0) {
 			continue // the mark of a disk that has returned describes the time before its loss
 		}
 		place := min(m.LocalPlace(slot, t.opt.Self, j), ais.CopiesMax)

@@ -231,6 +231,9 @@ func (t *Target) giveUpOn(ctx context.Context, mount *mount, st *volume.Store, m
 // that have more copies than that.
 func (t *Target) settledPlace(m *cmap.Map, slot ais.Slot, on *mount) int {
 	j := slices.Index(t.mountsOf(slot), on)
+	if t.ground.Load().missedSince(on, slot, replica.MomentOf(m.Generation(), m.Settled())) {
+		j = 0 // it has returned, and may have this target's only copy: the map settled before the loss
+	}
 	if j < 0 {
 		return ais.CopiesMax
 	}

@@ -55,6 +55,8 @@ func table() []mutation {
 			"target/marking.go", edits{"ok && int(mark.Above) < k.above[slot]": "false && ok && int(mark.Above) < k.above[slot]"}},
 		{"a returned disk does not vouch for a forgotten one", "target", "TestReturningDiskDoesNotVouchForAForgottenStandIn",
 			"target/shift.go", edits{"forgotten && mark.Version <= since {": "false && forgotten && mark.Version <= since {"}},
+		{"a map that settled before a loss spares the returned disk", "target", "TestMapThatSettledBeforeALossSparesTheReturnedDisk",
+			"target/seal.go", edits{"j = 0 // it has returned": "j += 0 // it has returned"}},
 		{"restored disks are not in sync", "target", "TestRestoredDisksAreNotTrusted",
 			"target/ground.go", edits{"if mark.Version <= g.restoredAt() {": "if false {"}},
 
