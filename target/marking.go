@@ -91,7 +91,10 @@ func (k *marking) write(ctx context.Context) {
 	t := k.t
 	t.turning.Lock()
 	defer t.turning.Unlock()
-	most := t.copiesMost()
+	g, most := t.ground.Load(), t.copiesMost()
+	if g.arrangement.Epoch != k.ground.arrangement.Epoch {
+		return // a slot may have been filled on the disk that was lost, and be back where the pass found it
+	}
 	type markOn struct {
 		mount *mount
 		above int
@@ -99,7 +102,7 @@ func (k *marking) write(ctx context.Context) {
 	sets := map[markOn]*ais.SlotSet{}
 	for slot := range k.slots.All() {
 		index := replica.PlaceOf(t.opt.Self)(cmap.Group{Nodes: k.m.Group(slot, ais.CopiesMax)})
-		lost, locals := t.lostOf(slot), t.locals(k.m, slot, most)
+		lost, locals := t.lostOf(slot), t.localsOn(g, k.m, slot, most)
 		if !slices.Equal(t.localsOn(k.ground, k.m, slot, most), locals) {
 			continue
 		}

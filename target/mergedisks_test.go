@@ -139,3 +139,28 @@ func TestReturningDiskDoesNotVouchForAForgottenStandIn(t *testing.T) {
 		s.wantConverged("new", 3, 2)
 	})
 }
+
+// A pass of the backfill begins and ends with the slot on the same disk, but has filled it on the other one in between.
+func TestBackfillMarksNothingAfterADiskLoss(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		s.fill(false)
+		s.addNode()
+		home, slot, first := s.nodes[3].target, s.slot(s.key), s.loseFirstDisk(3)
+		var lacking ais.SlotSet
+		lacking.Add(slot)
+		m := home.Map()
+		marks := newMarking(home, m, &lacking)
+		if err := home.Enable(s.ctx, first, ""); err != nil {
+			t.Fatal(err)
+		}
+		s.sleep(2 * fillLater)
+		above, err := home.fillSlot(home.withSources(s.ctx), m, slot, firstPages{})
+		if err != nil || s.loseFirstDisk(3) != first {
+			t.Fatalf("the slot was not filled on the returned disk: %v", err)
+		}
+		marks.add(s.ctx, slot, ais.Stamp{}, above)
+		marks.flush(s.ctx)
+		s.step()
+		s.wantValue("old", 3)
+	})
+}

@@ -384,7 +384,7 @@ func (t *Target) States(ctx context.Context, from ais.NodeID, q *replica.States)
 	}
 	out := &replica.Stated{Lacking: &ais.SlotSet{}}
 	classes := t.classes()
-	m := t.cluster.Load()
+	m, life := t.cluster.Load(), t.ground.Load().arrangement.Epoch
 	out.Map = m.Version()
 	for slot := range q.Slots.All() {
 		s := t.slots.at(slot)
@@ -417,6 +417,9 @@ func (t *Target) States(ctx context.Context, from ais.NodeID, q *replica.States)
 		if held := t.heldOn(m, slot); !allServe(held) || t.incomplete(held, 0) {
 			out.Lacking.Add(slot)
 		}
+	}
+	if t.ground.Load().arrangement.Epoch != life { // a slot may have been judged on one disk and read on its successor
+		return nil, ais.Errorf(ais.Unavailable, "a mountpath was lost during the request")
 	}
 	return out, nil
 }

@@ -48,15 +48,15 @@ var crowdedKeys = sync.OnceValue(func() []string {
 })
 
 // slowJobs delays the backfill of each slot, and replaces the resilver's loop by one that pauses between its steps.
-func slowJobs(w *town, _ *rand.Rand) func() {
+func slowJobs(w *town, rng *rand.Rand) func() {
 	w.hot = crowdedSlots
-	equip := w.equip
+	equip, delay := w.equip, 100*time.Millisecond<<rng.IntN(5)
 	w.equip = func(c *citizen, o *Options, mux *transport.Mux, end *transport.Endpoint) {
 		if equip != nil {
 			equip(c, o, mux, end)
 		}
 		filling := o.Filling
-		o.Filling = func() Filling { c.dawdle(w.ctx, 100*time.Millisecond); return filling() }
+		o.Filling = func() Filling { c.dawdle(w.ctx, delay); return filling() }
 		o.Resilvering = func() bool { return false }
 	}
 	w.beside = func(ctx context.Context, c *citizen, t *Target) {

@@ -57,6 +57,8 @@ func table() []mutation {
 			"target/shift.go", edits{"forgotten && mark.Version <= since {": "false && forgotten && mark.Version <= since {"}},
 		{"a map that settled before a loss spares the returned disk", "target", "TestMapThatSettledBeforeALossSparesTheReturnedDisk",
 			"target/seal.go", edits{"j = 0 // it has returned": "j += 0 // it has returned"}},
+		{"a backfill marks nothing after a disk was lost", "target", "TestBackfillMarksNothingAfterADiskLoss",
+			"target/marking.go", edits{"if g.arrangement.Epoch != k.ground.arrangement.Epoch {": "if false {"}},
 		{"restored disks are not in sync", "target", "TestRestoredDisksAreNotTrusted",
 			"target/ground.go", edits{"if mark.Version <= g.restoredAt() {": "if false {"}},
 
