@@ -189,7 +189,7 @@ func (t *Target) placeOn(s *slotState, j int) int {
 	if j == 0 {
 		return t.index(s)
 	}
-	return t.placement(s.m).LocalPlace(s.slot, j)
+	return max(t.index(s), t.placement(s.m).LocalPlace(s.slot, j))
 }
 
 // rankOf is the place of this target among all members for a slot, alive or not; CopiesMax if it is none.

@@ -112,7 +112,7 @@ func (k *marking) write(ctx context.Context) {
 			}
 			above := index
 			if j > 0 {
-				above = max(t.placement(k.m).LocalPlace(slot, j), cmp.Or(t.narrowed.to, k.m).LocalPlace(slot, t.opt.Self, j))
+				above = max(index, t.placement(k.m).LocalPlace(slot, j), cmp.Or(t.narrowed.to, k.m).LocalPlace(slot, t.opt.Self, j))
 			}
 			if above = max(above, k.above[slot]); k.says(slot, j, mount, above) || k.awaitsMerge(slot, mount) {
 				continue

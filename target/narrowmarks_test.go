@@ -25,3 +25,18 @@ func TestSecondDiskDoesNotVouchForCopiesThatItHandedOver(t *testing.T) {
 		s.wantConverged("old", 1, 2)
 	}, 4)
 }
+
+// Node 1 keeps its second local replica until the map settles. The empty bucket has it backfill the slot meanwhile.
+func TestSecondDiskIsNoWitnessOfASetThatItsNodeHasLeft(t *testing.T) {
+	runScript(t, 1, 2, func(s *script) {
+		s.fill(false)
+		s.addNode()
+		s.addNode()
+		s.awaitBackfill(1)
+		s.wantAcknowledged(s.startPut(3, "new"))
+		word, _ := s.nodes[1].target.word(s.slot(s.key), 2)
+		if last := len(word.Groups) - 1; word.Groups[last] || !word.Groups[0] {
+			t.Errorf("node 1 is a witness of %v, want the first replica set and not the last", word.Groups)
+		}
+	}, 3)
+}

@@ -227,8 +227,8 @@ func (t *Target) placeOf(ranks []cmap.Group, j int) func(cmap.Group) int {
 	}
 	last := ranks[len(ranks)-1].Version
 	return func(g cmap.Group) int {
-		if g.Version == last && slices.Contains(g.Nodes, t.opt.Self) {
-			return 0 // what it does not hold its mark says
+		if g.Version == last {
+			return replica.PlaceOf(t.opt.Self)(g) // it gets no more than the target does; what else it does not hold its mark says
 		}
 		return ais.CopiesMax
 	}

@@ -59,6 +59,8 @@ func table() []mutation {
 			"target/seal.go", edits{"j = 0 // it has returned": "j += 0 // it has returned"}},
 		{"a backfill marks nothing after a disk was lost", "target", "TestBackfillMarksNothingAfterADiskLoss",
 			"target/marking.go", edits{"if g.arrangement.Epoch != k.ground.arrangement.Epoch {": "if false {"}},
+		{"a second local replica is no witness of a set that its node has left", "target", "TestSecondDiskIsNoWitnessOfASetThatItsNodeHasLeft",
+			"target/witness.go", edits{"t.placeOf(ranks, j)) < st.Copies {": "t.placeOf(ranks, j)) <= st.Copies {"}},
 		{"restored disks are not in sync", "target", "TestRestoredDisksAreNotTrusted",
 			"target/ground.go", edits{"if mark.Version <= g.restoredAt() {": "if false {"}},
 
