@@ -134,7 +134,7 @@ func (t *Target) lacks(s *slotState, classes []int) bool {
 	if index >= most {
 		return false
 	}
-	if !t.marked(s, index+1) && !t.alone(s, ais.CopiesMax) { // of counts that no bucket has, too: the mark is for all above
+	if !t.marked(s, index+1) && !t.needsNoMark(s) { // of counts that no bucket has, too: the mark is for all above
 		return true
 	}
 	if len(t.mountsOf(s.slot)) == 1 {

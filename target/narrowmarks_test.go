@@ -3,6 +3,7 @@ package target
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -39,4 +40,29 @@ func TestSecondDiskIsNoWitnessOfASetThatItsNodeHasLeft(t *testing.T) {
 			t.Errorf("node 1 is a witness of %v, want the first replica set and not the last", word.Groups)
 		}
 	}, 3)
+}
+
+// The disk that is left has a mark for two copies only. Once node 2 has joined, node 1 could no longer widen it.
+func TestSoleNodeMarksItsLastDiskForAllCopyCounts(t *testing.T) {
+	runScript(t, 1, 2, func(s *script) {
+		node := s.nodes[1].target
+		second := node.mountsOf(s.slot(s.key))[1].path.ID
+		if err := node.Retire(s.ctx, second, false, false); err != nil { // once it has given the slot up, only a mark can vouch for it
+			t.Fatal(err)
+		}
+		s.sleep(2 * fillLater)
+		if err := node.Enable(s.ctx, second, ""); err != nil {
+			t.Fatal(err)
+		}
+		s.sleep(2 * fillLater)
+		s.loseFirstDisk(1)
+		s.settleMap()
+		s.fill(false)
+		s.addNode()
+		if !s.switchCopies(s.b, 1, time.Minute) {
+			t.Fatal("the copy count has not changed")
+		}
+		s.settleMap()
+		s.wantValue("old", 2)
+	})
 }

@@ -43,6 +43,13 @@ func (t *Target) ownWords(st *replica.Standing, mounts []*mount) []bool {
 	return words
 }
 
+// needsNoMark reports whether this target alone has ever held a slot, and is its witness for any node that joins.
+// s.mu is held, and the slot fresh.
+func (t *Target) needsNoMark(s *slotState) bool {
+	st := t.mountsOf(s.slot)[0].store.Load()
+	return t.alone(s, ais.CopiesMax) && st != nil && st.Since(s.slot) == 0
+}
+
 // forgotten reports whether records of a slot are lost here for good, and up to which map.
 func (g *ground) forgotten(slot ais.Slot) (since ais.MapVersion, ok bool) {
 	for _, x := range g.arrangement.Forgotten {

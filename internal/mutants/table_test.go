@@ -61,6 +61,8 @@ func table() []mutation {
 			"target/marking.go", edits{"if g.arrangement.Epoch != k.ground.arrangement.Epoch {": "if false {"}},
 		{"a second local replica is no witness of a set that its node has left", "target", "TestSecondDiskIsNoWitnessOfASetThatItsNodeHasLeft",
 			"target/witness.go", edits{"t.placeOf(ranks, j)) < st.Copies {": "t.placeOf(ranks, j)) <= st.Copies {"}},
+		{"a sole node marks a slot for which it would be no witness otherwise", "target", "TestSoleNodeMarksItsLastDiskForAllCopyCounts",
+			"target/witness.go", edits{"&& st.Since(s.slot) == 0": ""}},
 		{"restored disks are not in sync", "target", "TestRestoredDisksAreNotTrusted",
 			"target/ground.go", edits{"if mark.Version <= g.restoredAt() {": "if false {"}},
 
