@@ -420,14 +420,13 @@ func (t *Target) rawNames(ctx context.Context, h *homed, lacks *ais.SlotSet, q *
 	if err := t.listable(h, lacks, t.opt.Copies(q.Bucket), replies, last); err != nil {
 		return nil, err
 	}
-	// Keys that only this target has may have been deleted since its snapshot. Those that match only here may have been retagged.
-	if t.ground.Load().restoredAt() != 0 || q.Tags != nil {
-		own, err := t.ListRaw(ctx, t.opt.Self, q)
-		if err != nil {
-			return nil, err
-		}
-		replies = append(replies, rawReply{t.opt.Self, own})
+	// Keys that only this target has were never acknowledged, or were deleted since its snapshot. Those that match only here may
+	// have been retagged.
+	own, err := t.ListRaw(ctx, t.opt.Self, q)
+	if err != nil {
+		return nil, err
 	}
+	replies = append(replies, rawReply{t.opt.Self, own})
 	var names []string
 	for _, r := range replies {
 		if r.list == nil {

@@ -306,6 +306,7 @@ func (t *Target) lose(ctx context.Context) error {
 	if t.arrangedAt = t.clock.Moment(); err != nil {
 		return err
 	}
+	t.widenMarks(ctx, m, before, classes)
 	for slot := range ais.Slots {
 		s := t.slots[slot].Load()
 		if s == nil {

@@ -109,6 +109,7 @@ func (w *town) mendDisks() {
 		}
 		return true
 	})
+	w.sleep(fillLater) // the resilver then drops the copies that it has abandoned
 }
 
 // TestTownOfDisks is TestTown with targets of three mountpaths each, which fail, come back, are disabled, detached and

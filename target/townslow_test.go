@@ -23,9 +23,9 @@ const (
 func TestTownInSlowMotion(t *testing.T) {
 	from, to := seeds(t, 3)
 	for seed := from; seed <= to; seed++ {
-		extras := []func(*town, *rand.Rand) func(){watchWitnesses, slowJobs}
-		if seed%3 == 0 {
-			extras = []func(*town, *rand.Rand) func(){changePolicies, slowJobs}
+		extras := []func(*town, *rand.Rand) func(){changePolicies, slowJobs, watchWitnesses}
+		if seed%3 != 0 {
+			extras = extras[1:]
 		}
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { runTownOf(t, seed, true, crowdedKeys(), extras...) })
 	}

@@ -56,7 +56,7 @@ func (w *town) checkWitness(c *citizen, key nameKey, stamp ais.Stamp) {
 		return
 	}
 	m, written := t.Map(), ais.MapVersion(stamp.MapVersion())
-	slot, copies := cmap.SlotOf(townSeed, key.bucket, key.name), w.copies(key.bucket)
+	slot, copies := cmap.SlotOf(townSeed, key.bucket, key.name), c.copies(key.bucket)
 	now, cancel := context.WithCancel(w.ctx)
 	cancel() // it does not wait for a map
 	held, err := t.Look(now, 0, &replica.Look{Map: m.Version(), Slot: slot, Copies: uint8(copies), Bucket: key.bucket, Name: key.name})
@@ -72,7 +72,8 @@ func (w *town) checkWitness(c *citizen, key nameKey, stamp ais.Stamp) {
 	has := slices.ContainsFunc(held.Items, func(it replica.Item) bool {
 		return (it.Kind == replica.ItemEntry || it.Kind == replica.ItemTombstone) && !it.Modified.Less(stamp)
 	})
-	if !has && (held.Word.Whole || held.Word.Groups[set]) {
+	rewritten := (*c.policy.Load())[key.bucket] != nil // a later replica set may have acknowledged it with this copy count
+	if !has && (held.Word.Whole || held.Word.Groups[set] && !rewritten) && copies == c.copies(key.bucket) {
 		w.note("node %d makes a false claim", c.id)
 		w.t.Errorf("node %d lacks b%d/%s of %v, but says %+v", c.id, key.bucket, key.name, stamp, held.Word)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/volume"
 )
 
 // Node 1 has the second copy on its second disk until node 2 joins. A bucket with four copies keeps that disk a replica.
@@ -42,27 +43,49 @@ func TestSecondDiskIsNoWitnessOfASetThatItsNodeHasLeft(t *testing.T) {
 	}, 3)
 }
 
-// The disk that is left has a mark for two copies only. Once node 2 has joined, node 1 could no longer widen it.
-func TestSoleNodeMarksItsLastDiskForAllCopyCounts(t *testing.T) {
+// The mark is void, as after damage that hides keys. Once node 2 has joined, node 1 could no longer replace it.
+func TestSoleNodeReplacesAVoidMark(t *testing.T) {
 	runScript(t, 1, 2, func(s *script) {
-		node := s.nodes[1].target
-		second := node.mountsOf(s.slot(s.key))[1].path.ID
-		if err := node.Retire(s.ctx, second, false, false); err != nil { // once it has given the slot up, only a mark can vouch for it
-			t.Fatal(err)
-		}
-		s.sleep(2 * fillLater)
-		if err := node.Enable(s.ctx, second, ""); err != nil {
-			t.Fatal(err)
-		}
-		s.sleep(2 * fillLater)
+		s.giveUpSecondDiskOnce()
 		s.loseFirstDisk(1)
+		var slots ais.SlotSet
+		slots.Add(s.slot(s.key))
+		if err := s.nodes[1].target.mountsOf(s.slot(s.key))[0].store.Load().SetMarks(s.ctx, volume.Mark{Version: 1, Above: ais.CopiesMax}, &slots); err != nil {
+			t.Fatal(err)
+		}
+		s.change((*cmap.Map).Touch)
 		s.settleMap()
+		s.addNode()
+		s.settleMap()
+		s.wantValue("old", 2)
+	})
+}
+
+// The disk that is left has a mark for two copies only, and node 2 has not been filled when the bucket gets one.
+func TestPromotedDiskVouchesForCopyCountsThatComeLater(t *testing.T) {
+	runScript(t, 1, 2, func(s *script) {
+		s.giveUpSecondDiskOnce()
 		s.fill(false)
 		s.addNode()
+		s.loseFirstDisk(1)
 		if !s.switchCopies(s.b, 1, time.Minute) {
 			t.Fatal("the copy count has not changed")
 		}
 		s.settleMap()
 		s.wantValue("old", 2)
 	})
+}
+
+// giveUpSecondDiskOnce drains and refills the second disk of node 1. From then on only a mark can vouch for it.
+func (s *script) giveUpSecondDiskOnce() {
+	node := s.nodes[1].target
+	second := node.mountsOf(s.slot(s.key))[1].path.ID
+	if err := node.Retire(s.ctx, second, false, false); err != nil {
+		s.t.Fatal(err)
+	}
+	s.sleep(2 * fillLater)
+	if err := node.Enable(s.ctx, second, ""); err != nil {
+		s.t.Fatal(err)
+	}
+	s.sleep(2 * fillLater)
 }

@@ -70,3 +70,50 @@ func (t *Target) tooWide(g *ground, m *cmap.Map, on *mount, st *volume.Store) ma
 	}
 	return wide
 }
+
+// widenMarks extends the marks of the disks that have just replaced a lost first one to the copy counts that no bucket has.
+// Such a disk lacks no record of those counts, and gets all from now on. Otherwise a later bucket could find no witness.
+func (t *Target) widenMarks(ctx context.Context, m *cmap.Map, before *ground, classes []int) {
+	t.turning.Lock()
+	defer t.turning.Unlock()
+	type markOn struct {
+		store *volume.Store
+		mark  volume.Mark
+	}
+	g, wider := t.ground.Load(), map[markOn]*ais.SlotSet{}
+	for _, slot := range t.scope {
+		first := g.order(slot)[0]
+		st := first.store.Load()
+		if st == nil || first == before.order(slot)[0] {
+			continue
+		}
+		mark, ok := st.Mark(slot)
+		if !ok || g.outdated(first, slot, mark) {
+			continue
+		}
+		above := 0
+		if replica.Moment(mark.Version).Version() >= m.Version() { // other nodes may have records of a bucket that is new under this map
+			above = replica.PlaceOf(t.opt.Self)(cmap.Group{Nodes: m.Group(slot, ais.CopiesMax)})
+		}
+		for _, c := range classes {
+			if c <= int(mark.Above) {
+				above = max(above, c)
+			}
+		}
+		if above >= int(mark.Above) {
+			continue
+		}
+		mark.Above = uint8(above)
+		key := markOn{st, mark}
+		if wider[key] == nil {
+			wider[key] = &ais.SlotSet{}
+		}
+		wider[key].Add(slot)
+	}
+	for key, slots := range wider {
+		if err := key.store.SetMarks(ctx, key.mark, slots); err != nil {
+			t.opt.Logger.Warn("cannot mark slots as in sync", "err", err)
+		}
+		t.marks.Add(1)
+	}
+}
