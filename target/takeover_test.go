@@ -66,6 +66,7 @@ func TestHandoffSkipsNoHome(t *testing.T) {
 // The home dies when its write has reached only one of the two other replicas.
 func TestTakeoverReconcilesReplicas(t *testing.T) {
 	runScript(t, 3, 3, func(s *script) {
+		s.fill(false) // the end of a backfill reconciles too
 		s.links.drop(writeMessages, 3, 2)
 		s.startPut(3, "new")
 		s.kill(3)
