@@ -44,8 +44,8 @@ func (s *SlotSet) All() iter.Seq[Slot] {
 func (s *SlotSet) AppendTo(b []byte) []byte {
 	next := 0 // the first slot not yet told
 	for slot := 0; slot < Slots; {
-		if !s.Has(Slot(slot)) {
-			slot++
+		if rest := s[slot/64] >> (slot % 64); rest&1 == 0 {
+			slot += min(bits.TrailingZeros64(rest), 64-slot%64)
 			continue
 		}
 		end := slot

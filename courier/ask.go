@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/bufpool"
 	"github.com/ais/ais/internal/compress"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/transport"
@@ -44,7 +45,13 @@ func (c *Courier) Scan(ctx context.Context, to ais.NodeID, q *replica.Scan) (*re
 
 // ScanSlots asks for the first page of many slots. A node of an older release answers NotFound.
 func (c *Courier) ScanSlots(ctx context.Context, to ais.NodeID, q *replica.ScanSlots) (*replica.ScannedSlots, error) {
-	return ask(ctx, c, to, RouteScanSlots, q, replica.DecodeScannedSlots)
+	return ask(ctx, c, to, RouteScanSlots, q, func(reply []byte) (*replica.ScannedSlots, error) {
+		a, err := replica.DecodeScannedSlots(reply)
+		if err == nil {
+			a.Release = func() { bufpool.Put(reply) }
+		}
+		return a, err
+	})
 }
 
 // Fetch asks for the records of items. They alias one buffer, which is the caller's.
@@ -146,11 +153,13 @@ func mountQuestions(m *transport.Mux, r Receiver) {
 	told.Roles = lists.Roles // an audit is made by whichever node is asked for it
 	mount(m, RouteScan, told, replica.DecodeScan, r.Scan, (*replica.Scanned).AppendTo)
 	if s, ok := r.(SlotScanner); ok {
-		mount(m, RouteScanSlots, heavy, replica.DecodeScanSlots, s.ScanSlots, func(a *replica.ScannedSlots, b []byte) []byte {
+		pooled := heavy
+		pooled.ReuseReplies = true
+		mount(m, RouteScanSlots, pooled, replica.DecodeScanSlots, s.ScanSlots, func(a *replica.ScannedSlots, _ []byte) []byte {
 			if a.Release != nil {
 				defer a.Release()
 			}
-			return a.AppendTo(b)
+			return a.AppendTo(bufpool.Get(a.SizeBound())[:0])
 		})
 	}
 	mount(m, RouteFetch, heavy, replica.DecodeFetch, r.Fetch, (*replica.Fetched).AppendTo)

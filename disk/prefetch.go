@@ -9,3 +9,14 @@ func Prefetch(f File, off, size int64) {
 		_ = unix.Fadvise(fd, off, size, unix.FADV_WILLNEED)
 	}
 }
+
+// Cached reports whether the byte at an offset is in the page cache. It is false if that cannot be told.
+func Cached(f File, off int64) bool {
+	fd, ok := f.Fd()
+	if !ok {
+		return false
+	}
+	var b [1]byte
+	n, _ := unix.Preadv2(fd, [][]byte{b[:]}, off, unix.RWF_NOWAIT) // any error is a miss
+	return n == 1
+}

@@ -25,7 +25,7 @@ type ScannedSlots struct {
 	// Pages belong to the first slots of the request; there is at least one. Unlike in a reply to Scan, an item without
 	// records may still exist.
 	Pages []Scanned
-	// Release, if it is set, lets the source reuse the memory of the records. It is not sent.
+	// Release, if it is set, lets the memory of the records be reused. It is not sent.
 	Release func()
 }
 
@@ -53,8 +53,8 @@ func DecodeScanSlots(b []byte) (*ScanSlots, error) {
 // pageLeast is the size of a page without items.
 const pageLeast = wordLeast + 4 + 1 + 4
 
-// AppendTo appends the bytes of s.
-func (s *ScannedSlots) AppendTo(b []byte) []byte {
+// SizeBound is at least the size of the bytes of s.
+func (s *ScannedSlots) SizeBound() int {
 	size := 1 + 1 + 4 + 1 // the last byte is for the method of a compressed reply
 	for i := range s.Pages {
 		p := &s.Pages[i]
@@ -63,7 +63,12 @@ func (s *ScannedSlots) AppendTo(b []byte) []byte {
 			size += itemLeast + len(p.Items[j].Name)
 		}
 	}
-	b = appendCount(append(slices.Grow(b, size), codecVersion, bit(s.Busy, 1)), len(s.Pages))
+	return size
+}
+
+// AppendTo appends the bytes of s.
+func (s *ScannedSlots) AppendTo(b []byte) []byte {
+	b = appendCount(append(slices.Grow(b, s.SizeBound()), codecVersion, bit(s.Busy, 1)), len(s.Pages))
 	for i := range s.Pages {
 		p := &s.Pages[i]
 		b = appendRecordLists(append(appendItems(p.Word.appendTo(b), p.Items), bit(p.More, 1)), p.Records)

@@ -255,6 +255,9 @@ func (b *bulkFill) fetch(ctx context.Context, source ais.NodeID, slots []ais.Slo
 	}
 	if gained, err := in.wait(ctx); err == nil {
 		t.fills.received(gained, time.Since(began))
+		if reply.Release != nil { // not after an error: a disk that hangs may still be writing the records
+			reply.Release()
+		}
 	} else {
 		first.stored = nil // fillSlot fetches what is missing, and reports the error
 	}

@@ -46,6 +46,6 @@ func (t *slotTable) learnNewest(k slotKey, newest ais.Stamp) {
 	defer t.mu.Unlock()
 	st := t.state(k)
 	if st.bounded = true; st.newest.Less(newest) {
-		st.newest = newest
+		st.newest, st.exact = newest, false
 	}
 }

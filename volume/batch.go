@@ -108,7 +108,9 @@ func (b *batch) del() {
 
 func (b *batch) changed(value []byte) {
 	if isCached(b.key) {
-		b.rows.note(b.s.rows.idOf(b.key), value)
+		id := b.s.rows.idOf(b.key)
+		b.s.rows.filter.add(id)
+		b.rows.note(id, value)
 	}
 }
 

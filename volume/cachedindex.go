@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"encoding/binary"
 	"errors"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/minio/highwayhash"
@@ -15,16 +16,19 @@ import (
 type cachedIndex struct {
 	*rowCache
 	secret [highwayhash.Size]byte
+	filter *rowFilter
 }
 
-func newCachedIndex(c *rowCache) cachedIndex {
-	x := cachedIndex{rowCache: c}
+func newCachedIndex(c *rowCache, filterBytes int64) cachedIndex {
+	x := cachedIndex{rowCache: c, filter: newRowFilter(filterBytes)}
 	_, _ = rand.Read(x.secret[:]) // it never fails
 	return x
 }
 
-// isCached selects the rows that every read or write looks up. They must change only through batch.set and batch.del.
-func isCached(key []byte) bool { return key[0] == spaceCurrent || key[0] == spaceUsage }
+// cachedSpaces have the rows that every read or write looks up. They must change only through batch.set and batch.del.
+var cachedSpaces = [...]byte{spaceCurrent, spaceUsage}
+
+func isCached(key []byte) bool { return slices.Contains(cachedSpaces[:], key[0]) }
 
 func (x *cachedIndex) idOf(key []byte) rowID {
 	sum := highwayhash.Sum128(key, x.secret[:])
@@ -40,6 +44,9 @@ func (s *Store) readRow(r pebble.Reader, key []byte, room *cachedRow) ([]byte, e
 	id := s.rows.idOf(key)
 	if inBatch && own.changes.has(id) {
 		return s.copyRow(r, key, room)
+	}
+	if s.rows.filter.lacks(id) {
+		return nil, nil
 	}
 	hit, ticket := s.rows.get(id, room)
 	if hit {

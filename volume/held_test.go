@@ -35,8 +35,8 @@ func withManySlots(t testing.TB) *bench {
 
 func lookUpEach(t testing.TB, s *Store, held []HeldSlot) {
 	for _, h := range held {
-		if newest, err := s.Newest(h.Slot, h.Copies); err != nil || newest == (ais.Stamp{}) {
-			t.Fatalf("slot %d: newest %s, %v", h.Slot, newest, err)
+		if items, _, err := s.Log(h.Slot, h.Copies, ais.Stamp{}, 1); err != nil || len(items) == 0 {
+			t.Fatalf("slot %d: got %v, %v", h.Slot, items, err)
 		}
 	}
 }

@@ -32,7 +32,7 @@ func (s *Store) openIndex(dir string) (*pebble.DB, *disk.Fuse, error) {
 	fuse := disk.NewFuse(disk.PebbleFS(s.place.fs), func(err error) { s.indexBlew(err) })
 	cache, memtable := s.opt.indexMemory()
 	defer cache.Unref()
-	s.rows = newCachedIndex(s.opt.rowCache())
+	s.rows = newCachedIndex(s.opt.rowCache(), s.opt.rowFilterBytes())
 	// MaxOpenFiles cannot go below 64 tables.
 	tables := s.opt.indexFiles()
 	files := pebble.NewFileCache(min(1+tables/64, runtime.GOMAXPROCS(0)), tables)

@@ -67,10 +67,12 @@ func (s *Store) log(r pebble.Reader, slot ais.Slot, copies uint8, after ais.Stam
 			more = true
 			break
 		}
-		var l logged
-		var ok bool
-		if l, ok, err = s.loggedAt(r, it.Value()); err != nil {
-			break
+		// The row cache cannot serve a snapshot, but a row with the stamp of the log entry is the one that it has.
+		l, ok, e := s.loggedAt(s.db, it.Value())
+		if e != nil || !ok || l.kind != logEntry || !bytes.HasSuffix(it.Key(), l.row.Modified[:]) {
+			if l, ok, err = s.loggedAt(r, it.Value()); err != nil {
+				break
+			}
 		}
 		if ok {
 			items = append(items, l.item())

@@ -20,7 +20,7 @@ type Memory struct {
 
 // NewMemory returns the memory for any number of stores. indexBytes is for index blocks, rows and memtables.
 func NewMemory(indexBytes, uploadBytes int64) *Memory {
-	return &Memory{indexBytes: indexBytes, uploadBytes: uploadBytes, rows: newRowCache(indexBytes / 8 * 3)}
+	return &Memory{indexBytes: indexBytes, uploadBytes: uploadBytes, rows: newRowCache(indexBytes / 32 * 11)} // the row filters get 1/32
 }
 
 // indexCache returns a reference, which the caller releases. Pebble subtracts each memtable from the cache.

@@ -12,6 +12,9 @@ func (s *Store) Newest(slot ais.Slot, copies uint8) (newest ais.Stamp, err error
 		return newest, err
 	}
 	defer s.leave()
+	if newest, ok := s.slots.exactNewest(slotKey{slot, copies}); ok {
+		return newest, nil
+	}
 	lower := []byte{spaceLog, byte(slot >> 8), byte(slot), copies}
 	upper := logKey(nil, slot, copies, ais.Stamp{})
 	for i := len(lower); i < len(upper); i++ {
@@ -25,4 +28,14 @@ func (s *Store) Newest(slot ais.Slot, copies uint8) (newest ais.Stamp, err error
 		copy(newest[:], it.Key()[len(lower):])
 	}
 	return newest, s.readError(s.indexError(it.Close()))
+}
+
+// exactNewest answers Newest from memory, if the slot's newest entry was added since the store opened and is committed.
+func (t *slotTable) exactNewest(k slotKey) (ais.Stamp, bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if st := t.digests[k]; st != nil && st.exact && !st.dirty {
+		return st.newest, true
+	}
+	return ais.Stamp{}, false
 }

@@ -9,6 +9,10 @@ import (
 	"github.com/ais/ais/volume/format"
 )
 
+// cacheProbeEvery: ReadItems announces its reads to the kernel if one in so many is not cached. An announcement costs as
+// much as a cached read.
+const cacheProbeEvery = 8
+
 // ReadItems returns the records of each item, as ReadItem does with references, and reads them in disk order. An item
 // that was replaced or cannot be read has no records; ReadItem tells which of the two it is. The records use the
 // capacity of buffer as far as it reaches; rest is its unused part.
@@ -34,8 +38,12 @@ func (s *Store) ReadItems(ctx context.Context, items []Item, buffer []byte) (rec
 	slices.SortFunc(order, func(a, b located) int {
 		return cmp.Or(cmp.Compare(a.at.Volume, b.at.Volume), cmp.Compare(a.at.Off, b.at.Off))
 	})
-	for _, x := range order {
-		s.prefetch(x.at)
+	cached := true
+	for i := 0; cached && i < len(order); i += cacheProbeEvery {
+		s.withFile(order[i].at, func(f disk.File) { cached = disk.Cached(f, order[i].at.Off) })
+	}
+	for i := 0; !cached && i < len(order); i++ {
+		s.withFile(order[i].at, func(f disk.File) { disk.Prefetch(f, order[i].at.Off, order[i].at.Size) })
 	}
 	for _, x := range order {
 		if ctx.Err() != nil {
@@ -69,15 +77,15 @@ func (s *Store) ReadItems(ctx context.Context, items []Item, buffer []byte) (rec
 	return records, buffer
 }
 
-// prefetch starts to read a record, unless it is in a coded set.
-func (s *Store) prefetch(p place) {
+// withFile calls use with the volume of a record, unless that is in a coded set or cannot be opened.
+func (s *Store) withFile(p place, use func(disk.File)) {
 	f := s.file(p.Volume)
 	if p.Volume.Coded() || f == nil || !f.acquire() {
 		return
 	}
 	defer f.release()
 	if h, err := f.reader(); err == nil {
-		disk.Prefetch(h.File, p.Off, p.Size)
+		use(h.File)
 		h.release()
 	}
 }

@@ -82,13 +82,14 @@ func TestWrittenRowsAreReadWithoutTheIndex(t *testing.T) {
 	if err := b.s.flushIndex(); err != nil {
 		t.Fatal(err)
 	}
-	lookups := func() int64 { m := b.s.db.Metrics().Filter; return m.Hits + m.Misses }
+	lookups := b.indexLookups
 	before := lookups()
 	b.want("kept", []byte("second"))
 	b.wantNone("deleted")
 	if got := lookups() - before; got != 0 {
 		t.Errorf("got %d lookups in the index, want none", got)
 	}
+	b.s.rows.filter.add(b.s.rows.idOf(currentKey(nil, testBucket, "enquired"))) // a false positive
 	b.wantNone("enquired")
 	if lookups() == before {
 		t.Error("an unknown key was not looked up")

@@ -44,3 +44,10 @@ func (o *Options) rowCache() *rowCache {
 	}
 	return o.Memory.rows
 }
+
+func (o *Options) rowFilterBytes() int64 {
+	if o.Memory == nil {
+		return o.Config.IndexCache / 32
+	}
+	return o.Memory.indexBytes / 32 / int64(o.stores())
+}

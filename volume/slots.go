@@ -44,6 +44,7 @@ type slotState struct {
 	drawn   ais.Stamp // the newest stamp drawn here that has landed
 	home    ais.Stamp // every stamp drawn here up to it has landed
 	bounded bool      // newest also covers the entries of earlier lives
+	exact   bool      // and is the stamp of an entry
 	dirty   bool      // the committer is about to write the digest
 	moved   bool      // Stable has moved since the digest was written
 }
@@ -160,11 +161,12 @@ func (t *slotTable) change(k slotKey, hash [2]uint64, modified ais.Stamp, sign i
 	if sign > 0 {
 		st.Sum[0] += hash[0]
 		st.Sum[1] += hash[1]
-		st.Count++
-		if st.newest.Less(modified) {
-			st.newest = modified
+		if st.Count++; st.Count == 1 || !modified.Less(st.newest) {
+			st.bounded = st.bounded || st.Count == 1
+			st.newest, st.exact = modified, st.bounded
 		}
 	} else {
+		st.exact = st.exact && modified != st.newest
 		st.Sum[0] -= hash[0]
 		st.Sum[1] -= hash[1]
 		st.Count--
@@ -175,6 +177,16 @@ func (t *slotTable) change(k slotKey, hash [2]uint64, modified ais.Stamp, sign i
 	first = !st.dirty
 	st.dirty = true
 	return first
+}
+
+// entries counts those of all slots.
+func (t *slotTable) entries() (n uint64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, st := range t.digests {
+		n += st.Count
+	}
+	return n
 }
 
 // settle returns the digest to be written.

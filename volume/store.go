@@ -216,6 +216,7 @@ func (s *Store) Run(ctx context.Context) error {
 	jobs.Go(func() { s.runVacuum(ctx) })
 	jobs.Go(func() { s.runDropper(ctx) })
 	jobs.Go(func() { s.runTagBacklog(ctx) })
+	jobs.Go(func() { s.loadRowFilter(ctx) })
 	for i := range s.fills {
 		fill.Go(func() { s.runSmallLane(fillCtx, &s.fills[i]) })
 	}

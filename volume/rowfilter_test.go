@@ -1,0 +1,56 @@
+package volume
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/ais/ais/disk"
+)
+
+func (b *bench) indexLookups() int64 {
+	m := b.s.db.Metrics().Filter
+	return m.Hits + m.Misses
+}
+
+func TestRowFilterKnowsTheRowsOfEarlierStarts(t *testing.T) {
+	const keys = 40
+	b := newBench(t, disk.NewMem(disk.Options{}))
+	b.start()
+	defer b.end()
+	for i := range keys {
+		b.put(fmt.Sprint("k", 2*i), []byte("old"))
+	}
+	b.end()
+	b.start()
+	b.s.loadRowFilter(t.Context())
+	b.put("new", []byte("new"))
+	before := b.indexLookups()
+	for i := range keys {
+		b.wantNone(fmt.Sprint("k", 2*i+1))
+	}
+	if got := b.indexLookups() - before; got > 1 {
+		t.Errorf("%d absent keys took %d lookups in the index", keys, got)
+	}
+	for i := range keys {
+		b.put(fmt.Sprint("k", 2*i), []byte("replaced"))
+	}
+	b.want("new", []byte("new"))
+	b.exact()
+}
+
+func TestRowFilterIsNotUsedBeyondItsCapacity(t *testing.T) {
+	b := newBench(t, disk.NewMem(disk.Options{}))
+	tiny := func(o *Options) { o.Memory = NewMemory(32*8, 1<<20) } // one word
+	b.start()
+	for i := range rowsPerFilterWord + 1 {
+		b.put(fmt.Sprint("k", i), []byte("x"))
+	}
+	b.end()
+	b.startWith(tiny)
+	defer b.end()
+	b.s.loadRowFilter(t.Context())
+	if b.s.rows.filter.complete.Load() {
+		t.Error("the filter is in use")
+	}
+	b.want("k0", []byte("x"))
+}
