@@ -11,22 +11,12 @@ import (
 	"github.com/ais/ais/volume"
 )
 
-// narrowed is the last call of narrowMarks.
-type narrowed struct {
-	to   *cmap.Map // no later mark may claim more than this map allows, even if it was found under an older one
-	done bool
-}
-
 // narrowMarks limits the in-sync marks of further local replicas to the copy counts that they hold under m. When the
 // history is shortened, such a replica stops getting the records of the counts that other nodes have taken over. The map
 // cannot tell that later, and the loss of the first disk would make the old mark that of the whole target.
 // It must precede the use of m. t.turning is held.
 func (t *Target) narrowMarks(ctx context.Context, m *cmap.Map) error {
-	g, last := t.ground.Load(), t.narrowed.to
-	t.narrowed.to = m
-	if t.narrowed.done && last.Generation() == m.Generation() && last.Settled() == m.Settled() && last.Cut() == m.Cut() {
-		return nil
-	}
+	g := t.ground.Load()
 	var errs []error
 	for _, on := range g.mounts {
 		st := on.store.Load()
@@ -38,9 +28,16 @@ func (t *Target) narrowMarks(ctx context.Context, m *cmap.Map) error {
 			t.marks.Add(1)
 		}
 	}
-	err := errors.Join(errs...)
-	t.narrowed.done = err == nil
-	return err
+	return errors.Join(errs...)
+}
+
+// furtherPlace is the place for a new mark of local replica j, of work that began under m. The history may have been shortened since.
+func (t *Target) furtherPlace(m *cmap.Map, slot ais.Slot, j int) int {
+	place := t.placement(m).LocalPlace(slot, j)
+	if last := t.placedBy.Load(); last != nil && last != m {
+		place = max(place, last.LocalPlace(slot, t.opt.Self, j))
+	}
+	return place
 }
 
 // tooWide returns the slots whose marks on a mountpath claim too much, by the mark that they should have.

@@ -1,7 +1,6 @@
 package target
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -112,7 +111,7 @@ func (k *marking) write(ctx context.Context) {
 			}
 			above := index
 			if j > 0 {
-				above = max(index, t.placement(k.m).LocalPlace(slot, j), cmp.Or(t.narrowed.to, k.m).LocalPlace(slot, t.opt.Self, j))
+				above = max(index, t.furtherPlace(k.m, slot, j))
 			}
 			if above = max(above, k.above[slot]); k.says(slot, j, mount, above) || k.awaitsMerge(slot, mount) {
 				continue

@@ -167,10 +167,16 @@ func (t *Target) beginning() error {
 // after that one, so all it holds came under older ones.
 func (t *Target) giveUp(ctx context.Context, m *cmap.Map) error {
 	settled := ais.MapVersion(replica.MomentOf(m.Generation(), m.Settled()))
+	last := t.placedBy.Swap(m)
+	if t.narrowed && last.Generation() == m.Generation() && last.Settled() == m.Settled() && last.Cut() == m.Cut() &&
+		!slices.ContainsFunc(t.openStores(), func(st *volume.Store) bool { return m.Settled() > 0 && st.LastSettled() < settled }) {
+		return nil // so most maps do not wait for whoever holds t.turning, perhaps on a disk that hangs
+	}
 	// What is brought to a mountpath counts from the moment in which its slot is turned over: no slot may be between the two.
 	t.turning.Lock()
 	defer t.turning.Unlock()
 	narrowing := t.narrowMarks(ctx, m)
+	t.narrowed = narrowing == nil
 	if m.Settled() == 0 {
 		return narrowing
 	}

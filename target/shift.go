@@ -394,7 +394,7 @@ func (t *Target) markMoved(ctx context.Context, all []*shift) error {
 			continue
 		}
 		for j, to := range x.to {
-			k := markOn{to, volume.Mark{Version: mark.Version, Above: max(mark.Above, uint8(x.places[j])), Doubt: mark.Doubt}}
+			k := markOn{to, volume.Mark{Version: mark.Version, Above: max(mark.Above, uint8(t.furtherPlace(x.m, x.slot, j))), Doubt: mark.Doubt}}
 			if j == 0 {
 				k.mark.Above = mark.Above
 			}

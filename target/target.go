@@ -95,12 +95,15 @@ type Target struct {
 
 	stepBuffers stepBuffers
 
+	// placedBy is the last map of giveUp. No mark of a further local replica may claim more than it allows.
+	placedBy atomic.Pointer[cmap.Map]
+	narrowed bool // the marks agree with it; guarded by applying
+
 	life         context.Context // of what no caller ends
 	stores       context.Context // of the stores, once they run
 	arranging    turn            // one change of the mountpaths at a time
 	arrangedAt   ais.MapVersion  // the last map under which slots changed mountpaths; guarded by arranging
 	turning      turn            // held while slots are turned over to other mountpaths; taken after arranging
-	narrowed     narrowed        // guarded by turning
 	switching    sync.RWMutex    // held for writing while slots change their mountpaths; by who reads several together
 	unborn       atomic.Bool     // the map does not know this life of the target yet, and something was lost before it
 	regained     regained        // of slots that were brought together: what no record says
