@@ -325,6 +325,7 @@ func (b *batch) applyUploadTomb(r *format.Record, m *format.Meta, p place, copie
 	b.key = logKey(b.key[:0], u.Slot, u.Copies, u.Modified)
 	b.val = append(append(b.val[:0], logClosed), id[:]...)
 	b.set()
+	b.s.slots.noteClosed(slotKey{u.Slot, u.Copies}, u.Modified)
 	return nil
 }
 

@@ -39,3 +39,13 @@ func (t *slotTable) exactNewest(k slotKey) (ais.Stamp, bool) {
 	}
 	return ais.Stamp{}, false
 }
+
+// noteClosed accounts for the log row of a closed upload.
+func (t *slotTable) noteClosed(k slotKey, modified ais.Stamp) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	st := t.state(k)
+	if st.closed, st.exact = true, false; st.newest.Less(modified) {
+		st.newest = modified
+	}
+}

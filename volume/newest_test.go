@@ -34,4 +34,21 @@ func TestNewestFollowsWritesRemovalsAndRestarts(t *testing.T) {
 	b.start()
 	want(first, "after a restart")
 	want(b.put("a", nil).Modified, "an overwrite")
+
+	tx, err := b.s.Begin(t.Context(), testBucket, "a")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer tx.End()
+	open, upload, err := tx.PrepareUpload(ais.Attributes{})
+	if err != nil || open.put() != nil {
+		t.Fatalf("cannot open an upload: %v", err)
+	}
+	last := b.put(sibling, nil).Modified
+	want(last, "an entry after an open upload")
+	abort, err := tx.PrepareAbort(t.Context(), upload.ID)
+	if err != nil || abort.put() != nil {
+		t.Fatalf("cannot abort the upload: %v", err)
+	}
+	want(abort.Modified(), "a closed upload")
 }

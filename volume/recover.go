@@ -263,7 +263,8 @@ func (s *Store) loadIndex() error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(s.forBuckets(spaceVersion, s.setVersioned), s.forBuckets(spaceTomb, s.setBuried), s.tags.load(s))
+	return errors.Join(s.forBuckets(spaceVersion, s.setVersioned), s.forBuckets(spaceTomb, s.setBuried), s.tags.load(s),
+		s.forBuckets(spaceClosed, func(ais.BucketID) { s.slots.closedBefore = true }))
 }
 
 // loadVolume joins a volume's row with its file.

@@ -36,6 +36,8 @@ type slotTable struct {
 	inflight map[slotKey][]ais.Stamp // stamps drawn here whose records are in no index yet
 	filled   map[uint8]*ais.SlotSet  // by count of copies: the slots whose digest counts anything
 	counts   atomic.Uint32           // bit c: digests has, or had, something for c copies; read without mu
+	// Closed uploads have rows in the slot logs, but no part in the digests.
+	closedBefore bool // the index had some when it was opened
 }
 
 type slotState struct {
@@ -44,7 +46,8 @@ type slotState struct {
 	drawn   ais.Stamp // the newest stamp drawn here that has landed
 	home    ais.Stamp // every stamp drawn here up to it has landed
 	bounded bool      // newest also covers the entries of earlier lives
-	exact   bool      // and is the stamp of an entry
+	closed  bool      // an upload was closed in this life
+	exact   bool      // newest is the stamp of the last row of the slot's log
 	dirty   bool      // the committer is about to write the digest
 	moved   bool      // Stable has moved since the digest was written
 }
@@ -161,8 +164,9 @@ func (t *slotTable) change(k slotKey, hash [2]uint64, modified ais.Stamp, sign i
 	if sign > 0 {
 		st.Sum[0] += hash[0]
 		st.Sum[1] += hash[1]
-		if st.Count++; st.Count == 1 || !modified.Less(st.newest) {
-			st.bounded = st.bounded || st.Count == 1
+		st.Count++
+		if only := st.Count == 1 && !st.closed && !t.closedBefore; only || !modified.Less(st.newest) {
+			st.bounded = st.bounded || only
 			st.newest, st.exact = modified, st.bounded
 		}
 	} else {
