@@ -74,6 +74,8 @@ func printCluster(s Surroundings, g *globals, cluster *api.Cluster) error {
 		for _, n := range cluster.Nodes {
 			if n.Why != "" {
 				notice(s.Stdout, "note     node %s is %s: %s", n.ID, n.State, printable(n.Why))
+			} else if n.State == "down" { // a new primary does not know the reason
+				notice(s.Stdout, "note     node %s is down", n.ID)
 			}
 		}
 		notice(s.Stdout, "")

@@ -90,7 +90,9 @@ func describeMountpath(node, path string, all []api.Mountpath) string {
 	if n := all[i].Leaving; n > 0 {
 		text += ": " + strconv.FormatInt(n, 10) + " slots are still to move ('ais wait resilver' waits)"
 	}
-	if n := all[i].Missed; n > 0 {
+	if n := all[i].Missed; n > 0 && all[i].State == "enabled" {
+		text += ": it returns the data of " + strconv.FormatInt(n, 10) + " slots ('ais wait resilver' and 'ais wait rebalance' wait)"
+	} else if n > 0 {
 		text += ": " + strconv.FormatInt(n, 10) + " slots have no complete copy on the node's other disks; other nodes may have one"
 	}
 	return text
