@@ -85,11 +85,12 @@ func (t *Target) widenMarks(ctx context.Context, m *cmap.Map, before *ground, cl
 			continue
 		}
 		mark, ok := st.Mark(slot)
-		if !ok || g.outdated(first, slot, mark) {
+		marked := replica.Moment(mark.Version).Version()
+		if !ok || marked > m.Version() || g.outdated(first, slot, mark) {
 			continue
 		}
 		above := 0
-		if replica.Moment(mark.Version).Version() >= m.Version() { // other nodes may have records of a bucket that is new under this map
+		if marked == m.Version() { // other nodes may have records of a bucket that is new under this map
 			above = replica.PlaceOf(t.opt.Self)(cmap.Group{Nodes: m.Group(slot, ais.CopiesMax)})
 		}
 		for _, c := range classes {

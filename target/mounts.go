@@ -218,6 +218,9 @@ func (t *Target) runLosses(ctx context.Context) {
 		changed := t.news.next()
 		wait := false
 		if t.begun.Load() && len(t.fallen()) > 0 {
+			for _, l := range t.fallen() { // who holds t.arranging may be waiting for it
+				l.abandon()
+			}
 			t.arranging.Lock()
 			err := t.lose(ctx)
 			t.arranging.Unlock()
@@ -306,7 +309,6 @@ func (t *Target) lose(ctx context.Context) error {
 	if t.arrangedAt = t.clock.Moment(); err != nil {
 		return err
 	}
-	t.widenMarks(ctx, m, before, classes)
 	for slot := range ais.Slots {
 		s := t.slots[slot].Load()
 		if s == nil {
@@ -323,6 +325,10 @@ func (t *Target) lose(ctx context.Context) error {
 	}
 	t.news.tell()
 	t.opt.Reborn(epoch)
+	for _, l := range t.fallen() { // one that hung while the loss was recorded; a backfill that waits for it holds t.turning
+		l.abandon()
+	}
+	t.widenMarks(ctx, m, before, classes)
 	return nil
 }
 
