@@ -253,14 +253,20 @@ func (w *town) differOnlyInTombstones(group []ais.NodeID, slot ais.Slot, copies 
 	distinct := map[string]bool{}
 	for _, id := range group {
 		t := w.nodes[id].target
-		for _, m := range t.locals(t.Map(), slot, copies) {
+		for _, m := range t.mounts() {
 			items, _, err := m.store.Load().Log(slot, uint8(copies), ais.Stamp{}, 1000)
+			if !slices.Contains(t.locals(t.Map(), slot, copies), m) {
+				if err == nil && m.store.Load().SlotDigest(slot, uint8(copies)).Count == 0 {
+					continue
+				}
+				return false
+			}
 			if err != nil {
 				return false
 			}
 			text := ""
 			for _, it := range items {
-				if it.Kind == volume.ItemEntry || it.Kind == volume.ItemMarker {
+				if it.Kind != volume.ItemTombstone && it.Kind != volume.ItemClosed {
 					text += fmt.Sprint(it.Bucket, it.Name, it.Modified, ";")
 				}
 			}
