@@ -10,7 +10,10 @@ import (
 )
 
 // merged holds the digests of a slot on a source before it was copied, and on the destination afterwards.
-type merged struct{ from, to volume.Digest }
+type merged struct {
+	from, to volume.Digest
+	newest   ais.Stamp // of the source: a digest does not change if an upload is opened and closed
+}
 
 // merge copies a slot's records of one copy count from one mountpath to another, and keeps the newer record of each key.
 // A repeated call copies only what the destination lacks. It cannot resume at the last stamp that it copied, because
@@ -22,8 +25,12 @@ func (t *Target) merge(ctx context.Context, x *shift, way brought) error {
 	}
 	class, have := uint8(way.class), map[itemKey]*replica.Item{}
 	before := way.from.SlotDigest(x.slot, class)
+	newest, err := way.from.Newest(x.slot, class)
+	if err != nil {
+		return err
+	}
 	if last, again := x.merged[way]; again {
-		if sameRecords(last.from, before) && sameRecords(last.to, to.SlotDigest(x.slot, class)) {
+		if sameRecords(last.from, before) && last.newest == newest && sameRecords(last.to, to.SlotDigest(x.slot, class)) {
 			return nil
 		}
 		if err := logAfter(to, x.slot, way.class, ais.Stamp{}, have); err != nil {
@@ -48,7 +55,7 @@ func (t *Target) merge(ctx context.Context, x *shift, way brought) error {
 			return err
 		}
 	}
-	x.merged[way] = merged{before, to.SlotDigest(x.slot, class)}
+	x.merged[way] = merged{before, to.SlotDigest(x.slot, class), newest}
 	return nil
 }
 

@@ -164,3 +164,24 @@ func TestBackfillMarksNothingAfterADiskLoss(t *testing.T) {
 		s.wantValue("old", 3)
 	})
 }
+
+func TestMergeCopiesAnUploadThatWasClosedMeanwhile(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		home, x := s.returnDiskDuringBackfill()
+		tx, err := x.from[0].store.Load().Begin(s.ctx, s.b.ID, s.key)
+		if err != nil {
+			t.Fatal(err)
+		}
+		open, upload, err := tx.PrepareUpload(ais.Attributes{})
+		if err == nil {
+			err = errors.Join(open.Write(), open.Release(), tx.Abort(s.ctx, upload.ID))
+		}
+		tx.End()
+		if err != nil || home.shiftTogether(s.ctx, []*shift{x}) != 1 {
+			t.Fatalf("the slot did not switch to the returned disk: %v", err)
+		}
+		if got := s.stored(3); len(got) != 1 || got[0].Upload != upload.ID {
+			t.Errorf("got %+v, want the closed upload", got)
+		}
+	})
+}

@@ -67,6 +67,8 @@ func table() []mutation {
 			"target/mounts.go", edits{"t.widenMarks(ctx, m, before, classes)": ""}},
 		{"a listing checks the keys that only the backfilling home has", "target", "TestListingOmitsWhatOnlyTheBackfillingHomeHas",
 			"target/list.go", edits{"rawReply{t.opt.Self, own})": "rawReply{t.opt.Self, &replica.RawList{Map: own.Map}})"}},
+		{"a merge copies an upload that was closed between its passes", "target", "TestMergeCopiesAnUploadThatWasClosedMeanwhile",
+			"target/mergedisks.go", edits{"&& last.newest == newest": ""}},
 		{"restored disks are not in sync", "target", "TestRestoredDisksAreNotTrusted",
 			"target/ground.go", edits{"if mark.Version <= g.restoredAt() {": "if false {"}},
 
