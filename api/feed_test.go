@@ -89,3 +89,19 @@ func TestForgettingDataExpiresCursors(t *testing.T) {
 		}
 	}
 }
+
+func TestNodeThatGoesDownDuringTheRequestIsNotForgotten(t *testing.T) {
+	r := &surveys{state: make(chan *control.Memory, 1), without: []tolerance.Bucket{{Slots: 3}}}
+	s := startWith(t, r)
+	r.during = func() {
+		if n, _ := s.state.View().Map().Node(nodeB); n != nil && n.State == cmap.Alive {
+			if _, _, err := s.state.Propose(t.Context(), control.NodeState{Changes: []cmap.StateChange{{ID: nodeB, Epoch: n.Epoch, State: cmap.Down}}}); err != nil {
+				t.Error(err)
+			}
+		}
+	}
+	r.state <- s.state
+	route := "/v1/cluster/nodes/" + nodeB.String() + "/forget?force=true"
+	s.wantReply(t, "POST", route, "", http.StatusPreconditionFailed, "only a node that is down")
+	s.wantReply(t, "POST", route, "", http.StatusOK, "")
+}

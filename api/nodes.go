@@ -183,7 +183,7 @@ func (h *Handler) forgetNode(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return h.changeNodeAsked(w, r, func(_ *cmap.Map, n *cmap.Node) error {
+	return h.changeNodeAsked(w, r, func(m *cmap.Map, n *cmap.Node) error {
 		if mountpath := query.Get("mountpath"); mountpath != "" { // a disk of it alone
 			warn(w, h.forgetCost(r, 0)...)
 			if force {
@@ -203,10 +203,12 @@ func (h *Handler) forgetNode(w http.ResponseWriter, r *http.Request) error {
 		case n.ID == h.config.State.View().Primary().Node:
 			return ais.Errorf(ais.Precondition, "node %s is the primary: make another node the primary first", n.ID)
 		case force:
-			if n.Still() { // any other node is refused
-				if err := h.prepareLoss(r, n.ID); err != nil {
-					return err
-				}
+			// The refusal cannot be left to the command: the node may be down by then, and its loss would go unrecorded.
+			if _, err := m.Forget(n.ID); err != nil {
+				return err
+			}
+			if err := h.prepareLoss(r, n.ID); err != nil {
+				return err
 			}
 			return h.propose(r, control.NodeForget{ID: n.ID})
 		case n.State != cmap.Out && n.State != cmap.Decommission:

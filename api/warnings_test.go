@@ -18,11 +18,15 @@ type surveys struct {
 	state   chan *control.Memory // holds the state, and serves as the lock of without
 	now     tolerance.Bucket
 	without []tolerance.Bucket // the successive results without a node; the last one repeats
+	during  func()             // runs in every survey, if set
 }
 
 func (s *surveys) Tolerances(_ context.Context, without ais.NodeID) map[ais.BucketID]tolerance.Bucket {
 	state := <-s.state
 	defer func() { s.state <- state }()
+	if s.during != nil {
+		s.during()
+	}
 	t := s.now
 	if without != 0 {
 		if t = s.without[0]; len(s.without) > 1 {
