@@ -60,7 +60,9 @@ func (f *fleet) layOut(args ...string) *node {
 	dir := f.whole.TempDir()
 	n := &node{t: f.t, dir: dir, port: testport.Take(f.t, 4), log: filepath.Join(dir, "log"), env: []string{"AIS_CLUSTER_SECRET=" + clusterSecret}}
 	n.args = append(joinArgs(f.nodes), args...)
-	f.nodes = append(f.nodes, n)
+	if f.nodes = append(f.nodes, n); len(f.nodes) == 1 {
+		f.whole.Cleanup(func() { repeatFailure(f.whole) })
+	}
 	f.whole.Cleanup(func() {
 		n.kill()
 		if f.whole.Failed() {

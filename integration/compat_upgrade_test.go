@@ -115,6 +115,7 @@ func (d *releaseData) runChecks(n *node, checks []compatCheck) {
 	for _, c := range checks {
 		if retries, err := c.run(d.t.Context(), client); err != nil {
 			d.t.Errorf("node at %s: %v", n.address(), err)
+			noteFailure(d.t, err.Error())
 			if retries > 0 {
 				break // each further check could take as long as compatWait
 			}

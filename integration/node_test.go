@@ -282,7 +282,9 @@ func eventually(t testing.TB, limit time.Duration, what string, try func() error
 		select {
 		case <-poll.C:
 		case <-deadline.C:
-			t.Fatalf("waited %v for this and it did not come: %s: %v", limit, what, err)
+			failure := fmt.Sprintf("waited %v for this and it did not come: %s: %v", limit, what, err)
+			noteFailure(t, failure)
+			t.Fatal(failure)
 		case <-t.Context().Done():
 			t.Fatalf("canceled while waiting: %s", what)
 		}
