@@ -1,7 +1,9 @@
 package disk
 
 import (
+	"bytes"
 	"errors"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -162,5 +164,26 @@ func BenchmarkMemWrite2MiB(b *testing.B) {
 				}
 			}
 		})
+	}
+}
+
+func TestOSFileReadsPartlyCachedRanges(t *testing.T) {
+	const size = 4 << 20 // more than the largest folio of the page cache
+	want := pattern(size, 3)
+	f := create(t, OS(), filepath.Join(t.TempDir(), "a"), want)
+	defer f.Close()
+	check(t, f.Sync())
+	fd, _ := f.Fd()
+	check(t, unix.Fadvise(fd, 0, 0, unix.FADV_RANDOM))
+	p := make([]byte, 64<<10)
+	for _, off := range []int{0, size/2 - 1000, size / 2, size - len(p)} {
+		check(t, unix.Fadvise(fd, size/2, size/2, unix.FADV_DONTNEED))
+		clear(p)
+		if n, err := f.ReadAt(p, int64(off)); err != nil || !bytes.Equal(p[:n], want[off:off+len(p)]) {
+			t.Errorf("at %d: got %d bytes and %v, want the %d that were written", off, n, err, len(p))
+		}
+	}
+	if n, err := f.ReadAt(p, size-100); !errors.Is(err, io.EOF) || !bytes.Equal(p[:n], want[size-100:]) {
+		t.Errorf("across the end: got %d bytes and %v, want 100 and EOF", n, err)
 	}
 }
