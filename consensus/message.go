@@ -111,6 +111,8 @@ type (
 		Whole, Sealed ais.MapVersion
 		Life          ais.Epoch
 		Weight        uint32
+		// Opening says that the target is still opening its stores, and can neither serve nor take writes.
+		Opening bool
 	}
 
 	// Probed is the end of the primary's own write probe of a node.

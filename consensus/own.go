@@ -21,6 +21,9 @@ func (m *Machine) renew() {
 		m.goodbye(primary, self)
 		return
 	}
+	if m.staysAway(primary, self) {
+		return
+	}
 	m.renewAt = m.now + renewEvery
 	r := &Renewal{Lease: m.holder.Renew(m.now, m.Map().Version(), m.view.Index())}
 	if m.reads(primary, 2) {
@@ -30,6 +33,25 @@ func (m *Machine) renew() {
 		r.Start = &start
 	}
 	m.send(Message{To: primary, Renewal: r})
+}
+
+// staysAway reports whether a restarted target keeps its start from the primary until its stores are open. Once it is
+// alive, writes to its slots wait for it, and an index rebuild can take hours. If most other targets are away too, it
+// does not wait: they may need its shards to open their stores.
+func (m *Machine) staysAway(primary ais.NodeID, self *cmap.Node) bool {
+	if !m.stands.Opening || self.Epoch >= m.cfg.Epoch || primary == m.cfg.Node {
+		return false
+	}
+	others, alive := 0, 0
+	for _, n := range m.Map().Members() {
+		if n.ID != self.ID {
+			others++
+			if n.State == cmap.Alive {
+				alive++
+			}
+		}
+	}
+	return 2*alive > others
 }
 
 // reads reports whether a node's program knows a version of messages.

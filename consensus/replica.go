@@ -108,6 +108,7 @@ func (r *Replica) Run(ctx context.Context) (err error) {
 	}()
 	ticker := time.NewTicker(r.machine.cfg.Tick)
 	defer ticker.Stop()
+	r.stand()
 	for range 2 { // a node alone is elected by the second, at once
 		r.machine.Step(r.opt.Clock(), Tick{})
 		if err := r.perform(); err != nil {

@@ -44,3 +44,38 @@ func TestAnOlderProgramHoldsNobodyUp(t *testing.T) {
 		t.Errorf("%d starts of an older ais are counted, want 1", got)
 	}
 }
+
+func TestRestartedTargetStaysAwayWhileItOpensItsStores(t *testing.T) {
+	for _, c := range []struct {
+		othersDown int
+		want       cmap.State
+	}{{0, cmap.Down}, {1, cmap.Down}, {2, cmap.Alive}} {
+		r := newRig(t)
+		r.quietly = true
+		r.form(2)
+		r.roles = ais.RoleTarget // they do not vote, so any of them can be away
+		state := func(m *member) cmap.State { n, _ := r.primary().machine.Map().Node(m.id); return n.State }
+		var targets []*member
+		for id := range ais.NodeID(3) {
+			targets = append(targets, r.add(3+id, false))
+			r.propose(control.NodeJoin{Node: r.node(3 + id)})
+		}
+		r.run(3 * time.Second)
+		away := targets[:1+c.othersDown]
+		for _, m := range away {
+			r.kill(m)
+		}
+		for _, m := range away {
+			r.until("the node is down", func() bool { return state(m) == cmap.Down })
+		}
+		slow := away[0]
+		r.start(slow, false)
+		r.step(slow, Stands{Opening: true})
+		r.run(30 * time.Second)
+		if got := state(slow); got != c.want {
+			t.Errorf("with %d of 4 other targets down, an opening target is %s, want %s", c.othersDown, got, c.want)
+		}
+		r.step(slow, Stands{})
+		r.until("the node is alive", func() bool { return state(slow) == cmap.Alive })
+	}
+}

@@ -71,7 +71,7 @@ func (n *node) standing() consensus.Stands {
 	t := n.opened.Load()
 	switch {
 	case t == nil && n.cfg.Roles.Has(ais.RoleTarget):
-		return consensus.Stands{}
+		return consensus.Stands{Opening: true}
 	case t == nil:
 		v := n.replica.View().Map().Version()
 		return consensus.Stands{Whole: v, Sealed: v}

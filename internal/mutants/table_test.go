@@ -202,6 +202,10 @@ func table() []mutation {
 		{"feed: accepting a loss of data expires the cursors", "api", "TestForgettingDataExpiresCursors",
 			"api/feed.go", edits{"known && t.Slots == 0 {": "known || t.Slots == 0 {"}},
 
+		// Restarts.
+		{"a restarted target stays away until its stores are open", "consensus", "TestRestartedTargetStaysAwayWhileItOpensItsStores",
+			"consensus/own.go", edits{"return 2*alive > others": "return alive > others"}},
+
 		// Deletes.
 		{"a delete in a backfilling slot leaves a tombstone", "target", "TestDeleteBeforeBackfillLeavesTombstone",
 			"target/objects.go", edits{"tx.PrepareDelete(version, always, now)": "tx.PrepareDelete(version, r.Ordered, now)"}},
