@@ -18,24 +18,26 @@ func (s *Sets) ReadShardRaw(ctx context.Context, v ais.VolumeID, p []byte, off i
 	return s.readShard(ctx, v, p, off, true)
 }
 
-// shortCaller is a network with a cheaper way for short calls. *transport.Endpoint is one.
-type shortCaller interface {
-	CallShort(ctx context.Context, to transport.Address, route string, request []byte) ([]byte, error)
+// intoCaller is a network that reads a reply into the caller's buffer. *transport.Endpoint is one.
+type intoCaller interface {
+	CallInto(ctx context.Context, to transport.Address, route string, request, room []byte) ([]byte, error)
 }
 
-// rawSpan asks another node for a range that need not be verified. An older release verifies it anyway.
-func (s *Sets) rawSpan(ctx context.Context, to ais.NodeID, q span) ([]byte, error) {
+// rawSpan asks another node for a range that need not be verified. An older release verifies it anyway. The result
+// may be room.
+func (s *Sets) rawSpan(ctx context.Context, to ais.NodeID, q span, room []byte) ([]byte, error) {
 	address, err := s.address(to)
 	if err != nil {
 		return nil, err
 	}
-	call := s.opt.Network.Call
-	if short, ok := s.opt.Network.(shortCaller); ok && q.size <= transport.ShortBytesMax {
-		call = short.CallShort
-	}
 	request := q.append(make([]byte, 0, spanLen))
 	request[0] |= rawFlag
-	reply, err := call(ctx, address, routeRead, request)
+	var reply []byte
+	if network, ok := s.opt.Network.(intoCaller); ok {
+		reply, err = network.CallInto(ctx, address, routeRead, request, room)
+	} else {
+		reply, err = s.opt.Network.Call(ctx, address, routeRead, request)
+	}
 	switch {
 	case compress.Unsupported(err):
 		return s.span(ctx, to, routeRead, q, s.serveRead)

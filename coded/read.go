@@ -45,10 +45,14 @@ func (s *Sets) readThere(ctx context.Context, q span, p []byte, raw bool) error 
 	if _, _, err := shapeOf(set); err != nil {
 		return err
 	}
+	var rawInto []byte
+	if raw {
+		rawInto = p // the other way has buffers of its own, and First returns only when both have ended
+	}
 	try := func(ctx context.Context, way int) ([]byte, error) {
 		if way == 0 {
 			began := time.Now()
-			b, err := s.fetch(ctx, q, raw)
+			b, err := s.fetch(ctx, q, rawInto)
 			if err == nil || ctx.Err() != nil { // given up for the other way: it took at least so long
 				s.patient.note(time.Since(began))
 			}
@@ -74,6 +78,9 @@ func (s *Sets) readThere(ctx context.Context, q span, p []byte, raw bool) error 
 			s.counts.late.Add(1)
 		}
 	}
+	if &a.Value[0] == &p[0] {
+		return nil
+	}
 	copy(p, a.Value)
 	if a.From == 0 {
 		bufpool.Put(a.Value)
@@ -81,14 +88,15 @@ func (s *Sets) readThere(ctx context.Context, q span, p []byte, raw bool) error 
 	return nil
 }
 
-// fetch asks for a range of a shard where it is thought to lie; if it is not there, where it lies.
-func (s *Sets) fetch(ctx context.Context, q span, raw bool) ([]byte, error) {
+// fetch asks for a range of a shard where it is thought to lie; if it is not there, where it lies. If rawInto is not nil,
+// the range need not be verified, and may be read there.
+func (s *Sets) fetch(ctx context.Context, q span, rawInto []byte) ([]byte, error) {
 	set, i := q.volume.Shard()
 	w, began := s.whereOf(set), time.Now()
 	if w.lacks(i) {
 		return nil, ais.Errorf(ais.NotFound, "shard %s was not found on any node", q.volume)
 	}
-	b, err := s.fetchFrom(ctx, w.nodes[i], q, raw)
+	b, err := s.fetchFrom(ctx, w.nodes[i], q, rawInto)
 	if !ais.IsKind(err, ais.NotFound) {
 		return b, err
 	}
@@ -100,15 +108,15 @@ func (s *Sets) fetch(ctx context.Context, q span, raw bool) ([]byte, error) {
 		s.hurtSet(q.volume)
 		return nil, err
 	}
-	return s.fetchFrom(ctx, now.nodes[i], q, raw)
+	return s.fetchFrom(ctx, now.nodes[i], q, rawInto)
 }
 
-func (s *Sets) fetchFrom(ctx context.Context, at ais.NodeID, q span, raw bool) ([]byte, error) {
+func (s *Sets) fetchFrom(ctx context.Context, at ais.NodeID, q span, rawInto []byte) ([]byte, error) {
 	if n, ok := s.opt.Map().Node(at); at != s.opt.Self && (!ok || n.Still() && n.State != cmap.Decommission) {
 		return nil, ais.NounErrorf(ais.Unavailable, ais.NounNode, "node %v, which holds shard %s, is unavailable", at, q.volume)
 	}
-	if raw && at != s.opt.Self {
-		return s.rawSpan(ctx, at, q)
+	if rawInto != nil && at != s.opt.Self {
+		return s.rawSpan(ctx, at, q, rawInto)
 	}
 	return s.span(ctx, at, routeRead, q, s.serveRead)
 }
@@ -181,7 +189,7 @@ func (s *Sets) gather(ctx context.Context, set ais.SetID, lost uint32, off int64
 		i := order[asked]
 		asked++
 		go func() {
-			b, err := s.fetch(ctx, span{set.Volume(i), off, size}, false)
+			b, err := s.fetch(ctx, span{set.Volume(i), off, size}, nil)
 			outcomes <- outcome{i, b, err}
 		}()
 	}

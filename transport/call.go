@@ -13,6 +13,11 @@ import (
 )
 
 func (e *Endpoint) Call(ctx context.Context, to Address, route string, request []byte) ([]byte, error) {
+	return e.call(ctx, to, route, request, nil)
+}
+
+// call is Call on a pooled connection. A reply that fits into room is read there.
+func (e *Endpoint) call(ctx context.Context, to Address, route string, request, room []byte) ([]byte, error) {
 	if err := checkPath([]byte(route)); err != nil {
 		return nil, err
 	}
@@ -20,7 +25,7 @@ func (e *Endpoint) Call(ctx context.Context, to Address, route string, request [
 	if err != nil {
 		return nil, err
 	}
-	reply, good, err := l.call(ctx, route, request)
+	reply, good, err := l.call(ctx, route, request, room)
 	l.giveBack(good)
 	if err != nil {
 		return nil, networkError(ctx, to, err)
@@ -29,19 +34,19 @@ func (e *Endpoint) Call(ctx context.Context, to Address, route string, request [
 }
 
 // call sends a request and reads the reply; good says that the connection can be used again.
-func (l *lease) call(ctx context.Context, route string, request []byte) (reply []byte, good bool, err error) {
+func (l *lease) call(ctx context.Context, route string, request, room []byte) (reply []byte, good bool, err error) {
 	w := l.writer
 	_, _ = w.Write(appendCallHeader(ctx, w.AvailableBuffer(), route, len(request)))
 	_, _ = w.Write(request)
 	if err := w.Flush(); err != nil { // of everything above
 		// The peer may have answered before it had read all: that it refuses, and why.
 		_ = l.SetReadDeadline(time.Now().Add(lingerTime))
-		if _, _, refusal := l.readReply(); isRefusal(refusal) {
+		if _, _, refusal := l.readReply(nil); isRefusal(refusal) {
 			return nil, false, refusal
 		}
 		return nil, false, err
 	}
-	return l.readReply()
+	return l.readReply(room)
 }
 
 func appendCallHeader(ctx context.Context, b []byte, route string, size int) []byte {
@@ -60,7 +65,7 @@ func isRefusal(err error) bool {
 	return ok
 }
 
-func (l *lease) readReply() (reply []byte, good bool, err error) {
+func (l *lease) readReply(room []byte) (reply []byte, good bool, err error) {
 	var h fasthttp.ResponseHeader
 	if err := readHeader(l.reader, &h); err != nil {
 		return nil, false, err
@@ -72,7 +77,11 @@ func (l *lease) readReply() (reply []byte, good bool, err error) {
 	case size > l.e.config.ReplyBytes:
 		return nil, false, ais.Errorf(ais.Exhausted, "%s: a reply of %d bytes: at most %d", l.what.to, size, l.e.config.ReplyBytes)
 	}
-	reply = newPayload(size)
+	if room != nil && size <= len(room) && len(h.Peek(headerError)) == 0 {
+		reply = room[:size]
+	} else {
+		reply = newPayload(size)
+	}
 	if _, err := io.ReadFull(l.reader, reply); err != nil {
 		return nil, false, unexpected(err)
 	}

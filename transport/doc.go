@@ -15,7 +15,7 @@
 // that answers is the one it meant. Then every request passes Admit (is the peer still in the map?) and the Rule of
 // its route (roles, bytes, requests in flight). A route that is not in the Mux does not exist.
 //
-// CallShort and DoShort share one connection to each peer, the trunk, and fall back to the pool whenever the trunk has not
+// DoShort and short calls of CallInto share one connection to each peer, the trunk, and fall back to the pool whenever it has not
 // served a request.
 //
 // Memory is the same Endpoint over pipes in the process: one implementation of calls, streams and limits, two

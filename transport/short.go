@@ -14,17 +14,20 @@ import (
 	"github.com/ais/ais/internal/bufpool"
 )
 
-// CallShort is Call for a request and a reply of at most ShortBytesMax. Concurrent calls to a peer share one
-// connection, which costs much less CPU.
-func (e *Endpoint) CallShort(ctx context.Context, to Address, route string, request []byte) ([]byte, error) {
-	t := e.trunkTo(ctx, to)
-	if t == nil || ctx.Err() != nil || checkPath([]byte(route)) != nil {
-		return e.Call(ctx, to, route, request)
+// CallInto is Call for a reply that is expected to fit into room, where it is read to. A failed call may overwrite room
+// too. If room has at most ShortBytesMax, concurrent calls to a peer share one connection, which costs much less CPU.
+func (e *Endpoint) CallInto(ctx context.Context, to Address, route string, request, room []byte) ([]byte, error) {
+	var t *trunk
+	if len(room) <= ShortBytesMax {
+		t = e.trunkTo(ctx, to)
 	}
-	var room [192]byte
-	reply, err := t.exchange(ctx, appendCallHeader(ctx, room[:0], route, len(request)), request)
+	if t == nil || ctx.Err() != nil || checkPath([]byte(route)) != nil {
+		return e.call(ctx, to, route, request, room)
+	}
+	var header [192]byte
+	reply, err := t.exchange(ctx, appendCallHeader(ctx, header[:0], route, len(request)), request)
 	if errors.Is(err, errNotTaken) {
-		return e.Call(ctx, to, route, request)
+		return e.call(ctx, to, route, request, room)
 	}
 	if err != nil {
 		return nil, networkError(ctx, to, err)
@@ -41,7 +44,7 @@ func (e *Endpoint) CallShort(ctx context.Context, to Address, route string, requ
 	case s.response.StatusCode() != fasthttp.StatusOK || s.response.ContentLength() != len(body):
 		return nil, ais.Errorf(ais.Unavailable, "%s: status %d with %d bytes", to, s.response.StatusCode(), len(body))
 	}
-	return append(bufpool.Get(len(body))[:0], body...), nil
+	return append(room[:0:len(room)], body...), nil
 }
 
 // DoShort is Do for a request whose body is not a stream, and whose reply is expected to be at most ShortBytesMax.

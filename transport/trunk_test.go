@@ -100,7 +100,7 @@ func TestTrunkCarriesConcurrentRequestsOnOneConnection(t *testing.T) {
 				if got, err := r.do(t.Context(), "PUT", "/wait", body); err != nil || !bytes.Equal(got, body) {
 					t.Errorf("request %d: %d bytes, %v; want its own %d bytes", i, len(got), err, len(body))
 				}
-				if got, err := r.client.CallShort(t.Context(), r.to, "/echo", body); err != nil || !bytes.HasSuffix(got, body) {
+				if got, err := r.client.CallInto(t.Context(), r.to, "/echo", body, nil); err != nil || !bytes.HasSuffix(got, body) {
 					t.Errorf("call %d: %d bytes, %v", i, len(got), err)
 				}
 			})
@@ -145,7 +145,7 @@ func TestTrunkAppliesRulesToEachRequest(t *testing.T) {
 		if err := <-waiting; err != nil {
 			t.Error(err)
 		}
-		_, err := r.client.CallShort(t.Context(), r.to, "/workers", nil)
+		_, err := r.client.CallInto(t.Context(), r.to, "/workers", nil, nil)
 		wantKind(t, "a route of another role", err, ais.Denied)
 		r.removed.Store(true)
 		_, err = r.do(t.Context(), "GET", "/", nil)
@@ -220,13 +220,14 @@ func TestShortAndLongCallsOverTLS(t *testing.T) {
 	for size := 1; size < 1<<20; size = size*3/2 + 1 {
 		all.Go(func() {
 			body := bytes.Repeat(fmt.Append(nil, size), size)[:size]
-			call := client.CallShort
-			if size > transport.ShortBytesMax/2 {
-				call = client.Call
-			}
-			for range 10 {
-				if got, err := call(t.Context(), transport.Address{Host: host}, "/echo", body); err != nil || !bytes.HasSuffix(got, body) {
-					t.Errorf("%d bytes: got %d, %v", size, len(got), err)
+			for i := range 10 {
+				room, fits := make([]byte, size+100), i%2 == 0
+				if !fits {
+					room = room[:size]
+				}
+				got, err := client.CallInto(t.Context(), transport.Address{Host: host}, "/echo", body, room)
+				if err != nil || !bytes.HasSuffix(got, body) || (&got[0] == &room[0]) != fits {
+					t.Errorf("%d bytes with room for %d: got %d, %v", size, len(room), len(got), err)
 				}
 			}
 		})

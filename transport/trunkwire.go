@@ -19,7 +19,7 @@ const (
 	trunkPath  = "/trunk"
 	trunkToken = "ais-trunk/1"
 
-	// ShortBytesMax bounds the body of a request or reply of CallShort and DoShort.
+	// ShortBytesMax bounds the body of a request or reply of CallInto and DoShort.
 	ShortBytesMax = 128 << 10
 
 	messageHead  = 4 + 1 + 8 // size of the body, kind, id; little-endian

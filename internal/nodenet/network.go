@@ -59,13 +59,13 @@ func (n *Network) Do(ctx context.Context, to transport.Address, req *fasthttp.Re
 	return e.Do(ctx, to, req, resp)
 }
 
-// CallShort is transport.Endpoint.CallShort.
-func (n *Network) CallShort(ctx context.Context, to transport.Address, route string, request []byte) ([]byte, error) {
+// CallInto is transport.Endpoint.CallInto.
+func (n *Network) CallInto(ctx context.Context, to transport.Address, route string, request, room []byte) ([]byte, error) {
 	e, err := n.Endpoint()
 	if err != nil {
 		return nil, err
 	}
-	return e.CallShort(ctx, to, route, request)
+	return e.CallInto(ctx, to, route, request, room)
 }
 
 // DoShort is transport.Endpoint.DoShort.
