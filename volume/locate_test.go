@@ -32,6 +32,13 @@ func (h *rawShelf) ReadShardRaw(v ais.VolumeID, p []byte, off int64) error {
 // packedBench stores objects and moves them into a coded set.
 func packedBench(t *testing.T, objects map[string][]byte) (*bench, *rawShelf) {
 	t.Helper()
+	return packedBenchBy(t, objects, func(s *Store, references [][]byte) error {
+		return s.Take(t.Context(), references, TakeOptions{Held: true})
+	})
+}
+
+func packedBenchBy(t *testing.T, objects map[string][]byte, take func(s *Store, references [][]byte) error) (*bench, *rawShelf) {
+	t.Helper()
 	b, shards := newBench(t, disk.NewMem(disk.Options{})), &rawShelf{shelf: newShelf()}
 	b.epoch++
 	o := b.options()
@@ -65,7 +72,7 @@ func packedBench(t *testing.T, objects map[string][]byte) (*bench, *rawShelf) {
 		for _, x := range all {
 			references = append(references, x.Reference)
 		}
-		return s.Take(t.Context(), references, TakeOptions{Held: true})
+		return take(s, references)
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -41,6 +41,7 @@ type Store struct {
 	// placing is held for reading while places of a data shard are listed, for writing to end that.
 	placing sync.RWMutex
 	taking  atomic.Int64 // calls of Take: no tombstone may leave unless it could be seen by them
+	claims  placeClaims  // taken before placing
 
 	deferred deferredLists // each counts in taking
 

@@ -103,6 +103,11 @@ func (s *Store) takeOfSet(ctx context.Context, set ais.SetID, all []taken, held 
 	if err != nil {
 		return err
 	}
+	unclaim, err := s.claims.claim(ctx, all)
+	if err != nil {
+		return err
+	}
+	defer unclaim()
 	s.placing.RLock()
 	defer s.placing.RUnlock()
 	s.taking.Add(1) // a tombstone that takes the place of something found below stays until that is listed

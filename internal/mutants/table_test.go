@@ -202,6 +202,9 @@ func table() []mutation {
 		{"feed: accepting a loss of data expires the cursors", "api", "TestForgettingDataExpiresCursors",
 			"api/feed.go", edits{"known && t.Slots == 0 {": "known || t.Slots == 0 {"}},
 
+		{"concurrent references to a record list it once", "volume", "TestConcurrentTakesListARecordOnce",
+			"volume/claims.go", edits{"c.until[all[i].at] = ended": "c.until[all[i].at] = nil"}},
+
 		// Restarts.
 		{"a restarted target stays away until its stores are open", "consensus", "TestRestartedTargetStaysAwayWhileItOpensItsStores",
 			"consensus/own.go", edits{"return 2*alive > others": "return alive > others"}},
