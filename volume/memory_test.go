@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 )
 
@@ -11,7 +12,7 @@ func TestStoresShareOneIndexCache(t *testing.T) {
 	const stores, indexBytes = 4, 64 << 20
 	m := NewMemory(indexBytes, 64<<20)
 	defer func() { _ = m.Close() }()
-	var cached int64
+	lookups := func() int64 { s := m.CacheStats(); return s.Hits + s.Misses }
 	for i := range stores {
 		b := newBench(t, disk.NewMem(disk.Options{}))
 		b.config = DefaultConfig()
@@ -32,8 +33,12 @@ func TestStoresShareOneIndexCache(t *testing.T) {
 		if got := cap(b.s.buffers.permits); got != 8 {
 			t.Errorf("store %d: got %d upload buffers, want 8", i, got)
 		}
-		before := cached
-		if cached = m.CacheStats().Misses; cached <= before {
+		before := lookups()
+		page, err := b.s.List(&ais.ListRequest{Bucket: &ais.Bucket{ID: testBucket}, Limit: 10}, nil) // a GET may need no index block
+		if err != nil || len(page.Entries) != 2 {
+			t.Fatalf("store %d lists %+v, %v; want two keys", i, page, err)
+		}
+		if lookups() <= before {
 			t.Errorf("store %d did not read through the shared cache", i)
 		}
 	}
