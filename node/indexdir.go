@@ -3,6 +3,7 @@ package node
 import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/volume"
 )
 
@@ -13,6 +14,9 @@ func (c *Config) checkIndexDir() error {
 	}
 	if _, err := disk.OS().List(c.IndexDir); err != nil {
 		return ais.Errorf(ais.Unavailable, "index-dir: %w; mount its device or create the directory, or remove the setting to rebuild the indexes on the mountpaths", err)
+	}
+	if mountpath.InDataFolder(c.IndexDir) { // an index that moves removes its old directory, which could contain the new one
+		return ais.Errorf(ais.Invalid, "index-dir: %s is inside the .ais folder of a mountpath: choose a directory outside it", c.IndexDir)
 	}
 	return nil
 }
