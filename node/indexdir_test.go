@@ -21,7 +21,7 @@ func TestIndexDirInsideAMountpathsFolderIsRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer disks.Close()
+	defer func() { _ = disks.Close() }()
 	if err := os.Symlink(at("disk/.ais"), at("link")); err != nil {
 		t.Fatal(err)
 	}
