@@ -36,8 +36,8 @@ func (m *Machine) renew() {
 }
 
 // staysAway reports whether a restarted target keeps its start from the primary until its stores are open. Once it is
-// alive, writes to its slots wait for it, and an index rebuild can take hours. If most other targets are away too, it
-// does not wait: they may need its shards to open their stores.
+// alive, writes to its slots wait for it, and an index rebuild can take hours. If half of the other targets are away too,
+// it does not wait: they may need its shards to open their stores.
 func (m *Machine) staysAway(primary ais.NodeID, self *cmap.Node) bool {
 	if !m.stands.Opening || self.Epoch >= m.cfg.Epoch || primary == m.cfg.Node {
 		return false
