@@ -18,8 +18,6 @@ type osFile struct {
 	// uses is twice the number of calls in progress, plus 1 once Close was called. Whoever brings it
 	// to 1 closes the descriptor.
 	uses atomic.Int64
-	// alwaysWaits is set once the file system has refused a read from the page cache alone.
-	alwaysWaits atomic.Bool
 }
 
 const (
@@ -58,7 +56,7 @@ func (f *osFile) ReadAt(p []byte, off int64) (int, error) {
 		return 0, err
 	}
 	defer f.leave()
-	done := f.readCached(p, off)
+	done := 0
 	for done < len(p) {
 		n, err := unix.Pread(f.fd, p[done:], off+int64(done))
 		switch {

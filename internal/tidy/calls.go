@@ -17,6 +17,12 @@ type ban struct {
 	Tests   bool     // tests may use it
 }
 
+// A goroutine that waits without the scheduler's knowledge blocks the garbage collector, and with it the whole process.
+const (
+	scheduledCall = "Syscall: a raw call that waits for a hung disk stops the whole process"
+	scheduledRead = "ReadAt: a page fault that waits for a hung disk stops the whole process"
+)
+
 var bans = []ban{
 	{What: "io/ioutil", Instead: "io and os"},
 	{What: "log", Instead: "an injected *slog.Logger"},
@@ -56,6 +62,14 @@ var bans = []ban{
 	{What: "github.com/prometheus/client_golang/prometheus.Register", Instead: "Register of a registry that is passed in"},
 	{What: "github.com/prometheus/client_golang/prometheus/promhttp.Handler", Instead: "promhttp.HandlerFor"},
 	{What: "runtime.GC", Instead: "nothing: memory is bounded by design", Tests: true},
+	{What: "syscall.RawSyscall", Instead: scheduledCall, But: []string{"internal/rawtcp"}},
+	{What: "syscall.RawSyscall6", Instead: scheduledCall, But: []string{"internal/rawtcp"}},
+	{What: "golang.org/x/sys/unix.RawSyscall", Instead: scheduledCall},
+	{What: "golang.org/x/sys/unix.RawSyscall6", Instead: scheduledCall},
+	{What: "golang.org/x/sys/unix.RawSyscallNoError", Instead: scheduledCall},
+	{What: "syscall.Mmap", Instead: scheduledRead},
+	{What: "golang.org/x/sys/unix.Mmap", Instead: scheduledRead},
+	{What: "golang.org/x/sys/unix.MmapPtr", Instead: scheduledRead},
 	{What: "time.Sleep", Instead: "a timer beside ctx.Done(); in tests a step, synctest, or waiting on a condition"},
 	{What: "time.Tick", Instead: "time.NewTicker, which can be stopped"},
 }

@@ -132,5 +132,6 @@ var Floors = []Package{
 	{Path: "internal/miniotest", Floor: 2, Says: "A real MinIO server for tests."},
 	{Path: "internal/prereq", Floor: 1, Says: "What happens to a test whose prerequisite is missing."},
 	{Path: "internal/testport", Floor: 1, Says: "Ports for the nodes that tests start."},
+	{Path: "internal/loopfs", Floor: 1, Siblings: []string{"internal/prereq"}, Says: "Real filesystems on loop devices for tests."},
 	{Path: "internal/tidy", Floor: 7, Says: "The house rules as a test."},
 }

@@ -100,6 +100,16 @@ import "os"
 func f() { os.Exit(1) }
 `, CheckBans, []string{"low/a.go:4 slog", "low/a.go:6 ctx.Done", "low/a.go:6 caller's ctx", "low/a.go:6 DefaultClient",
 			"low/a_test.go:4 ctx.Done", "low/a_test.go:4 caller's ctx", "mid/a.go:3 only main exits"}},
+		{"unscheduled waits", `-- low/a.go --
+package low
+import ("syscall"; "golang.org/x/sys/unix")
+func f() { syscall.RawSyscall6(); unix.Syscall6() }
+func g() { unix.Mmap() }
+-- internal/rawtcp/a.go --
+package rawtcp
+import "syscall"
+func f() { syscall.RawSyscall6() }
+`, CheckBans, []string{"low/a.go:3 raw call", "low/a.go:4 page fault"}},
 		{"skips", "-- low/a_test.go --\npackage low\nfunc f() { t.Skip(); b.Skipf(``); list.Skip() }\n", CheckSkips,
 			[]string{"low/a_test.go:2 proves nothing", "low/a_test.go:2 proves nothing"}},
 		{"causes", `-- low/a.go --
