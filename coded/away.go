@@ -46,10 +46,16 @@ func (s *Sets) Short(ctx context.Context, set ais.SetID) bool {
 	})
 }
 
-// Intact lists the undamaged shards on each mountpath in service.
+// Intact lists the undamaged shards on each filesystem in service.
 func (s *Sets) Intact() (byDisk [][]ais.VolumeID) {
+	positions := map[string]int{}
 	for _, shelf := range *s.shelves.Load() {
-		byDisk = append(byDisk, slices.DeleteFunc(slices.Clone(shelf.Folder.List()), shelf.Folder.Damaged))
+		intact := slices.DeleteFunc(slices.Clone(shelf.Folder.List()), shelf.Folder.Damaged)
+		if i, shared := positions[shelf.Filesystem]; shared && shelf.Filesystem != "" {
+			byDisk[i] = append(byDisk[i], intact...)
+		} else {
+			positions[shelf.Filesystem], byDisk = len(byDisk), append(byDisk, intact)
+		}
 	}
 	return byDisk
 }

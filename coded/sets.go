@@ -77,6 +77,9 @@ type Shelf struct {
 	Weight    uint32
 	Folder    *shard.Folder
 	Leaving   bool // it gets no more shards, and Tend moves away what is there
+
+	// Filesystem is equal for shelves that fail together. An empty one shares with no other.
+	Filesystem string
 }
 
 // New makes Sets. It starts nothing.

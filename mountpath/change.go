@@ -106,6 +106,7 @@ func (s *Set) Attach(ctx context.Context, dir string) (*Path, error) {
 		}
 		p = s.newPath(&next.Mountpaths[len(next.Mountpaths)-1])
 		p.device.Store(f.device)
+		p.filesystem = f.filesystem
 		return s.change(p, func(id *identity) error {
 			before := id.enabled()
 			id.Mountpaths = next.Mountpaths
@@ -153,7 +154,7 @@ func (s *Set) take(ctx context.Context, dir string, use func(*opening, *finding)
 // checkAlone refuses a mountpath on the filesystem of another, unless that is allowed.
 func (s *Set) checkAlone(f *finding) error {
 	for _, p := range s.Arrangement().Paths {
-		if !s.opt.AllowSharedFilesystem && p.State().Readable() && p.Err() == nil && p.device.Load() == f.device {
+		if !s.opt.AllowSharedFilesystem && p.State().Readable() && p.Err() == nil && f.collides(&s.id, p.device.Load(), p.filesystem) {
 			return sharedError(p.Dir, f.dir)
 		}
 	}
@@ -202,7 +203,7 @@ func (s *Set) Enable(ctx context.Context, id ais.MountpathID, dir string) (*Path
 		case f.identity.newer(&s.id):
 			return ais.Errorf(ais.Precondition, "mountpath %s was used elsewhere after this target started: restart the target", dir)
 		}
-		p = &Path{ID: id, Dir: dir, Weight: r.Weight, FS: s.opt.FS}
+		p = &Path{ID: id, Dir: dir, Weight: r.Weight, FS: s.opt.FS, filesystem: f.filesystem}
 		p.device.Store(f.device)
 		return s.change(p, enable)
 	})

@@ -179,6 +179,9 @@ func (op *opening) read(f *finding) error {
 		return err
 	}
 	f.device, f.weight = u.DeviceID, weightOf(u.Total)
+	if f.filesystem, err = filesystemOf(op.FS, f.dir); err != nil {
+		return err
+	}
 	names, err := op.FS.List(dataDir(f.dir))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

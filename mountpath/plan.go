@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 )
 
 // finding is what was found at one path.
@@ -19,6 +20,8 @@ type finding struct {
 	volumes  bool      // there are volume files
 	weight   uint32    // what a new member here would weigh
 	device   uint64    // id of the filesystem, equal for those that share one
+
+	filesystem disk.Filesystem // unlike device, also equal for subvolumes and datasets
 }
 
 // of reports whether a member, or a former one, of a target's set was found.
@@ -303,7 +306,7 @@ func (id *identity) add(f *finding, newID func() (uint64, error)) error {
 // checkAlone refuses a mountpath on the filesystem of one of the first n members that serve, unless that is allowed.
 func (d *decision) checkAlone(o *Options, f *finding, n int) error {
 	for _, m := range d.members[:n] {
-		if !o.AllowSharedFilesystem && m.at != nil && m.err == nil && m.at.device == f.device {
+		if !o.AllowSharedFilesystem && m.at != nil && m.err == nil && f.collides(&d.id, m.at.device, m.at.filesystem) {
 			return sharedError(m.at.dir, f.dir)
 		}
 	}

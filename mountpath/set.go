@@ -36,6 +36,8 @@ type Path struct {
 	// Traffic is what is done on it, since it was opened last.
 	Traffic disk.Traffic
 
+	filesystem disk.Filesystem // set before the path is published
+
 	device atomic.Uint64
 	state  atomic.Uint32
 	fault  atomic.Pointer[fault]
@@ -51,6 +53,7 @@ func newSet(op *opening, files *writer, d *decision) *Set {
 		p := s.newPath(&d.id.Mountpaths[i])
 		if m.at != nil {
 			p.device.Store(m.at.device)
+			p.filesystem = m.at.filesystem
 		}
 		if m.err != nil {
 			p.Disable(m.err)
@@ -63,6 +66,7 @@ func newSet(op *opening, files *writer, d *decision) *Set {
 	}
 	_ = letGoAll(op.locks) // nothing is used there
 	s.arrange(paths)
+	s.warnOfSharing()
 	return s
 }
 
@@ -207,6 +211,7 @@ func (s *Set) Usage(ctx context.Context, paths []*Path) []PathUsage {
 		}
 		u.Usage = a.usage
 	}
+	addPoolUsage(paths, all)
 	return all
 }
 
@@ -214,7 +219,7 @@ func (s *Set) Usage(ctx context.Context, paths []*Path) []PathUsage {
 func sharing(paths []*Path, p *Path) int {
 	n := 0
 	for _, q := range paths {
-		if q.Err() == nil && q.device.Load() == p.device.Load() {
+		if q.Err() == nil && q.filesystem == p.filesystem {
 			n++
 		}
 	}

@@ -70,7 +70,13 @@ func (n *node) holdings() (*tolerance.Report, error) {
 		return nil, err
 	}
 	r := t.Holdings()
-	r.Shards = n.coded.Intact()
+	var filesystems []string
+	for _, p := range n.disks.Paths() {
+		if p.State().Readable() && p.Err() == nil {
+			filesystems = append(filesystems, p.Filesystem())
+		}
+	}
+	r.Replicas, r.Shards = tolerance.OnFilesystems(r.Replicas, filesystems), n.coded.Intact()
 	return r, nil
 }
 

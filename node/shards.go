@@ -159,7 +159,8 @@ func (n *node) arrangeShards() {
 			}
 		}
 		there[p] = f
-		all = append(all, coded.Shelf{Mountpath: p.ID, Weight: p.Weight, Folder: f, Leaving: p.State() != mountpath.Enabled})
+		all = append(all, coded.Shelf{Mountpath: p.ID, Weight: p.Weight, Folder: f, Leaving: p.State() != mountpath.Enabled,
+			Filesystem: p.Filesystem()})
 	}
 	if n.shelves.folders != nil && slices.Equal(all, n.shelves.told) {
 		return
