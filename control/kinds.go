@@ -63,6 +63,7 @@ var knownKinds = [...]kindRow{
 	{KindSnapshotCreate, BlockLevel, 1, true, decodeAs[SnapshotCreate]},
 	{KindSnapshotDelete, BlockLevel, 1, true, decodeAs[SnapshotDelete]},
 	{KindBlockAnnounce, BlockLevel, 1, false, decodeAs[BlockAnnounce]},
+	{KindRootRewrap, RewrapLevel, 1, false, decodeAs[RootRewrap]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {

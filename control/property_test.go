@@ -129,6 +129,8 @@ func drawCommand(t *rapid.T, v *View) Command {
 		return drawDeviceCommand(t, v, kind, nodeID())
 	case KindRootPut:
 		return RootPut{Root{Number: uint32(small("root")), Wrapped: []byte{1}}}
+	case KindRootRewrap:
+		return RootRewrap{Number: uint32(small("root")), Old: []byte{byte(small("old"))}, Wrapped: []byte{byte(small("wrapped"))}}
 	case KindClusterSeal:
 		return ClusterSeal{Seal{Wrapped: []byte{byte(small("seal"))}}}
 	case KindXactionForget:
