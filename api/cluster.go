@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/audit"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 )
@@ -27,6 +28,12 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	var out *Cluster
 	var asking sync.WaitGroup
 	asking.Go(func() { out = h.survey(r.Context(), view.Map()).cluster(r.Context(), view) })
+	var keys []audit.Finding
+	asking.Go(func() {
+		ctx, cancel := context.WithTimeout(r.Context(), askMax)
+		defer cancel()
+		keys = h.keyFindings(ctx)
+	})
 	caller := askedOf(r).caller
 	var overQuota []string
 	if caller.Admin() == nil {
@@ -34,6 +41,7 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	}
 	tolerances := h.tolerances(r.Context(), 0)
 	asking.Wait()
+	out.addKeyFindings(keys)
 	out.Notes = append(out.Notes, overQuota...)
 	out.addTolerances(view, tolerances, caller.Admin() == nil)
 	if caller.Admin() == nil {

@@ -35,6 +35,7 @@ type Config struct {
 	Judge       Judge
 	Users       access.Users
 	Secrets     Secrets
+	Keys        KeyChecker  // optional; without it the status and audits say nothing about keys
 	Source      gate.Opener // optional; opens objects on any node
 	Feed        gate.Feed   // optional; without it there are no change feeds
 	Scheduled   job.State   // optional; State, if nodes run its jobs. Without it a request empties a bucket itself

@@ -1772,7 +1772,7 @@ components:
       required: [id, state, version, primary, term, map, nodes, notes]
       properties:
         id: {type: string}
-        state: {type: string, enum: [ok, degraded], description: Degraded if a node or one of its disks is out of service.}
+        state: {type: string, enum: [ok, degraded], description: Degraded if a node or one of its disks is out of service or if a node cannot open an encryption key.}
         version: {type: string, description: The software version of the responding node.}
         primary: {type: string, description: The ID of the primary; empty if no primary responds.}
         term:
@@ -2109,7 +2109,7 @@ components:
             required: [severity, rule, text]
             properties:
               severity: {type: string, enum: [wrong, open, remark], description: "`wrong`: a rule is violated. `open`: a rule could not be verified. `remark`: information only."}
-              rule: {type: string, enum: [settled, asked, copies, digest, placement, reclaim, disks, records, tolerance]}
+              rule: {type: string, enum: [settled, asked, copies, digest, placement, reclaim, disks, records, tolerance, keys]}
               node: {type: string}
               text: {type: string}
         began: {type: string, format: date-time}

@@ -111,6 +111,7 @@ func (h *Handler) audit(w http.ResponseWriter, r *http.Request) error {
 	}
 	view, tolerances := h.config.State.View(), h.tolerances(r.Context(), 0)
 	auditTolerances(view, tolerances, v)
+	v.Findings = append(v.Findings, h.keyFindings(r.Context())...)
 	p := &v.Proof
 	out := Audit{Buckets: toleranceRows(view, tolerances),
 		Map: summary(m), Proven: !audit.Failed(v.Findings), Deep: deep, Findings: []AuditFinding{}, Began: askedOf(r).at.UTC(), Ended: time.Now().UTC(),

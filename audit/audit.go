@@ -71,6 +71,7 @@ const (
 	RuleDisks     = "disks"     // every mountpath serves, every volume can be read
 	RuleRecords   = "records"   // every record is what was written
 	RuleTolerance = "tolerance" // every bucket survives the failures that its policy promises
+	RuleKeys      = "keys"      // the current cluster secret opens every key on every node
 )
 
 // Finding is one thing that an audit found.

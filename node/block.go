@@ -10,7 +10,6 @@ import (
 	"github.com/ais/ais/internal/block/chunk"
 	"github.com/ais/ais/internal/emptiness"
 	"github.com/ais/ais/internal/listen"
-	"github.com/ais/ais/seal"
 )
 
 // How far behind the public port the iSCSI ports are.
@@ -67,7 +66,7 @@ func (n *node) reserveISCSI(ctx context.Context) error {
 
 func (n *node) openBlock(g *group) {
 	n.block = block.New(block.Config{State: n.state, Network: n.network.ByID(), Epoch: n.epoch, Store: chunk.OnTarget(n.holds),
-		Key: func(ctx context.Context) (*seal.Key, error) { return n.sealing.Key(ctx) }, Report: n.replica.Accuse, Log: n.log})
+		Key: n.keys.Key, Report: n.replica.Accuse, Log: n.log})
 	n.metrics.MustRegister(n.block.Metrics())
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		g.start("chunks", storePhase, n.block.Chunks.Home.Run)

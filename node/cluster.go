@@ -101,6 +101,7 @@ func (n *node) routes() *transport.Mux {
 	m.Handle(routePrimary, transport.Rule{}, n.member(n.servePrimaryReport))
 	m.Handle(routeMap, transport.Rule{}, n.member(n.serveMap))
 	n.state.Handle(m, n.auditor.Routes()...)
+	n.state.Handle(m, n.keys.Route())
 	n.state.Handle(m, n.observer.Routes()...)
 	n.state.Handle(m, mountpathCall.Handle(n.serveMountpath))
 	m.Handle(routeSetPrimary, transport.Rule{}, n.member(n.serveSetPrimary))

@@ -41,14 +41,14 @@ func (n *node) makeDoors(c *control.Config) (*frontend.Handlers, error) {
 		},
 		Region: signatures.Region, Domains: domains(c, control.S3Domain), SiteDomains: domains(c, control.S3WebsiteDomain), Host: n.id(), Log: n.log,
 		AnyRegion: signatures.AnyRegion, Watch: n.journals, Ready: n.serving, NodeReady: func() bool { return n.reportHealth().Ready }, Policy: n.people.Policy,
-		Roots: n.roots, KeyIDs: strings.Fields(c.Get(control.S3KMSKeys).Text()), CustomerKeys: customerKeys(c), Webhooks: events.Webhooks(c, n.log)})
+		Roots: n.keys, KeyIDs: strings.Fields(c.Get(control.S3KMSKeys).Text()), CustomerKeys: customerKeys(c), Webhooks: events.Webhooks(c, n.log)})
 	if err != nil {
 		return nil, err
 	}
 	jobGate := gate.New(gate.Config{Objects: objects, Source: n.everywhere.Open, Encrypt: s3Handler.Encrypt, Judge: judge, Users: n.people, Region: signatures.Region})
 	rest, err := api.New(api.Config{Objects: objects, Uploads: objects, Feed: n.feeds, Buckets: n.catchup, State: n.catchup.State(), Scheduled: n.state,
 		Peers: peers{n}, Jobs: jobs{n}, Redundancy: &n.redundancy, Meter: n.meter, Operator: operator{n}, Joiner: joiner{n}, Verifier: verifier, Credentials: n.people,
-		Judge: judge, Users: n.people, Secrets: n.sealing, Encryption: s3Handler, Source: n.everywhere, Devices: n.block, Observer: n.observer, Remotes: n.remotes, Replication: n.dispatch, Log: n.log})
+		Judge: judge, Users: n.people, Secrets: n.keys, Keys: n.keys, Encryption: s3Handler, Source: n.everywhere, Devices: n.block, Observer: n.observer, Remotes: n.remotes, Replication: n.dispatch, Log: n.log})
 	return &frontend.Handlers{S3: s3Handler, API: rest, Verifier: verifier, Jobs: jobGate, Envelopes: s3Handler,
 		Audit:   frontend.Auditing{S3: s3Handler.Audit, API: rest.Audit, Form: s3Handler.AuditForm, Requests: c.Get(control.AuditLogRequests).Bool()},
 		Domains: signatures.Domains, Sites: domains(c, control.S3WebsiteDomain)}, err

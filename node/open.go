@@ -84,6 +84,8 @@ func (n *node) openCluster(g *group) error {
 	if level := n.replica.View().Level(); level > control.Level {
 		return ais.Errorf(ais.Invalid, "the cluster uses command level %d, but this ais supports level %d: it needs a newer ais", level, control.Level)
 	}
+	n.keys = keyring.New(keyring.Config{Self: n.record.Node, Epoch: n.epoch, State: n.replica, Network: n.network.ByID(),
+		Secret: n.clusterSecret(), Log: n.log})
 	if err := n.openGateway(g); err != nil {
 		return err
 	}
@@ -136,10 +138,8 @@ func (n *node) openCluster(g *group) error {
 
 // openPeople makes what knows users and keys.
 func (n *node) openPeople(g *group) {
-	n.sealing = keyring.NewSealing(n.replica, n.clusterSecret(), n.log)
-	n.roots = keyring.NewRoots(n.sealing)
-	n.people = users.New(n.replica, n.sealing)
-	g.start("sealing key", controlPhase, n.sealing.Run)
+	n.people = users.New(n.replica, n.keys)
+	g.start("keys", controlPhase, n.keys.Run)
 }
 
 // begin gives a new cluster what it needs: identity, secrets, a root key, its first node. A node of a

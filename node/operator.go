@@ -18,7 +18,7 @@ const routeSetPrimary = "/primary/handover"
 type operator struct{ *node }
 
 // NewKey implements api.Operator.
-func (n operator) NewKey(ctx context.Context) error { return n.roots.Add(ctx) }
+func (n operator) NewKey(ctx context.Context) error { return n.keys.AddRoot(ctx) }
 
 // handoverAgain is the pause between two tries, and handoverMax the longest wait for the end.
 const (

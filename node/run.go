@@ -209,7 +209,6 @@ type node struct {
 	events     *events.Emitter
 	journals   *watch.Targets
 	sender     *notify.Sender
-	roots      *keyring.Roots
 	redundancy redundancy
 	meter      *usage.Meter
 	quotas     *usage.Quotas
@@ -230,7 +229,7 @@ type node struct {
 	probes  probes
 	buckets *control.Buckets
 	people  *users.Directory
-	sealing *keyring.Sealing
+	keys    *keyring.Ring
 	remotes *remote.Pool
 	front   *front.Server
 	doors   frontend.Server

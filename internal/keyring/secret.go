@@ -1,8 +1,11 @@
 package keyring
 
 import (
+	"crypto/pbkdf2"
+	"crypto/sha256"
 	"strings"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/seal"
 )
 
@@ -33,4 +36,24 @@ func (s Secret) Unwrap(wrapped []byte) (key *seal.Key, used string, err error) {
 		}
 	}
 	return nil, "", err
+}
+
+// wrapping returns the spelling with which a new key is wrapped at a command level.
+func (s Secret) wrapping(level uint32) string {
+	if level < trimmedLevel {
+		return s.Current
+	}
+	return strings.TrimSpace(s.Current)
+}
+
+// fingerprintRounds makes a guess at the secret as slow from its fingerprint as from a wrapped key.
+const fingerprintRounds = 1 << 18
+
+// fingerprint lets the nodes of a cluster compare their current secrets without sending them.
+func (s Secret) fingerprint(cluster ais.ClusterID) ([]byte, error) {
+	b, err := pbkdf2.Key(sha256.New, strings.TrimSpace(s.Current), []byte("ais secret fingerprint "+cluster.String()), fingerprintRounds, sha256.Size)
+	if err != nil {
+		return nil, ais.Errorf(ais.Internal, "derive the fingerprint of the cluster secret: %w", err)
+	}
+	return b, nil
 }

@@ -84,7 +84,7 @@ var Floors = []Package{
 	{Path: "internal/discovery", Floor: 4, Siblings: []string{"transport/join"}, Says: "Asks the configured addresses which nodes are there."},
 	{Path: "internal/bootstrap", Floor: 4, Siblings: []string{"transport/join", "internal/discovery"}, Says: "Lets nodes with the same list form exactly one cluster."},
 	{Path: "internal/nodetest", Floor: 4, Siblings: []string{"control", "transport", "internal/nodestate", "internal/nodenet"}, Says: "A cluster in memory for the tests of a node's parts."},
-	{Path: "internal/keyring", Floor: 4, Siblings: []string{"control"}, Says: "Opens the keys that the cluster secret wraps."},
+	{Path: "internal/keyring", Floor: 4, Siblings: []string{"control"}, Says: "Keeps the keys of a cluster open to its current secret."},
 	{Path: "internal/users", Floor: 4, Siblings: []string{"auth", "control", "internal/keyring"}, Says: "Resolves the users of the control state for requests."},
 
 	{Path: "consensus", Floor: 5, Says: "One node's part in the agreement of the cluster: Raft, the primary's term, leases."},

@@ -15,12 +15,12 @@ import (
 // Directory finds users and access keys. It implements auth.Keys and access.Users.
 type Directory struct {
 	state   control.Proposer
-	sealing *keyring.Sealing
+	sealing *keyring.Ring
 	current atomic.Pointer[roster]
 }
 
 // New returns the directory of a control state.
-func New(state control.Proposer, sealing *keyring.Sealing) *Directory {
+func New(state control.Proposer, sealing *keyring.Ring) *Directory {
 	return &Directory{state: state, sealing: sealing}
 }
 

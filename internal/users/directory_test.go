@@ -10,7 +10,7 @@ import (
 
 func TestDirectoryFollowsTheControlState(t *testing.T) {
 	c := nodetest.New(t, 1)
-	sealing := keyring.NewSealing(c.Nodes[0], keyring.Secret{Current: "secret"}, nil)
+	sealing := keyring.New(keyring.Config{Self: 1, State: c.Nodes[0], Secret: keyring.Secret{Current: "secret"}})
 	d := New(c.Nodes[0], sealing)
 	if root, ok := d.Secret("ROOT"); !ok || !root.Root {
 		t.Errorf("the root key: got %+v, %t", root, ok)
