@@ -28,6 +28,7 @@ import (
 	"github.com/ais/ais/internal/auditor"
 	"github.com/ais/ais/internal/block"
 	"github.com/ais/ais/internal/catchup"
+	"github.com/ais/ais/internal/coded/reclaim"
 	"github.com/ais/ais/internal/discovery"
 	"github.com/ais/ais/internal/dispatch"
 	"github.com/ais/ais/internal/emptiness"
@@ -193,6 +194,7 @@ type node struct {
 	forwarded *routing.Forwarded
 	courier   *courier.Courier // to the other targets
 	coded     *coded.Sets
+	reclaim   *reclaim.Rules
 	shelves   shelves
 	tended    atomic.Pointer[cmap.Map] // of which coded has heard; one that has settled is another
 

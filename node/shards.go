@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/coded"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/budget"
+	"github.com/ais/ais/internal/coded/reclaim"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/shard"
 	"github.com/ais/ais/volume"
@@ -24,15 +25,27 @@ func (n *node) openCoded() {
 	o := coded.Options{Self: n.record.Node, Network: n.network, Find: n.book.Find, Map: func() *cmap.Map { return n.replica.View().Map() },
 		Lease: n.leased, Bandwidth: func() int64 { return n.configured().Get(control.RebalanceBandwidth).Size() }, Logger: n.log,
 		Compress: func() bool { return n.dispatch.Filling().Compress }}
+	n.reclaim = &reclaim.Rules{View: n.replica.View, Lease: n.leased,
+		Stores: func() (reclaim.Stores, error) { return n.holds() },
+		Reports: func(ctx context.Context, m *cmap.Map) map[ais.NodeID]*api.NodeReport {
+			return askTargets(ctx, m, peers{n}.Node)
+		},
+		Walk: func(ctx context.Context, v ais.VolumeID, size int64, visit func(ais.Slot, ais.Stamp) bool) error {
+			return volume.WalkShard(packed{ctx, n.coded, n.reclaim}, v, size, visit)
+		}}
 	if n.cfg.Roles.Has(ais.RoleTarget) {
-		o.Home, o.MayRefer = codedHome{n}, n.mayRefer
+		o.Home, o.MayRefer = codedHome{n, n.reclaim}, n.reclaim.MayRefer
 	}
 	n.coded = coded.New(o)
+	n.reclaim.Sets = n.coded
 	n.metrics.MustRegister(codedMetrics{n.coded})
 }
 
 // codedHome is what the stores of this node know of coded sets. It implements coded.Home.
-type codedHome struct{ *node }
+type codedHome struct {
+	*node
+	*reclaim.Rules
+}
 
 // ReadPlanned implements coded.Home.
 func (n codedHome) ReadPlanned(set ais.SetID, shard int, p []byte, off int64) error {
@@ -43,22 +56,11 @@ func (n codedHome) ReadPlanned(set ais.SetID, shard int, p []byte, off int64) er
 	return t.ReadPlanned(set, shard, p, off)
 }
 
-// Refers implements coded.Home. Before the stores are open nobody knows, and the answer is yes.
-func (n codedHome) Refers(sets []ais.SetID) []bool {
-	if t := n.opened.Load(); t != nil {
-		return t.Refers(sets)
-	}
-	all := make([]bool, len(sets))
-	for i := range all {
-		all[i] = true
-	}
-	return all
-}
-
 // packed is how stores read what is packed. It implements volume.Shards.
 type packed struct {
-	ctx  context.Context // of the node: a read of a store has none
-	sets *coded.Sets
+	ctx   context.Context // of the node: a read of a store has none
+	sets  *coded.Sets
+	rules *reclaim.Rules
 }
 
 // openLocated returns proxy.Config.OpenLocated. Only targets may read shards.
@@ -66,7 +68,7 @@ func (n *node) openLocated(ctx context.Context) func([]byte) (io.ReadCloser, int
 	if !n.cfg.Roles.Has(ais.RoleTarget) {
 		return nil
 	}
-	shards := packed{ctx: context.WithoutCancel(ctx), sets: n.coded}
+	shards := packed{ctx: context.WithoutCancel(ctx), sets: n.coded, rules: n.reclaim}
 	return func(located []byte) (io.ReadCloser, int64, error) { return volume.OpenLocated(shards, located) }
 }
 
@@ -87,30 +89,8 @@ func (p packed) ReadShardRaw(v ais.VolumeID, b []byte, off int64) error {
 	return p.sets.ReadShardRaw(ctx, v, b, off)
 }
 
-// Hold implements volume.Shards: as many shards as are needed to read it are there to stay.
-func (p packed) Hold(ctx context.Context, set ais.SetID) error {
-	data, _, ok := set.Shape()
-	if !ok {
-		return ais.Errorf(ais.Invalid, "invalid coded set id %s", set)
-	}
-	return p.sets.Confirm(ctx, set, data)
-}
-
-// isHot reports whether the objects of a bucket are not to lie in a set: they are not to be packed, or into sets of another shape.
-// Without a lease the policy that is known here may be an old one, and nothing comes back for that.
-func (n *node) isHot(id ais.BucketID, set ais.SetID) bool {
-	if n.leased() != nil {
-		return false
-	}
-	view := n.replica.View()
-	b, ok := view.BucketByID(id)
-	if !ok {
-		return false
-	}
-	policy := view.Policy(b)
-	data, parity, _ := set.Shape()
-	return policy.Data != data || policy.Parity != parity
-}
+// Hold implements volume.Shards.
+func (p packed) Hold(ctx context.Context, set ais.SetID) error { return p.rules.Hold(ctx, set) }
 
 // shelves are the folders of the mountpaths that serve. One goroutine uses them: that which opens the node, then followShards.
 type shelves struct {

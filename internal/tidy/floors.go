@@ -103,6 +103,7 @@ var Floors = []Package{
 	{Path: "internal/block", Floor: 5, Siblings: []string{"api", "internal/block/chunk"}, Says: "Makes a node the portal or the owner of block devices."},
 	{Path: "internal/block/chunk", Floor: 5, Siblings: []string{"target"}, Says: "Stores the contents of block devices as objects."},
 	{Path: "internal/catchup", Floor: 5, Says: "Lets a client use a changed bucket on any node at once."},
+	{Path: "internal/coded/reclaim", Floor: 5, Siblings: []string{"api"}, Says: "Decides when a coded set may be given up."},
 	{Path: "internal/console", Floor: 5, Says: "Serves the web console."},
 	{Path: "internal/emptiness", Floor: 5, Says: "Decides whether a bucket is empty."},
 	{Path: "internal/events", Floor: 5, Siblings: []string{"everywhere"}, Says: "Connects the changes of objects to those who follow them."},

@@ -1,0 +1,127 @@
+package reclaim
+
+import (
+	"context"
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/api"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/control"
+)
+
+// Rules answers the questions of package coded and of the stores from what one node knows.
+type Rules struct {
+	View func() *control.View
+	// Lease returns nil while the node has one, so that View is current.
+	Lease func() error
+	Sets  Sets
+	// Reports asks the targets of a map about their disks. One that does not answer has no report.
+	Reports func(context.Context, *cmap.Map) map[ais.NodeID]*api.NodeReport
+	// Walk calls visit for each record of a data shard whose body has that size, until visit returns false.
+	Walk func(ctx context.Context, shard ais.VolumeID, size int64, visit func(ais.Slot, ais.Stamp) bool) error
+	// Stores returns the stores of this node. It fails until they are open.
+	Stores func() (Stores, error)
+}
+
+// Sets is the part of coded.Sets that the rules ask.
+type Sets interface {
+	Short(ctx context.Context, set ais.SetID) bool
+	Confirm(ctx context.Context, set ais.SetID, least int) error
+}
+
+// Stores says of each set whether the stores of a target need it.
+type Stores interface {
+	Refers(sets []ais.SetID) []bool
+}
+
+// Refers implements coded.Home. Stores that are not open yet may need any set.
+func (r *Rules) Refers(sets []ais.SetID) []bool {
+	if stores, err := r.Stores(); err == nil {
+		return stores.Refers(sets)
+	}
+	return slices.Repeat([]bool{true}, len(sets))
+}
+
+// Hold implements volume.Shards: enough shards to read the set will stay.
+func (r *Rules) Hold(ctx context.Context, set ais.SetID) error {
+	needed, _, ok := set.Shape()
+	if !ok {
+		return ais.Errorf(ais.Invalid, "invalid coded set id %s", set)
+	}
+	return r.Sets.Confirm(ctx, set, needed)
+}
+
+// MayRefer implements coded.Options.MayRefer: one of the absent targets may have an entry for a record of the set.
+func (r *Rules) MayRefer(ctx context.Context, m *cmap.Map, away []ais.NodeID, set ais.SetID, size int64) (found bool, err error) {
+	view := r.View()
+	copies := mostCopies(view.CopiesMost(), view.CopyHistories(), m.Settled())
+	visit := func(slot ais.Slot, stamp ais.Stamp) bool {
+		found = slices.ContainsFunc(away, func(id ais.NodeID) bool { return mayHaveEntry(m, id, slot, stamp, copies) })
+		return !found
+	}
+	data, _, _ := set.Shape()
+	for i := 0; i < data && !found && err == nil; i++ {
+		err = r.Walk(ctx, set.Volume(i), size, visit)
+	}
+	return found, err
+}
+
+// mostCopies returns the size of the largest replica set since the settled map. wanted is that of the current policies.
+func mostCopies(wanted int, histories map[ais.BucketID]*ais.CopyHistory, settled ais.MapVersion) int {
+	most := wanted
+	for _, h := range histories {
+		for _, era := range h.Live(settled) {
+			most = max(most, era.Copies)
+		}
+	}
+	return most
+}
+
+// mayHaveEntry reports whether a target may have an entry for a record. It has entries only for slots in whose replica
+// set it has been since the settled map, and none that were written after it left. A trimmed history excludes no slot.
+func mayHaveEntry(m *cmap.Map, id ais.NodeID, slot ais.Slot, stamp ais.Stamp, copies int) bool {
+	if t, ok := m.Node(id); ok && t.State != cmap.Alive && ais.MapVersion(stamp.MapVersion()) >= t.Since {
+		return false
+	}
+	return m.Cut() != m.Settled() || slices.ContainsFunc(m.Groups(slot, copies), func(g cmap.Group) bool { return slices.Contains(g.Nodes, id) })
+}
+
+// Gone implements target.Options.SetGone: too few shards exist, and no node or disk could bring more back.
+func (r *Rules) Gone(ctx context.Context, set ais.SetID) bool {
+	m := r.View().Map()
+	if r.Lease() != nil || !r.Sets.Short(ctx, set) {
+		return false
+	}
+	return allDisksServe(m, r.Reports(ctx, m)) && r.Sets.Short(ctx, set) // a disk may have returned in between
+}
+
+// allDisksServe reports whether every target has answered, has opened its disks, and has all of them enabled.
+func allDisksServe(m *cmap.Map, reports map[ais.NodeID]*api.NodeReport) bool {
+	for _, t := range m.Targets() {
+		report := reports[t.ID]
+		if report == nil {
+			return false
+		}
+		if len(report.Mountpaths) == 0 || slices.ContainsFunc(report.Mountpaths, func(p api.Mountpath) bool { return p.State != api.StateEnabled }) {
+			return false
+		}
+	}
+	return true
+}
+
+// Hot implements target.Options.Hot: the bucket's policy has no erasure coding, or another shape than the set, so its
+// records are to leave the set. Without a lease the policy may be outdated, and they stay.
+func (r *Rules) Hot(id ais.BucketID, set ais.SetID) bool {
+	if err := r.Lease(); err != nil {
+		return false
+	}
+	view := r.View()
+	b, ok := view.BucketByID(id)
+	if !ok {
+		return false
+	}
+	policy := view.Policy(b)
+	data, parity, _ := set.Shape()
+	return policy.Data != data || policy.Parity != parity
+}
