@@ -4,8 +4,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -26,12 +28,27 @@ type releaseData struct {
 	packed      []compatCheck // reads of the erasure-coded objects
 	packedBytes int64
 	uploads     []*compatUpload // left open by the release
+
+	oldIndex bool                 // the release wrote an older index format
+	usage    map[string]api.Usage // by bucket, the figures that its listings do not show
+	portals  map[*node]string
+	features []compatFeature // none for a release below featureLevel
 }
 
-// storeReleaseData starts three nodes of a release and fills them.
-func storeReleaseData(t *testing.T, bin string) *releaseData {
-	f := startFleetOf(t, bin, 3)
-	d := &releaseData{t: t, fleet: f, client: newRaw(f.nodes[0])}
+// storeReleaseData builds a release, starts three nodes of it and fills them.
+func storeReleaseData(t *testing.T, source string) *releaseData {
+	index := func(source string) int { return sourceConstant(t, source, "volume/index.go", "indexVersion") }
+	d := &releaseData{t: t, oldIndex: index(source) < index(workingTree), usage: map[string]api.Usage{}, portals: map[*node]string{}}
+	bin, hasFeatures := buildSource(t, source), sourceConstant(t, source, "control/level.go", "Level") >= featureLevel
+	d.fleet = startFleetOf(t, bin, 3, func(n *node) {
+		if hasFeatures {
+			d.serveISCSI(n)
+		}
+	})
+	d.client = newRaw(d.fleet.nodes[0])
+	if hasFeatures {
+		d.storeFeatures(bin)
+	}
 	d.storePacked()
 	d.storeObjects()
 	d.storeVersions()
@@ -88,6 +105,12 @@ func (d *releaseData) snapshot(line, mentions string, headers ...string) {
 	if err != nil || !strings.Contains(fmt.Sprint(released), mentions) {
 		d.t.Fatalf("%s: got %v, error %v, want %q in it", line, released, err, mentions)
 	}
+	// These fields describe the running cluster and not what is stored. verifyFeatures checks usage and tolerance.
+	for prefix, fields := range map[string]string{"GET /v1/buckets/": "tolerance|usage", "GET /v1/devices/": "used|owner|url|sessions"} {
+		if measured := regexp.MustCompile(`^\$\.(` + fields + `)\b`); strings.HasPrefix(line, prefix) {
+			maps.DeleteFunc(released, func(fact string, _ bool) bool { return measured.MatchString(fact) })
+		}
+	}
 	d.expect(compatCheck{compatCall(line, "", headers...), func(r reply) error {
 		current, err := responseFacts(r)
 		if err != nil {
@@ -107,7 +130,7 @@ func responseFacts(r reply) (compat.Inventory, error) {
 	}
 	facts := compat.Inventory{}
 	for name := range r.header {
-		for _, prefix := range []string{"Etag", "Last-Modified", "Content-", "X-Amz-Meta-", "X-Amz-Server-Side-", "X-Amz-Object-Lock-"} {
+		for _, prefix := range []string{"Etag", "Last-Modified", "Content-", "X-Amz-Meta-", "X-Amz-Server-Side-", "X-Amz-Object-Lock-", "X-Amz-Storage-Class"} {
 			if strings.HasPrefix(name, prefix) {
 				facts.Addf("%s: %s", name, r.header.Get(name))
 			}
@@ -228,10 +251,15 @@ func (d *releaseData) uploadPart(u *compatUpload, size int64) {
 	u.manifest += fmt.Sprintf("<Part><PartNumber>%d</PartNumber><ETag>%s</ETag></Part>", number, r.header.Get("ETag"))
 }
 
-// finishUpload adds a second part and completes the upload.
-func (d *releaseData) finishUpload(u *compatUpload) {
+// completeUpload adds a second part and completes the upload.
+func (d *releaseData) completeUpload(u *compatUpload) {
 	d.uploadPart(u, 70_001)
 	d.do("POST "+u.path+u.query, "<CompleteMultipartUpload>"+u.manifest+"</CompleteMultipartUpload>", u.headers...)
+}
+
+// finishUpload completes an upload and expects the object to stay readable.
+func (d *releaseData) finishUpload(u *compatUpload) {
+	d.completeUpload(u)
 	d.expect(
 		compatCall("GET "+u.path, "", u.headers...).wantContent(u.parts...),
 		compatCall("GET "+u.path+"?partNumber=2", "", u.headers...).wantContent(u.parts[1]),

@@ -2,6 +2,9 @@ package integration
 
 import (
 	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -166,7 +169,10 @@ func jsonNames(t *testing.T, source string) compat.Inventory {
 	t.Helper()
 	tag := regexp.MustCompile("`json:\"(\\w[^\",]*)")
 	found := compat.Inventory{}
-	for _, subsystem := range []string{"admin", "bench", "cli", "cmap", "notify"} {
+	for _, subsystem := range []string{"admin", "bench", "cli", "cmap", "notify", "internal/auditlog"} {
+		if _, err := os.Stat(filepath.Join(source, subsystem)); errors.Is(err, fs.ErrNotExist) {
+			continue // a later release added it; if it was removed, its names are reported as missing
+		}
 		for _, file := range regularFiles(t, filepath.Join(source, subsystem)) {
 			if filepath.Ext(file) != ".go" || strings.HasSuffix(file, "_test.go") {
 				continue

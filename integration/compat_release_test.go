@@ -5,7 +5,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -85,13 +87,31 @@ func sourceText(t testing.TB, path ...string) string {
 	return string(text)
 }
 
+// sourceConstant returns the value of an integer constant in a file of a source directory.
+func sourceConstant(t testing.TB, source, file, name string) int {
+	t.Helper()
+	m := regexp.MustCompile(`\b` + name + ` += (\d+)\b`).FindStringSubmatch(sourceText(t, source, file))
+	if m == nil {
+		t.Fatalf("%s does not define %s", filepath.Join(source, file), name)
+	}
+	value, err := strconv.Atoi(m[1])
+	if err != nil {
+		t.Fatal(err)
+	}
+	return value
+}
+
 // startFleetOf starts a cluster that runs the given binary and waits until its map is settled.
-func startFleetOf(t *testing.T, bin string, count int) *fleet {
+// The functions can change each node before it starts.
+func startFleetOf(t *testing.T, bin string, count int, prepare ...func(*node)) *fleet {
 	t.Helper()
 	f := &fleet{t: t, whole: t, ids: map[*node]string{}}
 	for range count {
 		n := f.layOut()
 		n.bin = bin
+		for _, change := range prepare {
+			change(n)
+		}
 		n.start()
 	}
 	f.know()

@@ -14,7 +14,7 @@ import (
 // TestCompatRollingUpgrade upgrades a released cluster node by node under load and verifies it after each node.
 func TestCompatRollingUpgrade(t *testing.T) {
 	forEachRelease(t, func(t *testing.T, source string) {
-		d := storeReleaseData(t, buildSource(t, source))
+		d := storeReleaseData(t, source)
 		f := d.fleet
 		d.verify("before the upgrade")
 		for i, n := range f.nodes {
@@ -28,6 +28,7 @@ func TestCompatRollingUpgrade(t *testing.T) {
 			f.awaitSettled(compatWait)
 			l.advance(2) // the second round starts with the upgraded node in service
 			l.finish()
+			d.useFeatures(n)
 			if i == len(f.nodes)-1 {
 				d.finishOpenUploads()
 			}
@@ -50,7 +51,7 @@ func TestCompatRollingUpgrade(t *testing.T) {
 // In a rolling upgrade, repair from the other replicas could hide that a node cannot read its old files.
 func TestCompatOfflineUpgrade(t *testing.T) {
 	forEachRelease(t, func(t *testing.T, source string) {
-		d := storeReleaseData(t, buildSource(t, source))
+		d := storeReleaseData(t, source)
 		f := d.fleet
 		for _, n := range f.nodes {
 			n.kill()
@@ -61,6 +62,7 @@ func TestCompatOfflineUpgrade(t *testing.T) {
 		d.verifyIndexesConverted()
 		d.verifyUsageAndTags()
 		d.verifyFeeds()
+		d.useFeatures(f.nodes[1])
 		d.verifyParity()
 
 		// An index can be lost, so the released volumes must be sufficient.
@@ -75,6 +77,8 @@ func TestCompatOfflineUpgrade(t *testing.T) {
 		// After a rebuild, some erasure-coded objects may be served from replicas. Their bytes are still verified.
 		d.packedBytes = 0
 		d.verify("after rebuilding the indexes")
+		d.useFeatures(f.nodes[2])
+		d.verifyFeatures()
 		if !strings.Contains(f.nodes[0].metrics(), `kind="rebuilt"`) {
 			t.Error("the metrics do not show the rebuild, so verifyIndexesConverted cannot see one")
 		}
@@ -105,7 +109,23 @@ func (d *releaseData) verify(stage string) {
 		d.runChecks(n, checks)
 		eventually(d.t, compatWait, "erasure-coded objects are read from shards", func() error { return d.readFromShards(n) })
 	}
+	d.verifyFeatures()
 	f.audited(compatWait, f.nodes[0], true)
+}
+
+// verifyFeatures checks, through every node, what a release of featureLevel has added.
+func (d *releaseData) verifyFeatures() {
+	d.t.Helper()
+	if len(d.features) == 0 {
+		return
+	}
+	for _, n := range d.fleet.nodes {
+		for _, feature := range d.features {
+			feature.verify(n)
+		}
+		awaitTolerance(d.t, n, "packed", 1)
+	}
+	d.verifyUsageAndTags()
 }
 
 // runChecks reports every check that fails through a node, and then ends the test.

@@ -29,7 +29,8 @@ func (d *releaseData) verifyUsageAndTags() {
 			if err != nil {
 				return err
 			}
-			want := api.Usage{Bucket: b.Name, Objects: int64(len(listed))}
+			want := d.usage[b.Name]
+			want.Bucket, want.Objects = b.Name, int64(len(listed))
 			for o := range versions.ListObjectsIter(ctx, b.Name, minio.ListObjectsOptions{Recursive: true, WithVersions: true}) {
 				switch {
 				case o.Err != nil:
@@ -82,11 +83,11 @@ func (d *releaseData) verifyFeeds() {
 	}
 }
 
-// verifyIndexesConverted checks that no node has rebuilt an index.
+// verifyIndexesConverted checks that no node has rebuilt an index, and that each has converted one of an older format.
 func (d *releaseData) verifyIndexesConverted() {
 	for _, n := range d.fleet.nodes {
-		if !strings.Contains(n.logText(), "upgrading the index") || strings.Contains(n.metrics(), `kind="rebuilt"`) {
-			d.t.Errorf("the node at %s has not converted its index in place", n.address())
+		if strings.Contains(n.logText(), "upgrading the index") != d.oldIndex || strings.Contains(n.metrics(), `kind="rebuilt"`) {
+			d.t.Errorf("the node at %s has not kept its index; a conversion in place was due: %t", n.address(), d.oldIndex)
 		}
 	}
 }
