@@ -56,6 +56,8 @@ Progress goes to stderr every ten seconds, and the result to stdout.`,
 	f := c.Flags()
 	f.DurationVar(&o.Think, "think", 0, "pause of each client between requests, to limit the load of a long run")
 	f.IntVar(&o.Faults, "faults", 0, "continue past --duration until this many faults have been injected")
+	f.IntVar(&o.DataFaults, "data-faults", 0, "continue past --duration until this many faults have damaged or removed data")
+	f.DurationVar(&o.Span, "span", 0, "longest time for which a fault is held (default 20s)")
 	f.DurationVar(&o.Gap, "gap", 0, "longest pause between two attempts at a fault (default 6s)")
 	f.DurationVar(&o.Settle, "settle", 0, "if no map has settled for this long, pause the faults until one does (default: never)")
 	f.IntVar(&o.Port, "port", 0, "first of the 120 ports that the nodes use (default: any free range)")

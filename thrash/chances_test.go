@@ -46,6 +46,15 @@ func TestGapBoundsThePauses(t *testing.T) {
 	}
 }
 
+func TestSpanBoundsTheFaults(t *testing.T) {
+	s := newScheduler(&run{Options: Options{Nemeses: Nemeses(), Span: time.Second}}, nil)
+	for range 100 {
+		if c := s.chances.next(); c.span >= time.Second {
+			t.Fatalf("got a span of %v, want less than 1s", c.span)
+		}
+	}
+}
+
 func TestValidate(t *testing.T) {
 	o := Default()
 	if err := o.Validate(); err != nil || !slices.Equal(o.Nemeses, Nemeses()) {
@@ -55,6 +64,8 @@ func TestValidate(t *testing.T) {
 		func(o *Options) { o.Nodes = 0 }, func(o *Options) { o.Nodes = nodesMax }, func(o *Options) { o.Clients = 0 },
 		func(o *Options) { o.Gap = -1 }, func(o *Options) { o.Port = -1 }, func(o *Options) { o.Port = 65500 },
 		func(o *Options) { o.Duration = time.Millisecond }, func(o *Options) { o.Nemeses = []string{"rain"} },
+		func(o *Options) { o.Span = -1 }, func(o *Options) { o.DataFaults, o.Nemeses = 1, []string{nemesisKill} },
+		func(o *Options) { o.Disks, o.Nemeses = 1, []string{nemesisUnplug} },
 	} {
 		o := Default()
 		bend(&o)

@@ -19,3 +19,30 @@ func TestRunFailsIfRequestedFaultsNeverFired(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyFaultsThatDestroyDataCountAsDataFaults(t *testing.T) {
+	for wanted, failed := range map[int]bool{2: false, 3: true} {
+		o := &Options{Nemeses: []string{nemesisUnplug, nemesisRevert}, DataFaults: wanted, Progress: io.Discard}
+		l := newLedger(o, 1, func() int64 { return 0 })
+		l.fault(nemesisUnplug, func(f *Fault) { f.Done = 5 })
+		l.fault(nemesisRevert, func(f *Fault) { f.Done, f.Skipped, f.Unavailable = 2, 9, 9 })
+		l.requireFired(o)
+		if r := l.finish(); r.FaultsFired != 7 || r.DataFaultsFired != 2 || r.Failed() != failed {
+			t.Errorf("%d wanted: got %d faults, %d to data, failed %t, want 7, 2, %t", wanted, r.FaultsFired, r.DataFaultsFired, r.Failed(), failed)
+		}
+	}
+}
+
+func TestOvertimeDrawsTheMissingDataFaults(t *testing.T) {
+	s := budget(3)
+	s.DataFaults = 100
+	s.overtime.Store(true)
+	for _, name := range s.Nemeses {
+		s.done(name)
+	}
+	for range 100 {
+		if c := s.draw(); !destroysData(c.nemesis) {
+			t.Fatalf("got %s, want a fault that destroys data", c.nemesis)
+		}
+	}
+}

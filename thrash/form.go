@@ -40,6 +40,10 @@ func (r *run) form(ctx context.Context) error {
 	for _, s := range settings {
 		change[s.key] = &s.value
 	}
+	if slices.ContainsFunc(diskFaults(), func(n string) bool { return slices.Contains(r.Nemeses, n) }) {
+		probe := "1s" // these faults wait until the node has noticed
+		change["mountpath.probe"] = &probe
+	}
 	if err := r.operate(ctx, func(c *api.Client) error { _, err := c.ChangeConfig(ctx, change); return err }); err != nil {
 		return fmt.Errorf("configure the cluster: %w", err)
 	}

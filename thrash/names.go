@@ -74,6 +74,11 @@ func (n *names) pick(random *rand.Rand, change bool) *History {
 	if x >= 55 {
 		place = int(y) % hotKeys
 	}
+	return n.holdCurrent(place)
+}
+
+// holdCurrent holds the key of a place, after replacing a worn one. It is called under mu.
+func (n *names) holdCurrent(place int) *History {
 	h := n.mu.places[place]
 	if h.worn() {
 		n.mu.worn = append(n.mu.worn, h)
@@ -82,6 +87,13 @@ func (n *names) pick(random *rand.Rand, change bool) *History {
 	}
 	h.hold(never)
 	return h
+}
+
+// holdPlace returns the key that is in use in a place. The caller releases it.
+func (n *names) holdPlace(place int) *History {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.holdCurrent(place)
 }
 
 // worn reports that a key has to be replaced, and closes it then.

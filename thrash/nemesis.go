@@ -29,7 +29,19 @@ const (
 	nemesisForget      = "forget"      // a disk is destroyed, forgotten and replaced
 	nemesisPolicy      = "policy"      // the bucket gets another policy
 	nemesisRollback    = "rollback"    // a node is restored from a snapshot
+
+	nemesisUnplug    = "unplug"     // a disk drops out until it is lost, and returns, also across a crash
+	nemesisUnplugRot = "unplug-rot" // the same, and the newest records of the disks that stood in rot
+	nemesisRevert    = "revert"     // one disk is restored from a snapshot, and the state directory stays
+	nemesisTruncate  = "truncate"   // a disk loses its last records in a crash
+	nemesisReplace   = "replace"    // a disk dies, and is replaced after the backfill
 )
+
+// destroysData reports whether a kind of fault damages or removes stored bytes. A disk that returns intact does not count.
+func destroysData(nemesis string) bool {
+	return slices.Contains([]string{nemesisLose, nemesisDamage, nemesisForget, nemesisRollback,
+		nemesisUnplugRot, nemesisRevert, nemesisTruncate, nemesisReplace}, nemesis)
+}
 
 // weights say how often each comes, among those that were asked for.
 var weights = [...]struct {
@@ -40,6 +52,7 @@ var weights = [...]struct {
 	{nemesisJoin, 2}, {nemesisLeave, 2}, {nemesisLose, 1}, {nemesisAbort, 3}, {nemesisPrimary, 1},
 	{nemesisDisks, 2}, {nemesisUnmount, 2}, {nemesisDamage, 2}, {nemesisPack, 4},
 	{nemesisMaintenance, 2}, {nemesisOut, 1}, {nemesisForget, 1}, {nemesisPolicy, 2}, {nemesisRollback, 1},
+	{nemesisUnplug, 2}, {nemesisUnplugRot, 2}, {nemesisRevert, 2}, {nemesisTruncate, 2}, {nemesisReplace, 1},
 }
 
 // Nemeses are the names of all faults.
@@ -78,10 +91,11 @@ type chances struct {
 	nemeses []string
 	total   int
 	gap     time.Duration // the bound of chance.after
+	span    time.Duration // the bound of chance.span
 }
 
 func newChances(seed uint64, nemeses []string) *chances {
-	c := &chances{random: rand.New(rand.NewPCG(seed, 0)), nemeses: nemeses, gap: gapMax}
+	c := &chances{random: rand.New(rand.NewPCG(seed, 0)), nemeses: nemeses, gap: gapMax, span: spanMax}
 	for _, w := range weights {
 		if slices.Contains(nemeses, w.name) {
 			c.total += w.weight
@@ -95,9 +109,9 @@ func newChances(seed uint64, nemeses []string) *chances {
 func (c *chances) next() chance {
 	x := chance{after: time.Duration(c.random.Int64N(int64(c.gap))), node: c.random.Uint32(), other: c.random.Uint32(),
 		flavour: c.random.IntN(100)}
-	most := spanMax
+	most := c.span
 	if c.random.IntN(2) == 0 {
-		most = 3 * time.Second
+		most = min(most, 3*time.Second)
 	}
 	x.span = time.Duration(c.random.Int64N(int64(most)))
 	at := c.random.IntN(c.total)

@@ -120,12 +120,13 @@ func (s *scheduler) rollback(load, whole context.Context, c chance, m *member) (
 		}
 	}()
 	s.ledger.event("a snapshot of %s is taken", m.name())
-	err = s.fleet.signal(m, syscall.SIGSTOP)
-	pause(whole, askEvery) // system calls in progress finish
-	for i, dir := range dirs {
-		err = errors.Join(err, exec.CommandContext(whole, "cp", "-a", dir, saved(i)).Run())
-	}
-	if err = errors.Join(err, s.fleet.signal(m, syscall.SIGCONT)); err != nil {
+	err = s.frozen(whole, m, func() (err error) {
+		for i, dir := range dirs {
+			err = errors.Join(err, copyTree(whole, dir, saved(i)))
+		}
+		return err
+	})
+	if err != nil {
 		return err
 	}
 	pause(load, c.span)
@@ -135,9 +136,23 @@ func (s *scheduler) rollback(load, whole context.Context, c chance, m *member) (
 	s.ledger.event("%s is restored from its snapshot", m.name())
 	s.fleet.end(whole, m, syscall.SIGKILL, time.Minute)
 	for i, dir := range dirs {
-		err = errors.Join(err, os.RemoveAll(dir), exec.CommandContext(whole, "cp", "-a", saved(i), dir).Run())
+		err = errors.Join(err, os.RemoveAll(dir), copyTree(whole, saved(i), dir))
 	}
 	return errors.Join(err, s.restart(whole, m))
+}
+
+// frozen runs do while a node is stopped, so that its files do not change.
+func (s *scheduler) frozen(ctx context.Context, m *member, do func() error) error {
+	err := s.fleet.signal(m, syscall.SIGSTOP)
+	pause(ctx, askEvery) // system calls in progress finish
+	return errors.Join(err, do(), s.fleet.signal(m, syscall.SIGCONT))
+}
+
+func copyTree(ctx context.Context, from, to string) error {
+	if out, err := exec.CommandContext(ctx, "cp", "-a", from, to).CombinedOutput(); err != nil {
+		return fmt.Errorf("copy %s: %w: %s", from, err, out)
+	}
+	return nil
 }
 
 // alone is a fault that begins when the cluster reports that it survives the loss of a node. No other node is away

@@ -33,6 +33,9 @@ type Report struct {
 	Violations []Violation       `json:"-"`
 	Notes      []string          `json:"notes,omitempty"`
 	Dir        string            `json:"dir,omitempty"` // where the nodes' data and logs are, if they were kept
+
+	FaultsFired     int `json:"faults_fired"`      // of all kinds
+	DataFaultsFired int `json:"data_faults_fired"` // those that damaged or removed data
 }
 
 // Fault counts what one nemesis did.
@@ -40,6 +43,17 @@ type Fault struct {
 	Done        int `json:"done"`
 	Skipped     int `json:"skipped"`     // the cluster could not have borne it then
 	Unavailable int `json:"unavailable"` // this machine, or this version of ais, cannot
+}
+
+// countFaults returns how many faults have fired, and how many of them damaged or removed data.
+func countFaults(faults map[string]*Fault) (all, data int) {
+	for name, f := range faults {
+		all += f.Done
+		if destroysData(name) {
+			data += f.Done
+		}
+	}
+	return all, data
 }
 
 // violationsMax is how many violations of a kind are told with their histories; the rest is counted.
@@ -140,11 +154,8 @@ func (l *ledger) line(span time.Duration) {
 	}
 	now := map[string]int64{"requests": all, "retries": retries, "failed": failed}
 	fmt.Fprintf(&b, " %6.0f requests/s, %d retries, %d failed", float64(all-l.mu.last["requests"])/span.Seconds(), retries-l.mu.last["retries"], failed-l.mu.last["failed"])
-	faults := 0
-	for _, f := range l.mu.report.Faults {
-		faults += f.Done
-	}
-	fmt.Fprintf(&b, ", %d faults so far", faults)
+	faults, data := countFaults(l.mu.report.Faults)
+	fmt.Fprintf(&b, ", %d faults so far (%d to data)", faults, data)
 	for class, n := range l.mu.report.Errors {
 		now["error "+class] = n
 	}
@@ -176,6 +187,7 @@ func (l *ledger) finish() *Report {
 	defer l.mu.Unlock()
 	l.mu.report.Seconds = time.Duration(l.clock()).Seconds()
 	r := l.mu.report
+	r.FaultsFired, r.DataFaultsFired = countFaults(r.Faults)
 	return &r
 }
 
@@ -210,6 +222,7 @@ func (r *Report) Print(w io.Writer) error {
 	if err := t.Flush(); err != nil {
 		return err
 	}
+	fmt.Fprintf(w, "%d faults, of which %d damaged or removed data\n", r.FaultsFired, r.DataFaultsFired)
 	for _, n := range r.Notes {
 		fmt.Fprintf(w, "note: %s\n", n)
 	}

@@ -18,9 +18,10 @@ type scheduler struct {
 	*run
 	rooms    *rooms
 	chances  *chances
+	prober   *worker // makes the requests of disk faults, which run one at a time
 	busy     sync.WaitGroup
 	overdue  atomic.Int64 // decommissions that other faults have held up for leaveUnderFaults
-	overtime atomic.Bool  // only kinds of faults that have not fired are still wanted
+	overtime atomic.Bool  // only kinds of faults that have not fired, or that destroy data, are still wanted
 
 	mu struct {
 		sync.Mutex
@@ -33,8 +34,9 @@ type scheduler struct {
 }
 
 func newScheduler(r *run, rooms *rooms) *scheduler {
-	s := &scheduler{run: r, rooms: rooms, chances: newChances(r.Seed, r.Nemeses)}
+	s := &scheduler{run: r, rooms: rooms, chances: newChances(r.Seed, r.Nemeses), prober: newWorker(r, r.Clients+2)}
 	s.chances.gap = cmp.Or(r.Gap, gapMax)
+	s.chances.span = cmp.Or(r.Span, spanMax)
 	s.mu.taken, s.mu.falls = map[int]string{}, map[int]int{}
 	return s
 }
@@ -79,6 +81,14 @@ func (s *scheduler) fault(c chance) func(load, whole context.Context) {
 		return s.alone(c, s.forget)
 	case nemesisRollback:
 		return s.alone(c, s.rollback)
+	case nemesisUnplug, nemesisUnplugRot:
+		return s.onDisk(c, (*diskFault).unplug)
+	case nemesisRevert:
+		return s.onDisk(c, (*diskFault).revert)
+	case nemesisTruncate:
+		return s.onDisk(c, (*diskFault).truncate)
+	case nemesisReplace:
+		return s.onDisk(c, (*diskFault).replace)
 	case nemesisPolicy:
 		return func(load, _ context.Context) { s.policy(load, c) }
 	case nemesisKill:

@@ -31,6 +31,9 @@ type Options struct {
 	Keep     bool          // the data stays also if nothing is wrong
 	Program  string        // the ais that runs as node
 	Progress io.Writer
+
+	DataFaults int           // the load also goes on until so many faults have damaged or removed data
+	Span       time.Duration // the longest time for which a fault is held; 0 is 20 s
 }
 
 // Default is a run of three minutes with all nemeses. It lacks Program and Progress.
@@ -51,6 +54,8 @@ func (o *Options) Validate() error {
 		return fmt.Errorf("faults: %d: want 0 or more, and at least one nemesis", o.Faults)
 	case o.Gap < 0 || o.Settle < 0:
 		return fmt.Errorf("gap %v, settle %v: want 0 or more", o.Gap, o.Settle)
+	case o.Span < 0:
+		return fmt.Errorf("span: %v: want 0 or more", o.Span)
 	case o.Port < 0 || o.Port > lastFirstPort:
 		return fmt.Errorf("port: %d: want 0 to %d", o.Port, lastFirstPort)
 	case o.Duration < time.Second:
@@ -59,14 +64,18 @@ func (o *Options) Validate() error {
 	if slices.Contains(o.Nemeses, "all") {
 		o.Nemeses = nemesesFor(o.Nodes)
 	}
-	losesDisks := slices.Contains(o.Nemeses, nemesisUnmount) || slices.Contains(o.Nemeses, nemesisForget)
+	if o.DataFaults < 0 || o.DataFaults > 0 && !slices.ContainsFunc(o.Nemeses, destroysData) {
+		return fmt.Errorf("data-faults: %d: want 0 or more, and a nemesis that damages or removes data", o.DataFaults)
+	}
+	twoDisks := []string{nemesisUnmount, nemesisForget, nemesisUnplug, nemesisUnplugRot, nemesisReplace}
+	losesDisks := slices.ContainsFunc(o.Nemeses, func(n string) bool { return slices.Contains(twoDisks, n) })
 	if o.Disks == 0 {
 		if o.Disks = 1; losesDisks {
 			o.Disks = 2
 		}
 	}
 	if o.Disks < 1 || o.Disks > disksMax || o.Disks == 1 && losesDisks {
-		return fmt.Errorf("mountpaths: %d: want 1 to %d, and 2 at least with nemesis %s or %s", o.Disks, disksMax, nemesisUnmount, nemesisForget)
+		return fmt.Errorf("mountpaths: %d: want 1 to %d, and 2 at least with any of the nemeses %v", o.Disks, disksMax, twoDisks)
 	}
 	for _, n := range o.Nemeses {
 		if !slices.Contains(Nemeses(), n) {
@@ -93,7 +102,8 @@ type run struct {
 	rooms   rooms
 	feed    *follower // nil if the program has no change feed
 	hosts   []*host
-	wire    *network // nil where no nemesis needs it
+	wire    *network     // nil where no nemesis needs it
+	idle    sync.RWMutex // clients hold it shared for each request; a fault holds it to keep them idle
 
 	mu struct {
 		sync.Mutex

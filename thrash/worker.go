@@ -38,7 +38,9 @@ func newWorker(r *run, id int) *worker {
 // work sends one request after the other until ctx ends; the last one is answered, or given up, then.
 func (w *worker) work(ctx context.Context) {
 	for ctx.Err() == nil {
+		w.idle.RLock()
 		w.once(ctx)
+		w.idle.RUnlock()
 		if w.Think > 0 {
 			pause(ctx, w.Think)
 		}
