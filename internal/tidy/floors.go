@@ -63,6 +63,8 @@ var Floors = []Package{
 
 	{Path: "audit", Floor: 3, Says: "What is wrong with where everything lies, by what the targets say."},
 
+	{Path: "internal/restore", Floor: 3, Says: "Detects that a node or one of its disks has gone back in time."},
+
 	{Path: "mountpath", Floor: 3, Says: "The disks of a target: identity, health, capacity, which disk a slot lies on."},
 
 	{Path: "auth", Floor: 4, Only: []int{1, 2}, Says: "Who asks: signatures, tokens, tickets."},
