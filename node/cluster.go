@@ -11,8 +11,10 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/nodenet"
 	"github.com/ais/ais/internal/nodestate"
+	"github.com/ais/ais/internal/restore"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/transport/authority"
 	"github.com/ais/ais/xact"
@@ -43,6 +45,8 @@ func (n *node) startReplica(g *group) (err error) {
 	n.logOwned = true // Run closes it
 	n.state = nodestate.New(n.record.Node, n.replica, consensus.LeaseClock())
 	n.book.Map = n.state.Map
+	n.restores = restore.NewChecker(restore.Config{FS: disk.OS(), Dir: n.cfg.Dir, Network: n.network.ByID(), Reach: n.reach, Lease: n.leased, Log: n.log,
+		Index: func() ais.ControlIndex { return n.replica.View().Index() }})
 	n.guard.Store(xact.NewGuard(n.replica))
 	g.start("post", controlPhase, n.postman.Run)
 	g.start("control state", controlPhase, func(ctx context.Context) error {
@@ -96,7 +100,10 @@ func (n *node) routes() *transport.Mux {
 	m.Handle(consensus.RoutePropose, transport.Rule{MaxBytes: consensus.ProposeBytesMax}, n.member(n.replica.ServePropose))
 	m.Handle(routeJoin, transport.Rule{}, n.serveJoin)
 	m.Handle(routeGeneration, transport.Rule{}, n.serveGeneration)
-	m.Handle(routeRecall, transport.Rule{}, n.member(n.serveRecall))
+	n.state.Handle(m, n.restores.RecallRoute(func() (*cmap.Map, ais.ControlIndex, []ais.SeatID) {
+		view := n.replica.View()
+		return view.Map(), view.Index(), n.replica.Status().VoterSeats
+	}))
 	m.Handle(routeReport, transport.Rule{}, n.member(n.serveReport))
 	m.Handle(routePrimary, transport.Rule{}, n.member(n.servePrimaryReport))
 	m.Handle(routeMap, transport.Rule{}, n.member(n.serveMap))
@@ -117,6 +124,7 @@ func (n *node) routes() *transport.Mux {
 		n.emptiness.Serve(m)
 		n.handover.Serve(m)
 		n.state.Handle(m, n.feeds.Routes()...)
+		n.state.Handle(m, n.restores.Routes()...)
 		n.state.Handle(m, n.meter.Route())
 		n.state.Handle(m, n.journals.Route())
 		n.state.Handle(m, holdingsCall.Handle(n.serveHoldings))
@@ -145,7 +153,7 @@ func (n *node) configured() *control.Config { return n.state.Config() }
 // runs, and refuses what needs it.
 func (n *node) awaitLease(ctx context.Context, longest time.Duration) error {
 	end := time.Now().Add(longest)
-	for (n.leased() != nil || n.target != nil && !n.target.AllReady()) && time.Now().Before(end) {
+	for (n.leased() != nil || n.target != nil && !(n.restores.Serving() && n.target.AllReady())) && time.Now().Before(end) {
 		if err := wait(ctx, leasePoll); err != nil {
 			return err
 		}

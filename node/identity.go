@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/control/raftlog"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/restore"
 	"github.com/ais/ais/mountpath"
 )
 
@@ -110,10 +111,11 @@ func (n *node) mountpaths() mountpath.Options {
 
 // beginEpoch makes the number of this start durable, on the mountpaths of a target or in the record.
 func (n *node) beginEpoch(ctx context.Context) error {
-	used, err := n.readRestored()
+	used, restored, err := restore.Saved(disk.OS(), n.cfg.Dir)
 	if err != nil {
 		return err
 	}
+	n.restored = restored
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		if err := n.openDisks(ctx); err != nil {
 			return err

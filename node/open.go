@@ -207,8 +207,12 @@ func (n *node) openObjects(g *group) error {
 			return err
 		}
 	}
-	if err := n.finishRestore(g.ctx); err != nil {
+	if err := n.checkRestore(g.ctx); err != nil {
 		g.fail(err) // the target still runs for a moment, to close its stores
+	} else if n.disks != nil {
+		g.start("restore check", leavePhase, func(ctx context.Context) error {
+			return n.restores.Run(ctx, func() { n.local.Attach(n.quotas.Enforce(n.target), n.events) })
+		})
 	}
 	if n.disks != nil {
 		g.start("target", storePhase, n.target.Run)      // from here on: it is Run that closes the stores

@@ -43,6 +43,7 @@ import (
 	"github.com/ais/ais/internal/nodestate"
 	"github.com/ais/ais/internal/observe"
 	"github.com/ais/ais/internal/remote"
+	"github.com/ais/ais/internal/restore"
 	"github.com/ais/ais/internal/routing"
 	"github.com/ais/ais/internal/usage"
 	"github.com/ais/ais/internal/users"
@@ -78,10 +79,10 @@ type Heap interface {
 // or the operator starts one here) stops and starts again within Run.
 func Run(ctx context.Context, cfg Config, s Surroundings) error {
 	for {
-		err, newer, restored := runOnce(ctx, cfg, s), outdated{}, restoredError{}
+		err, newer, restored := runOnce(ctx, cfg, s), outdated{}, restore.Error{}
 		switch {
 		case errors.As(err, &restored):
-			err = rejoinRestored(cfg, s, restored.epoch)
+			err = rejoinRestored(cfg, s, restored)
 		case errors.Is(err, errForceNew):
 			err = ForceNew(ctx, cfg, s, "")
 		case errors.As(err, &newer):
@@ -119,7 +120,7 @@ func runOnce(ctx context.Context, cfg Config, s Surroundings) (err error) {
 		g.fail(err)
 	}
 	if err = g.wait(); n.logRolledBack { // parts that watch the control state may have failed first
-		err = restoredError{}
+		err = restore.Error{}
 	}
 	n.log.Info("stopped", "dir", cfg.Dir)
 	return err
@@ -178,7 +179,7 @@ type node struct {
 	committed     ais.ControlIndex    // what the log knew to be agreed on when it was opened
 	restored      bool                // an earlier start found that the node was restored
 	logRolledBack bool                // set when the replica has stopped for that reason
-	confirmed     []replica.SlotStamp // what peers know this target to have stored
+	confirmed     []replica.SlotStamp // what peers of release dac1c66 know this target to have stored
 
 	group     *group
 	wired     chan struct{} // closed once the parts that the primary's duties use exist
@@ -206,6 +207,7 @@ type node struct {
 	local      *local.Store
 	handover   *handover.Service
 	feeds      *feedservice.Service
+	restores   *restore.Checker
 	emptiness  *emptiness.Checker
 	catchup    *catchup.Buckets
 	events     *events.Emitter

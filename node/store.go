@@ -61,7 +61,6 @@ func (n *node) openTarget(ctx context.Context) (err error) {
 	}
 	n.metrics.MustRegister(events, storeMetrics{n.target, func() time.Duration { return n.configured().Get(control.InspectPeriod).Duration() }})
 	n.opened.Store(n.target)
-	n.local.Attach(n.quotas.Enforce(n.target), n.events)
 	n.applied(n.replica.View()) // it may have moved on meanwhile
 	return nil
 }
@@ -70,7 +69,7 @@ func (n *node) openTarget(ctx context.Context) (err error) {
 func (n *node) standing() consensus.Stands {
 	t := n.opened.Load()
 	switch {
-	case t == nil && n.cfg.Roles.Has(ais.RoleTarget):
+	case n.cfg.Roles.Has(ais.RoleTarget) && (t == nil || !n.restores.Checked()):
 		return consensus.Stands{Opening: true}
 	case t == nil:
 		v := n.replica.View().Map().Version()
@@ -126,6 +125,7 @@ func (n *node) applied(v *control.View) {
 		g.Changed(v)
 	}
 	if t := n.opened.Load(); t != nil {
+		n.restores.BeforeMap(v.Map())
 		if err := t.Apply(v.Map()); err != nil {
 			n.log.Error("cannot drop slots that moved to other targets", "err", err)
 		}

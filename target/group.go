@@ -402,11 +402,6 @@ func (w *write) complete(all []member) bool {
 
 // release makes the write visible and ends it.
 func (w *write) release() error {
-	for to := range w.held {
-		if to.node != 0 {
-			w.t.confirmed.note(to.node, replica.SlotStamp{Slot: w.s.slot, Copies: uint8(w.tn.copies()), Stamp: w.pending.Modified()})
-		}
-	}
 	err := w.pending.Release()
 	w.s.mu.Lock()
 	w.forget()

@@ -140,9 +140,6 @@ func (t *Target) Stable(from ais.NodeID, l *replica.Stable) {
 		if ok {
 			t.setStable(mounts, x.Slot, x.Copies, x.Stamp)
 		}
-		if ok && i < confirmedMax/8 {
-			t.noteCommitted(from, mounts[0], x)
-		}
 	}
 }
 

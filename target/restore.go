@@ -2,81 +2,49 @@ package target
 
 import (
 	"context"
-	"slices"
-	"sync"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/restore"
 	"github.com/ais/ais/replica"
 )
 
-// Disks restored from a snapshot look in sync although they lack acknowledged writes. Each target therefore remembers
-// the last records that each peer has stored, and a starting target checks that it still has them.
-
-// confirmedMax is the number of records remembered for each peer. Several are needed to cover all of its disks.
-const confirmedMax = 64
-
-type confirmations struct {
-	mu sync.Mutex
-	by map[ais.NodeID]*confirmedRing
-}
-
-type confirmedRing struct {
-	records [confirmedMax]replica.SlotStamp
-	count   int
-}
-
-func (c *confirmations) note(id ais.NodeID, record replica.SlotStamp) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.by == nil {
-		c.by = map[ais.NodeID]*confirmedRing{}
-	}
-	ring := c.by[id]
-	if ring == nil {
-		ring = &confirmedRing{}
-		c.by[id] = ring
-	}
-	ring.records[ring.count%confirmedMax] = record
-	ring.count++
-}
-
-// noteCommitted remembers a home's commit watermark if it is the stamp of a record.
-func (t *Target) noteCommitted(home ais.NodeID, on *mount, x *replica.SlotStamp) {
-	if st := on.store.Load(); st != nil {
-		if newest, err := st.Newest(x.Slot, x.Copies); err == nil && newest == x.Stamp {
-			t.confirmed.note(home, *x)
-		}
+// RestoreDisks returns the view of a target with which its node detects a restore from a snapshot.
+func RestoreDisks(t *Target) *restore.Disks {
+	return &restore.Disks{
+		Self: t.opt.Self, Slots: t.scope, Map: t.Map, Counts: t.classes,
+		Stores: func() (all []restore.Store) {
+			for _, st := range t.openStores() {
+				all = append(all, st)
+			}
+			return all
+		},
+		Lead: func(m *cmap.Map, slot ais.Slot, copies int) (restore.Store, error) { return t.leadOf(m, slot, copies) },
+		Word: func(slot ais.Slot, copies int) replica.Word {
+			w, _ := t.word(slot, copies)
+			return w
+		},
+		Flush: func() { t.tellStables(t.steady.count()) },
+		Kept: func(b ais.BucketID, stamped ais.MapVersion) bool {
+			h := t.opt.histories()[b]
+			return t.opt.BucketOpen(b) == nil && (h == nil || stamped >= h.Last().Since)
+		},
+		Rewritten: func(copies int, since ais.MapVersion) bool {
+			return t.opt.leastRewritten(since, ^ais.MapVersion(0)) < copies
+		},
 	}
 }
 
 // Confirmed returns the last committed records that a peer is known to have stored.
-func (t *Target) Confirmed(id ais.NodeID) []replica.SlotStamp {
-	t.confirmed.mu.Lock()
-	defer t.confirmed.mu.Unlock()
-	if ring := t.confirmed.by[id]; ring != nil {
-		return slices.Clone(ring.records[:min(ring.count, confirmedMax)])
-	}
-	return nil
-}
+//
+// Deprecated: A node compares its disks with its peers by itself.
+func (t *Target) Confirmed(id ais.NodeID) []replica.SlotStamp { return RestoreDisks(t).Confirmed(id) }
 
 // LostConfirmed reports whether a slot that is marked as in sync lacks one of the records that peers got from Confirmed.
+//
+// Deprecated: A node compares its disks with its peers by itself.
 func (t *Target) LostConfirmed(records []replica.SlotStamp) bool {
-	return slices.ContainsFunc(records, func(x replica.SlotStamp) bool {
-		first := t.mountsOf(x.Slot)[0]
-		st := first.store.Load()
-		if st == nil {
-			return false
-		}
-		c := t.copyOn(first, st, x.Slot)
-		if c.Whole == 0 || c.Above >= x.Copies || t.opt.leastRewritten(ais.MapVersion(x.Stamp.MapVersion()), ^ais.MapVersion(0)) < int(x.Copies) ||
-			ais.MapVersion(x.Stamp.MapVersion()) < t.cluster.Load().Settled() { // it may have been given up since
-			return false
-		}
-		return !slices.ContainsFunc(countList(st.HeldCounts()), func(class int) bool {
-			newest, err := st.Newest(x.Slot, uint8(class))
-			return err != nil || !newest.Less(x.Stamp) || !st.Stable(x.Slot, uint8(class)).Less(x.Stamp)
-		})
-	})
+	return RestoreDisks(t).LostConfirmed(records)
 }
 
 // Restored declares that the disks may lack writes made under maps up to a version. Every slot is then compared in

@@ -126,7 +126,6 @@ type Target struct {
 	full      fullReplicas
 	stuck     chan *write // writes whose clients do not wait any more
 	resends   resendCount
-	confirmed confirmations
 	survey    slotSurvey
 	hurts     chan hurt
 	inspected inspecting
