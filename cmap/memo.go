@@ -27,6 +27,7 @@ type Memo struct {
 type memoEntry struct {
 	groups [ais.CopiesMax + 1]atomic.Pointer[[]Group]
 	places [RanksMax]atomic.Int32 // the place plus 1
+	stands atomic.Pointer[Position]
 }
 
 // NewMemo returns an empty Memo.

@@ -39,9 +39,9 @@
 //
 // Floors (floor.go, dropname.go) say what was given up: of slots, of buckets in slots, of one name. What came
 // before a floor is dead at once; its rows go later, and at the latest when somebody touches the slot, so
-// that a slot never has dead rows and live ones side by side. Marks (marks.go) say which slots are whole as of
-// which map; a floor of the slot voids them, and so does damage, as precisely as the table of the damaged volume
-// tells (else for all slots).
+// that a slot never has dead rows and live ones side by side. The Ledger keeps the target's claim for each slot, and
+// reports damage beside it, as precisely as the table of the damaged volume tells (else for all slots). Marks
+// (marks.go) are what earlier releases wrote instead; a floor of the slot voids them, and so does damage.
 //
 // Shadows (row.Shadows) count the records of a key, other than the one that the index points at, that
 // lie in the indexed part of a volume at or behind its vacuum progress. A tombstone may leave a volume

@@ -23,6 +23,7 @@ type fact struct {
 	upTo    ais.Stamp
 	version ais.MapVersion
 	above   uint8
+	claim   string
 	slots   int // that have it
 }
 

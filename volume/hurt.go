@@ -114,17 +114,20 @@ func (s *Store) shade(p place) uint64 {
 func (s *Store) slotsAt(d damage) *ais.SlotSet {
 	slots := &ais.SlotSet{}
 	entries, ok := s.tableOf(d.volume)
-	if !ok {
-		for i := range slots {
-			slots[i] = ^uint64(0)
-		}
-		return slots
-	}
 	for i := range entries {
 		e := &entries[i]
 		from := int64(e.Offset64) * format.Align
-		if to := from + int64(e.Size64)*format.Align; to > d.from && (d.to == 0 || from < d.to) && e.Type != format.TypeSystem {
+		switch to := from + int64(e.Size64)*format.Align; {
+		case to <= d.from || d.to != 0 && from >= d.to:
+		case e.Type != format.TypeSystem:
 			slots.Add(e.Slot)
+		case !s.opened.Load():
+			ok = false // it may have withdrawn the claim of any slot
+		}
+	}
+	if !ok {
+		for i := range slots {
+			slots[i] = ^uint64(0)
 		}
 	}
 	return slots

@@ -17,6 +17,7 @@ type systemState struct {
 	narrow  []narrowFloor // of some buckets
 	names   map[latchKey][]nameFloor
 	marks   facts
+	ledger  facts
 	purges  facts
 	losses  map[ais.VolumeID]*loss
 	pending []*loss // found, and in no system record yet
@@ -60,7 +61,7 @@ type systemRow struct {
 func systemKey(b []byte, y *format.System, record ais.LSN) []byte {
 	b = append(b, spaceSystem, byte(y.Kind))
 	switch y.Kind {
-	case format.SystemFloor, format.SystemPurge, format.SystemFloors, format.SystemPurges, format.SystemMarks, format.SystemNameFloor:
+	case format.SystemFloor, format.SystemPurge, format.SystemFloors, format.SystemPurges, format.SystemMarks, format.SystemNameFloor, format.SystemClaims:
 		b = binary.BigEndian.AppendUint64(b, uint64(record))
 	case format.SystemLimit, format.SystemVolumeGone, format.SystemLoss:
 		b = binary.BigEndian.AppendUint64(b, uint64(y.Volume))
@@ -216,6 +217,8 @@ func (s *Store) learn(y *format.System, record ais.LSN) (gone [][]byte, keep boo
 		gone, keep = t.learnPurges(y.Purges, record)
 	case format.SystemMarks:
 		gone, keep = t.learnMarks(y, record)
+	case format.SystemClaims:
+		gone, keep = t.learnClaims(y, record)
 	case format.SystemLoss:
 		gone = t.learnLoss(&loss{volume: y.Volume, lsn: y.LSN, version: y.Version, slots: y.Slots})
 	case format.SystemNameFloor:

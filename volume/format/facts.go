@@ -36,6 +36,10 @@ func appendFact(dst []byte, s *System) []byte {
 		dst = le.AppendUint64(dst, uint64(s.Version))
 		dst = le.AppendUint64(dst, uint64(s.Above))
 		return appendSlots(dst, s.Slots)
+	case SystemClaims:
+		dst = appendSystemHead(dst, s.Kind, false, 0)
+		dst = le.AppendUint64(dst, uint64(len(s.Claim)))
+		return appendSlots(append(dst, s.Claim...), s.Slots)
 	case SystemLoss:
 		dst = appendSystemHead(dst, s.Kind, false, 0)
 		dst = le.AppendUint64(dst, uint64(s.Volume))
@@ -154,6 +158,10 @@ func decodeFact(b []byte) (System, error) {
 		above := r.uint64()
 		s.Above, s.Slots = uint8(above), r.slots()
 		r.bad = r.bad || above > 0xff
+	case SystemClaims:
+		s.Claim = string(r.take(r.uint64()))
+		s.Slots = r.slots()
+		r.bad = r.bad || s.Claim == ""
 	case SystemLoss:
 		s.Volume, s.LSN, s.Version, s.Slots = ais.VolumeID(r.uint64()), ais.LSN(r.uint64()), ais.MapVersion(r.uint64()), r.slots()
 	case SystemNameFloor:

@@ -89,6 +89,7 @@ func sampleSystems() map[string]System {
 		"floors-all":    {Kind: SystemFloors, All: true, LSN: ais.MakeLSN(7, 57), Version: 12, Slots: sampleSlots()},
 		"floors-some":   {Kind: SystemFloors, Buckets: []ais.BucketID{4, 9}, LSN: ais.MakeLSN(7, 58), Version: 12, Slots: sampleSlots()},
 		"purges":        {Kind: SystemPurges, Purges: []Purge{{From: 0, To: 2, UpTo: sampleStamp}, {From: 0x1234, To: 0x1234, UpTo: ais.Stamp{15: 1}}}},
+		"claims":        {Kind: SystemClaims, Claim: "\x01\x06\x00", Slots: sampleSlots()},
 		"marks":         {Kind: SystemMarks, Version: 12, Above: 1, Slots: sampleSlots()},
 		"loss":          {Kind: SystemLoss, Volume: sampleVolume, LSN: ais.MakeLSN(7, 59), Version: 13, Slots: sampleSlots()},
 		"name-floor":    {Kind: SystemNameFloor, Bucket: 12, Name: "photos/ü.jpg", LSN: ais.MakeLSN(7, 60), UpTo: sampleStamp},

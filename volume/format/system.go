@@ -25,6 +25,7 @@ const (
 	SystemSettled   SystemKind = 12 // all that a settled map gives up has been given up
 	SystemMade      SystemKind = 13 // the map version when the mountpath was taken into use
 	SystemPlaces    SystemKind = 14 // records of a data shard are held here
+	SystemClaims    SystemKind = 15 // which writes of some slots the mountpath claims to hold
 )
 
 // System is the payload of a SYSTEM record. Kind says which fields count; the others are zero and
@@ -63,6 +64,8 @@ type System struct {
 	Above   uint8 // of SystemMarks: whole for all counts of copies above it; with the highest bit set it is doubtful
 
 	Purges []Purge // SystemPurges
+
+	Claim string // SystemClaims: that of each of Slots, encoded by the target; not empty
 
 	// SystemNameFloor: records of Name in Bucket below LSN that are stamped up to UpTo are dead. SystemPlaces: Bucket is that
 	// of all records.
@@ -134,7 +137,7 @@ func DecodeSystem(b []byte) (System, error) {
 		return System{}, ais.Errorf(ais.Corrupt, "system record of %d bytes cannot be read", len(b))
 	}
 	s := System{Kind: SystemKind(le.Uint16(b))}
-	if s.Kind >= SystemFloors && s.Kind <= SystemPlaces {
+	if s.Kind >= SystemFloors && s.Kind <= SystemClaims {
 		return decodeFact(b)
 	}
 	fixed, listed, known := s.Kind.layout()

@@ -1,0 +1,106 @@
+package cmap
+
+import "github.com/ais/ais"
+
+// Position is where one target stands among the replicas of a slot, without the names of the other nodes. A target at
+// place p is in the replica sets of more than p copies. RanksMax is the place of a target that is in none.
+type Position struct {
+	Rank    int           // among all members, alive or not
+	Settled int           // the place under the settled map
+	Local   [RanksMax]int // Map.LocalPlace of each local copy
+	Periods []Period      // the placement history, oldest first
+}
+
+// Period is a run of map versions during which a Position does not change.
+type Period struct {
+	Version ais.MapVersion // the first; 0 stands for everything before the generation began
+	Place   int
+	Other   int  // the lowest place of another target that was not forgotten
+	Fewest  int  // Map.FewestAlive
+	Empty   bool // no member was alive
+}
+
+// Position returns the position of c's target. The result is shared and must not be changed.
+func (c *Memo) Position(slot ais.Slot) *Position {
+	e := c.entry(slot)
+	if e == nil {
+		return c.m.position(slot, c.self)
+	}
+	if e.stands.Load() == nil {
+		e.stands.Store(c.m.position(slot, c.self))
+	}
+	return e.stands.Load()
+}
+
+func (m *Map) position(slot ais.Slot, id ais.NodeID) *Position {
+	pos := &Position{}
+	for j := range pos.Local {
+		pos.Local[j] = RanksMax
+	}
+	if m.chain.everyone != nil {
+		first := Period{Place: RanksMax, Other: RanksMax, Fewest: RanksMax}
+		for _, other := range m.chain.everyone {
+			if other != id {
+				first.Other = 0
+			}
+		}
+		pos.Periods = append(pos.Periods, first)
+	}
+	fewest, cut := RanksMax, m.chain.at(m.cut)
+	for i := range m.chain.points {
+		p := &m.chain.points[i]
+		period, rank, alive := p.period(slot, id)
+		if alive > 0 && alive < min(len(p.members), RanksMax) {
+			fewest = min(fewest, p.alive())
+		}
+		if pos.Rank = rank; i == 0 {
+			pos.Settled = period.Place
+		}
+		pos.Local[0] = min(pos.Local[0], period.Place, rank)
+		for j := 1; j < RanksMax && rank < RanksMax; j++ {
+			pos.Local[j] = min(pos.Local[j], rank+j*len(p.members))
+		}
+		if period.Fewest = fewest; i > cut {
+			if period.Version = pos.Periods[len(pos.Periods)-1].Version; period == pos.Periods[len(pos.Periods)-1] {
+				continue
+			}
+		}
+		if period.Version = max(p.version, m.cut); i >= cut {
+			pos.Periods = append(pos.Periods, period)
+		}
+	}
+	return pos
+}
+
+// period returns the place and rank of a target, and how many ranks of the slot are alive.
+func (p *point) period(slot ais.Slot, id ais.NodeID) (period Period, rank, alive int) {
+	period, rank = Period{Place: RanksMax, Other: RanksMax}, RanksMax
+	for i, at := range p.ranking.row(slot) {
+		member := &p.members[at]
+		if member.ID == id {
+			rank = i
+		}
+		switch {
+		case !member.Alive:
+			continue
+		case member.Lost:
+		case member.ID == id:
+			period.Place = alive
+		default:
+			period.Other = min(period.Other, alive)
+		}
+		alive++
+	}
+	period.Empty = alive == 0
+	return period, rank, alive
+}
+
+// alive counts the live members, up to RanksMax.
+func (p *point) alive() (n int) {
+	for i := 0; i < len(p.members) && n < RanksMax; i++ {
+		if p.members[i].Alive {
+			n++
+		}
+	}
+	return n
+}

@@ -1,0 +1,83 @@
+package volume
+
+import (
+	"context"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/volume/format"
+)
+
+// Ledger keeps one claim for each slot of a store: the target's statement of which writes the store holds. The store
+// does not interpret claims, and never changes one. It reports damage beside them. Reading needs no I/O, and works on a
+// store that has ended.
+type Ledger struct{ s *Store }
+
+// LedgerOf returns the ledger of a store.
+func LedgerOf(s *Store) Ledger { return Ledger{s} }
+
+// LedgerEntry is what a store knows about one slot.
+type LedgerEntry struct {
+	Claim string // empty if none was ever written
+	// Damage identifies the last damage that may have hidden keys of the slot, or is 0. Records that arrived under the
+	// map IntactFrom or a later one are not affected. That map is counted as in Mark.
+	Damage     ais.LSN
+	IntactFrom ais.MapVersion
+	Counts     uint32 // bit c: the store holds records for c copies
+}
+
+// Entry returns the entry of a slot.
+func (l Ledger) Entry(slot ais.Slot) (e LedgerEntry) {
+	e.Counts = l.counts(slot)
+	l.s.systemMu.RLock()
+	defer l.s.systemMu.RUnlock()
+	t := &l.s.system
+	if f := t.ledger.get(slot); f != nil {
+		e.Claim = f.claim
+	}
+	if len(t.losses)+len(t.pending) == 0 {
+		return e
+	}
+	for _, x := range t.allLosses() {
+		if x.slots.Has(slot) {
+			e.Damage, e.IntactFrom = max(e.Damage, x.lsn), max(e.IntactFrom, x.version)
+		}
+	}
+	return e
+}
+
+func (l Ledger) counts(slot ais.Slot) (counts uint32) {
+	if drops := l.s.drops; drops.left.Load() > 0 {
+		drops.mu.Lock()
+		gone := drops.whole.Has(slot)
+		drops.mu.Unlock()
+		if gone {
+			return 0
+		}
+	}
+	t := l.s.slots
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for copies := uint8(1); t.counts.Load()>>copies != 0; copies++ {
+		if filled := t.filled[copies]; filled != nil && filled.Has(slot) {
+			counts |= 1 << copies
+		}
+	}
+	return counts
+}
+
+// Write replaces the claims of slots durably, in one record.
+func (l Ledger) Write(_ context.Context, claim string, slots *ais.SlotSet) error {
+	if claim == "" {
+		return ais.Errorf(ais.Invalid, "a claim must not be empty")
+	}
+	if err := l.s.enter(); err != nil {
+		return err
+	}
+	defer l.s.leave()
+	return l.s.writeSystem(&format.System{Kind: format.SystemClaims, Claim: claim, Slots: slots})
+}
+
+func (t *systemState) learnClaims(y *format.System, record ais.LSN) (gone [][]byte, keep bool) {
+	replaced := t.ledger.take(fact{record: record, lsn: record, claim: y.Claim}, y.Slots.All(), nil)
+	return factKeys(nil, without(replaced, record), format.SystemClaims), t.ledger.has(record)
+}
