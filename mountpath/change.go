@@ -173,6 +173,7 @@ func (s *Set) Enable(ctx context.Context, id ais.MountpathID, dir string) (*Path
 	enable := func(next *identity) error {
 		before := next.enabled()
 		m := next.member(id)
+		m.Returning = m.Returning || !m.State.Readable()
 		if m.State = Enabled; dir != "" {
 			m.Path = dir
 		}

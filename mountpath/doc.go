@@ -25,9 +25,8 @@
 // target calls Lose. That takes it out of every layout; the order of the others stays, so only its slots
 // come to lie elsewhere.
 //
-// What a mountpath holds of a slot that does not lie there counts for nothing, but for what Missed names. A
-// target gives that up whenever it takes a mountpath into use (at a start, after Enable) and before Lose:
-// by a loss such a slot may come to lie there again.
+// Whether the records on a mountpath count is not decided here: its store has a claim for each slot. The set records
+// only what that store cannot know: when it was lost and which slots need it (Missed), and that it is Returning.
 //
 // # Who is who
 //

@@ -51,10 +51,26 @@ func (s *Set) Restored(_ context.Context, since ais.MapVersion) error {
 	}
 	return s.update(func(id *identity) {
 		id.Forgotten = append(slices.Clip(id.Forgotten), forgottenRecord{Slots: all.AppendTo(nil), Since: since, Restored: true})
+		for i := range id.Mountpaths {
+			r := &id.Mountpaths[i]
+			r.Returning = r.State.Readable()
+		}
+	})
+}
+
+// Admitted records that the stores of returning mountpaths no longer claim the writes that they have missed.
+func (s *Set) Admitted(_ context.Context, ids []ais.MountpathID) error {
+	return s.update(func(id *identity) {
+		for i := range id.Mountpaths {
+			r := &id.Mountpaths[i]
+			r.Returning = r.Returning && !slices.Contains(ids, r.ID)
+		}
 	})
 }
 
 // Mirroring records that no slot has changed its mountpaths after a map. Lose and Moved clear the record.
+//
+// Deprecated: each store records since when it gets a slot's writes, and a target ignores this record.
 func (s *Set) Mirroring(_ context.Context, after ais.MapVersion) error {
 	return s.update(func(id *identity) { id.Mirrored = after })
 }

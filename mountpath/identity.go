@@ -12,8 +12,9 @@ import (
 )
 
 // formatVersion is the newest format of identity files and of target.json. A file has the lowest that can hold
-// what it says: 2 brought states, layouts of before, and revisions; 3 added mirroring and forgotten slots.
-const formatVersion = 3
+// what it says: 2 brought states, layouts of before, and revisions; 3 added mirroring and forgotten slots;
+// 4 added returning members.
+const formatVersion = 4
 
 // membersMax bounds a set: the slot table has a byte per slot.
 const membersMax = 255
@@ -48,6 +49,8 @@ type memberRecord struct {
 	Since ais.MapVersion `json:"since,omitempty"`
 	// Mirrored is identity.Mirrored at the time of the loss.
 	Mirrored ais.MapVersion `json:"mirrored,omitempty"`
+	// Returning: it has missed writes, and its store does not say so yet. See Set.Admitted.
+	Returning bool `json:"returning,omitempty"`
 }
 
 // earlierRecord is a layout of before: some slots lie by rendezvous among these mountpaths.
@@ -73,6 +76,9 @@ func (id identity) encode() ([]byte, error) {
 
 // needs is the lowest format that can hold an identity.
 func (id *identity) needs() int {
+	if slices.ContainsFunc(id.Mountpaths, func(m memberRecord) bool { return m.Returning }) {
+		return 4
+	}
 	if id.Mirrored != 0 || len(id.Forgotten) > 0 || slices.ContainsFunc(id.Mountpaths, func(m memberRecord) bool { return m.Mirrored != 0 }) {
 		return 3
 	}

@@ -44,6 +44,8 @@ type Arrangement struct {
 	Forgotten []Missed
 	// Mirrored is what Set.Mirroring has recorded, or 0.
 	Mirrored ais.MapVersion
+	// Returning are the mountpaths that were enabled again or restored, until Set.Admitted.
+	Returning []ais.MountpathID
 
 	losses int // how many times Lose was called in this life
 }

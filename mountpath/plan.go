@@ -171,7 +171,7 @@ func (d *decision) recall() bool {
 	for i := range d.members {
 		if m, r := &d.members[i], &d.id.Mountpaths[i]; m.at != nil {
 			d.notes = append(d.notes, ais.Errorf(ais.Unavailable, "mountpath %s was %s, and has been enabled because no other is available", r.Path, r.State))
-			r.State, m.err = Enabled, nil
+			r.State, r.Returning, m.err = Enabled, true, nil
 		}
 	}
 	return d.serves()

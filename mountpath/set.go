@@ -94,6 +94,9 @@ func (s *Set) arrange(paths []*Path) {
 	for i := range s.id.Mountpaths {
 		r := &s.id.Mountpaths[i]
 		a.Path(r.ID).state.Store(uint32(r.State))
+		if r.Returning && r.State.Readable() {
+			a.Returning = append(a.Returning, r.ID)
+		}
 		if len(r.Held) == 0 {
 			continue
 		}
