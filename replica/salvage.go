@@ -31,6 +31,9 @@ func (s *Standing) Holders() (nodes []ais.NodeID) {
 	return nodes
 }
 
+// Witnessed reports whether the inquiry is final without salvage.
+func (q *Inquiry) Witnessed() bool { return !slices.Contains(q.heard, false) }
+
 // salvaging reports whether all members of all replica sets without a witness are forgotten or have waived.
 func (q *Inquiry) salvaging() bool {
 	for i, heard := range q.heard {

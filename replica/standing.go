@@ -110,6 +110,8 @@ const none = ais.CopiesMax
 // is not there.
 //
 // A copy stays whole for a count as long as it is among so many in every map since it was marked.
+//
+// Deprecated: a target judges the claims of its disks, and reads marks only to convert them.
 func Reach(m *cmap.Map, ranks []cmap.Group, c Copy, place func(cmap.Group) int) int {
 	if c.Whole == 0 || c.Doubt || c.Whole.Generation() != m.Generation() {
 		return none
@@ -141,6 +143,8 @@ func PlaceOf(id ais.NodeID) func(cmap.Group) int {
 //
 // A member of the group is one if it has lost nothing since: a late member of the first group, too, if it was
 // marked whole under it. A copy that was whole as of a map has what all groups before had.
+//
+// Deprecated: a target judges the claims of its disks, and reads marks only to convert them.
 func (s *Standing) Words(self ais.NodeID, c Copy) []bool {
 	words := make([]bool, len(s.Chain))
 	marked := c.Whole != 0 && c.Whole.Generation() == s.Map.Generation() && s.Copies > int(c.Above)

@@ -14,14 +14,14 @@ import (
 // Audit says how each mountpath stands. With deep every record of every store is read and verified, one
 // mountpath after the other, while the target serves.
 func (t *Target) Audit(ctx context.Context, deep bool) ([]audit.Store, error) {
-	mounts, missed := t.mounts(), t.ground.Load().arrangement.Missed
+	mounts, missed := t.disks.Disks(), t.disks.Arrangement().Missed
 	all := make([]audit.Store, 0, len(mounts))
 	for _, m := range mounts {
-		if m.path.State() == mountpath.Disabled && !slices.ContainsFunc(missed, func(x mountpath.Missed) bool { return x.Mountpath == m.path.ID }) {
+		if m.Path.State() == mountpath.Disabled && !slices.ContainsFunc(missed, func(x mountpath.Missed) bool { return x.Mountpath == m.Path.ID }) {
 			continue // an operator has taken it out, and nothing is missed
 		}
-		s := audit.Store{Mountpath: m.path.ID, Dir: m.path.Dir}
-		st, err := m.serving()
+		s := audit.Store{Mountpath: m.Path.ID, Dir: m.Path.Dir}
+		st, err := m.Serving()
 		if err != nil {
 			s.Error = err.Error()
 			all = append(all, s)
@@ -31,7 +31,7 @@ func (t *Target) Audit(ctx context.Context, deep bool) ([]audit.Store, error) {
 		s.Records, s.Live, s.Dropping, s.Quarantined, s.Missing = x.Records, x.Live, st.Dropping(), x.Quarantined, x.Missing
 		if deep {
 			if s.Check, err = checkStore(ctx, st, func(int64, int64) {}); err != nil {
-				return nil, ais.Errorf(ais.KindOf(err), "mountpath %s: check: %w", m.path.Dir, err)
+				return nil, ais.Errorf(ais.KindOf(err), "mountpath %s: check: %w", m.Path.Dir, err)
 			}
 		}
 		all = append(all, s)
@@ -42,17 +42,11 @@ func (t *Target) Audit(ctx context.Context, deep bool) ([]audit.Store, error) {
 // CheckMountpath reads and verifies every record of one mountpath while the target serves. progress gets the amounts
 // since its last call.
 func (t *Target) CheckMountpath(ctx context.Context, id ais.MountpathID, progress func(records, bytes int64)) (*audit.Check, error) {
-	for _, m := range t.mounts() {
-		if m.path.ID != id {
-			continue
-		}
-		st, err := m.serving()
-		if err != nil {
-			return nil, err
-		}
-		return checkStore(ctx, st, progress)
+	st, err := t.disks.Store(id)
+	if err != nil {
+		return nil, err
 	}
-	return nil, ais.Errorf(ais.NotFound, "there is no mountpath %s", id)
+	return checkStore(ctx, st, progress)
 }
 
 func checkStore(ctx context.Context, st *volume.Store, progress func(records, bytes int64)) (*audit.Check, error) {

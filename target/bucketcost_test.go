@@ -40,7 +40,7 @@ func TestComparingSlotsDoesNotVisitBucketsPerSlot(t *testing.T) {
 			node.equalEverywhere(c)
 		}
 		wantFewVisits("takeover")
-		node.compare(s.ctx, m, lacking, newMarking(node, m, lacking))
+		node.compare(s.ctx, m, lacking, &marking{t: node, pass: node.disks.Backfill(m, lacking), restart: func() {}})
 		wantFewVisits("backfill")
 	})
 }

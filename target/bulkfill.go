@@ -9,6 +9,8 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/internal/pace"
 )
 
 // slotScanner is implemented by Peers that can scan many slots in one call. *courier.Courier does.
@@ -25,8 +27,7 @@ const bulkSlotsMax = 256
 type bulkFill struct {
 	t        *Target
 	m        *cmap.Map
-	peers    slotScanner
-	throttle *throttle
+	throttle *pace.Throttle
 	fill     func(context.Context, ais.Slot, firstPages)
 
 	mu     sync.Mutex
@@ -57,7 +58,7 @@ func (p firstPages) held(slot ais.Slot, class int, mounts []*mount) ([]replica.I
 		return nil, false
 	}
 	return page.Items, !slices.ContainsFunc(mounts, func(m *mount) bool {
-		st := m.store.Load()
+		st := m.Store()
 		return st == nil || st.SlotDigest(slot, key.Copies).Count != uint64(len(page.Items))
 	})
 }
@@ -75,12 +76,11 @@ func (p firstPages) take(source ais.NodeID, slot ais.Slot, class int) *replica.S
 
 // fillInBulk calls fill for the slots that are new here, and returns the others. Those include the slots of a source
 // that fails, as one of an older release does.
-func (t *Target) fillInBulk(ctx context.Context, m *cmap.Map, p *throttle, slots []ais.Slot, fill func(context.Context, ais.Slot, firstPages)) []ais.Slot {
-	peers, ok := t.opt.Peers.(slotScanner)
-	if !ok {
+func (t *Target) fillInBulk(ctx context.Context, m *cmap.Map, p *pace.Throttle, slots []ais.Slot, fill func(context.Context, ais.Slot, firstPages)) []ais.Slot {
+	if t.scanner == nil {
 		return slots
 	}
-	b := &bulkFill{t: t, m: m, peers: peers, throttle: p, fill: fill, failed: map[ais.NodeID]bool{}}
+	b := &bulkFill{t: t, m: m, throttle: p, fill: fill, failed: map[ais.NodeID]bool{}}
 	classes := t.classes()
 	for _, slot := range slots {
 		if source, scans, _ := b.firstScans(slot, classes); len(scans) > 0 {
@@ -108,24 +108,17 @@ func (b *bulkFill) firstScans(slot ais.Slot, classes []int) (source ais.NodeID, 
 		return 0, nil, false
 	}
 	home, _ := s.home()
-	above := max(t.index(s), t.unfilled(s, classes))
+	above := max(t.index(s), t.disks.View(slot, 1).Unfilled(countSet(classes)))
 	for _, class := range classes {
-		if class <= above || t.whole(s, class) {
+		if class <= above || t.disks.InSync(s.slot, class) {
 			continue
 		}
-		mounts, from := t.locals(b.m, slot, class), home
+		mounts, from := t.disks.Replicas(slot, class), home
 		if !b.isNew(mounts, slot, class) {
 			continue
 		}
 		if home == t.opt.Self {
-			st := s.tenure(class).standing()
-			q := replica.NewInquiry(st)
-			q.Answer(t.opt.Self, t.ownWords(st, mounts))
-			sources := q.Ask(t.opt.Self)
-			if q.Final() || len(sources) == 0 {
-				continue
-			}
-			from = sources[0]
+			from = newInquiry(t.disks.View(slot, class), s.tenure(class).standing(), home).next(nil)
 		}
 		if from != 0 && (source == 0 || source == from) {
 			source, scans = from, append(scans, replica.SlotCopies{Slot: slot, Copies: uint8(class)})
@@ -137,7 +130,7 @@ func (b *bulkFill) firstScans(slot ais.Slot, classes []int) (source ais.NodeID, 
 // isNew reports whether some mounts hold nothing of a slot but what clients have written under the current map.
 func (b *bulkFill) isNew(mounts []*mount, slot ais.Slot, class int) bool {
 	return !slices.ContainsFunc(mounts, func(m *mount) bool {
-		st := m.store.Load()
+		st := m.Store()
 		if st == nil {
 			return true
 		}
@@ -193,14 +186,14 @@ func (b *bulkFill) abandon(source ais.NodeID, taken []ais.Slot) {
 
 // work takes twice as many slots as its last reply had room for, so that large slots are spread over the workers.
 func (b *bulkFill) work(ctx context.Context) {
-	ctx, s := b.throttle.stepper(ctx)
-	defer s.rest(ctx)
+	ctx, s := b.throttle.Worker(ctx)
+	defer s.Rest(ctx)
 	for n := 1; b.t.pace(ctx) == nil && b.t.opt.Filling().Enabled; {
 		source, slots := b.take(n)
 		if len(slots) == 0 {
 			return
 		}
-		first, done, err := b.fetch(ctx, source, slots, s.stepBytes())
+		first, done, err := b.fetch(ctx, source, slots, s.StepBytes())
 		if err != nil {
 			b.t.opt.Logger.Debug("backfill scans the slots of a source one by one", "node", source, "err", err)
 			b.abandon(source, slots)
@@ -229,7 +222,7 @@ func (b *bulkFill) fetch(ctx context.Context, source ais.NodeID, slots []ais.Slo
 	if len(q.Slots) == 0 {
 		return first, len(slots), nil
 	}
-	reply, err := askSource(ctx, b.peers.ScanSlots, source, q)
+	reply, err := askSource(ctx, t.scanner.ScanSlots, source, q)
 	if err != nil {
 		return first, 0, err
 	}
@@ -237,24 +230,24 @@ func (b *bulkFill) fetch(ctx context.Context, source ais.NodeID, slots []ais.Slo
 		return first, 0, ais.Errorf(ais.Internal, "node %s returned %d pages for %d scans", source, len(reply.Pages), len(q.Slots))
 	}
 	if reply.Busy {
-		b.throttle.sourceBusy.Store(time.Now().UnixNano())
+		b.throttle.SourceBusy(time.Now())
 	}
 	first = firstPages{source, make(map[replica.SlotCopies]*replica.Scanned, len(reply.Pages)), make(map[replica.SlotCopies][]*mount, len(reply.Pages))}
-	began, in := time.Now(), newIntake(t, source, true)
+	began, in := time.Now(), &diskset.Intake{Cold: true}
 	for i := range reply.Pages {
 		page, of := &reply.Pages[i], q.Slots[i]
 		if page.Word.Map == b.m.Version() && page.Word.Cut == b.m.Cut() && len(page.Records) <= len(page.Items) {
-			mounts := t.locals(b.m, of.Slot, int(of.Copies))
-			in.anew = t.holdsNothing(mounts, of.Slot, int(of.Copies))
-			in.add(ctx, of.Slot, page.Items, page.Records, mounts)
-			if in.anew && len(page.Records) == len(page.Items) && !slices.ContainsFunc(page.Records, func(r []replica.Record) bool { return len(r) == 0 }) {
+			mounts := t.disks.Replicas(of.Slot, int(of.Copies))
+			in.New = holdsNothing(mounts, of.Slot, int(of.Copies))
+			adopt(ctx, in, page.Items, page.Records, mounts, t.extentsOf(ctx, source, of.Slot))
+			if in.New && len(page.Records) == len(page.Items) && !slices.ContainsFunc(page.Records, func(r []replica.Record) bool { return len(r) == 0 }) {
 				first.stored[of] = mounts
 			}
 		}
 		page.Records, first.pages[of] = nil, page
 	}
-	if gained, err := in.wait(ctx); err == nil {
-		t.fills.received(gained, time.Since(began))
+	if in.Wait(ctx) == nil {
+		t.fills.received(in.Gained, time.Since(began))
 		if reply.Release != nil { // not after an error: a disk that hangs may still be writing the records
 			reply.Release()
 		}

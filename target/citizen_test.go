@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/courier"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/volume"
 )
@@ -173,9 +174,7 @@ func (c *citizen) start() {
 	} {
 		c.life.Go(func() { _ = run(ctx) }) // what a crash breaks, breaks
 	}
-	if w.beside != nil {
-		c.life.Go(func() { w.beside(ctx, c, target) })
-	}
+
 }
 
 func (c *citizen) newID() (uint64, error) {
@@ -266,7 +265,7 @@ func (c *citizen) renew(ctx context.Context) error {
 		select {
 		case <-timer.C:
 		case <-changed:
-			c.target.pause(ctx, townTick/4) // many things change at once
+			pace.Sleep(ctx, townTick/4) // many things change at once
 		case <-ctx.Done():
 			timer.Stop()
 			return nil
@@ -286,9 +285,9 @@ func (c *citizen) renewOnce(ctx context.Context) {
 	if paused {
 		return
 	}
-	c.target.pause(ctx, there)
+	pace.Sleep(ctx, there)
 	state, ok := w.receive(c, said)
-	c.target.pause(ctx, back)
+	pace.Sleep(ctx, back)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if ok && !c.paused && said.epoch == c.epoch {

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/audit"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/pace"
 )
 
 // compareAgain is how long copies are left alone that differ, before it is looked whether they still do: a write may be on its way.
@@ -41,7 +42,7 @@ func (t *Target) compareCopies(ctx context.Context, mounts []*mount, pulse func(
 	if err != nil || len(seen) == 0 {
 		return err
 	}
-	t.pause(ctx, compareAgain)
+	pace.Sleep(ctx, compareAgain)
 	return sideBySide(ctx, compareAtOnce, slices.Collect(maps.Keys(seen)), func(ctx context.Context, c *candidate) error {
 		defer pulse()
 		return t.repairDifferences(ctx, c, seen[c])
@@ -70,7 +71,7 @@ func (t *Target) repairDifferences(ctx context.Context, c *candidate, seen map[a
 	if err != nil {
 		return err
 	}
-	t.inspected.of(t.heldOn(c.m, c.s.slot)[0].path.ID, func(x *inspectedMount) {
+	t.inspected.of(t.disks.View(c.s.slot, 1).LeadDisk(1).Path.ID, func(x *inspectedMount) {
 		x.found, x.repaired = x.found+int64(stay), x.repaired+int64(max(0, stay-len(left)))
 	})
 	t.opt.Logger.Warn("replicas of a slot differed", "slot", c.s.slot, "objects", stay, "left", len(left))
@@ -86,7 +87,7 @@ func (t *Target) suspects(ctx context.Context, mounts []*mount) (found []*candid
 		s.mu.Lock()
 		t.refresh(s)
 		home, _ := s.home()
-		if s.m == m && home == t.opt.Self && s.ready && t.wholeFor(s, classes) && slices.Contains(mounts, t.heldOn(m, slot)[0]) {
+		if s.m == m && home == t.opt.Self && s.ready && t.wholeFor(slot, classes) && slices.Contains(mounts, t.disks.View(slot, 1).LeadDisk(1)) {
 			all = append(all, &candidate{s: s, m: m, st: t.standingOf(m, slot, most), classes: classes})
 		}
 		s.mu.Unlock()
@@ -94,7 +95,7 @@ func (t *Target) suspects(ctx context.Context, mounts []*mount) (found []*candid
 	t.askStates(ctx, m, all)
 	for _, c := range all {
 		for _, class := range classes {
-			states, err := t.statesOf(c, class, t.locals(c.m, c.s.slot, class))
+			states, err := t.statesOf(c, class, t.disks.Replicas(c.s.slot, class))
 			if err != nil {
 				return nil, err
 			}
@@ -119,8 +120,8 @@ func (t *Target) copiesOf(ctx context.Context, c *candidate, class int) (all []c
 	if !slices.Contains(c.m.Group(c.s.slot, class), t.opt.Self) {
 		return nil, nil
 	}
-	for _, mount := range t.locals(c.m, c.s.slot, class) {
-		st, err := mount.serving()
+	for _, mount := range t.disks.Replicas(c.s.slot, class) {
+		st, err := mount.Serving()
 		if err != nil {
 			return nil, err
 		}
@@ -134,7 +135,7 @@ func (t *Target) copiesOf(ctx context.Context, c *candidate, class int) (all []c
 		if id == t.opt.Self || !slices.Contains(c.whole, id) {
 			continue
 		}
-		items, err := t.scanAll(ctx, id, c, class, ais.Stamp{})
+		items, err := c.scanWhole(ctx, t, id, class, ais.Stamp{})
 		if err != nil {
 			return nil, err
 		}
@@ -187,7 +188,7 @@ func (t *Target) reconcile(ctx context.Context, c *candidate) error {
 		if !fresh {
 			return ais.Errorf(ais.StaleMap, "a newer cluster map exists")
 		}
-		mounts := t.locals(c.m, c.s.slot, class)
+		mounts := t.disks.Replicas(c.s.slot, class)
 		newest, from := map[itemKey]*replica.Item{}, map[itemKey]ais.NodeID{}
 		for _, x := range copies {
 			for k, it := range x.items {

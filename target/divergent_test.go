@@ -21,7 +21,7 @@ func TestComparisonOfReplicasReportsProgress(t *testing.T) {
 		}
 		var pulses atomic.Int64
 		for _, c := range w.living() {
-			if err := c.target.compareCopies(s.ctx, c.target.mounts(), func() { pulses.Add(1) }); err != nil {
+			if err := c.target.compareCopies(s.ctx, c.target.disks.Disks(), func() { pulses.Add(1) }); err != nil {
 				t.Fatal(err)
 			}
 		}

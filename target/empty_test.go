@@ -104,7 +104,7 @@ func TestEmptySeesAllKinds(t *testing.T) {
 		}
 	}
 	// Wherever the one thing lies that is in the bucket.
-	for i := range r.mounts() {
+	for i := range r.disks.Disks() {
 		b := &ais.Bucket{ID: ais.BucketID(i + 1), Versioning: ais.VersioningEnabled}
 		name := r.nameOn(b, i, "x")
 		want(b, true, "nothing")
@@ -137,8 +137,8 @@ func TestTombstonesAreLetGo(t *testing.T) {
 			r.delete(b, name, nil)
 		}
 		tombstones := func() (n int64) {
-			for _, m := range r.mounts() {
-				n += m.store.Load().Tombstones()
+			for _, m := range r.disks.Disks() {
+				n += m.Store().Tombstones()
 			}
 			return n
 		}

@@ -116,25 +116,3 @@ func (t *Target) tenureBeside(s *slotState, tn *tenure, copies int) (*tenure, er
 	}
 	return s.tenure(copies), nil
 }
-
-// bucketsUpTo returns the buckets that use no more than so many copies between two map versions.
-func (o *Options) bucketsUpTo(copies int, from, to ais.MapVersion) (ids []ais.BucketID) {
-	for _, b := range o.Buckets() {
-		if o.countsOf(b.ID, from, to)>>(copies+1) == 0 {
-			ids = append(ids, b.ID)
-		}
-	}
-	return ids
-}
-
-// leastRewritten returns the lowest copy count to which a bucket was rewritten after one settled map and up to
-// another, or CopiesMax. Replicas beyond that count still hold the bucket's outdated records.
-func (o *Options) leastRewritten(after, upTo ais.MapVersion) int {
-	least := ais.CopiesMax
-	for _, h := range o.histories() {
-		if era := h.Live(upTo)[0]; era.Done > after {
-			least = min(least, era.Copies)
-		}
-	}
-	return least
-}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/feed"
+	"github.com/ais/ais/target/internal/pace"
 )
 
 // A page waits so long for the writes in flight before its watermark, and then ends before them.
@@ -46,7 +47,7 @@ func (f Feed) Part(ctx context.Context, b *ais.Bucket, q feed.Query) (part feed.
 	part.Safe = f.awaitFlights(ctx, b.ID, q.Until)
 
 	// Only now: a write that has failed ends its flight after it has marked its slot for a takeover.
-	interruptions, stores := t.untaken.interruptions.Load(), t.openStores()
+	interruptions, arrangement, stores := t.untaken.interruptions.Load(), t.disks.Arrangement(), t.disks.Stores()
 	if !t.AllReady() {
 		return part, ais.Errorf(ais.Unavailable, "change feed: node %s is taking over slots", t.opt.Self)
 	}
@@ -66,7 +67,7 @@ func (f Feed) Part(ctx context.Context, b *ais.Bucket, q feed.Query) (part feed.
 	if err != nil {
 		return part, err
 	}
-	if t.untaken.interruptions.Load() != interruptions || t.ground.Load() != h.ground || !slices.Equal(stores, t.openStores()) {
+	if t.untaken.interruptions.Load() != interruptions || t.disks.Arrangement() != arrangement || !slices.Equal(stores, t.disks.Stores()) {
 		return part, ais.Errorf(ais.Unavailable, "change feed: slots of node %s have moved during the read", t.opt.Self)
 	}
 	if err := t.current(h); err != nil {
@@ -77,7 +78,7 @@ func (f Feed) Part(ctx context.Context, b *ais.Bucket, q feed.Query) (part feed.
 }
 
 func (f Feed) awaitFlights(ctx context.Context, b ais.BucketID, until feed.Position) feed.Position {
-	for end := time.Now().Add(flightPatience); ; f.Target.pause(ctx, flightPoll) {
+	for end := time.Now().Add(flightPatience); ; pace.Sleep(ctx, flightPoll) {
 		if safe := f.Target.flights.safe(b, until); safe == until || ctx.Err() != nil || time.Now().After(end) {
 			return safe
 		}
@@ -104,24 +105,17 @@ func (f Feed) read(ctx context.Context, h *homed, lacks *ais.SlotSet, b *ais.Buc
 // inSync reads the slots that are in sync here. Their index has only records that are on every replica.
 func (f Feed) inSync(h *homed, lacks *ais.SlotSet, q feed.Query) (runs []feed.Run, err error) {
 	t := f.Target
-	t.switching.RLock()
-	defer t.switching.RUnlock()
-	mounts, on, err := h.leads(t, t.opt.Copies(q.Bucket))
+	t.disks.Pin()
+	defer t.disks.Unpin()
+	leads, err := h.leads(t, t.opt.Copies(q.Bucket))
 	if err != nil {
 		return nil, err
 	}
-	for i, mount := range mounts {
-		if on[i].Count() == 0 {
-			continue
-		}
-		st, err := mount.serving()
-		if err != nil {
-			return nil, err
-		}
+	for st, slots := range leads {
 		if err := complete(st, q.Bucket); err != nil {
 			return nil, err
 		}
-		run, err := st.Changes(q.Bucket, q.After, q.Limit, func(slot ais.Slot) bool { return on[i].Has(slot) && !lacks.Has(slot) })
+		run, err := st.Changes(q.Bucket, q.After, q.Limit, func(slot ais.Slot) bool { return slots.Has(slot) && !lacks.Has(slot) })
 		if err != nil {
 			return nil, err
 		}

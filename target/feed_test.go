@@ -237,7 +237,9 @@ func TestFeedReportsARepairOfTheHome(t *testing.T) {
 			}
 			return nil
 		})
-		repair := s.start(func() (string, error) { return "", home.target.compareCopies(s.ctx, home.target.mounts(), func() {}) })
+		repair := s.start(func() (string, error) {
+			return "", home.target.compareCopies(s.ctx, home.target.disks.Disks(), func() {})
+		})
 		s.sleep(2 * compareAgain)
 		_, err := f.read(s.Newest(), 10)
 		close(resume)

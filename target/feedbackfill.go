@@ -26,21 +26,17 @@ func (f Feed) Rows(ctx context.Context, q feed.Query) (rows feed.Rows, err error
 		return rows, err
 	}
 	m, whole := t.cluster.Load(), &ais.SlotSet{}
+	t.disks.Pin()
+	defer t.disks.Unpin()
 	spoken := t.speaksFor(m, t.opt.Copies(q.Bucket))
 	for _, w := range spoken.of(t, slots, whole) {
 		rows.Words = append(rows.Words, feed.Word{Slot: w.Slot, Groups: w.Word.Groups})
 	}
 	rows.Cut, rows.Whole = m.Cut(), whole.AppendTo(nil)
-	t.switching.RLock()
-	defer t.switching.RUnlock()
 	var runs []feed.Run
-	for _, mount := range t.mounts() {
-		st := mount.store.Load()
-		if st == nil {
-			continue
-		}
+	for mount, st := range t.disks.Serving() {
 		run, err := st.Changes(q.Bucket, q.After, q.Limit, func(slot ais.Slot) bool {
-			return slots.Has(slot) && slices.Contains(t.heldOn(m, slot), mount)
+			return slots.Has(slot) && spoken.reads(t, slot, mount)
 		})
 		if err = cmp.Or(err, complete(st, q.Bucket)); err != nil {
 			return rows, err
@@ -51,7 +47,7 @@ func (f Feed) Rows(ctx context.Context, q feed.Query) (rows feed.Rows, err error
 	if m.Version() != q.Map || t.cluster.Load() != m {
 		return rows, errOtherMap(q.Map)
 	}
-	if !slices.Equal(spoken.stores, t.openStores()) {
+	if !slices.Equal(spoken.stores, t.disks.Stores()) {
 		return rows, ais.Errorf(ais.Unavailable, "change feed: a mountpath was opened or closed during the read")
 	}
 	return rows, nil

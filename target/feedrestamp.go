@@ -5,6 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/volume"
 )
 
@@ -39,7 +40,7 @@ func (t *Target) repairWithNewStamp(ctx context.Context, s *slotState, tn *tenur
 	if from == t.opt.Self {
 		return t.writeAnew(ctx, s, tn, mounts, it, false)
 	}
-	lead, err := t.leadOf(tn.standing().Map, s.slot, tn.copies())
+	lead, err := t.disks.Lead(s.slot, tn.copies())
 	if err != nil {
 		return err
 	}
@@ -54,7 +55,7 @@ func (t *Target) repairWithNewStamp(ctx context.Context, s *slotState, tn *tenur
 	if len(records) == 0 {
 		return nil // a later write has replaced it
 	}
-	if err := t.takePayload(ctx, from, s.slot, lead, records, false); err != nil {
+	if err := diskset.BringPayload(ctx, lead, plain(records), false, t.extentsOf(ctx, from, s.slot)); err != nil {
 		return err
 	}
 	return t.writeAnewFrom(ctx, s, tn, mounts, it, false, func() (*volume.Store, []replica.Record, error) { return lead, records, nil })

@@ -10,7 +10,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/feed"
-	"github.com/ais/ais/volume"
 )
 
 // These tests make a record visible whose position no home has served.
@@ -31,14 +30,10 @@ func TestFeedReportsARecordThatOnlyAWitnessHad(t *testing.T) {
 		f := s.follow()
 		s.enableFeed(f, 1)
 		s.fill(false)
-		witness, slot, slots := s.nodes[1].target, s.slot(s.key), &ais.SlotSet{}
-		slots.Add(slot)
-		st := witness.mountsOf(slot)[0].store.Load()
-		mark, _ := st.Mark(slot)
-		if err := st.SetMarks(s.ctx, volume.Mark{Version: mark.Version, Above: mark.Above, Doubt: true}, slots); err != nil {
+		if err := s.nodes[1].target.Enable(s.ctx, s.loseFirstDisk(1), ""); err != nil {
 			t.Fatal(err)
 		}
-		witness.marks.Add(1)
+		s.step()
 		s.links.drop(writeMessages, 3, 2)
 		s.startPut(3, "new")
 		s.kill(3)
@@ -59,17 +54,17 @@ func TestFeedWaitsForATakeoverAtTheEndOfABackfill(t *testing.T) {
 		s.wantValue("old", 4)
 		home, slot, slots := s.nodes[4].target, s.slot(s.key), &ais.SlotSet{}
 		slots.Add(slot)
-		k := newMarking(home, home.Map(), slots)
+		slots.Add(slot - 1)
+		k := &marking{t: home, pass: home.disks.Backfill(home.Map(), slots), restart: func() {}}
 		k.add(s.ctx, slot, ais.Stamp{}, 0)
 		k.add(s.ctx, slot-1, ais.Stamp{}, 0)
 		earlier, syncing := home.slots.at(slot-1), make(chan struct{})
 		signal := sync.OnceFunc(func() { close(syncing) })
 		onVolumeSync(s.nodes[4], func() error { signal(); return nil })
 
-		marks := home.marks.Load()
 		earlier.mu.Lock() // stops the flush after the marks are written
 		s.all.Go(func() { k.flush(s.ctx) })
-		for <-syncing; home.marks.Load() == marks; {
+		for <-syncing; !home.disks.View(slot, 3).InSync.Has(3); {
 			runtime.Gosched()
 		}
 		part, err := Feed{Target: home}.Part(s.ctx, s.b, feed.Query{Map: home.Map().Version(), Bucket: s.b.ID, Limit: 10, Until: feed.Watermark(home.clock.Stamp())})
@@ -91,12 +86,14 @@ func TestFeedReportsARepairThatACrashInterrupts(t *testing.T) {
 		home := s.nodes[2]
 		(&wrecker{teller: s.teller}).forget(home, s.key)
 		s.wantMirrored(f, absent)
-		tx, err := home.target.mountsOf(s.slot(s.key))[0].store.Load().Begin(s.ctx, s.b.ID, s.key)
+		tx, err := orderOf(home.target, s.slot(s.key))[0].Store().Begin(s.ctx, s.b.ID, s.key)
 		if err != nil {
 			t.Fatal(err)
 		}
 		ctx, cancel := context.WithCancel(s.ctx)
-		repair := s.start(func() (string, error) { return "", home.target.compareCopies(ctx, home.target.mounts(), func() {}) })
+		repair := s.start(func() (string, error) {
+			return "", home.target.compareCopies(ctx, home.target.disks.Disks(), func() {})
+		})
 		s.sleep(2 * compareAgain)
 		cancel()
 		if <-repair.done; repair.err == nil {
@@ -105,7 +102,7 @@ func TestFeedReportsARepairThatACrashInterrupts(t *testing.T) {
 		tx.End()
 		home.crash(disk.LoseAll)
 		s.revive(2)
-		if err := home.target.compareCopies(s.ctx, home.target.mounts(), func() {}); err != nil {
+		if err := home.target.compareCopies(s.ctx, home.target.disks.Disks(), func() {}); err != nil {
 			t.Fatal(err)
 		}
 		s.wantValue("old", 2)
@@ -122,7 +119,7 @@ func TestFeedReportsARepairOfAFormerHome(t *testing.T) {
 		s.wantMirrored(f, "old")
 		delete(f.mirror, s.key)
 		w.forget(s.nodes[1], s.key)
-		if err := home.compareCopies(s.ctx, home.mounts(), func() {}); err != nil {
+		if err := home.compareCopies(s.ctx, home.disks.Disks(), func() {}); err != nil {
 			t.Fatal(err)
 		}
 		s.wantMirrored(f, "old")
@@ -140,7 +137,7 @@ func TestFeedRepairFetchesALargePayload(t *testing.T) {
 		s.sleep(2 * stableEvery)
 		(&wrecker{teller: s.teller}).forget(home, s.key)
 		s.wantMirrored(f, absent)
-		if err := home.target.compareCopies(s.ctx, home.target.mounts(), func() {}); err != nil {
+		if err := home.target.compareCopies(s.ctx, home.target.disks.Disks(), func() {}); err != nil {
 			t.Fatal(err)
 		}
 		s.wantConverged("large", 2, 1)

@@ -10,7 +10,9 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/replica"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/pace"
 )
 
 // Rhythm of fills.
@@ -33,14 +35,17 @@ func (t *Target) runFill(ctx context.Context) {
 		changed := t.news.next()
 		wait := time.Duration(0)
 		m = t.cluster.Load()
-		lacking, due := t.lackingSlots(ctx, m)
+		lacking, due, outdated := t.lackingSlots(ctx, m)
 		if lacking > 0 {
 			t.fills.lose()
 		}
-		if lacking >= 0 && due.Count() == 0 {
+		if lacking >= 0 && due.Count()+len(outdated) == 0 {
 			t.fills.caughtUp.Store(uint64(m.Version()))
 		} else {
 			t.fills.caughtUp.Store(0)
+		}
+		if len(outdated) > 0 && t.checkOutdated(ctx, m, outdated) {
+			continue
 		}
 		how := t.opt.Filling()
 		switch {
@@ -48,14 +53,20 @@ func (t *Target) runFill(ctx context.Context) {
 			wait = fillAgain // the map is changing
 		case lacking == 0:
 			t.fills.complete(m.Version(), t.opt.Now())
-			if t.Sealed() >= m.Version() && t.fills.setWhole(m.Version()) {
+			if t.Sealed() < m.Version() || t.fills.whole() == m.Version() {
+				break
+			}
+			if t.disks.Report(ctx, m) != nil {
+				wait = fillAgain
+			} else if t.fills.setWhole(m.Version()) {
 				t.news.tell()
 			}
+		case due.Count() == 0 && len(outdated) > 0:
 		case due.Count() == 0:
 			t.fills.complete(m.Version(), t.opt.Now()) // the rest waits for who is down
-		case how.Enabled || t.trivial(m):
+		case how.Enabled || trivial(m):
 			t.fillAll(ctx, m, due)
-			if _, left := t.lackingSlots(ctx, m); left.Count() == 0 && !t.resilver.runs() {
+			if _, left, _ := t.lackingSlots(ctx, m); left.Count() == 0 && !t.disks.Resilvering() {
 				continue
 			}
 			wait = fillAgain
@@ -63,22 +74,25 @@ func (t *Target) runFill(ctx context.Context) {
 			t.fills.stopped(m.Version(), how, t.opt.Now())
 			wait = fillLater
 		}
+		if len(outdated) > 0 {
+			wait = max(wait, fillAgain) // a witness may answer next time
+		}
 		if wait == 0 {
 			select {
 			case <-changed:
 			case <-ctx.Done():
 			}
-			if !t.resilver.runs() {
+			if !t.disks.Resilvering() {
 				continue
 			}
 			wait = fillAgain // slots move all the time: they are looked through once for many
 		}
-		t.pause(ctx, wait)
+		pace.Sleep(ctx, wait)
 	}
 }
 
 // trivial reports whether there is nobody from whom anything could be filled: a first target.
-func (t *Target) trivial(m *cmap.Map) bool { return len(m.Targets()) <= 1 }
+func trivial(m *cmap.Map) bool { return len(m.Targets()) <= 1 }
 
 // WholeUnder is the newest map under which everything that this target is to hold is here; 0 if there is none.
 func (t *Target) WholeUnder() ais.MapVersion { return t.fills.whole() }
@@ -86,7 +100,7 @@ func (t *Target) WholeUnder() ais.MapVersion { return t.fills.whole() }
 // CaughtUp returns the current map version if this target serves its slots and has nothing left to backfill under it,
 // and 0 otherwise. Unlike WholeUnder it ignores the slots for which it only stands in for a node that is away.
 func (t *Target) CaughtUp() ais.MapVersion {
-	if v := ais.MapVersion(t.fills.caughtUp.Load()); v == t.cluster.Load().Version() && t.AllReady() && !t.unborn.Load() {
+	if v := ais.MapVersion(t.fills.caughtUp.Load()); v == t.cluster.Load().Version() && t.AllReady() && !t.disks.Unborn(t.cluster.Load()) {
 		return v
 	}
 	return 0
@@ -95,109 +109,32 @@ func (t *Target) CaughtUp() ais.MapVersion {
 // lackingSlots counts the slots that are not whole here as far as this target is to hold them; less than 0 if the
 // map changes meanwhile. due are those of them that are to be filled: what this target holds only as long as
 // another is down is not, for that one comes back, or is put out.
-func (t *Target) lackingSlots(ctx context.Context, m *cmap.Map) (lacking int, due *ais.SlotSet) {
+func (t *Target) lackingSlots(ctx context.Context, m *cmap.Map) (lacking int, due *ais.SlotSet, outdated []ais.Slot) {
 	due = &ais.SlotSet{}
 	classes := t.classes()
-	most := 1
-	if n := len(classes); n > 0 {
-		most = classes[n-1]
-	}
-	pass := slotPass{t: t}
+	most, inUse, pass := mostOf(classes), countSet(classes), slotPass{t: t}
 	for _, slot := range t.scope {
 		pass.next(ctx)
-		s := t.slots.at(slot)
-		s.mu.Lock()
-		t.refresh(s)
-		if s.m != m {
+		if s := t.slots[slot].Load(); s != nil {
+			s.mu.Lock()
+			t.refresh(s) // or it keeps an old map in memory
 			s.mu.Unlock()
-			return -1, due
 		}
-		if t.lacks(s, classes) {
+		v := t.disks.View(slot, most)
+		if v.Map != m {
+			return -1, due, nil
+		}
+		if v.Outdated&inUse != 0 {
+			outdated = append(outdated, slot)
+		}
+		if lacks := v.Lacks(inUse); lacks != 0 {
 			lacking++
-			if t.rankOf(m, s.slot) < most && t.fillable(s, classes) {
-				due.Add(s.slot)
+			if v.Outdated&inUse == 0 && v.Position.Rank < most && lacks&holding.Above(v.Unfilled(inUse)) != 0 {
+				due.Add(slot)
 			}
 		}
-		s.mu.Unlock()
 	}
-	return lacking, due
-}
-
-// lacks reports whether anything of a slot is missing that this target is to hold: what has once been there for
-// some count of copies stays marked. s.mu is held, and the slot fresh.
-func (t *Target) lacks(s *slotState, classes []int) bool {
-	index := t.index(s)
-	most := 1
-	if n := len(classes); n > 0 {
-		most = classes[n-1]
-	}
-	if index >= most {
-		return false
-	}
-	if !t.marked(s, index+1) && !t.needsNoMark(s) { // of counts that no bucket has, too: the mark is for all above
-		return true
-	}
-	if len(t.mountsOf(s.slot)) == 1 {
-		return false
-	}
-	for j, m := range t.locals(s.m, s.slot, most) {
-		if st := m.store.Load(); st != nil && t.mountReach(s.m, s.ranks, s.slot, j, m, st) > t.placeOn(s, j) {
-			return true
-		}
-	}
-	return false
-}
-
-// widowed is the highest of some counts of copies for which nobody can say any more what a slot held: a mountpath was
-// lost with it, and no other target was ever to hold it. 0 if there is none. s.mu is held, and the slot fresh.
-func (t *Target) widowed(s *slotState, classes []int) int {
-	if _, missed := t.ground.Load().missed(s.slot); !missed {
-		return 0
-	}
-	for _, c := range slices.Backward(classes) {
-		others := slices.ContainsFunc(s.ranks, func(g cmap.Group) bool {
-			return slices.ContainsFunc(g.Nodes[:min(c, len(g.Nodes))], func(id ais.NodeID) bool { return id != t.opt.Self })
-		})
-		if !others && !t.marked(s, c) {
-			return c
-		}
-	}
-	return 0
-}
-
-// fillable reports whether there is anything of a slot that lacks and that somebody knows. s.mu is held, and the slot
-// fresh.
-func (t *Target) fillable(s *slotState, classes []int) bool {
-	gone := t.unfilled(s, classes)
-	if gone == 0 {
-		return true
-	}
-	for j, m := range t.heldOn(s.m, s.slot) {
-		if st := m.store.Load(); st != nil && t.mountReach(s.m, s.ranks, s.slot, j, m, st) > max(t.placeOn(s, j), gone) {
-			return true
-		}
-	}
-	return false
-}
-
-func (t *Target) mountReach(m *cmap.Map, ranks []cmap.Group, slot ais.Slot, j int, on *mount, st *volume.Store) int {
-	return replica.Reach(m, ranks, t.copyOn(on, st, slot), t.placeOf(ranks, j))
-}
-
-// placeOn is the place of local copy j among the copies of a slot now. s.mu is held.
-func (t *Target) placeOn(s *slotState, j int) int {
-	if j == 0 {
-		return t.index(s)
-	}
-	return max(t.index(s), t.placement(s.m).LocalPlace(s.slot, j))
-}
-
-// rankOf is the place of this target among all members for a slot, alive or not; CopiesMax if it is none.
-func (t *Target) rankOf(m *cmap.Map, slot ais.Slot) int {
-	if i := slices.Index(m.Ranks(slot), t.opt.Self); i >= 0 {
-		return i
-	}
-	return ais.CopiesMax
+	return lacking, due, outdated
 }
 
 // fillAll fills slots under one map: those that need nothing first, then side by side.
@@ -208,11 +145,11 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 	defer watch.Wait()
 	done := make(chan struct{})
 	defer close(done)
-	ground := t.ground.Load()
+	life := t.clock.Epoch()
 	watch.Go(func() { // a newer map ends the fill, and the loss of a mountpath
 		for {
 			changed := t.news.next()
-			if now := t.cluster.Load(); now.Version() != m.Version() || now.Generation() != m.Generation() || t.ground.Load().arrangement.Epoch != ground.arrangement.Epoch {
+			if now := t.cluster.Load(); now.Version() != m.Version() || now.Generation() != m.Generation() || t.clock.Epoch() != life {
 				cancel()
 				return
 			}
@@ -226,14 +163,14 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 	t.fills.begin(m.Version(), lacking.Count(), t.opt.Now())
 	t.fills.reads.backfilling.Store(true)
 	defer t.fills.reads.backfilling.Store(false)
-	marks := newMarking(t, m, lacking)
+	marks := &marking{t: t, pass: t.disks.Backfill(m, lacking), restart: cancel}
 	defer marks.flush(ctx)
 	rest := t.compare(ctx, m, lacking, marks)
 	marks.flush(ctx)
 	filled := filledSlots{t: t, m: m, marks: marks}
 	defer filled.settle(ctx, 0)
 	fillOne := func(ctx context.Context, slot ais.Slot, bulk firstPages) {
-		if f := t.opt.Filling(); !f.Enabled && !t.trivial(m) {
+		if f := t.opt.Filling(); !f.Enabled && !trivial(m) {
 			cancel()
 			return
 		}
@@ -248,7 +185,7 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 		filled.add(slot, above)
 		filled.settle(ctx, filledAtOnce)
 	}
-	throttle := t.newThrottle()
+	throttle, _ := diskHost{t}.throttle()
 	rest = t.fillInBulk(ctx, m, throttle, rest, fillOne)
 	for batch := range slices.Chunk(rest, fillBatch) {
 		if ctx.Err() != nil {
@@ -256,15 +193,11 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 		}
 		if len(rest) > fillBatch {
 			// The first comparison leaves every slot over if a peer was slow or the takeover was not done.
-			again := &ais.SlotSet{}
-			for _, slot := range batch {
-				again.Add(slot)
-			}
-			batch = t.compare(ctx, m, again, marks)
+			batch = t.compare(ctx, m, setOf(batch), marks)
 		}
 		sideBySide(ctx, fillWorkers*max(1, t.opt.Filling().Multiplier), batch, func(ctx context.Context, slot ais.Slot) error {
-			ctx, s := throttle.stepper(ctx)
-			defer s.rest(ctx)
+			ctx, s := throttle.Worker(ctx)
+			defer s.Rest(ctx)
 			fillOne(ctx, slot, firstPages{})
 			return nil
 		})
@@ -315,50 +248,26 @@ func (f *filledSlots) settle(ctx context.Context, least int) {
 func (t *Target) compare(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet, marks *marking) (rest []ais.Slot) {
 	most, classes := t.copiesMost(), t.classes()
 	byNode := map[ais.NodeID]*ais.SlotSet{}
-	var same []ais.Slot
+	same := &ais.SlotSet{}
 	pass := slotPass{t: t}
 	for slot := range lacking.All() {
 		pass.next(ctx)
-		if t.trivial(m) && t.untouched(m, slot, classes) || t.knowsAll(m, slot, classes) {
-			same = append(same, slot)
+		if !slices.ContainsFunc(classes, func(c int) bool { return !t.knowsAll(m, slot, c, true) }) {
+			same.Add(slot)
 			continue
 		}
 		st := t.standingOf(m, slot, most)
-		asked := false
 		for _, id := range st.Group() {
-			if id == t.opt.Self || st.Home() != t.opt.Self && st.Home() != id {
-				continue // who is not the home asks the home alone
+			if id != t.opt.Self && (st.Home() == t.opt.Self || st.Home() == id) { // who is not the home asks the home alone
+				addTo(byNode, id, slot)
 			}
-			if byNode[id] == nil {
-				byNode[id] = &ais.SlotSet{}
-			}
-			byNode[id].Add(slot)
-			asked = true
-		}
-		if !asked {
-			rest = append(rest, slot)
 		}
 	}
 	for id, slots := range byNode {
-		equal := t.compareWith(ctx, m, id, slots)
-		for slot := range slots.All() {
-			if equal.Has(slot) && lacking.Has(slot) {
-				same = append(same, slot)
-				lacking.Remove(slot)
-			}
-		}
+		t.compareWith(ctx, m, id, slots, same)
 	}
-	for _, slots := range byNode {
-		for slot := range slots.All() {
-			if lacking.Has(slot) {
-				rest = append(rest, slot)
-				lacking.Remove(slot)
-			}
-		}
-	}
-	empty, rest := t.sift(ctx, m, rest)
-	same = append(same, empty...)
-	for part := range slices.Chunk(same, statesAtOnce) {
+	empty, rest := t.sift(ctx, m, slices.DeleteFunc(slices.Collect(lacking.All()), same.Has))
+	for part := range slices.Chunk(slices.AppendSeq(empty, same.All()), statesAtOnce) {
 		done := t.alike(ctx, m, part, nil)
 		for _, slot := range part {
 			if since, ok := done[slot]; ok {
@@ -372,88 +281,41 @@ func (t *Target) compare(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet,
 	return rest
 }
 
-// untouched reports whether a slot of a target that is alone was never marked, nor lost: so it is as new here as the
-// target is, and what was written since is on all its mountpaths, if they agree.
-func (t *Target) untouched(m *cmap.Map, slot ais.Slot, classes []int) bool {
-	if _, missed := t.ground.Load().missed(slot); missed {
+// knowsAll reports whether nobody need be asked about a slot, for a count of copies: the disks here have all there was.
+// With agree they must also hold the same.
+func (t *Target) knowsAll(m *cmap.Map, slot ais.Slot, class int, agree bool) bool {
+	v, st := t.disks.View(slot, class), t.standingOf(m, slot, class)
+	if !st.Has(t.opt.Self) {
+		return true
+	}
+	lead, q := v.LeadDisk(class).Store(), newInquiry(v, st, t.opt.Self)
+	// The home decides on what was never acknowledged, and the backfill assigns new stamps.
+	if st.Home() != t.opt.Self || lead == nil || q.next(nil) != 0 || !q.Final() || t.needsNewStamps(lead, slot, class) {
 		return false
 	}
-	for _, mount := range t.heldOn(m, slot) {
-		st := mount.store.Load()
-		if st == nil || st.Since(slot) != 0 {
-			return false
-		}
-		if _, marked := st.Mark(slot); marked {
-			return false
-		}
-	}
-	for _, class := range classes {
-		var own volume.Digest
-		for j, mount := range t.locals(m, slot, class) {
-			d := mount.store.Load().SlotDigest(slot, uint8(class))
-			if j > 0 && (d.Sum != own.Sum || d.Count != own.Count) {
-				return false
-			}
-			own = d
-		}
-	}
-	return true
+	return !agree || !slices.ContainsFunc(slices.Concat(v.Readers(class), t.disks.Replicas(slot, class)), func(m *mount) bool {
+		return !diskset.Alike(lead, m.Store(), slot, class)
+	})
 }
 
-// knowsAll reports whether nobody need be asked about a slot: the copies here had all there was, and agree.
-func (t *Target) knowsAll(m *cmap.Map, slot ais.Slot, classes []int) bool {
-	index := replica.PlaceOf(t.opt.Self)(cmap.Group{Nodes: m.Group(slot, ais.CopiesMax)})
-	for _, class := range classes {
-		if class <= index {
-			continue
-		}
-		st := t.standingOf(m, slot, class)
-		mounts := t.locals(m, slot, class)
-		q := replica.NewInquiry(st)
-		q.Answer(t.opt.Self, t.ownWords(st, mounts))
-		lead, err := t.leadOf(m, slot, class)
-		if err != nil || !q.Final() {
-			return false
-		}
-		if st.Home() != t.opt.Self {
-			return false // what was never acknowledged the home decides on
-		}
-		if t.needsNewStamps(lead, slot, class) {
-			return false // the backfill assigns them
-		}
-		own := lead.SlotDigest(slot, uint8(class))
-		for _, mount := range mounts {
-			store := mount.store.Load()
-			if store == nil {
-				return false
-			}
-			if d := store.SlotDigest(slot, uint8(class)); d.Sum != own.Sum || d.Count != own.Count {
-				return false
-			}
-		}
+func setOf(slots []ais.Slot) *ais.SlotSet {
+	set := &ais.SlotSet{}
+	for _, slot := range slots {
+		set.Add(slot)
 	}
-	return true
+	return set
 }
 
-// compareWith gives the slots of which another copy is whole and holds the same.
-func (t *Target) compareWith(ctx context.Context, m *cmap.Map, id ais.NodeID, slots *ais.SlotSet) *ais.SlotSet {
-	same := &ais.SlotSet{}
+// compareWith adds to same the slots of which another copy is whole and holds the same.
+func (t *Target) compareWith(ctx context.Context, m *cmap.Map, id ais.NodeID, slots, same *ais.SlotSet) {
 	classes := t.classes()
-	var list []ais.Slot
-	for slot := range slots.All() {
-		list = append(list, slot)
-	}
-	for part := range slices.Chunk(list, fillStates) {
+	for part := range slices.Chunk(slices.Collect(slots.All()), fillStates) {
 		t.yieldToClients(ctx)
-		asked := &ais.SlotSet{}
-		for _, slot := range part {
-			asked.Add(slot)
-		}
 		call, cancel := context.WithTimeout(ctx, statePatience)
-		reply, err := askSource(call, t.opt.Peers.States, id, &replica.States{Map: m.Version(), Slots: asked})
+		reply, err := askSource(call, t.opt.Peers.States, id, &replica.States{Map: m.Version(), Slots: setOf(part)})
 		cancel()
 		if err != nil || reply.Map != m.Version() {
-			return same
+			return
 		}
 		theirs := map[ais.Slot]map[int]replica.SlotState{}
 		for _, st := range reply.States {
@@ -469,30 +331,22 @@ func (t *Target) compareWith(ctx context.Context, m *cmap.Map, id ais.NodeID, sl
 			}
 		}
 	}
-	return same
 }
 
 // holdsSame reports whether each local copy holds of a slot what another does, for the counts of copies that it is
 // to hold.
 func (t *Target) holdsSame(m *cmap.Map, slot ais.Slot, classes []int, id ais.NodeID, theirs map[int]replica.SlotState) bool {
-	s := t.slots.at(slot)
-	s.mu.Lock()
-	t.refresh(s)
-	index := t.index(s)
-	s.mu.Unlock()
 	for _, class := range classes {
-		if class <= index {
+		if !t.standingOf(m, slot, class).Has(t.opt.Self) {
 			continue
 		}
 		if !slices.Contains(m.Group(slot, class), id) {
 			return false // it holds nothing for this count, and is whole all the same
 		}
-		for _, mount := range t.locals(m, slot, class) {
-			st := mount.store.Load()
-			if st == nil {
+		for _, mount := range t.disks.Replicas(slot, class) {
+			if st := mount.Store(); st == nil {
 				return false
-			}
-			if d := st.SlotDigest(slot, uint8(class)); d.Sum != theirs[class].Sum || d.Count != theirs[class].Count {
+			} else if d := st.SlotDigest(slot, uint8(class)); d.Sum != theirs[class].Sum || d.Count != theirs[class].Count {
 				return false
 			}
 		}
@@ -509,7 +363,7 @@ func (t *Target) fillSlot(ctx context.Context, m *cmap.Map, slot ais.Slot, bulk 
 	t.refresh(s)
 	fresh := s.m == m
 	index := t.index(s)
-	above = t.unfilled(s, classes)
+	above = t.disks.View(slot, 1).Unfilled(countSet(classes))
 	s.mu.Unlock()
 	if !fresh {
 		return 0, ais.Errorf(ais.StaleMap, "a newer cluster map exists")
@@ -518,21 +372,21 @@ func (t *Target) fillSlot(ctx context.Context, m *cmap.Map, slot ais.Slot, bulk 
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		tn := s.tenure(class)
-		return &slotFill{t: t, s: s, m: m, tn: tn, st: tn.standing(), class: class, mounts: t.locals(m, slot, class), bulk: bulk}
+		return &slotFill{t: t, s: s, m: m, tn: tn, st: tn.standing(), class: class, mounts: t.disks.Replicas(slot, class), bulk: bulk}
 	}
 	var failed error
 	var filled []int
-	for _, class := range classes {
-		if class <= max(index, above) {
-			continue
+	classes = slices.DeleteFunc(classes, func(c int) bool { return c <= max(index, above) })
+	for _, class := range classes { // the disks here come first: all of them, for a home fills several counts at once
+		if err := t.disks.Level(ctx, slot, class); err != nil {
+			return above, err
 		}
-		s.mu.Lock()
-		whole := t.whole(s, class)
-		s.mu.Unlock()
+	}
+	for _, class := range classes {
 		f := fillOf(class)
 		var err error
 		switch {
-		case whole || slices.Contains(filled, class):
+		case t.disks.InSync(slot, class) || slices.Contains(filled, class) || len(t.withMixed(class)) == 1 && t.knowsAll(m, slot, class, false):
 		case f.st.Home() == t.opt.Self:
 			h := homeFill{}
 			for _, c := range t.withMixed(class) {
@@ -542,26 +396,18 @@ func (t *Target) fillSlot(ctx context.Context, m *cmap.Map, slot ais.Slot, bulk 
 		default:
 			err = f.fromHome(ctx)
 		}
-		if err == nil {
-			err = f.acrossMounts(ctx)
-		}
 		failed = cmp.Or(failed, err) // buckets with other counts are still replicated
 	}
 	return above, failed
 }
 
-// unfilled returns the highest count of copies that is not backfilled here, or 0: its records are lost, or this target
-// only stands in for a node that is away. s.mu is held, and the slot fresh.
-func (t *Target) unfilled(s *slotState, classes []int) int {
-	above := t.widowed(s, classes)
-	if s.m.Everyone() != nil {
-		return above
+// Settleable returns the map version at which this target lets the primary settle the map or trim its history, or 0.
+// That is WholeUnder, except while disks stand in for an absent node: after a disk failure the history must still
+// name that node as the source of the older records.
+func (t *Target) Settleable() ais.MapVersion {
+	whole, m, v := t.WholeUnder(), t.cluster.Load(), t.disks.View(0, 1)
+	if len(v.Disks) > 1 && m.FewestAlive(m.Version()) < v.Most && slices.ContainsFunc(m.Members(), func(n *cmap.Node) bool { return n.State != cmap.Alive }) {
+		return 0
 	}
-	index, rank := t.index(s), t.rankOf(s.m, s.slot)
-	for _, c := range classes {
-		if index < c && c <= rank && !t.whole(s, c) {
-			above = max(above, c)
-		}
-	}
-	return above
+	return whole
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
 
@@ -139,7 +140,7 @@ func (t *Target) forward(ctx context.Context, o *operation, r Received, p *paylo
 		if patience -= time.Since(began) + askAgain; patience < 0 || ctx.Err() != nil || ais.NounOf(err) == ais.NounLost {
 			return done, err
 		}
-		t.pause(ctx, askAgain)
+		pace.Sleep(ctx, askAgain)
 	}
 }
 

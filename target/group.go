@@ -112,15 +112,15 @@ func (t *Target) mayWrite(s *slotState, b *ais.Bucket) error {
 	}
 	copies := t.opt.Copies(b.ID)
 	tn := s.tenure(copies)
-	have := len(tn.standing().Group()) - 1 + len(t.locals(s.m, s.slot, copies))
-	if want := minCopies(b, copies); have < want && have < t.possible(s, copies) {
+	have := len(tn.standing().Group()) - 1 + len(t.disks.Replicas(s.slot, copies))
+	if want := minCopies(b, copies); have < want && have < possible(s, copies) {
 		return ais.Errorf(ais.Unavailable, "slot %d has %d reachable replicas, but bucket %s requires %d for a write", s.slot, have, b.Name, want)
 	}
 	return nil
 }
 
 // possible is how many copies the members of the map could hold at most.
-func (t *Target) possible(s *slotState, copies int) int {
+func possible(s *slotState, copies int) int {
 	return min(copies, len(s.m.Members()))
 }
 
@@ -270,8 +270,8 @@ func (w *write) members() (all []member) {
 		}
 	}
 	if w.tn.standing().Has(w.t.opt.Self) {
-		for _, mount := range w.t.writeOn(w.s.m, w.s.slot, w.tn.copies()) {
-			if mount.store.Load() != w.lead {
+		for _, mount := range w.t.disks.Writers(w.s.slot, w.tn.copies()) {
+			if mount.Store() != w.lead {
 				all = append(all, member{at: mount})
 			}
 		}
@@ -306,7 +306,7 @@ func (w *write) send() (all []member) {
 			}
 		}
 		if to.at != nil {
-			w.t.adoptAt(to.at, w.records, volume.AdoptOptions{Copies: msg.Copies}, done)
+			adoptAt(to.at, w.records, volume.AdoptOptions{Copies: msg.Copies}, done)
 			continue
 		}
 		w.t.opt.Peers.Write(to.node, &msg, done)
@@ -489,8 +489,8 @@ func (t *Target) deliver(ctx context.Context, to ais.NodeID, w *replica.Write) e
 }
 
 // adoptAt has a further local copy take records.
-func (t *Target) adoptAt(m *mount, records []replica.Record, o volume.AdoptOptions, done func(error)) {
-	st, err := m.serving()
+func adoptAt(m *mount, records []replica.Record, o volume.AdoptOptions, done func(error)) {
+	st, err := m.Serving()
 	if err != nil {
 		done(err)
 		return
@@ -508,7 +508,7 @@ func plain(records []replica.Record) [][]byte {
 
 func (t *Target) giveExtent(ctx context.Context, slot ais.Slot, tn *tenure, to member, x *replica.Extent) error {
 	if to.at != nil {
-		st, err := to.at.serving()
+		st, err := to.at.Serving()
 		if err != nil {
 			return err
 		}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
 
@@ -31,7 +30,7 @@ func (t *Target) runHeal(ctx context.Context) {
 		select {
 		case h := <-t.hurts:
 			if _, err := t.healRead(ctx, h.on, h.slot); err != nil && ctx.Err() == nil {
-				t.opt.Logger.Warn("cannot repair damaged data from another replica yet", "mountpath", h.on.path.Dir, "slot", h.slot, "err", err)
+				t.opt.Logger.Warn("cannot repair damaged data from another replica yet", "mountpath", h.on.Path.Dir, "slot", h.slot, "err", err)
 			}
 		case <-ctx.Done():
 			return
@@ -44,20 +43,20 @@ func (t *Target) healed(ctx context.Context, o *operation, err error) bool {
 	if !ais.IsKind(err, ais.Corrupt) {
 		return false
 	}
-	on := slices.IndexFunc(t.mounts(), func(m *mount) bool { return m.store.Load() == o.lead })
+	on := slices.IndexFunc(t.disks.Disks(), func(m *mount) bool { return m.Store() == o.lead })
 	if on < 0 {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, healPatience)
 	defer cancel()
-	_, _ = t.healRead(ctx, t.mounts()[on], o.s.slot) // the next attempt tells: runHeal or another reader may have been faster
+	_, _ = t.healRead(ctx, t.disks.Disks()[on], o.s.slot) // the next attempt tells: runHeal or another reader may have been faster
 	return ctx.Err() == nil
 }
 
 // healRead is heal because of a read, not of an inspection.
 func (t *Target) healRead(ctx context.Context, on *mount, slot ais.Slot) (healed int, err error) {
 	healed, _, err = t.heal(ctx, on, slot)
-	t.inspected.of(on.path.ID, func(x *inspectedMount) {
+	t.inspected.of(on.Path.ID, func(x *inspectedMount) {
 		x.found, x.repaired = x.found+int64(healed), x.repaired+int64(healed)
 	})
 	return healed, err
@@ -124,7 +123,7 @@ func (r *mendingReader) WriteRange(ctx context.Context, w io.Writer, offset, siz
 // target, or whoever was in a group of the slot since the settled map. left is what nobody has. The error says who could not be
 // asked: then it is not known what is left.
 func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int, left []volume.Item, err error) {
-	st, err := on.serving()
+	st, err := on.Serving()
 	if err != nil {
 		return 0, nil, err
 	}
@@ -134,8 +133,8 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 	}
 	lost := len(left)
 	var silent error
-	for _, from := range t.holders(on, slot, left) {
-		if err := from(ctx, left); err != nil {
+	for _, from := range t.holders(slot, left) {
+		if err := t.healBy(ctx, from, slot, on, left); err != nil {
 			silent = errors.Join(silent, err)
 		}
 		if left, err = st.LostItems(slot); err != nil || len(left) == 0 {
@@ -157,62 +156,26 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 	return lost - len(left), left, err
 }
 
-// holders are those who may have what a mountpath has lost of a slot, the nearest first. Each brings what it has.
-func (t *Target) holders(on *mount, slot ais.Slot, lost []volume.Item) (all []func(context.Context, []volume.Item) error) {
-	m := t.cluster.Load()
-	for _, other := range t.keptBy(t.ground.Load(), m, slot) {
-		if other != on {
-			all = append(all, func(ctx context.Context, items []volume.Item) error { return t.healFrom(ctx, other, on, items) })
-		}
+// holders are the targets that may have what a mountpath has lost of a slot: first this one, with its other mountpaths.
+func (t *Target) holders(slot ais.Slot, lost []volume.Item) (nodes []ais.NodeID) {
+	if len(t.disks.Holders(slot)) > 1 {
+		nodes = append(nodes, t.opt.Self)
 	}
 	copies := 1
 	for i := range lost {
 		copies = max(copies, int(lost[i].Copies))
 	}
-	var nodes []ais.NodeID
-	for _, g := range slices.Backward(t.standingOf(m, slot, copies).Chain) {
+	for _, g := range slices.Backward(t.standingOf(t.cluster.Load(), slot, copies).Chain) {
 		for _, id := range g.Nodes {
 			if id != t.opt.Self && !slices.Contains(nodes, id) {
 				nodes = append(nodes, id)
 			}
 		}
 	}
-	for _, id := range nodes {
-		all = append(all, func(ctx context.Context, items []volume.Item) error { return t.healBy(ctx, id, slot, on, items) })
-	}
-	return all
+	return nodes
 }
 
-// healFrom brings what another mountpath of this target has. What that one cannot read either is no error.
-func (t *Target) healFrom(ctx context.Context, from, to *mount, items []volume.Item) error {
-	a, err := from.serving()
-	if err != nil {
-		return err
-	}
-	b, err := to.serving()
-	if err != nil {
-		return err
-	}
-	for i := range items {
-		rs, err := a.ReadItem(ctx, items[i], false)
-		if ais.IsKind(err, ais.Corrupt) || err == nil && len(rs) == 0 {
-			continue
-		}
-		if err != nil {
-			return err
-		}
-		records := make([]replica.Record, len(rs))
-		for i, r := range rs {
-			records[i] = r
-		}
-		if err := t.copyAcross(ctx, a, b, records); err != nil && !lacking(err) {
-			return err
-		}
-	}
-	return nil
-}
-
-// healBy brings what another target has: all at once, and one by one if it cannot give them all.
+// healBy brings what a target has: all at once, and one by one if it cannot give them all.
 func (t *Target) healBy(ctx context.Context, id ais.NodeID, slot ais.Slot, on *mount, items []volume.Item) error {
 	wanted := itemsOf(items)
 	if _, err := t.pull(ctx, id, slot, wanted, []*mount{on}, true); err == nil || ctx.Err() != nil {

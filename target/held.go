@@ -96,13 +96,13 @@ func (o *operation) waitsForSpace() bool {
 func (t *Target) spreadUncommitted(ctx context.Context, o *operation) (adopted bool, err error) {
 	o.s.mu.Lock()
 	t.refresh(o.s)
-	whole, tn, l := t.whole(o.s, o.copies), o.s.tenure(o.copies), looking{t: t, since: o.s.since}
+	whole, tn, l := t.disks.InSync(o.s.slot, o.copies), o.s.tenure(o.copies), looking{t: t, since: o.s.since}
 	o.s.mu.Unlock()
 	st := tn.standing()
 	if whole || len(st.Group()) < 3 {
 		return false, nil
 	}
-	mounts := t.locals(st.Map, o.s.slot, o.copies)
+	mounts := t.disks.Replicas(o.s.slot, o.copies)
 	for _, id := range st.Group() {
 		if id == t.opt.Self {
 			continue
@@ -131,7 +131,7 @@ func (t *Target) spreadUncommitted(ctx context.Context, o *operation) (adopted b
 
 // spreadFrom copies a record of another replica to all replicas, unless a newer one is here.
 func (t *Target) spreadFrom(ctx context.Context, o *operation, tn *tenure, mounts []*mount, from ais.NodeID, it replica.Item) (pulled bool, err error) {
-	own, err := t.ownItems(mounts, it.Bucket, it.Name)
+	own, err := ownItems(mounts, it.Bucket, it.Name)
 	have := own[keyOf(&it)]
 	if err != nil || have != nil && it.Modified.Less(have.Modified) {
 		return false, err
@@ -161,7 +161,7 @@ func (h *Held) Settled() bool {
 	s := h.o.s
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return h.t.whole(s, h.o.copies) && s.m.Settled() == s.m.Version()
+	return h.t.disks.InSync(s.slot, h.o.copies) && s.m.Settled() == s.m.Version()
 }
 
 // Top returns the newest layer, and false if the key has none.

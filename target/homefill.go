@@ -3,7 +3,6 @@ package target
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
@@ -14,7 +13,7 @@ import (
 // all of the counts, because one replica may have moved a record that another has not.
 type homeFill struct {
 	fills     []*slotFill
-	inquiries []*replica.Inquiry
+	inquiries []*inquiry
 	committed map[itemKey]ais.Stamp // the newest stamp of a key that a source knows to be on all replicas
 	inSync    ais.NodeID            // a source that is in sync for all counts, or 0
 }
@@ -25,9 +24,7 @@ func (h *homeFill) run(ctx context.Context) error {
 		if err := f.begin(); err != nil {
 			return err
 		}
-		q := replica.NewInquiry(f.st)
-		q.Answer(t.opt.Self, t.ownWords(f.st, f.mounts))
-		h.inquiries = append(h.inquiries, q)
+		h.inquiries = append(h.inquiries, newInquiry(t.disks.View(s.slot, f.class), f.st, t.opt.Self))
 	}
 	s.mu.Lock()
 	l, ready := looking{t: t, since: s.since}, s.ready
@@ -38,17 +35,14 @@ func (h *homeFill) run(ctx context.Context) error {
 	h.committed = map[itemKey]ais.Stamp{}
 	asked := map[ais.NodeID]bool{}
 	var last error
-	for h.inSync == 0 {
-		open := slices.IndexFunc(h.inquiries, func(q *replica.Inquiry) bool { return !q.Final() })
-		if open < 0 {
-			break
+	for _, q := range h.inquiries {
+		for from := q.next(asked); from != 0 && h.inSync == 0; from = q.next(asked) {
+			asked[from] = true
+			last = cmp.Or(h.scan(ctx, from), last)
 		}
-		sources := slices.DeleteFunc(h.inquiries[open].Ask(t.opt.Self), func(id ais.NodeID) bool { return asked[id] })
-		if len(sources) == 0 {
-			return ais.Errorf(ais.Unavailable, "cannot backfill slot %d: %w", s.slot, cmp.Or(last, t.nobodyKnows(s.slot)))
+		if h.inSync == 0 && !q.Final() {
+			return ais.Errorf(ais.Unavailable, "cannot backfill slot %d: %w", s.slot, cmp.Or(last, nobodyKnows(t.disks.View(s.slot, 1), t.opt.Self, s.slot)))
 		}
-		asked[sources[0]] = true
-		last = cmp.Or(h.scan(ctx, sources[0]), last)
 	}
 	for _, f := range h.fills {
 		if err := h.finish(ctx, f, &l); err != nil {

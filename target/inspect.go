@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
 
@@ -84,12 +85,8 @@ func (i *inspecting) of(id ais.MountpathID, do func(*inspectedMount)) {
 
 // Inspections is how the inspection of each mountpath stands; fresh is what was inspected since that time, in Unix milliseconds.
 func (t *Target) Inspections(fresh int64) (all []InspectionStatus) {
-	for _, m := range t.mounts() {
-		st := m.store.Load()
-		if st == nil {
-			continue
-		}
-		s := InspectionStatus{Mountpath: m.path.ID, Dir: m.path.Dir}
+	for m, st := range t.disks.Serving() {
+		s := InspectionStatus{Mountpath: m.Path.ID, Dir: m.Path.Dir}
 		for _, v := range st.Inspections() {
 			if s.Oldest == 0 { // a volume without a record has no age
 				s.Oldest = v.Since
@@ -104,7 +101,7 @@ func (t *Target) Inspections(fresh int64) (all []InspectionStatus) {
 				s.Fresh, s.Read = s.Fresh+1, s.Read+v.Bytes
 			}
 		}
-		t.inspected.of(m.path.ID, func(x *inspectedMount) {
+		t.inspected.of(m.Path.ID, func(x *inspectedMount) {
 			s.Found, s.Repaired = x.found, x.repaired
 			for id, lost := range x.lost {
 				s.Lost, s.LostMore = append(s.Lost, lost...), s.LostMore+x.more[id]
@@ -121,8 +118,8 @@ func (t *Target) Inspections(fresh int64) (all []InspectionStatus) {
 // that was gone through is not read again if an inspection is begun anew with the same request.
 func (t *Target) Inspect(ctx context.Context, q InspectRequest, p InspectProgress) error {
 	var mounts []*mount
-	for _, m := range t.mounts() {
-		if (q.Mountpath == 0 || m.path.ID == q.Mountpath) && m.store.Load() != nil {
+	for _, m := range t.disks.Disks() {
+		if (q.Mountpath == 0 || m.Path.ID == q.Mountpath) && m.Store() != nil {
 			mounts = append(mounts, m)
 		}
 	}
@@ -134,7 +131,7 @@ func (t *Target) Inspect(ctx context.Context, q InspectRequest, p InspectProgres
 	}
 	due, records, bytes := map[*mount][]volume.Inspection{}, int64(0), int64(0)
 	for _, m := range mounts {
-		st, err := m.serving()
+		st, err := m.Serving()
 		if err != nil {
 			return err
 		}
@@ -188,7 +185,7 @@ func (c *pacer) wait(ctx context.Context, n int64) error {
 	c.read += n
 	if limit := c.limit(); limit > 0 {
 		if ahead := time.Duration(float64(c.read)/float64(limit)*float64(time.Second)) - now.Sub(c.from); ahead > 0 {
-			c.t.pause(ctx, ahead)
+			pace.Sleep(ctx, ahead)
 		}
 	}
 	if err := ctx.Err(); err != nil {
@@ -200,7 +197,7 @@ func (c *pacer) wait(ctx context.Context, n int64) error {
 // inspectVolume reads one volume, and heals what it finds.
 func (t *Target) inspectVolume(ctx context.Context, m *mount, v volume.Inspection, q *InspectRequest, p InspectProgress) error {
 	pace := &pacer{t: t, limit: q.Bandwidth}
-	st, err := m.serving()
+	st, err := m.Serving()
 	if err != nil {
 		return err
 	}
@@ -209,7 +206,7 @@ func (t *Target) inspectVolume(ctx context.Context, m *mount, v volume.Inspectio
 		return pace.wait(ctx, n)
 	})
 	if err != nil && volume.IsIndexError(st.Err()) {
-		t.inspected.of(m.path.ID, func(x *inspectedMount) { x.found, x.repaired = x.found+1, x.repaired+1 })
+		t.inspected.of(m.Path.ID, func(x *inspectedMount) { x.found, x.repaired = x.found+1, x.repaired+1 })
 		if st, err = t.reopened(ctx, m, st); err == nil { // with an index that is made anew
 			x, err = st.Inspect(ctx, v.Volume, pace.wait)
 		}
@@ -247,10 +244,10 @@ func (t *Target) inspectVolume(ctx context.Context, m *mount, v volume.Inspectio
 func (t *Target) reopened(ctx context.Context, m *mount, old *volume.Store) (*volume.Store, error) {
 	for {
 		changed := t.news.next()
-		if st := m.store.Load(); st != nil && st != old {
+		if st := m.Store(); st != nil && st != old {
 			return st, nil
 		}
-		if err := m.path.Err(); err != nil {
+		if err := m.Path.Err(); err != nil {
 			return nil, err
 		}
 		select {
@@ -290,7 +287,7 @@ func (t *Target) healVolume(ctx context.Context, m *mount, st *volume.Store, x *
 
 // account notes what was found in a volume, and what became of it.
 func (t *Target) account(m *mount, x *volume.Inspected, lost []volume.Item) {
-	t.inspected.of(m.path.ID, func(i *inspectedMount) {
+	t.inspected.of(m.Path.ID, func(i *inspectedMount) {
 		i.found, i.repaired = i.found+x.Lost, i.repaired+max(0, x.Lost-int64(len(lost)))
 		delete(i.lost, x.Volume)
 		delete(i.more, x.Volume)
@@ -303,7 +300,7 @@ func (t *Target) account(m *mount, x *volume.Inspected, lost []volume.Item) {
 		}
 	})
 	if x.Lost > 0 {
-		t.opt.Logger.Warn("repaired damaged data from other replicas", "mountpath", m.path.Dir, "volume", x.Volume, "records", x.Lost, "unrepairable", len(lost))
+		t.opt.Logger.Warn("repaired damaged data from other replicas", "mountpath", m.Path.Dir, "volume", x.Volume, "records", x.Lost, "unrepairable", len(lost))
 	}
 }
 
@@ -314,7 +311,7 @@ const bucketPage = 1000
 func (t *Target) inspectBucket(ctx context.Context, m *mount, q *InspectRequest, p InspectProgress) error {
 	pace := &pacer{t: t, limit: q.Bandwidth}
 	for after := ""; ; {
-		st, err := m.serving()
+		st, err := m.Serving()
 		if err != nil {
 			return err
 		}
@@ -351,7 +348,7 @@ func (t *Target) healObject(ctx context.Context, m *mount, it *volume.Item, p In
 		return err
 	}
 	lost := slices.ContainsFunc(left, func(x volume.Item) bool { return x.Name == it.Name && x.Version == it.Version })
-	t.inspected.of(m.path.ID, func(x *inspectedMount) {
+	t.inspected.of(m.Path.ID, func(x *inspectedMount) {
 		if x.found++; !lost {
 			x.repaired++
 		}

@@ -115,8 +115,8 @@ func (w *wrecker) wreckVolume(c *citizen, name string) bool {
 // forget takes an object out of one copy, as nothing that is allowed does.
 func (w *wrecker) forget(c *citizen, name string) bool {
 	slot := c.target.slotOf(w.b.ID, name)
-	for _, m := range c.target.heldOn(c.target.Map(), slot) {
-		st := m.store.Load()
+	for _, m := range c.target.disks.Holders(slot) {
+		st := m.Store()
 		items, err := st.NameItems(w.b.ID, name)
 		if err != nil {
 			w.t.Fatal(err)

@@ -15,21 +15,20 @@ import (
 
 // homed is which slots this target is the home of, under one map.
 type homed struct {
-	m      *cmap.Map
-	marks  uint64
-	ground *ground
-	ready  bool
-	all    ais.SlotSet
-	mu     sync.Mutex
-	on     map[int]leading      // by count of copies
-	lacks  map[int]*ais.SlotSet // by count of copies: those that are not whole here
-	said   map[int][]rawReply   // by count of copies: with these words of others they can be listed
+	m       *cmap.Map
+	version uint64 // of the disks
+	ready   bool
+	all     ais.SlotSet
+	mu      sync.Mutex
+	on      map[int]leading      // by count of copies
+	lacks   map[int]*ais.SlotSet // by count of copies: those that are not whole here
+	said    map[int][]rawReply   // by count of copies: with these words of others they can be listed
 }
 
-// leading is which slots are read from each mountpath of a ground.
+// leading is which slots are read from each mountpath.
 type leading struct {
-	ground *ground
-	slots  []*ais.SlotSet
+	version uint64
+	slots   map[*volume.Store]*ais.SlotSet
 }
 
 // homes gives the slots of which this target answers lists, or an error if it may not answer for one of them.
@@ -38,11 +37,11 @@ func (t *Target) homes(version ais.MapVersion) (*homed, error) {
 	if m.Version() != version {
 		return nil, ais.Errorf(ais.StaleMap, "the listing uses map version %d, but this target uses %d", version, m.Version())
 	}
-	marks, ground := t.marks.Load(), t.ground.Load()
-	if h := t.homedNow.Load(); h != nil && h.m == m && h.marks == marks && h.ground == ground && h.ready {
+	disks := t.disks.Version()
+	if h := t.homedNow.Load(); h != nil && h.m == m && h.version == disks && h.ready {
 		return h, nil
 	}
-	h := &homed{m: m, marks: marks, ground: ground, ready: true, lacks: map[int]*ais.SlotSet{}, on: map[int]leading{}, said: map[int][]rawReply{}}
+	h := &homed{m: m, version: disks, ready: true, lacks: map[int]*ais.SlotSet{}, on: map[int]leading{}, said: map[int][]rawReply{}}
 	for _, slot := range t.scope {
 		if home, ok := m.Home(slot); !ok || home != t.opt.Self {
 			continue
@@ -61,36 +60,23 @@ func (t *Target) homes(version ais.MapVersion) (*homed, error) {
 	return h, nil
 }
 
-// leads are the mountpaths, and the slots that are read from each, for a count of copies. t.switching is held until they
-// have been read.
-func (h *homed) leads(t *Target, copies int) ([]*mount, []*ais.SlotSet, error) {
+// leads are the slots that are read from each store, for a count of copies. The disks are pinned until they have been read.
+func (h *homed) leads(t *Target, copies int) (map[*volume.Store]*ais.SlotSet, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	g := t.ground.Load()
-	if on := h.on[copies]; on.ground == g {
-		return g.mounts, on.slots, nil
-	}
-	on := make([]*ais.SlotSet, len(g.mounts))
-	by := map[*volume.Store]*ais.SlotSet{}
-	for i, mount := range g.mounts {
-		on[i] = &ais.SlotSet{}
-		if st := mount.store.Load(); st != nil {
-			by[st] = on[i]
-		}
+	on := leading{t.disks.Version(), map[*volume.Store]*ais.SlotSet{}}
+	if known, ok := h.on[copies]; ok && known.version == on.version {
+		return known.slots, nil
 	}
 	for slot := range h.all.All() {
-		lead, err := t.leadOf(h.m, slot, copies)
+		lead, err := t.disks.Lead(slot, copies)
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
-		set := by[lead]
-		if set == nil {
-			return nil, nil, ais.Errorf(ais.Unavailable, "a mountpath is being opened")
-		}
-		set.Add(slot)
+		addTo(on.slots, lead, slot)
 	}
-	h.on[copies] = leading{g, on}
-	return g.mounts, on, nil
+	h.on[copies] = on
+	return on.slots, nil
 }
 
 // lacking are the slots of which the copy here is not whole, for a count of copies.
@@ -102,13 +88,9 @@ func (h *homed) lacking(t *Target, copies int) *ais.SlotSet {
 	}
 	l := &ais.SlotSet{}
 	for slot := range h.all.All() {
-		s := t.slots.at(slot)
-		s.mu.Lock()
-		t.refresh(s)
-		if !t.whole(s, copies) {
+		if !t.disks.InSync(slot, copies) {
 			l.Add(slot)
 		}
-		s.mu.Unlock()
 	}
 	h.lacks[copies] = l
 	return l
@@ -176,27 +158,20 @@ func (t *Target) list(ctx context.Context, version ais.MapVersion, r *ais.ListRe
 
 // pages are those of all mountpaths.
 func (t *Target) pages(ctx context.Context, h *homed, r *ais.ListRequest) (pages []*ais.ListPage, err error) {
-	t.switching.RLock()
-	defer t.switching.RUnlock()
-	mounts, on, err := h.leads(t, t.opt.Copies(r.Bucket.ID))
+	t.disks.Pin()
+	defer t.disks.Unpin()
+	leads, err := h.leads(t, t.opt.Copies(r.Bucket.ID))
 	if err != nil {
 		return nil, err
 	}
-	for i, mount := range mounts {
+	for st, slots := range leads {
 		if err := ctx.Err(); err != nil {
 			return nil, ais.Errorf(ais.Canceled, "list: %w", err)
-		}
-		if on[i].Count() == 0 {
-			continue
-		}
-		st, err := mount.serving()
-		if err != nil {
-			return nil, err
 		}
 		if err := complete(st, r.Bucket.ID); err != nil {
 			return nil, err
 		}
-		p, err := st.List(r, on[i].Has)
+		p, err := st.List(r, slots.Has)
 		if err != nil {
 			return nil, err
 		}
@@ -347,7 +322,7 @@ func (t *Target) listable(h *homed, lacks *ais.SlotSet, copies int, replies []ra
 		st := s.tenure(copies).standing()
 		s.mu.Unlock()
 		inquiry := replica.NewInquiry(st)
-		inquiry.Answer(t.opt.Self, t.ownWords(st, t.locals(st.Map, slot, st.Copies)))
+		inquiry.Answer(t.opt.Self, ownWords(t.disks.View(slot, copies), st, t.opt.Self))
 		for _, r := range replies {
 			if r.list == nil || inquiry.Final() {
 				continue
@@ -367,9 +342,9 @@ func (t *Target) listable(h *homed, lacks *ais.SlotSet, copies int, replies []ra
 				inquiry.Answer(r.from, nil) // no witness, but its keys are in the list
 			}
 		}
-		if !inquiry.Final() {
+		if !t.serves(inquiry, copies) {
 			if last == nil {
-				return t.nobodyKnows(slot)
+				return nobodyKnows(t.disks.View(slot, copies), t.opt.Self, slot)
 			}
 			return ais.Errorf(ais.Unavailable, "slot %d cannot be listed: %w", slot, last)
 		}
@@ -450,11 +425,10 @@ func (t *Target) rawNames(ctx context.Context, h *homed, lacks *ais.SlotSet, q *
 // spoken is what the copies here may speak for, of slots that were asked for under one map. It is found out once:
 // each page of a list asks for it.
 type spoken struct {
-	m      *cmap.Map
-	marks  uint64
-	ground *ground
-	stores []*volume.Store // in service
-	copies int
+	m       *cmap.Map
+	version uint64          // of the disks
+	stores  []*volume.Store // in service
+	copies  int
 
 	mu    sync.Mutex
 	known ais.SlotSet
@@ -463,13 +437,18 @@ type spoken struct {
 }
 
 func (t *Target) speaksFor(m *cmap.Map, copies int) *spoken {
-	marks, ground, stores := t.marks.Load(), t.ground.Load(), t.openStores()
-	if k := t.spokenNow.Load(); k != nil && k.m == m && k.marks == marks && k.ground == ground && k.copies == copies && slices.Equal(k.stores, stores) {
+	version, stores := t.disks.Version(), t.disks.Stores()
+	if k := t.spokenNow.Load(); k != nil && k.m == m && k.version == version && k.copies == copies && slices.Equal(k.stores, stores) {
 		return k
 	}
-	k := &spoken{m: m, marks: marks, ground: ground, stores: stores, copies: copies, words: map[ais.Slot]replica.Word{}}
+	k := &spoken{m: m, version: version, stores: stores, copies: copies, words: map[ais.Slot]replica.Word{}}
 	t.spokenNow.Store(k)
 	return k
+}
+
+// reads reports whether the words of a slot may rest on a mountpath. They may be older than the slot's view.
+func (k *spoken) reads(t *Target, slot ais.Slot, on *mount) bool {
+	return t.disks.Version() != k.version || slices.Contains(t.disks.View(slot, k.copies).Readers(k.copies), on)
 }
 
 // of adds those of some slots of which the copy is a witness of every group to whole, and gives the words of those of
@@ -508,20 +487,16 @@ func (t *Target) ListRaw(ctx context.Context, _ ais.NodeID, q *replica.ListRaw) 
 	}
 	m := t.cluster.Load()
 	out := &replica.RawList{Map: m.Version(), Whole: &ais.SlotSet{}}
+	t.disks.Pin()
+	defer t.disks.Unpin()
 	spoken := t.speaksFor(m, t.opt.Copies(q.Bucket))
 	out.Words = spoken.of(t, q.Slots, out.Whole)
 	bound := listBound{}
-	t.switching.RLock()
-	defer t.switching.RUnlock()
-	for _, mount := range t.mounts() {
-		st := mount.store.Load()
-		if st == nil {
-			continue
-		}
+	for mount, st := range t.disks.Serving() {
 		if err := complete(st, q.Bucket); err != nil {
 			return nil, err
 		}
-		keep := func(slot ais.Slot) bool { return q.Slots.Has(slot) && slices.Contains(t.heldOn(m, slot), mount) }
+		keep := func(slot ais.Slot) bool { return q.Slots.Has(slot) && spoken.reads(t, slot, mount) }
 		entries, next, more, err := st.ListRaw(volume.RawListRequest{Bucket: q.Bucket, Prefix: q.Prefix, After: q.After, Versions: q.Versions,
 			Uploads: q.Uploads, Limit: q.Limit, Keep: keep, Tags: q.Tags})
 		if err != nil {
@@ -543,7 +518,7 @@ func (t *Target) ListRaw(ctx context.Context, _ ais.NodeID, q *replica.ListRaw) 
 	if t.cluster.Load() != m {
 		return nil, ais.Errorf(ais.Unavailable, "the cluster map changed during the listing")
 	}
-	if !slices.Equal(spoken.stores, t.openStores()) {
+	if !slices.Equal(spoken.stores, t.disks.Stores()) {
 		return nil, ais.Errorf(ais.Unavailable, "a mountpath was opened or closed during the listing")
 	}
 	return out, nil
@@ -612,22 +587,15 @@ func (t *Target) listUploads(ctx context.Context, version ais.MapVersion, r *ais
 			return nil, err
 		}
 	}
-	t.switching.RLock()
-	defer t.switching.RUnlock()
-	mounts, on, err := h.leads(t, t.opt.Copies(r.Bucket.ID))
+	t.disks.Pin()
+	defer t.disks.Unpin()
+	leads, err := h.leads(t, t.opt.Copies(r.Bucket.ID))
 	if err != nil {
 		return nil, err
 	}
 	var pages []*ais.UploadPage
-	for i, mount := range mounts {
-		if on[i].Count() == 0 {
-			continue
-		}
-		st, err := mount.serving()
-		if err != nil {
-			return nil, err
-		}
-		p, err := st.Uploads(r, on[i].Has)
+	for st, slots := range leads {
+		p, err := st.Uploads(r, slots.Has)
 		if err != nil {
 			return nil, err
 		}

@@ -227,7 +227,7 @@ func TestMountpathOutOfService(t *testing.T) {
 	deleted := map[string]bool{}
 	for i := range 60 {
 		name := fmt.Sprint(i)
-		if _, missed := r.ground.Load().missed(r.slotOf(b.ID, name)); !missed {
+		if !r.disks.View(r.slotOf(b.ID, name), 1).Awaited {
 			r.want(b, name, []byte{byte(i)})
 			r.put(b, name, []byte{byte(i)})
 			continue

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/volume"
 	"github.com/ais/ais/volume/format"
 )
@@ -62,7 +63,7 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 		return nil, ais.Errorf(ais.Unavailable, "slot %d is being taken over", o.s.slot)
 	}
 	_, known := o.s.looked[key]
-	if known && o.s.lookedIn == o.lead || t.whole(o.s, o.copies) {
+	if known && o.s.lookedIn == o.lead || t.disks.InSync(o.s.slot, o.copies) {
 		o.s.mu.Unlock()
 		return nil, nil
 	}
@@ -87,14 +88,15 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 		return t.look(ctx, o)
 	}
 
-	mounts := t.locals(st.Map, o.s.slot, o.copies)
-	own, err := t.ownItems(mounts, o.bucket.ID, o.name)
+	mounts := t.disks.Replicas(o.s.slot, o.copies)
+	l := looking{t: t, o: o, tn: tn, st: st, view: t.disks.View(o.s.slot, o.copies), mounts: mounts, since: since}
+	own, err := l.leadItems()
 	if err != nil {
 		return nil, err
 	}
-	l := looking{t: t, o: o, tn: tn, st: st, mounts: mounts, own: own, since: since}
+	l.own = own
 	if err := l.ask(ctx); err != nil {
-		if o.newest && l.currentHere(ctx) {
+		if o.newest && l.view != nil && l.currentHere(ctx) {
 			return nil, nil
 		}
 		return nil, err
@@ -105,7 +107,7 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 	brings, cancel := context.WithTimeout(ctx, bringPatience)
 	again, err := l.bring(brings)
 	if err != nil && brings.Err() != nil && ctx.Err() == nil {
-		if now, e := t.ownItems(mounts, o.bucket.ID, o.name); e == nil && len(now) > len(own) {
+		if now, e := l.leadItems(); e == nil && len(now) > len(own) {
 			again, err = true, nil
 		}
 	}
@@ -176,10 +178,10 @@ func (s *slotState) bringing() error {
 }
 
 // ownItems is what the copies here hold of a name.
-func (t *Target) ownItems(mounts []*mount, bucket ais.BucketID, name string) (map[itemKey]*replica.Item, error) {
+func ownItems(mounts []*mount, bucket ais.BucketID, name string) (map[itemKey]*replica.Item, error) {
 	var lists [][]replica.Item
 	for _, m := range mounts {
-		st, err := m.serving()
+		st, err := m.Serving()
 		if err != nil {
 			return nil, err
 		}
@@ -198,6 +200,7 @@ type looking struct {
 	o      *operation
 	tn     *tenure
 	st     *replica.Standing
+	view   *diskset.View
 	mounts []*mount
 	own    map[itemKey]*replica.Item
 	since  ais.Stamp // what this target has stamped later, it has stamped as the home
@@ -218,34 +221,43 @@ type remoteItem struct {
 	from ais.NodeID
 }
 
-// ask asks copies until every group of the chain has had a witness.
+// leadItems is what the lead store holds of the name.
+func (l *looking) leadItems() (map[itemKey]*replica.Item, error) {
+	items, err := l.o.lead.NameItems(l.o.bucket.ID, l.o.name)
+	return newestOf(itemsOf(items)), err
+}
+
+// ask asks copies until every group of the chain has had a witness. The other disks of this target come first.
 func (l *looking) ask(ctx context.Context) error {
-	q := replica.NewInquiry(l.st)
-	q.Answer(l.t.opt.Self, l.t.ownWords(l.st, l.mounts))
+	self, question := l.t.opt.Self, &replica.Look{Map: l.st.Map.Version(), Slot: l.o.s.slot, Copies: uint8(l.o.copies), Bucket: l.o.bucket.ID, Name: l.o.name}
 	l.whole = -1
-	asked := map[ais.NodeID]bool{}
+	if slices.ContainsFunc(l.view.Readers(l.o.copies), func(m *mount) bool { return m.Store() != l.o.lead }) {
+		held, err := l.t.heldHere(question)
+		if err == nil && !slices.Equal(held.Word.Groups, ownWords(l.view, l.st, self)) {
+			err = ais.Errorf(ais.Unavailable, "slot %d is changing", l.o.s.slot)
+		}
+		if err != nil {
+			l.view = nil
+			return err
+		}
+		l.answers = append(l.answers, lookAnswer{self, held})
+	}
+	q, asked := newInquiry(l.view, l.st, self), map[ais.NodeID]bool{}
 	var last error
 	for {
-		next := ais.NodeID(0)
-		for _, id := range q.Ask(l.t.opt.Self) {
-			if !asked[id] {
-				next = id
-				break
-			}
-		}
-		if q.Final() {
+		next := q.next(asked)
+		switch {
+		case next != 0:
+		case l.t.serves(q.Inquiry, l.o.copies) && (l.whole >= 0 || !l.view.Outdated.Has(l.o.copies)): // only a whole copy can tell which outdated records are dead
 			return nil
-		}
-		if next == 0 {
-			if last == nil {
-				return l.t.nobodyKnows(l.o.s.slot)
-			}
+		case last == nil:
+			return nobodyKnows(l.view, self, l.o.s.slot)
+		default:
 			return ais.Errorf(ais.Unavailable, "slot %d: some required replicas are unreachable: %w", l.o.s.slot, last)
 		}
 		asked[next] = true
 		call, cancel := context.WithTimeout(ctx, lookPatience)
-		held, err := l.t.opt.Peers.Look(call, next, &replica.Look{Map: l.st.Map.Version(), Slot: l.o.s.slot, Copies: uint8(l.o.copies),
-			Bucket: l.o.bucket.ID, Name: l.o.name})
+		held, err := l.t.opt.Peers.Look(call, next, question)
 		cancel()
 		if err == nil && (held.Word.Map != l.st.Map.Version() || held.Word.Cut != l.st.Map.Cut()) {
 			l.t.opt.Behind(held.Word.Map)
@@ -261,20 +273,6 @@ func (l *looking) ask(ctx context.Context) error {
 			l.whole = len(l.answers) - 1
 		}
 	}
-}
-
-// nobodyKnows says why all who are there have been asked about a slot in vain: mostly for a while only, as disks and nodes come
-// back, or are being filled. Where a mountpath of this target was lost with it, that takes an operator.
-func (t *Target) nobodyKnows(slot ais.Slot) error {
-	g := t.ground.Load()
-	for _, missed := range g.arrangement.Missed {
-		m := g.mountOf(missed.Mountpath)
-		if !missed.Slots.Has(slot) || m == nil || m.path.State().Readable() {
-			continue
-		}
-		return ais.NounErrorf(ais.Unavailable, ais.NounLost, "the requested data was stored only on mountpath %s of node %s, which is %s: restore it ('ais storage mountpath enable'), or accept the loss ('ais cluster forget')", m.path.Dir, t.opt.Self, m.path.State())
-	}
-	return ais.Errorf(ais.Unavailable, "slot %d: no in-sync replica reachable", slot)
 }
 
 // ownTenure reports whether this target has stamped an item, or brought it here, since it is the home.
@@ -372,7 +370,7 @@ func (l *looking) dropStale(ctx context.Context, stale []replica.Item) error {
 			upTo = stale[i].Modified
 		}
 	}
-	return l.t.dropName(ctx, a.from, l.o.s.slot, l.t.writeOn(l.st.Map, l.o.s.slot, l.o.copies), a.held.Items, func(st *volume.Store, records [][]byte) error {
+	return l.t.dropName(ctx, a.from, l.o.s.slot, l.t.disks.Writers(l.o.s.slot, l.o.copies), a.held.Items, func(st *volume.Store, records [][]byte) error {
 		if st == l.o.lead { // whose latch this look has
 			return l.o.tx.DropName(upTo, records)
 		}
@@ -398,7 +396,7 @@ func (t *Target) dropName(ctx context.Context, from ais.NodeID, slot ais.Slot, m
 		rest = rest[len(reply.Records):]
 	}
 	for _, m := range mounts {
-		st, err := m.serving()
+		st, err := m.Serving()
 		if err != nil {
 			return err
 		}
@@ -407,7 +405,7 @@ func (t *Target) dropName(ctx context.Context, from ais.NodeID, slot ais.Slot, m
 		if err != nil {
 			return err
 		}
-		if err := t.fetchWrites(ctx, from, slot, st, lacking, false); err != nil {
+		if err := diskset.BringWrites(ctx, st, lacking, false, t.extentsOf(ctx, from, slot)); err != nil {
 			return err
 		}
 		if err := drop(st, records); err != nil {
@@ -422,7 +420,7 @@ func (t *Target) dropName(ctx context.Context, from ais.NodeID, slot ais.Slot, m
 // name's latch, which the caller may have: else the new stamp could outdo a write that was acknowledged meanwhile.
 func (t *Target) writeAnew(ctx context.Context, s *slotState, tn *tenure, mounts []*mount, it *replica.Item, latched bool) error {
 	return t.writeAnewFrom(ctx, s, tn, mounts, it, latched, func() (*volume.Store, []replica.Record, error) {
-		return t.readRecords(ctx, mounts, it, false)
+		return readRecords(ctx, mounts, it, false)
 	})
 }
 
@@ -430,7 +428,7 @@ func (t *Target) writeAnew(ctx context.Context, s *slotState, tn *tenure, mounts
 func (t *Target) writeAnewFrom(ctx context.Context, s *slotState, tn *tenure, mounts []*mount, it *replica.Item, latched bool,
 	read func() (*volume.Store, []replica.Record, error)) error {
 	if !latched {
-		lead, err := t.leadOf(tn.standing().Map, s.slot, tn.copies())
+		lead, err := t.disks.Lead(s.slot, tn.copies())
 		if err != nil {
 			return err
 		}
@@ -444,7 +442,7 @@ func (t *Target) writeAnewFrom(ctx context.Context, s *slotState, tn *tenure, mo
 		return err
 	}
 	// A record of another era may lie on a mountpath that its successor was not written to.
-	own, err := t.ownItems(mounts, it.Bucket, it.Name)
+	own, err := ownItems(mounts, it.Bucket, it.Name)
 	if newest := own[keyOf(it)]; err != nil || newest != nil && it.Modified.Less(newest.Modified) {
 		return err
 	}
@@ -467,7 +465,7 @@ func (t *Target) writeAnewFrom(ctx context.Context, s *slotState, tn *tenure, mo
 			return err
 		}
 	}
-	if err := t.copyAcross(ctx, from, from, records); err != nil {
+	if err := copyAcross(ctx, from, from, records); err != nil {
 		return err
 	}
 	fresh := *it
@@ -510,7 +508,7 @@ func (l *looking) found(ctx context.Context) (*finding, error) {
 		return nil, nil
 	}
 	f := &finding{t: l.t, o: l.o, from: l.remote[0].from}
-	own, err := l.t.ownItems(l.mounts, l.o.bucket.ID, l.o.name)
+	own, err := l.leadItems()
 	if err != nil {
 		return nil, err
 	}

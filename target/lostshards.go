@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
 
@@ -20,37 +21,30 @@ func complete(st *volume.Store, bucket ais.BucketID) error {
 // incomplete reports whether mountpaths may lack keys with a copy count, or with any count if it is 0. They are no
 // source for a backfill or a resilver then.
 func (t *Target) incomplete(mounts []*mount, copies int) bool {
-	return slices.ContainsFunc(mounts, func(m *mount) bool {
-		st := m.store.Load()
-		return st != nil && st.Incomplete(func(b ais.BucketID) bool { return copies == 0 || t.liveCounts(b)&(1<<copies) != 0 })
-	})
+	return slices.ContainsFunc(mounts, func(m *mount) bool { return diskHost{t}.Incomplete(m.Store(), copies) })
 }
 
 // runLostShards completes recoveries that met unreadable shards. After a restore it also replaces the records that
 // point into coded sets which the cluster has freed since the snapshot.
 func (t *Target) runLostShards(ctx context.Context, restored bool) {
 	for t.opt.SetGone != nil && ctx.Err() == nil {
-		if t.incomplete(t.mounts(), 0) {
-			for _, st := range t.openStores() {
+		if t.incomplete(t.disks.Disks(), 0) {
+			for _, st := range t.disks.Stores() {
 				if err := st.ReplayDeferred(ctx, t.opt.SetGone); err != nil && ctx.Err() == nil {
 					t.opt.Logger.Warn("cannot index the keys in coded sets", "err", err)
 				}
 			}
-			t.marks.Add(1)
+			t.disks.CountsChanged()
 		}
 		if m := t.cluster.Load(); restored && m.Settled() == m.Version() && t.WholeUnder() == m.Version() {
 			restored = t.replaceFreedShards(ctx) != nil
 		}
-		t.pause(ctx, shardsAgain)
+		pace.Sleep(ctx, shardsAgain)
 	}
 }
 
 func (t *Target) replaceFreedShards(ctx context.Context) (failed error) {
-	for _, on := range t.mounts() {
-		st := on.store.Load()
-		if st == nil {
-			continue
-		}
+	for on, st := range t.disks.Serving() {
 		lost := false
 		for _, ref := range st.ShardRefs() {
 			if set, _ := ref.Volume.Shard(); t.opt.SetGone(ctx, set) {
@@ -67,14 +61,4 @@ func (t *Target) replaceFreedShards(ctx context.Context) (failed error) {
 		}
 	}
 	return failed
-}
-
-// openStores returns the stores that are in service.
-func (t *Target) openStores() (all []*volume.Store) {
-	for _, m := range t.mounts() {
-		if st := m.store.Load(); st != nil {
-			all = append(all, st)
-		}
-	}
-	return all
 }

@@ -6,13 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"strings"
-	"sync/atomic"
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
 	"github.com/ais/ais/mountpath"
 )
 
@@ -85,10 +81,10 @@ func TestAttachAndDetachWhileServing(t *testing.T) {
 	if s := r.Resilver(); s.SlotsDone == 0 || s.Objects == 0 {
 		t.Errorf("after a mountpath was attached: %+v, want slots and objects moved", s)
 	}
-	if held := r.ground.Load().mountOf(id).store.Load().Occupied().Count(); held < ais.Slots/5 || held > ais.Slots/3 {
+	if held := r.slotsLedBy(id); held < ais.Slots/5 || held > ais.Slots/3 {
 		t.Errorf("the new one of four mountpaths has %d slots, want about a quarter", held)
 	}
-	a := r.mounts()[r.index("/mnt/a")].path.ID
+	a := r.disks.Disks()[r.index("/mnt/a")].Path.ID
 	if err := r.Retire(ctx, a, true, false); err != nil {
 		t.Fatal(err)
 	}
@@ -117,12 +113,22 @@ func TestAttachAndDetachWhileServing(t *testing.T) {
 	r.exact()
 }
 
+// slotsLedBy counts the slots that a disk serves in sync.
+func (r *rig) slotsLedBy(id ais.MountpathID) (n int) {
+	for _, slot := range r.scope {
+		if v := r.disks.View(slot, 1); v.InSync.Has(1) && v.LeadDisk(1).Path.ID == id {
+			n++
+		}
+	}
+	return n
+}
+
 // awaitState waits until a mountpath has a state, and awaitGone until it is none of the set.
 func (r *rig) awaitState(id ais.MountpathID, want mountpath.State) {
 	r.t.Helper()
 	for {
 		changed := r.Changed()
-		if m := r.ground.Load().mountOf(id); m != nil && m.path.State() == want {
+		if m := mountOf(r.Target, id); m != nil && m.Path.State() == want {
 			return
 		}
 		select {
@@ -137,7 +143,7 @@ func (r *rig) awaitGone(id ais.MountpathID) {
 	r.t.Helper()
 	for {
 		changed := r.Changed()
-		if r.ground.Load().mountOf(id) == nil {
+		if mountOf(r.Target, id) == nil {
 			return
 		}
 		select {
@@ -159,11 +165,11 @@ func TestDetachByForce(t *testing.T) {
 			r.put(b, fmt.Sprint("o", i), []byte("text"))
 		}
 		r.awaitMoves()
-		id := r.mounts()[r.index("/mnt/b")].path.ID
+		id := r.disks.Disks()[r.index("/mnt/b")].Path.ID
 		if err := r.Retire(ctx, id, true, true); err != nil {
 			t.Fatal(err)
 		}
-		if listed := r.ground.Load().mountOf(id) != nil; listed != (copies == 1) {
+		if listed := mountOf(r.Target, id) != nil; listed != (copies == 1) {
 			t.Errorf("%d copies: on the list %t, want %t", copies, listed, copies == 1)
 		}
 		if copies == 2 {
@@ -176,104 +182,19 @@ func TestDetachByForce(t *testing.T) {
 	}
 }
 
-// TestFirstObjectMovesToo: what came after a move was planned goes with its slot, also if there was nothing on the disk then.
-func TestFirstObjectMovesToo(t *testing.T) {
-	r := runningRig(t)
-	r.awaitMoves()
-	b, from, to := &ais.Bucket{ID: 1}, r.mounts()[0], r.mounts()[1]
-	name := r.nameOn(b, 0, "n")
-	slot := r.slotOf(b.ID, name)
-	x := &shift{m: r.Target.cluster.Load(), slot: slot, s: r.slots.at(slot), from: []*mount{from}, to: []*mount{to}, places: []int{0}}
-	x.lacks = r.lacksOf(x)
-	r.put(b, name, []byte("text"))
-	if err := r.finish(t.Context(), x); err != nil {
-		t.Fatal(err)
-	}
-	if len(x.lacks) != 1 || !sameDigest(from.store.Load(), to.store.Load(), slot, 1) {
-		t.Errorf("%d things were copied, want 1, and the same on both disks", len(x.lacks))
-	}
-}
-
-// TestNoIndexOfNothing: a store is not opened anew where its disk is away. It would hold nothing, and say so.
-func TestNoIndexOfNothing(t *testing.T) {
-	r, b, all := filled(t, 20)
-	m := r.mounts()[r.index("/mnt/b")]
-	running := m.store.Load()
-	if err := r.mem.Rename("/mnt/b", "/mnt/aside"); err != nil {
-		t.Fatal(err)
-	}
-	for _, rebuild := range []bool{true, false} {
-		if _, err := r.openStore(t.Context(), m, rebuild); err == nil {
-			t.Errorf("a store was opened where no disk is, rebuild %t", rebuild)
-		}
-		if m.store.Load() != running {
-			t.Fatal("what was opened serves")
-		}
-		if rebuild {
-			if names, err := r.mem.List("/mnt/b"); err == nil {
-				t.Errorf("%q was made where no disk is", names)
-			}
-		}
-	}
-	if err := r.mem.Rename("/mnt/b", "/mnt/ghost"); err != nil {
-		t.Fatal(err)
-	}
-	if err := r.mem.Rename("/mnt/aside", "/mnt/b"); err != nil {
-		t.Fatal(err)
-	}
-	r.wantAll(b, all)
-}
-
-// TestGivingUpAndTurning: what is given up under a newer settled map is found and gone while no slot is turned over to another
-// mountpath. Else a slot is given up where it was brought a moment before, after it was found to be whole there.
-func TestGivingUpAndTurning(t *testing.T) {
-	r := runningRig(t)
-	r.awaitMoves()
-	old := r.Target.cluster.Load()
-	next, err := r.cluster.SetWeights([]cmap.WeightChange{{ID: rigNode, Weight: 2}})
-	if err == nil {
-		next, err = next.Settle(next.Version())
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	var written, free atomic.Bool
-	r.mem.SetHook(func(op disk.Op) error {
-		if op.Kind != disk.OpWrite || !strings.HasSuffix(op.Name, ".vol") || r.Target.cluster.Load() != old {
-			return nil
-		}
-		written.Store(true)
-		select {
-		case r.turning <- struct{}{}:
-			<-r.turning
-			free.Store(true)
-		default:
-		}
-		return nil
-	})
-	r.cluster = next
-	if err := r.Apply(next); err != nil {
-		t.Fatal(err)
-	}
-	r.mem.SetHook(nil)
-	if !written.Load() || free.Load() {
-		t.Errorf("written %t, while slots could be turned over %t; want true, false", written.Load(), free.Load())
-	}
-}
-
 // A target that is alone loses a disk and gets it back: what was written and deleted meanwhile stays so.
 func TestDiskIsLostAndComesBack(t *testing.T) {
 	r, b, all := filled(t, 150)
 	ctx := context.Background()
-	lost := r.mounts()[r.index("/mnt/b")]
-	gone := lost.store.Load()
-	r.Fail(lost.path.ID, errors.New("pulled out by the test"))
+	lost := r.disks.Disks()[r.index("/mnt/b")]
+	gone := lost.Store()
+	r.Fail(lost.Path.ID, errors.New("pulled out by the test"))
 	r.unavailable = "/mnt/b" // so the target is never whole
-	r.awaitState(lost.path.ID, mountpath.Lost)
+	r.awaitState(lost.Path.ID, mountpath.Lost)
 	r.awaitReady()
 	missed := 0
 	for name, body := range all {
-		if _, ok := r.ground.Load().missed(r.slotOf(b.ID, name)); !ok {
+		if !r.disks.View(r.slotOf(b.ID, name), 1).Awaited {
 			r.want(b, name, body)
 			continue
 		}
@@ -299,10 +220,10 @@ func TestDiskIsLostAndComesBack(t *testing.T) {
 	if s := r.Status()[r.index("/mnt/b")]; s.Missed < missed || s.Err == nil {
 		t.Errorf("status of the lost one: %+v, want at least %d slots missed", s, missed)
 	}
-	err := r.Retire(ctx, lost.path.ID, true, false)
+	err := r.Retire(ctx, lost.Path.ID, true, false)
 	wantError(t, "detach of a lost mountpath that others need", err, ais.Precondition, "")
 	r.unavailable = ""
-	if err := r.Enable(ctx, lost.path.ID, ""); err != nil {
+	if err := r.Enable(ctx, lost.Path.ID, ""); err != nil {
 		t.Fatal(err)
 	}
 	r.awaitMoves()
@@ -329,10 +250,10 @@ func TestDiskIsBackBesideANewOne(t *testing.T) {
 	for name, body := range all {
 		r.put(b, name, body)
 	}
-	lost := r.mounts()[r.index("/mnt/b")]
-	r.Fail(lost.path.ID, errors.New("pulled out by the test"))
+	lost := r.disks.Disks()[r.index("/mnt/b")]
+	r.Fail(lost.Path.ID, errors.New("pulled out by the test"))
 	r.unavailable = "/mnt/b" // so the target is never whole
-	r.awaitState(lost.path.ID, mountpath.Lost)
+	r.awaitState(lost.Path.ID, mountpath.Lost)
 	r.awaitReady()
 	for x := range pairs {
 		all[x] = []byte("new")
@@ -342,7 +263,7 @@ func TestDiskIsBackBesideANewOne(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.unavailable = ""
-	if err := r.Enable(ctx, lost.path.ID, ""); err != nil {
+	if err := r.Enable(ctx, lost.Path.ID, ""); err != nil {
 		t.Fatal(err)
 	}
 	r.awaitMoves()
@@ -354,12 +275,11 @@ func TestDiskIsBackBesideANewOne(t *testing.T) {
 // never come back.
 func TestDiskThatTakesNoChange(t *testing.T) {
 	r := runningRig(t)
-	m := r.mounts()[r.index("/mnt/b")]
-	m.path.Disable(errors.New("its identity cannot be written"))
+	m := r.disks.Disks()[r.index("/mnt/b")]
+	m.Path.Disable(errors.New("its identity cannot be written"))
 	r.news.tell()
-	r.awaitState(m.path.ID, mountpath.Lost)
-	<-m.ended
-	if err := r.Enable(context.Background(), m.path.ID, ""); err != nil {
-		t.Fatal(err)
+	r.awaitState(m.Path.ID, mountpath.Lost)
+	for r.Enable(t.Context(), m.Path.ID, "") != nil { // until its store has ended
+		<-r.Changed()
 	}
 }

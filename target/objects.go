@@ -16,7 +16,6 @@ type operation struct {
 	copies int
 	s      *slotState
 	m      *cmap.Map
-	ground *ground
 	lead   *volume.Store
 	tn     *tenure    // from stamping on: it is counted
 	flight flightID   // from stamping on
@@ -37,25 +36,23 @@ func (t *Target) operate(b *ais.Bucket, name string) (*operation, error) {
 	t.refresh(o.s)
 	o.m = o.s.m
 	o.s.mu.Unlock()
-	o.ground = t.ground.Load()
 	var err error
-	o.lead, err = t.leadOf(o.m, o.s.slot, o.copies)
+	o.lead, err = t.disks.Lead(o.s.slot, o.copies)
 	return o, err
 }
 
 // moved finds out whether the slot of an operation lies on another mountpath now, and goes there.
 func (t *Target) moved(o *operation) (bool, error) {
-	g := t.ground.Load()
-	if g == o.ground {
+	view := t.disks.View(o.s.slot, o.copies)
+	if view.Serves(o.lead, o.copies) {
 		return false, nil
 	}
-	lead, err := t.leadOf(t.cluster.Load(), o.s.slot, o.copies)
+	lead, err := view.LeadDisk(o.copies).Serving()
 	if err != nil {
 		return false, err
 	}
-	was := o.lead
-	o.ground, o.lead = g, lead
-	return lead != was, nil
+	o.lead = lead
+	return true, nil
 }
 
 // latch begins a change of a name: it holds the name's latch, and the write is counted in its slot. The caller ends it by
@@ -219,7 +216,7 @@ func (t *Target) Open(ctx context.Context, b *ais.Bucket, name string, v *ais.Ve
 			tried = true
 		case err != nil:
 			return nil, err
-		case r.Inline() == nil && r.Object().Size > 0 && t.config.Load().VerifyGet:
+		case r.Inline() == nil && r.Object().Size > 0 && t.disks.Config().VerifyGet:
 			return &mendingReader{ObjectReader: r, t: t, o: o, b: b}, nil
 		default:
 			return r, nil
@@ -307,7 +304,7 @@ func (t *Target) stand(o *operation) error {
 	defer o.s.mu.Unlock()
 	t.refresh(o.s)
 	o.since = o.s.since
-	whole := t.whole(o.s, o.copies)
+	whole := t.disks.InSync(o.s.slot, o.copies)
 	home, _ := o.s.home()
 	switch {
 	case home == t.opt.Self && !o.s.ready:
@@ -396,7 +393,7 @@ func (t *Target) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteRe
 	}
 	o.s.mu.Lock()
 	// Where not all is here, or something is under way, the tombstone is needed to outdo what is not seen.
-	always := r.Ordered || !t.whole(o.s, o.copies) || len(o.s.writes) > 0 || o.s.m.Settled() != o.s.m.Version()
+	always := r.Ordered || !t.disks.InSync(o.s.slot, o.copies) || len(o.s.writes) > 0 || o.s.m.Settled() != o.s.m.Version()
 	o.s.mu.Unlock()
 	always = always || complete(o.lead, o.bucket.ID) != nil
 	p, existed, err := tx.PrepareDelete(version, always, now)

@@ -43,13 +43,13 @@ func TestNamesSpreadOverMountpaths(t *testing.T) {
 		r.exact()
 	}
 	check(0)
-	for i, m := range r.mounts() {
-		p, err := m.store.Load().List(&ais.ListRequest{Bucket: b, Limit: names + 1}, nil)
+	for i, m := range r.disks.Disks() {
+		p, err := m.Store().List(&ais.ListRequest{Bucket: b, Limit: names + 1}, nil)
 		if err != nil || len(p.Entries) != on[i] {
-			t.Fatalf("mountpath %s: holds %d names, %v, want the %d of its slots", m.path.Dir, len(p.Entries), err, on[i])
+			t.Fatalf("mountpath %s: holds %d names, %v, want the %d of its slots", m.Path.Dir, len(p.Entries), err, on[i])
 		}
 		if on[i] < names/6 {
-			t.Errorf("mountpath %s: got %d of %d names: the slots are not spread", m.path.Dir, on[i], names)
+			t.Errorf("mountpath %s: got %d of %d names: the slots are not spread", m.Path.Dir, on[i], names)
 		}
 	}
 	for i := range 100 {

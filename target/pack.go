@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
 
@@ -166,13 +167,9 @@ func (t *Target) Packable(bucket ais.BucketID, idle time.Duration) (volumes int,
 	p := &t.packs
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, mount := range t.mounts() {
-		st, err := mount.serving()
-		if err != nil {
-			continue
-		}
+	for mount, st := range t.disks.Serving() {
 		for v, x := range st.Packable(idle, false) {
-			if at, ok := p.looked[lookedAt{bucket, volumeOn{mount.path.ID, v}}]; !ok || at != m.Version() {
+			if at, ok := p.looked[lookedAt{bucket, volumeOn{mount.Path.ID, v}}]; !ok || at != m.Version() {
 				volumes++
 				bytes += x.Live
 			}
@@ -207,7 +204,7 @@ func (t *Target) Pack(ctx context.Context, r PackRequest) (*PackPlan, error) {
 			break
 		}
 		for ; waited < vacuumPatience && t.vacuuming() && ctx.Err() == nil; waited += vacuumLook {
-			t.pause(ctx, vacuumLook) // it moves what is to be packed
+			pace.Sleep(ctx, vacuumLook) // it moves what is to be packed
 		}
 		if more, err := t.extendWalk(ctx, w, &r, true); err != nil {
 			return nil, err
@@ -221,22 +218,18 @@ func (t *Target) Pack(ctx context.Context, r PackRequest) (*PackPlan, error) {
 
 // planNext plans a set of what a run has still to look at; nil if that is too little.
 func (t *Target) planNext(ctx context.Context, w *walk, r *PackRequest, m *cmap.Map, data int) (*PackPlan, error) {
-	for _, mount := range t.mounts() {
-		st, err := mount.serving()
-		if err != nil {
-			continue
-		}
+	for mount, st := range t.disks.Serving() {
 		missed := &missedPacks{t: t, m: m, on: st, by: map[ais.NodeID][]replica.Record{}}
 		slots := t.homeOn(m, mount, t.opt.Copies(r.Bucket))
 		plan, looked, err := st.Plan(ctx, volume.PlanOptions{Set: r.Set, Bucket: r.Bucket, Body: r.Size / int64(data), Idle: r.Idle, All: r.All,
 			Want:  func(slot ais.Slot) bool { return slots.Has(slot) && (r.Below == 0 || int(slot) < r.Below) },
 			Other: func(slot ais.Slot, reference []byte) { missed.note(ctx, slot, reference) },
-			Skip:  func(v ais.VolumeID) bool { return !t.packs.ahead(w, volumeOn{mount.path.ID, v}) }})
+			Skip:  func(v ais.VolumeID) bool { return !t.packs.ahead(w, volumeOn{mount.Path.ID, v}) }})
 		if err != nil {
 			return nil, err
 		}
 		missed.askAll(ctx)
-		t.packs.passed(w, mount.path.ID, looked)
+		t.packs.passed(w, mount.Path.ID, looked)
 		if plan != nil && !r.All && plan.Bytes() < int64(data)*packLeast {
 			plan.Close()
 			plan = nil
@@ -251,20 +244,13 @@ func (t *Target) planNext(ctx context.Context, w *walk, r *PackRequest, m *cmap.
 }
 
 func (t *Target) vacuuming() bool {
-	return slices.ContainsFunc(t.mounts(), func(m *mount) bool {
-		st := m.store.Load()
-		return st != nil && st.Vacuuming()
-	})
+	return slices.ContainsFunc(t.disks.Stores(), (*volume.Store).Vacuuming)
 }
 
 // extendWalk notes which volumes there are for a run: what is written while it goes on is for the next one. With moved set they are only those
 // that vacuum has made since. It reports whether there are any.
 func (t *Target) extendWalk(ctx context.Context, w *walk, r *PackRequest, moved bool) (more bool, err error) {
-	for _, mount := range t.mounts() {
-		st, err := mount.serving()
-		if err != nil {
-			continue
-		}
+	for mount, st := range t.disks.Serving() {
 		if r.All {
 			if err := st.SealOpen(ctx, moved); err != nil {
 				return false, err
@@ -273,7 +259,7 @@ func (t *Target) extendWalk(ctx context.Context, w *walk, r *PackRequest, moved 
 		there := st.Packable(r.Idle, r.All)
 		t.packs.mu.Lock()
 		for v, x := range there {
-			at := volumeOn{mount.path.ID, v}
+			at := volumeOn{mount.Path.ID, v}
 			if _, known := w.volumes[at]; !known && (x.Moved || !moved) {
 				w.volumes[at], more = false, true
 			}
@@ -329,16 +315,14 @@ func (x *missedPacks) ask(ctx context.Context, home ais.NodeID) {
 
 // WherePacked answers a copy that may have missed that records were packed.
 func (t *Target) WherePacked(_ context.Context, _ ais.NodeID, q *replica.Packed) (*replica.Packed, error) {
-	g, by := t.ground.Load(), map[*volume.Store][][]byte{}
+	by := map[*volume.Store][][]byte{}
 	for _, r := range q.References {
 		slot, err := volume.PackedAt(r)
 		if err != nil {
 			return nil, err
 		}
-		if order := g.order(slot); len(order) > 0 {
-			if st := order[0].store.Load(); st != nil {
-				by[st] = append(by[st], r)
-			}
+		if st := t.disks.View(slot, 1).LeadDisk(1).Store(); st != nil {
+			by[st] = append(by[st], r)
 		}
 	}
 	answer := &replica.Packed{}
@@ -356,15 +340,15 @@ func (t *Target) WherePacked(_ context.Context, _ ais.NodeID, q *replica.Packed)
 
 // homeOn are the slots whose home this target is under a map, whole, and whose first copy here lies on a mountpath.
 func (t *Target) homeOn(m *cmap.Map, on *mount, copies int) *ais.SlotSet {
-	all, g := &ais.SlotSet{}, t.ground.Load()
+	all := &ais.SlotSet{}
 	for _, slot := range t.scope {
-		if order := g.order(slot); len(order) == 0 || order[0] != on {
+		if t.disks.View(slot, copies).LeadDisk(copies) != on {
 			continue
 		}
 		s := t.slots.at(slot)
 		s.mu.Lock()
 		t.refresh(s)
-		if home, _ := s.home(); home == t.opt.Self && s.m == m && s.ready && t.whole(s, copies) {
+		if home, _ := s.home(); home == t.opt.Self && s.m == m && s.ready && t.disks.InSync(s.slot, copies) {
 			all.Add(slot)
 		}
 		s.mu.Unlock()
@@ -386,11 +370,11 @@ func (t *Target) ReadPlanned(set ais.SetID, shard int, p []byte, off int64) erro
 // knows, and the answer is yes.
 func (t *Target) Refers(sets []ais.SetID) []bool {
 	l := make([]bool, len(sets))
-	unknown := len(t.ground.Load().arrangement.Missed) > 0
-	for _, m := range t.mounts() {
-		st, err := m.serving()
+	unknown := len(t.disks.Arrangement().Missed) > 0
+	for _, m := range t.disks.Disks() {
+		st, err := m.Serving()
 		if err != nil {
-			unknown = unknown || m.path.State().Readable() // what a retired one holds no longer counts
+			unknown = unknown || m.Path.State().Readable() // what a retired one holds no longer counts
 			continue
 		}
 		for i, yes := range st.Refers(sets) {
@@ -446,17 +430,16 @@ func (t *Target) CommitPack(ctx context.Context, set ais.SetID) error {
 
 // Packed repoints what is held here of records that lie in a coded set, too.
 func (t *Target) Packed(ctx context.Context, _ ais.NodeID, q *replica.Packed) (*replica.Repointed, error) {
-	t.switching.RLock()
-	defer t.switching.RUnlock()
-	m := t.cluster.Load()
+	t.disks.Pin()
+	defer t.disks.Unpin()
 	to := map[*volume.Store][][]byte{}
 	for _, r := range q.References {
 		slot, err := volume.PackedAt(r)
 		if err != nil {
 			return nil, err
 		}
-		for _, mount := range t.heldOn(m, slot) {
-			if st := mount.store.Load(); st != nil {
+		for _, mount := range t.disks.Holders(slot) {
+			if st := mount.Store(); st != nil {
 				to[st] = append(to[st], r)
 			}
 		}

@@ -5,6 +5,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
 
@@ -15,23 +17,17 @@ const (
 	scanBytes  = 1 << 20 // of records that come with the answer to a scan: all of a small slot
 )
 
-// gain is what was fetched.
-type gain struct {
-	objects int64 // entries with payload, or parts
-	bytes   int64
-}
-
 // pull fetches items from another target and adopts them here, on all of the mounts: records, and first what they
 // refer to. Those that are there no more are passed over: something newer took their place, which the caller
 // gets otherwise. cold: it is a fill, which stops before clients' writes do when space runs short.
-func (t *Target) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, to []*mount, cold bool) (g gain, err error) {
+func (t *Target) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, to []*mount, cold bool) (g diskset.Gain, err error) {
 	for len(items) > 0 {
 		if err := t.pace(ctx); err != nil {
 			return g, err
 		}
 		q := &replica.Fetch{Slot: slot, Items: items[:min(len(items), fetchItems)], Bytes: fetchBytes, References: true}
-		if stepperOf(ctx).yielding() {
-			q.Items, q.Bytes = q.Items[:min(len(q.Items), firstPageItems)], stepBytesBusy
+		if pace.Of(ctx).Yielding() {
+			q.Items, q.Bytes = q.Items[:min(len(q.Items), firstPageItems)], pace.BytesBusy
 		}
 		reply, err := askSource(ctx, t.opt.Peers.Fetch, from, q)
 		if err != nil {
@@ -41,7 +37,7 @@ func (t *Target) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items
 			return g, ais.Errorf(ais.Internal, "node %s returned %d of %d records of slot %d", from, len(reply.Records), len(q.Items), slot)
 		}
 		got, err := t.take(ctx, from, slot, q.Items, reply.Records, to, cold)
-		g.objects, g.bytes = g.objects+got.objects, g.bytes+got.bytes
+		g.Objects, g.Bytes = g.Objects+got.Objects, g.Bytes+got.Bytes
 		if err != nil {
 			return g, err
 		}
@@ -50,25 +46,35 @@ func (t *Target) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items
 	return g, nil
 }
 
+type referring struct {
+	to     *volume.Store
+	copies uint8
+}
+
 // take adopts fetched records.
-func (t *Target) take(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, records [][]replica.Record, to []*mount, cold bool) (gain, error) {
-	in := newIntake(t, from, cold)
-	in.add(ctx, slot, items, records, to)
-	return in.wait(ctx)
+func (t *Target) take(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, records [][]replica.Record, to []*mount, cold bool) (diskset.Gain, error) {
+	in := &diskset.Intake{Cold: cold}
+	adopt(ctx, in, items, records, to, t.extentsOf(ctx, from, slot))
+	return in.Gained, in.Wait(ctx)
 }
 
-// takePayload fetches the extents that records refer to and that a store lacks.
-func (t *Target) takePayload(ctx context.Context, from ais.NodeID, slot ais.Slot, st *volume.Store, records []replica.Record, cold bool) error {
-	missing, err := missingWrites(st, plain(records))
-	if err != nil {
-		return err
+// adopt begins to store the records of the first items on all mounts.
+func adopt(ctx context.Context, in *diskset.Intake, items []replica.Item, records [][]replica.Record, to []*mount, read diskset.Extents) {
+	for i := range records {
+		it, rs := volumeItem(&items[i]), plain(records[i])
+		for _, m := range to {
+			st, err := m.Serving()
+			if in.Fail(err); err != nil || in.Add(ctx, st, it.Copies, rs, read) != nil {
+				return
+			}
+		}
+		in.Count(&it, rs)
 	}
-	return t.fetchWrites(ctx, from, slot, st, missing, cold)
 }
 
-// fetchWrites fetches the extents of writes, durably.
-func (t *Target) fetchWrites(ctx context.Context, from ais.NodeID, slot ais.Slot, st *volume.Store, missing []volume.WriteRange, cold bool) error {
-	return bringWrites(ctx, st, missing, cold, func(w ais.WriteID, seq uint32) ([]byte, error) {
+// extentsOf fetches extents from another target.
+func (t *Target) extentsOf(ctx context.Context, from ais.NodeID, slot ais.Slot) diskset.Extents {
+	return func(w ais.WriteID, seq uint32) ([]byte, error) {
 		if err := t.pace(ctx); err != nil {
 			return nil, err
 		}
@@ -78,61 +84,7 @@ func (t *Target) fetchWrites(ctx context.Context, from ais.NodeID, slot ais.Slot
 		}
 		t.fills.spend(int64(len(x.Record)))
 		return x.Record, nil
-	})
-}
-
-// bringWrites has a store take the extents of writes, or the places of those that are packed, durably.
-func bringWrites(ctx context.Context, st *volume.Store, missing []volume.WriteRange, cold bool, read func(ais.WriteID, uint32) ([]byte, error)) error {
-	for _, w := range missing {
-		packed := references{}
-		for seq := range w.Extents {
-			if here, err := st.HasExtent(w.Write, seq); err != nil {
-				return err
-			} else if here {
-				continue
-			}
-			x, err := read(w.Write, seq)
-			if err != nil {
-				return err
-			}
-			if volume.IsReference(x) {
-				packed.add(st, 0, [][]byte{x})
-				continue
-			}
-			if err := st.AdoptExtent(ctx, w.Write, x, cold); err != nil {
-				return err
-			}
-		}
-		if err := packed.take(ctx); err != nil {
-			return err
-		}
-		if err := st.SyncWrite(ctx, w.Write); err != nil {
-			return err
-		}
 	}
-	return nil
-}
-
-// references are records of which a store gets the places alone, for they are packed.
-type references map[referring][][]byte
-
-type referring struct {
-	to     *volume.Store
-	copies uint8
-}
-
-func (r references) add(to *volume.Store, copies uint8, records [][]byte) {
-	k := referring{to, copies}
-	r[k] = append(r[k], records...)
-}
-
-func (r references) take(ctx context.Context) error {
-	for k, records := range r {
-		if err := k.to.Take(ctx, records, volume.TakeOptions{Copies: k.copies}); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // itemOf and volumeItem turn what a store lists into what copies tell each other, which is the same.
@@ -169,9 +121,9 @@ func keyOf(i *replica.Item) itemKey {
 
 // readRecords reads the records of an item held here; none if something newer has taken its place. With references set,
 // of one that is packed it gives the place.
-func (t *Target) readRecords(ctx context.Context, mounts []*mount, it *replica.Item, references bool) (from *volume.Store, records []replica.Record, err error) {
+func readRecords(ctx context.Context, mounts []*mount, it *replica.Item, references bool) (from *volume.Store, records []replica.Record, err error) {
 	for _, m := range mounts {
-		st, e := m.serving()
+		st, e := m.Serving()
 		if e != nil {
 			err = e
 			continue

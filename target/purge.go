@@ -30,10 +30,8 @@ func (t *Target) runPurge(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
-		for _, mount := range t.mounts() {
-			if st := mount.store.Load(); st != nil {
-				st.DropIdleWrites(idleMost.Milliseconds())
-			}
+		for _, st := range t.disks.Stores() {
+			st.DropIdleWrites(idleMost.Milliseconds())
 		}
 		m := t.cluster.Load()
 		allowed := t.purgeable(ctx, m)
@@ -48,13 +46,11 @@ func (t *Target) runPurge(ctx context.Context) {
 		t.stableNow(m)
 		under = m.Version()
 		clear(before)
-		for _, mount := range t.mounts() {
-			if st := mount.store.Load(); st != nil {
-				for _, h := range st.HeldSlots() {
-					k := slotClass{h.Slot, int(h.Copies)}
-					if v := st.Stable(h.Slot, h.Copies); allowed.Has(h.Slot) && (before[k].IsZero() || v.Less(before[k])) {
-						before[k] = v
-					}
+		for _, st := range t.disks.Stores() {
+			for _, h := range st.HeldSlots() {
+				k := slotClass{h.Slot, int(h.Copies)}
+				if v := st.Stable(h.Slot, h.Copies); allowed.Has(h.Slot) && (before[k].IsZero() || v.Less(before[k])) {
+					before[k] = v
 				}
 			}
 		}
@@ -79,7 +75,7 @@ func (t *Target) purgeable(ctx context.Context, m *cmap.Map) *ais.SlotSet {
 		s, st := t.slots.at(slot), t.standingOf(m, slot, mostOf(classes))
 		s.mu.Lock()
 		t.refresh(s)
-		if len(st.Chain) == 1 && len(st.Group()) == st.Copies && st.Has(t.opt.Self) && !t.lacks(s, classes) {
+		if len(st.Chain) == 1 && len(st.Group()) == st.Copies && st.Has(t.opt.Self) && t.disks.View(slot, st.Copies).Lacks(countSet(classes)) == 0 {
 			unchanged = append(unchanged, &candidate{s: s, m: m, st: st})
 		}
 		s.mu.Unlock()
@@ -96,9 +92,8 @@ func (t *Target) purgeable(ctx context.Context, m *cmap.Map) *ais.SlotSet {
 // stableNow makes the slots of this home at which nothing is under way stable up to this moment: whatever they get
 // is stamped later. Tombstones leave a volume together, so what was not written to for long must not hold them up.
 func (t *Target) stableNow(m *cmap.Map) {
-	for _, mount := range t.mounts() {
-		st := mount.store.Load()
-		if st == nil || st.Tombstones() == 0 {
+	for _, st := range t.disks.Stores() {
+		if st.Tombstones() == 0 {
 			continue
 		}
 		for _, h := range st.HeldSlots() {
@@ -108,9 +103,8 @@ func (t *Target) stableNow(m *cmap.Map) {
 			s := t.slots.at(h.Slot)
 			s.mu.Lock()
 			t.refresh(s)
-			if s.m == m && s.ready && len(s.writes) == 0 && !s.busy() && t.whole(s, int(h.Copies)) {
-				now := t.clock.Stamp()
-				t.setStable(t.locals(m, h.Slot, int(h.Copies)), h.Slot, h.Copies, now)
+			if s.m == m && s.ready && len(s.writes) == 0 && !s.busy() && t.disks.InSync(s.slot, int(h.Copies)) {
+				t.disks.View(h.Slot, int(h.Copies)).SetWatermark(h.Slot, int(h.Copies), t.clock.Stamp())
 				t.steady.moved(h.Slot, int(h.Copies))
 			}
 			s.mu.Unlock()
@@ -119,9 +113,8 @@ func (t *Target) stableNow(m *cmap.Map) {
 }
 
 func (t *Target) purge(ctx context.Context, upTo map[slotClass]ais.Stamp) {
-	for _, mount := range t.mounts() {
-		st := mount.store.Load()
-		if st == nil || st.Tombstones() == 0 {
+	for _, st := range t.disks.Stores() {
+		if st.Tombstones() == 0 {
 			continue
 		}
 		least := map[ais.Slot]ais.Stamp{} // of all counts of copies

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/internal/pace"
 )
 
 // Filling says how copies are filled, and whether now.
@@ -141,14 +143,14 @@ func (f *filling) whole() ais.MapVersion {
 	return f.wholeAt
 }
 
-func (f *filling) received(g gain, took time.Duration) {
+func (f *filling) received(g diskset.Gain, took time.Duration) {
 	f.lastBatch.Store(int64(took))
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if r := f.runs[f.newest]; r != nil {
-		r.ObjRcv, r.SizeRcv = r.ObjRcv+g.objects, r.SizeRcv+g.bytes
+		r.ObjRcv, r.SizeRcv = r.ObjRcv+g.Objects, r.SizeRcv+g.Bytes
 	}
-	f.spent += g.bytes
+	f.spent += g.Bytes
 }
 
 // sent counts an object that another target has fetched under a map version.
@@ -186,14 +188,13 @@ func (t *Target) Rebalance(v ais.MapVersion) (RebalanceStatus, bool) {
 
 // Yielding to clients.
 const (
-	busyFor  = 250 * time.Millisecond // after an operation of a client
 	restMost = 100 * time.Millisecond
 	window   = time.Second // in which the allowance is counted
 )
 
 // clientsServed reports whether a client's operation was under way here a moment ago.
 func (t *Target) clientsServed() bool {
-	return time.Now().UnixNano()-t.fills.foreground.Load() < int64(busyFor)
+	return time.Now().UnixNano()-t.fills.foreground.Load() < int64(pace.BusyFor)
 }
 
 type backgroundKey struct{}
@@ -209,11 +210,11 @@ func (t *Target) pace(ctx context.Context) error {
 	if ctx.Value(backgroundKey{}) == nil {
 		return nil
 	}
-	s := stepperOf(ctx)
-	s.rest(ctx)
+	s := pace.Of(ctx)
+	s.Rest(ctx)
 	now := time.Now()
 	if s == nil && t.clientsServed() {
-		t.pause(ctx, min(time.Duration(t.fills.lastBatch.Load()), restMost))
+		pace.Sleep(ctx, min(time.Duration(t.fills.lastBatch.Load()), restMost))
 	}
 	if limit := t.opt.Filling().Bandwidth; limit > 0 {
 		t.fills.mu.Lock()
@@ -224,11 +225,11 @@ func (t *Target) pace(ctx context.Context) error {
 		over := time.Duration(float64(t.fills.spent-limit) / float64(limit) * float64(time.Second))
 		t.fills.mu.Unlock()
 		if over > 0 {
-			t.pause(ctx, over)
+			pace.Sleep(ctx, over)
 		}
 	}
 	if err := ctx.Err(); err != nil {
 		return ais.Errorf(ais.Canceled, "backfill: %w", err)
 	}
-	return s.next(ctx)
+	return s.Next(ctx)
 }

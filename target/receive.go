@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/volume"
 )
 
@@ -31,11 +31,10 @@ func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 	tn.ops++
 	r := &receipt{from: from, incarnation: w.Incarnation, ended: make(chan struct{})}
 	s.received = append(s.received, r)
-	mounts := t.writeOn(s.m, w.Slot, int(w.Copies))
-	whole := t.whole(s, int(w.Copies))
+	mounts := t.disks.Writers(w.Slot, int(w.Copies))
 	s.mu.Unlock()
-	if whole && !w.HandedOn {
-		t.setStable(mounts, w.Slot, w.Copies, w.Stable)
+	if !w.HandedOn {
+		t.disks.View(w.Slot, int(w.Copies)).SetWatermark(w.Slot, int(w.Copies), w.Stable)
 	}
 	t.fills.served(t.opt.Now())
 	left, first := len(mounts), error(nil) // guarded by s.mu
@@ -55,16 +54,16 @@ func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 		done(first)
 	}
 	for _, m := range mounts {
-		t.adoptAt(m, w.Records, volume.AdoptOptions{Copies: w.Copies}, end)
+		adoptAt(m, w.Records, volume.AdoptOptions{Copies: w.Copies}, end)
 	}
 }
 
-func (t *Target) setStable(mounts []*mount, slot ais.Slot, copies uint8, v ais.Stamp) {
+func setStable(mounts []*mount, slot ais.Slot, copies uint8, v ais.Stamp) {
 	if v.IsZero() {
 		return
 	}
 	for _, m := range mounts {
-		if st := m.store.Load(); st != nil {
+		if st := m.Store(); st != nil {
 			st.SetStable(slot, copies, v)
 		}
 	}
@@ -79,7 +78,7 @@ func (t *Target) mayReceive(s *slotState, from ais.NodeID, w *replica.Write) err
 	if err := t.beginning(); err != nil {
 		return err
 	}
-	if t.unborn.Load() || s.shift != nil {
+	if t.disks.Unborn(s.m) || s.shift != nil {
 		return ais.Errorf(ais.Unavailable, "slot %d is moving to another mountpath", s.slot)
 	}
 	tn := s.tenure(int(w.Copies))
@@ -107,12 +106,11 @@ func (t *Target) Extent(ctx context.Context, _ ais.NodeID, x *replica.Extent) er
 	if err := t.beginning(); err != nil {
 		return err
 	}
-	m := t.cluster.Load()
 	if x.Copies == 0 || x.Copies > ais.CopiesMax {
 		return ais.Errorf(ais.Invalid, "extent has invalid copy count %d", x.Copies)
 	}
-	for _, mount := range t.writeOn(m, x.Slot, int(x.Copies)) {
-		st, err := mount.serving()
+	for _, mount := range t.disks.Writers(x.Slot, int(x.Copies)) {
+		st, err := mount.Serving()
 		if err != nil {
 			return err
 		}
@@ -134,11 +132,10 @@ func (t *Target) Stable(from ais.NodeID, l *replica.Stable) {
 		s.mu.Lock()
 		t.refresh(s)
 		tn := s.tenure(int(x.Copies))
-		ok := tn.standing().Home() == from && tn.standing().Has(t.opt.Self) && x.Epoch >= tn.first && x.Epoch <= s.m.Version() && t.whole(s, int(x.Copies))
-		mounts := t.writeOn(s.m, x.Slot, int(x.Copies))
+		ok := tn.standing().Home() == from && tn.standing().Has(t.opt.Self) && x.Epoch >= tn.first && x.Epoch <= s.m.Version()
 		s.mu.Unlock()
 		if ok {
-			t.setStable(mounts, x.Slot, x.Copies, x.Stamp)
+			t.disks.View(x.Slot, int(x.Copies)).SetWatermark(x.Slot, int(x.Copies), x.Stamp)
 		}
 	}
 }
@@ -181,36 +178,31 @@ func (t *Target) Seal(ctx context.Context, _ ais.NodeID, q *replica.Seal) (*repl
 }
 
 // word is what this target may say of a slot.
-func (t *Target) word(slot ais.Slot, copies int) (replica.Word, []*mount) {
+func (t *Target) word(slot ais.Slot, copies int) (replica.Word, *diskset.View) {
 	s := t.slots.at(slot)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	t.refresh(s)
 	tn := s.tenure(copies)
-	mounts := t.locals(s.m, slot, copies)
-	w := replica.Word{Map: s.m.Version(), Cut: s.m.Cut(), Groups: t.ownWords(tn.standing(), mounts)}
+	view := t.disks.View(slot, copies)
+	w := replica.Word{Map: s.m.Version(), Cut: s.m.Cut(), Groups: ownWords(view, tn.standing(), t.opt.Self)}
 	home, _ := s.home()
 	w.Home = home == t.opt.Self && s.ready
-	w.Whole = t.whole(s, copies) && t.index(s) < copies && allServe(mounts)
-	for _, m := range mounts {
-		if st := m.store.Load(); st != nil && w.Stable.Less(st.Stable(slot, uint8(copies))) {
+	w.Whole = view.InSync.Has(copies) && t.index(s) < copies
+	for _, m := range view.Readers(copies) {
+		if st := m.Store(); st != nil && w.Stable.Less(st.Stable(slot, uint8(copies))) {
 			w.Stable = st.Stable(slot, uint8(copies))
 		}
 	}
 	for _, x := range s.writes {
 		w.Pending = append(w.Pending, x.pending.Modified())
 	}
-	return w, mounts
-}
-
-// allServe reports whether no mountpath has just gone out of service: what was read meanwhile may lack what lay there.
-func allServe(mounts []*mount) bool {
-	return !slices.ContainsFunc(mounts, func(m *mount) bool { return m.store.Load() == nil })
+	return w, view
 }
 
 // sameWord reports whether two words allow the same: what was read between them may be told.
 func sameWord(a, b *replica.Word) bool {
-	return a.Map == b.Map && a.Cut == b.Cut && slices.Equal(a.Groups, b.Groups)
+	return a.Map == b.Map && a.Cut == b.Cut && a.Whole == b.Whole && slices.Equal(a.Groups, b.Groups)
 }
 
 // Look tells all that is held of a name.
@@ -218,13 +210,17 @@ func (t *Target) Look(ctx context.Context, _ ais.NodeID, q *replica.Look) (*repl
 	if err := t.awaitQuestion(ctx, q.Map, q.Copies); err != nil {
 		return nil, err
 	}
-	t.switching.RLock()
-	defer t.switching.RUnlock()
+	return t.heldHere(q)
+}
+
+func (t *Target) heldHere(q *replica.Look) (*replica.Held, error) {
+	t.disks.Pin()
+	defer t.disks.Unpin()
 	for range 3 {
-		before, _ := t.word(q.Slot, int(q.Copies))
+		before, view := t.word(q.Slot, int(q.Copies))
 		var lists [][]replica.Item
-		for _, m := range t.heldOn(t.cluster.Load(), q.Slot) {
-			st := m.store.Load()
+		for _, m := range view.Readers(int(q.Copies)) {
+			st := m.Store()
 			if st == nil {
 				continue
 			}
@@ -254,8 +250,8 @@ func (t *Target) Scan(ctx context.Context, _ ais.NodeID, q *replica.Scan) (*repl
 	if err := t.awaitQuestion(ctx, q.Map, q.Copies); err != nil {
 		return nil, err
 	}
-	t.switching.RLock()
-	defer t.switching.RUnlock()
+	t.disks.Pin()
+	defer t.disks.Unpin()
 	out, err := t.scanPage(q)
 	if err == nil && q.Bytes > 0 {
 		out.Records, _ = t.give(ctx, q.Slot, out.Items, min(q.Bytes, scanBytes), true) // why one cannot be read Fetch will tell
@@ -263,16 +259,16 @@ func (t *Target) Scan(ctx context.Context, _ ais.NodeID, q *replica.Scan) (*repl
 	return out, err
 }
 
-// scanPage answers a scan, without records. t.switching is held for reading.
+// scanPage answers a scan, without records. The disks are pinned.
 func (t *Target) scanPage(q *replica.Scan) (*replica.Scanned, error) {
-	before, _ := t.word(q.Slot, int(q.Copies))
+	before, view := t.word(q.Slot, int(q.Copies))
 	limit := max(1, min(q.Limit, replica.ScanMax))
-	incomplete := t.incomplete(t.heldOn(t.cluster.Load(), q.Slot), int(q.Copies))
+	incomplete := t.incomplete(t.disks.Holders(q.Slot), int(q.Copies))
 	out := &replica.Scanned{}
 	var all []replica.Item
 	var upTo ais.Stamp
-	for _, m := range t.heldOn(t.cluster.Load(), q.Slot) {
-		st := m.store.Load()
+	for _, m := range view.Readers(int(q.Copies)) {
+		st := m.Store()
 		if st == nil {
 			continue
 		}
@@ -312,10 +308,10 @@ func (t *Target) scanPage(q *replica.Scan) (*replica.Scanned, error) {
 
 // Fetch gives records.
 func (t *Target) Fetch(ctx context.Context, _ ais.NodeID, q *replica.Fetch) (*replica.Fetched, error) {
-	t.switching.RLock()
-	defer t.switching.RUnlock()
+	t.disks.Pin()
+	defer t.disks.Unpin()
 	if q.Bytes == 0 && len(q.Items) == 1 {
-		if st := t.mountsOf(q.Slot)[0].store.Load(); st != nil {
+		if st := t.disks.View(q.Slot, 1).LeadDisk(1).Store(); st != nil {
 			if head, _ := st.ReadHead(volumeItem(&q.Items[0])); head != nil { // otherwise give tries all local copies
 				return &replica.Fetched{Records: [][]replica.Record{{head}}}, nil
 			}
@@ -332,13 +328,13 @@ func (t *Target) Fetch(ctx context.Context, _ ais.NodeID, q *replica.Fetch) (*re
 // references set, of what is packed it gives the places.
 func (t *Target) give(ctx context.Context, slot ais.Slot, items []replica.Item, most int, references bool) (all [][]replica.Record, err error) {
 	size := 0
-	mounts := t.heldOn(t.cluster.Load(), slot)
+	mounts := t.disks.Holders(slot)
 	for i := range items {
 		if i > 0 && size >= most {
 			break
 		}
-		_, records, err := t.readRecords(ctx, mounts, &items[i], references)
-		if _, missed := t.ground.Load().missed(slot); err == nil && len(records) == 0 && missed {
+		_, records, err := readRecords(ctx, mounts, &items[i], references)
+		if err == nil && len(records) == 0 && t.disks.View(slot, 1).Awaited {
 			err = ais.Errorf(ais.Unavailable, "the mountpath that held slot %d was lost", slot) // nothing newer took its place
 		}
 		if err != nil {
@@ -358,10 +354,10 @@ func (t *Target) give(ctx context.Context, slot ais.Slot, items []replica.Item, 
 // FetchExtent gives an extent.
 func (t *Target) FetchExtent(ctx context.Context, _ ais.NodeID, q *replica.FetchExtent) (*replica.FetchedExtent, error) {
 	var last error = ais.Errorf(ais.NotFound, "extent %d of write %s is not on this target", q.Sequence, q.Write)
-	t.switching.RLock()
-	defer t.switching.RUnlock()
-	for _, m := range t.heldOn(t.cluster.Load(), q.Slot) {
-		st := m.store.Load()
+	t.disks.Pin()
+	defer t.disks.Unpin()
+	for _, m := range t.disks.Holders(q.Slot) {
+		st := m.Store()
 		if st == nil {
 			continue
 		}
@@ -381,7 +377,7 @@ func (t *Target) States(ctx context.Context, from ais.NodeID, q *replica.States)
 	}
 	out := &replica.Stated{Lacking: &ais.SlotSet{}}
 	classes := t.classes()
-	m, life := t.cluster.Load(), t.ground.Load().arrangement.Epoch
+	m, life := t.cluster.Load(), t.disks.Arrangement().Epoch
 	out.Map = m.Version()
 	for slot := range q.Slots.All() {
 		s := t.slots.at(slot)
@@ -391,9 +387,7 @@ func (t *Target) States(ctx context.Context, from ais.NodeID, q *replica.States)
 			s.mu.Unlock()
 			return nil, ais.Errorf(ais.Unavailable, "a newer cluster map exists")
 		}
-		if !t.wholeFor(s, classes) {
-			out.Lacking.Add(slot)
-		}
+		whole := t.wholeFor(slot, classes)
 		var ends []chan struct{}
 		node, _ := m.Node(from)
 		for _, r := range s.received {
@@ -410,62 +404,37 @@ func (t *Target) States(ctx context.Context, from ais.NodeID, q *replica.States)
 				return nil, ais.Errorf(ais.Canceled, "%w", ctx.Err())
 			}
 		}
-		out.States = t.appendStates(out.States, m, slot)
-		if held := t.heldOn(m, slot); !allServe(held) || t.incomplete(held, 0) {
+		if read := t.addStates(out, slot); !whole || !read || !t.wholeFor(slot, classes) || t.incomplete(t.disks.Holders(slot), 0) {
 			out.Lacking.Add(slot)
 		}
 	}
-	if t.ground.Load().arrangement.Epoch != life { // a slot may have been judged on one disk and read on its successor
+	if t.disks.Arrangement().Epoch != life { // a slot may have been judged on one disk and read on its successor
 		return nil, ais.Errorf(ais.Unavailable, "a mountpath was lost during the request")
 	}
 	return out, nil
 }
 
-// appendStates appends how a slot stands here, for each count of copies.
-func (t *Target) appendStates(states []replica.SlotState, m *cmap.Map, slot ais.Slot) []replica.SlotState {
-	t.switching.RLock()
-	defer t.switching.RUnlock()
-	counts := t.heldCounts(slot)
+// addStates adds how a slot stands on its lead store, for each count of copies of which that has anything. It reports
+// whether the store could be read.
+func (t *Target) addStates(out *replica.Stated, slot ais.Slot) bool {
+	t.disks.Pin()
+	defer t.disks.Unpin()
+	view := t.disks.View(slot, 1)
 	for class := 1; class <= ais.CopiesMax; class++ {
-		if counts&(1<<class) == 0 {
+		lead := view.LeadDisk(min(class, view.Most)).Store()
+		if lead == nil || lead.Err() != nil {
+			return false
+		}
+		if lead.HeldCounts()&(1<<class) == 0 {
 			continue
 		}
-		if st, ok := t.stateOf(m, slot, class); ok {
-			states = append(states, st)
+		if d := lead.SlotDigest(slot, uint8(class)); d.Count > 0 {
+			newest, err := lead.Newest(slot, uint8(class))
+			if err != nil {
+				return false
+			}
+			out.States = append(out.States, replica.SlotState{Slot: slot, Copies: uint8(class), Sum: d.Sum, Count: d.Count, Stable: d.Stable, Newest: newest})
 		}
 	}
-	return states
-}
-
-// heldCounts says for which counts of copies anything of a slot may be held here: bit c of it for c.
-func (t *Target) heldCounts(slot ais.Slot) (counts uint32) {
-	for _, mount := range t.heldOn(t.cluster.Load(), slot) {
-		if st := mount.store.Load(); st != nil {
-			counts |= st.HeldCounts()
-		}
-	}
-	return counts
-}
-
-// stateOf is how a slot stands here for one count of copies; false if there is nothing of it.
-func (t *Target) stateOf(m *cmap.Map, slot ais.Slot, class int) (replica.SlotState, bool) {
-	var lead *volume.Store
-	for _, mount := range t.heldOn(m, slot) {
-		st := mount.store.Load()
-		if st != nil && (lead == nil || lead.SlotDigest(slot, uint8(class)).Count == 0) {
-			lead = st
-		}
-	}
-	if lead == nil {
-		return replica.SlotState{}, false
-	}
-	if l, err := t.leadOf(m, slot, class); err == nil && l.SlotDigest(slot, uint8(class)).Count > 0 {
-		lead = l
-	}
-	d := lead.SlotDigest(slot, uint8(class))
-	if d.Count == 0 {
-		return replica.SlotState{}, false
-	}
-	newest, err := lead.Newest(slot, uint8(class))
-	return replica.SlotState{Slot: slot, Copies: uint8(class), Sum: d.Sum, Count: d.Count, Stable: lead.Stable(slot, uint8(class)), Newest: newest}, err == nil
+	return true
 }

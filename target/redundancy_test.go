@@ -18,7 +18,7 @@ import (
 // loseFirstDisk fails the disk on which a node keeps the key.
 func (s *script) loseFirstDisk(id ais.NodeID) ais.MountpathID {
 	t := s.nodes[id].target
-	lost := t.mountsOf(s.slot(s.key))[0].path.ID
+	lost := orderOf(t, s.slot(s.key))[0].Path.ID
 	t.Fail(lost, errors.New("the test fails it"))
 	s.sleep(townLife)
 	return lost
@@ -27,7 +27,7 @@ func (s *script) loseFirstDisk(id ais.NodeID) ais.MountpathID {
 // stored returns what a node's first disk for the key holds of it.
 func (s *script) stored(id ais.NodeID) []volume.Item {
 	s.t.Helper()
-	items, err := s.nodes[id].target.mountsOf(s.slot(s.key))[0].store.Load().NameItems(s.b.ID, s.key)
+	items, err := orderOf(s.nodes[id].target, s.slot(s.key))[0].Store().NameItems(s.b.ID, s.key)
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -73,9 +73,9 @@ func TestReleaseAndStage(t *testing.T) {
 	check := func(state ais.ArchiveState, rebuild bool) {
 		t.Helper()
 		r.end()
-		for _, m := range r.mounts() {
+		for _, m := range r.disks.Disks() {
 			if rebuild {
-				if err := r.mem.Rename(m.path.Dir+"/.ais/index", m.path.Dir+"/"+rand.Text()); err != nil {
+				if err := r.mem.Rename(m.Path.Dir+"/.ais/index", m.Path.Dir+"/"+rand.Text()); err != nil {
 					t.Fatal(err)
 				}
 			}

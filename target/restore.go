@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/restore"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/holding"
 )
 
 // RestoreDisks returns the view of a target with which its node detects a restore from a snapshot.
@@ -14,14 +15,15 @@ func RestoreDisks(t *Target) *restore.Disks {
 	return &restore.Disks{
 		Self: t.opt.Self, Slots: t.scope, Map: t.Map, Counts: t.classes,
 		Stores: func() (all []restore.Store) {
-			for _, st := range t.openStores() {
+			for _, st := range t.disks.Stores() {
 				all = append(all, st)
 			}
 			return all
 		},
-		Lead: func(m *cmap.Map, slot ais.Slot, copies int) (restore.Store, error) { return t.leadOf(m, slot, copies) },
+		Lead: func(_ *cmap.Map, slot ais.Slot, copies int) (restore.Store, error) { return t.disks.Lead(slot, copies) },
 		Word: func(slot ais.Slot, copies int) replica.Word {
-			w, _ := t.word(slot, copies)
+			w, view := t.word(slot, copies)
+			w.Groups, _ = view.Witness(t.standingOf(t.Map(), slot, copies), t.opt.Self) // what the lead store backs
 			return w
 		},
 		Flush: func() { t.tellStables(t.steady.count()) },
@@ -30,8 +32,9 @@ func RestoreDisks(t *Target) *restore.Disks {
 			return t.opt.BucketOpen(b) == nil && (h == nil || stamped >= h.Last().Since)
 		},
 		Rewritten: func(copies int, since ais.MapVersion) bool {
-			return t.opt.leastRewritten(since, ^ais.MapVersion(0)) < copies
+			return diskHost{t}.Rewritten(since, ^ais.MapVersion(0))&^holding.Above(copies-1) != 0
 		},
+		Rewound: t.disks.Rewound,
 	}
 }
 
@@ -50,21 +53,5 @@ func (t *Target) LostConfirmed(records []replica.SlotStamp) bool {
 // Restored declares that the disks may lack writes made under maps up to a version. Every slot is then compared in
 // full with the other replicas, and the local records count only where no other replica is left. Call it before Run.
 func (t *Target) Restored(ctx context.Context, upTo ais.MapVersion) error {
-	t.arranging.Lock()
-	defer t.arranging.Unlock()
-	if err := t.opt.Disks.Restored(ctx, ais.MapVersion(replica.MomentOf(t.cluster.Load().Generation(), upTo))); err != nil {
-		return err
-	}
-	t.rearrange(t.mounts())
-	return nil
-}
-
-// restoredAt returns the map up to which marks are invalid because of a restore, or 0.
-func (g *ground) restoredAt() (at ais.MapVersion) {
-	for _, x := range g.arrangement.Forgotten {
-		if x.Restored {
-			at = max(at, x.Since)
-		}
-	}
-	return at
+	return t.disks.Restored(ctx, upTo)
 }

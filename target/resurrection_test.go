@@ -16,7 +16,7 @@ func (s *script) vacuumAll(id ais.NodeID) *volume.Store {
 	s.t.Helper()
 	s.nodes[id].crash(disk.KeepAll)
 	s.revive(id)
-	store := s.nodes[id].target.mountsOf(s.slot(s.key))[0].store.Load()
+	store := orderOf(s.nodes[id].target, s.slot(s.key))[0].Store()
 	for _, v := range store.Volumes() {
 		if v.State == volume.StateOpen.String() {
 			continue

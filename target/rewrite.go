@@ -63,10 +63,10 @@ func (r *rewriting) source(s *slotState) (*volume.Store, ais.Stamp) {
 	defer s.mu.Unlock()
 	r.t.refresh(s)
 	older := func(w *write) bool { return ais.MapVersion(w.pending.Modified().MapVersion()) < r.era.Since }
-	if !s.ready || s.m.Version() < r.era.Since || !r.t.whole(s, copies) || slices.ContainsFunc(s.writes, older) {
+	if !s.ready || s.m.Version() < r.era.Since || !r.t.disks.InSync(s.slot, copies) || slices.ContainsFunc(s.writes, older) {
 		return nil, s.since
 	}
-	lead, err := r.t.leadOf(s.m, s.slot, copies)
+	lead, err := r.t.disks.Lead(s.slot, copies)
 	if err != nil || complete(lead, r.bucket.ID) != nil {
 		return nil, s.since
 	}
@@ -166,7 +166,7 @@ func (r *rewriting) sendExtents(ctx context.Context, o *operation, it *volume.It
 // Unpack copies the records of one data shard that does not match the bucket's policy back into local volumes. It
 // returns their size, and false if there is no such shard.
 func (t *Target) Unpack(ctx context.Context, bucket ais.BucketID, policy ais.Policy) (bytes int64, found bool, err error) {
-	for _, st := range t.openStores() {
+	for _, st := range t.disks.Stores() {
 		for _, ref := range st.ShardRefs() {
 			set, _ := ref.Volume.Shard()
 			if data, parity, _ := set.Shape(); ref.Bucket == bucket && (data != policy.Data || parity != policy.Parity) {

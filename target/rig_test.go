@@ -164,17 +164,15 @@ func (r *rig) awaitMoves() {
 	defer tick.Stop()
 	for {
 		r.awaitReady()
-		r.arranging.Lock() // slots that have just come together are not ready yet, and are said to be so under this lock
-		settled := r.ground.Load().astray().Count() == 0 && len(r.fallen()) == 0
-		r.arranging.Unlock()
-		if settled {
+		if !r.Astray() && !slices.ContainsFunc(r.disks.Disks(), func(m *mount) bool { return m.Path.State().Readable() && m.Path.Err() != nil }) {
+			_ = r.Forget(r.t.Context(), 0) // waits for the last switch, which interrupts its slots
 			r.awaitReady()
 			return
 		}
 		select {
 		case <-tick.C:
 		case <-r.t.Context().Done():
-			r.t.Fatalf("the test ended while %d slots were astray: %+v", r.ground.Load().astray().Count(), r.Resilver())
+			r.t.Fatalf("the test ended while slots were astray: %+v", r.Resilver())
 		}
 	}
 }
@@ -186,7 +184,7 @@ func (r *rig) awaitReady() {
 	defer tick.Stop()
 	for {
 		changed := r.Changed()
-		if len(r.reborn) == 0 && !r.unborn.Load() && r.Unready() == 0 && (r.WholeUnder() == r.cluster.Version() || r.unavailable != "") {
+		if len(r.reborn) == 0 && !r.disks.Unborn(r.Map()) && r.Unready() == 0 && (r.WholeUnder() == r.cluster.Version() || r.unavailable != "") {
 			return
 		}
 		select {
@@ -295,9 +293,27 @@ func (l listener) Handle(_ context.Context, r slog.Record) error {
 	return nil
 }
 
+// orderOf returns the disks of a target in the order of a slot.
+func orderOf(t *Target, slot ais.Slot) (order []*mount) {
+	layout := t.disks.Arrangement().LayoutOf(slot)
+	for _, at := range layout.Order(slot) {
+		order = append(order, mountOf(t, layout.Members[at]))
+	}
+	return order
+}
+
+func mountOf(t *Target, id ais.MountpathID) *mount {
+	for _, m := range t.disks.Disks() {
+		if m.Path.ID == id {
+			return m
+		}
+	}
+	return nil
+}
+
 // of is the index of the mountpath on which a name lies, and on names one there.
 func (r *rig) of(b *ais.Bucket, name string) int {
-	return slices.Index(r.mounts(), r.mountsOf(r.slotOf(b.ID, name))[0])
+	return slices.Index(r.disks.Disks(), orderOf(r.Target, r.slotOf(b.ID, name))[0])
 }
 
 // index is that of a mountpath in the order of the set.
@@ -412,13 +428,13 @@ func (r *rig) wantLive(before int64) {
 // exact holds the account of every store to what a walk over its index says.
 func (r *rig) exact() {
 	r.t.Helper()
-	for _, m := range r.mounts() {
-		st, err := m.serving()
+	for _, m := range r.disks.Disks() {
+		st, err := m.Serving()
 		if err != nil {
 			r.t.Fatal(err)
 		}
 		if err := st.CheckAccount(); err != nil {
-			r.t.Fatalf("account of %s: %v", m.path.Dir, err)
+			r.t.Fatalf("account of %s: %v", m.Path.Dir, err)
 		}
 	}
 }

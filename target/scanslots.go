@@ -2,10 +2,10 @@ package target
 
 import (
 	"context"
-	"sync"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
 
@@ -26,8 +26,8 @@ func (t *Target) ScanSlots(ctx context.Context, _ ais.NodeID, q *replica.ScanSlo
 	if err := t.awaitMap(ctx, q.Map); err != nil {
 		return nil, err
 	}
-	t.switching.RLock()
-	defer t.switching.RUnlock()
+	t.disks.Pin()
+	defer t.disks.Unpin()
 	out := &replica.ScannedSlots{Busy: t.clientsServed()}
 	reads := map[*volume.Store]*bulkRead{}
 	most, total := int64(max(1, min(q.Bytes, scanBytes))), int64(0)
@@ -40,9 +40,9 @@ func (t *Target) ScanSlots(ctx context.Context, _ ais.NodeID, q *replica.ScanSlo
 		}
 		n, size := 0, int64(0)
 		for ; n < len(page.Items) && size < most && ais.MapVersion(page.Items[n].Modified.MapVersion()) < q.Map; n++ {
-			size += stepItemBytes + page.Items[n].Size
+			size += pace.ItemBytes + page.Items[n].Size
 		}
-		if st := t.mountsOf(of.Slot)[0].store.Load(); st != nil {
+		if st := t.disks.View(of.Slot, int(of.Copies)).LeadDisk(int(of.Copies)).Store(); st != nil {
 			if reads[st] == nil {
 				reads[st] = &bulkRead{}
 			}
@@ -50,13 +50,13 @@ func (t *Target) ScanSlots(ctx context.Context, _ ais.NodeID, q *replica.ScanSlo
 			reads[st].add(page.Items[:n], page.Records)
 		}
 		out.Pages = append(out.Pages, *page)
-		if total += size + int64(len(page.Items)-n)*stepItemBytes; total >= most {
+		if total += size + int64(len(page.Items)-n)*pace.ItemBytes; total >= most {
 			break
 		}
 	}
 	version, now := t.cluster.Load().Version(), t.opt.Now()
-	buffer := t.stepBuffers.get()
-	out.Release = func() { t.stepBuffers.put(buffer) }
+	buffer := t.stepBuffers.Get()
+	out.Release = func() { t.stepBuffers.Put(buffer) }
 	room := buffer[:]
 	for st, r := range reads {
 		var all [][][]byte
@@ -84,17 +84,3 @@ func (r *bulkRead) add(items []replica.Item, into [][]replica.Record) {
 		r.items, r.into = append(r.items, volumeItem(&items[i])), append(r.into, &into[i])
 	}
 }
-
-// stepBuffer holds the records of one step, which may end a little past its size.
-type stepBuffer [stepBytesIdle + stepBytesIdle/4]byte
-
-type stepBuffers struct{ pool sync.Pool }
-
-func (p *stepBuffers) get() *stepBuffer {
-	if b, ok := p.pool.Get().(*stepBuffer); ok {
-		return b
-	}
-	return new(stepBuffer)
-}
-
-func (p *stepBuffers) put(b *stepBuffer) { p.pool.Put(b) }

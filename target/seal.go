@@ -2,7 +2,6 @@ package target
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -10,7 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/replica"
-	"github.com/ais/ais/volume"
+	"github.com/ais/ais/target/internal/pace"
 )
 
 // sealing is what this target and others have said of the maps they go by.
@@ -89,34 +88,25 @@ func (s *sealing) since(v ais.MapVersion) ais.Instant {
 // Apply goes by a newer map. When it returns no operation begins under an older one, and what a map that was
 // settled has taken from this target is dead for good; that must be before a lease under the map is used.
 func (t *Target) Apply(m *cmap.Map) error {
-	t.applying.Lock()
-	defer t.applying.Unlock()
+	t.applying <- struct{}{}
+	defer func() { <-t.applying }()
 	old := t.cluster.Load()
 	if m == old || replica.MomentOf(m.Generation(), m.Version()) < replica.MomentOf(old.Generation(), old.Version()) {
 		return nil
 	}
-	var err error
 	if t.begun.Load() {
 		t.tellStables(t.steady.count()) // a new home has to copy whatever is not known to be committed
-		err = t.giveUp(t.life, m)
 	}
-	t.clock.SetMap(uint16(m.Generation()), uint64(m.Version()))
-	t.seal.note(t.opt.Clock(), m)
 	histories := len(t.opt.histories()) > 0
 	if histories {
 		t.BucketsChanged() // the map may begin an era
 	}
+	err := t.disks.Apply(t.life, m, t.begun.Load())
+	t.clock.SetMap(uint16(m.Generation()), uint64(m.Version()))
+	t.seal.note(t.opt.Clock(), m)
 	t.cluster.Store(m)
 	if histories {
 		t.BucketsChanged() // or end one
-	}
-	if me, ok := m.Node(t.opt.Self); ok && me.Epoch >= t.clock.Epoch() {
-		t.unborn.Store(false)
-	}
-	if t.begun.Load() && (m.Settled() != old.Settled() || m.Cut() != old.Cut()) {
-		if e := t.sweep(t.life, m); err == nil { // further local copies that others have taken over
-			err = e
-		}
 	}
 	t.news.tell()
 	return err
@@ -125,32 +115,9 @@ func (t *Target) Apply(m *cmap.Map) error {
 // BucketsChanged has the target look whether there are buckets of another count of copies than before, and so slots to be
 // held that were not. It is called whenever Options.Buckets gives others.
 func (t *Target) BucketsChanged() {
-	if most := int64(t.copiesMost()); t.classesKnown.Swap(most) != most {
-		t.marks.Add(1)
-		t.news.tell()
+	if counts := uint32(countSet(t.classes())); t.inUse.Swap(counts) != counts {
+		t.disks.CountsChanged()
 	}
-}
-
-// begin gives up what was settled on others while this target was away, before it serves or takes anything: what
-// comes from then on came under the newest map.
-func (t *Target) begin(ctx context.Context) {
-	t.applying.Lock()
-	defer t.applying.Unlock()
-	if err := t.giveUp(ctx, t.cluster.Load()); err != nil && ctx.Err() == nil {
-		t.opt.Logger.Error("cannot drop slots that moved to other targets", "err", err)
-	}
-	t.arranging.Lock()
-	away := t.away()
-	if err := t.lose(ctx); err != nil && ctx.Err() == nil {
-		t.opt.Logger.Error("cannot reassign slots from failed disk", "err", err)
-	}
-	if err := t.sweep(ctx, t.cluster.Load()); err != nil && ctx.Err() == nil {
-		t.opt.Logger.Error("cannot drop the data of moved slots", "err", err)
-	}
-	t.takeBack(ctx, away)
-	t.arranging.Unlock()
-	t.begun.Store(true)
-	t.news.tell()
 }
 
 // beginning is an error until begin is done.
@@ -159,92 +126,6 @@ func (t *Target) beginning() error {
 		return nil
 	}
 	return ais.Errorf(ais.Unavailable, "the target is starting")
-}
-
-// giveUp gives up what is held of slots that are settled on others.
-//
-// A target that missed settled maps, and learns of the newest only, does the same: it cannot have gone by any map
-// after that one, so all it holds came under older ones.
-func (t *Target) giveUp(ctx context.Context, m *cmap.Map) error {
-	settled := ais.MapVersion(replica.MomentOf(m.Generation(), m.Settled()))
-	last := t.placedBy.Swap(m)
-	if t.narrowed && last.Generation() == m.Generation() && last.Settled() == m.Settled() && last.Cut() == m.Cut() &&
-		!slices.ContainsFunc(t.openStores(), func(st *volume.Store) bool { return m.Settled() > 0 && st.LastSettled() < settled }) {
-		return nil // so most maps do not wait for whoever holds t.turning, perhaps on a disk that hangs
-	}
-	// What is brought to a mountpath counts from the moment in which its slot is turned over: no slot may be between the two.
-	t.turning.Lock()
-	defer t.turning.Unlock()
-	narrowing := t.narrowMarks(ctx, m)
-	t.narrowed = narrowing == nil
-	if m.Settled() == 0 {
-		return narrowing
-	}
-	mounts := t.mounts()
-	errs := make([]error, len(mounts))
-	var disks sync.WaitGroup // at once: whoever goes by the map waits for it
-	for i, mount := range mounts {
-		if st := mount.store.Load(); st != nil && st.LastSettled() < settled {
-			disks.Go(func() { errs[i] = t.giveUpOn(ctx, mount, st, m) })
-		}
-	}
-	disks.Wait()
-	t.marks.Add(1)
-	return errors.Join(append(errs, narrowing)...)
-}
-
-func (t *Target) giveUpOn(ctx context.Context, mount *mount, st *volume.Store, m *cmap.Map) error {
-	settled := ais.MapVersion(replica.MomentOf(m.Generation(), m.Settled()))
-	held := map[ais.Slot]uint32{} // by slot: a bit for each count of copies of which there is anything
-	for _, h := range st.HeldSlots() {
-		held[h.Slot] |= 1 << h.Copies
-	}
-	whole := &ais.SlotSet{}
-	some := map[int]*ais.SlotSet{} // by the highest count of copies that goes
-	rewritten := t.opt.leastRewritten(replica.Moment(st.LastSettled()).Version(), m.Settled())
-	for slot, classes := range held {
-		place := t.settledPlace(m, slot, mount)
-		gone := classes & (1<<(place+1) - 1)
-		switch {
-		case gone == 0 && place < rewritten:
-		case gone == classes:
-			whole.Add(slot)
-		default:
-			if some[place] == nil {
-				some[place] = &ais.SlotSet{}
-			}
-			some[place].Add(slot)
-		}
-	}
-	if whole.Count() > 0 {
-		if err := st.GiveUp(ctx, whole, nil, settled); err != nil {
-			return err
-		}
-	}
-	for place, slots := range some {
-		buckets := t.opt.bucketsUpTo(place, m.Settled(), m.Settled())
-		if len(buckets) == 0 {
-			continue // of buckets that are no more: vacuum takes them
-		}
-		if err := st.GiveUp(ctx, slots, buckets, settled); err != nil {
-			return err
-		}
-	}
-	return st.SetSettled(ctx, settled)
-}
-
-// settledPlace returns the place of a mountpath among the copies of a slot under the settled map. It holds the buckets
-// that have more copies than that.
-func (t *Target) settledPlace(m *cmap.Map, slot ais.Slot, on *mount) int {
-	j := slices.Index(t.mountsOf(slot), on)
-	if t.ground.Load().missedSince(on, slot, replica.MomentOf(m.Generation(), m.Settled())) {
-		j = 0 // it has returned, and may have this target's only copy: the map settled before the loss
-	}
-	if j < 0 {
-		return ais.CopiesMax
-	}
-	place := replica.PlaceOf(t.opt.Self)(cmap.Group{Nodes: m.SettledGroup(slot, ais.CopiesMax)})
-	return min(place+j*len(m.SettledHomes()), ais.CopiesMax)
 }
 
 // runSeal waits for the end of what began under older maps, and says so.
@@ -346,7 +227,7 @@ func (t *Target) ask(ctx context.Context, id ais.NodeID) {
 		reply, err := t.opt.Peers.Seal(call, id, &replica.Seal{Map: m.Version()})
 		cancel()
 		if err != nil || reply.Map < m.Version() {
-			t.pause(ctx, again)
+			pace.Sleep(ctx, again)
 		}
 		if err != nil {
 			continue
@@ -359,16 +240,6 @@ func (t *Target) ask(ctx context.Context, id ais.NodeID) {
 	t.seal.mu.Lock()
 	delete(t.seal.asking, id)
 	t.seal.mu.Unlock()
-}
-
-// pause waits, or until ctx ends.
-func (t *Target) pause(ctx context.Context, d time.Duration) {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
-	}
 }
 
 // mayTakeOver reports whether nobody else can answer for a slot any more: all who could under an older map go

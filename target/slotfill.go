@@ -9,6 +9,8 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
 
@@ -32,16 +34,9 @@ type slotFill struct {
 // begin finds what is here. A copy that was whole once has all up to what was stable then.
 func (f *slotFill) begin() error {
 	f.have, f.seen = map[itemKey]*replica.Item{}, map[itemKey]ais.Stamp{}
+	view := f.t.disks.View(f.s.slot, f.class)
 	for i, m := range f.mounts {
-		st, err := m.serving()
-		if err != nil {
-			return err
-		}
-		var stable ais.Stamp
-		if f.keptSinceMark(m, st) {
-			stable = st.Stable(f.s.slot, uint8(f.class))
-		}
-		if i == 0 || stable.Less(f.after) {
+		if stable := view.Resume(m, f.s.slot, f.class); i == 0 || stable.Less(f.after) {
 			f.after = stable
 		}
 	}
@@ -50,7 +45,7 @@ func (f *slotFill) begin() error {
 		return nil
 	}
 	for _, m := range f.mounts {
-		st, err := m.serving()
+		st, err := m.Serving()
 		if err != nil {
 			return err
 		}
@@ -59,17 +54,6 @@ func (f *slotFill) begin() error {
 		}
 	}
 	return nil
-}
-
-// keptSinceMark reports whether a copy was in sync once and has given up nothing since. A mark outlives the records of
-// a copy count that a later settled map took away, if the slot stayed here for a higher count.
-func (f *slotFill) keptSinceMark(on *mount, st *volume.Store) bool {
-	mark, ok := st.Mark(f.s.slot)
-	marked := replica.Moment(mark.Version)
-	if !ok || f.t.ground.Load().outdated(on, f.s.slot, mark) || f.class <= int(mark.Above) || marked.Generation() != f.m.Generation() {
-		return false
-	}
-	return marked.Version() >= f.m.Settled() || f.t.settledPlace(f.m, f.s.slot, on) < f.class
 }
 
 // scan fetches from a source all that is newer there. ok says whether its word may be counted.
@@ -105,9 +89,9 @@ func (f *slotFill) scan(ctx context.Context, from ais.NodeID) error {
 		given := min(len(reply.Records), len(lack))
 		g, err := f.t.take(ctx, from, f.s.slot, lack[:given], reply.Records[:given], f.mounts, true)
 		if err == nil {
-			var more gain
+			var more diskset.Gain
 			more, err = f.t.pull(ctx, from, f.s.slot, lack[given:], f.mounts, true)
-			g.objects, g.bytes = g.objects+more.objects, g.bytes+more.bytes
+			g.Objects, g.Bytes = g.Objects+more.Objects, g.Bytes+more.Bytes
 		}
 		f.t.fills.received(g, time.Since(began))
 		if err != nil {
@@ -134,14 +118,14 @@ func (f *slotFill) page(ctx context.Context, from ais.NodeID, after ais.Stamp, f
 		}
 	}
 	q := &replica.Scan{Map: f.m.Version(), Slot: f.s.slot, Copies: uint8(f.class), After: after, Limit: replica.ScanMax}
-	s := stepperOf(ctx)
-	if s.yielding() {
+	s := pace.Of(ctx)
+	if s.Yielding() {
 		q.Limit = firstPageItems
 	}
 	if len(f.have) == 0 {
-		q.Bytes = s.stepBytes()
+		q.Bytes = s.StepBytes()
 	}
-	if q.Bytes > 0 || s.yielding() {
+	if q.Bytes > 0 || s.Yielding() {
 		if err := f.t.pace(ctx); err != nil {
 			return nil, err
 		}
@@ -172,7 +156,7 @@ func (f *slotFill) fromHome(ctx context.Context) error {
 	if err := f.dropExtra(ctx, home, func(*replica.Item) bool { return true }); err != nil {
 		return err
 	}
-	f.t.setStable(f.mounts, f.s.slot, uint8(f.class), f.first.Stable)
+	setStable(f.mounts, f.s.slot, uint8(f.class), f.first.Stable)
 	return nil
 }
 
@@ -196,7 +180,7 @@ func (f *slotFill) dropExtra(ctx context.Context, from ais.NodeID, doubtful func
 		if known {
 			continue
 		}
-		if err := f.t.dropName(ctx, from, f.s.slot, f.t.writeOn(f.m, f.s.slot, f.class), held.Items, func(st *volume.Store, records [][]byte) error {
+		if err := f.t.dropName(ctx, from, f.s.slot, f.t.disks.Writers(f.s.slot, f.class), held.Items, func(st *volume.Store, records [][]byte) error {
 			return st.DropName(ctx, it.Bucket, it.Name, it.Modified, records)
 		}); err != nil {
 			return err
@@ -217,53 +201,4 @@ func (f *slotFill) pullReadable(ctx context.Context, from ais.NodeID, items []re
 			}
 		}
 	}
-}
-
-// acrossMounts brings what one mountpath of this target has to the others that are to hold it, too.
-func (f *slotFill) acrossMounts(ctx context.Context) error {
-	if len(f.mounts) < 2 {
-		return nil
-	}
-	lead, err := f.t.leadOf(f.m, f.s.slot, f.class)
-	if err != nil {
-		return err
-	}
-	if f.t.incomplete(f.mounts, f.class) {
-		return ais.Errorf(ais.Unavailable, "slot %d may have keys in a coded set that is unreadable", f.s.slot)
-	}
-	var items map[itemKey]*replica.Item
-	for _, m := range f.mounts {
-		st, err := m.serving()
-		if err != nil {
-			return err
-		}
-		a, b := lead.SlotDigest(f.s.slot, uint8(f.class)), st.SlotDigest(f.s.slot, uint8(f.class))
-		if st == lead || a.Sum == b.Sum && a.Count == b.Count {
-			continue
-		}
-		if items == nil {
-			items = map[itemKey]*replica.Item{}
-			if err := logAfter(lead, f.s.slot, f.class, ais.Stamp{}, items); err != nil {
-				return err
-			}
-		}
-		for _, it := range items {
-			rs, err := lead.ReadItem(ctx, volumeItem(it), true)
-			if err != nil {
-				return err
-			}
-			if len(rs) == 0 {
-				continue
-			}
-			records := make([]replica.Record, len(rs))
-			for i, r := range rs {
-				records[i] = r
-			}
-			if err := f.t.copyAcross(ctx, lead, st, records); err != nil {
-				return err
-			}
-		}
-		st.SetStable(f.s.slot, uint8(f.class), lead.Stable(f.s.slot, uint8(f.class)))
-	}
-	return nil
 }

@@ -3,6 +3,8 @@ package target
 import (
 	"context"
 	"time"
+
+	"github.com/ais/ais/target/internal/pace"
 )
 
 // A pass pauses for passPause after every passSlots slots, which take about a third of that time.
@@ -27,7 +29,7 @@ func (p *slotPass) next(ctx context.Context) {
 
 func (t *Target) yieldToClients(ctx context.Context) {
 	if t.clientsServed() {
-		t.pause(ctx, passPause)
+		pace.Sleep(ctx, passPause)
 	}
 }
 
@@ -38,6 +40,6 @@ const takeoverFirst = 500 * time.Millisecond
 func (t *Target) yieldToTakeover(ctx context.Context) {
 	const poll = 10 * time.Millisecond
 	for waited := time.Duration(0); waited < takeoverFirst && !t.AllReady() && t.clientsServed() && ctx.Err() == nil; waited += poll {
-		t.pause(ctx, poll)
+		pace.Sleep(ctx, poll)
 	}
 }

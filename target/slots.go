@@ -34,10 +34,7 @@ type slotState struct {
 	// lookedIn, and nowhere else if its mountpath is lost.
 	looked   map[nameKey]struct{}
 	lookedIn *volume.Store
-	// reach is the count of copies above which the copy here is whole, as of marked.
-	reach  int
-	marked uint64  // Target.marks when reach was found; 0: not yet for this map
-	ground *ground // and on which
+
 	// received are the writes of homes being applied.
 	received []*receipt
 	// shift is set while the slot changes its mountpath, and closed then: nothing is written meanwhile. staged are bodies on
@@ -103,7 +100,7 @@ func (t *Target) refresh(s *slotState) {
 	}
 	old := s.m
 	s.placement = t.placement(m)
-	s.m, s.ranks, s.marked = m, s.placement.Groups(s.slot, ais.CopiesMax), 0
+	s.m, s.ranks = m, s.placement.Groups(s.slot, ais.CopiesMax)
 	if s.ready && !t.stayedHome(s, old) {
 		t.unready(s)
 	}
@@ -167,92 +164,4 @@ func (s *slotState) busy() bool {
 // index is the place of this target among those of the slot, CopiesMax if it is none of them. s.mu is held.
 func (t *Target) index(s *slotState) int {
 	return replica.PlaceOf(t.opt.Self)(s.ranks[len(s.ranks)-1])
-}
-
-// whole reports whether the copy here is whole for a count of copies. s.mu is held, and the slot fresh.
-func (t *Target) whole(s *slotState, copies int) bool {
-	return t.marked(s, copies) || t.alone(s, copies)
-}
-
-// marked reports whether the copy here is whole by its mark. s.mu is held, and the slot fresh.
-func (t *Target) marked(s *slotState, copies int) bool {
-	if now, g := t.marks.Load(), t.ground.Load(); s.marked != now || s.ground != g {
-		s.reach, s.marked, s.ground = t.reachOf(s.m, s.ranks, s.slot), now, g
-	}
-	return copies > s.reach
-}
-
-// alone reports whether nobody but this target has ever been in a group of the slot that counts. Then there is nobody
-// to ask, also for a copy that damage has cost its mark: what cannot be read here answers so itself, and all else is
-// as whole as it will ever be.
-func (t *Target) alone(s *slotState, copies int) bool {
-	if _, missed := t.ground.Load().missed(s.slot); missed {
-		return false // a mountpath was lost with what nobody else knows
-	}
-	if _, forgotten := t.ground.Load().forgotten(s.slot); s.m.Cut() != s.m.Settled() && (forgotten || s.m.HasForgotten()) && !t.trivial(s.m) {
-		return false // a target that the trimmed history omits may have what was lost
-	}
-	for _, m := range t.locals(s.m, s.slot, copies) {
-		if m.store.Load() == nil {
-			return false // it can say nothing at all
-		}
-	}
-	for i := range s.ranks {
-		nodes := s.ranks[i].Nodes
-		if nodes = nodes[:min(copies, len(nodes))]; len(nodes) > 1 || len(nodes) == 1 && nodes[0] != t.opt.Self {
-			return false
-		}
-	}
-	last := s.ranks[len(s.ranks)-1].Nodes
-	return len(last) > 0 && last[0] == t.opt.Self
-}
-
-// reachOf finds the count of copies above which what is here of a slot is whole: by the best of its local
-// copies.
-func (t *Target) reachOf(m *cmap.Map, ranks []cmap.Group, slot ais.Slot) int {
-	reach := ais.CopiesMax
-	for j, mount := range t.heldOn(m, slot) {
-		if st := mount.store.Load(); st != nil {
-			reach = min(reach, replica.Reach(m, ranks, t.copyOn(mount, st, slot), t.placeOf(ranks, j)))
-		}
-	}
-	return reach
-}
-
-// placeOf gives the place of local copy j among the copies of a slot. A further local copy is taken for gone
-// with any change of the group: to fill it costs no network.
-func (t *Target) placeOf(ranks []cmap.Group, j int) func(cmap.Group) int {
-	if j == 0 {
-		return replica.PlaceOf(t.opt.Self)
-	}
-	last := ranks[len(ranks)-1].Version
-	return func(g cmap.Group) int {
-		if g.Version == last {
-			return replica.PlaceOf(t.opt.Self)(g) // it gets no more than the target does; what else it does not hold its mark says
-		}
-		return ais.CopiesMax
-	}
-}
-
-// copyOn is what a mountpath durably knows of its copy of a slot, and what this process has regained of it.
-func (t *Target) copyOn(m *mount, st *volume.Store, slot ais.Slot) replica.Copy {
-	c := replica.Copy{Since: replica.Moment(t.regained.since(slot, st))}
-	if mark, ok := st.Mark(slot); ok && !t.ground.Load().outdated(m, slot, mark) {
-		c.Whole, c.Above, c.Doubt = replica.Moment(mark.Version), mark.Above, mark.Doubt
-	}
-	return c
-}
-
-// locals are the mountpaths on which this target, being in the group, holds a slot for a count of copies.
-func (t *Target) locals(m *cmap.Map, slot ais.Slot, copies int) []*mount {
-	return t.localsOn(t.ground.Load(), m, slot, copies)
-}
-
-func (t *Target) localsOn(g *ground, m *cmap.Map, slot ais.Slot, copies int) []*mount {
-	all := g.order(slot)
-	n := 1
-	for n < len(all) && t.placement(m).LocalPlace(slot, n) < copies {
-		n++
-	}
-	return all[:n]
 }

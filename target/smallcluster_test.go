@@ -165,9 +165,9 @@ func (s *smallCluster) inventory() {
 	}
 	for _, c := range s.running() {
 		shards := s.coder(c.id).arrange()
-		for _, m := range c.target.mounts() {
-			if st := m.store.Load(); st != nil {
-				s.onDisks[diskID{c.id, m.path.ID}] = s.contentOf(st, shards[m.path.ID])
+		for _, m := range c.target.disks.Disks() {
+			if st := m.Store(); st != nil {
+				s.onDisks[diskID{c.id, m.Path.ID}] = s.contentOf(st, shards[m.Path.ID])
 			}
 		}
 	}
@@ -232,9 +232,9 @@ func (s *smallCluster) destroy(node ais.NodeID, disk ais.MountpathID, with map[d
 }
 
 func (s *smallCluster) disksOf(id ais.NodeID, serving bool) (ids []ais.MountpathID) {
-	for _, m := range s.nodes[id].target.mounts() {
-		if (m.store.Load() != nil) == serving {
-			ids = append(ids, m.path.ID)
+	for _, m := range s.nodes[id].target.disks.Disks() {
+		if (m.Store() != nil) == serving {
+			ids = append(ids, m.Path.ID)
 		}
 	}
 	return ids

@@ -23,7 +23,7 @@ func TestFullDiskRecovers(t *testing.T) {
 	ctx := context.Background()
 	var names []string
 	full := map[int]bool{}
-	for i := 0; len(full) < len(r.mounts()); i++ {
+	for i := 0; len(full) < len(r.disks.Disks()); i++ {
 		name := fmt.Sprintf("o%d", i)
 		_, err := r.Put(ctx, putRequest(b, name, noise(uint64(i), size)))
 		switch {
@@ -36,7 +36,7 @@ func TestFullDiskRecovers(t *testing.T) {
 			t.Fatalf("put %d onto a disk that fills: got error %v, want kind Exhausted", i, err)
 		}
 		if i > 1000 {
-			t.Fatalf("%d bytes went onto a disk of %d, and %d of %d mountpaths are full", i*size, 96<<20, len(full), len(r.mounts()))
+			t.Fatalf("%d bytes went onto a disk of %d, and %d of %d mountpaths are full", i*size, 96<<20, len(full), len(r.disks.Disks()))
 		}
 	}
 	for i, name := range names {
@@ -52,7 +52,7 @@ func TestFullDiskRecovers(t *testing.T) {
 	// Vacuum gives the space back volume by volume.
 	patience, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
-	for i := range r.mounts() {
+	for i := range r.disks.Disks() {
 		name := r.nameOn(b, i, "after")
 		for {
 			_, err := r.Put(ctx, putRequest(b, name, noise(9, size)))

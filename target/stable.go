@@ -80,7 +80,7 @@ func (s *stables) take(n int) (l []slotClass) {
 // s.mu is held.
 func (t *Target) stableAtHome(lead *volume.Store, slot ais.Slot, copies int) ais.Stamp {
 	s := t.slots.at(slot)
-	if home, _ := s.home(); home != t.opt.Self || !s.ready || s.anew > 0 || !t.whole(s, copies) {
+	if home, _ := s.home(); home != t.opt.Self || !s.ready || s.anew > 0 || !t.disks.InSync(s.slot, copies) {
 		return ais.Stamp{}
 	}
 	v := lead.HomeStable(slot, uint8(copies))
@@ -116,7 +116,7 @@ func (t *Target) advance(slot ais.Slot, classes []int, since ais.Stamp) {
 // whole group. While something is under way it says nothing: the end of that will. s.mu is held.
 func (t *Target) wholeIsStable(s *slotState, classes []int) {
 	for _, class := range classes {
-		if !t.whole(s, class) {
+		if !t.disks.InSync(s.slot, class) {
 			continue
 		}
 		if len(s.writes) == 0 && !s.busy() {
@@ -144,12 +144,11 @@ func (t *Target) settleTaken(ctx context.Context) {
 
 // stableHere makes all that is held here of a slot stable. s.mu is held.
 func (t *Target) stableHere(s *slotState, class int) {
-	for _, mount := range t.locals(s.m, s.slot, class) {
-		// Most slots of a small store are empty: they cost no look into the index.
-		if st := mount.store.Load(); st != nil && st.SlotDigest(s.slot, uint8(class)).Count > 0 {
-			if newest, err := st.Newest(s.slot, uint8(class)); err == nil {
-				st.SetStable(s.slot, uint8(class), newest)
-			}
+	view := t.disks.View(s.slot, class)
+	// Most slots of a small store are empty: they cost no look into the index.
+	if st := view.LeadDisk(class).Store(); st != nil && st.SlotDigest(s.slot, uint8(class)).Count > 0 {
+		if newest, err := st.Newest(s.slot, uint8(class)); err == nil {
+			view.SetWatermark(s.slot, class, newest)
 		}
 	}
 }
@@ -159,7 +158,7 @@ func (t *Target) stableHere(s *slotState, class int) {
 func (t *Target) adoptWatermarks(m *cmap.Map, slot ais.Slot, from ais.NodeID, states map[int]replica.SlotState) {
 	for class, state := range states {
 		if group := m.Group(slot, class); len(group) > 0 && group[0] == from && slices.Contains(group, t.opt.Self) && slices.Contains(t.classes(), class) {
-			t.setStable(t.locals(m, slot, class), slot, state.Copies, state.Stable)
+			setStable(t.disks.Replicas(slot, class), slot, state.Copies, state.Stable)
 		}
 	}
 }
@@ -193,12 +192,10 @@ func (t *Target) runStables(ctx context.Context) {
 // tellAgain has the copies told of all slots anew, once under each map: somebody in it may have forgotten, or has
 // become whole, or has not heard it.
 func (t *Target) tellAgain(m *cmap.Map) {
-	for _, mount := range t.mounts() {
-		if st := mount.store.Load(); st != nil {
-			for _, h := range st.HeldSlots() {
-				if home, ok := m.Home(h.Slot); ok && home == t.opt.Self {
-					t.steady.moved(h.Slot, int(h.Copies))
-				}
+	for _, st := range t.disks.Stores() {
+		for _, h := range st.HeldSlots() {
+			if home, ok := m.Home(h.Slot); ok && home == t.opt.Self {
+				t.steady.moved(h.Slot, int(h.Copies))
 			}
 		}
 	}
@@ -212,8 +209,7 @@ func (t *Target) tellStables(n int) {
 		s.mu.Lock()
 		t.refresh(s)
 		tn := s.tenure(k.copies)
-		mounts := t.writeOn(s.m, k.slot, k.copies)
-		lead, err := t.leadOf(s.m, k.slot, k.copies)
+		lead, err := t.disks.Lead(k.slot, k.copies)
 		if err != nil {
 			s.mu.Unlock()
 			continue
@@ -223,7 +219,7 @@ func (t *Target) tellStables(n int) {
 		if v.IsZero() {
 			continue
 		}
-		t.setStable(mounts, k.slot, uint8(k.copies), v)
+		t.disks.View(k.slot, k.copies).SetWatermark(k.slot, k.copies, v)
 		for _, id := range tn.standing().Group() {
 			if id == t.opt.Self {
 				continue

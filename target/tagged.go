@@ -56,15 +56,13 @@ func (t *Target) HoldsArchived(b *ais.Bucket, state ais.ArchiveState) bool {
 	if err != nil {
 		return false
 	}
-	t.switching.RLock()
-	defer t.switching.RUnlock()
-	mounts, on, err := h.leads(t, t.opt.Copies(b.ID))
-	for i := 0; err == nil && i < len(mounts); i++ {
-		if st := mounts[i].store.Load(); st != nil {
-			page, err := st.List(&ais.ListRequest{Bucket: b, Versions: true, Tags: ais.ArchiveFilter(state), Limit: 1}, on[i].Has)
-			if err == nil && (len(page.Entries) > 0 || page.Truncated) {
-				return true
-			}
+	t.disks.Pin()
+	defer t.disks.Unpin()
+	leads, _ := h.leads(t, t.opt.Copies(b.ID))
+	for st, slots := range leads {
+		page, err := st.List(&ais.ListRequest{Bucket: b, Versions: true, Tags: ais.ArchiveFilter(state), Limit: 1}, slots.Has)
+		if err == nil && (len(page.Entries) > 0 || page.Truncated) {
+			return true
 		}
 	}
 	return false

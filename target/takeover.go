@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/volume"
 )
 
@@ -23,35 +24,27 @@ const (
 
 // copiesMost is the highest count of copies of any bucket, at least 1.
 func (t *Target) copiesMost() int {
-	most := 1
-	for _, c := range t.classes() {
-		most = max(most, c)
-	}
-	return most
+	return mostOf(t.classes())
 }
 
-// wholeClasses are those of some counts of copies for which this target is to hold the slot, and its copy is whole.
-// s.mu is held, and the slot fresh.
-func (t *Target) wholeClasses(s *slotState, classes []int) (whole []int) {
-	index := t.index(s)
-	for _, c := range classes {
-		if c > index && t.whole(s, c) {
-			whole = append(whole, c)
-		}
+// mostOf is the highest of some counts of copies, at least 1.
+func mostOf(classes []int) int {
+	if n := len(classes); n > 0 {
+		return classes[n-1]
 	}
-	return whole
+	return 1
+}
+
+// wholeClasses are those of some counts of copies for which the copy here is whole.
+func (t *Target) wholeClasses(slot ais.Slot, classes []int) []int {
+	return countList(uint32(t.disks.View(slot, mostOf(classes)).InSync & countSet(classes)))
 }
 
 // wholeFor reports whether the copy here is whole for those of some counts of copies for which this target is to
-// hold the slot. s.mu is held, and the slot fresh.
-func (t *Target) wholeFor(s *slotState, classes []int) bool {
-	index := t.index(s)
-	for _, c := range classes {
-		if c > index && !t.whole(s, c) {
-			return false
-		}
-	}
-	return true
+// hold the slot.
+func (t *Target) wholeFor(slot ais.Slot, classes []int) bool {
+	v := t.disks.View(slot, mostOf(classes))
+	return v.Member&countSet(classes)&^v.InSync == 0
 }
 
 // runTakeover makes this target ready to serve the slots it is the home of.
@@ -124,7 +117,7 @@ func (t *Target) unready(s *slotState) {
 	s.ready, s.looked = false, nil
 	t.untaken.mu.Lock()
 	defer t.untaken.mu.Unlock()
-	if t.untaken.slots != nil {
+	if home, _ := s.home(); t.untaken.slots != nil && home == t.opt.Self {
 		t.untaken.slots[s.slot] = struct{}{}
 	}
 	t.homedNow.Store(nil)
@@ -171,7 +164,7 @@ func (t *Target) takeOver(ctx context.Context) (left int) {
 			left++
 			// What is under way from the time before ends first.
 			if c := (&candidate{s: s, m: m, st: t.standingOf(m, s.slot, most)}); len(s.writes)+len(s.received)+s.anew == 0 && s.shift == nil && t.mayTakeOver(c.st) {
-				c.classes = t.wholeClasses(s, classes)
+				c.classes = t.wholeClasses(slot, classes)
 				if len(c.classes) == 0 && len(classes) > 0 {
 					t.makeReady(c) // it asks others before it answers
 					left--
@@ -355,7 +348,7 @@ func (t *Target) equalEverywhere(c *candidate) bool {
 		if !slices.Contains(group, t.opt.Self) {
 			continue
 		}
-		mounts := t.writeOn(c.m, c.s.slot, class)
+		mounts := t.disks.Writers(c.s.slot, class)
 		all, err := t.statesOf(c, class, mounts)
 		if err != nil {
 			return false
@@ -375,10 +368,11 @@ func (t *Target) equalEverywhere(c *candidate) bool {
 // local copies come first. For them the index is asked, which is why this is found out last.
 func (t *Target) allStable(c *candidate, class int, mounts []*mount, all []replica.SlotState) (bool, error) {
 	for i, mount := range mounts {
-		st, err := mount.serving()
+		st, err := mount.Serving()
 		if err != nil {
 			return false, err
 		}
+		all[i].Stable = t.disks.Committed(st, c.s.slot, class)
 		if all[i].Count > 0 {
 			if all[i].Newest, err = st.Newest(c.s.slot, uint8(class)); err != nil {
 				return false, err
@@ -391,7 +385,7 @@ func (t *Target) allStable(c *candidate, class int, mounts []*mount, all []repli
 // statesOf is how a slot stands on each local copy, those on mounts, without the newest stamp, and on the other copies that are whole.
 func (t *Target) statesOf(c *candidate, class int, mounts []*mount) (all []replica.SlotState, err error) {
 	for _, mount := range mounts {
-		st, err := mount.serving()
+		st, err := mount.Serving()
 		if err != nil {
 			return nil, err
 		}
@@ -439,14 +433,14 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 	if !fresh {
 		return ais.Errorf(ais.StaleMap, "a newer cluster map exists")
 	}
-	mounts := t.writeOn(c.m, c.s.slot, class)
+	mounts := t.disks.Writers(c.s.slot, class)
 	have := map[itemKey]*replica.Item{}
 	for _, mount := range mounts {
-		st, err := mount.serving()
+		st, err := mount.Serving()
 		if err != nil {
 			return err
 		}
-		if err := logAfter(st, c.s.slot, class, st.Stable(c.s.slot, uint8(class)), have); err != nil {
+		if err := logAfter(st, c.s.slot, class, t.disks.Committed(st, c.s.slot, class), have); err != nil {
 			return err
 		}
 	}
@@ -460,7 +454,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 				after = st.Stable
 			}
 		}
-		items, err := t.scanAll(ctx, id, c, class, after)
+		items, err := c.scanWhole(ctx, t, id, class, after)
 		if err != nil {
 			return err
 		}
@@ -490,21 +484,31 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 	return nil
 }
 
-// scanAll reads what a copy holds of a slot above a stamp: nothing if it is not whole, for then what it holds is left
+// scanWhole reads what a copy holds of a slot above a stamp: nothing if it is not whole, for then what it holds is left
 // to its fill.
-func (t *Target) scanAll(ctx context.Context, from ais.NodeID, c *candidate, class int, after ais.Stamp) (all []replica.Item, err error) {
-	for page := 0; ; page++ {
-		reply, err := askSource(ctx, t.opt.Peers.Scan, from, &replica.Scan{Map: c.m.Version(), Slot: c.s.slot, Copies: uint8(class), After: after, Limit: replica.ScanMax})
-		if err != nil {
-			return nil, err
-		}
-		if reply.Word.Map != c.m.Version() {
-			return nil, ais.Errorf(ais.StaleMap, "node %s uses map version %d", from, reply.Word.Map)
-		}
+func (c *candidate) scanWhole(ctx context.Context, t *Target, from ais.NodeID, class int, after ais.Stamp) ([]replica.Item, error) {
+	pages, lacks := 0, false
+	all, err := t.scanAll(ctx, from, c.m, c.s.slot, class, after, func(w *replica.Word) bool {
+		pages++
+		lacks = !w.Whole && pages == 1 && !slices.Contains(c.whole, from)
+		return w.Whole
+	})
+	if lacks {
+		return nil, nil
+	}
+	return all, err
+}
+
+// scanAll reads what a copy holds of a slot above a stamp, as long as its word is good.
+func (t *Target) scanAll(ctx context.Context, from ais.NodeID, m *cmap.Map, slot ais.Slot, class int, after ais.Stamp, good func(*replica.Word) bool) (all []replica.Item, err error) {
+	for {
+		reply, err := askSource(ctx, t.opt.Peers.Scan, from, &replica.Scan{Map: m.Version(), Slot: slot, Copies: uint8(class), After: after, Limit: replica.ScanMax})
 		switch {
-		case !reply.Word.Whole && page == 0 && !slices.Contains(c.whole, from):
-			return nil, nil
-		case !reply.Word.Whole:
+		case err != nil:
+			return nil, err
+		case reply.Word.Map != m.Version():
+			return nil, ais.Errorf(ais.StaleMap, "node %s uses map version %d", from, reply.Word.Map)
+		case !good(&reply.Word):
 			return nil, ais.Errorf(ais.Unavailable, "node %s is no longer in sync", from)
 		}
 		all = append(all, reply.Items...)
@@ -517,7 +521,7 @@ func (t *Target) scanAll(ctx context.Context, from ais.NodeID, c *candidate, cla
 
 // spread puts an item that is held here on every other copy of the group.
 func (t *Target) spread(ctx context.Context, slot ais.Slot, tn *tenure, mounts []*mount, it *replica.Item) error {
-	from, records, err := t.readRecords(ctx, mounts, it, false)
+	from, records, err := readRecords(ctx, mounts, it, false)
 	if err != nil || len(records) == 0 {
 		return err // none: something newer is here, and on its way or there
 	}
@@ -527,15 +531,15 @@ func (t *Target) spread(ctx context.Context, slot ais.Slot, tn *tenure, mounts [
 		}
 	}
 	msg := &replica.Write{Slot: slot, Copies: uint8(tn.copies()), Epoch: t.epochFor(tn.standing(), it.Bucket), Incarnation: t.clock.Epoch(), Records: records}
-	for _, m := range t.writeOn(tn.standing().Map, slot, tn.copies()) {
-		st, err := m.serving()
+	for _, m := range t.disks.Writers(slot, tn.copies()) {
+		st, err := m.Serving()
 		if err != nil {
 			return err
 		}
 		if st == from {
 			continue
 		}
-		if err := t.copyAcross(ctx, from, st, records); err != nil {
+		if err := copyAcross(ctx, from, st, records); err != nil {
 			return err
 		}
 	}
@@ -556,64 +560,25 @@ func (t *Target) spread(ctx context.Context, slot ais.Slot, tn *tenure, mounts [
 	return nil
 }
 
-// leadOf is the store on which a slot is written and read first: that of the first of its mountpaths that serves
-// and is whole, or else of the first that serves.
-func (t *Target) leadOf(m *cmap.Map, slot ais.Slot, class int) (*volume.Store, error) {
-	locals := t.locals(m, slot, class)
-	if len(locals) == 1 {
-		return locals[0].serving()
-	}
-	var some *volume.Store
-	ranks := t.placement(m).Groups(slot, ais.CopiesMax)
-	for j, mount := range locals {
-		st := mount.store.Load()
-		if st == nil {
-			continue
-		}
-		if replica.Reach(m, ranks, t.copyOn(mount, st, slot), t.placeOf(ranks, j)) < class {
-			return st, nil
-		}
-		if some == nil {
-			some = st
-		}
-	}
-	if some == nil {
-		return locals[0].serving()
-	}
-	return some, nil
-}
-
 // logAfter adds what a store holds of a slot above a stamp.
 func logAfter(st *volume.Store, slot ais.Slot, class int, after ais.Stamp, into map[itemKey]*replica.Item) error {
-	for {
-		items, more, err := st.Log(slot, uint8(class), after, replica.ScanMax)
-		if err != nil {
-			return err
-		}
+	return diskset.EachPage(st, slot, class, after, func(items []volume.Item) error {
 		for i := range items {
 			it := itemOf(&items[i])
 			if old, ok := into[keyOf(&it)]; !ok || old.Modified.Less(it.Modified) {
 				into[keyOf(&it)] = &it
 			}
 		}
-		if !more || len(items) == 0 {
-			return nil
-		}
-		after = items[len(items)-1].Modified
-	}
+		return nil
+	})
 }
 
 // copyAcross has another mountpath of this target take records, and first what they refer to.
-func (t *Target) copyAcross(ctx context.Context, from, to *volume.Store, records []replica.Record) error {
+func copyAcross(ctx context.Context, from, to *volume.Store, records []replica.Record) error {
 	if len(records) > 0 && volume.IsReference(records[0]) {
 		return to.Take(ctx, plain(records), volume.TakeOptions{})
 	}
-	missing, err := to.Missing(plain(records))
-	if err != nil {
-		return err
-	}
-	err = bringWrites(ctx, to, missing, true, func(w ais.WriteID, seq uint32) ([]byte, error) { return from.ReadExtent(ctx, w, seq, true) })
-	if err != nil {
+	if err := diskset.BringPayload(ctx, to, plain(records), true, func(w ais.WriteID, seq uint32) ([]byte, error) { return from.ReadExtent(ctx, w, seq, true) }); err != nil {
 		return err
 	}
 	done := make(chan error, 1)

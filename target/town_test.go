@@ -54,7 +54,6 @@ type town struct {
 	// Set before the first node joins:
 	mounts []string                                                      // of every target, if not nil
 	equip  func(*citizen, *Options, *transport.Mux, *transport.Endpoint) // adds to a target that starts
-	beside func(context.Context, *citizen, *Target)                      // runs as long as a target does
 	hot    int                                                           // if set, so many leading keys get most requests
 }
 

@@ -178,8 +178,8 @@ func (w *town) calm() {
 	w.settled()
 	w.await("what was given up is gone", time.Minute, func() bool {
 		for _, c := range w.living() {
-			for _, m := range c.target.mounts() {
-				if st := m.store.Load(); st == nil || st.Dropping() > 0 {
+			for _, m := range c.target.disks.Disks() {
+				if st := m.Store(); st == nil || st.Dropping() > 0 {
 					return false
 				}
 			}
@@ -211,8 +211,8 @@ func (w *town) audit() {
 	}
 	held := map[lies]map[ais.NodeID][]string{}
 	for _, c := range w.living() {
-		for i, mount := range c.target.mounts() {
-			for _, h := range mount.store.Load().HeldSlots() {
+		for i, mount := range c.target.disks.Disks() {
+			for _, h := range mount.Store().HeldSlots() {
 				if h.Digest.Count == 0 {
 					continue
 				}
@@ -253,10 +253,10 @@ func (w *town) differOnlyInTombstones(group []ais.NodeID, slot ais.Slot, copies 
 	distinct := map[string]bool{}
 	for _, id := range group {
 		t := w.nodes[id].target
-		for _, m := range t.mounts() {
-			items, _, err := m.store.Load().Log(slot, uint8(copies), ais.Stamp{}, 1000)
-			if !slices.Contains(t.locals(t.Map(), slot, copies), m) {
-				if err == nil && m.store.Load().SlotDigest(slot, uint8(copies)).Count == 0 {
+		for _, m := range t.disks.Disks() {
+			items, _, err := m.Store().Log(slot, uint8(copies), ais.Stamp{}, 1000)
+			if !slices.Contains(t.disks.Replicas(slot, copies), m) {
+				if err == nil && m.Store().SlotDigest(slot, uint8(copies)).Count == 0 {
 					continue
 				}
 				return false
@@ -279,9 +279,9 @@ func (w *town) differOnlyInTombstones(group []ais.NodeID, slot ais.Slot, copies 
 // contents is what the copies of a slot hold, for a failure.
 func (w *town) contents(group []ais.NodeID, slot ais.Slot, copies int) (text string) {
 	for _, id := range group {
-		for i, m := range w.nodes[id].target.mounts() {
-			items, _, err := m.store.Load().Log(slot, uint8(copies), ais.Stamp{}, 100)
-			text += fmt.Sprintf("\n  node %d, mountpath %d, stable %v: %v", id, i, m.store.Load().Stable(slot, uint8(copies)), err)
+		for i, m := range w.nodes[id].target.disks.Disks() {
+			items, _, err := m.Store().Log(slot, uint8(copies), ais.Stamp{}, 100)
+			text += fmt.Sprintf("\n  node %d, mountpath %d, stable %v: %v", id, i, m.Store().Stable(slot, uint8(copies)), err)
 			for _, it := range items {
 				text += fmt.Sprintf(" [kind %d %d/%s %v part %d upload %v created %v]", it.Kind, it.Bucket, it.Name, it.Modified, it.Part, it.Upload, it.Created)
 			}

@@ -29,8 +29,8 @@ func (x *nemesis) disk(later *sync.WaitGroup) {
 	target := c.target
 	x.w.mu.Unlock()
 	var serving []*mount
-	for _, m := range target.mounts() {
-		if m.path.Err() == nil && m.path.State() == mountpath.Enabled {
+	for _, m := range target.disks.Disks() {
+		if m.Path.Err() == nil && m.Path.State() == mountpath.Enabled {
 			serving = append(serving, m)
 		}
 	}
@@ -41,17 +41,17 @@ func (x *nemesis) disk(later *sync.WaitGroup) {
 	d := x.some(50*time.Millisecond, 4*townLife)
 	switch k := x.rng.IntN(10); {
 	case k < 5:
-		x.w.note("node %d: mountpath %s fails", c.id, m.path.Dir)
-		target.Fail(m.path.ID, errors.New("a fault of the town"))
-		later.Go(func() { x.w.sleep(d); x.w.enable(c, m.path.ID) })
+		x.w.note("node %d: mountpath %s fails", c.id, m.Path.Dir)
+		target.Fail(m.Path.ID, errors.New("a fault of the town"))
+		later.Go(func() { x.w.sleep(d); x.w.enable(c, m.Path.ID) })
 	case k < 8:
-		err := target.Retire(x.w.ctx, m.path.ID, false, k == 7)
-		x.w.note("node %d: mountpath %s is disabled, by force %v: %v", c.id, m.path.Dir, k == 7, err)
-		later.Go(func() { x.w.sleep(d); x.w.enable(c, m.path.ID) })
+		err := target.Retire(x.w.ctx, m.Path.ID, false, k == 7)
+		x.w.note("node %d: mountpath %s is disabled, by force %v: %v", c.id, m.Path.Dir, k == 7, err)
+		later.Go(func() { x.w.sleep(d); x.w.enable(c, m.Path.ID) })
 	default:
-		err := target.Retire(x.w.ctx, m.path.ID, true, false)
-		x.w.note("node %d: mountpath %s is detached: %v", c.id, m.path.Dir, err)
-		later.Go(func() { x.w.sleep(d); x.w.attach(c, m.path.Dir) })
+		err := target.Retire(x.w.ctx, m.Path.ID, true, false)
+		x.w.note("node %d: mountpath %s is detached: %v", c.id, m.Path.Dir, err)
+		later.Go(func() { x.w.sleep(d); x.w.attach(c, m.Path.Dir) })
 	}
 }
 
@@ -90,10 +90,10 @@ func (w *town) mendDisks() {
 			if t == nil {
 				return false
 			}
-			for _, m := range t.mounts() {
-				if s := m.path.State(); s != mountpath.Enabled || m.path.Err() != nil {
-					if err := t.Enable(context.Background(), m.path.ID, ""); err != nil {
-						w.note("node %d: %s, %s, cannot be enabled: %v", c.id, m.path.Dir, s, err)
+			for _, m := range t.disks.Disks() {
+				if s := m.Path.State(); s != mountpath.Enabled || m.Path.Err() != nil {
+					if err := t.Enable(context.Background(), m.Path.ID, ""); err != nil {
+						w.note("node %d: %s, %s, cannot be enabled: %v", c.id, m.Path.Dir, s, err)
 					}
 					return false
 				}
@@ -103,7 +103,7 @@ func (w *town) mendDisks() {
 	})
 	w.await("slots lie where they are to lie", 5*time.Minute, func() bool {
 		for _, c := range w.living() {
-			if t := c.now(); t == nil || t.ground.Load().astray().Count() > 0 || t.unborn.Load() {
+			if t := c.now(); t == nil || t.Astray() || t.disks.Unborn(t.Map()) {
 				return false
 			}
 		}
@@ -131,43 +131,12 @@ func TestWitnessRegained(t *testing.T) {
 
 // disksPicture is how the slots lie on the mountpaths, for a failure.
 func (t *Target) disksPicture() (text string) {
-	g := t.ground.Load()
-	for _, missed := range g.arrangement.Missed {
-		text += fmt.Sprintf("\n  missed on %s since map %d:", missed.Mountpath, missed.Since)
-		for _, slot := range t.scope {
-			if missed.Slots.Has(slot) {
-				text += fmt.Sprintf(" %d", slot)
-			}
-		}
-	}
-	astray := g.astray()
 	for _, slot := range t.scope {
-		if !astray.Has(slot) {
-			continue
+		v, s := t.disks.View(slot, 1), t.slots.at(slot)
+		text += fmt.Sprintf("\n  slot %d: in sync %b, outdated %b, awaited %t, ready %t, %+v", slot, v.InSync&0xe, v.Outdated, v.Awaited, s.ready, v.Position.Periods)
+		for _, d := range v.Disks {
+			text += fmt.Sprintf("\n    %+v", d)
 		}
-		s := t.slots.at(slot)
-		text += fmt.Sprintf("\n  slot %d is astray: ready %v, writes %d, received %d, anew %d, staged %d, held still %v, busy %v, lies on", slot, s.ready, len(s.writes), len(s.received), s.anew, s.staged, s.shift != nil, s.busy())
-		for _, m := range t.heldOn(t.cluster.Load(), slot) {
-			text += " " + m.path.Dir
-		}
-	}
-	for _, slot := range t.scope {
-		text += fmt.Sprintf("\n  slot %d:", slot)
-		for _, m := range g.order(slot) {
-			if st := m.store.Load(); st != nil {
-				mark, ok := st.Mark(slot)
-				text += fmt.Sprintf(" %s marked %v %+v since %d", m.path.Dir, ok, mark, st.Since(slot)&(1<<40-1))
-				for class := 1; class <= 3; class++ {
-					if d := st.SlotDigest(slot, uint8(class)); d.Count > 0 {
-						text += fmt.Sprintf(" holds %d of copies %d", d.Count, class)
-					}
-				}
-				text += ";"
-			}
-		}
-	}
-	for _, m := range g.arrangement.Missed {
-		text += fmt.Sprintf("\n  missed of %s: %d slots", g.arrangement.Path(m.Mountpath).Dir, m.Slots.Count())
 	}
 	return text + fmt.Sprintf("\n  %+v", t.Resilver())
 }

@@ -47,7 +47,7 @@ var crowdedKeys = sync.OnceValue(func() []string {
 	return keys
 })
 
-// slowJobs delays the backfill of each slot, and replaces the resilver's loop by one that pauses between its steps.
+// slowJobs delays the backfill of each slot, and each step of the resilver.
 func slowJobs(w *town, rng *rand.Rand) func() {
 	w.hot = crowdedSlots
 	equip, delay := w.equip, 100*time.Millisecond<<rng.IntN(5)
@@ -57,13 +57,7 @@ func slowJobs(w *town, rng *rand.Rand) func() {
 		}
 		filling := o.Filling
 		o.Filling = func() Filling { c.dawdle(w.ctx, delay); return filling() }
-		o.Resilvering = func() bool { return false }
-	}
-	w.beside = func(ctx context.Context, c *citizen, t *Target) {
-		for ctx.Err() == nil {
-			c.resilverSlowly(ctx, t)
-			t.pause(ctx, resilverAgain)
-		}
+		o.Resilvering = func() bool { c.dawdle(w.ctx, 3*time.Second); return true }
 	}
 	return func() {}
 }
@@ -77,34 +71,4 @@ func (c *citizen) dawdle(ctx context.Context, most time.Duration) {
 	case <-time.After(d):
 	case <-ctx.Done():
 	}
-}
-
-// resilverSlowly does the steps of resilverAll.
-func (c *citizen) resilverSlowly(ctx context.Context, t *Target) {
-	const most = 3 * time.Second
-	g := t.ground.Load()
-	if !t.begun.Load() || t.unborn.Load() || t.skipUnused(g, g.astray()) > 0 {
-		return
-	}
-	var batch []*shift
-	m, classes := t.cluster.Load(), t.classes()
-	for slot := range g.astray().All() {
-		if x := t.plan(m, g, slot, classes); x != nil {
-			batch = append(batch, x)
-		}
-	}
-	if len(batch) == 0 {
-		return
-	}
-	c.dawdle(ctx, most)
-	next := func() (x *shift) {
-		if now := t.ground.Load(); len(batch) > 0 && t.cluster.Load() == m && now.arrangement.Epoch == g.arrangement.Epoch && now.arrangement.Aim == g.arrangement.Aim {
-			x, batch = t.plan(m, now, batch[0].slot, classes), batch[1:]
-		}
-		return x
-	}
-	copied, _ := t.copyStep(ctx, next, 1<<30)
-	c.dawdle(ctx, most)
-	c.dawdle(ctx, most)
-	t.shiftTogether(ctx, copied)
 }

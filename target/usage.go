@@ -73,14 +73,13 @@ func (c *usageCount) homed() error {
 		return err
 	}
 	c.share.Missing = *h.lacking(c.t, c.q.Copies)
-	c.t.switching.RLock()
-	defer c.t.switching.RUnlock()
-	mounts, on, err := h.leads(c.t, c.q.Copies)
+	c.t.disks.Pin()
+	defer c.t.disks.Unpin()
+	leads, err := h.leads(c.t, c.q.Copies)
 	if err != nil {
 		return err
 	}
-	for i, mount := range mounts {
-		slots := on[i]
+	for st, slots := range leads {
 		if c.share.Missing.Count() > 0 {
 			slots = new(*slots)
 			for slot := range c.share.Missing.All() {
@@ -89,10 +88,6 @@ func (c *usageCount) homed() error {
 		}
 		if slots.Count() == 0 {
 			continue
-		}
-		st, err := mount.serving()
-		if err != nil {
-			return err
 		}
 		if err := c.add(st, slots, st.RunningUsage); err != nil {
 			return err
@@ -104,11 +99,11 @@ func (c *usageCount) homed() error {
 func (c *usageCount) given() error {
 	m := c.t.cluster.Load()
 	counted := c.choose(m)
-	c.t.switching.RLock()
-	defer c.t.switching.RUnlock()
+	c.t.disks.Pin()
+	defer c.t.disks.Unpin()
 	on := map[*volume.Store]*ais.SlotSet{}
 	for slot := range counted.All() {
-		st, err := c.t.leadOf(m, slot, c.q.Copies)
+		st, err := c.t.disks.Lead(slot, c.q.Copies)
 		if err != nil {
 			c.share.Missing.Add(slot)
 			continue

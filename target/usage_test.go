@@ -40,7 +40,7 @@ func usageOf(ctx context.Context, t *Target, b *ais.Bucket, source UsageSource, 
 func (w *town) auditUsage() {
 	w.t.Helper()
 	for _, c := range w.living() {
-		for i, st := range c.target.openStores() {
+		for i, st := range c.target.disks.Stores() {
 			if err := st.CheckAccount(); err != nil {
 				w.t.Errorf("node %d, store %d: %v", c.id, i, err)
 			}

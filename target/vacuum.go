@@ -10,30 +10,24 @@ import (
 // Garbage gives the volumes of each mountpath that are worth a vacuum, the most urgent first.
 func (t *Target) Garbage() map[ais.MountpathID][]volume.Garbage {
 	all := map[ais.MountpathID][]volume.Garbage{}
-	for _, m := range t.mounts() {
-		if st, err := m.serving(); err == nil {
-			all[m.path.ID] = st.Garbage()
-		}
+	for m, st := range t.disks.Serving() {
+		all[m.Path.ID] = st.Garbage()
 	}
 	return all
 }
 
 // Vacuum empties a volume, as volume.Store.Vacuum says. One whose mountpath is gone needs none.
 func (t *Target) Vacuum(ctx context.Context, at ais.MountpathID, id ais.VolumeID, walked func(bytes int64)) error {
-	for _, m := range t.mounts() {
-		if m.path.ID != at {
-			continue
-		}
-		st, err := m.serving()
-		if err != nil {
-			return err
-		}
-		err = st.Vacuum(ctx, id, walked)
-		if set, _ := id.Shard(); err != nil && id.Coded() && t.opt.SetGone != nil && t.opt.SetGone(ctx, set) {
-			st.ShardLost(id) // it can still be released if none of it is live
-			return st.Vacuum(ctx, id, walked)
-		}
+	st, err := t.disks.Store(at)
+	if ais.IsKind(err, ais.NotFound) {
+		return nil
+	} else if err != nil {
 		return err
 	}
-	return nil
+	err = st.Vacuum(ctx, id, walked)
+	if set, _ := id.Shard(); err != nil && id.Coded() && t.opt.SetGone != nil && t.opt.SetGone(ctx, set) {
+		st.ShardLost(id) // it can still be released if none of it is live
+		return st.Vacuum(ctx, id, walked)
+	}
+	return err
 }

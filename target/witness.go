@@ -3,85 +3,88 @@ package target
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/volume"
 )
 
-// ownWords reports, for each replica set in a slot's history, whether the local copies hold all that it acknowledged.
-func (t *Target) ownWords(st *replica.Standing, mounts []*mount) []bool {
-	words, g := make([]bool, len(st.Chain)), t.ground.Load()
-	missedAt, missed := g.missed(st.Slot)
-	forgottenAt, forgotten := g.forgotten(st.Slot)
-	for j, m := range mounts {
-		store := m.store.Load()
-		if store == nil {
-			continue
-		}
-		c := t.copyOn(m, store, st.Slot)
-		if j > 0 {
-			ranks := t.placement(st.Map).Groups(st.Slot, ais.CopiesMax)
-			if replica.Reach(st.Map, ranks, c, t.placeOf(ranks, j)) < st.Copies {
-				for i := range words {
-					words[i] = true
-				}
-			}
-			continue
-		}
-		reduced := c
-		reduced.Since = max(c.Since, replica.Moment(missedAt), replica.Moment(forgottenAt))
-		for i, w := range st.Words(t.opt.Self, reduced) {
-			if words[i] = w; missed {
-				words[i] = w && st.Chain[i].Version != 0 || slices.Contains(st.Chain[i].Nodes, t.opt.Self) && g.mirroredWitness(st, i, c)
-			}
-		}
-	}
-	if forgotten && !missed && allServe(mounts) {
-		return replica.Waive(words)
+// ownWords reports, for each replica set in a slot's history, whether the local disks hold all that it acknowledged.
+func ownWords(v *diskset.View, st *replica.Standing, self ais.NodeID) []bool {
+	_, words := v.Witness(st, self)
+	if v.Outdated.Has(st.Copies) {
+		return words[:len(st.Chain)] // no waiver: a salvage must wait for these records
 	}
 	return words
 }
 
-// needsNoMark reports whether this target alone has ever held a slot, and is its witness for any node that joins.
-// s.mu is held, and the slot fresh.
-func (t *Target) needsNoMark(s *slotState) bool {
-	st := t.mountsOf(s.slot)[0].store.Load()
-	return t.alone(s, ais.CopiesMax) && st != nil && st.Since(s.slot) == 0
+// inquiry is a home's search for a witness of each replica set. What its own disks claim from before they were lost
+// counts only when no live node is left to ask.
+type inquiry struct {
+	*replica.Inquiry
+	self    ais.NodeID
+	m       *cmap.Map
+	reserve []bool
 }
 
-// forgotten reports whether records of a slot are lost here for good, and up to which map.
-func (g *ground) forgotten(slot ais.Slot) (since ais.MapVersion, ok bool) {
-	for _, x := range g.arrangement.Forgotten {
-		if x.Slots.Has(slot) {
-			since, ok = max(since, x.Since), true
+func newInquiry(v *diskset.View, st *replica.Standing, self ais.NodeID) *inquiry {
+	q := &inquiry{replica.NewInquiry(st), self, st.Map, ownWords(v, st, self)}
+	firm, _ := v.Witness(st, self)
+	q.Answer(self, firm)
+	return q
+}
+
+// next returns the node to ask, or 0 if the inquiry is final or all have been asked.
+func (q *inquiry) next(asked map[ais.NodeID]bool) ais.NodeID {
+	for !q.Final() {
+		id := ais.NodeID(0)
+		if rest := slices.DeleteFunc(q.Ask(q.self), func(id ais.NodeID) bool { return asked[id] }); len(rest) > 0 {
+			id = rest[0]
 		}
+		if n, ok := q.m.Node(id); q.reserve == nil || ok && n.State != cmap.Down && n.State != cmap.Out {
+			return id
+		}
+		q.Answer(q.self, q.reserve)
+		q.reserve = nil
 	}
-	return since, ok
+	return 0
 }
 
-// clearLosses ends the accounting of lost mountpaths once a map that records the loss has settled: every replica
-// was in sync under it, so the lost disks hold nothing that is needed.
-func (t *Target) clearLosses(ctx context.Context) error {
-	due := func() bool {
-		m, a := t.cluster.Load(), t.opt.Disks.Arrangement()
-		me, ok := m.Node(t.opt.Self)
-		return ok && me.Epoch >= t.clock.Epoch() && m.Settled() == m.Version() && (len(a.Missed)+len(a.Forgotten) > 0 || a.Mirrored != 0) &&
-			len(t.ground.Load().back()) == 0 // the resilver ends those
+// serves reports whether clients may be answered from an inquiry. A salvage will not do while records move between copy
+// counts: the replica sets of another count may still have them, and only a backfill asks those.
+func (t *Target) serves(q *replica.Inquiry, copies int) bool {
+	return q.Witnessed() || q.Final() && len(t.withMixed(copies)) == 1
+}
+
+// nobodyKnows says why a slot has no witness. If a lost disk is the reason, that takes an operator.
+func nobodyKnows(v *diskset.View, self ais.NodeID, slot ais.Slot) error {
+	if v.Lost == nil {
+		return ais.Errorf(ais.Unavailable, "slot %d: no in-sync replica reachable", slot)
 	}
-	if !due() {
-		return nil
+	return ais.NounErrorf(ais.Unavailable, ais.NounLost, "the requested data was stored only on mountpath %s of node %s, which is %s: restore it ('ais storage mountpath enable'), or accept the loss ('ais cluster forget')", v.Lost.Path.Dir, self, v.Lost.Path.State())
+}
+
+// withSelf lets a home ask its own disks as it asks a neighbor.
+type withSelf struct {
+	Peers
+	t *Target
+}
+
+func (p withSelf) Fetch(ctx context.Context, to ais.NodeID, q *replica.Fetch) (*replica.Fetched, error) {
+	if to == p.t.opt.Self {
+		return p.t.Fetch(ctx, to, q)
 	}
-	t.arranging.Lock()
-	defer t.arranging.Unlock()
-	if !due() {
-		return nil
+	return p.Peers.Fetch(ctx, to, q)
+}
+
+func (p withSelf) FetchExtent(ctx context.Context, to ais.NodeID, q *replica.FetchExtent) (*replica.FetchedExtent, error) {
+	if to == p.t.opt.Self {
+		return p.t.FetchExtent(ctx, to, q)
 	}
-	if err := t.opt.Disks.Settled(ctx); err != nil {
-		return err
-	}
-	t.rearrange(t.mounts())
-	return nil
+	return p.Peers.FetchExtent(ctx, to, q)
 }
 
 // currentHere reports whether the lead store has the current version of the key, although older replica sets have no
@@ -93,8 +96,13 @@ func (l *looking) currentHere(ctx context.Context) bool {
 		return false
 	}
 	current := itemOf(&items[i])
+	for _, a := range l.answers {
+		if slices.ContainsFunc(a.held.Items, func(it replica.Item) bool { return a.from == l.t.opt.Self && current.Modified.Less(it.Modified) }) {
+			return false // another local disk has a later record
+		}
+	}
 	written := ais.MapVersion(current.Created.MapVersion())
-	for k, witness := range l.t.ownWords(l.st, l.mounts)[:len(l.st.Chain)] {
+	for k, witness := range ownWords(l.view, l.st, l.t.opt.Self)[:len(l.st.Chain)] {
 		over := k+1 < len(l.st.Chain) && l.st.Chain[k+1].Version <= written
 		if !over && !witness && len(l.st.Chain[k].Nodes) > 0 {
 			return false
@@ -105,4 +113,74 @@ func (l *looking) currentHere(ctx context.Context) bool {
 	}
 	return l.ownTenure(&current) || !l.o.lead.Stable(l.o.s.slot, current.Copies).Less(current.Modified) ||
 		l.t.writeAnew(ctx, l.o.s, l.tn, l.mounts, &current, true) == nil
+}
+
+// outdatedCheck compares the outdated records of one copy count with a witness of each slot's first replica set.
+type outdatedCheck struct {
+	t       *Target
+	m       *cmap.Map
+	class   int
+	answers map[asked]*worded
+}
+
+// checkOutdated reports whether the outdated records of all slots could be checked.
+func (t *Target) checkOutdated(ctx context.Context, m *cmap.Map, slots []ais.Slot) bool {
+	var failed atomic.Bool
+	_ = sideBySide(ctx, fillWorkers, slices.Collect(slices.Chunk(slots, fillStates)), func(ctx context.Context, part []ais.Slot) error {
+		for _, class := range t.classes() {
+			if (outdatedCheck{t: t, m: m, class: class}).run(ctx, part) != nil {
+				failed.Store(true)
+			}
+		}
+		return nil
+	})
+	return !failed.Load()
+}
+
+func (c outdatedCheck) run(ctx context.Context, candidates []ais.Slot) error {
+	slots, sets := &ais.SlotSet{}, map[asked]*ais.SlotSet{}
+	for _, slot := range candidates {
+		if !c.t.disks.View(slot, c.class).Outdated.Has(c.class) {
+			continue
+		}
+		slots.Add(slot)
+		for _, id := range c.peers(c.t.standingOf(c.m, slot, c.class)) {
+			addTo(sets, asked{id, c.class}, slot)
+		}
+	}
+	c.answers = c.t.askWords(ctx, c.m, sets)
+	return c.t.disks.Check(ctx, c.m, slots, c.class, func(slot ais.Slot) ([]volume.Item, bool, error) { return c.witness(ctx, slot) })
+}
+
+func addTo[K comparable](sets map[K]*ais.SlotSet, k K, slot ais.Slot) {
+	if sets[k] == nil {
+		sets[k] = &ais.SlotSet{}
+	}
+	sets[k].Add(slot)
+}
+
+func (c outdatedCheck) peers(st *replica.Standing) []ais.NodeID {
+	if st.Chain[0].Version == 0 {
+		return nil // no node can tell what was deleted before this generation
+	}
+	return slices.DeleteFunc(slices.Concat(st.Chain[0].Nodes, st.Group()), func(id ais.NodeID) bool { return id == c.t.opt.Self })
+}
+
+func (c outdatedCheck) witness(ctx context.Context, slot ais.Slot) (items []volume.Item, ok bool, err error) {
+	st := c.t.standingOf(c.m, slot, c.class)
+	current := func(w *replica.Word) bool { return w.Map == c.m.Version() && w.Cut == c.m.Cut() && len(w.Groups) > 0 }
+	for _, id := range c.peers(st) {
+		w, _ := c.answers[asked{id, c.class}].word(slot)
+		if current(&w) && w.Groups[0] {
+			listed, err := c.t.scanAll(ctx, id, c.m, slot, c.class, ais.Stamp{}, func(w *replica.Word) bool { return current(w) && w.Groups[0] })
+			for i := range listed {
+				items = append(items, volumeItem(&listed[i]))
+			}
+			return items, true, err
+		}
+		if waived := current(&w) && len(w.Groups) > len(st.Chain); !waived && slices.Contains(st.Chain[0].Nodes, id) {
+			err = ais.Errorf(ais.Unavailable, "slot %d has outdated records, and waits for node %s", slot, id)
+		}
+	}
+	return nil, false, err
 }

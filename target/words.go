@@ -18,7 +18,7 @@ type inquired struct {
 	slot  ais.Slot
 	class int
 	st    *replica.Standing
-	q     *replica.Inquiry // nil: the home is another node, which alone is asked
+	q     *inquiry // nil: the home is another node, which alone is asked
 }
 
 // asked is whom, and for which count of copies.
@@ -45,11 +45,7 @@ func (t *Target) sift(ctx context.Context, m *cmap.Map, slots []ais.Slot) (empty
 				to = x.q.Ask(t.opt.Self)
 			}
 			for _, id := range to {
-				k := asked{id, x.class}
-				if sets[k] == nil {
-					sets[k] = &ais.SlotSet{}
-				}
-				sets[k].Add(slot)
+				addTo(sets, asked{id, x.class}, slot)
 			}
 		}
 		open = append(open, all...)
@@ -89,28 +85,19 @@ func (t *Target) inquiries(m *cmap.Map, slot ais.Slot, classes []int) (all []inq
 	defer s.mu.Unlock()
 	t.refresh(s)
 	home, _ := s.home()
-	if s.m != m || home == 0 || t.widowed(s, classes) > 0 || home == t.opt.Self && !s.ready {
+	if s.m != m || home == 0 || t.disks.View(slot, 1).Awaited && t.disks.View(slot, 1).Unfilled(countSet(classes)) > 0 || home == t.opt.Self && !s.ready {
 		return nil, false
 	}
 	for _, class := range classes {
-		if class <= t.index(s) {
-			continue
-		}
-		mounts := t.locals(m, slot, class)
-		if home != t.opt.Self {
-			if !t.whole(s, class) {
-				all = append(all, inquired{slot, class, s.tenure(class).standing(), nil})
-			}
-			continue
-		}
-		if !t.holdsNothing(mounts, slot, class) {
+		switch v, st := t.disks.View(slot, class), s.tenure(class).standing(); {
+		case class <= t.index(s):
+		case home == t.opt.Self && !holdsNothing(t.disks.Holders(slot), slot, class):
 			return nil, false
-		}
-		if !t.whole(s, class) {
-			st := s.tenure(class).standing()
-			q := replica.NewInquiry(st)
-			q.Answer(t.opt.Self, t.ownWords(st, mounts))
-			all = append(all, inquired{slot, class, st, q})
+		case v.InSync.Has(class):
+		case home == t.opt.Self:
+			all = append(all, inquired{slot, class, st, newInquiry(v, st, home)})
+		default:
+			all = append(all, inquired{slot, class, st, nil})
 		}
 	}
 	return all, len(all) > 0
@@ -155,12 +142,8 @@ func (t *Target) askWords(ctx context.Context, m *cmap.Map, sets map[asked]*ais.
 		all.Go(func() {
 			a := &worded{words: make(map[ais.Slot]replica.Word, slots.Count())}
 			for part := range slices.Chunk(slices.Collect(slots.All()), fillStates) {
-				few := &ais.SlotSet{}
-				for _, slot := range part {
-					few.Add(slot)
-				}
 				call, cancel := context.WithTimeout(ctx, statePatience)
-				reply, err := askSource(call, t.opt.Peers.Words, k.node, &replica.Words{Map: m.Version(), Copies: uint8(k.class), Slots: few})
+				reply, err := askSource(call, t.opt.Peers.Words, k.node, &replica.Words{Map: m.Version(), Copies: uint8(k.class), Slots: setOf(part)})
 				cancel()
 				if err != nil {
 					break
@@ -186,16 +169,19 @@ func (t *Target) Words(ctx context.Context, _ ais.NodeID, q *replica.Words) (*re
 	if err := t.awaitQuestion(ctx, q.Map, q.Copies); err != nil {
 		return nil, err
 	}
-	t.switching.RLock()
-	defer t.switching.RUnlock()
+	t.disks.Pin()
+	defer t.disks.Unpin()
 	out, classes := &replica.Worded{Empty: &ais.SlotSet{}}, t.withMixed(int(q.Copies))
 	for slot := range q.Slots.All() {
 		before, _ := t.word(slot, int(q.Copies))
-		held := t.heldOn(t.cluster.Load(), slot)
-		nothing := !slices.ContainsFunc(classes, func(c int) bool { return t.incomplete(held, c) || !t.holdsNothing(held, slot, c) })
-		after, _ := t.word(slot, int(q.Copies))
+		held := t.disks.Holders(slot)
+		nothing := !slices.ContainsFunc(classes, func(c int) bool { return t.incomplete(held, c) || !holdsNothing(held, slot, c) })
+		after, view := t.word(slot, int(q.Copies))
 		if !sameWord(&before, &after) {
 			continue
+		}
+		if m := t.cluster.Load(); view.Outdated.Has(int(q.Copies)) && m.Version() == after.Map && m.Cut() == after.Cut {
+			_, after.Groups = view.Witness(t.standingOf(m, slot, int(q.Copies)), t.opt.Self) // the asker need not wait for it
 		}
 		after.Stable = before.Stable
 		if out.Words = append(out.Words, replica.SlotWord{Slot: slot, Word: after}); nothing {
@@ -207,9 +193,9 @@ func (t *Target) Words(ctx context.Context, _ ais.NodeID, q *replica.Words) (*re
 
 // holdsNothing reports whether nothing of a slot lies on mountpaths for a count of copies. One that is out of service has
 // said nothing, and its copy is no witness then.
-func (t *Target) holdsNothing(mounts []*mount, slot ais.Slot, class int) bool {
+func holdsNothing(mounts []*mount, slot ais.Slot, class int) bool {
 	return !slices.ContainsFunc(mounts, func(m *mount) bool {
-		st := m.store.Load()
+		st := m.Store()
 		if st == nil {
 			return false
 		}

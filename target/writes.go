@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/target/internal/pace"
 )
 
 // writeCount counts the writes under way in each bucket.
@@ -44,7 +45,7 @@ func (t *Target) awaitDeletion(ctx context.Context, b ais.BucketID, left time.Du
 		if err := try(b); err == nil || !ais.IsKind(err, ais.Unavailable) || left <= 0 || ctx.Err() != nil {
 			return err
 		}
-		t.pause(ctx, askAgain)
+		pace.Sleep(ctx, askAgain)
 	}
 }
 

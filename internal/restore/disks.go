@@ -38,6 +38,8 @@ type Disks struct {
 	Kept func(bucket ais.BucketID, stamped ais.MapVersion) bool
 	// Rewritten reports whether some bucket has gone below a copy count since a map.
 	Rewritten func(copies int, since ais.MapVersion) bool
+	// Rewound reports whether a disk is older than what the target has reported to the primary. That needs no peer.
+	Rewound func() bool
 	// Intact reports that the target has lost no disk since the settled map. If it is nil, that is unknown.
 	Intact func() bool
 }

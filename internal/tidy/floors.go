@@ -65,8 +65,11 @@ var Floors = []Package{
 
 	{Path: "internal/restore", Floor: 3, Says: "Detects that a node or one of its disks has gone back in time."},
 
+	{Path: "target/internal/holding", Floor: 3, Says: "Decides what a disk may claim of a slot."},
+	{Path: "target/internal/pace", Floor: 3, Says: "Makes the movement of data yield to clients."},
 	{Path: "mountpath", Floor: 3, Says: "The disks of a target: identity, health, capacity, which disk a slot lies on."},
 
+	{Path: "target/internal/diskset", Floor: 4, Says: "Owns the stores of a target."},
 	{Path: "auth", Floor: 4, Only: []int{1, 2}, Says: "Who asks: signatures, tokens, tickets."},
 	{Path: "internal/gate", Floor: 4, Siblings: []string{"auth", "front"}, Says: "The store as one identity may use it."},
 	{Path: "control", Floor: 4, Says: "The control state: buckets, keys, configuration, as versioned commands."},

@@ -36,6 +36,7 @@ func rules() map[string]func(*Tree) []Problem {
 		"length":       func(t *Tree) []Problem { return CheckLength(t, longFiles) },
 		"format":       CheckFormat,
 		"bans":         CheckBans,
+		"disks":        CheckDisks,
 		"skips":        CheckSkips,
 		"causes":       CheckCauses,
 		"state":        func(t *Tree) []Problem { return CheckState(t, sharedState) },

@@ -2,6 +2,8 @@ package target
 
 import (
 	"errors"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -9,60 +11,8 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/transport"
+	"github.com/ais/ais/volume"
 )
-
-// returnDiskDuringBackfill joins node 3 as the home, and has its first disk fail and return before anything is backfilled.
-// It returns the node and the merge of its two disks, which has copied a newer record of the slot and has not switched yet.
-func (s *script) returnDiskDuringBackfill() (*Target, *shift) {
-	s.t.Helper()
-	s.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) {
-		o.Resilvering = func() bool { return false }
-	}
-	s.fill(false)
-	s.addNode()
-	home, lost := s.nodes[3].target, s.loseFirstDisk(3)
-	s.wantAcknowledged(s.startWrite(3, s.sibling, "newer", ais.Condition{}))
-	if err := home.Enable(s.ctx, lost, ""); err != nil {
-		s.t.Fatal(err)
-	}
-	x := home.plan(home.Map(), home.ground.Load(), s.slot(s.key), home.classes())
-	if x == nil || !x.back {
-		s.t.Fatalf("got the plan %+v, want a merge", x)
-	}
-	if err := home.bringOver(s.ctx, x); err != nil {
-		s.t.Fatal(err)
-	}
-	return home, x
-}
-
-func TestReturningDiskGetsRecordsBackfilledDuringItsMerge(t *testing.T) {
-	runScript(t, 2, 2, func(s *script) {
-		home, x := s.returnDiskDuringBackfill()
-		s.awaitBackfill(3)
-		if home.shiftTogether(s.ctx, []*shift{x}) != 1 {
-			t.Fatal("the slot did not switch to the returned disk")
-		}
-		s.settleMap()
-		s.wantConverged("old", 3, 2)
-	})
-}
-
-func TestSlotIsNotMarkedWhileItSwitchesItsDisk(t *testing.T) {
-	runScript(t, 2, 2, func(s *script) {
-		home, x := s.returnDiskDuringBackfill()
-		home.turning.Lock() // as the resilver does between its last copy and the switch
-		s.fill(true)
-		s.sleep(2 * fillLater)
-		backfilled := len(s.stored(3))
-		_, marked := x.from[0].store.Load().Mark(x.slot)
-		home.turning.Unlock()
-		if backfilled == 0 || marked {
-			t.Errorf("got %d records and a mark: %v, want the record and no mark yet", backfilled, marked)
-		}
-		s.settleMap()
-		s.wantConverged("old", 3, 2)
-	})
-}
 
 // restartWithResilverSwitch restarts a node with a resilver that runs only while the switch is on, as it is at first.
 func (s *script) restartWithResilverSwitch(id ais.NodeID) (*Target, *atomic.Bool) {
@@ -73,6 +23,61 @@ func (s *script) restartWithResilverSwitch(id ais.NodeID) (*Target, *atomic.Bool
 	s.revive(id)
 	s.settleMap()
 	return s.nodes[id].target, on
+}
+
+// The slot switches to the returned disk before, or after, the backfill has put the records on the other one.
+func TestReturningDiskGetsRecordsBackfilledMeanwhile(t *testing.T) {
+	for _, switchFirst := range []bool{false, true} {
+		runScript(t, 2, 2, func(s *script) {
+			var resilvering atomic.Bool
+			s.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) {
+				o.Resilvering = resilvering.Load
+			}
+			s.fill(false)
+			s.addNode()
+			lost := s.loseFirstDisk(3)
+			s.wantAcknowledged(s.startWrite(3, s.sibling, "newer", ais.Condition{}))
+			resilvering.Store(switchFirst)
+			if err := s.nodes[3].target.Enable(s.ctx, lost, ""); err != nil {
+				t.Fatal(err)
+			}
+			s.sleep(2 * fillLater)
+			s.awaitBackfill(3)
+			resilvering.Store(true)
+			s.sleep(2 * fillLater)
+			s.settleMap()
+			if got, err := s.readAt(s.ctx, 3, s.b, s.sibling); got != "newer" || orderOf(s.nodes[3].target, s.slot(s.key))[0].Path.ID != lost {
+				t.Errorf("got %q, %v, want the newer record on the returned disk", got, err)
+			}
+			s.wantConverged("old", 3, 2)
+		})
+	}
+}
+
+// The upload leaves no trace in the digests.
+func TestReturningDiskGetsAnUploadThatWasClosedMeanwhile(t *testing.T) {
+	runScript(t, 1, 1, func(s *script) {
+		node := s.nodes[1].target
+		s.wantAcknowledged(s.startPut(1, absent))
+		lost := s.loseFirstDisk(1)
+		tx, err := orderOf(node, s.slot(s.key))[0].Store().Begin(s.ctx, s.b.ID, s.key)
+		if err != nil {
+			t.Fatal(err)
+		}
+		open, upload, err := tx.PrepareUpload(ais.Attributes{})
+		if err == nil {
+			err = errors.Join(open.Write(), open.Release(), tx.Abort(s.ctx, upload.ID))
+		}
+		tx.End()
+		if err = errors.Join(err, node.Enable(s.ctx, lost, "")); err != nil {
+			t.Fatal(err)
+		}
+		s.settleMap()
+		s.sleep(2 * fillLater)
+		if got := s.stored(1); !slices.ContainsFunc(got, func(it volume.Item) bool { return it.Upload == upload.ID }) {
+			t.Errorf("got %+v, want the closed upload", got)
+		}
+	})
 }
 
 func TestMapThatSettledBeforeALossSparesTheReturnedDisk(t *testing.T) {
@@ -102,8 +107,8 @@ func TestDisksThatFailInTurnAreAWitnessOnceBothAreBack(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		first := node.mountsOf(s.slot(s.key))[0].path.ID
-		if err := node.Retire(s.ctx, first, false, false); err != nil { // once it has given the slot up, only a mark can vouch for it
+		first := orderOf(node, s.slot(s.key))[0].Path.ID
+		if err := node.Retire(s.ctx, first, false, false); err != nil { // its claim is then that of a copy
 			t.Fatal(err)
 		}
 		s.sleep(2 * fillLater)
@@ -149,7 +154,7 @@ func TestBackfillMarksNothingAfterADiskLoss(t *testing.T) {
 		var lacking ais.SlotSet
 		lacking.Add(slot)
 		m := home.Map()
-		marks := newMarking(home, m, &lacking)
+		marks := &marking{t: home, pass: home.disks.Backfill(m, &lacking), restart: func() {}}
 		if err := home.Enable(s.ctx, first, ""); err != nil {
 			t.Fatal(err)
 		}
@@ -165,23 +170,30 @@ func TestBackfillMarksNothingAfterADiskLoss(t *testing.T) {
 	})
 }
 
-func TestMergeCopiesAnUploadThatWasClosedMeanwhile(t *testing.T) {
-	runScript(t, 2, 2, func(s *script) {
-		home, x := s.returnDiskDuringBackfill()
-		tx, err := x.from[0].store.Load().Begin(s.ctx, s.b.ID, s.key)
-		if err != nil {
-			t.Fatal(err)
+// The disk's claims are still open when its first return fails. The write is only on the disk that is lost next.
+func TestDiskThatFailsWhileItReturnsClaimsNoLaterWrite(t *testing.T) {
+	runScript(t, 2, 1, func(s *script) {
+		s.mounts = []string{"/mnt/a", "/mnt/b", "/mnt/c"}
+		s.addNode()
+		s.settleMap()
+		node := s.nodes[3]
+		dir := orderOf(node.target, s.slot(s.key))[0].Path.Dir
+		first := s.loseFirstDisk(3)
+		s.wantAcknowledged(s.startPut(3, "new"))
+		s.loseFirstDisk(3)
+		node.mem.SetHook(func(op disk.Op) error {
+			if strings.HasPrefix(op.Name, dir+"/.ais/index") {
+				return errors.New("the disk fails again")
+			}
+			return nil
+		})
+		if err := node.target.Enable(s.ctx, first, ""); err == nil {
+			t.Fatal("the store has opened")
 		}
-		open, upload, err := tx.PrepareUpload(ais.Attributes{})
-		if err == nil {
-			err = errors.Join(open.Write(), open.Release(), tx.Abort(s.ctx, upload.ID))
-		}
-		tx.End()
-		if err != nil || home.shiftTogether(s.ctx, []*shift{x}) != 1 {
-			t.Fatalf("the slot did not switch to the returned disk: %v", err)
-		}
-		if got := s.stored(3); len(got) != 1 || got[0].Upload != upload.ID {
-			t.Errorf("got %+v, want the closed upload", got)
-		}
+		s.sleep(townLife)
+		node.mem.SetHook(nil)
+		s.enable(3, first)
+		s.sleep(townLife)
+		s.wantReadRefused(3)
 	})
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/target/internal/holding"
 	"github.com/ais/ais/volume"
 )
 
@@ -43,14 +44,14 @@ func TestSecondDiskIsNoWitnessOfASetThatItsNodeHasLeft(t *testing.T) {
 	}, 3)
 }
 
-// The mark is void, as after damage that hides keys. Once node 2 has joined, node 1 could no longer replace it.
+// The claim is gone, as after damage that hides keys. Once node 2 has joined, node 1 could no longer replace it.
 func TestSoleNodeReplacesAVoidMark(t *testing.T) {
 	runScript(t, 1, 2, func(s *script) {
 		s.giveUpSecondDiskOnce()
 		s.loseFirstDisk(1)
 		var slots ais.SlotSet
 		slots.Add(s.slot(s.key))
-		if err := s.nodes[1].target.mountsOf(s.slot(s.key))[0].store.Load().SetMarks(s.ctx, volume.Mark{Version: 1, Above: ais.CopiesMax}, &slots); err != nil {
+		if err := volume.LedgerOf(orderOf(s.nodes[1].target, s.slot(s.key))[0].Store()).Write(s.ctx, holding.Claim{Current: holding.All}.Encode(), &slots); err != nil {
 			t.Fatal(err)
 		}
 		s.change((*cmap.Map).Touch)
@@ -76,10 +77,10 @@ func TestPromotedDiskVouchesForCopyCountsThatComeLater(t *testing.T) {
 	})
 }
 
-// giveUpSecondDiskOnce drains and refills the second disk of node 1. From then on only a mark can vouch for it.
+// giveUpSecondDiskOnce drains and refills the second disk of node 1. From then on its claim is that of a copy.
 func (s *script) giveUpSecondDiskOnce() {
 	node := s.nodes[1].target
-	second := node.mountsOf(s.slot(s.key))[1].path.ID
+	second := orderOf(node, s.slot(s.key))[1].Path.ID
 	if err := node.Retire(s.ctx, second, false, false); err != nil {
 		s.t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package target
+package pace
 
 import (
 	"sync"
@@ -18,25 +18,23 @@ func TestThrottleYieldsToClientsAndNeverStarves(t *testing.T) {
 		{"no clients", time.Millisecond, false, false, steps * time.Millisecond},
 		{"local clients", time.Millisecond, true, false, workers * steps * (1 + restFactor) * time.Millisecond},
 		{"clients of a source", time.Millisecond, false, true, workers * steps * (1 + restFactor) * time.Millisecond},
-		{"long steps", time.Minute, true, false, workers * steps * (time.Minute + stepRestMax)},
+		{"long steps", time.Minute, true, false, workers * steps * (time.Minute + restMax)},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			p, began := &throttle{t: &Target{}, turns: make(chan struct{}, 1)}, time.Now()
-			if forever := began.Add(24 * time.Hour); c.clients {
-				p.t.fills.served(forever)
-			} else if c.source {
-				p.sourceBusy.Store(forever.UnixNano())
+			p, began := &Throttle{clients: func() bool { return c.clients }, turns: make(chan struct{}, 1)}, time.Now()
+			if c.source {
+				p.SourceBusy(began.Add(24 * time.Hour))
 			}
 			var all sync.WaitGroup
 			for range workers {
 				all.Go(func() {
-					ctx, s := p.stepper(t.Context())
-					defer s.rest(ctx)
+					ctx, s := p.Worker(t.Context())
+					defer s.Rest(ctx)
 					for range steps {
-						if err := s.next(ctx); err != nil {
+						if err := s.Next(ctx); err != nil {
 							t.Error(err)
 						}
-						p.t.pause(ctx, c.step)
+						Sleep(ctx, c.step)
 					}
 				})
 			}

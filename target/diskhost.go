@@ -1,0 +1,165 @@
+package target
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/pace"
+	"github.com/ais/ais/volume"
+)
+
+// diskHost is what a target's disks need of it: diskset.Buckets and diskset.Slots.
+type diskHost struct{ t *Target }
+
+func (h diskHost) open(ctx context.Context) (*diskset.Set, error) {
+	t, opt := h.t, &h.t.opt
+	return diskset.Open(ctx, diskset.Options{Self: opt.Self, Paths: opt.Disks, Map: opt.Map, Clock: t.clock, Scope: t.scope, Buckets: h, Slots: h,
+		Config: opt.Volume, Logger: opt.Logger, Now: opt.Now, StoreOptions: h.storeOptions, Placement: t.placement, Throttle: h.throttle,
+		Notify: t.news.tell, Changed: t.news.next, Bereft: opt.Bereft, Vacant: opt.Vacant, Resilvering: opt.Resilvering,
+		Reborn: func(e ais.Epoch) { t.fills.lose(); opt.Reborn(e) }})
+}
+
+func (h diskHost) storeOptions(m *mount) volume.Options {
+	t := h.t
+	// A store that is made now has lost whatever came to this target before; to a new target nothing did.
+	madeAt := ais.MapVersion(0)
+	if cluster := t.cluster.Load(); t.opt.Disks.Epoch() > 1 {
+		madeAt = ais.MapVersion(replica.MomentOf(cluster.Generation(), cluster.Version()))
+	}
+	return volume.Options{
+		FS: m.Path.FS, Dir: m.Path.Data(), Cluster: t.opt.Disks.Cluster(), Target: t.opt.Disks.Target(), Mountpath: m.Path.ID,
+		Clock: t.clock, Slot: t.slotOf, Copies: func(b ais.BucketID) uint8 { return uint8(t.opt.Copies(b)) },
+		MapVersion: madeAt, Shards: t.opt.Shards, Hot: t.opt.Hot, Retains: t.retains, DeferShards: t.opt.SetGone != nil,
+		CopiesAt: func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(t.opt.copiesAt(b, v)) },
+		Logger:   t.opt.Logger, Now: func() int64 { return t.opt.Now().UnixMilli() },
+		Stores: func() int { return len(t.opt.Disks.Paths()) }, Memory: t.opt.Memory, Index: t.opt.Index,
+		Events: func(e volume.Event) {
+			if e.Kind == volume.EventCorruptRead && e.Name != "" {
+				select {
+				case t.hurts <- hurt{m, t.slotOf(e.Bucket, e.Name)}:
+				default: // hurtsMax
+				}
+			}
+			if t.opt.Events != nil {
+				t.opt.Events(m.Path.ID, e)
+			}
+		},
+	}
+}
+
+func (h diskHost) throttle() (*pace.Throttle, int) {
+	multiplier := h.t.opt.Filling().Multiplier
+	return pace.New(multiplier, len(h.t.disks.Disks()), h.t.clientsServed), multiplier
+}
+
+func (h diskHost) InUse() holding.Counts { return countSet(h.t.classes()) }
+
+func countSet(classes []int) (counts holding.Counts) {
+	for _, c := range classes {
+		counts |= 1 << c
+	}
+	return counts
+}
+
+func (h diskHost) Within(counts holding.Counts, from, to ais.MapVersion) (ids []ais.BucketID) {
+	for _, b := range h.t.opt.Buckets() {
+		if holding.Counts(h.t.opt.countsOf(b.ID, from, to))&^counts == 0 {
+			ids = append(ids, b.ID)
+		}
+	}
+	return ids
+}
+
+func (h diskHost) Rewritten(after, upTo ais.MapVersion) (counts holding.Counts) {
+	for _, history := range h.t.opt.histories() {
+		if era := history.Live(upTo)[0]; era.Done > after {
+			counts |= 1 << era.Copies
+		}
+	}
+	return counts
+}
+
+func (h diskHost) Converted(counts holding.Counts) (related holding.Counts) {
+	for id := range h.t.opt.histories() {
+		if all := holding.Counts(h.t.opt.countsOf(id, 0, ^ais.MapVersion(0))); all&counts != 0 {
+			related |= all
+		}
+	}
+	return related
+}
+
+func (h diskHost) CountOf(it *volume.Item) int {
+	if h.t.liveCounts(it.Bucket)&(1<<it.Copies) == 0 {
+		return h.t.opt.Copies(it.Bucket)
+	}
+	return int(it.Copies)
+}
+
+func (h diskHost) Incomplete(st *volume.Store, copies int) bool {
+	return st != nil && st.Incomplete(func(b ais.BucketID) bool { return copies == 0 || h.t.liveCounts(b)&(1<<copies) != 0 })
+}
+
+func (h diskHost) Interrupt(slot ais.Slot) {
+	if s := h.t.slots[slot].Load(); s != nil {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		h.t.refresh(s)
+		h.t.unready(s)
+	}
+}
+
+func (h diskHost) Watermark(lead *volume.Store, slot ais.Slot, copies int) ais.Stamp {
+	s := h.t.slots.at(slot)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	h.t.refresh(s)
+	return h.t.stableAtHome(lead, slot, copies)
+}
+
+// freezePatience is how long writers may keep a slot from switching its disks.
+const freezePatience = 100 * time.Millisecond
+
+func (h diskHost) Freeze(ctx context.Context, slots []ais.Slot) (frozen []ais.Slot, thaw func()) {
+	gate := make(chan struct{})
+	set := func(slot ais.Slot, to chan struct{}) {
+		s := h.t.slots.at(slot)
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.shift = to
+	}
+	for _, slot := range slots {
+		set(slot, gate)
+	}
+	end := time.Now().Add(freezePatience)
+	frozen = slices.DeleteFunc(slices.Clone(slots), func(slot ais.Slot) bool {
+		for !h.idle(slot) {
+			if !time.Now().Before(end) || ctx.Err() != nil {
+				set(slot, nil)
+				return true
+			}
+			pace.Sleep(ctx, time.Millisecond)
+		}
+		return false
+	})
+	return frozen, func() {
+		for _, slot := range frozen {
+			set(slot, nil)
+		}
+		close(gate)
+		h.t.news.tell()
+	}
+}
+
+func (h diskHost) idle(slot ais.Slot) bool {
+	s := h.t.slots.at(slot)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	h.t.refresh(s)
+	home, _ := s.home()
+	return (home != h.t.opt.Self || s.ready) && s.staged+len(s.writes)+len(s.received) == 0 && !s.busy()
+}

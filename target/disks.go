@@ -1,0 +1,82 @@
+package target
+
+import (
+	"context"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/volume"
+)
+
+// mount is one mountpath with its store.
+type mount = diskset.Disk
+
+// Attach takes a new directory into use. Slots move there in the background.
+func (t *Target) Attach(ctx context.Context, dir string) (ais.MountpathID, error) {
+	return t.disks.Attach(ctx, dir)
+}
+
+// Retire empties a mountpath, and then takes it out of service: for as long as it is disabled, or for good. What would be
+// lost with it is refused, unless it is to go by force: then it goes at once, as if its disk had died.
+func (t *Target) Retire(ctx context.Context, id ais.MountpathID, detach, force bool) error {
+	return t.disks.Retire(ctx, id, detach, force)
+}
+
+// Enable takes a mountpath into service again: at dir, if that is not "".
+func (t *Target) Enable(ctx context.Context, id ais.MountpathID, dir string) error {
+	return t.disks.Enable(ctx, id, dir)
+}
+
+// Forget accepts that what a lost mountpath held is gone, unless another disk or node has it.
+func (t *Target) Forget(ctx context.Context, id ais.MountpathID) error {
+	return t.disks.Forget(ctx, id)
+}
+
+// Fail takes a mountpath out of service at once, and ends all waits for it, also if its disk never answers.
+func (t *Target) Fail(id ais.MountpathID, reason error) { t.disks.Fail(id, reason) }
+
+// MountStatus is the state of one mountpath.
+type MountStatus struct {
+	Path  *mountpath.Path
+	Stats volume.Stats
+	Err   error // why it does not serve
+
+	// Leaving are the slots that are to move to other disks. Of these, Waiting need a backfill first, and Failed could
+	// not be moved.
+	Leaving, Waiting, Failed int
+	// Missed are the slots of which it held writes, when it was lost, that the node's other disks still lack.
+	Missed int
+}
+
+// Status gives the state of all mountpaths.
+func (t *Target) Status() (all []MountStatus) {
+	for _, s := range t.disks.Status() {
+		all = append(all, MountStatus(s))
+	}
+	return all
+}
+
+// Astray reports whether some slots are not on their assigned mountpaths.
+func (t *Target) Astray() bool { return len(t.disks.Arrangement().Earlier) > 0 }
+
+// ResilverStatus is how slots move among the mountpaths of this target.
+type ResilverStatus struct {
+	Epoch      ais.Epoch // of the target's life, and
+	Run        uint64    // the number of the run in it
+	Start, End time.Time // End zero: it goes on; Start zero: there was none
+	SlotsTotal int
+	SlotsDone  int
+	Objects    int64 // entries and parts copied, and the bytes of them as clients sent them
+	Bytes      int64
+
+	// Of those that have not moved: what lacks something that other targets may have moves later; what failed is tried
+	// again, and Err says why the newest did.
+	SlotsWaiting int
+	SlotsFailed  int
+	Err          string
+}
+
+// Resilver returns the status of the newest run.
+func (t *Target) Resilver() ResilverStatus { return ResilverStatus(t.disks.Resilver()) }

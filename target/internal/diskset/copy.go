@@ -1,0 +1,115 @@
+package diskset
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/target/internal/pace"
+	"github.com/ais/ais/volume"
+)
+
+// pageItems is the size of one page of a slot's log.
+const pageItems = 256
+
+// itemKey is what two items have in common if the newer replaces the older.
+type itemKey struct {
+	bucket  ais.BucketID
+	name    string
+	version ais.VersionID
+	upload  ais.WriteID
+	part    uint32
+}
+
+func keyOf(it *volume.Item) itemKey {
+	return itemKey{it.Bucket, it.Name, it.Version, it.Upload, it.Part}
+}
+
+func keepNewest(into map[itemKey]volume.Item, items []volume.Item) {
+	for _, it := range items {
+		if into[keyOf(&it)].Modified.Less(it.Modified) {
+			into[keyOf(&it)] = it
+		}
+	}
+}
+
+// EachPage calls visit with the items of a slot after a stamp, oldest first.
+func EachPage(st *volume.Store, slot ais.Slot, copies int, after ais.Stamp, visit func([]volume.Item) error) error {
+	for {
+		items, more, err := st.Log(slot, uint8(copies), after, pageItems)
+		if err != nil || len(items) == 0 {
+			return err
+		}
+		after = items[len(items)-1].Modified
+		if err := visit(items); err != nil || !more {
+			return err
+		}
+	}
+}
+
+func newestItems(slot ais.Slot, copies int, after ais.Stamp, stores ...*volume.Store) (map[itemKey]volume.Item, error) {
+	all := map[itemKey]volume.Item{}
+	for _, st := range stores {
+		if err := EachPage(st, slot, copies, after, func(items []volume.Item) error { keepNewest(all, items); return nil }); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// Alike reports whether two stores hold the same of a slot. A store that has failed is like no other.
+func Alike(a, b *volume.Store, slot ais.Slot, copies int) bool {
+	if a == b || a == nil || b == nil || !sameDigest(a, b, slot, copies) {
+		return a == b && a != nil
+	}
+	x, errA := a.Newest(slot, uint8(copies)) // an upload that was opened and closed leaves the digest as it was
+	y, errB := b.Newest(slot, uint8(copies))
+	return errA == nil && errB == nil && x == y
+}
+
+func sameDigest(a, b *volume.Store, slot ais.Slot, copies int) bool {
+	x, y := a.SlotDigest(slot, uint8(copies)), b.SlotDigest(slot, uint8(copies))
+	return x.Sum == y.Sum && x.Count == y.Count
+}
+
+// pair is the source and the destination of a copy between two disks.
+type pair struct{ from, to *volume.Store }
+
+// copySlot copies the records after a stamp that the destination lacks.
+func (p pair) copySlot(ctx context.Context, slot ais.Slot, copies int, after ais.Stamp) (gained Gain, err error) {
+	if Alike(p.from, p.to, slot, copies) {
+		return gained, nil
+	}
+	have, err := newestItems(slot, copies, after, p.to)
+	if err != nil {
+		return gained, err
+	}
+	in, w := Intake{Cold: true, New: after.IsZero() && len(have) == 0}, pace.Of(ctx)
+	err = EachPage(p.from, slot, copies, after, func(items []volume.Item) (err error) {
+		items = slices.DeleteFunc(items, func(it volume.Item) bool { return !have[keyOf(&it)].Modified.Less(it.Modified) })
+		for len(items) > 0 && err == nil {
+			err = w.Next(ctx)
+			for left := w.StepBytes(); err == nil && len(items) > 0 && left > 0; items = items[1:] {
+				var records [][]byte
+				if records, err = p.from.ReadItem(ctx, items[0], true); err == nil {
+					err = p.add(ctx, &in, &items[0], records)
+				}
+				left -= pace.ItemBytes + int(min(items[0].Size, pace.BytesIdle))
+			}
+			err = cmp.Or(err, in.Wait(ctx))
+		}
+		return err
+	})
+	return in.Gained, err
+}
+
+func (p pair) add(ctx context.Context, in *Intake, it *volume.Item, records [][]byte) error {
+	in.Count(it, records)
+	return in.Add(ctx, p.to, it.Copies, records, func(w ais.WriteID, seq uint32) ([]byte, error) {
+		if err := pace.Of(ctx).Next(ctx); err != nil {
+			return nil, err
+		}
+		return p.from.ReadExtent(ctx, w, seq, true)
+	})
+}

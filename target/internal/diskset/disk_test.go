@@ -1,0 +1,44 @@
+package diskset
+
+import (
+	"log/slog"
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/volume"
+)
+
+// A store that opened where its disk is missing would hold nothing, and say so.
+func TestNoStoreOpensWhereItsDiskIsAway(t *testing.T) {
+	mem, log := disk.NewMem(disk.Options{}), slog.New(slog.DiscardHandler)
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	must(mem.MkdirAll("/mnt/a"))
+	paths, err := mountpath.Open(t.Context(), mountpath.Options{FS: mem, Paths: []string{"/mnt/a"}, Record: "/target.json", Cluster: 1, Logger: log})
+	must(err)
+	s := &Set{opt: Options{Logger: log, Notify: func() {}, StoreOptions: func(d *Disk) volume.Options {
+		return volume.Options{FS: mem, Dir: d.Path.Data(), Cluster: 1, Target: paths.Target(), Mountpath: d.Path.ID, Logger: log,
+			Clock: volume.NewClock(paths.Target(), paths.Epoch(), 1, 1), Events: func(volume.Event) {},
+			Slot: func(ais.BucketID, string) ais.Slot { return 0 }, Copies: func(ais.BucketID) uint8 { return 1 }}
+	}}}
+	s.config.Store(new(volume.DefaultConfig()))
+	st, err := s.open(t.Context(), newDisk(paths.Paths()[0]), false)
+	must(err)
+	must(st.Close())
+	must(mem.Rename("/mnt/a", "/mnt/aside"))
+	for _, rebuild := range []bool{true, false} {
+		d := newDisk(paths.Paths()[0])
+		if _, err := s.open(t.Context(), d, rebuild); err == nil || d.Store() != nil {
+			t.Errorf("a store was opened where no disk is, rebuild %t", rebuild)
+		}
+		if names, err := mem.List("/mnt/a"); rebuild && err == nil {
+			t.Errorf("%q was made where no disk is", names)
+		}
+	}
+}

@@ -1,0 +1,90 @@
+package diskset
+
+import (
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/holding"
+)
+
+// layout is an arrangement with its disks. It never changes.
+type layout struct {
+	arrangement *mountpath.Arrangement
+	disks       []*Disk // all members
+	live        []*Disk // those that are neither lost nor disabled
+}
+
+// newLayout takes those disks that are members. One that is given later replaces an earlier one of its mountpath.
+func newLayout(a *mountpath.Arrangement, disks []*Disk, fresh *Disk) *layout {
+	l := &layout{arrangement: a}
+	for _, p := range a.Paths {
+		d := fresh
+		if d == nil || d.Path.ID != p.ID {
+			d = find(disks, p.ID)
+		}
+		if l.disks = append(l.disks, d); p.State().Readable() {
+			l.live = append(l.live, d)
+		}
+	}
+	return l
+}
+
+func find(disks []*Disk, id ais.MountpathID) *Disk {
+	if i := slices.IndexFunc(disks, func(d *Disk) bool { return d.Path.ID == id }); i >= 0 {
+		return disks[i]
+	}
+	return nil
+}
+
+// position returns the place of a disk in a slot's order.
+func position(l *mountpath.Layout, slot ais.Slot, d *Disk) int {
+	for j, at := range l.Order(slot) {
+		if l.Members[at] == d.Path.ID {
+			return j
+		}
+	}
+	return holding.Unplaced
+}
+
+// astray returns the slots that are not on the disks of the aim.
+func (l *layout) astray() *ais.SlotSet {
+	all := &ais.SlotSet{}
+	for _, e := range l.arrangement.Earlier {
+		for w := range all {
+			all[w] |= e.Slots[w]
+		}
+	}
+	return all
+}
+
+// awaited returns a disk that was lost with records of a slot and has not returned, or nil.
+func (l *layout) awaited(slot ais.Slot) *Disk {
+	for _, x := range l.arrangement.Missed {
+		if x.Slots.Has(slot) && find(l.live, x.Mountpath) == nil {
+			return find(l.disks, x.Mountpath)
+		}
+	}
+	return nil
+}
+
+// missed returns the record of a disk's loss, or nil if no slot needs the disk.
+func (l *layout) missed(id ais.MountpathID) *mountpath.Missed {
+	if i := slices.IndexFunc(l.arrangement.Missed, func(x mountpath.Missed) bool { return x.Mountpath == id }); i >= 0 {
+		return &l.arrangement.Missed[i]
+	}
+	return nil
+}
+
+// losses returns the last map under which a disk was lost with records of a slot, and the last that a restore has undone.
+func (l *layout) losses(slot ais.Slot) (lost, restored replica.Moment) {
+	for _, x := range slices.Concat(l.arrangement.Missed, l.arrangement.Forgotten) {
+		if x.Restored {
+			restored = max(restored, replica.Moment(x.Since))
+		} else if x.Slots.Has(slot) {
+			lost = max(lost, min(replica.Moment(x.Since), holding.Forever-1))
+		}
+	}
+	return lost, restored
+}

@@ -1,0 +1,273 @@
+package target
+
+import (
+	"errors"
+	"sync/atomic"
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/tolerance"
+	"github.com/ais/ais/transport"
+)
+
+// dropKey removes every record of the key from a node's first disk, as a purge does, or a disk that loses its last records.
+func (s *script) dropKey(id ais.NodeID) {
+	s.t.Helper()
+	if err := orderOf(s.nodes[id].target, s.slot(s.key))[0].Store().DropName(s.ctx, s.b.ID, s.key, s.stored(id)[0].Modified, nil); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func (s *script) enable(node ais.NodeID, id ais.MountpathID) {
+	s.t.Helper()
+	if err := s.nodes[node].target.Enable(s.ctx, id, ""); err != nil {
+		s.t.Fatal(err)
+	}
+	s.step()
+}
+
+// The stand-in has lost the newest record without a trace, so the two disks together seem to have every write.
+func TestHomeAsksAPeerBeforeItTrustsAReturnedDisk(t *testing.T) {
+	runScript(t, 3, 2, func(s *script) {
+		s.fill(false)
+		lost := s.loseFirstDisk(3)
+		s.wantAcknowledged(s.startPut(3, "new"))
+		s.dropKey(3)
+		s.enable(3, lost)
+		s.sleep(fillLater)
+		s.wantValue("new", 3)
+		s.settleMap()
+		s.wantConverged("new", 3, 2)
+	})
+}
+
+// strandOutdatedDisk leaves the only node with a disk that has missed the delete of the key, whose tombstone is purged.
+// It returns the other disk, which is lost. The sibling key is on both.
+func (s *script) strandOutdatedDisk() ais.MountpathID {
+	s.advanceWatermark()
+	_, resilvering := s.restartWithResilverSwitch(1)
+	resilvering.Store(false)
+	first := s.loseFirstDisk(1)
+	s.settleMap()
+	s.wantAcknowledged(s.startPut(1, absent))
+	s.dropKey(1)
+	s.enable(1, first)
+	second := s.loseFirstDisk(1)
+	s.sleep(2 * fillLater)
+	s.wantReadRefused(1)
+	resilvering.Store(true)
+	return second
+}
+
+func TestOutdatedDiskIsKeptAsTheLastCopy(t *testing.T) {
+	runScript(t, 1, 2, func(s *script) {
+		if err := s.nodes[1].target.Forget(s.ctx, s.strandOutdatedDisk()); err != nil {
+			t.Fatal(err)
+		}
+		s.settleMap()
+		s.wantValue("old", 1) // the delete is lost with the forgotten disk
+	})
+}
+
+func TestOutdatedDiskRevivesNothingOnceTheOtherIsBack(t *testing.T) {
+	runScript(t, 1, 2, func(s *script) {
+		s.enable(1, s.strandOutdatedDisk())
+		s.settleMap()
+		s.wantValue(absent, 1)
+		if got, err := s.readAt(s.ctx, 1, s.b, s.sibling); got != "sibling" {
+			t.Errorf("the other key reads %q, %v", got, err)
+		}
+	})
+}
+
+// The other node is a witness of the delete, but not in sync.
+func TestRestoredNodeRevivesNothingWithoutAnInSyncPeer(t *testing.T) {
+	for restored, other := range map[ais.NodeID]ais.NodeID{1: 2, 2: 1} {
+		runScript(t, 2, 2, func(s *script) {
+			node := s.nodes[restored]
+			snapshot := node.mem.Clone()
+			s.wantAcknowledged(s.startPut(2, absent))
+			s.dropKey(other)
+			s.kill(other)
+			node.crash(disk.LoseAll)
+			node.mem, node.restored = snapshot.Crash(node.rng, disk.LoseAll), true
+			s.revive(restored)
+			s.sleep(2 * townLife)
+			s.wantReadRefused(restored)
+			s.fill(false)
+			s.revive(other)
+			if got, err := s.readAt(s.ctx, 2, s.b, s.key); err == nil && got != absent {
+				t.Errorf("the deleted key reads %q", got)
+			}
+			s.settleMap()
+			s.wantConverged(absent, 2, 1)
+		})
+	}
+}
+
+// The bucket is empty, so the new second disk holds the same as the first. It could not prove that after a failure.
+func TestToleranceCountsOnlyDisksThatAreInSync(t *testing.T) {
+	runScript(t, 2, 1, func(s *script) {
+		s.mounts = []string{"/mnt/a", "/mnt/b", "/mnt/c"}
+		s.addNode()
+		s.settleMap()
+		s.fill(false)
+		s.nodes[3].target.Fail(orderOf(s.nodes[3].target, s.slot(s.key))[1].Path.ID, errors.New("the test fails it"))
+		s.sleep(townLife)
+		var slots ais.SlotSet
+		slots.Add(s.slot(s.key))
+		disks := func() int {
+			return tolerance.OfSlots(s.Newest(), []*tolerance.Report{s.nodes[3].target.Holdings()}, 4, &slots).Disks
+		}
+		if got := disks(); got != 0 {
+			t.Errorf("before the backfill the node tolerates %d disk failures, want 0", got)
+		}
+		if s.awaitBackfill(3); disks() != 1 {
+			t.Errorf("after the backfill the node tolerates %d disk failures, want 1", disks())
+		}
+	}, 4)
+}
+
+func TestDiskThatReplacesAStandInGetsItsRecords(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		s.mounts = []string{"/mnt/a", "/mnt/b", "/mnt/c"}
+		s.addNode()
+		s.settleMap()
+		s.kill(1, 2)
+		s.wantAcknowledged(s.startPut(3, "new"))
+		s.loseFirstDisk(3)
+		s.loseFirstDisk(3)
+		s.wantValue("new", 3)
+	})
+}
+
+// The resilver asks whether it may run before each of its steps, the last time just before the switch.
+func TestResilverCopiesWhatIsWrittenJustBeforeTheSwitch(t *testing.T) {
+	runScript(t, 1, 1, func(s *script) {
+		var writing atomic.Bool
+		var last atomic.Int64
+		s.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) {
+			o.Resilvering = func() bool {
+				if writing.Load() {
+					size := 100 + int(last.Load())
+					if _, err := s.nodes[1].target.Put(s.ctx, putRequest(s.b, s.sibling, content("v", size+1))); err == nil {
+						last.Add(1)
+					}
+				}
+				return true
+			}
+		}
+		s.nodes[1].crash(disk.LoseAll)
+		s.revive(1)
+		s.settleMap()
+		node := s.nodes[1].target
+		first := orderOf(node, s.slot(s.key))[0]
+		writing.Store(true)
+		if err := node.Retire(s.ctx, first.Path.ID, false, false); err != nil {
+			t.Fatal(err)
+		}
+		s.sleep(2 * fillLater)
+		o, err := node.Stat(s.ctx, s.b, s.sibling, nil)
+		if err != nil || o.Size != 100+last.Load() || first.Store() != nil {
+			t.Errorf("got %+v, %v, want the last of %d writes on the other disk", o, err, last.Load())
+		}
+	})
+}
+
+// There is no peer to ask, but the disk's claim is older than the settled map.
+func TestDiskFromBeforeTheSettledMapIsNoticed(t *testing.T) {
+	runScript(t, 1, 1, func(s *script) {
+		node := s.nodes[1]
+		snapshot := node.mem.Clone()
+		s.change((*cmap.Map).Touch)
+		s.change((*cmap.Map).Touch)
+		s.settleMap()
+		if node.target.disks.Rewound() {
+			t.Error("an intact disk counts as restored")
+		}
+		node.crash(disk.LoseAll)
+		node.mem = snapshot.Crash(node.rng, disk.LoseAll)
+		s.stall(1)
+		s.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) {
+			early, err := Open(s.ctx, *o)
+			if err != nil || !early.disks.Rewound() {
+				t.Errorf("the restore is not detected: %v", err)
+			}
+			for _, st := range early.disks.Stores() {
+				_ = st.Close()
+			}
+		}
+		node.start()
+	})
+}
+
+func TestSoleNodeRepairsADiskThatHasGoneBack(t *testing.T) {
+	runScript(t, 1, 2, func(s *script) {
+		node := s.nodes[1]
+		first := orderOf(node.target, s.slot(s.key))[0].Path.Dir
+		snapshot := node.mem.Clone()
+		s.wantAcknowledged(s.startPut(1, "new"))
+		s.advanceWatermark()
+		node.cancel() // a clean stop keeps the watermarks
+		node.life.Wait()
+		node.crash(disk.KeepAll)
+		if err := node.mem.Rename(first, first+".newer"); err != nil {
+			t.Fatal(err)
+		}
+		copyTree(t, snapshot, node.mem, first)
+		s.revive(1)
+		s.wantValue("new", 1)
+	})
+}
+
+func copyTree(t *testing.T, from, to *disk.Mem, name string) {
+	names, err := from.List(name)
+	if err == nil {
+		err = to.MkdirAll(name)
+	} else if data, e := from.ReadFile(name); e == nil {
+		err = to.WriteFileSync(name, data)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, child := range names {
+		copyTree(t, from, to, name+"/"+child)
+	}
+}
+
+func TestRestoredNodeRevivesNothingOfAnEarlierCopyCount(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		node := s.nodes[2]
+		snapshot := node.mem.Clone()
+		s.convert(s.b, 3, 0, townLife)
+		s.settleMap()
+		s.wantAcknowledged(s.startPut(2, absent))
+		for _, m := range s.nodes[1].target.disks.Holders(s.slot(s.key)) { // the tombstone is purged
+			if err := m.Store().DropName(s.ctx, s.b.ID, s.key, node.target.clock.Stamp(), nil); err != nil {
+				t.Fatal(err)
+			}
+		}
+		node.crash(disk.LoseAll)
+		node.mem, node.restored = snapshot.Crash(node.rng, disk.LoseAll), true
+		s.revive(2)
+		s.settleMap()
+		s.wantValue(absent, 2)
+	})
+}
+
+// Reads already use one copy, which is forgotten. Node 2 still has the record with two.
+func TestSalvageDuringAConversionHidesNoKey(t *testing.T) {
+	runScript(t, 3, 2, func(s *script) {
+		s.switchCopies(s.b, 1, townLife)
+		s.fill(false)
+		if err := s.nodes[3].target.Forget(s.ctx, s.loseFirstDisk(3)); err != nil {
+			t.Fatal(err)
+		}
+		s.step()
+		s.wantReadRefused(3)
+		s.awaitBackfill(3)
+		s.wantValue("old", 3)
+	})
+}
