@@ -128,6 +128,10 @@ towns: ## simulate replication with crashing disks and other faults, for the see
 small-clusters: ## every sequence of up to three faults on 1 to 4 nodes; SAMPLE (k/n) runs every n-th from the k-th
 	AIS_SAMPLE=$(or $(SAMPLE),0/1) go test -count=1 -timeout 6h -run '^TestSmallClusters$$' ./target
 
+.PHONY: enumerate
+enumerate: ## enumerate what disks claim and drop with FAULTS (1) more faults in each trace than make test
+	AIS_FAULTS=$(or $(FAULTS),1) go test -count=1 -timeout 6h -v ./target/internal/holding
+
 .PHONY: mutants
 mutants: ## mutation test: disable each replication safeguard in turn and check that a test fails
 	AIS_MUTANTS=all go test -count=1 -timeout 2h -v ./internal/mutants
