@@ -80,14 +80,14 @@ func (t *Target) repairDifferences(ctx context.Context, c *candidate, seen map[a
 
 // suspects are the slots whose copies are whole and have different digests. Digests count tombstones, which each copy drops by itself.
 func (t *Target) suspects(ctx context.Context, mounts []*mount) (found []*candidate, err error) {
-	m, most, classes := t.cluster.Load(), t.copiesMost(), t.classes()
+	m, most, classes := t.cluster.Load(), mostOf(t.classes()), t.classes()
 	var all []*candidate
 	for _, slot := range t.scope {
 		s := t.slots.at(slot)
 		s.mu.Lock()
 		t.refresh(s)
 		home, _ := s.home()
-		if s.m == m && home == t.opt.Self && s.ready && t.wholeFor(slot, classes) && slices.Contains(mounts, t.disks.View(slot, 1).LeadDisk(1)) {
+		if s.m == m && home == t.opt.Self && s.ready && t.wholeFor(slot, 0, classes) && slices.Contains(mounts, t.disks.View(slot, 1).LeadDisk(1)) {
 			all = append(all, &candidate{s: s, m: m, st: t.standingOf(m, slot, most), classes: classes})
 		}
 		s.mu.Unlock()

@@ -34,10 +34,8 @@ func (f Feed) Rows(ctx context.Context, q feed.Query) (rows feed.Rows, err error
 	}
 	rows.Cut, rows.Whole = m.Cut(), whole.AppendTo(nil)
 	var runs []feed.Run
-	for mount, st := range t.disks.Serving() {
-		run, err := st.Changes(q.Bucket, q.After, q.Limit, func(slot ais.Slot) bool {
-			return slots.Has(slot) && spoken.reads(t, slot, mount)
-		})
+	for _, st := range spoken.stores {
+		run, err := st.Changes(q.Bucket, q.After, q.Limit, func(slot ais.Slot) bool { return slots.Has(slot) && spoken.reads(t, slot, st) })
 		if err = cmp.Or(err, complete(st, q.Bucket)); err != nil {
 			return rows, err
 		}

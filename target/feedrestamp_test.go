@@ -56,14 +56,12 @@ func TestFeedWaitsForATakeoverAtTheEndOfABackfill(t *testing.T) {
 		slots.Add(slot)
 		slots.Add(slot - 1)
 		k := &marking{t: home, pass: home.disks.Backfill(home.Map(), slots), restart: func() {}}
-		k.add(s.ctx, slot, ais.Stamp{}, 0)
-		k.add(s.ctx, slot-1, ais.Stamp{}, 0)
 		earlier, syncing := home.slots.at(slot-1), make(chan struct{})
 		signal := sync.OnceFunc(func() { close(syncing) })
 		onVolumeSync(s.nodes[4], func() error { signal(); return nil })
 
 		earlier.mu.Lock() // stops the flush after the marks are written
-		s.all.Go(func() { k.flush(s.ctx) })
+		s.all.Go(func() { k.claim(s.ctx, map[ais.Slot]int{slot: 0, slot - 1: 0}, nil) })
 		for <-syncing; !home.disks.View(slot, 3).InSync.Has(3); {
 			runtime.Gosched()
 		}

@@ -13,13 +13,13 @@ import (
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/holding"
 	"github.com/ais/ais/target/internal/pace"
+	"github.com/ais/ais/volume"
 )
 
 // Rhythm of fills.
 const (
 	fillAgain   = 200 * time.Millisecond // what could not be filled is tried again
 	fillLater   = time.Second            // it is looked again whether fills are allowed
-	marksEvery  = 256                    // slots that are marked whole by one record
 	fillStates  = 512                    // slots that one question compares
 	fillBatch   = 512                    // slots filled one by one before the next bulk comparison
 	fillWorkers = 4                      // slots filled side by side, for each unit of rebalance.multiplier
@@ -44,13 +44,11 @@ func (t *Target) runFill(ctx context.Context) {
 		} else {
 			t.fills.caughtUp.Store(0)
 		}
-		if len(outdated) > 0 && t.checkOutdated(ctx, m, outdated) {
-			continue
-		}
+		checked := len(outdated) > 0 && t.checkOutdated(ctx, m, outdated)
 		how := t.opt.Filling()
 		switch {
-		case lacking < 0:
-			wait = fillAgain // the map is changing
+		case lacking < 0 || checked:
+			wait = fillAgain // the map is changing, or the slots are
 		case lacking == 0:
 			t.fills.complete(m.Version(), t.opt.Now())
 			if t.Sealed() < m.Version() || t.fills.whole() == m.Version() {
@@ -74,8 +72,8 @@ func (t *Target) runFill(ctx context.Context) {
 			t.fills.stopped(m.Version(), how, t.opt.Now())
 			wait = fillLater
 		}
-		if len(outdated) > 0 {
-			wait = max(wait, fillAgain) // a witness may answer next time
+		if len(outdated) > 0 && !checked {
+			wait = fillLater // a witness may answer next time
 		}
 		if wait == 0 {
 			select {
@@ -140,35 +138,26 @@ func (t *Target) lackingSlots(ctx context.Context, m *cmap.Map) (lacking int, du
 // fillAll fills slots under one map: those that need nothing first, then side by side.
 func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet) {
 	ctx, cancel := context.WithCancel(t.withSources(inBackground(ctx)))
-	defer cancel()
 	var watch sync.WaitGroup
 	defer watch.Wait()
-	done := make(chan struct{})
-	defer close(done)
+	defer cancel()
 	life := t.clock.Epoch()
 	watch.Go(func() { // a newer map ends the fill, and the loss of a mountpath
-		for {
-			changed := t.news.next()
-			if now := t.cluster.Load(); now.Version() != m.Version() || now.Generation() != m.Generation() || t.clock.Epoch() != life {
-				cancel()
-				return
-			}
+		defer cancel()
+		for changed := t.news.next(); ctx.Err() == nil && t.Map().Version() == m.Version() && t.Map().Generation() == m.Generation() && t.clock.Epoch() == life; {
 			select {
 			case <-changed:
-			case <-done:
-				return
+				changed = t.news.next()
+			case <-ctx.Done():
 			}
 		}
 	})
 	t.fills.begin(m.Version(), lacking.Count(), t.opt.Now())
 	t.fills.reads.backfilling.Store(true)
 	defer t.fills.reads.backfilling.Store(false)
-	marks := &marking{t: t, pass: t.disks.Backfill(m, lacking), restart: cancel}
-	defer marks.flush(ctx)
+	marks := &marking{t: t, m: m, pass: t.disks.Backfill(m, lacking), restart: cancel}
+	defer marks.flush(ctx, 1)
 	rest := t.compare(ctx, m, lacking, marks)
-	marks.flush(ctx)
-	filled := filledSlots{t: t, m: m, marks: marks}
-	defer filled.settle(ctx, 0)
 	fillOne := func(ctx context.Context, slot ais.Slot, bulk firstPages) {
 		if f := t.opt.Filling(); !f.Enabled && !trivial(m) {
 			cancel()
@@ -182,8 +171,8 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 			}
 			return // the others go on
 		}
-		filled.add(slot, above)
-		filled.settle(ctx, filledAtOnce)
+		marks.add(slot, above)
+		marks.flush(ctx, marksEvery)
 	}
 	throttle, _ := diskHost{t}.throttle()
 	rest = t.fillInBulk(ctx, m, throttle, rest, fillOne)
@@ -204,49 +193,10 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 	}
 }
 
-// filledAtOnce is how many filled slots are brought in line with the other copies at once: that takes a question to each of
-// those, however many slots it is about.
-const filledAtOnce = 256
-
-// filledSlots are slots that were filled and are yet to be brought in line with the other copies.
-type filledSlots struct {
-	t     *Target
-	m     *cmap.Map
-	marks *marking
-
-	mu    sync.Mutex
-	slots []ais.Slot
-	above []int // of each slot, as fillSlot gave it
-}
-
-func (f *filledSlots) add(slot ais.Slot, above int) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.slots, f.above = append(f.slots, slot), append(f.above, above)
-}
-
-// settle brings slots in line with the other copies, and marks them, if there are at least so many.
-func (f *filledSlots) settle(ctx context.Context, least int) {
-	f.mu.Lock()
-	slots, above := f.slots, f.above
-	if len(slots) < least {
-		f.mu.Unlock()
-		return
-	}
-	f.slots, f.above = nil, nil
-	f.mu.Unlock()
-	done := f.t.alike(ctx, f.m, slots, above)
-	for i, slot := range slots {
-		if since, ok := done[slot]; ok {
-			f.marks.add(ctx, slot, since, above[i])
-		}
-	}
-}
-
 // compare finds the slots for which there is nothing to fetch: nobody else held them, or a whole copy holds the
 // same. The others it gives back.
 func (t *Target) compare(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet, marks *marking) (rest []ais.Slot) {
-	most, classes := t.copiesMost(), t.classes()
+	most, classes := mostOf(t.classes()), t.classes()
 	byNode := map[ais.NodeID]*ais.SlotSet{}
 	same := &ais.SlotSet{}
 	pass := slotPass{t: t}
@@ -267,15 +217,12 @@ func (t *Target) compare(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet,
 		t.compareWith(ctx, m, id, slots, same)
 	}
 	empty, rest := t.sift(ctx, m, slices.DeleteFunc(slices.Collect(lacking.All()), same.Has))
+	marks.flush(ctx, 1)
 	for part := range slices.Chunk(slices.AppendSeq(empty, same.All()), statesAtOnce) {
-		done := t.alike(ctx, m, part, nil)
 		for _, slot := range part {
-			if since, ok := done[slot]; ok {
-				marks.add(ctx, slot, since, 0)
-			} else {
-				rest = append(rest, slot)
-			}
+			marks.add(slot, 0)
 		}
+		rest = append(rest, marks.flush(ctx, 1)...)
 	}
 	slices.Sort(rest)
 	return rest
@@ -293,9 +240,8 @@ func (t *Target) knowsAll(m *cmap.Map, slot ais.Slot, class int, agree bool) boo
 	if st.Home() != t.opt.Self || lead == nil || q.next(nil) != 0 || !q.Final() || t.needsNewStamps(lead, slot, class) {
 		return false
 	}
-	return !agree || !slices.ContainsFunc(slices.Concat(v.Readers(class), t.disks.Replicas(slot, class)), func(m *mount) bool {
-		return !diskset.Alike(lead, m.Store(), slot, class)
-	})
+	return !agree || !slices.ContainsFunc(v.Readers(class), func(st *volume.Store) bool { return !diskset.Alike(lead, st, slot, class) }) &&
+		!slices.ContainsFunc(t.disks.Replicas(slot, class), func(m *mount) bool { return !diskset.Alike(lead, m.Store(), slot, class) })
 }
 
 func setOf(slots []ais.Slot) *ais.SlotSet {

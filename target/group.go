@@ -113,15 +113,10 @@ func (t *Target) mayWrite(s *slotState, b *ais.Bucket) error {
 	copies := t.opt.Copies(b.ID)
 	tn := s.tenure(copies)
 	have := len(tn.standing().Group()) - 1 + len(t.disks.Replicas(s.slot, copies))
-	if want := minCopies(b, copies); have < want && have < possible(s, copies) {
+	if want := minCopies(b, copies); have < want && have < min(copies, len(s.m.Members())) {
 		return ais.Errorf(ais.Unavailable, "slot %d has %d reachable replicas, but bucket %s requires %d for a write", s.slot, have, b.Name, want)
 	}
 	return nil
-}
-
-// possible is how many copies the members of the map could hold at most.
-func possible(s *slotState, copies int) int {
-	return min(copies, len(s.m.Members()))
 }
 
 // minCopies is how many copies must be there for a write.
@@ -457,7 +452,7 @@ func (w *write) answered(ctx context.Context, a ack) error {
 	w.wait[a.from] = min(max(2*w.wait[a.from], resendFirst), resendLongest)
 	w.again[a.from] = time.Now().Add(w.wait[a.from])
 	if ais.IsKind(a.err, ais.Exhausted) {
-		w.t.full.note(a.from.node)
+		w.t.full.note(a.from.node, time.Now())
 		if !w.full.Swap(true) {
 			return a.err
 		}

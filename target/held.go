@@ -5,6 +5,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
@@ -243,7 +244,7 @@ func (h *Held) read(ctx context.Context, v *ais.VersionID, use func([]byte)) err
 // not after the next Hold of the key has succeeded.
 func (h *Held) Put(ctx context.Context, number uint64, content []byte) error {
 	// Each further write would stay unfinished and block its key, and too many of them block their slots.
-	if h.t.full.among(h.o.tn.standing().Group()) {
+	if full := func(id ais.NodeID) bool { return h.t.full.silentFor(id, time.Now()) <= fullFor }; full(0) || slices.ContainsFunc(h.o.tn.standing().Group(), full) {
 		return ais.Errorf(ais.Exhausted, "a replica of slot %d is full", h.o.s.slot)
 	}
 	p, err := h.o.tx.PrepareVersion(layerVersion(number), content, h.t.opt.Now().UnixMilli())

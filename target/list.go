@@ -17,7 +17,6 @@ import (
 type homed struct {
 	m       *cmap.Map
 	version uint64 // of the disks
-	ready   bool
 	all     ais.SlotSet
 	mu      sync.Mutex
 	on      map[int]leading      // by count of copies
@@ -38,10 +37,10 @@ func (t *Target) homes(version ais.MapVersion) (*homed, error) {
 		return nil, ais.Errorf(ais.StaleMap, "the listing uses map version %d, but this target uses %d", version, m.Version())
 	}
 	disks := t.disks.Version()
-	if h := t.homedNow.Load(); h != nil && h.m == m && h.version == disks && h.ready {
+	if h := t.homedNow.Load(); h != nil && h.m == m && h.version == disks {
 		return h, nil
 	}
-	h := &homed{m: m, version: disks, ready: true, lacks: map[int]*ais.SlotSet{}, on: map[int]leading{}, said: map[int][]rawReply{}}
+	h := &homed{m: m, version: disks, lacks: map[int]*ais.SlotSet{}, on: map[int]leading{}, said: map[int][]rawReply{}}
 	for _, slot := range t.scope {
 		if home, ok := m.Home(slot); !ok || home != t.opt.Self {
 			continue
@@ -447,7 +446,7 @@ func (t *Target) speaksFor(m *cmap.Map, copies int) *spoken {
 }
 
 // reads reports whether the words of a slot may rest on a mountpath. They may be older than the slot's view.
-func (k *spoken) reads(t *Target, slot ais.Slot, on *mount) bool {
+func (k *spoken) reads(t *Target, slot ais.Slot, on *volume.Store) bool {
 	return t.disks.Version() != k.version || slices.Contains(t.disks.View(slot, k.copies).Readers(k.copies), on)
 }
 
@@ -492,11 +491,11 @@ func (t *Target) ListRaw(ctx context.Context, _ ais.NodeID, q *replica.ListRaw) 
 	spoken := t.speaksFor(m, t.opt.Copies(q.Bucket))
 	out.Words = spoken.of(t, q.Slots, out.Whole)
 	bound := listBound{}
-	for mount, st := range t.disks.Serving() {
+	for _, st := range spoken.stores {
 		if err := complete(st, q.Bucket); err != nil {
 			return nil, err
 		}
-		keep := func(slot ais.Slot) bool { return q.Slots.Has(slot) && spoken.reads(t, slot, mount) }
+		keep := func(slot ais.Slot) bool { return q.Slots.Has(slot) && spoken.reads(t, slot, st) }
 		entries, next, more, err := st.ListRaw(volume.RawListRequest{Bucket: q.Bucket, Prefix: q.Prefix, After: q.After, Versions: q.Versions,
 			Uploads: q.Uploads, Limit: q.Limit, Keep: keep, Tags: q.Tags})
 		if err != nil {

@@ -231,7 +231,7 @@ func (l *looking) leadItems() (map[itemKey]*replica.Item, error) {
 func (l *looking) ask(ctx context.Context) error {
 	self, question := l.t.opt.Self, &replica.Look{Map: l.st.Map.Version(), Slot: l.o.s.slot, Copies: uint8(l.o.copies), Bucket: l.o.bucket.ID, Name: l.o.name}
 	l.whole = -1
-	if slices.ContainsFunc(l.view.Readers(l.o.copies), func(m *mount) bool { return m.Store() != l.o.lead }) {
+	if slices.ContainsFunc(l.view.Readers(l.o.copies), func(st *volume.Store) bool { return st != l.o.lead }) {
 		held, err := l.t.heldHere(question)
 		if err == nil && !slices.Equal(held.Word.Groups, ownWords(l.view, l.st, self)) {
 			err = ais.Errorf(ais.Unavailable, "slot %d is changing", l.o.s.slot)
@@ -260,7 +260,6 @@ func (l *looking) ask(ctx context.Context) error {
 		held, err := l.t.opt.Peers.Look(call, next, question)
 		cancel()
 		if err == nil && (held.Word.Map != l.st.Map.Version() || held.Word.Cut != l.st.Map.Cut()) {
-			l.t.opt.Behind(held.Word.Map)
 			return ais.Errorf(ais.Unavailable, "node %s uses map version %d", next, held.Word.Map)
 		}
 		if err != nil {
@@ -326,7 +325,7 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 	}
 	leave := l.o.brief || l.o.newest && len(best) == 1 && l.t.fills.reads.note(l.o.name)
 	// Parts come last: a store lists them only with their upload, so a later look would fetch them again.
-	for _, k := range slices.SortedFunc(maps.Keys(best), func(a, b itemKey) int { return cmp.Compare(a.part, b.part) }) {
+	for _, k := range slices.SortedFunc(maps.Keys(best), func(a, b itemKey) int { return cmp.Compare(a.Part, b.Part) }) {
 		b, sure := best[k], stable[k]
 		if b.from != 0 && l.o.brief && b.item.Kind == replica.ItemPart {
 			l.partial = true
@@ -524,7 +523,7 @@ func (l *looking) found(ctx context.Context) (*finding, error) {
 		if len(reply.Records) != 1 || len(reply.Records[0]) == 0 {
 			return nil, ais.Errorf(ais.Unavailable, "the object has moved on node %s", r.from)
 		}
-		object, err := objectOf(reply.Records[0][0])
+		object, err := volume.RecordObject(reply.Records[0][0])
 		if err != nil {
 			return nil, err
 		}
@@ -593,6 +592,3 @@ func (f *finding) open(_ context.Context, t *Target, v *ais.VersionID) (ais.Obje
 	object.Latest = i == 0
 	return newRemoteReader(t, f.from, f.o.s.slot, &object, row.record)
 }
-
-// objectOf is the object of a record.
-func objectOf(r replica.Record) (*ais.Object, error) { return volume.RecordObject(r) }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
@@ -26,7 +27,8 @@ func (t *Target) incomplete(mounts []*mount, copies int) bool {
 
 // runLostShards completes recoveries that met unreadable shards. After a restore it also replaces the records that
 // point into coded sets which the cluster has freed since the snapshot.
-func (t *Target) runLostShards(ctx context.Context, restored bool) {
+func (t *Target) runLostShards(ctx context.Context) {
+	restored := slices.ContainsFunc(t.opt.Disks.Arrangement().Forgotten, func(x mountpath.Missed) bool { return x.Restored })
 	for t.opt.SetGone != nil && ctx.Err() == nil {
 		if t.incomplete(t.disks.Disks(), 0) {
 			for _, st := range t.disks.Stores() {

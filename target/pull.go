@@ -64,7 +64,7 @@ func adopt(ctx context.Context, in *diskset.Intake, items []replica.Item, record
 		it, rs := volumeItem(&items[i]), plain(records[i])
 		for _, m := range to {
 			st, err := m.Serving()
-			if in.Fail(err); err != nil || in.Add(ctx, st, it.Copies, rs, read) != nil {
+			if in.Fail(err); err != nil || !in.Add(ctx, st, it.Copies, rs, read) {
 				return
 			}
 		}
@@ -106,17 +106,10 @@ func volumeItem(i *replica.Item) volume.Item {
 		Upload: i.Upload, Part: i.Part, Modified: i.Modified, Created: i.Created, Size: i.Size, Hash: i.Hash}
 }
 
-// itemKey is what two items must have in common for the newer to take the place of the older.
-type itemKey struct {
-	bucket  ais.BucketID
-	name    string
-	version ais.VersionID
-	upload  ais.WriteID
-	part    uint32
-}
+type itemKey = diskset.ItemKey
 
 func keyOf(i *replica.Item) itemKey {
-	return itemKey{i.Bucket, i.Name, i.Version, i.Upload, i.Part}
+	return itemKey{Bucket: i.Bucket, Name: i.Name, Version: i.Version, Upload: i.Upload, Part: i.Part}
 }
 
 // readRecords reads the records of an item held here; none if something newer has taken its place. With references set,

@@ -85,7 +85,6 @@ func (t *Target) mayReceive(s *slotState, from ais.NodeID, w *replica.Write) err
 	node, ok := s.m.Node(from)
 	switch {
 	case w.Epoch > s.m.Version() || ok && w.Incarnation > node.Epoch:
-		t.opt.Behind(w.Epoch)
 		return ais.NounErrorf(ais.Unavailable, nounMap, "this target has not received map version %d yet", w.Epoch)
 	case w.Epoch < tn.first:
 		return ais.Errorf(ais.StaleMap, "write from epoch %d rejected: slot %d is in epoch %d", w.Epoch, s.slot, tn.standing().Epoch())
@@ -95,7 +94,7 @@ func (t *Target) mayReceive(s *slotState, from ais.NodeID, w *replica.Write) err
 		return ais.Errorf(ais.StaleMap, "this target is not a replica of slot %d", s.slot)
 	case !w.HandedOn && tn.standing().Home() != from:
 		return ais.Errorf(ais.StaleMap, "node %s is not the home of slot %d", from, s.slot)
-	case w.HandedOn && tn.standing().Home() == t.opt.Self && (s.ready || t.mayTakeOver(t.standingOf(s.m, s.slot, t.copiesMost()))):
+	case w.HandedOn && tn.standing().Home() == t.opt.Self && (s.ready || t.mayTakeOver(t.standingOf(s.m, s.slot, mostOf(t.classes())))):
 		return ais.Errorf(ais.StaleMap, "this target already serves slot %d", s.slot)
 	}
 	return nil
@@ -149,9 +148,7 @@ func (t *Target) awaitMap(ctx context.Context, v ais.MapVersion) error {
 		if t.Sealed() >= v {
 			return nil
 		}
-		if t.cluster.Load().Version() < v {
-			t.opt.Behind(v)
-		}
+
 		select {
 		case <-changed:
 		case <-ctx.Done():
@@ -189,8 +186,8 @@ func (t *Target) word(slot ais.Slot, copies int) (replica.Word, *diskset.View) {
 	home, _ := s.home()
 	w.Home = home == t.opt.Self && s.ready
 	w.Whole = view.InSync.Has(copies) && t.index(s) < copies
-	for _, m := range view.Readers(copies) {
-		if st := m.Store(); st != nil && w.Stable.Less(st.Stable(slot, uint8(copies))) {
+	for _, st := range view.Readers(copies) {
+		if w.Stable.Less(st.Stable(slot, uint8(copies))) {
 			w.Stable = st.Stable(slot, uint8(copies))
 		}
 	}
@@ -219,11 +216,7 @@ func (t *Target) heldHere(q *replica.Look) (*replica.Held, error) {
 	for range 3 {
 		before, view := t.word(q.Slot, int(q.Copies))
 		var lists [][]replica.Item
-		for _, m := range view.Readers(int(q.Copies)) {
-			st := m.Store()
-			if st == nil {
-				continue
-			}
+		for _, st := range view.Readers(int(q.Copies)) {
 			items, err := st.NameItems(q.Bucket, q.Name)
 			if err = cmp.Or(err, complete(st, q.Bucket)); err != nil {
 				return nil, err
@@ -267,20 +260,14 @@ func (t *Target) scanPage(q *replica.Scan) (*replica.Scanned, error) {
 	out := &replica.Scanned{}
 	var all []replica.Item
 	var upTo ais.Stamp
-	for _, m := range view.Readers(int(q.Copies)) {
-		st := m.Store()
-		if st == nil {
-			continue
-		}
+	for _, st := range view.Readers(int(q.Copies)) {
 		items, more, err := st.Log(q.Slot, q.Copies, q.After, limit)
 		if err != nil {
 			return nil, err
 		}
-		if more && len(items) > 0 {
-			out.More = true
-		}
 		all = append(all, itemsOf(items)...)
 		if more && len(items) > 0 { // of what comes later this mountpath has said nothing
+			out.More = true
 			if end := items[len(items)-1].Modified; upTo.IsZero() || end.Less(upTo) {
 				upTo = end
 			}
@@ -387,7 +374,8 @@ func (t *Target) States(ctx context.Context, from ais.NodeID, q *replica.States)
 			s.mu.Unlock()
 			return nil, ais.Errorf(ais.Unavailable, "a newer cluster map exists")
 		}
-		whole := t.wholeFor(slot, classes)
+		place := t.index(s)
+		whole := t.wholeFor(slot, place, classes)
 		var ends []chan struct{}
 		node, _ := m.Node(from)
 		for _, r := range s.received {
@@ -404,7 +392,7 @@ func (t *Target) States(ctx context.Context, from ais.NodeID, q *replica.States)
 				return nil, ais.Errorf(ais.Canceled, "%w", ctx.Err())
 			}
 		}
-		if read := t.addStates(out, slot); !whole || !read || !t.wholeFor(slot, classes) || t.incomplete(t.disks.Holders(slot), 0) {
+		if read := t.addStates(out, slot); !whole || !read || !t.wholeFor(slot, place, classes) || t.incomplete(t.disks.Holders(slot), 0) {
 			out.Lacking.Add(slot)
 		}
 	}

@@ -163,8 +163,7 @@ func TestBackfillMarksNothingAfterADiskLoss(t *testing.T) {
 		if err != nil || s.loseFirstDisk(3) != first {
 			t.Fatalf("the slot was not filled on the returned disk: %v", err)
 		}
-		marks.add(s.ctx, slot, ais.Stamp{}, above)
-		marks.flush(s.ctx)
+		marks.claim(s.ctx, map[ais.Slot]int{slot: above}, nil)
 		s.step()
 		s.wantValue("old", 3)
 	})

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/bufpool"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
@@ -55,9 +56,9 @@ func (t *Target) ScanSlots(ctx context.Context, _ ais.NodeID, q *replica.ScanSlo
 		}
 	}
 	version, now := t.cluster.Load().Version(), t.opt.Now()
-	buffer := t.stepBuffers.Get()
-	out.Release = func() { t.stepBuffers.Put(buffer) }
-	room := buffer[:]
+	buffer := bufpool.Get(pace.BytesRoom)
+	out.Release = func() { bufpool.Put(buffer) }
+	room := buffer
 	for st, r := range reads {
 		var all [][][]byte
 		all, room = st.ReadItems(ctx, r.items, room)

@@ -70,7 +70,7 @@ func (t *Target) surveySlots() (*cmap.Map, []tolerance.Replicas) {
 				disks = string(redundancyOf(key.view, st, t.opt.Self))
 				known[key] = disks
 			}
-			if disks != "" && !t.incomplete(key.view.Readers(class), class) {
+			if disks != "" && !t.incomplete(t.disks.Replicas(slot, class), class) {
 				addTo(byDisks, disks, slot)
 			}
 		}

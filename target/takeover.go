@@ -2,6 +2,7 @@ package target
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -11,6 +12,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/internal/holding"
 	"github.com/ais/ais/volume"
 )
 
@@ -22,11 +24,6 @@ const (
 	statePatience = 3 * time.Second
 )
 
-// copiesMost is the highest count of copies of any bucket, at least 1.
-func (t *Target) copiesMost() int {
-	return mostOf(t.classes())
-}
-
 // mostOf is the highest of some counts of copies, at least 1.
 func mostOf(classes []int) int {
 	if n := len(classes); n > 0 {
@@ -35,16 +32,9 @@ func mostOf(classes []int) int {
 	return 1
 }
 
-// wholeClasses are those of some counts of copies for which the copy here is whole.
-func (t *Target) wholeClasses(slot ais.Slot, classes []int) []int {
-	return countList(uint32(t.disks.View(slot, mostOf(classes)).InSync & countSet(classes)))
-}
-
-// wholeFor reports whether the copy here is whole for those of some counts of copies for which this target is to
-// hold the slot.
-func (t *Target) wholeFor(slot ais.Slot, classes []int) bool {
-	v := t.disks.View(slot, mostOf(classes))
-	return v.Member&countSet(classes)&^v.InSync == 0
+// wholeFor reports whether the copy here is whole for those of some counts of copies that include a place.
+func (t *Target) wholeFor(slot ais.Slot, place int, classes []int) bool {
+	return holding.Above(place)&countSet(classes)&^t.disks.View(slot, mostOf(classes)).InSync == 0
 }
 
 // runTakeover makes this target ready to serve the slots it is the home of.
@@ -143,7 +133,7 @@ type candidate struct {
 // takeOver takes over what can be taken over now, and returns how many slots are left.
 func (t *Target) takeOver(ctx context.Context) (left int) {
 	m := t.cluster.Load()
-	most, classes := t.copiesMost(), t.classes()
+	most, classes := mostOf(t.classes()), t.classes()
 	if me, ok := m.Node(t.opt.Self); !ok || me.Epoch != t.clock.Epoch() || t.Sealed() < m.Version() {
 		// What began under older maps may yet change what is here; and others refuse what the process before this
 		// one has sent only once the map says that there is a new one.
@@ -164,7 +154,7 @@ func (t *Target) takeOver(ctx context.Context) (left int) {
 			left++
 			// What is under way from the time before ends first.
 			if c := (&candidate{s: s, m: m, st: t.standingOf(m, s.slot, most)}); len(s.writes)+len(s.received)+s.anew == 0 && s.shift == nil && t.mayTakeOver(c.st) {
-				c.classes = t.wholeClasses(slot, classes)
+				c.classes = countList(uint32(t.disks.View(slot, most).InSync & countSet(classes)))
 				if len(c.classes) == 0 && len(classes) > 0 {
 					t.makeReady(c) // it asks others before it answers
 					left--
@@ -285,14 +275,14 @@ func (t *Target) settleCandidates(ctx context.Context, all []*candidate) (n int)
 
 // alike brings slots that this target has just filled, as their home, in line with all other copies: what another whole
 // copy holds and is not known to be on every one comes here, and goes to all. It gives the slots of which that is done,
-// with the tenures in which it was: of what is not served yet, none, for then the takeover does it. If above is set,
-// each slot was filled only for the counts of copies above its element.
-func (t *Target) alike(ctx context.Context, m *cmap.Map, slots []ais.Slot, above []int) map[ais.Slot]ais.Stamp {
+// with the tenures in which it was: of what is not served yet, none, for then the takeover does it. Each slot
+// was filled only for the counts of copies above its number.
+func (t *Target) alike(ctx context.Context, m *cmap.Map, filled map[ais.Slot]int) map[ais.Slot]ais.Stamp {
 	done := map[ais.Slot]ais.Stamp{}
-	most, classes := t.copiesMost(), t.classes()
+	most, classes := mostOf(t.classes()), t.classes()
 	since := map[*candidate]ais.Stamp{}
 	var all []*candidate
-	for i, slot := range slots {
+	for _, slot := range slices.Sorted(maps.Keys(filled)) {
 		s := t.slots.at(slot)
 		s.mu.Lock()
 		t.refresh(s)
@@ -302,7 +292,7 @@ func (t *Target) alike(ctx context.Context, m *cmap.Map, slots []ais.Slot, above
 			done[slot] = ais.Stamp{}
 		default:
 			c := &candidate{s: s, m: m, st: t.standingOf(m, slot, most), classes: classes}
-			for above != nil && len(c.classes) > 0 && c.classes[0] <= above[i] {
+			for len(c.classes) > 0 && c.classes[0] <= filled[slot] {
 				c.classes = c.classes[1:]
 			}
 			l := looking{t: t, since: s.since}
@@ -562,26 +552,19 @@ func (t *Target) spread(ctx context.Context, slot ais.Slot, tn *tenure, mounts [
 
 // logAfter adds what a store holds of a slot above a stamp.
 func logAfter(st *volume.Store, slot ais.Slot, class int, after ais.Stamp, into map[itemKey]*replica.Item) error {
-	return diskset.EachPage(st, slot, class, after, func(items []volume.Item) error {
-		for i := range items {
-			it := itemOf(&items[i])
-			if old, ok := into[keyOf(&it)]; !ok || old.Modified.Less(it.Modified) {
-				into[keyOf(&it)] = &it
-			}
+	items, err := diskset.Items(st, slot, class, after)
+	for i := range items {
+		it := itemOf(&items[i])
+		if old, ok := into[keyOf(&it)]; !ok || old.Modified.Less(it.Modified) {
+			into[keyOf(&it)] = &it
 		}
-		return nil
-	})
+	}
+	return err
 }
 
 // copyAcross has another mountpath of this target take records, and first what they refer to.
 func copyAcross(ctx context.Context, from, to *volume.Store, records []replica.Record) error {
-	if len(records) > 0 && volume.IsReference(records[0]) {
-		return to.Take(ctx, plain(records), volume.TakeOptions{})
-	}
-	if err := diskset.BringPayload(ctx, to, plain(records), true, func(w ais.WriteID, seq uint32) ([]byte, error) { return from.ReadExtent(ctx, w, seq, true) }); err != nil {
-		return err
-	}
-	done := make(chan error, 1)
-	to.Adopt(plain(records), volume.AdoptOptions{Cold: true}, func(err error) { done <- err })
-	return <-done
+	in := diskset.Intake{Cold: true}
+	in.Add(ctx, to, 0, plain(records), func(w ais.WriteID, seq uint32) ([]byte, error) { return from.ReadExtent(ctx, w, seq, true) })
+	return in.Wait(ctx)
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target/internal/diskset"
-	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
 
@@ -50,7 +49,7 @@ type Options struct {
 	Clock func() ais.Instant
 	// Accuse reports a target that does not answer a write. It must not block.
 	Accuse func(ais.NodeID)
-	// Behind asks for a newer map than this target has. It must not block.
+	// Deprecated: Behind is not called. A target gets each map through Apply.
 	Behind func(ais.MapVersion)
 	// Shards reads what is packed; nil: nothing is. Hot is as in volume.Options.
 	Shards volume.Shards
@@ -90,8 +89,6 @@ type Target struct {
 	small  sync.Pool // *[]byte of InlineMax+1 bytes: bodies on their way in
 	tiny   sync.Pool // *[]byte of tinyBody bytes
 
-	stepBuffers pace.Buffers
-
 	life     context.Context // of what no caller ends
 	begun    atomic.Bool     // what was to be given up at the start is
 	applying chan struct{}   // holds an item while a map is applied, which may take long
@@ -108,7 +105,7 @@ type Target struct {
 	fills     filling
 	packs     packing
 	answers   answers
-	full      fullReplicas
+	full      answers     // the refusals for lack of space; node 0 stands for the further local copies
 	stuck     chan *write // writes whose clients do not wait any more
 	resends   resendCount
 	survey    slotSurvey
@@ -165,9 +162,7 @@ func (t *Target) Run(ctx context.Context) error {
 	<-t.applying
 	t.news.tell()
 	var wg sync.WaitGroup
-	restored := t.disks.WasRestored()
-	wg.Go(func() { t.runLostShards(ctx, restored) })
-	for _, f := range []func(context.Context){t.runSeal, t.runAsking, t.runTakeover, t.runFill, t.runStables, t.runStuck, t.runPurge, t.runHeal, t.disks.Run} {
+	for _, f := range []func(context.Context){t.runSeal, t.runAsking, t.runTakeover, t.runFill, t.runStables, t.runStuck, t.runPurge, t.runHeal, t.runLostShards, t.disks.Run} {
 		wg.Go(func() { f(ctx) })
 	}
 	wg.Wait()

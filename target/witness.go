@@ -149,7 +149,7 @@ func (c outdatedCheck) run(ctx context.Context, candidates []ais.Slot) error {
 		}
 	}
 	c.answers = c.t.askWords(ctx, c.m, sets)
-	return c.t.disks.Check(ctx, c.m, slots, c.class, func(slot ais.Slot) ([]volume.Item, bool, error) { return c.witness(ctx, slot) })
+	return c.t.disks.Check(ctx, c.m, slots, c.class, func(slot ais.Slot) (func() ([]volume.Item, error), error) { return c.witness(ctx, slot) })
 }
 
 func addTo[K comparable](sets map[K]*ais.SlotSet, k K, slot ais.Slot) {
@@ -166,21 +166,23 @@ func (c outdatedCheck) peers(st *replica.Standing) []ais.NodeID {
 	return slices.DeleteFunc(slices.Concat(st.Chain[0].Nodes, st.Group()), func(id ais.NodeID) bool { return id == c.t.opt.Self })
 }
 
-func (c outdatedCheck) witness(ctx context.Context, slot ais.Slot) (items []volume.Item, ok bool, err error) {
+func (c outdatedCheck) witness(ctx context.Context, slot ais.Slot) (_ func() ([]volume.Item, error), err error) {
 	st := c.t.standingOf(c.m, slot, c.class)
 	current := func(w *replica.Word) bool { return w.Map == c.m.Version() && w.Cut == c.m.Cut() && len(w.Groups) > 0 }
 	for _, id := range c.peers(st) {
 		w, _ := c.answers[asked{id, c.class}].word(slot)
 		if current(&w) && w.Groups[0] {
-			listed, err := c.t.scanAll(ctx, id, c.m, slot, c.class, ais.Stamp{}, func(w *replica.Word) bool { return current(w) && w.Groups[0] })
-			for i := range listed {
-				items = append(items, volumeItem(&listed[i]))
-			}
-			return items, true, err
+			return func() (items []volume.Item, err error) {
+				listed, err := c.t.scanAll(ctx, id, c.m, slot, c.class, ais.Stamp{}, func(w *replica.Word) bool { return current(w) && w.Groups[0] })
+				for i := range listed {
+					items = append(items, volumeItem(&listed[i]))
+				}
+				return items, err
+			}, nil
 		}
 		if waived := current(&w) && len(w.Groups) > len(st.Chain); !waived && slices.Contains(st.Chain[0].Nodes, id) {
 			err = ais.Errorf(ais.Unavailable, "slot %d has outdated records, and waits for node %s", slot, id)
 		}
 	}
-	return nil, false, err
+	return nil, err
 }

@@ -13,29 +13,37 @@ import (
 // pageItems is the size of one page of a slot's log.
 const pageItems = 256
 
-// itemKey is what two items have in common if the newer replaces the older.
-type itemKey struct {
-	bucket  ais.BucketID
-	name    string
-	version ais.VersionID
-	upload  ais.WriteID
-	part    uint32
+// ItemKey is what two items have in common if the newer replaces the older.
+type ItemKey struct {
+	Bucket  ais.BucketID
+	Name    string
+	Version ais.VersionID
+	Upload  ais.WriteID
+	Part    uint32
 }
 
-func keyOf(it *volume.Item) itemKey {
-	return itemKey{it.Bucket, it.Name, it.Version, it.Upload, it.Part}
+func keyOf(it *volume.Item) ItemKey {
+	return ItemKey{it.Bucket, it.Name, it.Version, it.Upload, it.Part}
 }
 
-func keepNewest(into map[itemKey]volume.Item, items []volume.Item) {
-	for _, it := range items {
-		if into[keyOf(&it)].Modified.Less(it.Modified) {
-			into[keyOf(&it)] = it
+// newest returns the newest stamp of each key.
+func newest(items []volume.Item) map[ItemKey]ais.Stamp {
+	all := make(map[ItemKey]ais.Stamp, len(items))
+	for i := range items {
+		if key := keyOf(&items[i]); all[key].Less(items[i].Modified) {
+			all[key] = items[i].Modified
 		}
 	}
+	return all
 }
 
-// EachPage calls visit with the items of a slot after a stamp, oldest first.
-func EachPage(st *volume.Store, slot ais.Slot, copies int, after ais.Stamp, visit func([]volume.Item) error) error {
+// Items returns the items of a slot after a stamp, oldest first.
+func Items(st *volume.Store, slot ais.Slot, copies int, after ais.Stamp) (all []volume.Item, err error) {
+	err = eachPage(st, slot, copies, after, func(page []volume.Item) error { all = append(all, page...); return nil })
+	return all, err
+}
+
+func eachPage(st *volume.Store, slot ais.Slot, copies int, after ais.Stamp, visit func([]volume.Item) error) error {
 	for {
 		items, more, err := st.Log(slot, uint8(copies), after, pageItems)
 		if err != nil || len(items) == 0 {
@@ -46,16 +54,6 @@ func EachPage(st *volume.Store, slot ais.Slot, copies int, after ais.Stamp, visi
 			return err
 		}
 	}
-}
-
-func newestItems(slot ais.Slot, copies int, after ais.Stamp, stores ...*volume.Store) (map[itemKey]volume.Item, error) {
-	all := map[itemKey]volume.Item{}
-	for _, st := range stores {
-		if err := EachPage(st, slot, copies, after, func(items []volume.Item) error { keepNewest(all, items); return nil }); err != nil {
-			return nil, err
-		}
-	}
-	return all, nil
 }
 
 // Alike reports whether two stores hold the same of a slot. A store that has failed is like no other.
@@ -81,19 +79,19 @@ func (p pair) copySlot(ctx context.Context, slot ais.Slot, copies int, after ais
 	if Alike(p.from, p.to, slot, copies) {
 		return gained, nil
 	}
-	have, err := newestItems(slot, copies, after, p.to)
+	there, err := Items(p.to, slot, copies, after)
 	if err != nil {
 		return gained, err
 	}
-	in, w := Intake{Cold: true, New: after.IsZero() && len(have) == 0}, pace.Of(ctx)
-	err = EachPage(p.from, slot, copies, after, func(items []volume.Item) (err error) {
-		items = slices.DeleteFunc(items, func(it volume.Item) bool { return !have[keyOf(&it)].Modified.Less(it.Modified) })
+	have, in, w := newest(there), Intake{Cold: true, New: after.IsZero() && len(there) == 0}, pace.Of(ctx)
+	err = eachPage(p.from, slot, copies, after, func(items []volume.Item) (err error) {
+		items = slices.DeleteFunc(items, func(it volume.Item) bool { return !have[keyOf(&it)].Less(it.Modified) })
 		for len(items) > 0 && err == nil {
 			err = w.Next(ctx)
 			for left := w.StepBytes(); err == nil && len(items) > 0 && left > 0; items = items[1:] {
 				var records [][]byte
-				if records, err = p.from.ReadItem(ctx, items[0], true); err == nil {
-					err = p.add(ctx, &in, &items[0], records)
+				if records, err = p.from.ReadItem(ctx, items[0], true); err == nil && !p.add(ctx, &in, &items[0], records) {
+					break
 				}
 				left -= pace.ItemBytes + int(min(items[0].Size, pace.BytesIdle))
 			}
@@ -104,7 +102,7 @@ func (p pair) copySlot(ctx context.Context, slot ais.Slot, copies int, after ais
 	return in.Gained, err
 }
 
-func (p pair) add(ctx context.Context, in *Intake, it *volume.Item, records [][]byte) error {
+func (p pair) add(ctx context.Context, in *Intake, it *volume.Item, records [][]byte) bool {
 	in.Count(it, records)
 	return in.Add(ctx, p.to, it.Copies, records, func(w ais.WriteID, seq uint32) ([]byte, error) {
 		if err := pace.Of(ctx).Next(ctx); err != nil {

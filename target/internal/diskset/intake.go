@@ -33,8 +33,8 @@ func (in *Intake) Count(it *volume.Item, records [][]byte) {
 	}
 }
 
-// Add begins to store the records of an item, after the extents that they refer to. Wait returns its error too.
-func (in *Intake) Add(ctx context.Context, to *volume.Store, copies uint8, records [][]byte, read Extents) error {
+// Add begins to store the records of an item, after the extents that they refer to. After false, Wait returns an error.
+func (in *Intake) Add(ctx context.Context, to *volume.Store, copies uint8, records [][]byte, read Extents) bool {
 	switch {
 	case len(records) == 0:
 	case volume.IsReference(records[0]):
@@ -42,7 +42,7 @@ func (in *Intake) Add(ctx context.Context, to *volume.Store, copies uint8, recor
 	default:
 		if err := BringPayload(ctx, to, records, in.Cold, read); err != nil {
 			in.Fail(err)
-			return err
+			return false
 		}
 		in.open.Add(1)
 		to.Adopt(records, volume.AdoptOptions{Cold: in.Cold, Copies: copies, New: in.New}, func(err error) {
@@ -50,7 +50,7 @@ func (in *Intake) Add(ctx context.Context, to *volume.Store, copies uint8, recor
 			in.open.Done()
 		})
 	}
-	return nil
+	return true
 }
 
 // Fail makes Wait return an error, unless it is nil.

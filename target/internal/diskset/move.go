@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/bufpool"
 	"github.com/ais/ais/target/internal/holding"
 	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
@@ -215,12 +216,12 @@ func (r *resilver) clean(ctx context.Context, moves []*move) error {
 
 // copySmall ignores errors, which copy meets again.
 func (r *resilver) copySmall(ctx context.Context, small map[pair][]volume.Item) {
-	buffer := r.buffers.Get()
-	defer r.buffers.Put(buffer)
+	buffer := bufpool.Get(pace.BytesRoom)
+	defer bufpool.Put(buffer)
 	for p, items := range small {
-		all, _ := p.from.ReadItems(ctx, items, buffer[:])
+		all, _ := p.from.ReadItems(ctx, items, buffer)
 		in := Intake{Cold: true, New: true}
-		for i := 0; i < len(all) && p.add(ctx, &in, &items[i], all[i]) == nil; i++ {
+		for i := 0; i < len(all) && p.add(ctx, &in, &items[i], all[i]); i++ {
 		}
 		if in.Wait(ctx) == nil {
 			r.gained(in.Gained)

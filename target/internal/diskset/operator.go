@@ -139,11 +139,6 @@ func (s *Set) Rewound() bool {
 	return slices.ContainsFunc(s.opt.Scope, func(slot ais.Slot) bool { return s.View(slot, 1).Rewound(inUse) })
 }
 
-// WasRestored reports whether Restored was called after the last settled map.
-func (s *Set) WasRestored() bool {
-	return slices.ContainsFunc(s.Arrangement().Forgotten, func(x mountpath.Missed) bool { return x.Restored })
-}
-
 // DiskStatus has the fields of target.MountStatus.
 type DiskStatus struct {
 	Path                             *mountpath.Path

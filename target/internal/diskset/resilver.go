@@ -31,7 +31,6 @@ type ResilverStatus struct {
 // resilver moves slots to the disks of the aim, and takes drained disks out of service.
 type resilver struct {
 	set     *Set
-	buffers pace.Buffers
 	waiting atomic.Pointer[ais.SlotSet]
 
 	mu      sync.Mutex

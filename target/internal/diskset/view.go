@@ -22,8 +22,9 @@ type View struct {
 }
 
 type roles struct {
-	lead                       *Disk
-	replicas, writers, readers []*Disk
+	lead              *Disk
+	replicas, writers []*Disk
+	readers           []*volume.Store
 }
 
 func newView(st *state, verdict *holding.Verdict, lost *Disk, all []stored) *View {
@@ -49,8 +50,8 @@ func newView(st *state, verdict *holding.Verdict, lost *Disk, all []stored) *Vie
 			if role.Write.Has(copies) {
 				r.writers = append(r.writers, d)
 			}
-			if role.Read.Has(copies) {
-				r.readers = append(r.readers, d)
+			if (role.Read &^ v.Outdated).Has(copies) && st.stores[i] != nil {
+				r.readers = append(r.readers, st.stores[i])
 			}
 		}
 	}
@@ -80,13 +81,8 @@ func (s *Set) Writers(slot ais.Slot, copies int) []*Disk {
 	return s.View(slot, copies).counts[copies].writers
 }
 
-// Readers returns the disks whose records together are those of the node, or none if some are outdated.
-func (v *View) Readers(copies int) []*Disk {
-	if v.Outdated.Has(copies) {
-		return nil
-	}
-	return v.counts[copies].readers
-}
+// Readers returns the stores whose records together are those of the node, or none if some are outdated.
+func (v *View) Readers(copies int) []*volume.Store { return v.counts[copies].readers }
 
 // Holders returns all disks that may have a record of the slot, outdated ones too. They serve requests for one exact record.
 func (s *Set) Holders(slot ais.Slot) []*Disk { return s.View(slot, 1).all }

@@ -1,6 +1,7 @@
 package holding
 
 import (
+	"math/bits"
 	"slices"
 
 	"github.com/ais/ais"
@@ -84,7 +85,7 @@ func (v *Verdict) Lead(copies int) int {
 
 // Unfilled returns the highest copy count in use that is not backfilled here, or 0. Either the node only stands in for
 // one that is down, or no other node has had the records of an awaited disk.
-func (v *Verdict) Unfilled(inUse Counts) (above int) {
+func (v *Verdict) Unfilled(inUse Counts) int {
 	unfilled := Counts(0)
 	if v.Awaited {
 		unfilled = v.Missing
@@ -95,10 +96,7 @@ func (v *Verdict) Unfilled(inUse Counts) (above int) {
 	if v.Map.Everyone() == nil {
 		unfilled |= v.Member &^ Above(v.Position.Rank)
 	}
-	for unfilled &= inUse &^ v.InSync; unfilled > 1; unfilled >>= 1 {
-		above++
-	}
-	return above
+	return bits.Len32(uint32(unfilled&inUse&^v.InSync) >> 1)
 }
 
 // Witness reports, for each replica set in a slot's history, whether the node holds all that the set acknowledged. The

@@ -13,8 +13,9 @@ import (
 const (
 	BytesIdle  = 1 << 20
 	BytesBusy  = 96 << 10
-	ItemBytes  = 512 // what an item counts beside its payload, so that empty objects fill a step too
-	restFactor = 2   // a rest lasts this many times as long as the step before it
+	ItemBytes  = 512                     // what an item counts beside its payload, so that empty objects fill a step too
+	BytesRoom  = BytesIdle + BytesIdle/4 // for the records of one step, which may end a little past its size
+	restFactor = 2                       // a rest lasts this many times as long as the step before it
 	restMax    = time.Second
 
 	// BusyFor is how long a node counts as busy after a client's operation.
