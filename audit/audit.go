@@ -21,7 +21,7 @@ type Store struct {
 	Dir       string          `json:"dir"`
 	Error     string          `json:"error,omitempty"` // why it is out of service; nothing else is set then
 	Records   int64           `json:"records"`         // live
-	Live      int64           `json:"live"`            // of live records
+	Live      int64           `json:"live"`            // of live records other than claims
 	Dropping  int             `json:"dropping"`        // slots given up whose rows are still going
 	Staged    int             `json:"staged"`          // writes whose body is here and whose record is not
 	// Quarantined and Missing are volumes whose records cannot be read.

@@ -22,13 +22,17 @@ func (t *Target) Audit(ctx context.Context, deep bool) ([]audit.Store, error) {
 		}
 		s := audit.Store{Mountpath: m.Path.ID, Dir: m.Path.Dir}
 		st, err := m.Serving()
+		var claims int64
+		if err == nil {
+			claims, err = volume.ClaimBytes(st)
+		}
 		if err != nil {
 			s.Error = err.Error()
 			all = append(all, s)
 			continue
 		}
 		x := st.Stats()
-		s.Records, s.Live, s.Dropping, s.Quarantined, s.Missing = x.Records, x.Live, st.Dropping(), x.Quarantined, x.Missing
+		s.Records, s.Live, s.Dropping, s.Quarantined, s.Missing = x.Records, x.Live-claims, st.Dropping(), x.Quarantined, x.Missing
 		if deep {
 			if s.Check, err = checkStore(ctx, st, func(int64, int64) {}); err != nil {
 				return nil, ais.Errorf(ais.KindOf(err), "mountpath %s: check: %w", m.Path.Dir, err)

@@ -65,6 +65,21 @@ func (l Ledger) counts(slot ais.Slot) (counts uint32) {
 	return counts
 }
 
+// ClaimBytes returns how much of Stats.Live the claims of a store take. It reads the index.
+func ClaimBytes(s *Store) (bytes int64, err error) {
+	if err := s.enter(); err != nil {
+		return 0, err
+	}
+	defer s.leave()
+	kind := byte(format.SystemClaims)
+	err = s.forRange([]byte{spaceSystem, kind}, []byte{spaceSystem, kind + 1}, func(_, v []byte) error {
+		row, err := decodeSystemRow(v)
+		bytes += row.Place.Size
+		return err
+	})
+	return bytes, err
+}
+
 // Write replaces the claims of slots durably, in one record.
 func (l Ledger) Write(_ context.Context, claim string, slots *ais.SlotSet) error {
 	if claim == "" {

@@ -161,6 +161,24 @@ func New() { go func() {}() }
 func NewLater() { _ = func() { go f() } }
 func Run() { go f() }
 `, CheckStarts, []string{"low/a.go:2 init", "low/a.go:3 constructor"}},
+		{"disks", `-- target/internal/diskset/claims.go --
+package diskset
+func f() { volume.LedgerOf(s).Write(); s.GiveUp() }
+-- target/internal/diskset/state.go --
+package diskset
+func g() { volume.LedgerOf(s).Entry() }
+func h() { volume.LedgerOf(s).Write() }
+-- target/a.go --
+package target
+func f() { s.GiveUp() }
+func g() { l := volume.LedgerOf(s) }
+-- target/internal/holding/a.go --
+package holding
+import _ "slices"
+import _ "time"
+func f() { go f() }
+`, CheckDisks, []string{"target/a.go:2 GiveUp", "target/a.go:3 LedgerOf", "target/internal/diskset/state.go:3 Write",
+			"target/internal/holding/a.go:3 time", "target/internal/holding/a.go:4 goroutine"}},
 		{"postponed", "-- low/a.go --\npackage low\n\n// TO" + "DO: later\nvar a = \"FIX" + "ME\"\n", CheckPostponed,
 			[]string{"low/a.go:3 not-doing"}},
 		{"references", `-- low/a.go --
