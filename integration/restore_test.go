@@ -238,40 +238,40 @@ func TestCrashIsNoRestore(t *testing.T) {
 	r.wantNoticed()
 }
 
-// TestCompatRestoreInAMixedCluster restarts and restores a node whose peers run a release.
+// TestCompatRestoreInAMixedCluster restarts and restores a node whose peers run another version.
 func TestCompatRestoreInAMixedCluster(t *testing.T) {
 	forEachRelease(t, func(t *testing.T, source string) {
-		f := startFleetOf(t, buildSource(t, source), 3)
-		r := &restoreRig{fleet: f, first: f.nodes[0], victim: f.nodes[2]}
-		r.values = f.smallBucket("plain", "copies=2")
-		released := r.victim.bin
-		r.victim.kill()
-		r.victim.bin = program
-		r.victim.start()
-		r.wantCurrent(r.victim)
-		r.wantNoticed()
-		if _, err := os.Stat(filepath.Join(source, "node", "restore.go")); err != nil {
-			return // this release does not detect restores
-		}
-		for range 2 { // then the peers are upgraded, and the node is not
-			r.settle()
-			restore := snapshotOf(t, r.victim, r.victim.mountpath())
-			r.change()
-			r.victim.kill()
-			restore()
-			r.victim.start()
+		released := buildSource(t, source)
+		start := func(t *testing.T, upgraded ...int) *restoreRig {
+			f := startFleetOf(t, released, 3)
+			r := &restoreRig{fleet: f, first: f.nodes[0], victim: f.nodes[2]}
+			r.values = f.smallBucket("plain", "copies=2")
+			for _, i := range upgraded {
+				f.nodes[i].kill()
+				f.nodes[i].bin = program
+				f.nodes[i].start()
+			}
 			r.wantCurrent(r.victim)
 			r.wantNoticed()
-			if r.victim.bin == released {
-				break
-			}
-			r.settle()
-			for _, n := range f.nodes {
-				n.kill()
-				n.bin = program
-			}
-			r.victim.bin = released
-			f.begin(f.nodes...)
+			return r
+		}
+		_, err := os.Stat(filepath.Join(source, "node", "restore.go"))
+		detects := err == nil
+		for name, upgraded := range map[string][]int{"the node is upgraded": {2}, "its peers are upgraded": {0, 1}} {
+			t.Run(name, func(t *testing.T) {
+				r := start(t, upgraded...)
+				if !detects {
+					return
+				}
+				r.settle()
+				restore := snapshotOf(t, r.victim, r.victim.mountpath())
+				r.change()
+				r.victim.kill()
+				restore()
+				r.victim.start()
+				r.wantCurrent(r.victim)
+				r.wantNoticed()
+			})
 		}
 	})
 }

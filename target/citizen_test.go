@@ -135,6 +135,7 @@ func (c *citizen) start() {
 		LeaseMost:   func() time.Duration { return townLife },
 		Clock:       func() ais.Instant { return ais.Instant(time.Since(began)) },
 		Accuse:      w.accuse,
+		Behind:      func(ais.MapVersion) {},
 		Reborn: func(e ais.Epoch) {
 			w.mu.Lock()
 			defer w.mu.Unlock()

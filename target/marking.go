@@ -28,9 +28,6 @@ type marking struct {
 func (k *marking) add(slot ais.Slot, above int) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.filled == nil {
-		k.filled = map[ais.Slot]int{}
-	}
 	k.filled[slot] = above
 }
 
@@ -43,7 +40,7 @@ func (k *marking) flush(ctx context.Context, least int) []ais.Slot {
 		k.mu.Unlock()
 		return nil
 	}
-	k.filled = nil
+	k.filled = map[ais.Slot]int{}
 	k.mu.Unlock()
 	since := k.t.alike(ctx, k.m, filled)
 	left := slices.DeleteFunc(slices.Collect(maps.Keys(filled)), func(slot ais.Slot) bool { _, ok := since[slot]; return ok })

@@ -85,6 +85,7 @@ func (t *Target) mayReceive(s *slotState, from ais.NodeID, w *replica.Write) err
 	node, ok := s.m.Node(from)
 	switch {
 	case w.Epoch > s.m.Version() || ok && w.Incarnation > node.Epoch:
+		t.opt.Behind(w.Epoch)
 		return ais.NounErrorf(ais.Unavailable, nounMap, "this target has not received map version %d yet", w.Epoch)
 	case w.Epoch < tn.first:
 		return ais.Errorf(ais.StaleMap, "write from epoch %d rejected: slot %d is in epoch %d", w.Epoch, s.slot, tn.standing().Epoch())
@@ -148,7 +149,9 @@ func (t *Target) awaitMap(ctx context.Context, v ais.MapVersion) error {
 		if t.Sealed() >= v {
 			return nil
 		}
-
+		if t.cluster.Load().Version() < v {
+			t.opt.Behind(v)
+		}
 		select {
 		case <-changed:
 		case <-ctx.Done():

@@ -41,17 +41,15 @@ func (t *Target) wholeFor(slot ais.Slot, place int, classes []int) bool {
 func (t *Target) runTakeover(ctx context.Context) {
 	for ctx.Err() == nil {
 		changed := t.news.next()
-		left := t.takeOver(ctx)
-		timer := time.NewTimer(takeoverAgain)
-		if left == 0 {
-			timer.Stop()
+		var again <-chan time.Time
+		if t.takeOver(ctx) > 0 {
+			again = time.After(takeoverAgain)
 		}
 		select {
 		case <-changed:
-		case <-timer.C:
+		case <-again:
 		case <-ctx.Done():
 		}
-		timer.Stop()
 	}
 }
 
@@ -66,7 +64,7 @@ type untaken struct {
 }
 
 // under gives the slots under a map. When there is a newer one, or the word of more time is needed, all are looked at.
-func (u *untaken) under(t *Target, m *cmap.Map) (list []ais.Slot) {
+func (u *untaken) under(t *Target, m *cmap.Map) []ais.Slot {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.m != m {
@@ -77,11 +75,7 @@ func (u *untaken) under(t *Target, m *cmap.Map) (list []ais.Slot) {
 			}
 		}
 	}
-	for slot := range u.slots {
-		list = append(list, slot)
-	}
-	slices.Sort(list)
-	return list
+	return slices.Sorted(maps.Keys(u.slots))
 }
 
 func (u *untaken) done(m *cmap.Map, slot ais.Slot) {
@@ -169,8 +163,7 @@ func (t *Target) takeOver(ctx context.Context) (left int) {
 		return left
 	}
 	t.askStates(ctx, m, all)
-	left -= t.settleCandidates(ctx, all)
-	return left
+	return left - t.settleCandidates(ctx, all)
 }
 
 // makeReady opens a slot. s.mu is held, and the slot fresh.
@@ -235,42 +228,33 @@ func (t *Target) askStates(ctx context.Context, m *cmap.Map, all []*candidate) {
 }
 
 // settleCandidates makes those slots ready of which all has been said, and returns how many.
-func (t *Target) settleCandidates(ctx context.Context, all []*candidate) (n int) {
+func (t *Target) settleCandidates(ctx context.Context, all []*candidate) int {
 	mend := make(chan *candidate)
-	var mu sync.Mutex
+	var opened atomic.Int64
 	var wg sync.WaitGroup
 	for range mendAtOnce {
 		wg.Go(func() {
 			for c := range mend {
 				if err := t.mend(ctx, c); err != nil {
 					t.opt.Logger.Debug("cannot take over a slot yet", "slot", c.s.slot, "err", err)
-					continue
-				}
-				if t.open(c) {
-					mu.Lock()
-					n++
-					mu.Unlock()
+				} else if t.open(c) {
+					opened.Add(1)
 				}
 			}
 		})
 	}
 	for _, c := range all {
-		if len(c.states) < len(c.st.Group())-1 {
-			continue // somebody has not answered
+		switch {
+		case len(c.states) < len(c.st.Group())-1: // somebody has not answered
+		case !t.equalEverywhere(c):
+			mend <- c
+		case t.open(c):
+			opened.Add(1)
 		}
-		if t.equalEverywhere(c) {
-			if t.open(c) {
-				mu.Lock()
-				n++
-				mu.Unlock()
-			}
-			continue
-		}
-		mend <- c
 	}
 	close(mend)
 	wg.Wait()
-	return n
+	return int(opened.Load())
 }
 
 // alike brings slots that this target has just filled, as their home, in line with all other copies: what another whole

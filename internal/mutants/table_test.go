@@ -208,7 +208,7 @@ func table() []mutation {
 		{"only the next home is given a handoff", "target", "TestHandoffSkipsNoHome",
 			"target/handoff.go", edits{"return homes == 2": "return true"}},
 		{"a home reconciles the replicas before it serves", "target", "TestTakeoverReconcilesReplicas",
-			"target/takeover.go", edits{"if t.equalEverywhere(c) {": "if true {"}},
+			"target/takeover.go", edits{"case !t.equalEverywhere(c):": "case false:"}},
 		{"a replica that left the replica set is no longer in sync", "target", "TestReturningHomeIsNotInSync",
 			"target/internal/holding/facts.go", edits{"counts &= f.coversPeriod(spans, i)": "_, _ = spans, i"}},
 

@@ -29,12 +29,11 @@ type change struct {
 	drop  holding.Counts
 }
 
-func (s *Set) edit(st *state) *edit { return &edit{set: s, state: st, failed: map[int]error{}} }
+func (s *Set) edit(st *state) *edit {
+	return &edit{set: s, state: st, phases: [3]map[change]*ais.SlotSet{{}, {}, {}}, failed: map[int]error{}}
+}
 
 func (e *edit) add(phase int, c change, slots ...ais.Slot) {
-	if e.phases[phase] == nil {
-		e.phases[phase] = map[change]*ais.SlotSet{}
-	}
 	set := e.phases[phase][c]
 	if set == nil {
 		set = &ais.SlotSet{}
