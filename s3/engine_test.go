@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"log/slog"
+	"runtime"
 	"sync"
 	"testing"
 	"time"
@@ -115,6 +116,11 @@ func newEngine(t testing.TB) *engine {
 		case <-changed:
 		case <-time.After(2 * time.Minute): // however busy the machine is
 			t.Fatal("the target is not whole")
+		}
+	}
+	for end := time.Now().Add(2 * time.Minute); !store.AllReady(); runtime.Gosched() {
+		if time.Now().After(end) {
+			t.Fatal("the target does not serve its slots")
 		}
 	}
 	return &engine{objects: objects{store}, buckets: control.NewBuckets(state, objects{store}, time.Now)}
