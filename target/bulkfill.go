@@ -107,7 +107,7 @@ func (b *bulkFill) firstScans(slot ais.Slot, classes []int) (source ais.NodeID, 
 	if t.refresh(s); s.m != b.m {
 		return 0, nil, false
 	}
-	home, _ := s.home()
+	home := s.home()
 	above := max(t.index(s), t.disks.View(slot, 1).Unfilled(countSet(classes)))
 	for _, class := range classes {
 		if class <= above || t.disks.InSync(s.slot, class) {

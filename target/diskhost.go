@@ -104,24 +104,21 @@ func (h diskHost) Incomplete(st *volume.Store, copies int) bool {
 	return st != nil && st.Incomplete(func(b ais.BucketID) bool { return copies == 0 || h.t.liveCounts(b)&(1<<copies) != 0 })
 }
 
-// locked calls f with the current state of a slot.
-func (h diskHost) locked(slot ais.Slot, f func(*slotState)) {
-	s := h.t.slots.at(slot)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	h.t.refresh(s)
-	f(s)
-}
-
 func (h diskHost) Interrupt(slot ais.Slot) {
-	if h.t.slots[slot].Load() != nil {
-		h.locked(slot, h.t.unready)
+	if s := h.t.slots[slot].Load(); s != nil {
+		h.t.unready(h.t.lock(s))
+		s.mu.Unlock()
 	}
 }
 
-func (h diskHost) Watermark(lead *volume.Store, slot ais.Slot, copies int) (stable ais.Stamp) {
-	h.locked(slot, func(*slotState) { stable = h.t.stableAtHome(lead, slot, copies) })
-	return stable
+func (h diskHost) Heal(ctx context.Context, m *mount, slot ais.Slot) error {
+	_, err := h.t.healRead(ctx, m, slot)
+	return err
+}
+
+func (h diskHost) Watermark(lead *volume.Store, slot ais.Slot, copies int) ais.Stamp {
+	defer h.t.lockSlot(slot).mu.Unlock()
+	return h.t.stableAtHome(lead, slot, copies)
 }
 
 // freezePatience is how long writers may keep a slot from switching its disks.
@@ -129,7 +126,11 @@ const freezePatience = 100 * time.Millisecond
 
 func (h diskHost) Freeze(ctx context.Context, slots []ais.Slot) (frozen []ais.Slot, thaw func()) {
 	gate := make(chan struct{})
-	set := func(slot ais.Slot, to chan struct{}) { h.locked(slot, func(s *slotState) { s.shift = to }) }
+	set := func(slot ais.Slot, to chan struct{}) {
+		s := h.t.lockSlot(slot)
+		defer s.mu.Unlock()
+		s.shift = to
+	}
 	for _, slot := range slots {
 		set(slot, gate)
 	}
@@ -153,10 +154,8 @@ func (h diskHost) Freeze(ctx context.Context, slots []ais.Slot) (frozen []ais.Sl
 	}
 }
 
-func (h diskHost) idle(slot ais.Slot) (idle bool) {
-	h.locked(slot, func(s *slotState) {
-		home, _ := s.home()
-		idle = (home != h.t.opt.Self || s.ready) && s.staged+len(s.writes)+len(s.received) == 0 && !s.busy()
-	})
-	return idle
+func (h diskHost) idle(slot ais.Slot) bool {
+	s := h.t.lockSlot(slot)
+	defer s.mu.Unlock()
+	return (s.home() != h.t.opt.Self || s.ready) && s.staged+len(s.writes)+len(s.received) == 0 && !s.busy()
 }

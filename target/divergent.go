@@ -83,11 +83,8 @@ func (t *Target) suspects(ctx context.Context, mounts []*mount) (found []*candid
 	m, most, classes := t.cluster.Load(), mostOf(t.classes()), t.classes()
 	var all []*candidate
 	for _, slot := range t.scope {
-		s := t.slots.at(slot)
-		s.mu.Lock()
-		t.refresh(s)
-		home, _ := s.home()
-		if s.m == m && home == t.opt.Self && s.ready && t.wholeFor(slot, 0, classes) && slices.Contains(mounts, t.disks.View(slot, 1).LeadDisk(1)) {
+		s := t.lockSlot(slot)
+		if s.m == m && s.home() == t.opt.Self && s.ready && t.wholeFor(slot, 0, classes) && slices.Contains(mounts, t.disks.View(slot, 1).LeadDisk(1)) {
 			all = append(all, &candidate{s: s, m: m, st: t.standingOf(m, slot, most), classes: classes})
 		}
 		s.mu.Unlock()
@@ -181,8 +178,7 @@ func (t *Target) reconcile(ctx context.Context, c *candidate) error {
 		if err != nil || len(copies) == 0 {
 			return err
 		}
-		c.s.mu.Lock()
-		t.refresh(c.s)
+		t.lock(c.s)
 		tn, fresh := c.s.tenure(class), c.s.m == c.m
 		c.s.mu.Unlock()
 		if !fresh {

@@ -21,9 +21,7 @@ func (t *Target) needsNewStamps(st *volume.Store, slot ais.Slot, class int) bool
 	if logAfter(st, slot, class, st.Stable(slot, uint8(class)), uncommitted) != nil {
 		return true
 	}
-	s := t.slots.at(slot)
-	s.mu.Lock()
-	t.refresh(s)
+	s := t.lockSlot(slot)
 	l, ready := looking{t: t, since: s.since}, s.ready
 	s.mu.Unlock()
 	for _, it := range uncommitted {

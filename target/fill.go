@@ -304,9 +304,7 @@ func (t *Target) holdsSame(m *cmap.Map, slot ais.Slot, classes []int, id ais.Nod
 // it gives: of that and those below nobody knows any more what there was.
 func (t *Target) fillSlot(ctx context.Context, m *cmap.Map, slot ais.Slot, bulk firstPages) (above int, err error) {
 	classes := t.classes()
-	s := t.slots.at(slot)
-	s.mu.Lock()
-	t.refresh(s)
+	s := t.lockSlot(slot)
 	fresh := s.m == m
 	index := t.index(s)
 	above = t.disks.View(slot, 1).Unfilled(countSet(classes))

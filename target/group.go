@@ -101,7 +101,7 @@ func (t *Target) mayWrite(s *slotState, b *ais.Bucket) error {
 	if err := t.beginning(); err != nil {
 		return ais.Errorf(ais.StaleMap, "%w", err)
 	}
-	if home, _ := s.home(); home != t.opt.Self {
+	if home := s.home(); home != t.opt.Self {
 		return ais.Errorf(ais.StaleMap, "the home of slot %d is node %s", s.slot, home)
 	}
 	if !s.ready {
@@ -130,11 +130,11 @@ func minCopies(b *ais.Bucket, copies int) int {
 	return copies - 1
 }
 
-func (s *slotState) home() (ais.NodeID, bool) {
+func (s *slotState) home() ais.NodeID {
 	if g := s.ranks[len(s.ranks)-1].Nodes; len(g) > 0 {
-		return g[0], true
+		return g[0]
 	}
-	return 0, false
+	return 0
 }
 
 // drop ends an operation that has stamped nothing.
@@ -201,12 +201,11 @@ func (w *write) wire() []replica.Record {
 
 // enlist has the slot know of a write that was stamped, if this target is the home still.
 func (w *write) enlist() error {
-	w.s.mu.Lock()
+	w.t.lock(w.s)
 	defer w.s.mu.Unlock()
-	w.t.refresh(w.s)
 	stamp, m := w.pending.Modified(), w.s.m
 	stamped := replica.MomentOf(ais.Generation(stamp.Generation()), ais.MapVersion(stamp.MapVersion()))
-	if home, _ := w.s.home(); home != w.t.opt.Self || !w.s.ready || stamped > replica.MomentOf(m.Generation(), m.Version()) {
+	if home := w.s.home(); home != w.t.opt.Self || !w.s.ready || stamped > replica.MomentOf(m.Generation(), m.Version()) {
 		return ais.Errorf(ais.StaleMap, "slot %d moved during the request", w.s.slot)
 	}
 	if w.tn.copies() != w.t.opt.copiesAt(w.keys.bucket, m.Version()) {
@@ -351,10 +350,9 @@ func (w *write) drive(ctx context.Context) (done bool, err error) {
 
 // follow moves the write into the newest tenure of its slot. It reports whether this target still is the home.
 func (w *write) follow() bool {
-	w.s.mu.Lock()
+	w.t.lock(w.s)
 	defer w.s.mu.Unlock()
-	w.t.refresh(w.s)
-	home, _ := w.s.home()
+	home := w.s.home()
 	now := w.s.tenure(w.tn.copies())
 	moved := now != w.tn
 	if moved {
@@ -384,11 +382,9 @@ func (w *write) complete(all []member) bool {
 	if !w.local || slices.ContainsFunc(all, func(m member) bool { return !w.held[m] }) {
 		return false
 	}
-	w.s.mu.Lock()
+	w.t.lock(w.s)
 	defer w.s.mu.Unlock()
-	w.t.refresh(w.s)
-	home, _ := w.s.home()
-	if home != w.t.opt.Self || !w.s.ready || w.s.tenure(w.tn.copies()) != w.tn || w.s.m != w.m {
+	if w.s.home() != w.t.opt.Self || !w.s.ready || w.s.tenure(w.tn.copies()) != w.tn || w.s.m != w.m {
 		return false // there is a newer map: all is looked at again
 	}
 	w.tn.open = w.tn.open || w.t.mayTakeOver(w.tn.standing())

@@ -43,8 +43,7 @@ func (w *write) handOn(ctx context.Context) error {
 		}
 		i++
 	}
-	w.s.mu.Lock()
-	w.t.refresh(w.s)
+	w.t.lock(w.s)
 	sure := w.s.tenure(copies) == w.tn
 	w.s.mu.Unlock()
 	giveIn() // first, because the other targets may be waiting for this one's seal too

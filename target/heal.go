@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
 
@@ -150,10 +151,23 @@ func (t *Target) heal(ctx context.Context, on *mount, slot ais.Slot) (healed int
 			if err := st.Restate(ctx, left[i]); err != nil {
 				return lost - len(left), left, err
 			}
+		default:
+			t.pullNewer(ctx, slot, on, &left[i])
 		}
 	}
 	left, err = st.LostItems(slot)
 	return lost - len(left), left, err
+}
+
+// pullNewer fetches what in-sync replicas have in place of a record that none of them could supply.
+func (t *Target) pullNewer(ctx context.Context, slot ais.Slot, on *mount, it *volume.Item) {
+	m, copies := t.cluster.Load(), t.opt.Copies(it.Bucket)
+	for _, id := range slices.DeleteFunc(slices.Clone(m.Group(slot, copies)), func(id ais.NodeID) bool { return id == t.opt.Self }) {
+		if held, err := askSource(ctx, t.opt.Peers.Look, id, &replica.Look{Map: m.Version(), Slot: slot, Copies: uint8(copies), Bucket: it.Bucket, Name: it.Name}); err == nil && held.Word.Whole {
+			newer := slices.DeleteFunc(held.Items, func(x replica.Item) bool { return !it.Modified.Less(x.Modified) })
+			_, _ = t.pull(ctx, id, slot, newer, []*mount{on}, true) // the caller looks at what is left
+		}
+	}
 }
 
 // holders are the targets that may have what a mountpath has lost of a slot: first this one, with its other mountpaths.

@@ -95,8 +95,7 @@ func (o *operation) waitsForSpace() bool {
 // hold an interrupted write, which the end of the backfill would make visible after a client has read the older value.
 // It reports whether this home has adopted a record.
 func (t *Target) spreadUncommitted(ctx context.Context, o *operation) (adopted bool, err error) {
-	o.s.mu.Lock()
-	t.refresh(o.s)
+	t.lock(o.s)
 	whole, tn, l := t.disks.InSync(o.s.slot, o.copies), o.s.tenure(o.copies), looking{t: t, since: o.s.since}
 	o.s.mu.Unlock()
 	st := tn.standing()

@@ -45,9 +45,7 @@ func (t *Target) homes(version ais.MapVersion) (*homed, error) {
 		if home, ok := m.Home(slot); !ok || home != t.opt.Self {
 			continue
 		}
-		s := t.slots.at(slot)
-		s.mu.Lock()
-		t.refresh(s)
+		s := t.lockSlot(slot)
 		ready := s.ready && s.m == m
 		s.mu.Unlock()
 		if !ready {
@@ -64,13 +62,19 @@ func (h *homed) leads(t *Target, copies int) (map[*volume.Store]*ais.SlotSet, er
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	on := leading{t.disks.Version(), map[*volume.Store]*ais.SlotSet{}}
-	if known, ok := h.on[copies]; ok && known.version == on.version {
+	known, ok := h.on[copies]
+	if ok && known.version == on.version {
 		return known.slots, nil
 	}
 	for slot := range h.all.All() {
 		lead, err := t.disks.Lead(slot, copies)
 		if err != nil {
 			return nil, err
+		}
+		// A slot that is not in sync is listed from the store to which its keys were brought.
+		was, lacks := known.slots[lead], h.lacks[copies]
+		if lacks != nil && (was == nil || !was.Has(slot)) && (lacks.Has(slot) || !t.disks.InSync(slot, copies)) {
+			return nil, ais.Errorf(ais.StaleMap, "slot %d moved to another mountpath during the listing", slot)
 		}
 		addTo(on.slots, lead, slot)
 	}
@@ -80,6 +84,7 @@ func (h *homed) leads(t *Target, copies int) (map[*volume.Store]*ais.SlotSet, er
 
 // lacking are the slots of which the copy here is not whole, for a count of copies.
 func (h *homed) lacking(t *Target, copies int) *ais.SlotSet {
+	_, _ = h.leads(t, copies) // those of which the result is true; the caller's own call reports an error
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if l := h.lacks[copies]; l != nil {
@@ -315,9 +320,7 @@ func (t *Target) listable(h *homed, lacks *ais.SlotSet, copies int, replies []ra
 		return nil
 	}
 	for slot := range lacks.All() {
-		s := t.slots.at(slot)
-		s.mu.Lock()
-		t.refresh(s)
+		s := t.lockSlot(slot)
 		st := s.tenure(copies).standing()
 		s.mu.Unlock()
 		inquiry := replica.NewInquiry(st)

@@ -51,10 +51,8 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 		return nil, err
 	}
 	key := nameKey{o.bucket.ID, o.name}
-	o.s.mu.Lock()
-	t.refresh(o.s)
-	home, _ := o.s.home()
-	switch {
+	t.lock(o.s)
+	switch home := o.s.home(); {
 	case home != t.opt.Self:
 		o.s.mu.Unlock()
 		return nil, ais.Errorf(ais.StaleMap, "the home of slot %d is node %s", o.s.slot, home)
@@ -126,9 +124,8 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	o.s.mu.Lock()
+	t.lock(o.s)
 	defer o.s.mu.Unlock()
-	t.refresh(o.s)
 	if o.s.tenure(o.copies) != tn || !o.s.ready {
 		return nil, ais.Errorf(ais.Unavailable, "slot %d moved during the request", o.s.slot)
 	}

@@ -32,8 +32,7 @@ type operation struct {
 // operate finds where a name lies. write: it is about to be changed, or asked what only the home can say.
 func (t *Target) operate(b *ais.Bucket, name string) (*operation, error) {
 	o := &operation{bucket: b, name: name, copies: t.opt.Copies(b.ID), s: t.slots.at(t.slotOf(b.ID, name))}
-	o.s.mu.Lock()
-	t.refresh(o.s)
+	t.lock(o.s)
 	o.m = o.s.m
 	o.s.mu.Unlock()
 	var err error
@@ -109,9 +108,8 @@ func (t *Target) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error
 
 // orders says why this target may not order writes of a name now: before a body is read for nothing.
 func (t *Target) orders(o *operation) error {
-	o.s.mu.Lock()
+	t.lock(o.s)
 	defer o.s.mu.Unlock()
-	t.refresh(o.s)
 	return t.mayWrite(o.s, o.bucket)
 }
 
@@ -300,13 +298,11 @@ func (t *Target) stand(o *operation) error {
 	if err := cmp.Or(t.beginning(), complete(o.lead, o.bucket.ID)); err != nil {
 		return err
 	}
-	o.s.mu.Lock()
+	t.lock(o.s)
 	defer o.s.mu.Unlock()
-	t.refresh(o.s)
 	o.since = o.s.since
 	whole := t.disks.InSync(o.s.slot, o.copies)
-	home, _ := o.s.home()
-	switch {
+	switch home := o.s.home(); {
 	case home == t.opt.Self && !o.s.ready:
 		return ais.Errorf(ais.Unavailable, "slot %d is being taken over", o.s.slot)
 	case home == t.opt.Self && whole:

@@ -1,7 +1,9 @@
 package target
 
 import (
+	"bytes"
 	"errors"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -269,5 +271,132 @@ func TestSalvageDuringAConversionHidesNoKey(t *testing.T) {
 		s.wantReadRefused(3)
 		s.awaitBackfill(3)
 		s.wantValue("old", 3)
+	})
+}
+
+// rotOn flips a bit in each copy of a value on one disk.
+func (s *script) rotOn(id ais.NodeID, on *mount, value string) {
+	s.t.Helper()
+	node, found := s.nodes[id], false
+	for _, file := range (&wrecker{teller: s.teller}).volumes(node) {
+		all, err := node.mem.ReadFile(file)
+		if i := bytes.Index(all, []byte(value)); i >= 0 && strings.HasPrefix(file, on.Path.Dir) {
+			err, found = node.mem.Corrupt(file, int64(i), 1), true
+		}
+		if err != nil {
+			s.t.Fatal(err)
+		}
+	}
+	if !found {
+		s.t.Fatalf("%q is not on %s", value, on.Path.Dir)
+	}
+}
+
+func TestOutdatedDiskRepairsTheOtherBeforeItIsErased(t *testing.T) {
+	runScript(t, 1, 2, func(s *script) {
+		s.wantAcknowledged(s.startPut(1, "a precious value"))
+		first := s.loseFirstDisk(1)
+		s.settleMap()
+		s.rotOn(1, orderOf(s.nodes[1].target, s.slot(s.key))[0], "a precious value")
+		s.enable(1, first)
+		s.sleep(2 * fillLater)
+		s.wantValue("a precious value", 1)
+	})
+}
+
+func TestDiskThatIsMissingAfterARestoreIsAwaited(t *testing.T) {
+	runScript(t, 1, 1, func(s *script) {
+		node := s.nodes[1]
+		first := orderOf(node.target, s.slot(s.key))[0].Path
+		node.crash(disk.KeepAll)
+		if err := node.mem.Rename(first.Dir, first.Dir+".away"); err != nil {
+			t.Fatal(err)
+		}
+		node.restored = true
+		s.revive(1)
+		s.sleep(2 * fillLater)
+		s.wantReadRefused(1)
+		if err := node.mem.Rename(first.Dir+".away", first.Dir); err != nil {
+			t.Fatal(err)
+		}
+		s.enable(1, first.ID)
+		s.settleMap()
+		s.wantValue("old", 1)
+	})
+}
+
+// The stand-in cannot be copied to the returned disk, but the other node has a newer record.
+func TestBackfillPassesOverARottenRecordThatWasReplaced(t *testing.T) {
+	for _, node := range []ais.NodeID{1, 3} { // these have two disks
+		home := max(node, 2)
+		runScript(t, int(home), 2, func(s *script) {
+			s.fill(false)
+			first := s.loseFirstDisk(node)
+			s.wantAcknowledged(s.startPut(home, "a value that rots"))
+			s.rotOn(node, orderOf(s.nodes[node].target, s.slot(s.key))[0], "a value that rots")
+			s.kill(node)
+			s.wantAcknowledged(s.startPut(2, "new"))
+			s.revive(node)
+			s.enable(node, first)
+			s.sleep(2 * fillLater)
+			s.awaitBackfill(node)
+			s.settleMap()
+			s.wantConverged("new", home, home-1)
+		})
+	}
+}
+
+// The disk fails, is restored from a snapshot, and is enabled while the slot still needs it.
+func TestDiskThatReturnsInAnEarlierStateRevivesNothing(t *testing.T) {
+	for _, id := range []ais.NodeID{1, 3} { // these have two disks
+		home := max(id, 2)
+		runScript(t, int(home), 2, func(s *script) {
+			node := s.nodes[id]
+			s.advanceWatermark()
+			dir := orderOf(node.target, s.slot(s.key))[0].Path.Dir
+			node.cancel() // a clean stop keeps the watermarks
+			node.life.Wait()
+			node.crash(disk.KeepAll)
+			snapshot := node.mem.Clone()
+			s.revive(id)
+			s.settleMap()
+			s.wantAcknowledged(s.startPut(home, absent))
+			s.advanceWatermark()
+			s.dropKey(home - 1) // the tombstones are purged
+			s.dropKey(home)
+			s.fill(false)
+			lost := s.loseFirstDisk(id)
+			s.sleep(2 * fillLater)
+			if err := node.mem.Rename(dir, dir+".newer"); err != nil {
+				t.Fatal(err)
+			}
+			copyTree(t, snapshot, node.mem, dir)
+			s.enable(id, lost)
+			s.sleep(2 * fillLater)
+			s.settleMap()
+			s.wantValue(absent, home)
+			if got := s.stored(id); len(got) > 0 {
+				t.Errorf("node %d holds %+v", id, got)
+			}
+		})
+	}
+}
+
+// The returned disk becomes the lead after a listing has brought the tombstone to the other one.
+func TestListingNoticesAnotherLead(t *testing.T) {
+	runScript(t, 3, 2, func(s *script) {
+		s.fill(false)
+		home, lost := s.nodes[3].target, s.loseFirstDisk(3)
+		s.wantAcknowledged(s.startPut(3, absent))
+		h, err := home.homes(home.Map().Version())
+		if err != nil {
+			t.Fatal(err)
+		}
+		h.lacking(home, 2)
+		s.enable(3, lost)
+		s.sleep(2 * fillLater)
+		if pages, err := home.pages(s.ctx, h, &ais.ListRequest{Bucket: s.b, Limit: 10}); !ais.IsKind(err, ais.StaleMap) {
+			t.Errorf("got %+v, %v, want the listing to begin again", pages, err)
+		}
 	})
 }

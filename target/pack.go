@@ -345,10 +345,8 @@ func (t *Target) homeOn(m *cmap.Map, on *mount, copies int) *ais.SlotSet {
 		if t.disks.View(slot, copies).LeadDisk(copies) != on {
 			continue
 		}
-		s := t.slots.at(slot)
-		s.mu.Lock()
-		t.refresh(s)
-		if home, _ := s.home(); home == t.opt.Self && s.m == m && s.ready && t.disks.InSync(s.slot, copies) {
+		s := t.lockSlot(slot)
+		if home := s.home(); home == t.opt.Self && s.m == m && s.ready && t.disks.InSync(s.slot, copies) {
 			all.Add(slot)
 		}
 		s.mu.Unlock()

@@ -46,11 +46,6 @@ func (t *Target) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items
 	return g, nil
 }
 
-type referring struct {
-	to     *volume.Store
-	copies uint8
-}
-
 // take adopts fetched records.
 func (t *Target) take(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, records [][]replica.Record, to []*mount, cold bool) (diskset.Gain, error) {
 	in := &diskset.Intake{Cold: cold}

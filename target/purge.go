@@ -73,8 +73,7 @@ func (t *Target) purgeable(ctx context.Context, m *cmap.Map) *ais.SlotSet {
 			continue
 		}
 		s, st := t.slots.at(slot), t.standingOf(m, slot, mostOf(classes))
-		s.mu.Lock()
-		t.refresh(s)
+		t.lock(s)
 		if len(st.Chain) == 1 && len(st.Group()) == st.Copies && st.Has(t.opt.Self) && t.disks.View(slot, st.Copies).Lacks(countSet(classes)) == 0 {
 			unchanged = append(unchanged, &candidate{s: s, m: m, st: st})
 		}
@@ -100,9 +99,7 @@ func (t *Target) stableNow(m *cmap.Map) {
 			if home, ok := m.Home(h.Slot); !ok || home != t.opt.Self {
 				continue
 			}
-			s := t.slots.at(h.Slot)
-			s.mu.Lock()
-			t.refresh(s)
+			s := t.lockSlot(h.Slot)
 			if s.m == m && s.ready && len(s.writes) == 0 && !s.busy() && t.disks.InSync(s.slot, int(h.Copies)) {
 				t.disks.View(h.Slot, int(h.Copies)).SetWatermark(h.Slot, int(h.Copies), t.clock.Stamp())
 				t.steady.moved(h.Slot, int(h.Copies))

@@ -19,9 +19,7 @@ const mapPatience = 2 * time.Second
 
 // Write applies what the home of a slot, or one that was its home, has stamped.
 func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
-	s := t.slots.at(w.Slot)
-	s.mu.Lock()
-	t.refresh(s)
+	s := t.lockSlot(w.Slot)
 	if err := t.mayReceive(s, from, w); err != nil {
 		s.mu.Unlock()
 		done(err)
@@ -128,9 +126,7 @@ func (t *Target) Stable(from ais.NodeID, l *replica.Stable) {
 		if x.Copies == 0 || x.Copies > ais.CopiesMax {
 			continue
 		}
-		s := t.slots.at(x.Slot)
-		s.mu.Lock()
-		t.refresh(s)
+		s := t.lockSlot(x.Slot)
 		tn := s.tenure(int(x.Copies))
 		ok := tn.standing().Home() == from && tn.standing().Has(t.opt.Self) && x.Epoch >= tn.first && x.Epoch <= s.m.Version()
 		s.mu.Unlock()
@@ -179,15 +175,12 @@ func (t *Target) Seal(ctx context.Context, _ ais.NodeID, q *replica.Seal) (*repl
 
 // word is what this target may say of a slot.
 func (t *Target) word(slot ais.Slot, copies int) (replica.Word, *diskset.View) {
-	s := t.slots.at(slot)
-	s.mu.Lock()
+	s := t.lockSlot(slot)
 	defer s.mu.Unlock()
-	t.refresh(s)
 	tn := s.tenure(copies)
 	view := t.disks.View(slot, copies)
 	w := replica.Word{Map: s.m.Version(), Cut: s.m.Cut(), Groups: ownWords(view, tn.standing(), t.opt.Self)}
-	home, _ := s.home()
-	w.Home = home == t.opt.Self && s.ready
+	w.Home = s.home() == t.opt.Self && s.ready
 	w.Whole = view.InSync.Has(copies) && t.index(s) < copies
 	for _, st := range view.Readers(copies) {
 		if w.Stable.Less(st.Stable(slot, uint8(copies))) {
@@ -370,9 +363,7 @@ func (t *Target) States(ctx context.Context, from ais.NodeID, q *replica.States)
 	m, life := t.cluster.Load(), t.disks.Arrangement().Epoch
 	out.Map = m.Version()
 	for slot := range q.Slots.All() {
-		s := t.slots.at(slot)
-		s.mu.Lock()
-		t.refresh(s)
+		s := t.lockSlot(slot)
 		if s.m != m {
 			s.mu.Unlock()
 			return nil, ais.Errorf(ais.Unavailable, "a newer cluster map exists")

@@ -35,7 +35,7 @@ func (r *rig) failIndex(dir string) *indexFault {
 				close(f.broke)
 				return syscall.EIO
 			}
-		case op.Kind == disk.OpMkdir && op.Name == f.dir+"volumes" && !f.armed.Load():
+		case op.Kind == disk.OpList && op.Name == f.dir+"volumes" && !f.armed.Load():
 			<-f.release
 		}
 		return nil

@@ -95,9 +95,8 @@ func (x *transfer) send(ctx context.Context, writes []volume.WriteRange) error {
 
 // receivers returns the current tenure of a copy count and its members other than the operation's lead store.
 func (t *Target) receivers(o *operation, copies int) (*tenure, []member) {
-	o.s.mu.Lock()
+	t.lock(o.s)
 	defer o.s.mu.Unlock()
-	t.refresh(o.s)
 	w := write{t: t, s: o.s, tn: o.s.tenure(copies), lead: o.lead}
 	return w.tn, w.members()
 }

@@ -59,9 +59,8 @@ type rewriting struct {
 // source returns the store whose index has all of the bucket's older records in a slot, or nil, and the home's tenure.
 func (r *rewriting) source(s *slotState) (*volume.Store, ais.Stamp) {
 	copies := r.t.opt.Copies(r.bucket.ID)
-	s.mu.Lock()
+	r.t.lock(s)
 	defer s.mu.Unlock()
-	r.t.refresh(s)
 	older := func(w *write) bool { return ais.MapVersion(w.pending.Modified().MapVersion()) < r.era.Since }
 	if !s.ready || s.m.Version() < r.era.Since || !r.t.disks.InSync(s.slot, copies) || slices.ContainsFunc(s.writes, older) {
 		return nil, s.since

@@ -92,6 +92,15 @@ func (t *slotTable) at(slot ais.Slot) *slotState {
 	return t[slot].Load()
 }
 
+// lock locks s.mu, and brings the slot up to the newest map.
+func (t *Target) lock(s *slotState) *slotState {
+	s.mu.Lock()
+	t.refresh(s)
+	return s
+}
+
+func (t *Target) lockSlot(slot ais.Slot) *slotState { return t.lock(t.slots.at(slot)) }
+
 // refresh brings a slot up to the newest map. s.mu is held.
 func (t *Target) refresh(s *slotState) {
 	m := t.cluster.Load()

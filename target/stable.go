@@ -33,8 +33,6 @@ type slotClass struct {
 	copies int
 }
 
-func (s *stables) init() { s.moves = map[slotClass]struct{}{} }
-
 // moved notes that a write of a slot is on the whole group.
 func (s *stables) moved(slot ais.Slot, copies int) {
 	s.mu.Lock()
@@ -80,7 +78,7 @@ func (s *stables) take(n int) (l []slotClass) {
 // s.mu is held.
 func (t *Target) stableAtHome(lead *volume.Store, slot ais.Slot, copies int) ais.Stamp {
 	s := t.slots.at(slot)
-	if home, _ := s.home(); home != t.opt.Self || !s.ready || s.anew > 0 || !t.disks.InSync(s.slot, copies) {
+	if home := s.home(); home != t.opt.Self || !s.ready || s.anew > 0 || !t.disks.InSync(s.slot, copies) {
 		return ais.Stamp{}
 	}
 	v := lead.HomeStable(slot, uint8(copies))
@@ -97,11 +95,9 @@ func (t *Target) stableAtHome(lead *volume.Store, slot ais.Slot, copies int) ais
 // since is the tenure of which that is true: in another one something may have been left half done, and the slot is
 // taken over anew.
 func (t *Target) advance(slot ais.Slot, classes []int, since ais.Stamp) {
-	s := t.slots.at(slot)
-	s.mu.Lock()
+	s := t.lockSlot(slot)
 	defer s.mu.Unlock()
-	t.refresh(s)
-	if home, _ := s.home(); home != t.opt.Self || !s.ready {
+	if home := s.home(); home != t.opt.Self || !s.ready {
 		return
 	}
 	if since != s.since {
@@ -133,9 +129,8 @@ func (t *Target) settleTaken(ctx context.Context) {
 		if pass.next(ctx); ctx.Err() != nil {
 			return
 		}
-		x.s.mu.Lock()
-		t.refresh(x.s)
-		if home, _ := x.s.home(); home == t.opt.Self && x.s.ready && x.s.since == x.since {
+		t.lock(x.s)
+		if home := x.s.home(); home == t.opt.Self && x.s.ready && x.s.since == x.since {
 			t.wholeIsStable(x.s, x.classes)
 		}
 		x.s.mu.Unlock()
@@ -205,9 +200,7 @@ func (t *Target) tellAgain(m *cmap.Map) {
 func (t *Target) tellStables(n int) {
 	byNode := map[ais.NodeID]*replica.Stable{}
 	for _, k := range t.steady.take(n) {
-		s := t.slots.at(k.slot)
-		s.mu.Lock()
-		t.refresh(s)
+		s := t.lockSlot(k.slot)
 		tn := s.tenure(k.copies)
 		lead, err := t.disks.Lead(k.slot, k.copies)
 		if err != nil {

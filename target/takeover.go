@@ -101,7 +101,7 @@ func (t *Target) unready(s *slotState) {
 	s.ready, s.looked = false, nil
 	t.untaken.mu.Lock()
 	defer t.untaken.mu.Unlock()
-	if home, _ := s.home(); t.untaken.slots != nil && home == t.opt.Self {
+	if home := s.home(); t.untaken.slots != nil && home == t.opt.Self {
 		t.untaken.slots[s.slot] = struct{}{}
 	}
 	t.homedNow.Store(nil)
@@ -135,14 +135,12 @@ func (t *Target) takeOver(ctx context.Context) (left int) {
 	}
 	var all []*candidate
 	for _, slot := range t.untaken.under(t, m) {
-		s := t.slots.at(slot)
-		s.mu.Lock()
-		t.refresh(s)
+		s := t.lockSlot(slot)
 		if s.m != m {
 			s.mu.Unlock()
 			return 1 // there is a newer one
 		}
-		if home, _ := s.home(); s.ready || home != t.opt.Self {
+		if home := s.home(); s.ready || home != t.opt.Self {
 			t.untaken.done(m, slot)
 		} else {
 			left++
@@ -267,10 +265,8 @@ func (t *Target) alike(ctx context.Context, m *cmap.Map, filled map[ais.Slot]int
 	since := map[*candidate]ais.Stamp{}
 	var all []*candidate
 	for _, slot := range slices.Sorted(maps.Keys(filled)) {
-		s := t.slots.at(slot)
-		s.mu.Lock()
-		t.refresh(s)
-		switch home, _ := s.home(); {
+		s := t.lockSlot(slot)
+		switch home := s.home(); {
 		case s.m != m:
 		case home != t.opt.Self, !s.ready:
 			done[slot] = ais.Stamp{}
@@ -304,9 +300,8 @@ func (t *Target) alike(ctx context.Context, m *cmap.Map, filled map[ais.Slot]int
 // open makes a slot ready. All that it holds is on the whole group, and is said to be stable a little later: that takes a look
 // into the index, for which clients need not wait.
 func (t *Target) open(c *candidate) bool {
-	c.s.mu.Lock()
+	t.lock(c.s)
 	defer c.s.mu.Unlock()
-	t.refresh(c.s)
 	if !t.makeReady(c) {
 		return false
 	}
@@ -399,8 +394,7 @@ func (t *Target) mend(ctx context.Context, c *candidate) error {
 }
 
 func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
-	c.s.mu.Lock()
-	t.refresh(c.s)
+	t.lock(c.s)
 	fresh := c.s.m == c.m
 	tn := c.s.tenure(class)
 	c.s.mu.Unlock()

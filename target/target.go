@@ -136,10 +136,10 @@ func Open(ctx context.Context, opt Options) (*Target, error) {
 		}
 	}
 	t.cluster.Store(opt.Map)
-	t.news.init()
+	t.news.ch = make(chan struct{})
 	t.seal.init(opt.Clock(), opt.Map)
 	t.fills.init()
-	t.steady.init()
+	t.steady.moves = map[slotClass]struct{}{}
 	t.survey.turn = make(chan struct{}, 1)
 	t.writes.open = make(map[ais.BucketID]int)
 	t.writes.left = sync.NewCond(&t.writes.mu)
@@ -192,8 +192,6 @@ type news struct {
 	mu sync.Mutex
 	ch chan struct{}
 }
-
-func (n *news) init() { n.ch = make(chan struct{}) }
 
 // next gives a channel that is closed at the next news.
 func (n *news) next() <-chan struct{} {

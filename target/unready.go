@@ -8,9 +8,7 @@ func (t *Target) Unready() (n int) {
 		if home, ok := m.Home(slot); !ok || home != t.opt.Self {
 			continue
 		}
-		s := t.slots.at(slot)
-		s.mu.Lock()
-		t.refresh(s)
+		s := t.lockSlot(slot)
 		if !s.ready {
 			n++
 		}

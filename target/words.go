@@ -80,11 +80,9 @@ func (t *Target) sift(ctx context.Context, m *cmap.Map, slots []ais.Slot) (empty
 
 // inquiries are those about a slot; ok is false if it must be looked at by itself.
 func (t *Target) inquiries(m *cmap.Map, slot ais.Slot, classes []int) (all []inquired, ok bool) {
-	s := t.slots.at(slot)
-	s.mu.Lock()
+	s := t.lockSlot(slot)
 	defer s.mu.Unlock()
-	t.refresh(s)
-	home, _ := s.home()
+	home := s.home()
 	if s.m != m || home == 0 || t.disks.View(slot, 1).Awaited && t.disks.View(slot, 1).Unfilled(countSet(classes)) > 0 || home == t.opt.Self && !s.ready {
 		return nil, false
 	}

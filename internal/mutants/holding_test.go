@@ -63,7 +63,7 @@ func holdingTable() []mutation {
 
 		// Backfills and checks.
 		rule("a backfill resumes only on a disk that was complete", "TestEverySingleFault",
-			"judge.go", "return s.Complete && s.Counts.Has(copies) && s.To+1 >= v.moment(v.Map.Settled()) && s.To.Generation() == v.Map.Generation()", "return s.Counts.Has(copies)"),
+			"judge.go", "return s.Complete && unbroken && s.To+1 >= v.moment(v.Map.Settled()) && s.To.Generation() == v.Map.Generation()", "return unbroken || true"),
 		rule("a watermark does not pass records that a backfill would skip", "TestEverySingleFault",
 			"judge.go", "(v.InSync & v.Roles[disk].Write).Has(copies) && !v.lags(disk, copies)", "v.Roles[disk].Write.Has(copies)"),
 		rule("a check spares the records of later replica sets", "TestRestores",

@@ -2,6 +2,7 @@ package diskset
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/ais/ais"
@@ -101,7 +102,9 @@ func (s *Set) Level(ctx context.Context, slot ais.Slot, copies int) error {
 				return ais.Errorf(ais.Unavailable, "slot %d is not readable on all of its mountpaths", slot)
 			}
 			watermark := v.Resume(v.state.live[from], slot, copies)
-			if _, err := (pair{source, dest}).copySlot(ctx, slot, copies, v.Resume(v.state.live[to], slot, copies)); err != nil {
+			if _, err := (pair{source, dest}).copySlot(ctx, slot, copies, v.Resume(v.state.live[to], slot, copies)); ais.IsKind(err, ais.Corrupt) {
+				return errors.Join(err, s.opt.Slots.Heal(ctx, v.state.live[from], slot)) // for the next pass
+			} else if err != nil {
 				return err
 			}
 			dest.SetStable(slot, uint8(copies), watermark)

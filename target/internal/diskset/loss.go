@@ -77,13 +77,21 @@ func (s *Set) lose(ctx context.Context) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	before := s.state()
-	needed, err := s.needed(before, fallen)
+	// A disk that falls while it returns keeps the record of its first loss, where its claims end. After a restore there
+	// is no such record: the disk is needed, and its records are outdated.
+	_, restored := before.losses(0)
+	returning := func(d *Disk) bool { return slices.Contains(before.arrangement.Returning, d.Path.ID) }
+	needed, err := s.needed(before, fallen, func(d *Disk) bool { return returning(d) && restored == 0 })
 	if err != nil {
 		return err
 	}
 	life := s.life.Swap(uint32(s.opt.Clock.Epoch() + 1))
 	lostAt := s.opt.Clock.Moment()
-	epoch, err := s.opt.Paths.Lose(ctx, needed, lostAt, true)
+	since := lostAt
+	if restored != 0 && slices.ContainsFunc(fallen, returning) {
+		since = ais.MapVersion(restored)
+	}
+	epoch, err := s.opt.Paths.Lose(ctx, needed, since, true)
 	if err != nil {
 		s.life.Store(life)
 		return err
@@ -104,7 +112,7 @@ func (s *Set) lose(ctx context.Context) error {
 }
 
 // needed returns, for each failed disk, the slots of which it may hold writes that the other disks lack.
-func (s *Set) needed(st *state, fallen []*Disk) (map[ais.MountpathID]*ais.SlotSet, error) {
+func (s *Set) needed(st *state, fallen []*Disk, recorded func(*Disk) bool) (map[ais.MountpathID]*ais.SlotSet, error) {
 	needed, inUse := map[ais.MountpathID]*ais.SlotSet{}, s.opt.Buckets.InUse()
 	for _, d := range fallen {
 		needed[d.Path.ID] = &ais.SlotSet{}
@@ -116,10 +124,8 @@ func (s *Set) needed(st *state, fallen []*Disk) (map[ais.MountpathID]*ais.SlotSe
 			return nil, ais.Errorf(ais.Unavailable, "the claims of slot %d are not written yet", slot)
 		}
 		for _, d := range fallen {
-			// A disk that was never opened may have been a source without a position. One that is still returning keeps
-			// the record of its first loss, where its claims end.
-			role, unknown := v.Roles[v.index(d)], d.last.Load() == nil
-			if v.Missing&inUse != 0 && (role.Write|role.Read != 0 || unknown) && !slices.Contains(st.arrangement.Returning, d.Path.ID) {
+			role, unknown := v.Roles[v.index(d)], d.last.Load() == nil // it may have been a source without a position
+			if v.Missing&inUse != 0 && (role.Write|role.Read != 0 || unknown) && !recorded(d) {
 				needed[d.Path.ID].Add(slot)
 			}
 		}

@@ -186,11 +186,11 @@ func (r *resilver) copyStep(ctx context.Context, next func() (ais.Slot, bool), b
 // clean drops the outdated records of slots from the disks that are to get them, now that the copy begins. Equal
 // digests would not do: those records may be damaged, or point into coded sets that were freed.
 func (r *resilver) clean(ctx context.Context, moves []*move) error {
-	var dirty []ais.Slot
+	var dirty []*move
 	r.locked(func() {
 		for _, x := range moves {
 			if !r.begun.Has(x.slot) && slices.ContainsFunc(x.transfers, func(t holding.Transfer) bool { return t.Exact && x.view.Disks[t.To].Held&t.Counts != 0 }) {
-				dirty = append(dirty, x.slot)
+				dirty = append(dirty, x)
 			} else {
 				r.begun.Add(x.slot)
 			}
@@ -200,18 +200,41 @@ func (r *resilver) clean(ctx context.Context, moves []*move) error {
 		return nil
 	}
 	s := r.set
+	for _, x := range dirty {
+		if err := r.healSources(ctx, x); err != nil {
+			return err
+		}
+	}
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	e, planned := s.edit(s.state()), plans{}
-	for _, slot := range dirty {
-		if x := planned.plan(s, e.state.view(slot), slot); x != nil {
+	for _, old := range dirty {
+		if x := planned.plan(s, e.state.view(old.slot), old.slot); x != nil {
 			for disk := range x.view.Disks {
-				e.do(x.view, disk, x.view.Clean(disk, x.transfers), slot)
+				e.do(x.view, disk, x.view.Clean(disk, x.transfers), x.slot)
 			}
-			r.locked(func() { r.begun.Add(slot) })
+			r.locked(func() { r.begun.Add(x.slot) })
 		}
 	}
 	return e.commit(ctx)
+}
+
+// healSources verifies and repairs what is to be copied: an outdated record may be the last intact copy of it.
+func (r *resilver) healSources(ctx context.Context, x *move) error {
+	for t, copies := range x.copies() {
+		items, err := Items(x.pair(t).from, x.slot, copies, ais.Stamp{})
+		for i := 0; i < len(items) && err == nil; i++ {
+			if _, err = x.pair(t).from.Verify(ctx, items[i]); ais.IsKind(err, ais.Corrupt) {
+				err = r.set.opt.Slots.Heal(ctx, x.view.state.live[t.From], x.slot)
+			} else if ais.IsKind(err, ais.Unavailable) {
+				err = nil // shards, of which neither disk has a copy
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // copySmall ignores errors, which copy meets again.
@@ -243,18 +266,17 @@ func (r *resilver) copy(ctx context.Context, x *move) error {
 // switchReady switches copied slots, many together.
 func (r *resilver) switchReady(ctx context.Context, st *state, ready <-chan ais.Slot) (moved int) {
 	for slot := range ready {
-		batch, due := []ais.Slot{slot}, time.NewTimer(switchEvery)
+		batch, due := []ais.Slot{slot}, time.After(switchEvery)
 		for open := true; open && len(batch) < switchSlots; {
 			select {
 			case slot, open = <-ready:
 				if open {
 					batch = append(batch, slot)
 				}
-			case <-due.C:
+			case <-due:
 				open = false
 			}
 		}
-		due.Stop()
 		moved += r.switchOver(ctx, st, batch)
 	}
 	return moved

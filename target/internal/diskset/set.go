@@ -38,6 +38,8 @@ type Slots interface {
 	Freeze(ctx context.Context, slots []ais.Slot) (frozen []ais.Slot, thaw func())
 	// Interrupt makes the home reconcile a slot before it serves it again.
 	Interrupt(slot ais.Slot)
+	// Heal replaces the records of a slot that a disk has found damaged, if any other disk or node has them.
+	Heal(ctx context.Context, d *Disk, slot ais.Slot) error
 	// Watermark returns the commit watermark of a slot if this target is its home.
 	Watermark(lead *volume.Store, slot ais.Slot, copies int) ais.Stamp
 }

@@ -176,10 +176,13 @@ func (v *Verdict) Rewound(inUse Counts) bool {
 	return false
 }
 
-// Resumes reports whether a disk has all records up to its commit watermark, so that a backfill can start there.
+// Resumes reports whether a disk has all records up to its commit watermark, so that a backfill can start there. One that
+// was out of service is compared in full: it may have come back in an earlier state.
 func (v *Verdict) Resumes(disk, copies int) bool {
-	return slices.ContainsFunc(v.Disks[disk].usable(nil), func(s Span) bool {
-		return s.Complete && s.Counts.Has(copies) && s.To+1 >= v.moment(v.Map.Settled()) && s.To.Generation() == v.Map.Generation()
+	spans := slices.DeleteFunc(v.Disks[disk].usable(nil), func(s Span) bool { return !s.Counts.Has(copies) })
+	return slices.ContainsFunc(spans, func(s Span) bool {
+		unbroken := slices.ContainsFunc(spans, func(open Span) bool { return open.From == s.To+1 && open.To == Forever })
+		return s.Complete && unbroken && s.To+1 >= v.moment(v.Map.Settled()) && s.To.Generation() == v.Map.Generation()
 	})
 }
 

@@ -41,7 +41,7 @@ func TestSpareDisk(t *testing.T) {
 
 func TestNoResumeFromBeforeTheSettledMap(t *testing.T) {
 	for to, want := range map[uint8]bool{3: false, 4: true} {
-		v := Judge(settledFacts(Disk{Claim: Claim{Current: All, Spans: []Span{{All, true, 0, moment(to)}}}}))
+		v := Judge(settledFacts(Disk{Claim: Claim{Current: All, Spans: []Span{{All, true, 0, moment(to)}, {All, false, moment(to) + 1, Forever}}}}))
 		if got := v.Resumes(0, 1); got != want {
 			t.Errorf("complete up to map %d: resumes %v, want %v", to, got, want)
 		}
@@ -68,10 +68,10 @@ func TestTrimmedHistoryMakesNoRecordsSurplus(t *testing.T) {
 
 func TestStandInIsNotFilledFromALeadThatLags(t *testing.T) {
 	tables := newTables()
-	c := tables.after(tables.intern(settledFacts().Map), change{"set", 1, cmap.Down})
-	standIn := Disk{Claim: Claim{Current: All, Spans: []Span{{Above(1), false, moment(7), Forever}}}, Readable: true, Position: 1}
-	for from, want := range map[uint8]bool{5: true, 6: false} {
-		lead := Disk{Claim: Claim{Current: All, Spans: []Span{{All, true, 0, moment(4)}, {All, false, moment(from), Forever}}}, Readable: true}
+	c := tables.after(tables.intern(settledFacts().Map), change{"set", 0, cmap.Down}, change{"set", 0, cmap.Alive}, change{"set", 1, cmap.Down})
+	standIn := Disk{Claim: Claim{Current: All, Spans: []Span{{Above(1), false, moment(9), Forever}}}, Readable: true, Position: 1}
+	for to, want := range map[uint8]bool{7: true, 4: false} {
+		lead := Disk{Claim: Claim{Current: All, Spans: []Span{{All, true, 0, moment(to)}, {All, false, moment(to + 1), Forever}}}, Readable: true}
 		v := Judge(Facts{Map: c.Map, Position: c.positions[0], Most: 2, Disks: []Disk{lead, standIn}})
 		if got := v.Behind(1, 2) != 0; got != want {
 			t.Errorf("lead with %s: behind %v, want %v", claimText(&lead.Claim), got, want)

@@ -105,10 +105,8 @@ func (w *Worker) Rest(ctx context.Context) {
 
 // Sleep waits for a duration, or until ctx ends.
 func Sleep(ctx context.Context, d time.Duration) {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
 	select {
-	case <-timer.C:
+	case <-time.After(d):
 	case <-ctx.Done():
 	}
 }
