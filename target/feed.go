@@ -65,7 +65,7 @@ func (f Feed) Part(ctx context.Context, b *ais.Bucket, q feed.Query) (part feed.
 		err = ais.Errorf(ais.Unavailable, "change feed: node %s is backfilling", t.opt.Self)
 	}
 	if ais.IsKind(err, ais.Corrupt) { // the read has started the repair
-		err = ais.Errorf(ais.Unavailable, "change feed: node %s is repairing a record: %v", t.opt.Self, err)
+		err = ais.Errorf(ais.Unavailable, "change feed: node %s is repairing a record: %w", t.opt.Self, err)
 	}
 	if err != nil {
 		return part, err
