@@ -2,15 +2,18 @@ package target
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/tolerance"
+	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/transport"
 )
 
@@ -397,6 +400,74 @@ func TestListingNoticesAnotherLead(t *testing.T) {
 		s.sleep(2 * fillLater)
 		if pages, err := home.pages(s.ctx, h, &ais.ListRequest{Bucket: s.b, Limit: 10}); !ais.IsKind(err, ais.StaleMap) {
 			t.Errorf("got %+v, %v, want the listing to begin again", pages, err)
+		}
+	})
+}
+
+// extents returns a value with each of some markers in an extent of its own.
+func extents(markers ...string) (value string) {
+	for _, m := range markers {
+		value += m + strings.Repeat(".", ais.ExtentMax-len(m))
+	}
+	return value
+}
+
+func TestOutdatedDiskRepairsEveryExtent(t *testing.T) {
+	runScript(t, 1, 2, func(s *script) {
+		node, value, part := s.nodes[1].target, extents("first extent", "second extent"), extents("extent of a part")
+		_, err := node.Put(s.ctx, putRequest(s.b, s.key, []byte(value)))
+		u, e := node.CreateUpload(s.ctx, s.b, s.sibling, ais.Attributes{})
+		if err = errors.Join(err, e); err == nil {
+			request := partRequest(s.b, u, 1, int64(len(part)), 'p')
+			request.Body = strings.NewReader(part)
+			_, err = node.PutPart(s.ctx, request)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		first := s.loseFirstDisk(1)
+		s.settleMap()
+		for _, marker := range []string{"first extent", "second extent", "extent of a part"} {
+			s.rotOn(1, orderOf(node, s.slot(s.key))[0], marker)
+		}
+		s.enable(1, first)
+		s.sleep(2 * fillLater)
+		if lead := orderOf(node, s.slot(s.key))[0]; lead.Path.ID != first {
+			t.Errorf("the slot cannot be copied back to its disk: %s", node.Resilver().Err)
+		}
+	})
+}
+
+func TestInterruptedCopyLetsItsVolumeClose(t *testing.T) {
+	runScript(t, 1, 1, func(s *script) {
+		node, gone := s.nodes[1].target, errors.New("the source has replaced the object")
+		order := orderOf(node, s.slot(s.key))
+		from, to := order[0].Store(), order[1].Store()
+		for _, want := range []error{nil, gone} { // the first copy opens the volume
+			size := ais.InlineMax + 1
+			if want != nil {
+				size = ais.ExtentMax + 1
+			}
+			if _, err := node.Put(s.ctx, putRequest(s.b, s.key, content("v", size))); err != nil {
+				t.Fatal(err)
+			}
+			records, err := from.ReadItem(s.ctx, s.stored(1)[0], true)
+			if err == nil {
+				err = diskset.BringPayload(s.ctx, to, records, true, func(w ais.WriteID, sequence uint32) ([]byte, error) {
+					if sequence > 0 {
+						return nil, gone
+					}
+					return from.ReadExtent(s.ctx, w, sequence, true)
+				})
+			}
+			if !errors.Is(err, want) {
+				t.Fatalf("got %v, want %v", err, want)
+			}
+		}
+		ctx, cancel := context.WithTimeout(s.ctx, time.Minute) // of simulated time
+		defer cancel()
+		if err := to.SealOpen(ctx, false); err != nil {
+			t.Error(err)
 		}
 	})
 }

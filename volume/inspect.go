@@ -392,16 +392,13 @@ func (s *Store) Verify(ctx context.Context, it Item) (bytes int64, err error) {
 	if err != nil || !ok {
 		return 0, s.readError(err)
 	}
-	if err := read(p); err != nil || it.Kind != ItemEntry {
-		return bytes, err
+	damage := read(p) // the rest is read too, so that one repair covers all
+	if damage != nil && !ais.IsKind(damage, ais.Corrupt) {
+		return bytes, damage
 	}
-	x, at, _, _, err := s.find(s.db, nil, it.Bucket, it.Name, it.Version)
-	if err != nil || at == nowhere || x.Kind != rowCommit {
-		return bytes, s.readError(err)
-	}
-	writes, err := s.writesOf(&x)
+	writes, err := s.writesOfItem(&it)
 	if err != nil {
-		return bytes, err
+		return bytes, cmp.Or(damage, err)
 	}
 	for _, w := range writes {
 		for seq := range w.Extents {
@@ -415,10 +412,31 @@ func (s *Store) Verify(ctx context.Context, it Item) (bytes int64, err error) {
 			if !ok {
 				continue // LostItems knows, unless it was overwritten just now
 			}
-			if err := read(e.Place); err != nil {
+			if err := read(e.Place); ais.IsKind(err, ais.Corrupt) {
+				damage = cmp.Or(damage, err)
+			} else if err != nil {
 				return bytes, err
 			}
 		}
 	}
-	return bytes, nil
+	return bytes, damage
+}
+
+// writesOfItem returns the writes whose extents an entry or a part names.
+func (s *Store) writesOfItem(it *Item) ([]writeOf, error) {
+	switch it.Kind {
+	case ItemPart:
+		x, ok, err := s.partAt(s.db, it.Upload, it.Part)
+		if err != nil || !ok {
+			return nil, s.readError(err)
+		}
+		return []writeOf{{x.Write, extentsOf(x.Size)}}, nil
+	case ItemEntry:
+		x, at, _, _, err := s.find(s.db, nil, it.Bucket, it.Name, it.Version)
+		if err != nil || at == nowhere || x.Kind != rowCommit {
+			return nil, s.readError(err)
+		}
+		return s.writesOf(&x)
+	}
+	return nil, nil
 }

@@ -100,7 +100,7 @@ func BringWrites(ctx context.Context, st *volume.Store, missing []volume.WriteRa
 				err = st.AdoptExtent(ctx, w.Write, x, cold)
 			}
 			if err != nil {
-				return err
+				return cmp.Or(err, st.SyncWrite(ctx, w.Write)) // extents that are not synced keep their volume open
 			}
 		}
 		if err := cmp.Or(packed.take(ctx), st.SyncWrite(ctx, w.Write)); err != nil {
