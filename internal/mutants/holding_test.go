@@ -91,7 +91,7 @@ func holdingTable() []mutation {
 		rule("a settled map drops the older records of a converted bucket", "TestPoliciesWhileANodeIsAway",
 			"step.go", "(d.Held|d.Rewritten)&counts", "d.Held&counts"),
 		rule("a disk is released only when all replica disks are in sync", "TestEverySingleFault",
-			"step.go", "(v.Full|v.surplus()|", "(v.Member|v.surplus()|"),
+			"step.go", "(v.Full | v.surplus() |", "(v.Member | v.surplus() |"),
 		rule("a disk that gets no writes is outdated once the node is in sync", "TestCrashesOfThreeDisks",
 			"step.go", "replaced | v.InSync&^writes&^d.Claim.Open()", "replaced"),
 		rule("a disk claims no count that it has handed over", "TestEverySingleFault",

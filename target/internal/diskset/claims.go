@@ -34,13 +34,12 @@ func (s *Set) edit(st *state) *edit {
 }
 
 func (e *edit) add(phase int, c change, slots ...ais.Slot) {
-	set := e.phases[phase][c]
-	if set == nil {
-		set = &ais.SlotSet{}
-		e.phases[phase][c] = set
+	sets := e.phases[phase]
+	if sets[c] == nil {
+		sets[c] = &ais.SlotSet{}
 	}
 	for _, slot := range slots {
-		set.Add(slot)
+		sets[c].Add(slot)
 	}
 }
 

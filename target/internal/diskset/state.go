@@ -1,6 +1,7 @@
 package diskset
 
 import (
+	"cmp"
 	"encoding/binary"
 	"math/bits"
 	"slices"
@@ -72,14 +73,8 @@ func (s *Set) publish(m *cmap.Map, l *layout) *state {
 	s.publishing.Lock()
 	defer s.publishing.Unlock()
 	old := s.now.Load()
-	if m == nil {
-		m = old.m
-	}
-	if l == nil {
-		l = old.layout
-	}
 	s.stale.Store(false)
-	st := s.draft(m, l)
+	st := s.draft(cmp.Or(m, old.m), cmp.Or(l, old.layout))
 	s.now.Store(st)
 	s.version.Add(1)
 	return st

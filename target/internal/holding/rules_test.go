@@ -78,3 +78,18 @@ func TestStandInIsNotFilledFromALeadThatLags(t *testing.T) {
 		}
 	}
 }
+
+// The copy to the third disk may find damage on the first that only the second can repair.
+func TestOutdatedRecordsStayWhileTheirSlotHasToMove(t *testing.T) {
+	for third, wantDrop := range map[int]bool{0: false, Unplaced: true} {
+		lead := Disk{Claim: inSyncClaim(), Held: 1 << 1}
+		if third == 0 {
+			lead.Aim = Unplaced
+		}
+		f := settledFacts(lead, Disk{Position: Unplaced, Held: 1 << 1}, Disk{Position: Unplaced})
+		f.Disks[0].Aim, f.Disks[1].Aim, f.Disks[2].Aim = lead.Aim, Unplaced, third
+		if got := Step(f, Occasion{InUse: 1 << 1, Next: moment(6)})[1].Drop.Has(1); got != wantDrop {
+			t.Errorf("the third disk is to get position %d: dropped %v, want %v", third, got, wantDrop)
+		}
+	}
+}

@@ -64,15 +64,17 @@ func (e *Effect) drop(d *Disk, counts Counts) {
 func (v *Verdict) release(e *Effect, d *Disk, o Occasion) {
 	_, writes := v.assigned(d.Position)
 	_, coming := v.assigned(d.Aim)
+	var elsewhere Counts
+	for i, r := range v.Roles { // the copy to another disk may find damage that only this disk can repair
+		aimed, _ := v.assigned(v.Disks[i].Aim)
+		elsewhere, coming = elsewhere|r.InSync, coming|aimed&^r.InSync&v.Member&o.InUse
+	}
 	if writes != 0 { // a bucket could be converted to one of these counts, and would find its outdated records here
 		coming = 0
 	}
-	replaced, elsewhere := (v.Full|v.surplus()|All&^o.InUse)&^writes, Counts(0)
+	replaced := (v.Full | v.surplus() | All&^o.InUse) &^ writes
 	// A bucket that is converted is read with its lower count, so a disk that stays open for one keeps all higher ones.
 	replaced &^= Above(bits.TrailingZeros32(uint32(d.Claim.Open()&o.InUse&^replaced)) - 1)
-	for _, r := range v.Roles {
-		elsewhere |= r.InSync
-	}
 	// A disk that gets no writes misses deletes, whose tombstones are purged once the node is in sync.
 	d.Claim = d.Claim.withdrawn(replaced | v.InSync&^writes&^d.Claim.Open())
 	e.drop(d, replaced&^coming|writes&^d.Claim.Open()&d.outdated()&elsewhere)
