@@ -38,8 +38,14 @@ type releaseData struct {
 // storeReleaseData builds a release, starts three nodes of it and fills them.
 func storeReleaseData(t *testing.T, source string) *releaseData {
 	index := func(source string) int { return sourceConstant(t, source, "volume/index.go", "indexVersion") }
-	d := &releaseData{t: t, oldIndex: index(source) < index(workingTree), usage: map[string]api.Usage{}, portals: map[*node]string{}}
-	bin, hasFeatures := buildSource(t, source), sourceConstant(t, source, "control/level.go", "Level") >= featureLevel
+	d := storeDataset(t, buildSource(t, source), sourceConstant(t, source, "control/level.go", "Level") >= featureLevel)
+	d.oldIndex = index(source) < index(workingTree)
+	return d
+}
+
+// storeDataset starts three nodes of a program and fills them. The checks of the features expect unchanged policies.
+func storeDataset(t *testing.T, bin string, hasFeatures bool) *releaseData {
+	d := &releaseData{t: t, usage: map[string]api.Usage{}, portals: map[*node]string{}}
 	d.fleet = startFleetOf(t, bin, 3, func(n *node) {
 		if hasFeatures {
 			d.serveISCSI(n)

@@ -175,7 +175,7 @@ func TestDamagedSystem(t *testing.T) {
 			name string
 			at   int
 			to   byte
-		}{{"kind 0", 0, 0}, {"kind 6", 0, 6}, {"kind 15", 0, 15}, {"high kind", 1, 0x80}, {"flag 2", 2, 2}, {"high flag", 3, 1}} {
+		}{{"kind 0", 0, 0}, {"kind 6", 0, 6}, {"kind 16", 0, 16}, {"high kind", 1, 0x80}, {"flag 2", 2, 2}, {"high flag", 3, 1}} {
 			b := bytes.Clone(good)
 			b[c.at] = c.to
 			if _, err := DecodeSystem(b); !errors.Is(err, ErrUnknown) || ais.KindOf(err) != ais.Invalid {
