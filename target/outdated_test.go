@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -15,6 +16,7 @@ import (
 	"github.com/ais/ais/internal/tolerance"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/transport"
+	"github.com/ais/ais/volume"
 )
 
 // dropKey removes every record of the key from a node's first disk, as a purge does, or a disk that loses its last records.
@@ -336,10 +338,11 @@ func TestBackfillPassesOverARottenRecordThatWasReplaced(t *testing.T) {
 			s.fill(false)
 			first := s.loseFirstDisk(node)
 			s.wantAcknowledged(s.startPut(home, "a value that rots"))
-			s.rotOn(node, orderOf(s.nodes[node].target, s.slot(s.key))[0], "a value that rots")
 			s.kill(node)
 			s.wantAcknowledged(s.startPut(2, "new"))
 			s.revive(node)
+			standIn := s.nodes[node].target.disks.Holders(s.slot(s.key))
+			s.rotOn(node, standIn[slices.IndexFunc(standIn, func(m *mount) bool { return m.Path.ID != first })], "a value that rots")
 			s.enable(node, first)
 			s.sleep(2 * fillLater)
 			s.awaitBackfill(node)
@@ -468,6 +471,27 @@ func TestInterruptedCopyLetsItsVolumeClose(t *testing.T) {
 		defer cancel()
 		if err := to.SealOpen(ctx, false); err != nil {
 			t.Error(err)
+		}
+	})
+}
+
+func TestVerifyReadsEveryExtent(t *testing.T) {
+	runScript(t, 1, 1, func(s *script) {
+		node, value := s.nodes[1].target, extents("first extent", "second extent")
+		u, err := node.CreateUpload(s.ctx, s.b, s.key, ais.Attributes{})
+		if err == nil {
+			request := partRequest(s.b, u, 1, int64(len(value)), 'p')
+			request.Body = strings.NewReader(value)
+			_, err = node.PutPart(s.ctx, request)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		lead, items := orderOf(node, s.slot(s.key))[0], s.stored(1)
+		s.rotOn(1, lead, "first extent")
+		part := items[slices.IndexFunc(items, func(it volume.Item) bool { return it.Kind == volume.ItemPart })]
+		if n, err := lead.Store().Verify(s.ctx, part); !ais.IsKind(err, ais.Corrupt) || n < int64(len(value)) {
+			t.Errorf("got %v after %d bytes, want damage reported after all %d", err, n, len(value))
 		}
 	})
 }
