@@ -195,6 +195,25 @@ func TestRestoredDiskIsNoticed(t *testing.T) {
 	f.audited(hangMax, r.first, true)
 }
 
+func TestRestoredDiskIsNoticedWithoutAnotherReplica(t *testing.T) {
+	disk := filepath.Join(t.TempDir(), "disk")
+	f := startFleet(t, 1, "--mountpath", disk)
+	n := f.nodes[0]
+	values := f.smallBucket("single", "copies=1")
+	restore := snapshotOf(t, n, disk)
+	storeValue(t, n, "single", value{"later", 1, 100})
+	n.stop()
+	restore()
+	for range 2 {
+		n.start()
+		wantCLI(t, n, string(values[0].bytes()), "get", "single/"+values[0].key, "-")
+		n.stop()
+		if got := restoresNoticed(n); got != 1 {
+			t.Fatalf("the node has noticed %d restores, want 1", got)
+		}
+	}
+}
+
 // TestCrashIsNoRestore kills nodes while writes are in flight. Some of those are then committed without the node, under
 // the version that they got while it was a replica.
 func TestCrashIsNoRestore(t *testing.T) {

@@ -44,7 +44,10 @@ func (s *Set) update(f func(*identity)) error {
 }
 
 // Restored records that all mountpaths may lack writes made up to a map, as volume.Mark counts maps.
-func (s *Set) Restored(_ context.Context, since ais.MapVersion) error {
+func (s *Set) Restored(_ context.Context, since ais.MapVersion) error { return s.Outdate(since) }
+
+// Outdate is Restored for some mountpaths, or for all if none is named.
+func (s *Set) Outdate(since ais.MapVersion, only ...ais.MountpathID) error {
 	var all ais.SlotSet
 	for slot := range ais.Slots {
 		all.Add(ais.Slot(slot))
@@ -53,7 +56,7 @@ func (s *Set) Restored(_ context.Context, since ais.MapVersion) error {
 		id.Forgotten = append(slices.Clip(id.Forgotten), forgottenRecord{Slots: all.AppendTo(nil), Since: since, Restored: true})
 		for i := range id.Mountpaths {
 			r := &id.Mountpaths[i]
-			r.Returning = r.State.Readable()
+			r.Returning = r.State.Readable() && (r.Returning || len(only) == 0 || slices.Contains(only, r.ID))
 		}
 	})
 }

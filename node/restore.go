@@ -63,8 +63,8 @@ func (n *node) checkRestore(ctx context.Context) (err error) {
 			a := n.disks.Arrangement()
 			return len(a.Missed)+len(a.Forgotten) == 0 && !slices.ContainsFunc(a.Paths, func(p *mountpath.Path) bool { return p.State().Readable() && p.Err() != nil })
 		}
-		err = n.restores.Check(ctx, disks, n.restored || disks.Rewound() || disks.LostConfirmed(n.confirmed), func(ctx context.Context) error {
-			n.log.Warn("the disks may lack acknowledged writes: comparing all slots with their other replicas")
+		err = n.restores.Check(ctx, disks, n.restored || disks.Rewound() || disks.LostConfirmed(n.confirmed), func(ctx context.Context, only []ais.MountpathID) error {
+			n.log.Warn("the disks may lack acknowledged writes: comparing all slots with their other replicas", "only", only)
 			n.replica.StandingChanged()
 			var m *cmap.Map
 			err := n.await(ctx, func(v *control.View) bool {
@@ -78,7 +78,7 @@ func (n *node) checkRestore(ctx context.Context) (err error) {
 			if err != nil {
 				return err
 			}
-			return n.target.Restored(ctx, m.Version()-1) // this incarnation began under a map of its own
+			return disks.Outdate(ctx, m.Version()-1, only...) // this incarnation began under a map of its own
 		})
 	}
 	if err != nil || !n.restored {

@@ -52,6 +52,7 @@ type citizen struct {
 
 	policy   atomic.Pointer[histories] // of the state that it goes by
 	restored bool                      // the next start is from a snapshot
+	rewound  []ais.MountpathID         // at the next start, these disks are
 }
 
 // grant is a lease: usable up to a moment, once a state is applied.
@@ -159,6 +160,10 @@ func (c *citizen) start() {
 	if c.restored {
 		c.restored = false
 		fail(target.Restored(ctx, known.Version()))
+	}
+	if len(c.rewound) > 0 {
+		fail(RestoreDisks(target).Outdate(ctx, known.Version(), c.rewound...))
+		c.rewound = nil
 	}
 	carrier.Serve(mux, target)
 	port, err := w.net.Listen(c.host)

@@ -388,6 +388,38 @@ func TestDiskThatReturnsInAnEarlierStateRevivesNothing(t *testing.T) {
 	}
 }
 
+func TestRestoredDiskRevivesNothingBesideALocalReplica(t *testing.T) {
+	for position := range 2 {
+		runScript(t, 1, 2, func(s *script) {
+			node := s.nodes[1]
+			s.advanceWatermark()
+			path := orderOf(node.target, s.slot(s.key))[position].Path
+			snapshot := node.mem.Clone()
+			s.wantAcknowledged(s.startPut(1, absent))
+			s.advanceWatermark()
+			tombstone := s.stored(1)[0].Modified
+			for _, d := range node.target.disks.Disks() { // it is purged
+				if err := d.Store().DropName(s.ctx, s.b.ID, s.key, tombstone, nil); err != nil {
+					t.Fatal(err)
+				}
+			}
+			node.crash(disk.KeepAll)
+			if err := node.mem.Rename(path.Dir, path.Dir+".newer"); err != nil {
+				t.Fatal(err)
+			}
+			copyTree(t, snapshot, node.mem, path.Dir)
+			node.rewound = []ais.MountpathID{path.ID}
+			s.revive(1)
+			s.wantValue(absent, 1)
+			s.settleMap()
+			s.wantConverged(absent, 1)
+			if got, err := s.readAt(s.ctx, 1, s.b, s.sibling); got != "sibling" {
+				t.Errorf("the other key reads %q, %v", got, err)
+			}
+		})
+	}
+}
+
 // The returned disk becomes the lead after a listing has brought the tombstone to the other one.
 func TestListingNoticesAnotherLead(t *testing.T) {
 	runScript(t, 3, 2, func(s *script) {

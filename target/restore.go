@@ -13,10 +13,12 @@ import (
 // RestoreDisks returns the view of a target with which its node detects a restore from a snapshot.
 func RestoreDisks(t *Target) *restore.Disks {
 	return &restore.Disks{
-		Self: t.opt.Self, Slots: t.scope, Map: t.Map, Counts: t.classes,
-		Stores: func() (all []restore.Store) {
-			for _, st := range t.disks.Stores() {
-				all = append(all, st)
+		Self: t.opt.Self, Slots: t.scope, Map: t.Map, Counts: t.classes, Epoch: t.clock.Epoch, Rewound: t.disks.Rewound, Outdate: t.disks.Restored,
+		Mountpaths: func() (all []restore.Mountpath) {
+			for _, d := range t.disks.Disks() {
+				if st := d.Store(); st != nil {
+					all = append(all, restore.Mountpath{ID: d.Path.ID, FS: d.Path.FS, Dir: d.Path.Data(), Store: st})
+				}
 			}
 			return all
 		},
@@ -34,7 +36,6 @@ func RestoreDisks(t *Target) *restore.Disks {
 		Rewritten: func(copies int, since ais.MapVersion) bool {
 			return diskHost{t}.Rewritten(since, ^ais.MapVersion(0))&^holding.Above(copies-1) != 0
 		},
-		Rewound: t.disks.Rewound,
 	}
 }
 

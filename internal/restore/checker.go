@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/tinylib/msgp/msgp"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
@@ -48,13 +50,14 @@ type Checker struct {
 	Config
 	disks   *Disks
 	ledger  atomic.Pointer[ledger] // nil while the target's records are no evidence
+	ticks   tickBook
 	checked atomic.Bool
 	serving atomic.Bool
 	called  chan struct{} // an unchecked peer has shown that it is reachable
 
 	// Of this start, until the first lease shows that the map is current. Only Check and Run use them.
-	positions []position
-	known     []ais.NodeID
+	current start // without peers
+	known   []ais.NodeID
 
 	mu     sync.Mutex
 	starts []start
@@ -77,16 +80,20 @@ func (c *Checker) BeforeMap(next *cmap.Map) {
 }
 
 // Check compares the disks of a target that does not run yet with all reachable peers. It calls record if they have
-// gone back in time, or if restored says so already.
-func (c *Checker) Check(ctx context.Context, d *Disks, restored bool, record func(context.Context) error) error {
+// gone back in time, or if restored says so already. record gets the disks, or nil for all.
+func (c *Checker) Check(ctx context.Context, d *Disks, restored bool, record func(context.Context, []ais.MountpathID) error) error {
 	c.disks = d
 	l := newLedger(d)
 	var confirmed ledgerFile
 	var unchecked uncheckedFile
-	for _, err := range []error{readFile(c.FS, c.path(ledgerBase), &confirmed), readFile(c.FS, c.path(uncheckedBase), &unchecked)} {
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	var ticks ticksFile
+	for base, value := range map[string]msgp.Unmarshaler{ledgerBase: &confirmed, uncheckedBase: &unchecked, ticksBase: &ticks} {
+		if err := readFile(c.FS, c.path(base), value); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			c.Log.Warn("a restore from a snapshot may go unnoticed", "err", err)
 		}
+	}
+	for _, n := range ticks.Nodes {
+		c.ticks.note(n.Node, n.Ticks...)
 	}
 	for _, p := range confirmed.Peers {
 		for _, x := range p.Slots {
@@ -94,47 +101,61 @@ func (c *Checker) Check(ctx context.Context, d *Disks, restored bool, record fun
 		}
 	}
 	l.unsaved = false
+	var some []ais.MountpathID
 	if !restored {
-		began := time.Now()
-		c.begin(unchecked.Starts)
+		began, ticks := time.Now(), readTicks(d.Mountpaths())
+		c.begin(unchecked.Starts, ticks)
 		c.ledger.Store(l)
-		if restored = c.checkReachable(ctx); !restored && c.known != nil {
+		if restored, some = c.checkReachable(ctx, rewound(ticks, c.ticks.of(d.Self))); !restored && c.known != nil {
 			c.Log.Info("checked the disks against the other targets", "postponed", len(c.uncheckedPeers()), "took", time.Since(began).Round(time.Millisecond))
 		}
 	}
 	c.checked.Store(true)
-	if restored {
+	if restored || len(some) > 0 {
 		c.ledger.Store(nil)
-		if err := record(ctx); err != nil {
+		if err := record(ctx, some); err != nil {
 			return err
 		}
-		for _, id := range c.uncheckedPeers() {
-			c.finish(id)
-		}
-		c.positions, c.known = nil, nil
+		c.forget(some)
 		c.ledger.Store(l)
 	}
 	c.saveUnchecked()
 	return nil
 }
 
+// forget ends the comparisons that could only repeat a finding about some disks, or about all if none is named.
+func (c *Checker) forget(some []ais.MountpathID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(some) == 0 {
+		c.starts, c.current, c.known = nil, start{}, nil
+	}
+	without := func(ticks []tick) []tick {
+		return slices.DeleteFunc(slices.Clone(ticks), func(t tick) bool { return slices.Contains(some, t.Mountpath) })
+	}
+	c.current.Ticks = without(c.current.Ticks)
+	for i := range c.starts {
+		c.starts[i].Ticks = without(c.starts[i].Ticks)
+	}
+}
+
 func (c *Checker) path(base string) string { return filepath.Join(c.Dir, base) }
 
 // begin notes the target's positions. A peer that is unchecked since an earlier start keeps the positions of that
 // start, because the writes since then hide what was lost before.
-func (c *Checker) begin(earlier []start) {
+func (c *Checker) begin(earlier []start, ticks []tick) {
 	c.mu.Lock()
 	c.starts = earlier
 	c.mu.Unlock()
 	if len(c.disks.Map().Targets()) > 1 {
-		c.positions, c.known = c.disks.positions(), append(c.uncheckedPeers(), c.disks.Self)
+		c.current, c.known = start{Positions: c.disks.positions(), Ticks: ticks}, append(c.uncheckedPeers(), c.disks.Self)
 		c.addPeers()
 	}
 }
 
 // addPeers adds the targets that are new in the map. A restored node does not know those that joined after the snapshot.
 func (c *Checker) addPeers() {
-	now := start{Positions: c.positions}
+	now := c.current
 	for _, n := range c.disks.Map().Targets() {
 		if c.known != nil && !slices.Contains(c.known, n.ID) {
 			now.Peers, c.known = append(now.Peers, n.ID), append(c.known, n.ID)
@@ -148,16 +169,18 @@ func (c *Checker) addPeers() {
 }
 
 // checkReachable also waits for the peers that have yet to check against this target. It could otherwise backfill from
-// a restored peer, and drop the only copies of the writes that the peer has lost.
-func (c *Checker) checkReachable(ctx context.Context) (lost bool) {
+// a restored peer, and drop the only copies of the writes that the peer has lost. It adds to the disks that have
+// gone back, or reports that any of them may have.
+func (c *Checker) checkReachable(ctx context.Context, some []ais.MountpathID) (lost bool, _ []ais.MountpathID) {
 	peers := c.uncheckedPeers()
 	for end := time.Now().Add(patience); len(peers) > 0 && time.Now().Before(end); {
 		results := c.ask(ctx, peers)
 		if slices.ContainsFunc(results, func(r result) bool { return r.lost }) {
-			return true
+			return true, nil
 		}
 		peers = nil
 		for _, r := range results {
+			some = append(some, r.rewound...)
 			if r.behind {
 				peers = append(peers, r.peer)
 			}
@@ -166,7 +189,7 @@ func (c *Checker) checkReachable(ctx context.Context) (lost bool) {
 			break
 		}
 	}
-	return false
+	return false, some
 }
 
 // Run checks against the peers that Check could not reach, and keeps the ledger, until ctx ends. It calls serve once,
@@ -177,16 +200,17 @@ func (c *Checker) Run(ctx context.Context, serve func()) error {
 	defer saving.Wait()
 	defer cancel()
 	saving.Go(func() { c.keepLedger(ctx) })
+	saving.Go(func() { c.keepTicks(ctx) })
 	var leased time.Time
 	for {
 		if leased.IsZero() && c.Lease() == nil {
 			leased = time.Now()
 			c.addPeers()
-			c.positions, c.known = nil, nil
+			c.current, c.known = start{}, nil
 		}
 		peers := c.uncheckedPeers()
 		results := c.ask(ctx, peers)
-		if slices.ContainsFunc(results, func(r result) bool { return r.lost }) {
+		if slices.ContainsFunc(results, func(r result) bool { return r.lost || len(r.rewound) > 0 }) {
 			c.ledger.Store(nil)
 			return Error{DisksOnly: true}
 		}
@@ -217,6 +241,7 @@ type result struct {
 	reachable bool
 	done      bool
 	lost      bool
+	rewound   []ais.MountpathID
 	behind    bool // the peer has yet to check against this target
 }
 
@@ -252,11 +277,12 @@ func (c *Checker) askPeer(ctx context.Context, id ais.NodeID) result {
 		return result{peer: id, done: ais.IsKind(err, ais.NotFound)} // an older release has no such route
 	}
 	r := result{peer: id, reachable: true, behind: s.Unchecked}
-	positions, unchecked := c.positionsFor(id)
+	since, unchecked := c.startFor(id)
 	if r.done = !unchecked; r.done || s.Opening {
 		return r
 	}
-	if r.lost, err = (comparison{c, id, positions}).run(ctx); err != nil {
+	r.rewound = rewound(since.Ticks, s.Ticks)
+	if r.lost, err = (comparison{c, id, since.Positions}).run(ctx); err != nil {
 		c.Log.Debug("cannot check the disks against a peer yet", "peer", id, "err", err)
 	}
 	r.done = err == nil && !r.lost
@@ -272,15 +298,15 @@ func (c *Checker) uncheckedPeers() (all []ais.NodeID) {
 	return all
 }
 
-func (c *Checker) positionsFor(id ais.NodeID) (_ []position, unchecked bool) {
+func (c *Checker) startFor(id ais.NodeID) (_ start, unchecked bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, s := range c.starts {
 		if slices.Contains(s.Peers, id) {
-			return s.Positions, true
+			return s, true
 		}
 	}
-	return nil, false
+	return start{}, false
 }
 
 func (c *Checker) finish(id ais.NodeID) {

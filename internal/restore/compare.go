@@ -27,11 +27,11 @@ var (
 
 // Routes returns the calls with which peers check their disks against this target.
 func (c *Checker) Routes() []rpc.Route {
-	return []rpc.Route{statusCall.Handle(c.serveStatus), summaryCall.Handle(c.serveSummary), recordsCall.Handle(c.serveRecords)}
+	return []rpc.Route{statusCall.Handle(c.serveStatus), summaryCall.Handle(c.serveSummary), recordsCall.Handle(c.serveRecords), ticksCall.Handle(c.serveTicks)}
 }
 
 func (c *Checker) serveStatus(_ context.Context, from ais.NodeID, _ rpc.None) (status, error) {
-	s := status{Opening: c.ledger.Load() == nil, Unchecked: slices.Contains(c.uncheckedPeers(), from)}
+	s := status{Opening: c.ledger.Load() == nil, Unchecked: slices.Contains(c.uncheckedPeers(), from), Ticks: c.ticks.of(from)}
 	if s.Unchecked {
 		select {
 		case c.called <- struct{}{}:

@@ -2,16 +2,19 @@ package restore
 
 import (
 	"cmp"
+	"context"
 	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
 
 // Store is the part of volume.Store that a check reads.
 type Store interface {
+	Stats() volume.Stats
 	HeldSlots() []volume.HeldSlot
 	SlotDigest(slot ais.Slot, copies uint8) volume.Digest
 	Newest(slot ais.Slot, copies uint8) (ais.Stamp, error)
@@ -22,11 +25,14 @@ type Store interface {
 
 // Disks is how this package reads a target. All functions work before the target runs.
 type Disks struct {
-	Self   ais.NodeID
-	Slots  []ais.Slot
-	Map    func() *cmap.Map
-	Counts func() []int // the copy counts in use
-	Stores func() []Store
+	Self       ais.NodeID
+	Slots      []ais.Slot
+	Map        func() *cmap.Map
+	Counts     func() []int // the copy counts in use
+	Mountpaths func() []Mountpath
+	Epoch      func() ais.Epoch
+	// Outdate declares that some disks, or all if none is named, may lack writes made under maps up to a version.
+	Outdate func(ctx context.Context, upTo ais.MapVersion, only ...ais.MountpathID) error
 	// Lead returns the store that serves a slot.
 	Lead func(m *cmap.Map, slot ais.Slot, copies int) (Store, error)
 	// Word returns what the target claims of a slot.
@@ -42,6 +48,21 @@ type Disks struct {
 	Rewound func() bool
 	// Intact reports that the target has lost no disk since the settled map. If it is nil, that is unknown.
 	Intact func() bool
+}
+
+// Mountpath is a disk in service.
+type Mountpath struct {
+	ID    ais.MountpathID
+	FS    disk.FS
+	Dir   string // where ais keeps its files
+	Store Store
+}
+
+func (d *Disks) stores() (all []Store) {
+	for _, p := range d.Mountpaths() {
+		all = append(all, p.Store)
+	}
+	return all
 }
 
 func compareKeys(a, b slotKey) int {
@@ -150,7 +171,7 @@ func (d *Disks) kept(r record) bool {
 func (d *Disks) lostRecord(c claim, lead Store, at position, confirmed confirmation, theirs []record) (bool, error) {
 	stores := []Store{lead}
 	if !c.inSync { // a witness may have the writes of different replica sets on different disks
-		stores = d.Stores()
+		stores = d.stores()
 	}
 	for _, r := range theirs {
 		if !c.mustHold(r, at, confirmed) || !d.kept(r) {

@@ -43,4 +43,5 @@ type uncheckedFile struct {
 type start struct {
 	Peers     []ais.NodeID `msg:"peers"`
 	Positions []position   `msg:"positions"` // sorted by key; those that are zero are omitted
+	Ticks     []tick       `msg:"ticks"`
 }

@@ -345,9 +345,9 @@ func (z *position) Msgsize() (s int) {
 // MarshalMsg implements msgp.Marshaler
 func (z *start) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 2
+	// map header, size 3
 	// string "peers"
-	o = append(o, 0x82, 0xa5, 0x70, 0x65, 0x65, 0x72, 0x73)
+	o = append(o, 0x83, 0xa5, 0x70, 0x65, 0x65, 0x72, 0x73)
 	o = msgp.AppendArrayHeader(o, uint32(len(z.Peers)))
 	for za0001 := range z.Peers {
 		o = msgp.AppendUint64(o, uint64(z.Peers[za0001]))
@@ -359,6 +359,16 @@ func (z *start) MarshalMsg(b []byte) (o []byte, err error) {
 		o, err = z.Positions[za0002].MarshalMsg(o)
 		if err != nil {
 			err = msgp.WrapError(err, "Positions", za0002)
+			return
+		}
+	}
+	// string "ticks"
+	o = append(o, 0xa5, 0x74, 0x69, 0x63, 0x6b, 0x73)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Ticks)))
+	for za0003 := range z.Ticks {
+		o, err = z.Ticks[za0003].MarshalMsg(o)
+		if err != nil {
+			err = msgp.WrapError(err, "Ticks", za0003)
 			return
 		}
 	}
@@ -425,6 +435,25 @@ func (z *start) UnmarshalMsg(bts []byte) (o []byte, err error) {
 					return
 				}
 			}
+		case "ticks":
+			var zb0005 uint32
+			zb0005, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Ticks")
+				return
+			}
+			if cap(z.Ticks) >= int(zb0005) {
+				z.Ticks = (z.Ticks)[:zb0005]
+			} else {
+				z.Ticks = make([]tick, zb0005)
+			}
+			for za0003 := range z.Ticks {
+				bts, err = z.Ticks[za0003].UnmarshalMsg(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Ticks", za0003)
+					return
+				}
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -442,6 +471,10 @@ func (z *start) Msgsize() (s int) {
 	s = 1 + 6 + msgp.ArrayHeaderSize + (len(z.Peers) * (msgp.Uint64Size)) + 10 + msgp.ArrayHeaderSize
 	for za0002 := range z.Positions {
 		s += z.Positions[za0002].Msgsize()
+	}
+	s += 6 + msgp.ArrayHeaderSize
+	for za0003 := range z.Ticks {
+		s += z.Ticks[za0003].Msgsize()
 	}
 	return
 }

@@ -50,7 +50,7 @@ func newLedger(d *Disks) *ledger {
 func (l *ledger) sample() sample {
 	l.disks.Flush()
 	s := sample{held: map[Store][]volume.HeldSlot{}}
-	for _, st := range l.disks.Stores() {
+	for _, st := range l.disks.stores() {
 		s.held[st] = st.HeldSlots()
 	}
 	s.under = l.disks.Map() // last, so that no watermark is from a later map

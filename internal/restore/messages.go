@@ -11,8 +11,14 @@ import "github.com/ais/ais"
 
 // status is the reply to statusCall.
 type status struct {
-	Opening   bool `msg:"opening"`   // the target cannot answer the other calls yet
-	Unchecked bool `msg:"unchecked"` // it has yet to compare its own disks with the caller
+	Opening   bool   `msg:"opening"`   // the target cannot answer the other calls yet
+	Unchecked bool   `msg:"unchecked"` // it has yet to compare its own disks with the caller
+	Ticks     []tick `msg:"ticks"`     // the newest that the caller has sent
+}
+
+// tickList is the request of ticksCall: the newest durable tick of each of the caller's mountpaths.
+type tickList struct {
+	Ticks []tick `msg:"ticks"`
 }
 
 // summaryRequest asks for the caller's confirmations in summarySlots slots.

@@ -345,15 +345,25 @@ func (z *recordsRequest) Msgsize() (s int) {
 }
 
 // MarshalMsg implements msgp.Marshaler
-func (z status) MarshalMsg(b []byte) (o []byte, err error) {
+func (z *status) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 2
+	// map header, size 3
 	// string "opening"
-	o = append(o, 0x82, 0xa7, 0x6f, 0x70, 0x65, 0x6e, 0x69, 0x6e, 0x67)
+	o = append(o, 0x83, 0xa7, 0x6f, 0x70, 0x65, 0x6e, 0x69, 0x6e, 0x67)
 	o = msgp.AppendBool(o, z.Opening)
 	// string "unchecked"
 	o = append(o, 0xa9, 0x75, 0x6e, 0x63, 0x68, 0x65, 0x63, 0x6b, 0x65, 0x64)
 	o = msgp.AppendBool(o, z.Unchecked)
+	// string "ticks"
+	o = append(o, 0xa5, 0x74, 0x69, 0x63, 0x6b, 0x73)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Ticks)))
+	for za0001 := range z.Ticks {
+		o, err = z.Ticks[za0001].MarshalMsg(o)
+		if err != nil {
+			err = msgp.WrapError(err, "Ticks", za0001)
+			return
+		}
+	}
 	return
 }
 
@@ -387,6 +397,25 @@ func (z *status) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "Unchecked")
 				return
 			}
+		case "ticks":
+			var zb0002 uint32
+			zb0002, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Ticks")
+				return
+			}
+			if cap(z.Ticks) >= int(zb0002) {
+				z.Ticks = (z.Ticks)[:zb0002]
+			} else {
+				z.Ticks = make([]tick, zb0002)
+			}
+			for za0001 := range z.Ticks {
+				bts, err = z.Ticks[za0001].UnmarshalMsg(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Ticks", za0001)
+					return
+				}
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -400,8 +429,11 @@ func (z *status) UnmarshalMsg(bts []byte) (o []byte, err error) {
 }
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
-func (z status) Msgsize() (s int) {
-	s = 1 + 8 + msgp.BoolSize + 10 + msgp.BoolSize
+func (z *status) Msgsize() (s int) {
+	s = 1 + 8 + msgp.BoolSize + 10 + msgp.BoolSize + 6 + msgp.ArrayHeaderSize
+	for za0001 := range z.Ticks {
+		s += z.Ticks[za0001].Msgsize()
+	}
 	return
 }
 
@@ -579,5 +611,80 @@ func (z *summaryRequest) UnmarshalMsg(bts []byte) (o []byte, err error) {
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z summaryRequest) Msgsize() (s int) {
 	s = 1 + 5 + msgp.Uint16Size
+	return
+}
+
+// MarshalMsg implements msgp.Marshaler
+func (z *tickList) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// map header, size 1
+	// string "ticks"
+	o = append(o, 0x81, 0xa5, 0x74, 0x69, 0x63, 0x6b, 0x73)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Ticks)))
+	for za0001 := range z.Ticks {
+		o, err = z.Ticks[za0001].MarshalMsg(o)
+		if err != nil {
+			err = msgp.WrapError(err, "Ticks", za0001)
+			return
+		}
+	}
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *tickList) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var field []byte
+	_ = field
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	for zb0001 > 0 {
+		zb0001--
+		field, bts, err = msgp.ReadMapKeyZC(bts)
+		if err != nil {
+			err = msgp.WrapError(err)
+			return
+		}
+		switch msgp.UnsafeString(field) {
+		case "ticks":
+			var zb0002 uint32
+			zb0002, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Ticks")
+				return
+			}
+			if cap(z.Ticks) >= int(zb0002) {
+				z.Ticks = (z.Ticks)[:zb0002]
+			} else {
+				z.Ticks = make([]tick, zb0002)
+			}
+			for za0001 := range z.Ticks {
+				bts, err = z.Ticks[za0001].UnmarshalMsg(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Ticks", za0001)
+					return
+				}
+			}
+		default:
+			bts, err = msgp.Skip(bts)
+			if err != nil {
+				err = msgp.WrapError(err)
+				return
+			}
+		}
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z *tickList) Msgsize() (s int) {
+	s = 1 + 6 + msgp.ArrayHeaderSize
+	for za0001 := range z.Ticks {
+		s += z.Ticks[za0001].Msgsize()
+	}
 	return
 }

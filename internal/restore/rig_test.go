@@ -38,7 +38,9 @@ type content struct {
 type machine struct {
 	r     *rig
 	id    ais.NodeID
-	files disk.FS
+	files disk.FS // the node's directory
+	data  disk.FS // has the tick
+	epoch ais.Epoch
 	content
 	stale       *cmap.Map // if set, the node has this map until it catches up
 	stuck       bool      // it cannot catch up
@@ -51,6 +53,7 @@ type machine struct {
 	checker *Checker
 	stop    func()
 	noticed bool
+	only    []ais.MountpathID
 	serving bool
 }
 
@@ -64,7 +67,7 @@ func runRig(t *testing.T, steps func(r *rig)) {
 		}
 		r.settle()
 		for i, n := range []**machine{&r.a, &r.b, &r.next} {
-			*n = &machine{r: r, id: r.m.Ranks(0)[i], files: disk.NewMem(disk.Options{})}
+			*n = &machine{r: r, id: r.m.Ranks(0)[i], files: disk.NewMem(disk.Options{}), data: disk.NewMem(disk.Options{})}
 		}
 		for _, n := range r.machines() {
 			n.start()
@@ -191,13 +194,16 @@ func (n *machine) clusterMap() (m *cmap.Map) {
 }
 
 func (n *machine) disks() *Disks {
+	n.epoch++
+	epoch := n.epoch
 	return &Disks{Self: n.id, Slots: []ais.Slot{0}, Map: n.clusterMap, Flush: func() {},
-		Counts:    func() []int { return []int{2} },
-		Stores:    func() []Store { return []Store{n} },
-		Lead:      func(*cmap.Map, ais.Slot, int) (Store, error) { return n, nil },
-		Kept:      func(ais.BucketID, ais.MapVersion) bool { return !n.r.dropped },
-		Rewritten: func(int, ais.MapVersion) bool { return false },
-		Intact:    func() bool { return !n.unmarked },
+		Counts:     func() []int { return []int{2} },
+		Mountpaths: func() []Mountpath { return []Mountpath{{ID: 1, FS: n.data, Dir: "/", Store: n}} },
+		Epoch:      func() ais.Epoch { return epoch },
+		Lead:       func(*cmap.Map, ais.Slot, int) (Store, error) { return n, nil },
+		Kept:       func(ais.BucketID, ais.MapVersion) bool { return !n.r.dropped },
+		Rewritten:  func(int, ais.MapVersion) bool { return false },
+		Intact:     func() bool { return !n.unmarked },
 		Word: func(slot ais.Slot, copies int) (w replica.Word) {
 			for _, set := range n.clusterMap().Groups(slot, copies) {
 				w.Groups = append(w.Groups, !n.unmarked && slices.Contains(set.Nodes, n.id))
@@ -239,7 +245,10 @@ func (n *machine) start() {
 		n.open()
 	}
 	ctx, cancel := context.WithCancel(n.r.t.Context())
-	if err := n.checker.Check(ctx, n.disks(), false, func(context.Context) error { n.noticed = true; return nil }); err != nil {
+	if err := n.checker.Check(ctx, n.disks(), false, func(_ context.Context, only []ais.MountpathID) error {
+		n.noticed, n.only = true, only
+		return nil
+	}); err != nil {
 		n.r.t.Fatal(err)
 	}
 	var running sync.WaitGroup
@@ -279,6 +288,8 @@ func (n *machine) now() (c content) {
 	n.r.locked(func() { c = n.content })
 	return c
 }
+
+func (n *machine) Stats() volume.Stats { return volume.Stats{Live: int64(n.SlotDigest(0, 2).Sum[0])} }
 
 func (n *machine) HeldSlots() []volume.HeldSlot {
 	if d := n.SlotDigest(0, 2); d.Count > 0 {

@@ -125,12 +125,12 @@ func (s *Set) Fail(id ais.MountpathID, reason error) {
 	}
 }
 
-// Restored declares that all disks may lack writes made under maps up to a version. Their records become outdated.
-func (s *Set) Restored(ctx context.Context, upTo ais.MapVersion) error {
+// Restored declares that some disks, or all, may lack writes made under maps up to a version. Their records become outdated.
+func (s *Set) Restored(_ context.Context, upTo ais.MapVersion, only ...ais.MountpathID) error {
 	s.arranging.Lock()
 	defer s.arranging.Unlock()
 	defer s.rearrange(nil)
-	return s.opt.Paths.Restored(ctx, ais.MapVersion(replica.MomentOf(s.state().m.Generation(), upTo)))
+	return s.opt.Paths.Outdate(ais.MapVersion(replica.MomentOf(s.state().m.Generation(), upTo)), only...)
 }
 
 // Rewound reports whether a disk has gone back to before the target last reported that it is in sync.

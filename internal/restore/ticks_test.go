@@ -1,0 +1,107 @@
+package restore
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/volume"
+)
+
+// snapshotFile returns a function that puts a file back as it is now.
+func (r *rig) snapshotFile(files disk.FS, base string) (restore func()) {
+	b, err := files.ReadFile("/" + base)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return func() {
+		if err := files.WriteFileSync("/"+base, b); err != nil {
+			r.t.Fatal(err)
+		}
+	}
+}
+
+// loseUnsharedWrite stores a record that no peer has, and then restores the data disk or the entire machine.
+func (r *rig) loseUnsharedWrite(entire bool) {
+	r.pass(tickEvery)
+	before, tick, book := r.a.now(), r.snapshotFile(r.a.data, tickBase), r.snapshotFile(r.a.files, ticksBase)
+	r.store(r.stamp(volume.ItemEntry, "alone"), r.a)
+	r.pass(2 * tickEvery)
+	r.a.restore(before)
+	if tick(); entire {
+		book()
+	}
+}
+
+func (r *rig) cutOff(cut bool, machines ...*machine) {
+	r.locked(func() {
+		for _, n := range machines {
+			n.unreachable = cut
+		}
+	})
+}
+
+func TestADiskWithAnOlderTickIsNoticedWithoutPeers(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.loseUnsharedWrite(false)
+		r.cutOff(true, r.b, r.next)
+		r.a.start()
+		r.wantNoticed(r.a)
+		if !slices.Equal(r.a.only, []ais.MountpathID{1}) {
+			t.Errorf("the finding names mountpaths %v, want only the restored one", r.a.only)
+		}
+		r.a.noticed = false
+		r.cutOff(false, r.b, r.next)
+		r.pass(2 * tickEvery)
+		r.a.crash()
+		r.a.start()
+		r.wantNoticed()
+	})
+}
+
+func TestARestoredMachineIsNoticedByAPeerWithoutItsWrites(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.loseUnsharedWrite(true)
+		r.next.crash()
+		r.next.start()
+		r.cutOff(true, r.b)
+		r.a.start()
+		r.wantNoticed(r.a)
+	})
+}
+
+func TestAPeerThatReturnsLateStillKnowsTheOldTick(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.loseUnsharedWrite(true)
+		r.cutOff(true, r.b, r.next)
+		for range 2 {
+			r.a.crash()
+			r.a.start()
+			r.pass(2 * tickEvery)
+		}
+		r.wantNoticed()
+		r.cutOff(false, r.b)
+		r.pass(2 * retryLate)
+		r.wantNoticed(r.a)
+	})
+}
+
+func TestATickThatWasNotWrittenIsNotRemembered(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.pass(tickEvery)
+		r.a.crash()
+		sound := r.a.data
+		r.a.data = unwritable{sound}
+		r.a.start()
+		r.put("new")
+		r.pass(2 * tickEvery)
+		r.a.crash()
+		r.a.start()
+		r.wantNoticed()
+	})
+}
+
+type unwritable struct{ disk.FS }
+
+func (unwritable) WriteFileSync(string, []byte) error { return ais.Errorf(ais.Exhausted, "no space") }
