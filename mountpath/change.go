@@ -107,6 +107,7 @@ func (s *Set) Attach(ctx context.Context, dir string) (*Path, error) {
 		p = s.newPath(&next.Mountpaths[len(next.Mountpaths)-1])
 		p.device.Store(f.device)
 		p.filesystem = f.filesystem
+		s.openAccount(p)
 		return s.change(p, func(id *identity) error {
 			before := id.enabled()
 			id.Mountpaths = next.Mountpaths
@@ -206,6 +207,7 @@ func (s *Set) Enable(ctx context.Context, id ais.MountpathID, dir string) (*Path
 		}
 		p = &Path{ID: id, Dir: dir, Weight: r.Weight, FS: s.opt.FS, filesystem: f.filesystem}
 		p.device.Store(f.device)
+		s.openAccount(p)
 		return s.change(p, enable)
 	})
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/space"
 )
 
 // patienceDefault is how long a mountpath may take to answer at the start.
@@ -27,6 +28,9 @@ type Options struct {
 	Cluster ais.ClusterID
 	Target  ais.TargetID // whose the mountpaths must be; a new set becomes this target's. 0: whoever's, a new id
 	Logger  *slog.Logger
+
+	// Space has the accounts of the process. Nil makes new ones.
+	Space *space.Accounts
 
 	// AllowSharedFilesystem takes mountpaths that share a filesystem, as on a developer's machine.
 	AllowSharedFilesystem bool
@@ -56,6 +60,9 @@ func (o *Options) check() error {
 		if slices.Contains(o.Paths[:i], o.Paths[i]) {
 			return ais.Errorf(ais.Invalid, "mountpath %s is given twice", o.Paths[i])
 		}
+	}
+	if o.Space == nil {
+		o.Space = new(space.Accounts)
 	}
 	if o.NewID == nil {
 		o.NewID = randomID
@@ -192,6 +199,9 @@ func (op *opening) begin(ctx context.Context, files *writer, d *decision) (usele
 	}
 	return nil, nil
 }
+
+// openAccount sets p.Space, once the filesystem is known.
+func (s *Set) openAccount(p *Path) { p.Space = s.opt.Space.Open(p.FS, p.Data(), p.Filesystem()) }
 
 // The names in a mountpath.
 const (

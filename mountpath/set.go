@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/space"
 )
 
 // Set is the mountpaths of a target. It is safe for concurrent use: changes (change.go, leave.go) come one after the other,
@@ -33,6 +34,8 @@ type Path struct {
 	Dir    string  // the directory as it was given; of a missing one, where it was seen last
 	Weight uint32  // its share of the slots against the others'
 	FS     disk.FS // counts in Traffic
+	// Space is the account from which every writer of the mountpath reserves.
+	Space *space.Account
 	// Traffic is what is done on it, since it was opened last.
 	Traffic disk.Traffic
 
@@ -55,6 +58,7 @@ func newSet(op *opening, files *writer, d *decision) *Set {
 			p.device.Store(m.at.device)
 			p.filesystem = m.at.filesystem
 		}
+		s.openAccount(p)
 		if m.err != nil {
 			p.Disable(m.err)
 			s.opt.Logger.Error("mountpath is unavailable", "mountpath", p.Dir, "id", p.ID, "err", m.err)

@@ -2,6 +2,7 @@ package volume
 
 import (
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -13,12 +14,21 @@ const (
 
 // AdoptOptions say how records of another copy come in.
 type AdoptOptions struct {
-	Cold bool // to fill a copy: through the cold lane, and refused where less than 1.5 reserves are free
+	Cold bool // to fill a copy: through the cold lane, and at least with the priority space.Restore
+	// Priority is for records that bring data. Deletes are never refused.
+	Priority space.Priority
 	// Copies is the count of copies that the sender knows the bucket to have: the records go to the log of that count,
 	// though the bucket may not be known here yet, or no more. 0: as this store knows it.
 	Copies uint8
 	// New says that most likely nothing of it is here: it is not looked up before it is written.
 	New bool
+}
+
+func (o AdoptOptions) priority() space.Priority {
+	if o.Cold {
+		return max(o.Priority, space.Restore)
+	}
+	return o.Priority
 }
 
 // Adopt writes records that another copy has stamped, in wire form, put-if-newer, all or none of them: at
@@ -85,7 +95,7 @@ func (s *Store) adoptable(records [][]byte, opt AdoptOptions) (first *op, err er
 	if len(records) > AdoptRecordsMax {
 		return nil, ais.Errorf(ais.Invalid, "%d records to adopt at once: at most %d", len(records), AdoptRecordsMax)
 	}
-	reserve := true
+	priority := space.System
 	for _, b := range records {
 		o, err := s.wireOp(b)
 		if err != nil {
@@ -97,7 +107,9 @@ func (s *Store) adoptable(records [][]byte, opt AdoptOptions) (first *op, err er
 		if size += o.rec.Size(); size > AdoptBytesMax {
 			return nil, ais.Errorf(ais.Invalid, "%d bytes of records to adopt at once: at most %d", size, AdoptBytesMax)
 		}
-		reserve = reserve && o.rec.Type == format.TypeTombstone
+		if o.rec.Type != format.TypeTombstone && o.rec.Flags&format.FlagDeleteMarker == 0 {
+			priority = opt.priority()
+		}
 		wanted, err := s.wanted(o, opt)
 		if err != nil {
 			return nil, err
@@ -109,23 +121,13 @@ func (s *Store) adoptable(records [][]byte, opt AdoptOptions) (first *op, err er
 	if len(ops) == 0 {
 		return nil, nil
 	}
-	if !reserve {
-		if err := s.admitAdopted(size, opt.Cold); err != nil {
-			return nil, err
-		}
+	if ops[0].room, err = s.admit(priority, size); err != nil {
+		return nil, err
 	}
 	for i, o := range ops[1:] {
 		ops[i].also = o
 	}
 	return ops[0], nil
-}
-
-// admitAdopted is admit for what other copies send.
-func (s *Store) admitAdopted(n int64, cold bool) error {
-	if cold {
-		return s.admitAbove(n, s.reserve()*3/2)
-	}
-	return s.admit(n)
 }
 
 // wireOp makes the op of a record that another copy has stamped. Payload and table alias b, as they are;

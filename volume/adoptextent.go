@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -90,10 +91,12 @@ func (s *Store) AdoptExtent(ctx context.Context, write ais.WriteID, record []byt
 	if here {
 		return s.revive(write)
 	}
-	if err := s.admitAdopted(int64(rec.Stored), cold); err != nil {
+	room, err := s.admit(AdoptOptions{Cold: cold, Priority: space.PriorityOf(ctx)}.priority(), int64(rec.Stored))
+	if err != nil {
 		return err
 	}
-	if err := s.appendAdopted(ctx, a, &rec, record[n:], cold); err != nil {
+	err = s.appendAdopted(ctx, a, &rec, record[n:], cold)
+	if room.Release(); err != nil {
 		return err
 	}
 	if len(a.ops) >= syncEvery {

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -56,7 +57,11 @@ func (t *Tx) prepareAmend(v *ais.VersionID, content *Content, change func(*ais.O
 	if err := o.setContent(object, content); err != nil {
 		return nil, err
 	}
-	if err := t.form(o, false); err != nil {
+	priority := space.Reclaim // the old record dies, and lifting a hold or archiving is how room is made
+	if content != nil {
+		priority = space.Client
+	}
+	if err := t.form(o, priority); err != nil {
 		return nil, err
 	}
 	if s.givenUp(t.slot, t.bucket, x.LSN) {

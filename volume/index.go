@@ -134,6 +134,7 @@ func (s *Store) flushIndex() error {
 		s.unflushed.Add(n)
 		return s.brokenIndex(s.indexError(err))
 	}
+	s.indexBytes.Store(int64(s.db.Metrics().DiskSpaceUsage()))
 	if seen := s.opt.watch.flushed; seen != nil {
 		seen(s)
 	}

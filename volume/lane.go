@@ -14,6 +14,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -35,6 +36,7 @@ type op struct {
 	taken   []taken   // of a list of places: the records that it names
 	held    bool      // it repoints what is here, and brings nothing
 
+	room space.Reservation // until it is appended
 	file *file
 	at   span
 	err  error
@@ -186,6 +188,9 @@ func (s *Store) writeGroup(l *smallLane, group []*op) {
 	}
 	u := &unit{}
 	for _, o := range group {
+		for x := o; x != nil; x = x.also {
+			x.room.Release()
+		}
 		if o.hold {
 			s.addPending(o)
 			o.finish(nil)
@@ -201,6 +206,7 @@ func (s *Store) writeGroup(l *smallLane, group []*op) {
 // abandon forgets the stamp of an op that will never be applied, and what it refers to.
 func (s *Store) abandon(o *op) {
 	for ; o != nil; o = o.also {
+		o.room.Release()
 		s.release(o, false)
 		if o.stamped {
 			s.slots.landed(slotKey{o.rec.Slot, o.copies}, o.rec.Modified)

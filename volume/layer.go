@@ -5,6 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -17,7 +18,7 @@ func (t *Tx) PrepareVersion(v ais.VersionID, payload []byte, modifiedUnix int64)
 		o.rec.Flags |= format.FlagNullVersion
 	}
 	o.payload, o.rec.Logical = payload, uint64(len(payload))
-	if err := t.form(o, false); err != nil {
+	if err := t.form(o, space.Client); err != nil {
 		return nil, err
 	}
 	return &Pending{s: t.s, o: o}, nil

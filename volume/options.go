@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -79,6 +80,8 @@ type Options struct {
 	Target    ais.TargetID
 	Mountpath ais.MountpathID
 	Clock     *Clock
+	// Space is the account of the disk. Nil makes one for this store alone.
+	Space *space.Account
 	// Slot gives the slot of a name; it must be the function under which the store was filled.
 	Slot func(ais.BucketID, string) ais.Slot
 	// Copies gives the copy count of a bucket: slot logs and digests are kept apart by it. It is asked

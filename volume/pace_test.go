@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/space"
 )
 
 func TestPacePausesOnlyForRequests(t *testing.T) {
@@ -23,8 +24,11 @@ func TestPacePausesOnlyForRequests(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s, config := &Store{gate: newGate()}, DefaultConfig()
 			s.config.Store(&config)
-			s.space.total.Store(1 << 40)
-			s.space.free.Store(c.free)
+			s.space = space.New(disk.NewMem(disk.Options{Capacity: max(c.free, 4096)}), "/")
+			s.space.SetReserve(func(int64) int64 { return 1 << 30 })
+			if err := s.look(); err != nil {
+				t.Fatal(err)
+			}
 			s.gate.enter() // long before the work
 			var p pace
 			p.resume(t.Context(), s)

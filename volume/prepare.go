@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -29,21 +30,20 @@ func (t *Tx) op(typ format.Type) *op {
 	return o
 }
 
-// form encodes a record and stamps it: from then on it is on its way. It is refused where there is no room
-// for it, unless it may use the reserve.
-func (t *Tx) form(o *op, mayUseReserve bool) error {
+// form encodes a record and stamps it: from then on it is on its way. It is refused where its priority has
+// no room for it.
+func (t *Tx) form(o *op, p space.Priority) (err error) {
 	s := t.s
 	o.rec.Stored = uint64(len(o.payload))
 	o.rec.Meta = format.AppendMeta(nil, &o.meta)
 	if len(o.rec.Meta) > ais.MetadataMax {
 		return ais.Errorf(ais.Invalid, "metadata of %d bytes: at most %d", len(o.rec.Meta), ais.MetadataMax)
 	}
-	if !mayUseReserve {
-		if err := s.admit(o.rec.Size()); err != nil {
-			return err
-		}
+	if o.room, err = s.admit(max(p, t.least), o.rec.Size()); err != nil {
+		return err
 	}
 	if !s.take(o) {
+		o.room.Release()
 		return ais.Errorf(ais.Unavailable, "the data of %q is being removed", t.name)
 	}
 	s.stamp(o)
@@ -65,8 +65,10 @@ func (t *Tx) Prepare(e Entry) (*Pending, error) {
 	if !e.Versioned {
 		o.rec.Flags |= format.FlagNullVersion
 	}
+	priority := space.Client
 	if e.Marker {
 		o.rec.Flags |= format.FlagDeleteMarker
+		priority = space.Reclaim // not System: markers can be added without end, and must leave room to delete them
 	}
 	parts := e.Parts
 	if e.Staged != nil {
@@ -89,13 +91,13 @@ func (t *Tx) Prepare(e Entry) (*Pending, error) {
 	if e.Staged != nil && s.isDead(e.Staged.first) {
 		return nil, ais.Errorf(ais.StaleMap, "slot %d was dropped from this mountpath while the body was being received", t.slot)
 	}
-	if err := t.form(o, false); err != nil {
+	if err := t.form(o, priority); err != nil {
 		return nil, err
 	}
 	if !e.Upload.IsZero() {
 		o.also = t.uploadTomb(e.Upload, &completion{o.rec.Modified, e.Attributes, e.Versioned})
 		o.also.done = nil // the COMMIT's is told
-		if err := t.form(o.also, true); err != nil {
+		if err := t.form(o.also, space.System); err != nil {
 			s.abandon(o)
 			return nil, err
 		}
@@ -135,7 +137,7 @@ func (t *Tx) PrepareDelete(v ais.VersionID, always bool, unix int64) (p *Pending
 	if v.IsNull() {
 		o.rec.Flags |= format.FlagNullVersion
 	}
-	if err := t.form(o, true); err != nil {
+	if err := t.form(o, space.System); err != nil {
 		return nil, nil, err
 	}
 	return &Pending{s: t.s, o: o}, existed, nil
@@ -182,7 +184,7 @@ func (t *Tx) PrepareUpload(a ais.Attributes) (*Pending, *ais.Upload, error) {
 	o := t.op(format.TypeUpload)
 	o.rec.Write = u.ID
 	o.meta = format.Meta{ModifiedUnix: u.InitiatedUnix, Attributes: a}
-	if err := t.form(o, false); err != nil {
+	if err := t.form(o, space.Client); err != nil {
 		return nil, nil, err
 	}
 	return &Pending{s: s, o: o}, u, nil
@@ -218,7 +220,7 @@ func (t *Tx) PreparePart(id ais.WriteID, number int, g *Staged, tag ais.ETag, su
 	o.writes = writesOfPart(&o.rec)
 	o.meta = format.Meta{ModifiedUnix: info.ModifiedUnix, Upload: id, PartNumber: uint32(number),
 		Attributes: ais.Attributes{ETag: tag, Checksum: sum}}
-	if err := t.form(o, false); err != nil {
+	if err := t.form(o, space.Client); err != nil {
 		return nil, ais.PartInfo{}, err
 	}
 	return &Pending{s: s, o: o, staged: g}, info, nil
@@ -248,7 +250,7 @@ func (t *Tx) PrepareAbort(ctx context.Context, id ais.WriteID) (*Pending, error)
 		return nil, err
 	}
 	o := t.uploadTomb(id, nil)
-	if err := t.form(o, true); err != nil {
+	if err := t.form(o, space.System); err != nil {
 		return nil, err
 	}
 	return &Pending{s: t.s, o: o}, nil

@@ -7,6 +7,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -107,10 +108,7 @@ func (t *Tx) PrepareRewrite(ctx context.Context, it Item) (*Pending, error) {
 	if it.Kind == ItemEntry || it.Kind == ItemMarker {
 		o.meta.Created = it.Created
 	}
-	if err := t.s.admitAdopted(old.rec.Size(), true); err != nil { // leaves the last free space to clients
-		return nil, err
-	}
-	if err := t.form(o, true); err != nil {
+	if err := t.form(o, space.Restore); err != nil {
 		return nil, err
 	}
 	if t.s.givenUp(t.slot, t.bucket, read) {

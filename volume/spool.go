@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/space"
 )
 
 // spool collects the extents of uploads that find no free buffer, so that no upload waits for another one's client.
@@ -80,9 +81,11 @@ func (s *Store) spoolRegion() (*spooled, error) {
 }
 
 func (x *spooled) write(p []byte) error {
-	if err := x.s.admit(int64(len(p))); err != nil {
+	room, err := x.s.admit(space.Client, int64(len(p)))
+	if err != nil {
 		return err
 	}
+	defer room.Release()
 	if _, err := x.file.WriteAt(p, x.off+int64(x.size)); err != nil {
 		return x.s.diskError(err)
 	}

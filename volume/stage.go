@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -126,7 +127,8 @@ func (g *Staged) extent(ctx context.Context, body io.Reader) (more bool, err err
 	if err != nil && err != io.EOF {
 		return false, err
 	}
-	if e = s.admit(int64(n)); e != nil {
+	room, e := s.admit(space.Client, int64(n))
+	if e != nil {
 		return false, e
 	}
 	r.Stored, r.Logical, r.LSN = uint64(n), uint64(n), s.opt.Clock.LSN()
@@ -138,6 +140,7 @@ func (g *Staged) extent(ctx context.Context, body io.Reader) (more bool, err err
 	lane := s.large.take()
 	f, at, appendErr := s.appendExtent(lane, buf, &r)
 	lane.mu.Unlock()
+	room.Release()
 	if appendErr != nil {
 		return false, appendErr
 	}

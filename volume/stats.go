@@ -1,5 +1,11 @@
 package volume
 
+import (
+	"slices"
+
+	"github.com/ais/ais/internal/storage/space"
+)
+
 // Stats is a snapshot of a store for people and metrics. Sizes are bytes.
 type Stats struct {
 	Total, Free, Reserve int64 // of the filesystem
@@ -19,9 +25,10 @@ type Stats struct {
 
 // Stats sums up the volumes.
 func (s *Store) Stats() Stats {
-	x := Stats{Refusing: s.opt.Now() < s.space.refusing.Load(), Total: s.space.total.Load(), Free: s.space.free.Load(), Reserve: s.reserve(), Index: s.space.index.Load(),
+	x := Stats{Total: s.space.Total(), Free: s.space.Free(), Reserve: s.reserve(), Index: s.indexBytes.Load(),
 		Vacuumed: s.counters.vacuumed.Load(), Reclaimed: s.counters.reclaimed.Load(),
 		Torn: s.counters.torn.Load(), Damaged: s.counters.damaged.Load(), Failed: s.failed.Load(), IndexSeparate: s.place.separate}
+	x.Refusing = slices.ContainsFunc(s.space.Shortages(), func(w space.Shortage) bool { return w.Priority == space.Client })
 	for _, f := range s.fileList() {
 		row, dead := f.known()
 		x.Volumes++

@@ -14,6 +14,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -21,7 +22,7 @@ import (
 // write wait for Run. It is safe for concurrent use.
 //
 // Lock order: placing, then a latch, then adoptedWrite.mu, then largeLane.mu, then file.mu; writes.mu, filesMu, systemMu,
-// drops.mu, damageMu, slots.mu, pins.mu, space.mu and failure.mu are leaves: nothing is locked while one is held.
+// drops.mu, damageMu, slots.mu, pins.mu and failure.mu are leaves: nothing is locked while one is held.
 type Store struct {
 	opt    Options
 	config atomic.Pointer[Config]
@@ -68,7 +69,9 @@ type Store struct {
 	latches *latches
 	gate    *gate
 	pins    *pins
-	space   space
+	space   *space.Account
+
+	indexBytes atomic.Int64 // at the last look
 
 	sealNow atomic.Int64 // calls of SealOpen
 	listDue atomic.Bool  // a volume was made that no list names yet
@@ -161,6 +164,10 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 	s.system, s.drops, s.damaged = newSystemState(opt.MapVersion), newDrops(), make(map[damage]bool)
 	s.tags.reset()
 	s.config.Store(&opt.Config)
+	if s.space = opt.Space; s.space == nil {
+		s.space = space.New(s.opt.FS, opt.Dir)
+	}
+	s.space.SetReserve(s.reserveOf)
 	s.failure.ch = make(chan struct{})
 	s.small.class, s.small.queue = format.ClassSmall, make(chan *op, laneQueue)
 	for i := range s.fills {
@@ -314,6 +321,7 @@ func (s *Store) SetConfig(c Config) error {
 		return err
 	}
 	s.config.Store(&c)
+	s.space.SetReserve(s.reserveOf)
 	s.wakeKeeper()
 	return nil
 }
@@ -419,7 +427,7 @@ func (s *Store) wakeReaper() { wake(s.reaperWake) }
 // volumeSize is the size at which a volume is full: as configured, but at most 1/64 of the
 // filesystem, so that vacuum has room to work on a small disk.
 func (s *Store) volumeSize() int64 {
-	return s.config.Load().volumeSize(s.space.total.Load())
+	return s.config.Load().volumeSize(s.space.Total())
 }
 
 // sealSize is the bytes from which a volume counts as full.

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
 )
 
 // Tx is the right to write one name: nobody else's condition on it is checked, and nobody else's
@@ -13,6 +14,7 @@ type Tx struct {
 	bucket ais.BucketID
 	name   string
 	slot   ais.Slot
+	least  space.Priority // of its records, by the context of Begin
 }
 
 // Begin waits for the latch of a name.
@@ -24,7 +26,7 @@ func (s *Store) Begin(ctx context.Context, bucket ais.BucketID, name string) (*T
 		s.leave()
 		return nil, err
 	}
-	t := &Tx{s: s, bucket: bucket, name: name, slot: s.opt.Slot(bucket, name)}
+	t := &Tx{s: s, bucket: bucket, name: name, slot: s.opt.Slot(bucket, name), least: space.PriorityOf(ctx)}
 	if err := s.clear(t.slot); err != nil {
 		t.End()
 		return nil, err

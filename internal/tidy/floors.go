@@ -46,6 +46,7 @@ var Floors = []Package{
 	{Path: "internal/block/pdu", Floor: 1, Says: "The framing of iSCSI."},
 	{Path: "internal/block/scsi", Floor: 1, Says: "Presents a block device as a SCSI disk."},
 	{Path: "internal/block/scsi/scsitest", Floor: 1, Siblings: []string{"internal/block/scsi"}, Says: "A block device in memory for tests."},
+	{Path: "internal/storage/space", Floor: 1, Siblings: []string{"disk"}, Says: "Shares out the free space of a disk by priority."},
 	{Path: "internal/budget", Floor: 1, Says: "Divides the resource limits of the process among its parts."},
 
 	{Path: "health", Floor: 2, Says: "Which disks are sick, by their traffic, by probes, beside their peers."},

@@ -1,0 +1,16 @@
+package volume
+
+// garbageThreshold is the dead part of a volume from which it is vacuumed: the configured one while
+// there is room, falling to 2 % as free space falls from three reserves to one.
+func (s *Store) garbageThreshold() float64 {
+	most := s.config.Load().VacuumGarbage
+	const least = 0.02
+	r, free := float64(s.reserve()), float64(s.space.Free())
+	if r <= 0 || free >= 3*r {
+		return most
+	}
+	if free <= r {
+		return min(most, least)
+	}
+	return min(most, least+(most-least)*(free-r)/(2*r))
+}
