@@ -25,9 +25,13 @@ space. Every response is verified: the content, the history of each key, and eac
 faults are healed, all objects are read from every node, and 'ais audit' runs. The seed determines the
 operations and faults, but not their timing. The exit code is 1 if a check fails.
 
+With --disk-size, it runs the space cycle instead: on small filesystems it fills the cluster, restarts it, deletes,
+converts, replaces a disk and fills it again. That needs root.
+
 Progress goes to stderr every ten seconds, and the result to stdout.`,
 		Example: `  ais thrash --seed 7
-  ais thrash --seed 7 --duration 2h --nemeses kill,partition --dir /data/thrash --keep`,
+  ais thrash --seed 7 --duration 2h --nemeses kill,partition --dir /data/thrash --keep
+  ais thrash --nodes 3 --disk-size 256MiB --policy ec=4+2`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			o.Progress = s.Stderr
@@ -67,6 +71,8 @@ Progress goes to stderr every ten seconds, and the result to stdout.`,
 	f.IntVar(&o.Clients, "clients", o.Clients, "number of clients, each with one request in flight")
 	f.IntVar(&o.Devices, "devices", 0, "number of block devices that iSCSI initiators write, discard, snapshot and verify")
 	f.IntVar(&o.Disks, "mountpaths", 0, "mountpaths of each node (default: as many as the faults need)")
+	f.Var(bytesFlag{&o.DiskSize}, "disk-size", "run the space cycle on filesystems of this size, in place of the load and faults")
+	f.StringVar(&o.Policy, "policy", "", "bucket policy of the space cycle (default copies=2)")
 	f.StringVar(&nemeses, "nemeses", nemeses, "comma-separated faults to inject: "+strings.Join(thrash.Nemeses(), ", ")+", all; \"\" is none")
 	f.StringVar(&o.Dir, "dir", "", "directory for data and logs, kept after the run (default: a temporary directory, kept if a check fails)")
 	f.BoolVar(&o.Keep, "keep", false, "keep the temporary directory even if the run passes")

@@ -59,8 +59,13 @@ func (r *run) launch(ctx context.Context, m *member) error {
 		}
 	}
 	if r.rooms.why == nil && slices.Contains(r.Nemeses, nemesisFull) {
-		if err := r.rooms.mount(ctx, m.mountpath()); err != nil {
+		if err := r.rooms.mount(ctx, m.mountpath(), roomBytes); err != nil {
 			return err
+		}
+	}
+	for i := 0; i < r.Disks && r.DiskSize > 0; i++ {
+		if err := r.rooms.mount(ctx, m.disk(i), r.DiskSize); err != nil {
+			return fmt.Errorf("make a small disk: %w", err)
 		}
 	}
 	if err := r.fleet.start(m, m.index == 0 && !r.founded.Swap(true)); err != nil {

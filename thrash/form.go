@@ -1,6 +1,7 @@
 package thrash
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -44,10 +45,12 @@ func (r *run) form(ctx context.Context) error {
 		probe := "1s" // these faults wait until the node has noticed
 		change["mountpath.probe"] = &probe
 	}
-	if err := r.operate(ctx, func(c *api.Client) error { _, err := c.ChangeConfig(ctx, change); return err }); err != nil {
-		return fmt.Errorf("configure the cluster: %w", err)
+	if r.DiskSize == 0 { // the space cycle tests the defaults
+		if err := r.operate(ctx, func(c *api.Client) error { _, err := c.ChangeConfig(ctx, change); return err }); err != nil {
+			return fmt.Errorf("configure the cluster: %w", err)
+		}
 	}
-	policy := "copies=2"
+	policy := cmp.Or(r.Policy, "copies=2")
 	if slices.Contains(r.Nemeses, nemesisPack) {
 		policy = "ec=2+1" // two copies, until it is packed
 		if r.Nodes < 3 {

@@ -28,7 +28,7 @@ const roomBytes = 6 << 30
 // open tries whether this machine can do it.
 func (r *rooms) open(ctx context.Context, dir string) {
 	probe := filepath.Join(dir, "room")
-	r.why = r.mount(ctx, probe)
+	r.why = r.mount(ctx, probe, roomBytes)
 	if r.why == nil {
 		r.why = r.unmount(probe)
 	}
@@ -36,7 +36,7 @@ func (r *rooms) open(ctx context.Context, dir string) {
 }
 
 // mount makes a filesystem for a mountpath that does not exist yet.
-func (r *rooms) mount(ctx context.Context, path string) error {
+func (r *rooms) mount(ctx context.Context, path string, size int64) error {
 	if os.Geteuid() != 0 {
 		return errors.New("it requires root")
 	}
@@ -48,10 +48,10 @@ func (r *rooms) mount(ctx context.Context, path string) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(f.Truncate(roomBytes), f.Close()); err != nil {
+	if err := errors.Join(f.Truncate(size), f.Close()); err != nil {
 		return err
 	}
-	for _, args := range [][]string{{"mkfs.ext4", "-q", "-F", "-m", "0", image}, {"mount", "-o", "loop", image, path}} {
+	for _, args := range [][]string{{"mkfs.ext4", "-q", "-F", "-T", "default", "-m", "0", image}, {"mount", "-o", "loop", image, path}} {
 		if out, err := exec.CommandContext(ctx, args[0], args[1:]...).CombinedOutput(); err != nil {
 			return fmt.Errorf("%s: %w: %s", args[0], err, out)
 		}

@@ -2,6 +2,7 @@ package thrash
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -34,6 +35,10 @@ type Options struct {
 
 	DataFaults int           // the load also goes on until so many faults have damaged or removed data
 	Span       time.Duration // the longest time for which a fault is held; 0 is 20 s
+
+	// DiskSize, if set, replaces the load and the faults with the space cycle, on filesystems of so many bytes. It needs root.
+	DiskSize int64
+	Policy   string // of the bucket in that cycle; "" is copies=2
 }
 
 // Default is a run of three minutes with all nemeses. It lacks Program and Progress.
@@ -60,6 +65,13 @@ func (o *Options) Validate() error {
 		return fmt.Errorf("port: %d: want 0 to %d", o.Port, lastFirstPort)
 	case o.Duration < time.Second:
 		return fmt.Errorf("duration: %v: want at least 1s", o.Duration)
+	}
+	if o.DiskSize != 0 {
+		if err := o.validateCycle(); err != nil {
+			return err
+		}
+	} else if o.Policy != "" {
+		return errors.New("policy: it applies only to a run with a disk size")
 	}
 	if slices.Contains(o.Nemeses, "all") {
 		o.Nemeses = nemesesFor(o.Nodes)
@@ -178,6 +190,9 @@ func (r *run) all(ctx context.Context) error {
 	}
 	if err := r.form(ctx); err != nil {
 		return err
+	}
+	if r.DiskSize > 0 {
+		return r.cycle(ctx)
 	}
 	var err error
 	if r.feed, err = r.newFollower(ctx); err != nil {
