@@ -345,7 +345,8 @@ func (c *conn) drainAndDrop() {
 	if !ok || half.CloseWrite() != nil || c.killed.Load() || c.server.halted.Load() {
 		return
 	}
-	if c.Conn.SetReadDeadline(time.Now().Add(lingerTime)) != nil {
+	deadline := time.Now().Add(lingerTime)
+	if c.Conn.SetReadDeadline(deadline) != nil {
 		return
 	}
 	if c.buf == nil {
@@ -358,6 +359,7 @@ func (c *conn) drainAndDrop() {
 		}
 		left -= n
 	}
+	time.Sleep(time.Until(deadline)) // a fast sender blocks now, and has the same time to read the reply
 }
 
 // enter notes what the goroutine is about to block on, for the watch.
