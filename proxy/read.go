@@ -48,9 +48,10 @@ func (p *passage) read(home Home) bool {
 // passToAny has a read answered by the first of several nodes that does.
 func (p *passage) passToAny(nodes []Home) bool {
 	front.SetOperation(p.ctx, "passed on")
-	var whole fasthttp.Request // the copies are made of this one: the client's can be read by one goroutine only
-	p.fill(&whole, false)
-	try := func(ctx context.Context, i int) (*reply, error) { return p.passOne(ctx, nodes[i], &whole) }
+	whole := fasthttp.AcquireRequest() // the copies are made of this one: the client's can be read by one goroutine only
+	defer fasthttp.ReleaseRequest(whole)
+	p.fill(whole, false)
+	try := func(ctx context.Context, i int) (*reply, error) { return p.passOne(ctx, nodes[i], whole) }
 	answer, errs := hedge.First(front.Context(p.ctx), len(nodes), p.g.config.Limits.Patience, try, (*reply).drop)
 	for _, i := range answer.Late {
 		p.g.late(nodes[i].Node)
