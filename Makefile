@@ -164,6 +164,13 @@ clients-long: tools ## run the client tests with 10,000 files and one of 5 GiB
 thrash: build ## run a real cluster under load and faults for DURATION (2h); SEED, NODES, CLIENTS, NEMESES (fault kinds)
 	$(binary) thrash --seed $(SEED) --duration $(DURATION) --nodes $(NODES) --clients $(CLIENTS) --nemeses '$(NEMESES)'
 
+DISK_SIZE ?= 256MiB
+
+.PHONY: thrash-space
+thrash-space: build ## fill, empty, convert and repair small clusters on loop devices of DISK_SIZE (256MiB); needs root
+	set -e; for shape in '1 3 copies=2' '3 2 copies=2' '2 2 ec=2+1' '1 6 ec=4+2' '3 2 ec=4+2'; do set -- $$shape; \
+		$(binary) thrash --seed $(SEED) --disk-size $(DISK_SIZE) --nodes $$1 --mountpaths $$2 --policy $$3; done
+
 .PHONY: thrash-ci
 thrash-ci: build ## run the short thrash test of CI (under three minutes): kills, stops, partitions, joins
 	$(binary) thrash --seed $(SEED) --duration 100s --devices 2 --nemeses kill,stop,partition,join

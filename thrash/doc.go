@@ -20,6 +20,8 @@
 //	pages of lists ──────▶ listing (set model) ──┼─▶ ledger ─▶ Report
 //	bytes of bodies ─────▶ Value.Check ──────────┘
 //
+// With Options.DiskSize, the space cycle (cycle.go) takes the place of workers and scheduler.
+//
 // # Values
 //
 // Every value is written once, and every block of 1 KiB of it says whose it is, so that any range of any body

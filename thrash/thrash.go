@@ -158,7 +158,9 @@ func Run(ctx context.Context, o Options) (report *Report, err error) {
 	defer r.client.close()
 	err = r.all(ctx)
 	report = r.ledger.finish()
-	report.Keys, report.Checked = len(r.names.every()), r.mu.checked
+	if o.DiskSize == 0 {
+		report.Keys, report.Checked = len(r.names.every()), r.mu.checked
+	}
 	if err == nil && !report.Failed() && !o.Keep && !kept {
 		return report, os.RemoveAll(o.Dir)
 	}
