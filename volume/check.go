@@ -165,7 +165,7 @@ func (c *checker) row(space byte, k, v []byte) {
 // record verifies a record where it lies.
 func (c *checker) record(p place, hash uint64, hasHash bool) error {
 	f := c.s.file(p.Volume)
-	if f == nil || !f.acquire() {
+	if f == nil || !f.acquireAt(p.Off) {
 		return c.s.moved(p)
 	}
 	defer f.release()

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
@@ -17,6 +18,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/space"
 )
 
 // life is a store whose goroutines the test drives, on a disk of its own, with the model of what it
@@ -679,7 +681,20 @@ func (l *life) vacuumOne(stopAfter int) error {
 	if stopAfter < 0 {
 		return l.s.vacuum(l.ctx, f)
 	}
+	if stopAfter%2 == 1 {
+		return l.shortenPart(f, int64(stopAfter)<<12, stopAfter%4 == 1)
+	}
 	return l.vacuumPart(f, stopAfter)
+}
+
+// shortenPart empties the end of a volume as far as the live bytes fit into room.
+func (l *life) shortenPart(f *file, room int64, truncate bool) error {
+	row, _ := f.known()
+	v := &vacuumRun{s: l.s, f: f}
+	if err := v.emptyEnd(&row, space.Reclaim, room); err != nil && !errors.Is(err, errGap) || !truncate && err == nil {
+		return err
+	}
+	return v.truncate(l.ctx)
 }
 
 // vacuumPart walks some records of a volume and has them repointed, as a vacuum that is cut off does.
@@ -693,11 +708,12 @@ func (l *life) vacuumPart(f *file, records int) error {
 			return enough
 		}
 		records--
-		if _, err := v.record(x); err != nil {
+		m, err := v.examine(x, false)
+		if err != nil {
 			return err
 		}
 		to = x.at.To
-		return nil
+		return v.take(m, x)
 	})
 	if err != nil && err != enough {
 		return err

@@ -72,6 +72,8 @@ type file struct {
 	toldTo int64                  // up to here the index told of all that lay here when the store was opened, and nothing lay behind; else 0
 	cut    bool                   // the file was shorter than that
 
+	ending     atomic.Bool  // its lane is to close it
+	shortTo    atomic.Int64 // if not 0, the file may be truncated here: vacuumtail.go
 	retryAt    atomic.Int64 // Unix nanoseconds before which it is not vacuumed again, after a failure
 	retained   retainedTombs
 	tombsSince int64 // of a cold volume: counters.unshadowed when it was made, else -1
@@ -278,6 +280,7 @@ func (f *file) reserve(end, step, limit int64) error {
 	if f.mu.prealloc >= end {
 		return nil
 	}
+	step = min(step, max(end/4, 1<<20)) // a young volume may be closed early
 	to := min(max(f.mu.prealloc+step, end), max(limit, end))
 	from := f.mu.prealloc
 	if err := f.mu.writing.Preallocate(from, to-from); err != nil {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -15,7 +16,7 @@ import (
 type Garbage struct {
 	Volume ais.VolumeID
 	Dead   int    // percent of it; the more, the more urgent
-	Live   int64  // bytes that are moved, and take room until the file is gone
+	Live   int64  // bytes that are moved
 	Reason string // for people
 }
 
@@ -26,7 +27,11 @@ type vacuumRules struct {
 	full     int64   // bytes from which on a volume was closed because it was full, not early
 	volume   int64   // volume.size
 	together int     // so many that were closed early, with less than half a volume live in each, are joined
+	thorough bool    // volumes that were begun, have failed or were stopped count too
 }
+
+// forever is later than every record.
+const forever = math.MaxInt64
 
 // weighed is what the rules look at.
 type weighed struct {
@@ -34,6 +39,9 @@ type weighed struct {
 	size, dead int64 // bytes of its records; those that go
 	live       int64
 	last       int64 // Unix milliseconds of its last record
+	open       bool
+	begun      bool // vacuum finishes it by itself
+	resting    bool // its last vacuum failed or was stopped
 }
 
 // part is how much of a volume is dead, of 1.
@@ -46,7 +54,9 @@ func (r *vacuumRules) choose(all []weighed) (due []Garbage) {
 	for _, w := range all {
 		percent := int(100 * w.part())
 		switch {
-		case w.last > r.oldest:
+		case w.open || w.last > r.oldest || (w.begun || w.resting) && !r.thorough:
+		case w.begun:
+			due = append(due, Garbage{Volume: w.id, Dead: 100, Live: w.live, Reason: "it is partly vacuumed"})
 		case w.part() > r.garbage:
 			due = append(due, Garbage{Volume: w.id, Dead: percent, Live: w.live, Reason: fmt.Sprintf("%d%% of it is dead", percent)})
 		case w.size < r.full && w.live < r.volume/2:
@@ -63,6 +73,20 @@ func (r *vacuumRules) choose(all []weighed) (due []Garbage) {
 	return due
 }
 
+// toClose returns the open volumes that would be due if they were closed, and have at least so many dead bytes.
+func (r *vacuumRules) toClose(all []weighed, least int64) (ids []ais.VolumeID) {
+	for _, w := range all {
+		if w.open && w.part() > r.garbage && w.dead >= least {
+			ids = append(ids, w.id)
+		}
+	}
+	return ids
+}
+
+// closeAt returns the dead bytes for which an open volume is closed at once. Seven lanes at that limit hold a small part
+// of the live bytes, and of the disk.
+func (r *vacuumRules) closeAt(live int64) int64 { return min(max(16<<20, live/32), r.volume/4) }
+
 // rules are those that hold now: the garbage that is borne falls as space runs short.
 func (s *Store) rules() vacuumRules {
 	return vacuumRules{garbage: s.garbageThreshold(), oldest: s.opt.Now() - s.config.Load().VacuumMinAge.Milliseconds(),
@@ -72,20 +96,34 @@ func (s *Store) rules() vacuumRules {
 // Garbage gives the volumes that are worth a vacuum, the most urgent first.
 func (s *Store) Garbage() []Garbage {
 	rules := s.rules()
-	var all []weighed
+	return append(rules.choose(s.weigh()), s.codedGarbage()...)
+}
+
+// weigh returns the volumes that are open or can be vacuumed.
+func (s *Store) weigh() (all []weighed) {
 	purged := s.purgedTo()
 	for _, f := range s.fileList() {
 		row, dead := f.known()
-		if !f.vacuumable(&row) || row.VacuumTo > 0 || row.Limit > 0 {
-			continue // one that was begun is gone on with
+		if row.State != StateOpen && !f.closed(&row) {
+			continue
 		}
 		needed, released := f.retained.split(&s.opt)
 		if row.Tombs > 0 && row.NewestTomb.Compare(purged) <= 0 && (released || f.tombsSince < s.counters.unshadowed.Load()) {
 			dead += max(row.Tombs-needed, 0)
 		}
-		all = append(all, weighed{id: f.id, size: row.End - headerEnd - row.Footer, dead: dead, live: row.Live, last: row.LastUnix})
+		all = append(all, weighed{id: f.id, size: row.End - headerEnd - row.Footer, dead: dead, live: row.Live, last: row.LastUnix,
+			open: row.State == StateOpen, begun: row.VacuumTo > 0 || row.Limit > 0, resting: f.resting()})
 	}
-	return append(rules.choose(all), s.codedGarbage()...)
+	return all
+}
+
+func (s *Store) filesOf(ids []ais.VolumeID) (files []*file) {
+	for _, id := range ids {
+		if f := s.file(id); f != nil {
+			files = append(files, f)
+		}
+	}
+	return files
 }
 
 // vacuumOrder asks for the vacuum of one volume.
@@ -101,7 +139,7 @@ const vacuumStopped = 10 * time.Minute
 
 // Vacuum empties a volume and removes it; it returns when that is done. One that is gone already is no error, one to which is
 // still written is: kind Precondition. If ctx ends, what was moved stays moved. walked is told about once a second, and at the end, how
-// many bytes of the volume are behind it.
+// many bytes of the volume are behind it. If not even a part of it can be moved for lack of space, the error is of kind Exhausted.
 func (s *Store) Vacuum(ctx context.Context, id ais.VolumeID, walked func(bytes int64)) error {
 	return s.order(&vacuumOrder{ctx: ctx, volume: id, done: make(chan error, 1)}, walked)
 }
@@ -142,7 +180,7 @@ func (s *Store) order(o *vacuumOrder, walked func(bytes int64)) error {
 		case <-tick.C:
 			if f := s.file(id); f != nil {
 				row, _ := f.known()
-				walked(row.VacuumTo)
+				walked(row.VacuumTo + max(0, size-row.End))
 			}
 		case <-ctx.Done():
 			return ais.Errorf(ais.Canceled, "vacuum of volume %s: %w", id, context.Cause(ctx))
@@ -165,8 +203,8 @@ func (s *Store) obey(ctx context.Context, o *vacuumOrder) error {
 		if err := s.readmit(f); err != nil {
 			return err
 		}
-		f.retryAt.Store(0) // a repair does not wait because an earlier vacuum failed or was stopped
 	}
+	f.retryAt.Store(0) // only vacuum's own choice waits because an earlier one failed or was stopped
 	row, _ := f.known()
 	if o.hurt && (row.State == StateOpen || !f.allIndexed()) {
 		return errOpen

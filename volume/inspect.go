@@ -93,6 +93,9 @@ func (s *Store) Inspect(ctx context.Context, id ais.VolumeID, pace func(context.
 	if e := v.snap.Close(); err == nil {
 		err = s.indexError(e)
 	}
+	if errors.Is(err, errMoved) { // vacuum is emptying it
+		return found, nil
+	}
 	if err == nil {
 		err = v.judge()
 	}
@@ -127,14 +130,14 @@ func (v *inspector) read(ctx context.Context) error {
 	if f.missing.Load() || f.unreadable {
 		return nil
 	}
-	if !f.acquire() {
-		return nil // it is on its way out
-	}
-	defer f.release()
 	to := coveredTo(&v.row)
 	if v.row.Limit > 0 {
 		to = min(to, v.row.Limit)
 	}
+	if !f.acquireAt(to - 1) {
+		return errMoved
+	}
+	defer f.release()
 	w := &window{f: f, to: to, size: windowSize}
 	h, err := v.s.opt.FS.OpenFile(f.path, disk.ReadOnly|disk.Direct)
 	switch {

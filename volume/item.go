@@ -128,7 +128,7 @@ func (s *Store) readWire(p place) ([]byte, format.Record, error) {
 // readWireInto is readWire with a buffer of the record's size.
 func (s *Store) readWireInto(b []byte, p place) ([]byte, format.Record, error) {
 	f := s.file(p.Volume)
-	if f == nil || !f.acquire() {
+	if f == nil || !f.acquireAt(p.Off) {
 		return nil, format.Record{}, s.moved(p)
 	}
 	defer f.release()

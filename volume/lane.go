@@ -62,8 +62,8 @@ type smallLane struct {
 	class   format.Class
 	queue   chan *op
 	current *file
-	seen    int64 // of Store.sealNow
-	hurried int   // groups for which it does not give way to others
+	wake    chan struct{} // current may be ending
+	hurried int           // groups for which it does not give way to others
 	iov     [][]byte
 	group   []*op
 }
@@ -90,6 +90,8 @@ func (s *Store) runSmallLane(ctx context.Context, l *smallLane) {
 				}
 			}
 			s.writeGroup(l, l.group)
+		case <-l.wake:
+			l.current = s.unlessEnding(l.current)
 		case <-ctx.Done():
 			s.refuseQueued(l)
 			return
@@ -222,7 +224,10 @@ func (s *Store) appendGroup(l *smallLane, group []*op) error {
 	for _, o := range group {
 		need += o.chainSize()
 	}
-	if s.mustEnd(l.current, &l.seen) || l.current != nil && !l.current.room(need, s.volumeSize(), s.sealSize()) {
+	if l.class != format.ClassCold {
+		s.cold.throttle.charge(need)
+	}
+	if l.current != nil && !l.current.room(need, s.volumeSize(), s.sealSize()) {
 		s.retireFile(l.current)
 		l.current = nil
 	}
@@ -264,7 +269,7 @@ var errNoRoom = errors.New("no space left on the disk")
 func (f *file) room(need, size, sealAt int64) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.mu.poisoned != nil || f.bad.Load() != nil {
+	if f.mu.poisoned != nil || f.bad.Load() != nil || f.ending.Load() {
 		return false
 	}
 	return f.mu.written == format.HeaderSize || f.mu.written+need <= size && f.mu.written < sealAt
@@ -535,6 +540,9 @@ func (s *Store) appendExtent(l *largeLane, buf []byte, r *format.Record) (*file,
 		return nil, span{}, err
 	}
 	n := footprint(r.Type, l.class, r.Size())
+	if l.class != format.ClassCold {
+		s.cold.throttle.charge(n)
+	}
 	if l.current != nil && (!l.current.room(n, s.volumeSize(), s.sealSize()) || l.current.isPoisoned()) {
 		s.retireFile(l.current)
 		l.current = nil

@@ -47,7 +47,7 @@ func (s *Store) readInline(r *row, name string, use func([]byte)) error {
 		return ais.Errorf(ais.Invalid, "object %q is not stored inline", name)
 	}
 	f := s.file(r.Place.Volume)
-	if f == nil || !f.acquire() {
+	if f == nil || !f.acquireAt(r.Place.Off) {
 		return s.moved(r.Place)
 	}
 	defer f.release()

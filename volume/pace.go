@@ -20,6 +20,7 @@ type pace struct {
 	until    time.Time // the end of the pause that is owed
 	admitted uint64    // by the store when last seen
 	served   time.Time // when that count was last seen to have grown
+	debt     debt      // shortens the pauses
 }
 
 // resume waits for the end of the pause, and begins a stretch of work.
@@ -44,7 +45,7 @@ func (p *pace) stop(s *Store) {
 		p.admitted, p.served = n, now
 	}
 	if p.until = now; now.Sub(p.served) < requestsRecent {
-		p.until = now.Add(min(restFactor*now.Sub(p.began), restMax))
+		p.until = now.Add(min(time.Duration(p.debt.rest()*float64(now.Sub(p.began))), restMax))
 	}
 }
 

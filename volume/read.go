@@ -159,7 +159,7 @@ func (s *Store) lookup(bucket ais.BucketID, name string, v *ais.VersionID) (r ro
 // readHead reads and verifies the head of a row's record into buf, which has room for it.
 func (s *Store) readHead(r *row, name string, buf []byte) (format.Record, error) {
 	f := s.file(r.Place.Volume)
-	if f == nil || !f.acquire() {
+	if f == nil || !f.acquireAt(r.Place.Off) {
 		return format.Record{}, s.moved(r.Place)
 	}
 	defer f.release()
@@ -201,7 +201,7 @@ func objectOf(r *row, rec *format.Record, bucket ais.BucketID, name string, late
 
 func (s *Store) open(r *row, bucket ais.BucketID, name string, latest bool) (*Reader, error) {
 	f := s.file(r.Place.Volume)
-	if f == nil || !f.acquire() {
+	if f == nil || !f.acquireAt(r.Place.Off) {
 		return nil, s.moved(r.Place)
 	}
 	defer f.release()
@@ -310,7 +310,7 @@ func (s *Store) pinExtent(w ais.WriteID, seq uint32) (extentRow, error) {
 		if f != nil && f.isBad(x.Place) {
 			return x, ais.Errorf(ais.Corrupt, "volume %s: extent at %d: %w", f.id, x.Place.Off, errLost)
 		}
-		if f != nil && f.acquire() {
+		if f != nil && f.acquireAt(x.Place.Off) {
 			return x, nil
 		}
 		if err := s.moved(x.Place); !errors.Is(err, errMoved) {
@@ -342,7 +342,7 @@ func (s *Store) writesOf(r *row) ([]writeOf, error) {
 		return nil, nil
 	}
 	f := s.file(r.Place.Volume)
-	if f == nil || !f.acquire() {
+	if f == nil || !f.acquireAt(r.Place.Off) {
 		return nil, ais.Errorf(ais.Corrupt, "volume %s, which a commit record refers to, is missing", r.Place.Volume)
 	}
 	defer f.release()

@@ -80,7 +80,7 @@ func (s *Store) ReadItems(ctx context.Context, items []Item, buffer []byte) (rec
 // withFile calls use with the volume of a record, unless that is in a coded set or cannot be opened.
 func (s *Store) withFile(p place, use func(disk.File)) {
 	f := s.file(p.Volume)
-	if p.Volume.Coded() || f == nil || !f.acquire() {
+	if p.Volume.Coded() || f == nil || !f.acquireAt(p.Off) {
 		return
 	}
 	defer f.release()

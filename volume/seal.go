@@ -73,7 +73,7 @@ func (s *Store) keep(last *time.Time) error {
 			s.listDue.Store(true)
 		}
 	}
-	s.trimIdle()
+	s.trimIdle(trimAfter)
 	if err := s.writeLosses(); err != nil {
 		return err
 	}
@@ -194,11 +194,13 @@ func (f *file) readFooter() ([]format.FooterEntry, error) {
 	return format.DecodeFooter(payload)
 }
 
+// footerMax is how far from the end of a volume its footer is looked for. That of a million records has 12 MiB.
+const footerMax = 16 << 20
+
 // footerAt gives the payload of the footer with which a volume of size bytes ends, or nil: its last record,
 // which is looked for from the end.
 func (f *file) footerAt(size int64) ([]byte, error) {
-	const most = 16 << 20 // a footer of a million records has 12 MiB
-	from := max(headerEnd, (size-most)&^(format.Align-1))
+	from := max(headerEnd, (size-footerMax)&^(format.Align-1))
 	w := &window{f: f, to: size, size: windowSize}
 	for off := (size - 1) &^ (format.Align - 1); off >= from; off -= format.Align {
 		b, err := f.tailBytes(w, off)

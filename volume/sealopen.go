@@ -32,39 +32,36 @@ func (s *Store) SealOpen(ctx context.Context, moved bool) error {
 	if len(open) == 0 || moved && !cold {
 		return nil
 	}
-	s.sealNow.Add(1)
+	return s.sealAll(ctx, open)
+}
+
+// endAll asks the lanes to close some volumes.
+func (s *Store) endAll(files []*file) {
+	if len(files) == 0 {
+		return
+	}
+	for _, f := range files {
+		f.ending.Store(true)
+	}
 	for i := range s.large.lanes {
 		s.large.lanes[i].end(s)
 	}
 	s.fillLarge.end(s)
-	if err := s.writeVolumeList(); err != nil { // a small lane sees to its volume when something is written
-		return err
+	s.cold.large.end(s)
+	for i := range s.fills {
+		wake(s.fills[i].wake)
 	}
-	if cold {
-		for i := range s.fills {
-			o := s.systemOp(&format.System{Kind: format.SystemSettled, Version: s.LastSettled()})
-			select {
-			case s.fills[i].queue <- o:
-			case <-s.finished:
-				return errStopped()
-			}
-			select {
-			case err := <-o.done:
-				if err != nil {
-					return err
-				}
-			case <-s.finished:
-				return errStopped()
-			}
-		}
-	}
+	wake(s.small.wake)
+	wake(s.cold.wake)
+}
+
+// sealAll closes some volumes, and waits until they are sealed.
+func (s *Store) sealAll(ctx context.Context, files []*file) error {
+	s.endAll(files)
 	tick := time.NewTicker(sealTick)
 	defer tick.Stop()
-	for _, f := range open {
-		for {
-			if row, _ := f.known(); row.State != StateOpen || !f.ended() {
-				break
-			}
+	for _, f := range files {
+		for row, _ := f.known(); row.State == StateOpen; row, _ = f.known() {
 			s.wakeKeeper()
 			select {
 			case <-tick.C:
@@ -78,31 +75,20 @@ func (s *Store) SealOpen(ctx context.Context, moved bool) error {
 	return nil
 }
 
-// ended reports whether a volume is to be sealed.
-func (f *file) ended() bool {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return f.mu.retired
-}
-
-// end closes the lane's volume, if there is something in it.
+// end closes the lane's volume if endAll has asked for that.
 func (l *largeLane) end(s *Store) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.current != nil && l.current.worthEnding() {
-		s.retireFile(l.current)
-		l.current = nil
-	}
+	l.current = s.unlessEnding(l.current)
 }
 
-// mustEnd reports whether SealOpen was called since a lane was asked last, and there is something in its volume.
-func (s *Store) mustEnd(f *file, seen *int64) bool {
-	now := s.sealNow.Load()
-	if *seen == now {
-		return false
+// unlessEnding returns a lane's volume, or retires it and returns nil.
+func (s *Store) unlessEnding(f *file) *file {
+	if f == nil || !f.ending.Load() {
+		return f
 	}
-	*seen = now
-	return f != nil && f.worthEnding()
+	s.retireFile(f)
+	return nil
 }
 
 // worthEnding reports whether an open volume is closed on request. A damaged one must be, before it can be emptied.

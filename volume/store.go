@@ -73,13 +73,12 @@ type Store struct {
 
 	indexBytes atomic.Int64 // at the last look
 
-	sealNow atomic.Int64 // calls of SealOpen
-	listDue atomic.Bool  // a volume was made that no list names yet
+	listDue atomic.Bool // a volume was made that no list names yet
 	small   smallLane
 	// fills take what fills a copy: cold, so that it does not hold up clients. Each has its slots, and one writes while another
 	// syncs.
 	fills [fillLanes]smallLane
-	cold  coldLanes
+	cold  vacuumState
 	large largeLanes
 	// fillLarge takes extents that fill a copy.
 	fillLarge largeLane
@@ -170,8 +169,10 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 	s.space.SetReserve(s.reserveOf)
 	s.failure.ch = make(chan struct{})
 	s.small.class, s.small.queue = format.ClassSmall, make(chan *op, laneQueue)
+	s.small.wake, s.cold.wake = make(chan struct{}, 1), make(chan struct{}, 1)
 	for i := range s.fills {
 		s.fills[i].class, s.fills[i].queue = format.ClassCold, make(chan *op, laneQueue)
+		s.fills[i].wake = make(chan struct{}, 1)
 	}
 	s.large.lanes = make([]largeLane, opt.Config.LargeLanes)
 	for i := range s.large.lanes {

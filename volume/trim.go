@@ -5,35 +5,36 @@ import "time"
 // trimAfter is how long a volume lies still before the space goes back that was reserved behind its end.
 const trimAfter = 10 * time.Second
 
-// trimIdle gives back what is reserved for volumes that nobody appends to now.
-func (s *Store) trimIdle() {
+// trimIdle gives back what is reserved for volumes that nobody has appended to for some time.
+func (s *Store) trimIdle(idle time.Duration) {
 	for _, f := range s.fileList() {
 		if f.grouped {
-			s.trim(f)
+			s.trim(f, idle)
 		}
 	}
 	for i := range s.large.lanes {
-		s.large.lanes[i].trim(s)
+		s.large.lanes[i].trim(s, idle)
 	}
-	s.fillLarge.trim(s)
+	s.fillLarge.trim(s, idle)
+	s.cold.large.trim(s, idle)
 }
 
 // trim is trim of the lane's volume, unless somebody appends to it at this moment.
-func (l *largeLane) trim(s *Store) {
+func (l *largeLane) trim(s *Store, idle time.Duration) {
 	if !l.mu.TryLock() {
 		return
 	}
 	defer l.mu.Unlock()
 	if l.current != nil {
-		s.trim(l.current)
+		s.trim(l.current, idle)
 	}
 }
 
 // trim gives back the space behind the end of an idle volume. The caller keeps others from appending to it; to a grouped one they do so
 // under its lock.
-func (s *Store) trim(f *file) {
+func (s *Store) trim(f *file, idle time.Duration) {
 	row, _ := f.known()
-	if row.State != StateOpen || s.opt.Now()-row.LastUnix < trimAfter.Milliseconds() {
+	if row.State != StateOpen || s.opt.Now()-row.LastUnix < idle.Milliseconds() {
 		return
 	}
 	f.mu.Lock()

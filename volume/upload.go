@@ -66,7 +66,7 @@ func (s *Store) Upload(bucket ais.BucketID, name string, id ais.WriteID) (*ais.U
 // recordAt reads and verifies the head of the record at a place; key and metadata are the caller's.
 func (s *Store) recordAt(p place) (format.Record, error) {
 	f := s.file(p.Volume)
-	if f == nil || !f.acquire() {
+	if f == nil || !f.acquireAt(p.Off) {
 		return format.Record{}, s.moved(p)
 	}
 	defer f.release()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -31,8 +32,15 @@ const (
 // vacuumTick is how often the vacuum looks for work, if nobody wakes it.
 const vacuumTick = time.Second
 
-// vacuumRetry is how long a volume is left alone whose vacuum failed.
-const vacuumRetry = 30 * time.Second
+// vacuumRetry is how long a volume is left alone whose vacuum failed, and spaceRetry one that did not fit.
+const (
+	vacuumRetry = 30 * time.Second
+	spaceRetry  = 3 * time.Second
+)
+
+// negligibleLive is the live bytes of a volume that are moved however full the disk is. Even a volume whose objects
+// are all deleted has some system records.
+const negligibleLive = 64 << 10
 
 // repointsAtOnce is how many records the committer repoints in one turn: writers wait behind it.
 const repointsAtOnce = 128
@@ -43,67 +51,58 @@ const mergeSmall = 8
 // uploadKept is how long a closed upload answers a repeated completion, in milliseconds: a day.
 const uploadKept = 24 * 60 * 60 * 1000
 
-// coldLanes are the volumes that vacuum writes into; its goroutine alone uses them.
-type coldLanes struct {
-	small *file
-	large largeLane
-	seen  int64 // of Store.sealNow
-	iov   [][]byte
-	pace  pace
-}
-
 // runVacuum is the vacuum's goroutine.
 func (s *Store) runVacuum(ctx context.Context) {
 	tick := time.NewTicker(vacuumTick)
 	defer tick.Stop()
-	for {
-		err := errors.Join(s.removeRetired(), s.removeLetGo())
-		if s.cold.seen != s.sealNow.Load() {
-			if s.mustEnd(s.cold.small, &s.cold.seen) {
-				s.retireFile(s.cold.small)
-				s.cold.small = nil
-			}
-			s.cold.large.end(s)
-		}
-		s.cold.large.trim(s)
+	s.cold.tidied = time.Now()
+	for ctx.Err() == nil {
+		err := errors.Join(s.removeRetired(), s.removeLetGo(), s.cold.tend(ctx, s))
 		if f := s.vacuumCandidate(); f != nil {
-			e := s.vacuum(ctx, f)
-			if e == nil && ctx.Err() == nil {
-				continue
+			switch e := s.vacuum(ctx, f); {
+			case e == nil:
+				wake(s.cold.wake)
+			case ais.IsKind(e, ais.Exhausted): // the account reports it
+				f.retryAt.Store(time.Now().Add(spaceRetry).UnixNano())
+			default:
+				f.retryAt.Store(time.Now().Add(vacuumRetry).UnixNano())
+				err = errors.Join(err, e)
 			}
-			f.retryAt.Store(time.Now().Add(vacuumRetry).UnixNano())
-			err = errors.Join(err, e)
 		}
 		if err != nil && ctx.Err() == nil && s.broken() == nil {
 			s.opt.Logger.Error("vacuum failed", "mountpath", s.opt.Mountpath, "err", err)
 		}
 		select {
 		case <-ctx.Done():
-			return
 		case o := <-s.orders:
 			o.done <- s.obey(ctx, o)
+		case <-s.cold.wake:
 		case <-tick.C:
 		}
 	}
 }
 
-// vacuumable reports whether nothing is appended to a volume any more, and all of it is indexed.
-func (f *file) vacuumable(row *volRow) bool {
+// closed reports whether a volume is readable, nothing is appended to it any more, and all of it is indexed.
+func (f *file) closed(row *volRow) bool {
 	if f.gone.Load() || f.missing.Load() || f.unreadable || row.State != StateSealed && row.State != StateClosed {
 		return false
 	}
-	return time.Now().UnixNano() >= f.retryAt.Load() && f.allIndexed()
+	return f.allIndexed()
 }
 
+func (f *file) resting() bool { return time.Now().UnixNano() < f.retryAt.Load() }
+
+func (f *file) vacuumable(row *volRow) bool { return !f.resting() && f.closed(row) }
+
 // vacuumCandidate chooses the volume to vacuum next: one that was begun, else the most urgent. Where vacuums are asked for
-// it begins none, unless space runs short: then nobody is waited for.
+// it begins none, unless space runs short or writers outrun the job.
 func (s *Store) vacuumCandidate() *file {
 	for _, f := range append(s.fileList(), s.codedList()...) {
 		if row, _ := f.known(); f.vacuumable(&row) && (row.VacuumTo > 0 || row.Limit > 0) {
 			return f
 		}
 	}
-	if c := s.config.Load(); c.VacuumAsked && s.garbageThreshold() >= c.VacuumGarbage {
+	if c := s.config.Load(); c.VacuumAsked && s.garbageThreshold() >= c.VacuumGarbage && !s.cold.outrun() {
 		return nil
 	}
 	if due := s.Garbage(); len(due) > 0 {
@@ -156,54 +155,87 @@ type move struct {
 	file   *file // where it was copied to
 	at     span
 	system []byte // payload of a SYSTEM record
+	wanted bool   // it is to be copied
 }
 
 // vacuum empties one volume.
 func (s *Store) vacuum(ctx context.Context, f *file) error {
 	s.cold.pace.resume(ctx, s)
-	defer s.cold.pace.stop(s)
+	defer s.cold.stop(s)
 	if f.id.Coded() {
 		return s.unpack(ctx, f)
 	}
-	row, _ := f.known()
-	v := &vacuumRun{s: s, f: f}
-	readable := !f.missing.Load() && !f.unreadable
-	if readable && !(f.class == format.ClassLarge && row.Live == 0) { // extents cast no shadows: nothing to account for
-		from, to := max(row.VacuumTo, headerEnd), row.End
-		if row.Limit > 0 {
-			to = min(to, row.Limit)
-		}
-		if f.bad.Load() != nil { // it may have been cut
-			if size, err := s.opt.FS.Stat(f.path); err == nil {
-				to = min(to, size)
-			}
-		}
-		gaps, err := f.scan(from, to, true, func(x *found) error {
-			if err := ctx.Err(); err != nil {
-				return err
-			}
-			stepped, err := v.record(x)
-			if stepped && err == nil {
-				s.cold.pace.rest(ctx, s)
-			}
-			return err
-		})
-		if err == nil {
-			err = v.step(to)
-		}
-		if err != nil {
-			return fmt.Errorf("volume %s: %w", f.id, errors.Join(err, v.forget()))
-		}
-		if v.unshadowed {
-			s.counters.unshadowed.Add(1)
-		}
-		for _, g := range gaps {
-			if g.damage {
-				s.event(Event{Kind: EventDamage, Volume: f.id, Offset: g.from, Bytes: g.to - g.from, Err: errors.New("found by vacuum")})
-			}
-		}
+	row, dead := f.known()
+	v := &vacuumRun{s: s, f: f, dead: float64(dead) / float64(max(dead+row.Live, 1))}
+	if f.missing.Load() || f.unreadable || f.class == format.ClassLarge && row.Live == 0 { // extents cast no shadows: nothing to account for
+		s.cold.throttle.grant(dead)
+		return s.retireVolume(f)
+	}
+	err := v.shorten(ctx)
+	if err == nil {
+		err = v.walk(ctx)
+	}
+	if v.unshadowed {
+		s.counters.unshadowed.Add(1)
+	}
+	if err != nil {
+		return fmt.Errorf("volume %s: %w", f.id, err)
 	}
 	return s.retireVolume(f)
+}
+
+// walk moves all that is left in the volume, from its start.
+func (v *vacuumRun) walk(ctx context.Context) error {
+	s, f := v.s, v.f
+	row, _ := f.known()
+	priority := space.Reclaim
+	if row.Live <= negligibleLive {
+		priority = space.System
+	}
+	held, err := s.space.Reserve(priority, row.Live, "vacuum")
+	if err != nil {
+		return err
+	}
+	defer held.Release()
+	from, to := max(row.VacuumTo, headerEnd), row.End
+	if row.Limit > 0 {
+		to = min(to, row.Limit)
+	}
+	if f.bad.Load() != nil { // it may have been cut
+		if size, err := s.opt.FS.Stat(f.path); err == nil {
+			to = min(to, size)
+		}
+	}
+	gaps, err := f.scan(from, to, true, func(x *found) error {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		m, err := v.examine(x, false)
+		if err == nil {
+			err = v.take(m, x)
+		}
+		if err != nil || v.bytes < vacuumBytes && len(v.moves) < vacuumRecords {
+			return err
+		}
+		held.Written(v.bytes + v.held)
+		if err := v.step(x.at.To); err != nil {
+			return err
+		}
+		s.cold.rest(ctx, s)
+		return nil
+	})
+	if err == nil {
+		err = v.step(to)
+	}
+	if err != nil {
+		return errors.Join(err, v.forget())
+	}
+	for _, g := range gaps {
+		if g.damage {
+			s.event(Event{Kind: EventDamage, Volume: f.id, Offset: g.from, Bytes: g.to - g.from, Err: errors.New("found by vacuum")})
+		}
+	}
+	return nil
 }
 
 // retireVolume removes an emptied volume: first its absence of live records is made durable.
@@ -229,9 +261,11 @@ func (s *Store) retireVolume(f *file) error {
 		return nil
 	}
 	f.leaving.Store(true)
+	s.cold.throttle.lift() // the notice shares a lane with clients
 	if err := s.writeSystem(&format.System{Kind: format.SystemVolumeGone, Volume: f.id}); err != nil {
 		return err
 	}
+	s.cold.throttle.grant(0)
 	if err := s.setState(f, StateUnlinking); err != nil {
 		return err
 	}
@@ -296,15 +330,16 @@ type vacuumRun struct {
 	held   int64
 	// unshadowed: the volume held records whose going may let a tombstone go.
 	unshadowed bool
-	payloads   []byte // of ops
+	payloads   []byte  // of ops
+	dead       float64 // part of the volume, when the run began
 }
 
-// record looks at one record, and copies it if it is live. It reports whether a step was ended.
-func (v *vacuumRun) record(x *found) (stepped bool, err error) {
+// examine decides whether a record is to be copied.
+func (v *vacuumRun) examine(x *found, keepTombs bool) (move, error) {
 	rec := x.rec
 	m, err := format.DecodeMeta(rec.Meta)
 	if err != nil {
-		return false, err
+		return move{}, err
 	}
 	mv := move{rec: rec, meta: m, from: place{Volume: v.f.id, Off: x.at.From, Size: x.at.To - x.at.From, HeadLen: rec.HeadLen()}}
 	mv.rec.Key = slices.Clone(rec.Key)
@@ -314,29 +349,27 @@ func (v *vacuumRun) record(x *found) (stepped bool, err error) {
 	}
 	live, err := v.s.pointsAt(v.s.db, &mv)
 	if err != nil {
-		return false, v.s.readError(err)
+		return mv, v.s.readError(err)
 	}
-	v.unshadowed = v.unshadowed || !live
-	v.moves = append(v.moves, mv)
-	if live && (v.s.taking.Load() > 0 || !v.s.mayLeave(v.s.db, &mv, v.f)) {
-		if rec.Type == format.TypeExtent {
-			err = v.copyExtent(x)
-		} else {
-			v.hold(x)
-		}
-		if err != nil {
-			return false, err
-		}
+	v.unshadowed = v.unshadowed || !live && castsShadow(rec.Type)
+	mv.wanted = live && (keepTombs || v.s.taking.Load() > 0 || !v.s.mayLeave(v.s.db, &mv, v.f))
+	v.s.cold.throttle.grant(int64(float64(mv.from.Size) * v.dead))
+	return mv, nil
+}
+
+// take adds a record to the step, and copies it if it is wanted.
+func (v *vacuumRun) take(m move, x *found) error {
+	v.moves = append(v.moves, m)
+	switch {
+	case !m.wanted:
+		return nil
+	case m.rec.Type == format.TypeExtent:
+		return v.copyExtent(x)
 	}
-	if v.held >= coldGroup {
-		if err := v.writeHeld(); err != nil {
-			return false, err
-		}
+	if v.hold(x); v.held >= coldGroup {
+		return v.writeHeld()
 	}
-	if v.bytes >= vacuumBytes || len(v.moves) >= vacuumRecords {
-		return true, v.step(x.at.To)
-	}
-	return false, nil
+	return nil
 }
 
 // hold keeps a small record to be written with others.
@@ -402,7 +435,9 @@ func (v *vacuumRun) copyExtent(x *found) error {
 	k += copy(buf[k:], x.payload)
 	_, table := format.HashPayload(x.payload, nil)
 	copy(buf[k:], table)
+	s.cold.large.mu.Lock()
 	f, at, err := s.appendExtent(&s.cold.large, buf, &mv.rec)
+	s.cold.large.mu.Unlock()
 	if err != nil {
 		return err
 	}
@@ -417,6 +452,7 @@ func (v *vacuumRun) copyExtent(x *found) error {
 func (v *vacuumRun) forget() error {
 	moves := v.moves
 	v.moves, v.ops, v.opFrom, v.held, v.bytes = nil, nil, nil, 0, 0
+	v.s.cold.throttle.lift()
 	for i := range moves {
 		if f := moves[i].file; f != nil {
 			if err := f.syncTo(moves[i].at.To); err != nil {
@@ -426,19 +462,21 @@ func (v *vacuumRun) forget() error {
 			}
 		}
 	}
-	return v.s.commitFunc(func(b *batch) error {
-		for i := range moves {
-			m := &moves[i]
-			if m.file == nil || !m.file.indexedIfKnown(m.at) {
-				continue
-			}
-			b.touch(m.file)
-			if err := b.shadow(m, +1); err != nil {
-				return err
-			}
+	return v.s.commitFunc(func(b *batch) error { return b.forgetCopies(moves) })
+}
+
+func (b *batch) forgetCopies(moves []move) error {
+	for i := range moves {
+		m := &moves[i]
+		if m.file == nil || !m.file.indexedIfKnown(m.at) {
+			continue
 		}
-		return nil
-	})
+		b.touch(m.file)
+		if err := b.shadow(m, +1); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // step syncs what was copied and has the index repointed; progress is how far the volume was walked.

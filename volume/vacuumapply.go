@@ -190,12 +190,17 @@ func (b *batch) repoint(m *move) error {
 	return nil
 }
 
+func castsShadow(t format.Type) bool {
+	return t != format.TypeExtent && t != format.TypeSystem && t != format.TypeFooter
+}
+
 // shadow notes that one record less (by -1) or more (by +1) of a key lies in the volumes.
 func (b *batch) shadow(m *move, by int) error {
 	rec := &m.rec
-	switch rec.Type {
-	case format.TypeExtent, format.TypeSystem, format.TypeFooter:
+	if !castsShadow(rec.Type) {
 		return nil
+	}
+	switch rec.Type {
 	case format.TypePart:
 		p, ok, err := b.s.partAt(b.r, m.meta.Upload, m.meta.PartNumber)
 		if err != nil {

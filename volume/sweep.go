@@ -1,0 +1,116 @@
+package volume
+
+import (
+	"context"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
+)
+
+const (
+	// sweepGarbage is the dead part of a volume that a sweep leaves.
+	sweepGarbage = 0.10
+	// sweepSealPatience is how long a sweep waits for writes that are under way in a volume that it closes.
+	sweepSealPatience = 10 * time.Second
+	// Tombstones and the index are worth a wait or a compaction above minorBytes and 1/minorShare of the live bytes.
+	minorBytes = 2 << 20
+	minorShare = 32
+)
+
+// Sweep is the part of a requested vacuum that goes beyond the automatic rules.
+type Sweep struct{ s *Store }
+
+// NewSweep returns the sweep of a store.
+func NewSweep(s *Store) Sweep { return Sweep{s} }
+
+// Garbage finishes the removal of dropped slots and dead extents, closes the open volumes that hold garbage, and returns
+// what Store.Vacuum should empty. It ignores Config.VacuumMinAge. alive is called while it waits.
+func (w Sweep) Garbage(ctx context.Context, alive func()) ([]Garbage, error) {
+	s := w.s
+	if err := s.enter(); err != nil {
+		return nil, err
+	}
+	defer s.leave()
+	for s.drops.left.Load() > 0 && ctx.Err() == nil {
+		if err := s.commitFunc((*batch).dropSome); err != nil {
+			return nil, err
+		}
+		alive()
+	}
+	if err := s.reap(ctx); err != nil {
+		return nil, err
+	}
+	rules := s.rules()
+	rules.garbage, rules.oldest, rules.thorough = min(rules.garbage, sweepGarbage), forever, true
+	patience, stop := context.WithTimeout(ctx, sweepSealPatience)
+	defer stop()
+	if err := s.sealAll(patience, s.filesOf(rules.toClose(s.weigh(), worthSealing))); err != nil && patience.Err() == nil {
+		return nil, err
+	}
+	if ctx.Err() != nil {
+		return nil, ais.Errorf(ais.Canceled, "vacuum of mountpath %s: %w", s.opt.Mountpath, context.Cause(ctx))
+	}
+	return append(rules.choose(s.weigh()), s.codedGarbage()...), nil
+}
+
+// Unpurged returns the bytes of the tombstones that wait for their purge, or 0 if they are too few to matter.
+func (w Sweep) Unpurged() int64 {
+	if bytes := w.s.Tombstones(); !w.minor(bytes) {
+		return bytes
+	}
+	return 0
+}
+
+func (w Sweep) minor(bytes int64) bool {
+	stats := w.s.Stats()
+	return bytes <= max(minorBytes, (stats.Live+stats.PackedBytes)/minorShare)
+}
+
+// Finish frees preallocated space and the deleted rows of the index.
+func (w Sweep) Finish(ctx context.Context) error {
+	s := w.s
+	if err := s.enter(); err != nil {
+		return err
+	}
+	defer s.leave()
+	s.trimIdle(0)
+	if err := w.compactIndex(ctx); err != nil {
+		return err
+	}
+	return s.look()
+}
+
+// compactIndex rewrites an index that is large and has many deleted rows. Pebble would do so only after further writes.
+func (w Sweep) compactIndex(ctx context.Context) error {
+	s := w.s
+	levels, err := s.db.SSTables(pebble.WithProperties())
+	if err != nil {
+		return s.readError(s.indexError(err))
+	}
+	var bytes, rows, deletions uint64
+	for _, tables := range levels {
+		for i := range tables {
+			t := &tables[i]
+			bytes, rows, deletions = bytes+t.Size, rows+t.Properties.NumEntries, deletions+t.Properties.NumDeletions
+		}
+	}
+	if w.minor(int64(bytes)) || deletions*8 < rows {
+		return nil
+	}
+	if !s.place.separate {
+		kept := float64(rows-min(rows, 2*deletions)) / float64(rows)
+		held, err := s.space.Reserve(space.Reclaim, int64(float64(bytes)*kept), "compaction of the index")
+		if err != nil {
+			return err
+		}
+		defer held.Release()
+	}
+	err = s.db.Compact(ctx, []byte{0}, []byte{0xff}, false)
+	if ctx.Err() != nil {
+		return ais.Errorf(ais.Canceled, "compaction of the index: %w", context.Cause(ctx))
+	}
+	return s.readError(s.indexError(s.fuse.Check(err)))
+}

@@ -1,0 +1,96 @@
+package volume
+
+import (
+	"context"
+	"time"
+
+	"github.com/ais/ais"
+)
+
+const (
+	// measureEvery is how often the debt is measured while vacuum works.
+	measureEvery = 100 * time.Millisecond
+	// tidyEvery is how often open volumes are closed for as little as worthSealing of garbage.
+	tidyEvery = time.Minute
+	// writersRecent is how long a store counts as being written to.
+	writersRecent = 2 * time.Second
+)
+
+// vacuumState belongs to the vacuum's goroutine, except for large, wake and throttle.
+type vacuumState struct {
+	// The cold lanes, into which vacuum writes.
+	small *file
+	large largeLane
+	iov   [][]byte
+
+	wake     chan struct{}
+	pace     pace
+	throttle throttle
+
+	measured time.Time
+	live     int64     // bytes, including those in coded sets
+	written  time.Time // when clients were last seen to write
+
+	tidied    time.Time
+	compacted int64 // counters.vacuumed when the index was last considered for a compaction
+}
+
+// tend is the upkeep between two volumes.
+func (c *vacuumState) tend(ctx context.Context, s *Store) error {
+	c.small = s.unlessEnding(c.small)
+	c.measure(s)
+	if time.Since(c.tidied) < tidyEvery {
+		return nil
+	}
+	c.tidied = time.Now()
+	rules := s.rules()
+	s.endAll(s.filesOf(rules.toClose(s.weigh(), worthSealing)))
+	if vacuumed := s.counters.vacuumed.Load(); vacuumed != c.compacted && time.Since(c.written) >= tidyEvery {
+		if err := NewSweep(s).compactIndex(ctx); !ais.IsKind(err, ais.Exhausted) {
+			c.compacted = vacuumed
+			return err
+		}
+	}
+	return nil
+}
+
+// measure sets the pace of vacuum and of writers by the debt, and closes the open volumes with much garbage.
+func (c *vacuumState) measure(s *Store) {
+	if time.Since(c.measured) < measureEvery {
+		return
+	}
+	if c.measured = time.Now(); c.throttle.written.Swap(false) {
+		c.written = c.measured
+	}
+	rules, all, dead := s.rules(), s.weigh(), int64(0)
+	c.live = 0
+	for _, w := range all {
+		if c.live += w.live; w.last <= rules.oldest && !w.resting {
+			dead += w.dead
+		}
+	}
+	for _, f := range s.codedList() {
+		row, _ := f.known()
+		c.live += row.Live
+	}
+	c.pace.debt = debtOf(dead, c.live, s.config.Load().VacuumGarbage)
+	c.throttle.setPrice(c.pace.debt.price())
+	s.endAll(s.filesOf(rules.toClose(all, rules.closeAt(c.live))))
+}
+
+// outrun reports whether clients are writing to a disk that is in debt.
+func (c *vacuumState) outrun() bool { return c.pace.debt > 0 && time.Since(c.written) < writersRecent }
+
+// stop ends a stretch of work.
+func (c *vacuumState) stop(s *Store) {
+	c.throttle.lift()
+	c.measure(s)
+	c.pace.stop(s)
+}
+
+// rest is the pause between two steps.
+func (c *vacuumState) rest(ctx context.Context, s *Store) {
+	c.stop(s)
+	c.small = s.unlessEnding(c.small)
+	c.pace.resume(ctx, s)
+}
