@@ -66,7 +66,11 @@ func (n *node) reserveISCSI(ctx context.Context) error {
 
 func (n *node) openBlock(g *group) {
 	n.block = block.New(block.Config{State: n.state, Network: n.network.ByID(), Epoch: n.epoch, Store: chunk.OnTarget(n.holds),
-		Key: n.keys.Key, Report: n.replica.Accuse, Log: n.log})
+		Key: n.keys.Key, Report: n.replica.Accuse, Log: n.log,
+		TookOver: func(v ais.MapVersion) bool {
+			t, err := n.holds()
+			return err == nil && t.Map().Version() == v && t.AllReady()
+		}})
 	n.metrics.MustRegister(n.block.Metrics())
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		g.start("chunks", storePhase, n.block.Chunks.Home.Run)

@@ -164,6 +164,9 @@ func (h *Held) Settled() bool {
 	return h.t.disks.InSync(s.slot, h.o.copies) && s.m.Settled() == s.m.Version()
 }
 
+// InSync reports whether this home has every acknowledged write of the slot.
+func (h *Held) InSync() bool { return h.t.disks.InSync(h.o.s.slot, h.o.copies) }
+
 // Top returns the newest layer, and false if the key has none.
 func (h *Held) Top() (Layer, bool, error) {
 	if h.found != nil {

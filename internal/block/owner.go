@@ -2,6 +2,7 @@ package block
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -65,12 +66,15 @@ func (s *Service) reconcile(ctx context.Context, v *control.View) (changed bool)
 			delete(s.exports, id)
 		}
 	}
+	s.noteNewDevices(v)
 	for _, d := range v.Devices() {
 		e := s.exports[d.ID]
 		if e == nil && leased && s.owns(v, d) {
 			e = &export{owner: d.Owner, snapshots: map[uint64]*scsi.Unit{}}
 			e.ctx, e.close = context.WithCancel(ctx)
-			e.unit, s.exports[d.ID] = scsi.NewUnit(e.ctx, s.Chunks.Open(d)), e
+			disk, before := s.Chunks.Open(d), s.before[d.ID]
+			s.surveys.Go(func() { disk.Survey(e.ctx, before) })
+			e.unit, s.exports[d.ID] = scsi.NewUnit(e.ctx, disk), e
 			s.config.Log.Info("block device opened", "device", d.ID, "name", d.Name)
 		}
 		if e != nil && e.revision != d.Revision {
@@ -80,6 +84,20 @@ func (s *Service) reconcile(ctx context.Context, v *control.View) (changed bool)
 	}
 	s.metrics.keep(v)
 	return changed
+}
+
+// noteNewDevices remembers the last map before each device that this node sees created.
+func (s *Service) noteNewDevices(v *control.View) {
+	maps.DeleteFunc(s.before, func(id ais.BucketID, _ ais.MapVersion) bool {
+		_, err := v.DeviceByID(id)
+		return err != nil
+	})
+	for _, d := range v.Devices() {
+		if s.last != nil && s.last.Map() != nil && s.last.Index() < ais.ControlIndex(d.ID) { // the id is the index of its creation
+			s.before[d.ID] = s.last.Map().Version()
+		}
+	}
+	s.last = v
 }
 
 func (s *Service) reconcileSnapshots(e *export, d *control.Device) {

@@ -27,6 +27,8 @@ type Config struct {
 	Network rpc.Caller
 	Epoch   func() ais.Epoch
 	Store   chunk.Store
+	// TookOver reports whether this node's target serves all its slots under a map.
+	TookOver func(ais.MapVersion) bool
 	// Key returns the cluster's sealing key.
 	Key func(context.Context) (*seal.Key, error)
 	// Report tells the primary about a target that does not answer. It must not block.
@@ -51,12 +53,17 @@ type Service struct {
 
 	mu      sync.Mutex
 	exports map[ais.BucketID]*export
+
+	// These belong to follow.
+	surveys sync.WaitGroup
+	last    *control.View
+	before  map[ais.BucketID]ais.MapVersion // a map that is older than a device
 }
 
 // New returns a service. It starts nothing.
 func New(c Config) *Service {
-	s := &Service{config: c, exports: map[ais.BucketID]*export{},
-		Chunks: &chunk.Client{State: c.State, Network: c.Network, Home: chunk.NewHome(c.State, c.Store), Report: c.Report}}
+	s := &Service{config: c, exports: map[ais.BucketID]*export{}, before: map[ais.BucketID]ais.MapVersion{},
+		Chunks: &chunk.Client{State: c.State, Network: c.Network, Home: chunk.NewHome(c.State, c.Store, c.TookOver), Report: c.Report}}
 	s.metrics = newMetrics(s)
 	server := func(serves bool) *iscsi.Server {
 		return iscsi.NewServer(iscsi.Config{Directory: directory{s, serves}, Log: c.Log, Observer: s.metrics,
@@ -86,6 +93,7 @@ func (s *Service) Run(ctx context.Context, portal, access Listener) error {
 	}
 	running.Go(func() { s.propose(ctx, portal.Advertised, access.Advertised) })
 	s.follow(ctx)
+	s.surveys.Wait()
 	running.Wait()
 	return errors.Join(errs[:]...)
 }

@@ -22,6 +22,7 @@ type Disk struct {
 	chunkSize int64
 	info      scsi.Info
 	merger    merger
+	history   history
 }
 
 // Open returns a device that this node owns. Its calls fail with scsi.ErrGone once another claim has been applied.
@@ -63,6 +64,24 @@ func (k *Disk) split(offset, length int64) []op {
 func (k *Disk) run(ctx context.Context, v verb, ops []op) error {
 	r := k.base
 	r.Verb, r.Ops = v, ops
+	return k.send(ctx, r)
+}
+
+// write leaves the chunks in doubt unless it succeeds.
+func (k *Disk) write(ctx context.Context, ops []op) error {
+	for i := range ops {
+		k.history.doubts.add(ops[i].Chunk, +1)
+	}
+	if err := k.run(ctx, verbWrite, ops); err != nil {
+		return err
+	}
+	for i := range ops {
+		k.history.doubts.add(ops[i].Chunk, -1)
+	}
+	return nil
+}
+
+func (k *Disk) send(ctx context.Context, r request) error {
 	err := k.client.run(ctx, k.by, r)
 	switch {
 	case ais.NounOf(err) == ais.NounLost:
@@ -91,17 +110,35 @@ func (k *Disk) Write(ctx context.Context, offset int64, p []byte) error {
 		ops[i].Patches = patches[i : i+1]
 	}
 	if len(ops) > 1 || int64(ops[0].Length) == k.chunkSize {
-		return k.run(ctx, verbWrite, ops)
+		return k.write(ctx, ops)
 	}
 	return k.merger.write(ops[0].Chunk, patches, func(merged []patch) error {
 		ops[0].Patches = merged
-		return k.run(ctx, verbWrite, ops)
+		return k.write(ctx, ops)
 	})
 }
 
 // Discard implements scsi.Device.
 func (k *Disk) Discard(ctx context.Context, offset, length int64) error {
-	return k.run(ctx, verbDiscard, k.split(offset, length))
+	d, err := k.by.current(ctx)
+	if err != nil {
+		return err
+	}
+	state := k.client.State
+	isCertain := k.history.certain(state.Map(), func(chunk uint32) ais.Slot { return state.Slot(d.ID, keyOf(chunk)) })
+	batches := map[bool][]op{}
+	for _, o := range k.split(offset, length) {
+		certain := isCertain(o.Chunk)
+		batches[certain] = append(batches[certain], o)
+	}
+	for certain, ops := range batches {
+		r := k.base
+		r.Verb, r.Ops, r.Certain = verbDiscard, ops, certain
+		if err := k.send(ctx, r); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Extent implements scsi.Device. It probes growing batches of chunks, so a short extent is cheap. QEMU asks before

@@ -8,6 +8,7 @@
 // target.Layer): a write replaces the device's current layer, and a snapshot reads the newest layer up to its own.
 // Bytes beyond the end of a layer, and chunks without one, are zeros.
 //
-// The package keeps no state that matters after a crash. docs/internals/block.md has the safety argument.
+// The package keeps no state that matters after a crash: without its memory of interrupted writes it only stores more
+// tombstones. docs/internals/block.md has the safety argument.
 // Home.Run owns the worker goroutines.
 package chunk

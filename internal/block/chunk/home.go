@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/nodestate"
 	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/transport"
 )
@@ -34,6 +35,7 @@ const (
 // Key is a locked chunk. *target.Held is one.
 type Key interface {
 	Settled() bool
+	InSync() bool
 	Top() (target.Layer, bool, error)
 	Layers() ([]target.Layer, error)
 	Read(ctx context.Context, atMost uint64, use func([]byte)) error
@@ -61,22 +63,29 @@ type Home struct {
 	store   Store
 	work    chan func() // unbuffered: a send succeeds only if a worker is idle
 	buffers sync.Pool   // *[control.ChunkSizeMax]byte
+
+	tookOver   func(ais.MapVersion) bool
+	reconciled atomic.Bool // see awaitReconciled
+	doubts     sync.Map    // *doubts by device
 }
 
-// NewHome returns a home. Until Run is called it works on one chunk of a request at a time.
-func NewHome(state *nodestate.State, store Store) *Home {
-	h := &Home{state: state, store: store, work: make(chan func())}
+// NewHome returns a home. Until Run is called it works on one chunk of a request at a time. tookOver reports
+// whether the target serves all its slots under a map.
+func NewHome(state *nodestate.State, store Store, tookOver func(ais.MapVersion) bool) *Home {
+	h := &Home{state: state, store: store, tookOver: tookOver, work: make(chan func())}
 	h.buffers.New = func() any { return new([control.ChunkSizeMax]byte) }
 	return h
 }
 
 // Run runs the workers until ctx ends. They start with the cluster's first device.
 func (h *Home) Run(ctx context.Context) error {
+	var running sync.WaitGroup
+	defer running.Wait()
+	running.Go(func() { h.awaitReconciled(ctx) })
 	if h.state.Await(ctx, func(v *control.View) bool { return len(v.Devices()) > 0 }) != nil {
 		<-ctx.Done()
 		return nil
 	}
-	var running sync.WaitGroup
 	stop := make(chan struct{})
 	for range workers {
 		running.Go(func() {
@@ -92,12 +101,12 @@ func (h *Home) Run(ctx context.Context) error {
 	}
 	<-ctx.Done()
 	close(stop)
-	running.Wait()
 	return nil
 }
 
-// Serve adds the route that other nodes call.
+// Serve adds the routes that other nodes call.
 func (h *Home) Serve(m *transport.Mux) {
+	h.state.Handle(m, doubtsCall.Handle(h.serveDoubts))
 	route := chunksCall.Handle(h.serve)
 	m.Handle(route.Path, transport.Rule{MaxBytes: requestBytesMax, InFlight: requestsMax},
 		h.state.MembersOnly(func(ctx context.Context, from transport.Peer, b []byte) ([]byte, error) {
@@ -206,13 +215,26 @@ func (h *Home) each(r *request, do func(*op)) {
 
 // one locks a chunk for each step of an op. A step changes at most one layer.
 func (h *Home) one(ctx context.Context, b *ais.Bucket, r *request, o *op) error {
-	key := keyOf(o.Chunk)
+	key, failed := keyOf(o.Chunk), false
+	if r.Verb == verbDiscard {
+		ctx = space.Raise(ctx, space.Reclaim)
+	}
+	if r.Verb == verbWrite {
+		doubts := h.doubtsOf(r.Device)
+		doubts.add(o.Chunk, +1) // before the token is checked
+		defer func() {
+			if !failed {
+				doubts.add(o.Chunk, -1)
+			}
+		}()
+	}
 	for verb := r.Verb; verb != 0; {
 		step := verb
 		err := h.store(ctx, b, key, func(k Key) error {
 			d, err := h.admit(r, o)
 			if err == nil {
 				verb, err = h.step(ctx, k, d, r, step, o)
+				failed = failed || err != nil
 			}
 			return err
 		})

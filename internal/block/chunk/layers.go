@@ -1,6 +1,7 @@
 package chunk
 
 import (
+	"bytes"
 	"context"
 	"slices"
 
@@ -24,6 +25,9 @@ func (h *Home) step(ctx context.Context, k Key, d *control.Device, r *request, v
 	case verbWrite:
 		return h.write(ctx, k, d, o.Patches)
 	case verbDiscard:
+		if zeros, err := zerosFrom(k, o.Offset, r.Certain); err != nil || zeros {
+			return 0, err
+		}
 		if int(o.Length) == d.ChunkSize {
 			return discard(ctx, k, d)
 		}
@@ -69,17 +73,17 @@ func (h *Home) write(ctx context.Context, k Key, d *control.Device, patches []pa
 	})
 }
 
+// zerosFrom reports whether a chunk reads as zeros from an offset on, and no record of an absent node can change that.
+func zerosFrom(k Key, offset uint32, certain bool) (bool, error) {
+	top, _, err := k.Top()
+	return top.Size <= int64(offset) && (k.Settled() || certain && k.InSync()), err
+}
+
 // zero discards a part of a chunk.
 func (h *Home) zero(ctx context.Context, k Key, d *control.Device, o *op) (verb, error) {
-	if top, _, err := k.Top(); err != nil || top.Size <= int64(o.Offset) && k.Settled() {
-		return 0, err
-	}
 	return h.modify(ctx, k, d, func(content []byte) []byte {
-		if end := int(o.Offset + o.Length); end < len(content) {
-			clear(content[o.Offset:end])
-			return content
-		}
-		return content[:min(int(o.Offset), len(content))]
+		clear(content[min(int(o.Offset), len(content)):min(int(o.Offset+o.Length), len(content))])
+		return bytes.TrimRight(content, "\x00")
 	})
 }
 
@@ -108,18 +112,12 @@ func put(ctx context.Context, k Key, d *control.Device, content []byte) (next ve
 	return next, k.Put(ctx, d.Layer, content)
 }
 
-// discard makes a whole chunk read as zeros. It prefers tombstones, which a full disk still accepts.
+// discard makes a whole chunk read as zeros. It prefers tombstones, which do not stay.
 func discard(ctx context.Context, k Key, d *control.Device) (verb, error) {
-	top, ok, err := k.Top()
-	settled := k.Settled()
 	switch {
-	case err != nil:
-		return 0, err
-	case settled && (!ok || top.Size == 0):
-		return 0, nil
 	case d.Layer == 0:
 		return 0, k.Delete(ctx, 0)
-	case !settled:
+	case !k.Settled():
 		return put(ctx, k, d, nil) // an empty layer also hides what a node that is away has
 	}
 	layers, err := k.Layers()

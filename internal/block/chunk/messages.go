@@ -23,6 +23,18 @@ type request struct {
 	Frozen bool   `msg:"frozen"`
 	Layer  uint64 `msg:"layer"`
 	Ops    []op   `msg:"ops"`
+	// Certain says of a discard that no node holds an interrupted write of its chunks.
+	Certain bool `msg:"certain"`
+}
+
+// doubtsRequest asks a target for the writes of a device that it has begun as a home, and not completed.
+type doubtsRequest struct {
+	Device uint64 `msg:"device"`
+	Token  uint64 `msg:"token"`
+}
+
+type doubtsReply struct {
+	Classes []uint16 `msg:"classes"`
 }
 
 // op is the work on one chunk.

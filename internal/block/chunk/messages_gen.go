@@ -7,6 +7,135 @@ import (
 )
 
 // MarshalMsg implements msgp.Marshaler
+func (z *doubtsReply) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// map header, size 1
+	// string "classes"
+	o = append(o, 0x81, 0xa7, 0x63, 0x6c, 0x61, 0x73, 0x73, 0x65, 0x73)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Classes)))
+	for za0001 := range z.Classes {
+		o = msgp.AppendUint16(o, z.Classes[za0001])
+	}
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *doubtsReply) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var field []byte
+	_ = field
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	for zb0001 > 0 {
+		zb0001--
+		field, bts, err = msgp.ReadMapKeyZC(bts)
+		if err != nil {
+			err = msgp.WrapError(err)
+			return
+		}
+		switch msgp.UnsafeString(field) {
+		case "classes":
+			var zb0002 uint32
+			zb0002, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Classes")
+				return
+			}
+			if cap(z.Classes) >= int(zb0002) {
+				z.Classes = (z.Classes)[:zb0002]
+			} else {
+				z.Classes = make([]uint16, zb0002)
+			}
+			for za0001 := range z.Classes {
+				z.Classes[za0001], bts, err = msgp.ReadUint16Bytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Classes", za0001)
+					return
+				}
+			}
+		default:
+			bts, err = msgp.Skip(bts)
+			if err != nil {
+				err = msgp.WrapError(err)
+				return
+			}
+		}
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z *doubtsReply) Msgsize() (s int) {
+	s = 1 + 8 + msgp.ArrayHeaderSize + (len(z.Classes) * (msgp.Uint16Size))
+	return
+}
+
+// MarshalMsg implements msgp.Marshaler
+func (z doubtsRequest) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// map header, size 2
+	// string "device"
+	o = append(o, 0x82, 0xa6, 0x64, 0x65, 0x76, 0x69, 0x63, 0x65)
+	o = msgp.AppendUint64(o, z.Device)
+	// string "token"
+	o = append(o, 0xa5, 0x74, 0x6f, 0x6b, 0x65, 0x6e)
+	o = msgp.AppendUint64(o, z.Token)
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *doubtsRequest) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var field []byte
+	_ = field
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	for zb0001 > 0 {
+		zb0001--
+		field, bts, err = msgp.ReadMapKeyZC(bts)
+		if err != nil {
+			err = msgp.WrapError(err)
+			return
+		}
+		switch msgp.UnsafeString(field) {
+		case "device":
+			z.Device, bts, err = msgp.ReadUint64Bytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Device")
+				return
+			}
+		case "token":
+			z.Token, bts, err = msgp.ReadUint64Bytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Token")
+				return
+			}
+		default:
+			bts, err = msgp.Skip(bts)
+			if err != nil {
+				err = msgp.WrapError(err)
+				return
+			}
+		}
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z doubtsRequest) Msgsize() (s int) {
+	s = 1 + 7 + msgp.Uint64Size + 6 + msgp.Uint64Size
+	return
+}
+
+// MarshalMsg implements msgp.Marshaler
 func (z *op) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
 	// array header, size 4
@@ -217,9 +346,9 @@ func (z *reply) Msgsize() (s int) {
 // MarshalMsg implements msgp.Marshaler
 func (z *request) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 7
+	// map header, size 8
 	// string "verb"
-	o = append(o, 0x87, 0xa4, 0x76, 0x65, 0x72, 0x62)
+	o = append(o, 0x88, 0xa4, 0x76, 0x65, 0x72, 0x62)
 	o = msgp.AppendUint8(o, uint8(z.Verb))
 	// string "device"
 	o = append(o, 0xa6, 0x64, 0x65, 0x76, 0x69, 0x63, 0x65)
@@ -246,6 +375,9 @@ func (z *request) MarshalMsg(b []byte) (o []byte, err error) {
 			return
 		}
 	}
+	// string "certain"
+	o = append(o, 0xa7, 0x63, 0x65, 0x72, 0x74, 0x61, 0x69, 0x6e)
+	o = msgp.AppendBool(o, z.Certain)
 	return
 }
 
@@ -326,6 +458,12 @@ func (z *request) UnmarshalMsg(bts []byte) (o []byte, err error) {
 					return
 				}
 			}
+		case "certain":
+			z.Certain, bts, err = msgp.ReadBoolBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Certain")
+				return
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -344,6 +482,7 @@ func (z *request) Msgsize() (s int) {
 	for za0001 := range z.Ops {
 		s += z.Ops[za0001].Msgsize()
 	}
+	s += 8 + msgp.BoolSize
 	return
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/nodetest"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/target"
 )
 
@@ -30,6 +31,8 @@ type rig struct {
 	mu        sync.Mutex
 	keys      map[storedKey]*memoryKey
 	unsettled bool
+	filling   bool
+	silent    ais.NodeID                 // answers no survey
 	beforeKey func()                     // is called before a key is locked
 	intercept func(deliver func()) error // if it returns an error, a request with chunks gets no answer
 }
@@ -44,7 +47,7 @@ func newRig(t *testing.T) *rig {
 	var running sync.WaitGroup
 	t.Cleanup(running.Wait)
 	for _, n := range r.Nodes {
-		home := NewHome(n.State, r.hold)
+		home := NewHome(n.State, r.hold, func(ais.MapVersion) bool { return true })
 		running.Go(func() { _ = home.Run(t.Context()) })
 		r.clients[n.Peer.Node] = &Client{State: n.State, Network: r, Home: home, Report: func(ais.NodeID) {}}
 		r.Apply(control.BlockAnnounce{Endpoint: control.BlockEndpoint{Node: n.Peer.Node, Epoch: 1, Access: "host:1"}})
@@ -120,7 +123,14 @@ func (r *rig) locked(do func()) {
 }
 
 // Call implements rpc.Caller.
-func (r *rig) Call(ctx context.Context, to ais.NodeID, _ string, b []byte) ([]byte, error) {
+func (r *rig) Call(ctx context.Context, to ais.NodeID, path string, b []byte) ([]byte, error) {
+	if path == doubtsCall.Path {
+		var silent bool
+		if r.locked(func() { silent = to == r.silent }); silent {
+			return nil, ais.Errorf(ais.Unavailable, "timeout")
+		}
+		return doubtsCall.Handle(r.clients[to].Home.serveDoubts).Serve(ctx, 0, b)
+	}
 	route := chunksCall.Handle(r.clients[to].Home.serve)
 	var q request
 	if _, err := q.UnmarshalMsg(b); err != nil {
@@ -180,11 +190,18 @@ type memoryKey struct {
 	changes int
 	damaged bool
 	full    bool
+	// interrupted makes writes fail, as if they had reached only a node that is now away.
+	interrupted bool
 }
 
 func (k *memoryKey) Settled() (settled bool) {
 	k.rig.locked(func() { settled = !k.rig.unsettled })
 	return settled
+}
+
+func (k *memoryKey) InSync() (inSync bool) {
+	k.rig.locked(func() { inSync = !k.rig.filling })
+	return inSync
 }
 
 func (k *memoryKey) Top() (target.Layer, bool, error) {
@@ -220,8 +237,11 @@ func (k *memoryKey) change() {
 	k.changes++
 }
 
-func (k *memoryKey) Put(_ context.Context, number uint64, content []byte) error {
-	if k.full {
+func (k *memoryKey) Put(ctx context.Context, number uint64, content []byte) error {
+	if k.interrupted {
+		return ais.Errorf(ais.Corrupt, "write outcome unknown")
+	}
+	if k.full && space.PriorityOf(ctx) < space.Reclaim {
 		return ais.Errorf(ais.Exhausted, "no space")
 	}
 	k.change()
