@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"net/http"
@@ -119,7 +120,7 @@ func (h *Handler) askRunners(ctx context.Context, all []*control.Xaction) map[xa
 func addLeased(out *Xaction, x *control.Xaction, reports map[xact.Pass]xact.Report, now time.Time) {
 	p, c := x.Progress, xact.CheckpointOf(x)
 	if r, ok := reports[xact.Pass{Job: x.ID, Token: x.Token}]; ok && !x.State.Finished() {
-		p, c.Left, c.First = r.Progress, r.Left, r.First
+		p, c.Left, c.First, c.Why = r.Progress, r.Left, r.First, cmp.Or(r.Why, c.Why)
 	}
 	out.Objects, out.Bytes, out.ObjectsTotal, out.BytesTotal = p.Objects, p.Bytes, p.ObjectsTotal, p.BytesTotal
 	out.Tries, out.Why, out.Left, out.DuplicateOf = int64(c.Tries), c.Why, c.Left, xact.DuplicateOf(x)

@@ -1,6 +1,8 @@
 package runner
 
 import (
+	"cmp"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/xact"
@@ -44,5 +46,6 @@ func (r run) Report() xact.Report {
 	now, out := r.Run.Report(), r.from
 	out.Stage, out.Error, out.Progress, out.Pulse = xact.Stage(now.Stage), now.Error, now.Progress, now.Pulse
 	out.At, out.Left, out.First = now.At, now.Left, now.First
+	out.Why = cmp.Or(now.Waits, out.Why)
 	return out
 }

@@ -78,7 +78,7 @@ type Report struct {
 	Error    string           `json:"error,omitempty"`
 	Pulse    int64            `json:"pulse,omitempty"` // grows while the work is alive, even if it changes nothing
 
-	// Only in a part of a partitioned job.
+	// Only in a part of a partitioned job, except Why.
 	Map     ais.MapVersion `json:"map,omitempty"`     // the part covers all of the target's slots under this map
 	Why     string         `json:"why,omitempty"`     // what the part waits for, or why it was restarted
 	Started int64          `json:"started,omitempty"` // Unix milliseconds

@@ -40,6 +40,7 @@ type Env struct {
 	Home        Home
 	Volumes     Volumes
 	Recoder     Recoder
+	Compactor   Compactor // may be nil
 	Checker     Checker
 	ImportStore ImportStore
 	ImportRules ImportRules

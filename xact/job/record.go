@@ -46,7 +46,8 @@ type Report struct {
 	Left     int64  // objects that could not be processed
 	First    string // the first of them, with the reason
 	Error    string
-	Pulse    int64 // grows while the work is alive, even if it changes nothing
+	Waits    string // what the work waits for; see Task.Wait
+	Pulse    int64  // grows while the work is alive, even if it changes nothing
 }
 
 // IDParameter names the parameter that holds the id of the bucket given in another parameter.

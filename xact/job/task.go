@@ -62,6 +62,21 @@ func (t *Task) Done(objects, bytes int64) {
 	t.told.Progress.Objects += objects
 	t.told.Progress.Bytes += bytes
 	t.told.Pulse++
+	if objects != 0 || bytes != 0 {
+		t.told.Waits = ""
+	}
+}
+
+// WaitPrefix begins the reason that a job shows while it waits.
+const WaitPrefix = "waiting: "
+
+// Wait pauses work that cannot continue for a moment. The job shows the reason until it makes progress again.
+func (t *Task) Wait(ctx context.Context, why error) error {
+	t.mu.Lock()
+	t.told.Waits = WaitPrefix + why.Error()
+	t.told.Pulse++
+	t.mu.Unlock()
+	return Sleep(ctx, recheckEvery)
 }
 
 // Pulse shows that the work is alive. It does nothing on a nil Task.
@@ -75,7 +90,7 @@ func (t *Task) Pulse() {
 func (t *Task) Reached(at string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.told.At = at
+	t.told.At, t.told.Waits = at, ""
 	t.told.Pulse++
 	t.steps++
 }
@@ -131,6 +146,7 @@ func (r Run) End(err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.stop()
+	r.told.Waits = ""
 	if err == nil && r.told.Left > 0 {
 		err = ais.Errorf(ais.Precondition, "objects skipped: %d; the first is %s", r.told.Left, r.told.First)
 	}
