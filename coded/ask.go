@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/bufpool"
 	"github.com/ais/ais/internal/compress"
+	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/transport"
 )
 
@@ -88,6 +89,14 @@ func (s *Sets) Serve(m *transport.Mux, admit func(transport.Peer) error) {
 	call(routeHave, coders, 0, s.serveHave)
 	call(routeRefers, ais.RoleTarget, 0, s.serveRefers)
 	call(routeHurt, ais.RoleTarget, 0, s.serveHurt)
+	for _, r := range []rpc.Route{disksCall.Handle(s.serveDisks), arrangedCall.Handle(s.serveArranged)} {
+		m.Handle(r.Path, transport.Rule{Roles: coders}, func(ctx context.Context, from transport.Peer, request []byte) ([]byte, error) {
+			if err := admit(from); err != nil {
+				return nil, err
+			}
+			return r.Serve(ctx, from.Node, request)
+		})
+	}
 	m.HandleStream(routeWrite, transport.Rule{Roles: coders, InFlight: writesMost}, func(ctx context.Context, from transport.Peer, st transport.Stream) error {
 		if err := admit(from); err != nil {
 			return err
@@ -121,7 +130,7 @@ func (s *Sets) readHere(v ais.VolumeID, p []byte, off int64, raw bool) error {
 		read = shelf.Folder.ReadRawAt
 	}
 	err := read(v, p, off)
-	if ais.IsKind(err, ais.Corrupt) {
+	if err != nil && shelf.Folder.Damaged(v) {
 		if !known {
 			s.log.Warn("a shard is damaged", "shard", v, "mountpath", shelf.Mountpath, "err", err)
 		}
@@ -160,21 +169,11 @@ func (s *Sets) having(sets []ais.SetID) []had {
 	leaving := s.marked(sets)
 	shelves := *s.shelves.Load()
 	for at, set := range sets {
-		k, m, _ := set.Shape()
-		for i := range k + m {
-			v, bit := set.Volume(i), uint32(1)<<i
-			for j := range shelves {
-				f := shelves[j].Folder
-				switch {
-				case !f.Has(v):
-				case f.Damaged(v):
-					all[at].damaged |= bit
-				default:
-					all[at].whole |= bit
-				}
-			}
+		var intact []uint32
+		intact, all[at].damaged = s.held(shelves, set)
+		for _, shards := range intact {
+			all[at].whole |= shards
 		}
-		all[at].damaged &^= all[at].whole
 		all[at].staying = all[at].whole &^ leaving[at]
 	}
 	return all
@@ -237,9 +236,6 @@ func (s *Sets) serveWrite(ctx context.Context, st transport.Stream) error {
 	}
 	compressed := compress.Unflag(b)
 	o, err := readOrder(b)
-	if err == nil && compressed {
-		err = st.Send(ctx, nil, nil) // tells the sender that compression is supported
-	}
 	if err != nil {
 		return err
 	}
@@ -248,6 +244,11 @@ func (s *Sets) serveWrite(ctx context.Context, st transport.Stream) error {
 		return err
 	}
 	defer w.Abort()
+	if compressed || o.purpose != unstated { // the sender waits to hear that the order is understood
+		if err := st.Send(ctx, nil, nil); err != nil {
+			return err
+		}
+	}
 	for left := o.size; left > 0; {
 		method, p, err := st.Receive(ctx)
 		if err == nil && compressed {
@@ -259,7 +260,7 @@ func (s *Sets) serveWrite(ctx context.Context, st transport.Stream) error {
 		if len(p) == 0 {
 			return ais.Errorf(ais.Invalid, "shard %s: an empty frame", o.volume)
 		}
-		if err := w.Write(p); err != nil {
+		if err := w.Write(ctx, p); err != nil {
 			return err
 		}
 		left -= int64(len(p))

@@ -20,12 +20,15 @@ type wiretap struct {
 
 func (w wiretap) seenByPeer(message []byte) []byte {
 	if w.older && first(message) > wireVersion {
-		return append([]byte{wireVersion + 1}, message[1:]...)
+		return append([]byte{purposeVersion + 1}, message[1:]...)
 	}
 	return message
 }
 
 func (w wiretap) Call(ctx context.Context, to transport.Address, route string, request []byte) ([]byte, error) {
+	if w.older && (route == disksCall.Path || route == arrangedCall.Path) {
+		route = "/unknown"
+	}
 	reply, err := w.Network.Call(ctx, to, route, w.seenByPeer(request))
 	w.bytes.Add(int64(len(reply)))
 	return reply, err
@@ -94,7 +97,7 @@ func TestMovedAndRebuiltShardsAreCompressed(t *testing.T) {
 func TestACompressedOrderKeepsTheReceiversError(t *testing.T) {
 	n := newTown(t, 3, 1)
 	set := n.encode(1, 2, 1, bodies(1, 2, testSize))
-	out, err := n.nodes[worker].openThere(t.Context(), n.cluster.Load().Holders(set)[0], order{set.Volume(0), testSize}, true)
+	out, err := n.nodes[worker].openThere(t.Context(), n.cluster.Load().Holders(set)[0], order{set.Volume(0), testSize, unstated}, true)
 	if err == nil {
 		defer out.Abort()
 		err = out.Finish(t.Context())

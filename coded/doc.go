@@ -2,7 +2,8 @@
 // their holders, reads ranges of them wherever they lie, looks after those that it holds, and frees what nobody needs.
 //
 // It does not know what is in a shard, nor who points into it: what is packed, and the rows, are the stores' (package volume); Home is
-// asked for both. The files are package shard's, where a shard belongs is computed by cmap.Map.Holders. docs/internals/coding.md has the whole.
+// asked for both. The files are package shard's, where a shard belongs is computed by package spread, from cmap.Map.Holders.
+// docs/internals/coding.md and shards.md have the whole.
 //
 //	Encode ── k bodies of a plan, from their home ──┐
 //	                                                ├─ flow: read ▶ code ▶ write ─▶ holders ─▶ shard.Folder
@@ -14,5 +15,5 @@
 // What survives a crash: nothing but the files. What is being written is removed by the next start of its holder; sets that are left
 // unfinished are freed, for nobody refers to them.
 //
-// Goroutines: each call ends all that it has started. Locks: none is held while another is taken, nor over I/O.
+// Goroutines: each call ends all that it has started. Locks: none is held over I/O; Sets.mu comes before that of a shard.Folder.
 package coded

@@ -2,9 +2,11 @@ package coded
 
 import (
 	"context"
+	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/coded/spread"
 	"github.com/ais/ais/shard"
 )
 
@@ -13,11 +15,13 @@ type Plan struct {
 	Set  ais.SetID
 	Home ais.NodeID // whose Home reads the bodies of the data shards
 	Size int64      // bytes of each body, a multiple of shard.Align
+	// Grows says that the set takes more space than it frees, so it may not use what is kept for making room.
+	Grows bool
 }
 
 // Encode reads the bodies of a plan from its home, computes parity, and brings all shards to their holders. When it returns nil they are
 // there, synced and verified; else some may be, which are freed in time, and another attempt needs another id. Any node may call
-// it. progress, if not nil, hears how many bytes of data shards were read and written since it was called last.
+// it. A set that would be less safe than the map allows is refused: Exhausted for lack of room, else Precondition. progress, if not nil, hears how many bytes of data shards were read and written since it was called last.
 func (s *Sets) Encode(ctx context.Context, p Plan, progress func(bytes int64)) error {
 	k, m, err := shapeOf(p.Set)
 	if err != nil {
@@ -27,8 +31,7 @@ func (s *Sets) Encode(ctx context.Context, p Plan, progress func(bytes int64)) e
 	if err != nil {
 		return err
 	}
-	holders := s.opt.Map().Holders(p.Set)
-	sinks, err := s.openAll(ctx, p.Set, holders, 1<<(k+m)-1, p.Size)
+	sinks, err := s.openNew(ctx, p)
 	defer abort(sinks)
 	if err != nil {
 		return err
@@ -69,8 +72,26 @@ func (s *Sets) readPlan(ctx context.Context, p *Plan, k int, w *window) error {
 	})
 }
 
+// openNew places a new set, and begins to write its shards. What it gives is to be aborted in any case.
+func (s *Sets) openNew(ctx context.Context, p Plan) ([]sink, error) {
+	m, why, bytes := s.opt.Map(), forEncoding, (&shard.Header{Size: p.Size}).FileSize()
+	if p.Grows {
+		why = forRecoding
+	}
+	holders, sets := m.Holders(p.Set), []ais.SetID{p.Set}
+	found := s.takeStock(ctx, m, sets, why, func(id ais.NodeID) bool { return slices.Contains(holders, id) })
+	if spread.Place(m, p.Set, found.of(0, bytes)).Cramped {
+		found = s.takeStock(ctx, m, sets, why, nil)
+	}
+	plan, err := spread.PlaceNew(m, p.Set, found.of(0, bytes))
+	if err != nil {
+		return nil, found.explain(err, bytes)
+	}
+	return s.openAll(ctx, p.Set, plan.Holders, 1<<len(plan.Holders)-1, p.Size, why)
+}
+
 // openAll begins to write those shards of a set that have a bit in which, each to its holder. What it gives is to be aborted in any case.
-func (s *Sets) openAll(ctx context.Context, set ais.SetID, holders []ais.NodeID, which uint32, size int64) ([]sink, error) {
+func (s *Sets) openAll(ctx context.Context, set ais.SetID, holders []ais.NodeID, which uint32, size int64, why purpose) ([]sink, error) {
 	sinks := make([]sink, len(holders))
 	if len(holders) == 0 {
 		return nil, ais.Errorf(ais.Unavailable, "the cluster has no targets")
@@ -83,7 +104,7 @@ func (s *Sets) openAll(ctx context.Context, set ais.SetID, holders []ais.NodeID,
 	}
 	return sinks, atOnce(len(holders), func(i int) (err error) {
 		if which>>i&1 != 0 {
-			sinks[i], err = s.open(ctx, holders[i], order{set.Volume(i), size})
+			sinks[i], err = s.open(ctx, holders[i], order{set.Volume(i), size, why})
 		}
 		return err
 	})

@@ -160,18 +160,22 @@ func (s *Sets) open(ctx context.Context, to ais.NodeID, o order) (sink, error) {
 	if to == s.opt.Self {
 		w, err := s.create(o)
 		if err != nil {
-			return nil, err
+			return nil, ais.Errorf(ais.KindOf(err), "node %v: shard %s: %w", to, o.volume, err)
 		}
-		return hereSink{w}, nil
+		return w, nil
 	}
 	there, err := s.openThere(ctx, to, o, compress.Requested(ctx))
+	if ais.IsKind(err, ais.Invalid) { // an older release
+		o.purpose = unstated
+		there, err = s.openThere(ctx, to, o, compress.Requested(ctx))
+	}
 	if compress.Requested(ctx) && compress.Unsupported(err) {
 		return s.openThere(ctx, to, o, false)
 	}
 	return there, err
 }
 
-// openThere sends an order to another node. For a compressed shard it waits until the node has accepted that.
+// openThere sends an order to another node. For a compressed shard or a stated purpose it waits until the node has accepted that.
 func (s *Sets) openThere(ctx context.Context, to ais.NodeID, o order, compressed bool) (sink, error) {
 	address, err := s.address(to)
 	if err != nil {
@@ -185,7 +189,7 @@ func (s *Sets) openThere(ctx context.Context, to ais.NodeID, o order, compressed
 	if compressed {
 		header = compress.Flag(header)
 	}
-	if err = t.stream.Send(ctx, header, nil); err == nil && compressed {
+	if err = t.stream.Send(ctx, header, nil); err == nil && (compressed || o.purpose != unstated) {
 		_, _, err = t.stream.Receive(ctx)
 	}
 	if err != nil {
@@ -202,10 +206,6 @@ func (s *Sets) moving(ctx context.Context) context.Context {
 	}
 	return ctx
 }
-
-type hereSink struct{ *shard.Writer }
-
-func (h hereSink) Write(_ context.Context, p []byte) error { return h.Writer.Write(p) }
 
 type thereSink struct {
 	stream     transport.Stream

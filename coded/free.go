@@ -3,6 +3,7 @@ package coded
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"sync"
 
@@ -55,12 +56,13 @@ func (s *Sets) tellReleased(ctx context.Context) {
 	s.released = map[ais.SetID]struct{}{}
 	s.mu.Unlock()
 	by := map[ais.NodeID][]ais.SetID{}
-	for set := range released {
-		holders := s.opt.Map().Holders(set)
-		slices.Sort(holders)
-		for _, id := range slices.Compact(holders) {
-			if id != s.opt.Self {
-				by[id] = append(by[id], set)
+	for sets := range slices.Chunk(slices.Collect(maps.Keys(released)), setsAtOnce) {
+		answers := s.survey(ctx, s.opt.Map(), sets)
+		for i, id := range answers.nodes {
+			for at, h := range answers.had[i] {
+				if id != s.opt.Self && h.whole|h.damaged != 0 {
+					by[id] = append(by[id], sets[at])
+				}
 			}
 		}
 	}

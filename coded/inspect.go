@@ -69,7 +69,7 @@ func (s *Sets) verify(ctx context.Context, shelf Shelf, shards []ais.VolumeID, p
 		if ctx.Err() != nil {
 			return damaged, endedBy(ctx)
 		}
-		if ais.IsKind(err, ais.Corrupt) {
+		if err != nil && shelf.Folder.Damaged(v) {
 			s.log.Warn("a shard is damaged", "shard", v, "mountpath", shelf.Mountpath, "err", err)
 			s.hurtSet(v)
 			damaged++

@@ -10,7 +10,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/shard"
 )
 
 // whereabouts is where the shards of a set are thought to lie: where they belong, until somebody was asked.
@@ -56,18 +55,6 @@ func (s *Sets) remember(set ais.SetID, w *whereabouts) {
 		clear(s.known)
 	}
 	s.known[set] = w
-}
-
-// forgetAbsent has everybody asked anew for shards that nobody had before a moment. It reports whether there are any.
-func (s *Sets) forgetAbsent(set ais.SetID, before time.Time) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	w := s.known[set]
-	if w == nil || w.absent == 0 || !w.asked.Before(before) {
-		return false
-	}
-	delete(s.known, set)
-	return true
 }
 
 // locate asks everybody what they have of a set, unless that was done since a moment.
@@ -189,69 +176,6 @@ func (y *survey) at(set, shard int, is func(*had, int) bool) (nodes []ais.NodeID
 		}
 	}
 	return nodes
-}
-
-// create begins a shard here: on a mountpath that has as few of its set as can be, else by weighted chance.
-func (s *Sets) create(o order) (*shard.Writer, error) {
-	set, _ := o.volume.Shard()
-	if _, _, err := shapeOf(set); err != nil {
-		return nil, err
-	}
-	var able []Shelf
-	reason := ais.Errorf(ais.Unavailable, "no mountpath of node %v can store a shard", s.opt.Self)
-	for _, shelf := range *s.shelves.Load() {
-		if shelf.Leaving {
-			continue
-		}
-		if shelf.Folder.Has(o.volume) && !shelf.Folder.Damaged(o.volume) {
-			return nil, ais.Errorf(ais.Exists, "shard %s is already on this node", o.volume)
-		}
-		if err := shelf.Folder.Room(o.size); err != nil {
-			reason = err
-			continue
-		}
-		able = append(able, shelf)
-	}
-	if len(able) == 0 {
-		return nil, reason
-	}
-	shelf, err := s.choose(able, o.volume)
-	if err != nil {
-		return nil, err
-	}
-	w, err := shelf.Folder.Create(o.volume, o.size) // from now on it is Taken
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	delete(s.placing, o.volume)
-	return w, err
-}
-
-// choose notes in s.placing which of some shelves is to take a shard.
-func (s *Sets) choose(able []Shelf, v ais.VolumeID) (*Shelf, error) {
-	set, _ := v.Shard()
-	k, m, _ := set.Shape()
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if _, placing := s.placing[v]; placing {
-		return nil, ais.Errorf(ais.Exists, "shard %s is being written on this node", v)
-	}
-	var best *Shelf
-	var fewest int
-	var first float64
-	for i := range able {
-		shelf, held := &able[i], 0
-		for other := range k + m {
-			if w := set.Volume(other); w != v && (s.placing[w] == shelf.Mountpath || shelf.Folder.Taken(w)) {
-				held++
-			}
-		}
-		bid := rand.ExpFloat64() / float64(max(shelf.Weight, 1))
-		if best == nil || held < fewest || held == fewest && bid < first {
-			best, fewest, first = shelf, held, bid
-		}
-	}
-	s.placing[v] = best.Mountpath
-	return best, nil
 }
 
 // NewSet draws the id of a set whose shards all belong to nodes that are alive, if there is one.

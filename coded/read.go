@@ -128,10 +128,12 @@ func (s *Sets) restore(ctx context.Context, set ais.SetID, lost uint32, off int6
 	if err != nil {
 		return nil, err
 	}
-	began := time.Now()
+	thought, began := s.whereOf(set), time.Now()
 	pieces, err := s.gather(ctx, set, lost, off, size)
-	if err != nil && s.forgetAbsent(set, began) {
-		pieces, err = s.gather(ctx, set, lost, off, size)
+	if err != nil && ctx.Err() == nil { // shards may have come back, or be elsewhere than on a node that is away
+		if now, e := s.locate(ctx, set, began); e == nil && (thought.absent&^now.absent != 0 || !slices.Equal(now.nodes, thought.nodes)) {
+			pieces, err = s.gather(ctx, set, lost, off, size)
+		}
 	}
 	if err != nil {
 		first := shard.BlockSize - (off-shard.HeaderSize)%shard.BlockSize

@@ -62,16 +62,23 @@ func (s *Sets) Rebuild(ctx context.Context, progress func(sets, bytes int64)) er
 
 // rebuild computes what a set lacks now.
 func (s *Sets) rebuild(ctx context.Context, set ais.SetID, progress func(int64)) error {
-	holders, t := s.todo(ctx, set)
+	plan, t, found := s.todo(ctx, set)
 	if t.lost == 0 || t.tell != 0 || !t.enough(set) {
 		return nil // it is there again, another is to do it, or nobody can
+	}
+	var waiting error
+	if t.lost&plan.Full != 0 {
+		waiting = found.explain(ais.Errorf(ais.Exhausted, "a lost shard waits for room"), s.bytesOf(set))
+	}
+	if t.lost &^= plan.Full; t.lost == 0 {
+		return waiting
 	}
 	size, err := s.sizeOf(set)
 	if err != nil {
 		return err
 	}
 	ctx = s.moving(ctx)
-	sinks, err := s.openAll(ctx, set, holders, t.lost, size)
+	sinks, err := s.openAll(ctx, set, plan.Holders, t.lost, size, forRepair)
 	defer abort(sinks)
 	if ais.IsKind(err, ais.Exists) {
 		return nil // another is at it, or has done it
@@ -79,7 +86,7 @@ func (s *Sets) rebuild(ctx context.Context, set ais.SetID, progress func(int64))
 	if err != nil {
 		return err
 	}
-	f := flow{size: size, width: len(holders), sinks: sinks, wrote: s.paced(progress, bits.OnesCount32(t.lost)),
+	f := flow{size: size, width: len(plan.Holders), sinks: sinks, wrote: s.paced(progress, bits.OnesCount32(t.lost)),
 		read: func(ctx context.Context, w *window) error {
 			pieces, err := s.restore(ctx, set, t.lost, shard.HeaderSize+w.off, w.size)
 			copy(w.shards, pieces)
@@ -90,5 +97,5 @@ func (s *Sets) rebuild(ctx context.Context, set ais.SetID, progress func(int64))
 	}
 	s.counts.mended.Add(int64(bits.OnesCount32(t.lost)))
 	s.log.Info("restored lost shards of a coded set", "set", set, "shards", bits.OnesCount32(t.lost))
-	return nil
+	return waiting
 }

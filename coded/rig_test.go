@@ -133,7 +133,7 @@ func (one *member) arrange(t testing.TB, leaving int) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		shelves = append(shelves, Shelf{Mountpath: ais.MountpathID(i + 1), Weight: 1, Folder: f, Leaving: i == leaving})
+		shelves = append(shelves, Shelf{Mountpath: ais.MountpathID(i + 1), Folder: f, Leaving: i == leaving})
 	}
 	one.Arrange(shelves)
 }

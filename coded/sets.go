@@ -58,6 +58,8 @@ type Sets struct {
 	tending  chan struct{} // holds one token: one Tend at a time
 	work     chan struct{} // holds a token while Run has something new to do
 	changed  atomic.Bool   // and whether that is about everything
+	unheard  atomic.Bool   // other nodes have yet to hear that the shelves have changed
+	shifts   atomic.Uint64 // grows before a shard is removed from a shelf because another has it
 	due      atomic.Int64  // see Due; -1: it is not known
 
 	mu       sync.Mutex // guards what follows
@@ -68,13 +70,13 @@ type Sets struct {
 	released map[ais.SetID]struct{}           // that stores here need no more, of which others are to hear; at most hurtMost
 	leaving  map[ais.VolumeID]struct{}        // shards here that may be removed in a moment
 	locating map[ais.SetID]chan struct{}      // closed when known is new
-	placing  map[ais.VolumeID]ais.MountpathID // of shards that are about to be written here
+	placing  map[ais.VolumeID]ais.MountpathID // of shards that are being written here
 }
 
 // Shelf is the folder of a mountpath of this node.
 type Shelf struct {
 	Mountpath ais.MountpathID
-	Weight    uint32
+	Weight    uint32 // Deprecated: shards are spread by the size that the folder's account reports.
 	Folder    *shard.Folder
 	Leaving   bool // it gets no more shards, and Tend moves away what is there
 
@@ -99,6 +101,7 @@ func New(o Options) *Sets {
 func (s *Sets) Arrange(all []Shelf) {
 	s.shelves.Store(&all)
 	s.arranged.Store(true)
+	s.unheard.Store(true)
 	s.Changed()
 }
 

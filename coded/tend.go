@@ -1,6 +1,7 @@
 package coded
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"math/bits"
@@ -9,19 +10,20 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/coded/spread"
 	"github.com/ais/ais/shard"
 )
 
 const (
 	tendEvery = time.Hour   // after the last time, all is tended by itself
-	tendRest  = time.Second // between one time and the next; twice as long after each that has failed, up to
+	tendRest  = time.Second // between one time and the next; while work is left, all is tended after twice as long each time, up to
 	restMost  = time.Minute
 )
 
 // Run tends until ctx ends: sets in which damage was noticed at once, all after a change, and once an hour. What
 // is lost it finds only: Rebuild is called by a job.
 func (s *Sets) Run(ctx context.Context) error {
-	next, rest := time.Now().Add(tendEvery), tendRest
+	next, rest, uneven := time.Now().Add(tendEvery), tendRest, false
 	for {
 		timer := time.NewTimer(time.Until(next))
 		all := false
@@ -36,21 +38,24 @@ func (s *Sets) Run(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return nil
 		}
-		if all {
-			next = time.Now().Add(tendEvery)
+		if s.changed.Load() {
+			rest = tendRest
 		}
-		err := s.tendSets(ctx, all)
+		if all {
+			next, uneven = time.Now().Add(tendEvery), true
+		}
+		err := cmp.Or(s.announce(ctx), s.tendSets(ctx, all))
 		if err != nil && ctx.Err() == nil {
 			s.log.Warn("shard maintenance is incomplete", "err", err)
 		}
 		if due, known := s.Due(); err == nil && (due == 0 || !known) {
 			rest = tendRest
-		} else { // what was done just now, or by others, is looked at again
-			rest = min(2*rest, restMost)
-			next = time.Now().Add(rest)
+		} else if again := min(2*rest, restMost); time.Until(next) > again { // what was done just now, or by others, is looked at again
+			rest, next = again, time.Now().Add(again)
 		}
+		uneven = uneven && !s.level(ctx, next)
 		select {
-		case <-time.After(rest):
+		case <-time.After(tendRest):
 		case <-ctx.Done():
 		}
 	}
@@ -119,7 +124,7 @@ func (s *Sets) tendSets(ctx context.Context, everything bool) error {
 			return endedBy(ctx)
 		}
 	}
-	return failed
+	return cmp.Or(failed, f.waiting)
 }
 
 // mine are the sets that were found to be hurt, and with everything those of which something lies here, by id.
@@ -151,6 +156,7 @@ type findings struct {
 	move    []ais.SetID                // those of which something here lies where it should not
 	lacking map[ais.SetID]int          // those of which Rebuild has to compute shards here, and how many more they may lose
 	tell    map[ais.NodeID][]ais.SetID // those of which others have to
+	waiting error                      // why one of them would be safer if a disk had room
 }
 
 // review frees those of some sets that nobody needs, and finds what there is to do about the others.
@@ -160,19 +166,28 @@ func (s *Sets) review(ctx context.Context, sets []ais.SetID, f *findings) error 
 	if len(needed) == 0 {
 		return err
 	}
-	answers := s.survey(ctx, m, needed)
+	found := s.takeStock(ctx, m, needed, forRepair, nil)
 	for at, set := range needed {
-		holders := m.Holders(set)
-		t, untidy := decide(s.opt.Self, holders, answers, at), s.untidy(set)
-		if t == (todo{}) && !untidy {
+		bytes := s.bytesOf(set)
+		nodes := found.of(at, bytes)
+		plan := spread.Place(m, set, nodes)
+		t, untidy := decide(s.opt.Self, plan.Holders, found.survey, at), s.untidy(set)
+		idle := t == (todo{}) && !untidy
+		if idle && !spread.Improvable(m, set, nodes) {
 			continue
 		}
 		f.due++
-		if untidy || t.move|t.drop != 0 {
+		if idle && f.waiting == nil && plan.Cramped && found.full(bytes) != nil {
+			f.waiting = found.explain(ais.Errorf(ais.Exhausted, "coded set %s waits for room to spread its shards", set), bytes)
+		}
+		if t.move&plan.Full != 0 && f.waiting == nil {
+			f.waiting = found.explain(ais.Errorf(ais.Exhausted, "a shard of coded set %s waits for room on its holder", set), bytes)
+		}
+		if untidy || t.move&plan.Ready|t.drop != 0 {
 			f.move = append(f.move, set)
 		}
 		k, parity, _ := set.Shape()
-		switch t.await(m, holders); {
+		switch t.await(m, plan.Holders); {
 		case t.lost == 0:
 		case !t.enough(set):
 			if err == nil {
@@ -249,35 +264,42 @@ func decide(self ais.NodeID, holders []ais.NodeID, y *survey, set int) (t todo) 
 	return t
 }
 
-// tend has what is here of a set lie where it should.
+// tend has what is here of a set lie where it should. Other nodes come first: a shard that goes there needs no disk here.
 func (s *Sets) tend(ctx context.Context, set ais.SetID) error {
-	if err := s.settleHere(ctx, set); err != nil {
-		return err
-	}
-	holders, t := s.todo(ctx, set)
-	for i, holder := range holders {
-		v := set.Volume(i)
+	return cmp.Or(s.passOn(ctx, set), s.settleHere(ctx, set, spread.Keep, forRepair))
+}
+
+// passOn gives the shards of a set that belong elsewhere to their holders.
+func (s *Sets) passOn(ctx context.Context, set ais.SetID) (failed error) {
+	plan, t, _ := s.todo(ctx, set)
+	t.move &= plan.Ready
+	for i, holder := range plan.Holders {
+		v, why := set.Volume(i), forMoving
+		if plan.Shared>>i&1 != 0 {
+			why = forRepair
+		}
 		if t.move>>i&1 != 0 {
-			if err := s.bring(ctx, v, holder); err != nil && !ais.IsKind(err, ais.Exists) {
-				return err
+			err := s.bring(ctx, v, func(ctx context.Context, size int64) (sink, error) { return s.open(ctx, holder, order{v, size, why}) })
+			if err != nil && !ais.IsKind(err, ais.Exists) {
+				failed = cmp.Or(failed, err)
+				continue
 			}
 		}
 		if (t.move|t.drop)>>i&1 != 0 {
-			if err := s.drop(ctx, v, holder); err != nil {
-				return err
-			}
+			failed = cmp.Or(failed, s.drop(ctx, v, holder))
 		}
 	}
-	return nil
+	return failed
 }
 
 // todo finds out what this node is to do about a set now.
-func (s *Sets) todo(ctx context.Context, set ais.SetID) (holders []ais.NodeID, t todo) {
+func (s *Sets) todo(ctx context.Context, set ais.SetID) (spread.Plan, todo, *stock) {
 	m := s.opt.Map()
-	holders = m.Holders(set)
-	t = decide(s.opt.Self, holders, s.survey(ctx, m, []ais.SetID{set}), 0)
-	t.await(m, holders)
-	return holders, t
+	found := s.takeStock(ctx, m, []ais.SetID{set}, forRepair, nil)
+	plan := spread.Place(m, set, found.of(0, s.bytesOf(set)))
+	t := decide(s.opt.Self, plan.Holders, found.survey, 0)
+	t.await(m, plan.Holders)
+	return plan, t, found
 }
 
 // sizeOf is the size of the bodies of a set, by a shard that is here.
@@ -309,7 +331,7 @@ func (s *Sets) paced(progress func(int64), shards int) func(context.Context, int
 }
 
 // bring copies a shard that is here to another node, or to another mountpath here.
-func (s *Sets) bring(ctx context.Context, v ais.VolumeID, to ais.NodeID) error {
+func (s *Sets) bring(ctx context.Context, v ais.VolumeID, open func(ctx context.Context, size int64) (sink, error)) error {
 	shelf, ok := s.shelfOf(v)
 	if !ok {
 		return ais.Errorf(ais.NotFound, "shard %s is no longer on this node", v)
@@ -318,7 +340,7 @@ func (s *Sets) bring(ctx context.Context, v ais.VolumeID, to ais.NodeID) error {
 	if err != nil {
 		return err
 	}
-	out, err := s.open(s.moving(ctx), to, order{v, h.Size})
+	out, err := open(s.moving(ctx), h.Size)
 	if err != nil {
 		return err
 	}
@@ -332,53 +354,6 @@ func (s *Sets) bring(ctx context.Context, v ais.VolumeID, to ais.NodeID) error {
 		return err
 	}
 	s.counts.moved.Add(1)
-	return nil
-}
-
-// untidy reports whether something of a set lies on a mountpath here that is to be emptied, or twice.
-func (s *Sets) untidy(set ais.SetID) bool {
-	k, m, _ := set.Shape()
-	for i := range k + m {
-		places, leaving := 0, false
-		for _, shelf := range *s.shelves.Load() {
-			if shelf.Folder.Has(set.Volume(i)) {
-				places++
-				leaving = leaving || shelf.Leaving
-			}
-		}
-		if places > 1 || leaving {
-			return true
-		}
-	}
-	return false
-}
-
-// settleHere has each shard of a set that is here lie once, on a mountpath that stays.
-func (s *Sets) settleHere(ctx context.Context, set ais.SetID) error {
-	if !s.untidy(set) {
-		return nil
-	}
-	k, m, _ := set.Shape()
-	for i := range k + m {
-		v := set.Volume(i)
-		shelf, ok := s.shelfOf(v)
-		if ok && shelf.Leaving && !shelf.Folder.Damaged(v) {
-			if err := s.bring(ctx, v, s.opt.Self); err != nil && !ais.IsKind(err, ais.Exists) {
-				return err
-			}
-			shelf, ok = s.shelfOf(v)
-		}
-		if !ok || shelf.Leaving || shelf.Folder.Damaged(v) {
-			continue
-		}
-		for _, other := range *s.shelves.Load() {
-			if other.Mountpath != shelf.Mountpath && other.Folder.Has(v) {
-				if err := other.Folder.Remove(v); err != nil {
-					return err
-				}
-			}
-		}
-	}
 	return nil
 }
 

@@ -25,7 +25,7 @@ func TestShardsFollowTheMap(t *testing.T) {
 	for _, set := range sets { // before anything has moved
 		n.read(7, set, data)
 	}
-	n.tendAll(1)
+	n.tendAll(6) // a shard waits until its holder has passed its own on
 	moved := int64(0)
 	for _, one := range n.nodes {
 		moved += one.Counts().Moved
@@ -37,7 +37,7 @@ func TestShardsFollowTheMap(t *testing.T) {
 		t.Errorf("%d of 48 shards were moved; want some, and not most", moved)
 	}
 	n.become(n.cluster.Load().SetStates([]cmap.StateChange{{ID: 2, State: cmap.Decommission}}))
-	n.tendAll(1)
+	n.tendAll(6)
 	for _, set := range sets {
 		n.check(set, data)
 	}
@@ -328,7 +328,9 @@ func TestTwoHolders(t *testing.T) {
 	v := set.Volume(0)
 	holder := n.cluster.Load().Holders(set)[0]
 	other := holder%3 + 1
-	if err := n.nodes[holder].bring(t.Context(), v, other); err != nil {
+	if err := n.nodes[holder].bring(t.Context(), v, func(ctx context.Context, size int64) (sink, error) {
+		return n.nodes[holder].open(ctx, other, order{v, size, forRepair})
+	}); err != nil {
 		t.Fatal(err)
 	}
 	a, b := n.nodes[holder], n.nodes[other]
@@ -364,9 +366,10 @@ func TestEncodeFailsWhole(t *testing.T) {
 		t.Errorf("canceled: %v, want Canceled", err)
 	}
 	fits := plan()
-	full := n.nodes[n.cluster.Load().Holders(fits.Set)[1]]
-	full.disks[0] = disk.NewMem(disk.Options{Capacity: testSize})
-	full.arrange(t, -1)
+	for _, id := range n.cluster.Load().Holders(fits.Set)[1:] { // the fourth target could stand in for one
+		n.nodes[id].disks[0] = disk.NewMem(disk.Options{Capacity: testSize})
+		n.nodes[id].arrange(t, -1)
+	}
 	if err := n.nodes[1].Encode(t.Context(), fits, nil); !ais.IsKind(err, ais.Exhausted) {
 		t.Errorf("a full disk: %v, want Exhausted", err)
 	}

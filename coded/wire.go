@@ -59,23 +59,36 @@ func first(b []byte) byte {
 
 // order is what is to be written.
 type order struct {
-	volume ais.VolumeID
-	size   int64 // of the body
+	volume  ais.VolumeID
+	size    int64 // of the body
+	purpose purpose
 }
 
-const orderLen = 1 + 8 + 8
+// An order that states its purpose has a version of its own and one more byte.
+const (
+	orderLen       = 1 + 8 + 8
+	purposeVersion = 2
+)
 
 func (o order) append(b []byte) []byte {
-	le := binary.LittleEndian
-	return le.AppendUint64(le.AppendUint64(append(b, wireVersion), uint64(o.volume)), uint64(o.size))
+	le, at := binary.LittleEndian, len(b)
+	b = le.AppendUint64(le.AppendUint64(append(b, wireVersion), uint64(o.volume)), uint64(o.size))
+	if o.purpose == unstated {
+		return b
+	}
+	b[at] = purposeVersion
+	return append(b, byte(o.purpose))
 }
 
 func readOrder(b []byte) (order, error) {
-	if len(b) != orderLen || b[0] != wireVersion {
+	why := unstated
+	if len(b) == orderLen+1 && b[0] == purposeVersion && purpose(b[orderLen]).stated() {
+		why = purpose(b[orderLen])
+	} else if len(b) != orderLen || b[0] != wireVersion {
 		return order{}, ais.Errorf(ais.Invalid, "malformed shard request: %d bytes, version %d", len(b), first(b))
 	}
 	le := binary.LittleEndian
-	return order{ais.VolumeID(le.Uint64(b[1:])), int64(le.Uint64(b[9:]))}, nil
+	return order{ais.VolumeID(le.Uint64(b[1:])), int64(le.Uint64(b[9:])), why}, nil
 }
 
 // question is about sets, by a node that has applied a map.

@@ -133,13 +133,13 @@ func (n *node) arrangeShards() {
 		f := n.shelves.folders[p]
 		if f == nil {
 			var err error
-			if f, err = shard.Open(shard.Options{FS: p.FS, Dir: p.Data(), Cluster: n.disks.Cluster(), Reserve: n.shardReserve, OpenFiles: n.shardFiles}); err != nil {
+			if f, err = shard.Open(shard.Options{FS: p.FS, Dir: p.Data(), Cluster: n.disks.Cluster(), Space: p.Space, OpenFiles: n.shardFiles}); err != nil {
 				n.log.Error("shards of coded sets cannot be read", "mountpath", p.Dir, "err", err)
 				continue
 			}
 		}
 		there[p] = f
-		all = append(all, coded.Shelf{Mountpath: p.ID, Weight: p.Weight, Folder: f, Leaving: p.State() != mountpath.Enabled,
+		all = append(all, coded.Shelf{Mountpath: p.ID, Folder: f, Leaving: p.State() != mountpath.Enabled,
 			Filesystem: p.Filesystem()})
 	}
 	if n.shelves.folders != nil && slices.Equal(all, n.shelves.told) {
@@ -152,12 +152,6 @@ func (n *node) arrangeShards() {
 		}
 	}
 	n.shelves = shelves{there, all}
-}
-
-// shardReserve is what a new shard leaves free of a filesystem: half as much again as clients do, as all that comes from other nodes.
-func (n *node) shardReserve(total int64) int64 {
-	c := volumeConfig(n.configured())
-	return c.Reserve(total, 0) / 2 * 3
 }
 
 // reportShards says what lies here of coded sets.

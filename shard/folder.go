@@ -14,6 +14,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/space"
 )
 
 // Options opens a Folder.
@@ -21,7 +22,11 @@ type Options struct {
 	FS      disk.FS
 	Dir     string // <mountpath>/.ais; the shards lie in a directory there, made with the first
 	Cluster ais.ClusterID
-	// Reserve is how many bytes a new shard leaves free of a filesystem of so many.
+	// Space is the account of the mountpath. Nil makes one.
+	Space *space.Account
+	// Reserve is how many bytes Create leaves free of a filesystem of so many, if Space is nil.
+	//
+	// Deprecated: set Space.
 	Reserve func(total int64) int64
 	// OpenFiles returns how many files may stay open. If it is nil, or returns more, the limit is 256.
 	OpenFiles func() int
@@ -51,6 +56,7 @@ type Folder struct {
 
 	mu     sync.Mutex // guards what follows
 	closed bool
+	bytes  int64 // the sum of file.size
 	files  map[ais.VolumeID]*file
 	busy   map[ais.VolumeID]struct{} // being written or removed: one at a time
 	open   map[*file]struct{}        // those that have a handle; some were just removed from files
@@ -61,7 +67,7 @@ type file struct {
 	used    atomic.Uint64
 	readers atomic.Int32 // reads in progress: closing the file would make them start over
 	damaged atomic.Bool
-	size    atomic.Int64 // of the file; 0 until Measure has asked
+	size    atomic.Int64 // of the file; 0 until Size has asked. It is changed under Folder.mu
 
 	mu     sync.Mutex // guards what follows
 	header Header     // once it was open
@@ -71,6 +77,11 @@ type file struct {
 // Open finds the shards of a mountpath, and removes what a crash has left half written.
 func Open(o Options) (*Folder, error) {
 	o.FS = disk.RetryShortage(o.FS, nil, nil)
+	if o.Space == nil {
+		if o.Space = space.New(o.FS, o.Dir); o.Reserve != nil {
+			o.Space.SetReserve(o.Reserve)
+		}
+	}
 	f := &Folder{opt: o, dir: path.Join(o.Dir, folderBase), files: map[ais.VolumeID]*file{}, busy: map[ais.VolumeID]struct{}{}, open: map[*file]struct{}{}}
 	f.scratch.New = func() any { b := make([]byte, BlockSize); return &b }
 	names, err := o.FS.List(f.dir)
@@ -205,10 +216,14 @@ func (f *Folder) release(v ais.VolumeID) {
 func (f *Folder) replace(v ais.VolumeID, by *file) bool {
 	f.mu.Lock()
 	old, open := f.files[v], !f.closed
+	if old != nil {
+		f.bytes -= old.size.Load()
+	}
 	if by == nil || f.closed {
 		delete(f.files, v)
 	} else {
 		f.files[v] = by
+		f.bytes += by.size.Load()
 	}
 	f.mu.Unlock()
 	if old != nil {
@@ -263,6 +278,7 @@ func (f *Folder) look(v ais.VolumeID) (*file, disk.File, Header, error) {
 func (f *Folder) openFile(v ais.VolumeID, one *file) error {
 	h, err := f.opt.FS.OpenFile(f.name(v), disk.ReadOnly)
 	if errors.Is(err, fs.ErrNotExist) {
+		one.damaged.Store(true)
 		return ais.Errorf(ais.NotFound, "shard %s is missing from %s", v, f.dir)
 	}
 	if err != nil {

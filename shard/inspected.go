@@ -6,7 +6,6 @@ import (
 	"path"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
@@ -21,8 +20,7 @@ const (
 
 // inspected records when the shards were verified. It keeps a time for each range of ids, so its size is fixed.
 type inspected struct {
-	bytes  atomic.Int64 // the last result of Measure
-	saving sync.Mutex   // one write of the file at a time
+	saving sync.Mutex // one write of the file at a time
 	// times is guarded by Folder.mu. Every shard of a range was verified or written at or after its time, in Unix milliseconds.
 	times [parts]int64
 }
@@ -32,34 +30,15 @@ func partOf(v ais.VolumeID) int {
 	return int(part)
 }
 
-// Inspection returns since when all shards have been verified or written, in Unix milliseconds, and their size at
-// the last Measure. Both are 0 if there is no shard. It does not use the disk.
+// Inspection returns since when all shards have been verified or written, in Unix milliseconds, and their size as
+// in Bytes. Both are 0 if there is no shard. It does not use the disk.
 func (f *Folder) Inspection() (oldest, bytes int64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if len(f.files) == 0 {
 		return 0, 0
 	}
-	return slices.Min(f.inspected.times[:]), f.inspected.bytes.Load()
-}
-
-// Measure adds up the sizes of the shards for Inspection. It asks the disk once for each shard.
-func (f *Folder) Measure() {
-	sum := int64(0)
-	for _, v := range f.List() {
-		f.mu.Lock()
-		one := f.files[v]
-		f.mu.Unlock()
-		if one == nil {
-			continue
-		}
-		if one.size.Load() == 0 {
-			size, _ := f.opt.FS.Stat(f.name(v)) // Verify reports a file that cannot be read
-			one.size.Store(size)
-		}
-		sum += one.size.Load()
-	}
-	f.inspected.bytes.Store(sum)
+	return slices.Min(f.inspected.times[:]), f.bytes
 }
 
 // Uninspected returns the shards of the range of ids that has waited longest, or a nil done if every range was

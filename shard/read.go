@@ -110,6 +110,7 @@ func (f *Folder) Verify(ctx context.Context, v ais.VolumeID, read func(bytes int
 	h, err := f.opt.FS.OpenFile(f.name(v), disk.ReadOnly) // of its own: that of readers may be closed
 	if err != nil {
 		if errors.Is(err, fs.ErrNotExist) {
+			one.damaged.Store(true)
 			return ais.Errorf(ais.NotFound, "shard %s is missing from %s", v, f.dir)
 		}
 		return diskError(f.name(v), err)

@@ -223,7 +223,7 @@ func TestReserveIsLeftFree(t *testing.T) {
 		t.Errorf("a shard into the reserve: %v, want Exhausted", err)
 	}
 	write(t, f, set.Volume(1), random(2, 1<<19))
-	f.opt.Reserve = func(int64) int64 { return 0 }
+	f.Space().SetReserve(func(int64) int64 { return 0 })
 	m.SetHook(func(op disk.Op) error {
 		if op.Kind == disk.OpWrite && op.Off > HeaderSize {
 			return syscall.ENOSPC

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -23,9 +24,14 @@ type Writer struct {
 	ended  bool
 }
 
-// Create begins a shard. Its cluster is that of the folder. It is Exists where the shard is here already and not damaged, or
-// is being written; Exhausted where it does not fit above the reserve.
+// Create is CreateFor with the priority of a client.
 func (f *Folder) Create(v ais.VolumeID, size int64) (*Writer, error) {
+	return f.CreateFor(space.Client, "a shard", v, size)
+}
+
+// CreateFor begins a shard for the work that who names. Its cluster is that of the folder. It is Exists where the shard is
+// here already and not damaged, or is being written; Exhausted where the account of the disk refuses it.
+func (f *Folder) CreateFor(p space.Priority, who string, v ais.VolumeID, size int64) (*Writer, error) {
 	w := &Writer{folder: f, header: Header{Cluster: f.opt.Cluster, Volume: v, Size: size}, name: path.Join(f.dir, v.String()+writingSuffix)}
 	if err := w.header.check(); err != nil {
 		return nil, err
@@ -33,7 +39,7 @@ func (f *Folder) Create(v ais.VolumeID, size int64) (*Writer, error) {
 	if err := f.begin(v); err != nil {
 		return nil, err
 	}
-	if err := w.begin(); err != nil {
+	if err := w.begin(p, who); err != nil {
 		w.Abort()
 		return nil, err
 	}
@@ -58,8 +64,13 @@ func (f *Folder) begin(v ais.VolumeID) error {
 }
 
 // begin makes the file, with all the space that it needs.
-func (w *Writer) begin() (err error) {
+func (w *Writer) begin(p space.Priority, who string) error {
 	fsys, size := w.folder.opt.FS, w.header.FileSize()
+	reserved, err := w.folder.opt.Space.Reserve(p, size+w.folder.headroom(p), who)
+	if err != nil {
+		return err
+	}
+	defer reserved.Release() // the file is preallocated by then
 	if _, err := fsys.Stat(w.folder.dir); errors.Is(err, fs.ErrNotExist) {
 		if err := fsys.MkdirAll(w.folder.dir); err != nil {
 			return diskError(w.folder.dir, err)
@@ -70,9 +81,6 @@ func (w *Writer) begin() (err error) {
 	}
 	if err := fsys.Remove(w.name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return diskError(w.name, err) // what was given up, and could not be removed then
-	}
-	if err := w.folder.Room(w.header.Size); err != nil {
-		return err
 	}
 	if w.handle, err = fsys.OpenFile(w.name, disk.Create); err != nil {
 		return diskError(w.name, err)
@@ -101,19 +109,6 @@ func (w *Writer) Write(p []byte) error {
 		b = b[n:]
 	}
 	w.at += int64(len(p))
-	return nil
-}
-
-// Room is nil if a shard with a body of so many bytes fits here and leaves the reserve free; else Exhausted.
-func (f *Folder) Room(body int64) error {
-	usage, err := f.opt.FS.Usage(f.opt.Dir)
-	if err != nil {
-		return diskError(f.dir, err)
-	}
-	size := (&Header{Size: body}).FileSize()
-	if leave := f.opt.Reserve(usage.Total); usage.Free-size < leave {
-		return ais.Errorf(ais.Exhausted, "%s has no room for a shard of %d bytes: %d are free, %d of them reserved", f.dir, size, usage.Free, leave)
-	}
 	return nil
 }
 
@@ -169,7 +164,9 @@ func (f *Folder) adopt(w *Writer) error {
 	if f.Len() == 0 {
 		f.resetInspected()
 	}
-	if !f.replace(v, &file{}) {
+	one := &file{}
+	one.size.Store(w.header.FileSize())
+	if !f.replace(v, one) {
 		return ais.Errorf(ais.Unavailable, "%s was closed: shard %s may not be durable", f.dir, v)
 	}
 	w.ended = true

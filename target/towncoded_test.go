@@ -51,7 +51,7 @@ func (x *townCoder) arrange() (byDisk map[ais.MountpathID][]ais.VolumeID) {
 			}
 			x.folders[p] = f
 		}
-		shelves, byDisk[p.ID] = append(shelves, coded.Shelf{Mountpath: p.ID, Weight: 1, Folder: x.folders[p]}), x.folders[p].List()
+		shelves, byDisk[p.ID] = append(shelves, coded.Shelf{Mountpath: p.ID, Folder: x.folders[p]}), x.folders[p].List()
 	}
 	x.Arrange(shelves)
 	return byDisk

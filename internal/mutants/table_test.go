@@ -2,7 +2,7 @@ package mutants
 
 // table is the rules that are taken out, one at a time.
 func table() []mutation {
-	return append(holdingTable(), []mutation{
+	return append(append(holdingTable(), shardsTable()...), []mutation{
 		// Acknowledgement and visibility.
 		{"an acknowledged write is on every replica", "target", "TestAckWaitsForEveryReplica",
 			"target/group.go", edits{"return !w.held[m]": "return false"}},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/coded/spread"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -132,17 +133,20 @@ func CheckRoom(m *cmap.Map, set ais.SetID, disks func(ais.NodeID) ([]ais.Mountpa
 			return ais.Errorf(ais.Precondition, "with %d targets, one would store %d shards of a set, and only %d may be lost: objects stay in copies", len(shards), count, parity)
 		}
 	}
-	for id, count := range shards {
-		if count == 1 {
+	if len(shards) == data+parity {
+		return nil
+	}
+	var nodes []spread.Node // with fewer members than shards, all may be needed
+	for _, n := range m.Members() {
+		if n.State != cmap.Alive {
 			continue
 		}
-		serving, err := disks(id)
+		serving, err := disks(n.ID)
 		if err != nil {
 			return err
 		}
-		if len(serving) < count {
-			return ais.Errorf(ais.Precondition, "a set of %d+%d needs %d mountpaths on node %s, which has %d: objects stay in copies", data, parity, count, id, len(serving))
-		}
+		nodes = append(nodes, spread.Empty(n.ID, len(serving)))
 	}
-	return nil
+	_, err := spread.PlaceNew(m, set, nodes)
+	return err
 }

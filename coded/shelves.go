@@ -1,0 +1,285 @@
+package coded
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/coded/spread"
+	"github.com/ais/ais/internal/storage/space"
+	"github.com/ais/ais/shard"
+)
+
+// purpose is why a shard is written. The numbers are part of the protocol.
+type purpose uint8
+
+const (
+	unstated     purpose = iota // by an older release
+	forEncoding                 // a new set that frees more than it takes
+	forRecoding                 // any other new set
+	forMoving                   // to a node that has a disk for it
+	forRepair                   // it is lost or has to leave, so any disk is better than none
+	forLevelling                // to a disk that is as safe, and emptier
+)
+
+func (p purpose) stated() bool { return p > unstated && p <= forLevelling }
+
+// claim returns the priority of the space for a purpose, and the name under which a shortage is shown.
+func (p purpose) claim() (space.Priority, string) {
+	switch p {
+	case unstated, forEncoding:
+		return space.Reclaim, "erasure coding"
+	case forRecoding:
+		return space.Restore, "recoding"
+	case forLevelling:
+		return space.Client, "balancing shards"
+	}
+	return space.Restore, "moving or rebuilding a shard"
+}
+
+// held returns the intact shards of a set on each shelf, and those that are here only damaged. It does not miss a shard
+// that moves between two shelves meanwhile.
+func (s *Sets) held(shelves []Shelf, set ais.SetID) (intact []uint32, damaged uint32) {
+	intact = make([]uint32, len(shelves))
+	for {
+		shifts, whole, hurt := s.shifts.Load(), uint32(0), uint32(0)
+		for i := range shelves {
+			intact[i], damaged = shelves[i].Folder.Of(set)
+			whole, hurt = whole|intact[i], hurt|damaged
+		}
+		if s.shifts.Load() == shifts {
+			return intact, hurt &^ whole
+		}
+	}
+}
+
+// bytesOf is the size of the files of a set, or 0 if none is here.
+func (s *Sets) bytesOf(set ais.SetID) (bytes int64) {
+	k, m, _ := set.Shape()
+	for _, shelf := range *s.shelves.Load() {
+		intact, damaged := shelf.Folder.Of(set)
+		for i := range k + m {
+			if (intact|damaged)>>i&1 != 0 {
+				bytes = max(bytes, shelf.Folder.Size(set.Volume(i)))
+			}
+		}
+	}
+	return bytes
+}
+
+func refresh(shelves []Shelf) {
+	for _, shelf := range shelves {
+		_ = shelf.Folder.Space().Refresh() // the last figures serve, and a write reports the error
+	}
+}
+
+// describe returns the shelves without their shards. It does not use the disks.
+func describe(shelves []Shelf, why purpose) []diskState {
+	priority, _ := why.claim()
+	disks := make([]diskState, len(shelves))
+	for i, shelf := range shelves {
+		disks[i] = diskState{Dir: shelf.Folder.Dir(), Filesystem: i, Leaving: shelf.Leaving,
+			Room: shelf.Folder.RoomFor(priority), Ample: shelf.Folder.RoomFor(space.Client)}
+		if shelf.Filesystem != "" {
+			disks[i].Filesystem = slices.IndexFunc(shelves, func(o Shelf) bool { return o.Filesystem == shelf.Filesystem })
+		}
+	}
+	return disks
+}
+
+// disks returns the shelves as they are for a set, with the shards that are being written. s.mu is held, so that two
+// writers cannot both find a disk free.
+func (s *Sets) disks(shelves []Shelf, set ais.SetID, bytes int64, why purpose) []spread.Disk {
+	intact, _ := s.held(shelves, set)
+	disks := make([]spread.Disk, len(shelves))
+	for i, d := range describe(shelves, why) {
+		disks[i] = d.with(intact[i], bytes)
+		disks[i].Used, disks[i].Size = shelves[i].Folder.Bytes(), shelves[i].Folder.Space().Total()
+		for v, at := range s.placing {
+			if of, number := v.Shard(); at == shelves[i].Mountpath {
+				if disks[i].Used += bytes; of == set {
+					disks[i].Shards |= 1 << number
+				}
+			}
+		}
+	}
+	return disks
+}
+
+// create begins a shard that comes to this node.
+func (s *Sets) create(o order) (sink, error) {
+	set, i := o.volume.Shard()
+	if _, _, err := shapeOf(set); err != nil {
+		return nil, err
+	}
+	return s.begin(o, func(disks []spread.Disk, bytes int64) (int, error) {
+		at := spread.Pick(disks, i, bytes, o.purpose != forRepair)
+		switch {
+		case at < 0:
+			return 0, ais.Errorf(ais.Unavailable, "no mountpath of node %v can store a shard", s.opt.Self)
+		case slices.ContainsFunc(disks, func(d spread.Disk) bool { return !d.Leaving && d.Shards>>i&1 != 0 }):
+			return 0, ais.Errorf(ais.Exists, "shard %s is already on this node", o.volume)
+		case (o.purpose == forEncoding || o.purpose == forRecoding) && !spread.Vacant(disks):
+			return 0, ais.Errorf(ais.Unavailable, "every mountpath of node %v has a shard of coded set %s already", s.opt.Self, set)
+		}
+		return at, nil // if it is full, its account refuses
+	})
+}
+
+// begin begins a shard on the shelf that choose names. choose runs under s.mu.
+func (s *Sets) begin(o order, choose func(disks []spread.Disk, bytes int64) (int, error)) (sink, error) {
+	set, _ := o.volume.Shard()
+	shelves, bytes := *s.shelves.Load(), (&shard.Header{Size: o.size}).FileSize()
+	refresh(shelves)
+	s.mu.Lock()
+	at, err := choose(s.disks(shelves, set, bytes, o.purpose), bytes)
+	if _, placing := s.placing[o.volume]; placing {
+		err = ais.Errorf(ais.Exists, "shard %s is being written on this node", o.volume)
+	}
+	if err == nil {
+		s.placing[o.volume] = shelves[at].Mountpath
+	}
+	s.mu.Unlock()
+	if err != nil {
+		return nil, err
+	}
+	w := &hereSink{done: sync.OnceFunc(func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		delete(s.placing, o.volume)
+	})}
+	priority, who := o.purpose.claim()
+	if w.file, err = shelves[at].Folder.CreateFor(priority, who, o.volume, o.size); err != nil {
+		w.done()
+		return nil, err
+	}
+	return w, nil
+}
+
+// hereSink writes a shard on this node.
+type hereSink struct {
+	file *shard.Writer
+	done func()
+}
+
+func (h *hereSink) Write(_ context.Context, p []byte) error { return h.file.Write(p) }
+
+func (h *hereSink) Finish(ctx context.Context) error {
+	defer h.done()
+	return h.file.Finish(ctx)
+}
+
+func (h *hereSink) Abort() {
+	defer h.done()
+	h.file.Abort()
+}
+
+// keeper is spread.Keep or spread.Level.
+type keeper func(disks []spread.Disk, shard int, bytes int64) int
+
+// misplaced returns the shards of a set that are on another shelf than keep names, or on one that is leaving.
+func (s *Sets) misplaced(set ais.SetID, keep keeper, why purpose) (shards []int) {
+	shelves, bytes := *s.shelves.Load(), s.bytesOf(set)
+	s.mu.Lock()
+	disks := s.disks(shelves, set, bytes, why)
+	s.mu.Unlock()
+	var wrong uint32
+	k, m, _ := set.Shape()
+	for at, shelf := range shelves {
+		intact, damaged := shelf.Folder.Of(set)
+		for i := range k + m {
+			if (intact|damaged)>>i&1 == 0 || wrong>>i&1 != 0 {
+				continue
+			}
+			if to := keep(disks, i, bytes); shelf.Leaving || to >= 0 && to != at {
+				wrong, shards = wrong|1<<i, append(shards, i)
+			}
+		}
+	}
+	return shards
+}
+
+// untidy reports whether a shard of a set is here twice, has to leave its mountpath, or would be safer on another.
+func (s *Sets) untidy(set ais.SetID) bool { return len(s.misplaced(set, spread.Keep, forRepair)) > 0 }
+
+// settleHere has each shard of a set that is here lie once, on the shelf that keep names.
+func (s *Sets) settleHere(ctx context.Context, set ais.SetID, keep keeper, why purpose) (failed error) {
+	for _, i := range s.misplaced(set, keep, why) {
+		failed = cmp.Or(failed, s.shift(ctx, set.Volume(i), keep, why))
+	}
+	return failed
+}
+
+// shift copies a shard to the shelf that keep names, unless it is there, and then removes it from all others.
+func (s *Sets) shift(ctx context.Context, v ais.VolumeID, keep keeper, why purpose) error {
+	set, i := v.Shard()
+	shelves, bytes := *s.shelves.Load(), s.bytesOf(set)
+	refresh(shelves)
+	s.mu.Lock()
+	disks := s.disks(shelves, set, bytes, why)
+	s.mu.Unlock()
+	at := keep(disks, i, bytes)
+	if at < 0 {
+		return nil // it is damaged, and stays until it is rebuilt
+	}
+	if disks[at].Leaving {
+		return ais.Errorf(ais.Exhausted, "shard %s cannot leave %s: no other mountpath has room for %d bytes", v, shelves[at].Folder.Dir(), bytes)
+	}
+	if disks[at].Shards>>i&1 == 0 {
+		err := s.bring(ctx, v, func(_ context.Context, size int64) (sink, error) {
+			return s.begin(order{v, size, why}, func(now []spread.Disk, bytes int64) (int, error) {
+				if !slices.Equal(*s.shelves.Load(), shelves) || len(now) != len(shelves) || keep(now, i, bytes) != at {
+					return 0, ais.Errorf(ais.Unavailable, "the mountpaths changed while shard %s was to move", v)
+				}
+				return at, nil
+			})
+		})
+		if err != nil {
+			return err
+		}
+	}
+	if intact, _ := shelves[at].Folder.Of(set); intact>>i&1 == 0 {
+		return nil // another writer has not finished it yet
+	}
+	s.shifts.Add(1)
+	for other, shelf := range shelves {
+		if other == at || !shelf.Folder.Has(v) {
+			continue
+		}
+		if err := shelf.Folder.Remove(v); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// level moves shards between the disks here until these hold them in proportion to their size. It gives way to all
+// other work, and at the given time. It reports whether it has come to the end.
+func (s *Sets) level(ctx context.Context, until time.Time) bool {
+	shelves := *s.shelves.Load()
+	for _, shelf := range shelves {
+		shelf.Folder.Measure()
+	}
+	refresh(shelves)
+	for _, shelf := range shelves {
+		for _, v := range shelf.Folder.List() {
+			if len(s.work) > 0 || time.Now().After(until) {
+				return false
+			}
+			select {
+			case s.tending <- struct{}{}:
+			case <-ctx.Done():
+				return false
+			}
+			set, _ := v.Shard()
+			err := s.settleHere(ctx, set, spread.Level, forLevelling)
+			if <-s.tending; err != nil && ctx.Err() == nil {
+				s.log.Debug("a shard stays on its disk", "set", set, "err", err)
+			}
+		}
+	}
+	return true
+}

@@ -1,0 +1,83 @@
+package shard
+
+import (
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
+)
+
+// Of returns which shards of a set are here, a bit for each.
+func (f *Folder) Of(set ais.SetID) (intact, damaged uint32) {
+	k, m, _ := set.Shape()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for i := range k + m {
+		switch one := f.files[set.Volume(i)]; {
+		case one == nil:
+		case one.damaged.Load():
+			damaged |= 1 << i
+		default:
+			intact |= 1 << i
+		}
+	}
+	return intact, damaged
+}
+
+// Size returns the bytes of a shard's file, or 0 if there is none. It asks the disk once for each shard.
+func (f *Folder) Size(v ais.VolumeID) int64 {
+	f.mu.Lock()
+	one := f.files[v]
+	f.mu.Unlock()
+	if one == nil {
+		return 0
+	}
+	if one.size.Load() == 0 {
+		size, _ := f.opt.FS.Stat(f.name(v)) // Verify reports a file that cannot be read
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		if f.files[v] == one && one.size.CompareAndSwap(0, size) {
+			f.bytes += size
+		}
+	}
+	return one.size.Load()
+}
+
+// Measure makes Bytes complete.
+func (f *Folder) Measure() {
+	for _, v := range f.List() {
+		f.Size(v)
+	}
+}
+
+// Bytes returns the size of the shards that were written or measured since Open. It does not use the disk.
+func (f *Folder) Bytes() int64 {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.bytes
+}
+
+// Dir returns the directory of the shards.
+func (f *Folder) Dir() string { return f.dir }
+
+// Space returns the account from which shards are reserved.
+func (f *Folder) Space() *space.Account { return f.opt.Space }
+
+// RoomFor returns the largest file that CreateFor would accept, as the account knows it now.
+func (f *Folder) RoomFor(p space.Priority) int64 { return max(0, f.opt.Space.Room(p)-f.headroom(p)) }
+
+// headroom is what a shard leaves to other work of its priority. Coding frees nothing until vacuum has removed the
+// copies, so it must not take the space that vacuum needs.
+func (f *Folder) headroom(p space.Priority) int64 {
+	if p != space.Reclaim {
+		return 0
+	}
+	return min(f.opt.Space.Total()/64, f.opt.Space.Reserved()/4)
+}
+
+// Room is nil if Create would accept a body of so many bytes; else Exhausted.
+//
+// Deprecated: use RoomFor.
+func (f *Folder) Room(body int64) error {
+	r, err := f.opt.Space.Reserve(space.Client, (&Header{Size: body}).FileSize(), "a shard")
+	r.Release()
+	return err
+}
