@@ -33,7 +33,12 @@ func showTolerance(all map[ais.BucketID]tolerance.Bucket, id ais.BucketID) *Tole
 	if !ok {
 		return nil
 	}
-	return &Tolerance{t.Now.Nodes, t.Now.Disks, t.Promised.Nodes, t.Promised.Disks, t.Slots, t.Sets, t.Objects}
+	shown := &Tolerance{Nodes: t.Now.Nodes, Disks: t.Now.Disks, PromisedNodes: t.Promised.Nodes, PromisedDisks: t.Promised.Disks,
+		UnreadableSlots: t.Slots, UnreadableSets: t.Sets, UnreadableObjects: t.Objects}
+	if t.Zoned {
+		shown.Zones, shown.PromisedZones = &t.Now.Zones, &t.Promised.Zones
+	}
+	return shown
 }
 
 func (h *Handler) tolerances(ctx context.Context, without ais.NodeID) map[ais.BucketID]tolerance.Bucket {
@@ -69,10 +74,17 @@ func shortfall(view *control.View, b *ais.Bucket, t *tolerance.Bucket) string {
 	if t.Unreadable() {
 		return fmt.Sprintf("bucket %s is partly unreadable: %s", b.Name, unreadable(t))
 	}
-	text := fmt.Sprintf("bucket %s survives the loss of %s or %s; %s promises %s or %s", b.Name, plural(t.Now.Nodes, "node"), plural(t.Now.Disks, "disk"),
-		view.Policy(b), plural(t.Promised.Nodes, "node"), plural(t.Promised.Disks, "disk"))
+	text := fmt.Sprintf("bucket %s survives the loss of %s; %s promises %s", b.Name, failures(t.Now, t.Zoned), view.Policy(b), failures(t.Promised, t.Zoned))
 	if view.Converting(b) {
 		text += " once its convert job has finished"
+	}
+	return text
+}
+
+func failures(f tolerance.Failures, zoned bool) string {
+	text := plural(f.Nodes, "node") + " or " + plural(f.Disks, "disk")
+	if zoned {
+		return plural(f.Zones, "zone") + ", " + text
 	}
 	return text
 }
@@ -116,16 +128,22 @@ func (c *Cluster) addTolerances(view *control.View, all map[ais.BucketID]toleran
 }
 
 // auditTolerances adds a finding for each degraded bucket. It is only a remark if the cluster is too small for the
-// policy and the bucket still survives the loss of a node.
+// policy and the bucket still survives the loss of a node. Shards that could be placed better always fail the audit.
 func auditTolerances(view *control.View, all map[ais.BucketID]tolerance.Bucket, v *audit.Verdict) {
 	targets := len(view.Map().Members())
 	for _, b := range view.Buckets() {
 		t := all[b.ID]
+		if t.Improvable != nil {
+			if n := t.Improvable(); n > 0 {
+				v.Add(audit.Wrong, audit.RuleTolerance, "bucket %s has %s whose shards are missing or could be spread better. The targets repair that "+
+					"by themselves; if it lasts, run 'ais start rebuild --progress', and free space on the disks that it names", b.Name, plural(n, "coded set"))
+			}
+		}
 		if !t.Degraded() {
 			continue
 		}
 		severity := audit.Wrong
-		if !t.Unreadable() && t.Now.Nodes > 0 && tolerance.Achievable(view.Policy(b), targets) < t.Promised.Nodes {
+		if !t.Unreadable() && t.Now.Nodes > 0 && t.Now.Zones >= t.Promised.Zones && tolerance.Achievable(view.Policy(b), targets) < t.Promised.Nodes {
 			severity = audit.Remark
 		}
 		v.Add(severity, audit.RuleTolerance, "%s", shortfall(view, b, &t))

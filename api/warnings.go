@@ -24,6 +24,15 @@ func warn(w http.ResponseWriter, warnings ...string) {
 
 // policyLimits warns about a policy that the cluster is too small for.
 func policyLimits(view *control.View, b *ais.Bucket) []string {
+	policy, zones, warnings := view.Policy(b), tolerance.Zones(view.Map()), targetLimits(view, b)
+	if policy.Data > 0 && len(zones) > 1 && tolerance.AchievableZones(policy, zones) == 0 {
+		warnings = append(warnings, fmt.Sprintf("the tolerance of bucket %s does not cover a zone: with these %d zones, one can hold more than %d of the %d shards of a set",
+			b.Name, len(zones), policy.Parity, policy.Data+policy.Parity))
+	}
+	return warnings
+}
+
+func targetLimits(view *control.View, b *ais.Bucket) []string {
 	policy, targets := view.Policy(b), len(view.Map().Members())
 	nodes, promised := tolerance.Achievable(policy, targets), tolerance.Promise(policy)
 	switch {

@@ -83,11 +83,14 @@ func listBuckets(ctx context.Context, s Surroundings, g *globals, r *remote) err
 		return printJSON(s.Stdout, append([]api.Bucket{}, buckets...)) // [] where there is none, not null
 	}
 	t := table{headers: []string{"NAME", "POLICY", "CREATED", "NODE TOLERANCE", "DISK TOLERANCE", "OBJECTS", "SIZE"}}
+	var tolerances []*api.Tolerance
 	for _, b := range buckets {
+		tolerances = append(tolerances, b.Tolerance)
 		nodes, disks := toleranceCells(b.Tolerance)
 		objects, size := usageCells(g, b.Usage)
 		t.add(b.Name, b.Policy, moment(b.Created), nodes, disks, objects, size)
 	}
+	addZoneTolerance(&t, tolerances)
 	return t.print(s.Stdout, !g.noHeaders)
 }
 

@@ -41,7 +41,8 @@ Job runners:
   KINDS    kinds of jobs that it runs, with their speed in objects per second
 
 Buckets:
-  NODE TOLERANCE, DISK TOLERANCE  failures that the bucket survives now / by its policy`,
+  NODE TOLERANCE, DISK TOLERANCE  failures that the bucket survives now / by its policy
+  ZONE TOLERANCE                  the same for whole zones, if there are several`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			r, err := g.connect()

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	api "github.com/ais/ais/api/client"
 )
@@ -16,6 +17,22 @@ func toleranceCells(t *api.Tolerance) (nodes, disks string) {
 		return "unreadable", "unreadable"
 	}
 	return fmt.Sprintf("%d/%d", t.Nodes, t.PromisedNodes), fmt.Sprintf("%d/%d", t.Disks, t.PromisedDisks)
+}
+
+// addZoneTolerance appends a column to a table with a row for each tolerance, if the cluster has several zones.
+func addZoneTolerance(t *table, all []*api.Tolerance) {
+	zoned := func(t *api.Tolerance) bool { return t != nil && t.Zones != nil && t.PromisedZones != nil }
+	if !slices.ContainsFunc(all, zoned) {
+		return
+	}
+	t.headers = append(t.headers, "ZONE TOLERANCE")
+	for i, one := range all {
+		cell, _ := toleranceCells(one)
+		if zoned(one) && cell != "unreadable" {
+			cell = fmt.Sprintf("%d/%d", *one.Zones, *one.PromisedZones)
+		}
+		t.rows[i] = append(t.rows[i], cell)
+	}
 }
 
 // noticeUnreadable names the buckets of which something is on no reachable disk, and so would be given up by forget.
@@ -38,10 +55,13 @@ func printTolerances(s Surroundings, rows []api.BucketTolerance) error {
 		return nil
 	}
 	t := table{headers: []string{"BUCKET", "POLICY", "NODE TOLERANCE", "DISK TOLERANCE"}}
+	var all []*api.Tolerance
 	for i := range rows {
+		all = append(all, &rows[i].Tolerance)
 		nodes, disks := toleranceCells(&rows[i].Tolerance)
 		t.add(rows[i].Bucket, rows[i].Policy, nodes, disks)
 	}
+	addZoneTolerance(&t, all)
 	notice(s.Stdout, "")
 	return t.print(s.Stdout, true)
 }

@@ -181,8 +181,8 @@ func (r *redundancy) CaughtUp(ctx context.Context, m *cmap.Map) bool {
 }
 
 func toleranceDescs() (now, promised, unreadable *prometheus.Desc) {
-	return prometheus.NewDesc("ais_bucket_tolerance", "Nodes or disks that can fail now without making any part of the bucket unreadable. Only voters report it.", []string{"bucket", "unit"}, nil),
-		prometheus.NewDesc("ais_bucket_tolerance_promised", "Node or disk failures that the bucket's policy is meant to survive. Only voters report it.", []string{"bucket", "unit"}, nil),
+	return prometheus.NewDesc("ais_bucket_tolerance", "Zones, nodes or disks that can fail now without making any part of the bucket unreadable. Only voters report it.", []string{"bucket", "unit"}, nil),
+		prometheus.NewDesc("ais_bucket_tolerance_promised", "Zone, node or disk failures that the bucket's policy is meant to survive. Only voters report it.", []string{"bucket", "unit"}, nil),
 		prometheus.NewDesc("ais_bucket_unreadable", "Slots, coded sets or objects of the bucket that cannot be read. Only voters report it.", []string{"bucket", "unit"}, nil)
 }
 
@@ -213,6 +213,10 @@ func (r *redundancy) Collect(ch chan<- prometheus.Metric) {
 		gauge(now, "disks", t.Now.Disks)
 		gauge(promised, "nodes", t.Promised.Nodes)
 		gauge(promised, "disks", t.Promised.Disks)
+		if t.Zoned {
+			gauge(now, "zones", t.Now.Zones)
+			gauge(promised, "zones", t.Promised.Zones)
+		}
 		gauge(unreadable, "slots", t.Slots)
 		gauge(unreadable, "sets", t.Sets)
 		gauge(unreadable, "objects", t.Objects)

@@ -321,7 +321,7 @@ func (s *smallCluster) tolerance() tolerance.Failures {
 		r.Shards = s.coder(c.id).Intact()
 		reports = append(reports, r)
 	}
-	coded := tolerance.Locate(reports).OfSets(tolerance.SetsOf(reports, s.b.ID))
+	coded := tolerance.Locate(reports).OfSets(s.Newest(), tolerance.SetsOf(reports, s.b.ID))
 	return tolerance.OfSlots(s.Newest(), reports, s.agreedCopies(s.b.ID), &slots).Min(coded.Failures)
 }
 

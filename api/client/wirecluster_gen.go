@@ -42,6 +42,11 @@ type Tolerance struct {
 	PromisedNodes int `json:"promised_nodes"`
 	PromisedDisks int `json:"promised_disks"`
 
+	// Zones is the same for whole zones, and PromisedZones what the policy gives with the zones that there are. Both are
+	// absent unless the targets are in several zones.
+	Zones         *int `json:"zones,omitempty"`
+	PromisedZones *int `json:"promised_zones,omitempty"`
+
 	UnreadableSlots   int `json:"unreadable_slots,omitempty"`
 	UnreadableSets    int `json:"unreadable_sets,omitempty"`
 	UnreadableObjects int `json:"unreadable_objects,omitempty"`

@@ -24,6 +24,9 @@ type Bucket struct {
 	Stranded             int  // the slots and sets that are unreadable once the nodes in maintenance are switched off
 	Coded                bool // some of the data is in coded sets
 	Partial              bool // a target that is alive did not report, so the figures may be too low
+	Zoned                bool // the members are in several zones; else the figures for zones are 0
+	// Improvable counts the sets whose shards could be placed better. It is slow, and may be nil.
+	Improvable func() int
 }
 
 // Unreadable reports whether some of the bucket cannot be read.
@@ -87,6 +90,7 @@ func (a *Assessor) Assess(s Survey) func(id ais.BucketID, policy ais.Policy, cop
 		disks += len(r.Shards)
 	}
 	shards, slots, unreadable, alone := Locate(staying.Reports), map[int]Result{}, map[int]int{}, len(s.Map.Targets()) == 1
+	zones := Zones(s.Map)
 	return func(id ais.BucketID, policy ais.Policy, copies int) Bucket {
 		entries, known := slots[copies]
 		if !known {
@@ -96,12 +100,14 @@ func (a *Assessor) Assess(s Survey) func(id ais.BucketID, policy ais.Policy, cop
 			slots[copies] = entries
 		}
 		sets := SetsOf(s.Reports, id)
-		coded := shards.OfSets(sets)
+		coded := shards.OfSets(s.Map, sets)
 		now := entries.Min(coded.Failures)
-		b := Bucket{Now: Failures{max(now.Nodes, 0), max(now.Disks, 0)}, Promised: Failures{Promise(policy), Promise(policy)},
-			Slots: unreadable[copies], Sets: coded.Unreadable, Stranded: entries.Unreadable + coded.Unreadable, Coded: len(sets) > 0, Partial: s.Partial}
+		b := Bucket{Now: Failures{max(now.Nodes, 0), max(now.Disks, 0), max(now.Zones, 0)},
+			Promised: Failures{Promise(policy), Promise(policy), AchievableZones(policy, zones)}, Zoned: len(zones) > 1,
+			Improvable: func() int { return shards.Improvable(s.Map, staying.Reports, sets) },
+			Slots:      unreadable[copies], Sets: coded.Unreadable, Stranded: entries.Unreadable + coded.Unreadable, Coded: len(sets) > 0, Partial: s.Partial}
 		if alone { // a single machine promises what its disks can give
-			b.Promised = b.Promised.Min(Failures{0, max(disks-1, 0)})
+			b.Promised = b.Promised.Min(Failures{Disks: max(disks-1, 0)})
 		}
 		for _, r := range s.Reports {
 			b.Objects = max(b.Objects, r.Lost[id])

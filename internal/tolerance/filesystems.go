@@ -3,6 +3,8 @@ package tolerance
 import (
 	"maps"
 	"slices"
+
+	"github.com/ais/ais/internal/coded/spread"
 )
 
 // OnFilesystems converts a target's counts of mountpaths into counts of filesystems. The argument names the filesystem
@@ -21,7 +23,7 @@ func OnFilesystems(replicas []Replicas, filesystems []string) []Replicas {
 	for i := range replicas {
 		disks := slices.Clone(replicas[i].Disks)
 		for set, copies := range disks {
-			disks[set] = byte(survives(sizes, int(copies)-1) + 1)
+			disks[set] = byte(spread.Survives(sizes, int(copies)-1) + 1)
 		}
 		replicas[i].Disks = disks
 	}

@@ -6,7 +6,8 @@ type Figures = Schema["Tolerance"];
 
 export const isUnreadable = (t: Figures) => !!(t.unreadable_slots || t.unreadable_sets || t.unreadable_objects);
 
-export const isDegraded = (t: Figures) => t.nodes < t.promised_nodes || t.disks < t.promised_disks;
+export const isDegraded = (t: Figures) =>
+  t.nodes < t.promised_nodes || t.disks < t.promised_disks || (t.zones ?? 0) < (t.promised_zones ?? 0);
 
 /** How many more failures a bucket survives. */
 export function Tolerance({ of }: { of?: Figures }) {
@@ -14,6 +15,7 @@ export function Tolerance({ of }: { of?: Figures }) {
   if (isUnreadable(of)) return <Badge tone="bad">Partly unreadable</Badge>;
   return (
     <Badge tone={isDegraded(of) || of.disks === 0 ? "warn" : "good"}>
+      {of.zones !== undefined && `${plural(of.zones, "zone")}, `}
       {plural(of.nodes, "node")} or {plural(of.disks, "disk")}
     </Badge>
   );

@@ -21,6 +21,7 @@ interface Props {
 export function Safety(props: Props) {
   const rows = props.cluster.buckets ?? [];
   const spare = Math.min(...rows.map((row) => row.tolerance.disks));
+  const zones = rows.flatMap((row) => row.tolerance.zones ?? []);
   const [tone, title, detail] = verdict(props);
   const Icon = icons[tone];
   return (
@@ -41,6 +42,7 @@ export function Safety(props: Props) {
         <p class="margin">
           <span class="muted small">Every bucket survives the loss of</span>{" "}
           <strong>
+            {zones.length > 0 && `${plural(Math.min(...zones), "zone")}, `}
             {plural(Math.min(...rows.map((row) => row.tolerance.nodes)), "node")} <span class="muted">or</span>{" "}
             {plural(spare, "disk")}
           </strong>

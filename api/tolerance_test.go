@@ -1,0 +1,14 @@
+package api_test
+
+import (
+	"net/http"
+	"testing"
+
+	"github.com/ais/ais/internal/tolerance"
+)
+
+func TestAuditFailsWhileShardsCouldBeSpreadBetter(t *testing.T) {
+	one := tolerance.Failures{Nodes: 1, Disks: 1}
+	s := startSurveyed(t, "ec=2+1", tolerance.Bucket{Now: one, Promised: one, Improvable: func() int { return 3 }})
+	s.wantReply(t, "GET", "/v1/cluster/audit", "", http.StatusOK, "bucket photos has 3 coded sets whose shards are missing or could be spread better")
+}
