@@ -359,7 +359,7 @@ func (c *conn) drainAndDrop() {
 		}
 		left -= n
 	}
-	time.Sleep(time.Until(deadline)) // a fast sender blocks now, and has the same time to read the reply
+	<-time.After(time.Until(deadline)) // a fast sender blocks now, and has the same time to read the reply
 }
 
 // enter notes what the goroutine is about to block on, for the watch.
