@@ -54,6 +54,8 @@ type member struct {
 
 	gateway bool        // it holds no objects
 	grown   atomic.Bool // it has kept an added disk; further ones are detached again
+	// lateMaintenance: a request for maintenance got no answer and its fault has ended, but it may still take effect.
+	lateMaintenance atomic.Bool
 
 	// guarded by fleet.mu
 	id     string // "" until it was ready once

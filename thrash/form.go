@@ -209,6 +209,7 @@ func (r *run) watch(ctx context.Context) {
 		if err != nil {
 			continue
 		}
+		r.endLateMaintenance(ctx, m)
 		if m.Settled() == m.Version() {
 			r.settledAt.Store(r.now())
 		}

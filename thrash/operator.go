@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/cmap"
 )
 
 // Faults that an operator causes or has to act on.
@@ -36,6 +37,7 @@ func (s *scheduler) retry(ctx context.Context, do func(context.Context, *api.Cli
 // maintenance restarts a node as the manual describes.
 func (s *scheduler) maintenance(load, whole context.Context, c chance, m *member) error {
 	id := s.fleet.idOf(m)
+	m.lateMaintenance.Store(false)
 	s.ledger.event("%s is in maintenance for %v", m.name(), round(c.span))
 	err := s.operate(whole, func(c *api.Client) error { // forced, because the last fault may not have healed yet
 		ctx, cancel := context.WithTimeout(whole, verbLateMax)
@@ -49,11 +51,23 @@ func (s *scheduler) maintenance(load, whole context.Context, c chance, m *member
 		err = s.fleet.start(m, false) // it is not ready before it is activated
 	} else {
 		pause(whole, verbLateMax) // it may still take effect
+		defer m.lateMaintenance.Store(true)
 	}
 	return errors.Join(err, s.retry(whole, func(ctx context.Context, c *api.Client) error {
 		_, err := c.ChangeNode(ctx, id, api.Activate)
 		return err
 	}), s.fleet.awaitReady(whole, m, readyMax))
+}
+
+// endLateMaintenance activates the nodes that an unanswered request has put into maintenance after its fault.
+func (r *run) endLateMaintenance(ctx context.Context, now *cmap.Map) {
+	for _, m := range r.fleet.members() {
+		id := r.fleet.idOf(m)
+		if m.lateMaintenance.Load() && slices.ContainsFunc(now.Nodes(), func(n cmap.Node) bool { return n.ID.String() == id && n.State == cmap.Maintenance }) {
+			err := r.operate(ctx, func(c *api.Client) error { _, err := c.ChangeNode(ctx, id, api.Activate); return err })
+			r.ledger.event("%s went into maintenance late, and is activated: %v", m.name(), err)
+		}
+	}
 }
 
 // out keeps a node off until its slots are assigned to the others, and then starts it with its old data.
