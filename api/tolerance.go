@@ -136,7 +136,7 @@ func auditTolerances(view *control.View, all map[ais.BucketID]tolerance.Bucket, 
 		if t.Improvable != nil {
 			if n := t.Improvable(); n > 0 {
 				v.Add(audit.Wrong, audit.RuleTolerance, "bucket %s has %s whose shards are missing or could be spread better. The targets repair that "+
-					"by themselves; if it lasts, run 'ais start rebuild --progress', and free space on the disks that it names", b.Name, plural(n, "coded set"))
+					"by themselves; if it lasts, run 'ais start rebuild', and free space on the disks that 'ais show job rebuild' names", b.Name, plural(n, "coded set"))
 			}
 		}
 		if !t.Degraded() {

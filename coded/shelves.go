@@ -125,7 +125,7 @@ func (s *Sets) create(o order) (sink, error) {
 		case (o.purpose == forEncoding || o.purpose == forRecoding) && !spread.Vacant(disks):
 			return 0, ais.Errorf(ais.Unavailable, "every mountpath of node %v has a shard of coded set %s already", s.opt.Self, set)
 		}
-		return at, nil // if it is full, its account refuses
+		return at, nil
 	})
 }
 
@@ -135,7 +135,11 @@ func (s *Sets) begin(o order, choose func(disks []spread.Disk, bytes int64) (int
 	shelves, bytes := *s.shelves.Load(), (&shard.Header{Size: o.size}).FileSize()
 	refresh(shelves)
 	s.mu.Lock()
-	at, err := choose(s.disks(shelves, set, bytes, o.purpose), bytes)
+	disks := s.disks(shelves, set, bytes, o.purpose)
+	at, err := choose(disks, bytes)
+	if err == nil && disks[at].Room == spread.Full { // at once, or other writers would take the disk for occupied
+		err = ais.Errorf(ais.Exhausted, "no space for a shard of %d bytes on %s", bytes, shelves[at].Folder.Dir())
+	}
 	if _, placing := s.placing[o.volume]; placing {
 		err = ais.Errorf(ais.Exists, "shard %s is being written on this node", o.volume)
 	}

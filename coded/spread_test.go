@@ -214,6 +214,25 @@ func TestShardsSpreadByThemselves(t *testing.T) {
 			n.wantCrowd("on six disks again", 1, sets...)
 		})
 	})
+	t.Run("a lost shard, once its node has room", func(t *testing.T) {
+		maintained(t, []int{1, 1, 1, 1, 1, 1}, func(t *testing.T, n *town, pass func(time.Duration)) {
+			set := n.encode(1, 4, 2, data)
+			n.nodes[2].tending <- struct{}{}
+			n.attach(2)
+			free := fill(t, n.nodes[2].disks[1], 0)
+			n.loseFirstDisk(2)
+			<-n.nodes[2].tending
+			pass(5 * time.Minute)
+			for id, one := range n.nodes {
+				if sets, _ := one.Lacking(); sets > 0 {
+					t.Errorf("node %v asks for a rebuild that cannot succeed", id)
+				}
+			}
+			free()
+			pass(restMost + 5*time.Second)
+			n.wantCrowd("with room", 1, set)
+		})
+	})
 	t.Run("an added disk takes its share", func(t *testing.T) {
 		maintained(t, []int{1, 1, 1, 1, 1, 1}, func(t *testing.T, n *town, pass func(time.Duration)) {
 			sets := n.encodeMany(10, data)

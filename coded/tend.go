@@ -177,11 +177,8 @@ func (s *Sets) review(ctx context.Context, sets []ais.SetID, f *findings) error 
 			continue
 		}
 		f.due++
-		if idle && f.waiting == nil && plan.Cramped && found.full(bytes) != nil {
-			f.waiting = found.explain(ais.Errorf(ais.Exhausted, "coded set %s waits for room to spread its shards", set), bytes)
-		}
-		if t.move&plan.Full != 0 && f.waiting == nil {
-			f.waiting = found.explain(ais.Errorf(ais.Exhausted, "a shard of coded set %s waits for room on its holder", set), bytes)
+		if f.waiting == nil && (idle || (t.move|t.lost)&plan.Full != 0) && found.full(bytes) != nil {
+			f.waiting = found.explain(ais.Errorf(ais.Exhausted, "shards of coded set %s wait for room", set), bytes)
 		}
 		if untidy || t.move&plan.Ready|t.drop != 0 {
 			f.move = append(f.move, set)
@@ -193,6 +190,7 @@ func (s *Sets) review(ctx context.Context, sets []ais.SetID, f *findings) error 
 			if err == nil {
 				err = ais.Errorf(ais.Unavailable, "coded set %s: %d of its %d shards are left, %d are needed", set, k+parity-bits.OnesCount32(t.gone), k+parity, k)
 			}
+		case t.lost&^plan.Full == 0: // a job could only wait, and would hold up those that make room
 		case t.tell != 0:
 			f.tell[t.tell] = append(f.tell[t.tell], set)
 		default:
