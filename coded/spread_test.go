@@ -55,7 +55,7 @@ func fill(t *testing.T, m *disk.Mem, left int64) (free func()) {
 	u, _ := m.Usage("/")
 	f, err := m.OpenFile("/other", disk.Create)
 	if err == nil {
-		defer f.Close()
+		defer func() { _ = f.Close() }()
 		err = f.Preallocate(0, u.Free-left)
 	}
 	if err != nil {

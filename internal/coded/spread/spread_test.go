@@ -102,7 +102,7 @@ func step(t *testing.T, rng *rand.Rand, m *cmap.Map, set ais.SetID, nodes []Node
 	plan := Place(m, set, nodes)
 	for _, i := range rng.Perm(len(plan.Holders)) {
 		bit, to := uint32(1)<<i, &nodes[plan.Holders[i]-1]
-		at := -1
+		var at int
 		if from := slices.IndexFunc(nodes, func(n Node) bool { return n.has(i) }); plan.Ready&bit != 0 {
 			at = Pick(to.Disks, i, 1, plan.Shared&bit == 0)
 		} else if from < 0 && plan.Full&bit == 0 {
