@@ -29,6 +29,8 @@ type disks struct {
 	sets      uint64
 	busy      int // vacuums and encodings under way
 	mostBusy  int
+	purge     time.Time // if not zero, tombstones wait until then
+	finished  int       // sweeps
 }
 
 func newDisks(s *site) *disks {

@@ -3,6 +3,7 @@ package target
 import (
 	"context"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/ais/ais"
@@ -110,25 +111,19 @@ func (t *Target) stableNow(m *cmap.Map) {
 }
 
 func (t *Target) purge(ctx context.Context, upTo map[slotClass]ais.Stamp) {
-	for _, st := range t.disks.Stores() {
-		if st.Tombstones() == 0 {
-			continue
+	least := map[ais.Slot]ais.Stamp{} // of all counts of copies
+	for k, v := range upTo {
+		if old, ok := least[k.slot]; !ok || v.Less(old) {
+			least[k.slot] = v
 		}
-		least := map[ais.Slot]ais.Stamp{} // of all counts of copies
-		for k, v := range upTo {
-			if old, ok := least[k.slot]; !ok || v.Less(old) {
-				least[k.slot] = v
-			}
+	}
+	var list []volume.SlotStamp
+	for slot, v := range least {
+		if !v.IsZero() {
+			list = append(list, volume.SlotStamp{Slot: slot, UpTo: v})
 		}
-		var list []volume.SlotStamp
-		for slot, v := range least {
-			if !v.IsZero() {
-				list = append(list, volume.SlotStamp{Slot: slot, UpTo: v})
-			}
-		}
-		if len(list) == 0 {
-			continue
-		}
+	}
+	for _, st := range slices.DeleteFunc(t.disks.Stores(), func(st *volume.Store) bool { return st.Tombstones() == 0 }) {
 		if err := st.Purge(ctx, list); err != nil && ctx.Err() == nil && st.Err() == nil {
 			t.opt.Logger.Error("cannot purge tombstones", "err", err)
 		}

@@ -16,6 +16,12 @@ func (t *Target) Garbage() map[ais.MountpathID][]volume.Garbage {
 	return all
 }
 
+// SweepOf returns the sweep of a mountpath in service.
+func SweepOf(t *Target, at ais.MountpathID) (volume.Sweep, error) {
+	st, err := t.disks.Store(at)
+	return volume.NewSweep(st), err
+}
+
 // Vacuum empties a volume, as volume.Store.Vacuum says. One whose mountpath is gone needs none.
 func (t *Target) Vacuum(ctx context.Context, at ais.MountpathID, id ais.VolumeID, walked func(bytes int64)) error {
 	st, err := t.disks.Store(at)

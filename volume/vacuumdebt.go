@@ -6,26 +6,29 @@ import (
 	"time"
 )
 
-// debtSlack is the garbage of a disk that never counts as debt, so that little live data is not vacuumed without pause.
-const debtSlack = 64 << 20
+const (
+	// debtSlack is the garbage of a disk that never counts as debt, and debtBase the least live bytes that debt is measured
+	// against. Without them little live data would be vacuumed without pause.
+	debtSlack = 16 << 20
+	debtBase  = 256 << 20
+	// debtStep is the debt at which vacuum stops pausing. At twice as much writers get only what vacuum frees, so with the
+	// default threshold the garbage levels off near 3/7 + 1/10 of the live bytes.
+	debtStep = 0.1
+)
 
-// debt is the garbage of a disk beyond what vacuum.garbage allows, as a fraction of its live bytes.
+// debt is how far vacuum is behind on a disk, as a fraction of its live bytes.
 type debt float64
 
-// debtOf allows what the volumes hold if each is at the threshold garbage. A threshold below the default adds no debt:
-// it makes vacuum begin sooner, and must not slow writers.
+// debtOf reaches debtStep when there is as much garbage as if every volume were at the threshold. A threshold below the
+// default adds no debt: it makes vacuum begin sooner, and must not slow writers.
 func debtOf(dead, live int64, garbage float64) debt {
 	garbage = max(garbage, 0.30)
 	if garbage >= 1 {
 		return 0
 	}
-	allowed := debtSlack + float64(live)*garbage/(1-garbage)
-	return debt(max(0, float64(dead)-allowed) / float64(max(live, debtSlack)))
+	allowed := debtSlack + float64(live)*(garbage/(1-garbage)-debtStep)
+	return debt(max(0, float64(dead)-allowed) / float64(max(live, debtBase)))
 }
-
-// debtStep is the debt at which vacuum stops pausing. At twice as much writers get only what vacuum frees, so with the
-// default threshold the garbage levels off below 3/7 + 2/10 of the live bytes.
-const debtStep = 0.1
 
 // rest returns how many times as long as it has worked vacuum pauses for clients.
 func (d debt) rest() float64 { return restFactor * max(0, 1-float64(d)/debtStep) }

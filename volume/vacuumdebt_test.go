@@ -20,7 +20,7 @@ func TestGarbageLevelsOffAtAnyWriteRate(t *testing.T) {
 			dead += rate - freed
 			most = max(most, dead)
 		}
-		if most > 0.7*live || rate < 0.9*min(wanted, vacuumRate) {
+		if most > 0.6*live || rate < 0.9*min(wanted, vacuumRate) {
 			t.Errorf("writers want %.0f bytes/s: they get %.0f, and the garbage reaches %.2f of the live data", wanted, rate, most/live)
 		}
 	}
@@ -34,8 +34,8 @@ func TestDebtFollowsTheThreshold(t *testing.T) {
 		rest, price float64
 	}{
 		{debtSlack, 0, 0.30, restFactor, 0},
-		{live * 2 / 5, live, 0.30, restFactor, 0},
-		{live * 2 / 5, live, 0.01, restFactor, 0},
+		{live * 3 / 10, live, 0.30, restFactor, 0},
+		{live * 3 / 10, live, 0.01, restFactor, 0},
 		{live, live, 0.30, 0, 2},
 		{live * 3, live, 0.80, restFactor, 0},
 		{live * 5, live, 0.80, 0, 2},

@@ -19,7 +19,7 @@ import (
 
 const (
 	// scratchMin and scratchShare bound the live bytes that vacuum stores twice: a part of all live bytes, or a constant.
-	scratchMin   = 32 << 20
+	scratchMin   = 16 << 20
 	scratchShare = 8
 	// readersPatience is how long a truncation waits for the readers of the volume.
 	readersPatience = 200 * time.Millisecond

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/xact/ec"
+	"github.com/ais/ais/xact/internal/pack"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -19,13 +20,13 @@ const Name = "vacuum"
 // Kind vacuums one volume at a time on each disk, all disks at once. The store records how far each volume is, so the
 // job needs no checkpoint.
 var Kind = job.Kind{
-	Name: Name, Says: "Reclaim the space of deleted objects in the volumes that exceed vacuum.garbage",
+	Name: Name, Says: "Reclaim the space of deleted and overwritten objects",
 	Way: job.Partitioned, Scope: job.OfTarget, Startable: true,
 	Parameters: []job.Parameter{
 		{Name: job.ParameterTarget, Says: "the ID of one target; all targets by default"},
 		{Name: job.ParameterMountpath, Says: "the ID of one of its mountpaths; all by default"},
 	},
-	Tries: 3, Step: 2 * time.Minute, Batch: 4, Memory: 8 << 20, Kept: 100,
+	Tries: 3, Step: 2 * time.Minute, Batch: 4, Memory: 8 << 20, Kept: 100, Yields: true,
 	Detect: detect, Work: work,
 }
 
@@ -46,13 +47,16 @@ type volumeID struct {
 func due(env *job.Env, now time.Time) []job.Garbage {
 	encoding := slices.ContainsFunc(env.State.View().Xactions(), func(x *control.Xaction) bool { return x.Kind == ec.Name && !x.State.Finished() })
 	return slices.DeleteFunc(env.Volumes.Garbage(), func(g job.Garbage) bool {
-		return g.Live > g.Free || encoding && g.Dead < encodedDead && now.Sub(env.FirstSeen(volumeID{g.Mountpath, g.Volume}, now)) < encodingWait
+		return encoding && g.Dead < encodedDead && now.Sub(env.FirstSeen(volumeID{g.Mountpath, g.Volume}, now)) < encodingWait
 	})
 }
 
 func detect(env *job.Env, now time.Time) []job.Candidate {
 	all := due(env, now)
 	if len(all) == 0 {
+		if reason, priority := pack.CompactionDue(env); reason != "" {
+			return []job.Candidate{{Kind: Name, Scope: control.XactionScope{Target: env.Self}, Priority: priority, Reason: reason}}
+		}
 		return nil
 	}
 	worst := slices.MaxFunc(all, func(a, b job.Garbage) int { return a.Dead - b.Dead })
@@ -60,12 +64,22 @@ func detect(env *job.Env, now time.Time) []job.Candidate {
 		Reason: fmt.Sprintf("volumes to vacuum: %d; volume %s: %s", len(all), worst.Volume, worst.Reason)}}
 }
 
-// work counts volumes as the job's objects. A requested job covers the garbage at its start; an automatic one also takes
-// up what appears meanwhile.
+// work counts volumes as the job's objects. An automatic job also takes up the garbage that appears meanwhile.
 func work(ctx context.Context, env *job.Env, t *job.Task) error {
+	err := vacuumDisks(ctx, env, t)
+	if t.Job.Scope.Mountpath != 0 || t.Job.Scope.Volume != 0 || ctx.Err() != nil {
+		return err
+	}
+	return cmp.Or(err, pack.Compact(ctx, env, t))
+}
+
+func vacuumDisks(ctx context.Context, env *job.Env, t *job.Task) error {
 	garbage := env.Volumes.Garbage
-	if job.Automatic(t.Job) {
+	switch sweeper, ok := env.Volumes.(job.Sweeper); {
+	case job.Automatic(t.Job):
 		garbage = func() []job.Garbage { return due(env, time.Now()) }
+	case t.Job.Scope.Volume == 0 && ok:
+		return sweepDisks(ctx, env, t, sweeper)
 	}
 	disks := func() (all []ais.MountpathID) {
 		for _, g := range garbage() {
@@ -73,25 +87,51 @@ func work(ctx context.Context, env *job.Env, t *job.Task) error {
 		}
 		return all
 	}
-	return job.EachDisk(ctx, t, disks, func(disk ais.MountpathID) (failed error) {
-		volumes := slices.DeleteFunc(garbage(), func(g job.Garbage) bool {
-			return g.Mountpath != disk || t.Job.Scope.Volume != 0 && t.Job.Scope.Volume != g.Volume
+	return job.EachDisk(ctx, t, disks, func(disk ais.MountpathID) error {
+		_, err := vacuumAll(ctx, env, t, func() ([]job.Garbage, error) {
+			return slices.DeleteFunc(garbage(), func(g job.Garbage) bool {
+				return g.Mountpath != disk || t.Job.Scope.Volume != 0 && t.Job.Scope.Volume != g.Volume
+			}), nil
 		})
-		t.ExpectMore(int64(len(volumes)), 0)
-		for _, g := range volumes {
-			if failed = cmp.Or(failed, vacuum(ctx, env, t, g)); ctx.Err() != nil {
-				return context.Cause(ctx)
-			}
-		}
-		return failed
+		return err
 	})
 }
 
-func vacuum(ctx context.Context, env *job.Env, t *job.Task, g job.Garbage) error {
-	if g.Live > g.Free {
-		t.Leave("volume "+g.Volume.String(), ais.Errorf(ais.Exhausted, "its %d live bytes do not fit on mountpath %s", g.Live, g.Mountpath))
-		return nil
+// vacuumAll vacuums the listed volumes of a disk, and reports whether there were any. While one lacks space, it waits and
+// lists them again, because other volumes may have made room or become due.
+func vacuumAll(ctx context.Context, env *job.Env, t *job.Task, list func() ([]job.Garbage, error)) (found bool, failed error) {
+	expected := map[ais.VolumeID]bool{}
+	for {
+		volumes, err := list()
+		if err != nil {
+			return found, err
+		}
+		known := len(expected)
+		for _, g := range volumes {
+			expected[g.Volume], found = true, true
+		}
+		t.ExpectMore(int64(len(expected)-known), 0)
+		var short error
+		for _, g := range volumes {
+			switch err := vacuum(ctx, env, t, g); {
+			case ctx.Err() != nil:
+				return found, context.Cause(ctx)
+			case ais.IsKind(err, ais.Exhausted):
+				short = cmp.Or(short, fmt.Errorf("no space for %w", err))
+			default:
+				failed = cmp.Or(failed, err)
+			}
+		}
+		if short == nil || failed != nil {
+			return found, failed
+		}
+		if err := t.Wait(ctx, short); err != nil {
+			return found, err
+		}
 	}
+}
+
+func vacuum(ctx context.Context, env *job.Env, t *job.Task, g job.Garbage) error {
 	position := int64(0)
 	walked := func(bytes int64) {
 		if bytes > position { // the store also reports a position that has not moved

@@ -1,0 +1,29 @@
+package integration
+
+import (
+	"fmt"
+	"path/filepath"
+	"testing"
+
+	"github.com/ais/ais/api"
+)
+
+func TestRequestedVacuumFreesOpenAndYoungVolumes(t *testing.T) {
+	const objects, size = 24, 1 << 20
+	f := startFleet(t, 1)
+	f.set(map[string]string{"vacuum.min_age": "1h"})
+	n := f.nodes[0]
+	c := newRaw(n)
+	c.makeBucket(t, "files")
+	for i := range objects {
+		c.put(t, "files", fmt.Sprint(i), make([]byte, size))
+	}
+	for i := range objects / 2 {
+		c.must(t, call{method: "DELETE", path: fmt.Sprint("/files/", i)})
+	}
+	f.awaitJob(n, f.startJob(n, api.XactionStart{Kind: "vacuum"}).ID, "completes", completed)
+	const live = objects / 2 * size
+	if used := allocatedBytes(filepath.Join(n.mountpath(), ".ais", "volumes")); used > live*6/5+2<<20 {
+		t.Errorf("the volumes take %d bytes for %d live ones", used, live)
+	}
+}

@@ -1,0 +1,74 @@
+package vacuum
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/xact/job"
+)
+
+const (
+	// sweepRounds bounds the passes over a disk that clients keep writing to. A tombstone can leave only after the
+	// records that it deletes, and the first pass may have copied it.
+	sweepRounds = 3
+	// purgePatience is how long a requested job waits for tombstones. Their purge takes up to three rounds of a minute.
+	purgePatience = 4 * time.Minute
+)
+
+// sweepDisks is the work of a requested job.
+func sweepDisks(ctx context.Context, env *job.Env, t *job.Task, of job.Sweeper) error {
+	all := of.Sweeps()
+	disks := func() []ais.MountpathID { return slices.Collect(maps.Keys(all)) }
+	return job.EachDisk(ctx, t, disks, func(disk ais.MountpathID) error {
+		err := sweep(ctx, env, t, all[disk])
+		if _, serves := of.Sweeps()[disk]; err == nil || !serves {
+			return nil
+		}
+		return fmt.Errorf("mountpath %s: %w", disk, err)
+	})
+}
+
+func sweep(ctx context.Context, env *job.Env, t *job.Task, w job.Sweep) error {
+	rounds := func() error {
+		for range sweepRounds {
+			found, err := vacuumAll(ctx, env, t, func() ([]job.Garbage, error) { return w.Garbage(ctx, t.Pulse) })
+			if err != nil || !found {
+				return err
+			}
+		}
+		return nil
+	}
+	if err := rounds(); err != nil {
+		return err
+	}
+	if err := awaitPurge(ctx, env, t, w); err != nil {
+		return err
+	}
+	if err := rounds(); err != nil {
+		return err
+	}
+	// An index that is left as it is for lack of space is compacted later.
+	err := env.WhileUp(ctx, t, nil, w.Finish)
+	if ais.IsKind(err, ais.Exhausted) {
+		return nil
+	}
+	return err
+}
+
+// awaitPurge waits while a purge can be expected to release many tombstones.
+func awaitPurge(ctx context.Context, env *job.Env, t *job.Task, w job.Sweep) error {
+	for began := time.Now(); time.Since(began) < purgePatience; {
+		bytes := w.Unpurged()
+		if m := env.State.View().Map(); bytes == 0 || m.Settled() != m.Version() {
+			return nil
+		}
+		if err := t.Wait(ctx, fmt.Errorf("%d bytes of tombstones are too recent to be purged", bytes)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
