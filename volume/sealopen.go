@@ -35,7 +35,7 @@ func (s *Store) SealOpen(ctx context.Context, moved bool) error {
 	return s.sealAll(ctx, open)
 }
 
-// endAll asks the lanes to close some volumes.
+// endAll asks the lanes to close some volumes. A lane that is busy does so with its next write, or the next call.
 func (s *Store) endAll(files []*file) {
 	if len(files) == 0 {
 		return
@@ -57,11 +57,11 @@ func (s *Store) endAll(files []*file) {
 
 // sealAll closes some volumes, and waits until they are sealed.
 func (s *Store) sealAll(ctx context.Context, files []*file) error {
-	s.endAll(files)
 	tick := time.NewTicker(sealTick)
 	defer tick.Stop()
 	for _, f := range files {
 		for row, _ := f.known(); row.State == StateOpen; row, _ = f.known() {
+			s.endAll(files)
 			s.wakeKeeper()
 			select {
 			case <-tick.C:
@@ -75,9 +75,11 @@ func (s *Store) sealAll(ctx context.Context, files []*file) error {
 	return nil
 }
 
-// end closes the lane's volume if endAll has asked for that.
+// end closes the lane's volume if endAll has asked for that, unless a writer has the lane: it may be waiting for vacuum.
 func (l *largeLane) end(s *Store) {
-	l.mu.Lock()
+	if !l.mu.TryLock() {
+		return
+	}
 	defer l.mu.Unlock()
 	l.current = s.unlessEnding(l.current)
 }

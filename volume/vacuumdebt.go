@@ -38,7 +38,7 @@ func (d debt) price() float64 { return min(max(0, float64(d)/debtStep-1), 2) }
 
 const (
 	// creditMax bounds how far writers and vacuum may be ahead of each other, in dead bytes.
-	creditMax = 8 << 20
+	creditMax = 16 << 20
 	// throttleMax is the longest wait of a writer. It is well below the time after which a replica counts as silent.
 	throttleMax = 500 * time.Millisecond
 )

@@ -29,6 +29,7 @@ type vacuumState struct {
 
 	measured time.Time
 	live     int64     // bytes, including those in coded sets
+	emptied  int64     // bytes at the end of the current volume that wait for its truncation
 	written  time.Time // when clients were last seen to write
 
 	tidied    time.Time
@@ -62,7 +63,7 @@ func (c *vacuumState) measure(s *Store) {
 	if c.measured = time.Now(); c.throttle.written.Swap(false) {
 		c.written = c.measured
 	}
-	rules, all, dead := s.rules(), s.weigh(), int64(0)
+	rules, all, dead := s.rules(), s.weigh(), c.emptied
 	c.live = 0
 	for _, w := range all {
 		if c.live += w.live; w.last <= rules.oldest && !w.resting {
@@ -81,16 +82,18 @@ func (c *vacuumState) measure(s *Store) {
 // outrun reports whether clients are writing to a disk that is in debt.
 func (c *vacuumState) outrun() bool { return c.pace.debt > 0 && time.Since(c.written) < writersRecent }
 
-// stop ends a stretch of work.
+// stop ends the work on a volume.
 func (c *vacuumState) stop(s *Store) {
 	c.throttle.lift()
+	c.emptied = 0
 	c.measure(s)
 	c.pace.stop(s)
 }
 
 // rest is the pause between two steps.
 func (c *vacuumState) rest(ctx context.Context, s *Store) {
-	c.stop(s)
+	c.measure(s)
+	c.pace.stop(s)
 	c.small = s.unlessEnding(c.small)
 	c.pace.resume(ctx, s)
 }

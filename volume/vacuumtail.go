@@ -20,7 +20,7 @@ import (
 const (
 	// scratchMin and scratchShare bound the live bytes that vacuum stores twice: a part of all live bytes, or a constant.
 	scratchMin   = 16 << 20
-	scratchShare = 8
+	scratchShare = 16
 	// readersPatience is how long a truncation waits for the readers of the volume.
 	readersPatience = 200 * time.Millisecond
 )
@@ -52,7 +52,7 @@ func (v *vacuumRun) shorten(ctx context.Context) error {
 		return err
 	}
 	scratch := max(scratchMin, s.cold.live/scratchShare)
-	for twice := int64(0); ; s.cold.rest(ctx, s) {
+	for ; ; s.cold.rest(ctx, s) {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
@@ -61,11 +61,10 @@ func (v *vacuumRun) shorten(ctx context.Context) error {
 		if row.Live <= max(negligibleLive, min(scratch, room)) || f.bad.Load() != nil {
 			return v.truncate(ctx)
 		}
-		if twice >= scratch || room < vacuumBytes {
+		if s.cold.emptied >= scratch || room < vacuumBytes {
 			if err := v.truncate(ctx); err != nil {
 				return err
 			}
-			twice = 0
 		}
 		priority, room := v.room(&row)
 		switch err := v.emptyEnd(&row, priority, room); {
@@ -75,7 +74,7 @@ func (v *vacuumRun) shorten(ctx context.Context) error {
 			return errors.Join(err, v.forget())
 		}
 		now, _ := f.known()
-		twice += row.Live - now.Live
+		s.cold.emptied += row.End - now.End
 	}
 }
 
@@ -227,6 +226,7 @@ func (v *vacuumRun) truncate(ctx context.Context) error {
 	if err != nil {
 		return s.diskError(fmt.Errorf("truncate to %d: %w", row.End, err))
 	}
+	s.cold.emptied = 0
 	s.counters.reclaimed.Add(size - row.End)
 	return s.look()
 }
