@@ -23,8 +23,7 @@ const idleMost = 24 * time.Hour
 func (t *Target) runPurge(ctx context.Context) {
 	tick := time.NewTicker(purgeEvery)
 	defer tick.Stop()
-	before := map[slotClass]ais.Stamp{}
-	var under ais.MapVersion
+	under, before := ais.MapVersion(0), map[slotClass]ais.Stamp{}
 	for {
 		select {
 		case <-tick.C:
@@ -45,8 +44,7 @@ func (t *Target) runPurge(ctx context.Context) {
 			t.purge(ctx, before)
 		}
 		t.stableNow(m)
-		under = m.Version()
-		clear(before)
+		under, before = m.Version(), map[slotClass]ais.Stamp{}
 		for _, st := range t.disks.Stores() {
 			for _, h := range st.HeldSlots() {
 				k := slotClass{h.Slot, int(h.Copies)}
