@@ -195,7 +195,7 @@ func (s *survey) notes(view *control.View) []string {
 		}
 	}
 	if due > 0 {
-		note("at least %s with missing or misplaced shards: repair is in progress", plural(int(due), "coded set"))
+		note("at least %s with missing or misplaced shards: repair is in progress, or waits for space", plural(int(due), "coded set"))
 	}
 	if len(programs) > 1 {
 		note("the nodes run %d different versions of ais: new features stay off until all are upgraded", len(programs))

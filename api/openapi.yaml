@@ -1690,6 +1690,8 @@ components:
         disks: {type: integer}
         promised_nodes: {type: integer}
         promised_disks: {type: integer}
+        zones: {type: integer, description: The same for whole zones. Absent unless the targets are in several zones.}
+        promised_zones: {type: integer, description: The zone failures that the policy survives with the cluster's zones.}
         unreadable_slots: {type: integer}
         unreadable_sets: {type: integer}
         unreadable_objects: {type: integer}
