@@ -113,6 +113,9 @@ func (m *Mountpath) note() string {
 	if m.Full {
 		says = append(says, "it is full, and writes are refused for lack of space")
 	}
+	if m.Shortage != "" {
+		says = append(says, "waiting for space: "+m.Shortage)
+	}
 	if m.Missed > 0 {
 		says = append(says, fmt.Sprintf("%s not yet in sync on another disk of the node", plural(int(m.Missed), "slot")))
 	}

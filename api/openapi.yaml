@@ -2148,6 +2148,7 @@ components:
         missed: {type: integer, format: int64, description: Slots of a lost disk that are not yet in sync on another disk of the node.}
         inspection: {$ref: "#/components/schemas/Inspection"}
         full: {type: boolean, description: Writes are refused for lack of space.}
+        shortage: {type: string, description: "The work that waits for space on the disk, with the bytes that it needs."}
     Inspection:
       type: object
       description: The progress of the background verification of a mountpath. Absent if the mountpath is out of service.

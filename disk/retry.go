@@ -28,8 +28,26 @@ func RetryShortage(fsys FS, log *slog.Logger, release func()) FS {
 	return &retryFS{FS: fsys, log: log, release: release}
 }
 
+// IsFull reports whether err says that a filesystem or a quota has no space left.
+func IsFull(err error) bool {
+	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
+}
+
+// Relief is what RetryFull turns to.
+type Relief interface {
+	// MakeRoom frees space or waits for some. It reports whether the refused operation is to be repeated.
+	MakeRoom() bool
+	// Spare reports whether Pebble may preallocate so many bytes.
+	Spare(bytes int64) bool
+}
+
+// RetryFull returns fsys with operations that are repeated on a full filesystem for as long as relief makes room.
+// Syncs are not repeated, nor is Preallocate, whose caller knows whether it needs the space.
+func RetryFull(fsys FS, relief Relief) FS { return &retryFS{FS: fsys, relief: relief} }
+
 type retryFS struct {
 	FS
+	relief     Relief       // set: it repeats on a full filesystem, and not in a shortage
 	log        *slog.Logger // may be nil
 	release    func()
 	loggedUnix atomic.Int64
@@ -37,11 +55,14 @@ type retryFS struct {
 
 // again reports whether an operation that returned err is to be repeated. If so, it pauses first.
 func (r *retryFS) again(err error) bool {
-	if err == nil || !IsShortage(err) {
+	if err == nil || r.relief == nil && !IsShortage(err) {
 		return false
 	}
 	if failed, ok := errors.AsType[*fs.PathError](err); ok && failed.Op == "sync" {
 		return false
+	}
+	if r.relief != nil {
+		return IsFull(err) && r.relief.MakeRoom()
 	}
 	if last, now := r.loggedUnix.Load(), time.Now().Unix(); r.log != nil && now-last >= retryLogEvery && r.loggedUnix.CompareAndSwap(last, now) {
 		r.log.Warn("out of file descriptors or memory: disk operations are waiting", "err", err)
@@ -131,6 +152,9 @@ func (f *retryFile) Truncate(size int64) error {
 }
 
 func (f *retryFile) Preallocate(off, size int64) error {
+	if f.r.relief != nil {
+		return f.File.Preallocate(off, size)
+	}
 	return f.r.do(func() error { return f.File.Preallocate(off, size) })
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// retryVFS is RetryShortage for Pebble. It sits below the Fuse, which therefore does not blow in a shortage.
+// retryVFS is RetryShortage or RetryFull for Pebble. It sits below the Fuse, which therefore does not blow in a shortage.
 type retryVFS struct {
 	vfs.FS
 	r *retryFS
@@ -102,7 +102,17 @@ func (f *retryVFSFile) WriteAt(p []byte, off int64) (int, error) {
 }
 
 func (f *retryVFSFile) Preallocate(off, size int64) error {
-	return f.r.do(func() error { return f.File.Preallocate(off, size) })
+	if f.r.relief == nil {
+		return f.r.do(func() error { return f.File.Preallocate(off, size) })
+	}
+	// Pebble preallocates only for speed.
+	if !f.r.relief.Spare(size) {
+		return nil
+	}
+	if err := f.File.Preallocate(off, size); !IsFull(err) {
+		return err
+	}
+	return nil
 }
 
 func (f *retryVFSFile) Stat() (vfs.FileInfo, error) {

@@ -32,6 +32,9 @@ type Options struct {
 	// Space has the accounts of the process. Nil makes new ones.
 	Space *space.Accounts
 
+	// Expendable names a file in the data directory that is removed if a start finds no other space there.
+	Expendable string
+
 	// AllowSharedFilesystem takes mountpaths that share a filesystem, as on a developer's machine.
 	AllowSharedFilesystem bool
 
@@ -104,6 +107,8 @@ func Open(ctx context.Context, o Options) (_ *Set, err error) {
 		return nil, err
 	}
 	files := newWriter(&o)
+	files.stop = ctx.Done()
+	defer func() { files.stop = nil }()
 	for attempt := uint64(0); ; attempt++ {
 		d, err := plan(&o, record, found, o.NewID)
 		if err != nil {
@@ -169,6 +174,7 @@ func (op *opening) begin(ctx context.Context, files *writer, d *decision) (usele
 		}
 		p := place{d.id.Mountpaths[i].ID, identityName(m.at.dir)}
 		if !m.newborn {
+			op.salvage(ctx, m.at.dir)
 			others = append(others, p)
 			continue
 		}
@@ -198,6 +204,23 @@ func (op *opening) begin(ctx context.Context, files *writer, d *decision) (usele
 		}
 	}
 	return nil, nil
+}
+
+// salvage frees what the last process had preallocated on a full mountpath, whose lock is held.
+func (op *opening) salvage(ctx context.Context, dir string) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	failure, err := within(ctx, op.Patience, nil, func() error {
+		account := space.New(op.FS, dataDir(dir))
+		err := account.Salvage(ctx, path.Join(dataDir(dir), volumesBase))
+		if op.Expendable != "" && account.Starved() {
+			_ = op.FS.Remove(path.Join(dataDir(dir), op.Expendable)) // it may not be there
+		}
+		return err
+	})
+	if err = errors.Join(failure, err); err != nil {
+		op.Logger.Warn("cannot free preallocated space", "mountpath", dir, "err", err)
+	}
 }
 
 // openAccount sets p.Space, once the filesystem is known.

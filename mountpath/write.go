@@ -1,11 +1,14 @@
 package mountpath
 
 import (
+	"log/slog"
+	"path"
 	"slices"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/space"
 )
 
 // place is a file that an identity goes to: target.json, whose id is 0, or the identity of a member.
@@ -16,7 +19,9 @@ type place struct {
 
 // writer replaces identities, and waits no longer than the patience for any. One goroutine at a time uses it.
 type writer struct {
-	fs       disk.FS
+	files    func(dir string) disk.FS // for the files of a directory
+	log      *slog.Logger
+	stop     <-chan struct{} // ends the waits for space; may be nil
 	record   place
 	patience time.Duration
 	// hanging are writes whose end nobody has seen. Until it comes, no other one may begin there: the older could
@@ -25,7 +30,8 @@ type writer struct {
 }
 
 func newWriter(o *Options) *writer {
-	return &writer{fs: o.FS, record: place{name: o.Record}, patience: o.Patience, hanging: map[string]<-chan error{}}
+	files := func(dir string) disk.FS { return space.New(o.FS, dir).Cushion(o.FS) }
+	return &writer{files: files, log: o.Logger, record: place{name: o.Record}, patience: o.Patience, hanging: map[string]<-chan error{}}
 }
 
 // commit makes an identity durable, and gives those that did not take it. must are the members that it is about: if one
@@ -59,15 +65,29 @@ func firstOf(err error, failed map[ais.MountpathID]error) error {
 }
 
 // write writes an identity to some places at once, and gives what went wrong at each. An error of its own means that
-// nothing was written. It waits out a shortage of descriptors or memory, which must not count against a disk.
+// nothing was written, or that the start was given up. It waits out a shortage of descriptors, memory or space, which must not count against a disk.
 func (w *writer) write(id identity, to ...place) (map[ais.MountpathID]error, error) {
-	for {
+	for told := false; ; told = true {
 		failed, err := w.writeOnce(id, to)
-		if !slices.ContainsFunc(to, func(p place) bool { return disk.IsShortage(failed[p.id]) }) {
+		i := slices.IndexFunc(to, func(p place) bool { return disk.IsShortage(failed[p.id]) || disk.IsFull(failed[p.id]) && w.exists(p) })
+		if i < 0 {
 			return failed, err
 		}
-		<-time.After(shortagePause)
+		if !told {
+			w.log.Error("waiting until a mountpath identity can be written; if the disk is full, free a few MiB on it", "err", failed[to[i].id])
+		}
+		select {
+		case <-time.After(shortagePause):
+		case <-w.stop:
+			return nil, failed[to[i].id]
+		}
 	}
+}
+
+// exists reports whether a place has an identity already. A full disk without one is refused, not waited for.
+func (w *writer) exists(p place) bool {
+	_, err := w.files(path.Dir(p.name)).Stat(p.name)
+	return err == nil
 }
 
 const shortagePause = 100 * time.Millisecond
@@ -87,7 +107,7 @@ func (w *writer) writeOnce(id identity, to []place) (map[ais.MountpathID]error, 
 			continue
 		}
 		done := make(chan error, 1) // buffered: nobody may be waiting any more
-		go func() { done <- w.fs.WriteFileSync(p.name, files[i]) }()
+		go func() { done <- w.files(path.Dir(p.name)).WriteFileSync(p.name, files[i]) }()
 		waits[i] = done
 	}
 	over := make(chan struct{})

@@ -44,7 +44,7 @@ func TestAFirstStartIsCutShort(t *testing.T) {
 		{"the disks are open", func(ctx context.Context, n *node) error { return n.openDisks(ctx) }},
 		{"the record is written", func(_ context.Context, n *node) error {
 			n.record.Epoch = n.disks.Epoch()
-			return n.record.write(n.cfg.Dir)
+			return n.record.write(n.space.files(), n.cfg.Dir)
 		}},
 	}
 	for killed := range steps {
@@ -98,7 +98,7 @@ func TestAJoinListForbidsForming(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.closers = append(n.closers, n.closeLog)
-	if err := errors.Join(n.openLog(), n.identify(t.Context()), n.record.write(cfg.Dir), n.close()); err != nil {
+	if err := errors.Join(n.openLog(), n.identify(t.Context()), n.record.write(n.space.files(), cfg.Dir), n.close()); err != nil {
 		t.Fatal(err)
 	}
 	cfg.Join, cfg.Secret = []string{freePort(t)}, "a secret of some length"

@@ -52,7 +52,7 @@ func (n *node) bootstrap(ctx context.Context, stored record) (members []string, 
 			Bootstrap: n.cfg.Bootstrap, RootKey: bootstrap.RootKeyDigest(n.cfg.RootAccessKey, n.cfg.RootSecretKey)},
 		Store: func(phase discovery.Phase, cluster ais.ClusterID) error {
 			n.record.Forming, n.record.Cluster = phase == discovery.Proposing, cluster
-			return n.record.write(n.cfg.Dir)
+			return n.record.write(n.space.files(), n.cfg.Dir)
 		}})
 	if d.Action == bootstrap.Join && n.record.Forming {
 		n.record.Forming, n.record.Cluster = false, 0

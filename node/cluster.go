@@ -11,7 +11,6 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/nodenet"
 	"github.com/ais/ais/internal/nodestate"
 	"github.com/ais/ais/internal/restore"
@@ -45,7 +44,7 @@ func (n *node) startReplica(g *group) (err error) {
 	n.logOwned = true // Run closes it
 	n.state = nodestate.New(n.record.Node, n.replica, consensus.LeaseClock())
 	n.book.Map = n.state.Map
-	n.restores = restore.NewChecker(restore.Config{FS: disk.OS(), Dir: n.cfg.Dir, Network: n.network.ByID(), Reach: n.reach, Lease: n.leased, Log: n.log,
+	n.restores = restore.NewChecker(restore.Config{FS: n.space.files(), Dir: n.cfg.Dir, Network: n.network.ByID(), Reach: n.reach, Lease: n.leased, Log: n.log,
 		Index: func() ais.ControlIndex { return n.replica.View().Index() }})
 	n.guard.Store(xact.NewGuard(n.replica))
 	g.start("post", controlPhase, n.postman.Run)
@@ -211,7 +210,7 @@ func (n *node) rememberPeers(m *cmap.Map) error {
 			r.Peers = append(r.Peers, peer{Node: other.ID, Addresses: other.Addresses})
 		}
 	}
-	return r.write(n.cfg.Dir)
+	return r.write(n.space.files(), n.cfg.Dir)
 }
 
 // endOf is nil where err is but the end of ctx.

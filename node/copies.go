@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/control/raftlog"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/mountpath"
 )
 
@@ -123,9 +124,14 @@ func (k *copyKeeper) write() {
 	}
 	name := filepath.Join(k.path.Data(), copyBase)
 	file, err := k.encoder.encode(view)
+	var room space.Reservation
+	if err == nil {
+		room, err = k.path.Space.Reserve(space.Reclaim, int64(len(file)), "the copy of the control state")
+	}
 	if err == nil {
 		err = k.path.FS.WriteFileSync(name, file)
 	}
+	room.Release()
 	switch {
 	case err == nil:
 		k.written, k.told = view.Index(), false

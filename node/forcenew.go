@@ -107,7 +107,7 @@ func setStateAside(cfg Config, s Surroundings, newer ais.Generation) error {
 		return err
 	}
 	r.Generation = max(r.Generation, newer)
-	if err := r.write(cfg.Dir); err != nil {
+	if err := r.write(disk.OS(), cfg.Dir); err != nil {
 		return err
 	}
 	aside, err := raftlog.SetAside(disk.OS(), filepath.Join(cfg.Dir, "control"))

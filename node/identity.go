@@ -18,7 +18,7 @@ import (
 // openLog opens the control log. A damaged one is set aside where others can give this node the state
 // anew: it costs the node its vote, and nobody any data. A node alone has nobody to ask, and stops.
 func (n *node) openLog() (err error) {
-	n.logOptions = raftlog.Options{FS: disk.OS(), Dir: filepath.Join(n.cfg.Dir, "control"), Logger: n.log}
+	n.logOptions = raftlog.Options{FS: n.space.files(), Dir: filepath.Join(n.cfg.Dir, "control"), Logger: n.log}
 	n.raftLog, n.boot, err = raftlog.Open(n.logOptions)
 	if ais.IsKind(err, ais.Corrupt) && n.mayRejoin() {
 		aside, asideErr := raftlog.SetAside(n.logOptions.FS, n.logOptions.Dir)
@@ -70,7 +70,7 @@ func (n *node) identify(ctx context.Context) error {
 		}
 		n.record.Cluster = ais.ClusterID(id)
 		// Before the mountpaths are marked: a node that finds its id there, and no record, has lost its state.
-		return n.record.write(n.cfg.Dir)
+		return n.record.write(n.space.files(), n.cfg.Dir)
 	}
 	return nil
 }
@@ -106,7 +106,7 @@ func (n *node) identifyByState(ctx context.Context) error {
 func (n *node) mountpaths() mountpath.Options {
 	return mountpath.Options{FS: disk.OS(), Paths: n.cfg.Mountpaths, Record: filepath.Join(n.cfg.Dir, "target.json"),
 		Cluster: n.record.Cluster, Target: n.record.Node.Target(), Logger: n.log,
-		AllowSharedFilesystem: n.cfg.AllowSharedFilesystem, Lock: mountpath.LockFile}
+		AllowSharedFilesystem: n.cfg.AllowSharedFilesystem, Lock: mountpath.LockFile, Space: &n.space.accounts, Expendable: copyBase}
 }
 
 // beginEpoch makes the number of this start durable, on the mountpaths of a target or in the record.
@@ -129,7 +129,7 @@ func (n *node) beginEpoch(ctx context.Context) error {
 	}
 	id := n.record.Node.String()
 	n.health.id.Store(&id)
-	return n.record.write(n.cfg.Dir)
+	return n.record.write(n.space.files(), n.cfg.Dir)
 }
 
 // randomID draws an id that is not 0.

@@ -1,6 +1,8 @@
 package node
 
 import (
+	"path/filepath"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/mountpath"
@@ -23,10 +25,7 @@ func (c *Config) checkIndexDir() error {
 
 // openIndexDevice returns where the indexes belong, and removes those of detached mountpaths from there.
 func (n *node) openIndexDevice() volume.IndexDevice {
-	d := volume.IndexDevice{FS: disk.OS(), Dir: n.cfg.IndexDir}
-	if d.Dir == "" {
-		return d
-	}
+	d := volume.IndexDevice{FS: disk.OS(), Dir: n.cfg.IndexDir, Refuge: filepath.Join(n.cfg.Dir, "index")}
 	var members []ais.MountpathID
 	for _, p := range n.disks.Paths() {
 		members = append(members, p.ID)

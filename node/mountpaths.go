@@ -103,7 +103,8 @@ func (n *node) reportMountpaths(ctx context.Context, t *target.Target) []api.Mou
 		m := api.Mountpath{ID: p.ID.String(), Path: p.Dir, State: p.State().String(), Total: usage[i].Total, Free: usage[i].Free, Sharing: usage[i].Sharing,
 			Used: s.Stats.Live + s.Stats.Dead + s.Stats.Index, Reserved: s.Stats.Reserve,
 			Leaving: int64(s.Leaving), Waiting: int64(s.Waiting), Failed: int64(s.Failed), Missed: int64(s.Missed)}
-		m.Full = s.Err == nil && m.Total > 0 && (m.Free < m.Reserved || s.Stats.Refusing && m.Free < 2*m.Reserved+ais.ExtentMax)
+		m.Full = s.Err == nil && m.Total > 0 && (s.Stats.Free < m.Reserved || s.Stats.Refusing && s.Stats.Free < 2*m.Reserved+ais.ExtentMax)
+		m.Shortage = waitingForSpace(p.Space)
 		if s.Err != nil {
 			if m.Error = s.Err.Error(); p.State().Readable() {
 				m.State = mountpath.Lost.String() // or about to be

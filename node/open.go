@@ -27,6 +27,9 @@ func (n *node) open(g *group) (err error) {
 	if err := n.reservePorts(ctx); err != nil {
 		return err
 	}
+	if err := n.space.open(ctx, n.cfg.Dir, n.log); err != nil {
+		return err
+	}
 	if n.record, _, err = readRecord(n.cfg.Dir); err != nil {
 		return err
 	}
@@ -54,6 +57,7 @@ func (n *node) open(g *group) (err error) {
 	if err := n.beginEpoch(ctx); err != nil {
 		return err
 	}
+	g.start("ballast", controlPhase, func(ctx context.Context) error { return n.space.tend(ctx, n.log) })
 	if err := n.openCluster(g); err != nil {
 		return err
 	}
@@ -183,7 +187,7 @@ func (n *node) begin(ctx context.Context) error {
 	}
 	if n.record.Forming {
 		n.record.Forming = false
-		if err := n.record.write(n.cfg.Dir); err != nil {
+		if err := n.record.write(n.space.files(), n.cfg.Dir); err != nil {
 			return err
 		}
 	}

@@ -57,13 +57,13 @@ func readRecord(dir string) (record, bool, error) {
 }
 
 // write replaces the record.
-func (r *record) write(dir string) error {
+func (r *record) write(files disk.FS, dir string) error {
 	r.Format = recordFormat
 	b, err := json.MarshalIndent(r, "", "  ")
 	if err != nil {
 		return ais.Errorf(ais.Internal, "encode %s: %w", recordBase, err)
 	}
-	if err := disk.RetryShortage(disk.OS(), nil, nil).WriteFileSync(filepath.Join(dir, recordBase), append(b, '\n')); err != nil {
+	if err := disk.RetryShortage(files, nil, nil).WriteFileSync(filepath.Join(dir, recordBase), append(b, '\n')); err != nil {
 		return ais.Errorf(ais.Unavailable, "write %s: %w", recordBase, err)
 	}
 	return nil

@@ -167,6 +167,7 @@ type node struct {
 	began        time.Time
 	health       health
 	release      reservations
+	space        dirSpace
 
 	record        record        // who this node is
 	life          atomic.Uint32 // the epoch that began while the process ran; 0: none

@@ -21,7 +21,12 @@ type Write struct {
 	Records  []Record // applied in this order, all or none
 }
 
-// Extent brings one extent of a write whose record will follow.
+// EpochOwed as the Epoch of an Extent says that its record is stamped already, so that it may use the receiver's space
+// reserve. Receivers use the field for nothing else.
+const EpochOwed = ^ais.MapVersion(0)
+
+// Extent brings one extent of a write whose record will follow. One that is Last and has no Record is answered with
+// kind Exhausted if the receiver has no room for new writes.
 type Extent struct {
 	Slot   ais.Slot
 	Copies uint8

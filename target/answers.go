@@ -23,10 +23,6 @@ func (a *answers) note(id ais.NodeID, now time.Time) {
 	a.at[id] = now
 }
 
-// fullFor is how long a replica counts as full after it has refused a write for lack of space. That write is repeated
-// more often than this, until there is space.
-const fullFor = 2 * resendLongest
-
 // silentFor is how long ago the last answer was.
 func (a *answers) silentFor(id ais.NodeID, now time.Time) time.Duration {
 	a.mu.Lock()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/audit"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/pace"
 )
@@ -209,7 +210,7 @@ func (t *Target) reconcile(ctx context.Context, c *candidate) error {
 				continue
 			}
 			if from[k] != t.opt.Self {
-				if _, err := t.pull(ctx, from[k], c.s.slot, []replica.Item{*it}, mounts, false); err != nil {
+				if _, err := t.pull(space.Raise(ctx, space.Restore), from[k], c.s.slot, []replica.Item{*it}, mounts, false); err != nil {
 					return err
 				}
 			}

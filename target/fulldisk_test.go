@@ -1,24 +1,98 @@
 package target
 
 import (
+	"context"
+	"errors"
+	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 
-	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 )
 
-func TestOnlyADiskThatWasFullReturnsByItself(t *testing.T) {
-	for cause, returns := range map[syscall.Errno]bool{syscall.ENOSPC: true, syscall.EIO: false} {
-		runScript(t, 3, 2, func(s *script) {
-			node := s.nodes[3].target
-			id := orderOf(node, s.slot(s.key))[0].Path.ID
-			node.Fail(id, cause)
-			s.sleep(4 * diskset.FullDiskCheck)
-			if err := mountOf(node, id).Path.Err(); (err == nil) != returns {
-				t.Fatalf("after %q the state of the disk is %v", cause, err)
+// fillDisk has another program take the disk of a node, but for half of the reserve.
+func (s *script) fillDisk(id ais.NodeID) {
+	s.t.Helper()
+	mem := s.nodes[id].mem
+	u, _ := mem.Usage("/")
+	f, err := mem.OpenFile("/hog", disk.Create)
+	if err == nil {
+		err = errors.Join(f.Preallocate(0, u.Free-s.nodes[id].target.Status()[0].Stats.Reserve/2), f.Sync(), f.Close(), mem.SyncDir("/"))
+	}
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	s.sleep(townLife)
+}
+
+func TestWriteToAFullReplicaSucceedsOrHasNoEffect(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		s.fillDisk(1)
+		s.wantAcknowledged(s.startPut(2, "last")) // the home learns of it only by this write
+		for range 3 {
+			put := s.startPut(2, "refused")
+			if <-put.done; !ais.IsKind(put.err, ais.Exhausted) {
+				t.Fatalf("got %v, want kind Exhausted", put.err)
 			}
-			s.settleMap()
-			s.wantValue("old", 3)
+			s.sleep(townLife)
+			s.wantValue("last", 2)
+		}
+		s.wantAcknowledged(s.startPut(2, absent))
+		if err := s.nodes[1].mem.Remove("/hog"); err != nil {
+			t.Fatal(err)
+		}
+		s.wantAcknowledged(s.startPut(2, "new"))
+	})
+}
+
+func TestTakeoverFinishesAWriteOnAFullReplica(t *testing.T) {
+	for _, size := range []int{100, 3 * ais.InlineMax} {
+		runScript(t, 2, 2, func(s *script) {
+			dropped := s.links.drop(writeMessages, 2, 1)
+			s.start(func() (string, error) {
+				_, err := s.at(s.ctx, 2, func(ctx context.Context, t *Target) error {
+					_, err := t.Put(ctx, putRequest(s.b, s.key, content("new", size)))
+					return err
+				})
+				return "", err
+			})
+			s.intercepted(dropped)
+			s.fillDisk(1)
+			s.nodes[2].crash(disk.LoseAll)
+			s.nodes[1].crash(disk.LoseAll) // it forgets the extents
+			dropped.lift()
+			s.nodes[1].start()
+			s.revive(2)
+			s.sleep(townLife)
+			s.wantValue("new", 2)
+			s.wantAcknowledged(s.startPut(2, absent))
 		})
 	}
+}
+
+// A filesystem that allocates late reports its lack of space at the sync, which cannot be repeated.
+func TestDiskIsNotLostForLackOfSpace(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		var full atomic.Bool
+		full.Store(true)
+		node := s.nodes[2]
+		node.mem.SetHook(func(op disk.Op) error {
+			if full.Load() && op.Kind == disk.OpSync && strings.HasSuffix(op.Name, ".vol") {
+				return syscall.ENOSPC
+			}
+			return nil
+		})
+		epoch := node.target.clock.Epoch()
+		<-s.startWrite(2, s.sibling, "unknown", ais.Condition{}).done
+		s.sleep(townLife)
+		full.Store(false)
+		s.sleep(4 * townLife)
+		if err := node.target.Status()[0].Err; err != nil || node.target.clock.Epoch() != epoch {
+			t.Fatalf("got the disk's error %v in incarnation %d, want none in %d", err, node.target.clock.Epoch(), epoch)
+		}
+		s.wantValue("old", 2)
+		s.wantAcknowledged(s.startPut(2, "new"))
+	})
 }

@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync/atomic"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
@@ -41,6 +43,7 @@ type write struct {
 	again  map[member]time.Time // when a copy that failed is tried again
 	silent map[member]bool      // whose last answer was none; an error is an answer
 	wait   map[member]time.Duration
+	short  []member                 // who has answered that it is full; it may have stored the write all the same
 	round  atomic.Int64             // grows with each tenure: answers of earlier ones do not count; -1: it has ended
 	m      *cmap.Map                // that lives is of; guarded by s.mu
 	lives  map[ais.NodeID]ais.Epoch // the processes of the group: what a former one had, the next may have lost
@@ -152,11 +155,11 @@ func (t *Target) drop(o *operation) {
 // The latch of the name is the caller's meanwhile. That the client goes away ends nothing.
 //
 // taken is called once the entry names its payload for good. Before that nothing was done, and the error is of kind
-// StaleMap: another may have become the home since the entry was stamped, and nobody stamps under a map of which it is
+// Exhausted or StaleMap: another may have become the home since the entry was stamped, and nobody stamps under a map of which it is
 // not.
 func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p *volume.Pending, taken func()) error {
 	w := &write{t: t, s: o.s, tn: o.tn, flight: o.flight, keys: nameKey{o.bucket.ID, o.name}, lead: lead, pending: p}
-	if err := w.enlist(); err != nil {
+	if err := w.enlist(ctx); err != nil {
 		p.Abandon()
 		t.drop(o)
 		return err
@@ -199,8 +202,11 @@ func (w *write) wire() []replica.Record {
 	return w.records
 }
 
-// enlist has the slot know of a write that was stamped, if this target is the home still.
-func (w *write) enlist() error {
+// enlist has the slot know of a write that was stamped, if this target is the home still and the replicas have room.
+func (w *write) enlist(ctx context.Context) error {
+	if err := w.checkRoom(ctx); err != nil {
+		return err
+	}
 	w.t.lock(w.s)
 	defer w.s.mu.Unlock()
 	stamp, m := w.pending.Modified(), w.s.m
@@ -214,6 +220,24 @@ func (w *write) enlist() error {
 	w.s.writes = append(w.s.writes, w)
 	w.sameLives()
 	return nil
+}
+
+// checkRoom asks the replicas that were full lately, unless the write makes room.
+func (w *write) checkRoom(ctx context.Context) (err error) {
+	if w.t.full.Trusted() || !w.pending.Adds() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, accuseAfter)
+	defer cancel()
+	w.s.mu.Lock()
+	all := w.members()
+	w.s.mu.Unlock()
+	for _, to := range all {
+		err = cmp.Or(err, w.t.full.Check(to.node, func() error {
+			return w.t.giveExtent(ctx, w.s.slot, w.tn, to, &replica.Extent{Write: w.t.clock.Write(), Last: true})
+		}))
+	}
+	return err
 }
 
 // sameLives reports whether the members of the group are the processes that they were, and notes them. s.mu is held,
@@ -300,7 +324,7 @@ func (w *write) send() (all []member) {
 			}
 		}
 		if to.at != nil {
-			adoptAt(to.at, w.records, volume.AdoptOptions{Copies: msg.Copies}, done)
+			adoptAt(to.at, w.records, volume.AdoptOptions{Copies: msg.Copies, Overdraw: true}, done)
 			continue
 		}
 		w.t.opt.Peers.Write(to.node, &msg, done)
@@ -448,8 +472,10 @@ func (w *write) answered(ctx context.Context, a ack) error {
 	w.wait[a.from] = min(max(2*w.wait[a.from], resendFirst), resendLongest)
 	w.again[a.from] = time.Now().Add(w.wait[a.from])
 	if ais.IsKind(a.err, ais.Exhausted) {
-		w.t.full.note(a.from.node, time.Now())
-		if !w.full.Swap(true) {
+		stuck := slices.Contains(w.short, a.from)
+		if w.t.full.Refused(a.from.node, stuck); !stuck {
+			w.short = append(w.short, a.from)
+		} else if !w.full.Swap(true) {
 			return a.err
 		}
 	}
@@ -467,15 +493,19 @@ func (w *write) nextTry() (d time.Duration, ok bool) {
 	return d, ok
 }
 
-// deliver sends one write and waits for the answer.
+// deliver sends one write and waits for the answer. A full replica confirms it the second time.
 func (t *Target) deliver(ctx context.Context, to ais.NodeID, w *replica.Write) error {
 	done := make(chan error, 1)
-	t.opt.Peers.Write(to, w, func(err error) { done <- err })
-	select {
-	case err := <-done:
-		return err
-	case <-ctx.Done():
-		return ais.Errorf(ais.Unavailable, "node %s does not answer: %w", to, ctx.Err())
+	for again := false; ; again = true {
+		t.opt.Peers.Write(to, w, func(err error) { done <- err })
+		select {
+		case err := <-done:
+			if again || !ais.IsKind(err, ais.Exhausted) {
+				return err
+			}
+		case <-ctx.Done():
+			return ais.Errorf(ais.Unavailable, "node %s does not answer: %w", to, ctx.Err())
+		}
 	}
 }
 
@@ -505,7 +535,9 @@ func (t *Target) giveExtent(ctx context.Context, slot ais.Slot, tn *tenure, to m
 		}
 		return takeExtent(ctx, st, x)
 	}
-	x.Slot, x.Copies, x.Epoch = slot, uint8(tn.copies()), tn.first
+	if x.Slot, x.Copies, x.Epoch = slot, uint8(tn.copies()), tn.first; space.PriorityOf(ctx) >= space.Reclaim {
+		x.Epoch = replica.EpochOwed
+	}
 	return t.opt.Peers.Extent(ctx, to.node, x)
 }
 
@@ -524,10 +556,13 @@ func takeExtent(ctx context.Context, st *volume.Store, x *replica.Extent) error 
 			return err
 		}
 	}
-	if x.Last {
-		return st.SyncWrite(ctx, x.Write)
+	if !x.Last {
+		return nil
 	}
-	return nil
+	if err := st.SyncWrite(ctx, x.Write); err != nil || len(x.Record) > 0 {
+		return err
+	}
+	return st.Space().Refuses(space.Client, "a write")
 }
 
 // runStuck goes on with writes whose clients have been told that the outcome is open.

@@ -5,9 +5,9 @@ import (
 	"context"
 	"math"
 	"slices"
-	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
@@ -136,6 +136,7 @@ func (t *Target) spreadFrom(ctx context.Context, o *operation, tn *tenure, mount
 	if err != nil || have != nil && it.Modified.Less(have.Modified) {
 		return false, err
 	}
+	ctx = space.Raise(ctx, space.Reclaim)
 	if err := o.s.bringing(); err != nil {
 		return false, err
 	}
@@ -245,10 +246,6 @@ func (h *Held) read(ctx context.Context, v *ais.VersionID, use func([]byte)) err
 // Put stores a layer of at most ais.InlineMax bytes on all replicas. After an error the layer may still be stored, but
 // not after the next Hold of the key has succeeded.
 func (h *Held) Put(ctx context.Context, number uint64, content []byte) error {
-	// Each further write would stay unfinished and block its key, and too many of them block their slots.
-	if full := func(id ais.NodeID) bool { return h.t.full.silentFor(id, time.Now()) <= fullFor }; full(0) || slices.ContainsFunc(h.o.tn.standing().Group(), full) {
-		return ais.Errorf(ais.Exhausted, "a replica of slot %d is full", h.o.s.slot)
-	}
 	p, err := h.o.tx.PrepareVersion(layerVersion(number), content, h.t.opt.Now().UnixMilli())
 	return h.commit(ctx, p, err)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/volume"
@@ -330,8 +331,12 @@ func (l *looking) bring(ctx context.Context) (again bool, err error) {
 			continue
 		}
 		if b.from != 0 && (!sure || b.item.Size <= adoptMost && !leave || b.item.Kind != replica.ItemEntry) {
-			switch _, err := l.t.pull(ctx, b.from, l.o.s.slot, []replica.Item{b.item}, l.mounts, false); {
-			case ais.IsKind(err, ais.Exhausted) && sure && b.item.Kind == replica.ItemEntry:
+			need := space.Reclaim
+			if sure && b.item.Kind == replica.ItemEntry {
+				need = space.Client
+			}
+			switch _, err := l.t.pull(space.Raise(ctx, need), b.from, l.o.s.slot, []replica.Item{b.item}, l.mounts, false); {
+			case ais.IsKind(err, ais.Exhausted) && need == space.Client:
 				l.remote = append(l.remote, b) // it is read where it lies
 			case ais.IsKind(err, ais.Exhausted):
 				return false, ais.Errorf(ais.Unavailable, "no space to fetch %q from another replica: %w", b.item.Name, err)
@@ -402,7 +407,7 @@ func (t *Target) dropName(ctx context.Context, from ais.NodeID, slot ais.Slot, m
 		if err != nil {
 			return err
 		}
-		if err := diskset.BringWrites(ctx, st, lacking, false, t.extentsOf(ctx, from, slot)); err != nil {
+		if err := diskset.BringWrites(space.Raise(ctx, space.Reclaim), st, lacking, false, t.extentsOf(ctx, from, slot)); err != nil {
 			return err
 		}
 		if err := drop(st, records); err != nil {

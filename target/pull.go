@@ -19,7 +19,7 @@ const (
 
 // pull fetches items from another target and adopts them here, on all of the mounts: records, and first what they
 // refer to. Those that are there no more are passed over: something newer took their place, which the caller
-// gets otherwise. cold: it is a fill, which stops before clients' writes do when space runs short.
+// gets otherwise. cold: it is a fill.
 func (t *Target) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, to []*mount, cold bool) (g diskset.Gain, err error) {
 	for len(items) > 0 {
 		if err := t.pace(ctx); err != nil {

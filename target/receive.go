@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/volume"
@@ -52,7 +53,7 @@ func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 		done(first)
 	}
 	for _, m := range mounts {
-		adoptAt(m, w.Records, volume.AdoptOptions{Copies: w.Copies}, end)
+		adoptAt(m, w.Records, volume.AdoptOptions{Copies: w.Copies, Overdraw: true}, end)
 	}
 }
 
@@ -106,6 +107,9 @@ func (t *Target) Extent(ctx context.Context, _ ais.NodeID, x *replica.Extent) er
 	}
 	if x.Copies == 0 || x.Copies > ais.CopiesMax {
 		return ais.Errorf(ais.Invalid, "extent has invalid copy count %d", x.Copies)
+	}
+	if x.Epoch == replica.EpochOwed {
+		ctx = space.Raise(ctx, space.Reclaim)
 	}
 	for _, mount := range t.disks.Writers(x.Slot, int(x.Copies)) {
 		st, err := mount.Serving()

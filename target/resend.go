@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
@@ -35,7 +36,7 @@ func (t *Target) givePayload(ctx context.Context, slot ais.Slot, tn *tenure, to 
 	for _, r := range records {
 		writes, err := volume.CommitWrites(r)
 		if err == nil {
-			err = x.send(context.WithoutCancel(ctx), writes)
+			err = x.send(space.Raise(context.WithoutCancel(ctx), space.Reclaim), writes)
 		}
 		if err != nil {
 			return err

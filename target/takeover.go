@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/holding"
@@ -386,7 +387,7 @@ func (t *Target) mayBeWhole(c *candidate, id ais.NodeID) bool {
 // mend puts all that a whole copy holds above what is stable there on all copies of the group.
 func (t *Target) mend(ctx context.Context, c *candidate) error {
 	for _, class := range c.classes {
-		if err := t.mendClass(ctx, c, class); err != nil {
+		if err := t.mendClass(space.Raise(ctx, space.Reclaim), c, class); err != nil {
 			return err
 		}
 	}
@@ -540,8 +541,10 @@ func logAfter(st *volume.Store, slot ais.Slot, class int, after ais.Stamp, into 
 	return err
 }
 
-// copyAcross has another mountpath of this target take records, and first what they refer to.
+// copyAcross has another mountpath of this target take records, and first what they refer to. Requests wait for
+// that, so it may use the space reserve.
 func copyAcross(ctx context.Context, from, to *volume.Store, records []replica.Record) error {
+	ctx = space.Raise(ctx, space.Reclaim)
 	in := diskset.Intake{Cold: true}
 	in.Add(ctx, to, 0, plain(records), func(w ais.WriteID, seq uint32) ([]byte, error) { return from.ReadExtent(ctx, w, seq, true) })
 	return in.Wait(ctx)

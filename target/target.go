@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/volume"
@@ -105,8 +106,8 @@ type Target struct {
 	fills     filling
 	packs     packing
 	answers   answers
-	full      answers     // the refusals for lack of space; node 0 stands for the further local copies
-	stuck     chan *write // writes whose clients do not wait any more
+	full      space.Replicas // the refusals for lack of space; node 0 stands for the further local copies
+	stuck     chan *write    // writes whose clients do not wait any more
 	resends   resendCount
 	survey    slotSurvey
 	hurts     chan hurt

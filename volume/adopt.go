@@ -1,6 +1,8 @@
 package volume
 
 import (
+	"cmp"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
@@ -17,6 +19,9 @@ type AdoptOptions struct {
 	Cold bool // to fill a copy: through the cold lane, and at least with the priority space.Restore
 	// Priority is for records that bring data. Deletes are never refused.
 	Priority space.Priority
+	// Overdraw is for a write that its home cannot take back. If Priority has no room, the records are stored with
+	// space.Reclaim, and done still gets the refusal, so that the home sends no new ones. A repetition succeeds.
+	Overdraw bool
 	// Copies is the count of copies that the sender knows the bucket to have: the records go to the log of that count,
 	// though the bucket may not be known here yet, or no more. 0: as this store knows it.
 	Copies uint8
@@ -47,6 +52,11 @@ func (s *Store) Adopt(records [][]byte, o AdoptOptions, done func(error)) {
 		return
 	}
 	first, err := s.adoptable(records, o)
+	var refusal error
+	if o.Overdraw && ais.IsKind(err, ais.Exhausted) {
+		refusal, o.Priority = err, space.Reclaim
+		first, err = s.adoptable(records, o)
+	}
 	if err != nil || first == nil {
 		s.leave()
 		done(err)
@@ -55,7 +65,7 @@ func (s *Store) Adopt(records [][]byte, o AdoptOptions, done func(error)) {
 	first.tell = func(err error) {
 		if s.told.take(first) != nil { // else it was told when the store was abandoned
 			s.leave()
-			done(err)
+			done(cmp.Or(err, refusal))
 		}
 	}
 	s.told.add(first, done)
@@ -121,6 +131,7 @@ func (s *Store) adoptable(records [][]byte, opt AdoptOptions) (first *op, err er
 	if len(ops) == 0 {
 		return nil, nil
 	}
+	ops[0].adds = priority < space.Reclaim
 	if ops[0].room, err = s.admit(priority, size); err != nil {
 		return nil, err
 	}
@@ -181,7 +192,7 @@ func (s *Store) wanted(o *op, opt AdoptOptions) (bool, error) {
 	if len(o.writes) > 0 && !s.take(o) {
 		return false, notHere(o)
 	}
-	if (!opt.Cold || opt.New) && o.rec.Type != format.TypeUpload && len(o.writes) == 0 {
+	if (!opt.Cold || opt.New) && opt.Priority < space.Reclaim && o.rec.Type != format.TypeUpload && len(o.writes) == 0 {
 		return true, nil // most likely it is new, and if not, the committer finds out
 	}
 	rank, err := s.ranks(o)

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
@@ -57,11 +58,7 @@ func (t *Tx) prepareAmend(v *ais.VersionID, content *Content, change func(*ais.O
 	if err := o.setContent(object, content); err != nil {
 		return nil, err
 	}
-	priority := space.Reclaim // the old record dies, and lifting a hold or archiving is how room is made
-	if content != nil {
-		priority = space.Client
-	}
-	if err := t.form(o, priority); err != nil {
+	if err := t.form(o, amendPriority(&object.Attributes, o, content != nil)); err != nil {
 		return nil, err
 	}
 	if s.givenUp(t.slot, t.bucket, x.LSN) {
@@ -75,6 +72,17 @@ func (t *Tx) prepareAmend(v *ais.VersionID, content *Content, change func(*ais.O
 		p.wire = append(p.Records(), closing)
 	}
 	return p, nil
+}
+
+// amendPriority lets a change through on a full disk if it is cheap, or may be needed to delete the object. Others
+// copy an inline payload, and enough of them would leave vacuum no room.
+func amendPriority(was *ais.Attributes, o *op, refills bool) space.Priority {
+	now := &o.meta.Attributes
+	unlocks := was.LegalHold == ais.LegalHoldOn && now.LegalHold != ais.LegalHoldOn || now.Retention.UntilUnix < was.Retention.UntilUnix
+	if !refills && (unlocks || len(o.payload) <= disk.Alignment) {
+		return space.Reclaim
+	}
+	return space.Client
 }
 
 // Amend is PrepareAmend, written and shown at once.

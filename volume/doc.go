@@ -53,7 +53,7 @@
 // Open starts none but Pebble's. Run owns: the small lane and the fill lanes (appends, syncs), the committer
 // (alone changes the index and the rows of volumes), the keeper (seals, flushes, lists volumes), the reaper
 // (takes the extents of dead entries out of the index), the dropper (takes the rows of slots out that were
-// given up) and the vacuum. They end in the order in which
+// given up), the vacuum, and one that refreshes the space account and its ballast. They end in the order in which
 // they need each other. Adopt has none of its own: its records join the lanes' groups, and the committer
 // tells when they are done. Lock order stands above Store.
 //

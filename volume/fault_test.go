@@ -179,8 +179,8 @@ func runFault(t *testing.T, seed uint64, x faultCase, after int) (fired bool) {
 			_ = w.s.flushIndex()
 		}
 		if w.s.broken() != nil {
-			if x.index && !IsIndexError(w.s.Err()) {
-				t.Fatalf("%s: the store failed with %v, want an index error", what, w.s.Err())
+			if x.index && IsIndexError(w.s.Err()) == (x.err == syscall.ENOSPC) {
+				t.Fatalf("%s: the store failed with %v, want an index error unless the disk is full", what, w.s.Err())
 			}
 			break
 		}

@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -32,6 +34,7 @@ type file struct {
 	class   format.Class
 	path    string
 	handles *handleCache
+	space   *space.Account // of a volume that is written
 
 	// readers are counted so that an unlink waits for them.
 	refs atomic.Int64
@@ -274,24 +277,32 @@ func (f *file) poison(err error) {
 	}
 }
 
+// preallocStep is how far ahead of the appends space is reserved at most.
+const preallocStep = 64 << 20
+
 // reserve preallocates in steps, so that out-of-space comes here and not from a write; the caller
-// holds the lane.
-func (f *file) reserve(end, step, limit int64) error {
-	if f.mu.prealloc >= end {
+// holds the lane. size is that of a full volume. Only an urgent write may use the ballast.
+func (f *file) reserve(end, size int64, urgent bool) error {
+	from := f.mu.prealloc
+	if from >= end {
 		return nil
 	}
-	step = min(step, max(end/4, 1<<20)) // a young volume may be closed early
-	to := min(max(f.mu.prealloc+step, end), max(limit, end))
-	from := f.mu.prealloc
-	if err := f.mu.writing.Preallocate(from, to-from); err != nil {
-		// A smaller step may still fit.
-		if err := f.mu.writing.Preallocate(from, end-from); err != nil {
-			return fmt.Errorf("volume %s: preallocate to %d: %w", f.id, end, err)
+	step := f.space.Ahead(min(preallocStep, size/4, max(1<<20, end/8)))
+	to := max(min(from+step, size), end)
+	for {
+		err := f.mu.writing.Preallocate(from, to-from)
+		switch {
+		case err == nil:
+			f.mu.prealloc = to
+			return nil
+		case to > end: // a smaller step may still fit
+			to = end
+		case urgent && disk.IsFull(err) && f.space.Relieve():
+			to = max(end, from+f.space.Ahead(step)) // before another program takes it
+		default:
+			return errors.Join(fmt.Errorf("volume %s: preallocate to %d: %w", f.id, end, err), f.space.Refresh())
 		}
-		to = end
 	}
-	f.mu.prealloc = to
-	return nil
 }
 
 // writeBack starts writing what was appended to the disk, so that the sync behind it has little left to

@@ -29,16 +29,20 @@ func (quiet) Fatalf(string, ...any) {}
 
 // openIndex opens the index at dir, which is made if it is not there.
 func (s *Store) openIndex(dir string) (*pebble.DB, *disk.Fuse, error) {
-	fuse := disk.NewFuse(disk.PebbleFS(s.place.fs), func(err error) { s.indexBlew(err) })
+	files := s.place.fs
+	if !s.place.separate { // from a full device the index moves to the mountpath
+		files = s.space.Guard(files, "the index", s.opt.Logger, s.stopping.Done())
+	}
+	fuse := disk.NewFuse(disk.PebbleFS(files), func(err error) { s.indexBlew(err) })
 	cache, memtable := s.opt.indexMemory()
 	defer cache.Unref()
 	s.rows = newCachedIndex(s.opt.rowCache(), s.opt.rowFilterBytes())
 	// MaxOpenFiles cannot go below 64 tables.
 	tables := s.opt.indexFiles()
-	files := pebble.NewFileCache(min(1+tables/64, runtime.GOMAXPROCS(0)), tables)
-	defer files.Unref()
+	open := pebble.NewFileCache(min(1+tables/64, runtime.GOMAXPROCS(0)), tables)
+	defer open.Unref()
 	o := &pebble.Options{
-		FileCache:                   files,
+		FileCache:                   open,
 		Cache:                       cache,
 		DisableWAL:                  true, // the volumes are the log
 		MemTableSize:                uint64(memtable),
@@ -57,6 +61,9 @@ func (s *Store) openIndex(dir string) (*pebble.DB, *disk.Fuse, error) {
 		l.Compression = func() *sstable.CompressionProfile { return sstable.SnappyCompression }
 	}
 	fuse.Protect(o)
+	if !s.place.separate {
+		o.FS = compactionFS{o.FS, s.space, &s.compactions}
+	}
 	db, err := pebble.Open(dir, o)
 	if e := fuse.Check(err); e != nil {
 		if err == nil {
@@ -65,17 +72,18 @@ func (s *Store) openIndex(dir string) (*pebble.DB, *disk.Fuse, error) {
 		err = e
 	}
 	if err != nil {
-		return nil, fuse, fmt.Errorf("index %s: open: %w", dir, errors.Join(errIndex, err))
+		return nil, fuse, s.indexError(fmt.Errorf("index %s: open: %w", dir, err))
 	}
 	return db, fuse, nil
 }
 
 func (s *Store) indexDir() string { return s.place.index() }
 
-// indexError gives an error of the index its mark; nil stays nil.
+// indexError gives an error of the index its mark; nil stays nil. A full mountpath is kind Exhausted instead: the index
+// on it is as it was flushed last, and a rebuild would only need more space.
 func (s *Store) indexError(err error) error {
-	if err == nil {
-		return nil
+	if err == nil || disk.IsFull(err) && !s.place.separate {
+		return s.diskError(err)
 	}
 	return fmt.Errorf("mountpath %s: %w", s.opt.Mountpath, errors.Join(errIndex, err))
 }
@@ -91,8 +99,11 @@ func (s *Store) brokenIndex(err error) error {
 
 // indexBlew is called by the fuse, from any goroutine.
 func (s *Store) indexBlew(err error) {
-	s.event(Event{Kind: EventIndexBroken, Err: err})
-	s.fail(s.indexError(err))
+	marked := s.indexError(err)
+	if IsIndexError(marked) {
+		s.event(Event{Kind: EventIndexBroken, Err: err})
+	}
+	s.fail(marked)
 }
 
 // IsIndexError reports whether a store failed because of its index, so that a reopen with Rebuild

@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -35,11 +36,13 @@ type IndexDevice struct {
 	Dir string
 	// Stay, if Dir is "", leaves an index on the separate device that it is on.
 	Stay bool
+	// Refuge, if Dir is "", takes its place for a mountpath that has no space at all. It is created then, and needs FS.
+	Refuge string
 }
 
 // RemoveOthers removes the indexes of a target's former mountpaths.
 func (d IndexDevice) RemoveOthers(target ais.TargetID, keep []ais.MountpathID) error {
-	dir := path.Join(d.Dir, target.String())
+	dir := path.Join(cmp.Or(d.Dir, d.Refuge), target.String())
 	names, err := d.FS.List(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

@@ -35,6 +35,7 @@ type op struct {
 	uses    bool      // writes are noted in Store.writes
 	taken   []taken   // of a list of places: the records that it names
 	held    bool      // it repoints what is here, and brings nothing
+	adds    bool      // its priority is below space.Reclaim
 
 	room space.Reservation // until it is appended
 	file *file
@@ -281,9 +282,6 @@ func (f *file) endOfAppends() int64 {
 	return f.mu.written
 }
 
-// preallocStep is how far ahead of the appends space is reserved, at most a quarter of the volume.
-const preallocStep = 64 << 20
-
 // appendOps writes the records of ops, and their companions, one behind the other. The caller is the
 // only writer of the volume.
 func (f *file) appendOps(ops []*op, iov *[][]byte, size int64) error {
@@ -294,8 +292,9 @@ func (f *file) appendOps(ops []*op, iov *[][]byte, size int64) error {
 	}
 	v := (*iov)[:0]
 	start := f.mu.written
-	off := start
+	off, urgent := start, false
 	for _, o := range ops {
+		urgent = urgent || !o.adds
 		for x := o; x != nil; x = x.also {
 			n := footprint(x.rec.Type, f.class, x.rec.Size())
 			x.file, x.at = f, span{off, off + n}
@@ -317,7 +316,7 @@ func (f *file) appendOps(ops []*op, iov *[][]byte, size int64) error {
 		}
 	}
 	*iov = v
-	if err := f.reserve(off, min(preallocStep, size/4), size); err != nil {
+	if err := f.reserve(off, size, urgent); err != nil {
 		return errors.Join(errNoRoom, err)
 	}
 	if err := writeOverlapped(f.mu.writing, v, start); err != nil {
@@ -364,7 +363,7 @@ func (s *Store) createFile(class format.Class, direct bool) (*file, error) {
 		f.tombsSince = s.counters.unshadowed.Load()
 	}
 	f.row = volRow{State: StateOpen, Class: class, End: format.HeaderSize, IndexedTo: format.HeaderSize, LastUnix: s.opt.Now()}
-	f.grouped = !direct
+	f.grouped, f.space = !direct, s.space
 	f.mu.writing = w
 	f.mu.prealloc = format.HeaderSize
 	head := disk.AlignedBuffer(format.HeaderSize)
@@ -388,7 +387,7 @@ func (s *Store) createFile(class format.Class, direct bool) (*file, error) {
 // another disk takes its place soon.
 func (s *Store) diskError(err error) error {
 	switch {
-	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
+	case disk.IsFull(err):
 		return ais.Errorf(ais.Exhausted, "mountpath %s is full: %w", s.opt.Mountpath, err)
 	case errors.As(err, new(syscall.Errno)):
 		return ais.Errorf(ais.Unavailable, "I/O error on mountpath %s: %w", s.opt.Mountpath, err)
@@ -562,7 +561,7 @@ func (s *Store) appendExtent(l *largeLane, buf []byte, r *format.Record) (*file,
 		return nil, span{}, fmt.Errorf("volume %s accepts no more writes", f.id)
 	}
 	off := f.mu.written
-	if err := f.reserve(off+n, min(preallocStep, s.volumeSize()/4), s.volumeSize()); err != nil {
+	if err := f.reserve(off+n, s.volumeSize(), l.class == format.ClassCold && l != &s.fillLarge); err != nil {
 		f.mu.Unlock()
 		return nil, span{}, s.diskError(err)
 	}

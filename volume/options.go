@@ -80,7 +80,7 @@ type Options struct {
 	Target    ais.TargetID
 	Mountpath ais.MountpathID
 	Clock     *Clock
-	// Space is the account of the disk. Nil makes one for this store alone.
+	// Space is the account of the disk. The store keeps its ballast. Nil makes one without ballast for this store alone.
 	Space *space.Account
 	// Slot gives the slot of a name; it must be the function under which the store was filled.
 	Slot func(ais.BucketID, string) ais.Slot

@@ -42,6 +42,9 @@ func (o *op) wireForm() []byte {
 	return append(b, o.table...)
 }
 
+// Adds reports whether the records need more space for good, unlike a delete or a change of metadata.
+func (p *Pending) Adds() bool { return p.o.adds }
+
 // Modified is the highest stamp of the records.
 func (p *Pending) Modified() ais.Stamp {
 	var m ais.Stamp

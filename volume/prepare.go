@@ -39,7 +39,9 @@ func (t *Tx) form(o *op, p space.Priority) (err error) {
 	if len(o.rec.Meta) > ais.MetadataMax {
 		return ais.Errorf(ais.Invalid, "metadata of %d bytes: at most %d", len(o.rec.Meta), ais.MetadataMax)
 	}
-	if o.room, err = s.admit(max(p, t.least), o.rec.Size()); err != nil {
+	p = max(p, t.least)
+	o.adds = p < space.Reclaim
+	if o.room, err = s.admit(p, o.rec.Size()); err != nil {
 		return err
 	}
 	if !s.take(o) {

@@ -1,6 +1,9 @@
 package volume
 
 import (
+	"context"
+	"time"
+
 	"github.com/ais/ais/internal/storage/space"
 )
 
@@ -33,6 +36,32 @@ func (s *Store) look() error {
 		s.indexBytes.Store(int64(s.db.Metrics().DiskSpaceUsage()))
 	}
 	return s.diskError(s.space.Refresh())
+}
+
+// tend is look, and keeps the ballast.
+func (s *Store) tend() error {
+	if s.opt.Space == nil {
+		return s.look()
+	}
+	return s.diskError(s.space.Tend(s.indexBytes.Load()))
+}
+
+// runBallast tends the account. It is not the keeper's work, because the keeper may be waiting for space.
+func (s *Store) runBallast(ctx context.Context) {
+	tick := time.NewTicker(keeperTick)
+	defer tick.Stop()
+	for failed := false; ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		err := s.tend()
+		if err != nil && !failed {
+			s.opt.Logger.Warn("cannot set space aside", "mountpath", s.opt.Mountpath, "err", err)
+		}
+		failed = err != nil
+	}
 }
 
 // reserve is the bytes that clients leave free.

@@ -71,7 +71,11 @@ type Store struct {
 	pins    *pins
 	space   *space.Account
 
-	indexBytes atomic.Int64 // at the last look
+	compactions compactions
+	indexBytes  atomic.Int64 // at the last look
+	// stopping ends the index's waits for space.
+	stopping      context.Context
+	beginStopping context.CancelFunc
 
 	listDue atomic.Bool // a volume was made that no list names yet
 	small   smallLane
@@ -121,6 +125,10 @@ type counters struct {
 // Open opens the store at opt.Dir, replays what the index lacks, and rebuilds the index if it is gone
 // or broken. It starts no goroutine of its own (the index has some) and serves nothing: Run does.
 func Open(ctx context.Context, opt Options) (*Store, error) {
+	if opt.needsRefuge() {
+		opt.Logger.Warn("the mountpath is full: its index is kept elsewhere until a start finds space", "mountpath", opt.Mountpath, "dir", opt.Index.Refuge)
+		opt.Index.Dir = opt.Index.Refuge
+	}
 	s, err := openStore(ctx, opt)
 	if opt.Index.Dir == "" || !IsIndexError(err) || ctx.Err() != nil {
 		return s, err
@@ -166,6 +174,9 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 	if s.space = opt.Space; s.space == nil {
 		s.space = space.New(s.opt.FS, opt.Dir)
 	}
+	s.opt.FS = s.space.Cushion(s.opt.FS)
+	s.stopping, s.beginStopping = context.WithCancel(context.WithoutCancel(ctx))
+	defer context.AfterFunc(ctx, s.beginStopping)()
 	s.space.SetReserve(s.reserveOf)
 	s.failure.ch = make(chan struct{})
 	s.small.class, s.small.queue = format.ClassSmall, make(chan *op, laneQueue)
@@ -222,6 +233,7 @@ func (s *Store) Run(ctx context.Context) error {
 	var jobs, fill, lane, committer sync.WaitGroup
 	jobs.Go(func() { s.runKeeper(ctx) })
 	jobs.Go(func() { s.runReaper(ctx) })
+	jobs.Go(func() { s.runBallast(ctx) })
 	jobs.Go(func() { s.runVacuum(ctx) })
 	jobs.Go(func() { s.runDropper(ctx) })
 	jobs.Go(func() { s.runTagBacklog(ctx) })
@@ -236,6 +248,7 @@ func (s *Store) Run(ctx context.Context) error {
 	case <-s.failure.ch:
 		cancel()
 	}
+	s.beginStopping()
 	jobs.Wait()
 	stopFill()
 	fill.Wait()
@@ -266,6 +279,7 @@ func (s *Store) Run(ctx context.Context) error {
 
 // Close releases a store that was opened and never run.
 func (s *Store) Close() error {
+	s.beginStopping()
 	err := s.saveStable()
 	if e := s.flushIndex(); err == nil {
 		err = e
@@ -298,6 +312,7 @@ func (s *Store) saveStable() error {
 
 // closeAll closes every file and the index.
 func (s *Store) closeAll() {
+	s.beginStopping()
 	if s.db != nil {
 		if err := s.db.Close(); err != nil {
 			s.opt.Logger.Warn("cannot close the index", "mountpath", s.opt.Mountpath, "err", err)

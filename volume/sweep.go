@@ -106,11 +106,16 @@ func (w Sweep) compactIndex(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		defer held.Release()
+		held.Release() // the compaction reserves as it writes
 	}
-	err = s.db.Compact(ctx, []byte{0}, []byte{0xff}, false)
+	fitting, cancel := s.compactions.whileFitting(ctx)
+	defer cancel(nil)
+	err = s.db.Compact(fitting, []byte{0}, []byte{0xff}, false)
 	if ctx.Err() != nil {
 		return ais.Errorf(ais.Canceled, "compaction of the index: %w", context.Cause(ctx))
+	}
+	if err != nil && fitting.Err() != nil {
+		return context.Cause(fitting)
 	}
 	return s.readError(s.indexError(s.fuse.Check(err)))
 }

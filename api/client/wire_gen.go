@@ -187,6 +187,8 @@ type Mountpath struct {
 	Used     int64 `json:"used"`
 	Reserved int64 `json:"reserved,omitempty"` // what writes of clients leave free
 	Full     bool  `json:"full,omitempty"`     // writes are refused for lack of space
+	// Shortage names the work that waits for space on the disk, with the bytes that it needs.
+	Shortage string `json:"shortage,omitempty"`
 	// Leaving is how many slots lie there and are to lie elsewhere. Of these, Waiting lack something that other nodes may
 	// have, and move later; Failed could not be moved.
 	Leaving int64 `json:"leaving,omitempty"`

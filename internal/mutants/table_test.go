@@ -1,8 +1,10 @@
 package mutants
 
+import "slices"
+
 // table is the rules that are taken out, one at a time.
 func table() []mutation {
-	return append(append(holdingTable(), shardsTable()...), []mutation{
+	return append(slices.Concat(holdingTable(), shardsTable(), spaceTable()), []mutation{
 		// Acknowledgement and visibility.
 		{"an acknowledged write is on every replica", "target", "TestAckWaitsForEveryReplica",
 			"target/group.go", edits{"return !w.held[m]": "return false"}},
@@ -305,7 +307,7 @@ func table() []mutation {
 		{"feed: a repair of the home gets a new position", "target", "TestFeedReportsARepairOfTheHome",
 			"target/divergent.go", edits{"if t.hasFeed(it.Bucket) {": "if false {"}},
 		{"feed: a repair never stores the old position", "target", "TestFeedReportsARepairThatACrashInterrupts",
-			"target/feedrestamp.go", edits{"err := diskset.BringPayload(ctx, lead, plain(records), false, t.extentsOf(ctx, from, s.slot));": "_, err := t.pull(ctx, from, s.slot, []replica.Item{*it}, mounts, false);"}},
+			"target/feedrestamp.go", edits{"err := diskset.BringPayload(space.Raise(ctx, space.Restore), lead, plain(records), false, t.extentsOf(ctx, from, s.slot));": "_, err := t.pull(ctx, from, s.slot, []replica.Item{*it}, mounts, false);"}},
 		{"feed: a witness that becomes the home restamps its uncommitted records", "target", "TestFeedReportsARecordThatOnlyAWitnessHad",
 			"target/fill.go", edits{" || t.needsNewStamps(lead, slot, class) {": " {"}},
 		{"feed: a page waits while marks are written", "target", "TestFeedWaitsForATakeoverAtTheEndOfABackfill",

@@ -22,22 +22,18 @@ const (
 
 const (
 	refreshBytes = 16 << 20 // written between two questions to the filesystem, at most 1/256 of it
-	systemBytes  = 64 << 20 // see systemShare
 	waitPause    = time.Second
 )
 
-// systemShare is the part of a filesystem that is set aside for System. Reclaim may borrow half of it.
-func systemShare(total int64) int64 { return min(total/64, systemBytes) }
-
 // floor returns the bytes that a priority below System leaves free.
-func floor(p Priority, total, reserve int64) int64 {
+func floor(p Priority, reserve, ballast int64) int64 {
 	switch p {
 	case Client:
 		return reserve
 	case Restore:
 		return reserve / 4 * 3
 	}
-	return min(systemShare(total), reserve) / 2
+	return min(ballast/4, reserve/2)
 }
 
 // filesystem is what the accounts of one filesystem share.
@@ -75,6 +71,7 @@ type Account struct {
 	// As of the last Refresh. base is the free bytes plus shared.spent, so that one load gives a consistent pair.
 	total, reserve, base, spentThen atomic.Int64
 
+	ballast  ballast
 	refusals refusals
 }
 
@@ -98,7 +95,7 @@ func (a *Account) Refresh() error {
 	if rule := a.rule.Load(); rule != nil {
 		a.reserve.Store((*rule)(u.Total))
 	}
-	a.base.Store(u.Free + spent)
+	a.base.Store(u.Free + a.ballastBytes() + spent)
 	a.spentThen.Store(spent)
 	return nil
 }
@@ -106,7 +103,7 @@ func (a *Account) Refresh() error {
 // Total is the size of the filesystem in bytes; 0 before the first Refresh or Reserve.
 func (a *Account) Total() int64 { return a.total.Load() }
 
-// Free is the bytes that are not written, including those of reservations.
+// Free is the bytes that are not written, including those of reservations and of the ballast.
 func (a *Account) Free() int64 { return max(0, a.base.Load()-a.shared.spent.Load()) }
 
 // Reserved is the bytes that clients leave free.
@@ -117,7 +114,7 @@ func (a *Account) Room(p Priority) int64 { return a.room(p, a.shared.held.Load()
 
 func (a *Account) room(p Priority, held int64) int64 {
 	if p != System {
-		held += floor(p, a.Total(), a.Reserved())
+		held += floor(p, a.Reserved(), a.ballastWanted())
 	}
 	return max(0, a.Free()-held)
 }
@@ -138,6 +135,8 @@ func (a *Account) Reserve(p Priority, bytes int64, who string) (Reservation, err
 			return Reservation{}, a.refuse(p, bytes, who)
 		}
 	}
+	for p == Reclaim && a.Free()-a.shared.held.Load() < a.ballastBytes() && a.Relieve() {
+	}
 	a.refusals.granted(p, bytes, who)
 	return Reservation{a.shared, bytes}, nil
 }
@@ -152,6 +151,13 @@ func (a *Account) hold(p Priority, bytes int64) bool {
 			return true
 		}
 	}
+}
+
+// Refuses returns the error of Reserve if a priority has no room at all.
+func (a *Account) Refuses(p Priority, who string) error {
+	r, err := a.Reserve(p, 1, who)
+	r.Release()
+	return err
 }
 
 // Wait is Reserve, repeated until the bytes fit. If ctx ends first, it returns the last refusal.

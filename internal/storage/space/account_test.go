@@ -42,7 +42,7 @@ func occupy(t *testing.T, m *disk.Mem, name string, bytes int64) {
 
 func TestEachPriorityLeavesRoomForTheNext(t *testing.T) {
 	a := newAccount(t, new(Accounts), newDisk())
-	for p, room := range []int64{Client: 56 * mib, Restore: 2 * mib, Reclaim: 5*mib + mib/2} {
+	for p, room := range []int64{Client: 56 * mib, Restore: 2 * mib, Reclaim: 6*mib - mib/4} {
 		_, err := a.Reserve(Priority(p), room+1, "a test")
 		if s, ok := errors.AsType[*Shortage](err); !ok || !ais.IsKind(err, ais.Exhausted) || s.Who != "a test" || s.Need != room+1 || s.Room != room || s.Disk != "/" {
 			t.Fatalf("priority %d: got %v, want a shortage with %d bytes of room", p, err, room)

@@ -3,12 +3,15 @@
 //
 // A Priority says how much a writer must leave to more important ones. R is the reserve (Account.SetReserve):
 //
-//	free ─────────────────────► R ─────────► 3/4 R ─────────► at most 32 MiB ─────────► 0
+//	free ─────────────────────► R ─────────► 3/4 R ─────────► 1/4 of ballast ─────────► 0
 //	     Client                   Restore          Reclaim                     System
 //
 // The filesystem is the truth. An account asks it after every few MiB that were written, and before each refusal.
-// In between it subtracts what was reserved, so it writes nothing and has nothing to recover. Accounts of one
+// In between it subtracts what was reserved, so it has nothing to recover. Accounts of one
 // filesystem (Accounts) share their reservations.
 //
-// The package starts no goroutine, and its locks are leaves.
+// Other programs do not ask. Against them an account keeps a ballast of preallocated files, which counts as free space
+// and is given up when a write above Restore needs it (Guard, Relieve).
+//
+// The package starts no goroutine. Its locks are leaves, but that of the ballast is held during I/O.
 package space

@@ -54,7 +54,7 @@ func (a *Account) Shortages() (all []Shortage) {
 
 // refusals remembers who is short of space.
 type refusals struct {
-	least [System]atomic.Int64 // the smallest need in the list by priority, or 0, so that most grants skip the lock
+	least [System + 1]atomic.Int64 // the smallest need in the list by priority, or 0, so that most grants skip the lock
 	mu    sync.Mutex
 	list  []Shortage
 }
@@ -78,7 +78,7 @@ func (r *refusals) change(edit func([]Shortage) []Shortage) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.list = edit(slices.DeleteFunc(r.list, func(x Shortage) bool { return time.Since(x.at) > shortageKept }))
-	var least [System]int64
+	var least [System + 1]int64
 	for _, x := range r.list {
 		if least[x.Priority] == 0 || x.Need < least[x.Priority] {
 			least[x.Priority] = x.Need

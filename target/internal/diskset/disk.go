@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
@@ -59,9 +60,9 @@ func (s *Set) open(ctx context.Context, d *Disk, rebuild bool) (*volume.Store, e
 		events(e)
 	}
 	st, err := volume.Open(ctx, o)
-	for o.Shards != nil && ais.IsKind(err, ais.Unavailable) && ctx.Err() == nil {
-		// What it has to replay is in shards of nodes that may be starting too.
-		s.opt.Logger.Warn("mountpath is waiting for shards of coded sets", "mountpath", d.Path.Dir, "err", err)
+	// What it has to replay may be in shards of nodes that are starting too.
+	for (disk.IsFull(err) || o.Shards != nil && ais.IsKind(err, ais.Unavailable)) && ctx.Err() == nil && d.Path.Err() == nil {
+		s.opt.Logger.Warn("mountpath is waiting for space or for shards of coded sets", "mountpath", d.Path.Dir, "err", err)
 		pace.Sleep(ctx, retryAfter)
 		st, err = volume.Open(ctx, o)
 	}
@@ -95,7 +96,8 @@ func (s *Set) launch(d *Disk) {
 	}()
 }
 
-// runStore opens a store again with a rebuilt index if that breaks, and disables the mountpath if the disk fails.
+// runStore opens a store again with a rebuilt index if that breaks, and as it is if it ran out of space.
+// It disables the mountpath if the disk fails.
 func (s *Set) runStore(ctx context.Context, d *Disk, st *volume.Store) {
 	for {
 		err := st.Run(ctx)
@@ -107,9 +109,17 @@ func (s *Set) runStore(ctx context.Context, d *Disk, st *volume.Store) {
 			}
 			return
 		}
+		back := "mountpath is back in service"
 		if volume.IsIndexError(err) {
+			back += " with a rebuilt index"
 			s.opt.Logger.Warn("the index is corrupt and will be rebuilt", "mountpath", d.Path.Dir, "err", err)
 			st, err = s.open(ctx, d, true)
+		} else if disk.IsFull(err) {
+			pace.Sleep(ctx, retryAfter)
+			st, err = s.open(ctx, d, false)
+		}
+		if err != nil && ctx.Err() != nil {
+			return
 		}
 		if err != nil {
 			s.disable(d, err)
@@ -120,7 +130,7 @@ func (s *Set) runStore(ctx context.Context, d *Disk, st *volume.Store) {
 			continue
 		}
 		s.interrupt(s.state(), d) // a write that was under way may be on some replicas only
-		s.opt.Logger.Info("mountpath is back in service with a rebuilt index", "mountpath", d.Path.Dir)
+		s.opt.Logger.Info(back, "mountpath", d.Path.Dir)
 		s.untidy.Store(true)
 		s.changed()
 	}

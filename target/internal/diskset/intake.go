@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume"
 )
 
@@ -45,7 +46,7 @@ func (in *Intake) Add(ctx context.Context, to *volume.Store, copies uint8, recor
 			return false
 		}
 		in.open.Add(1)
-		to.Adopt(records, volume.AdoptOptions{Cold: in.Cold, Copies: copies, New: in.New}, func(err error) {
+		to.Adopt(records, volume.AdoptOptions{Cold: in.Cold, Copies: copies, New: in.New, Priority: space.PriorityOf(ctx)}, func(err error) {
 			in.Fail(err)
 			in.open.Done()
 		})

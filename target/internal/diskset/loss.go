@@ -3,10 +3,7 @@ package diskset
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
-	"syscall"
-	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/mountpath"
@@ -168,34 +165,4 @@ func (s *Set) takeBack(ctx context.Context, lost []*Disk) {
 			s.opt.Logger.Info("lost mountpath is back in service", "mountpath", d.Path.Dir)
 		}
 	}
-}
-
-// A store keeps space in reserve, but another program can still fill its filesystem. If the index cannot be written
-// then, the mountpath is lost. Its data is intact, so it is enabled again as soon as there is space.
-const (
-	FullDiskCheck   = 5 * time.Second
-	fullDiskBackOff = 10 * time.Minute // the longest wait between attempts; each failed one changes the cluster map
-	fullDiskRoom    = 64 << 20         // free bytes below which no attempt is made
-)
-
-func (s *Set) runFullDisks(ctx context.Context) {
-	for wait := FullDiskCheck; ctx.Err() == nil; {
-		pace.Sleep(ctx, wait)
-		s.arranging.Lock()
-		due := slices.DeleteFunc(s.away(), func(d *Disk) bool { return !d.hasRoomAgain() })
-		s.takeBack(ctx, due)
-		s.arranging.Unlock()
-		if wait = min(2*wait, fullDiskBackOff); len(due) == 0 {
-			wait = FullDiskCheck
-		}
-	}
-}
-
-// hasRoomAgain reports whether a mountpath was lost for lack of space, and has some now.
-func (d *Disk) hasRoomAgain() bool {
-	if err := d.Path.Err(); !errors.Is(err, syscall.ENOSPC) && !errors.Is(err, syscall.EDQUOT) {
-		return false
-	}
-	usage, err := d.Path.FS.Usage(d.Path.Dir)
-	return err == nil && usage.Free >= fullDiskRoom
 }

@@ -160,7 +160,7 @@ func (s *Set) complain(ctx context.Context, err error) {
 // Run does the background work until ctx ends. It follows Start.
 func (s *Set) Run(ctx context.Context) {
 	var loops sync.WaitGroup
-	for _, run := range []func(context.Context){s.runLosses, s.runFullDisks, s.resilver.run} {
+	for _, run := range []func(context.Context){s.runLosses, s.resilver.run} {
 		loops.Go(func() { run(ctx) })
 	}
 	loops.Wait()

@@ -1,0 +1,25 @@
+package mutants
+
+// spaceTable has the rules that keep a full disk in service.
+func spaceTable() []mutation {
+	rule := func(name, pkg, test, file, old, changed string) mutation {
+		return mutation{"space: " + name, pkg, test, file, edits{old: changed}}
+	}
+	const account = "internal/storage/space"
+	return []mutation{
+		rule("a reservation counts until it is written", account, "TestConcurrentWritersDoNotOverbook",
+			account+"/account.go", "CompareAndSwap(held, held+bytes)", "CompareAndSwap(held, held)"),
+		rule("a full disk is no corrupt index", "volume", "TestIndexWaitsForSpace",
+			"volume/index.go", "err == nil || disk.IsFull(err) && !s.place.separate", "err == nil"),
+		rule("new data does not use the ballast", "volume", "TestNewDataLeavesTheBallastAlone",
+			"volume/lane.go", "urgent = urgent || !o.adds", "urgent = true"),
+		rule("a full replica stores a stamped write", "target", "TestWriteToAFullReplicaSucceedsOrHasNoEffect",
+			"target/receive.go", "Overdraw: true", "Overdraw: false"),
+		rule("a home asks a full replica before it writes", "target", "TestWriteToAFullReplicaSucceedsOrHasNoEffect",
+			"target/group.go", "w.t.full.Trusted() || !w.pending.Adds()", "true"),
+		rule("the payload of a stamped write may use the reserve", "target", "TestTakeoverFinishesAWriteOnAFullReplica",
+			"target/receive.go", "x.Epoch == replica.EpochOwed", "false"),
+		rule("a store that ran out of space is opened again", "target", "TestDiskIsNotLostForLackOfSpace",
+			"target/internal/diskset/disk.go", "} else if disk.IsFull(err) {", "} else if false {"),
+	}
+}

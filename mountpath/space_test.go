@@ -1,0 +1,51 @@
+package mountpath
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ais/ais/disk"
+)
+
+func TestFullMountpathIsNotLostAtTheStart(t *testing.T) {
+	for _, source := range []string{"ballast", "a volume", "the operator"} {
+		synctest.Test(t, func(t *testing.T) {
+			check := func(err error) {
+				t.Helper()
+				if err != nil {
+					t.Fatalf("with room from %s: %v", source, err)
+				}
+			}
+			mem := disk.NewMem(disk.Options{Capacity: 16 << 20})
+			preallocate := func(name string, bytes int64) {
+				f, err := mem.OpenFile(name, disk.Create)
+				check(err)
+				check(errors.Join(f.Preallocate(0, bytes), f.Close()))
+			}
+			o := Options{FS: mem, Paths: []string{"/a"}, Record: "/target.json", Cluster: 1, Logger: slog.New(slog.DiscardHandler)}
+			s, err := Open(t.Context(), o)
+			check(err)
+			switch source {
+			case "ballast":
+				check(s.Paths()[0].Space.Tend(0))
+			case "a volume":
+				check(mem.MkdirAll("/a/.ais/volumes"))
+				preallocate("/a/.ais/volumes/1.vol", 1<<20)
+			default:
+				time.AfterFunc(time.Minute, func() { _ = mem.Remove("/hog") })
+			}
+			check(s.Close())
+			u, _ := mem.Usage("/")
+			preallocate("/hog", u.Free)
+			soon, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+			defer cancel()
+			s, err = Open(soon, o)
+			check(err)
+			check(errors.Join(s.Paths()[0].Err(), s.Close()))
+		})
+	}
+}

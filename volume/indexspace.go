@@ -1,0 +1,107 @@
+package volume
+
+import (
+	"context"
+	"errors"
+	"path"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/ais/ais/internal/storage/space"
+)
+
+const (
+	compactionCategory vfs.DiskWriteCategory = "pebble-compaction"
+
+	compactionRetry = 10 * time.Second       // after one that did not fit
+	compactionPause = 200 * time.Millisecond // Pebble repeats a cancelled compaction at once
+)
+
+// compactionFS makes the compactions of an index reserve their output. One that does not fit is cancelled, which frees
+// what it has written. If it waited like a flush, it would keep the space that deletes need.
+type compactionFS struct {
+	vfs.FS
+	account *space.Account
+	*compactions
+}
+
+// compactions is what a store knows of the refused compactions of its index.
+type compactions struct {
+	retryAt atomic.Int64 // Unix nanoseconds
+	cancel  atomic.Pointer[context.CancelCauseFunc]
+}
+
+// whileFitting returns a context that the next refusal ends, because Pebble repeats a requested compaction without end.
+func (c *compactions) whileFitting(ctx context.Context) (context.Context, context.CancelCauseFunc) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	c.cancel.Store(&cancel)
+	return ctx, cancel
+}
+
+func (c compactionFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	if category != compactionCategory {
+		return c.FS.Create(name, category)
+	}
+	if time.Now().UnixNano() < c.retryAt.Load() {
+		<-time.After(compactionPause)
+		return nil, pebble.ErrCancelledCompaction
+	}
+	f, err := c.FS.Create(name, category)
+	if err != nil {
+		return nil, err
+	}
+	return &compactionFile{f, c}, nil
+}
+
+type compactionFile struct {
+	vfs.File
+	fs compactionFS
+}
+
+func (f *compactionFile) Write(p []byte) (int, error) {
+	room, err := f.fs.account.Reserve(space.Reclaim, int64(len(p)), "compaction of the index")
+	if err != nil {
+		f.fs.retryAt.Store(time.Now().Add(compactionRetry).UnixNano())
+		if cancel := f.fs.cancel.Load(); cancel != nil {
+			(*cancel)(err)
+		}
+		return 0, errors.Join(pebble.ErrCancelledCompaction, err)
+	}
+	defer room.Release()
+	return f.File.Write(p)
+}
+
+// refugeSlack is the bytes that must be left where an index moves, beyond room for its rebuild.
+const refugeSlack = 4 << 20
+
+// needsRefuge reports whether the index belongs in IndexDevice.Refuge, and creates that. Moving it there is the last way
+// to get space for deletes on a disk without ballast. It moves back when it fits.
+func (o *Options) needsRefuge() bool {
+	if o.Index.Dir != "" || o.Index.Refuge == "" || o.Space == nil {
+		return false
+	}
+	own, starved := indexPlace{fs: o.FS, dir: o.Dir}, o.Space.Starved()
+	if _, linked, _ := readLink(own); strings.HasPrefix(linked, o.Index.Refuge+"/") {
+		return o.Space.Free() < indexPlace{fs: o.Index.FS, dir: linked}.roomNeeded()
+	}
+	if !starved {
+		return false
+	}
+	there, err := o.Index.FS.Usage(path.Dir(o.Index.Refuge))
+	return err == nil && there.Free >= own.roomNeeded() && makeDir(o.Index.FS, o.Index.Refuge) == nil
+}
+
+// roomNeeded is the free bytes that another place needs for the index. Files that cannot be read do not count.
+func (p indexPlace) roomNeeded() int64 {
+	need := int64(refugeSlack)
+	names, _ := p.fs.List(p.index())
+	for _, name := range names {
+		size, _ := p.fs.Stat(path.Join(p.index(), name))
+		need += 2 * size
+	}
+	return need
+}

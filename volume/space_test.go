@@ -1,0 +1,246 @@
+package volume
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/space"
+	"github.com/ais/ais/volume/format"
+)
+
+// fullBench is a store on a small disk that another program fills.
+type fullBench struct {
+	*bench
+	mem  *disk.Mem
+	hogs []string
+}
+
+func newFullBench(t *testing.T) *fullBench {
+	mem := disk.NewMem(disk.Options{Capacity: 64 << 20})
+	return &fullBench{bench: newBench(t, mem), mem: mem}
+}
+
+func (b *fullBench) begin(ballast bool) {
+	b.t.Helper()
+	b.startWith(func(o *Options) {
+		if ballast {
+			o.Space = space.New(b.mem, o.Dir)
+		}
+		o.Events = func(e Event) {
+			if e.Kind == EventIndexBroken || e.Kind == EventRebuilt || e.Kind == EventPoisoned {
+				b.t.Errorf("a full disk caused the event %s: %v", e.Kind, e.Err)
+			}
+		}
+	})
+}
+
+// hog takes all but so many of the free bytes.
+func (b *fullBench) hog(leave int64) {
+	b.t.Helper()
+	for {
+		u, err := b.mem.Usage("/")
+		if err == nil && u.Free <= leave {
+			return
+		}
+		name := fmt.Sprint("/hog", len(b.hogs))
+		f, err := b.mem.OpenFile(name, disk.Create)
+		if err == nil {
+			b.hogs = append(b.hogs, name)
+			err = errors.Join(f.Preallocate(0, u.Free-leave), f.Close())
+		}
+		if err != nil && !disk.IsFull(err) {
+			b.t.Fatal(err)
+		}
+	}
+}
+
+func (b *fullBench) unhog() {
+	for _, name := range b.hogs {
+		if err := b.mem.Remove(name); err != nil {
+			b.t.Fatal(err)
+		}
+	}
+	b.hogs = nil
+}
+
+func (b *fullBench) awaitShortage(t *testing.T, who string) {
+	t.Helper()
+	settled(t, who+" is short of space", func() bool {
+		return slices.ContainsFunc(b.s.Space().Shortages(), func(s space.Shortage) bool { return s.Who == who })
+	})
+}
+
+func TestStoreRecoversFromAnotherProgramsFilling(t *testing.T) {
+	const objects, size = 60, 300_000
+	b := newFullBench(t)
+	b.begin(true)
+	for i := range objects {
+		b.put(fmt.Sprint(i), noise(uint64(i), size))
+	}
+	for life := range 3 {
+		b.end()
+		b.hog(0)
+		b.begin(true)
+		b.hog(0)
+		if _, err := putObject(b.s, testBucket, "new", noise(1, 100), false); !ais.IsKind(err, ais.Exhausted) {
+			t.Fatalf("put: got %v, want kind Exhausted", err)
+		}
+		b.want(fmt.Sprint(life), noise(uint64(life), size))
+		b.delete(fmt.Sprint(life))
+	}
+	for i := 3; i < objects-1; i++ {
+		b.delete(fmt.Sprint(i))
+	}
+	settled(t, "vacuum has made room, and the ballast is complete", func() bool {
+		pieces, _ := b.mem.List("/mp/.ais/ballast")
+		return len(pieces) == 16 && b.s.Space().Room(space.Client) > 2*size
+	})
+	b.put("new", noise(1, size))
+	b.want(fmt.Sprint(objects-1), noise(objects-1, size))
+	b.exact()
+	b.end()
+}
+
+func TestNewDataLeavesTheBallastAlone(t *testing.T) {
+	b := newFullBench(t)
+	b.begin(true)
+	defer b.end()
+	f, err := b.s.createFile(format.ClassSmall, false) // apart from the lane, whose groups may hold system records
+	if err != nil {
+		t.Fatal(err)
+	}
+	tx, err := b.s.Begin(t.Context(), testBucket, "late")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer tx.End()
+	p, err := tx.Prepare(Entry{Payload: noise(2, 400_000)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer p.Abandon()
+	b.hog(0) // after the write was admitted
+	if err := f.appendOps([]*op{p.o}, new([][]byte), b.s.volumeSize()); !errors.Is(err, errNoRoom) {
+		t.Errorf("got %v, want %v", err, errNoRoom)
+	}
+}
+
+func TestIndexWaitsForSpace(t *testing.T) {
+	b := newFullBench(t)
+	b.begin(false)
+	b.put("kept", noise(1, 100))
+	b.hog(0)
+	flushed := make(chan error)
+	go func() { flushed <- b.s.flushIndex() }()
+	b.awaitShortage(t, "the index")
+	b.want("kept", noise(1, 100))
+	b.unhog()
+	if err := <-flushed; err != nil {
+		t.Fatal(err)
+	}
+	b.put("unflushed", noise(2, 100))
+	b.hog(0)
+	if err := b.stop(); IsIndexError(err) || !disk.IsFull(err) {
+		t.Fatalf("stop on a full disk: got %v, want a lack of space", err)
+	}
+	b.unhog()
+	b.begin(false)
+	b.want("unflushed", noise(2, 100))
+	b.exact()
+	b.end()
+}
+
+func TestIndexCompactionThatDoesNotFitIsCancelled(t *testing.T) {
+	b := newFullBench(t)
+	b.begin(false)
+	all, err := b.s.Space().Reserve(space.System, 64<<20, "the test")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer all.Release()
+	for i := range 12 { // overlapping tables
+		tx, err := b.s.Begin(t.Context(), testBucket, "key")
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = tx.Delete(ais.NullVersion, true, int64(i))
+		if tx.End(); errors.Join(err, b.s.flushIndex()) != nil {
+			t.Fatal(err, b.s.Err())
+		}
+	}
+	b.awaitShortage(t, "compaction of the index")
+	b.wantNone("key")
+	b.end()
+}
+
+func TestChangesThatAFullDiskTakes(t *testing.T) {
+	b := newFullBench(t)
+	b.begin(true)
+	defer b.end()
+	b.put("key", noise(1, 50_000))
+	change := func(do func(*Tx) error) error {
+		tx, err := b.s.Begin(t.Context(), testBucket, "key")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer tx.End()
+		return do(tx)
+	}
+	hold := func(state ais.LegalHold) error {
+		return change(func(tx *Tx) error {
+			_, err := tx.Amend(nil, func(o *ais.Object) (ais.Attributes, error) {
+				a := o.Attributes
+				a.LegalHold = state
+				return a, nil
+			})
+			return err
+		})
+	}
+	if err := hold(ais.LegalHoldOn); err != nil {
+		t.Fatal(err)
+	}
+	b.hog(1 << 20)
+	if err := errors.Join(b.s.look(), hold(ais.LegalHoldOff)); err != nil {
+		t.Errorf("lifting a hold: %v", err)
+	}
+	if err := hold(ais.LegalHoldOn); !ais.IsKind(err, ais.Exhausted) {
+		t.Errorf("setting a hold, which copies the payload: got %v, want kind Exhausted", err)
+	}
+	if err := change(func(tx *Tx) error { _, err := tx.Put(Entry{Versioned: true, Marker: true}); return err }); err != nil {
+		t.Errorf("a delete marker: %v", err)
+	}
+}
+
+func TestIndexLeavesAFullDiskWithoutBallast(t *testing.T) {
+	b, other := newFullBench(t), disk.NewMem(disk.Options{})
+	begin := func(separate bool) {
+		t.Helper()
+		b.startWith(func(o *Options) {
+			o.Space, o.Index = space.New(b.mem, o.Dir), IndexDevice{FS: other, Refuge: "/index"}
+		})
+		if got := b.s.Stats().IndexSeparate; got != separate {
+			t.Fatalf("the index is separate: got %v, want %v", got, separate)
+		}
+	}
+	b.begin(false)
+	for i := range 1000 {
+		b.put(fmt.Sprintf("%x", noise(uint64(i), 32)), []byte("value"))
+	}
+	b.put("kept", noise(1, 100))
+	b.put("deleted", noise(2, 100))
+	b.end()
+	b.hog(0)
+	begin(true)
+	b.delete("deleted")
+	b.end()
+	b.unhog()
+	begin(false)
+	b.want("kept", noise(1, 100))
+	b.wantNone("deleted")
+	b.exact()
+	b.end()
+}
