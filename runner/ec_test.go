@@ -78,3 +78,23 @@ func TestWorkerPreferenceAndBandwidth(t *testing.T) {
 		}
 	})
 }
+
+func TestEncodingWaitsForSpaceAndTakesSmallerSets(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSite(t, 3, 0)
+		s.disks.locked(func() { s.disks.room = 1 })
+		id := s.encode(2)
+		pause(t.Context(), time.Minute)
+		if x, _ := s.state.View().Xaction(id); x.State != control.XactionRunning || xact.CheckpointOf(x).Tries > 0 || s.disks.left() != 6 {
+			t.Errorf("without room: %d sets are left; job %+v", s.disks.left(), x)
+		}
+		s.disks.locked(func() {
+			if s.disks.room = 3 << 20; s.disks.runs[0] == s.disks.runs[len(s.disks.runs)-1] {
+				t.Error("the homes do not look again at the volumes of a refused set")
+			}
+		})
+		if x := s.ended(id); x.State != control.XactionCompleted || s.disks.left() != 0 {
+			t.Errorf("with room for small sets: %d sets are left; job %+v", s.disks.left(), x)
+		}
+	})
+}

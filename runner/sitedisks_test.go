@@ -26,6 +26,9 @@ type disks struct {
 	inspected []job.InspectRequest
 	uncoded   map[ais.NodeID]int        // sets that each home has left
 	encoders  map[ais.NodeID]ais.NodeID // by home: the node that encoded its last set
+	room      int64                     // if not 0, a larger set is refused
+	runs      []string                  // of the plans
+	refused   []ais.SetID
 	sets      uint64
 	busy      int // vacuums and encodings under way
 	mostBusy  int
@@ -121,18 +124,27 @@ func (d nodeDisks) Inspect(ctx context.Context, r job.InspectRequest, p job.Insp
 
 func (d nodeDisks) Packable(ais.BucketID, time.Duration) (int, int64) { return 0, 0 }
 
-func (d nodeDisks) Pack(context.Context, job.PackRequest) (plan job.PackPlan, err error) {
+func (d nodeDisks) Pack(_ context.Context, r job.PackRequest) (plan job.PackPlan, err error) {
 	d.locked(func() {
 		if d.uncoded[d.id] > 0 {
 			plan = job.PackPlan{Size: shardSize, Records: 1, Bytes: shardSize}
+		}
+		if plan.Size > 0 && d.room != 0 {
+			plan.Size, plan.Bytes, d.runs = r.Size, r.Size, append(d.runs, r.Run)
 		}
 	})
 	return plan, nil
 }
 
-func (d nodeDisks) CommitPack(context.Context, ais.SetID) error {
-	d.locked(func() { d.uncoded[d.id]-- })
-	return nil
+func (d nodeDisks) CommitPack(_ context.Context, set ais.SetID) (err error) {
+	d.locked(func() {
+		if slices.Contains(d.refused, set) {
+			err = ais.Errorf(ais.Unavailable, "the set has no shards")
+		} else {
+			d.uncoded[d.id]--
+		}
+	})
+	return err
 }
 
 // nodeSets implements job.Sets for one node.
@@ -147,7 +159,15 @@ func (s nodeSets) NewSet(data, parity int) (set ais.SetID) {
 	return set
 }
 
-func (s nodeSets) Encode(ctx context.Context, _ ais.SetID, home ais.NodeID, size int64, progress func(int64)) error {
+func (s nodeSets) Encode(ctx context.Context, set ais.SetID, home ais.NodeID, size int64, progress func(int64)) (err error) {
+	s.locked(func() {
+		if s.room != 0 && size > s.room {
+			s.refused, err = append(s.refused, set), ais.Errorf(ais.Exhausted, "no space for a shard")
+		}
+	})
+	if err != nil {
+		return err
+	}
 	if err := s.work(ctx); err != nil {
 		return err
 	}

@@ -18,6 +18,7 @@ type order struct {
 	Cold   bool         `json:"cold"`
 	Below  int          `json:"below,omitempty"`
 	Round  string       `json:"round,omitempty"`
+	Size   int64        `json:"size,omitempty"` // if not 0, a bound below ec.set_size
 }
 
 var (
@@ -32,6 +33,9 @@ func Routes(env *job.Env) []rpc.Route {
 			c := env.Config()
 			request := job.PackRequest{Run: fmt.Sprintf("%s/%d/%s", o.Pass.Job, o.Pass.Token, o.Round), Below: o.Below, Bucket: o.Bucket, Set: o.Set,
 				Size: c.Get(control.ECSetSize).Size(), Idle: c.Get(control.ECIdle).Duration(), All: !o.Cold}
+			if o.Size > 0 {
+				request.Size = min(request.Size, o.Size)
+			}
 			err = env.Under(ctx, o.Pass, func(ctx context.Context) (err error) {
 				plan, err = env.Recoder.Pack(ctx, request)
 				return err

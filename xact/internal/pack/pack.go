@@ -3,6 +3,8 @@ package pack
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -16,6 +18,13 @@ import (
 // staleAgain is the pause after a home has answered that it is not ready under the current map.
 const staleAgain = 200 * time.Millisecond
 
+const (
+	// setLeast is the size down to which a set is halved while its shards do not fit.
+	setLeast = 1 << 20
+	// SpacePatience is how long a job waits for space before its run fails. That frees its worker slot for jobs that make room.
+	SpacePatience = 5 * time.Minute
+)
+
 // Pass is one pass over all homes.
 type Pass struct {
 	Bucket   ais.BucketID
@@ -24,6 +33,8 @@ type Pass struct {
 	Round    string // distinguishes the passes of one job
 	Optional bool   // end without an error if too few targets are alive
 	At       string // the job's checkpoint; the pass appends the last finished set to it
+
+	size int64 // if not 0, a bound on the records of one set
 }
 
 // Run has every home encode its part of the bucket, set by set. A home that fails does not stop the others.
@@ -46,52 +57,67 @@ func (p Pass) Run(ctx context.Context, env *job.Env, t *job.Task) error {
 	}
 }
 
+// home encodes a home's objects. A set that does not fit is planned again at half the size. If the smallest does not fit
+// either, it waits for vacuum to remove the replicas that earlier sets have replaced.
 func (p Pass) home(ctx context.Context, env *job.Env, t *job.Task, turns *turns, home ais.NodeID) error {
-	for more := true; more; {
-		encoder := encoderFor(env.State.View(), env.Self, home)
+	round := p.Round
+	for refusals, since := 0, time.Now(); ; {
+		encoder, planned := encoderFor(env.State.View(), env.Self, home), int64(0)
 		err := turns.take(ctx, encoder, func() (err error) {
-			more, err = p.set(ctx, env, t, home, encoder)
+			planned, err = p.set(ctx, env, t, home, encoder)
 			return err
 		})
-		if ais.IsKind(err, ais.StaleMap) {
-			more, err = true, job.Sleep(ctx, staleAgain)
+		switch {
+		case err == nil && planned == 0:
+			return nil
+		case err == nil:
+			p.size, since = min(2*p.size, math.MaxInt64/4), time.Now()
+		case ais.IsKind(err, ais.StaleMap):
+			err = job.Sleep(ctx, staleAgain)
+		case ais.IsKind(err, ais.Exhausted) && time.Since(since) < SpacePatience:
+			refusals++
+			p.Round = fmt.Sprintf("%s/%d", round, refusals) // the home counts the volumes of the refused set as done
+			if size := max(planned/2, setLeast); p.size == 0 || size < p.size {
+				p.size, err = size, nil
+			} else {
+				err = t.Wait(ctx, err)
+			}
 		}
 		if err != nil {
 			return err
 		}
 	}
-	return nil
 }
 
-// set makes one coded set of a home's objects, and reports whether there were any.
-func (p Pass) set(ctx context.Context, env *job.Env, t *job.Task, home, encoder ais.NodeID) (found bool, err error) {
+// set makes one coded set of a home's objects, and returns the bytes that were planned for it; 0 if there were none.
+func (p Pass) set(ctx context.Context, env *job.Env, t *job.Task, home, encoder ais.NodeID) (planned int64, err error) {
 	view := env.State.View()
 	if Away(view.Map(), home) {
-		return false, nil // the new homes of its slots encode them
+		return 0, nil // the new homes of its slots encode them
 	}
 	b, err := env.Bucket(p.Bucket)
 	if err != nil {
-		return false, err
+		return 0, err
 	}
 	policy := view.Policy(b)
 	if policy.Data == 0 {
-		return false, NotCoded(b, policy)
+		return 0, NotCoded(b, policy)
 	}
 	set := env.Sets.NewSet(policy.Data, policy.Parity)
 	if Away(view.Map(), view.Map().Holders(set)...) {
 		if p.Optional {
-			return false, nil
+			return 0, nil
 		}
-		return false, ais.Errorf(ais.Unavailable, "too few targets are alive for coded sets of %d+%d: objects stay in copies until one returns", policy.Data, policy.Parity)
+		return 0, ais.Errorf(ais.Unavailable, "too few targets are alive for coded sets of %d+%d: objects stay in copies until one returns", policy.Data, policy.Parity)
 	}
 	err = CheckRoom(view.Map(), set, func(id ais.NodeID) ([]ais.MountpathID, error) { return env.Disks(ctx, id) })
 	if err != nil {
-		return false, err
+		return 0, err
 	}
-	o := order{Pass: t.Pass(), Set: set, Bucket: b.ID, Cold: p.Cold, Below: p.Below, Round: p.Round}
+	o := order{Pass: t.Pass(), Set: set, Bucket: b.ID, Cold: p.Cold, Below: p.Below, Round: p.Round, Size: p.size}
 	plan, err := planSet.Call(ctx, env.Peers, home, o)
 	if err != nil || plan.Size == 0 {
-		return false, err
+		return 0, err
 	}
 	counted := int64(0)
 	err = encodeOn(ctx, env, t, encoder, home, set, plan.Size, func(bytes int64) {
@@ -99,15 +125,16 @@ func (p Pass) set(ctx context.Context, env *job.Env, t *job.Task, home, encoder 
 		counted += bytes
 		t.Done(0, bytes)
 	})
-	if err == nil {
-		_, err = commitSet.Call(ctx, env.Peers, home, o)
+	if err == nil || ais.IsKind(err, ais.Exhausted) { // a commit without shards drops the plan, which keeps volumes from vacuum
+		_, failed := commitSet.Call(ctx, env.Peers, home, o)
+		err = cmp.Or(err, failed)
 	}
 	if err != nil {
-		return false, err
+		return plan.Bytes, err
 	}
 	t.Done(int64(plan.Records), plan.Bytes-counted)
 	t.Reached(p.At + " " + set.String())
-	return true, nil
+	return plan.Bytes, nil
 }
 
 // NotCoded is the error for a bucket whose policy has no erasure coding.
