@@ -137,8 +137,8 @@ func (s *Sets) mark(sets []ais.SetID, leaving bool) {
 // markShard does the same for one. s.mu is held.
 func (s *Sets) markShard(v ais.VolumeID, leaving bool) {
 	if leaving {
-		s.leaving[v] = struct{}{}
-	} else {
+		s.leaving[v]++
+	} else if s.leaving[v]--; s.leaving[v] <= 0 {
 		delete(s.leaving, v)
 	}
 }

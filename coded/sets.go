@@ -68,7 +68,7 @@ type Sets struct {
 	hurt     map[ais.SetID]struct{}           // to be mended; at most hurtMost
 	lacking  map[ais.SetID]int                // sets that have lost shards, for Rebuild, and how many more they may lose
 	released map[ais.SetID]struct{}           // that stores here need no more, of which others are to hear; at most hurtMost
-	leaving  map[ais.VolumeID]struct{}        // shards here that may be removed in a moment
+	leaving  map[ais.VolumeID]int             // shards here that may be removed in a moment, and by how many callers
 	locating map[ais.SetID]chan struct{}      // closed when known is new
 	placing  map[ais.VolumeID]ais.MountpathID // of shards that are being written here
 }
@@ -90,7 +90,7 @@ func New(o Options) *Sets {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	s := &Sets{opt: o, log: o.Logger, tending: make(chan struct{}, 1), work: make(chan struct{}, 1), codes: map[[2]int]reedsolomon.Encoder{},
-		known: map[ais.SetID]*whereabouts{}, hurt: map[ais.SetID]struct{}{}, lacking: map[ais.SetID]int{}, released: map[ais.SetID]struct{}{}, leaving: map[ais.VolumeID]struct{}{}, locating: map[ais.SetID]chan struct{}{}, placing: map[ais.VolumeID]ais.MountpathID{}}
+		known: map[ais.SetID]*whereabouts{}, hurt: map[ais.SetID]struct{}{}, lacking: map[ais.SetID]int{}, released: map[ais.SetID]struct{}{}, leaving: map[ais.VolumeID]int{}, locating: map[ais.SetID]chan struct{}{}, placing: map[ais.VolumeID]ais.MountpathID{}}
 	s.shelves.Store(&[]Shelf{})
 	s.due.Store(-1)
 	return s

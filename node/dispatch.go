@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/internal/dispatch"
 	"github.com/ais/ais/internal/gate"
 	"github.com/ais/ais/runner"
+	"github.com/ais/ais/volume"
 	"github.com/ais/ais/xact/convert"
 )
 
@@ -30,6 +31,7 @@ func (n *node) openDispatch() {
 		CaughtUp: func(ctx context.Context, m *cmap.Map) bool { return n.redundancy.CaughtUp(ctx, m) },
 		Remote:   n.remotes.Client, ImportStore: n.local, ImportRules: n.importRules(),
 		Chunks: deviceChunks{n.block.Chunks, n.emptiness},
+		Shards: func(ctx context.Context) volume.Shards { return packed{ctx, n.coded, n.reclaim} }, Plans: &n.merges,
 		Memory: n.shares(), Log: n.log})
 }
 

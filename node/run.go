@@ -29,6 +29,7 @@ import (
 	"github.com/ais/ais/internal/block"
 	"github.com/ais/ais/internal/catchup"
 	"github.com/ais/ais/internal/coded/reclaim"
+	"github.com/ais/ais/internal/coded/recode"
 	"github.com/ais/ais/internal/discovery"
 	"github.com/ais/ais/internal/dispatch"
 	"github.com/ais/ais/internal/emptiness"
@@ -197,6 +198,7 @@ type node struct {
 	courier   *courier.Courier // to the other targets
 	coded     *coded.Sets
 	reclaim   *reclaim.Rules
+	merges    recode.Plans
 	shelves   shelves
 	tended    atomic.Pointer[cmap.Map] // of which coded has heard; one that has settled is another
 

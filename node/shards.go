@@ -26,7 +26,8 @@ func (n *node) openCoded() {
 		Lease: n.leased, Bandwidth: func() int64 { return n.configured().Get(control.RebalanceBandwidth).Size() }, Logger: n.log,
 		Compress: func() bool { return n.dispatch.Filling().Compress }}
 	n.reclaim = &reclaim.Rules{View: n.replica.View, Lease: n.leased,
-		Stores: func() (reclaim.Stores, error) { return n.holds() },
+		Stores:  func() (reclaim.Stores, error) { return n.holds() },
+		Merging: func(set ais.SetID) bool { return n.merges.Find(set) != nil },
 		Reports: func(ctx context.Context, m *cmap.Map) map[ais.NodeID]*api.NodeReport {
 			return askTargets(ctx, m, peers{n}.Node)
 		},
@@ -49,6 +50,9 @@ type codedHome struct {
 
 // ReadPlanned implements coded.Home.
 func (n codedHome) ReadPlanned(set ais.SetID, shard int, p []byte, off int64) error {
+	if m := n.merges.Find(set); m != nil {
+		return m.ReadAt(shard, p, off)
+	}
 	t, err := n.holds()
 	if err != nil {
 		return err

@@ -3,6 +3,7 @@ package target
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -42,7 +43,8 @@ const (
 	walksMost   = 8        // likewise
 	packedBatch = 2048     // references in one message
 
-	vacuumPatience = time.Minute // for vacuums that are under way when all is to be packed
+	vacuumPatience = time.Minute      // for vacuums that are under way when all is to be packed
+	openPatience   = 15 * time.Second // for a volume with a write that its replicas have not taken, perhaps for lack of space
 	vacuumLook     = 100 * time.Millisecond
 )
 
@@ -119,12 +121,9 @@ func (t *Target) DropPack(set ais.SetID) {
 	p := &t.packs
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for i, x := range p.plans {
-		if x.Set() == set {
-			x.Close()
-			p.plans = append(p.plans[:i:i], p.plans[i+1:]...)
-			return
-		}
+	if i := slices.IndexFunc(p.plans, func(x *volume.Plan) bool { return x.Set() == set }); i >= 0 {
+		p.plans[i].Close()
+		p.plans = slices.Delete(p.plans, i, i+1)
 	}
 }
 
@@ -230,11 +229,10 @@ func (t *Target) planNext(ctx context.Context, w *walk, r *PackRequest, m *cmap.
 		}
 		missed.askAll(ctx)
 		t.packs.passed(w, mount.Path.ID, looked)
-		if plan != nil && !r.All && plan.Bytes() < int64(data)*packLeast {
-			plan.Close()
-			plan = nil
-		}
 		if plan == nil {
+			continue
+		} else if !r.All && plan.Bytes() < int64(data)*packLeast {
+			plan.Close()
 			continue
 		}
 		t.packs.add(plan)
@@ -252,7 +250,9 @@ func (t *Target) vacuuming() bool {
 func (t *Target) extendWalk(ctx context.Context, w *walk, r *PackRequest, moved bool) (more bool, err error) {
 	for mount, st := range t.disks.Serving() {
 		if r.All {
-			if err := st.SealOpen(ctx, moved); err != nil {
+			sealing, cancel := context.WithTimeout(ctx, openPatience)
+			err := st.SealOpen(sealing, moved)
+			if cancel(); err != nil && (ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded)) {
 				return false, err
 			}
 		}
@@ -442,21 +442,25 @@ func (t *Target) Packed(ctx context.Context, _ ais.NodeID, q *replica.Packed) (*
 			}
 		}
 	}
-	var first error
-	var all sync.WaitGroup
-	var mu sync.Mutex // guards first
+	done := make(chan error, len(to))
 	for st, refs := range to {
-		all.Go(func() {
-			if err := cmp.Or(st.Take(ctx, refs, volume.TakeOptions{Held: true}), st.Flush()); err != nil {
-				mu.Lock()
-				defer mu.Unlock()
-				first = err
-			}
-		})
+		go func() { done <- cmp.Or(st.Take(ctx, refs, volume.TakeOptions{Held: true}), st.Flush()) }()
 	}
-	all.Wait()
+	var first error
+	for range to {
+		first = cmp.Or(first, <-done)
+	}
 	if first != nil {
 		return nil, first
 	}
 	return &replica.Repointed{}, nil
+}
+
+// Stores returns the stores that are in service.
+func (t *Target) Stores() map[ais.MountpathID]*volume.Store {
+	all := map[ais.MountpathID]*volume.Store{}
+	for m, st := range t.disks.Serving() {
+		all[m.Path.ID] = st
+	}
+	return all
 }

@@ -29,7 +29,8 @@ func (t *Target) Rewrite(ctx context.Context, b *ais.Bucket, slots *ais.SlotSet)
 	if h == nil {
 		return &Rewritten{}, ais.Errorf(ais.Precondition, "the policy of bucket %q has not changed", b.Name)
 	}
-	r := rewriting{t: t, bucket: b, era: h.Last(), until: time.Now().Add(rewriteTurn)}
+	policy, _ := ais.ParsePolicy(b.Policy) // the empty policy has no erasure coding
+	r := rewriting{t: t, bucket: b, era: h.Last(), until: time.Now().Add(rewriteTurn), coded: policy.Data > 0}
 	_ = sideBySide(ctx, rewriteWorkers, slices.Collect(slots.All()), func(ctx context.Context, slot ais.Slot) error {
 		done, err := r.slot(ctx, t.slots.at(slot))
 		r.mu.Lock()
@@ -50,6 +51,7 @@ type rewriting struct {
 	bucket *ais.Bucket
 	era    ais.CopyEra
 	until  time.Time
+	coded  bool // the new copies are erasure-coded afterwards, which frees more than they take
 
 	mu     sync.Mutex
 	result Rewritten
@@ -103,6 +105,11 @@ func (r *rewriting) item(ctx context.Context, it *volume.Item) error {
 	o, err := t.operate(r.bucket, it.Name)
 	if err != nil {
 		return err
+	}
+	if r.era.Copies > int(it.Copies) && !r.coded {
+		if err := volume.MayGrow(o.lead, it.Size); err != nil {
+			return err
+		}
 	}
 	if err := r.sendExtents(ctx, o, it); err != nil {
 		t.healed(ctx, o, err) // for the next attempt
@@ -165,16 +172,5 @@ func (r *rewriting) sendExtents(ctx context.Context, o *operation, it *volume.It
 // Unpack copies the records of one data shard that does not match the bucket's policy back into local volumes. It
 // returns their size, and false if there is no such shard.
 func (t *Target) Unpack(ctx context.Context, bucket ais.BucketID, policy ais.Policy) (bytes int64, found bool, err error) {
-	for _, st := range t.disks.Stores() {
-		for _, ref := range st.ShardRefs() {
-			set, _ := ref.Volume.Shard()
-			if data, parity, _ := set.Shape(); ref.Bucket == bucket && (data != policy.Data || parity != policy.Parity) {
-				if err := st.Vacuum(ctx, ref.Volume, func(int64) {}); err != nil {
-					return 0, true, err
-				}
-				return ref.Live, true, nil
-			}
-		}
-	}
-	return 0, false, nil
+	return volume.UnpackNext(ctx, t.disks.Stores(), bucket, policy)
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // placeClaims are the places in data shards that calls of Take are about to list. A place that is listed twice counts
-// as dead once, and vacuum would then copy freshly encoded objects out of their set. The zero value is ready for use.
+// as dead once, and a fresh set would then seem to have garbage. The zero value is ready for use.
 type placeClaims struct {
 	mu    sync.Mutex
 	until map[place]chan struct{} // closed when the claim ends

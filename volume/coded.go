@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -268,15 +269,22 @@ func (s *Store) readPlaces(y *format.System, lsn ais.LSN, fn func(w *window, x *
 }
 
 // unpack empties a data shard as far as it is held here: what is live is copied to volumes of the store's own, list by
-// list. Then the store does not refer to it any more.
+// list. Then the store does not refer to it any more. It does not begin unless all of that fits.
 func (s *Store) unpack(ctx context.Context, f *file) error {
 	if s.deferred.hasShard(f.id) {
 		return ais.Errorf(ais.Unavailable, "shard %s has not been readable since recovery", f.id)
 	}
 	s.placing.Lock() // from now on nothing more of it is listed
-	f.leaving.Store(true)
+	room, err := s.reserveCopies(f)
+	if err == nil {
+		f.leaving.Store(true)
+	}
 	s.placing.Unlock()
-	err := s.commitFunc(func(b *batch) error { // and no tombstone leaves
+	if err != nil {
+		return err
+	}
+	defer room.Release()
+	err = s.commitFunc(func(b *batch) error { // and no tombstone leaves
 		f.row.VacuumTo = max(f.row.VacuumTo, 1)
 		b.touch(f)
 		return nil
@@ -302,12 +310,41 @@ func (s *Store) unpack(ctx context.Context, f *file) error {
 			err = s.commitFunc(func(b *batch) error { return b.dropSystem(key) })
 		} else {
 			err = s.unpackList(ctx, f, key)
+			left, _ := f.known()
+			room.Written(row.Live - left.Live)
 		}
 		if err != nil {
 			return fmt.Errorf("shard %s: %w", f.id, err)
 		}
 	}
 	return s.letGo(f)
+}
+
+// reserveCopies reserves the space for the live records of a shard.
+func (s *Store) reserveCopies(f *file) (space.Reservation, error) {
+	row, dead := f.known()
+	if row.Live == 0 {
+		return space.Reservation{}, nil
+	}
+	// Leaving a shard that is mostly dead lowers use. One that was begun is finished, because it keeps all tombstones.
+	if row.VacuumTo == 0 && dead < row.Live {
+		if err := MayGrow(s, row.Live); err != nil {
+			return space.Reservation{}, err
+		}
+	}
+	return s.space.Reserve(space.Restore, row.Live, "copying objects out of a coded set")
+}
+
+// MayGrow returns an error of kind Exhausted if a conversion that takes so many more bytes would leave clients less than
+// half a reserve to write to.
+func MayGrow(s *Store, bytes int64) error {
+	need := bytes + s.space.Reserved()/2
+	if s.space.Room(space.Client) >= need {
+		return nil
+	}
+	r, err := s.space.Reserve(space.Client, need, "conversion to copies") // measures again, and records the shortage
+	r.Release()
+	return err
 }
 
 // unpackList moves what is live of one list, and drops the list with the same batch: each of its records is accounted for
@@ -423,22 +460,16 @@ func (s *Store) removeLetGo() error {
 	return nil
 }
 
-// codedGarbage gives the data shards of which so much that was listed here is dead that what is left is better hot. That
-// space is short is no reason: for a while it takes more.
+// codedGarbage gives the data shards that the store can leave by itself: those in which nothing is live, and those of a
+// bucket without erasure coding, if their records fit. Package recode compacts the others.
 func (s *Store) codedGarbage() (due []Garbage) {
-	garbage := s.config.Load().VacuumGarbage
 	for _, f := range s.codedList() {
-		row, dead := f.known()
-		if !f.vacuumable(&row) {
-			continue
-		}
-		if s.comesBack(f.id) {
+		switch row, _ := f.known(); {
+		case !f.vacuumable(&row) || s.deferred.hasShard(f.id):
+		case row.Count == 0:
+			due = append(due, Garbage{Volume: f.id, Dead: 100, Reason: "none of this mountpath's data in the shard is live"})
+		case s.comesBack(f.id) && MayGrow(s, row.Live) == nil:
 			due = append(due, Garbage{Volume: f.id, Dead: 100, Live: row.Live, Reason: "its bucket is no longer erasure-coded"})
-			continue
-		}
-		if part := float64(dead) / float64(max(1, row.End-headerEnd)); part > garbage || row.VacuumTo > 0 {
-			due = append(due, Garbage{Volume: f.id, Dead: int(100 * part), Live: row.Live,
-				Reason: fmt.Sprintf("%d%% of this mountpath's data in the shard is dead", int(100*part))})
 		}
 	}
 	return due
@@ -456,10 +487,9 @@ func (s *Store) comesBack(v ais.VolumeID) bool {
 	return ok && s.opt.Hot(bucket, set)
 }
 
-// forLists calls fn with each list of places of the store.
-func (s *Store) forLists(r pebble.Reader, fn func(*format.System, ais.LSN) error) error {
-	prefix := []byte{spaceSystem, byte(format.SystemPlaces)}
-	it, err := r.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: successor(slices.Clone(prefix))})
+// forLists calls fn with each list of places whose key has a prefix.
+func (s *Store) forLists(prefix []byte, fn func(*format.System, ais.LSN) error) error {
+	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: successor(slices.Clone(prefix))})
 	if err != nil {
 		return s.indexError(err)
 	}

@@ -50,9 +50,17 @@ func (h *shelf) Hold(_ context.Context, set ais.SetID) error {
 	return ais.Errorf(ais.Unavailable, "set %s is not there", set)
 }
 
+// layout is a Plan or a Merge.
+type layout interface {
+	Set() ais.SetID
+	Size() int64
+	ReadAt(shard int, b []byte, off int64) error
+}
+
 // put writes the shards of a plan.
-func (h *shelf) put(p *Plan) error {
-	for i := range p.bodies {
+func (h *shelf) put(p layout) error {
+	data, _, _ := p.Set().Shape()
+	for i := range data {
 		b := make([]byte, p.Size())
 		for off := 0; off < len(b); off += 10_000 { // in windows that end anywhere
 			if err := p.ReadAt(i, b[off:min(off+10_000, len(b))], headerEnd+int64(off)); err != nil {
@@ -96,21 +104,55 @@ func (l *life) pack() error {
 	if err := l.shelf.put(p); err != nil {
 		return err
 	}
-	return p.References(l.ctx, func(all []Packed) error {
-		var refs [][]byte
-		for _, x := range all {
-			if l.rng.IntN(8) > 0 {
-				refs = append(refs, x.Reference)
-			}
+	return p.References(l.ctx, l.repoint)
+}
+
+func (l *life) repoint(all []Packed) error {
+	var refs [][]byte
+	for _, x := range all {
+		if l.rng.IntN(8) > 0 {
+			refs = append(refs, x.Reference)
 		}
-		if l.rng.IntN(3) == 0 {
-			l.late = append(l.late, refs...)
+	}
+	if l.rng.IntN(3) == 0 {
+		l.late = append(l.late, refs...)
+	}
+	if len(refs) == 0 || l.rng.IntN(10) == 0 {
+		return nil
+	}
+	return l.s.Take(l.ctx, refs, TakeOptions{Held: true})
+}
+
+// merge moves the live records of some data shards of one bucket into a new set, and releases those that become empty.
+func (l *life) merge() error {
+	refs := l.s.ShardRefs()
+	if len(refs) == 0 {
+		return nil
+	}
+	bucket := refs[l.rng.IntN(len(refs))].Bucket
+	refs = slices.DeleteFunc(refs, func(r ShardRef) bool { return r.Bucket != bucket || l.rng.IntN(4) == 0 })
+	var records []ShardRecord
+	for _, r := range refs {
+		live, err := LiveIn(l.ctx, l.s, r.Volume, 0, 1<<40)
+		if err != nil {
+			return err
 		}
-		if len(refs) == 0 || l.rng.IntN(10) == 0 {
-			return nil
+		records = append(records, live...)
+	}
+	l.packs++
+	m := NewMerge(l.shelf, ais.MakeSetID(l.rng.Uint64N(8)<<32|uint64(l.epoch)<<16|uint64(l.packs), 1+l.rng.IntN(3), 1), records)
+	if err := l.shelf.put(m); err != nil {
+		return err
+	}
+	if err := m.References(l.ctx, 4096, l.repoint); err != nil {
+		return err
+	}
+	for _, g := range l.s.codedGarbage() {
+		if err := l.s.vacuum(l.ctx, l.s.file(g.Volume)); err != nil {
+			return err
 		}
-		return l.s.Take(l.ctx, refs, TakeOptions{Held: true})
-	})
+	}
+	return nil
 }
 
 // takeLate has messages about packed records arrive long after they were sent.
@@ -160,7 +202,7 @@ func (c *countdown) Err() error {
 
 // countListed counts the records that lists of places name.
 func countListed(s *Store, counts map[subject]int) error {
-	return s.forLists(s.db, func(y *format.System, lsn ais.LSN) error {
+	return s.forLists([]byte{spaceSystem, byte(format.SystemPlaces)}, func(y *format.System, lsn ais.LSN) error {
 		return s.readPlaces(y, lsn, func(_ *window, x *taken) error {
 			if x.rec.Type != format.TypeExtent && !s.dead(&x.rec) {
 				counts[subjectOf(&x.rec, &x.meta)]++

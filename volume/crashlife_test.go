@@ -511,7 +511,9 @@ func (l *life) someName() nameKey {
 func (l *life) step() error {
 	atomic.AddInt64(&l.now, 1000)
 	l.shelf.free(l.s)
-	switch l.rng.IntN(29) {
+	switch l.rng.IntN(31) {
+	case 29, 30:
+		return l.merge()
 	case 25, 26:
 		return l.pack()
 	case 27:

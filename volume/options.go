@@ -95,8 +95,7 @@ type Options struct {
 	MapVersion ais.MapVersion
 	Config     Config
 	Logger     *slog.Logger
-	// Hot says whether the objects of a bucket are not to lie in a set any more, for they are not to be packed, or into others:
-	// what is packed comes back. May be nil.
+	// Hot says whether the objects of a bucket are not to lie in a set any more: what is packed comes back. May be nil.
 	Hot func(ais.BucketID, ais.SetID) bool
 	// Retains reports whether vacuum must keep a tombstone even after its purge was agreed. May be nil.
 	Retains func(ais.BucketID, ais.Stamp, ais.Slot) bool

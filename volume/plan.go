@@ -35,7 +35,7 @@ type Plan struct {
 	bucket ais.BucketID
 	files  []*file
 	bodies [][]planned
-	ends   []int64 // of each body
+	fill   bodyFill
 	last   []recent
 }
 
@@ -105,15 +105,14 @@ func (s *Store) Plan(ctx context.Context, o PlanOptions) (p *Plan, looked []ais.
 		return nil, nil, err
 	}
 	defer s.leave()
-	p = &Plan{s: s, set: o.Set, bucket: o.Bucket, bodies: make([][]planned, data), ends: make([]int64, data), last: make([]recent, data)}
+	p = &Plan{s: s, set: o.Set, bucket: o.Bucket, bodies: make([][]planned, data), fill: make(bodyFill, data), last: make([]recent, data)}
 	var all []planned
-	room := int64(data) * o.Body
 	for _, f := range s.fileList() {
 		if !s.packable(f, &o) || o.Skip != nil && o.Skip(f.id) || !f.acquire() {
 			continue
 		}
 		p.files = append(p.files, f)
-		full, err := p.gather(ctx, f, &o, &all, &room)
+		full, err := p.gather(ctx, f, &o, &all)
 		if err != nil {
 			p.Close()
 			return nil, nil, fmt.Errorf("volume %s: %w", f.id, err)
@@ -135,18 +134,10 @@ func (s *Store) Plan(ctx context.Context, o PlanOptions) (p *Plan, looked []ais.
 // lie as they do now, so that they are read in one sweep.
 func (p *Plan) deal(all []planned) {
 	slices.SortStableFunc(all, func(a, b planned) int { return cmp.Compare(b.size, a.size) })
-	for i := range p.ends {
-		p.ends[i] = headerEnd
-	}
+	clear(p.fill)
 	for _, x := range all {
-		shard := 0
-		for i := range p.ends {
-			if p.ends[i] < p.ends[shard] {
-				shard = i
-			}
-		}
+		shard := p.fill.add(x.size)
 		p.bodies[shard] = append(p.bodies[shard], x)
-		p.ends[shard] += x.size
 	}
 	for _, body := range p.bodies {
 		slices.SortFunc(body, func(a, b planned) int { return cmp.Or(cmp.Compare(a.file, b.file), cmp.Compare(a.from, b.from)) })
@@ -159,7 +150,7 @@ func (p *Plan) deal(all []planned) {
 }
 
 // gather finds what is to be packed of one volume, as long as there is room in the set.
-func (p *Plan) gather(ctx context.Context, f *file, o *PlanOptions, all *[]planned, room *int64) (full bool, err error) {
+func (p *Plan) gather(ctx context.Context, f *file, o *PlanOptions, all *[]planned) (full bool, err error) {
 	row, _ := f.known()
 	stop := ais.Errorf(ais.Exhausted, "the coded set is full")
 	_, err = f.scan(headerEnd, row.End, false, func(x *found) error {
@@ -198,10 +189,10 @@ func (p *Plan) gather(ctx context.Context, f *file, o *PlanOptions, all *[]plann
 			return nil
 		}
 		size := rec.Size()
-		if *room < size && len(*all) > 0 {
+		if p.full(o, size) {
 			return stop
 		}
-		*room -= size
+		p.fill.add(size)
 		*all = append(*all, planned{file: uint32(len(p.files) - 1), head: uint32(rec.HeadLen()), from: x.at.From, size: size})
 		return nil
 	})
@@ -209,6 +200,12 @@ func (p *Plan) gather(ctx context.Context, f *file, o *PlanOptions, all *[]plann
 		return true, nil
 	}
 	return false, err
+}
+
+// full reports whether the set should end before a further record. On a small disk it ends early, as soon as it is even.
+func (p *Plan) full(o *PlanOptions, next int64) bool {
+	bytes, bodies := p.fill.total(), int64(len(p.fill))
+	return bytes > 0 && (bytes+next > bodies*o.Body || bytes+next > bodies*ShardSize(p.s) && p.fill.even())
 }
 
 // Set is the set that is planned.
@@ -226,17 +223,10 @@ func (p *Plan) Records() (n int) {
 }
 
 // Bytes is how long the records are together.
-func (p *Plan) Bytes() (n int64) {
-	for _, end := range p.ends {
-		n += end - headerEnd
-	}
-	return n
-}
+func (p *Plan) Bytes() (n int64) { return p.fill.total() }
 
 // Size is the bytes of each body: that of the longest, in whole pages.
-func (p *Plan) Size() int64 {
-	return (slices.Max(p.ends) - headerEnd + largeAlign - 1) &^ (largeAlign - 1)
-}
+func (p *Plan) Size() int64 { return p.fill.size() }
 
 // Close lets the volumes go.
 func (p *Plan) Close() {

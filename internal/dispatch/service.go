@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/ais/ais"
@@ -16,11 +17,13 @@ import (
 	"github.com/ais/ais/coded"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/budget"
+	"github.com/ais/ais/internal/coded/recode"
 	"github.com/ais/ais/internal/nodestate"
 	"github.com/ais/ais/internal/remote"
 	"github.com/ais/ais/internal/rpc"
 	"github.com/ais/ais/runner"
 	"github.com/ais/ais/target"
+	"github.com/ais/ais/volume"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/job"
 )
@@ -46,6 +49,8 @@ type Config struct {
 	ImportStore  job.ImportStore
 	ImportRules  job.ImportRules
 	Sets         *coded.Sets
+	Shards       func(context.Context) volume.Shards // reads the sets that are compacted
+	Plans        *recode.Plans
 	Target       func() (*target.Target, error) // fails until the disks are open, and on a node without any
 	UpdateBucket func(ctx context.Context, b ais.Bucket) (*ais.Bucket, error)
 	Disks        func(ctx context.Context, target ais.NodeID) ([]ais.MountpathID, error)
@@ -59,7 +64,8 @@ type Service struct {
 	config  Config
 	env     *job.Env
 	routes  []rpc.Route
-	runner  *runner.Runner // nil on a node that is neither target nor worker
+	runner  *runner.Runner  // nil on a node that is neither target nor worker
+	recoder *recode.Recoder // nil on a node that is no target
 	primary primary
 }
 
@@ -79,6 +85,11 @@ func New(c Config) *Service {
 		if k.Routes != nil {
 			s.routes = append(s.routes, k.Routes(s.env)...)
 		}
+	}
+	if c.Roles.Has(ais.RoleTarget) {
+		s.recoder = recode.New(recode.Config{Self: s.env.Self, View: c.State.View, Peers: s, Sets: c.Sets, Shards: c.Shards, Plans: c.Plans,
+			Target: func() (recode.Target, error) { return c.Target() }})
+		s.env.Compactor, s.routes = s.recoder, append(s.routes, s.recoder.Routes()...)
 	}
 	if c.Roles&(ais.RoleTarget|ais.RoleWorker) == 0 {
 		return s
@@ -101,6 +112,13 @@ func (s *Service) Run(ctx context.Context) error {
 	if s.runner == nil {
 		<-ctx.Done()
 		return nil
+	}
+	if s.recoder != nil {
+		ctx, stop := context.WithCancel(ctx)
+		var surveys sync.WaitGroup
+		defer surveys.Wait()
+		defer stop()
+		surveys.Go(func() { s.recoder.Run(ctx) })
 	}
 	return s.runner.Run(ctx)
 }

@@ -129,6 +129,7 @@ func (s storage) CommitPack(ctx context.Context, set ais.SetID) error {
 	data, parity, _ := set.Shape()
 	if err := s.sets.Confirm(ctx, set, data+parity); err != nil {
 		t.DropPack(set)
+		s.sets.Released(set.Volume(0))
 		return err
 	}
 	return t.CommitPack(ctx, set)

@@ -371,8 +371,10 @@ func table() []mutation {
 			"internal/coded/reclaim/rules.go", edits{"err := r.Lease(); err != nil": "false"}},
 		{"reclaim: records of an unknown bucket leave no set", "internal/coded/reclaim", "TestRecordsLeaveASetOnlyForACurrentPolicy",
 			"internal/coded/reclaim/rules.go", edits{"if !ok {\n\t\treturn false": "if !ok {\n\t\treturn true"}},
-		{"reclaim: records leave a set of another parity", "internal/coded/reclaim", "TestRecordsLeaveASetOnlyForACurrentPolicy",
-			"internal/coded/reclaim/rules.go", edits{"policy.Parity != parity": "policy.Parity < parity"}},
+		{"reclaim: records leave set by set during a conversion", "internal/coded/reclaim", "TestAConversionDecidesWhenRecordsLeave",
+			"internal/coded/reclaim/rules.go", edits{"&& !view.Converting(b)": ""}},
+		{"reclaim: a set that is being merged is needed", "internal/coded/reclaim", "TestASetIsNeededWhileItIsMerged",
+			"internal/coded/reclaim/rules.go", edits{"|| r.Merging(set)": "&& set != 0"}},
 
 		// Changes of the cluster secret.
 		{"keyring: keys are rewrapped only if all nodes have one secret", "internal/keyring", "TestRewrapWaitsForOneSecret",

@@ -3,8 +3,10 @@ package convert
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -30,6 +32,7 @@ type conversion struct {
 	at     string // the checkpoint
 	bucket ais.BucketID
 	change ais.ControlIndex // see ais.CopyHistory.Pending
+	coded  bool             // the new policy has erasure coding
 	recode bool             // the data was erasure-coded, and is to be again
 	silent bool             // it is part of an ec job, whose progress counts other things
 
@@ -48,10 +51,18 @@ func (c *conversion) run(ctx context.Context, rewrite bool) error {
 		}
 	}
 	err := c.repeat(ctx, func() (bool, error) {
-		results, err := c.round(ctx, order{Unpack: true})
-		done := err == nil && !slices.ContainsFunc(results, func(r result) bool { return r.More })
-		return done, cmp.Or(err, c.encode(ctx, 0, recodeEvery))
+		results, err := c.round(ctx, order{Replace: true})
+		if errors.Is(err, job.ErrCannotFree) && !c.coded {
+			return true, nil // each store copies its records out below, and the sets are freed later
+		}
+		return err == nil && !more(results), err
 	})
+	if err == nil { // this finds nothing, unless a node is away or runs an older release
+		err = c.repeat(ctx, func() (bool, error) {
+			results, err := c.round(ctx, order{Unpack: true})
+			return err == nil && !more(results), cmp.Or(err, c.encode(ctx, 0, recodeEvery))
+		})
+	}
 	if err == nil {
 		err = c.encode(ctx, 0, 0)
 	}
@@ -59,6 +70,10 @@ func (c *conversion) run(ctx context.Context, rewrite bool) error {
 		return err
 	}
 	return c.record(ctx, control.ConvertFinished)
+}
+
+func more(results []result) bool {
+	return slices.ContainsFunc(results, func(r result) bool { return r.More })
 }
 
 func (c *conversion) rewrite(ctx context.Context) error {
@@ -106,6 +121,9 @@ func (c *conversion) rewriteSlots(ctx context.Context, from, end int) error {
 				}
 			}
 		}
+		if ais.IsKind(err, ais.Exhausted) {
+			err = cmp.Or(c.makeRoom(ctx, &left), err)
+		}
 		return left.Count() == 0, err // without an error the other slots wait for a takeover or a backfill
 	})
 }
@@ -116,6 +134,21 @@ func (c *conversion) encode(ctx context.Context, below int, least int64) error {
 	if !c.recode || c.bytes-c.recoded < least || c.silent && least == 0 {
 		return nil
 	}
+	return c.encodeNow(ctx, below)
+}
+
+// makeRoom erasure-codes the slots that are rewritten, so that vacuum can remove their copies.
+func (c *conversion) makeRoom(ctx context.Context, left *ais.SlotSet) error {
+	for first := range left.All() {
+		if c.coded && first > 0 && c.bytes > c.recoded {
+			return c.encodeNow(ctx, int(first))
+		}
+		break
+	}
+	return nil
+}
+
+func (c *conversion) encodeNow(ctx context.Context, below int) error {
 	c.recoded = c.bytes
 	err := pack.Pass{Bucket: c.bucket, Below: below, Round: fmt.Sprint(c.change, below, c.bytes), Optional: true, At: c.at}.Run(ctx, c.env, c.task)
 	if ais.IsKind(err, ais.Precondition) {
@@ -129,10 +162,12 @@ func (c *conversion) record(ctx context.Context, step control.ConvertStep) error
 }
 
 // repeat calls step until it is done, the change is superseded, or it has failed without progress for a while.
+// It waits longer for space and for absent nodes, and says so.
 func (c *conversion) repeat(ctx context.Context, step func() (done bool, err error)) error {
 	for since := time.Now(); c.pending(); {
 		before := c.objects + c.bytes
 		done, err := step()
+		waits, pause := ais.IsKind(err, ais.Exhausted) || errors.Is(err, job.ErrCannotFree), func() error { return job.Sleep(ctx, idleAgain) }
 		switch {
 		case done:
 			return nil
@@ -141,10 +176,12 @@ func (c *conversion) repeat(ctx context.Context, step func() (done bool, err err
 			continue
 		case err == nil:
 			since = time.Now()
+		case waits && time.Since(since) < pack.SpacePatience:
+			pause = func() error { return c.task.Wait(ctx, err) }
 		case time.Since(since) > patience:
 			return err
 		}
-		if err := job.Sleep(ctx, idleAgain); err != nil {
+		if err := pause(); err != nil {
 			return err
 		}
 	}
@@ -155,7 +192,7 @@ func (c *conversion) repeat(ctx context.Context, step func() (done bool, err err
 func (c *conversion) round(ctx context.Context, o order) ([]result, error) {
 	view, pass := c.env.State.View(), c.task.Pass()
 	o.Job, o.Token, o.Index, o.Bucket = pass.Job, pass.Token, uint64(view.Index()), uint64(c.bucket)
-	work := o.Unpack || o.Rewrite != nil
+	work := o.Unpack || o.Replace || o.Rewrite != nil
 	var targets []ais.NodeID
 	for _, n := range view.Map().Targets() {
 		if !n.Still() && (!work || n.State == cmap.Alive) {
@@ -168,7 +205,7 @@ func (c *conversion) round(ctx context.Context, o order) ([]result, error) {
 		for i, id := range targets {
 			calls.Go(func() {
 				if results[i], errs[i] = turn.Call(ctx, c.env.Peers, id, o); results[i].Error != "" {
-					errs[i] = ais.Errorf(ais.Unavailable, "node %s: %s", id, results[i].Error)
+					errs[i] = results[i].err(id)
 				}
 			})
 		}
@@ -181,4 +218,15 @@ func (c *conversion) round(ctx context.Context, o order) ([]result, error) {
 		}
 	}
 	return results, err
+}
+
+// err restores the error of a result.
+func (r *result) err(from ais.NodeID) error {
+	switch {
+	case r.Full:
+		return ais.Errorf(ais.Exhausted, "not enough space: node %s: %s", from, r.Error)
+	case r.Blocked:
+		return ais.Errorf(ais.Unavailable, "%w%s", job.ErrCannotFree, strings.TrimPrefix(r.Error, job.ErrCannotFree.Error()))
+	}
+	return ais.Errorf(ais.Unavailable, "node %s: %s", from, r.Error)
 }

@@ -51,7 +51,8 @@ func Apply(ctx context.Context, env *job.Env, t *job.Task, bucket ais.BucketID) 
 			continue
 		}
 		h := view.CopyHistories()[b.ID]
-		c := conversion{env: env, task: t, at: t.At, bucket: b.ID, change: h.Pending, recode: h.Recode && view.Policy(b).Data > 0, silent: t.Job.Kind != Name}
+		coded := view.Policy(b).Data > 0
+		c := conversion{env: env, task: t, at: t.At, bucket: b.ID, change: h.Pending, coded: coded, recode: h.Recode && coded, silent: t.Job.Kind != Name}
 		if err := c.run(ctx, h.Rewriting()); err != nil && (ctx.Err() != nil || c.pending()) {
 			return err
 		}

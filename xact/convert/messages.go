@@ -9,13 +9,16 @@ type order struct {
 	Index   uint64 `msg:"index"`
 	Bucket  uint64 `msg:"bucket"`
 	Rewrite []byte `msg:"rewrite,omitempty"` // an ais.SlotSet
-	Unpack  bool   `msg:"unpack,omitempty"`
+	Unpack  bool   `msg:"unpack,omitempty"`  // copy records out of one shard; it needs no other node, and older releases know it
+	Replace bool   `msg:"replace,omitempty"` // replace the sets that the target is responsible for
 }
 
 type result struct {
 	Done    []byte `msg:"done,omitempty"` // the slots that are rewritten
-	More    bool   `msg:"more,omitempty"` // something was unpacked, and more may be left
+	More    bool   `msg:"more,omitempty"` // sets or shards may be left
 	Objects int64  `msg:"objects"`
 	Bytes   int64  `msg:"bytes"`
-	Error   string `msg:"error,omitempty"` // of a part of the work
+	Error   string `msg:"error,omitempty"`   // of a part of the work
+	Full    bool   `msg:"full,omitempty"`    // the error is a lack of space
+	Blocked bool   `msg:"blocked,omitempty"` // the error is job.ErrCannotFree
 }

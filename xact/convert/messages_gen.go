@@ -10,8 +10,8 @@ import (
 func (z *order) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
 	// check for omitted fields
-	zb0001Len := uint32(6)
-	var zb0001Mask uint8 /* 6 bits */
+	zb0001Len := uint32(7)
+	var zb0001Mask uint8 /* 7 bits */
 	_ = zb0001Mask
 	if z.Rewrite == nil {
 		zb0001Len--
@@ -20,6 +20,10 @@ func (z *order) MarshalMsg(b []byte) (o []byte, err error) {
 	if z.Unpack == false {
 		zb0001Len--
 		zb0001Mask |= 0x20
+	}
+	if z.Replace == false {
+		zb0001Len--
+		zb0001Mask |= 0x40
 	}
 	// variable map header, size zb0001Len
 	o = append(o, 0x80|uint8(zb0001Len))
@@ -47,6 +51,11 @@ func (z *order) MarshalMsg(b []byte) (o []byte, err error) {
 			// string "unpack"
 			o = append(o, 0xa6, 0x75, 0x6e, 0x70, 0x61, 0x63, 0x6b)
 			o = msgp.AppendBool(o, z.Unpack)
+		}
+		if (zb0001Mask & 0x40) == 0 { // if not omitted
+			// string "replace"
+			o = append(o, 0xa7, 0x72, 0x65, 0x70, 0x6c, 0x61, 0x63, 0x65)
+			o = msgp.AppendBool(o, z.Replace)
 		}
 	}
 	return
@@ -106,6 +115,12 @@ func (z *order) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "Unpack")
 				return
 			}
+		case "replace":
+			z.Replace, bts, err = msgp.ReadBoolBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Replace")
+				return
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -120,7 +135,7 @@ func (z *order) UnmarshalMsg(bts []byte) (o []byte, err error) {
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z *order) Msgsize() (s int) {
-	s = 1 + 4 + msgp.StringPrefixSize + len(z.Job) + 6 + msgp.Uint64Size + 6 + msgp.Uint64Size + 7 + msgp.Uint64Size + 8 + msgp.BytesPrefixSize + len(z.Rewrite) + 7 + msgp.BoolSize
+	s = 1 + 4 + msgp.StringPrefixSize + len(z.Job) + 6 + msgp.Uint64Size + 6 + msgp.Uint64Size + 7 + msgp.Uint64Size + 8 + msgp.BytesPrefixSize + len(z.Rewrite) + 7 + msgp.BoolSize + 8 + msgp.BoolSize
 	return
 }
 
@@ -128,8 +143,8 @@ func (z *order) Msgsize() (s int) {
 func (z *result) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
 	// check for omitted fields
-	zb0001Len := uint32(5)
-	var zb0001Mask uint8 /* 5 bits */
+	zb0001Len := uint32(7)
+	var zb0001Mask uint8 /* 7 bits */
 	_ = zb0001Mask
 	if z.Done == nil {
 		zb0001Len--
@@ -142,6 +157,14 @@ func (z *result) MarshalMsg(b []byte) (o []byte, err error) {
 	if z.Error == "" {
 		zb0001Len--
 		zb0001Mask |= 0x10
+	}
+	if z.Full == false {
+		zb0001Len--
+		zb0001Mask |= 0x20
+	}
+	if z.Blocked == false {
+		zb0001Len--
+		zb0001Mask |= 0x40
 	}
 	// variable map header, size zb0001Len
 	o = append(o, 0x80|uint8(zb0001Len))
@@ -168,6 +191,16 @@ func (z *result) MarshalMsg(b []byte) (o []byte, err error) {
 			// string "error"
 			o = append(o, 0xa5, 0x65, 0x72, 0x72, 0x6f, 0x72)
 			o = msgp.AppendString(o, z.Error)
+		}
+		if (zb0001Mask & 0x20) == 0 { // if not omitted
+			// string "full"
+			o = append(o, 0xa4, 0x66, 0x75, 0x6c, 0x6c)
+			o = msgp.AppendBool(o, z.Full)
+		}
+		if (zb0001Mask & 0x40) == 0 { // if not omitted
+			// string "blocked"
+			o = append(o, 0xa7, 0x62, 0x6c, 0x6f, 0x63, 0x6b, 0x65, 0x64)
+			o = msgp.AppendBool(o, z.Blocked)
 		}
 	}
 	return
@@ -221,6 +254,18 @@ func (z *result) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "Error")
 				return
 			}
+		case "full":
+			z.Full, bts, err = msgp.ReadBoolBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Full")
+				return
+			}
+		case "blocked":
+			z.Blocked, bts, err = msgp.ReadBoolBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Blocked")
+				return
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -235,6 +280,6 @@ func (z *result) UnmarshalMsg(bts []byte) (o []byte, err error) {
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z *result) Msgsize() (s int) {
-	s = 1 + 5 + msgp.BytesPrefixSize + len(z.Done) + 5 + msgp.BoolSize + 8 + msgp.Int64Size + 6 + msgp.Int64Size + 6 + msgp.StringPrefixSize + len(z.Error)
+	s = 1 + 5 + msgp.BytesPrefixSize + len(z.Done) + 5 + msgp.BoolSize + 8 + msgp.Int64Size + 6 + msgp.Int64Size + 6 + msgp.StringPrefixSize + len(z.Error) + 5 + msgp.BoolSize + 8 + msgp.BoolSize
 	return
 }

@@ -2,11 +2,17 @@ package convert
 
 import (
 	"context"
+	"errors"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/xact/internal/pack"
 	"github.com/ais/ais/xact/job"
 )
+
+// replaceTurn is how long a target begins further sets before it reports its progress.
+const replaceTurn = 5 * time.Second
 
 var turn = rpc.Method[order, result]{Path: "/job/convert"}
 
@@ -28,17 +34,29 @@ func serve(ctx context.Context, env *job.Env, o order) (r result, err error) {
 	if err != nil {
 		return r, err
 	}
-	if o.Unpack {
+	switch {
+	case o.Replace && env.Compactor != nil:
+		q := pack.Request(env, nil, func(_, bytes int64) { r.Bytes += bytes })
+		q.Convert, q.Turn = b.ID, replaceTurn
+		r.More, err = env.Compactor.Compact(ctx, q)
+	case o.Replace:
+	case o.Unpack:
 		r.Bytes, r.More, err = env.Recoder.Unpack(ctx, b.ID, env.State.View().Policy(b))
 		return r, err
+	default:
+		r, err = rewrite(ctx, env, b, o.Rewrite)
 	}
-	slots, err := ais.ReadSlotSet(o.Rewrite)
 	if err != nil {
-		return r, err
-	}
-	done, err := env.Recoder.Rewrite(ctx, b, slots)
-	if r.Done, r.Objects, r.Bytes = done.Done.AppendTo(nil), done.Objects, done.Bytes; err != nil {
-		r.Error = err.Error()
+		r.Error, r.Full, r.Blocked = err.Error(), ais.IsKind(err, ais.Exhausted), errors.Is(err, job.ErrCannotFree)
 	}
 	return r, nil
+}
+
+func rewrite(ctx context.Context, env *job.Env, b *ais.Bucket, encoded []byte) (result, error) {
+	slots, err := ais.ReadSlotSet(encoded)
+	if err != nil {
+		return result{}, err
+	}
+	done, err := env.Recoder.Rewrite(ctx, b, slots)
+	return result{Done: done.Done.AppendTo(nil), Objects: done.Objects, Bytes: done.Bytes}, err
 }

@@ -22,6 +22,8 @@ type Rules struct {
 	Walk func(ctx context.Context, shard ais.VolumeID, size int64, visit func(ais.Slot, ais.Stamp) bool) error
 	// Stores returns the stores of this node. It fails until they are open.
 	Stores func() (Stores, error)
+	// Merging reports whether this node is making a set out of others.
+	Merging func(ais.SetID) bool
 }
 
 // Sets is the part of coded.Sets that the rules ask.
@@ -37,10 +39,15 @@ type Stores interface {
 
 // Refers implements coded.Home. Stores that are not open yet may need any set.
 func (r *Rules) Refers(sets []ais.SetID) []bool {
-	if stores, err := r.Stores(); err == nil {
-		return stores.Refers(sets)
+	stores, err := r.Stores()
+	if err != nil {
+		return slices.Repeat([]bool{true}, len(sets))
 	}
-	return slices.Repeat([]bool{true}, len(sets))
+	needed := stores.Refers(sets)
+	for i, set := range sets {
+		needed[i] = needed[i] || r.Merging(set)
+	}
+	return needed
 }
 
 // Hold implements volume.Shards: enough shards to read the set will stay.
@@ -110,9 +117,9 @@ func allDisksServe(m *cmap.Map, reports map[ais.NodeID]*api.NodeReport) bool {
 	return true
 }
 
-// Hot implements target.Options.Hot: the bucket's policy has no erasure coding, or another shape than the set, so its
-// records are to leave the set. Without a lease the policy may be outdated, and they stay.
-func (r *Rules) Hot(id ais.BucketID, set ais.SetID) bool {
+// Hot implements target.Options.Hot: the bucket's policy has no erasure coding, so its records are to leave the set.
+// During a conversion the job decides when, set by set. Without a lease the policy may be outdated, and they stay.
+func (r *Rules) Hot(id ais.BucketID, _ ais.SetID) bool {
 	if err := r.Lease(); err != nil {
 		return false
 	}
@@ -121,7 +128,5 @@ func (r *Rules) Hot(id ais.BucketID, set ais.SetID) bool {
 	if !ok {
 		return false
 	}
-	policy := view.Policy(b)
-	data, parity, _ := set.Shape()
-	return policy.Data != data || policy.Parity != parity
+	return view.Policy(b).Data == 0 && !view.Converting(b)
 }

@@ -30,12 +30,14 @@ type record struct {
 	version ais.MapVersion
 }
 
+const merged ais.SetID = 9 // the set that the node is making
+
 func newRig(t *testing.T) *rig {
 	r := &rig{Cluster: nodetest.New(t, 5), set: ais.MakeSetID(1<<20, 2, 1), reports: map[ais.NodeID]*api.NodeReport{}}
 	for _, n := range r.Nodes {
 		r.reports[n.Peer.Node] = &api.NodeReport{Mountpaths: []api.Mountpath{{State: api.StateEnabled}, {State: api.StateEnabled}}}
 	}
-	r.Rules = &Rules{View: r.Nodes[0].View, Lease: r.Nodes[0].State.Lease, Sets: r, Walk: r.walk,
+	r.Rules = &Rules{View: r.Nodes[0].View, Lease: r.Nodes[0].State.Lease, Sets: r, Walk: r.walk, Merging: func(set ais.SetID) bool { return set == merged },
 		Reports: func(context.Context, *cmap.Map) map[ais.NodeID]*api.NodeReport { return r.reports }}
 	return r
 }
@@ -147,7 +149,7 @@ func TestSetIsGoneOnlyIfNoShardCanReturn(t *testing.T) {
 }
 
 func TestRecordsLeaveASetOnlyForACurrentPolicy(t *testing.T) {
-	for policy, want := range map[string]bool{"ec=2+1": false, "ec=3+1": true, "ec=2+2": true, "copies=2": true} {
+	for policy, want := range map[string]bool{"ec=2+1": false, "ec=3+1": false, "copies=2": true} {
 		r := newRig(t)
 		id := r.Apply(control.BucketCreate{Bucket: ais.Bucket{Name: "photos", Policy: policy}}).Bucket.ID
 		if got := r.Hot(id, r.set); got != want {
@@ -162,13 +164,30 @@ func TestRecordsLeaveASetOnlyForACurrentPolicy(t *testing.T) {
 	}
 }
 
+func TestAConversionDecidesWhenRecordsLeave(t *testing.T) {
+	r := newRig(t)
+	b := *r.Apply(control.BucketCreate{Bucket: ais.Bucket{Name: "photos", Policy: "ec=2+1"}}).Bucket
+	b.Policy = "copies=3"
+	if r.Apply(control.BucketUpdate{Bucket: b}); r.Hot(b.ID, r.set) {
+		t.Error("records leave their set by themselves during the conversion")
+	}
+}
+
+func TestASetIsNeededWhileItIsMerged(t *testing.T) {
+	r := newRig(t)
+	r.Stores = func() (Stores, error) { return needsFirst{}, nil }
+	if got := r.Refers([]ais.SetID{1, merged}); !got[1] {
+		t.Errorf("got %v, want the second set needed", got)
+	}
+}
+
 type needsFirst struct{}
 
 func (needsFirst) Refers([]ais.SetID) []bool { return []bool{true, false} }
 
 func TestUnopenedStoresNeedEverySet(t *testing.T) {
 	for _, err := range []error{nil, errors.New("opening")} {
-		r := Rules{Stores: func() (Stores, error) { return needsFirst{}, err }}
+		r := Rules{Stores: func() (Stores, error) { return needsFirst{}, err }, Merging: func(ais.SetID) bool { return false }}
 		if got, want := r.Refers([]ais.SetID{1, 2}), []bool{true, err != nil}; !slices.Equal(got, want) {
 			t.Errorf("with the error %v: got %v, want %v", err, got, want)
 		}

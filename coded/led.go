@@ -1,0 +1,47 @@
+package coded
+
+import (
+	"context"
+	"slices"
+
+	"github.com/ais/ais"
+)
+
+// Led returns the sets whose first shard is on this node.
+func (s *Sets) Led() (sets []ais.SetID) {
+	for _, shelf := range *s.shelves.Load() {
+		for _, v := range shelf.Folder.List() {
+			if set, i := v.Shard(); i == 0 {
+				sets = append(sets, set)
+			}
+		}
+	}
+	return sets
+}
+
+// BodySize returns the size of the bodies of a set that has a shard on this node.
+func (s *Sets) BodySize(set ais.SetID) (int64, error) { return s.sizeOf(set) }
+
+// Free removes this node's shards of those sets that no store needs, without waiting for shard maintenance. It returns
+// the sets of which shards are still here.
+func (s *Sets) Free(ctx context.Context, sets []ais.SetID) (kept []ais.SetID) {
+	here := func() []ais.SetID {
+		return slices.DeleteFunc(slices.Clone(sets), func(set ais.SetID) bool { return !s.holdsAny(set) })
+	}
+	if held := here(); len(held) > 0 {
+		if _, err := s.free(ctx, s.opt.Map(), held); err != nil {
+			s.log.Debug("cannot free coded sets yet", "err", err)
+		}
+	}
+	return here()
+}
+
+func (s *Sets) holdsAny(set ais.SetID) bool {
+	k, m, _ := set.Shape()
+	for i := range k + m {
+		if _, ok := s.shelfOf(set.Volume(i)); ok {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,55 @@
+package recode
+
+//go:generate ../../../.ci/tool msgp -io=false -tests=false -unexported
+
+//msgp:tuple record
+
+// setList names coded sets.
+type setList struct {
+	Sets []uint64 `msg:"sets"`
+}
+
+// usage is a target's answer to a survey.
+type usage struct {
+	Sets []setUsage `msg:"sets"` // those that it refers to
+	// Unsure says that one of its disks cannot be asked, so no set can be freed.
+	Unsure bool `msg:"unsure,omitempty"`
+}
+
+// setUsage is the sum over a target's stores.
+type setUsage struct {
+	Set    uint64 `msg:"set"`
+	Bucket uint64 `msg:"bucket"`
+	Live   int64  `msg:"live"`
+	Dead   int64  `msg:"dead"`
+	Busy   bool   `msg:"busy,omitempty"` // rows are still being pointed into the set
+}
+
+// shardRange asks for the live records that begin in [From, To).
+type shardRange struct {
+	Shard uint64 `msg:"shard"`
+	From  int64  `msg:"from"`
+	To    int64  `msg:"to"`
+}
+
+type recordList struct {
+	Records []record `msg:"records"`
+}
+
+type record struct {
+	Off     int64
+	Size    int64
+	HeadLen int32
+	Slot    uint16
+}
+
+// references are the new locations of records, in wire form.
+type references struct {
+	Records [][]byte `msg:"records"`
+}
+
+// departure asks a target to release the shards of sets in which it has nothing live.
+type departure struct {
+	Sets []uint64 `msg:"sets"`
+	Copy bool     `msg:"copy,omitempty"` // release the others too, by copying their records into volumes
+}

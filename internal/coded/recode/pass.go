@@ -1,0 +1,353 @@
+package recode
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/coded"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/shard"
+	"github.com/ais/ais/volume"
+	"github.com/ais/ais/xact/job"
+)
+
+const (
+	listBytes      = 4 << 20   // of a shard in one listCall, so that the reply stays below 1 MiB
+	referenceBytes = 512 << 10 // in one repointCall
+	mergedMost     = 256       // old sets for one new set
+
+	// Readers delay the release of a shard, so freeing is tried again.
+	freeTries = 50
+	freePause = 200 * time.Millisecond
+
+	restFailed  = 10 * time.Second
+	restCorrupt = time.Hour
+)
+
+// Compact implements job.Compactor.
+func (r *Recoder) Compact(ctx context.Context, q job.CompactRequest) (more bool, err error) {
+	if err := r.lock(ctx); err != nil {
+		return false, err
+	}
+	defer func() {
+		r.due.Store(nil)
+		<-r.turn
+		select {
+		case r.wake <- struct{}{}:
+		default:
+		}
+	}()
+	sets, err := r.survey(ctx)
+	if errors.Is(err, errOlderRelease) {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	p := &pass{Recoder: r, q: q, rules: r.rules(q), began: time.Now()}
+	// These were left by an earlier pass, or all their objects are deleted.
+	empty := slices.DeleteFunc(slices.Clone(sets), func(s *set) bool {
+		return s.live > 0 || s.busy || q.Convert != 0 && s.bucket != q.Convert && !s.moved
+	})
+	if err := p.free(ctx, empty); err != nil {
+		return false, err
+	}
+	for _, g := range p.rules.choose(sets) {
+		if err := p.group(ctx, g); err != nil {
+			return false, err
+		}
+	}
+	busy := slices.ContainsFunc(sets, func(s *set) bool { return s.busy && s.bucket == q.Convert })
+	return p.more || q.Convert != 0 && busy, p.skipped
+}
+
+// pass is one call of Compact.
+type pass struct {
+	*Recoder
+	q     job.CompactRequest
+	rules *rules
+	began time.Time
+
+	worked  bool  // some sets were replaced
+	more    bool  // the turn ended before the work
+	skipped error // why sets were passed over
+}
+
+// group replaces sets, a few at a time. After a refusal it tries fewer at once, and then only smaller ones.
+func (p *pass) group(ctx context.Context, g group) error {
+	most, refused := mergedMost, int64(math.MaxInt64)
+	for len(g.sets) > 0 {
+		if p.worked && p.q.Turn > 0 && time.Since(p.began) > p.q.Turn {
+			p.more = true
+			return nil
+		}
+		if g.sets[0].live >= refused {
+			g.sets[0].rests, g.sets = time.Now().Add(restFailed), g.sets[1:]
+			continue
+		}
+		b := &batch{pass: p, goal: g.goal, listers: map[ais.Slot][]ais.NodeID{}}
+		err := b.replace(ctx, g.sets[:min(most, len(g.sets))])
+		rest := restFailed
+		switch {
+		case err == nil:
+			rest = 0
+		case b.committed || ctx.Err() != nil:
+			b.rest(rest)
+			return err // nothing more is written while the old sets are there
+		case len(b.sets) > 1:
+			most = len(b.sets) / 2
+			continue
+		case ais.IsKind(err, ais.Exhausted):
+			refused = g.sets[0].live
+		case ais.IsKind(err, ais.Corrupt):
+			rest = restCorrupt
+		}
+		b.rest(rest)
+		p.skipped, g.sets = cmp.Or(p.skipped, err), g.sets[len(b.sets):]
+	}
+	return nil
+}
+
+// batch is the sets that become one.
+type batch struct {
+	*pass
+	goal      goal
+	sets      []*set // never empty after replace
+	records   []volume.ShardRecord
+	listers   map[ais.Slot][]ais.NodeID
+	committed bool // stores may have begun to leave the sets
+}
+
+func (b *batch) rest(d time.Duration) {
+	for _, s := range b.sets {
+		s.rests = time.Now().Add(d)
+	}
+}
+
+// replace takes as many of the first sets as fit into one.
+func (b *batch) replace(ctx context.Context, sets []*set) error {
+	b.sets = sets[:1]
+	if b.goal.shape == (shape{}) {
+		return b.copyOut(ctx)
+	}
+	err := b.recode(ctx, sets)
+	if !ais.IsKind(err, ais.Precondition) || b.committed {
+		return err
+	}
+	// The cluster is too small for such a set.
+	if b.sets = sets[:1]; b.goal.must || b.rules.gains(b.sets, b.sets[0].live) {
+		return b.copyOut(ctx)
+	}
+	b.sets[0].futile = b.goal
+	return nil
+}
+
+func (b *batch) recode(ctx context.Context, sets []*set) error {
+	id := b.c.Sets.NewSet(b.goal.shape.data, b.goal.shape.parity)
+	if err := b.q.Check(ctx, id); err != nil {
+		return err
+	}
+	merge, err := b.gather(ctx, id, sets)
+	if err != nil {
+		return err
+	}
+	if merge.Records() > 0 {
+		bytes := b.goal.shape.footprint(merge.Size())
+		if !b.goal.must && !b.rules.gains(b.sets, bytes) {
+			for _, s := range b.sets {
+				s.futile = b.goal
+			}
+			return nil
+		}
+		if err := b.store(ctx, merge, bytes > footprintOf(b.sets)); err != nil {
+			return err
+		}
+	}
+	return b.finish(ctx, int64(merge.Records()), merge.Bytes())
+}
+
+func (b *batch) copyOut(ctx context.Context) error {
+	s := b.sets[0]
+	b.committed = true
+	if err := b.leave(ctx, b.sets, true); err != nil {
+		return err
+	}
+	return b.finish(ctx, 0, s.live/int64(max(1, b.goal.copies)))
+}
+
+func (b *batch) finish(ctx context.Context, records, bytes int64) error {
+	b.committed, b.worked = true, true
+	for _, s := range b.sets {
+		s.moved = true
+	}
+	b.q.Done(records, bytes)
+	return b.free(ctx, b.sets)
+}
+
+// gather lists the live records of sets until a new set is full. That is at ec.set_size, or earlier on small disks,
+// as soon as it needs little padding. One old set is never divided, because no part of it could be freed.
+func (b *batch) gather(ctx context.Context, id ais.SetID, sets []*set) (merge *volume.Merge, err error) {
+	most := b.c.View().ConfigOf(b.c.Self.String()).Get(control.ECSetSize).Size()
+	enough := most
+	for _, st := range b.stores() {
+		enough = min(enough, int64(b.goal.shape.data)*volume.ShardSize(st))
+	}
+	bytes := int64(0)
+	for i, s := range sets {
+		if next := bytes + s.live/int64(max(1, b.goal.copies)); i > 0 && next > enough {
+			merge = volume.NewMerge(b.c.Shards(ctx), id, b.records)
+			worthwhile := b.goal.must || b.rules.gains(b.sets, b.goal.shape.footprint(merge.Size()))
+			if next > most && (worthwhile || next > 2*most) || merge.Even() {
+				return merge, nil
+			}
+		}
+		b.sets = sets[:i+1]
+		listed, err := b.list(ctx, s)
+		if err != nil {
+			return nil, err
+		}
+		bytes += listed
+	}
+	return volume.NewMerge(b.c.Shards(ctx), id, b.records), nil
+}
+
+// list adds the records of a set that any store points to, and returns their size.
+func (b *batch) list(ctx context.Context, s *set) (bytes int64, err error) {
+	for i := range shapeOf(s.id).data {
+		for from := int64(shard.HeaderSize); from < shard.HeaderSize+s.size; from += listBytes {
+			var mu sync.Mutex // guards live and b.listers
+			v, live := s.id.Volume(i), map[int64]record{}
+			err := each(s.users, func(node ais.NodeID) error {
+				reply, err := listCall.Call(ctx, b.c.Peers, node, shardRange{Shard: uint64(v), From: from, To: from + listBytes})
+				mu.Lock()
+				defer mu.Unlock()
+				for _, x := range reply.Records {
+					if live[x.Off] = x; !slices.Contains(b.listers[ais.Slot(x.Slot)], node) {
+						b.listers[ais.Slot(x.Slot)] = append(b.listers[ais.Slot(x.Slot)], node)
+					}
+				}
+				return err
+			})
+			if err != nil {
+				return 0, err
+			}
+			for _, x := range live {
+				if x.HeadLen <= 0 || x.Size < int64(x.HeadLen) || x.Off < from || x.Size > shard.HeaderSize+s.size-x.Off {
+					return 0, ais.Errorf(ais.Corrupt, "shard %s cannot have a record of %d bytes at offset %d", v, x.Size, x.Off)
+				}
+				b.records = append(b.records, volume.ShardRecord{Shard: v, Off: x.Off, Size: x.Size, HeadLen: x.HeadLen, Slot: ais.Slot(x.Slot)})
+				bytes += x.Size
+			}
+		}
+	}
+	return bytes, nil
+}
+
+// store encodes a new set and points the stores into it.
+func (b *batch) store(ctx context.Context, merge *volume.Merge, grows bool) (err error) {
+	b.c.Plans.current.Store(merge) // from now on this node refers to the set, so no holder frees it
+	defer func() {
+		if b.c.Plans.current.Store(nil); err != nil {
+			b.c.Sets.Released(merge.Set().Volume(0))
+		}
+	}()
+	plan := coded.Plan{Set: merge.Set(), Home: b.c.Self, Size: merge.Size(), Grows: grows}
+	if err := b.q.Limit(ctx, func(sent func(int64)) error { return b.c.Sets.Encode(ctx, plan, sent) }); err != nil {
+		return err
+	}
+	if err := b.c.Sets.Confirm(ctx, merge.Set(), b.goal.shape.data+b.goal.shape.parity); err != nil {
+		return err
+	}
+	b.committed = true
+	for _, s := range b.sets {
+		s.moved = true
+	}
+	return merge.References(ctx, referenceBytes, func(all []volume.Packed) error { return b.repoint(ctx, all) })
+}
+
+// repoint also tells the replicas that listed nothing. They may point into the set of an interrupted attempt, which
+// they then leave.
+func (b *batch) repoint(ctx context.Context, all []volume.Packed) error {
+	m, to := b.c.View().Map(), map[ais.NodeID][][]byte{}
+	for _, x := range all {
+		nodes := m.AppendGroup(slices.Clone(b.listers[x.Slot]), x.Slot, b.goal.copies)
+		slices.Sort(nodes)
+		for _, node := range slices.Compact(nodes) {
+			to[node] = append(to[node], x.Reference)
+		}
+	}
+	return each(slices.Sorted(maps.Keys(to)), func(node ais.NodeID) error {
+		_, err := repointCall.Call(ctx, b.c.Peers, node, references{Records: to[node]})
+		return err
+	})
+}
+
+func (p *pass) leave(ctx context.Context, sets []*set, copyOut bool) error {
+	of := map[ais.NodeID][]uint64{}
+	for _, s := range sets {
+		for _, node := range s.users {
+			of[node] = append(of[node], uint64(s.id))
+		}
+	}
+	return each(slices.Sorted(maps.Keys(of)), func(node ais.NodeID) error {
+		if _, err := leaveCall.Call(ctx, p.c.Peers, node, departure{Sets: of[node], Copy: copyOut}); err != nil {
+			return ais.Errorf(ais.KindOf(err), "node %s: %w", node, err)
+		}
+		return nil
+	})
+}
+
+// free has sets without live records released and removed. It fails if one stays whose records were moved, because
+// moving more would then raise use.
+func (p *pass) free(ctx context.Context, all []*set) error {
+	for sets := range slices.Chunk(all, setsAtOnce) {
+		failed := p.leave(ctx, sets, false)
+		for try := 1; len(sets) > 0; try++ {
+			kept, err := p.remove(ctx, sets)
+			// A set without users is the remainder of an encoding. The others may still have readers.
+			sets, failed = slices.DeleteFunc(kept, func(s *set) bool { return !s.moved && (len(s.users) == 0 || failed != nil) }), cmp.Or(failed, err)
+			if len(sets) == 0 || try == freeTries || job.Sleep(ctx, freePause) != nil {
+				break
+			}
+		}
+		if i := slices.IndexFunc(sets, func(s *set) bool { return s.moved }); i >= 0 {
+			return ais.Errorf(ais.Unavailable, "coded set %s is not freed yet: %v", sets[i].id, cmp.Or(failed, errors.New("a store still refers to it")))
+		}
+		p.skipped = cmp.Or(p.skipped, failed)
+	}
+	return nil
+}
+
+// remove has the holders free sets, and returns those of which a shard may be left.
+func (p *pass) remove(ctx context.Context, sets []*set) ([]*set, error) {
+	targets, err := referrers(p.c.View().Map())
+	if err != nil {
+		return sets, err
+	}
+	var q setList
+	for _, s := range sets {
+		q.Sets = append(q.Sets, uint64(s.id))
+	}
+	var mu sync.Mutex // guards kept
+	kept := map[uint64]bool{}
+	err = each(targets, func(node ais.NodeID) error {
+		reply, err := freeCall.Call(ctx, p.c.Peers, node, q)
+		if err != nil {
+			reply = q
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		for _, id := range reply.Sets {
+			kept[id] = true
+		}
+		return err
+	})
+	return slices.DeleteFunc(slices.Clone(sets), func(s *set) bool { return !kept[uint64(s.id)] }), err
+}

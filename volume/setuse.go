@@ -1,0 +1,99 @@
+package volume
+
+import (
+	"context"
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/volume/format"
+)
+
+// ShardUse is what a store has in one data shard.
+type ShardUse struct {
+	Shard      ais.VolumeID
+	Bucket     ais.BucketID // 0 once the shard is released
+	Live, Dead int64        // bytes of the records in its location lists
+	Deferred   bool         // some lists are not applied yet, so Live is too low
+}
+
+// UseOf returns the data shards of a set that a store refers to.
+func UseOf(s *Store, set ais.SetID) (all []ShardUse) {
+	data, _, _ := set.Shape()
+	for i := range data {
+		f := s.file(set.Volume(i))
+		if f == nil {
+			continue
+		}
+		row, dead := f.known()
+		s.systemMu.RLock()
+		bucket := s.system.packed[f.id]
+		s.systemMu.RUnlock()
+		all = append(all, ShardUse{Shard: f.id, Bucket: bucket, Live: row.Live, Dead: dead, Deferred: s.deferred.hasShard(f.id)})
+	}
+	return all
+}
+
+// LiveIn returns the records in a data shard that a store's index points to, and that begin in the range [from, to).
+func LiveIn(ctx context.Context, s *Store, shard ais.VolumeID, from, to int64) (live []ShardRecord, err error) {
+	if err := s.enter(); err != nil {
+		return nil, err
+	}
+	defer s.leave()
+	f := s.file(shard)
+	if f == nil || !shard.Coded() || !f.acquire() {
+		return nil, nil
+	}
+	defer f.release()
+	if row, _ := f.known(); row.Count == 0 {
+		return nil, nil
+	}
+	err = s.forLists(placesKey(nil, shard), func(y *format.System, lsn ais.LSN) error {
+		if err := ctx.Err(); err != nil {
+			return ais.Errorf(ais.Canceled, "list the records of shard %s: %w", shard, err)
+		}
+		y.Places = slices.DeleteFunc(y.Places, func(at uint32) bool { return int64(at)*format.Align < from || int64(at)*format.Align >= to })
+		if len(y.Places) == 0 {
+			return nil
+		}
+		return s.readPlaces(y, lsn, func(_ *window, x *taken) error {
+			ok, err := s.pointsAt(s.db, &move{rec: x.rec, meta: x.meta, from: x.at})
+			if ok {
+				live = append(live, ShardRecord{Shard: shard, Off: x.at.Off, Size: x.at.Size, HeadLen: int32(x.at.HeadLen), Slot: x.rec.Slot})
+			}
+			return s.readError(err)
+		})
+	})
+	return live, err
+}
+
+// ShardSize returns the body size that suits a filesystem. Compacting a set needs room for one more shard on each of its
+// disks, which the reserve of a full disk must cover.
+func ShardSize(s *Store) int64 {
+	c := Config{VolumeSize: format.VolumeMax}
+	return c.volumeSize(s.space.Total())
+}
+
+// UnpackNext copies the records of one data shard that does not match a bucket's policy into the volumes of its store.
+// It returns their size, and false if there is no such shard. The lowest id comes first, so all stores leave the same sets.
+func UnpackNext(ctx context.Context, stores []*Store, bucket ais.BucketID, policy ais.Policy) (bytes int64, found bool, err error) {
+	var (
+		next ShardRef
+		in   *Store
+	)
+	for _, s := range stores {
+		for _, ref := range s.ShardRefs() {
+			set, _ := ref.Volume.Shard()
+			data, parity, _ := set.Shape()
+			if ref.Bucket == bucket && (data != policy.Data || parity != policy.Parity) && (in == nil || ref.Volume < next.Volume) {
+				next, in = ref, s
+			}
+		}
+	}
+	if in == nil {
+		return 0, false, nil
+	}
+	if err := in.Vacuum(ctx, next.Volume, func(int64) {}); err != nil {
+		return 0, true, err
+	}
+	return next.Live, true, nil
+}

@@ -1,0 +1,49 @@
+package volume
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
+)
+
+func TestCopyingOutOfASetBeginsOnlyIfItFits(t *testing.T) {
+	objects := map[string][]byte{}
+	for i := range 20 {
+		objects[fmt.Sprint("k", i)] = noise(uint64(i), 100<<10)
+	}
+	b, _ := packedBench(t, objects)
+	shard, account := b.s.ShardRefs()[0], b.s.Space()
+	others, err := account.Reserve(space.Client, account.Room(space.Client)-account.Reserved()/2-shard.Live/2, "others")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := b.s.Vacuum(t.Context(), shard.Volume, func(int64) {}); !ais.IsKind(err, ais.Exhausted) {
+		t.Fatalf("with room for half of the shard: got %v, want kind Exhausted", err)
+	}
+	if f := b.s.file(shard.Volume); f.leaving.Load() || b.s.ShardRefs()[0] != shard {
+		t.Errorf("the refused shard was begun: %+v, was %+v", b.s.ShardRefs()[0], shard)
+	}
+	others.Release()
+	if err := b.s.Vacuum(t.Context(), shard.Volume, func(int64) {}); err != nil || b.s.ShardRefs()[0] == shard {
+		t.Errorf("with room: got %v and %+v", err, b.s.ShardRefs())
+	}
+	for name, data := range objects {
+		b.want(name, data)
+	}
+}
+
+func TestAStoreLeavesOnlyEmptyShardsByItself(t *testing.T) {
+	objects := map[string][]byte{}
+	for i := range 20 {
+		objects[fmt.Sprint("k", i)] = noise(uint64(i), 100<<10)
+	}
+	b, _ := packedBench(t, objects)
+	for name := range objects {
+		b.delete(name)
+	}
+	if due := b.s.codedGarbage(); len(due) > 0 {
+		t.Errorf("shards with live records are due: %+v", due)
+	}
+}
