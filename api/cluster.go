@@ -219,7 +219,7 @@ func plural(n int, word string) string {
 // getMap answers with the map that a node goes by, whole: this node's, or that of the one that is
 // named.
 func (h *Handler) getMap(w http.ResponseWriter, r *http.Request) error {
-	query, err := readQuery(r, "node")
+	query, err := readQuery(r, "node", "capacities")
 	if err != nil {
 		return err
 	}
@@ -234,6 +234,9 @@ func (h *Handler) getMap(w http.ResponseWriter, r *http.Request) error {
 		if m, err = h.config.Peers.Map(ctx, id); err != nil {
 			return err
 		}
+	}
+	if query.Get("capacities") != "true" {
+		m = m.WithoutCapacities() // the clients of earlier releases refuse a map with unknown fields
 	}
 	return answer(w, http.StatusOK, m)
 }

@@ -404,6 +404,10 @@ paths:
           in: query
           description: The ID of the node whose map is returned. The default is the node that receives the request.
           schema: {type: string}
+        - name: capacities
+          in: query
+          description: Include the capacities of the targets, without which placement cannot be computed from the map.
+          schema: {type: boolean}
       responses:
         "200":
           description: The map.
@@ -1832,6 +1836,7 @@ components:
               roles: {type: string, example: "proxy,target"}
               zone: {type: string}
               weight: {type: integer, format: int64}
+              capacity: {type: integer, format: int64, description: The MiB that clients can fill on the target.}
               state: {$ref: "#/components/schemas/NodeState"}
               since: {type: integer, format: int64, description: Version at which the state last changed.}
               epoch: {type: integer, format: int64}

@@ -12,17 +12,21 @@ type member struct {
 	Zone   string     `json:"zone"`
 	Weight uint32     `json:"weight"`
 	Alive  bool       `json:"alive"`
-	Lost   bool       `json:"lost,omitzero"` // forgotten: what it held then, nobody has any more
+	Lost   bool       `json:"lost,omitzero"`  // forgotten: what it held then, nobody has any more
+	Exact  bool       `json:"exact,omitzero"` // of all members or none: their capacities are known, see weigh
 }
 
 // membersOf are the members among nodes, which are sorted by id.
 func membersOf(nodes []Node) []member {
 	members := []member{}
+	var capacities []uint32
 	for i := range nodes {
 		if n := &nodes[i]; n.Member() {
 			members = append(members, member{ID: n.ID, Zone: n.Zone, Weight: n.Weight, Alive: n.State == Alive})
+			capacities = append(capacities, n.Capacity)
 		}
 	}
+	weigh(members, capacities)
 	return members
 }
 

@@ -101,6 +101,9 @@ func checkMembers(members []member) error {
 		if err := n.check(); err != nil {
 			return err
 		}
+		if m.Exact != members[0].Exact {
+			return ais.Errorf(ais.Invalid, "cluster map: only some members are weighed exactly")
+		}
 		if i > 0 && members[i-1].ID >= m.ID {
 			return ais.Errorf(ais.Invalid, "cluster map: member %s is out of order", m.ID)
 		}

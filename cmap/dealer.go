@@ -17,7 +17,8 @@ const (
 //  1. The candidates of a slot are its first members by weighted rendezvous, zone by zone.
 //  2. Rank by rank, for the first three: all slots bid at once, the best score first; a bid for a
 //     member that has its fair share and a little more is turned down, and the slot bids for its next
-//     best. The zones used in a round are closed to a slot until the round ends.
+//     best. The zones used in a round are closed to a slot until the round ends. Among exact members,
+//     relieve then corrects what the bids have left uneven.
 //  3. The other ranks are what is left of the candidates, zone by zone.
 type dealer struct {
 	members []member
@@ -204,17 +205,22 @@ func (d *dealer) plain(slot, ranks int) bool {
 // more, 1.5 deviations of what chance alone would give a member of average weight, but 2.9 % at least.
 // With less, more slots would be turned down, and more move with each change.
 func (d *dealer) limits(rank int) []uint32 {
-	const (
-		shift = 16
-		least = 29 << shift / 1000
-	)
-	// The deviation is √(Slots/n), of a mean of Slots/n: √n/256 of it, since √Slots is 256.
-	slack := max(least, 3*squareRoot(uint64(len(d.members))<<shift)*(1<<shift/256/256)/2)
+	slack := margin(len(d.members))
 	limits := make([]uint32, len(d.members))
 	for i, fair := range fairShares(d.members, d.zones, rank+1) {
-		limits[i] = uint32(max((fair+shareUnit-1)/shareUnit, (fair+fair*slack>>shift)/shareUnit))
+		limits[i] = uint32(max((fair+shareUnit-1)/shareUnit, (fair+fair*slack>>marginShift)/shareUnit))
 	}
 	return limits
+}
+
+// marginShift is the number of fraction bits of a margin.
+const marginShift = 16
+
+// margin is the part of its fair share by which one of so many members may exceed it.
+func margin(members int) uint64 {
+	const least = 29 << marginShift / 1000
+	// The deviation is √(Slots/n), of a mean of Slots/n: √n/256 of it, since √Slots is 256.
+	return max(least, 3*squareRoot(uint64(members)<<marginShift)*(1<<marginShift/256/256)/2)
 }
 
 // squareRoot is that of n, rounded down.

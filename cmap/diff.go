@@ -78,6 +78,7 @@ func (n *Node) fields() []field {
 		{"roles", n.Roles.String()},
 		{"zone", n.Zone},
 		{"weight", fmt.Sprint(n.Weight)},
+		{"capacity", fmt.Sprint(n.Capacity)},
 		{"state", n.State.String()},
 		{"since", fmt.Sprint(n.Since)},
 		{"epoch", fmt.Sprint(n.Epoch)},

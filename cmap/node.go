@@ -34,10 +34,12 @@ type Versions struct {
 
 // Node is one node as the map has it.
 type Node struct {
-	ID        ais.NodeID     `json:"id"`
-	Roles     ais.Roles      `json:"roles"`
-	Zone      string         `json:"zone"`   // what fails together: a rack, a room; "" is a zone as well
-	Weight    uint32         `json:"weight"` // GiB of its mountpaths, at least 1; 0 for a node that is no target
+	ID     ais.NodeID `json:"id"`
+	Roles  ais.Roles  `json:"roles"`
+	Zone   string     `json:"zone"`   // what fails together: a rack, a room; "" is a zone as well
+	Weight uint32     `json:"weight"` // GiB of its mountpaths, at least 1; 0 for a node that is no target
+	// Capacity is the MiB that clients can fill on a target; 0 until it has said so. See weigh.
+	Capacity  uint32         `json:"capacity,omitzero"`
 	State     State          `json:"state"`
 	Since     ais.MapVersion `json:"since"` // the version at which State last changed
 	Epoch     ais.Epoch      `json:"epoch"` // its incarnation
@@ -79,6 +81,8 @@ func (n *Node) check() error {
 		return ais.Errorf(ais.Invalid, "node %s: a target needs a weight of at least 1", n.ID)
 	case !n.IsTarget() && n.Weight != 0:
 		return ais.Errorf(ais.Invalid, "node %s: weight %d: only a target has one", n.ID, n.Weight)
+	case !n.IsTarget() && n.Capacity != 0:
+		return ais.Errorf(ais.Invalid, "node %s: capacity %d: only a target has one", n.ID, n.Capacity)
 	case n.Unleased && !n.Planned():
 		return ais.Errorf(ais.Invalid, "node %s is %s: only a node in maintenance or decommission can be marked as having no lease", n.ID, n.State)
 	case int(n.State) >= len(stateNames()):

@@ -49,6 +49,13 @@ func (m *Map) Ranks(slot ais.Slot) []ais.NodeID {
 	return ranks
 }
 
+// RankOf returns a target's rank for a slot, now and under the settled map; RanksMax where it has none.
+func (m *Map) RankOf(slot ais.Slot, id ais.NodeID) (now, settled int) {
+	_, now, _ = m.chain.now().period(slot, id)
+	_, settled, _ = m.chain.points[0].period(slot, id)
+	return now, settled
+}
+
 // LocalPlace is the place of local copy j of a target among the copies of a slot; RanksMax if it is no member. Where there
 // are fewer members than there are to be copies, the members hold further ones, dealt to them in the order of ranks. One
 // that a target held is its own still until a map is settled without it: so it is the lowest place since then. The first
@@ -215,7 +222,7 @@ func (m *Map) Moved(copies int) ais.MapVersion {
 // hold is not copied anew before they are out.
 func (p *point) falls(other *point) bool {
 	return slices.EqualFunc(p.members, other.members, func(a, b member) bool {
-		return a.ID == b.ID && a.Zone == b.Zone && a.Weight == b.Weight && a.Lost == b.Lost && (a.Alive || !b.Alive)
+		return a.ID == b.ID && a.Zone == b.Zone && a.Weight == b.Weight && a.Exact == b.Exact && a.Lost == b.Lost && (a.Alive || !b.Alive)
 	})
 }
 

@@ -33,7 +33,9 @@ func (r *ranking) compute() {
 	d := newDealer(r.members)
 	d.findCandidates()
 	for rank := range min(balancedRanks, r.stride) {
-		d.deal(rank)
+		if d.deal(rank); r.members[0].Exact {
+			d.relieve(rank)
+		}
 	}
 	r.rows = d.rows(r.stride)
 }

@@ -45,6 +45,9 @@ func (m *Map) Join(n Node) (*Map, error) {
 		if old.IsTarget() && !n.IsTarget() {
 			return nil, ais.Errorf(ais.Precondition, "node %s is a target until it is removed", n.ID)
 		}
+		if n.Capacity == 0 {
+			n.Capacity = old.Capacity
+		}
 		if n.Zone == "" {
 			n.Zone = old.Zone
 		}

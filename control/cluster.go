@@ -201,6 +201,12 @@ func (c NodeJoin) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	if err := next.readable(c.Node.ID, c.Node.Versions); err != nil {
 		return Result{}, err
 	}
+	if c.version() == 2 && next.level < CapacityLevel {
+		if err := CheckLevel(next, c); err != nil {
+			return Result{}, err
+		}
+		next.level = CapacityLevel
+	}
 	return next.moved(next.nodes.Join(c.Node))
 }
 

@@ -75,6 +75,7 @@ var goldenCommands = []string{
 	`{"v":1,"kind":"device.unsnapshot","body":{"id":4,"name":"s"}}`,
 	`{"v":1,"kind":"block.announce","body":{"endpoint":{"node":"00000000000000a1","epoch":2,"portal":"h:4","access":"h:5"}}}`,
 	`{"v":1,"kind":"root.rewrap","body":{"number":1,"old":"b2xk","wrapped":"bmV3"}}`,
+	`{"v":1,"kind":"node.capacity","body":{"id":"00000000000000a1","capacity":900}}`,
 }
 
 func TestCommandGolden(t *testing.T) {
@@ -82,7 +83,7 @@ func TestCommandGolden(t *testing.T) {
 	kinds := map[Kind]bool{}
 	remote := Remote{Name: "old", URL: "https://host", Region: "eu", CA: "PEM", Sealed: []byte("sealed"), CreatedUnix: 8000}
 	for _, c := range append(append(everyScript(), deviceCommands()...), RemotePut{remote}, RemoteDelete{"old"}, ReplicationUpdate{4, Replication{5, 6, true, "p"}, "j", 7}, BucketConvert{ID: 4, Change: 9, Step: ConvertSwitch},
-		RootRewrap{1, []byte("old"), []byte("new")}) {
+		RootRewrap{1, []byte("old"), []byte("new")}, NodeCapacity{0xa1, 900}) {
 		kinds[c.Kind()] = true
 		b, err := Encode(c)
 		if err != nil {

@@ -27,7 +27,7 @@ var knownKinds = [...]kindRow{
 	{KindKeyDelete, 1, 1, true, decodeAs[KeyDelete]},
 	{KindConfigSet, 1, 1, false, decodeAs[ConfigSet]},
 	{KindConfigUnset, 1, 1, false, decodeAs[ConfigUnset]},
-	{KindNodeJoin, 1, 1, true, decodeAs[NodeJoin]},
+	{KindNodeJoin, 1, 2, true, decodeAs[NodeJoin]},
 	{KindNodeStart, 1, 1, true, decodeAs[NodeStart]},
 	{KindNodeState, 1, 1, true, decodeAs[NodeState]},
 	{KindNodeWeight, 1, 1, true, decodeAs[NodeWeight]},
@@ -64,6 +64,7 @@ var knownKinds = [...]kindRow{
 	{KindSnapshotDelete, BlockLevel, 1, true, decodeAs[SnapshotDelete]},
 	{KindBlockAnnounce, BlockLevel, 1, false, decodeAs[BlockAnnounce]},
 	{KindRootRewrap, RewrapLevel, 1, false, decodeAs[RootRewrap]},
+	{KindNodeCapacity, CapacityLevel, 1, true, decodeAs[NodeCapacity]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {
@@ -120,6 +121,10 @@ func levelOf(row *kindRow, c Command) uint32 {
 			return DataServicesLevel
 		}
 		second = c.version() == 2
+	case NodeJoin:
+		if c.version() == 2 {
+			return CapacityLevel
+		}
 	case BucketCreate:
 		second = namesCopies(c.Bucket.Policy)
 	case BucketUpdate:
@@ -152,7 +157,7 @@ func CheckLevel(v *View, c Command) error {
 	if !ok {
 		return ais.Errorf(ais.Internal, "control: command kind %q is not registered", c.Kind())
 	}
-	if level := levelOf(&row, c); level > v.level {
+	if level := levelOf(&row, c); level > v.level && !founds(v, c) {
 		return ais.Errorf(ais.Unavailable, "%s needs command level %d, the cluster is at level %d: it rises once every node runs the newer ais",
 			c.Kind(), level, v.level)
 	}

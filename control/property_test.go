@@ -131,6 +131,8 @@ func drawCommand(t *rapid.T, v *View) Command {
 		return RootPut{Root{Number: uint32(small("root")), Wrapped: []byte{1}}}
 	case KindRootRewrap:
 		return RootRewrap{Number: uint32(small("root")), Old: []byte{byte(small("old"))}, Wrapped: []byte{byte(small("wrapped"))}}
+	case KindNodeCapacity:
+		return NodeCapacity{ID: nodeID(), Capacity: uint32(small("capacity"))}
 	case KindClusterSeal:
 		return ClusterSeal{Seal{Wrapped: []byte{byte(small("seal"))}}}
 	case KindXactionForget:

@@ -20,11 +20,16 @@ func (c *Client) Cluster(ctx context.Context) (*Cluster, error) {
 // DecodeMap decodes the cluster map of a node into out, which is usually a *cmap.Map or a *json.RawMessage. Node "" is
 // the endpoint. The caller chooses the type because package cmap depends on other modules.
 func (c *Client) DecodeMap(ctx context.Context, node string, out any) error {
-	var query url.Values
+	query := url.Values{"capacities": {"true"}}
 	if node != "" {
-		query = url.Values{"node": {node}}
+		query.Set("node", node)
 	}
-	return c.json(ctx, http.MethodGet, "/v1/cluster/map", query, nil, out)
+	err := c.json(ctx, http.MethodGet, "/v1/cluster/map", query, nil, out)
+	if ais.IsKind(err, ais.Invalid) { // an earlier release does not know the parameter
+		query.Del("capacities")
+		err = c.json(ctx, http.MethodGet, "/v1/cluster/map", query, nil, out)
+	}
+	return err
 }
 
 // ChangeNode does something about a node: kind Precondition where that cannot be done now.

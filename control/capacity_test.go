@@ -1,0 +1,46 @@
+package control
+
+import (
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+)
+
+// An older node cannot read a log or a snapshot that has a capacity.
+func TestCapacitiesWaitForTheirLevel(t *testing.T) {
+	v := NewView()
+	plain := NodeJoin{cmap.Node{ID: 1, Seat: 1, Roles: ais.RoleTarget, Weight: 1}}
+	sized := plain
+	sized.Node.Capacity = 900
+	for _, c := range []Command{sized, NodeCapacity{1, 900}} {
+		if v.level = CapacityLevel - 1; !ais.IsKind(CheckLevel(v, c), ais.Unavailable) {
+			t.Errorf("%s is allowed at level %d", c.Kind(), v.level)
+		}
+		if v.level = CapacityLevel; CheckLevel(v, c) != nil {
+			t.Errorf("%s is refused at level %d", c.Kind(), v.level)
+		}
+	}
+	if err := CheckLevel(NewView(), plain); err != nil || versionOf(plain) != 1 || versionOf(sized) != 2 {
+		t.Errorf("a join without a capacity: %v, version %d; with one: version %d", err, versionOf(plain), versionOf(sized))
+	}
+	if err := Check(NodeCapacity{ID: 1}); !ais.IsKind(err, ais.Invalid) {
+		t.Errorf("no capacity: got %v, want kind Invalid", err)
+	}
+}
+
+func TestOnlyTheFirstNodeBringsItsCapacityBeforeTheLevel(t *testing.T) {
+	join := func(id ais.NodeID, capacity uint32) NodeJoin {
+		return NodeJoin{cmap.Node{ID: id, Seat: ais.SeatID(id), Roles: ais.RoleTarget, Weight: 1, Capacity: capacity, Versions: cmap.Versions{Command: Level}}}
+	}
+	first, second := NewView(), NewView()
+	if _, err := join(1, 900).apply(first, 1); err != nil || first.Level() != CapacityLevel || !first.Map().Exact() {
+		t.Errorf("the first node: %v, level %d, exact: %t", err, first.Level(), first.Map().Exact())
+	}
+	if _, err := join(1, 0).apply(second, 1); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := join(2, 900).apply(second, 2); !ais.IsKind(err, ais.Unavailable) || second.Level() != 1 {
+		t.Errorf("the second node: got %v and level %d, want kind Unavailable and level 1", err, second.Level())
+	}
+}
