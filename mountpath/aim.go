@@ -13,6 +13,7 @@ const layoutsMax = 16
 type lying struct {
 	members []ais.MountpathID
 	slots   *ais.SlotSet
+	pins    pins
 }
 
 // lyings are the layouts of before.
@@ -22,7 +23,7 @@ func (id *identity) lyings() (all []lying) {
 		if err != nil {
 			panic(err) // check has read it
 		}
-		all = append(all, lying{e.Mountpaths, slots})
+		all = append(all, lying{e.Mountpaths, slots, readPins(e.Pins)})
 	}
 	return all
 }
@@ -33,21 +34,28 @@ func (id *identity) setLyings(all []lying) {
 	id.Earlier = nil
 	var kept []lying
 	for _, l := range all {
-		if l.slots.Count() == 0 || len(l.members) == 0 || slices.Equal(l.members, aim) {
+		if slices.Equal(l.members, aim) {
+			l.slots = intersect(l.slots, l.pins.of(aim, nil).differences(readPins(id.Pins).of(aim, nil)))
+		}
+		if l.slots.Count() == 0 || len(l.members) == 0 {
 			continue
 		}
+		l.pins = l.pins.of(l.members, l.slots)
 		if i := slices.IndexFunc(kept, func(k lying) bool { return slices.Equal(k.members, l.members) }); i >= 0 {
 			merged := *kept[i].slots
 			for w := range merged {
 				merged[w] |= l.slots[w]
 			}
 			kept[i].slots = &merged
+			for key, slots := range l.pins {
+				kept[i].pins.add(key, slots)
+			}
 			continue
 		}
 		kept = append(kept, l)
 	}
 	for _, l := range kept {
-		id.Earlier = append(id.Earlier, earlierRecord{Mountpaths: l.members, Slots: l.slots.AppendTo(nil)})
+		id.Earlier = append(id.Earlier, earlierRecord{Mountpaths: l.members, Slots: l.slots.AppendTo(nil), Pins: l.pins.records()})
 	}
 }
 
@@ -55,16 +63,18 @@ func (id *identity) setLyings(all []lying) {
 func (id *identity) aimed(before []ais.MountpathID) {
 	all := id.lyings()
 	if len(before) > 0 && !slices.Equal(before, id.enabled()) {
-		rest := &ais.SlotSet{}
-		for w := range rest {
-			rest[w] = ^uint64(0)
-			for _, l := range all {
-				rest[w] &^= l.slots[w]
-			}
-		}
-		all = append(all, lying{before, rest})
+		all = withRest(all, before, readPins(id.Pins))
 	}
 	id.setLyings(all)
+}
+
+// withRest adds a layout for the slots that are in none of some.
+func withRest(all []lying, members []ais.MountpathID, p pins) []lying {
+	rest := complement(&ais.SlotSet{})
+	for _, l := range all {
+		rest = intersect(rest, complement(l.slots))
+	}
+	return append(all, lying{members, rest, p})
 }
 
 // moved notes that slots lie where they are to lie.

@@ -1,6 +1,7 @@
 package mountpath
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"path"
@@ -96,6 +97,10 @@ func (s *Set) Attach(ctx context.Context, dir string) (*Path, error) {
 		}
 		if err := f.fresh(&s.id); err != nil {
 			return err
+		}
+		members := s.Paths()
+		if nested, err := within(ctx, s.opt.Patience, nil, func() error { return checkNesting(f, members) }); err != nil || nested != nil {
+			return cmp.Or(err, nested)
 		}
 		next := s.id.clone()
 		if err := next.add(f, s.opt.NewID); err != nil {

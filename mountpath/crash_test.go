@@ -114,18 +114,25 @@ func TestCrashOfAChange(t *testing.T) {
 		return err
 	}
 	enable := func(s *Set) error { _, err := s.Enable(ctx, second(s), ""); return err }
+	pin := func(s *Set) error {
+		return s.Pin(ctx, s.Arrangement(), Pinning{1: {second(s)}, 2: {second(s)}, 3: {second(s)}, 30: {second(s)}})
+	}
 	for name, steps := range map[string][]func(*Set) error{ // the last is the one in which power fails
-		"attach":            {attach},
-		"retire":            {retire},
-		"retire, then keep": {retire, enable},
-		"move":              {attach, func(s *Set) error { return s.Moved(ctx, s.Arrangement(), someSlots()) }},
-		"detached":          {retire, move, retired},
-		"disabled":          {disable, move, retired},
-		"enable":            {disable, move, retired, enable},
-		"lose":              {attach, lose},
-		"lose, and back":    {lose, enable},
-		"recovered":         {lose, enable, func(s *Set) error { return s.Recovered(ctx, s.Arrangement(), someSlots()) }},
-		"forget":            {lose, func(s *Set) error { return s.Forget(ctx, second(s)) }},
+		"attach":             {attach},
+		"pin":                {pin},
+		"move pinned":        {pin, move},
+		"attach beside pins": {pin, attach},
+		"lose pinned":        {pin, move, lose},
+		"retire":             {retire},
+		"retire, then keep":  {retire, enable},
+		"move":               {attach, func(s *Set) error { return s.Moved(ctx, s.Arrangement(), someSlots()) }},
+		"detached":           {retire, move, retired},
+		"disabled":           {disable, move, retired},
+		"enable":             {disable, move, retired, enable},
+		"lose":               {attach, lose},
+		"lose, and back":     {lose, enable},
+		"recovered":          {lose, enable, func(s *Set) error { return s.Recovered(ctx, s.Arrangement(), someSlots()) }},
+		"forget":             {lose, func(s *Set) error { return s.Forget(ctx, second(s)) }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newDisk(t)

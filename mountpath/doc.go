@@ -14,7 +14,7 @@
 //	                                          │
 //	          Set ◀── write target.json and identities, with the new boot epoch
 //	           │ ▲
-//	           │ └── Attach, Retire … Retired, Lose, Enable, Moved, Recovered, Forget: each durable before it counts
+//	           │ └── Attach, Retire … Retired, Lose, Enable, Pin, Moved, Recovered, Forget: each durable before it counts
 //	           └── Arrangement: how slots are to lie (Aim), and by which layouts of before some lie still
 //
 // # Where a slot lies
@@ -24,6 +24,9 @@
 // and gives up the old place then. A mountpath that does not serve keeps its slots, unavailable, until the
 // target calls Lose. That takes it out of every layout; the order of the others stays, so only its slots
 // come to lie elsewhere.
+//
+// A pin puts a mountpath ahead of the hashed order of a slot. An Evener plans pins for the slots that would overfill a
+// filesystem, and Pin makes them part of the aim: those slots then move like any others.
 //
 // Whether the records on a mountpath count is not decided here: its store has a claim for each slot. The set records
 // only what that store cannot know: when it was lost and which slots need it (Missed), and that it is Returning.

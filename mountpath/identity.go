@@ -13,8 +13,8 @@ import (
 
 // formatVersion is the newest format of identity files and of target.json. A file has the lowest that can hold
 // what it says: 2 brought states, layouts of before, and revisions; 3 added mirroring and forgotten slots;
-// 4 added returning members.
-const formatVersion = 4
+// 4 added returning members; 5 added pins.
+const formatVersion = 5
 
 // membersMax bounds a set: the slot table has a byte per slot.
 const membersMax = 255
@@ -29,6 +29,7 @@ type identity struct {
 	Revision   uint64            `json:"revision,omitempty"` // counts the changes within an epoch
 	Forming    bool              `json:"forming,omitempty"`  // only in target.json: members may lack their identity
 	Mountpaths []memberRecord    `json:"mountpaths"`         // the set; slots are to be dealt among those that are enabled
+	Pins       []pinRecord       `json:"pins,omitempty"`     // of the aim; those of a member that is not enabled apply when it is again
 	Earlier    []earlierRecord   `json:"earlier,omitempty"`  // by which layouts some slots lie still
 	Detached   []string          `json:"detached,omitempty"` // places that were taken out by command, though a start may name them
 	Mirrored   ais.MapVersion    `json:"mirrored,omitempty"` // see Set.Mirroring
@@ -57,6 +58,7 @@ type memberRecord struct {
 type earlierRecord struct {
 	Mountpaths []ais.MountpathID `json:"mountpaths"`
 	Slots      []byte            `json:"slots"` // ais.SlotSet.AppendTo
+	Pins       []pinRecord       `json:"pins,omitempty"`
 }
 
 // encode is the file: indented JSON, for people to read, with its checksum.
@@ -76,6 +78,9 @@ func (id identity) encode() ([]byte, error) {
 
 // needs is the lowest format that can hold an identity.
 func (id *identity) needs() int {
+	if len(id.Pins) > 0 || slices.ContainsFunc(id.Earlier, func(e earlierRecord) bool { return len(e.Pins) > 0 }) {
+		return 5
+	}
 	if slices.ContainsFunc(id.Mountpaths, func(m memberRecord) bool { return m.Returning }) {
 		return 4
 	}
@@ -154,6 +159,9 @@ func (id *identity) check() error {
 	if _, err := id.forgotten(); err != nil {
 		return err
 	}
+	if err := checkPins(id.Pins, func(m ais.MountpathID) bool { return seen[m] }); err != nil {
+		return err
+	}
 	if err := id.checkEarlier(); err != nil {
 		return err
 	}
@@ -191,6 +199,9 @@ func (id *identity) checkEarlier() error {
 			if r := id.member(m); r == nil || !r.State.Readable() || slices.Contains(e.Mountpaths[:i], m) {
 				return ais.Errorf(ais.Corrupt, "invalid identity: slots are assigned to unknown mountpath %s", m)
 			}
+		}
+		if err := checkPins(e.Pins, func(m ais.MountpathID) bool { return slices.Contains(e.Mountpaths, m) }); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -1,16 +1,21 @@
 package mountpath
 
 import (
+	"slices"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 )
 
-// Layout says how slots lie among some mountpaths: by weighted rendezvous. It never changes. Without one of its
-// members the order of the others stays what it is.
+// Layout says how slots lie among some mountpaths: by weighted rendezvous, after those to which a slot is pinned.
+// It never changes. Without one of its members the order of the others stays what it is.
 type Layout struct {
 	Members []ais.MountpathID
 	width   int
 	ranks   []uint8 // indexes of Members, width of them for each slot
+	hashed  []uint8 // ranks as they would be without pins
+	pins    pins
+	pinned  *ais.SlotSet
 }
 
 func newLayout(members []memberRecord) *Layout {
@@ -20,14 +25,57 @@ func newLayout(members []memberRecord) *Layout {
 		l.Members = append(l.Members, m.ID)
 		candidates[i] = cmap.Candidate{ID: uint64(m.ID), Weight: m.Weight}
 	}
-	l.ranks = cmap.Rank(ais.Slots, candidates, l.width)
-	return l
+	l.hashed = cmap.Rank(ais.Slots, candidates, l.width)
+	return l.with(nil)
+}
+
+// with returns a layout among the same members with other pins, which name only members.
+func (l *Layout) with(p pins) *Layout {
+	next := &Layout{Members: l.Members, width: l.width, ranks: l.hashed, hashed: l.hashed, pins: p, pinned: p.differences(nil)}
+	if len(p) > 0 {
+		next.ranks = slices.Clone(l.hashed)
+	}
+	for position := ais.CopiesMax - 1; position >= 0; position-- {
+		for i, m := range l.Members {
+			if slots := p[pinKey{m, position}]; slots != nil {
+				for slot := range slots.All() {
+					toFront(next.Order(slot), uint8(i))
+				}
+			}
+		}
+	}
+	return next
+}
+
+// pinsFor returns the fewest pins with which the order of a slot begins with some members.
+func (l *Layout) pinsFor(slot ais.Slot, want []uint8) (first []ais.MountpathID) {
+	for _, next := range want {
+		order := slices.Clone(l.hashed[int(slot)*l.width:][:l.width])
+		for _, member := range slices.Backward(want[:len(first)]) {
+			toFront(order, member)
+		}
+		if slices.Equal(order[:len(want)], want) {
+			break
+		}
+		first = append(first, l.Members[next])
+	}
+	return first
 }
 
 // Order are the indexes in Members of the mountpaths to which a slot goes: the first has it, the others get the
 // further copies of a slot that a target is to hold more than one of. At most CopiesMax. It belongs to the layout.
 func (l *Layout) Order(slot ais.Slot) []uint8 {
 	return l.ranks[int(slot)*l.width : (int(slot)+1)*l.width]
+}
+
+// Position returns the place of a mountpath in a slot's order, or ais.CopiesMax if it has none.
+func (l *Layout) Position(slot ais.Slot, id ais.MountpathID) int {
+	for j, at := range l.Order(slot) {
+		if l.Members[at] == id {
+			return j
+		}
+	}
+	return ais.CopiesMax
 }
 
 // Arrangement is where all slots lie at some moment, and where they are to lie. It never changes.
@@ -77,6 +125,17 @@ func (a *Arrangement) LayoutOf(slot ais.Slot) *Layout {
 		}
 	}
 	return a.Aim
+}
+
+// Astray returns the slots that do not lie by the aim yet.
+func (a *Arrangement) Astray() *ais.SlotSet {
+	all := &ais.SlotSet{}
+	for _, e := range a.Earlier {
+		for w := range all {
+			all[w] |= e.Slots[w]
+		}
+	}
+	return all
 }
 
 // Path finds a mountpath of the set; nil if it is none.

@@ -91,6 +91,7 @@ const detachedMax = 256
 func (id *identity) remove(m ais.MountpathID) {
 	dir := id.member(m).Path
 	id.Mountpaths = slices.DeleteFunc(id.Mountpaths, func(r memberRecord) bool { return r.ID == m })
+	id.Pins = slices.DeleteFunc(slices.Clone(id.Pins), func(r pinRecord) bool { return r.Mountpath == m })
 	if slices.ContainsFunc(id.Mountpaths, func(r memberRecord) bool { return r.Path == dir }) || slices.Contains(id.Detached, dir) {
 		return
 	}

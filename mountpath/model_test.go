@@ -180,7 +180,7 @@ func (w *world) loseDead() {
 func (w *world) step() {
 	ctx, a := w.t.Context(), w.s.Arrangement()
 	p := a.Paths[w.rng.IntN(len(a.Paths))]
-	switch w.rng.IntN(13) {
+	switch w.rng.IntN(15) {
 	case 0, 1, 2:
 		for _, slot := range w.slots {
 			if at := home(a, slot); a.Path(at).Err() == nil && !w.dead[a.Path(at).Dir] && w.next[slot] < 64 {
@@ -213,6 +213,8 @@ func (w *world) step() {
 		}
 	case 11:
 		w.recover(a)
+	case 13, 14:
+		w.say("pin: %v", w.s.Pin(ctx, a, randomPins(w.rng, a, w.slots)))
 	case 12:
 		if len(a.Aim.Members) > 2 {
 			w.dead[p.Dir] = !w.dead[p.Dir]

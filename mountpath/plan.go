@@ -295,6 +295,11 @@ func (id *identity) add(f *finding, newID func() (uint64, error)) error {
 	if !utf8.ValidString(f.dir) {
 		return ais.Errorf(ais.Invalid, "mountpath %q: want a name in UTF-8", f.dir)
 	}
+	for _, r := range id.Mountpaths {
+		if err := checkDataFolders(f.dir, r.Path); err != nil {
+			return err
+		}
+	}
 	n, err := newID()
 	if err != nil {
 		return err

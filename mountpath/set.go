@@ -41,6 +41,7 @@ type Path struct {
 
 	filesystem disk.Filesystem // set before the path is published
 
+	size   atomic.Int64 // of the filesystem in bytes, at the last Set.Usage; 0 before
 	device atomic.Uint64
 	state  atomic.Uint32
 	fault  atomic.Pointer[fault]
@@ -84,13 +85,13 @@ func (s *Set) newPath(r *memberRecord) *Path {
 func (s *Set) arrange(paths []*Path) {
 	before := s.now.Load()
 	if before == nil {
-		before = &Arrangement{Aim: &Layout{}}
+		before = &Arrangement{Aim: newLayout(nil)}
 	}
 	made := []*Layout{before.Aim}
 	for _, e := range before.Earlier {
 		made = append(made, e.Layout)
 	}
-	a := &Arrangement{Epoch: s.id.Epoch, Paths: paths, losses: s.losses, Aim: s.layout(s.id.enabled(), &made)}
+	a := &Arrangement{Epoch: s.id.Epoch, Paths: paths, losses: s.losses, Aim: s.layout(s.id.enabled(), readPins(s.id.Pins), &made)}
 	if a.Aim != before.Aim { // an aim that comes again is another: what was copied for the first may be old
 		aim := *a.Aim
 		a.Aim = &aim
@@ -115,7 +116,7 @@ func (s *Set) arrange(paths []*Path) {
 		a.Missed = append(a.Missed, Missed{Mountpath: r.ID, Slots: slots, Since: since, Mirrored: r.Mirrored})
 	}
 	for _, l := range s.id.lyings() {
-		a.Earlier = append(a.Earlier, Earlier{Layout: s.layout(l.members, &made), Slots: l.slots})
+		a.Earlier = append(a.Earlier, Earlier{Layout: s.layout(l.members, l.pins, &made), Slots: l.slots})
 	}
 	a.Forgotten, _ = s.id.forgotten() // check has read them
 	a.Mirrored = s.id.Mirrored
@@ -123,17 +124,22 @@ func (s *Set) arrange(paths []*Path) {
 }
 
 // layout gives the layout among some members, one that was made before if there is.
-func (s *Set) layout(ids []ais.MountpathID, made *[]*Layout) *Layout {
+func (s *Set) layout(ids []ais.MountpathID, p pins, made *[]*Layout) *Layout {
+	p = p.of(ids, nil)
 	for _, l := range *made {
-		if slices.Equal(l.Members, ids) {
-			return l
+		if !slices.Equal(l.Members, ids) {
+			continue
 		}
+		if l.pins.differences(p).Count() > 0 {
+			return l.with(p)
+		}
+		return l
 	}
 	var members []memberRecord
 	for _, id := range ids {
 		members = append(members, *s.id.member(id))
 	}
-	l := newLayout(members)
+	l := newLayout(members).with(p)
 	*made = append(*made, l)
 	return l
 }
@@ -219,6 +225,11 @@ func (s *Set) Usage(ctx context.Context, paths []*Path) []PathUsage {
 		u.Usage = a.usage
 	}
 	addPoolUsage(paths, all)
+	for i, p := range paths {
+		if all[i].Err == nil {
+			p.size.Store(all[i].Total)
+		}
+	}
 	return all
 }
 

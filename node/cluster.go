@@ -31,6 +31,9 @@ func (n *node) startReplica(g *group) (err error) {
 	for _, p := range n.record.Peers {
 		n.book.Hint(p.Node, p.Addresses.Cluster)
 	}
+	if n.weigher.n = n; n.disks != nil {
+		n.weigher.size.Store(n.weigher.measure(g.ctx))
+	}
 	n.postman = consensus.NewPostman(n.network, n.book.Find, n.log)
 	n.replica, err = consensus.NewReplica(consensus.Options{
 		Config: consensus.Config{Node: n.record.Node, Roles: n.cfg.Roles, Epoch: n.epoch(), Start: n.start(),

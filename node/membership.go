@@ -25,10 +25,18 @@ func (n *node) self() cmap.Node {
 	me := cmap.Node{ID: n.record.Node, Roles: n.cfg.Roles, Zone: n.cfg.Zone, Epoch: n.epoch(), Seat: n.boot.Seat,
 		Addresses: cmap.Addresses{Public: n.cfg.advertised(n.cfg.Listen), Cluster: n.cfg.advertised(n.cfg.Cluster), Gossip: n.cfg.advertised(n.cfg.Gossip)},
 		Versions:  cmap.Versions{Format: formatVersion, Wire: wireVersion, Command: control.Level, Program: n.surroundings.Version}}
-	if n.disks != nil {
-		me.Weight = n.weight()
+	if size := n.weigher.size.Load(); size != nil {
+		me.Weight, me.Capacity = size.Weight, capacityMiB(size)
 	}
 	return me
+}
+
+// joinCommand leaves the capacity out until the cluster can record it.
+func (n *node) joinCommand(joining cmap.Node) control.NodeJoin {
+	if control.CheckLevel(n.replica.View(), control.NodeJoin{Node: joining}) != nil {
+		joining.Capacity = 0
+	}
+	return control.NodeJoin{Node: joining}
 }
 
 // The versions of disk formats and of messages between nodes that this program knows; those of commands
@@ -41,6 +49,11 @@ const (
 // start is this process as the map is to know it.
 func (n *node) start() cmap.Start {
 	me := n.self()
+	if size := n.weigher.size.Load(); size != nil && size.Shared {
+		// Earlier releases counted a shared filesystem once for each mountpath. Correcting that node by node would move
+		// data to and fro during an upgrade, so the weight stays until placement follows the capacities.
+		me.Weight = 0
+	}
 	return cmap.Start{ID: me.ID, Epoch: me.Epoch, Seat: me.Seat, Addresses: me.Addresses, Versions: me.Versions, Weight: me.Weight}
 }
 
@@ -54,7 +67,7 @@ func (n *node) serveJoin(ctx context.Context, from transport.Peer, request []byt
 		return nil, ais.Errorf(ais.Denied, "node %s with the roles %s asks to join as %s with %s", from.Node, from.Roles, asked.ID, asked.Roles)
 	}
 	if known, ok := n.replica.View().Map().Node(asked.ID); !ok || known.Seat != asked.Seat {
-		if _, _, err := n.replica.Propose(ctx, control.NodeJoin{Node: asked}); err != nil {
+		if _, _, err := n.replica.Propose(ctx, n.joinCommand(asked)); err != nil {
 			return nil, err
 		}
 		n.log.Info("node joined", "node", asked.ID, "roles", asked.Roles, "address", asked.Addresses.Cluster)

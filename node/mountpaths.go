@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"path/filepath"
-	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
@@ -67,7 +66,7 @@ func (n *node) changeMountpath(ctx context.Context, order *mountpathOrder) ([]ap
 	n.log.Info("mountpath changed by an operator", "do", order.Verb, "mountpath", order.Path, "force", order.Force)
 	n.fitHeap()
 	if order.Weigh {
-		n.tellWeight(n.weight())
+		n.weigher.tell(ctx, n.weigher.measure(ctx))
 	}
 	return n.reportMountpaths(ctx, t), nil
 }
@@ -114,65 +113,4 @@ func (n *node) reportMountpaths(ctx context.Context, t *target.Target) []api.Mou
 	}
 	n.reportInspections(t, all)
 	return all
-}
-
-// How the weight of this node in the map follows its mountpaths. Each change moves slots between nodes, so a disk that is
-// replaced within the hour changes nothing.
-const (
-	weighEvery  = time.Minute
-	weighAfter  = time.Hour
-	weighTenths = 1 // least difference that counts, in tenths of what the map has
-)
-
-// weight is what this target weighs: the capacity of its mountpaths, those that are out of service too, in GiB.
-func (n *node) weight() (sum uint32) {
-	for _, p := range n.disks.Paths() {
-		if p.State() != mountpath.Detaching {
-			sum += p.Weight
-		}
-	}
-	return sum
-}
-
-// tellWeight has the map know what this target weighs.
-func (n *node) tellWeight(weight uint32) {
-	n.weighs.Store(weight)
-	n.replica.StandingChanged()
-}
-
-// followWeight tells of a weight that has been another for long.
-func (n *node) followWeight(ctx context.Context) error {
-	s := scales{told: n.weight()} // this start has said so
-	for {
-		if err := wait(ctx, weighEvery); err != nil {
-			return endOf(ctx, err)
-		}
-		if told := n.weighs.Load(); told != 0 {
-			s.told = told
-		}
-		if s.weigh(time.Now(), n.weight()) {
-			n.tellWeight(s.told)
-		}
-	}
-}
-
-// scales decides when a weight has been another for long enough.
-type scales struct {
-	told  uint32    // what the map has
-	since time.Time // when it was found to be another; zero: it is not
-}
-
-// weigh reports whether the map is to know the weight of now, which is told then.
-func (s *scales) weigh(now time.Time, weight uint32) bool {
-	difference := max(weight, s.told) - min(weight, s.told)
-	switch {
-	case weight == 0 || 10*uint64(difference) < weighTenths*uint64(s.told):
-		s.since = time.Time{}
-	case s.since.IsZero():
-		s.since = now
-	case now.Sub(s.since) >= weighAfter:
-		s.told, s.since = weight, time.Time{}
-		return true
-	}
-	return false
 }

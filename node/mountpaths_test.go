@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/mountpath"
 )
 
 // TestMountpathsByCommand: one comes, another is to go, and stays after all, while objects are read; the control state has a
@@ -43,11 +44,7 @@ func TestMountpathsByCommand(t *testing.T) {
 		t.Errorf("after the attach the heap is sized for %d mountpaths, want 3", got)
 	}
 	r.cluster("weighs what it has", func(c *api.Cluster) bool {
-		sum := int64(0)
-		for _, m := range c.Nodes[0].Mountpaths {
-			sum += m.Total >> 30
-		}
-		return c.Nodes[0].Weight > sum*9/10
+		return c.Nodes[0].Weight == max(1, c.Nodes[0].Mountpaths[0].Total>>30) // all are on one filesystem
 	})
 	if got := state(change(api.DisableMountpath, api.MountpathChange{Path: first}), first); got != "disabling" && got != "disabled" {
 		t.Errorf("disabled by command, the first is %s", got)
@@ -91,6 +88,18 @@ func TestWeightFollowsAfterAnHour(t *testing.T) {
 		now = now.Add(step.after)
 		if got := s.weigh(now, step.weight); got != step.tells {
 			t.Errorf("%d after %s: told %v, want %v", step.weight, step.after, got, step.tells)
+		}
+	}
+}
+
+func TestWhenACapacityIsAnnounced(t *testing.T) {
+	for _, c := range []struct {
+		known, now uint32
+		estimated  bool
+		want       bool
+	}{{0, 1000, false, true}, {0, 1000, true, true}, {1000, 1015, false, false}, {1000, 970, false, true}, {1000, 2000, true, false}} {
+		if got := capacityDue(c.known, &mountpath.Size{Usable: int64(c.now) << 20, Estimated: c.estimated}); got != c.want {
+			t.Errorf("%+v: got %t", c, got)
 		}
 	}
 }

@@ -168,7 +168,7 @@ func (n *node) begin(ctx context.Context) error {
 		return err
 	}
 	if !placed {
-		if _, _, err := n.replica.Propose(ctx, control.NodeJoin{Node: n.self()}); err != nil {
+		if _, _, err := n.replica.Propose(ctx, n.joinCommand(n.self())); err != nil {
 			return err
 		}
 	}
@@ -207,6 +207,9 @@ func rootKey(v *control.View) *control.Key {
 // openObjects opens the stores of a target, and waits a while for the lease under which they serve.
 func (n *node) openObjects(g *group) error {
 	if n.disks != nil {
+		if err := n.weigher.spread(g.ctx); err != nil {
+			return err
+		}
 		if err := n.openTarget(g.ctx); err != nil {
 			return err
 		}
@@ -228,7 +231,7 @@ func (n *node) openObjects(g *group) error {
 		g.start("copies of the control state", storePhase, n.keepCopies)
 		g.start("resilvers of the target", controlPhase, n.dispatch.TrackAsTarget)
 		g.start("losses of the target", leavePhase, func(ctx context.Context) error { return n.feeds.WatchLosses(ctx, n.target, n.cfg.Dir) })
-		g.start("weight of the target", controlPhase, n.followWeight)
+		g.start("weight of the target", controlPhase, n.weigher.run)
 	}
 	g.start("lease", leavePhase, n.leave)
 	if err := n.awaitLease(g.ctx, firstLease); err != nil {

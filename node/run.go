@@ -172,8 +172,8 @@ type node struct {
 
 	record        record        // who this node is
 	life          atomic.Uint32 // the epoch that began while the process ran; 0: none
-	weighs        atomic.Uint32 // what the map is to know of the target's weight; 0: what it said at the start
-	secret        []byte        // what joins are proved by
+	weigher       weigher
+	secret        []byte // what joins are proved by
 	logOptions    raftlog.Options
 	raftLog       *raftlog.Log
 	boot          *raftlog.Boot

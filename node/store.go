@@ -76,7 +76,7 @@ func (n *node) standing() consensus.Stands {
 		return consensus.Stands{Whole: v, Sealed: v}
 	}
 	life := n.epoch() // what is said below may be of a later life, which is told then
-	s := consensus.Stands{Whole: t.Settleable(), Sealed: t.Sealed(), Life: life, Weight: n.weighs.Load()}
+	s := consensus.Stands{Whole: t.Settleable(), Sealed: t.Sealed(), Life: life, Weight: n.weigher.told.Load()}
 	if me, ok := n.replica.View().Map().Node(n.record.Node); ok && me.State == cmap.Decommission && (!n.coded.Vacant() || t.Writing()) {
 		s.Sealed = 0 // it is needed until its shards of coded sets have moved, too, and its uploads have ended
 	}

@@ -107,7 +107,11 @@ func (c *citizen) start() {
 			panic(err)
 		}
 	}
-	paths, err := mountpath.Open(w.ctx, mountpath.Options{FS: c.mem, Paths: c.mounts, Record: "/node/target.json", Cluster: 1,
+	fsys := disk.FS(c.mem)
+	if w.filesystem != nil {
+		fsys = w.filesystem(c.mem)
+	}
+	paths, err := mountpath.Open(w.ctx, mountpath.Options{FS: fsys, Paths: c.mounts, Record: "/node/target.json", Cluster: 1,
 		Logger: slog.New(slog.DiscardHandler), AllowSharedFilesystem: true, NewID: c.newID})
 	fail(err)
 	w.mu.Lock()

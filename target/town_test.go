@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/transport"
 )
 
@@ -52,9 +53,10 @@ type town struct {
 	acked    acknowledged
 
 	// Set before the first node joins:
-	mounts []string                                                      // of every target, if not nil
-	equip  func(*citizen, *Options, *transport.Mux, *transport.Endpoint) // adds to a target that starts
-	hot    int                                                           // if set, so many leading keys get most requests
+	filesystem func(*disk.Mem) disk.FS                                       // what targets see of their disk, if not nil
+	mounts     []string                                                      // of every target, if not nil
+	equip      func(*citizen, *Options, *transport.Mux, *transport.Endpoint) // adds to a target that starts
+	hot        int                                                           // if set, so many leading keys get most requests
 }
 
 // Times of a town.

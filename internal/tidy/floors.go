@@ -25,6 +25,7 @@ var Floors = []Package{
 	{Path: "checksum", Floor: 1, Says: "The digests that S3 clients send, computed while bytes stream by."},
 	{Path: "cmap", Floor: 1, Says: "The cluster map as an immutable value."},
 	{Path: "internal/coded/spread", Floor: 1, Siblings: []string{"cmap"}, Says: "Decides where the shards of a coded set should be."},
+	{Path: "internal/storage/balance", Floor: 1, Says: "Chooses the slots that leave a target's fullest disks."},
 	{Path: "policy", Floor: 1, Says: "The policy language of AWS: documents read once, evaluated often."},
 	{Path: "seal", Floor: 1, Says: "Small secrets, unreadable where they lie."},
 	{Path: "sse", Floor: 1, Siblings: []string{"seal"}, Says: "The bytes of objects, encrypted where they are stored."},

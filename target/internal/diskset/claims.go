@@ -199,7 +199,7 @@ func (s *Set) Apply(ctx context.Context, m *cmap.Map, started bool) error {
 
 func samePlacement(old, m *cmap.Map) bool {
 	return m.Version() <= old.Version()+1 && slices.EqualFunc(old.Members(), m.Members(), func(a, b *cmap.Node) bool {
-		return a.ID == b.ID && a.Zone == b.Zone && a.Weight == b.Weight && a.State == b.State
+		return a.ID == b.ID && a.Zone == b.Zone && a.Weight == b.Weight && a.Capacity == b.Capacity && a.State == b.State
 	})
 }
 

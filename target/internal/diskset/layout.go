@@ -38,26 +38,8 @@ func find(disks []*Disk, id ais.MountpathID) *Disk {
 	return nil
 }
 
-// position returns the place of a disk in a slot's order.
-func position(l *mountpath.Layout, slot ais.Slot, d *Disk) int {
-	for j, at := range l.Order(slot) {
-		if l.Members[at] == d.Path.ID {
-			return j
-		}
-	}
-	return holding.Unplaced
-}
-
-// astray returns the slots that are not on the disks of the aim.
-func (l *layout) astray() *ais.SlotSet {
-	all := &ais.SlotSet{}
-	for _, e := range l.arrangement.Earlier {
-		for w := range all {
-			all[w] |= e.Slots[w]
-		}
-	}
-	return all
-}
+// position returns the place of a disk in a slot's order, or holding.Unplaced.
+func position(l *mountpath.Layout, slot ais.Slot, d *Disk) int { return l.Position(slot, d.Path.ID) }
 
 // awaited returns a disk that was lost with records of a slot and has not returned, or nil.
 func (l *layout) awaited(slot ais.Slot) *Disk {

@@ -160,7 +160,7 @@ func (s *Set) Status() []DiskStatus {
 			all[i].Missed = missed.Slots.Count()
 		}
 	}
-	for slot := range st.astray().All() {
+	for slot := range st.arrangement.Astray().All() {
 		v := s.View(slot, 1)
 		for i, d := range v.state.live {
 			if x := of[d]; x != nil && v.Leaves(i) {

@@ -103,11 +103,25 @@ func (r *resilver) note(a *mountpath.Arrangement, slots int) {
 
 func (r *resilver) allowed() bool { return r.set.opt.Resilvering == nil || r.set.opt.Resilvering() }
 
+// even changes the aim if it would fill the disks unevenly.
+func (r *resilver) even(ctx context.Context, e *mountpath.Evener) *state {
+	s, st := r.set, r.set.state()
+	pins := e.Plan(ctx, st.arrangement, st.m, uint32(s.opt.Buckets.InUse()))
+	if pins == nil {
+		return st
+	}
+	s.arranging.Lock()
+	defer s.arranging.Unlock()
+	s.opt.Logger.Info("reassigning slots to fill the mountpaths evenly", "slots", len(pins), "err", s.opt.Paths.Pin(ctx, st.arrangement, pins))
+	return s.rearrange(nil)
+}
+
 func (r *resilver) run(ctx context.Context) {
 	s := r.set
+	evener := &mountpath.Evener{Set: s.opt.Paths, Self: s.opt.Self, Reserve: func(size int64) int64 { return s.Config().Reserve(size, 0) }}
 	for again, swept := resilverAgain, true; ctx.Err() == nil; {
-		changed, st := s.opt.Changed(), s.state()
-		astray, wait := st.astray(), time.Duration(0)
+		changed, st := s.opt.Changed(), r.even(ctx, evener)
+		astray, wait := st.arrangement.Astray(), time.Duration(0)
 		for copies, due := st.most, !s.Unborn(st.m) && s.standIns.Swap(false); due && copies > st.m.FewestAlive(st.m.Version()); copies-- {
 			if s.opt.Buckets.InUse().Has(copies) && s.fillStandIns(ctx, copies) != nil {
 				s.standIns.Store(true)
@@ -140,6 +154,7 @@ func (r *resilver) run(ctx context.Context) {
 		if wait == 0 {
 			select {
 			case <-changed:
+			case <-time.After(time.Minute): // a filesystem may have grown
 			case <-ctx.Done():
 			}
 		}

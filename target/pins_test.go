@@ -1,0 +1,196 @@
+package target
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/mountpath"
+)
+
+// pinToSecondDisk has the key's slot move to its second disk. It returns both disks.
+func (s *script) pinToSecondDisk(id ais.NodeID) (from, to ais.MountpathID) {
+	s.t.Helper()
+	c := s.nodes[id]
+	order := orderOf(c.target, s.slot(s.key))
+	from, to = order[0].Path.ID, order[1].Path.ID
+	if err := c.paths.Pin(s.ctx, c.paths.Arrangement(), mountpath.Pinning{s.slot(s.key): {to}}); err != nil {
+		s.t.Fatal(err)
+	}
+	s.enable(id, to) // the target takes up the new arrangement
+	return from, to
+}
+
+// wantFirstOn checks that the resilver has ended, and that a disk leads the key's slot.
+func (s *script) wantFirstOn(id ais.NodeID, want ais.MountpathID) {
+	s.t.Helper()
+	s.sleep(2 * fillLater)
+	node := s.nodes[id].target
+	if got := node.disks.View(s.slot(s.key), 1).LeadDisk(1).Path.ID; got != want || node.Astray() {
+		s.t.Fatalf("mountpath %s leads the slot, want %s%s", got, want, node.disksPicture())
+	}
+}
+
+func TestPowerFailsAtEveryStepOfAMoveToAPin(t *testing.T) {
+	for step, reached := 0, true; reached; step += 2 {
+		runScript(t, 1, 1, func(s *script) {
+			c := s.nodes[1]
+			var mu sync.Mutex
+			var left *disk.Mem
+			changes := 0
+			c.mem.SetHook(func(op disk.Op) error {
+				mu.Lock()
+				defer mu.Unlock()
+				if op.Kind.Changes() {
+					if changes++; changes == step+1 {
+						left = c.mem.Clone()
+					}
+				}
+				return nil
+			})
+			s.pinToSecondDisk(1)
+			s.sleep(time.Second)
+			c.crash(disk.LoseAll)
+			if reached = left != nil; !reached {
+				if step < 20 {
+					t.Errorf("the move took fewer than %d changes of the disks", step)
+				}
+				return
+			}
+			c.mem = left.Crash(rand.New(rand.NewPCG(uint64(step), 1)), []disk.CrashMode{disk.LoseAll, disk.KeepAll, disk.Random}[step%3])
+			s.revive(1)
+			s.wantValue("old", 1)
+			s.wantAcknowledged(s.startPut(1, "new"))
+			s.settleMap()
+			s.wantFirstOn(1, orderOf(c.target, s.slot(s.key))[0].Path.ID)
+			s.wantValue("new", 1)
+		})
+	}
+}
+
+func TestDiskWithTheOnlyCopyOfAPinnedSlotReturns(t *testing.T) {
+	for _, moved := range []bool{false, true} {
+		runScript(t, 1, 1, func(s *script) {
+			_, resilvering := s.restartWithResilverSwitch(1)
+			s.settleMap()
+			resilvering.Store(moved)
+			holder, to := s.pinToSecondDisk(1)
+			if moved {
+				s.wantFirstOn(1, to)
+				holder = to
+			}
+			if lost := s.loseFirstDisk(1); lost != holder {
+				t.Fatalf("mountpath %s was the first, want %s", lost, holder)
+			}
+			resilvering.Store(true)
+			s.sleep(fillLater)
+			s.wantReadRefused(1)
+			s.wantAcknowledged(s.startWrite(1, s.sibling, "meanwhile", ais.Condition{}))
+			s.enable(1, holder)
+			s.settleMap()
+			s.wantFirstOn(1, to)
+			s.wantValue("old", 1)
+			if got, err := s.readAt(s.ctx, 1, s.b, s.sibling); err != nil || got != "meanwhile" {
+				t.Errorf("the key written meanwhile: got %q, %v", got, err)
+			}
+		})
+	}
+}
+
+// All identities name the disk that the slot has left. The claims still tell where it is.
+func TestIdentitiesFromBeforeAPinLoseNothing(t *testing.T) {
+	runScript(t, 1, 1, func(s *script) {
+		c, old := s.nodes[1], map[string][]byte{}
+		for _, name := range []string{"/node/target.json", "/mnt/a/.ais/identity", "/mnt/b/.ais/identity"} {
+			var err error
+			if old[name], err = c.mem.ReadFile(name); err != nil {
+				t.Fatal(err)
+			}
+		}
+		from, to := s.pinToSecondDisk(1)
+		s.wantFirstOn(1, to)
+		s.wantAcknowledged(s.startPut(1, "new"))
+		c.crash(disk.LoseAll)
+		for name, b := range old {
+			if err := c.mem.WriteFileSync(name, b); err != nil {
+				t.Fatal(err)
+			}
+		}
+		s.revive(1)
+		s.wantValue("new", 1)
+		s.settleMap()
+		s.wantFirstOn(1, from)
+		s.wantValue("new", 1)
+	})
+}
+
+// The two disks change places. The second had only the bucket with two copies.
+func TestPinMovesOneCopyAndKeepsTwo(t *testing.T) {
+	runScript(t, 1, 2, func(s *script) {
+		single, name := s.bucket[1], ""
+		for i := 0; name == "" || s.nodes[1].target.slotOf(single.ID, name) != s.slot(s.key); i++ {
+			name = fmt.Sprint("single", i)
+		}
+		if _, err := s.nodes[1].target.Put(s.ctx, putRequest(single, name, []byte("one"))); err != nil {
+			t.Fatal(err)
+		}
+		from, to := s.pinToSecondDisk(1)
+		s.wantFirstOn(1, to)
+		node := s.nodes[1].target
+		node.Fail(from, errors.New("pulled out by the test"))
+		s.sleep(fillLater)
+		if _, err := node.Stat(s.ctx, single, name, nil); err != nil {
+			t.Errorf("the object with one copy has not moved: %v", err)
+		}
+		s.enable(1, from)
+		s.settleMap()
+		s.loseFirstDisk(1)
+		s.wantValue("old", 1)
+	}, 1)
+}
+
+// unequalDisks shows each mountpath as a filesystem of its own, with a size that a number decides.
+type unequalDisks struct {
+	*disk.Mem
+	sizes *atomic.Int64
+}
+
+func (u unequalDisks) Usage(dir string) (disk.Usage, error) {
+	usage, err := u.Mem.Usage(dir)
+	if name, ok := strings.CutPrefix(dir, "/mnt/"); ok {
+		size := (1 + (u.sizes.Load()+int64(name[0]))%3*2) * 256 << 20
+		usage = disk.Usage{Total: size, Free: size, DeviceID: uint64(name[0])}
+	}
+	return usage, err
+}
+
+// TestTownOfUnequalDisks is TestTownOfDisks with filesystems whose sizes keep changing, so that slots are pinned again and again.
+func TestTownOfUnequalDisks(t *testing.T) {
+	from, to := seeds(t, 2)
+	for seed := from; seed <= to; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			runTown(t, seed, true, func(w *town, rng *rand.Rand) func() {
+				var sizes atomic.Int64
+				w.filesystem = func(m *disk.Mem) disk.FS { return unequalDisks{m, &sizes} }
+				return func() {
+					for range 6 {
+						w.sleep(time.Duration(rng.Int64N(int64(10 * time.Second))))
+						sizes.Add(1)
+						for _, c := range w.living() {
+							if node := c.now(); node != nil {
+								node.opt.Disks.Usage(w.ctx, node.opt.Disks.Paths())
+							}
+						}
+					}
+				}
+			})
+		})
+	}
+}
