@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/storage/receive"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
@@ -533,36 +534,12 @@ func (t *Target) giveExtent(ctx context.Context, slot ais.Slot, tn *tenure, to m
 		if err != nil {
 			return err
 		}
-		return takeExtent(ctx, st, x)
+		return receive.Extent(ctx, st, x)
 	}
 	if x.Slot, x.Copies, x.Epoch = slot, uint8(tn.copies()), tn.first; space.PriorityOf(ctx) >= space.Reclaim {
 		x.Epoch = replica.EpochOwed
 	}
 	return t.opt.Peers.Extent(ctx, to.node, x)
-}
-
-// takeExtent stores an extent of a write whose record will follow.
-func takeExtent(ctx context.Context, st *volume.Store, x *replica.Extent) error {
-	if x.Drop {
-		st.DropWrite(x.Write)
-		return nil
-	}
-	if volume.IsReference(x.Record) {
-		if err := st.Take(ctx, [][]byte{x.Record}, volume.TakeOptions{}); err != nil {
-			return err
-		}
-	} else if len(x.Record) > 0 {
-		if err := st.AdoptExtent(ctx, x.Write, x.Record, false); err != nil {
-			return err
-		}
-	}
-	if !x.Last {
-		return nil
-	}
-	if err := st.SyncWrite(ctx, x.Write); err != nil || len(x.Record) > 0 {
-		return err
-	}
-	return st.Space().Refuses(space.Client, "a write")
 }
 
 // runStuck goes on with writes whose clients have been told that the outcome is open.

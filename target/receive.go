@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/storage/space"
+	"github.com/ais/ais/internal/storage/receive"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/volume"
@@ -108,15 +108,12 @@ func (t *Target) Extent(ctx context.Context, _ ais.NodeID, x *replica.Extent) er
 	if x.Copies == 0 || x.Copies > ais.CopiesMax {
 		return ais.Errorf(ais.Invalid, "extent has invalid copy count %d", x.Copies)
 	}
-	if x.Epoch == replica.EpochOwed {
-		ctx = space.Raise(ctx, space.Reclaim)
-	}
 	for _, mount := range t.disks.Writers(x.Slot, int(x.Copies)) {
 		st, err := mount.Serving()
 		if err != nil {
 			return err
 		}
-		if err := takeExtent(ctx, st, x); err != nil {
+		if err := receive.Extent(ctx, st, x); err != nil {
 			return err
 		}
 	}

@@ -18,7 +18,7 @@ func spaceTable() []mutation {
 		rule("a home asks a full replica before it writes", "target", "TestWriteToAFullReplicaSucceedsOrHasNoEffect",
 			"target/group.go", "w.t.full.Trusted() || !w.pending.Adds()", "true"),
 		rule("the payload of a stamped write may use the reserve", "target", "TestTakeoverFinishesAWriteOnAFullReplica",
-			"target/receive.go", "x.Epoch == replica.EpochOwed", "false"),
+			"internal/storage/receive/extent.go", "x.Epoch == replica.EpochOwed", "false"),
 		rule("a store that ran out of space is opened again", "target", "TestDiskIsNotLostForLackOfSpace",
 			"target/internal/diskset/disk.go", "} else if disk.IsFull(err) {", "} else if false {"),
 	}

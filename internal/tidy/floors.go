@@ -66,6 +66,7 @@ var Floors = []Package{
 
 	{Path: "audit", Floor: 3, Says: "What is wrong with where everything lies, by what the targets say."},
 
+	{Path: "internal/storage/receive", Floor: 3, Says: "Stores the body of a write that arrives from its home."},
 	{Path: "internal/restore", Floor: 3, Says: "Detects that a node or one of its disks has gone back in time."},
 
 	{Path: "target/internal/holding", Floor: 3, Says: "Decides what a disk may claim of a slot."},
