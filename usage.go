@@ -32,6 +32,9 @@ const (
 // NounQuota marks an error of kind Exhausted as a write that a bucket's quota refused.
 const NounQuota Noun = "quota"
 
+// NounSpace marks an error of kind Exhausted as a lack of disk space.
+const NounSpace Noun = "space"
+
 // Quota limits the usage of a bucket. A limit of 0 is no limit.
 type Quota struct {
 	Bytes   int64 // limits Usage.Bytes plus Usage.UploadBytes

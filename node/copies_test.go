@@ -24,6 +24,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/control/raftlog"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/volume"
 )
@@ -144,7 +145,7 @@ func TestEveryMountpathHasTheNewestState(t *testing.T) {
 func TestCopiesAreNotWrittenForEachChange(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fsys := disk.NewMem(disk.Options{})
-		path := &mountpath.Path{Dir: "/m0", FS: fsys}
+		path := &mountpath.Path{Dir: "/m0", FS: fsys, Space: space.New(fsys, "/")}
 		if err := fsys.MkdirAll(path.Data()); err != nil {
 			t.Fatal(err)
 		}

@@ -360,6 +360,18 @@ func TestCopyBucket(t *testing.T) {
 	})
 }
 
+func TestCopyWaitsForSpace(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, 2)
+		c.shelf.fails = ais.NounErrorf(ais.Exhausted, ais.NounSpace, "a disk is full")
+		id := c.ask(xact.Request{Kind: xact.CopyBucket, Bucket: "one", Parameters: map[string]string{"to": "two"}})
+		pause(t.Context(), 15*time.Minute)
+		if x := c.await(id, control.XactionPending); xact.CheckpointOf(x).Why != "waiting for space: a disk is full" {
+			t.Errorf("got %+v, want it to wait for space", x)
+		}
+	})
+}
+
 // TestAStop ends a job at once, with what was done done.
 func TestAStop(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -59,7 +59,7 @@ func TestFullDiskRecovers(t *testing.T) {
 			if err == nil {
 				break
 			}
-			wantError(t, "put while vacuum works", err, ais.Exhausted, "")
+			wantError(t, "put while vacuum works", err, ais.Exhausted, ais.NounSpace)
 			for vacuumed := false; !vacuumed; {
 				select {
 				case e := <-r.events:

@@ -388,7 +388,7 @@ func (s *Store) createFile(class format.Class, direct bool) (*file, error) {
 func (s *Store) diskError(err error) error {
 	switch {
 	case disk.IsFull(err):
-		return ais.Errorf(ais.Exhausted, "mountpath %s is full: %w", s.opt.Mountpath, err)
+		return ais.NounErrorf(ais.Exhausted, ais.NounSpace, "mountpath %s is full: %w", s.opt.Mountpath, err)
 	case errors.As(err, new(syscall.Errno)):
 		return ais.Errorf(ais.Unavailable, "I/O error on mountpath %s: %w", s.opt.Mountpath, err)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/space"
 )
 
 // rebuild makes the index from the volumes alone, beside the old one, and swaps by rename: a crash
@@ -20,6 +21,11 @@ func (s *Store) rebuild(ctx context.Context) error {
 	fresh := s.place.rebuilt()
 	if err := removeDir(s.place.fs, fresh); err != nil {
 		return s.place.blame(err)
+	}
+	if !s.place.separate && s.space.Room(space.Reclaim) < s.place.roomNeeded() { // both would not fit
+		if err := removeDir(s.place.fs, s.indexDir()); err != nil {
+			return err
+		}
 	}
 	if err := s.place.fs.MkdirAll(fresh); err != nil {
 		return s.place.blame(fmt.Errorf("index: %w", err))

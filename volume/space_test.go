@@ -3,6 +3,7 @@ package volume
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"testing"
 
@@ -243,4 +244,29 @@ func TestIndexLeavesAFullDiskWithoutBallast(t *testing.T) {
 	b.wantNone("deleted")
 	b.exact()
 	b.end()
+}
+
+func TestRebuildReusesTheSpaceOfTheOldIndex(t *testing.T) {
+	b := newFullBench(t)
+	b.begin(false)
+	for i := range 1000 {
+		b.put(fmt.Sprintf("%x", noise(uint64(i), 64)), []byte("value"))
+	}
+	b.end()
+	b.hog(64 << 10) // about a quarter of the index
+	b.startWith(func(o *Options) {
+		o.Rebuild = true
+		o.Logger = slog.New(slog.NewTextHandler(freeing{b}, &slog.HandlerOptions{Level: slog.LevelError}))
+	})
+	b.exact()
+	b.end()
+}
+
+// freeing fails the test at the first logged error, and ends the wait that it reports.
+type freeing struct{ b *fullBench }
+
+func (f freeing) Write(line []byte) (int, error) {
+	f.b.t.Errorf("%s", line)
+	f.b.unhog()
+	return len(line), nil
 }

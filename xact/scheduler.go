@@ -266,7 +266,7 @@ func ProgressOf(x *control.Xaction, r *Report) *control.Progress {
 func again(k *job.Kind, x *control.Xaction, why string, on ais.NodeID, hopeless bool) *control.XactionUpdate {
 	c := CheckpointOf(x)
 	c.Tries, c.Why, c.Last = c.Tries+1, why, on
-	if hopeless || c.Tries >= k.Tries {
+	if hopeless || c.Tries >= k.Tries && !job.WaitsForSpace(why) {
 		return &control.XactionUpdate{State: control.XactionFailed, Error: cut(why)}
 	}
 	p := x.Progress

@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/nodestate"
 	"github.com/ais/ais/internal/requester"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/internal/watch"
 	"github.com/ais/ais/notify"
 )
@@ -79,7 +80,7 @@ func (e *Emitter) emit(ctx context.Context, b *ais.Bucket, event notify.Event) e
 		event.By, event.SourceIP, event.RequestID = who.Principal, who.SourceIP, who.RequestID
 		event.HostID = base64.StdEncoding.EncodeToString([]byte(cmp.Or(who.Node, e.state.Self()).String())) // as in S3 replies
 	}
-	return e.outbox.Keep(ctx, b, event)
+	return e.outbox.Keep(space.Raise(ctx, space.Reclaim), b, event) // the change stands, and may be a delete on a full disk
 }
 
 func (e *Emitter) region() string { return e.state.Config().Get(control.S3Region).Text() }

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/nodetest"
 	"github.com/ais/ais/internal/requester"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/internal/watch"
 	"github.com/ais/ais/notify"
 )
@@ -30,7 +31,10 @@ type rig struct {
 func newRig(t *testing.T) *rig {
 	r := &rig{cluster: nodetest.New(t, 3)}
 	n := r.cluster.Nodes[0]
-	put := func(_ context.Context, p *ais.PutRequest) (*ais.Object, error) {
+	put := func(ctx context.Context, p *ais.PutRequest) (*ais.Object, error) {
+		if space.PriorityOf(ctx) < space.Reclaim {
+			t.Errorf("a full disk would refuse the event %s", p.Name)
+		}
 		if home, _ := n.State.Map().Home(n.State.Slot(p.Bucket.ID, p.Name)); home != 1 || p.Bucket.Name != notify.Bucket {
 			t.Errorf("event %s/%s has the home %s, want this node", p.Bucket.Name, p.Name, home)
 		}

@@ -11,6 +11,8 @@ func spaceTable() []mutation {
 			account+"/account.go", "CompareAndSwap(held, held+bytes)", "CompareAndSwap(held, held)"),
 		rule("a full disk is no corrupt index", "volume", "TestIndexWaitsForSpace",
 			"volume/index.go", "err == nil || disk.IsFull(err) && !s.place.separate", "err == nil"),
+		rule("a rebuild on a full disk removes the old index first", "volume", "TestRebuildReusesTheSpaceOfTheOldIndex",
+			"volume/rebuild.go", "s.space.Room(space.Reclaim) < s.place.roomNeeded()", "s.space.Room(space.Reclaim) < 0"),
 		rule("new data does not use the ballast", "volume", "TestNewDataLeavesTheBallastAlone",
 			"volume/lane.go", "urgent = urgent || !o.adds", "urgent = true"),
 		rule("a full replica stores a stamped write", "target", "TestWriteToAFullReplicaSucceedsOrHasNoEffect",

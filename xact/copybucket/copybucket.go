@@ -23,7 +23,7 @@ var Kind = job.Kind{
 	},
 	Exclusive: true, Authorized: true, Window: 10 * time.Second,
 	Tries: 10, Step: 30 * time.Second, Batch: 1, Memory: 32 << 20,
-	Check: check, Work: work,
+	Check: check, Work: job.Patient(work),
 }
 
 // A batch ends after this many bytes of objects or of keys.

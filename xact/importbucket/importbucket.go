@@ -36,7 +36,7 @@ var Kind = job.Kind{
 	},
 	Exclusive: true, Authorized: true,
 	Tries: 10, Step: time.Minute, Batch: 1, Memory: 32 << 20,
-	Check: check, Work: work, Routes: routes,
+	Check: check, Work: job.Patient(work), Routes: routes,
 }
 
 func option(x *control.Xaction, name string) bool { return x.Parameters[name] == "true" }

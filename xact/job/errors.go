@@ -2,6 +2,8 @@ package job
 
 import (
 	"context"
+	"fmt"
+	"strings"
 	"time"
 
 	"github.com/ais/ais"
@@ -28,6 +30,24 @@ func General(err error) bool {
 	}
 	return ais.NounOf(err) == control.NounXaction || ais.NounOf(err) == ais.NounBucket
 }
+
+// spaceWait begins the error of a run after which its job waits for space.
+const spaceWait = "waiting for space: "
+
+// Patient returns work that is retried without limit while a disk is full. Between its runs it holds no worker slot.
+// It is for leased kinds.
+func Patient(work func(context.Context, *Env, *Task) error) func(context.Context, *Env, *Task) error {
+	return func(ctx context.Context, env *Env, t *Task) error {
+		err := work(ctx, env, t)
+		if ais.NounOf(err) == ais.NounSpace {
+			return fmt.Errorf("%s%w", spaceWait, err)
+		}
+		return err
+	}
+}
+
+// WaitsForSpace reports whether the error text of a run is that of Patient work on a full disk.
+func WaitsForSpace(why string) bool { return strings.HasPrefix(why, spaceWait) }
 
 func transient(err error) bool {
 	return ais.IsKind(err, ais.Unavailable) || ais.IsKind(err, ais.StaleMap)

@@ -57,7 +57,7 @@ func (r *Replicas) Check(id ais.NodeID, ask func() error) error {
 		return nil
 	}
 	if time.Since(d.stuckAt) <= stuckFor {
-		return ais.Errorf(ais.Exhausted, "a replica is full, and an earlier write is waiting for it")
+		return ais.NounErrorf(ais.Exhausted, ais.NounSpace, "a replica is full, and an earlier write is waiting for it")
 	}
 	err := ask()
 	if ais.IsKind(err, ais.Exhausted) {

@@ -40,7 +40,7 @@ func isShortage(err error) bool {
 func (a *Account) refuse(p Priority, bytes int64, who string) error {
 	s := Shortage{Who: who, Disk: a.dir, Priority: p, Need: bytes, Room: a.Room(p), Free: a.Free(), at: time.Now()}
 	a.refusals.add(s)
-	return ais.Errorf(ais.Exhausted, "a disk is full: %w", &s)
+	return ais.NounErrorf(ais.Exhausted, ais.NounSpace, "a disk is full: %w", &s)
 }
 
 // Shortages returns the last refusal of all work that was refused within a minute and has not got as much since, oldest first.
