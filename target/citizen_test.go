@@ -69,7 +69,7 @@ type report struct {
 
 func newCitizen(w *town, id ais.NodeID) *citizen {
 	c := &citizen{w: w, id: id, host: fmt.Sprintf("node%d:1", id), mounts: []string{"/mnt/a", "/mnt/b"}[:1+int(id)%2], dead: true,
-		mem: disk.NewMem(disk.Options{Seed: uint64(id)}), rng: rand.New(rand.NewPCG(w.rng.Uint64(), 2)), mayReturn: time.Now()}
+		mem: disk.NewMem(disk.Options{Seed: uint64(id), Capacity: w.capacity}), rng: rand.New(rand.NewPCG(w.rng.Uint64(), 2)), mayReturn: time.Now()}
 	if w.disks {
 		c.mounts = []string{"/mnt/a", "/mnt/b", "/mnt/c"}
 	}

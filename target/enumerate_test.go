@@ -34,8 +34,8 @@ func (c clusterCase) String() string {
 
 // nodeModel is what decides which events can happen to a node.
 type nodeModel struct {
-	stopped, out, gone bool
-	disks, lost        int
+	stopped, out, gone, full bool
+	disks, lost              int
 }
 
 // after returns the node after an event, and whether the event is possible. others and running count the other members
@@ -60,7 +60,9 @@ func (n nodeModel) after(kind string, others, running int) (nodeModel, bool) {
 	case "forget": // a stopped node, or else a lost disk
 		n.gone, n.lost, ok = was.stopped, n.lost-1, was.stopped && others > 0 || !was.stopped && was.lost > 0
 	case "rollback":
-		n.stopped, n.out, n.disks, n.lost, ok = false, false, n.disks+n.lost, 0, true
+		n.stopped, n.out, n.full, n.disks, n.lost, ok = false, false, false, n.disks+n.lost, 0, true
+	case "full":
+		n.full, ok = true, !was.full && !was.stopped
 	}
 	return n, ok && !was.gone
 }
@@ -83,7 +85,7 @@ func (c clusterCase) extend(all []clusterCase, nodes []nodeModel, touched int) [
 				others, running = others+1, running+boolInt(!other.stopped)
 			}
 		}
-		for _, kind := range strings.Fields("stop return diskloss diskreturn maintenance out decommission forget rollback") {
+		for _, kind := range strings.Fields("stop return diskloss diskreturn maintenance out decommission forget rollback full") {
 			if n, ok := nodes[i].after(kind, others, running); ok {
 				next := slices.Clone(nodes)
 				next[i] = n

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -20,7 +21,8 @@ import (
 	"github.com/ais/ais/volume"
 )
 
-// smallCluster runs a clusterCase and checks two oracles:
+// smallCluster runs a clusterCase and checks three oracles:
+//   - a disk leaves service only when an event takes it, however full it is;
 //   - after the events, any failure within the reported tolerance leaves every object readable;
 //   - once all nodes are back and all lost disks are forgotten, every object with a surviving copy is readable.
 type smallCluster struct {
@@ -30,6 +32,7 @@ type smallCluster struct {
 	snapshots map[ais.NodeID]*disk.Mem
 	complete  atomic.Bool // no node or disk is missing
 
+	taken   map[ais.MountpathID]bool // by an event
 	round   int
 	values  map[string][]string // of each key: the last acknowledged value, then those of later writes that failed
 	stamps  map[string]ais.Stamp
@@ -53,10 +56,13 @@ func runClusterCase(t *testing.T, c clusterCase, number int) {
 	w := newTown(t, uint64(number), townKeys(9), 2)
 	defer w.end()
 	s := &smallCluster{script: &script{teller: &teller{town: w, b: w.bucket[0]}}, snapshots: map[ais.NodeID]*disk.Mem{},
-		values: map[string][]string{}, stamps: map[string]ais.Stamp{}, onDisks: map[diskID]diskContent{}, doomed: map[string]bool{}}
+		values: map[string][]string{}, stamps: map[string]ais.Stamp{}, onDisks: map[diskID]diskContent{}, doomed: map[string]bool{}, taken: map[ais.MountpathID]bool{}}
 	s.policy, _ = ais.ParsePolicy(c.policy)
 	s.locked(func() {
 		w.lagMost, w.frozen, w.keeps, w.mounts = 1, true, true, []string{"/mnt/a", "/mnt/b", "/mnt/c"}[:c.disks]
+		if slices.ContainsFunc(c.events, func(e clusterEvent) bool { return e.kind == "full" }) {
+			w.capacity = int64(c.disks) * 64 << 20
+		}
 		w.equip = func(c *citizen, o *Options, mux *transport.Mux, end *transport.Endpoint) {
 			x := newTownCoder(c, o, mux, end)
 			s.coders.Store(c.id, x)
@@ -168,6 +174,8 @@ func (s *smallCluster) inventory() {
 		for _, m := range c.target.disks.Disks() {
 			if st := m.Store(); st != nil {
 				s.onDisks[diskID{c.id, m.Path.ID}] = s.contentOf(st, shards[m.Path.ID])
+			} else if !s.taken[m.Path.ID] {
+				s.must(fmt.Errorf("mountpath %s of node %d is out of service: %w", m.Path.Dir, c.id, m.Path.Err()))
 			}
 		}
 	}
@@ -249,7 +257,24 @@ func (s *smallCluster) must(err error) {
 
 // loseDisk takes a disk out of service, also over restarts, until it is enabled.
 func (s *smallCluster) loseDisk(id ais.NodeID, which ais.MountpathID) {
+	s.taken[which] = true
 	s.must(s.nodes[id].target.Retire(s.ctx, which, false, true))
+}
+
+const fillerName = "/filler"
+
+// fillDisks takes the last free byte of a node's filesystem, as another program would.
+func (s *smallCluster) fillDisks(mem *disk.Mem) {
+	f, err := mem.OpenFile(fillerName, disk.Create)
+	s.must(err)
+	for size, step := int64(0), int64(16<<20); step >= 4096; {
+		if f.Preallocate(size, step) == nil {
+			size += step
+		} else {
+			step /= 2
+		}
+	}
+	s.must(errors.Join(f.Sync(), f.Close(), mem.SyncDir("/")))
 }
 
 func (s *smallCluster) stopNode(id ais.NodeID) {
@@ -296,6 +321,8 @@ func (s *smallCluster) apply(e clusterEvent, number int) {
 		node.mem, node.restored = s.snapshots[e.node].Clone().Crash(node.rng, disk.LoseAll), true
 		s.locked(func() { node.at = len(s.states) - 1 }) // it joins again
 		s.revive(e.node)
+	case "full":
+		s.fillDisks(node.mem)
 	case "policy":
 		others := slices.DeleteFunc([]string{"copies=3", "copies=2", "ec=2+1", "ec=2+2", "copies=1"}, func(p string) bool { return p == s.policy.String() })
 		s.policy, _ = ais.ParsePolicy(others[(number+s.round)%len(others)])
@@ -351,11 +378,14 @@ func (s *smallCluster) failWithinTolerance(rng *rand.Rand) {
 	s.fill(true)
 }
 
-// heal starts all nodes that were not forgotten, forgets all lost disks, and deletes the keys that were destroyed.
+// heal starts all nodes that were not forgotten, makes room, forgets all lost disks, and deletes the keys that were destroyed.
 func (s *smallCluster) heal() {
 	for _, n := range s.Newest().Targets() {
 		if s.nodes[n.ID].now() == nil {
 			s.revive(n.ID)
+		}
+		if err := s.nodes[n.ID].mem.Remove(fillerName); !errors.Is(err, fs.ErrNotExist) {
+			s.must(err)
 		}
 	}
 	s.rest()
