@@ -59,14 +59,17 @@ func TestTakeoverFinishesAWriteOnAFullReplica(t *testing.T) {
 				return "", err
 			})
 			s.intercepted(dropped)
-			s.fillDisk(1)
 			s.nodes[2].crash(disk.LoseAll)
-			s.nodes[1].crash(disk.LoseAll) // it forgets the extents
+			s.nodes[1].crash(disk.LoseAll)
 			dropped.lift()
 			s.nodes[1].start()
+			s.fillDisk(1) // meanwhile it removes the extents that no record names
 			s.revive(2)
 			s.sleep(townLife)
 			s.wantValue("new", 2)
+			if stats := s.nodes[1].target.Status()[0].Stats; stats.Free >= stats.Reserve {
+				t.Fatalf("the replica is not full: %+v", stats)
+			}
 			s.wantAcknowledged(s.startPut(2, absent))
 		})
 	}
