@@ -1,7 +1,6 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"net/http"
@@ -120,7 +119,7 @@ func (h *Handler) askRunners(ctx context.Context, all []*control.Xaction) map[xa
 func addLeased(out *Xaction, x *control.Xaction, reports map[xact.Pass]xact.Report, now time.Time) {
 	p, c := x.Progress, xact.CheckpointOf(x)
 	if r, ok := reports[xact.Pass{Job: x.ID, Token: x.Token}]; ok && !x.State.Finished() {
-		p, c.Left, c.First, c.Why = r.Progress, r.Left, r.First, cmp.Or(r.Why, c.Why)
+		p, c.Left, c.First, out.Waiting = r.Progress, r.Left, r.First, r.Why
 	}
 	out.Objects, out.Bytes, out.ObjectsTotal, out.BytesTotal = p.Objects, p.Bytes, p.ObjectsTotal, p.BytesTotal
 	out.Tries, out.Why, out.Left, out.DuplicateOf = int64(c.Tries), c.Why, c.Left, xact.DuplicateOf(x)

@@ -3,14 +3,12 @@ package cli
 import (
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/xact/job"
 )
 
 func newShowJob(s Surroundings, g *globals) *cobra.Command {
@@ -143,9 +141,7 @@ func noteJob(s Surroundings, g *globals, x *api.Xaction) {
 		}
 		notice(s.Stderr, "%d%% of %s, %d per second, %s per second%s", x.Percent, count(x.ObjectsTotal, "object"), x.ObjectsPerSecond, g.units.size(x.BytesPerSecond), until)
 	}
-	if strings.HasPrefix(x.Why, job.WaitPrefix) {
-		notice(s.Stderr, "%s is %s", x.ID, printable(x.Why))
-	} else if x.Tries > 0 {
+	if x.Tries > 0 {
 		notice(s.Stderr, "%s without progress; last error: %s", count(x.Tries, "run"), printable(x.Why))
 	}
 	if x.Error != "" {

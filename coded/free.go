@@ -145,6 +145,8 @@ func (s *Sets) markShard(v ais.VolumeID, leaving bool) {
 
 // remove removes all that is here of a set.
 func (s *Sets) remove(set ais.SetID) error {
+	s.removing.Lock()
+	defer s.removing.Unlock()
 	k, m, _ := set.Shape()
 	for i := range k + m {
 		v := set.Volume(i)

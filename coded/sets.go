@@ -61,6 +61,7 @@ type Sets struct {
 	unheard  atomic.Bool   // other nodes have yet to hear that the shelves have changed
 	shifts   atomic.Uint64 // grows before a shard is removed from a shelf because another has it
 	due      atomic.Int64  // see Due; -1: it is not known
+	removing sync.Mutex    // held while the shards of a set are removed
 
 	mu       sync.Mutex // guards what follows
 	codes    map[[2]int]reedsolomon.Encoder

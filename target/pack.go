@@ -217,7 +217,7 @@ func (t *Target) Pack(ctx context.Context, r PackRequest) (*PackPlan, error) {
 
 // planNext plans a set of what a run has still to look at; nil if that is too little.
 func (t *Target) planNext(ctx context.Context, w *walk, r *PackRequest, m *cmap.Map, data int) (*PackPlan, error) {
-	for mount, st := range t.disks.Serving() {
+	for mount, st := range volume.FullestFirst(t.disks.Serving()) {
 		missed := &missedPacks{t: t, m: m, on: st, by: map[ais.NodeID][]replica.Record{}}
 		slots := t.homeOn(m, mount, t.opt.Copies(r.Bucket))
 		plan, looked, err := st.Plan(ctx, volume.PlanOptions{Set: r.Set, Bucket: r.Bucket, Body: r.Size / int64(data), Idle: r.Idle, All: r.All,

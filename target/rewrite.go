@@ -29,8 +29,7 @@ func (t *Target) Rewrite(ctx context.Context, b *ais.Bucket, slots *ais.SlotSet)
 	if h == nil {
 		return &Rewritten{}, ais.Errorf(ais.Precondition, "the policy of bucket %q has not changed", b.Name)
 	}
-	policy, _ := ais.ParsePolicy(b.Policy) // the empty policy has no erasure coding
-	r := rewriting{t: t, bucket: b, era: h.Last(), until: time.Now().Add(rewriteTurn), coded: policy.Data > 0}
+	r := rewriting{t: t, bucket: b, era: h.Last(), until: time.Now().Add(rewriteTurn), coded: h.Recode}
 	_ = sideBySide(ctx, rewriteWorkers, slices.Collect(slots.All()), func(ctx context.Context, slot ais.Slot) error {
 		done, err := r.slot(ctx, t.slots.at(slot))
 		r.mu.Lock()
@@ -51,7 +50,7 @@ type rewriting struct {
 	bucket *ais.Bucket
 	era    ais.CopyEra
 	until  time.Time
-	coded  bool // the new copies are erasure-coded afterwards, which frees more than they take
+	coded  bool // the records may be in coded sets, so even fewer copies take more space
 
 	mu     sync.Mutex
 	result Rewritten
@@ -106,7 +105,7 @@ func (r *rewriting) item(ctx context.Context, it *volume.Item) error {
 	if err != nil {
 		return err
 	}
-	if r.era.Copies > int(it.Copies) && !r.coded {
+	if r.era.Copies > int(it.Copies) || r.coded {
 		if err := volume.MayGrow(o.lead, it.Size); err != nil {
 			return err
 		}

@@ -342,7 +342,7 @@ func MayGrow(s *Store, bytes int64) error {
 	if s.space.Room(space.Client) >= need {
 		return nil
 	}
-	r, err := s.space.Reserve(space.Client, need, "conversion to copies") // measures again, and records the shortage
+	r, err := s.space.Reserve(space.Client, need, "converting a bucket") // measures again, and records the shortage
 	r.Release()
 	return err
 }

@@ -1,10 +1,13 @@
 package volume
 
 import (
+	"cmp"
 	"context"
+	"iter"
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -96,4 +99,26 @@ func UnpackNext(ctx context.Context, stores []*Store, bucket ais.BucketID, polic
 		return 0, true, err
 	}
 	return next.Live, true, nil
+}
+
+// FullestFirst orders stores by the space that they will have after a vacuum. Erasure coding must take them in this order:
+// its shards go to all disks, so a full disk that it did not relieve would soon stop it.
+func FullestFirst[Disk any](stores iter.Seq2[Disk, *Store]) iter.Seq2[Disk, *Store] {
+	type measured struct {
+		disk  Disk
+		store *Store
+		room  int64
+	}
+	var all []measured
+	for d, s := range stores {
+		all = append(all, measured{d, s, s.space.Room(space.Reclaim) + s.Stats().Dead})
+	}
+	slices.SortStableFunc(all, func(a, b measured) int { return cmp.Compare(a.room, b.room) })
+	return func(yield func(Disk, *Store) bool) {
+		for _, x := range all {
+			if !yield(x.disk, x.store) {
+				return
+			}
+		}
+	}
 }

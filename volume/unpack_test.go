@@ -2,9 +2,11 @@ package volume
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/storage/space"
 )
 
@@ -45,5 +47,28 @@ func TestAStoreLeavesOnlyEmptyShardsByItself(t *testing.T) {
 	}
 	if due := b.s.codedGarbage(); len(due) > 0 {
 		t.Errorf("shards with live records are due: %+v", due)
+	}
+}
+
+func TestTheFullestStoreIsEncodedFirst(t *testing.T) {
+	var stores []*Store
+	for _, objects := range []int{1, 20, 10} {
+		b := newBench(t, disk.NewMem(disk.Options{Capacity: 256 << 20}))
+		b.start()
+		t.Cleanup(b.end)
+		for i := range objects {
+			b.put(fmt.Sprint(i), noise(1, 1<<20))
+		}
+		if err := b.s.look(); err != nil {
+			t.Fatal(err)
+		}
+		stores = append(stores, b.s)
+	}
+	var got []int
+	for i := range FullestFirst(slices.All(stores)) {
+		got = append(got, i)
+	}
+	if want := []int{1, 2, 0}; !slices.Equal(got, want) {
+		t.Errorf("got the order %v, want %v", got, want)
 	}
 }

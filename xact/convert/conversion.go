@@ -37,6 +37,7 @@ type conversion struct {
 	silent bool             // it is part of an ec job, whose progress counts other things
 
 	objects, bytes, recoded int64 // done in this run
+	cramped                 bool  // rewriting has run out of space in this run
 }
 
 func (c *conversion) pending() bool {
@@ -122,7 +123,7 @@ func (c *conversion) rewriteSlots(ctx context.Context, from, end int) error {
 			}
 		}
 		if ais.IsKind(err, ais.Exhausted) {
-			err = cmp.Or(c.makeRoom(ctx, &left), err)
+			err = cmp.Or(c.makeRoom(ctx), err)
 		}
 		return left.Count() == 0, err // without an error the other slots wait for a takeover or a backfill
 	})
@@ -131,21 +132,21 @@ func (c *conversion) rewriteSlots(ctx context.Context, from, end int) error {
 // encode erasure-codes the slots below a number (0: all) if at least so many bytes have become plain copies. If the
 // cluster cannot take coded sets now, a later ec job does it.
 func (c *conversion) encode(ctx context.Context, below int, least int64) error {
-	if !c.recode || c.bytes-c.recoded < least || c.silent && least == 0 {
+	if !c.recode && !c.cramped || c.bytes-c.recoded < least || c.silent && least == 0 {
 		return nil
 	}
 	return c.encodeNow(ctx, below)
 }
 
-// makeRoom erasure-codes the slots that are rewritten, so that vacuum can remove their copies.
-func (c *conversion) makeRoom(ctx context.Context, left *ais.SlotSet) error {
-	for first := range left.All() {
-		if c.coded && first > 0 && c.bytes > c.recoded {
-			return c.encodeNow(ctx, int(first))
-		}
-		break
+// makeRoom erasure-codes the whole bucket, so that vacuum can remove its copies. Entries that are not rewritten yet keep
+// the copies that they have, and small objects among them are encoded a second time later. An ec job leaves this to the
+// convert job that runs beside it, or both would encode the same records.
+func (c *conversion) makeRoom(ctx context.Context) error {
+	if !c.coded || c.silent || c.cramped && c.bytes == c.recoded {
+		return nil
 	}
-	return nil
+	c.cramped = true
+	return c.encodeNow(ctx, 0)
 }
 
 func (c *conversion) encodeNow(ctx context.Context, below int) error {

@@ -67,13 +67,10 @@ func (t *Task) Done(objects, bytes int64) {
 	}
 }
 
-// WaitPrefix begins the reason that a job shows while it waits.
-const WaitPrefix = "waiting: "
-
 // Wait pauses work that cannot continue for a moment. The job shows the reason until it makes progress again.
 func (t *Task) Wait(ctx context.Context, why error) error {
 	t.mu.Lock()
-	t.told.Waits = WaitPrefix + why.Error()
+	t.told.Waits = "waiting: " + why.Error()
 	t.told.Pulse++
 	t.mu.Unlock()
 	return Sleep(ctx, recheckEvery)
