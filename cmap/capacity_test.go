@@ -98,7 +98,7 @@ func TestExactRanksGolden(t *testing.T) {
 	_, m := sized(t, 1, 100, 100, 300, 500)
 	sum := crc32.NewIEEE()
 	for slot := range ais.Slots {
-		fmt.Fprint(sum, m.Ranks(ais.Slot(slot)))
+		_, _ = fmt.Fprint(sum, m.Ranks(ais.Slot(slot)))
 	}
 	if got, want := sum.Sum32(), uint32(0xe53feed5); got != want {
 		t.Errorf("the ranks have the checksum %#x, want %#x", got, want)
