@@ -232,6 +232,7 @@ func (n *node) openObjects(g *group) error {
 		g.start("resilvers of the target", controlPhase, n.dispatch.TrackAsTarget)
 		g.start("losses of the target", leavePhase, func(ctx context.Context) error { return n.feeds.WatchLosses(ctx, n.target, n.cfg.Dir) })
 		g.start("weight of the target", controlPhase, n.weigher.run)
+		g.start("removed buckets", leavePhase, n.dispatch.DropRemovedBuckets)
 	}
 	g.start("lease", leavePhase, n.leave)
 	if err := n.awaitLease(g.ctx, firstLease); err != nil {

@@ -21,7 +21,7 @@ type diskSweep struct {
 	at ais.MountpathID
 }
 
-func (d nodeDisks) Sweeps() map[ais.MountpathID]job.Sweep {
+func (d nodeDisks) Sweeps(job.State) map[ais.MountpathID]job.Sweep {
 	all := map[ais.MountpathID]job.Sweep{1: diskSweep{d, 1}}
 	for _, g := range d.Garbage() {
 		all[g.Mountpath] = diskSweep{d, g.Mountpath}

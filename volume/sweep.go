@@ -2,6 +2,7 @@ package volume
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -54,6 +55,35 @@ func (w Sweep) Garbage(ctx context.Context, alive func()) ([]Garbage, error) {
 		return nil, ais.Errorf(ais.Canceled, "vacuum of mountpath %s: %w", s.opt.Mountpath, context.Cause(ctx))
 	}
 	return append(rules.choose(s.weigh()), s.codedGarbage()...), nil
+}
+
+// DropBuckets gives up the objects and uploads of the buckets for which removed is true. A store has any only if it
+// missed their deletes.
+func (w Sweep) DropBuckets(ctx context.Context, removed func(ais.BucketID) bool) error {
+	s := w.s
+	if err := s.enter(); err != nil {
+		return err
+	}
+	defer s.leave()
+	if s.Dropping() > 0 { // they may be going already
+		return nil
+	}
+	var buckets []ais.BucketID
+	for _, rows := range []byte{spaceCurrent, spaceVersion, spaceUpload} {
+		err := s.forBuckets(rows, func(id ais.BucketID) {
+			if removed(id) && !slices.Contains(buckets, id) {
+				buckets = append(buckets, id)
+			}
+		})
+		if err != nil {
+			return s.readError(err)
+		}
+	}
+	if len(buckets) == 0 {
+		return nil
+	}
+	s.opt.Logger.Info("dropping the objects of removed buckets", "mountpath", s.opt.Mountpath, "buckets", buckets)
+	return s.GiveUp(ctx, s.slots.held(), buckets, s.opt.Clock.Moment())
 }
 
 // Unpurged returns the bytes of the tombstones that wait for their purge, or 0 if they are too few to matter.

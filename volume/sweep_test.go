@@ -56,6 +56,13 @@ func TestSweepLeavesLittleMoreThanTheLiveData(t *testing.T) {
 			slots.Add(b.s.opt.Slot(testBucket, name))
 			b.must(b.s.GiveUp(b.t.Context(), slots, nil, 1))
 		},
+		"removed bucket": func(b *bench, name string) {
+			b.delete(name)
+			_, err := putObject(b.s, testBucket+1, name, periodic(1, 300_000), len(name) == 1)
+			b.must(err)
+			settled(b.t, "the last bucket is dropped", func() bool { return b.s.Dropping() == 0 })
+			b.must(NewSweep(b.s).DropBuckets(b.t.Context(), func(id ais.BucketID) bool { return id != testBucket }))
+		},
 		"aborted upload": func(b *bench, name string) {
 			ctx := b.t.Context()
 			b.delete(name)

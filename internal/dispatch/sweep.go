@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"context"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/target"
@@ -12,24 +13,67 @@ import (
 // sweep implements job.Sweep.
 type sweep struct {
 	volume.Sweep
-	disk ais.MountpathID
+	disk  ais.MountpathID
+	state job.State
 }
 
 var _ job.Sweeper = storage{}
 
-func (s storage) Sweeps() map[ais.MountpathID]job.Sweep {
+func (s storage) Sweeps(state job.State) map[ais.MountpathID]job.Sweep {
 	all := map[ais.MountpathID]job.Sweep{}
-	if t, err := s.target(); err == nil {
-		for _, disk := range t.Status() {
-			if w, err := target.SweepOf(t, disk.Path.ID); err == nil {
-				all[disk.Path.ID] = sweep{w, disk.Path.ID}
-			}
+	for _, w := range s.sweeps(state) {
+		all[w.disk] = w
+	}
+	return all
+}
+
+func (s storage) sweeps(state job.State) (all []sweep) {
+	t, err := s.target()
+	if err != nil {
+		return nil
+	}
+	for _, disk := range t.Status() {
+		if w, err := target.SweepOf(t, disk.Path.ID); err == nil {
+			all = append(all, sweep{w, disk.Path.ID, state})
 		}
 	}
 	return all
 }
 
+// removedEvery is how often a target looks for objects of removed buckets.
+const removedEvery = time.Minute
+
+// DropRemovedBuckets frees what this target holds of buckets that were removed while it was away, until ctx ends.
+func (s *Service) DropRemovedBuckets(ctx context.Context) error {
+	for job.Sleep(ctx, removedEvery) == nil {
+		for _, w := range (storage{target: s.config.Target}).sweeps(s.config.State) {
+			if err := w.dropRemoved(ctx); err != nil && ctx.Err() == nil {
+				s.config.Log.Warn("cannot drop the objects of removed buckets", "mountpath", w.disk, "err", err)
+			}
+		}
+	}
+	return nil
+}
+
+func (w sweep) dropRemoved(ctx context.Context) error {
+	v := w.state.View()
+	return w.DropBuckets(ctx, func(id ais.BucketID) bool {
+		_, exists := v.BucketByID(id)
+		return !exists && createdBefore(id, v.Index())
+	})
+}
+
+// createdBefore reports whether the control log up to an index has the creation of a bucket. The id is the index of that
+// entry. A bucket of an earlier generation may instead have been lost with the control state, and its objects stay.
+func createdBefore(id ais.BucketID, index ais.ControlIndex) bool {
+	const generationBits = 32 // each generation begins at a multiple of 2³²
+	return uint64(id) <= uint64(index) && uint64(id)>>generationBits == uint64(index)>>generationBits
+}
+
 func (w sweep) Garbage(ctx context.Context, alive func()) (all []job.Garbage, err error) {
+	if err := w.dropRemoved(ctx); err != nil {
+		return nil, err
+	}
 	volumes, err := w.Sweep.Garbage(ctx, alive)
 	for _, v := range volumes {
 		all = append(all, job.Garbage{Mountpath: w.disk, Volume: v.Volume, Dead: v.Dead, Live: v.Live, Reason: v.Reason})

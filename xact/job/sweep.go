@@ -18,6 +18,6 @@ type Sweep interface {
 
 // Sweeper is an optional extension of Volumes. Without it a requested vacuum follows the automatic rules.
 type Sweeper interface {
-	// Sweeps returns the sweeps of the disks in service.
-	Sweeps() map[ais.MountpathID]Sweep
+	// Sweeps returns the sweeps of the disks in service. The state tells them which buckets were removed.
+	Sweeps(State) map[ais.MountpathID]Sweep
 }

@@ -21,11 +21,11 @@ const (
 
 // sweepDisks is the work of a requested job.
 func sweepDisks(ctx context.Context, env *job.Env, t *job.Task, of job.Sweeper) error {
-	all := of.Sweeps()
+	all := of.Sweeps(env.State)
 	disks := func() []ais.MountpathID { return slices.Collect(maps.Keys(all)) }
 	return job.EachDisk(ctx, t, disks, func(disk ais.MountpathID) error {
 		err := sweep(ctx, env, t, all[disk])
-		if _, serves := of.Sweeps()[disk]; err == nil || !serves {
+		if _, serves := of.Sweeps(env.State)[disk]; err == nil || !serves {
 			return nil
 		}
 		return fmt.Errorf("mountpath %s: %w", disk, err)
