@@ -41,13 +41,13 @@ func (w diskSweep) Garbage(context.Context, func()) ([]job.Garbage, error) {
 	return slices.DeleteFunc(w.nodeDisks.Garbage(), func(g job.Garbage) bool { return g.Mountpath != w.at }), nil
 }
 
-func (w diskSweep) Unpurged() (bytes int64) {
+func (w diskSweep) Unpurged(context.Context) (bytes int64, _ error) {
 	w.locked(func() {
 		if time.Now().Before(w.purge) {
 			bytes = 1 << 30
 		}
 	})
-	return bytes
+	return bytes, nil
 }
 
 func (w diskSweep) Finish(context.Context) error {

@@ -101,7 +101,7 @@ func (s *Store) Garbage() []Garbage {
 
 // weigh returns the volumes that are open or can be vacuumed.
 func (s *Store) weigh() (all []weighed) {
-	purged := s.purgedTo()
+	purged, census := s.purgedTo(), s.cold.tombs.Load()
 	for _, f := range s.fileList() {
 		row, dead := f.known()
 		if row.State != StateOpen && !f.closed(&row) {
@@ -110,6 +110,8 @@ func (s *Store) weigh() (all []weighed) {
 		needed, released := f.retained.split(&s.opt)
 		if row.Tombs > 0 && row.NewestTomb.Compare(purged) <= 0 && (released || f.tombsSince < s.counters.unshadowed.Load()) {
 			dead += max(row.Tombs-needed, 0)
+		} else if census != nil {
+			dead += min(census.leaving[f.id], row.Tombs)
 		}
 		all = append(all, weighed{id: f.id, size: row.End - headerEnd - row.Footer, dead: dead, live: row.Live, last: row.LastUnix,
 			open: row.State == StateOpen, begun: row.VacuumTo > 0 || row.Limit > 0, resting: f.resting()})

@@ -44,6 +44,9 @@ func (w Sweep) Garbage(ctx context.Context, alive func()) ([]Garbage, error) {
 	if err := s.reap(ctx); err != nil {
 		return nil, err
 	}
+	if _, err := s.cold.census(ctx, s, 0); err != nil {
+		return nil, err
+	}
 	rules := s.rules()
 	rules.garbage, rules.oldest, rules.thorough = min(rules.garbage, sweepGarbage), forever, true
 	patience, stop := context.WithTimeout(ctx, sweepSealPatience)
@@ -87,11 +90,16 @@ func (w Sweep) DropBuckets(ctx context.Context, removed func(ais.BucketID) bool)
 }
 
 // Unpurged returns the bytes of the tombstones that wait for their purge, or 0 if they are too few to matter.
-func (w Sweep) Unpurged() int64 {
-	if bytes := w.s.Tombstones(); !w.minor(bytes) {
-		return bytes
+func (w Sweep) Unpurged(ctx context.Context) (int64, error) {
+	if err := w.s.enter(); err != nil {
+		return 0, err
 	}
-	return 0
+	defer w.s.leave()
+	tombs, err := w.s.cold.census(ctx, w.s, 2*time.Second)
+	if err != nil || w.minor(tombs.unpurged) {
+		return 0, err
+	}
+	return tombs.unpurged, nil
 }
 
 func (w Sweep) minor(bytes int64) bool {

@@ -118,10 +118,18 @@ func TestSweepRemovesTombstonesAndTheirIndexRows(t *testing.T) {
 	for i := range objects {
 		b.delete(name(i))
 	}
-	if b.sweep(); NewSweep(b.s).Unpurged() == 0 {
-		t.Fatal("the sweep has no tombstones to wait for")
+	b.sweep()
+	if bytes, err := NewSweep(b.s).Unpurged(t.Context()); bytes == 0 {
+		t.Fatalf("the sweep has no tombstones to wait for (%v)", err)
 	}
-	b.must(b.s.Purge(t.Context(), everySlot(b.s.opt.Clock.Stamp())))
+	// Each slot is purged only as far as its own records go, as when its home has an older clock than another.
+	var purges []SlotStamp
+	for _, h := range b.s.HeldSlots() {
+		newest, err := b.s.Newest(h.Slot, h.Copies)
+		b.must(err)
+		purges = append(purges, SlotStamp{h.Slot, newest})
+	}
+	b.must(b.s.Purge(t.Context(), purges))
 	if b.sweep(); b.s.Stats().Tombs > 0 || b.s.Stats().Index > minorBytes+1<<20 {
 		t.Errorf("no object is left, but %+v", b.s.Stats())
 	}

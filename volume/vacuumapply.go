@@ -98,21 +98,26 @@ func (s *Store) mayLeave(r pebble.Reader, m *move, src *file) bool {
 			return false
 		}
 	}
+	return !s.holdsTombs(src)
+}
+
+// holdsTombs reports whether a volume may have records that no shadow counts, so that no tombstone may leave src.
+func (s *Store) holdsTombs(src *file) bool {
 	for _, f := range s.fileList() {
 		row, _ := f.known()
 		if row.State == StateQuarantined || f.missing.Load() || f.unreadable || f.bad.Load() != nil {
-			return false // it may be read again one day, and nobody has counted what it then has
+			return true // it may be read again one day, and nobody has counted what it then has
 		}
 		if f != src && row.VacuumTo > 0 {
-			return false
+			return true
 		}
 	}
 	for _, f := range s.codedList() {
 		if row, _ := f.known(); row.VacuumTo > 0 {
-			return false
+			return true
 		}
 	}
-	return true
+	return false
 }
 
 // letGo takes a tombstone out of the index; its record goes with the volume.

@@ -2,6 +2,7 @@ package volume
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
@@ -16,7 +17,7 @@ const (
 	writersRecent = 2 * time.Second
 )
 
-// vacuumState belongs to the vacuum's goroutine, except for large, wake and throttle.
+// vacuumState belongs to the vacuum's goroutine, except for large, wake, throttle and tombs.
 type vacuumState struct {
 	// The cold lanes, into which vacuum writes.
 	small *file
@@ -26,6 +27,7 @@ type vacuumState struct {
 	wake     chan struct{}
 	pace     pace
 	throttle throttle
+	tombs    atomic.Pointer[tombCensus]
 
 	measured time.Time
 	live     int64     // bytes, including those in coded sets
@@ -44,6 +46,9 @@ func (c *vacuumState) tend(ctx context.Context, s *Store) error {
 		return nil
 	}
 	c.tidied = time.Now()
+	if _, err := c.census(ctx, s, tidyEvery/2); err != nil {
+		return err
+	}
 	rules := s.rules()
 	s.endAll(s.filesOf(rules.toClose(s.weigh(), worthSealing)))
 	if vacuumed := s.counters.vacuumed.Load(); vacuumed != c.compacted && time.Since(c.written) >= tidyEvery {

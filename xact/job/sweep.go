@@ -11,7 +11,7 @@ type Sweep interface {
 	// Garbage returns the volumes with more than a little garbage, whatever their age, and closes those that are open.
 	Garbage(ctx context.Context, alive func()) ([]Garbage, error)
 	// Unpurged returns the bytes of the tombstones that wait for their purge, or 0 if they are too few to matter.
-	Unpurged() int64
+	Unpurged(ctx context.Context) (int64, error)
 	// Finish frees preallocated space and compacts the index.
 	Finish(ctx context.Context) error
 }

@@ -62,9 +62,9 @@ func sweep(ctx context.Context, env *job.Env, t *job.Task, w job.Sweep) error {
 // awaitPurge waits while a purge can be expected to release many tombstones.
 func awaitPurge(ctx context.Context, env *job.Env, t *job.Task, w job.Sweep) error {
 	for began := time.Now(); time.Since(began) < purgePatience; {
-		bytes := w.Unpurged()
-		if m := env.State.View().Map(); bytes == 0 || m.Settled() != m.Version() {
-			return nil
+		bytes, err := w.Unpurged(ctx)
+		if m := env.State.View().Map(); err != nil || bytes == 0 || m.Settled() != m.Version() {
+			return err
 		}
 		if err := t.Wait(ctx, fmt.Errorf("%d bytes of tombstones are too recent to be purged", bytes)); err != nil {
 			return err
