@@ -193,6 +193,10 @@ figures: build ## measure a cluster on this machine: a join, a leave, a loss, a 
 bench-block: tools ## measure a block device beside tgt (as root, with Debian's tgt), on three nodes, and across a failover
 	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkISCSI' -benchtime 1x ./integration
 
+.PHONY: bench-vacuum
+bench-vacuum: tools ## measure disk use under sustained overwrites of a device and of objects
+	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkSustainedOverwrites' -benchtime 1x ./integration
+
 .PHONY: clean
 clean: ## remove build and benchmark output; keep the data of `make dev`
 	rm -rf bin dist bench-data.*
