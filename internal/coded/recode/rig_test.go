@@ -224,7 +224,8 @@ func (r *rig) usedLocked() (bytes int64) {
 
 func (r *rig) Call(ctx context.Context, to ais.NodeID, route string, request []byte) ([]byte, error) {
 	var lost error
-	if delivered := true; r.fault != nil {
+	if r.fault != nil {
+		var delivered bool
 		r.mu.Lock()
 		delivered, lost = r.fault(to, route)
 		r.mu.Unlock()
