@@ -9,9 +9,10 @@ import (
 
 // forgottenRecord is a loss that is final: a forgotten mountpath, or the writes undone by restoring a snapshot.
 type forgottenRecord struct {
-	Slots    []byte         `json:"slots"` // ais.SlotSet.AppendTo
-	Since    ais.MapVersion `json:"since"`
-	Restored bool           `json:"restored,omitempty"`
+	Slots    []byte          `json:"slots"` // ais.SlotSet.AppendTo
+	Since    ais.MapVersion  `json:"since"`
+	Restored bool            `json:"restored,omitempty"`
+	Only     ais.MountpathID `json:"only,omitempty"` // the mountpath that was restored; 0: all
 }
 
 func (id *identity) forgotten() (all []Missed, err error) {
@@ -20,7 +21,7 @@ func (id *identity) forgotten() (all []Missed, err error) {
 		if err != nil {
 			return nil, ais.Errorf(ais.Corrupt, "identity has an invalid list of forgotten slots: %w", err)
 		}
-		all = append(all, Missed{Slots: slots, Since: r.Since, Restored: r.Restored})
+		all = append(all, Missed{Mountpath: r.Only, Slots: slots, Since: r.Since, Restored: r.Restored})
 	}
 	return all, nil
 }
@@ -52,11 +53,16 @@ func (s *Set) Outdate(since ais.MapVersion, only ...ais.MountpathID) error {
 	for slot := range ais.Slots {
 		all.Add(ais.Slot(slot))
 	}
+	if len(only) == 0 {
+		only = []ais.MountpathID{0}
+	}
 	return s.update(func(id *identity) {
-		id.Forgotten = append(slices.Clip(id.Forgotten), forgottenRecord{Slots: all.AppendTo(nil), Since: since, Restored: true})
+		for _, one := range only {
+			id.Forgotten = append(slices.Clip(id.Forgotten), forgottenRecord{Slots: all.AppendTo(nil), Since: since, Restored: true, Only: one})
+		}
 		for i := range id.Mountpaths {
 			r := &id.Mountpaths[i]
-			r.Returning = r.State.Readable() && (r.Returning || len(only) == 0 || slices.Contains(only, r.ID))
+			r.Returning = r.State.Readable() && (r.Returning || only[0] == 0 || slices.Contains(only, r.ID))
 		}
 	})
 }

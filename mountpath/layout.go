@@ -88,7 +88,7 @@ type Arrangement struct {
 	Earlier []Earlier
 	// Missed are the slots of which lost mountpaths held what nobody else here has had whole since.
 	Missed []Missed
-	// Forgotten are losses that are final. They name no mountpath, and are kept until Set.Settled.
+	// Forgotten are losses that are final. They name a mountpath only if it alone was restored, and are kept until Set.Settled.
 	Forgotten []Missed
 	// Mirrored is what Set.Mirroring has recorded, or 0.
 	Mirrored ais.MapVersion

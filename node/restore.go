@@ -63,7 +63,7 @@ func (n *node) checkRestore(ctx context.Context) (err error) {
 			a := n.disks.Arrangement()
 			return len(a.Missed)+len(a.Forgotten) == 0 && !slices.ContainsFunc(a.Paths, func(p *mountpath.Path) bool { return p.State().Readable() && p.Err() != nil })
 		}
-		err = n.restores.Check(ctx, disks, n.restored || disks.Rewound() || disks.LostConfirmed(n.confirmed), func(ctx context.Context, only []ais.MountpathID) error {
+		err = n.restores.Check(ctx, disks, n.restored || disks.LostConfirmed(n.confirmed), func(ctx context.Context, only []ais.MountpathID) error {
 			n.log.Warn("the disks may lack acknowledged writes: comparing all slots with their other replicas", "only", only)
 			n.replica.StandingChanged()
 			var m *cmap.Map

@@ -8,6 +8,8 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/restore"
+	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/volume"
 )
@@ -41,12 +43,15 @@ func (n *node) openTarget(ctx context.Context) (err error) {
 		Filling:     n.dispatch.Filling,
 		Resilvering: n.dispatch.Resilvering,
 		Vacant:      n.coded.Empty,
-		Shards:      packed{ctx: context.WithoutCancel(ctx), sets: n.coded, rules: n.reclaim},
-		Hot:         n.reclaim.Hot,
-		Volume:      volumeConfig(n.configured()),
-		Memory:      memory,
-		Index:       n.openIndexDevice(),
-		Logger:      n.log, Events: func(m ais.MountpathID, e volume.Event) {
+		WentBack: func(p *mountpath.Path) bool {
+			return n.restores.WentBack(restore.Mountpath{ID: p.ID, FS: p.FS, Dir: p.Data()})
+		},
+		Shards: packed{ctx: context.WithoutCancel(ctx), sets: n.coded, rules: n.reclaim},
+		Hot:    n.reclaim.Hot,
+		Volume: volumeConfig(n.configured()),
+		Memory: memory,
+		Index:  n.openIndexDevice(),
+		Logger: n.log, Events: func(m ais.MountpathID, e volume.Event) {
 			events.WithLabelValues(m.String(), e.Kind.String()).Inc()
 			if p := n.disks.Arrangement().Path(m); p != nil && e.Err != nil && !e.IndexDevice {
 				p.Traffic.Note(e.Err) // of the index, which Pebble writes by itself

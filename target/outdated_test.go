@@ -191,7 +191,7 @@ func TestDiskFromBeforeTheSettledMapIsNoticed(t *testing.T) {
 		s.change((*cmap.Map).Touch)
 		s.change((*cmap.Map).Touch)
 		s.settleMap()
-		if node.target.disks.Rewound() {
+		if len(node.target.disks.Rewound()) > 0 {
 			t.Error("an intact disk counts as restored")
 		}
 		node.crash(disk.LoseAll)
@@ -199,7 +199,7 @@ func TestDiskFromBeforeTheSettledMapIsNoticed(t *testing.T) {
 		s.stall(1)
 		s.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) {
 			early, err := Open(s.ctx, *o)
-			if err != nil || !early.disks.Rewound() {
+			if err != nil || len(early.disks.Rewound()) == 0 {
 				t.Errorf("the restore is not detected: %v", err)
 			}
 			for _, st := range early.disks.Stores() {

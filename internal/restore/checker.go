@@ -106,7 +106,7 @@ func (c *Checker) Check(ctx context.Context, d *Disks, restored bool, record fun
 		began, ticks := time.Now(), readTicks(d.Mountpaths())
 		c.begin(unchecked.Starts, ticks)
 		c.ledger.Store(l)
-		if restored, some = c.checkReachable(ctx, rewound(ticks, c.ticks.of(d.Self))); !restored && c.known != nil {
+		if restored, some = c.checkReachable(ctx, append(d.Rewound(), rewound(ticks, c.ticks.of(d.Self))...)); !restored && c.known != nil {
 			c.Log.Info("checked the disks against the other targets", "postponed", len(c.uncheckedPeers()), "took", time.Since(began).Round(time.Millisecond))
 		}
 	}
@@ -148,7 +148,7 @@ func (c *Checker) begin(earlier []start, ticks []tick) {
 	c.starts = earlier
 	c.mu.Unlock()
 	if len(c.disks.Map().Targets()) > 1 {
-		c.current, c.known = start{Positions: c.disks.positions(), Ticks: ticks}, append(c.uncheckedPeers(), c.disks.Self)
+		c.current, c.known = start{Positions: c.disks.positions(), Ticks: ticks, Incarnation: uint32(c.disks.Epoch())}, append(c.uncheckedPeers(), c.disks.Self)
 		c.addPeers()
 	}
 }
@@ -189,7 +189,8 @@ func (c *Checker) checkReachable(ctx context.Context, some []ais.MountpathID) (l
 			break
 		}
 	}
-	return false, some
+	slices.Sort(some)
+	return false, slices.Compact(some)
 }
 
 // Run checks against the peers that Check could not reach, and keeps the ledger, until ctx ends. It calls serve once,
@@ -281,7 +282,8 @@ func (c *Checker) askPeer(ctx context.Context, id ais.NodeID) result {
 	if r.done = !unchecked; r.done || s.Opening {
 		return r
 	}
-	r.rewound = rewound(since.Ticks, s.Ticks)
+	earlier := slices.DeleteFunc(s.Ticks, func(t tick) bool { return uint32(t.Epoch) >= since.Incarnation })
+	r.rewound = rewound(since.Ticks, earlier)
 	if r.lost, err = (comparison{c, id, since.Positions}).run(ctx); err != nil {
 		c.Log.Debug("cannot check the disks against a peer yet", "peer", id, "err", err)
 	}

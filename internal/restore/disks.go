@@ -44,8 +44,8 @@ type Disks struct {
 	Kept func(bucket ais.BucketID, stamped ais.MapVersion) bool
 	// Rewritten reports whether some bucket has gone below a copy count since a map.
 	Rewritten func(copies int, since ais.MapVersion) bool
-	// Rewound reports whether a disk is older than what the target has reported to the primary. That needs no peer.
-	Rewound func() bool
+	// Rewound returns the disks that are older than what the target has reported to the primary. That needs no peer.
+	Rewound func() []ais.MountpathID
 	// Intact reports that the target has lost no disk since the settled map. If it is nil, that is unknown.
 	Intact func() bool
 }

@@ -41,7 +41,8 @@ type uncheckedFile struct {
 
 // start is one start of this target, and the peers with which it has not been compared.
 type start struct {
-	Peers     []ais.NodeID `msg:"peers"`
-	Positions []position   `msg:"positions"` // sorted by key; those that are zero are omitted
-	Ticks     []tick       `msg:"ticks"`
+	Peers       []ais.NodeID `msg:"peers"`
+	Positions   []position   `msg:"positions"` // sorted by key; those that are zero are omitted
+	Ticks       []tick       `msg:"ticks"`
+	Incarnation uint32       `msg:"incarnation"` // only the ticks of earlier ones are evidence
 }

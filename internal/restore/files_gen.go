@@ -345,9 +345,9 @@ func (z *position) Msgsize() (s int) {
 // MarshalMsg implements msgp.Marshaler
 func (z *start) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 3
+	// map header, size 4
 	// string "peers"
-	o = append(o, 0x83, 0xa5, 0x70, 0x65, 0x65, 0x72, 0x73)
+	o = append(o, 0x84, 0xa5, 0x70, 0x65, 0x65, 0x72, 0x73)
 	o = msgp.AppendArrayHeader(o, uint32(len(z.Peers)))
 	for za0001 := range z.Peers {
 		o = msgp.AppendUint64(o, uint64(z.Peers[za0001]))
@@ -372,6 +372,9 @@ func (z *start) MarshalMsg(b []byte) (o []byte, err error) {
 			return
 		}
 	}
+	// string "incarnation"
+	o = append(o, 0xab, 0x69, 0x6e, 0x63, 0x61, 0x72, 0x6e, 0x61, 0x74, 0x69, 0x6f, 0x6e)
+	o = msgp.AppendUint32(o, z.Incarnation)
 	return
 }
 
@@ -454,6 +457,12 @@ func (z *start) UnmarshalMsg(bts []byte) (o []byte, err error) {
 					return
 				}
 			}
+		case "incarnation":
+			z.Incarnation, bts, err = msgp.ReadUint32Bytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Incarnation")
+				return
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -476,6 +485,7 @@ func (z *start) Msgsize() (s int) {
 	for za0003 := range z.Ticks {
 		s += z.Ticks[za0003].Msgsize()
 	}
+	s += 12 + msgp.Uint32Size
 	return
 }
 

@@ -201,6 +201,7 @@ func (n *machine) disks() *Disks {
 		Mountpaths: func() []Mountpath { return []Mountpath{{ID: 1, FS: n.data, Dir: "/", Store: n}} },
 		Epoch:      func() ais.Epoch { return epoch },
 		Lead:       func(*cmap.Map, ais.Slot, int) (Store, error) { return n, nil },
+		Rewound:    func() []ais.MountpathID { return nil },
 		Kept:       func(ais.BucketID, ais.MapVersion) bool { return !n.r.dropped },
 		Rewritten:  func(int, ais.MapVersion) bool { return false },
 		Intact:     func() bool { return !n.unmarked },

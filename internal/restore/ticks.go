@@ -39,6 +39,15 @@ func rewound(atStart, remembered []tick) (ids []ais.MountpathID) {
 	return ids
 }
 
+// WentBack reports whether a mountpath that returns to the running target has an older tick than when it left.
+func (c *Checker) WentBack(p Mountpath) bool {
+	back := len(rewound(readTicks([]Mountpath{p}), c.ticks.of(c.disks.Self))) > 0
+	if back {
+		c.Log.Warn("the disks may lack acknowledged writes: a mountpath has returned in an earlier state", "mountpath", p.Dir)
+	}
+	return back
+}
+
 // readTicks omits a mountpath whose tick is unreadable. One that has no tick counts as older than any.
 func readTicks(paths []Mountpath) (all []tick) {
 	for _, p := range paths {

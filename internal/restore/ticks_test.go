@@ -87,6 +87,35 @@ func TestAPeerThatReturnsLateStillKnowsTheOldTick(t *testing.T) {
 	})
 }
 
+func TestNewTicksAtALatePeerAreNoFinding(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.a.crash()
+		r.cutOff(true, r.b)
+		r.a.start()
+		r.pass(2 * tickEvery)
+		r.b.checker.ticks.note(r.a.id, r.a.checker.ticks.of(r.a.id)...)
+		r.cutOff(false, r.b)
+		r.pass(2 * retryLate)
+		r.wantNoticed()
+	})
+}
+
+func TestAReturningDiskIsComparedWithItsLastTick(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.pass(tickEvery)
+		restore := r.snapshotFile(r.a.data, tickBase)
+		r.put("new")
+		r.pass(2 * tickEvery)
+		p := Mountpath{ID: 1, FS: r.a.data, Dir: "/"}
+		if r.a.checker.WentBack(p) {
+			t.Error("an intact disk counts as restored")
+		}
+		if restore(); !r.a.checker.WentBack(p) {
+			t.Error("the restore is not noticed")
+		}
+	})
+}
+
 func TestATickThatWasNotWrittenIsNotRemembered(t *testing.T) {
 	runRig(t, func(r *rig) {
 		r.pass(tickEvery)

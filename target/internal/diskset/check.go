@@ -38,6 +38,7 @@ func (s *Set) Check(ctx context.Context, m *cmap.Map, slots *ais.SlotSet, copies
 		s.opt.Slots.Interrupt(slot)
 	}
 	if len(done) > 0 {
+		s.Revived.Store(true)
 		s.stale.Store(true) // a view may have counted records that were being dropped
 		s.changed()
 	}

@@ -59,12 +59,12 @@ func (l *layout) missed(id ais.MountpathID) *mountpath.Missed {
 	return nil
 }
 
-// losses returns the last map under which a disk was lost with records of a slot, and the last that a restore has undone.
-func (l *layout) losses(slot ais.Slot) (lost, restored replica.Moment) {
+// losses returns the last map under which any disk was lost with records of a slot, and the last that a restore has undone on d.
+func (l *layout) losses(slot ais.Slot, d *Disk) (lost, restored replica.Moment) {
 	for _, x := range slices.Concat(l.arrangement.Missed, l.arrangement.Forgotten) {
-		if x.Restored {
+		if x.Restored && (x.Mountpath == 0 || x.Mountpath == d.Path.ID) {
 			restored = max(restored, replica.Moment(x.Since))
-		} else if x.Slots.Has(slot) {
+		} else if !x.Restored && x.Slots.Has(slot) {
 			lost = max(lost, min(replica.Moment(x.Since), holding.Forever-1))
 		}
 	}

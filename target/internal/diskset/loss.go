@@ -76,18 +76,18 @@ func (s *Set) lose(ctx context.Context) error {
 	before := s.state()
 	// A disk that falls while it returns keeps the record of its first loss, where its claims end. After a restore there
 	// is no such record: the disk is needed, and its records are outdated.
-	_, restored := before.losses(0)
-	returning := func(d *Disk) bool { return slices.Contains(before.arrangement.Returning, d.Path.ID) }
-	needed, err := s.needed(before, fallen, func(d *Disk) bool { return returning(d) && restored == 0 })
+	lostAt, recorded := s.opt.Clock.Moment(), map[*Disk]bool{}
+	since := lostAt
+	for _, d := range fallen {
+		if _, restored := before.losses(0, d); slices.Contains(before.arrangement.Returning, d.Path.ID) {
+			recorded[d], since = restored == 0, min(since, cmp.Or(ais.MapVersion(restored), since))
+		}
+	}
+	needed, err := s.needed(before, fallen, recorded)
 	if err != nil {
 		return err
 	}
 	life := s.life.Swap(uint32(s.opt.Clock.Epoch() + 1))
-	lostAt := s.opt.Clock.Moment()
-	since := lostAt
-	if restored != 0 && slices.ContainsFunc(fallen, returning) {
-		since = ais.MapVersion(restored)
-	}
 	epoch, err := s.opt.Paths.Lose(ctx, needed, since, true)
 	if err != nil {
 		s.life.Store(life)
@@ -109,7 +109,7 @@ func (s *Set) lose(ctx context.Context) error {
 }
 
 // needed returns, for each failed disk, the slots of which it may hold writes that the other disks lack.
-func (s *Set) needed(st *state, fallen []*Disk, recorded func(*Disk) bool) (map[ais.MountpathID]*ais.SlotSet, error) {
+func (s *Set) needed(st *state, fallen []*Disk, recorded map[*Disk]bool) (map[ais.MountpathID]*ais.SlotSet, error) {
 	needed, inUse := map[ais.MountpathID]*ais.SlotSet{}, s.opt.Buckets.InUse()
 	for _, d := range fallen {
 		needed[d.Path.ID] = &ais.SlotSet{}
@@ -122,7 +122,7 @@ func (s *Set) needed(st *state, fallen []*Disk, recorded func(*Disk) bool) (map[
 		}
 		for _, d := range fallen {
 			role, unknown := v.Roles[v.index(d)], d.last.Load() == nil // it may have been a source without a position
-			if v.Missing&inUse != 0 && (role.Write|role.Read != 0 || unknown) && !recorded(d) {
+			if v.Missing&inUse != 0 && (role.Write|role.Read != 0 || unknown) && !recorded[d] {
 				needed[d.Path.ID].Add(slot)
 			}
 		}

@@ -97,11 +97,16 @@ func (s *Set) enable(ctx context.Context, id ais.MountpathID, dir string) error 
 	if err != nil {
 		return err
 	}
-	if p != old.Path {
-		return s.admit(ctx, p)
+	if p == old.Path {
+		s.rearrange(nil)
+		return nil
 	}
-	s.rearrange(nil)
-	return nil
+	if s.opt.WentBack != nil && s.opt.WentBack(p) {
+		if err := s.opt.Paths.Outdate(s.opt.Clock.Moment(), id); err != nil {
+			p.Disable(err)
+		}
+	}
+	return s.admit(ctx, p)
 }
 
 // Forget accepts that what only a lost mountpath held is gone.
@@ -133,10 +138,15 @@ func (s *Set) Restored(_ context.Context, upTo ais.MapVersion, only ...ais.Mount
 	return s.opt.Paths.Outdate(ais.MapVersion(replica.MomentOf(s.state().m.Generation(), upTo)), only...)
 }
 
-// Rewound reports whether a disk has gone back to before the target last reported that it is in sync.
-func (s *Set) Rewound() bool {
+// Rewound returns the disks that have gone back to before the target last reported that it is in sync.
+func (s *Set) Rewound() (ids []ais.MountpathID) {
 	inUse := s.opt.Buckets.InUse()
-	return slices.ContainsFunc(s.opt.Scope, func(slot ais.Slot) bool { return s.View(slot, 1).Rewound(inUse) })
+	for i, d := range s.state().live {
+		if slices.ContainsFunc(s.opt.Scope, func(slot ais.Slot) bool { return s.View(slot, 1).Rewound(i, inUse) }) {
+			ids = append(ids, d.Path.ID)
+		}
+	}
+	return ids
 }
 
 // DiskStatus has the fields of target.MountStatus.

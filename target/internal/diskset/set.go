@@ -44,7 +44,7 @@ type Slots interface {
 	Watermark(lead *volume.Store, slot ais.Slot, copies int) ais.Stamp
 }
 
-// Options makes a Set. Reborn, Bereft, Vacant and Resilvering are those of target.Options.
+// Options makes a Set. Reborn, Bereft, Vacant, WentBack and Resilvering are those of target.Options.
 type Options struct {
 	Self    ais.NodeID
 	Paths   *mountpath.Set
@@ -67,6 +67,7 @@ type Options struct {
 	Reborn      func(ais.Epoch)
 	Bereft      func(error)
 	Vacant      func(ais.MountpathID) bool
+	WentBack    func(*mountpath.Path) bool
 	Resilvering func() bool
 }
 
@@ -80,9 +81,11 @@ type Set struct {
 	reading            sync.RWMutex
 
 	views
-	life     atomic.Uint32 // the incarnation that the last loss began
-	untidy   atomic.Bool   // some slot may need a Step that no event will bring
-	standIns atomic.Bool   // a disk that stands in for an absent node may lack records
+	life   atomic.Uint32 // the incarnation that the last loss began
+	untidy atomic.Bool   // some slot may need a Step that no event will bring
+	// Revived is set when outdated records have become usable. They may point into coded sets that were freed.
+	Revived  atomic.Bool
+	standIns atomic.Bool // a disk that stands in for an absent node may lack records
 	resilver resilver
 }
 

@@ -155,7 +155,7 @@ func (st *state) read(i int, slot ais.Slot) stored {
 	if x.Claim != "" && !x.returning {
 		return x
 	}
-	lost, restored := st.losses(slot)
+	lost, restored := st.losses(slot, d)
 	if missed := st.missed(d.Path.ID); missed != nil && missed.Slots.Has(slot) {
 		at := replica.Moment(missed.Since)
 		if x.returning = true; at >= st.settled() && at > restored && at != holding.Forever {

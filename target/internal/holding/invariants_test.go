@@ -88,7 +88,7 @@ func (r *run) check() {
 			continue
 		}
 		v := r.look(n)
-		if v.Rewound(r.inUse()) {
+		if anyRewound(v, r.inUse()) {
 			r.fail("node %d takes a disk for one that has gone back in time", n+1)
 		}
 		for copies := 1; copies <= sizeMax; copies++ {
@@ -205,4 +205,13 @@ func (r *run) checkHealed(n int) {
 			r.fail("node %d does not finish its resilver after the faults have ended", n+1)
 		}
 	}
+}
+
+func anyRewound(v *Verdict, inUse Counts) bool {
+	for disk := range v.Disks {
+		if v.Rewound(disk, inUse) {
+			return true
+		}
+	}
+	return false
 }

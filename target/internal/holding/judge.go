@@ -162,18 +162,13 @@ func (v *Verdict) Redundancy(st *replica.Standing, self ais.NodeID) []byte {
 	return disks
 }
 
-// Rewound reports whether a replica's claim is older than the history. That cannot be unless its disk has gone back in
-// time: the node's report allowed the history to be shortened, and Step had extended the claim before.
-func (v *Verdict) Rewound(inUse Counts) bool {
-	first := v.Position.Periods[0]
-	for i, d := range v.Disks {
-		began := d.Claim.counts(func(s Span) bool { return s.To == Forever && s.From < v.moment(first.Version) })
-		old := d.Claim.counts(func(s Span) bool { return s.Complete && s.To+1 < v.moment(first.Version) })
-		if began&old&v.Roles[i].Replica&Above(first.Place)&inUse != 0 {
-			return true
-		}
-	}
-	return false
+// Rewound reports whether a disk's claim is older than the history. That cannot be unless it has gone back in time: the
+// node's report allowed the history to be shortened, and Step had extended the claim before.
+func (v *Verdict) Rewound(disk int, inUse Counts) bool {
+	first, claim := v.Position.Periods[0], v.Disks[disk].Claim
+	began := claim.counts(func(s Span) bool { return s.To == Forever && s.From < v.moment(first.Version) })
+	old := claim.counts(func(s Span) bool { return s.Complete && s.To+1 < v.moment(first.Version) })
+	return began&old&v.Roles[disk].Replica&Above(first.Place)&inUse != 0
 }
 
 // Resumes reports whether a disk has all records up to its commit watermark, so that a backfill can start there. One that

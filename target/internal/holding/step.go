@@ -64,10 +64,9 @@ func (e *Effect) drop(d *Disk, counts Counts) {
 func (v *Verdict) release(e *Effect, d *Disk, o Occasion) {
 	_, writes := v.assigned(d.Position)
 	_, coming := v.assigned(d.Aim)
-	var elsewhere Counts
 	for i, r := range v.Roles { // the copy to another disk may find damage that only this disk can repair
 		aimed, _ := v.assigned(v.Disks[i].Aim)
-		elsewhere, coming = elsewhere|r.InSync, coming|aimed&^r.InSync&v.Member&o.InUse
+		coming |= aimed &^ r.InSync & v.Member & o.InUse
 	}
 	if writes != 0 { // a bucket could be converted to one of these counts, and would find its outdated records here
 		coming = 0
@@ -77,7 +76,7 @@ func (v *Verdict) release(e *Effect, d *Disk, o Occasion) {
 	replaced &^= Above(bits.TrailingZeros32(uint32(d.Claim.Open()&o.InUse&^replaced)) - 1)
 	// A disk that gets no writes misses deletes, whose tombstones are purged once the node is in sync.
 	d.Claim = d.Claim.withdrawn(replaced | v.InSync&^writes&^d.Claim.Open())
-	e.drop(d, replaced&^coming|writes&^d.Claim.Open()&d.outdated()&elsewhere)
+	e.drop(d, replaced&^coming)
 }
 
 // extend opens a disk for the counts that it is assigned, and claims what is known without a backfill.
