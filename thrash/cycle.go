@@ -226,10 +226,15 @@ func (c *cycle) reclaim(ctx context.Context) error {
 }
 
 // awaitPromise waits until the map is settled and the bucket survives the failures that its policy promises.
+// With fewer nodes than shards, the loss of a node takes several.
 func (c *cycle) awaitPromise(ctx context.Context) error {
+	nodes := c.policy.Copies - 1
+	if shards := c.policy.Data + c.policy.Parity; c.policy.Data > 0 {
+		nodes = c.policy.Parity / ((shards + c.Nodes - 1) / c.Nodes)
+	}
 	return c.until(ctx, c.patience(), "the promised tolerance returns", func(status *api.Cluster) error {
 		for _, b := range status.Buckets {
-			if t := b.Tolerance; t.Nodes < t.PromisedNodes || t.Disks < t.PromisedDisks {
+			if t := b.Tolerance; t.Nodes < min(nodes, c.Nodes-1) || t.Disks < t.PromisedDisks {
 				return fmt.Errorf("the tolerance is %+v: %q", t, status.Notes)
 			}
 		}
