@@ -10,7 +10,7 @@ func recodeTable() []mutation {
 			"volume/merge.go", edits{"b[x.HeadLen:]); err != nil": "b[x.HeadLen:]); false"}},
 		{"recode: no set is begun before the last is freed", pkg, "TestNoSetIsBegunBeforeTheLastIsFreed",
 			pass, edits{"return s.moved }); i >= 0": "return s.moved }); i < -1"}},
-		{"recode: replicas in the set of an interrupted attempt leave it", pkg, "TestAnInterruptedPassIsFinishedByTheNext",
+		{"recode: replicas in the set of an interrupted attempt leave it", pkg, "TestReplicasInTwoSetsComeTogether",
 			pass, edits{"x.Slot, b.goal.copies)": "x.Slot, 0)"}},
 		{"recode: no set is replaced while a disk is away", pkg, "TestSetsStayWhileTheyCouldNotBeFreed",
 			recoder, edits{"case reply.Unsure:": "case false:"}},

@@ -265,3 +265,24 @@ func TestGarbageBecomesDueByItself(t *testing.T) {
 		}
 	})
 }
+
+func TestReplicasInTwoSetsComeTogether(t *testing.T) {
+	inBubble(t, 1, func(t *testing.T, r *rig) {
+		r.delete(everyThird)
+		r.fault = func(to ais.NodeID, route string) (bool, error) {
+			if to == 2 && route == repointCall.Path {
+				return false, ais.Errorf(ais.Unavailable, "lost")
+			}
+			return true, nil
+		}
+		if err := r.compact(thorough()); err == nil {
+			t.Fatal("the interrupted pass has not failed")
+		}
+		r.fault, r.targets[0].planned = nil, r.Led()[1] // the next pass leaves the new set alone, as if another node owned it
+		r.must(r.compact(thorough()))
+		r.targets[0].planned, r.capacity = 0, 0
+		r.must(r.compact(thorough()))
+		r.wantCompact("without room for a further set")
+		r.check("in the end")
+	})
+}
