@@ -154,6 +154,25 @@ func TestFailedSyncThenRestart(t *testing.T) {
 	c.has("good", []byte("good"))
 }
 
+// Thin volumes and NFS report a lack of space at the sync, so the limit cannot be written either.
+func TestFailedSyncWithoutALimitHidesNothing(t *testing.T) {
+	c := newScript(t)
+	c.put("key", []byte("old"))
+	c.mem.SetHook(func(op disk.Op) error {
+		if op.Kind == disk.OpSync && strings.HasPrefix(op.Name, c.s.volumesDir()) {
+			return syscall.ENOSPC
+		}
+		return nil
+	})
+	if _, err := putObject(c.s, plainBucket, "key", []byte("new"), false); err == nil {
+		t.Fatal("a put succeeded although its sync failed")
+	}
+	c.mem.SetHook(nil)
+	_ = c.stop(false) // it has failed
+	c.reopen(false)
+	c.has("key", []byte("old"))
+}
+
 // The same for extents: the body is refused, its volume cut, other bodies live.
 func TestFailedSyncOfExtents(t *testing.T) {
 	c := newScript(t)

@@ -412,9 +412,22 @@ func (s *Store) poisoned(f *file, cause error) error {
 		s.small.current = nil
 	}
 	if err := s.writeLimitHere(f, limit); err != nil {
-		s.fail(fmt.Errorf("volume %s failed and its limit cannot be written: %w", f.id, errors.Join(cause, err)))
+		s.failWithoutLimit(f, limit, errors.Join(cause, err))
 	}
 	return s.diskError(cause)
+}
+
+// failWithoutLimit stops the store. It truncates the volume instead, which needs no space: the next opening could
+// otherwise index records from the page cache that never reach the disk.
+func (s *Store) failWithoutLimit(f *file, limit int64, cause error) {
+	s.fail(fmt.Errorf("volume %s failed and its limit cannot be written: %w", f.id, cause))
+	w, err := s.opt.FS.OpenFile(f.path, disk.ReadWrite)
+	if err == nil {
+		err = errors.Join(w.Truncate(limit), w.Close())
+	}
+	if err != nil {
+		s.opt.Logger.Warn("cannot truncate a failed volume", "mountpath", s.opt.Mountpath, "volume", f.id, "err", err)
+	}
 }
 
 // dropPoisoned cuts a volume at what is durable, and gives that offset. A sync under way is waited for:
@@ -592,7 +605,7 @@ func (f *file) isPoisoned() bool {
 func (s *Store) poisonedElsewhere(f *file, cause error) error {
 	limit := s.dropPoisoned(f, cause)
 	if err := s.writeSystem(&format.System{Kind: format.SystemLimit, Volume: f.id, Offset: uint64(limit)}); err != nil {
-		s.fail(fmt.Errorf("volume %s failed and its limit cannot be written: %w", f.id, errors.Join(cause, err)))
+		s.failWithoutLimit(f, limit, errors.Join(cause, err))
 	}
 	return s.diskError(cause)
 }
