@@ -1942,7 +1942,7 @@ components:
         left: {type: integer, format: int64, description: "Objects that could not be processed. If there are any, the job ends as failed."}
         tries: {type: integer, format: int64, description: Attempts that ended without progress.}
         why: {type: string, description: "The error of the last attempt, or of the first object that could not be processed."}
-        waiting: {type: string, description: "What a pending job waits for, or the remaining parts of a running one."}
+        waiting: {type: string, description: "What a pending or running job waits for, such as a worker or disk space."}
         duplicate_of: {type: string, description: The ID of the identical job.}
         estimated_end: {type: string, format: date-time, description: Estimated from the average rate so far.}
         parts:
