@@ -125,7 +125,7 @@ func TestShowMapDiff(t *testing.T) {
 	cluster := three()
 	now, before := mapOf(t, 0x1a2c000000000002), mapOf(t)
 	c := &canned{t: t, replies: map[string]any{"GET /v1/cluster": cluster,
-		"GET /v1/cluster/map?node=1a2b000000000001": now, "GET /v1/cluster/map?node=ffee000000000003": before}}
+		"GET /v1/cluster/map?capacities=true&node=1a2b000000000001": now, "GET /v1/cluster/map?capacities=true&node=ffee000000000003": before}}
 	const want = `NODE              VERSION  SETTLED  DIFFERENCES
 1a2b000000000001  5        2        none
 1a2c000000000002  -        -        it is down
@@ -137,7 +137,7 @@ ffee000000000003: its map has since of node 1a2c000000000002 as 3; 1a2b000000000
 	if code, got, stderr := c.run("", "show", "map", "--diff"); code != 0 || got != want {
 		t.Errorf("got %d\n%s%s\nwant\n%s", code, got, stderr, want)
 	}
-	c.replies["GET /v1/cluster/map?node=ffee000000000003"] = ais.Errorf(ais.Unavailable, "refused")
+	c.replies["GET /v1/cluster/map?capacities=true&node=ffee000000000003"] = ais.Errorf(ais.Unavailable, "refused")
 	if _, got, _ := c.run("", "show", "map", "--diff"); !strings.Contains(got, "ffee000000000003  -        -        it does not answer: ") {
 		t.Errorf("a silent node: got\n%s", got)
 	}
