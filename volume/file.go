@@ -281,8 +281,8 @@ func (f *file) poison(err error) {
 const preallocStep = 64 << 20
 
 // reserve preallocates in steps, so that out-of-space comes here and not from a write; the caller
-// holds the lane. size is that of a full volume. Only an urgent write may use the ballast.
-func (f *file) reserve(end, size int64, urgent bool) error {
+// holds the lane. size is that of a full volume. relieve, unless nil, frees a piece of the ballast.
+func (f *file) reserve(end, size int64, relieve func() bool) error {
 	from := f.mu.prealloc
 	if from >= end {
 		return nil
@@ -297,7 +297,7 @@ func (f *file) reserve(end, size int64, urgent bool) error {
 			return nil
 		case to > end: // a smaller step may still fit
 			to = end
-		case urgent && disk.IsFull(err) && f.space.Relieve():
+		case relieve != nil && disk.IsFull(err) && relieve():
 			to = max(end, from+f.space.Ahead(step)) // before another program takes it
 		default:
 			return errors.Join(fmt.Errorf("volume %s: preallocate to %d: %w", f.id, end, err), f.space.Refresh())

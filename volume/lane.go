@@ -316,7 +316,13 @@ func (f *file) appendOps(ops []*op, iov *[][]byte, size int64) error {
 		}
 	}
 	*iov = v
-	if err := f.reserve(off, size, urgent); err != nil {
+	var relieve func() bool
+	if urgent {
+		relieve = f.space.Relieve
+	} else if f.class == format.ClassSmall {
+		relieve = f.space.Lend
+	}
+	if err := f.reserve(off, size, relieve); err != nil {
 		return errors.Join(errNoRoom, err)
 	}
 	if err := writeOverlapped(f.mu.writing, v, start); err != nil {
@@ -574,7 +580,11 @@ func (s *Store) appendExtent(l *largeLane, buf []byte, r *format.Record) (*file,
 		return nil, span{}, fmt.Errorf("volume %s accepts no more writes", f.id)
 	}
 	off := f.mu.written
-	if err := f.reserve(off+n, s.volumeSize(), l.class == format.ClassCold && l != &s.fillLarge); err != nil {
+	var relieve func() bool
+	if l == &s.cold.large {
+		relieve = f.space.Relieve
+	}
+	if err := f.reserve(off+n, s.volumeSize(), relieve); err != nil {
 		f.mu.Unlock()
 		return nil, span{}, s.diskError(err)
 	}

@@ -106,27 +106,28 @@ func TestStoreRecoversFromAnotherProgramsFilling(t *testing.T) {
 	b.end()
 }
 
-func TestNewDataLeavesTheBallastAlone(t *testing.T) {
+// A record is on its way to the replicas when it is appended, so its refusal would not undo the write.
+func TestAdmittedWritesUseHalfOfTheBallast(t *testing.T) {
 	b := newFullBench(t)
 	b.begin(true)
 	defer b.end()
 	f, err := b.s.createFile(format.ClassSmall, false) // apart from the lane, whose groups may hold system records
-	if err != nil {
-		t.Fatal(err)
+	b.must(err)
+	var admitted []*op
+	for i := range 2 {
+		tx, err := b.s.Begin(t.Context(), testBucket, fmt.Sprint("late", i))
+		b.must(err)
+		p, err := tx.Prepare(Entry{Payload: noise(2, 300_000)})
+		tx.End()
+		b.must(err)
+		defer p.Abandon()
+		admitted = append(admitted, p.o)
 	}
-	tx, err := b.s.Begin(t.Context(), testBucket, "late")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer tx.End()
-	p, err := tx.Prepare(Entry{Payload: noise(2, 400_000)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer p.Abandon()
-	b.hog(0) // after the write was admitted
-	if err := f.appendOps([]*op{p.o}, new([][]byte), b.s.volumeSize()); !errors.Is(err, errNoRoom) {
-		t.Errorf("got %v, want %v", err, errNoRoom)
+	b.hog(0) // the ballast has 1 MiB
+	for i, want := range []error{nil, errNoRoom} {
+		if err := f.appendOps(admitted[i:i+1], new([][]byte), b.s.volumeSize()); !errors.Is(err, want) {
+			t.Errorf("write %d: got %v, want %v", i, err, want)
+		}
 	}
 }
 

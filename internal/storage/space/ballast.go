@@ -105,12 +105,18 @@ func (a *Account) preallocate(names []string, piece int64) error {
 
 // Relieve gives up one piece of the ballast, for a write above Restore that the filesystem has refused. It reports
 // whether there was one.
-func (a *Account) Relieve() bool {
+func (a *Account) Relieve() bool { return a.relieve(0) }
+
+// Lend is Relieve for new data that was admitted before another program filled the disk, and that replicas may have
+// already. It leaves half of the ballast.
+func (a *Account) Lend() bool { return a.relieve(a.ballastWanted() / 2) }
+
+func (a *Account) relieve(keep int64) bool {
 	a.ballast.mu.Lock()
 	defer a.ballast.mu.Unlock()
 	defer func() { _ = a.Refresh() }() // so that clients are refused from now on; the next Reserve meets an error again
 	names, err := a.listBallast()
-	if err != nil || len(names) == 0 {
+	if err != nil || len(names) == 0 || a.ballastBytes()-a.piece() < keep {
 		return false
 	}
 	dir := path.Join(a.dir, ballastDir)
