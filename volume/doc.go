@@ -33,7 +33,7 @@
 //	    IndexedTo, and single ones above (volRow). So each record is applied exactly once.
 //	R2  Applying is a maximum by version, in whatever order records come (batch.mergeEntry).
 //	R3  Nothing is destroyed before the index state that no longer needs it is flushed
-//	    (Store.retireVolume, vacuumRun.truncate).
+//	    (Store.removeRetired, vacuumRun.truncate).
 //	R4  No fact lies in the index only: floors, marks, losses, purges, limits and the list of volumes are
 //	    records too (system.go).
 //

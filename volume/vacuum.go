@@ -269,10 +269,6 @@ func (s *Store) retireVolume(f *file) error {
 	if err := s.setState(f, StateUnlinking); err != nil {
 		return err
 	}
-	if err := s.flushIndex(); err != nil {
-		return err
-	}
-	f.retire()
 	return s.removeRetired()
 }
 
@@ -284,7 +280,10 @@ func (s *Store) removeRetired() error {
 			continue
 		}
 		if !f.gone.Load() {
-			f.retire() // left by a crash: the state was flushed, the file was not removed
+			if err := s.flushIndex(); err != nil { // rule R3
+				return err
+			}
+			f.retire()
 		}
 		select {
 		case <-f.idle:

@@ -3,6 +3,8 @@ package volume
 import (
 	"errors"
 	"fmt"
+	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/ais/ais"
@@ -146,4 +148,31 @@ func TestUnreadableEndIsNotCutOff(t *testing.T) {
 	if _, err := readObject(c.s, plainBucket, "b", nil); !ais.IsKind(err, ais.Corrupt) {
 		t.Errorf("the damaged object: got %v, want kind Corrupt", err)
 	}
+}
+
+// The index on the disk still points into the volume.
+func TestEmptiedVolumeStaysIfTheIndexIsNotFlushed(t *testing.T) {
+	c := newScript(t)
+	c.put("k", []byte("x"))
+	f := c.newVolume()
+	c.keep()
+	c.must(c.s.flushIndex())
+	c.mem.SetHook(func(op disk.Op) error {
+		if strings.HasSuffix(op.Name, ".sst") && op.Kind == disk.OpSync {
+			return syscall.ENOSPC
+		}
+		return nil
+	})
+	if err := c.s.vacuum(c.ctx, f); !disk.IsFull(err) {
+		t.Fatalf("vacuum: got %v, want a lack of space", err)
+	}
+	if err := c.s.removeRetired(); !disk.IsFull(err) {
+		t.Errorf("the next round: got %v, want a lack of space", err)
+	}
+	if _, err := c.mem.Stat(f.path); err != nil {
+		t.Errorf("the volume was removed: %v", err)
+	}
+	c.mem.SetHook(nil)
+	c.again(false, false)
+	c.has("k", []byte("x"))
 }
