@@ -99,3 +99,40 @@ func TestDiskIsNotLostForLackOfSpace(t *testing.T) {
 		s.wantAcknowledged(s.startPut(2, "new"))
 	})
 }
+
+// Markers free nothing, so they must not take the last bytes of a replica, which deletes and vacuum need.
+func TestDeleteMarkersLeaveRoomOnAFullReplica(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		mem, versioned := s.nodes[1].mem, *s.b
+		versioned.Versioning = ais.VersioningEnabled
+		mark := func() *clientCall {
+			return s.start(func() (string, error) {
+				_, err := s.at(s.ctx, 2, func(ctx context.Context, t *Target) error {
+					_, err := t.Delete(ctx, &ais.DeleteRequest{Bucket: &versioned, Name: s.sibling})
+					return err
+				})
+				return "", err
+			})
+		}
+		s.fillDisk(1)
+		for range 2 {
+			s.wantAcknowledged(mark())
+		}
+		for s.nodes[1].target.disks.Stores()[0].Space().Relieve() {
+		}
+		u, _ := mem.Usage("/")
+		f, err := mem.OpenFile("/more", disk.Create)
+		if err == nil {
+			err = errors.Join(f.Preallocate(0, u.Free-min(u.Total/512, 1<<20)), f.Close())
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.sleep(townLife)
+		refused := mark()
+		if <-refused.done; !ais.IsKind(refused.err, ais.Exhausted) {
+			t.Errorf("a marker without room: got %v, want kind Exhausted", refused.err)
+		}
+		s.wantAcknowledged(s.startPut(2, absent))
+	})
+}

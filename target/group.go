@@ -223,12 +223,12 @@ func (w *write) enlist(ctx context.Context) error {
 	return nil
 }
 
-// checkRoom asks the replicas that were full lately, unless the write makes room.
+// checkRoom asks the replicas that were full lately, unless the write is a delete.
 func (w *write) checkRoom(ctx context.Context) (err error) {
-	if w.t.full.Trusted() || !w.pending.Adds() {
+	if w.t.full.Trusted() || w.pending.Priority() == space.System {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, accuseAfter)
+	ctx, cancel := context.WithTimeout(space.Raise(ctx, w.pending.Priority()), accuseAfter)
 	defer cancel()
 	w.s.mu.Lock()
 	all := w.members()

@@ -117,7 +117,9 @@ func (s *Store) adoptable(records [][]byte, opt AdoptOptions) (first *op, err er
 		if size += o.rec.Size(); size > AdoptBytesMax {
 			return nil, ais.Errorf(ais.Invalid, "%d bytes of records to adopt at once: at most %d", size, AdoptBytesMax)
 		}
-		if o.rec.Type != format.TypeTombstone && o.rec.Flags&format.FlagDeleteMarker == 0 {
+		// A delete marker is always stored, but its home must hear that the disk is full: markers can be added without end.
+		marker, tell := o.rec.Flags&format.FlagDeleteMarker != 0, opt.Overdraw && opt.Priority < space.Reclaim
+		if o.rec.Type != format.TypeTombstone && (!marker || tell) {
 			priority = opt.priority()
 		}
 		wanted, err := s.wanted(o, opt)

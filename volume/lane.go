@@ -36,6 +36,7 @@ type op struct {
 	taken   []taken   // of a list of places: the records that it names
 	held    bool      // it repoints what is here, and brings nothing
 	adds    bool      // its priority is below space.Reclaim
+	limited bool      // its priority is below space.System
 
 	room space.Reservation // until it is appended
 	file *file

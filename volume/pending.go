@@ -2,6 +2,7 @@ package volume
 
 import (
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -42,8 +43,16 @@ func (o *op) wireForm() []byte {
 	return append(b, o.table...)
 }
 
-// Adds reports whether the records need more space for good, unlike a delete or a change of metadata.
-func (p *Pending) Adds() bool { return p.o.adds }
+// Priority is the one for which a replica must have room.
+func (p *Pending) Priority() space.Priority {
+	switch {
+	case p.o.adds:
+		return space.Client
+	case p.o.limited:
+		return space.Reclaim
+	}
+	return space.System
+}
 
 // Modified is the highest stamp of the records.
 func (p *Pending) Modified() ais.Stamp {

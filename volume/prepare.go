@@ -40,7 +40,7 @@ func (t *Tx) form(o *op, p space.Priority) (err error) {
 		return ais.Errorf(ais.Invalid, "metadata of %d bytes: at most %d", len(o.rec.Meta), ais.MetadataMax)
 	}
 	p = max(p, t.least)
-	o.adds = p < space.Reclaim
+	o.adds, o.limited = p < space.Reclaim, p < space.System
 	if o.room, err = s.admit(p, o.rec.Size()); err != nil {
 		return err
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // Extent stores an extent of a write whose record will follow. The end of a body, which has no extent, is refused if
-// the disk has no room for new writes: the home has not sent the record yet, and can still give the write up.
+// the disk has no room for its priority: the home has not sent the record yet, and can still give the write up.
 func Extent(ctx context.Context, st *volume.Store, x *replica.Extent) (err error) {
 	if x.Epoch == replica.EpochOwed {
 		ctx = space.Raise(ctx, space.Reclaim)
@@ -29,5 +29,5 @@ func Extent(ctx context.Context, st *volume.Store, x *replica.Extent) (err error
 	if err := st.SyncWrite(ctx, x.Write); err != nil || len(x.Record) > 0 {
 		return err
 	}
-	return st.Space().Refuses(space.Client, "a write")
+	return st.Space().Refuses(space.PriorityOf(ctx), "a write")
 }
