@@ -289,6 +289,37 @@ func TestJoinNeverCrowdsADisk(t *testing.T) {
 	}
 }
 
+// TestSecondCopyOfASwappedShardIsRemoved: two holders have each other's shard. A node that is leaving has one of these too,
+// as after an absence during which it was rebuilt.
+func TestSecondCopyOfASwappedShardIsRemoved(t *testing.T) {
+	n, data := newTown(t, 7, 1), bodies(1, 4, shard.Align)
+	const leaver = 2
+	n.become(n.cluster.Load().SetStates([]cmap.StateChange{{ID: leaver, State: cmap.Decommission}}))
+	set := n.encode(1, 4, 2, data)
+	holders := n.cluster.Load().Holders(set)
+	give := func(i int, to ais.NodeID) {
+		from, v := n.nodes[holders[i]], set.Volume(i)
+		err := from.bring(t.Context(), v, func(ctx context.Context, size int64) (sink, error) {
+			return from.open(ctx, to, order{v, size, forRepair})
+		})
+		if err == nil && to != leaver {
+			err = from.drop(t.Context(), v, to)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	give(0, leaver)
+	give(0, holders[1])
+	give(1, holders[0])
+	n.tendAll(2)
+	if !n.nodes[leaver].Vacant() {
+		t.Errorf("the node that is leaving keeps %v", n.nodes[leaver].Intact())
+	}
+	n.wantCrowd("afterwards", 1, set)
+	n.read(1, set, data)
+}
+
 // TestShardsOfAFullNodeAreFoundAndFreed: the map names a holder that has nothing, and that then goes down.
 func TestShardsOfAFullNodeAreFoundAndFreed(t *testing.T) {
 	n := sized(t, 1, 1, 1, 1, 1, 1, 1)

@@ -244,12 +244,11 @@ func (p *placer) tolerance(shards []Location) Tolerance {
 }
 
 // schedule fills in the masks. A shard waits until its holder has passed on the shards that belong elsewhere. If all
-// wait for each other, every node has the right number, and they stay where they are.
+// wait for each other, they stay where they are, and only second copies are removed.
 func (p *placer) schedule() {
-	var present, twice, waiting, misplaced uint32
+	var present, waiting, misplaced uint32
 	for i := range p.nodes {
-		shards := p.nodes[i].shards()
-		present, twice = present|shards, twice|present&shards
+		present |= p.nodes[i].shards()
 	}
 	arriving := map[ais.NodeID]int{}
 	for i, id := range p.Holders {
@@ -275,13 +274,23 @@ func (p *placer) schedule() {
 			arriving[id]++
 		}
 	}
-	if misplaced == 0 || waiting != misplaced || twice != 0 {
+	if misplaced == 0 || waiting != misplaced {
 		return
 	}
-	for i := range p.Holders {
-		p.Holders[i] = p.nodes[slices.IndexFunc(p.nodes, func(n Node) bool { return n.has(i) })].ID
+	holders := slices.Clone(p.Holders)
+	for i := range holders {
+		if misplaced>>i&1 != 0 {
+			holders[i] = p.keeper(i)
+		}
 	}
-	p.Shared, p.Full = 0, 0
+	p.Holders, p.Shared, p.Full = holders, 0, 0
+}
+
+// keeper returns, of the nodes that have a shard, the one with the fewest shards beyond its number.
+func (p *placer) keeper(shard int) ais.NodeID {
+	excess := func(n Node) int { return bits.OnesCount32(n.shards()) - p.assigned(n.ID) }
+	having := slices.DeleteFunc(slices.Clone(p.nodes), func(n Node) bool { return !n.has(shard) })
+	return slices.MinFunc(having, func(a, b Node) int { return cmp.Compare(excess(a), excess(b)) }).ID
 }
 
 // PlaceNew is Place for a set that is about to be written. It refuses a set whose shards would not each have a mountpath
