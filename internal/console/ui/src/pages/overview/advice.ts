@@ -26,6 +26,7 @@ const rows: [phrases: string[], tone: Tone, step: string, page?: string][] = [
   [["no intact copy is left"], "bad", "Upload these objects again from a backup, or delete them.", "nodes"],
   [["is lost"], "bad", "Enable the disk if it works again. Otherwise attach a replacement.", "nodes"],
   [["it is full"], "bad", "Attach a disk, add a node, or delete data and start a vacuum job.", "nodes"],
+  [["waiting for space"], "warn", "Delete data or attach a disk. The work then continues by itself.", "nodes"],
   [
     ["no target is marked out"],
     "bad",
