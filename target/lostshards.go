@@ -25,8 +25,8 @@ func (t *Target) incomplete(mounts []*mount, copies int) bool {
 	return slices.ContainsFunc(mounts, func(m *mount) bool { return diskHost{t}.Incomplete(m.Store(), copies) })
 }
 
-// runLostShards completes recoveries that met unreadable shards. It also replaces the once outdated records that
-// point into coded sets which the cluster has freed since.
+// runLostShards completes recoveries that met unreadable shards. After a restore or the return of a disk it also
+// replaces the records that point into coded sets which the cluster has freed since.
 func (t *Target) runLostShards(ctx context.Context) {
 	restored := slices.ContainsFunc(t.opt.Disks.Arrangement().Forgotten, func(x mountpath.Missed) bool { return x.Restored })
 	for t.opt.SetGone != nil && ctx.Err() == nil {

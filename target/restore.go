@@ -15,10 +15,8 @@ func RestoreDisks(t *Target) *restore.Disks {
 	return &restore.Disks{
 		Self: t.opt.Self, Slots: t.scope, Map: t.Map, Counts: t.classes, Epoch: t.clock.Epoch, Rewound: t.disks.Rewound, Outdate: t.disks.Restored,
 		Mountpaths: func() (all []restore.Mountpath) {
-			for _, d := range t.disks.Disks() {
-				if st := d.Store(); st != nil {
-					all = append(all, restore.Mountpath{ID: d.Path.ID, FS: d.Path.FS, Dir: d.Path.Data(), Store: st})
-				}
+			for d, st := range t.disks.Serving() {
+				all = append(all, restore.Mountpath{ID: d.Path.ID, FS: d.Path.FS, Dir: d.Path.Data(), Store: st})
 			}
 			return all
 		},

@@ -76,8 +76,7 @@ func (s *Set) lose(ctx context.Context) error {
 	before := s.state()
 	// A disk that falls while it returns keeps the record of its first loss, where its claims end. After a restore there
 	// is no such record: the disk is needed, and its records are outdated.
-	lostAt, recorded := s.opt.Clock.Moment(), map[*Disk]bool{}
-	since := lostAt
+	since, recorded := ^ais.MapVersion(0), map[*Disk]bool{}
 	for _, d := range fallen {
 		if _, restored := before.losses(0, d); slices.Contains(before.arrangement.Returning, d.Path.ID) {
 			recorded[d], since = restored == 0, min(since, cmp.Or(ais.MapVersion(restored), since))
@@ -88,7 +87,8 @@ func (s *Set) lose(ctx context.Context) error {
 		return err
 	}
 	life := s.life.Swap(uint32(s.opt.Clock.Epoch() + 1))
-	epoch, err := s.opt.Paths.Lose(ctx, needed, since, true)
+	lostAt := s.opt.Clock.Moment() // after the swap: no write is accepted under a later map
+	epoch, err := s.opt.Paths.Lose(ctx, needed, min(since, lostAt), true)
 	if err != nil {
 		s.life.Store(life)
 		return err

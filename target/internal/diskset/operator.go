@@ -38,6 +38,7 @@ func (s *Set) admit(ctx context.Context, p *mountpath.Path) error {
 	if s.rearrange(d); err != nil {
 		return err
 	}
+	s.Revived.Store(true)
 	s.untidy.Store(true)
 	return s.tidyUp(ctx)
 }
