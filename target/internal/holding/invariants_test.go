@@ -88,7 +88,7 @@ func (r *run) check() {
 			continue
 		}
 		v := r.look(n)
-		if anyRewound(v, r.inUse()) {
+		if anyRewound(v.Verdict, r.inUse()) {
 			r.fail("node %d takes a disk for one that has gone back in time", n+1)
 		}
 		for copies := 1; copies <= sizeMax; copies++ {
