@@ -168,7 +168,7 @@ DISK_SIZE ?= 256MiB
 
 .PHONY: thrash-space
 thrash-space: build ## fill, empty, convert and repair small clusters on loop devices of DISK_SIZE (256MiB); needs root
-	set -e; for shape in '1 3 copies=2' '3 2 copies=2' '2 2 ec=2+1' '1 6 ec=4+2' '3 2 ec=4+2'; do set -- $$shape; \
+	set -e; for shape in '1 3 copies=2' '3 2 copies=2' '2 2 ec=2+2' '1 6 ec=4+2' '3 2 ec=4+2'; do set -- $$shape; \
 		$(binary) thrash --seed $(SEED) --disk-size $(DISK_SIZE) --nodes $$1 --mountpaths $$2 --policy $$3; done
 
 .PHONY: thrash-ci

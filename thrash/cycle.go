@@ -247,7 +247,9 @@ func (c *cycle) convertAndBack(ctx context.Context) error {
 	own, other := c.policy, ais.Policy{Copies: c.policy.Copies}
 	if own.Data == 0 {
 		other.Parity = own.Copies - 1
-		other.Data = min(2, c.Nodes*c.Disks-other.Parity)
+		if other.Data = 2; !c.canCode(other) {
+			other.Data = 1
+		}
 	}
 	for _, fits := range []bool{false, true} {
 		if fits {
@@ -351,6 +353,11 @@ func (c *cycle) fillAgain(ctx context.Context) error {
 	return nil
 }
 
+func (o *Options) canCode(p ais.Policy) bool {
+	shards := p.Data + p.Parity
+	return shards <= o.Nodes*o.Disks && (o.Nodes == 1 || shards <= o.Nodes*p.Parity)
+}
+
 // validateCycle checks the options of a run with a DiskSize.
 func (o *Options) validateCycle() error {
 	if o.Policy == "" {
@@ -365,8 +372,8 @@ func (o *Options) validateCycle() error {
 		return err
 	case o.DiskSize < diskSizeMin:
 		return fmt.Errorf("disk-size: %d bytes: want at least 64MiB", o.DiskSize)
-	case p.Copies < 2 || max(p.Copies, p.Data+p.Parity) > o.Nodes*o.Disks:
-		return fmt.Errorf("policy: %s: want one with redundancy, and a disk for each copy or shard", p)
+	case p.Copies < 2 || p.Copies > o.Nodes*o.Disks || !o.canCode(p):
+		return fmt.Errorf("policy: %s: want one with redundancy, a disk for each copy or shard, and at most M shards on one of several nodes", p)
 	case o.Devices > 0 || o.Faults > 0 || o.DataFaults > 0:
 		return errors.New("disk-size: the space cycle has its own load and faults")
 	}
