@@ -280,13 +280,16 @@ func TestSalvageDuringAConversionHidesNoKey(t *testing.T) {
 }
 
 // rotOn flips a bit in each copy of a value on one disk.
-func (s *script) rotOn(id ais.NodeID, on *mount, value string) {
+func (s *script) rotOn(id ais.NodeID, on *mount, value string) { s.rotAligned(id, on, value, 1) }
+
+// rotAligned damages the byte at which a value begins, rounded down to a multiple of align.
+func (s *script) rotAligned(id ais.NodeID, on *mount, value string, align int) {
 	s.t.Helper()
 	node, found := s.nodes[id], false
 	for _, file := range (&wrecker{teller: s.teller}).volumes(node) {
 		all, err := node.mem.ReadFile(file)
 		if i := bytes.Index(all, []byte(value)); i >= 0 && strings.HasPrefix(file, on.Path.Dir) {
-			err, found = node.mem.Corrupt(file, int64(i), 1), true
+			err, found = node.mem.Corrupt(file, int64(i-i%align), 1), true
 		}
 		if err != nil {
 			s.t.Fatal(err)
@@ -468,6 +471,26 @@ func TestOutdatedDiskRepairsEveryExtent(t *testing.T) {
 		s.enable(1, first)
 		s.sleep(2 * fillLater)
 		if lead := orderOf(node, s.slot(s.key))[0]; lead.Path.ID != first {
+			t.Errorf("the slot cannot be copied back to its disk: %s", node.Resilver().Err)
+		}
+	})
+}
+
+// The extent's header rots before the index has it, so the disk does not know the extent at all.
+func TestMissingExtentIsRepairedForACopyBetweenDisks(t *testing.T) {
+	runScript(t, 3, 2, func(s *script) {
+		first, value := s.loseFirstDisk(3), extents("first extent", "second extent")
+		s.settleMap()
+		if _, err := s.nodes[3].target.Put(s.ctx, putRequest(s.b, s.key, []byte(value))); err != nil {
+			t.Fatal(err)
+		}
+		on := orderOf(s.nodes[3].target, s.slot(s.key))[0]
+		s.nodes[3].crash(disk.KeepAll)
+		s.rotAligned(3, on, "first extent", disk.Alignment)
+		s.revive(3)
+		s.settleMap()
+		s.sleep(2 * fillLater)
+		if node := s.nodes[3].target; orderOf(node, s.slot(s.key))[0].Path.ID != first {
 			t.Errorf("the slot cannot be copied back to its disk: %s", node.Resilver().Err)
 		}
 	})

@@ -102,10 +102,8 @@ func (s *Set) Level(ctx context.Context, slot ais.Slot, copies int) error {
 				return ais.Errorf(ais.Unavailable, "slot %d is not readable on all of its mountpaths", slot)
 			}
 			watermark := v.Resume(v.state.live[from], slot, copies)
-			if _, err := (pair{source, dest}).copySlot(ctx, slot, copies, v.Resume(v.state.live[to], slot, copies)); ais.IsKind(err, ais.Corrupt) {
-				return errors.Join(err, s.opt.Slots.Heal(ctx, v.state.live[from], slot)) // for the next pass
-			} else if err != nil {
-				return err
+			if _, err := (pair{source, dest}).copySlot(ctx, slot, copies, v.Resume(v.state.live[to], slot, copies)); err != nil {
+				return errors.Join(err, s.opt.Slots.Heal(ctx, v.state.live[from], slot)) // a record may be damaged, or an extent missing
 			}
 			dest.SetStable(slot, uint8(copies), watermark)
 		}

@@ -1,7 +1,9 @@
 package diskset
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"iter"
 	"slices"
 	"sync"
@@ -224,13 +226,11 @@ func (r *resilver) healSources(ctx context.Context, x *move) error {
 	for t, copies := range x.copies() {
 		items, err := Items(x.pair(t).from, x.slot, copies, ais.Stamp{})
 		for i := 0; i < len(items) && err == nil; i++ {
-			if _, err = x.pair(t).from.Verify(ctx, items[i]); ais.IsKind(err, ais.Corrupt) {
-				err = r.set.opt.Slots.Heal(ctx, x.view.state.live[t.From], x.slot)
-			} else if ais.IsKind(err, ais.Unavailable) {
-				err = nil // shards, of which neither disk has a copy
+			if _, err = x.pair(t).from.Verify(ctx, items[i]); ais.IsKind(err, ais.Corrupt) || ais.IsKind(err, ais.Unavailable) {
+				err = nil // damage is repaired below, and neither disk has a copy of shards
 			}
 		}
-		if err != nil {
+		if err = cmp.Or(err, r.set.opt.Slots.Heal(ctx, x.view.state.live[t.From], x.slot)); err != nil {
 			return err
 		}
 	}
@@ -256,7 +256,7 @@ func (r *resilver) copy(ctx context.Context, x *move) error {
 	for t, copies := range x.copies() {
 		gained, err := x.pair(t).copySlot(ctx, x.slot, copies, ais.Stamp{})
 		if err != nil {
-			return err
+			return errors.Join(err, r.set.opt.Slots.Heal(ctx, x.view.state.live[t.From], x.slot))
 		}
 		r.gained(gained)
 	}
