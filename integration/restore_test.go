@@ -181,10 +181,11 @@ func TestRestoredDiskIsNoticed(t *testing.T) {
 			n.stop()
 		}
 		restore()
-		starts := strings.Count(victim.logText(), "msg=ready")
+		progress := func() int { return strings.Count(victim.logText(), "msg=ready") + restoresNoticed(victim) }
+		before := progress()
 		victim.launch() // without a quorum it does not become ready
-		eventually(t, hangMax, "the node has started", func() error {
-			if strings.Count(victim.logText(), "msg=ready") == starts {
+		eventually(t, hangMax, "the node has started, or its disk's tick has revealed the restore", func() error {
+			if progress() == before {
 				return errors.New("it is starting")
 			}
 			return nil

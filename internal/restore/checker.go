@@ -51,6 +51,7 @@ type Checker struct {
 	disks   *Disks
 	ledger  atomic.Pointer[ledger] // nil while the target's records are no evidence
 	ticks   tickBook
+	ticker  *ticker
 	checked atomic.Bool
 	serving atomic.Bool
 	called  chan struct{} // an unchecked peer has shown that it is reachable
@@ -120,6 +121,9 @@ func (c *Checker) Check(ctx context.Context, d *Disks, restored bool, record fun
 		c.ledger.Store(l)
 	}
 	c.saveUnchecked()
+	if c.ticker = newTicker(c); restored || len(some) > 0 {
+		c.ticker.tick() // or the next start would repeat the finding
+	}
 	return nil
 }
 
@@ -201,7 +205,7 @@ func (c *Checker) Run(ctx context.Context, serve func()) error {
 	defer saving.Wait()
 	defer cancel()
 	saving.Go(func() { c.keepLedger(ctx) })
-	saving.Go(func() { c.keepTicks(ctx) })
+	saving.Go(func() { c.ticker.run(ctx) })
 	var leased time.Time
 	for {
 		if leased.IsZero() && c.Lease() == nil {

@@ -133,9 +133,13 @@ func (w *tickWrite) covers(written int64) bool {
 	}
 }
 
-// keepTicks runs until ctx ends, and then ticks for the last time.
-func (c *Checker) keepTicks(ctx context.Context) {
-	t := &ticker{Checker: c, last: map[ais.MountpathID]*tickWrite{}, told: map[ais.NodeID][]tick{}}
+func newTicker(c *Checker) *ticker {
+	return &ticker{Checker: c, last: map[ais.MountpathID]*tickWrite{}, told: map[ais.NodeID][]tick{}}
+}
+
+// run ticks until ctx ends, and then for the last time.
+func (t *ticker) run(ctx context.Context) {
+	c := t.Checker
 	for running := true; running; {
 		running = pause(ctx, tickEvery, nil)
 		t.tick()

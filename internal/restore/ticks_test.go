@@ -60,6 +60,20 @@ func TestADiskWithAnOlderTickIsNoticedWithoutPeers(t *testing.T) {
 	})
 }
 
+func TestAFindingIsNotRepeatedByTheNextStart(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.loseUnsharedWrite(false)
+		r.a.start()
+		r.wantNoticed(r.a)
+		crashed := r.snapshotFile(r.a.data, tickBase) // before the first regular tick
+		r.a.noticed = false
+		r.a.crash()
+		crashed()
+		r.a.start()
+		r.wantNoticed()
+	})
+}
+
 func TestARestoredMachineIsNoticedByAPeerWithoutItsWrites(t *testing.T) {
 	runRig(t, func(r *rig) {
 		r.loseUnsharedWrite(true)
