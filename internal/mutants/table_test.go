@@ -89,7 +89,7 @@ func table() []mutation {
 		{"stores with equal digests may differ in a closed upload", "target", "TestReturningDiskGetsAnUploadThatWasClosedMeanwhile",
 			"target/internal/diskset/copy.go", edits{"&& x == y": "&& (x == y || true)"}},
 		{"restored disks are not in sync", "target", "TestRestoredDisksAreNotTrusted",
-			"mountpath/forgotten.go", edits{"r.Returning = r.State.Readable()": "_ = r"}},
+			"mountpath/forgotten.go", edits{"r.Returning = r.State.Readable()": "r.Returning = false"}},
 
 		// Detection of restores.
 		{"restore: a known incarnation is a restore", "internal/restore", "TestJudge",
