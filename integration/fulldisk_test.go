@@ -61,7 +61,7 @@ func fillFilesystem(t *testing.T, dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer f.Close()
+	defer func() { _ = f.Close() }() // nothing is read back
 	for block := make([]byte, 1<<20); err == nil; {
 		_, err = f.Write(block)
 	}

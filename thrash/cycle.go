@@ -117,7 +117,7 @@ func (c *cycle) await(ctx context.Context, what string, check func(*api.Client) 
 func (c *cycle) job(ctx context.Context, start api.XactionStart) error {
 	var job *api.Xaction
 	err := c.await(ctx, "the "+start.Kind+" job ends", func(client *api.Client) (err error) {
-		next := job
+		var next *api.Xaction
 		if job == nil || job.Ended != nil {
 			start.Key = crand.Text()
 			next, err = client.StartXaction(ctx, start)
