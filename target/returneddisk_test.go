@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/volume"
 )
@@ -57,8 +58,9 @@ func TestReturningDiskGetsRecordsBackfilledMeanwhile(t *testing.T) {
 // The upload leaves no trace in the digests.
 func TestReturningDiskGetsAnUploadThatWasClosedMeanwhile(t *testing.T) {
 	runScript(t, 1, 1, func(s *script) {
-		node := s.nodes[1].target
+		node, resilvering := s.restartWithResilverSwitch(1)
 		s.wantAcknowledged(s.startPut(1, absent))
+		resilvering.Store(false)
 		lost := s.loseFirstDisk(1)
 		tx, err := orderOf(node, s.slot(s.key))[0].Store().Begin(s.ctx, s.b.ID, s.key)
 		if err != nil {
@@ -72,6 +74,11 @@ func TestReturningDiskGetsAnUploadThatWasClosedMeanwhile(t *testing.T) {
 		if err = errors.Join(err, node.Enable(s.ctx, lost, "")); err != nil {
 			t.Fatal(err)
 		}
+		s.sleep(2 * fillLater)
+		if diskset.Alike(orderOf(node, s.slot(s.key))[0].Store(), mountOf(node, lost).Store(), s.slot(s.key), 1) {
+			t.Error("the returned disk lacks the closed upload, but counts as equal to its stand-in")
+		}
+		resilvering.Store(true)
 		s.settleMap()
 		s.sleep(2 * fillLater)
 		if got := s.stored(1); !slices.ContainsFunc(got, func(it volume.Item) bool { return it.Upload == upload.ID }) {

@@ -46,7 +46,7 @@ func table() []mutation {
 			"target/look.go", edits{"newest != nil && it.Modified.Less(newest.Modified)": "newest != nil && false"}},
 		{"a backfill does not resume at the watermark of records that were given up", "target", "TestNodeThatRegainsItsRankGetsTheRecordsThatItGaveUp",
 			"target/internal/diskset/view.go", edits{"i >= 0 && v.Resumes(i, copies)": "i >= 0 && v.Disks[i].Readable"}},
-		{"a returning disk gets what its stand-in has", "target", "TestDiskIsLostAndComesBack",
+		{"a returning disk gets what its stand-in has", "target", "TestDiskIsBackBesideANewOne",
 			"target/fill.go", edits{"t.disks.Level(ctx, slot, class)": "func(int) error { return nil }(class)"}},
 		{"a second local replica is not in sync for the counts that it has handed over", "target", "TestSecondDiskDoesNotVouchForCopiesThatItHandedOver",
 			"target/internal/holding/step.go", edits{"d.Claim = d.Claim.withdrawn(replaced |": "_ = d.Claim.withdrawn(replaced |", "d.Claim, d.Held = d.Claim.withdrawn(counts), d.Held&^counts": "d.Held &^= counts"}},
