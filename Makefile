@@ -182,7 +182,7 @@ bench: build ## measure a node on this machine's disk: throughput, latency, serv
 .PHONY: compare
 compare: build ## measure ais beside MinIO, Garage and SeaweedFS (about 25 minutes); writes bin/compare.md and bin/compare.svg
 	@.ci/peers
-	go build -o bin/_tools/peers/bin/bare ./internal/compare/bare
+	go build -o bin/_tools/peers/bin/bare ./cli/internal/compare/bare
 	$(binary) bench compare --chart bin/compare.svg $(COMPARE) | tee bin/compare.md
 
 .PHONY: figures

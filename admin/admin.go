@@ -15,7 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/listen"
+	"github.com/ais/ais/internal/program/listen"
 )
 
 // Health is what the node says of itself.

@@ -15,8 +15,8 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/gate"
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // controlAsked is what a control route knows of its request beside the request.

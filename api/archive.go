@@ -17,8 +17,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/archive"
-	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/jobs/archive"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 const archivePrefix = "/v1/archive/"

@@ -13,7 +13,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/auditlog"
+	"github.com/ais/ais/internal/program/auditlog"
 )
 
 // auditedQuery and auditedFields are the query parameters and the body fields whose values the audit log copies.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/gate"
-	"github.com/ais/ais/internal/tolerance"
+	"github.com/ais/ais/internal/redundancy/tolerance"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // show gives the wire form of a bucket.

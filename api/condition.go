@@ -8,7 +8,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/dates"
+	"github.com/ais/ais/internal/request/syntax"
 )
 
 // readCondition reads the conditional headers (RFC 9110 §13.1). A date that cannot be read is no
@@ -54,7 +54,7 @@ func parseTags(header string, weak bool) (tags []ais.ETag, any bool) {
 
 // parseDate is Unix seconds, 0 where the date cannot be read.
 func parseDate(s string) int64 {
-	t, ok := dates.Parse(s)
+	t, ok := syntax.Date(s)
 	if !ok {
 		return 0
 	}
@@ -67,7 +67,7 @@ func rangeStillHolds(h *fasthttp.RequestHeader, o *ais.Object) bool {
 	if v == "" {
 		return true
 	}
-	if t, ok := dates.Parse(v); ok {
+	if t, ok := syntax.Date(v); ok {
 		return time.UnixMilli(o.ModifiedUnix).Unix() == t.Unix()
 	}
 	t, ok := ais.ParseETag(v)

@@ -11,7 +11,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
 	"github.com/ais/ais/notify"
 )
 

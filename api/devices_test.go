@@ -11,7 +11,7 @@ import (
 	"github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/tolerance"
+	"github.com/ais/ais/internal/redundancy/tolerance"
 )
 
 // usedDevices has a session on every device. Its trim jobs end while a secret is being sealed.

@@ -10,7 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
 	"github.com/ais/ais/lifecycle"
 	"github.com/ais/ais/policy"
 )

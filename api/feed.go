@@ -9,7 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/feed"
+	"github.com/ais/ais/internal/redundancy/feed"
 )
 
 var changeEvents = map[ais.ChangeKind]string{ais.ChangeWritten: "written", ais.ChangeMarker: "delete_marker", ais.ChangeRemoved: "removed"}

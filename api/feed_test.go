@@ -10,7 +10,7 @@ import (
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/tolerance"
+	"github.com/ais/ais/internal/redundancy/tolerance"
 )
 
 // fixedFeed has one page, and the cursors "old" and "bad".

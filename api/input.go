@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 // explainJSON rewrites the error from decoding body into v without Go's type names, and with a position or a suggestion.

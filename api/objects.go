@@ -11,7 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // objectRequest is a request about one object.

@@ -11,7 +11,7 @@ import (
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/xact"
 )
 

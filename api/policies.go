@@ -12,7 +12,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 func (h *Handler) listPolicies(w http.ResponseWriter, r *http.Request) error {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 // readQuery reads the parameters of a control request. One that the route does not know is an error,

@@ -7,7 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/removebucket"

@@ -12,9 +12,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/feed"
-	"github.com/ais/ais/internal/gate"
-	"github.com/ais/ais/internal/remote"
+	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/redundancy/feed"
+	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/xact/removebucket"
 	"github.com/ais/ais/xact/replicate"
 )

@@ -11,7 +11,7 @@ import (
 	"github.com/ais/ais/audit"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/tolerance"
+	"github.com/ais/ais/internal/redundancy/tolerance"
 )
 
 // Redundancy measures the cluster's redundancy by asking all targets.

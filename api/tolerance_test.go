@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/ais/ais/internal/tolerance"
+	"github.com/ais/ais/internal/redundancy/tolerance"
 )
 
 func TestAuditFailsWhileShardsCouldBeSpreadBetter(t *testing.T) {

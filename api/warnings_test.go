@@ -10,7 +10,7 @@ import (
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/tolerance"
+	"github.com/ais/ais/internal/redundancy/tolerance"
 )
 
 // surveys is an api.Redundancy that reports the same for every bucket.

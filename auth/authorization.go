@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/ais/ais/internal/dates"
+	"github.com/ais/ais/internal/request/syntax"
 )
 
 const (
@@ -432,7 +432,7 @@ func isoDate(dst, date []byte) ([]byte, error) {
 	if _, ok := parseDate(date); ok {
 		return date, nil
 	}
-	t, ok := dates.Parse(string(date))
+	t, ok := syntax.Date(string(date))
 	if !ok {
 		return nil, refuse(MissingSecurityHeader, "the date %.60q cannot be read", date)
 	}

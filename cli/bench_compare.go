@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ais/ais/internal/compare"
+	"github.com/ais/ais/cli/internal/compare"
 )
 
 func newBenchCompare(s Surroundings, g *globals) *cobra.Command {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 func newBucket(s Surroundings, g *globals) *cobra.Command {

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/secretfile"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 // connection is the cluster that a command talks to, and the keys that it signs with.
@@ -153,7 +153,7 @@ func (g *globals) secretVariable(name string) (string, error) {
 	if value != "" {
 		return "", usagef("both %s and %s_FILE are set: unset one of them", name, name)
 	}
-	value, err := secretfile.Read(file)
+	value, err := typed.ReadSecret(file)
 	if err != nil {
 		return "", usagef("%s_FILE: %w", name, err)
 	}

@@ -21,7 +21,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/budget"
+	"github.com/ais/ais/internal/program/budget"
 	"github.com/ais/ais/mountpath"
 )
 

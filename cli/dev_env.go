@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 // devEnv is what DIR/env holds: all that a client needs, and what makes a machine a member.

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 // acceptTypedValues lets the duration, boolean and integer flags of c and of all commands below it

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/ais/ais/internal/budget"
+	"github.com/ais/ais/internal/program/budget"
 	"github.com/ais/ais/node"
 )
 

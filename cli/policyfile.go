@@ -5,7 +5,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 // readPolicyFile reads a policy document from a file, or from standard input if the name is "-".

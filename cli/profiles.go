@@ -17,7 +17,7 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 // profile is a saved endpoint with the keys for it.

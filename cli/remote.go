@@ -9,7 +9,7 @@ import (
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 // remote is the cluster as the object verbs see it.

@@ -16,7 +16,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/auditlog"
+	"github.com/ais/ais/internal/program/auditlog"
 )
 
 // logPoll is how often --follow asks a node whose log has nothing new.

@@ -12,7 +12,7 @@ import (
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/job"
 )

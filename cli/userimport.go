@@ -14,7 +14,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/minioiam"
+	"github.com/ais/ais/cli/internal/minioiam"
 )
 
 func newUserImport(s Surroundings, g *globals) *cobra.Command {

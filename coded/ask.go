@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/bufpool"
-	"github.com/ais/ais/internal/compress"
-	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/redundancy/compress"
 	"github.com/ais/ais/transport"
 )
 

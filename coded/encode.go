@@ -6,7 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/coded/spread"
+	"github.com/ais/ais/internal/redundancy/spread"
 	"github.com/ais/ais/shard"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/compress"
+	"github.com/ais/ais/internal/redundancy/compress"
 	"github.com/ais/ais/transport"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/hedge"
-	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/shard"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/coded/spread"
+	"github.com/ais/ais/internal/redundancy/spread"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/shard"
 )

@@ -10,8 +10,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/coded/spread"
-	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/redundancy/spread"
 )
 
 // An older release has neither route, and answers NotFound.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 // NormalizeSetting converts a value as a person typed it, such as 7d or True, to the form that ConfigSet takes.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/bufpool"
-	"github.com/ais/ais/internal/compress"
+	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/redundancy/compress"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/transport"
 )

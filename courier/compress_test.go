@@ -7,7 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/courier"
-	"github.com/ais/ais/internal/compress"
+	"github.com/ais/ais/internal/redundancy/compress"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/transport"
 )

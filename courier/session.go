@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/transport"
 )

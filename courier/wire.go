@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/program/bufpool"
 )
 
 // RouteParcels is the stream on which a peer's parcels come. The payloads of its frames, joined, are parcels one behind

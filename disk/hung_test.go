@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/ais/ais/internal/loopfs"
+	"github.com/ais/ais/internal/testing/loopfs"
 )
 
 const (

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/requester"
-	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/request/watch"
 )
 
 var deleteAs = rpc.Method[clientDeletes, clientOutcomes]{Path: "/objects/delete-as"}
@@ -15,7 +15,7 @@ const deleteAsLevel = 3
 
 // sendDeletes sends encoded deletes to their home, with the client's identity if ctx has one and the home can use it.
 func (s *Store) sendDeletes(ctx context.Context, home ais.NodeID, deletes []byte) ([]byte, error) {
-	who, named := requester.From(ctx)
+	who, named := watch.RequesterOf(ctx)
 	if n, ok := s.config.Cluster.Map().Node(home); !named || !ok || n.Versions.Command < deleteAsLevel {
 		return s.call(ctx, home, routeDelete, deletes)
 	}
@@ -24,7 +24,7 @@ func (s *Store) sendDeletes(ctx context.Context, home ais.NodeID, deletes []byte
 }
 
 func (s *Store) serveDeleteAs(ctx context.Context, from ais.NodeID, r clientDeletes) (clientOutcomes, error) {
-	ctx = requester.With(ctx, requester.Info{Principal: r.Principal, SourceIP: r.SourceIP, RequestID: r.RequestID, Node: from})
+	ctx = watch.WithRequester(ctx, watch.Requester{Principal: r.Principal, SourceIP: r.SourceIP, RequestID: r.RequestID, Node: from})
 	outcomes, err := s.serveDelete(ctx, r.Deletes)
 	return clientOutcomes{Outcomes: outcomes}, err
 }

@@ -6,11 +6,11 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/requester"
+	"github.com/ais/ais/internal/request/watch"
 )
 
 func TestDeleteNamesItsClientToHomesThatCanUseIt(t *testing.T) {
-	client := requester.Info{Principal: "alice", SourceIP: "192.0.2.7", RequestID: "R1"}
+	client := watch.Requester{Principal: "alice", SourceIP: "192.0.2.7", RequestID: "R1"}
 	for _, level := range []uint32{deleteAsLevel - 1, deleteAsLevel} {
 		synctest.Test(t, func(t *testing.T) {
 			g := newRig(t, 3)
@@ -22,8 +22,8 @@ func TestDeleteNamesItsClientToHomesThatCanUseIt(t *testing.T) {
 			m := must(t)(g.view.Map().Start([]cmap.Start{start}))
 			g.view.set(func() { g.view.m = m })
 
-			done, err := from.Delete(requester.With(t.Context(), client), &ais.DeleteRequest{Bucket: g.bucket(), Name: "cat"})
-			var want requester.Info
+			done, err := from.Delete(watch.WithRequester(t.Context(), client), &ais.DeleteRequest{Bucket: g.bucket(), Name: "cat"})
+			var want watch.Requester
 			if level == deleteAsLevel {
 				want = client
 				want.Node = from.config.Self

@@ -12,7 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/requester"
+	"github.com/ais/ais/internal/request/watch"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/xact"
@@ -84,7 +84,7 @@ type fake struct {
 	fails   error             // of everything
 	reads   []string          // "offset+size" of WriteRange
 	asked   int               // calls
-	deleter requester.Info    // of the last Delete
+	deleter watch.Requester   // of the last Delete
 }
 
 func (f *fake) home(name string) bool {
@@ -142,7 +142,7 @@ func (f *fake) Put(_ context.Context, r *ais.PutRequest) (*ais.Object, error) {
 func (f *fake) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteResult, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.deleter, _ = requester.From(ctx)
+	f.deleter, _ = watch.RequesterOf(ctx)
 	if err := f.begin(r.Name, true); err != nil {
 		return ais.DeleteResult{}, err
 	}

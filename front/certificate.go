@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 // Certificate is the port's certificate with its key, as two PEM files hold them. When the files change, whoever

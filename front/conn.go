@@ -11,7 +11,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/ais/ais/internal/rawtcp"
+	"github.com/ais/ais/internal/program/rawtcp"
 )
 
 // conn is one connection. It stands between the socket and fasthttp: it cuts the byte stream into

@@ -6,7 +6,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/program/bufpool"
 )
 
 // relayBytes is how much of a relayed body leaves in one system call. A target reads objects in pieces of this size.

@@ -11,8 +11,9 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/ais/ais/internal/listen"
 	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais/internal/program/listen"
 )
 
 // Handlers are what stands behind the port.

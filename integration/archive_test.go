@@ -21,7 +21,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/miniotest"
+	"github.com/ais/ais/internal/testing/miniotest"
 )
 
 // archiveRig is a cluster whose buckets have archives.

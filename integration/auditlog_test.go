@@ -17,7 +17,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais/api"
-	"github.com/ais/ais/internal/auditlog"
+	"github.com/ais/ais/internal/program/auditlog"
 )
 
 // auditedCall is a request in the notation of raw.ask, with what the logs must say of it.

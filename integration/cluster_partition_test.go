@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ais/ais/internal/prereq"
+	"github.com/ais/ais/internal/testing/prereq"
 )
 
 // lan is a network of this machine's own: a bridge, and behind it a network namespace for each host. The

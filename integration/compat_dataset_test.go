@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/api"
-	"github.com/ais/ais/internal/compat"
+	"github.com/ais/ais/integration/internal/compat"
 )
 
 // releaseData is what a release stored in a cluster, with the checks that later builds must pass.

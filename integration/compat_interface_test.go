@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais/api"
-	"github.com/ais/ais/internal/compat"
+	"github.com/ais/ais/integration/internal/compat"
 )
 
 // publicInterface is what programs can use of one build.
@@ -170,14 +170,20 @@ func jsonNames(t *testing.T, source string) compat.Inventory {
 	tag := regexp.MustCompile("`json:\"(\\w[^\",]*)")
 	found := compat.Inventory{}
 	for _, subsystem := range []string{"admin", "bench", "cli", "cmap", "notify", "internal/auditlog"} {
-		if _, err := os.Stat(filepath.Join(source, subsystem)); errors.Is(err, fs.ErrNotExist) {
+		folder := subsystem
+		if moved := "internal/program/auditlog"; subsystem == "internal/auditlog" {
+			if _, err := os.Stat(filepath.Join(source, moved)); err == nil {
+				folder = moved
+			}
+		}
+		if _, err := os.Stat(filepath.Join(source, folder)); errors.Is(err, fs.ErrNotExist) {
 			continue // a later release added it; if it was removed, its names are reported as missing
 		}
-		for _, file := range regularFiles(t, filepath.Join(source, subsystem)) {
+		for _, file := range regularFiles(t, filepath.Join(source, folder)) {
 			if filepath.Ext(file) != ".go" || strings.HasSuffix(file, "_test.go") {
 				continue
 			}
-			for _, m := range tag.FindAllStringSubmatch(sourceText(t, source, subsystem, file), -1) {
+			for _, m := range tag.FindAllStringSubmatch(sourceText(t, source, folder, file), -1) {
 				found.Addf("%s %s", subsystem, m[1])
 			}
 		}

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais/internal/prereq"
+	"github.com/ais/ais/internal/testing/prereq"
 )
 
 // workingTree is the root of the source under test.

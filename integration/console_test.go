@@ -7,13 +7,13 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/ais/ais/internal/prereq"
+	"github.com/ais/ais/internal/testing/prereq"
 )
 
-// TestConsole runs the browser tests in internal/console/ui/test against a three-node cluster.
+// TestConsole runs the browser tests in internal/request/console/ui/test against a three-node cluster.
 func TestConsole(t *testing.T) {
 	t.Parallel()
-	const sources = "../internal/console/ui"
+	const sources = "../internal/request/console/ui"
 	chromium := requireProgram(t, "chromium")
 	requireProgram(t, "curl")
 	nodejs, err := filepath.Abs("../bin/_tools/node/bin/node") // .ci/console installs it if the machine's is too old

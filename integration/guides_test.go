@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/ais/ais/internal/miniotest"
+	"github.com/ais/ais/internal/testing/miniotest"
 	"github.com/ais/ais/internal/testport"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/minio/minio-go/v7"
 
-	"github.com/ais/ais/internal/miniotest"
+	"github.com/ais/ais/internal/testing/miniotest"
 )
 
 // BenchmarkImport copies one MinIO bucket into one node by an import and by `rclone sync`, which gets 16

@@ -18,7 +18,7 @@ import (
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/tags"
 
-	"github.com/ais/ais/internal/miniotest"
+	"github.com/ais/ais/internal/testing/miniotest"
 )
 
 // importPolicies has the statements of one policy for each user of the same name. @ stands for "arn:aws:s3:::".

@@ -21,7 +21,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/signer"
 
 	"github.com/ais/ais/api"
-	"github.com/ais/ais/internal/miniotest"
+	"github.com/ais/ais/internal/testing/miniotest"
 )
 
 // importRig is a cluster that imports through the commands of an operator.

@@ -17,7 +17,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/tags"
 
 	"github.com/ais/ais/api"
-	"github.com/ais/ais/internal/miniotest"
+	"github.com/ais/ais/internal/testing/miniotest"
 )
 
 // minioImport imports from a real MinIO into two targets, through a node that stores no objects.

@@ -18,7 +18,7 @@ import (
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/block/initiator"
-	"github.com/ais/ais/internal/prereq"
+	"github.com/ais/ais/internal/testing/prereq"
 	"github.com/ais/ais/internal/testport"
 )
 

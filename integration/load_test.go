@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ais/ais/internal/prereq"
+	"github.com/ais/ais/internal/testing/prereq"
 )
 
 // TestConcurrentUploads has 64 clients upload 1 GiB each at once. The short form cuts them off: the node keeps

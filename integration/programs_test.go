@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ais/ais/internal/prereq"
+	"github.com/ais/ais/internal/testing/prereq"
 )
 
 // findProgram returns the path of an installed program. It prefers the builds that CI tests to one on PATH.

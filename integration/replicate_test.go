@@ -20,7 +20,7 @@ import (
 
 	"github.com/ais/ais/api"
 	apiclient "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/miniotest"
+	"github.com/ais/ais/internal/testing/miniotest"
 )
 
 // replicateRig is a cluster with the remote "second".

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/ais/ais/internal/prereq"
+	"github.com/ais/ais/internal/testing/prereq"
 )
 
 // TestFullDisk fills a small file system: writes end with 507 and nothing that was acknowledged is

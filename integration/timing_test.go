@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ais/ais/internal/prereq"
+	"github.com/ais/ais/internal/testing/prereq"
 )
 
 // These benchmarks hold every limit that depends on the speed of the machine. Run them on an idle one.

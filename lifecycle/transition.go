@@ -3,7 +3,7 @@ package lifecycle
 import (
 	"time"
 
-	"github.com/ais/ais/internal/archive"
+	"github.com/ais/ais/internal/jobs/archive"
 )
 
 // SizeProperty is the bucket property that is set if small objects are transitioned too.

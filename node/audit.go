@@ -7,7 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/audit"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/auditor"
+	"github.com/ais/ais/internal/redundancy/auditor"
 )
 
 // auditsBase is the directory of the audit job's results, in the node's own directory.

@@ -8,8 +8,8 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/block"
 	"github.com/ais/ais/internal/block/chunk"
-	"github.com/ais/ais/internal/emptiness"
-	"github.com/ais/ais/internal/listen"
+	"github.com/ais/ais/internal/program/listen"
+	"github.com/ais/ais/internal/request/buckets"
 )
 
 // How far behind the public port the iSCSI ports are.
@@ -80,7 +80,7 @@ func (n *node) openBlock(g *group) {
 // deviceChunks implements job.Chunks.
 type deviceChunks struct {
 	*chunk.Client
-	*emptiness.Checker
+	*buckets.Emptiness
 }
 
 // serveISCSI opens the iSCSI ports that are configured.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/bootstrap"
-	"github.com/ais/ais/internal/discovery"
+	"github.com/ais/ais/internal/cluster/bootstrap"
+	"github.com/ais/ais/internal/cluster/discovery"
 )
 
 // bootstrapPhase returns how far the stored record has come in forming a cluster. Call it before the record is written.

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/budget"
+	"github.com/ais/ais/internal/program/budget"
 )
 
 // Config is all that a node is told when it starts. What can be changed while it runs is in the

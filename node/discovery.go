@@ -8,7 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/gossip"
-	"github.com/ais/ais/internal/discovery"
+	"github.com/ais/ais/internal/cluster/discovery"
 	"github.com/ais/ais/transport/join"
 )
 

@@ -8,9 +8,9 @@ import (
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/consensus"
-	"github.com/ais/ais/internal/catchup"
-	"github.com/ais/ais/internal/dispatch"
-	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/jobs/dispatch"
+	"github.com/ais/ais/internal/request/buckets"
+	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/runner"
 	"github.com/ais/ais/volume"
 	"github.com/ais/ais/xact/convert"
@@ -58,7 +58,7 @@ func (n *node) importRules() dispatch.ImportRules {
 }
 
 func (n *node) awaitConvertJob(ctx context.Context, b *ais.Bucket) {
-	ctx, cancel := context.WithTimeout(ctx, catchup.Patience) // if all runners are busy, the job starts later
+	ctx, cancel := context.WithTimeout(ctx, buckets.Patience) // if all runners are busy, the job starts later
 	defer cancel()
 	convert.AwaitJob(ctx, n.state, b)
 }

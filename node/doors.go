@@ -11,10 +11,10 @@ import (
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/console"
-	"github.com/ais/ais/internal/events"
-	"github.com/ais/ais/internal/frontend"
-	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/request/console"
+	"github.com/ais/ais/internal/request/events"
+	"github.com/ais/ais/internal/request/frontend"
+	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/s3"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais/api"
-	"github.com/ais/ais/internal/loopfs"
+	"github.com/ais/ais/internal/testing/loopfs"
 )
 
 const loopBytes = 8 << 30

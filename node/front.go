@@ -5,8 +5,8 @@ import (
 
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/budget"
-	"github.com/ais/ais/internal/frontend"
+	"github.com/ais/ais/internal/program/budget"
+	"github.com/ais/ais/internal/request/frontend"
 )
 
 // frontConfig takes the limits of the public port from the configuration.

@@ -7,14 +7,12 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/courier"
 	"github.com/ais/ais/everywhere"
-	"github.com/ais/ais/internal/catchup"
-	"github.com/ais/ais/internal/emptiness"
-	"github.com/ais/ais/internal/events"
-	"github.com/ais/ais/internal/feedservice"
-	"github.com/ais/ais/internal/handover"
-	"github.com/ais/ais/internal/local"
-	"github.com/ais/ais/internal/routing"
-	"github.com/ais/ais/internal/watch"
+	"github.com/ais/ais/internal/redundancy/feedservice"
+	"github.com/ais/ais/internal/redundancy/local"
+	"github.com/ais/ais/internal/request/buckets"
+	"github.com/ais/ais/internal/request/events"
+	"github.com/ais/ais/internal/request/routing"
+	"github.com/ais/ais/internal/request/watch"
 	"github.com/ais/ais/proxy"
 )
 
@@ -25,7 +23,7 @@ func (n *node) openGateway(g *group) (err error) {
 	}
 	g.start("courier", controlPhase, n.courier.Run)
 	n.local = local.New(n.state, n.cfg.Roles)
-	n.handover = handover.New(n.state, n.network.ByID(), n.local.Receiver())
+	n.handover = local.NewHandover(n.state, n.network.ByID(), n.local.Receiver())
 	others := &routing.Peers{Self: n.record.Node, Network: n.network, Local: n.local.Receiver(), Remote: n.courier, Report: n.replica.Accuse}
 	if err := n.openEverywhere(others); err != nil {
 		return err
@@ -66,10 +64,10 @@ func (n *node) openEverywhere(lists everywhere.Lists) (err error) {
 }
 
 func (n *node) openBuckets(g *group) {
-	n.emptiness = emptiness.New(n.state, n.network.ByID(), n.local.Receiver(), n.everywhere)
+	n.emptiness = buckets.NewEmptiness(n.state, n.network.ByID(), n.local.Receiver(), n.everywhere)
 	n.buckets = control.NewBuckets(n.replica, n.emptiness, time.Now)
 	n.buckets.RunAs(n.record.Node, n.epoch)
-	n.catchup = catchup.New(g.ctx, catchup.Config{Table: n.buckets, State: n.state, Network: n.network.ByID(),
+	n.catchup = buckets.New(g.ctx, buckets.Config{Table: n.buckets, State: n.state, Network: n.network.ByID(),
 		Primary: func() ais.NodeID { return n.replica.Status().Primary }, Updated: n.awaitConvertJob, Log: n.log})
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/admin"
 	"github.com/ais/ais/auth"
-	"github.com/ais/ais/internal/budget"
+	"github.com/ais/ais/internal/program/budget"
 	"github.com/ais/ais/target"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/control/raftlog"
 	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/restore"
+	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/mountpath"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/dispatch"
+	"github.com/ais/ais/internal/jobs/dispatch"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/xact/inspect"
 )

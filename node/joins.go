@@ -15,7 +15,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/consensus"
-	"github.com/ais/ais/internal/discovery"
+	"github.com/ais/ais/internal/cluster/discovery"
 	"github.com/ais/ais/transport/authority"
 	"github.com/ais/ais/transport/join"
 )

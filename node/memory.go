@@ -4,7 +4,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ais/ais/courier"
-	"github.com/ais/ais/internal/budget"
+	"github.com/ais/ais/internal/program/budget"
 	"github.com/ais/ais/volume"
 )
 

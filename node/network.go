@@ -2,7 +2,7 @@ package node
 
 import (
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/budget"
+	"github.com/ais/ais/internal/program/budget"
 	"github.com/ais/ais/transport"
 )
 

@@ -11,9 +11,9 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/auditlog"
-	"github.com/ais/ais/internal/frontend"
-	"github.com/ais/ais/internal/observe"
+	"github.com/ais/ais/internal/program/auditlog"
+	"github.com/ais/ais/internal/program/observe"
+	"github.com/ais/ais/internal/request/frontend"
 	"github.com/ais/ais/transport/authority"
 )
 

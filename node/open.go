@@ -9,8 +9,8 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/keyring"
-	"github.com/ais/ais/internal/users"
+	"github.com/ais/ais/internal/cluster/keyring"
+	"github.com/ais/ais/internal/request/users"
 	"github.com/ais/ais/mountpath"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/listen"
+	"github.com/ais/ais/internal/program/listen"
 )
 
 // reservations release the ports that the node holds until the parts that serve them start.

@@ -13,8 +13,8 @@ import (
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/rpc"
-	"github.com/ais/ais/internal/tolerance"
+	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/redundancy/tolerance"
 )
 
 var holdingsCall = rpc.Method[tolerance.Question, tolerance.Answer]{Path: "/target/holdings"}

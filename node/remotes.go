@@ -1,6 +1,6 @@
 package node
 
-import "github.com/ais/ais/internal/remote"
+import "github.com/ais/ais/internal/jobs/remote"
 
 func (n *node) openRemotes(g *group) {
 	n.remotes = remote.NewPool(n.state.View, n.keys.Key)

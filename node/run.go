@@ -25,30 +25,27 @@ import (
 	"github.com/ais/ais/everywhere"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/gossip"
-	"github.com/ais/ais/internal/auditor"
 	"github.com/ais/ais/internal/block"
-	"github.com/ais/ais/internal/catchup"
-	"github.com/ais/ais/internal/coded/reclaim"
-	"github.com/ais/ais/internal/coded/recode"
-	"github.com/ais/ais/internal/discovery"
-	"github.com/ais/ais/internal/dispatch"
-	"github.com/ais/ais/internal/emptiness"
-	"github.com/ais/ais/internal/events"
-	"github.com/ais/ais/internal/feedservice"
-	"github.com/ais/ais/internal/frontend"
-	"github.com/ais/ais/internal/handover"
-	"github.com/ais/ais/internal/keyring"
-	"github.com/ais/ais/internal/local"
-	"github.com/ais/ais/internal/logring"
-	"github.com/ais/ais/internal/nodenet"
-	"github.com/ais/ais/internal/nodestate"
-	"github.com/ais/ais/internal/observe"
-	"github.com/ais/ais/internal/remote"
-	"github.com/ais/ais/internal/restore"
-	"github.com/ais/ais/internal/routing"
-	"github.com/ais/ais/internal/usage"
-	"github.com/ais/ais/internal/users"
-	"github.com/ais/ais/internal/watch"
+	"github.com/ais/ais/internal/cluster/discovery"
+	"github.com/ais/ais/internal/cluster/keyring"
+	"github.com/ais/ais/internal/cluster/nodenet"
+	"github.com/ais/ais/internal/cluster/nodestate"
+	"github.com/ais/ais/internal/jobs/dispatch"
+	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/program/observe"
+	"github.com/ais/ais/internal/redundancy/auditor"
+	"github.com/ais/ais/internal/redundancy/feedservice"
+	"github.com/ais/ais/internal/redundancy/local"
+	"github.com/ais/ais/internal/redundancy/reclaim"
+	"github.com/ais/ais/internal/redundancy/recode"
+	"github.com/ais/ais/internal/redundancy/restore"
+	"github.com/ais/ais/internal/request/buckets"
+	"github.com/ais/ais/internal/request/events"
+	"github.com/ais/ais/internal/request/frontend"
+	"github.com/ais/ais/internal/request/quota"
+	"github.com/ais/ais/internal/request/routing"
+	"github.com/ais/ais/internal/request/users"
+	"github.com/ais/ais/internal/request/watch"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/notify"
 	"github.com/ais/ais/proxy"
@@ -100,7 +97,7 @@ func Run(ctx context.Context, cfg Config, s Surroundings) error {
 // runOnce runs a node until it stops, for whatever reason.
 func runOnce(ctx context.Context, cfg Config, s Surroundings) (err error) {
 	n := &node{cfg: cfg, surroundings: s, log: s.Log, metrics: newRegistry(s.Version), began: time.Now()}
-	n.messages = logring.New()
+	n.messages = observe.NewRing()
 	n.log = n.messages.Tee(s.Log)
 	defer func() { err = errors.Join(err, n.close()) }()
 	if err := n.lock(); err != nil {
@@ -163,7 +160,7 @@ type node struct {
 	cfg          Config
 	surroundings Surroundings
 	log          *slog.Logger
-	messages     *logring.Ring // the most recent of log
+	messages     *observe.Ring // the most recent of log
 	metrics      *prometheus.Registry
 	began        time.Time
 	health       health
@@ -208,17 +205,17 @@ type node struct {
 
 	everywhere *everywhere.Store
 	local      *local.Store
-	handover   *handover.Service
+	handover   *local.Handover
 	feeds      *feedservice.Service
 	restores   *restore.Checker
-	emptiness  *emptiness.Checker
-	catchup    *catchup.Buckets
+	emptiness  *buckets.Emptiness
+	catchup    *buckets.Buckets
 	events     *events.Emitter
 	journals   *watch.Targets
 	sender     *notify.Sender
 	redundancy redundancy
-	meter      *usage.Meter
-	quotas     *usage.Quotas
+	meter      *quota.Meter
+	quotas     *quota.Quotas
 
 	guard    atomic.Pointer[xact.Guard] // says which runners of jobs may change what lies here
 	dispatch *dispatch.Service

@@ -13,7 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/keyring"
+	"github.com/ais/ais/internal/cluster/keyring"
 )
 
 const (

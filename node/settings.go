@@ -6,8 +6,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/secretfile"
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 // Setting is one thing that a node can be told: on the command line as --name, in the environment as
@@ -90,7 +89,7 @@ func Settings() (all []Setting) {
 func fromFile(secret Setting) Setting {
 	return Setting{Name: secret.Name + "-file", Usage: "file that holds the value of " + secret.Variable(), fileOf: secret.Name,
 		apply: one(func(c *Config, path string) error {
-			value, err := secretfile.Read(path)
+			value, err := typed.ReadSecret(path)
 			if err != nil {
 				return err
 			}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 // readFile reads a TOML file into the texts of its settings. where returns the file, line and column of a key.

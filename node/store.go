@@ -8,7 +8,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/restore"
+	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/volume"

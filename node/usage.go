@@ -4,20 +4,20 @@ import (
 	"context"
 	"slices"
 
-	"github.com/ais/ais/internal/usage"
+	"github.com/ais/ais/internal/request/quota"
 	"github.com/ais/ais/target"
 )
 
 // openUsage builds the meter of bucket usage and the quota check.
 func (n *node) openUsage(g *group) {
-	n.meter = &usage.Meter{State: n.state, Network: n.network.ByID(), Own: func(ctx context.Context, q *target.UsageQuery) (*target.UsageShare, error) {
+	n.meter = &quota.Meter{State: n.state, Network: n.network.ByID(), Own: func(ctx context.Context, q *target.UsageQuery) (*target.UsageShare, error) {
 		t, err := n.holds()
 		if err != nil {
 			return nil, err
 		}
 		return t.Usage(ctx, q)
 	}}
-	n.quotas = &usage.Quotas{Measure: n.meter.Usage, Targets: func() int { return len(n.state.Map().Members()) }}
+	n.quotas = &quota.Quotas{Measure: n.meter.Usage, Targets: func() int { return len(n.state.Map().Members()) }}
 	// Only voters export the figures, which bounds the number of measurements.
 	exports := func() bool {
 		return n.health.ready.Load() && slices.Contains(n.replica.Status().VoterSeats, n.boot.Seat)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/transport"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 // redirect sends a client of the REST API to the home of an object, with a ticket in place of its

@@ -2,7 +2,7 @@ package s3
 
 import (
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // Action names what policies speak of: "s3:GetObject". AWS has one or several for each operation.

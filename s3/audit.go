@@ -9,8 +9,8 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/form"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/auditlog"
-	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/program/auditlog"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // auditedQuery and auditedHeaders are all that the audit log copies from a request's query and header.

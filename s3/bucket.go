@@ -9,7 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/policy"
 )
 

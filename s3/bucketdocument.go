@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/lifecycle"
 )
 

@@ -1,6 +1,6 @@
 package s3
 
-import "github.com/ais/ais/internal/dates"
+import "github.com/ais/ais/internal/request/syntax"
 
 const (
 	weekdays = "SunMonTueWedThuFriSat"
@@ -97,14 +97,14 @@ func appendDigits(b []byte, n, width int) []byte {
 
 // parseISOTime reads an ISO 8601 time without the fraction of its second.
 func parseISOTime(s string) (unix int64, ok bool) {
-	t, ok := dates.ParseISO(s)
+	t, ok := syntax.ISODate(s)
 	return t.Unix(), ok
 }
 
 // parseHTTPTime reads a date of a conditional header in any of the forms of RFC 9110 §5.6.7; ISO 8601
 // is taken too, as AWS takes it. A date that cannot be read makes the header count as absent.
 func parseHTTPTime(s string) (unix int64, ok bool) {
-	if t, ok := dates.Parse(s); ok {
+	if t, ok := syntax.Date(s); ok {
 		return t.Unix(), true
 	}
 	return 0, false

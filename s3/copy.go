@@ -6,7 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/checksum"
-	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/sse"
 )
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 func (r *request) deleteObject() error {

@@ -11,7 +11,7 @@
 //
 // Every request passes the gate exactly once, between the table of operations and the operation: it
 // is authenticated, and what is not explicitly allowed is denied. An operation is handed a verified
-// identity and cannot be reached in another way. It reaches the store only through internal/gate, which
+// identity and cannot be reached in another way. It reaches the store only through internal/request/gate, which
 // authorizes what it does there.
 //
 // Bodies stream: a PUT is hashed piece by piece while it is in cache on its way to the store

@@ -7,7 +7,7 @@ import (
 	"io"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/strictxml"
+	"github.com/ais/ais/internal/request/syntax"
 )
 
 // readDocument reads a whole body of at most limit bytes, holding it to its signature and digests.
@@ -35,8 +35,8 @@ const depthMax = 16
 // can grow in it; the size is bounded by whoever read the body, the depth here.
 func parseXML(b []byte, v any) error {
 	decoder := func() *xml.Decoder { return xml.NewTokenDecoder(&shallow{raw: xml.NewDecoder(bytes.NewReader(b))}) }
-	err := strictxml.Check(decoder(), v)
-	if e, ok := errors.AsType[*strictxml.Error](err); ok && e.Unknown && unsupportedElements[e.Element] {
+	err := syntax.CheckXML(decoder(), v)
+	if e, ok := errors.AsType[*syntax.XMLError](err); ok && e.Unknown && unsupportedElements[e.Element] {
 		if err = decoder().Decode(new(struct{})); err == nil { // a document that is not well formed is the client's error
 			return notImplemented("element", e.Element)
 		}

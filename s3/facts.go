@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais/access"
-	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // noUsers knows nobody.

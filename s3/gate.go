@@ -7,8 +7,8 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/auditlog"
-	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/program/auditlog"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // pass is the one gate: every request goes through it once, and no operation is reached around it.

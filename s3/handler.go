@@ -9,14 +9,15 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/valyala/fasthttp"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/gate"
-	"github.com/ais/ais/internal/watch"
+	"github.com/ais/ais/internal/request/gate"
+	"github.com/ais/ais/internal/request/watch"
 	"github.com/ais/ais/notify"
-	"github.com/valyala/fasthttp"
 )
 
 // Verifier finds out who asks, and how the body is covered by the signature. *auth.Verifier is one.

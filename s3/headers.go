@@ -5,9 +5,10 @@ import (
 	"cmp"
 	"strconv"
 
-	"github.com/ais/ais"
-	"github.com/ais/ais/internal/gate"
 	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // Header names in canonical form, so that nobody has to normalise them on the way.

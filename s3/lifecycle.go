@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/lifecycle"
 )
 

@@ -7,10 +7,11 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/valyala/fasthttp"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/checksum"
-	"github.com/ais/ais/internal/gate"
-	"github.com/valyala/fasthttp"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // listing is what a client asks of a list of names, common to both versions and to lists of versions

@@ -10,12 +10,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/valyala/fasthttp"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/gate"
-	"github.com/ais/ais/internal/watch"
+	"github.com/ais/ais/internal/request/gate"
+	"github.com/ais/ais/internal/request/watch"
 	"github.com/ais/ais/policy"
-	"github.com/valyala/fasthttp"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // actionPutOwnership lets somebody say who owns the objects of a bucket, and whether it has ACLs.

@@ -3,7 +3,7 @@ package s3
 import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
-	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // named gives the canonical id and the display name of an owner or grantee. Whoever is not known any more, or never was by

@@ -5,10 +5,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/valyala/fasthttp"
+
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/gate"
-	"github.com/valyala/fasthttp"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // ServeProbe answers unsigned health checks, and reports whether the request was one: /_healthz and /_readyz, which no

@@ -7,7 +7,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/archive"
+	"github.com/ais/ais/internal/jobs/archive"
 )
 
 const headerRestore = "X-Amz-Restore"

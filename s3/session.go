@@ -12,7 +12,7 @@ import (
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/gate"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // Temporary credentials, in the dialect of AWS STS, which is spoken at the root of the same port.

@@ -6,11 +6,12 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/valyala/fasthttp"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/gate"
-	"github.com/valyala/fasthttp"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // A bucket with a website configuration is read as a site under <bucket>.<domain>, for each of Config.SiteDomains: pages for

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/feed"
+	"github.com/ais/ais/internal/redundancy/feed"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/feed"
+	"github.com/ais/ais/internal/redundancy/feed"
 )
 
 // These tests make a record visible whose position no home has served.

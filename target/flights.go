@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/feed"
+	"github.com/ais/ais/internal/redundancy/feed"
 	"github.com/ais/ais/volume"
 )
 

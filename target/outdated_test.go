@@ -13,7 +13,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/tolerance"
+	"github.com/ais/ais/internal/redundancy/tolerance"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/volume"

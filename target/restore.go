@@ -5,7 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/restore"
+	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/holding"
 )

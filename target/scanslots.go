@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"

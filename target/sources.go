@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/compress"
+	"github.com/ais/ais/internal/redundancy/compress"
 )
 
 // errSilent marks the failure of a call to a source that has not answered within Filling.SourceTimeout.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/compress"
+	"github.com/ais/ais/internal/redundancy/compress"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/transport"
 )

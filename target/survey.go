@@ -5,7 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/tolerance"
+	"github.com/ais/ais/internal/redundancy/tolerance"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 )

@@ -6,8 +6,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/ais/ais/internal/bufpool"
 	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais/internal/program/bufpool"
 )
 
 // accepted is a connection of a peer, as fasthttp sees it: waits on it have deadlines. All fields

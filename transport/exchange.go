@@ -7,9 +7,10 @@ import (
 	"io"
 	"time"
 
-	"github.com/ais/ais"
-	"github.com/ais/ais/internal/bufpool"
 	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/bufpool"
 )
 
 // interrupter is a request body whose Read can be ended from another goroutine. Reads fail until resume is called.

@@ -10,9 +10,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/ais/ais"
-	"github.com/ais/ais/internal/listen"
 	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/listen"
 )
 
 // server is the accepting half of an endpoint while it runs.

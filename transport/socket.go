@@ -6,8 +6,8 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/ais/ais/internal/bufpool"
-	"github.com/ais/ais/internal/rawtcp"
+	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/program/rawtcp"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/program/bufpool"
 )
 
 // stream is one end of a Stream. Two goroutines carry its bytes, receiveFrames and sendFrames; both

@@ -9,7 +9,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/program/bufpool"
 )
 
 const (

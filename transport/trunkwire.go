@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/program/bufpool"
 )
 
 // A trunk is one connection that carries many short requests at once, so that they share TLS records, system calls and

@@ -2,7 +2,7 @@ package volume
 
 import (
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/feed"
+	"github.com/ais/ais/internal/redundancy/feed"
 )
 
 // An entry is an object version, a delete marker or a tombstone. Every entry enters the index through addEntry and leaves it

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/feed"
+	"github.com/ais/ais/internal/redundancy/feed"
 	"github.com/ais/ais/volume/format"
 )
 

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )

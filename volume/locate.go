@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/volume/format"
 )
 

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/sse"
 	"github.com/ais/ais/volume/format"
 )

@@ -3,7 +3,7 @@ package volume
 import (
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/ais/ais/internal/budget"
+	"github.com/ais/ais/internal/program/budget"
 )
 
 // The stores of a process get equal shares of its descriptors and memory.

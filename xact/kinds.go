@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/typed"
+	"github.com/ais/ais/internal/program/typed"
 	"github.com/ais/ais/xact/archive"
 	"github.com/ais/ais/xact/audit"
 	"github.com/ais/ais/xact/convert"

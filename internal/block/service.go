@@ -15,8 +15,8 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/block/chunk"
 	"github.com/ais/ais/internal/block/iscsi"
-	"github.com/ais/ais/internal/nodestate"
-	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/internal/cluster/nodestate"
+	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/seal"
 	"github.com/ais/ais/transport"
 )

@@ -14,7 +14,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/block/iscsi"
-	"github.com/ais/ais/internal/nodetest"
+	"github.com/ais/ais/internal/testing/nodetest"
 	"github.com/ais/ais/seal"
 )
 

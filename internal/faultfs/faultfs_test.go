@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ais/ais/internal/prereq"
+	"github.com/ais/ais/internal/testing/prereq"
 )
 
 // TestMain runs the tests as root of a namespace where they do not run as root: who mounts must be.

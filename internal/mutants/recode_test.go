@@ -2,7 +2,7 @@ package mutants
 
 // recodeTable is the rules of compaction.
 func recodeTable() []mutation {
-	const pkg, pass, recoder = "internal/coded/recode", "internal/coded/recode/pass.go", "internal/coded/recode/recoder.go"
+	const pkg, pass, recoder = "internal/redundancy/recode", "internal/redundancy/recode/pass.go", "internal/redundancy/recode/recoder.go"
 	return []mutation{
 		{"recode: rows point only into a set with all its shards", pkg, "TestNoRowPointsIntoAnIncompleteSet",
 			pass, edits{"b.goal.shape.data+b.goal.shape.parity)": "b.goal.shape.data)"}},
@@ -19,7 +19,7 @@ func recodeTable() []mutation {
 		{"recode: a set is replaced only by a smaller one", pkg, "TestASetIsNotReplacedByOneAsLarge",
 			pass, edits{"if !b.goal.must && !b.rules.gains(b.sets, bytes)": "if false"}},
 		{"recode: the shape changes only after the entries have their copies", pkg, "TestConversions",
-			"internal/coded/recode/choose.go", edits{"case b.converting:": "case false:"}},
+			"internal/redundancy/recode/choose.go", edits{"case b.converting:": "case false:"}},
 		{"recode: copying out leaves space to clients", "volume", "TestCopyingOutOfASetBeginsOnlyIfItFits",
 			"volume/coded.go", edits{"row.VacuumTo == 0 && dead < row.Live": "row.VacuumTo < 0 && dead < row.Live"}},
 	}

@@ -2,15 +2,15 @@ package mutants
 
 // shardsTable is the rules for where shards are written, and when they may be removed from there.
 func shardsTable() []mutation {
-	const place, shelves = "internal/coded/spread/place.go", "coded/shelves.go"
+	const place, shelves = "internal/redundancy/spread/place.go", "coded/shelves.go"
 	return []mutation{
-		{"shards: a new set needs a mountpath for each shard", "internal/coded/spread", "TestNewSets",
+		{"shards: a new set needs a mountpath for each shard", "internal/redundancy/spread", "TestNewSets",
 			place, edits{"has < needs {": "false && has < needs {"}},
-		{"shards: a new set survives as many nodes as the map allows", "internal/coded/spread", "TestNewSets",
+		{"shards: a new set survives as many nodes as the map allows", "internal/redundancy/spread", "TestNewSets",
 			place, edits{"p.Holders = mapped": "_ = mapped"}},
-		{"shards: maintenance does not lower tolerance", "internal/coded/spread", "TestMaintenanceConverges",
+		{"shards: maintenance does not lower tolerance", "internal/redundancy/spread", "TestMaintenanceConverges",
 			place, edits{"p.keepIfSafer()": "_ = p.keepIfSafer"}},
-		{"shards: an older node is not worked against", "internal/coded/spread", "TestOlderNodeKeepsShardsWhereTheMapSays",
+		{"shards: an older node is not worked against", "internal/redundancy/spread", "TestOlderNodeKeepsShardsWhereTheMapSays",
 			place, edits{"if !anyOlder(nodes) {": "if true {"}},
 		{"shards: a full disk is no reason to crowd another", "coded", "TestHolderKeepsShardsApart",
 			shelves, edits{"o.purpose != forRepair": "false"}},

@@ -105,7 +105,7 @@ package low
 import ("syscall"; "golang.org/x/sys/unix")
 func f() { syscall.RawSyscall6(); unix.Syscall6() }
 func g() { unix.Mmap() }
--- internal/rawtcp/a.go --
+-- internal/program/rawtcp/a.go --
 package rawtcp
 import "syscall"
 func f() { syscall.RawSyscall6() }

@@ -9,7 +9,7 @@ import (
 	"github.com/minio/minio-go/v7"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/remote"
+	"github.com/ais/ais/internal/jobs/remote"
 )
 
 // resumesMax is how often in a row a download continues after its connection broke without any data.

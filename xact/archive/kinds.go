@@ -11,7 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
-	steps "github.com/ais/ais/internal/archive"
+	steps "github.com/ais/ais/internal/jobs/archive"
 	"github.com/ais/ais/xact/job"
 )
 

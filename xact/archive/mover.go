@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	steps "github.com/ais/ais/internal/archive"
+	steps "github.com/ais/ais/internal/jobs/archive"
 	"github.com/ais/ais/xact/job"
 )
 

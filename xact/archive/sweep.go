@@ -7,7 +7,7 @@ import (
 	"github.com/minio/minio-go/v7"
 
 	"github.com/ais/ais"
-	steps "github.com/ais/ais/internal/archive"
+	steps "github.com/ais/ais/internal/jobs/archive"
 	"github.com/ais/ais/xact/job"
 )
 

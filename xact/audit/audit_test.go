@@ -9,7 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/nodetest"
+	"github.com/ais/ais/internal/testing/nodetest"
 	"github.com/ais/ais/xact/job"
 )
 

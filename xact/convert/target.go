@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/xact/internal/pack"
 	"github.com/ais/ais/xact/job"
 )

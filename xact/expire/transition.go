@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/archive"
+	"github.com/ais/ais/internal/jobs/archive"
 	"github.com/ais/ais/lifecycle"
 	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/replicate"

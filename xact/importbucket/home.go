@@ -6,7 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/xact/job"
 )
 

@@ -5,7 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 
-	"github.com/ais/ais/internal/remote"
+	"github.com/ais/ais/internal/jobs/remote"
 )
 
 // mark is the content of ais.Attributes.Imported:

@@ -10,8 +10,8 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/remote"
-	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/jobs/remote"
 )
 
 // Env is what a node offers to detectors and work functions. A node has one, which must not be copied.

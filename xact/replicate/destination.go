@@ -11,7 +11,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/tags"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/remote"
+	"github.com/ais/ais/internal/jobs/remote"
 )
 
 // destination is where the copies are. Its methods take local keys, and return errors that have a kind.

@@ -6,7 +6,7 @@ import (
 	"errors"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/feed"
+	"github.com/ais/ais/internal/redundancy/feed"
 	"github.com/ais/ais/sse"
 )
 

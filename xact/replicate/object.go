@@ -12,7 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/remote"
+	"github.com/ais/ais/internal/jobs/remote"
 )
 
 const (

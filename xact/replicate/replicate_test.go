@@ -20,8 +20,8 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/feed"
-	"github.com/ais/ais/internal/remote"
+	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/redundancy/feed"
 	"github.com/ais/ais/xact/job"
 )
 

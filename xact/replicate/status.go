@@ -7,7 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/feed"
+	"github.com/ais/ais/internal/redundancy/feed"
 	"github.com/ais/ais/xact/job"
 )
 

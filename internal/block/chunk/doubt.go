@@ -10,7 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/internal/cluster/rpc"
 )
 
 // A chunk that its in-sync home lacks can exist on an absent node only as an interrupted write. The owner of a device knows

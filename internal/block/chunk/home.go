@@ -8,8 +8,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/nodestate"
-	"github.com/ais/ais/internal/rpc"
+	"github.com/ais/ais/internal/cluster/nodestate"
+	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/transport"

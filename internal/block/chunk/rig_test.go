@@ -11,8 +11,8 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/nodetest"
 	"github.com/ais/ais/internal/storage/space"
+	"github.com/ais/ais/internal/testing/nodetest"
 	"github.com/ais/ais/target"
 )
 

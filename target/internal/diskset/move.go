@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/bufpool"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/target/internal/holding"
 	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"

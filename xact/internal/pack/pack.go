@@ -11,7 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/coded/spread"
+	"github.com/ais/ais/internal/redundancy/spread"
 	"github.com/ais/ais/xact/job"
 )
 

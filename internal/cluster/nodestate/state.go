@@ -1,0 +1,126 @@
+package nodestate
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/transport"
+)
+
+// Replica is the node's copy of the control state. *consensus.Replica is one.
+type Replica interface {
+	control.Proposer
+	Changed() <-chan struct{}
+	LeaseDeadline() ais.Instant
+}
+
+// State is the control state of one node.
+type State struct {
+	Replica
+	self     ais.NodeID
+	clock    func() ais.Instant
+	config   atomic.Pointer[viewConfig]
+	applying atomic.Pointer[control.View]
+}
+
+// viewConfig caches the node's configuration in one view.
+type viewConfig struct {
+	view   *control.View
+	config *control.Config
+}
+
+// New returns the state of node self. clock is the one that the replica's lease deadline refers to.
+func New(self ais.NodeID, r Replica, clock func() ais.Instant) *State {
+	return &State{Replica: r, self: self, clock: clock}
+}
+
+// Self returns the id of this node.
+func (s *State) Self() ais.NodeID { return s.self }
+
+// Lease returns nil while the node holds a lease. Without one, another node may have taken its place, so callers
+// check when an answer is ready, and not only when the request arrives.
+func (s *State) Lease() error {
+	if s.clock() < s.LeaseDeadline() {
+		return nil
+	}
+	return ais.Errorf(ais.Unavailable, "node %s has no lease: it cannot reach the primary, or the primary cannot reach a majority", s.self)
+}
+
+// LeaseMost returns the longest lease that any node may hold.
+func (s *State) LeaseMost() time.Duration { return s.View().LeaseMost() }
+
+// Config returns the cluster configuration with this node's overrides.
+func (s *State) Config() *control.Config {
+	view := s.View()
+	if c := s.config.Load(); c != nil && c.view == view {
+		return c.config
+	}
+	c := &viewConfig{view: view, config: view.ConfigOf(s.self.String())}
+	s.config.Store(c)
+	return c.config
+}
+
+// TicketKey returns the key that signs redirects.
+func (s *State) TicketKey() []byte { return s.View().Secrets().TicketKey }
+
+// Await waits for a view for which ok is true.
+func (s *State) Await(ctx context.Context, ok func(*control.View) bool) error {
+	for view := s.View(); !ok(view); {
+		var err error
+		if view, err = s.Watch(ctx, view.Index()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Reach waits until the node has applied the control state up to an index.
+func (s *State) Reach(ctx context.Context, index ais.ControlIndex) error {
+	return s.Await(ctx, func(v *control.View) bool { return v.Index() >= index })
+}
+
+// Map returns the newest cluster map.
+func (s *State) Map() *cmap.Map { return s.View().Map() }
+
+// Slot returns the slot of a key.
+func (s *State) Slot(b ais.BucketID, key string) ais.Slot {
+	return cmap.SlotOf(uint64(s.View().Cluster().HashSeed), b, key)
+}
+
+// CheckMember refuses a peer that is not on the map, or whose certificate lacks a role that it has there. A node
+// that has no map yet accepts any peer of its cluster.
+func (s *State) CheckMember(from transport.Peer) error {
+	m := s.Map()
+	known, ok := m.Node(from.Node)
+	switch {
+	case ok && known.Roles&^from.Roles != 0:
+		return ais.Errorf(ais.Denied, "node %s presented a certificate for the roles %s, but has the roles %s", from.Node, from.Roles, known.Roles)
+	case !ok && len(m.Nodes()) > 0:
+		return ais.Errorf(ais.Denied, "node %s is not in this cluster's map", from.Node)
+	}
+	return nil
+}
+
+// MembersOnly wraps a handler in CheckMember.
+func (s *State) MembersOnly(h transport.CallHandler) transport.CallHandler {
+	return func(ctx context.Context, from transport.Peer, request []byte) ([]byte, error) {
+		if err := s.CheckMember(from); err != nil {
+			return nil, err
+		}
+		return h(ctx, from, request)
+	}
+}
+
+// Handle serves routes to the nodes on the map.
+func (s *State) Handle(m *transport.Mux, routes ...rpc.Route) {
+	for _, r := range routes {
+		m.Handle(r.Path, transport.Rule{}, s.MembersOnly(func(ctx context.Context, from transport.Peer, request []byte) ([]byte, error) {
+			return r.Serve(ctx, from.Node, request)
+		}))
+	}
+}

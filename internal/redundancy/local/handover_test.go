@@ -1,0 +1,44 @@
+package local
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/testing/nodetest"
+	"github.com/ais/ais/target"
+)
+
+type echoTarget struct{}
+
+func (echoTarget) Commit(_ context.Context, b *ais.Bucket, r *target.Received) (target.Committed, error) {
+	return target.Committed{Object: &ais.Object{Name: b.Name + "/" + r.Name, Attributes: r.Attributes}}, nil
+}
+
+func TestForward(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := nodetest.New(t, 2)
+		home := c.Nodes[1]
+		NewHandover(home.State, nil, echoTarget{}).Serve(home.Mux)
+		c.Start()
+		s := NewHandover(c.Nodes[0].State, c.Nodes[0].Network.ByID(), nil)
+
+		home.Lag(true)
+		r := &target.Received{Bucket: c.CreateBucket("photos", nil).ID, Name: "cat", Attributes: ais.Attributes{ContentType: "not UTF-8: \xff"}}
+		if _, err := s.Forward(t.Context(), 2, r); !ais.IsKind(err, ais.StaleMap) {
+			t.Errorf("to a home that does not know the bucket yet: got %v, want StaleMap", err)
+		}
+		home.Lag(false)
+		if done, err := s.Forward(t.Context(), 2, r); err != nil || done.Object.Name != "photos/cat" || done.Object.Attributes.ContentType != r.Attributes.ContentType {
+			t.Errorf("got %+v, %v", done.Object, err)
+		}
+		if _, err := s.Forward(t.Context(), 9, r); !ais.IsKind(err, ais.StaleMap) || ais.NounOf(err) != ais.NounNode {
+			t.Errorf("to a node that is not on the map: got %v, want StaleMap about the node", err)
+		}
+		r.Bucket--
+		if _, err := s.Forward(t.Context(), 2, r); !ais.IsKind(err, ais.NotFound) {
+			t.Errorf("to a deleted bucket: got %v, want NotFound", err)
+		}
+	})
+}

@@ -1,0 +1,31 @@
+package tolerance
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/ais/ais/internal/redundancy/spread"
+)
+
+// OnFilesystems converts a target's counts of mountpaths into counts of filesystems. The argument names the filesystem
+// of each mountpath in service. Copies are placed without regard to filesystems, so the result assumes the worst:
+// they are on the filesystems with the most mountpaths. It does not modify replicas.
+func OnFilesystems(replicas []Replicas, filesystems []string) []Replicas {
+	mountpaths := map[string]int{}
+	for _, f := range filesystems {
+		mountpaths[f]++
+	}
+	if len(mountpaths) == len(filesystems) {
+		return replicas
+	}
+	sizes := slices.Collect(maps.Values(mountpaths))
+	replicas = slices.Clone(replicas)
+	for i := range replicas {
+		disks := slices.Clone(replicas[i].Disks)
+		for set, copies := range disks {
+			disks[set] = byte(spread.Survives(sizes, int(copies)-1) + 1)
+		}
+		replicas[i].Disks = disks
+	}
+	return replicas
+}

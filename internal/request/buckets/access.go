@@ -1,0 +1,32 @@
+package buckets
+
+import (
+	"context"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+)
+
+// State is the control state for administrative requests. It acknowledges a change of keys, users, groups, policies or devices
+// only when every reachable node has applied it, so a new key works, and a revoked one fails, on any node at once.
+type State struct {
+	control.Proposer
+	buckets *Buckets
+}
+
+// State returns the node's control state with that guarantee.
+func (k *Buckets) State() State { return State{k.config.State, k} }
+
+// Propose implements control.Proposer.
+func (s State) Propose(ctx context.Context, c control.Command) (ais.ControlIndex, control.Result, error) {
+	at, result, err := s.Proposer.Propose(ctx, c)
+	switch c.Kind() {
+	case control.KindKeyPut, control.KindKeyDelete, control.KindUserPut, control.KindUserDelete,
+		control.KindGroupPut, control.KindGroupDelete, control.KindPolicyPut, control.KindPolicyDelete,
+		control.KindDeviceCreate, control.KindDeviceUpdate, control.KindDeviceStep, control.KindSnapshotCreate, control.KindSnapshotDelete:
+		if err == nil {
+			s.buckets.spread(ctx, at)
+		}
+	}
+	return at, result, err
+}

@@ -1,0 +1,102 @@
+package events
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/access"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/nodestate"
+	"github.com/ais/ais/internal/request/watch"
+	"github.com/ais/ais/internal/storage/space"
+	"github.com/ais/ais/notify"
+)
+
+// Buckets creates the outbox bucket. *control.Buckets is one.
+type Buckets interface {
+	Bucket(name string) (*ais.Bucket, error)
+	CreateBucket(ctx context.Context, b ais.Bucket) (*ais.Bucket, error)
+}
+
+// Emitter records the changes that this node makes as a home. It implements local.Events.
+type Emitter struct {
+	state   *nodestate.State
+	buckets Buckets
+	journal *watch.Journal
+	outbox  *notify.Outbox
+}
+
+// NewEmitter returns an emitter that stores events with put, which must not emit an event itself.
+func NewEmitter(state *nodestate.State, buckets Buckets, put func(context.Context, *ais.PutRequest) (*ais.Object, error), journal *watch.Journal) *Emitter {
+	e := &Emitter{state: state, buckets: buckets, journal: journal}
+	e.outbox = notify.NewOutbox(notify.OutboxConfig{Node: state.Self(), Region: e.region, Bucket: e.outboxBucket, Here: e.isHome, Put: put, Now: time.Now})
+	return e
+}
+
+// Durable reports whether a bucket has notification rules.
+func (e *Emitter) Durable(b *ais.Bucket) bool { return b.Properties[notify.Property] != "" }
+
+func (e *Emitter) wanted(b *ais.Bucket) bool { return e.Durable(b) || e.journal.Active() }
+
+// Put records that an object was written.
+func (e *Emitter) Put(ctx context.Context, r *ais.PutRequest, o *ais.Object) error {
+	if !e.wanted(r.Bucket) {
+		return nil
+	}
+	name := notify.CreatedPut
+	switch r.Origin {
+	case ais.OriginPost:
+		name = notify.CreatedPost
+	case ais.OriginCopy:
+		name = notify.CreatedCopy
+	}
+	return e.emit(ctx, r.Bucket, notify.Created(name, o))
+}
+
+// Completed records that a multipart upload became an object.
+func (e *Emitter) Completed(ctx context.Context, b *ais.Bucket, o *ais.Object) error {
+	if !e.wanted(b) {
+		return nil
+	}
+	return e.emit(ctx, b, notify.Created(notify.CreatedComplete, o))
+}
+
+// Deleted records a delete.
+func (e *Emitter) Deleted(ctx context.Context, r *ais.DeleteRequest, done ais.DeleteResult) error {
+	if !e.wanted(r.Bucket) {
+		return nil
+	}
+	return e.emit(ctx, r.Bucket, notify.Removed(r, done))
+}
+
+func (e *Emitter) emit(ctx context.Context, b *ais.Bucket, event notify.Event) error {
+	e.journal.Add(b, event, time.Now())
+	event.By = watch.ByCluster
+	if who, ok := watch.RequesterOf(ctx); ok {
+		event.By, event.SourceIP, event.RequestID = who.Principal, who.SourceIP, who.RequestID
+		event.HostID = base64.StdEncoding.EncodeToString([]byte(cmp.Or(who.Node, e.state.Self()).String())) // as in S3 replies
+	}
+	return e.outbox.Keep(space.Raise(ctx, space.Reclaim), b, event) // the change stands, and may be a delete on a full disk
+}
+
+func (e *Emitter) region() string { return e.state.Config().Get(control.S3Region).Text() }
+
+func (e *Emitter) isHome(b *ais.Bucket, key string) bool {
+	home, ok := e.state.Map().Home(e.state.Slot(b.ID, key))
+	return ok && home == e.state.Self()
+}
+
+// outboxBucket returns the bucket of events, which is created for the first event.
+func (e *Emitter) outboxBucket(ctx context.Context) (*ais.Bucket, error) {
+	if b, ok := e.state.View().Bucket(notify.Bucket); ok {
+		return b, nil
+	}
+	b, err := e.buckets.CreateBucket(ctx, ais.Bucket{Name: notify.Bucket, Owner: access.RootID, Region: e.region()})
+	if ais.IsKind(err, ais.Exists) { // another write was first
+		return e.buckets.Bucket(notify.Bucket)
+	}
+	return b, err
+}

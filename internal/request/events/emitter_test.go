@@ -1,0 +1,111 @@
+package events
+
+import (
+	"context"
+	"encoding/json"
+	"io"
+	"reflect"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/request/watch"
+	"github.com/ais/ais/internal/storage/space"
+	"github.com/ais/ais/internal/testing/nodetest"
+	"github.com/ais/ais/notify"
+)
+
+const rules = `<NotificationConfiguration><QueueConfiguration><Queue>arn:ais:sqs::orders:webhook</Queue>
+<Event>s3:ObjectCreated:*</Event><Event>s3:ObjectRemoved:*</Event></QueueConfiguration></NotificationConfiguration>`
+
+type rig struct {
+	*Emitter
+	cluster *nodetest.Cluster
+	journal watch.Journal
+	stored  []map[string]any // the records in the outbox
+}
+
+func newRig(t *testing.T) *rig {
+	r := &rig{cluster: nodetest.New(t, 3)}
+	n := r.cluster.Nodes[0]
+	put := func(ctx context.Context, p *ais.PutRequest) (*ais.Object, error) {
+		if space.PriorityOf(ctx) < space.Reclaim {
+			t.Errorf("a full disk would refuse the event %s", p.Name)
+		}
+		if home, _ := n.State.Map().Home(n.State.Slot(p.Bucket.ID, p.Name)); home != 1 || p.Bucket.Name != notify.Bucket {
+			t.Errorf("event %s/%s has the home %s, want this node", p.Bucket.Name, p.Name, home)
+		}
+		var message struct{ Records []map[string]any }
+		body, err := io.ReadAll(p.Body)
+		if err == nil {
+			err = json.Unmarshal(body, &message)
+		}
+		r.stored = append(r.stored, message.Records...)
+		return nil, err
+	}
+	r.Emitter = NewEmitter(n.State, control.NewBuckets(n, nil, time.Now), put, &r.journal)
+	return r
+}
+
+func TestChangesReachTheOutboxAndTheJournal(t *testing.T) {
+	r, ctx, o := newRig(t), t.Context(), &ais.Object{Name: "cat"}
+	b := r.cluster.CreateBucket("photos", map[string]string{notify.Property: rules})
+	cursor := r.journal.Read(watch.Poll{}, time.Now()).Cursor
+	for _, err := range []error{
+		r.Put(ctx, &ais.PutRequest{Bucket: b}, o),
+		r.Put(ctx, &ais.PutRequest{Bucket: b, Origin: ais.OriginPost}, o),
+		r.Put(ctx, &ais.PutRequest{Bucket: b, Origin: ais.OriginCopy}, o),
+		r.Completed(ctx, b, o),
+		r.Deleted(ctx, &ais.DeleteRequest{Bucket: b}, ais.DeleteResult{}),
+	} {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	want := []string{notify.CreatedPut, notify.CreatedPost, notify.CreatedCopy, notify.CreatedComplete, notify.RemovedDelete}
+	watched := r.journal.Read(watch.Poll{Cursor: cursor}, time.Now()).Events
+	if len(watched) != len(want) || len(r.stored) != len(want) {
+		t.Fatalf("got %d watched and %d stored events, want %d", len(watched), len(r.stored), len(want))
+	}
+	for i, name := range want {
+		if watched[i].Name != name || r.stored[i]["eventName"] != name[len("s3:"):] {
+			t.Errorf("got %s and %s, want %s", watched[i].Name, r.stored[i]["eventName"], name)
+		}
+	}
+}
+
+func TestRecordNamesTheRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t)
+		b := r.cluster.CreateBucket("photos", map[string]string{notify.Property: rules})
+		client := watch.WithRequester(t.Context(), watch.Requester{Principal: "alice", SourceIP: "192.0.2.7", RequestID: "R1", Node: 2})
+		for i, c := range []struct {
+			ctx                          context.Context
+			principal, ip, request, host string
+		}{{client, "alice", "192.0.2.7", "R1", "MDAwMDAwMDAwMDAwMDAwMg=="}, {t.Context(), "ais", "", "", ""}} {
+			if err := r.Put(c.ctx, &ais.PutRequest{Bucket: b}, &ais.Object{Attributes: ais.Attributes{Owner: "bob"}}); err != nil {
+				t.Fatal(err)
+			}
+			for field, want := range map[string]any{
+				"eventTime":         "2000-01-01T00:00:00.000Z",
+				"userIdentity":      map[string]any{"principalId": c.principal},
+				"requestParameters": map[string]any{"sourceIPAddress": c.ip},
+				"responseElements":  map[string]any{"x-amz-request-id": c.request, "x-amz-id-2": c.host},
+			} {
+				if got := r.stored[i][field]; !reflect.DeepEqual(got, want) {
+					t.Errorf("%s: got %v, want %v", field, got, want)
+				}
+			}
+		}
+	})
+}
+
+func TestUnwantedEventsCostNothing(t *testing.T) {
+	r := newRig(t)
+	put, o := &ais.PutRequest{Bucket: r.cluster.CreateBucket("photos", nil)}, &ais.Object{}
+	if n := testing.AllocsPerRun(10, func() { _ = r.Put(t.Context(), put, o) }); n != 0 || len(r.stored) != 0 {
+		t.Errorf("got %v allocations and %d events, want none", n, len(r.stored))
+	}
+}

@@ -1,0 +1,74 @@
+package events
+
+import (
+	"log/slog"
+	"net/http"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/everywhere"
+	"github.com/ais/ais/internal/cluster/nodestate"
+	"github.com/ais/ais/notify"
+)
+
+// webhookTimeout is how long a webhook may take for one event.
+const webhookTimeout = 10 * time.Second
+
+// Webhooks returns the webhooks of a configuration.
+func Webhooks(c *control.Config, log *slog.Logger) []notify.Webhook {
+	hooks, err := notify.ParseWebhooks(c.Get(control.NotifyWebhooks).Text())
+	if err != nil { // it was validated when it was set
+		log.Error("cannot read the webhook configuration", "err", err)
+	}
+	return hooks
+}
+
+// NewSender returns the sender for the cluster's outbox. The primary runs it.
+func NewSender(state *nodestate.State, objects *everywhere.Store, log *slog.Logger) *notify.Sender {
+	client := &http.Client{
+		Transport:     &http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: 8, IdleConnTimeout: time.Minute},
+		Timeout:       webhookTimeout,
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}
+	return notify.NewSender(notify.SenderConfig{
+		Webhooks: func() []notify.Webhook { return Webhooks(state.Config(), log) },
+		Bucket:   func() (*ais.Bucket, bool) { return state.View().Bucket(notify.Bucket) },
+		List:     objects.List, Open: objects.Open, Delete: objects.DeleteAll, Client: client, Log: log,
+	})
+}
+
+// Metrics exports the counts of a sender, labelled by webhook name.
+func Metrics(s *notify.Sender) prometheus.Collector {
+	desc := func(name, help string) *prometheus.Desc {
+		return prometheus.NewDesc(name, help, []string{"webhook"}, nil)
+	}
+	return &metrics{sender: s,
+		sent:    desc("ais_events_sent_total", "Events that this node delivered to a webhook."),
+		failed:  desc("ais_events_failed_total", "Failed deliveries to a webhook. Each is retried."),
+		waiting: desc("ais_events_waiting", "Events queued for a webhook. Only the primary counts them; other nodes report 0."),
+	}
+}
+
+type metrics struct {
+	sender                *notify.Sender
+	sent, failed, waiting *prometheus.Desc
+}
+
+// Describe implements prometheus.Collector.
+func (m *metrics) Describe(ch chan<- *prometheus.Desc) {
+	ch <- m.sent
+	ch <- m.failed
+	ch <- m.waiting
+}
+
+// Collect implements prometheus.Collector.
+func (m *metrics) Collect(ch chan<- prometheus.Metric) {
+	m.sender.Each(func(webhook string, c *notify.Counts) {
+		ch <- prometheus.MustNewConstMetric(m.sent, prometheus.CounterValue, float64(c.Sent.Load()), webhook)
+		ch <- prometheus.MustNewConstMetric(m.failed, prometheus.CounterValue, float64(c.Failed.Load()), webhook)
+		ch <- prometheus.MustNewConstMetric(m.waiting, prometheus.GaugeValue, float64(c.Waiting.Load()), webhook)
+	})
+}

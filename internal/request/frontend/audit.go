@@ -1,0 +1,126 @@
+package frontend
+
+import (
+	"bytes"
+	"time"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais/auth"
+	"github.com/ais/ais/form"
+	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/program/auditlog"
+	"github.com/ais/ais/internal/request/gate"
+)
+
+// auditWaitMax is how long the reply to an administrative request waits for its line to be written.
+const auditWaitMax = time.Second
+
+// Auditing is how the requests of one configuration are logged.
+type Auditing struct {
+	// S3 and API describe a request, or return nil if it is not to be logged.
+	S3, API  func(ctx *fasthttp.RequestCtx, all bool) *auditlog.Record
+	Form     func(*fasthttp.RequestCtx, *form.Form)
+	Requests bool // log all requests, not only administrative ones
+}
+
+// Auditor logs the requests that arrive at the public port. Forwarded requests do not pass that port again, so each
+// request is logged once, by the node that the client connected to.
+type Auditor struct {
+	Node                     string
+	Server                   *Server
+	Administrative, Requests *auditlog.Log
+}
+
+// Observe implements front.Config.Observe.
+func (a *Auditor) Observe(ctx *fasthttp.RequestCtx, api bool) front.Observation {
+	h := a.Server.Load()
+	describe := h.Audit.S3
+	if api {
+		describe = h.Audit.API
+	}
+	r := describe(ctx, h.Audit.Requests)
+	if r == nil {
+		return nil
+	}
+	path, _ := front.Target(ctx)
+	r.Time, r.Node, r.RequestID = ctx.Time().UTC(), a.Node, string(front.RequestID(ctx))
+	r.Method, r.Path = auditlog.Clip(ctx.Method(), 16), auditlog.Clip(path, 4<<10)
+	r.SourceIP, r.UserAgent = ctx.RemoteIP().String(), auditlog.Clip(ctx.UserAgent(), 256)
+	if proxy := front.TrustedProxy(ctx); proxy != nil {
+		r.ProxyIP = proxy.String()
+	}
+	o := &observation{auditor: a, handlers: h, record: r, began: ctx.Time()}
+	o.identify(ctx) // now, because the request may delete its own key
+	ctx.SetUserValue(auditlog.ContextKey{}, r)
+	return o
+}
+
+// Form implements proxy.Config.Form.
+func (s *Server) Form(ctx *fasthttp.RequestCtx, f *form.Form) { s.Load().Audit.Form(ctx, f) }
+
+// observation implements front.Observation.
+type observation struct {
+	auditor  *Auditor
+	handlers *Handlers
+	record   *auditlog.Record
+	began    time.Time
+}
+
+// identify verifies the credentials independently of the handler, which may run on another node or not at all.
+func (o *observation) identify(ctx *fasthttp.RequestCtx) {
+	path, query := front.Target(ctx)
+	id, _, err := o.handlers.Verifier.Authenticate(&auth.Request{Method: ctx.Method(), RawPath: path, RawQuery: query,
+		Host: ctx.Request.Header.Host(), ContentLength: front.RequestBody(ctx).Size(), Headers: &ctx.Request.Header, Now: o.began})
+	gate.Identify(o.record, id, err)
+}
+
+// Answered writes an administrative request before its client learns the result.
+func (o *observation) Answered(ctx *fasthttp.RequestCtx) {
+	r := o.record
+	if r.Status = ctx.Response.StatusCode(); r.Status >= fasthttp.StatusBadRequest {
+		r.Error = errorCode(ctx)
+	} else if r.Auth == auditlog.AuthFailed {
+		o.identify(ctx) // the key is so new that this node learned of it meanwhile
+	}
+	if !r.Administrative {
+		return
+	}
+	r.DurationMS = o.milliseconds()
+	if written := o.auditor.Administrative.Append(r); written != nil {
+		select {
+		case <-written:
+		case <-time.After(auditWaitMax):
+		}
+	}
+}
+
+// Finished queues any other request.
+func (o *observation) Finished(receivedBytes, sentBytes int64) {
+	if r := o.record; !r.Administrative && o.handlers.Audit.Requests {
+		r.DurationMS, r.ReceivedBytes, r.SentBytes = o.milliseconds(), receivedBytes, sentBytes
+		o.auditor.Requests.Append(r)
+	}
+}
+
+func (o *observation) milliseconds() float64 {
+	return float64(time.Since(o.began).Microseconds()) / 1000
+}
+
+// errorCode returns the S3 code or the REST kind in an error reply. It buffers the reply of another node if that is small.
+func errorCode(ctx *fasthttp.RequestCtx) string {
+	const bodyBytesMax = 64 << 10
+	reply := &ctx.Response
+	before, after := "<Code>", "<"
+	switch kind := reply.Header.ContentType(); {
+	case ctx.IsHead(), reply.IsBodyStream() && (reply.Header.ContentLength() < 0 || reply.Header.ContentLength() > bodyBytesMax):
+		return ""
+	case bytes.HasPrefix(kind, []byte("application/json")):
+		before, after = `"kind":"`, `"`
+	case !bytes.HasPrefix(kind, []byte("application/xml")):
+		return ""
+	}
+	_, code, _ := bytes.Cut(reply.Body(), []byte(before))
+	code, _, _ = bytes.Cut(code, []byte(after))
+	return auditlog.Clip(code, 64)
+}

@@ -1,0 +1,39 @@
+package frontend
+
+import (
+	"context"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/everywhere"
+	"github.com/ais/ais/internal/redundancy/local"
+)
+
+// Objects is the store of the handlers. Operations that the gateway routes by key go straight to the local store.
+// The others may concern any target: emptying a bucket, for example, deletes keys of all homes.
+type Objects struct {
+	*local.Store
+	cluster *everywhere.Store
+}
+
+// NewObjects joins the local store with that of the cluster.
+func NewObjects(own *local.Store, cluster *everywhere.Store) *Objects { return &Objects{own, cluster} }
+
+// Delete deletes a key at its home.
+func (o *Objects) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteResult, error) {
+	return o.cluster.Delete(ctx, r)
+}
+
+// Abort discards an upload at its home.
+func (o *Objects) Abort(ctx context.Context, b *ais.Bucket, key string, id ais.WriteID) error {
+	return o.cluster.Abort(ctx, b, key, id)
+}
+
+// List returns a page of keys from all targets.
+func (o *Objects) List(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error) {
+	return o.cluster.List(ctx, r)
+}
+
+// ListUploads returns a page of open uploads from all targets.
+func (o *Objects) ListUploads(ctx context.Context, r *ais.UploadListRequest) (*ais.UploadPage, error) {
+	return o.cluster.ListUploads(ctx, r)
+}

@@ -1,0 +1,153 @@
+package users
+
+import (
+	"slices"
+	"sync/atomic"
+
+	"github.com/ais/ais/access"
+	"github.com/ais/ais/auth"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/keyring"
+	"github.com/ais/ais/policy"
+	"github.com/ais/ais/seal"
+)
+
+// Directory finds users and access keys. It implements auth.Keys and access.Users.
+type Directory struct {
+	state   control.Proposer
+	sealing *keyring.Ring
+	current atomic.Pointer[roster]
+}
+
+// New returns the directory of a control state.
+func New(state control.Proposer, sealing *keyring.Ring) *Directory {
+	return &Directory{state: state, sealing: sealing}
+}
+
+// roster is users and keys of one state.
+type roster struct {
+	keys     []*control.Key // those that it was made of
+	users    []*control.User
+	groups   []*control.Group
+	policies []*control.PolicyDocument
+	master   *seal.Key
+
+	credentials map[string]auth.Credential
+	byName      map[string]*access.User // by name, canonical id, access key and email address
+}
+
+// same reports whether two slices are one: the state makes a new one for each change.
+func same[T any](a, b []T) bool { return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0]) }
+
+func (d *Directory) roster() *roster {
+	v, master := d.state.View(), d.sealing.Opened()
+	r := d.current.Load()
+	if r != nil && r.master == master && same(r.keys, v.Keys()) && same(r.users, v.Users()) && same(r.groups, v.Groups()) && same(r.policies, v.PolicyDocuments()) {
+		return r
+	}
+	r = newRoster(v, master)
+	d.current.Store(r)
+	return r
+}
+
+// Secret implements auth.Keys.
+func (d *Directory) Secret(accessKey string) (auth.Credential, bool) {
+	c, ok := d.roster().credentials[accessKey]
+	return c, ok
+}
+
+// User implements access.Users.
+func (d *Directory) User(name string) (*access.User, bool) {
+	u, ok := d.roster().byName[name]
+	return u, ok
+}
+
+func newRoster(v *control.View, master *seal.Key) *roster {
+	r := &roster{keys: v.Keys(), users: v.Users(), groups: v.Groups(), policies: v.PolicyDocuments(), master: master,
+		credentials: map[string]auth.Credential{}, byName: map[string]*access.User{}}
+	parsed := map[string]*policy.Policy{}
+	parse := func(document string) *policy.Policy {
+		p, ok := parsed[document]
+		if !ok {
+			// What an older ais took and this one does not says nothing. It was checked before it was kept.
+			p, _ = policy.Parse([]byte(document))
+			parsed[document] = p
+		}
+		return p
+	}
+	named := func(names []string) (list []*policy.Policy) {
+		for _, name := range names {
+			if document, ok := access.Canned[name]; ok {
+				list = append(list, parse(document))
+			} else if d, ok := v.PolicyDocument(name); ok {
+				list = append(list, parse(d.Document))
+			}
+		}
+		return list
+	}
+	inline := func(documents map[string]string) (list []*policy.Policy) {
+		for _, document := range documents {
+			list = append(list, parse(document))
+		}
+		return list
+	}
+	root := &access.User{ID: access.RootID, Name: access.RootName, DisplayName: access.RootName, Root: true}
+	users := map[string]*access.User{access.RootName: root}
+	for _, u := range v.Users() {
+		one := &access.User{ID: u.ID, Name: u.Name, DisplayName: u.DisplayName, Email: u.Email}
+		if u.Name == access.RootName {
+			one.Root = true
+			*root = *one
+			continue
+		}
+		lists := [][]*policy.Policy{named(u.Policies), inline(u.Inline)}
+		for _, name := range u.Groups {
+			if g, ok := v.Group(name); ok {
+				lists = append(lists, named(g.Policies), inline(g.Inline))
+			}
+		}
+		one.Policies = slices.DeleteFunc(access.Merge(lists...), func(p *policy.Policy) bool { return p == nil })
+		users[u.Name] = one
+	}
+	for _, k := range v.Keys() {
+		u := users[k.User]
+		if k.Root {
+			u = root
+		}
+		secret, ok := k.Secret, true
+		if k.Sealed != nil {
+			secret, ok = keyring.OpenSecret(master, k)
+		}
+		if u == nil || k.Disabled || !ok {
+			continue
+		}
+		u.AccessKeys = append(u.AccessKeys, k.AccessKey)
+		r.credentials[k.AccessKey] = auth.Credential{AccessKey: k.AccessKey, Secret: secret, Root: k.Root, User: u}
+	}
+	// A name counts before an access key, should one user's be another's.
+	for _, u := range users {
+		for _, key := range u.AccessKeys {
+			r.byName[key] = u
+		}
+	}
+	for _, u := range users {
+		if u.Email != "" {
+			r.byName[u.Email] = u
+		}
+	}
+	for _, u := range users {
+		r.byName[u.Name] = u
+	}
+	for _, u := range users {
+		r.byName[u.ID] = u
+	}
+	return r
+}
+
+// Policy returns a named policy, or "".
+func (d *Directory) Policy(name string) string {
+	if p, ok := d.state.View().PolicyDocument(name); ok {
+		return p.Document
+	}
+	return ""
+}

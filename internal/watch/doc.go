@@ -1,7 +1,0 @@
-// Package watch delivers live object events to connected clients, as `mc watch` expects.
-//
-// Each target keeps the recent events of watched buckets in a Journal. The node that serves a client polls all
-// journals through a Subscription. A poll also registers interest, so buckets that nobody watches cost nothing.
-//
-// Events are held in memory only: those of a target that fails are lost. Webhooks are the reliable alternative.
-package watch
