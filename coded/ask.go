@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/redundancy/compress"
 	"github.com/ais/ais/transport"
@@ -89,14 +89,7 @@ func (s *Sets) Serve(m *transport.Mux, admit func(transport.Peer) error) {
 	call(routeHave, coders, 0, s.serveHave)
 	call(routeRefers, ais.RoleTarget, 0, s.serveRefers)
 	call(routeHurt, ais.RoleTarget, 0, s.serveHurt)
-	for _, r := range []rpc.Route{disksCall.Handle(s.serveDisks), arrangedCall.Handle(s.serveArranged)} {
-		m.Handle(r.Path, transport.Rule{Roles: coders}, func(ctx context.Context, from transport.Peer, request []byte) ([]byte, error) {
-			if err := admit(from); err != nil {
-				return nil, err
-			}
-			return r.Serve(ctx, from.Node, request)
-		})
-	}
+	nodenet.Serve(m, admit, disksCall.Handle(s.serveDisks), arrangedCall.Handle(s.serveArranged))
 	m.HandleStream(routeWrite, transport.Rule{Roles: coders, InFlight: writesMost}, func(ctx context.Context, from transport.Peer, st transport.Stream) error {
 		if err := admit(from); err != nil {
 			return err

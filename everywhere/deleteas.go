@@ -8,7 +8,7 @@ import (
 	"github.com/ais/ais/internal/request/watch"
 )
 
-var deleteAs = rpc.Method[clientDeletes, clientOutcomes]{Path: "/objects/delete-as"}
+var deleteAs = rpc.Method[clientDeletes, clientOutcomes]{Path: "/objects/delete-as", Rule: rpc.Rule{MaxBytes: 2 * batchBytes}}
 
 // deleteAsLevel is the command level of the first release that serves deleteAs.
 const deleteAsLevel = 3

@@ -5,6 +5,7 @@ import (
 	"io"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/transport"
 )
 
@@ -32,13 +33,7 @@ func (s *Store) Serve(m *transport.Mux, admit func(transport.Peer) error) {
 	}
 	m.Handle(routeDelete, transport.Rule{MaxBytes: 2 * batchBytes}, call(s.serveDelete))
 	m.Handle(routeDeleteFor, transport.Rule{MaxBytes: 2 * batchBytes}, call(s.forJob(s.serveDelete)))
-	asClient := deleteAs.Handle(s.serveDeleteAs)
-	m.Handle(asClient.Path, transport.Rule{MaxBytes: 2 * batchBytes}, func(ctx context.Context, from transport.Peer, request []byte) ([]byte, error) {
-		if err := s.admit(from, admit); err != nil {
-			return nil, err
-		}
-		return asClient.Serve(ctx, from.Node, request)
-	})
+	nodenet.Serve(m, func(from transport.Peer) error { return s.admit(from, admit) }, deleteAs.Handle(s.serveDeleteAs))
 	m.Handle(routeAbort, transport.Rule{}, call(s.serveAbort))
 	m.Handle(routeAbortFor, transport.Rule{}, call(s.forJob(s.serveAbort)))
 	m.HandleStream(routeCopyFor, transport.Rule{InFlight: copiesMost}, func(ctx context.Context, from transport.Peer, stream transport.Stream) error {

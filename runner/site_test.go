@@ -179,7 +179,7 @@ func (s *site) Call(ctx context.Context, to ais.NodeID, route string, request []
 			ctx, cancel := context.WithCancel(ctx)
 			defer cancel()
 			defer context.AfterFunc(m.ctx, cancel)()
-			return m.routes[i].Serve(ctx, 0, request)
+			return m.routes[i].Serve(ctx, rpc.Peer{}, request)
 		}
 	}
 	return nil, ais.Errorf(ais.Unavailable, "node %s does not answer", to)

@@ -84,7 +84,7 @@ var Floors = []Package{
 	{Path: "transport/join", Floor: 4, Says: "The handshake by which a node that knows the cluster's secret gets its credentials."},
 	{Path: "front", Floor: 4, Only: []int{0, 1}, Says: "One HTTP port: requests off the socket, replies onto it."},
 	{Path: "gossip", Floor: 4, Only: []int{1}, Says: "Hints among nodes: who is there, who is suspected, who has seen what."},
-	{Path: "internal/cluster/nodestate", Floor: 4, Siblings: []string{"control", "transport"}, Says: "The control state as one node sees it."},
+	{Path: "internal/cluster/nodestate", Floor: 4, Siblings: []string{"control", "transport", "internal/cluster/nodenet"}, Says: "The control state as one node sees it."},
 	{Path: "internal/cluster/nodenet", Floor: 4, Siblings: []string{"transport"}, Says: "Reaches other nodes by id."},
 	{Path: "internal/cluster/discovery", Floor: 4, Siblings: []string{"transport/join"}, Says: "Asks the configured addresses which nodes are there."},
 	{Path: "internal/cluster/bootstrap", Floor: 4, Siblings: []string{"transport/join", "internal/cluster/discovery"}, Says: "Lets nodes with the same list form exactly one cluster."},

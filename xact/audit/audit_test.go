@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/testing/nodetest"
 	"github.com/ais/ais/xact/job"
 )
@@ -59,7 +60,7 @@ func (g *target) Prune(keep func(string) bool) error {
 }
 
 func (g *target) Call(ctx context.Context, to ais.NodeID, _ string, request []byte) ([]byte, error) {
-	return routes(g.env)[0].Serve(ctx, to, request)
+	return routes(g.env)[0].Serve(ctx, rpc.Peer{Node: to}, request)
 }
 
 func (g *target) run(ctx context.Context, from job.Report) job.Report {

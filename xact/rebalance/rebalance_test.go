@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -44,7 +45,7 @@ func (c *cluster) Call(ctx context.Context, to ais.NodeID, _ string, request []b
 	if _, ok := c.View().Map().Node(to); !ok {
 		return nil, ais.Errorf(ais.NotFound, "there is no node %s", to)
 	}
-	return routes(&job.Env{State: c, Mover: target{c: c, id: to}})[0].Serve(ctx, 1, request)
+	return routes(&job.Env{State: c, Mover: target{c: c, id: to}})[0].Serve(ctx, rpc.Peer{Node: 1}, request)
 }
 
 // run starts a test with a settled map of targets 1 and 2.

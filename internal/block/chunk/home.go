@@ -15,7 +15,7 @@ import (
 	"github.com/ais/ais/transport"
 )
 
-var chunksCall = rpc.Method[request, reply]{Path: "/block/chunks"}
+var chunksCall = rpc.Method[request, reply]{Path: "/block/chunks", Rule: rpc.Rule{MaxBytes: requestBytesMax, InFlight: requestsMax}}
 
 // nounToken marks the refusal of an outdated token.
 const nounToken ais.Noun = "token"
@@ -106,12 +106,7 @@ func (h *Home) Run(ctx context.Context) error {
 
 // Serve adds the routes that other nodes call.
 func (h *Home) Serve(m *transport.Mux) {
-	h.state.Handle(m, doubtsCall.Handle(h.serveDoubts))
-	route := chunksCall.Handle(h.serve)
-	m.Handle(route.Path, transport.Rule{MaxBytes: requestBytesMax, InFlight: requestsMax},
-		h.state.MembersOnly(func(ctx context.Context, from transport.Peer, b []byte) ([]byte, error) {
-			return route.Serve(ctx, from.Node, b)
-		}))
+	h.state.Handle(m, doubtsCall.Handle(h.serveDoubts), chunksCall.Handle(h.serve))
 }
 
 func (h *Home) serve(ctx context.Context, _ ais.NodeID, r request) (reply, error) {

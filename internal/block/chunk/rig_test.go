@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/internal/testing/nodetest"
 	"github.com/ais/ais/target"
@@ -129,7 +130,7 @@ func (r *rig) Call(ctx context.Context, to ais.NodeID, path string, b []byte) ([
 		if r.locked(func() { silent = to == r.silent }); silent {
 			return nil, ais.Errorf(ais.Unavailable, "timeout")
 		}
-		return doubtsCall.Handle(r.clients[to].Home.serveDoubts).Serve(ctx, 0, b)
+		return doubtsCall.Handle(r.clients[to].Home.serveDoubts).Serve(ctx, rpc.Peer{}, b)
 	}
 	route := chunksCall.Handle(r.clients[to].Home.serve)
 	var q request
@@ -139,11 +140,11 @@ func (r *rig) Call(ctx context.Context, to ais.NodeID, path string, b []byte) ([
 	var intercept func(func()) error
 	r.locked(func() { intercept = r.intercept })
 	if intercept != nil && len(q.Ops) > 0 {
-		if err := intercept(func() { _, _ = route.Serve(r.t.Context(), 0, b) }); err != nil {
+		if err := intercept(func() { _, _ = route.Serve(r.t.Context(), rpc.Peer{}, b) }); err != nil {
 			return nil, err
 		}
 	}
-	return route.Serve(ctx, 0, b)
+	return route.Serve(ctx, rpc.Peer{}, b)
 }
 
 // delayNext lets the next request between nodes time out. The function that it returns delivers it.

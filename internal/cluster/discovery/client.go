@@ -34,7 +34,7 @@ func Responder(status func() Status) func(context.Context, []byte) ([]byte, bool
 		if !ok {
 			return nil, false
 		}
-		reply, err := route.Serve(ctx, 0, request)
+		reply, err := route.Serve(ctx, rpc.Peer{}, request)
 		return reply, err == nil
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/audit"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/seal"
 )
 
@@ -67,7 +68,7 @@ func (c *rig) Call(ctx context.Context, to ais.NodeID, _ string, request []byte)
 	if c.rings[to] == nil {
 		return nil, ais.Errorf(ais.Unavailable, "connection refused")
 	}
-	return c.rings[to].Route().Serve(context.WithoutCancel(ctx), 0, request) // however slow the machine is
+	return c.rings[to].Route().Serve(context.WithoutCancel(ctx), rpc.Peer{}, request) // however slow the machine is
 }
 
 // putKey stores a new key wrapped with a secret, and returns a text sealed by it.

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/transport"
 )
@@ -118,9 +119,5 @@ func (s *State) MembersOnly(h transport.CallHandler) transport.CallHandler {
 
 // Handle serves routes to the nodes on the map.
 func (s *State) Handle(m *transport.Mux, routes ...rpc.Route) {
-	for _, r := range routes {
-		m.Handle(r.Path, transport.Rule{}, s.MembersOnly(func(ctx context.Context, from transport.Peer, request []byte) ([]byte, error) {
-			return r.Serve(ctx, from.Node, request)
-		}))
-	}
+	nodenet.Serve(m, s.CheckMember, routes...)
 }

@@ -1,90 +1,103 @@
 package rpc
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 
 	"github.com/ais/ais"
 )
+
+// Method is a call that takes a Q and returns an R.
+type Method[Q, R any] struct {
+	Path string
+	Rule Rule
+
+	// Codec encodes both messages, except for one that has a Layout. Only routes that a release serves set these fields.
+	Codec   Codec
+	Request Layout[Q]
+	Reply   Layout[R]
+	JSON    bool // the same as Codec: JSON
+
+	// Malformed is the kind of the error for a reply that cannot be decoded. The default is Internal.
+	Malformed ais.Kind
+}
+
+// Rule says who may call a method, and how much. It is a transport.Rule, which has the defaults.
+type Rule struct {
+	Roles        ais.Roles // one of them is enough; 0 allows all
+	MaxBytes     int       // of a request
+	InFlight     int
+	ReuseReplies bool // encoded replies go to the buffer pool once they are sent
+}
+
+// None is an empty request or reply.
+type None struct{}
 
 // Caller delivers a request to a node and returns its reply. It never sends a request twice.
 type Caller interface {
 	Call(ctx context.Context, to ais.NodeID, route string, request []byte) ([]byte, error)
 }
 
+// CallerFunc is a function that implements Caller.
+type CallerFunc func(ctx context.Context, to ais.NodeID, route string, request []byte) ([]byte, error)
+
+// Call implements Caller.
+func (f CallerFunc) Call(ctx context.Context, to ais.NodeID, route string, request []byte) ([]byte, error) {
+	return f(ctx, to, route, request)
+}
+
+// Peer is the calling node, as its certificate describes it.
+type Peer struct {
+	Node  ais.NodeID
+	Roles ais.Roles
+}
+
 // Route is the serving side of a Method.
 type Route struct {
 	Path  string
-	Serve func(ctx context.Context, from ais.NodeID, request []byte) ([]byte, error)
-}
-
-// None is an empty request or reply.
-type None struct{}
-
-// Method is a call that takes a Q and returns an R. Both are None or have generated msgp methods, unless JSON is set.
-type Method[Q, R any] struct {
-	Path string
-	JSON bool
+	Rule  Rule
+	Serve func(ctx context.Context, from Peer, request []byte) ([]byte, error)
 }
 
 // Call sends the request to a node and waits for its reply.
 func (m Method[Q, R]) Call(ctx context.Context, via Caller, to ais.NodeID, request Q) (reply R, err error) {
-	b, err := m.encode(&request)
+	b, err := m.Request.encode(m.codec(), request)
 	if err != nil {
 		return reply, err
 	}
 	if b, err = via.Call(ctx, to, m.Path, b); err != nil {
 		return reply, err
 	}
-	if err := m.decode(b, &reply); err != nil {
-		return reply, ais.Errorf(ais.Internal, "malformed reply from node %s to %s: %w", to, m.Path, err)
+	decoded, err := m.Reply.decode(m.codec(), b)
+	if err != nil {
+		return reply, ais.Errorf(cmp.Or(m.Malformed, ais.Internal), "malformed reply from node %s to %s: %w", to, m.Path, err)
 	}
-	return reply, nil
+	return decoded, nil
 }
 
 // Handle returns the route that answers the method with serve.
 func (m Method[Q, R]) Handle(serve func(ctx context.Context, from ais.NodeID, request Q) (R, error)) Route {
-	return Route{Path: m.Path, Serve: func(ctx context.Context, from ais.NodeID, b []byte) ([]byte, error) {
-		var request Q
-		if err := m.decode(b, &request); err != nil {
-			return nil, ais.Errorf(ais.Invalid, "malformed request from node %s to %s: %w", from, m.Path, err)
+	return m.HandlePeer(func(ctx context.Context, from Peer, request Q) (R, error) { return serve(ctx, from.Node, request) })
+}
+
+// HandlePeer is Handle for a handler that needs the roles of the caller.
+func (m Method[Q, R]) HandlePeer(serve func(ctx context.Context, from Peer, request Q) (R, error)) Route {
+	return Route{Path: m.Path, Rule: m.Rule, Serve: func(ctx context.Context, from Peer, b []byte) ([]byte, error) {
+		request, err := m.Request.decode(m.codec(), b)
+		if err != nil {
+			return nil, ais.Errorf(ais.KindOf(err), "malformed request from node %s to %s: %w", from.Node, m.Path, err)
 		}
 		reply, err := serve(ctx, from, request)
 		if err != nil {
 			return nil, err
 		}
-		return m.encode(&reply)
+		return m.Reply.encode(m.codec(), reply)
 	}}
 }
 
-// generated is what msgp generates for a message.
-type generated interface {
-	MarshalMsg([]byte) ([]byte, error)
-	UnmarshalMsg([]byte) ([]byte, error)
-}
-
-func (m Method[Q, R]) encode(message any) (b []byte, err error) {
-	if _, empty := message.(*None); empty {
-		return nil, nil
-	}
+func (m Method[Q, R]) codec() Codec {
 	if m.JSON {
-		b, err = json.Marshal(message)
-	} else {
-		b, err = message.(generated).MarshalMsg(nil)
+		return JSON
 	}
-	if err != nil {
-		return nil, ais.Errorf(ais.Internal, "encode %s: %w", m.Path, err)
-	}
-	return b, nil
-}
-
-func (m Method[Q, R]) decode(b []byte, message any) error {
-	if _, empty := message.(*None); empty {
-		return nil
-	}
-	if m.JSON {
-		return json.Unmarshal(b, message)
-	}
-	_, err := message.(generated).UnmarshalMsg(b)
-	return err
+	return m.Codec
 }

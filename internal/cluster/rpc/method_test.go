@@ -16,7 +16,7 @@ type loopback struct {
 
 func (l *loopback) Call(ctx context.Context, _ ais.NodeID, _ string, request []byte) ([]byte, error) {
 	l.sent = string(request)
-	return l.route.Serve(ctx, 7, request)
+	return l.route.Serve(ctx, Peer{Node: 7}, request)
 }
 
 func TestEncodings(t *testing.T) {
@@ -31,7 +31,7 @@ func TestEncodings(t *testing.T) {
 	if got, err := double.Call(t.Context(), via, 1, n); err != nil || got.String() != "17" || via.sent != "\x05" {
 		t.Errorf("msgp: got %v, %v after sending %q", got, err, via.sent)
 	}
-	if _, err := via.route.Serve(t.Context(), 7, []byte{0xc1}); !ais.IsKind(err, ais.Invalid) {
+	if _, err := via.route.Serve(t.Context(), Peer{Node: 7}, []byte{0xc1}); !ais.IsKind(err, ais.Invalid) {
 		t.Errorf("malformed request: got %v, want Invalid", err)
 	}
 

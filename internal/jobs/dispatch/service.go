@@ -132,7 +132,7 @@ func (s *Service) Call(ctx context.Context, to ais.NodeID, route string, request
 	if i < 0 {
 		return nil, ais.Errorf(ais.NotFound, "no route %s", route)
 	}
-	return s.routes[i].Serve(ctx, to, request)
+	return s.routes[i].Serve(ctx, rpc.Peer{Node: to}, request)
 }
 
 func (s *Service) propose(ctx context.Context, c control.Command) error {

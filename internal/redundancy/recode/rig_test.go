@@ -234,7 +234,7 @@ func (r *rig) Call(ctx context.Context, to ais.NodeID, route string, request []b
 		}
 	}
 	routes := r.targets[to-1].routes
-	reply, err := routes[slices.IndexFunc(routes, func(x rpc.Route) bool { return x.Path == route })].Serve(ctx, 1, request)
+	reply, err := routes[slices.IndexFunc(routes, func(x rpc.Route) bool { return x.Path == route })].Serve(ctx, rpc.Peer{Node: 1}, request)
 	if lost != nil {
 		return nil, lost
 	}

@@ -72,16 +72,16 @@ type Recollection struct {
 
 // RecallRoute serves RouteRecall. state returns this node's map, its control index and the voters.
 func (c *Checker) RecallRoute(state func() (*cmap.Map, ais.ControlIndex, []ais.SeatID)) rpc.Route {
-	return rpc.Route{Path: RouteRecall, Serve: func(ctx context.Context, from ais.NodeID, request []byte) ([]byte, error) {
+	return rpc.Route{Path: RouteRecall, Serve: func(ctx context.Context, from rpc.Peer, request []byte) ([]byte, error) {
 		m, index, voters := state()
 		r := Recollection{Generation: m.Generation(), Index: index, Voters: voters}
-		if known, ok := m.Node(from); ok {
+		if known, ok := m.Node(from.Node); ok {
 			r.Epoch = known.Epoch
 		}
 		if l := c.ledger.Load(); l != nil && string(request) != compares {
 			ctx, cancel := context.WithTimeout(ctx, recallMax/2)
 			defer cancel()
-			_ = l.with(ctx, true, func() { r.Confirmed = l.newest(from) }) // the rest of the reply counts without it
+			_ = l.with(ctx, true, func() { r.Confirmed = l.newest(from.Node) }) // the rest of the reply counts without it
 		}
 		return json.Marshal(r)
 	}}

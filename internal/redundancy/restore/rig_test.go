@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
@@ -178,7 +179,7 @@ func (n *machine) Call(ctx context.Context, to ais.NodeID, route string, request
 	}
 	for _, r := range checker.Routes() {
 		if r.Path == route && !released {
-			return r.Serve(ctx, n.id, request)
+			return r.Serve(ctx, rpc.Peer{Node: n.id}, request)
 		}
 	}
 	return nil, ais.Errorf(ais.NotFound, "no route")
