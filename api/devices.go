@@ -15,6 +15,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // Devices is this node's service for block devices.
@@ -261,9 +262,7 @@ func (h *Handler) awaitDevice(ctx context.Context, id ais.BucketID, limit time.D
 		if d, err := h.config.State.View().DeviceByID(id); err != nil || ok(ctx, d) {
 			return true
 		}
-		select {
-		case <-time.After(devicePoll):
-		case <-ctx.Done():
+		if flow.Sleep(ctx, devicePoll) != nil {
 			return false
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/request/gate"
 )
 
@@ -61,7 +62,7 @@ func (s *eventStream) Read(p []byte) (int, error) {
 		if s.ended || front.Draining(s.request) {
 			return 0, io.EOF
 		}
-		if s.last != nil && !wait(s.ctx, eventsEvery) {
+		if s.last != nil && flow.Sleep(s.ctx, eventsEvery) != nil {
 			return 0, io.EOF
 		}
 		s.look()
@@ -106,15 +107,4 @@ func (s *eventStream) say(event string, data []byte) {
 func xactionEnded(x *Xaction) bool {
 	var state control.XactionState
 	return state.UnmarshalText([]byte(x.State)) == nil && state.Finished()
-}
-
-func wait(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-t.C:
-		return true
-	}
 }

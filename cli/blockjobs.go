@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact/device"
 )
 
@@ -101,9 +102,7 @@ func awaitDevice(ctx context.Context, s Surroundings, g *globals, r *remote, d *
 	defer bar.stop()
 	var shown int64
 	for pause := 20 * time.Millisecond; ; pause = min(2*pause, time.Second) {
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if flow.Sleep(ctx, pause) != nil {
 			return nil, ctx.Err()
 		}
 		now, err := r.Device(ctx, d.Name)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // changesPoll is how often --follow asks a feed that has nothing new.
@@ -104,7 +105,7 @@ func followChanges(ctx context.Context, warnings io.Writer, out *changePrinter, 
 				continue
 			}
 		}
-		if !sleepUnlessDone(ctx, changesPoll) {
+		if flow.Sleep(ctx, changesPoll) != nil {
 			return nil
 		}
 	}

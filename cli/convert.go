@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact"
 )
 
@@ -27,7 +28,7 @@ func waitConvert(ctx context.Context, s Surroundings, g *globals, r *remote) (la
 			return last, "no bucket is changing its policy", nil
 		case idle == waitSure:
 			return nil, "", ais.Errorf(ais.Precondition, "bucket %q is not converted and no convert job runs: run 'ais start convert %[1]s'", buckets[i].Name)
-		case !pause(ctx, waitEvery):
+		case flow.Sleep(ctx, waitEvery) != nil:
 			return nil, "", ctx.Err()
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/program/auditlog"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // logPoll is how often --follow asks a node whose log has nothing new.
@@ -180,7 +181,7 @@ func (v *logView) follow(parent context.Context) error {
 }
 
 func (v *logView) followSource(ctx context.Context, source *logSource) error {
-	for more := false; more || sleepUnlessDone(ctx, logPoll); {
+	for more := false; more || flow.Sleep(ctx, logPoll) == nil; {
 		failed := source.err != nil
 		page := v.read(ctx, source, api.LogLimitMax)
 		switch {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 func newShowPerformance(s Surroundings, g *globals) *cobra.Command {
@@ -67,7 +68,7 @@ func (v *performanceView) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for sleepUnlessDone(ctx, v.interval) {
+	for flow.Sleep(ctx, v.interval) == nil {
 		after, err := v.r.Performance(ctx)
 		switch {
 		case ctx.Err() != nil:
@@ -86,16 +87,6 @@ func (v *performanceView) run(ctx context.Context) error {
 		return nil
 	}
 	return ctx.Err()
-}
-
-// sleepUnlessDone reports whether d has passed before ctx ended.
-func sleepUnlessDone(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 func (v *performanceView) print(report performanceReport) error {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact"
 )
 
@@ -222,7 +223,7 @@ func waitRebalance(ctx context.Context, s Surroundings, g *globals, r *remote) (
 				}
 			}
 		}
-		if !pause(ctx, waitEvery) {
+		if flow.Sleep(ctx, waitEvery) != nil {
 			return nil, "", cmp.Or(err, ctx.Err()) // a cluster that does not answer is the better explanation
 		}
 	}
@@ -237,7 +238,7 @@ func waitResilver(ctx context.Context, s Surroundings, g *globals, r *remote) (*
 			return last, said, err
 		case looks == waitSure:
 			return nil, "no resilver is running", resilverHeld(ctx, r)
-		case !pause(ctx, waitEvery):
+		case flow.Sleep(ctx, waitEvery) != nil:
 			return nil, "", ctx.Err()
 		}
 	}
@@ -293,19 +294,8 @@ func followJob(ctx context.Context, s Surroundings, g *globals, r *remote, id st
 		if last != nil || err != nil && (!ais.IsKind(err, ais.Unavailable) || time.Since(answered) > waitSilence || ctx.Err() != nil) {
 			return last, err
 		}
-		if !pause(ctx, waitEvery) {
+		if flow.Sleep(ctx, waitEvery) != nil {
 			return nil, ctx.Err()
 		}
-	}
-}
-
-func pause(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-t.C:
-		return true
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	parallel "github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/compress"
 	"github.com/ais/ais/shard"
 	"github.com/ais/ais/transport"
@@ -138,13 +139,7 @@ func (f *flow) each(do func(int, sink) error) error {
 
 // atOnce does n things at once, and gives all errors.
 func atOnce(n int, do func(i int) error) error {
-	errs := make([]error, n)
-	var doing sync.WaitGroup
-	for i := range n {
-		doing.Go(func() { errs[i] = do(i) })
-	}
-	doing.Wait()
-	return errors.Join(errs...)
+	return errors.Join(parallel.Map(n, n, do)...)
 }
 
 // sink takes the body of a shard, in order, on its way to where it is to lie. Finish gives nil when it is there for good; Abort gives up

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	parallel "github.com/ais/ais/internal/program/flow"
 )
 
 // whereabouts is where the shards of a set are thought to lie: where they belong, until somebody was asked.
@@ -120,24 +121,13 @@ const asksAtOnce = 32
 
 // eachTarget calls ask for all targets of a map that may hold something, and gives those for which it fails.
 func eachTarget(m *cmap.Map, ask func(ais.NodeID) error) (failed []ais.NodeID) {
-	var mu sync.Mutex
-	var asking sync.WaitGroup
-	free := make(chan struct{}, asksAtOnce)
-	for _, n := range m.Targets() {
-		if n.State == cmap.Out {
-			continue
+	targets := m.Targets()
+	failed = slices.Concat(parallel.Map(len(targets), asksAtOnce, func(i int) []ais.NodeID {
+		if n := targets[i]; n.State == cmap.Down || n.State != cmap.Out && ask(n.ID) != nil {
+			return []ais.NodeID{n.ID}
 		}
-		free <- struct{}{}
-		asking.Go(func() {
-			defer func() { <-free }()
-			if n.State == cmap.Down || ask(n.ID) != nil {
-				mu.Lock()
-				defer mu.Unlock()
-				failed = append(failed, n.ID)
-			}
-		})
-	}
-	asking.Wait()
+		return nil
+	})...)
 	slices.Sort(failed)
 	return failed
 }

@@ -4,10 +4,10 @@ import (
 	"context"
 	"io"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/xact"
 )
@@ -188,21 +188,15 @@ func (s *Store) serveCopyFor(ctx context.Context, stream transport.Stream) error
 
 // copyHere copies what this node is the home of.
 func (s *Store) copyHere(ctx context.Context, c *ais.CopyRequest, each func(int, ais.CopyOutcome), moved func(int64)) {
-	var next atomic.Int64
-	var workers sync.WaitGroup
-	for range min(copyWorkers, len(c.Names)) {
-		workers.Go(func() {
-			for i := next.Add(1) - 1; i < int64(len(c.Names)); i = next.Add(1) - 1 {
-				size, err := s.copyOne(ctx, c, c.Names[i], moved)
-				o := ais.CopyOutcome{Copied: err == nil, Size: size, Err: err}
-				if gone := ais.IsKind(err, ais.NotFound) && ais.NounOf(err) != ais.NounBucket; gone || ais.IsKind(err, ais.Precondition) {
-					o.Err = nil
-				}
-				each(int(i), o)
-			}
-		})
-	}
-	workers.Wait()
+	flow.Map(len(c.Names), copyWorkers, func(i int) (none struct{}) {
+		size, err := s.copyOne(ctx, c, c.Names[i], moved)
+		o := ais.CopyOutcome{Copied: err == nil, Size: size, Err: err}
+		if gone := ais.IsKind(err, ais.NotFound) && ais.NounOf(err) != ais.NounBucket; gone || ais.IsKind(err, ais.Precondition) {
+			o.Err = nil
+		}
+		each(i, o)
+		return none
+	})
 }
 
 func (s *Store) copyOne(ctx context.Context, c *ais.CopyRequest, name string, moved func(int64)) (int64, error) {

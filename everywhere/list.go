@@ -2,10 +2,10 @@ package everywhere
 
 import (
 	"context"
-	"sync"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/merge"
 	"github.com/ais/ais/replica"
 )
@@ -34,7 +34,7 @@ func (s *Store) List(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, er
 			return nil, err
 		}
 		return merge.List(r, len(ids), func(asks []merge.Ask) ([]*ais.ListPage, error) {
-			return fromEach(ctx, len(asks), func(ctx context.Context, i int) (*ais.ListPage, error) {
+			return flow.Gather(ctx, len(asks), func(ctx context.Context, i int) (*ais.ListPage, error) {
 				q := &replica.ListHomed{Map: m.Version(), Request: asks[i].Request}
 				return s.config.Lists.List(ctx, ids[asks[i].Source], q)
 			})
@@ -53,39 +53,10 @@ func (s *Store) ListUploads(ctx context.Context, r *ais.UploadListRequest) (*ais
 			return nil, err
 		}
 		return merge.Uploads(r, len(ids), func(asks []merge.UploadAsk) ([]*ais.UploadPage, error) {
-			return fromEach(ctx, len(asks), func(ctx context.Context, i int) (*ais.UploadPage, error) {
+			return flow.Gather(ctx, len(asks), func(ctx context.Context, i int) (*ais.UploadPage, error) {
 				q := &replica.ListHomed{Map: m.Version(), Uploads: &asks[i].Request}
 				return s.config.Lists.ListUploads(ctx, ids[asks[i].Source], q)
 			})
 		})
 	})
-}
-
-// fromEach asks n at once; the first error ends the others.
-func fromEach[T any](ctx context.Context, n int, get func(ctx context.Context, i int) (T, error)) ([]T, error) {
-	got := make([]T, n)
-	if n == 1 {
-		var err error
-		got[0], err = get(ctx, 0)
-		return got, err
-	}
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
-	var asking sync.WaitGroup
-	var once sync.Once
-	var failed error
-	for i := range n {
-		asking.Go(func() {
-			v, err := get(ctx, i)
-			if err != nil {
-				once.Do(func() {
-					failed = err
-					stop()
-				})
-			}
-			got[i] = v
-		})
-	}
-	asking.Wait()
-	return got, failed
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 const (
@@ -118,7 +119,7 @@ func (p *port) receive() {
 		n, from, err := p.udp.ReadFromUDP(buffer)
 		now := time.Now()
 		if err != nil {
-			if p.ctx.Err() != nil || !p.pause() {
+			if p.ctx.Err() != nil || flow.Sleep(p.ctx, acceptRetryDelay) != nil {
 				return
 			}
 			continue
@@ -140,7 +141,7 @@ func (p *port) accept() {
 	for {
 		conn, err := p.tcp.AcceptTCP()
 		if err != nil {
-			if p.ctx.Err() != nil || !p.pause() {
+			if p.ctx.Err() != nil || flow.Sleep(p.ctx, acceptRetryDelay) != nil {
 				return
 			}
 			continue // out of file descriptors, most likely
@@ -157,18 +158,6 @@ func (p *port) accept() {
 			s.Close()
 			return
 		}
-	}
-}
-
-// pause keeps a socket that fails at once from taking a processor; false: the port is closed.
-func (p *port) pause() bool {
-	timer := time.NewTimer(acceptRetryDelay)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-p.ctx.Done():
-		return false
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // keeper writes objects, each under a name of its own and until it is acknowledged, and reads back what was
@@ -49,7 +50,7 @@ func (k *keeper) run(ctx context.Context) error {
 		r, err := k.nodes[0].do(ctx, call{method: "PUT", path: "/" + k.bucket + "/" + v.key, body: v.bytes()})
 		if err != nil || r.status != http.StatusOK {
 			k.nodes = append(k.nodes[1:], k.nodes[0])
-			if pause(ctx, 20*time.Millisecond) != nil {
+			if flow.Sleep(ctx, 20*time.Millisecond) != nil {
 				return nil
 			}
 			continue
@@ -61,7 +62,7 @@ func (k *keeper) run(ctx context.Context) error {
 		if err := k.twice(ctx, func(c *raw) (int, error) { return k.get(ctx, c, back) }); err != nil {
 			return fmt.Errorf("GET %s: %w", back.key, err)
 		}
-		if pause(ctx, 20*time.Millisecond) != nil { // each is read again in the end
+		if flow.Sleep(ctx, 20*time.Millisecond) != nil { // each is read again in the end
 			return nil
 		}
 	}

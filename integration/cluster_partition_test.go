@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/testing/prereq"
 )
 
@@ -193,7 +194,7 @@ func (p *partition) primaryAlone(t testing.TB, i int, cut func(alone int), long 
 	alone := p.nodes[i]
 	p.makePrimary(alone)
 	p.awaitSettled(hangMax) // until then some slots need every node
-	if err := pause(t.Context(), p.quiet); err != nil {
+	if err := flow.Sleep(t.Context(), p.quiet); err != nil {
 		t.Fatal(err)
 	}
 	cut(i)
@@ -261,11 +262,11 @@ func refuses(ctx context.Context, n *node, key string) error {
 func (p *partition) flapping(t testing.TB) {
 	for i := range 5 {
 		p.lan.isolate(i%len(p.nodes), len(p.nodes))
-		if err := pause(t.Context(), time.Duration(200+rand.IntN(900))*time.Millisecond); err != nil {
+		if err := flow.Sleep(t.Context(), time.Duration(200+rand.IntN(900))*time.Millisecond); err != nil {
 			t.Fatal(err)
 		}
 		p.lan.heal(len(p.nodes))
-		if err := pause(t.Context(), time.Duration(rand.IntN(400))*time.Millisecond); err != nil {
+		if err := flow.Sleep(t.Context(), time.Duration(rand.IntN(400))*time.Millisecond); err != nil {
 			t.Fatal(err)
 		}
 	}

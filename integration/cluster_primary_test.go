@@ -14,6 +14,7 @@ import (
 
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // TestClusterKillPrimary kills the primary with SIGKILL again and again while clients want changes of the
@@ -89,7 +90,7 @@ func startSetter(t testing.TB, nodes []*node) *setter {
 				s.acked = i
 				s.mu.Unlock()
 			}
-			if pause(ctx, 50*time.Millisecond) != nil {
+			if flow.Sleep(ctx, 50*time.Millisecond) != nil {
 				return
 			}
 		}
@@ -149,7 +150,7 @@ func watchVersions(t testing.TB, nodes []*node) *versions {
 				if err == nil {
 					last = m
 				}
-				if pause(ctx, 50*time.Millisecond) != nil {
+				if flow.Sleep(ctx, 50*time.Millisecond) != nil {
 					return
 				}
 			}
@@ -208,7 +209,7 @@ func stopPrimary(t testing.TB) {
 		t.Fatal(err)
 	}
 	answers := askStopped(t, old, 20)
-	if err := pause(t.Context(), stopped-time.Since(began)); err != nil {
+	if err := flow.Sleep(t.Context(), stopped-time.Since(began)); err != nil {
 		t.Fatal(err)
 	}
 	next := f.awaitSuccessor(others[0], old)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/control/raftlog"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // loader puts, gets and lists through all endpoints of a cluster, as a client does whose SDK sends a
@@ -187,7 +188,7 @@ func (w *loader) twice(ctx context.Context, send func(*raw) (int, error)) error 
 			break
 		}
 		w.retries.Add(1)
-		if pause(ctx, time.Duration(50+rand.IntN(100))*time.Millisecond) != nil { // as SDKs do
+		if flow.Sleep(ctx, time.Duration(50+rand.IntN(100))*time.Millisecond) != nil { // as SDKs do
 			return nil
 		}
 	}

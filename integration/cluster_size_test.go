@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // TestClusterPublication: every node of many holds a new version of the map after it was agreed upon.
@@ -59,7 +60,7 @@ func (f *fleet) published(t testing.TB, version int64) time.Duration {
 					late <- fmt.Errorf("the node at %s has not version %d: %v", n.address(), version, err)
 					return
 				}
-				if pause(t.Context(), 20*time.Millisecond) != nil {
+				if flow.Sleep(t.Context(), 20*time.Millisecond) != nil {
 					return
 				}
 			}

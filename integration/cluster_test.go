@@ -18,6 +18,7 @@ import (
 
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/testport"
 )
 
@@ -505,11 +506,11 @@ func (w *writer) run(ctx context.Context) {
 			began := time.Now()
 			err := makeBucket(ctx, quick(w.nodes[try%len(w.nodes)], tryMax), name)
 			w.note(name, began, err)
-			if err == nil || pause(ctx, 10*time.Millisecond) != nil {
+			if err == nil || flow.Sleep(ctx, 10*time.Millisecond) != nil {
 				break
 			}
 		}
-		if pause(ctx, w.rest) != nil {
+		if flow.Sleep(ctx, w.rest) != nil {
 			return
 		}
 	}

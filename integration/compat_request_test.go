@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // compatWait limits every wait of the compatibility tests. It detects a hang and is no speed requirement.
@@ -68,7 +70,7 @@ func (q compatRequest) send(ctx context.Context, clients ...*raw) (r reply, retr
 		if r, err = c.do(ctx, k); err == nil && r.status != http.StatusServiceUnavailable {
 			return r, retries, nil
 		}
-		if pause(ctx, 50*time.Millisecond) != nil {
+		if flow.Sleep(ctx, 50*time.Millisecond) != nil {
 			return r, retries, fmt.Errorf("%w after %d retries: last response %v, error %v", ctx.Err(), retries, r, err)
 		}
 	}

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // TestKill kills the node under load with SIGKILL again and again. After each start every key must
@@ -81,7 +83,7 @@ func stormUntil(t testing.TB, n *node, workers []*worker, life time.Duration, le
 			}
 		})
 	}
-	if err := pause(ctx, life); err != nil {
+	if err := flow.Sleep(ctx, life); err != nil {
 		t.Fatal(err)
 	}
 	inTime := requestsDone(workers) - earlier

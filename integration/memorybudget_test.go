@@ -15,6 +15,7 @@ import (
 
 	"github.com/ais/ais/api/client"
 	"github.com/ais/ais/bench"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // BenchmarkMemoryBudget reports the peak resident memory of three nodes with four disks and a budget of 384 MiB each. For
@@ -85,7 +86,7 @@ func BenchmarkMemoryBudget(b *testing.B) {
 		}
 		stalling, cancel := context.WithTimeout(b.Context(), duration)
 		for i, req := range stalled {
-			if pause(stalling, duration/2000) == nil {
+			if flow.Sleep(stalling, duration/2000) == nil {
 				loads.Go(func() { stallTransfer(stalling, req) })
 			}
 			if i == 100 && nodes[2].cmd == nil {

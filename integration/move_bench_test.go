@@ -14,6 +14,7 @@ import (
 
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/bench"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // The objects are a quarter each of 4, 8, 12 and 16 KiB, with two copies.
@@ -56,7 +57,7 @@ func BenchmarkMoveLatency(b *testing.B) {
 		c := startMoveCluster(b, program, objects)
 		clients := []*raw{newRaw(c.nodes[0]), newRaw(c.nodes[1]), newRaw(c.nodes[2])}
 		load := func(while func()) map[string][]sample { return steadyLoad(b, clients, objects, while) }
-		idle := func() { _ = pause(b.Context(), idleFor) }
+		idle := func() { _ = flow.Sleep(b.Context(), idleFor) }
 		compare := func(name string, before, during map[string][]sample, margin time.Duration) {
 			var text []string
 			for _, method := range []string{http.MethodGet, http.MethodPut} {
@@ -116,7 +117,7 @@ func startMoveCluster(b *testing.B, bin string, objects int) moveCluster {
 }
 
 // calm lets the background work that follows a change end, which no status reports.
-func (c moveCluster) calm() { _ = pause(c.t.Context(), 2*time.Second) }
+func (c moveCluster) calm() { _ = flow.Sleep(c.t.Context(), 2*time.Second) }
 
 func (c moveCluster) cpuSeconds() (sum float64) {
 	for _, n := range c.nodes {
@@ -165,7 +166,7 @@ func (c moveCluster) poll(done func() bool) {
 	ctx, cancel := context.WithTimeout(c.t.Context(), hangMax)
 	defer cancel()
 	for !done() {
-		if err := pause(ctx, 100*time.Millisecond); err != nil {
+		if err := flow.Sleep(ctx, 100*time.Millisecond); err != nil {
 			c.t.Fatalf("the move has not ended: %v", err)
 		}
 	}
@@ -225,7 +226,7 @@ func steadyLoad(t testing.TB, clients []*raw, objects int, while func()) map[str
 	defer stop()
 	all.Go(func() {
 		const every = 2 * time.Millisecond
-		for i := 0; pause(ctx, time.Until(start.Add(time.Duration(i)*every))) == nil; i++ {
+		for i := 0; flow.Sleep(ctx, time.Until(start.Add(time.Duration(i)*every))) == nil; i++ {
 			all.Go(func() { send(i) })
 		}
 	})

@@ -291,17 +291,4 @@ func eventually(t testing.TB, limit time.Duration, what string, try func() error
 	}
 }
 
-// pause lets d go by unless the test ends first. It is for chaos that is timed at random, never for
-// waiting until something has happened.
-func pause(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
 var errUnlike = errors.New("not what was written")

@@ -12,6 +12,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // restorePoll is how long a writer waits after its node has refused a connection.
@@ -232,7 +234,7 @@ func TestCrashIsNoRestore(t *testing.T) {
 				}
 				method := []string{"PUT", "PUT", "DELETE"}[i%3]
 				if _, _, err := compatCall(fmt.Sprintf("%s /plain/w%d-%d", method, w, i%50), "").send(t.Context(), client); err != nil {
-					_ = pause(t.Context(), restorePoll) // its node is down
+					_ = flow.Sleep(t.Context(), restorePoll) // its node is down
 				}
 			}
 		})

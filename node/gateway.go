@@ -42,7 +42,7 @@ func (n *node) openGateway(g *group) (err error) {
 	}
 	n.doors.State = n.state
 	n.gateway, err = proxy.New(proxy.Config{
-		Self: n.record.Node, Places: routing.NewPlaces(n.state), Do: others.Forward, DoShort: others.ForwardShort, Ready: n.local.Ready, Behind: func() {},
+		Self: n.record.Node, Places: routing.NewPlaces(n.state), Do: others.Forward, DoShort: others.ForwardShort, Ready: n.local.Ready,
 		Doors: n.doors.Front(), Domains: n.doors.Domains, Sites: n.doors.Sites, Form: n.doors.Form, Verifier: n.doors.Verifier,
 		OpenLocated: n.openLocated(g.ctx), TicketKey: n.state.TicketKey, Limits: proxy.DefaultLimits(), Log: n.log,
 	})

@@ -37,7 +37,6 @@ func (n *node) openTarget(ctx context.Context) (err error) {
 		LeaseMost:   n.state.LeaseMost,
 		Clock:       consensus.BootClock,
 		Accuse:      n.replica.Accuse,
-		Behind:      func(ais.MapVersion) {}, // the state comes by itself; nobody can hasten it
 		Reborn:      n.reborn,
 		Bereft:      func(err error) { n.group.fail(err) },
 		Filling:     n.dispatch.Filling,

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // countPause is the pause between two counts of a backlog, for each page that the last count listed. It bounds the
@@ -30,7 +31,7 @@ func (s *Sender) keepCounting(ctx context.Context, h Webhook, counts *Counts) {
 		if err == nil { // otherwise the last count stands
 			counts.Waiting.Store(events)
 		}
-		if !sleep(ctx, max(lookEvery, time.Duration(pages)*countPause)) {
+		if flow.Sleep(ctx, max(lookEvery, time.Duration(pages)*countPause)) != nil {
 			return
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 const (
@@ -94,7 +95,7 @@ func (s *Sender) Run(ctx context.Context) {
 				workers[h] = background(ctx, func(ctx context.Context) { s.serve(ctx, h) })
 			}
 		}
-		if !sleep(ctx, lookEvery) {
+		if flow.Sleep(ctx, lookEvery) != nil {
 			break
 		}
 	}
@@ -114,18 +115,6 @@ func background(ctx context.Context, run func(context.Context)) (stop func()) {
 	}
 }
 
-// sleep waits for d, and reports false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
-
 // serve polls the outbox for one webhook until ctx ends.
 func (s *Sender) serve(ctx context.Context, h Webhook) {
 	counts := s.countsOf(h.Name)
@@ -136,7 +125,7 @@ func (s *Sender) serve(ctx context.Context, h Webhook) {
 			stop()
 			counts.Waiting.Store(0)
 		}
-		if !sleep(ctx, lookEvery) {
+		if flow.Sleep(ctx, lookEvery) != nil {
 			return
 		}
 	}
@@ -163,7 +152,7 @@ func (s *Sender) drain(ctx context.Context, h Webhook) {
 		if pause == lookEvery {
 			s.config.Log.Warn("cannot deliver events to a webhook yet", "webhook", h.Name, "left", left, "err", err)
 		}
-		if !sleep(ctx, pause) {
+		if flow.Sleep(ctx, pause) != nil {
 			return
 		}
 	}

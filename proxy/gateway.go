@@ -43,8 +43,7 @@ type Config struct {
 	// of its copies. Without a name: if it would serve any of those it is the home of. What it would do has
 	// changed when Places.Changed says so, or soon.
 	Ready func(bucket, name string, write bool) error
-	// Behind is told that a home by our map says that it is none: somebody has a newer map. It must
-	// not block.
+	// Deprecated: Behind is never called. A newer map arrives by itself.
 	Behind func()
 
 	// Doors are this node's own. They see requests about objects that this node answers, and all others.
@@ -105,7 +104,7 @@ type Gateway struct {
 
 // New makes a gateway. It starts nothing.
 func New(c Config) (*Gateway, error) {
-	if c.Self == 0 || c.Places == nil || c.Do == nil || c.Ready == nil || c.Behind == nil || c.Doors.S3 == nil ||
+	if c.Self == 0 || c.Places == nil || c.Do == nil || c.Ready == nil || c.Doors.S3 == nil ||
 		c.Doors.API == nil || c.Domains == nil || c.Verifier == nil || c.TicketKey == nil || c.Log == nil {
 		return nil, ais.Errorf(ais.Invalid, "proxy: the configuration is incomplete")
 	}

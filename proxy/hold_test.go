@@ -157,12 +157,9 @@ func TestOldMapsMeet(t *testing.T) {
 	old.set("", one.home())
 	now.set("", two.home())
 	got := []<-chan answer{later(gateway, "GET", "/bbb/n", ""), later(gateway, "DELETE", "/bbb/n", "")}
-	eventually(t, "told to ask for a newer map", func() bool { return gateway.behind.Load() >= 2 })
+	eventually(t, "both requests are refused", func() bool { return one.counted("refused_stale") >= 2 })
 	if one.served("")+two.served("") != 0 {
 		t.Errorf("served: %v %v", one.seen, two.seen)
-	}
-	if one.counted("refused_stale") == 0 {
-		t.Error("the refusals were not counted")
 	}
 	old.set("", two.home())
 	for _, g := range got {

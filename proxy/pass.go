@@ -90,7 +90,7 @@ func acquireAnswer() *fasthttp.Response {
 // check looks whether what came from a node is an answer to the request, and notes how the node did.
 func (p *passage) check(home Home, resp *fasthttp.Response) error {
 	if reason := resp.Header.Peek(headerNotServed); len(reason) > 0 {
-		p.notServed(home, string(reason))
+		p.g.noted(home.Node, false)
 		return ais.Errorf(ais.StaleMap, "node %s refused the forwarded request: %s", home.Node, reason)
 	}
 	if resp.Header.ContentLength() < -1 && !p.ctx.IsHead() && !bodyless(resp) {
@@ -127,21 +127,12 @@ func (p *passage) ask(home Home) (good bool, err error) {
 		p.g.noteError(home.Node, err)
 		return false, err
 	}
-	reason := string(resp.Header.Peek(headerNotServed))
 	good = resp.StatusCode() == fasthttp.StatusNoContent
 	_ = resp.CloseBodyStream()
 	if !good {
-		p.notServed(home, reason)
+		p.g.noted(home.Node, false)
 	}
 	return good, nil
-}
-
-// notServed takes the answer of a home that does not serve the request.
-func (p *passage) notServed(home Home, reason string) {
-	if reason == notServedStale {
-		p.g.config.Behind()
-	}
-	p.g.noted(home.Node, false)
 }
 
 // failed deals with a request that Do could not bring to an answer.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/hedge"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // stallMax is how long a node may send nothing in the middle of an object before another replica is asked.
@@ -85,10 +86,7 @@ func (d *download) resume() bool {
 			d.source, d.stall = next, nil
 			return true
 		}
-		select {
-		case <-time.After(p.g.config.Limits.Longer):
-		case <-ctx.Done():
-		}
+		_ = flow.Sleep(ctx, p.g.config.Limits.Longer)
 	}
 	cancel()
 	return false

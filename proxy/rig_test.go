@@ -120,7 +120,6 @@ type node struct {
 	board   *board
 	ready   atomic.Bool
 	dirty   sync.Map // names that are being written: a copy does not answer for them
-	behind  atomic.Int64
 	public  string
 
 	mu      sync.Mutex
@@ -158,7 +157,7 @@ func start(t testing.TB, id ais.NodeID, b *board, change ...func(*Config)) *node
 		return "text/plain", []byte("refused: " + message)
 	}
 	config := Config{
-		Self: id, Places: b, Do: dial, Behind: func() { n.behind.Add(1) },
+		Self: id, Places: b, Do: dial,
 		Ready: func(bucket, name string, write bool) error {
 			if !n.ready.Load() {
 				return ais.Errorf(ais.Unavailable, "no lease")

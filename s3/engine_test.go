@@ -89,7 +89,7 @@ func newEngine(t testing.TB) *engine {
 	store, err := target.Open(t.Context(), target.Options{Self: alone, Disks: paths, Seed: uint64(cluster.HashSeed), Map: soleMap(t),
 		Volume: config, Logger: quiet, Buckets: func() []*ais.Bucket { return state.View().Buckets() },
 		Copies: func(ais.BucketID) int { return 1 }, Lease: func() error { return nil }, LeaseMost: func() time.Duration { return time.Second },
-		Clock: func() ais.Instant { return ais.Instant(time.Since(began)) }, Accuse: func(ais.NodeID) {}, Behind: func(ais.MapVersion) {},
+		Clock: func() ais.Instant { return ais.Instant(time.Since(began)) }, Accuse: func(ais.NodeID) {},
 		Filling: func() target.Filling { return target.Filling{Enabled: true} },
 		Bucket:  func(id ais.BucketID) (*ais.Bucket, bool) { return state.View().BucketByID(id) },
 		BucketOpen: func(id ais.BucketID) error {

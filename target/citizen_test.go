@@ -14,8 +14,8 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/courier"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/volume"
 )
@@ -140,7 +140,6 @@ func (c *citizen) start() {
 		LeaseMost:   func() time.Duration { return townLife },
 		Clock:       func() ais.Instant { return ais.Instant(time.Since(began)) },
 		Accuse:      w.accuse,
-		Behind:      func(ais.MapVersion) {},
 		Reborn: func(e ais.Epoch) {
 			w.mu.Lock()
 			defer w.mu.Unlock()
@@ -274,7 +273,7 @@ func (c *citizen) renew(ctx context.Context) error {
 		select {
 		case <-timer.C:
 		case <-changed:
-			pace.Sleep(ctx, townTick/4) // many things change at once
+			_ = flow.Sleep(ctx, townTick/4) // many things change at once
 		case <-ctx.Done():
 			timer.Stop()
 			return nil
@@ -294,9 +293,9 @@ func (c *citizen) renewOnce(ctx context.Context) {
 	if paused {
 		return
 	}
-	pace.Sleep(ctx, there)
+	_ = flow.Sleep(ctx, there)
 	state, ok := w.receive(c, said)
-	pace.Sleep(ctx, back)
+	_ = flow.Sleep(ctx, back)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if ok && !c.paused && said.epoch == c.epoch {

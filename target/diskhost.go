@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/holding"
@@ -141,7 +142,7 @@ func (h diskHost) Freeze(ctx context.Context, slots []ais.Slot) (frozen []ais.Sl
 				set(slot, nil)
 				return true
 			}
-			pace.Sleep(ctx, time.Millisecond)
+			_ = flow.Sleep(ctx, time.Millisecond)
 		}
 		return false
 	})

@@ -9,9 +9,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/audit"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/pace"
 )
 
 // compareAgain is how long copies are left alone that differ, before it is looked whether they still do: a write may be on its way.
@@ -30,7 +30,7 @@ func (t *Target) compareCopies(ctx context.Context, mounts []*mount, pulse func(
 	}
 	var mu sync.Mutex
 	seen := map[*candidate]map[audit.Difference]bool{}
-	err = sideBySide(ctx, compareAtOnce, suspects, func(ctx context.Context, c *candidate) error {
+	err = flow.Each(ctx, compareAtOnce, suspects, func(ctx context.Context, c *candidate) error {
 		defer pulse()
 		found, err := t.differences(ctx, c)
 		mu.Lock()
@@ -43,8 +43,8 @@ func (t *Target) compareCopies(ctx context.Context, mounts []*mount, pulse func(
 	if err != nil || len(seen) == 0 {
 		return err
 	}
-	pace.Sleep(ctx, compareAgain)
-	return sideBySide(ctx, compareAtOnce, slices.Collect(maps.Keys(seen)), func(ctx context.Context, c *candidate) error {
+	_ = flow.Sleep(ctx, compareAgain)
+	return flow.Each(ctx, compareAtOnce, slices.Collect(maps.Keys(seen)), func(ctx context.Context, c *candidate) error {
 		defer pulse()
 		return t.repairDifferences(ctx, c, seen[c])
 	})

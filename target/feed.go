@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/feed"
-	"github.com/ais/ais/target/internal/pace"
 )
 
 // A page waits so long for the writes in flight before its watermark, and then ends before them.
@@ -81,7 +81,7 @@ func (f Feed) Part(ctx context.Context, b *ais.Bucket, q feed.Query) (part feed.
 }
 
 func (f Feed) awaitFlights(ctx context.Context, b ais.BucketID, until feed.Position) feed.Position {
-	for end := time.Now().Add(flightPatience); ; pace.Sleep(ctx, flightPoll) {
+	for end := time.Now().Add(flightPatience); ; _ = flow.Sleep(ctx, flightPoll) {
 		if safe := f.Target.flights.safe(b, until); safe == until || ctx.Err() != nil || time.Now().After(end) {
 			return safe
 		}

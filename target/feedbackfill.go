@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/feed"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
@@ -110,7 +111,7 @@ func (f Feed) resolveAll(ctx context.Context, lacks *ais.SlotSet, b *ais.Bucket,
 	}
 	var mu sync.Mutex
 	undecided := feed.End()
-	err := sideBySide(ctx, mendAtOnce, open, func(ctx context.Context, e *feed.Entry) error {
+	err := flow.Each(ctx, mendAtOnce, open, func(ctx context.Context, e *feed.Entry) error {
 		visible, err := f.resolve(ctx, b, e)
 		mu.Lock()
 		defer mu.Unlock()

@@ -9,10 +9,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/holding"
-	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
 
@@ -85,7 +85,7 @@ func (t *Target) runFill(ctx context.Context) {
 			}
 			wait = fillAgain // slots move all the time: they are looked through once for many
 		}
-		pace.Sleep(ctx, wait)
+		_ = flow.Sleep(ctx, wait)
 	}
 }
 
@@ -184,7 +184,7 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 			// The first comparison leaves every slot over if a peer was slow or the takeover was not done.
 			batch = t.compare(ctx, m, setOf(batch), marks)
 		}
-		sideBySide(ctx, fillWorkers*max(1, t.opt.Filling().Multiplier), batch, func(ctx context.Context, slot ais.Slot) error {
+		_ = flow.Each(ctx, fillWorkers*max(1, t.opt.Filling().Multiplier), batch, func(ctx context.Context, slot ais.Slot) error {
 			ctx, s := throttle.Worker(ctx)
 			defer s.Rest(ctx)
 			fillOne(ctx, slot, firstPages{})

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/target/internal/pace"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/volume"
 )
 
@@ -140,7 +140,7 @@ func (t *Target) forward(ctx context.Context, o *operation, r Received, p *paylo
 		if patience -= time.Since(began) + askAgain; patience < 0 || ctx.Err() != nil || ais.NounOf(err) == ais.NounLost {
 			return done, err
 		}
-		pace.Sleep(ctx, askAgain)
+		_ = flow.Sleep(ctx, askAgain)
 	}
 }
 

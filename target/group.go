@@ -9,7 +9,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/storage/receive"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
@@ -534,7 +533,7 @@ func (t *Target) giveExtent(ctx context.Context, slot ais.Slot, tn *tenure, to m
 		if err != nil {
 			return err
 		}
-		return receive.Extent(ctx, st, x)
+		return storeExtent(ctx, st, x)
 	}
 	if x.Slot, x.Copies, x.Epoch = slot, uint8(tn.copies()), tn.first; space.PriorityOf(ctx) >= space.Reclaim {
 		x.Epoch = replica.EpochOwed

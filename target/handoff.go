@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/pace"
 )
 
 // handOn gives the write to the new group of its slot. The new home goes first: once it serves it takes nothing
@@ -87,13 +87,13 @@ func (t *Target) deliverHandedOn(ctx context.Context, to ais.NodeID, w *replica.
 		if err := t.deliver(ctx, to, w); ais.NounOf(err) != nounMap || ctx.Err() != nil {
 			return err
 		}
-		pace.Sleep(ctx, resendFirst)
+		_ = flow.Sleep(ctx, resendFirst)
 	}
 }
 
 // awaitTakeover reports whether, within the time of a handoff, no node outside a replica set can answer for the slot.
 func (t *Target) awaitTakeover(ctx context.Context, st *replica.Standing) bool {
-	for end := time.Now().Add(handOnMost); !t.mayTakeOver(st, st.Group()...); pace.Sleep(ctx, resendFirst) {
+	for end := time.Now().Add(handOnMost); !t.mayTakeOver(st, st.Group()...); _ = flow.Sleep(ctx, resendFirst) {
 		if ctx.Err() != nil || time.Now().After(end) {
 			return false
 		}

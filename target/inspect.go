@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/target/internal/pace"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/volume"
 )
 
@@ -157,13 +157,7 @@ func (t *Target) Inspect(ctx context.Context, q InspectRequest, p InspectProgres
 }
 
 func (t *Target) inspectEach(mounts []*mount, do func(*mount) error) error {
-	errs := make([]error, len(mounts))
-	var all sync.WaitGroup
-	for i, m := range mounts {
-		all.Go(func() { errs[i] = do(m) })
-	}
-	all.Wait()
-	return errors.Join(errs...)
+	return errors.Join(flow.Map(len(mounts), len(mounts), func(i int) error { return do(mounts[i]) })...)
 }
 
 // pacer keeps reading within a bandwidth.
@@ -185,7 +179,7 @@ func (c *pacer) wait(ctx context.Context, n int64) error {
 	c.read += n
 	if limit := c.limit(); limit > 0 {
 		if ahead := time.Duration(float64(c.read)/float64(limit)*float64(time.Second)) - now.Sub(c.from); ahead > 0 {
-			pace.Sleep(ctx, ahead)
+			_ = flow.Sleep(ctx, ahead)
 		}
 	}
 	if err := ctx.Err(); err != nil {
@@ -268,7 +262,7 @@ func (t *Target) healVolume(ctx context.Context, m *mount, st *volume.Store, x *
 		return nil, nil
 	}
 	var mu sync.Mutex
-	sideBySide(ctx, healAtOnce, slices.Collect(x.Slots.All()), func(ctx context.Context, slot ais.Slot) error {
+	_ = flow.Each(ctx, healAtOnce, slices.Collect(x.Slots.All()), func(ctx context.Context, slot ais.Slot) error {
 		_, left, err := t.heal(ctx, m, slot)
 		mu.Lock()
 		defer mu.Unlock()

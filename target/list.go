@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/merge"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
@@ -237,7 +238,7 @@ func (t *Target) bringNames(ctx context.Context, h *homed, lacks *ais.SlotSet, b
 	}
 	out := &ais.ListPage{}
 	var mu sync.Mutex
-	err = sideBySide(ctx, mendAtOnce, names, func(ctx context.Context, name string) error {
+	err = flow.Each(ctx, mendAtOnce, names, func(ctx context.Context, name string) error {
 		o, err := t.operate(b, name)
 		if err != nil {
 			return err
@@ -264,32 +265,6 @@ func (t *Target) bringNames(ctx context.Context, h *homed, lacks *ais.SlotSet, b
 	slices.SortStableFunc(out.Entries, func(a, b ais.ListEntry) int { return strings.Compare(a.Name, b.Name) })
 	out.Entries = slices.CompactFunc(out.Entries, func(a, b ais.ListEntry) bool { return a.IsPrefix && b.IsPrefix && a.Name == b.Name })
 	return out, nil
-}
-
-// sideBySide calls fn for each of a list, so many at a time, and gives the first error.
-func sideBySide[T any](ctx context.Context, n int, list []T, fn func(context.Context, T) error) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	work := make(chan T)
-	var wg sync.WaitGroup
-	for range min(n, len(list)) {
-		wg.Go(func() {
-			for x := range work {
-				if ctx.Err() != nil {
-					continue
-				}
-				if err := fn(ctx, x); err != nil {
-					cancel(err)
-				}
-			}
-		})
-	}
-	for _, x := range list {
-		work <- x
-	}
-	close(work)
-	wg.Wait()
-	return context.Cause(ctx)
 }
 
 // rawReply is what another target has told of names.

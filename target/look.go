@@ -258,7 +258,6 @@ func (l *looking) ask(ctx context.Context) error {
 		held, err := l.t.opt.Peers.Look(call, next, question)
 		cancel()
 		if err == nil && (held.Word.Map != l.st.Map.Version() || held.Word.Cut != l.st.Map.Cut()) {
-			l.t.opt.Behind(held.Word.Map)
 			return ais.Errorf(ais.Unavailable, "node %s uses map version %d", next, held.Word.Map)
 		}
 		if err != nil {

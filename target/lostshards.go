@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
 
@@ -42,7 +42,7 @@ func (t *Target) runLostShards(ctx context.Context) {
 		if m := t.cluster.Load(); restored && m.Settled() == m.Version() && t.WholeUnder() == m.Version() {
 			restored = t.replaceFreedShards(ctx) != nil
 		}
-		pace.Sleep(ctx, shardsAgain)
+		_ = flow.Sleep(ctx, shardsAgain)
 	}
 }
 

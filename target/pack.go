@@ -10,8 +10,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
 
@@ -203,7 +203,7 @@ func (t *Target) Pack(ctx context.Context, r PackRequest) (*PackPlan, error) {
 			break
 		}
 		for ; waited < vacuumPatience && t.vacuuming() && ctx.Err() == nil; waited += vacuumLook {
-			pace.Sleep(ctx, vacuumLook) // it moves what is to be packed
+			_ = flow.Sleep(ctx, vacuumLook) // it moves what is to be packed
 		}
 		if more, err := t.extendWalk(ctx, w, &r, true); err != nil {
 			return nil, err

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/pace"
 )
@@ -214,7 +215,7 @@ func (t *Target) pace(ctx context.Context) error {
 	s.Rest(ctx)
 	now := time.Now()
 	if s == nil && t.clientsServed() {
-		pace.Sleep(ctx, min(time.Duration(t.fills.lastBatch.Load()), restMost))
+		_ = flow.Sleep(ctx, min(time.Duration(t.fills.lastBatch.Load()), restMost))
 	}
 	if limit := t.opt.Filling().Bandwidth; limit > 0 {
 		t.fills.mu.Lock()
@@ -225,7 +226,7 @@ func (t *Target) pace(ctx context.Context) error {
 		over := time.Duration(float64(t.fills.spent-limit) / float64(limit) * float64(time.Second))
 		t.fills.mu.Unlock()
 		if over > 0 {
-			pace.Sleep(ctx, over)
+			_ = flow.Sleep(ctx, over)
 		}
 	}
 	if err := ctx.Err(); err != nil {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/storage/receive"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/volume"
@@ -84,7 +84,6 @@ func (t *Target) mayReceive(s *slotState, from ais.NodeID, w *replica.Write) err
 	node, ok := s.m.Node(from)
 	switch {
 	case w.Epoch > s.m.Version() || ok && w.Incarnation > node.Epoch:
-		t.opt.Behind(w.Epoch)
 		return ais.NounErrorf(ais.Unavailable, nounMap, "this target has not received map version %d yet", w.Epoch)
 	case w.Epoch < tn.first:
 		return ais.Errorf(ais.StaleMap, "write from epoch %d rejected: slot %d is in epoch %d", w.Epoch, s.slot, tn.standing().Epoch())
@@ -113,7 +112,7 @@ func (t *Target) Extent(ctx context.Context, _ ais.NodeID, x *replica.Extent) er
 		if err != nil {
 			return err
 		}
-		if err := receive.Extent(ctx, st, x); err != nil {
+		if err := storeExtent(ctx, st, x); err != nil {
 			return err
 		}
 	}
@@ -145,9 +144,6 @@ func (t *Target) awaitMap(ctx context.Context, v ais.MapVersion) error {
 		changed := t.news.next()
 		if t.Sealed() >= v {
 			return nil
-		}
-		if t.cluster.Load().Version() < v {
-			t.opt.Behind(v)
 		}
 		select {
 		case <-changed:
@@ -420,4 +416,28 @@ func (t *Target) addStates(out *replica.Stated, slot ais.Slot) bool {
 		}
 	}
 	return true
+}
+
+// storeExtent stores an extent of a write whose record will follow. The end of a body, which has no extent, is refused if
+// the disk has no room for its priority: the home has not sent the record yet, and can still give the write up.
+func storeExtent(ctx context.Context, st *volume.Store, x *replica.Extent) (err error) {
+	if x.Epoch == replica.EpochOwed {
+		ctx = space.Raise(ctx, space.Reclaim)
+	}
+	switch {
+	case x.Drop:
+		st.DropWrite(x.Write)
+		return nil
+	case volume.IsReference(x.Record):
+		err = st.Take(ctx, [][]byte{x.Record}, volume.TakeOptions{})
+	case len(x.Record) > 0:
+		err = st.AdoptExtent(ctx, x.Write, x.Record, false)
+	}
+	if err != nil || !x.Last {
+		return err
+	}
+	if err := st.SyncWrite(ctx, x.Write); err != nil || len(x.Record) > 0 {
+		return err
+	}
+	return st.Space().Refuses(space.PriorityOf(ctx), "a write")
 }

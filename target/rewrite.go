@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/volume"
 )
 
@@ -30,7 +31,7 @@ func (t *Target) Rewrite(ctx context.Context, b *ais.Bucket, slots *ais.SlotSet)
 		return &Rewritten{}, ais.Errorf(ais.Precondition, "the policy of bucket %q has not changed", b.Name)
 	}
 	r := rewriting{t: t, bucket: b, era: h.Last(), until: time.Now().Add(rewriteTurn), coded: h.Recode}
-	_ = sideBySide(ctx, rewriteWorkers, slices.Collect(slots.All()), func(ctx context.Context, slot ais.Slot) error {
+	_ = flow.Each(ctx, rewriteWorkers, slices.Collect(slots.All()), func(ctx context.Context, slot ais.Slot) error {
 		done, err := r.slot(ctx, t.slots.at(slot))
 		r.mu.Lock()
 		defer r.mu.Unlock()

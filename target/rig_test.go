@@ -100,7 +100,6 @@ func (r *rig) start() {
 		LeaseMost:   func() time.Duration { return time.Second },
 		Clock:       bootClock(),
 		Accuse:      func(ais.NodeID) {},
-		Behind:      func(ais.MapVersion) {},
 		Reborn:      func(e ais.Epoch) { r.reborn <- e },
 		Bereft:      func(err error) { r.bereft <- err },
 		Filling:     func() Filling { return Filling{Enabled: true, Multiplier: 1} },

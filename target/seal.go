@@ -8,8 +8,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/pace"
 )
 
 // sealing is what this target and others have said of the maps they go by.
@@ -227,7 +227,7 @@ func (t *Target) ask(ctx context.Context, id ais.NodeID) {
 		reply, err := t.opt.Peers.Seal(call, id, &replica.Seal{Map: m.Version()})
 		cancel()
 		if err != nil || reply.Map < m.Version() {
-			pace.Sleep(ctx, again)
+			_ = flow.Sleep(ctx, again)
 		}
 		if err != nil {
 			continue

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/ais/ais/target/internal/pace"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // A pass pauses for passPause after every passSlots slots, which take about a third of that time.
@@ -29,7 +29,7 @@ func (p *slotPass) next(ctx context.Context) {
 
 func (t *Target) yieldToClients(ctx context.Context) {
 	if t.clientsServed() {
-		pace.Sleep(ctx, passPause)
+		_ = flow.Sleep(ctx, passPause)
 	}
 }
 
@@ -40,6 +40,6 @@ const takeoverFirst = 500 * time.Millisecond
 func (t *Target) yieldToTakeover(ctx context.Context) {
 	const poll = 10 * time.Millisecond
 	for waited := time.Duration(0); waited < takeoverFirst && !t.AllReady() && t.clientsServed() && ctx.Err() == nil; waited += poll {
-		pace.Sleep(ctx, poll)
+		_ = flow.Sleep(ctx, poll)
 	}
 }

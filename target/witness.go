@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/volume"
@@ -126,7 +127,7 @@ type outdatedCheck struct {
 // checkOutdated reports whether the outdated records of all slots could be checked.
 func (t *Target) checkOutdated(ctx context.Context, m *cmap.Map, slots []ais.Slot) bool {
 	var failed atomic.Bool
-	_ = sideBySide(ctx, fillWorkers, slices.Collect(slices.Chunk(slots, fillStates)), func(ctx context.Context, part []ais.Slot) error {
+	_ = flow.Each(ctx, fillWorkers, slices.Collect(slices.Chunk(slots, fillStates)), func(ctx context.Context, part []ais.Slot) error {
 		for _, class := range t.classes() {
 			if (outdatedCheck{t: t, m: m, class: class}).run(ctx, part) != nil {
 				failed.Store(true)

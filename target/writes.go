@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/target/internal/pace"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // writeCount counts the writes under way in each bucket.
@@ -45,7 +45,7 @@ func (t *Target) awaitDeletion(ctx context.Context, b ais.BucketID, left time.Du
 		if err := try(b); err == nil || !ais.IsKind(err, ais.Unavailable) || left <= 0 || ctx.Err() != nil {
 			return err
 		}
-		pace.Sleep(ctx, askAgain)
+		_ = flow.Sleep(ctx, askAgain)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais/audit"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // auditAfterReclaim returns the output and the error of ais audit. Targets delete the slots that they gave up only
@@ -14,7 +15,7 @@ func auditAfterReclaim(ctx context.Context, runAudit func() ([]byte, error)) ([]
 	defer cancel()
 	for {
 		out, err := runAudit()
-		if err == nil || !onlyReclaiming(string(out)) || !pause(ctx, askEvery) {
+		if err == nil || !onlyReclaiming(string(out)) || flow.Sleep(ctx, askEvery) != nil {
 			return out, err
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/api"
 	rest "github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/block/initiator"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 const (
@@ -93,7 +94,7 @@ func (h *host) work(ctx context.Context) {
 	for ctx.Err() == nil {
 		conn := h.login(ctx, h.device.Target)
 		if conn == nil {
-			pause(ctx, askEvery)
+			_ = flow.Sleep(ctx, askEvery)
 			continue
 		}
 		crash := time.AfterFunc(time.Duration(h.random.Int64N(int64(sessionMax))), func() { _ = conn.Close() }) // Close cannot fail
@@ -101,7 +102,7 @@ func (h *host) work(ctx context.Context) {
 		for lane := range lanes {
 			random := rand.New(rand.NewPCG(h.random.Uint64(), 0))
 			running.Go(func() {
-				for h.command(ctx, conn, lane, random) && pause(ctx, max(h.Think, laneRest)) {
+				for h.command(ctx, conn, lane, random) && flow.Sleep(ctx, max(h.Think, laneRest)) == nil {
 				}
 			})
 		}
@@ -179,7 +180,7 @@ func (h *host) refused(ctx context.Context, err error) bool {
 			return err
 		})
 	}
-	pause(ctx, askEvery)
+	_ = flow.Sleep(ctx, askEvery)
 	return true
 }
 

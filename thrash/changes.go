@@ -14,6 +14,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // Faults that change which nodes there are, and what is done about their rebalance.
@@ -184,7 +185,7 @@ func (s *scheduler) lose(load, whole context.Context, c chance, m *member) error
 	s.fleet.end(whole, m, syscall.SIGKILL, time.Minute)
 	old := s.fleet.idOf(m)
 	s.discard(m)
-	pause(load, c.span)
+	_ = flow.Sleep(load, c.span)
 	if err := s.launch(whole, m); err != nil {
 		s.ledger.event("%v", err)
 	}
@@ -269,7 +270,7 @@ func (s *scheduler) abort(load, whole context.Context, c chance) {
 	s.mu.Lock()
 	s.mu.aborted = true
 	s.mu.Unlock()
-	pause(load, c.span%startAgain)
+	_ = flow.Sleep(load, c.span%startAgain)
 	s.startAborted(whole)
 }
 
@@ -291,7 +292,7 @@ func (s *scheduler) startAborted(ctx context.Context) {
 		if err == nil {
 			s.ledger.event("start rebalance: %d %.200s", r.status, r.body)
 		}
-		pause(ctx, refusalWait)
+		_ = flow.Sleep(ctx, refusalWait)
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // overtimeMax is how long a run goes on past its duration without coming closer to the faults that were asked for.
@@ -56,7 +58,7 @@ func (l *ledger) requireFired(o *Options) {
 
 // awaitFaults returns when the duration has passed and the requested faults have fired, or no longer seem likely to.
 func (s *scheduler) awaitFaults(ctx context.Context) {
-	pause(ctx, s.Duration)
+	_ = flow.Sleep(ctx, s.Duration)
 	for least, since := -1, time.Now(); time.Since(since) < overtimeMax; {
 		total, never := s.ledger.fired(s.Nemeses)
 		if s.rooms.why != nil {
@@ -67,7 +69,7 @@ func (s *scheduler) awaitFaults(ctx context.Context) {
 			least, since = missing, time.Now()
 		}
 		s.overtime.Store(total >= s.Faults)
-		if missing == 0 || !pause(ctx, askEvery) {
+		if missing == 0 || flow.Sleep(ctx, askEvery) != nil {
 			return
 		}
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact"
 )
 
@@ -205,7 +206,7 @@ func (c *cycle) deleteThird(ctx context.Context) error {
 	if err := c.keep(ctx, c.bytes()*2/3); err != nil {
 		return err
 	}
-	pause(ctx, time.Duration(c.random.Int64N(int64(3*time.Second)))) // space is being reclaimed
+	_ = flow.Sleep(ctx, time.Duration(c.random.Int64N(int64(3*time.Second)))) // space is being reclaimed
 	return errors.Join(c.crash(ctx, c.someNode()), c.reclaim(ctx))
 }
 

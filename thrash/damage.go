@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact"
 )
 
@@ -70,7 +71,7 @@ func (s *scheduler) damage(c chance) func(load, whole context.Context) {
 				break
 			}
 		}
-		pause(load, c.span)
+		_ = flow.Sleep(load, c.span)
 		if err := s.inspect(whole, m); err != nil && whole.Err() == nil {
 			s.ledger.violation(&Violation{Kind: Unhealed, Message: fmt.Sprintf("inspection of %s after damage: %v", m.name(), err)})
 			return
@@ -97,7 +98,7 @@ func (s *scheduler) inspect(ctx context.Context, m *member) error {
 		if err != nil || job.DuplicateOf != "" { // of one that may have looked before there was damage
 			job = nil
 		}
-		if !pause(ctx, askEvery) {
+		if flow.Sleep(ctx, askEvery) != nil {
 			return errors.Join(err, ctx.Err())
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact"
 )
 
@@ -241,7 +242,7 @@ func (f *diskFault) write(load, whole context.Context) {
 		}
 		h.release()
 	}
-	pause(load, f.chance.span-time.Since(began))
+	_ = flow.Sleep(load, f.chance.span-time.Since(began))
 }
 
 // read reads every key in use, before a repair or an overwrite can hide a stale value.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // disks takes a new disk of a node into use by command, has the oldest emptied and taken out, and then has one of
@@ -26,11 +27,11 @@ func (s *scheduler) disks(load, whole context.Context, c chance, m *member) erro
 	if err := s.disk(whole, m, api.AttachMountpath, fresh); err != nil {
 		return err
 	}
-	pause(load, c.span/2)
+	_ = flow.Sleep(load, c.span/2)
 	if err := s.disk(whole, m, api.DisableMountpath, m.mountpath()); err != nil {
 		return err
 	}
-	pause(load, c.span)
+	_ = flow.Sleep(load, c.span)
 	// Whatever has begun is ended: the node has a disk to which slots are dealt in any case.
 	if err := s.disk(whole, m, api.EnableMountpath, m.mountpath()); err != nil {
 		return err
@@ -56,7 +57,7 @@ func (s *scheduler) disk(ctx context.Context, m *member, verb api.MountpathVerb,
 		if err == nil || verb == api.AttachMountpath && ais.IsKind(err, ais.Exists) || verb == api.DetachMountpath && ais.IsKind(err, ais.NotFound) {
 			return nil
 		}
-		if !pause(ctx, askEvery) {
+		if flow.Sleep(ctx, askEvery) != nil {
 			return fmt.Errorf("%s %s: %w", verb, path, err)
 		}
 	}
@@ -85,7 +86,7 @@ func (s *scheduler) unmount(load, whole context.Context, c chance, m *member) er
 	if err := os.Rename(dir, aside); err != nil {
 		return err
 	}
-	pause(load, c.span)
+	_ = flow.Sleep(load, c.span)
 	if _, err := os.Stat(dir); err == nil { // something was made in its place
 		if err := os.Rename(dir, dir+".ghost"+strconv.FormatInt(s.now(), 36)); err != nil {
 			return err

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // FigureOptions say what is measured.
@@ -170,7 +171,7 @@ func (m *measuring) begin(ctx context.Context) error {
 	}
 	m.figures.Stored = float64(m.Objects) / time.Since(began).Seconds()
 	m.say("%d objects are stored, %.0f a second", m.Objects, m.figures.Stored)
-	m.figures.Idle, err = m.light(0, m.fleet.members()).during(ctx, func() error { pause(ctx, m.Idle); return ctx.Err() })
+	m.figures.Idle, err = m.light(0, m.fleet.members()).during(ctx, func() error { _ = flow.Sleep(ctx, m.Idle); return ctx.Err() })
 	return err
 }
 
@@ -295,7 +296,7 @@ func (m *measuring) fall(ctx context.Context) error {
 	loss := &Loss{}
 	var move Move
 	loss.Served, err = m.light(5, others).during(ctx, func() error {
-		pause(ctx, time.Second)
+		_ = flow.Sleep(ctx, time.Second)
 		m.fleet.end(ctx, n, syscall.SIGKILL, time.Minute)
 		began := time.Now()
 		var side sync.WaitGroup
@@ -372,7 +373,7 @@ func (m *measuring) probe(ctx context.Context, through []*member, keys []int, fr
 				if m.put(ctx, through[try%len(through)].index, key) == nil {
 					break
 				}
-				pause(ctx, probeRetry)
+				_ = flow.Sleep(ctx, probeRetry)
 			}
 			took[i] = time.Since(from)
 		})
@@ -435,7 +436,7 @@ func (m *measuring) served(ctx context.Context, node, key int, write bool) error
 		if err == nil {
 			return nil
 		}
-		if !pause(ctx, finePoll) {
+		if flow.Sleep(ctx, finePoll) != nil {
 			return err
 		}
 	}

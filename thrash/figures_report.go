@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/auth"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // Figures is what was measured. What is nil was not come to.
@@ -207,7 +208,7 @@ func (m *measuring) prove(ctx context.Context) error {
 		if err == nil {
 			err = ais.Errorf(ais.Corrupt, "audit: %s", strings.Join(wrong, "; "))
 		}
-		if time.Now().After(end) || !pause(ctx, askEvery) {
+		if time.Now().After(end) || flow.Sleep(ctx, askEvery) != nil {
 			return err
 		}
 	}

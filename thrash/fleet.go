@@ -19,6 +19,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/ais/ais/internal/program/flow"
 )
 
 const (
@@ -368,7 +370,7 @@ func (f *fleet) awaitReady(ctx context.Context, m *member, most time.Duration) e
 			return fmt.Errorf("%s ended before it was ready", m.name())
 		default:
 		}
-		if !pause(ctx, readyPoll) {
+		if flow.Sleep(ctx, readyPoll) != nil {
 			return fmt.Errorf("%s is not ready after %v: %w", m.name(), most, last)
 		}
 	}
@@ -408,16 +410,4 @@ func (f *fleet) stopAll(ctx context.Context) {
 		f.end(ctx, m, syscall.SIGKILL, time.Minute)
 	}
 	f.processes.Wait()
-}
-
-// pause waits for a while; false: ctx ended.
-func pause(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // followEvery is the follower's pause when it has caught up, or has got no answer.
@@ -32,7 +33,7 @@ func (r *run) newFollower(ctx context.Context) (*follower, error) {
 		return err
 	}
 	err := r.operate(ctx, enable)
-	for end := time.Now().Add(formMax); ais.IsKind(err, ais.Unavailable) && time.Now().Before(end) && pause(ctx, askEvery); {
+	for end := time.Now().Add(formMax); ais.IsKind(err, ais.Unavailable) && time.Now().Before(end) && flow.Sleep(ctx, askEvery) == nil; {
 		err = r.operate(ctx, enable)
 	}
 	if ais.IsKind(err, ais.Invalid) {
@@ -48,7 +49,7 @@ func (r *run) newFollower(ctx context.Context) (*follower, error) {
 func (f *follower) follow(ctx context.Context) {
 	for ctx.Err() == nil && !f.failed {
 		if page := f.read(ctx); page == nil || !page.More {
-			pause(ctx, followEvery)
+			_ = flow.Sleep(ctx, followEvery)
 		}
 	}
 }
@@ -89,7 +90,7 @@ func (f *follower) compare(ctx context.Context, listed []Entry) {
 		if page != nil && !page.More {
 			break
 		}
-		if page == nil && !pause(ctx, followEvery) {
+		if page == nil && flow.Sleep(ctx, followEvery) != nil {
 			return
 		}
 		if time.Now().After(end) {

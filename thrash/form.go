@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 const (
@@ -86,7 +87,7 @@ func (r *run) awaitBucket(ctx context.Context, m *member) error {
 		if err == nil && reply.status == 200 {
 			return nil
 		}
-		if !pause(ctx, askEvery) {
+		if flow.Sleep(ctx, askEvery) != nil {
 			return fmt.Errorf("%s does not list the new bucket: %s, %w", m.name(), class(reply, err), errors.Join(err, ctx.Err()))
 		}
 	}
@@ -138,7 +139,7 @@ func (r *run) until(ctx context.Context, most time.Duration, what string, ok fun
 	defer cancel()
 	rest := time.Duration(0)
 	ask := func(ctx context.Context) (*api.Cluster, error) {
-		pause(ctx, rest)
+		_ = flow.Sleep(ctx, rest)
 		began := time.Now()
 		c, err := r.cluster(ctx)
 		rest = restAfter(began)
@@ -170,7 +171,7 @@ func awaitCluster(ctx context.Context, every time.Duration, ask func(context.Con
 		if ctx.Err() == nil {
 			last = err
 		}
-		if !pause(ctx, every) {
+		if flow.Sleep(ctx, every) != nil {
 			return fmt.Errorf("the condition was not met: %w", last)
 		}
 	}
@@ -196,7 +197,7 @@ func (r *run) cluster(ctx context.Context) (c *api.Cluster, err error) {
 // watch tells how the map changes, so that what clients saw can be set beside it.
 func (r *run) watch(ctx context.Context) {
 	told := ""
-	for began := time.Now(); pause(ctx, restAfter(began)); {
+	for began := time.Now(); flow.Sleep(ctx, restAfter(began)) == nil; {
 		began = time.Now()
 		var m *cmap.Map
 		err := r.operate(ctx, func(c *api.Client) error {

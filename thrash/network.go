@@ -10,6 +10,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // network lies between the nodes: each advertises an address of its own of the loopback network, on which
@@ -102,7 +104,7 @@ func (n *network) accept(l net.Listener, to int, address string) {
 	for {
 		c, err := l.Accept()
 		if err != nil {
-			if n.ctx.Err() != nil || !pause(n.ctx, cutPoll) {
+			if n.ctx.Err() != nil || flow.Sleep(n.ctx, cutPoll) != nil {
 				return
 			}
 			continue
@@ -189,7 +191,7 @@ func pump(ctx context.Context, broken context.CancelFunc, dst, src *net.TCPConn,
 // pass lets a piece of a stream go by, in time; false: the connection is to be broken off.
 func (l *link) pass(ctx context.Context, random *rand.Rand) bool {
 	for l.cut.Load() {
-		if !pause(ctx, cutPoll) {
+		if flow.Sleep(ctx, cutPoll) != nil {
 			return false
 		}
 	}
@@ -202,7 +204,7 @@ func (l *link) pass(ctx context.Context, random *rand.Rand) bool {
 			wait += resendMin << min(3, random.IntN(8)/2)
 		}
 	}
-	return wait == 0 || pause(ctx, wait)
+	return wait == 0 || flow.Sleep(ctx, wait) == nil
 }
 
 // receive passes on the packets of gossip to a node. They come from the port where another one listens, and
@@ -216,7 +218,7 @@ func (n *network) receive(p *net.UDPConn, m *member) {
 	for {
 		size, sender, err := p.ReadFromUDP(buffer)
 		if err != nil {
-			if n.ctx.Err() != nil || !pause(n.ctx, cutPoll) {
+			if n.ctx.Err() != nil || flow.Sleep(n.ctx, cutPoll) != nil {
 				return
 			}
 			continue
@@ -244,7 +246,7 @@ func (n *network) later(delay time.Duration, out *net.UDPConn, packet []byte, to
 		return
 	}
 	n.children.Go(func() {
-		if pause(n.ctx, delay) {
+		if flow.Sleep(n.ctx, delay) == nil {
 			_, _ = out.WriteToUDP(packet, to)
 		}
 		n.under.Add(-1)

@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // Faults that an operator causes or has to act on.
@@ -28,7 +29,7 @@ func (s *scheduler) retry(ctx context.Context, do func(context.Context, *api.Cli
 	ctx, cancel := context.WithTimeout(ctx, diskMax)
 	defer cancel()
 	for {
-		if err := s.operate(ctx, func(c *api.Client) error { return do(ctx, c) }); err == nil || !pause(ctx, askEvery) {
+		if err := s.operate(ctx, func(c *api.Client) error { return do(ctx, c) }); err == nil || flow.Sleep(ctx, askEvery) != nil {
 			return err
 		}
 	}
@@ -47,10 +48,10 @@ func (s *scheduler) maintenance(load, whole context.Context, c chance, m *member
 	})
 	if err == nil {
 		s.fleet.end(whole, m, syscall.SIGTERM, time.Minute)
-		pause(load, c.span)
+		_ = flow.Sleep(load, c.span)
 		err = s.fleet.start(m, false) // it is not ready before it is activated
 	} else {
-		pause(whole, verbLateMax) // it may still take effect
+		_ = flow.Sleep(whole, verbLateMax) // it may still take effect
 		defer m.lateMaintenance.Store(true)
 	}
 	return errors.Join(err, s.retry(whole, func(ctx context.Context, c *api.Client) error {
@@ -75,7 +76,7 @@ func (s *scheduler) out(load, whole context.Context, c chance, m *member) error 
 	s.ledger.event("%s is off until it is out, and for %v more", m.name(), round(c.span))
 	s.fleet.end(whole, m, syscall.SIGKILL, time.Minute)
 	err := s.until(whole, outMax, m.name()+" is out", func(c *api.Cluster) error { return hasLeft(c, s.fleet.idOf(m)) })
-	pause(load, c.span)
+	_ = flow.Sleep(load, c.span)
 	return errors.Join(err, s.restart(whole, m))
 }
 
@@ -143,7 +144,7 @@ func (s *scheduler) rollback(load, whole context.Context, c chance, m *member) (
 	if err != nil {
 		return err
 	}
-	pause(load, c.span)
+	_ = flow.Sleep(load, c.span)
 	if err := s.certain(whole); err != nil {
 		return err
 	}
@@ -158,7 +159,7 @@ func (s *scheduler) rollback(load, whole context.Context, c chance, m *member) (
 // frozen runs do while a node is stopped, so that its files do not change.
 func (s *scheduler) frozen(ctx context.Context, m *member, do func() error) error {
 	err := s.fleet.signal(m, syscall.SIGSTOP)
-	pause(ctx, askEvery) // system calls in progress finish
+	_ = flow.Sleep(ctx, askEvery) // system calls in progress finish
 	return errors.Join(err, do(), s.fleet.signal(m, syscall.SIGCONT))
 }
 

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // scheduler brings the faults about, several at a time, and keeps them within what an acknowledged write
@@ -51,7 +53,7 @@ func (s *scheduler) schedule(load, whole context.Context) {
 		if skipped && s.overtime.Load() {
 			c.after = min(c.after, askEvery)
 		}
-		if !pause(load, c.after) {
+		if flow.Sleep(load, c.after) != nil {
 			break
 		}
 		fault := s.fault(c)
@@ -226,7 +228,7 @@ func (s *scheduler) kill(load, whole context.Context, c chance, m *member) error
 	}
 	s.ledger.event("kill -9 %s for %v", m.name(), round(c.span))
 	s.fleet.end(whole, m, syscall.SIGKILL, time.Minute)
-	pause(load, c.span)
+	_ = flow.Sleep(load, c.span)
 	return s.restart(whole, m)
 }
 
@@ -281,7 +283,7 @@ func (s *scheduler) stop(load, _ context.Context, c chance, m *member) error {
 	if err := s.fleet.signal(m, syscall.SIGSTOP); err != nil {
 		return err
 	}
-	pause(load, c.span)
+	_ = flow.Sleep(load, c.span)
 	return s.fleet.signal(m, syscall.SIGCONT)
 }
 
@@ -316,7 +318,7 @@ func (s *scheduler) partition(load, _ context.Context, c chance, m *member) erro
 		}
 	}
 	set(true)
-	pause(load, c.span)
+	_ = flow.Sleep(load, c.span)
 	set(false)
 	return nil
 }
@@ -348,7 +350,7 @@ func (s *scheduler) disturb(load, _ context.Context, c chance, m *member) error 
 		}
 	}
 	set(delay, loss)
-	pause(load, c.span)
+	_ = flow.Sleep(load, c.span)
 	set(0, 0)
 	return nil
 }
@@ -365,7 +367,7 @@ func (s *scheduler) full(load, _ context.Context, c chance, m *member) error {
 	s.ledger.event("fill the disk of %s for %v, leaving %d MiB", m.name(), round(c.span), leave>>20)
 	undo, err := fill(m.mountpath(), leave)
 	if err == nil {
-		pause(load, c.span)
+		_ = flow.Sleep(load, c.span)
 	}
 	if undo != nil {
 		if e := undo(); e != nil && err == nil {

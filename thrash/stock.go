@@ -8,8 +8,9 @@ import (
 	"net/http"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
+
+	"github.com/ais/ais/internal/program/flow"
 )
 
 const (
@@ -42,7 +43,7 @@ func (s *stock) send(ctx context.Context, kind string, k *call) (*reply, error) 
 			s.ledger.request(kind, attempt, false)
 			return r, nil
 		}
-		if s.ledger.failure(kind + " " + class(r, err)); !pause(ctx, askEvery) {
+		if s.ledger.failure(kind + " " + class(r, err)); flow.Sleep(ctx, askEvery) != nil {
 			s.ledger.request(kind, attempt, true)
 			return nil, fmt.Errorf("%s %s: %s%s", k.method, k.path, class(r, err), reason(r, err))
 		}
@@ -51,24 +52,6 @@ func (s *stock) send(ctx context.Context, kind string, k *call) (*reply, error) 
 
 func (s *stock) about(method string, v *Value) *call {
 	return &call{method: method, path: "/" + s.bucket + "/" + v.Key}
-}
-
-// each calls do for some values in parallel, and stops at the first error.
-func each(values []Value, do func(*Value) error) error {
-	var next atomic.Int64
-	var clients sync.WaitGroup
-	errs := make([]error, stockClients)
-	for c := range errs {
-		clients.Go(func() {
-			for i := next.Add(1) - 1; i < int64(len(values)); i = next.Add(1) - 1 {
-				if errs[c] = do(&values[i]); errs[c] != nil {
-					next.Store(int64(len(values)))
-				}
-			}
-		})
-	}
-	clients.Wait()
-	return errors.Join(errs...)
 }
 
 // batch returns new values: half of them small, and the others up to a 256th of a disk.
@@ -90,12 +73,12 @@ func (s *stock) fill(ctx context.Context) error {
 	for {
 		var mu sync.Mutex
 		var stored, refused int64
-		err := each(s.batch(), func(v *Value) error {
-			k := s.about(http.MethodPut, v)
+		err := flow.Each(ctx, stockClients, s.batch(), func(ctx context.Context, v Value) error {
+			k := s.about(http.MethodPut, &v)
 			k.body = v.Bytes()
 			r, err := s.send(ctx, "put", k)
 			if err == nil && r.status == http.StatusInsufficientStorage {
-				err = s.wantAbsent(ctx, v)
+				err = s.wantAbsent(ctx, &v)
 			} else if err == nil && r.status != http.StatusOK {
 				err = fmt.Errorf("PUT %s: %s%s", v.Key, class(r, nil), reason(r, nil))
 			}
@@ -105,7 +88,7 @@ func (s *stock) fill(ctx context.Context) error {
 			mu.Lock()
 			defer mu.Unlock()
 			if r.status == http.StatusOK {
-				s.held, stored = append(s.held, *v), stored+v.Size
+				s.held, stored = append(s.held, v), stored+v.Size
 			} else {
 				refused += v.Size
 			}
@@ -135,8 +118,8 @@ func (s *stock) keep(ctx context.Context, bytes int64) error {
 	}
 	gone := s.held[kept:]
 	s.held = slices.Clip(s.held[:kept])
-	return each(gone, func(v *Value) error {
-		r, err := s.send(ctx, "delete", s.about(http.MethodDelete, v))
+	return flow.Each(ctx, stockClients, gone, func(ctx context.Context, v Value) error {
+		r, err := s.send(ctx, "delete", s.about(http.MethodDelete, &v))
 		if err == nil && r.status != http.StatusNoContent {
 			err = fmt.Errorf("DELETE %s: %s%s", v.Key, class(r, nil), reason(r, nil))
 		}
@@ -147,8 +130,8 @@ func (s *stock) keep(ctx context.Context, bytes int64) error {
 // verify reads every object, and compares the listing with the model.
 func (s *stock) verify(ctx context.Context) error {
 	began := time.Now()
-	err := each(s.held, func(v *Value) error {
-		r, err := s.send(ctx, "get", s.about(http.MethodGet, v))
+	err := flow.Each(ctx, stockClients, s.held, func(ctx context.Context, v Value) error {
+		r, err := s.send(ctx, "get", s.about(http.MethodGet, &v))
 		switch {
 		case err != nil:
 			return err

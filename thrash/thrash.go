@@ -12,6 +12,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // Options say what is to be done.
@@ -243,7 +245,7 @@ func (r *run) storm(ctx context.Context) {
 // tell writes a line now and then, and reports nodes that ended by themselves.
 func (r *run) tell(ctx context.Context) {
 	last := time.Now()
-	for pause(ctx, lineEvery) {
+	for flow.Sleep(ctx, lineEvery) == nil {
 		r.reportDied()
 		r.ledger.line(time.Since(last))
 		last = time.Now()
@@ -263,7 +265,7 @@ func (r *run) reportDied() {
 // hours needs no more memory than one of minutes, but for the names.
 func (r *run) lookAfter(ctx context.Context) {
 	w := newWorker(r, r.Clients+1)
-	for pause(ctx, 20*time.Millisecond) {
+	for flow.Sleep(ctx, 20*time.Millisecond) == nil {
 		for h := r.names.next(); h != nil && ctx.Err() == nil; h = r.names.next() {
 			w.retire(ctx, h)
 			r.names.retire(h)

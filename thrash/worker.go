@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // Retries of a client: those of an SDK, which sends a request again that was put off or broken off.
@@ -42,7 +44,7 @@ func (w *worker) work(ctx context.Context) {
 		w.once(ctx)
 		w.idle.RUnlock()
 		if w.Think > 0 {
-			pause(ctx, w.Think)
+			_ = flow.Sleep(ctx, w.Think)
 		}
 	}
 }
@@ -77,7 +79,7 @@ func (w *worker) pickNode() int {
 // backOff waits before the next attempt; false: it is time to end.
 func (w *worker) backOff(ctx context.Context, attempt int) bool {
 	most := min(backoffMax, backoffMin<<attempt)
-	return pause(ctx, most/2+time.Duration(w.random.Int64N(int64(most/2))))
+	return flow.Sleep(ctx, most/2+time.Duration(w.random.Int64N(int64(most/2)))) == nil
 }
 
 // failed reports whether an attempt has to be made again, and counts it. What a client is told for good is

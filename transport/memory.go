@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // Memory is a network within the process: the same endpoints, streams and handlers over pipes in the
@@ -140,7 +141,7 @@ func (m *Memory) passable(ctx context.Context, way direction) error {
 		changed := m.change.wait()
 		m.mu.Unlock()
 		if !there.Drop && !back.Drop || there.Cut || back.Cut {
-			if d := there.Delay + back.Delay; d > 0 && !pause(ctx, d) {
+			if d := there.Delay + back.Delay; d > 0 && flow.Sleep(ctx, d) != nil {
 				return ctx.Err()
 			}
 			return ctx.Err()
@@ -173,15 +174,4 @@ func (l *memoryLinks) welcome(_ context.Context, nc net.Conn) (net.Conn, Peer, e
 func (l *memoryLinks) quiet(nc net.Conn) bool {
 	c, ok := nc.(*memoryConn)
 	return ok && c.in.quiet()
-}
-
-func pause(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-t.C:
-		return true
-	}
 }

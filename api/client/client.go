@@ -20,6 +20,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // Client speaks to the REST API. It is safe for any number of goroutines. Errors are *ais.Error, of
@@ -126,7 +127,7 @@ func (c *Client) do(ctx context.Context, k *call) (*http.Response, error) {
 		if !ais.IsKind(err, ais.Unavailable) || try == triesMax || time.Since(began) >= triesWithin || ctx.Err() != nil || !rewind(ctx, k.body, sent) {
 			return nil, err
 		}
-		if !wait(ctx, retryAfter(resp)) {
+		if flow.Sleep(ctx, retryAfter(resp)) != nil {
 			return nil, err
 		}
 	}
@@ -307,17 +308,6 @@ func retryAfter(resp *http.Response) time.Duration {
 		}
 	}
 	return time.Second
-}
-
-func wait(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-t.C:
-		return true
-	}
 }
 
 // closeBody releases a response. Closing a body that is only read cannot lose data.

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/block/iscsi"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // routeAgain is how often a login that waits for an owner looks again.
@@ -82,9 +83,7 @@ func (r directory) Route(ctx context.Context, target string, _ net.Addr) (iscsi.
 				return iscsi.Route{Redirect: owner.Access}, nil
 			}
 		}
-		select {
-		case <-time.After(routeAgain):
-		case <-ctx.Done():
+		if flow.Sleep(ctx, routeAgain) != nil {
 			return iscsi.Route{}, ais.Errorf(ais.Unavailable, "device %q has no owner that answers", d.Name)
 		}
 	}

@@ -24,7 +24,7 @@ func spaceTable() []mutation {
 		rule("a full replica tells the home of a delete marker", "target", "TestDeleteMarkersLeaveRoomOnAFullReplica",
 			"volume/adopt.go", "(!marker || tell)", "(!marker || tell && false)"),
 		rule("the payload of a stamped write may use the reserve", "target", "TestTakeoverFinishesAWriteOnAFullReplica",
-			"internal/storage/receive/extent.go", "x.Epoch == replica.EpochOwed", "false"),
+			"target/receive.go", "x.Epoch == replica.EpochOwed", "false"),
 		rule("a store that ran out of space is opened again", "target", "TestDiskIsNotLostForLackOfSpace",
 			"target/internal/diskset/disk.go", "} else if disk.IsFull(err) {", "} else if false {"),
 	}

@@ -17,6 +17,7 @@ type Package struct {
 var Floors = []Package{
 	{Path: ".", Floor: 0, Says: "The nouns: ids, names, versions, attributes, requests, error kinds."},
 	{Path: "internal/program/typed", Floor: 0, Siblings: []string{"."}, Says: "Reads values as people type them."},
+	{Path: "internal/program/flow", Floor: 0, Says: "Waits for time or for parallel calls."},
 	{Path: "internal/program/bufpool", Floor: 0, Says: "Recycles byte buffers."},
 	{Path: "internal/program/rawtcp", Floor: 0, Says: "Socket calls that do not wake the scheduler."},
 
@@ -62,7 +63,6 @@ var Floors = []Package{
 
 	{Path: "audit", Floor: 3, Says: "What is wrong with where everything lies, by what the targets say."},
 
-	{Path: "internal/storage/receive", Floor: 3, Says: "Stores the body of a write that arrives from its home."},
 	{Path: "internal/redundancy/restore", Floor: 3, Says: "Detects that a node or one of its disks has gone back in time."},
 
 	{Path: "target/internal/holding", Floor: 3, Says: "Decides what a disk may claim of a slot."},
@@ -83,7 +83,7 @@ var Floors = []Package{
 	{Path: "transport/authority", Floor: 4, Says: "The certificates by which the nodes of a cluster know each other."},
 	{Path: "transport/join", Floor: 4, Says: "The handshake by which a node that knows the cluster's secret gets its credentials."},
 	{Path: "front", Floor: 4, Only: []int{0, 1}, Says: "One HTTP port: requests off the socket, replies onto it."},
-	{Path: "gossip", Floor: 4, Only: []int{1}, Says: "Hints among nodes: who is there, who is suspected, who has seen what."},
+	{Path: "gossip", Floor: 4, Only: []int{0, 1}, Says: "Hints among nodes: who is there, who is suspected, who has seen what."},
 	{Path: "internal/cluster/nodestate", Floor: 4, Siblings: []string{"control", "transport", "internal/cluster/nodenet"}, Says: "The control state as one node sees it."},
 	{Path: "internal/cluster/nodenet", Floor: 4, Siblings: []string{"transport"}, Says: "Reaches other nodes by id."},
 	{Path: "internal/cluster/discovery", Floor: 4, Siblings: []string{"transport/join"}, Says: "Asks the configured addresses which nodes are there."},

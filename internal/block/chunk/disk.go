@@ -4,11 +4,11 @@ import (
 	"context"
 	"strconv"
 	"sync"
-	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/block/scsi"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // allocatedMax is the length in bytes after which Extent stops following allocated chunks.
@@ -187,10 +187,7 @@ func (o *ownership) revoke(ctx context.Context, token ais.ControlIndex) error {
 			o.client.Renewals.Add(1)
 			continue
 		}
-		select {
-		case <-time.After(pauseMax):
-		case <-ctx.Done():
-		}
+		_ = flow.Sleep(ctx, pauseMax)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/block/pdu"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // Config configures a Server. Only Directory and Log are required.
@@ -133,10 +134,7 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 			return fmt.Errorf("accept iSCSI connection: %w", err)
 		default:
 			s.config.Log.Warn("cannot accept an iSCSI connection", "error", err)
-			select {
-			case <-ctx.Done():
-			case <-time.After(acceptPause):
-			}
+			_ = flow.Sleep(ctx, acceptPause)
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/discovery"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/transport/join"
 )
 
@@ -122,12 +123,7 @@ func (v *voter) wait(ctx context.Context, d Decision, all answers) error {
 	default:
 		v.pause = min(2*v.pause, pauseMax)
 	}
-	select {
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	case <-time.After(v.pause):
-		return nil
-	}
+	return flow.Sleep(ctx, v.pause)
 }
 
 func (v *voter) log(ctx context.Context, d Decision, all answers) {

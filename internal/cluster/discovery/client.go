@@ -9,11 +9,11 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"sync"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/transport/join"
 )
 
@@ -70,17 +70,13 @@ type Answer struct {
 func (c *Client) AskAll(ctx context.Context, addresses []string, enough func(Answer) bool) []Answer {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	answers := make([]Answer, len(addresses))
-	var asking sync.WaitGroup
-	for i, address := range addresses {
-		asking.Go(func() {
-			if answers[i] = c.Ask(ctx, address); enough != nil && enough(answers[i]) {
-				cancel()
-			}
-		})
-	}
-	asking.Wait()
-	return answers
+	return flow.Map(len(addresses), len(addresses), func(i int) Answer {
+		answer := c.Ask(ctx, addresses[i])
+		if enough != nil && enough(answer) {
+			cancel()
+		}
+		return answer
+	})
 }
 
 // Ask asks the node at a public address for its status.

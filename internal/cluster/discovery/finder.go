@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // The pause between two searches doubles from searchPauseMin to searchPauseMax while members are missing.
@@ -32,10 +33,8 @@ type Finder struct {
 // Run searches whenever members are missing, until ctx ends.
 func (f *Finder) Run(ctx context.Context) error {
 	for pause := searchPauseMin; ; {
-		select {
-		case <-ctx.Done():
+		if flow.Sleep(ctx, pause) != nil {
 			return nil
-		case <-time.After(pause):
 		}
 		if !f.Missing() {
 			pause = searchPauseMin

@@ -3,10 +3,10 @@ package feed
 import (
 	"context"
 	"slices"
-	"sync"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // Homes reaches the targets.
@@ -119,18 +119,5 @@ func askAll[R any](ctx context.Context, m *cmap.Map, q Query, ask func(context.C
 	if len(ids) == 0 {
 		return nil, ais.Errorf(ais.Unavailable, "no target is alive")
 	}
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	replies := make([]R, len(ids))
-	var calls sync.WaitGroup
-	for i, id := range ids {
-		calls.Go(func() {
-			var err error
-			if replies[i], err = ask(ctx, id, q); err != nil {
-				cancel(err)
-			}
-		})
-	}
-	calls.Wait()
-	return replies, context.Cause(ctx)
+	return flow.Gather(ctx, len(ids), func(ctx context.Context, i int) (R, error) { return ask(ctx, ids[i], q) })
 }

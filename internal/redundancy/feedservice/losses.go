@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/feed"
 	"github.com/ais/ais/target"
 )
@@ -28,7 +29,7 @@ func (s *Service) WatchLosses(ctx context.Context, t *target.Target, dir string)
 	if lsn, err := strconv.ParseUint(string(text), 10, 64); err == nil {
 		s.handled.Store(lsn)
 	}
-	for ; ctx.Err() == nil; sleep(ctx, expireTick) {
+	for ; ctx.Err() == nil; _ = flow.Sleep(ctx, expireTick) {
 		handled := ais.LSN(s.handled.Load())
 		slots, last := t.LossesAfter(handled)
 		// A target that is ready has a map of this start, so the node knows every feed that was on before.
@@ -70,7 +71,7 @@ func (s *Service) lost(ctx context.Context, slots *ais.SlotSet) error {
 			continue
 		}
 		for err := s.reset(ctx, b.ID); err != nil; err = s.reset(ctx, b.ID) {
-			if sleep(ctx, retryAfter); ctx.Err() != nil {
+			if _ = flow.Sleep(ctx, retryAfter); ctx.Err() != nil {
 				return ais.Errorf(ais.Canceled, "reset the change feed of bucket %q: %w", b.Name, err)
 			}
 		}

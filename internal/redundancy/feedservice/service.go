@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/feed"
 	"github.com/ais/ais/target"
 )
@@ -59,7 +60,7 @@ func (s *Service) Changes(ctx context.Context, bucket ais.BucketID, cursor strin
 		case time.Now().After(end) || ais.NounOf(err) == ais.NounLost:
 			return nil, ais.Errorf(ais.Unavailable, "%w", err)
 		}
-		sleep(ctx, retryAfter)
+		_ = flow.Sleep(ctx, retryAfter)
 	}
 }
 
@@ -81,16 +82,9 @@ func (s *Service) attempt(ctx context.Context, view *control.View, do func(conte
 	return err
 }
 
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-}
-
 // Expire advances the state of all feeds until ctx ends. The primary runs it.
 func (s *Service) Expire(ctx context.Context) {
-	for ; ctx.Err() == nil; sleep(ctx, expireTick) {
+	for ; ctx.Err() == nil; _ = flow.Sleep(ctx, expireTick) {
 		view := s.State.View()
 		retention := view.Config().Get(control.FeedRetention).Duration()
 		for _, b := range view.Buckets() {

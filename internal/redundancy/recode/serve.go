@@ -5,10 +5,10 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"sync"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/shard"
 	"github.com/ais/ais/volume"
@@ -113,15 +113,5 @@ const callsAtOnce = 32
 
 // each calls do for all items concurrently, and returns the error of the first that failed.
 func each[T any](items []T, do func(T) error) error {
-	errs, slots := make([]error, len(items)+1), make(chan struct{}, callsAtOnce)
-	var calls sync.WaitGroup
-	for i, item := range items {
-		slots <- struct{}{}
-		calls.Go(func() {
-			defer func() { <-slots }()
-			errs[i] = do(item)
-		})
-	}
-	calls.Wait()
-	return cmp.Or(errs...)
+	return cmp.Or(flow.Map(len(items), callsAtOnce, func(i int) error { return do(items[i]) })...)
 }

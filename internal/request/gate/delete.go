@@ -2,10 +2,9 @@ package gate
 
 import (
 	"context"
-	"sync"
-	"sync/atomic"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // deleteWorkers is how many deletes of one batch run at once, so that they share disk syncs.
@@ -64,20 +63,8 @@ func (c *Caller) allowDelete(r *ais.DeleteRequest, remote bool) error {
 }
 
 func (g *Gate) deleteEach(ctx context.Context, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
-	done := make([]ais.DeleteOutcome, len(requests))
-	inParallel(len(requests), func(i int) { done[i].Result, done[i].Err = g.config.Objects.Delete(ctx, requests[i]) })
-	return done
-}
-
-func inParallel(count int, do func(i int)) {
-	var next atomic.Int64
-	var workers sync.WaitGroup
-	for range min(deleteWorkers, count) {
-		workers.Go(func() {
-			for i := int(next.Add(1)) - 1; i < count; i = int(next.Add(1)) - 1 {
-				do(i)
-			}
-		})
-	}
-	workers.Wait()
+	return flow.Map(len(requests), deleteWorkers, func(i int) (o ais.DeleteOutcome) {
+		o.Result, o.Err = g.config.Objects.Delete(ctx, requests[i])
+		return o
+	})
 }

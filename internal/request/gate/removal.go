@@ -1,10 +1,11 @@
 package gate
 
 import (
-	"sync/atomic"
+	"context"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // Removal says what is deleted together with a bucket.
@@ -85,7 +86,7 @@ func (c *Caller) deleteVersions(b *ais.Bucket) error {
 		if err := c.allowPurge(b, page); err != nil {
 			return err
 		}
-		return untilError(page, func(e *ais.ListEntry) error {
+		return flow.Each(ctx, deleteWorkers, page, func(_ context.Context, e ais.ListEntry) error {
 			_, err := c.gate.config.Objects.Delete(ctx, &ais.DeleteRequest{Bucket: b, Name: e.Name, Version: &e.Version})
 			return err
 		})
@@ -124,29 +125,12 @@ func (c *Caller) allowPurge(b *ais.Bucket, page []ais.ListEntry) error {
 }
 
 func (c *Caller) abortAll(b *ais.Bucket, page []ais.Upload) error {
-	return untilError(page, func(u *ais.Upload) error {
+	return flow.Each(c.ctx, deleteWorkers, page, func(_ context.Context, u ais.Upload) error {
 		if err := c.gate.config.Uploads.Abort(c.ctx, b, u.Name, u.ID); !ais.IsKind(err, ais.NotFound) {
 			return err
 		}
 		return nil
 	})
-}
-
-// untilError calls do for several items at a time and starts no more after a failure.
-func untilError[T any](items []T, do func(*T) error) error {
-	var first atomic.Pointer[error]
-	inParallel(len(items), func(i int) {
-		if first.Load() != nil {
-			return
-		}
-		if err := do(&items[i]); err != nil {
-			first.CompareAndSwap(nil, &err)
-		}
-	})
-	if err := first.Load(); err != nil {
-		return *err
-	}
-	return nil
 }
 
 func (c *Caller) eachVersionPage(b *ais.Bucket, limit int, do func([]ais.ListEntry) error) error {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 const (
@@ -167,9 +168,7 @@ func (r *reservation) takeMeasured(ctx context.Context, b *ais.Bucket, g growth)
 			return exceeded(b, used, g)
 		}
 		// The other writes may fail, or be in the measurement already.
-		select {
-		case <-time.After(contendedPause):
-		case <-ctx.Done():
+		if flow.Sleep(ctx, contendedPause) != nil {
 			return canceled(ctx)
 		}
 	}

@@ -7,8 +7,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
 
@@ -63,7 +63,7 @@ func (s *Set) open(ctx context.Context, d *Disk, rebuild bool) (*volume.Store, e
 	// What it has to replay may be in shards of nodes that are starting too.
 	for (disk.IsFull(err) || o.Shards != nil && ais.IsKind(err, ais.Unavailable)) && ctx.Err() == nil && d.Path.Err() == nil {
 		s.opt.Logger.Warn("mountpath is waiting for space or for shards of coded sets", "mountpath", d.Path.Dir, "err", err)
-		pace.Sleep(ctx, retryAfter)
+		_ = flow.Sleep(ctx, retryAfter)
 		st, err = volume.Open(ctx, o)
 	}
 	if err != nil {
@@ -115,7 +115,7 @@ func (s *Set) runStore(ctx context.Context, d *Disk, st *volume.Store) {
 			s.opt.Logger.Warn("the index is corrupt and will be rebuilt", "mountpath", d.Path.Dir, "err", err)
 			st, err = s.open(ctx, d, true)
 		} else if disk.IsFull(err) {
-			pace.Sleep(ctx, retryAfter)
+			_ = flow.Sleep(ctx, retryAfter)
 			st, err = s.open(ctx, d, false)
 		}
 		if err != nil && ctx.Err() != nil {

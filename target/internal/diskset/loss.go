@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/holding"
-	"github.com/ais/ais/target/internal/pace"
 )
 
 // runLosses gives the slots of failed disks to the others, and ends the record of a loss when it is made good.
@@ -27,7 +27,7 @@ func (s *Set) runLosses(ctx context.Context) {
 			s.arranging.Unlock()
 			if err != nil {
 				s.complain(ctx, err)
-				pace.Sleep(ctx, retryAfter)
+				_ = flow.Sleep(ctx, retryAfter)
 				continue
 			}
 			seen = version

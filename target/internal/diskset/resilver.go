@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/target/internal/pace"
 )
 
 const (
@@ -149,7 +149,7 @@ func (r *resilver) run(ctx context.Context) {
 			}
 		}
 		for waited := time.Duration(0); waited < wait && s.Arrangement() == st.arrangement && ctx.Err() == nil; waited += resilverAgain {
-			pace.Sleep(ctx, resilverAgain)
+			_ = flow.Sleep(ctx, resilverAgain)
 		}
 		if wait == 0 {
 			select {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // The size of a step, in bytes of objects, and the rest after it.
@@ -97,16 +98,8 @@ func (w *Worker) Rest(ctx context.Context) {
 		return
 	}
 	if w.of.busy() {
-		Sleep(ctx, min(restFactor*time.Since(w.began), restMax))
+		_ = flow.Sleep(ctx, min(restFactor*time.Since(w.began), restMax))
 	}
 	w.hasTurn = false
 	<-w.of.turns
-}
-
-// Sleep waits for a duration, or until ctx ends.
-func Sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
 }

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/ais/ais/internal/program/flow"
 )
 
 func TestThrottleYieldsToClientsAndNeverStarves(t *testing.T) {
@@ -34,7 +36,7 @@ func TestThrottleYieldsToClientsAndNeverStarves(t *testing.T) {
 						if err := s.Next(ctx); err != nil {
 							t.Error(err)
 						}
-						Sleep(ctx, c.step)
+						_ = flow.Sleep(ctx, c.step)
 					}
 				})
 			}

@@ -1,0 +1,77 @@
+package flow
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// Sleep waits for a duration. If ctx ends first, it returns the cause.
+func Sleep(ctx context.Context, d time.Duration) error {
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-t.C:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+// Map calls do for 0 to count-1, at most limit at a time, and returns the results in that order.
+func Map[R any](count, limit int, do func(i int) R) []R {
+	results := make([]R, count)
+	var next atomic.Int64
+	work := func() {
+		for i := int(next.Add(1)) - 1; i < count; i = int(next.Add(1)) - 1 {
+			results[i] = do(i)
+		}
+	}
+	var workers sync.WaitGroup
+	for range min(limit, count) - 1 {
+		workers.Go(work)
+	}
+	work()
+	workers.Wait()
+	return results
+}
+
+// Each calls do for the items, at most limit at a time. The first error, or the end of ctx, cancels the running calls,
+// skips the others and is returned.
+func Each[T any](ctx context.Context, limit int, items []T, do func(context.Context, T) error) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	Map(len(items), limit, func(i int) (none struct{}) {
+		if ctx.Err() == nil {
+			if err := do(ctx, items[i]); err != nil {
+				cancel(err)
+			}
+		}
+		return none
+	})
+	return context.Cause(ctx)
+}
+
+// Gather calls get for 0 to count-1 at once, and returns the results in that order. The first error cancels the other
+// calls and is returned.
+func Gather[R any](ctx context.Context, count int, get func(ctx context.Context, i int) (R, error)) (results []R, first error) {
+	if count == 1 { // spares the context
+		r, err := get(ctx, 0)
+		return []R{r}, err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var once sync.Once
+	results = Map(count, count, func(i int) R {
+		r, err := get(ctx, i)
+		if err != nil {
+			once.Do(func() {
+				first = err
+				cancel()
+			})
+		}
+		return r
+	})
+	return results, first
+}
