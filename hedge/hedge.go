@@ -22,7 +22,12 @@ type Answer[T any] struct {
 // nothing for patience. The first good answer counts; others that come nevertheless go to drop, with their context
 // ended. Where all fail, errs has the error of each; n is at least 1.
 func First[T any](ctx context.Context, n int, patience time.Duration, try Try[T], drop func(T)) (a Answer[T], errs []error) {
-	r := &race[T]{ctx: ctx, patience: patience, try: try, drop: drop, attempts: make([]attempt, 0, n)}
+	return FirstWithin(ctx, n, patience, 0, try, drop)
+}
+
+// FirstWithin is First, but gives up when the last that it asked has said nothing for limit. A limit of 0 is none.
+func FirstWithin[T any](ctx context.Context, n int, patience, limit time.Duration, try Try[T], drop func(T)) (a Answer[T], errs []error) {
+	r := &race[T]{ctx: ctx, patience: patience, limit: limit, try: try, drop: drop, attempts: make([]attempt, 0, n)}
 	r.mu.Lock()
 	r.timer = time.AfterFunc(patience, r.silent)
 	first := r.begin()
@@ -43,6 +48,7 @@ func First[T any](ctx context.Context, n int, patience time.Duration, try Try[T]
 type race[T any] struct {
 	ctx      context.Context
 	patience time.Duration
+	limit    time.Duration
 	try      Try[T]
 	drop     func(T)
 	running  sync.WaitGroup
@@ -51,6 +57,7 @@ type race[T any] struct {
 	timer    *time.Timer
 	attempts []attempt // its capacity is n
 	open     int       // attempts that have not ended
+	ending   bool      // the timer runs to the limit
 	won      bool
 	answer   Answer[T]
 }
@@ -111,7 +118,7 @@ func (r *race[T]) finish(i int, value T, err error) (surplus bool) {
 	return false
 }
 
-// silent is called when the newest attempt has said nothing for r.patience.
+// silent is called when the newest attempt has said nothing for r.patience, and for the last one again at r.limit.
 func (r *race[T]) silent() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -124,5 +131,15 @@ func (r *race[T]) silent() {
 			r.answer.Late = append(r.answer.Late, i)
 		}
 	}
-	r.askNext()
+	switch {
+	case len(r.attempts) < cap(r.attempts):
+		r.askNext()
+	case r.ending:
+		for _, x := range r.attempts {
+			x.cancel()
+		}
+	case r.limit > 0:
+		r.ending = true
+		r.timer.Reset(r.limit - r.patience)
+	}
 }

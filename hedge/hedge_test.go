@@ -117,3 +117,16 @@ func TestNobodyIsAskedForOneWhoIsGone(t *testing.T) {
 		}
 	})
 }
+
+func TestFirstWithinGivesUpAfterTheLast(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		_, errs := FirstWithin(t.Context(), 3, patience, time.Minute, func(ctx context.Context, _ int) (int, error) {
+			<-ctx.Done()
+			return 0, ctx.Err()
+		}, func(int) {})
+		if took, want := time.Since(began), 2*patience+time.Minute; took != want || len(errs) != 3 || slices.Contains(errs, nil) {
+			t.Errorf("three silent: got %v after %v, want three errors after %v", errs, took, want)
+		}
+	})
+}

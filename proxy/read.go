@@ -51,8 +51,7 @@ func (p *passage) passToAny(nodes []Home) bool {
 	whole := fasthttp.AcquireRequest() // the copies are made of this one: the client's can be read by one goroutine only
 	defer fasthttp.ReleaseRequest(whole)
 	p.fill(whole, false)
-	try := func(ctx context.Context, i int) (*reply, error) { return p.passOne(ctx, nodes[i], whole) }
-	answer, errs := hedge.First(front.Context(p.ctx), len(nodes), p.g.config.Limits.Patience, try, (*reply).drop)
+	answer, errs := p.race(front.Context(p.ctx), nodes, whole)
 	for _, i := range answer.Late {
 		p.g.late(nodes[i].Node)
 	}
@@ -62,8 +61,6 @@ func (p *passage) passToAny(nodes []Home) bool {
 	if answer.From != 0 {
 		p.g.metrics.elsewhere.Inc()
 	}
-	end := answer.Value.cancel
-	answer.Value.cancel = func() { end(); answer.Release() }
 	if !p.followLocation(answer.Value) {
 		return false
 	}
@@ -72,23 +69,33 @@ func (p *passage) passToAny(nodes []Home) bool {
 	return true
 }
 
-// passOne sends the request to one of several nodes. It is called by several goroutines at once.
+// race sends a request to the nodes in turn, until one answers.
+func (p *passage) race(ctx context.Context, nodes []Home, whole *fasthttp.Request) (hedge.Answer[*reply], []error) {
+	try := func(ctx context.Context, i int) (*reply, error) { return p.passOne(ctx, nodes[i], whole) }
+	answer, errs := hedge.FirstWithin(ctx, len(nodes), p.g.config.Limits.Patience, p.g.config.Limits.Answer, try, (*reply).drop)
+	if errs == nil {
+		answer.Value.cancel = answer.Release
+	} else if ctx.Err() == nil {
+		for _, i := range answer.Late {
+			p.g.noteError(nodes[i].Node, errs[i])
+		}
+	}
+	return answer, errs
+}
+
+// passOne sends the request to one of several nodes. It is called by several goroutines at once. The race ends ctx.
 func (p *passage) passOne(ctx context.Context, to Home, whole *fasthttp.Request) (*reply, error) {
-	a := p.attempt(ctx)
 	req, resp := fasthttp.AcquireRequest(), acquireAnswer()
 	defer fasthttp.ReleaseRequest(req)
 	whole.Header.CopyTo(&req.Header)
-	err := p.g.do(a.ctx, to, req, resp)
-	a.answered()
-	if err != nil {
-		a.end()
+	if err := p.g.do(ctx, to, req, resp); err != nil {
 		fasthttp.ReleaseResponse(resp)
 		if ctx.Err() == nil { // else another has answered
 			p.g.noteError(to.Node, err)
 		}
 		return nil, err
 	}
-	r := &reply{resp: resp, cancel: a.end, metrics: p.g.metrics}
+	r := &reply{resp: resp, cancel: func() {}, metrics: p.g.metrics}
 	if err := p.check(to, resp); err != nil {
 		r.drop()
 		return nil, err

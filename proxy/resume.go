@@ -10,7 +10,6 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/hedge"
 	"github.com/ais/ais/internal/program/flow"
 )
 
@@ -72,12 +71,10 @@ func (d *download) resume() bool {
 		if len(nodes) == 0 {
 			break
 		}
-		try := func(ctx context.Context, i int) (*reply, error) {
-			return p.passOne(ctx, nodes[(i+d.tries)%len(nodes)], &req)
-		}
-		if answer, errs := hedge.First(ctx, len(nodes), p.g.config.Limits.Patience, try, (*reply).drop); errs == nil {
-			next, end := answer.Value, answer.Value.cancel
-			next.cancel, next.left = func() { end(); answer.Release(); cancel() }, d.source.left
+		first := d.tries % len(nodes)
+		if answer, errs := p.race(ctx, slices.Concat(nodes[first:], nodes[:first]), &req); errs == nil {
+			next := answer.Value
+			next.cancel, next.left = func() { answer.Release(); cancel() }, d.source.left
 			if !d.continuedBy(&next.resp.Header) {
 				next.drop()
 				return false
