@@ -7,15 +7,18 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/nodenet"
+	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/redundancy/compress"
 	"github.com/ais/ais/transport"
 )
 
-// call asks a node, which may be this one.
-func (s *Sets) call(ctx context.Context, to ais.NodeID, route string, request []byte, here func([]byte) ([]byte, error)) ([]byte, error) {
+// compressing implements rpc.Caller for Sets.routes. A call to this node does not use the network.
+type compressing struct{ *Sets }
+
+func (s compressing) Call(ctx context.Context, to ais.NodeID, route string, request []byte) ([]byte, error) {
 	if to == s.opt.Self {
-		return here(request)
+		return rpc.Local(ctx, s.routes, to, route, request)
 	}
 	address, err := s.address(to)
 	if err != nil {
@@ -38,11 +41,11 @@ func (s *Sets) address(to ais.NodeID) (transport.Address, error) {
 	return transport.Address{Node: to, Host: host}, nil
 }
 
-// span asks a node for a range, on one of the two routes.
-func (s *Sets) span(ctx context.Context, to ais.NodeID, route string, q span, here func([]byte) ([]byte, error)) ([]byte, error) {
-	reply, err := s.call(ctx, to, route, q.append(make([]byte, 0, spanLen)), here)
-	if err == nil && len(reply) != q.size {
-		err = ais.Errorf(ais.Unavailable, "node %v: %s: %d bytes, want %d", to, route, len(reply), q.size)
+// askSpan asks a node for a range of size bytes.
+func askSpan[Q any](ctx context.Context, s *Sets, to ais.NodeID, m rpc.Method[Q, []byte], q Q, size int) ([]byte, error) {
+	reply, err := m.Call(ctx, compressing{s}, to, q)
+	if err == nil && len(reply) != size {
+		err = ais.Errorf(ais.Unavailable, "node %v: %s: %d bytes, want %d", to, m.Path, len(reply), size)
 	}
 	return reply, err
 }
@@ -51,16 +54,15 @@ func (s *Sets) span(ctx context.Context, to ais.NodeID, route string, q span, he
 const askPatience = 5 * time.Second
 
 // ask asks a node about sets.
-func (s *Sets) ask(ctx context.Context, to ais.NodeID, route string, sets []ais.SetID, here func([]byte) ([]byte, error)) ([]byte, error) {
+func ask[R any](ctx context.Context, s *Sets, to ais.NodeID, m rpc.Method[question, R], sets []ais.SetID) (R, error) {
 	ctx, cancel := context.WithTimeout(ctx, askPatience)
 	defer cancel()
-	q := question{version: s.opt.Map().Version(), sets: sets}
-	return s.call(ctx, to, route, q.append(make([]byte, 0, 9+8*len(sets))), here)
+	return m.Call(ctx, compressing{s}, to, question{version: s.opt.Map().Version(), sets: sets})
 }
 
 // have asks a node what it has of sets.
 func (s *Sets) have(ctx context.Context, to ais.NodeID, sets []ais.SetID) ([]had, error) {
-	reply, err := s.ask(ctx, to, routeHave, sets, s.serveHave)
+	reply, err := ask(ctx, s, to, haveCall, sets)
 	if err != nil {
 		return nil, err
 	}
@@ -75,20 +77,7 @@ const (
 
 // Serve puts the routes into a mux. admit refuses who is not of the cluster any more.
 func (s *Sets) Serve(m *transport.Mux, admit func(transport.Peer) error) {
-	call := func(route string, roles ais.Roles, most int, h func([]byte) ([]byte, error)) {
-		m.Handle(route, transport.Rule{Roles: roles, InFlight: most, ReuseReplies: route == routeRead}, func(_ context.Context, from transport.Peer, request []byte) ([]byte, error) {
-			if err := admit(from); err != nil {
-				return nil, err
-			}
-			return compress.Serve(request, h)
-		})
-	}
-	coders := ais.RoleTarget | ais.RoleWorker
-	call(routeRead, ais.RoleTarget, readsMost, s.serveRead)
-	call(routePlanned, coders, readsMost, s.servePlanned)
-	call(routeHave, coders, 0, s.serveHave)
-	call(routeRefers, ais.RoleTarget, 0, s.serveRefers)
-	call(routeHurt, ais.RoleTarget, 0, s.serveHurt)
+	nodenet.Serve(m, admit, s.routes...)
 	nodenet.Serve(m, admit, disksCall.Handle(s.serveDisks), arrangedCall.Handle(s.serveArranged))
 	m.HandleStream(routeWrite, transport.Rule{Roles: coders, InFlight: writesMost}, func(ctx context.Context, from transport.Peer, st transport.Stream) error {
 		if err := admit(from); err != nil {
@@ -98,14 +87,9 @@ func (s *Sets) Serve(m *transport.Mux, admit func(transport.Peer) error) {
 	})
 }
 
-func (s *Sets) serveRead(request []byte) ([]byte, error) {
-	raw := takeRawFlag(request)
-	q, err := readSpan(request)
-	if err != nil {
-		return nil, err
-	}
+func (s *Sets) serveRead(_ context.Context, _ ais.NodeID, q shardRead) ([]byte, error) {
 	p := bufpool.Get(q.size)
-	return p, s.readHere(q.volume, p, q.off, raw)
+	return p, s.readHere(q.volume, p, q.off, q.raw)
 }
 
 // readHere reads a shard that lies here, wherever.
@@ -132,11 +116,7 @@ func (s *Sets) readHere(v ais.VolumeID, p []byte, off int64, raw bool) error {
 	return err
 }
 
-func (s *Sets) servePlanned(request []byte) ([]byte, error) {
-	q, err := readSpan(request)
-	if err != nil {
-		return nil, err
-	}
+func (s *Sets) servePlanned(_ context.Context, _ ais.NodeID, q span) ([]byte, error) {
 	if s.opt.Home == nil {
 		return nil, ais.Errorf(ais.NotFound, "no coded set is planned on this node")
 	}
@@ -145,12 +125,8 @@ func (s *Sets) servePlanned(request []byte) ([]byte, error) {
 	return p, s.opt.Home.ReadPlanned(set, i, p, q.off)
 }
 
-func (s *Sets) serveHave(request []byte) ([]byte, error) {
-	q, err := readQuestion(request)
-	if err == nil {
-		err = s.opened()
-	}
-	if err != nil {
+func (s *Sets) serveHave(_ context.Context, _ ais.NodeID, q question) ([]byte, error) {
+	if err := s.opened(); err != nil {
 		return nil, err
 	}
 	return appendHad(nil, s.having(q.sets)), nil
@@ -190,11 +166,7 @@ func (s *Sets) marked(sets []ais.SetID) []uint32 {
 	return all
 }
 
-func (s *Sets) serveRefers(request []byte) ([]byte, error) {
-	q, err := readQuestion(request)
-	if err != nil {
-		return nil, err
-	}
+func (s *Sets) serveRefers(_ context.Context, _ ais.NodeID, q question) ([]byte, error) {
 	if mine := s.opt.Map().Version(); mine < q.version {
 		return nil, ais.Errorf(ais.StaleMap, "this node has not applied map version %d yet", q.version)
 	}
@@ -210,15 +182,11 @@ func (s *Sets) serveRefers(request []byte) ([]byte, error) {
 	return reply, nil
 }
 
-func (s *Sets) serveHurt(request []byte) ([]byte, error) {
-	q, err := readQuestion(request)
-	if err != nil {
-		return nil, err
-	}
+func (s *Sets) serveHurt(_ context.Context, _ ais.NodeID, q question) (rpc.None, error) {
 	for _, set := range q.sets {
 		s.hurtSet(set.Volume(0))
 	}
-	return nil, nil
+	return rpc.None{}, nil
 }
 
 // serveWrite takes in a shard. The stream ends without an error when it is here for good.

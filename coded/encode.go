@@ -67,7 +67,7 @@ func (s *Sets) readPlan(ctx context.Context, p *Plan, k int, w *window) error {
 			w.shards[i] = w.piece(i)
 			return s.opt.Home.ReadPlanned(p.Set, i, w.shards[i], off)
 		}
-		w.shards[i], err = s.span(ctx, p.Home, routePlanned, span{p.Set.Volume(i), off, w.size}, s.servePlanned)
+		w.shards[i], err = askSpan(ctx, s, p.Home, plannedCall, span{p.Set.Volume(i), off, w.size}, w.size)
 		return err
 	})
 }

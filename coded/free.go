@@ -73,7 +73,7 @@ func (s *Sets) tellReleased(ctx context.Context) {
 func (s *Sets) tellHurt(ctx context.Context, by map[ais.NodeID][]ais.SetID) (failed error) {
 	for id, sets := range by {
 		for part := range slices.Chunk(sets, setsAtOnce) {
-			if _, err := s.ask(ctx, id, routeHurt, part, s.serveHurt); err != nil {
+			if _, err := ask(ctx, s, id, hurtCall, part); err != nil {
 				failed = cmp.Or(failed, err)
 				break
 			}
@@ -95,7 +95,7 @@ func (s *Sets) idle(ctx context.Context, m *cmap.Map, sets []ais.SetID) []ais.Se
 	var mu sync.Mutex
 	needed := make([]bool, len(sets))
 	silent := eachTarget(m, func(id ais.NodeID) error {
-		reply, err := s.ask(ctx, id, routeRefers, sets, s.serveRefers)
+		reply, err := ask(ctx, s, id, refersCall, sets)
 		if err == nil && len(reply) != len(sets) {
 			err = ais.Errorf(ais.Unavailable, "node %v reported on %d coded sets, expected %d", id, len(reply), len(sets))
 		}

@@ -30,28 +30,40 @@ func (s *Sets) rawSpan(ctx context.Context, to ais.NodeID, q span, room []byte) 
 	if err != nil {
 		return nil, err
 	}
-	request := q.append(make([]byte, 0, spanLen))
-	request[0] |= rawFlag
+	request := shardRead{q, true}.append(nil)
 	var reply []byte
 	if network, ok := s.opt.Network.(intoCaller); ok {
-		reply, err = network.CallInto(ctx, address, routeRead, request, room)
+		reply, err = network.CallInto(ctx, address, readCall.Path, request, room)
 	} else {
-		reply, err = s.opt.Network.Call(ctx, address, routeRead, request)
+		reply, err = s.opt.Network.Call(ctx, address, readCall.Path, request)
 	}
 	switch {
 	case compress.Unsupported(err):
-		return s.span(ctx, to, routeRead, q, s.serveRead)
+		return askSpan(ctx, s, to, readCall, shardRead{span: q}, q.size)
 	case err == nil && len(reply) != q.size:
-		return nil, ais.Errorf(ais.Unavailable, "node %v: %s: %d bytes, want %d", to, routeRead, len(reply), q.size)
+		return nil, ais.Errorf(ais.Unavailable, "node %v: %s: %d bytes, want %d", to, readCall.Path, len(reply), q.size)
 	}
 	return reply, err
 }
 
-// takeRawFlag clears the flag of a request in place, and reports whether it was set.
-func takeRawFlag(request []byte) bool {
-	if first(request)&rawFlag == 0 {
-		return false
+// shardRead is a span with its rawFlag.
+type shardRead struct {
+	span
+	raw bool
+}
+
+func (q shardRead) append(b []byte) []byte {
+	if b = q.span.append(b); q.raw {
+		b[len(b)-spanLen] |= rawFlag
 	}
-	request[0] &^= rawFlag
-	return true
+	return b
+}
+
+// readShardRead clears the flag in b.
+func readShardRead(b []byte) (q shardRead, err error) {
+	if q.raw = first(b)&rawFlag != 0; q.raw {
+		b[0] &^= rawFlag
+	}
+	q.span, err = readSpan(b)
+	return q, err
 }

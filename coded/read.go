@@ -118,7 +118,7 @@ func (s *Sets) fetchFrom(ctx context.Context, at ais.NodeID, q span, rawInto []b
 	if rawInto != nil && at != s.opt.Self {
 		return s.rawSpan(ctx, at, q, rawInto)
 	}
-	return s.span(ctx, at, routeRead, q, s.serveRead)
+	return askSpan(ctx, s, at, readCall, shardRead{span: q}, q.size)
 }
 
 // restore makes a range of some shards of a set, a bit for each in lost, out of k others. Of the pieces that it gives only those of lost

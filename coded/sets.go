@@ -11,6 +11,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/redundancy/compress"
 	"github.com/ais/ais/shard"
 	"github.com/ais/ais/transport"
 )
@@ -50,6 +52,7 @@ type Options struct {
 type Sets struct {
 	opt      Options
 	log      *slog.Logger
+	routes   []rpc.Route // that this node also calls on itself
 	shelves  atomic.Pointer[[]Shelf]
 	arranged atomic.Bool // shelves are known
 	counts   counters
@@ -94,6 +97,8 @@ func New(o Options) *Sets {
 		known: map[ais.SetID]*whereabouts{}, hurt: map[ais.SetID]struct{}{}, lacking: map[ais.SetID]int{}, released: map[ais.SetID]struct{}{}, leaving: map[ais.VolumeID]int{}, locating: map[ais.SetID]chan struct{}{}, placing: map[ais.VolumeID]ais.MountpathID{}}
 	s.shelves.Store(&[]Shelf{})
 	s.due.Store(-1)
+	s.routes = compress.Serve(readCall.Handle(s.serveRead), plannedCall.Handle(s.servePlanned), haveCall.Handle(s.serveHave),
+		refersCall.Handle(s.serveRefers), hurtCall.Handle(s.serveHurt))
 	return s
 }
 

@@ -16,8 +16,8 @@ import (
 
 // An older release has neither route, and answers NotFound.
 var (
-	disksCall    = rpc.Method[disksQuestion, disksAnswer]{Path: "/coded/disks", Rule: rpc.Rule{Roles: ais.RoleTarget | ais.RoleWorker}}
-	arrangedCall = rpc.Method[rpc.None, rpc.None]{Path: "/coded/arranged", Rule: rpc.Rule{Roles: ais.RoleTarget | ais.RoleWorker}}
+	disksCall    = rpc.Method[disksQuestion, disksAnswer]{Path: "/coded/disks", Rule: rpc.Rule{Roles: coders}}
+	arrangedCall = rpc.Method[rpc.None, rpc.None]{Path: "/coded/arranged", Rule: rpc.Rule{Roles: coders}}
 )
 
 // caller implements rpc.Caller.

@@ -2,20 +2,31 @@ package coded
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/rpc"
 )
 
 // The routes, and the bytes of what is said on them. All begin with wireVersion; numbers are little-endian. docs/internals/coding.md has them in
 // tables.
-const (
-	routeRead    = "/coded/read"    // a span; the reply is the bytes
-	routePlanned = "/coded/planned" // likewise, of a planned body at its home
-	routeHave    = "/coded/have"    // a question; the reply has for each set a had
-	routeRefers  = "/coded/refers"  // a question; the reply has for each set a byte: 1 if it is needed
-	routeHurt    = "/coded/hurt"    // a question that asks nothing: something of these sets is lost or damaged; the reply is empty
-	routeWrite   = "/coded/write"   // a stream: first an order, then the body in frames; its end says that the shard is there for good
+var (
+	readCall = rpc.Method[shardRead, []byte]{Path: "/coded/read", Rule: rpc.Rule{Roles: ais.RoleTarget, InFlight: readsMost, ReuseReplies: true},
+		Request: rpc.Binary(shardRead.append, readShardRead), Reply: rpc.Bytes()}
+	// plannedCall reads a planned body at its home.
+	plannedCall = rpc.Method[span, []byte]{Path: "/coded/planned", Rule: rpc.Rule{Roles: coders, InFlight: readsMost},
+		Request: rpc.Binary(span.append, readSpan), Reply: rpc.Bytes()}
+	// haveCall returns a had for each set.
+	haveCall = rpc.Method[question, []byte]{Path: "/coded/have", Rule: rpc.Rule{Roles: coders}, Request: rpc.Binary(question.append, readQuestion), Reply: rpc.Bytes()}
+	// refersCall returns a byte for each set: 1 if it is needed.
+	refersCall = rpc.Method[question, []byte]{Path: "/coded/refers", Rule: rpc.Rule{Roles: ais.RoleTarget}, Request: rpc.Binary(question.append, readQuestion), Reply: rpc.Bytes()}
+	// hurtCall reports that the sets have lost or damaged shards.
+	hurtCall = rpc.Method[question, rpc.None]{Path: "/coded/hurt", Rule: rpc.Rule{Roles: ais.RoleTarget}, Request: rpc.Binary(question.append, readQuestion)}
 )
+
+const routeWrite = "/coded/write" // a stream: first an order, then the body in frames; its end says that the shard is there for good
+
+const coders = ais.RoleTarget | ais.RoleWorker
 
 const wireVersion = 1
 
@@ -33,7 +44,7 @@ const (
 
 func (q span) append(b []byte) []byte {
 	le := binary.LittleEndian
-	b = le.AppendUint64(append(b, wireVersion), uint64(q.volume))
+	b = le.AppendUint64(append(slices.Grow(b, spanLen), wireVersion), uint64(q.volume))
 	b = le.AppendUint64(b, uint64(q.off))
 	return le.AppendUint32(b, uint32(q.size))
 }
@@ -102,7 +113,7 @@ const setsAtOnce = 1024
 
 func (q question) append(b []byte) []byte {
 	le := binary.LittleEndian
-	b = le.AppendUint64(append(b, wireVersion), uint64(q.version))
+	b = le.AppendUint64(append(slices.Grow(b, 9+8*len(q.sets)), wireVersion), uint64(q.version))
 	for _, set := range q.sets {
 		b = le.AppendUint64(b, uint64(set))
 	}

@@ -2,10 +2,11 @@ package consensus
 
 import (
 	"context"
-	"encoding/json"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/nodenet"
+	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/transport"
 )
 
@@ -15,6 +16,20 @@ const RoutePropose = "/consensus/propose"
 
 // ProposeBytesMax bounds a request on RoutePropose.
 const ProposeBytesMax = control.CommandMax + 1<<10
+
+var proposeCall = rpc.Method[proposeRequest, proposeReply]{Path: RoutePropose, Rule: rpc.Rule{MaxBytes: ProposeBytesMax}, Codec: rpc.JSON,
+	Request: rpc.Layout[proposeRequest]{
+		Encode: func(q proposeRequest) ([]byte, error) { return control.EncodeProposal(q.id, q.command) },
+		Decode: func(b []byte) (proposeRequest, error) {
+			id, c, err := control.DecodeProposal(b)
+			return proposeRequest{id, c}, err
+		},
+	}}
+
+type proposeRequest struct {
+	id      control.ProposalID
+	command control.Command
+}
 
 // proposeReply is what became of a command. A refusal by the state has an index, and is no failure of
 // the call.
@@ -46,20 +61,15 @@ func (f forwarder) Forward(ctx context.Context, to ais.NodeID, id control.Propos
 	if !ok {
 		return 0, control.Result{}, ais.Errorf(ais.Unavailable, "the address of node %s is not known", to)
 	}
-	request, err := control.EncodeProposal(id, c)
-	if err != nil {
-		return 0, control.Result{}, err
-	}
-	b, err := f.network.Call(ctx, transport.Address{Node: to, Host: host}, RoutePropose, request)
+	reply, err := proposeCall.Call(ctx, nodenet.At(f.network, host), to, proposeRequest{id, c})
 	if err != nil {
 		if ais.IsKind(err, ais.Canceled) { // the try was given up: what became of it is open
 			err = ais.Errorf(ais.Unavailable, "node %s: %w", to, err)
 		}
 		return 0, control.Result{}, err
 	}
-	var reply proposeReply
-	if err := json.Unmarshal(b, &reply); err != nil || reply.Index == 0 {
-		return 0, control.Result{}, ais.Errorf(ais.Internal, "node %s sent a malformed reply to a proposal: %.100q", to, b)
+	if reply.Index == 0 {
+		return 0, control.Result{}, ais.Errorf(ais.Internal, "malformed reply from node %s to a proposal: it has no index", to)
 	}
 	result := control.Result{Bucket: reply.Bucket, Xaction: reply.Xaction, Index: reply.Index}
 	if r := reply.Refused; r != nil {
@@ -68,26 +78,27 @@ func (f forwarder) Forward(ctx context.Context, to ais.NodeID, id control.Propos
 	return reply.Index, result, nil
 }
 
-// ServePropose is the other end: a transport.CallHandler.
-func (r *Replica) ServePropose(ctx context.Context, _ transport.Peer, request []byte) ([]byte, error) {
-	id, c, err := control.DecodeProposal(request)
-	if err != nil {
-		return nil, err
-	}
-	if err := control.Check(c); err != nil {
-		return nil, err
-	}
-	index, result, err := r.ProposeHere(ctx, id, c)
-	if index == 0 {
-		return nil, err
-	}
-	reply := proposeReply{Index: index, Bucket: result.Bucket, Xaction: result.Xaction}
-	if err != nil {
-		reply.Refused = &proposeRefusal{Kind: ais.KindOf(err), Noun: ais.NounOf(err), Message: err.Error()}
-	}
-	b, err := json.Marshal(reply)
-	if err != nil {
-		return nil, ais.Errorf(ais.Internal, "encode the outcome of a proposal: %w", err)
-	}
-	return b, nil
+// ProposeRoute is the other end.
+func (r *Replica) ProposeRoute() rpc.Route {
+	return proposeCall.Handle(func(ctx context.Context, _ ais.NodeID, q proposeRequest) (proposeReply, error) {
+		if err := control.Check(q.command); err != nil {
+			return proposeReply{}, err
+		}
+		index, result, err := r.ProposeHere(ctx, q.id, q.command)
+		if index == 0 {
+			return proposeReply{}, err
+		}
+		reply := proposeReply{Index: index, Bucket: result.Bucket, Xaction: result.Xaction}
+		if err != nil {
+			reply.Refused = &proposeRefusal{Kind: ais.KindOf(err), Noun: ais.NounOf(err), Message: err.Error()}
+		}
+		return reply, nil
+	})
+}
+
+// ServePropose is ProposeRoute as a transport.CallHandler.
+//
+// Deprecated: use ProposeRoute.
+func (r *Replica) ServePropose(ctx context.Context, from transport.Peer, request []byte) ([]byte, error) {
+	return r.ProposeRoute().Serve(ctx, rpc.Peer{Node: from.Node, Roles: from.Roles}, request)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/redundancy/compress"
 	"github.com/ais/ais/replica"
@@ -30,99 +31,87 @@ const (
 
 // Seal asks a node whether it has applied a map and ended what it did under older ones.
 func (c *Courier) Seal(ctx context.Context, to ais.NodeID, q *replica.Seal) (*replica.Sealed, error) {
-	return ask(ctx, c, to, RouteSeal, q, replica.DecodeSealed)
+	return sealCall.Call(ctx, caller{c}, to, q)
 }
 
 // Look asks a node for all that it holds of a name.
 func (c *Courier) Look(ctx context.Context, to ais.NodeID, q *replica.Look) (*replica.Held, error) {
-	return ask(ctx, c, to, RouteLook, q, replica.DecodeHeld)
+	return lookCall.Call(ctx, caller{c}, to, q)
 }
 
 // Scan asks for a page of what a node holds of a slot.
 func (c *Courier) Scan(ctx context.Context, to ais.NodeID, q *replica.Scan) (*replica.Scanned, error) {
-	return ask(ctx, c, to, RouteScan, q, replica.DecodeScanned)
+	return scanCall.Call(ctx, caller{c}, to, q)
 }
 
 // ScanSlots asks for the first page of many slots. A node of an older release answers NotFound.
 func (c *Courier) ScanSlots(ctx context.Context, to ais.NodeID, q *replica.ScanSlots) (*replica.ScannedSlots, error) {
-	return ask(ctx, c, to, RouteScanSlots, q, func(reply []byte) (*replica.ScannedSlots, error) {
-		a, err := replica.DecodeScannedSlots(reply)
-		if err == nil {
-			a.Release = func() { bufpool.Put(reply) }
-		}
-		return a, err
-	})
+	return scanSlotsCall.Call(ctx, caller{c}, to, q)
 }
 
 // Fetch asks for the records of items. They alias one buffer, which is the caller's.
 func (c *Courier) Fetch(ctx context.Context, to ais.NodeID, q *replica.Fetch) (*replica.Fetched, error) {
-	return ask(ctx, c, to, RouteFetch, q, replica.DecodeFetched)
+	return fetchCall.Call(ctx, caller{c}, to, q)
 }
 
 // FetchExtent asks for one extent of a write; NotFound where the node has it not.
 func (c *Courier) FetchExtent(ctx context.Context, to ais.NodeID, q *replica.FetchExtent) (*replica.FetchedExtent, error) {
-	return ask(ctx, c, to, RouteFetchExtent, q, replica.DecodeFetchedExtent)
+	return fetchExtentCall.Call(ctx, caller{c}, to, q)
 }
 
 // Packed tells a node that records of which it may hold copies lie in coded sets, too.
 func (c *Courier) Packed(ctx context.Context, to ais.NodeID, q *replica.Packed) (*replica.Repointed, error) {
-	return ask(ctx, c, to, RoutePacked, q, replica.DecodeRepointed)
+	return packedCall.Call(ctx, caller{c}, to, q)
 }
 
 // WherePacked asks a home which of some records lie in coded sets there: references to where they lie here.
 func (c *Courier) WherePacked(ctx context.Context, to ais.NodeID, q *replica.Packed) (*replica.Packed, error) {
-	return ask(ctx, c, to, RouteWherePacked, q, replica.DecodePacked)
+	return wherePackedCall.Call(ctx, caller{c}, to, q)
 }
 
 // States asks how slots stand at a node.
 func (c *Courier) States(ctx context.Context, to ais.NodeID, q *replica.States) (*replica.Stated, error) {
-	return ask(ctx, c, to, RouteStates, q, replica.DecodeStated)
+	return statesCall.Call(ctx, caller{c}, to, q)
 }
 
 // Words asks for a node's words on many slots. One that is older than the question does not know the route.
 func (c *Courier) Words(ctx context.Context, to ais.NodeID, q *replica.Words) (*replica.Worded, error) {
-	return ask(ctx, c, to, RouteWords, q, replica.DecodeWorded)
+	return wordsCall.Call(ctx, caller{c}, to, q)
 }
 
 // ListRaw asks for all that a node holds of a bucket in name order.
 func (c *Courier) ListRaw(ctx context.Context, to ais.NodeID, q *replica.ListRaw) (*replica.RawList, error) {
-	return ask(ctx, c, to, RouteListRaw, q, replica.DecodeRawList)
+	return listRawCall.Call(ctx, caller{c}, to, q)
 }
 
 // List asks for a page of the names that a node is the home of.
 func (c *Courier) List(ctx context.Context, to ais.NodeID, q *replica.ListHomed) (*ais.ListPage, error) {
-	return ask(ctx, c, to, RouteList, q, replica.DecodeListPage)
+	return listCall.Call(ctx, caller{c}, to, q)
 }
 
 // ListUploads asks for a page of the open uploads that a node is the home of; q.Uploads is set.
 func (c *Courier) ListUploads(ctx context.Context, to ais.NodeID, q *replica.ListHomed) (*ais.UploadPage, error) {
-	return ask(ctx, c, to, RouteListUploads, q, replica.DecodeUploadPage)
+	return listUploadsCall.Call(ctx, caller{c}, to, q)
 }
-
-// message is what has bytes.
-type message interface{ AppendTo([]byte) []byte }
 
 // replyBytesMax bounds a reply after decompression, as the transport bounds one on the wire.
 const replyBytesMax = 64 << 20
 
-// ask calls a node. Errors keep the peer's kind and noun; an answer that is none is Unavailable, since it says
-// nothing about the question.
-func ask[A any](ctx context.Context, c *Courier, to ais.NodeID, route string, q message, read func([]byte) (*A, error)) (*A, error) {
+// caller implements rpc.Caller. Errors keep the peer's kind and noun.
+type caller struct{ *Courier }
+
+func (c caller) Call(ctx context.Context, to ais.NodeID, route string, request []byte) ([]byte, error) {
 	address, err := c.address(to)
 	if err != nil {
 		return nil, err
 	}
-	reply, err := compress.Call(ctx, q.AppendTo(nil), replyBytesMax, func(request []byte) ([]byte, error) {
+	reply, err := compress.Call(ctx, request, replyBytesMax, func(request []byte) ([]byte, error) {
 		return c.network.Call(ctx, address, route, request)
 	})
 	if err != nil {
 		return nil, fmt.Errorf("node %v: %s: %w", to, route, err)
 	}
-	a, err := read(reply)
-	if err != nil {
-		return nil, ais.Errorf(ais.Unavailable, "node %v: %s: %w", to, route, err)
-	}
-	return a, nil
+	return reply, nil
 }
 
 func (c *Courier) address(to ais.NodeID) (transport.Address, error) {
@@ -140,39 +129,78 @@ const (
 	askedBytes  = 8 << 20 // of one question: a Fetch of 4096 names
 )
 
-// mountQuestions serves the calls.
-func mountQuestions(m *transport.Mux, r Receiver) {
-	targets := transport.Rule{Roles: ais.RoleTarget, MaxBytes: askedBytes, InFlight: askedMost}
-	heavy := targets
-	heavy.InFlight = fetchedMost
-	lists := targets
-	lists.Roles = ais.RoleTarget | ais.RoleProxy | ais.RoleWorker // one of them is enough: gateways and jobs merge lists
-	mount(m, RouteSeal, targets, replica.DecodeSeal, r.Seal, (*replica.Sealed).AppendTo)
-	mount(m, RouteLook, targets, replica.DecodeLook, r.Look, (*replica.Held).AppendTo)
-	told := heavy
-	told.Roles = lists.Roles // an audit is made by whichever node is asked for it
-	mount(m, RouteScan, told, replica.DecodeScan, r.Scan, (*replica.Scanned).AppendTo)
+// Any node may conduct an audit, and gateways and jobs merge lists.
+const anyRole = ais.RoleTarget | ais.RoleProxy | ais.RoleWorker
+
+var (
+	lightRule   = rpc.Rule{Roles: ais.RoleTarget, MaxBytes: askedBytes, InFlight: askedMost}
+	heavyRule   = rpc.Rule{Roles: ais.RoleTarget, MaxBytes: askedBytes, InFlight: fetchedMost}
+	pooledRule  = rpc.Rule{Roles: ais.RoleTarget, MaxBytes: askedBytes, InFlight: fetchedMost, ReuseReplies: true}
+	auditedRule = rpc.Rule{Roles: anyRole, MaxBytes: askedBytes, InFlight: fetchedMost}
+	listingRule = rpc.Rule{Roles: anyRole, MaxBytes: askedBytes, InFlight: askedMost}
+)
+
+// A malformed reply is Unavailable, because it says nothing about what the peer has stored.
+var (
+	sealCall = rpc.Method[*replica.Seal, *replica.Sealed]{Path: RouteSeal, Rule: lightRule,
+		Request: layout(replica.DecodeSeal), Reply: layout(replica.DecodeSealed), Malformed: ais.Unavailable}
+	lookCall = rpc.Method[*replica.Look, *replica.Held]{Path: RouteLook, Rule: lightRule,
+		Request: layout(replica.DecodeLook), Reply: layout(replica.DecodeHeld), Malformed: ais.Unavailable}
+	scanCall = rpc.Method[*replica.Scan, *replica.Scanned]{Path: RouteScan, Rule: auditedRule,
+		Request: layout(replica.DecodeScan), Reply: layout(replica.DecodeScanned), Malformed: ais.Unavailable}
+	scanSlotsCall = rpc.Method[*replica.ScanSlots, *replica.ScannedSlots]{Path: RouteScanSlots, Rule: pooledRule,
+		Request: layout(replica.DecodeScanSlots), Reply: rpc.Binary(appendPooled, decodePooled), Malformed: ais.Unavailable}
+	fetchCall = rpc.Method[*replica.Fetch, *replica.Fetched]{Path: RouteFetch, Rule: heavyRule,
+		Request: layout(replica.DecodeFetch), Reply: layout(replica.DecodeFetched), Malformed: ais.Unavailable}
+	fetchExtentCall = rpc.Method[*replica.FetchExtent, *replica.FetchedExtent]{Path: RouteFetchExtent, Rule: heavyRule,
+		Request: layout(replica.DecodeFetchExtent), Reply: layout(replica.DecodeFetchedExtent), Malformed: ais.Unavailable}
+	packedCall = rpc.Method[*replica.Packed, *replica.Repointed]{Path: RoutePacked, Rule: heavyRule,
+		Request: layout(replica.DecodePacked), Reply: layout(replica.DecodeRepointed), Malformed: ais.Unavailable}
+	wherePackedCall = rpc.Method[*replica.Packed, *replica.Packed]{Path: RouteWherePacked, Rule: heavyRule,
+		Request: layout(replica.DecodePacked), Reply: layout(replica.DecodePacked), Malformed: ais.Unavailable}
+	statesCall = rpc.Method[*replica.States, *replica.Stated]{Path: RouteStates, Rule: auditedRule,
+		Request: layout(replica.DecodeStates), Reply: layout(replica.DecodeStated), Malformed: ais.Unavailable}
+	wordsCall = rpc.Method[*replica.Words, *replica.Worded]{Path: RouteWords, Rule: heavyRule,
+		Request: layout(replica.DecodeWords), Reply: layout(replica.DecodeWorded), Malformed: ais.Unavailable}
+	listRawCall = rpc.Method[*replica.ListRaw, *replica.RawList]{Path: RouteListRaw, Rule: listingRule,
+		Request: layout(replica.DecodeListRaw), Reply: layout(replica.DecodeRawList), Malformed: ais.Unavailable}
+	listCall = rpc.Method[*replica.ListHomed, *ais.ListPage]{Path: RouteList, Rule: listingRule,
+		Request: layout(replica.DecodeListHomed), Reply: rpc.Binary(appendListPage, replica.DecodeListPage), Malformed: ais.Unavailable}
+	listUploadsCall = rpc.Method[*replica.ListHomed, *ais.UploadPage]{Path: RouteListUploads, Rule: listingRule,
+		Request: layout(decodeListUploads), Reply: rpc.Binary(appendUploadPage, replica.DecodeUploadPage), Malformed: ais.Unavailable}
+)
+
+// questions returns the routes that r answers.
+func questions(r Receiver) []rpc.Route {
+	routes := []rpc.Route{sealCall.Handle(r.Seal), lookCall.Handle(r.Look), scanCall.Handle(r.Scan), fetchCall.Handle(r.Fetch),
+		fetchExtentCall.Handle(r.FetchExtent), packedCall.Handle(r.Packed), wherePackedCall.Handle(r.WherePacked), statesCall.Handle(r.States),
+		wordsCall.Handle(r.Words), listRawCall.Handle(r.ListRaw), listCall.Handle(r.List), listUploadsCall.Handle(r.ListUploads)}
 	if s, ok := r.(SlotScanner); ok {
-		pooled := heavy
-		pooled.ReuseReplies = true
-		mount(m, RouteScanSlots, pooled, replica.DecodeScanSlots, s.ScanSlots, func(a *replica.ScannedSlots, _ []byte) []byte {
-			if a.Release != nil {
-				defer a.Release()
-			}
-			return a.AppendTo(bufpool.Get(a.SizeBound())[:0])
-		})
+		routes = append(routes, scanSlotsCall.Handle(s.ScanSlots))
 	}
-	mount(m, RouteFetch, heavy, replica.DecodeFetch, r.Fetch, (*replica.Fetched).AppendTo)
-	mount(m, RouteFetchExtent, heavy, replica.DecodeFetchExtent, r.FetchExtent, (*replica.FetchedExtent).AppendTo)
-	mount(m, RoutePacked, heavy, replica.DecodePacked, r.Packed, (*replica.Repointed).AppendTo)
-	mount(m, RouteWherePacked, heavy, replica.DecodePacked, r.WherePacked, (*replica.Packed).AppendTo)
-	mount(m, RouteStates, told, replica.DecodeStates, r.States, (*replica.Stated).AppendTo)
-	mount(m, RouteWords, heavy, replica.DecodeWords, r.Words, (*replica.Worded).AppendTo)
-	mount(m, RouteListRaw, lists, replica.DecodeListRaw, r.ListRaw, (*replica.RawList).AppendTo)
-	mount(m, RouteList, lists, replica.DecodeListHomed, r.List,
-		func(p *ais.ListPage, b []byte) []byte { return replica.AppendListPage(b, p) })
-	mount(m, RouteListUploads, lists, decodeListUploads, r.ListUploads,
-		func(p *ais.UploadPage, b []byte) []byte { return replica.AppendUploadPage(b, p) })
+	return compress.Serve(routes...)
+}
+
+func layout[T interface{ AppendTo([]byte) []byte }](decode func([]byte) (T, error)) rpc.Layout[T] {
+	return rpc.Binary(T.AppendTo, decode)
+}
+
+func appendListPage(p *ais.ListPage, b []byte) []byte     { return replica.AppendListPage(b, p) }
+func appendUploadPage(p *ais.UploadPage, b []byte) []byte { return replica.AppendUploadPage(b, p) }
+
+func appendPooled(a *replica.ScannedSlots, _ []byte) []byte {
+	if a.Release != nil {
+		defer a.Release()
+	}
+	return a.AppendTo(bufpool.Get(a.SizeBound())[:0])
+}
+
+func decodePooled(reply []byte) (*replica.ScannedSlots, error) {
+	a, err := replica.DecodeScannedSlots(reply)
+	if err == nil {
+		a.Release = func() { bufpool.Put(reply) }
+	}
+	return a, err
 }
 
 func decodeListUploads(b []byte) (*replica.ListHomed, error) {
@@ -181,21 +209,4 @@ func decodeListUploads(b []byte) (*replica.ListHomed, error) {
 		return nil, ais.Errorf(ais.Invalid, "malformed request to list uploads: it asks for objects")
 	}
 	return q, err
-}
-
-func mount[Q, A any](m *transport.Mux, route string, rule transport.Rule, read func([]byte) (*Q, error),
-	answer func(context.Context, ais.NodeID, *Q) (*A, error), write func(*A, []byte) []byte) {
-	m.Handle(route, rule, func(ctx context.Context, from transport.Peer, request []byte) ([]byte, error) {
-		return compress.Serve(request, func(request []byte) ([]byte, error) {
-			q, err := read(request)
-			if err != nil {
-				return nil, err
-			}
-			a, err := answer(ctx, from.Node, q)
-			if err != nil {
-				return nil, err
-			}
-			return write(a, nil), nil
-		})
-	})
 }

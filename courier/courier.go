@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/transport"
 )
@@ -167,5 +168,5 @@ func (c *Courier) Serve(m *transport.Mux, r Receiver) {
 		func(ctx context.Context, from transport.Peer, s transport.Stream) error {
 			return newSession(from.Node, r, c.config.TakenBytes).serve(ctx, s)
 		})
-	mountQuestions(m, r)
+	nodenet.Serve(m, nodenet.Anyone, questions(r)...)
 }

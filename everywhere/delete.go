@@ -145,33 +145,16 @@ func (s *Store) guarded(ctx context.Context, p *xact.Pass, do func(context.Conte
 	return nil
 }
 
-func (s *Store) callDelete(ctx context.Context, home ais.NodeID, p *xact.Pass, requests []*ais.DeleteRequest) ([]ais.DeleteOutcome, error) {
-	var reply []byte
-	var err error
-	if p != nil {
-		reply, err = s.call(ctx, home, routeDeleteFor, appendDeletes(appendPass(nil, *p), requests))
+func (s *Store) callDelete(ctx context.Context, home ais.NodeID, p *xact.Pass, requests []*ais.DeleteRequest) (outcomes []ais.DeleteOutcome, err error) {
+	if q := (deletion{requests: requests}); p != nil {
+		outcomes, err = deleteForCall.Call(ctx, caller{s}, home, forJob[deletion]{*p, q})
 	} else {
-		reply, err = s.sendDeletes(ctx, home, appendDeletes(nil, requests))
+		outcomes, err = s.sendDeletes(ctx, home, q)
 	}
-	if err != nil {
-		return nil, err
-	}
-	outcomes, err := decodeOutcomes(reply)
 	if err == nil && len(outcomes) != len(requests) {
 		err = ais.Errorf(ais.Internal, "node %s returned %d results for %d keys", home, len(outcomes), len(requests))
 	}
 	return outcomes, err
-}
-
-// call sends a change to a home, once.
-func (s *Store) call(ctx context.Context, home ais.NodeID, route string, request []byte) ([]byte, error) {
-	to, err := s.address(home)
-	if err != nil {
-		return nil, err
-	}
-	ctx, cancel := context.WithTimeout(ctx, s.config.Limits.Answer)
-	defer cancel()
-	return s.config.Network.Call(ctx, to, route, request)
 }
 
 // deleteHere deletes what this node is the home of.
@@ -231,10 +214,10 @@ func (s *Store) abortOnce(ctx context.Context, p *xact.Pass, b *ais.Bucket, name
 		}
 		return err
 	}
-	route, request := routeAbort, []byte(nil)
-	if p != nil {
-		route, request = routeAbortFor, appendPass(nil, *p)
+	if q := (upload{bucketRef{b.ID, b.Revision}, name, id}); p != nil {
+		_, err = abortForCall.Call(ctx, caller{s}, home, forJob[upload]{*p, q})
+	} else {
+		_, err = abortCall.Call(ctx, caller{s}, home, q)
 	}
-	_, err = s.call(ctx, home, route, appendAbort(request, b, name, id))
 	return err
 }

@@ -8,30 +8,30 @@ import (
 	"github.com/ais/ais/internal/request/watch"
 )
 
-var deleteAs = rpc.Method[clientDeletes, clientOutcomes]{Path: "/objects/delete-as", Rule: rpc.Rule{MaxBytes: 2 * batchBytes}}
+var deleteAs = rpc.Method[clientDeletes, clientOutcomes]{Path: "/objects/delete-as", Rule: deleteRule}
 
 // deleteAsLevel is the command level of the first release that serves deleteAs.
 const deleteAsLevel = 3
 
-// sendDeletes sends encoded deletes to their home, with the client's identity if ctx has one and the home can use it.
-func (s *Store) sendDeletes(ctx context.Context, home ais.NodeID, deletes []byte) ([]byte, error) {
+// sendDeletes sends deletes to their home, with the client's identity if ctx has one and the home can use it.
+func (s *Store) sendDeletes(ctx context.Context, home ais.NodeID, q deletion) ([]ais.DeleteOutcome, error) {
 	who, named := watch.RequesterOf(ctx)
 	if n, ok := s.config.Cluster.Map().Node(home); !named || !ok || n.Versions.Command < deleteAsLevel {
-		return s.call(ctx, home, routeDelete, deletes)
+		return deleteCall.Call(ctx, caller{s}, home, q)
 	}
-	reply, err := deleteAs.Call(ctx, caller{s}, home, clientDeletes{Principal: who.Principal, SourceIP: who.SourceIP, RequestID: who.RequestID, Deletes: deletes})
-	return reply.Outcomes, err
+	reply, err := deleteAs.Call(ctx, caller{s}, home, clientDeletes{Principal: who.Principal, SourceIP: who.SourceIP, RequestID: who.RequestID, Deletes: q.appendTo(nil)})
+	if err != nil {
+		return nil, err
+	}
+	return decodeOutcomes(reply.Outcomes)
 }
 
 func (s *Store) serveDeleteAs(ctx context.Context, from ais.NodeID, r clientDeletes) (clientOutcomes, error) {
+	q, err := decodeDeletion(r.Deletes)
+	if err != nil {
+		return clientOutcomes{}, err
+	}
 	ctx = watch.WithRequester(ctx, watch.Requester{Principal: r.Principal, SourceIP: r.SourceIP, RequestID: r.RequestID, Node: from})
-	outcomes, err := s.serveDelete(ctx, r.Deletes)
-	return clientOutcomes{Outcomes: outcomes}, err
-}
-
-// caller implements rpc.Caller.
-type caller struct{ store *Store }
-
-func (c caller) Call(ctx context.Context, to ais.NodeID, route string, request []byte) ([]byte, error) {
-	return c.store.call(ctx, to, route, request)
+	outcomes, err := s.serveDelete(ctx, from, q)
+	return clientOutcomes{Outcomes: appendOutcomes(nil, outcomes)}, err
 }

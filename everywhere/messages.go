@@ -7,10 +7,10 @@ type clientDeletes struct {
 	Principal string `msg:"principal"`
 	SourceIP  string `msg:"source_ip"`
 	RequestID string `msg:"request_id"`
-	Deletes   []byte `msg:"deletes"` // a request of routeDelete
+	Deletes   []byte `msg:"deletes"` // a request of deleteCall
 }
 
 // clientOutcomes answers clientDeletes.
 type clientOutcomes struct {
-	Outcomes []byte `msg:"outcomes"` // a reply of routeDelete
+	Outcomes []byte `msg:"outcomes"` // a reply of deleteCall
 }

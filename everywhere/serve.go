@@ -6,16 +6,13 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/nodenet"
+	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/transport"
 )
 
 const (
-	routeDelete    = "/objects/delete"
-	routeDeleteFor = "/objects/delete-for"
-	routeCopyFor   = "/objects/copy-for"
-	routeAbort     = "/objects/abort"
-	routeAbortFor  = "/objects/abort-for"
-	routeOpen      = "/objects/open"
+	routeCopyFor = "/objects/copy-for"
+	routeOpen    = "/objects/open"
 )
 
 // openedMost bounds the objects that are read for other nodes at once; one more is refused as Unavailable.
@@ -23,19 +20,9 @@ const openedMost = 1024
 
 // Serve answers other nodes by this node's target, if it has one. admit says whether a node may ask.
 func (s *Store) Serve(m *transport.Mux, admit func(transport.Peer) error) {
-	call := func(h func(ctx context.Context, request []byte) ([]byte, error)) transport.CallHandler {
-		return func(ctx context.Context, from transport.Peer, request []byte) ([]byte, error) {
-			if err := s.admit(from, admit); err != nil {
-				return nil, err
-			}
-			return h(ctx, request)
-		}
-	}
-	m.Handle(routeDelete, transport.Rule{MaxBytes: 2 * batchBytes}, call(s.serveDelete))
-	m.Handle(routeDeleteFor, transport.Rule{MaxBytes: 2 * batchBytes}, call(s.forJob(s.serveDelete)))
-	nodenet.Serve(m, func(from transport.Peer) error { return s.admit(from, admit) }, deleteAs.Handle(s.serveDeleteAs))
-	m.Handle(routeAbort, transport.Rule{}, call(s.serveAbort))
-	m.Handle(routeAbortFor, transport.Rule{}, call(s.forJob(s.serveAbort)))
+	nodenet.Serve(m, func(from transport.Peer) error { return s.admit(from, admit) },
+		deleteCall.Handle(s.serveDelete), handleForJob(s, deleteForCall, s.serveDelete), deleteAs.Handle(s.serveDeleteAs),
+		abortCall.Handle(s.serveAbort), handleForJob(s, abortForCall, s.serveAbort))
 	m.HandleStream(routeCopyFor, transport.Rule{InFlight: copiesMost}, func(ctx context.Context, from transport.Peer, stream transport.Stream) error {
 		if err := s.admit(from, admit); err != nil {
 			return err
@@ -61,46 +48,23 @@ func (s *Store) admit(from transport.Peer, admit func(transport.Peer) error) err
 	return nil
 }
 
-func (s *Store) serveDelete(ctx context.Context, request []byte) ([]byte, error) {
-	ref, requests, err := decodeDeletes(request)
+func (s *Store) serveDelete(ctx context.Context, _ ais.NodeID, q deletion) ([]ais.DeleteOutcome, error) {
+	b, err := s.config.Cluster.Bucket(q.bucket.id, q.bucket.revision)
 	if err != nil {
 		return nil, err
 	}
-	b, err := s.config.Cluster.Bucket(ref.id, ref.revision)
-	if err != nil {
-		return nil, err
-	}
-	for _, r := range requests {
+	for _, r := range q.requests {
 		r.Bucket = b
 	}
-	return appendOutcomes(nil, s.deleteHere(ctx, requests)), nil
+	return s.deleteHere(ctx, q.requests), nil
 }
 
-// forJob is a handler of the same request with a pass before it: it is asked only if the runner may act.
-func (s *Store) forJob(h func(ctx context.Context, request []byte) ([]byte, error)) func(ctx context.Context, request []byte) ([]byte, error) {
-	return func(ctx context.Context, request []byte) (reply []byte, err error) {
-		p, request, err := cutPass(request)
-		if err != nil {
-			return nil, err
-		}
-		refused := s.guarded(ctx, &p, func(ctx context.Context) { reply, err = h(ctx, request) })
-		if refused != nil {
-			return nil, refused
-		}
-		return reply, err
+func (s *Store) serveAbort(ctx context.Context, _ ais.NodeID, q upload) (rpc.None, error) {
+	b, err := s.config.Cluster.Bucket(q.bucket.id, q.bucket.revision)
+	if err == nil {
+		err = s.config.Own.Abort(ctx, b, q.name, q.id)
 	}
-}
-
-func (s *Store) serveAbort(ctx context.Context, request []byte) ([]byte, error) {
-	ref, name, id, err := decodeAbort(request)
-	if err != nil {
-		return nil, err
-	}
-	b, err := s.config.Cluster.Bucket(ref.id, ref.revision)
-	if err != nil {
-		return nil, err
-	}
-	return nil, s.config.Own.Abort(ctx, b, name, id)
+	return rpc.None{}, err
 }
 
 // serveOpen reads one object for another node: the first frame says which, each later one which bytes.

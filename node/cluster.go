@@ -99,7 +99,7 @@ func (n *node) routes() *transport.Mux {
 		}
 		return consensus.Receive(ctx, from, s, n.record.Node, n.replica.Deliver)
 	})
-	m.Handle(consensus.RoutePropose, transport.Rule{MaxBytes: consensus.ProposeBytesMax}, n.member(n.replica.ServePropose))
+	n.state.Handle(m, n.replica.ProposeRoute())
 	m.Handle(routeJoin, transport.Rule{}, n.serveJoin)
 	m.Handle(routeGeneration, transport.Rule{}, n.serveGeneration)
 	n.state.Handle(m, n.restores.RecallRoute(func() (*cmap.Map, ais.ControlIndex, []ais.SeatID) {

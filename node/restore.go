@@ -10,10 +10,11 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/control/raftlog"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/cluster/nodenet"
+	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target"
-	"github.com/ais/ais/transport"
 )
 
 // A node restored from a snapshot has forgotten votes, log entries and writes that it once acknowledged. Package restore
@@ -25,9 +26,7 @@ func (n *node) recall(ctx context.Context) (err error) {
 	if count := len(n.boot.Entries); count > 0 {
 		start.Logged = ais.ControlIndex(n.boot.Entries[count-1].GetIndex())
 	}
-	n.confirmed, err = start.Judge(restore.Recall(ctx, n.clusterHosts(), func(ctx context.Context, host string, request []byte) ([]byte, error) {
-		return n.endpoint.Call(ctx, transport.Address{Host: host}, restore.RouteRecall, request)
-	}))
+	n.confirmed, err = start.Judge(restore.Recall(ctx, n.clusterHosts(), func(host string) rpc.Caller { return nodenet.At(n.endpoint, host) }))
 	return err
 }
 

@@ -41,7 +41,7 @@ var Floors = []Package{
 	{Path: "internal/program/auditlog", Floor: 1, Says: "Stores who did what, as JSON lines in files of bounded size."},
 	{Path: "internal/cluster/rpc", Floor: 1, Says: "Typed calls between nodes."},
 	{Path: "internal/redundancy/feed", Floor: 1, Siblings: []string{"cmap"}, Says: "One page of a change feed out of the parts of all homes."},
-	{Path: "internal/redundancy/compress", Floor: 1, Says: "Compresses the data that a rebalance moves between nodes."},
+	{Path: "internal/redundancy/compress", Floor: 1, Siblings: []string{"internal/cluster/rpc"}, Says: "Compresses the data that a rebalance moves between nodes."},
 	{Path: "internal/block/pdu", Floor: 1, Says: "The framing of iSCSI."},
 	{Path: "internal/block/scsi", Floor: 1, Says: "Presents a block device as a SCSI disk."},
 	{Path: "internal/block/scsi/scsitest", Floor: 1, Siblings: []string{"internal/block/scsi"}, Says: "A block device in memory for tests."},

@@ -59,6 +59,16 @@ type Route struct {
 	Serve func(ctx context.Context, from Peer, request []byte) ([]byte, error)
 }
 
+// Local serves a call that node self makes to itself. No rule applies.
+func Local(ctx context.Context, routes []Route, self ais.NodeID, path string, request []byte) ([]byte, error) {
+	for _, r := range routes {
+		if r.Path == path {
+			return r.Serve(ctx, Peer{Node: self}, request)
+		}
+	}
+	return nil, ais.Errorf(ais.NotFound, "this node has no route %s", path)
+}
+
 // Call sends the request to a node and waits for its reply.
 func (m Method[Q, R]) Call(ctx context.Context, via Caller, to ais.NodeID, request Q) (reply R, err error) {
 	b, err := m.Request.encode(m.codec(), request)

@@ -7,6 +7,7 @@ import (
 	"github.com/klauspost/compress/s2"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/rpc"
 )
 
 const (
@@ -95,13 +96,20 @@ func Call(ctx context.Context, request []byte, limit int, send func(request []by
 	return Decode(reply[end], reply[:end], limit)
 }
 
-// Serve is the other end of Call. It may modify the request, and append to the handler's reply.
-func Serve(request []byte, handle func(request []byte) ([]byte, error)) ([]byte, error) {
-	flagged := Unflag(request)
-	reply, err := handle(request)
-	if err != nil || !flagged {
-		return reply, err
+// Serve returns the routes as the other end of Call. They may modify a request, and append to a handler's reply.
+func Serve(routes ...rpc.Route) (all []rpc.Route) {
+	for _, r := range routes {
+		serve := r.Serve
+		r.Serve = func(ctx context.Context, from rpc.Peer, request []byte) ([]byte, error) {
+			flagged := Unflag(request)
+			reply, err := serve(ctx, from, request)
+			if err != nil || !flagged {
+				return reply, err
+			}
+			method, block := Encode(reply)
+			return append(block, method), nil
+		}
+		all = append(all, r)
 	}
-	method, block := Encode(reply)
-	return append(block, method), nil
+	return all
 }

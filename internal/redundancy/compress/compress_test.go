@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/rpc"
 )
 
 func TestCall(t *testing.T) {
@@ -39,7 +40,8 @@ func TestCall(t *testing.T) {
 			if calls++; c.older {
 				reply, err = handle(request)
 			} else {
-				reply, err = Serve(request, handle)
+				route := rpc.Route{Serve: func(_ context.Context, _ rpc.Peer, b []byte) ([]byte, error) { return handle(b) }}
+				reply, err = Serve(route)[0].Serve(t.Context(), rpc.Peer{}, request)
 			}
 			wire += len(reply)
 			return reply, err

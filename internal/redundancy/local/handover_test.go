@@ -1,11 +1,14 @@
 package local
 
 import (
+	"bytes"
 	"context"
+	"encoding/gob"
 	"testing"
 	"testing/synctest"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/testing/nodetest"
 	"github.com/ais/ais/target"
 )
@@ -41,4 +44,27 @@ func TestForward(t *testing.T) {
 			t.Errorf("to a deleted bucket: got %v, want NotFound", err)
 		}
 	})
+}
+
+// TestCommitBytes plays a node that uses encoding/gob directly, as the first nodes with the route do.
+func TestCommitBytes(t *testing.T) {
+	encode := func(v any) []byte {
+		var b bytes.Buffer
+		if err := gob.NewEncoder(&b).Encode(v); err != nil {
+			t.Fatal(err)
+		}
+		return b.Bytes()
+	}
+	r, done := target.Received{Bucket: 3, Name: "cat\xff"}, target.Committed{Object: &ais.Object{Name: "cat"}}
+	route := commitCall.Handle(func(context.Context, ais.NodeID, target.Received) (target.Committed, error) { return done, nil })
+	_, err := commitCall.Call(t.Context(), rpc.CallerFunc(func(ctx context.Context, _ ais.NodeID, _ string, request []byte) ([]byte, error) {
+		reply, err := route.Serve(ctx, rpc.Peer{}, request)
+		if err != nil || !bytes.Equal(request, encode(&r)) || !bytes.Equal(reply, encode(&done)) {
+			t.Errorf("got request %x and reply %x, %v, want %x and %x", request, reply, err, encode(&r), encode(&done))
+		}
+		return reply[1:], nil
+	}), 2, r)
+	if !ais.IsKind(err, ais.Unavailable) {
+		t.Errorf("malformed reply: got %v, want Unavailable", err)
+	}
 }

@@ -2,7 +2,6 @@ package restore
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"io/fs"
 	"path/filepath"
@@ -18,9 +17,10 @@ import (
 	"github.com/ais/ais/replica"
 )
 
+// recallCall returns a Recollection of the calling node.
+var recallCall = rpc.Method[[]byte, Recollection]{Path: "/node/recall", Request: rpc.Bytes(), Codec: rpc.JSON}
+
 const (
-	// RouteRecall returns a Recollection of the calling node, as JSON.
-	RouteRecall = "/node/recall"
 	// compares is the request of a node that has a Checker. Release dac1c66 sends an empty one.
 	compares = "compares"
 
@@ -70,33 +70,32 @@ type Recollection struct {
 	Confirmed  []replica.SlotStamp `json:"confirmed"`
 }
 
-// RecallRoute serves RouteRecall. state returns this node's map, its control index and the voters.
+// RecallRoute answers Recall. state returns this node's map, its control index and the voters.
 func (c *Checker) RecallRoute(state func() (*cmap.Map, ais.ControlIndex, []ais.SeatID)) rpc.Route {
-	return rpc.Route{Path: RouteRecall, Serve: func(ctx context.Context, from rpc.Peer, request []byte) ([]byte, error) {
+	return recallCall.Handle(func(ctx context.Context, from ais.NodeID, request []byte) (Recollection, error) {
 		m, index, voters := state()
 		r := Recollection{Generation: m.Generation(), Index: index, Voters: voters}
-		if known, ok := m.Node(from.Node); ok {
+		if known, ok := m.Node(from); ok {
 			r.Epoch = known.Epoch
 		}
 		if l := c.ledger.Load(); l != nil && string(request) != compares {
 			ctx, cancel := context.WithTimeout(ctx, recallMax/2)
 			defer cancel()
-			_ = l.with(ctx, true, func() { r.Confirmed = l.newest(from.Node) }) // the rest of the reply counts without it
+			_ = l.with(ctx, true, func() { r.Confirmed = l.newest(from) }) // the rest of the reply counts without it
 		}
-		return json.Marshal(r)
-	}}
+		return r, nil
+	})
 }
 
 // Recall asks the nodes at some addresses about this one. Those that are down or have no such route are omitted.
-func Recall(ctx context.Context, hosts []string, call func(ctx context.Context, host string, request []byte) ([]byte, error)) (all []Recollection) {
+func Recall(ctx context.Context, hosts []string, at func(host string) rpc.Caller) (all []Recollection) {
 	ctx, cancel := context.WithTimeout(ctx, recallMax)
 	defer cancel()
 	var mu sync.Mutex
 	var calls sync.WaitGroup
 	for _, host := range hosts {
 		calls.Go(func() {
-			var r Recollection
-			if b, err := call(ctx, host, []byte(compares)); err == nil && json.Unmarshal(b, &r) == nil {
+			if r, err := recallCall.Call(ctx, at(host), 0, []byte(compares)); err == nil {
 				mu.Lock()
 				defer mu.Unlock()
 				all = append(all, r)
