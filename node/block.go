@@ -77,7 +77,7 @@ func (n *node) openBlock(g *group) {
 	}
 }
 
-// deviceChunks implements job.Chunks.
+// deviceChunks implements device.Chunks.
 type deviceChunks struct {
 	*chunk.Client
 	*buckets.Emptiness

@@ -3,53 +3,83 @@ package node
 import (
 	"context"
 	"path/filepath"
+	"sync"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/consensus"
+	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/jobs/adapter"
 	"github.com/ais/ais/internal/jobs/dispatch"
+	"github.com/ais/ais/internal/redundancy/recode"
 	"github.com/ais/ais/internal/request/buckets"
 	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/runner"
 	"github.com/ais/ais/volume"
+	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/convert"
+	"github.com/ais/ais/xact/replicate"
 )
 
 // cursorsBase is the directory of job cursors, in the node's own directory.
 const cursorsBase = "jobs"
 
+// jobSystem is this node's share of the jobs, with the parts that the rest of the node asks about single kinds.
+type jobSystem struct {
+	*dispatch.Service
+	adapter.Fleet
+	replication replicate.Needs
+	recoder     *recode.Recoder // nil on a node that is no target
+}
+
 func (n *node) openDispatch() {
-	n.dispatch = dispatch.New(dispatch.Config{State: n.state, Roles: n.cfg.Roles, Epoch: n.epoch, Clock: consensus.BootClock,
-		Primary: func() ais.NodeID { return n.replica.Status().Primary },
-		Network: n.network.ByID(), Guard: n.guard.Load(), Cursors: runner.CursorDir(filepath.Join(n.cfg.Dir, cursorsBase)),
-		Objects: n.everywhere, Feed: n.feeds, Access: n.jobAccess(), Sets: n.coded, Target: n.holds, UpdateBucket: n.buckets.UpdateBucket,
+	access, disks := n.jobAccess(), adapter.Target{Open: n.holds, Sets: n.coded}
+	parts := xact.Parts{Target: disks, Sets: adapter.Sets{Sets: n.coded}, Local: n.local, Gate: access, Feed: n.feeds, Remote: n.remotes.Client,
+		Removal: adapter.Removal{Access: access, Buckets: n.buckets}, Chunks: deviceChunks{n.block.Chunks, n.emptiness},
+		Audits: runner.CursorDir(filepath.Join(n.cfg.Dir, auditsBase)), NewID: api.NewXactionID,
 		Disks: func(ctx context.Context, id ais.NodeID) ([]ais.MountpathID, error) {
 			return api.DisksInService(ctx, peers{n}, id)
 		},
-		Removal: dispatch.Removal{Access: n.jobAccess(), Buckets: n.buckets}, Results: runner.CursorDir(filepath.Join(n.cfg.Dir, auditsBase)),
-		CaughtUp: func(ctx context.Context, m *cmap.Map) bool { return n.redundancy.CaughtUp(ctx, m) },
-		Remote:   n.remotes.Client, ImportStore: n.local, ImportRules: n.importRules(),
-		Chunks: deviceChunks{n.block.Chunks, n.emptiness},
-		Shards: func(ctx context.Context) volume.Shards { return packed{ctx, n.coded, n.reclaim} }, Plans: &n.merges,
-		Memory: n.shares(), Log: n.log})
+		CaughtUp: func(ctx context.Context, m *cmap.Map) bool { return n.redundancy.CaughtUp(ctx, m) }}
+	j := &jobSystem{replication: replicate.Needs{Feed: parts.Feed, Remote: parts.Remote}}
+	var routes []rpc.Route
+	if n.cfg.Roles.Has(ais.RoleTarget) {
+		j.recoder = recode.New(recode.Config{Self: n.state.Self(), View: n.state.View, Peers: j, Sets: n.coded, Plans: &n.merges,
+			Shards: func(ctx context.Context) volume.Shards { return packed{ctx, n.coded, n.reclaim} },
+			Target: func() (recode.Target, error) { return n.holds() }})
+		parts.Compactor, routes = j.recoder, j.recoder.Routes()
+	}
+	j.Service = dispatch.New(dispatch.Config{State: n.state, Roles: n.cfg.Roles, Epoch: n.epoch, Clock: consensus.BootClock,
+		Primary: func() ais.NodeID { return n.replica.Status().Primary },
+		Network: n.network.ByID(), Guard: n.guard.Load(), Cursors: runner.CursorDir(filepath.Join(n.cfg.Dir, cursorsBase)),
+		Kinds: xact.Bind(parts), Routes: routes, Objects: n.everywhere, Home: disks, Access: access, UpdateBucket: n.buckets.UpdateBucket,
+		Free: disks.Free, Memory: n.shares(), Log: n.log})
+	j.Fleet = adapter.Fleet{State: n.state, Env: j.Service.Env(), Target: disks, Memory: n.shares()}
+	n.dispatch = j
+}
+
+// Run does this node's jobs, and surveys its coded sets for them, until ctx ends.
+func (j *jobSystem) Run(ctx context.Context) error {
+	var surveys sync.WaitGroup
+	defer surveys.Wait()
+	if j.recoder != nil {
+		surveys.Go(func() { j.recoder.Run(ctx) })
+	}
+	return j.Service.Run(ctx)
 }
 
 func (n *node) deletes() dispatch.Deletes {
 	return dispatch.Deletes{State: n.state, Buckets: n.buckets, Log: n.log}
 }
 
-func (n *node) jobAccess() dispatch.Access {
-	return dispatch.Access{State: n.state, Gate: func() *gate.Gate {
+func (n *node) jobAccess() adapter.Access {
+	return adapter.Access{State: n.state, Gate: func() *gate.Gate {
 		if d := n.doors.Load(); d != nil {
 			return d.Jobs
 		}
 		return nil
-	}}
-}
-
-func (n *node) importRules() dispatch.ImportRules {
-	return dispatch.ImportRules{Access: n.jobAccess(), Envelopes: func() gate.Envelopes {
+	}, Envelopes: func() gate.Envelopes {
 		if d := n.doors.Load(); d != nil {
 			return d.Envelopes
 		}

@@ -48,7 +48,7 @@ func (n *node) makeDoors(c *control.Config) (*frontend.Handlers, error) {
 	jobGate := gate.New(gate.Config{Objects: objects, Source: n.everywhere.Open, Encrypt: s3Handler.Encrypt, Judge: judge, Users: n.people, Region: signatures.Region})
 	rest, err := api.New(api.Config{Objects: objects, Uploads: objects, Feed: n.feeds, Buckets: n.catchup, State: n.catchup.State(), Scheduled: n.state,
 		Peers: peers{n}, Jobs: jobs{n}, Redundancy: &n.redundancy, Meter: n.meter, Operator: operator{n}, Joiner: joiner{n}, Verifier: verifier, Credentials: n.people,
-		Judge: judge, Users: n.people, Secrets: n.keys, Keys: n.keys, Encryption: s3Handler, Source: n.everywhere, Devices: n.block, Observer: n.observer, Remotes: n.remotes, Replication: n.dispatch, Log: n.log})
+		Judge: judge, Users: n.people, Secrets: n.keys, Keys: n.keys, Encryption: s3Handler, Source: n.everywhere, Devices: n.block, Observer: n.observer, Remotes: n.remotes, Replication: n.dispatch.replication, Log: n.log})
 	return &frontend.Handlers{S3: s3Handler, API: rest, Verifier: verifier, Jobs: jobGate, Envelopes: s3Handler,
 		Audit:   frontend.Auditing{S3: s3Handler.Audit, API: rest.Audit, Form: s3Handler.AuditForm, Requests: c.Get(control.AuditLogRequests).Bool()},
 		Domains: signatures.Domains, Sites: domains(c, control.S3WebsiteDomain)}, err

@@ -73,7 +73,6 @@ func (n *node) servePrimary(ctx context.Context, _ ais.Term) {
 	work.Go(func() { n.deletes().Orphaned(ctx) })
 	work.Go(func() { n.dispatch.TrackAsPrimary(ctx) })
 	work.Go(func() { n.dispatch.Schedule(ctx) })
-	work.Go(func() { n.dispatch.WatchReplications(ctx) })
 	work.Go(func() { n.sender.Run(ctx) })
 	work.Go(func() { n.feeds.Expire(ctx) })
 	work.Wait()

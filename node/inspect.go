@@ -5,7 +5,7 @@ import (
 
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/jobs/dispatch"
+	"github.com/ais/ais/internal/jobs/adapter"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/xact/inspect"
 )
@@ -14,7 +14,7 @@ import (
 func (n *node) reportInspections(t *target.Target, all []api.Mountpath) {
 	for _, s := range t.Inspections(time.Now().Add(-n.configured().Get(control.InspectPeriod).Duration()).UnixMilli()) {
 		out := &api.Inspection{Volumes: int64(s.Volumes), Checked: int64(s.Fresh), Bytes: s.Bytes, Found: s.Found, Repaired: s.Repaired,
-			Unrepairable: int64(len(s.Lost)) + s.LostMore, Warning: inspect.Warning(dispatch.InspectionOf(&s, n.coded), n.configured(), time.Now())}
+			Unrepairable: int64(len(s.Lost)) + s.LostMore, Warning: inspect.Warning(adapter.InspectionOf(&s, n.coded), n.configured(), time.Now())}
 		if s.Oldest > 0 {
 			out.Oldest = time.UnixMilli(s.Oldest).UTC()
 		}

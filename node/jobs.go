@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/rebalance"
 )
 
 // jobs asks targets about jobs, and about what they hold. It implements api.Jobs.
@@ -27,7 +28,7 @@ func (n jobs) Reports(ctx context.Context, id ais.NodeID) ([]xact.Report, error)
 
 // Rebalances implements api.Jobs.
 func (n jobs) Rebalances(ctx context.Context, id ais.NodeID, versions []ais.MapVersion) (map[ais.MapVersion]api.RebalanceStatus, error) {
-	told, err := n.dispatch.Rebalances(ctx, id, versions)
+	told, err := rebalance.Backfills.Call(ctx, n.dispatch, id, versions)
 	all := map[ais.MapVersion]api.RebalanceStatus{}
 	for v, s := range told {
 		all[v] = api.RebalanceStatus(s)

@@ -19,7 +19,8 @@ import (
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/xact/ec"
+	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/jobs/pack"
 	"github.com/ais/ais/xact/inspect"
 	"github.com/ais/ais/xact/job"
 )
@@ -170,8 +171,7 @@ func (n *keyNode) listsFinishedJobAsActive() bool {
 
 // recordingTarget stands in for the target of a job, and records what it is asked to do.
 type recordingTarget struct {
-	job.Volumes
-	job.Recoder
+	pack.Home
 	inspected time.Time
 	pack      job.PackRequest
 	bandwidth int64
@@ -196,15 +196,15 @@ func (r *recordingTarget) Inspect(_ context.Context, request job.InspectRequest,
 }
 
 func (n *keyNode) jobEnv(r *recordingTarget) *job.Env {
-	return &job.Env{Self: n.record.Node, State: n.state, Guard: r, Volumes: r, Recoder: r}
+	return &job.Env{Self: n.record.Node, State: n.state, Guard: r}
 }
 
 // packRequest returns what an ec job asks of this node's target.
 func (n *keyNode) packRequest() job.PackRequest {
 	r := &recordingTarget{}
-	for _, route := range ec.Kind.Routes(n.jobEnv(r)) {
+	for _, route := range (pack.Coder{Home: r}).Routes(n.jobEnv(r)) {
 		if route.Path == "/target/pack" {
-			_, err := route.Serve(n.t.Context(), n.record.Node, []byte(`{"cold": true}`))
+			_, err := route.Serve(n.t.Context(), rpc.Peer{Node: n.record.Node}, []byte(`{"cold": true}`))
 			mustSucceed(n.t, err)
 		}
 	}
@@ -215,14 +215,15 @@ func (n *keyNode) packRequest() job.PackRequest {
 func (n *keyNode) inspectBandwidth() int64 {
 	r := &recordingTarget{}
 	run := job.NewRun(&control.Xaction{Kind: inspect.Name, Scope: control.XactionScope{Bucket: 1}})
-	mustSucceed(n.t, inspect.Kind.Work(n.t.Context(), n.jobEnv(r), run.Task))
+	mustSucceed(n.t, inspect.New(inspect.Needs{Volumes: r}).Work(n.t.Context(), n.jobEnv(r), run.Task))
 	return r.bandwidth
 }
 
 // inspectionDue reports whether a disk that was last inspected so long ago gets an automatic inspection.
 func (n *keyNode) inspectionDue(age time.Duration) bool {
 	now := time.Now()
-	return len(inspect.Kind.Detect(n.jobEnv(&recordingTarget{inspected: now.Add(-age)}), now)) > 0
+	r := &recordingTarget{inspected: now.Add(-age)}
+	return len(inspect.New(inspect.Needs{Volumes: r}).Detect(n.jobEnv(r), now)) > 0
 }
 
 // checkTestSetsKey checks that "file:Test" exists, and that it names the key or its constant. Functions of the same file

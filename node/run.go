@@ -30,7 +30,6 @@ import (
 	"github.com/ais/ais/internal/cluster/keyring"
 	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/nodestate"
-	"github.com/ais/ais/internal/jobs/dispatch"
 	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/internal/program/observe"
 	"github.com/ais/ais/internal/redundancy/auditor"
@@ -218,7 +217,7 @@ type node struct {
 	quotas     *quota.Quotas
 
 	guard    atomic.Pointer[xact.Guard] // says which runners of jobs may change what lies here
-	dispatch *dispatch.Service
+	dispatch *jobSystem
 	auditor  *auditor.Auditor
 	observer *observe.Service
 	block    *block.Service

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais/internal/request/quota"
 	"github.com/ais/ais/target"
+	"github.com/ais/ais/xact/replicate"
 )
 
 // openUsage builds the meter of bucket usage and the quota check.
@@ -22,5 +23,5 @@ func (n *node) openUsage(g *group) {
 	exports := func() bool {
 		return n.health.ready.Load() && slices.Contains(n.replica.Status().VoterSeats, n.boot.Seat)
 	}
-	n.metrics.MustRegister(n.meter.Metrics(g.ctx, exports), n.dispatch.ReplicationMetrics(exports))
+	n.metrics.MustRegister(n.meter.Metrics(g.ctx, exports), replicate.Metrics(n.state, exports))
 }

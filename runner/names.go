@@ -63,3 +63,8 @@ func (n Names) Expire(ctx context.Context, t *Task) error {
 }
 
 func (n Names) env() *job.Env { return &job.Env{Objects: JobObjects{n.Objects}, State: n.State} }
+
+// ForKinds returns the work functions of all kinds, which read the deprecated fields of env.
+//
+// Deprecated: use Works with xact.Bind.
+func ForKinds(env *job.Env, target bool) map[string]Work { return Works(xact.All(), env, target) }

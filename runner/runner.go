@@ -44,10 +44,10 @@ type Config struct {
 	Cursors Cursors
 }
 
-// ForKinds returns the work functions of all kinds that a node can do. Only a target does those that work on its disks.
-func ForKinds(env *job.Env, target bool) map[string]Work {
+// Works returns the work functions of the kinds that a node can do. Only a target does those that work on its disks.
+func Works(kinds []job.Kind, env *job.Env, target bool) map[string]Work {
 	works := map[string]Work{}
-	for _, k := range xact.All() {
+	for _, k := range kinds {
 		if k.Work != nil && (target || !k.Scope.Local()) {
 			works[k.Name] = func(ctx context.Context, t *Task) error { return k.Work(ctx, env, t.Task) }
 		}

@@ -14,7 +14,11 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/xact"
+	"github.com/ais/ais/xact/archive"
+	"github.com/ais/ais/xact/audit"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/rebalance"
+	"github.com/ais/ais/xact/resilver"
 )
 
 // site runs the real scheduler, runners and kinds on simulated storage. It is made in a synctest bubble.
@@ -123,20 +127,31 @@ func (s *site) schedule(ctx context.Context) {
 	}
 }
 
+// siteTarget is a target with only the parts that the site simulates.
+type siteTarget struct {
+	nodeDisks
+	archive.Index
+	audit.Checker
+	rebalance.Mover
+	resilverMover
+}
+
+type resilverMover interface{ resilver.Mover }
+
 func (s *site) start(id ais.NodeID) {
 	n, _ := s.state.View().Map().Node(id)
 	m := &member{guard: xact.NewGuard(s.state), ended: make(chan struct{})}
 	m.ctx, m.stop = context.WithCancel(context.Background())
-	disks := nodeDisks{disks: s.disks, id: id}
-	env := &job.Env{Self: id, State: s.state, Peers: s, Guard: m.guard, Objects: nodeKeys{keys: s.keys, guard: m.guard}, Home: homeKeys{s.keys, id},
-		Volumes: disks, Recoder: disks, Sets: nodeSets{disks: s.disks, id: id}}
-	for _, k := range xact.All() {
-		if k.Routes != nil {
+	kinds := xact.Bind(xact.Parts{Target: siteTarget{nodeDisks: nodeDisks{disks: s.disks, id: id}}, Sets: nodeSets{disks: s.disks, id: id}})
+	env := &job.Env{Self: id, State: s.state, Peers: s, Guard: m.guard, Objects: nodeKeys{keys: s.keys, guard: m.guard}, Home: homeKeys{s.keys, id}}
+	bound := map[string]*job.Kind{}
+	for _, k := range kinds {
+		if bound[k.Name] = &k; k.Routes != nil {
 			m.routes = append(m.routes, k.Routes(env)...)
 		}
 	}
 	places := func() int { return int(env.Config().Get(control.JobsTasks).Int()) }
-	c := Config{Node: id, State: s.state, Works: ForKinds(env, n.IsTarget()), Places: places, Fence: m.guard.Fence, Cursors: s.cursors[id],
+	c := Config{Node: id, State: s.state, Works: Works(kinds, env, n.IsTarget()), Places: places, Fence: m.guard.Fence, Cursors: s.cursors[id],
 		Log:      slog.New(slog.DiscardHandler),
 		Describe: func(b *xact.Beat) { b.Limits = xact.Limits{Tasks: places(), Memory: 1 << 30} },
 		Tell: func(_ context.Context, b *xact.Beat) error {
@@ -146,7 +161,7 @@ func (s *site) start(id ais.NodeID) {
 			return nil
 		}}
 	if n.IsTarget() {
-		c.Detect = func(k *job.Kind) []xact.Candidate { return xact.Detect(env, k, time.Now()) }
+		c.Detect = func(k *job.Kind) []xact.Candidate { return xact.Detect(env, bound[k.Name], time.Now()) }
 	}
 	s.mu.Lock()
 	s.nodes[id] = m

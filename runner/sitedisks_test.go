@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/xact/convert"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/rebuild"
 )
 
 const (
@@ -75,9 +77,9 @@ func (d *disks) work(ctx context.Context) error {
 	return job.Sleep(ctx, time.Second)
 }
 
-// nodeDisks implements job.Volumes and job.Recoder for one node.
+// nodeDisks implements what vacuum, inspect and ec need of a target.
 type nodeDisks struct {
-	job.Recoder // not called
+	convert.Recoder // not called
 	*disks
 	id ais.NodeID
 }
@@ -147,9 +149,9 @@ func (d nodeDisks) CommitPack(_ context.Context, set ais.SetID) (err error) {
 	return err
 }
 
-// nodeSets implements job.Sets for one node.
+// nodeSets implements the Sets of xact.Parts for one node.
 type nodeSets struct {
-	job.Sets // not called
+	rebuild.Sets // not called
 	*disks
 	id ais.NodeID
 }

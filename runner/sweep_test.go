@@ -13,16 +13,17 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/vacuum"
 )
 
-// diskSweep implements job.Sweep. Its tombstones become the garbage of a volume when they are purged.
+// diskSweep implements vacuum.Sweep. Its tombstones become the garbage of a volume when they are purged.
 type diskSweep struct {
 	nodeDisks
 	at ais.MountpathID
 }
 
-func (d nodeDisks) Sweeps(job.State) map[ais.MountpathID]job.Sweep {
-	all := map[ais.MountpathID]job.Sweep{1: diskSweep{d, 1}}
+func (d nodeDisks) Sweeps(job.State) map[ais.MountpathID]vacuum.Sweep {
+	all := map[ais.MountpathID]vacuum.Sweep{1: diskSweep{d, 1}}
 	for _, g := range d.Garbage() {
 		all[g.Mountpath] = diskSweep{d, g.Mountpath}
 	}

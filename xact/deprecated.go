@@ -1,9 +1,24 @@
 package xact
 
 import (
+	"slices"
 	"time"
 
+	"github.com/ais/ais/xact/archive"
+	"github.com/ais/ais/xact/audit"
+	"github.com/ais/ais/xact/convert"
+	"github.com/ais/ais/xact/device"
+	"github.com/ais/ais/xact/ec"
+	"github.com/ais/ais/xact/expire"
+	"github.com/ais/ais/xact/importbucket"
+	"github.com/ais/ais/xact/inspect"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/rebalance"
+	"github.com/ais/ais/xact/rebuild"
+	"github.com/ais/ais/xact/removebucket"
+	"github.com/ais/ais/xact/replicate"
+	"github.com/ais/ais/xact/resilver"
+	"github.com/ais/ais/xact/vacuum"
 )
 
 // Way is how a kind is done.
@@ -78,4 +93,15 @@ func Find(name string) (*Kind, bool) {
 		described.Parameters = append(described.Parameters, Parameter(p))
 	}
 	return described, true
+}
+
+// withReleased replaces the kinds that were released as variables, so that the results of All and Lookup still work with
+// the deprecated fields of job.Env.
+func withReleased(all []job.Kind) []job.Kind {
+	for _, old := range []job.Kind{archive.Kind, archive.CleanKind, archive.StageKind, audit.Kind, convert.Kind, device.Clone, device.Remove,
+		device.Trim, ec.Kind, expire.Kind, importbucket.Kind, inspect.Kind, rebalance.Kind, rebuild.Kind, removebucket.Kind, replicate.Kind,
+		resilver.Kind, vacuum.Kind} {
+		all[slices.IndexFunc(all, func(k job.Kind) bool { return k.Name == old.Name })] = old
+	}
+	return all
 }

@@ -1,7 +1,7 @@
 // Package xact lists the kinds of jobs (xactions) and decides what becomes of each job.
 //
 // A job's record is in the job table of the control state (package control), so it outlives both the request that started
-// it and the primary. Each kind is a package below this one, written against package job and registered in kinds.go.
+// it and the primary. Each kind is a package below this one, written against package job and registered in Bind.
 //
 //	                                  ┌──────────── job table: control.View ◄──── commands
 //	                                  ▼                                              ▲

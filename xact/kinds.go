@@ -1,10 +1,14 @@
 package xact
 
 import (
+	"context"
 	"slices"
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/jobs/pack"
+	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/internal/program/typed"
 	"github.com/ais/ais/xact/archive"
 	"github.com/ais/ais/xact/audit"
@@ -25,32 +29,73 @@ import (
 	"github.com/ais/ais/xact/vacuum"
 )
 
-// kinds registers every kind, in the order of their names. Nobody writes to it.
-var kinds = [...]job.Kind{
-	archive.Kind,
-	archive.CleanKind,
-	audit.Kind,
-	convert.Kind,
-	copybucket.Kind,
-	deleteprefix.Kind,
-	device.Clone,
-	device.Remove,
-	device.Trim,
-	ec.Kind,
-	expire.Kind,
-	importbucket.Kind,
-	inspect.Kind,
-	rebalance.Kind,
-	rebuild.Kind,
-	removebucket.Kind,
-	replicate.Kind,
-	resilver.Kind,
-	archive.StageKind,
-	vacuum.Kind,
+// Parts are the parts of a node that only some kinds use. Each is typed by what the kinds that get it have declared.
+type Parts struct {
+	// Target is this node's disks. On a node without any, its calls return nothing or an error.
+	Target interface {
+		audit.Checker
+		convert.Recoder
+		ec.Volumes
+		inspect.Volumes
+		pack.Home
+		rebalance.Mover
+		resilver.Mover
+		vacuum.Sweeper
+		vacuum.Volumes
+		archive.Index
+	}
+	Sets interface {
+		inspect.Shards
+		pack.Sets
+		rebuild.Sets
+	}
+	Local     importbucket.Store // the keys of which this target is the home
+	Gate      importbucket.Rules
+	Removal   removebucket.Removal
+	Feed      replicate.Feed
+	Chunks    device.Chunks
+	Audits    audit.Store
+	Compactor pack.Compactor // nil on a node that is no target
+	Remote    func(ctx context.Context, name string) (*remote.Client, error)
+	Disks     func(ctx context.Context, target ais.NodeID) ([]ais.MountpathID, error)
+	CaughtUp  func(ctx context.Context, m *cmap.Map) bool
+	NewID     func() string
 }
 
-// All returns every kind, in the order of their names.
-func All() []job.Kind { return slices.Clone(kinds[:]) }
+// Bind registers every kind, in the order of their names, and gives each what it needs.
+func Bind(p Parts) []job.Kind {
+	archives := archive.Needs{Store: p.Local, Index: p.Target, Remote: p.Remote}
+	coder := pack.Coder{Sets: p.Sets, Home: p.Target, Compactor: p.Compactor, Disks: p.Disks}
+	converts, devices := convert.Needs{Coder: coder, Recoder: p.Target}, device.Needs{Chunks: p.Chunks}
+	return []job.Kind{
+		archive.New(archives),
+		archive.NewClean(archives),
+		audit.New(audit.Needs{Checker: p.Target, Store: p.Audits}),
+		convert.New(converts),
+		copybucket.Kind,
+		deleteprefix.Kind,
+		device.NewClone(devices),
+		device.NewRemove(devices),
+		device.NewTrim(devices),
+		ec.New(ec.Needs{Convert: converts, Volumes: p.Target}),
+		expire.New(expire.Needs{Store: p.Local}),
+		importbucket.New(importbucket.Needs{Store: p.Local, Rules: p.Gate, Remote: p.Remote}),
+		inspect.New(inspect.Needs{Volumes: p.Target, Shards: p.Sets}),
+		rebalance.New(rebalance.Needs{Mover: p.Target, CaughtUp: p.CaughtUp}),
+		rebuild.New(rebuild.Needs{Sets: p.Sets}),
+		removebucket.New(removebucket.Needs{Removal: p.Removal}),
+		replicate.New(replicate.Needs{Feed: p.Feed, Envelopes: p.Gate, Remote: p.Remote}),
+		resilver.New(resilver.Needs{Mover: p.Target, NewID: p.NewID}),
+		archive.NewStage(archives),
+		vacuum.New(vacuum.Needs{Volumes: p.Target, Sweeper: p.Target, Coder: coder}),
+	}
+}
+
+// kinds describes every kind. Nobody writes to it.
+var kinds = func() []job.Kind { return withReleased(Bind(Parts{})) }()
+
+// All describes every kind, in the order of their names. To run them, use Bind.
+func All() []job.Kind { return slices.Clone(kinds) }
 
 // Lookup returns a kind by its name. The caller must not change it.
 func Lookup(name string) (*job.Kind, bool) {

@@ -27,13 +27,15 @@ const (
 // closePoll is how often the removal of an archive checks whether all versions have left it.
 const closePoll = time.Second
 
-// CleanKind deletes unused copies once a day. It also ends the removal of an archive.
-var CleanKind = job.Kind{
-	Name: CleanName, Says: "Delete the archived copies of objects that were deleted or overwritten",
-	Way: job.Leased, Scope: job.OfBucket, Startable: true, BucketOptional: true,
-	Parameters: []job.Parameter{{Name: ParameterForce, Flag: true, Says: "after a loss of data in the bucket, also delete the copies of the lost objects"}},
-	Tries:      7, Step: 2 * time.Minute, Batch: 16, Memory: 8 << 20, Kept: 100,
-	Check: checkClean, Due: dueClean, Work: clean, Routes: routes,
+// NewClean returns the kind that deletes unused copies once a day. It also ends the removal of an archive.
+func NewClean(n Needs) job.Kind {
+	return job.Kind{
+		Name: CleanName, Says: "Delete the archived copies of objects that were deleted or overwritten",
+		Way: job.Leased, Scope: job.OfBucket, Startable: true, BucketOptional: true,
+		Parameters: []job.Parameter{{Name: ParameterForce, Flag: true, Says: "after a loss of data in the bucket, also delete the copies of the lost objects"}},
+		Tries:      7, Step: 2 * time.Minute, Batch: 16, Memory: 8 << 20, Kept: 100,
+		Check: checkClean, Due: dueClean, Work: n.clean, Routes: routes,
+	}
 }
 
 func checkClean(s job.Start) error {
@@ -71,8 +73,8 @@ func dueClean(v *control.View, now time.Time) (found []job.Candidate) {
 	return append(found, c)
 }
 
-func clean(ctx context.Context, env *job.Env, t *job.Task) error {
-	c := cleaner{env, t}
+func (n Needs) clean(ctx context.Context, env *job.Env, t *job.Task) error {
+	c := cleaner{n, env, t}
 	if id := t.Job.Scope.Bucket; id != 0 {
 		return c.one(ctx, id)
 	}
@@ -100,6 +102,7 @@ func clean(ctx context.Context, env *job.Env, t *job.Task) error {
 }
 
 type cleaner struct {
+	Needs
 	env  *job.Env
 	task *job.Task
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	steps "github.com/ais/ais/internal/jobs/archive"
+	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -25,16 +26,39 @@ const (
 // workers is how many versions a target moves at once.
 const workers = 4
 
-// Kind copies the pending versions to the archive, verifies the copies, and releases the versions.
-var Kind = queue{name: Name, states: toArchive, move: (*mover).archive}.kind(
-	"Copy the objects that wait for the archive, verify the copies, and release the local data")
+// Needs is what the kinds need from their node.
+type Needs struct {
+	Store Store
+	Index Index
+	// Remote returns the client of a remote. It is called for each batch of work, so that new keys take effect.
+	Remote func(ctx context.Context, name string) (*remote.Client, error)
+}
 
-// StageKind brings content back. It is a kind of its own, so that a restore never waits for a long transition.
-var StageKind = queue{name: StageName, states: toStage, move: (*mover).stage}.kind(
-	"Bring back the archived objects that wait for a restore")
+// Index knows the archive states of the versions on this target.
+type Index interface {
+	// HoldsArchived is a cheap test of whether job.EachArchived may find anything.
+	HoldsArchived(b *ais.Bucket, state ais.ArchiveState) bool
+}
+
+// Store changes the versions of which this target is the home.
+type Store interface {
+	Stat(ctx context.Context, b *ais.Bucket, key string, v *ais.VersionID) (*ais.Object, error)
+	Amend(ctx context.Context, r *ais.AmendRequest) (*ais.Object, error)
+}
+
+// New returns the kind that copies the pending versions to the archive, verifies the copies, and releases the versions.
+func New(n Needs) job.Kind {
+	return queue{n, Name, toArchive, (*mover).archive}.kind("Copy the objects that wait for the archive, verify the copies, and release the local data")
+}
+
+// NewStage returns the kind that brings content back. It is a kind of its own, so that a restore never waits for a long transition.
+func NewStage(n Needs) job.Kind {
+	return queue{n, StageName, toStage, (*mover).stage}.kind("Bring back the archived objects that wait for a restore")
+}
 
 // queue is the versions in some states, and what is done with each.
 type queue struct {
+	Needs
 	name   string
 	states func(*ais.Bucket) []ais.ArchiveState
 	move   func(*mover, context.Context, *ais.ListEntry) error
@@ -84,7 +108,7 @@ func (q queue) check(s job.Start) error {
 func (q queue) detect(env *job.Env, _ time.Time) []job.Candidate {
 	for _, b := range env.ArchivingBuckets(env.State.View()) {
 		for _, state := range q.states(b) {
-			if env.HoldsArchived(b, state) {
+			if q.Index.HoldsArchived(b, state) {
 				return []job.Candidate{{Kind: q.name, Scope: control.XactionScope{Target: env.Self},
 					Reason: fmt.Sprintf("bucket %s has %s objects", b.Name, state)}}
 			}
@@ -99,7 +123,7 @@ func (q queue) work(ctx context.Context, env *job.Env, t *job.Task) (failed erro
 		if id := t.Job.Scope.Bucket; id != 0 && id != b.ID {
 			continue
 		}
-		m := &mover{env: env, task: t, bucket: b}
+		m := &mover{Needs: q.Needs, env: env, task: t, bucket: b}
 		for _, state := range q.states(b) {
 			if err := q.drain(ctx, m, state); err != nil && ais.NounOf(err) != ais.NounBucket {
 				failed = cmp.Or(failed, fmt.Errorf("bucket %q: %w", b.Name, err))

@@ -15,6 +15,7 @@ import (
 
 // mover moves the versions of one bucket.
 type mover struct {
+	Needs
 	env    *job.Env
 	task   *job.Task
 	bucket *ais.Bucket
@@ -22,7 +23,7 @@ type mover struct {
 
 // apply runs a step on the version o. The step is made from the bucket as it is under the key's lock.
 func (m *mover) apply(ctx context.Context, o *ais.Object, content io.Reader, step func(*ais.Bucket) steps.Step) error {
-	_, err := m.env.ImportStore.Amend(ctx, &ais.AmendRequest{Bucket: m.bucket, Name: o.Name, Version: &o.Version, Content: content,
+	_, err := m.Store.Amend(ctx, &ais.AmendRequest{Bucket: m.bucket, Name: o.Name, Version: &o.Version, Content: content,
 		Change: func(now *ais.Object) (ais.Attributes, error) {
 			b, err := m.env.Bucket(m.bucket.ID)
 			if err == nil && b.Archive() != m.bucket.Archive() {
@@ -38,7 +39,7 @@ func (m *mover) apply(ctx context.Context, o *ais.Object, content io.Reader, ste
 
 // store returns the archive. Its transfers count as the job's activity and against jobs.bandwidth.
 func (m *mover) store(ctx context.Context, location string) (*store, error) {
-	s, err := openStore(ctx, m.env, location)
+	s, err := m.openStore(ctx, location)
 	if err == nil {
 		s.moved = func(bytes int) error {
 			m.task.Pulse()
@@ -50,7 +51,7 @@ func (m *mover) store(ctx context.Context, location string) (*store, error) {
 
 // archive takes a pending version through copy, verification and release.
 func (m *mover) archive(ctx context.Context, e *ais.ListEntry) error {
-	o, err := m.env.ImportStore.Stat(ctx, m.bucket, e.Name, &e.Version)
+	o, err := m.Store.Stat(ctx, m.bucket, e.Name, &e.Version)
 	if err != nil || o.Attributes.Archive == nil || o.Attributes.Archive.State != ais.ArchivePending {
 		return err
 	}
@@ -112,7 +113,7 @@ func (m *mover) upload(ctx context.Context, s *store, o *ais.Object) (at remoteC
 
 // stage brings back the content of a stub. For an archive that is being removed, it also makes versions resident.
 func (m *mover) stage(ctx context.Context, e *ais.ListEntry) error {
-	o, err := m.env.ImportStore.Stat(ctx, m.bucket, e.Name, &e.Version)
+	o, err := m.Store.Stat(ctx, m.bucket, e.Name, &e.Version)
 	if err != nil || o.Attributes.Archive == nil {
 		return err
 	}

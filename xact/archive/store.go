@@ -11,7 +11,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/jobs/remote"
-	"github.com/ais/ais/xact/job"
 )
 
 // A copy is stored as DIRECTORY/LOCATOR.VERSION.KEY, so that the cleanup finds its version from a listing. KEY is in URL-safe
@@ -42,12 +41,12 @@ type store struct {
 	moved  func(bytes int) error
 }
 
-func openStore(ctx context.Context, env *job.Env, location string) (*store, error) {
+func (n Needs) openStore(ctx context.Context, location string) (*store, error) {
 	at, err := remote.ParseLocation(location)
 	if err != nil {
 		return nil, err
 	}
-	client, err := env.Remote(ctx, at.Remote)
+	client, err := n.Remote(ctx, at.Remote)
 	if err != nil {
 		return nil, err
 	}

@@ -31,7 +31,7 @@ type garbage struct {
 
 // sweep deletes the copies in an archive to which no version of b refers. It leaves objects that are not copies.
 func (c cleaner) sweep(ctx context.Context, location string, b *ais.Bucket) error {
-	store, err := openStore(ctx, c.env, location)
+	store, err := c.openStore(ctx, location)
 	if err != nil {
 		return err
 	}

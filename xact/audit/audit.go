@@ -15,13 +15,38 @@ import (
 // Name is the name of the kind.
 const Name = "audit"
 
-// Kind reads all disks of a target at once. Its tries span two minutes, for a restarted target to open its disks.
-var Kind = job.Kind{
-	Name: Name, Says: "Read and verify every record, and report damage without repairing it",
-	Way: job.Partitioned, Scope: job.OfTarget, Startable: true,
-	Parameters: []job.Parameter{{Name: job.ParameterTarget, Says: "the ID of one target; all targets by default"}},
-	Tries:      8, Step: 5 * time.Minute, Batch: 1, Memory: 16 << 20, Kept: 20,
-	Check: check, Work: work, Routes: routes,
+// Needs is what the kind needs from its node.
+type Needs struct {
+	Checker Checker
+	Store   Store
+}
+
+// Checker verifies the records on this target's disks. It repairs nothing.
+type Checker interface {
+	// Disks returns the mountpaths that should be in service.
+	Disks(ctx context.Context) ([]job.Disk, error)
+	// Check reads every record of a disk. progress gets the amounts since its last call, which may be zero.
+	Check(ctx context.Context, at ais.MountpathID, progress func(records, bytes int64)) (job.Checked, error)
+}
+
+// Store keeps a JSON document for each job on this node, across restarts and after the job has ended.
+type Store interface {
+	// Load returns nil if there is none.
+	Load(job string) ([]byte, error)
+	Save(job string, result []byte) error
+	// Prune removes the results of all jobs that keep does not want.
+	Prune(keep func(job string) bool) error
+}
+
+// New returns the kind. It reads all disks of a target at once. Its tries span two minutes, for a restarted target to open its disks.
+func New(n Needs) job.Kind {
+	return job.Kind{
+		Name: Name, Says: "Read and verify every record, and report damage without repairing it",
+		Way: job.Partitioned, Scope: job.OfTarget, Startable: true,
+		Parameters: []job.Parameter{{Name: job.ParameterTarget, Says: "the ID of one target; all targets by default"}},
+		Tries:      8, Step: 5 * time.Minute, Batch: 1, Memory: 16 << 20, Kept: 20,
+		Check: check, Work: n.work, Routes: n.routes,
+	}
 }
 
 func check(s job.Start) error {
@@ -33,7 +58,7 @@ func check(s job.Start) error {
 
 // run is one run of a target's part.
 type run struct {
-	env            *job.Env
+	Needs
 	task           *job.Task
 	records, bytes atomic.Int64 // of the finished disks and those being read
 
@@ -41,16 +66,16 @@ type run struct {
 	finished results
 }
 
-func work(ctx context.Context, env *job.Env, t *job.Task) error {
-	disks, err := env.Checker.Disks(ctx)
+func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
+	disks, err := n.Checker.Disks(ctx)
 	if err != nil {
 		return err
 	}
-	if err := env.Results.Prune(func(id string) bool { return inTable(env, id) }); err != nil {
+	if err := n.Store.Prune(func(id string) bool { return inTable(env, id) }); err != nil {
 		return err
 	}
-	r := &run{env: env, task: t}
-	if r.finished, err = load(env, t.Job.ID); err != nil {
+	r := &run{Needs: n, task: t}
+	if r.finished, err = n.load(t.Job.ID); err != nil {
 		return err
 	}
 	for _, done := range r.finished.Disks {
@@ -77,7 +102,7 @@ func (r *run) progress(records, bytes int64) {
 
 // read checks one disk and stores its result. A failure of the disk is a result too.
 func (r *run) read(ctx context.Context, disk ais.MountpathID) error {
-	c, err := r.env.Checker.Check(ctx, disk, r.progress)
+	c, err := r.Checker.Check(ctx, disk, r.progress)
 	result := Result{Mountpath: uint64(disk), Volumes: c.Volumes, Records: c.Records, Bytes: c.Bytes, Findings: c.Findings}
 	if err != nil {
 		if ctx.Err() != nil || ais.IsKind(err, ais.Unavailable) {
@@ -88,7 +113,7 @@ func (r *run) read(ctx context.Context, disk ais.MountpathID) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.finished.Disks = append(r.finished.Disks, result)
-	return save(r.env, r.task.Job.ID, r.finished)
+	return r.save(r.task.Job.ID, r.finished)
 }
 
 // Find returns the result of a disk.

@@ -27,7 +27,7 @@ func newTarget(t *testing.T) *target {
 	c := nodetest.New(t, 1)
 	g := &target{stored: map[string][]byte{"forgotten": nil}, job: c.Apply(control.XactionCreate{Xaction: control.Xaction{ID: "j", Kind: Name}}).Xaction,
 		disks: []job.Disk{{ID: 1, Dir: "/a", Records: 10, Bytes: 100}, {ID: 2, Dir: "/b", Records: 10, Bytes: 100}}}
-	g.env = &job.Env{State: c.Nodes[0].State, Checker: g, Results: g}
+	g.env = &job.Env{State: c.Nodes[0].State}
 	return g
 }
 
@@ -60,12 +60,12 @@ func (g *target) Prune(keep func(string) bool) error {
 }
 
 func (g *target) Call(ctx context.Context, to ais.NodeID, _ string, request []byte) ([]byte, error) {
-	return routes(g.env)[0].Serve(ctx, rpc.Peer{Node: to}, request)
+	return Needs{g, g}.routes(g.env)[0].Serve(ctx, rpc.Peer{Node: to}, request)
 }
 
 func (g *target) run(ctx context.Context, from job.Report) job.Report {
 	r := job.ResumeRun(g.job, from, nil)
-	r.End(work(r.Start(ctx), g.env, r.Task))
+	r.End(Needs{g, g}.work(r.Start(ctx), g.env, r.Task))
 	return r.Report()
 }
 

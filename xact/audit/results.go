@@ -17,12 +17,12 @@ func Results(ctx context.Context, via rpc.Caller, target ais.NodeID, id string) 
 	return r.Disks, err
 }
 
-func routes(env *job.Env) []rpc.Route {
+func (n Needs) routes(env *job.Env) []rpc.Route {
 	return []rpc.Route{resultsCall.Handle(func(_ context.Context, _ ais.NodeID, q resultsRequest) (results, error) {
 		if !inTable(env, q.Job) {
 			return results{}, nil
 		}
-		return load(env, q.Job)
+		return n.load(q.Job)
 	})}
 }
 
@@ -32,18 +32,18 @@ func inTable(env *job.Env, id string) bool {
 }
 
 // load returns the stored results. Malformed ones count as none, so the disks are read again.
-func load(env *job.Env, id string) (r results, err error) {
-	b, err := env.Results.Load(id)
+func (n Needs) load(id string) (r results, err error) {
+	b, err := n.Store.Load(id)
 	if err != nil || json.Unmarshal(b, &r) != nil {
 		return results{}, err
 	}
 	return r, nil
 }
 
-func save(env *job.Env, id string, r results) error {
+func (n Needs) save(id string, r results) error {
 	b, err := json.Marshal(r)
 	if err == nil {
-		err = env.Results.Save(id, b)
+		err = n.Store.Save(id, b)
 	}
 	if err != nil { // another try would read the whole disk again, and most likely fail in the same way
 		return ais.Errorf(ais.Precondition, "store the result: %w", err)

@@ -13,7 +13,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/xact/internal/pack"
+	"github.com/ais/ais/internal/jobs/pack"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -27,6 +27,7 @@ const (
 
 // conversion is one run of a job that applies a policy change. Every step may be repeated, also by two jobs at once.
 type conversion struct {
+	coder  pack.Coder
 	env    *job.Env
 	task   *job.Task
 	at     string // the checkpoint
@@ -53,7 +54,7 @@ func (c *conversion) run(ctx context.Context, rewrite bool) error {
 	}
 	err := c.repeat(ctx, func() (bool, error) {
 		results, err := c.round(ctx, order{Replace: true})
-		if errors.Is(err, job.ErrCannotFree) && !c.coded {
+		if errors.Is(err, pack.ErrCannotFree) && !c.coded {
 			return true, nil // each store copies its records out below, and the sets are freed later
 		}
 		return err == nil && !more(results), err
@@ -151,7 +152,7 @@ func (c *conversion) makeRoom(ctx context.Context) error {
 
 func (c *conversion) encodeNow(ctx context.Context, below int) error {
 	c.recoded = c.bytes
-	err := pack.Pass{Bucket: c.bucket, Below: below, Round: fmt.Sprint(c.change, below, c.bytes), Optional: true, At: c.at}.Run(ctx, c.env, c.task)
+	err := pack.Pass{Coder: c.coder, Bucket: c.bucket, Below: below, Round: fmt.Sprint(c.change, below, c.bytes), Optional: true, At: c.at}.Run(ctx, c.env, c.task)
 	if ais.IsKind(err, ais.Precondition) {
 		return nil
 	}
@@ -168,7 +169,7 @@ func (c *conversion) repeat(ctx context.Context, step func() (done bool, err err
 	for since := time.Now(); c.pending(); {
 		before := c.objects + c.bytes
 		done, err := step()
-		waits, pause := ais.IsKind(err, ais.Exhausted) || errors.Is(err, job.ErrCannotFree), func() error { return job.Sleep(ctx, idleAgain) }
+		waits, pause := ais.IsKind(err, ais.Exhausted) || errors.Is(err, pack.ErrCannotFree), func() error { return job.Sleep(ctx, idleAgain) }
 		switch {
 		case done:
 			return nil
@@ -227,7 +228,7 @@ func (r *result) err(from ais.NodeID) error {
 	case r.Full:
 		return ais.Errorf(ais.Exhausted, "not enough space: node %s: %s", from, r.Error)
 	case r.Blocked:
-		return ais.Errorf(ais.Unavailable, "%w%s", job.ErrCannotFree, strings.TrimPrefix(r.Error, job.ErrCannotFree.Error()))
+		return ais.Errorf(ais.Unavailable, "%w%s", pack.ErrCannotFree, strings.TrimPrefix(r.Error, pack.ErrCannotFree.Error()))
 	}
 	return ais.Errorf(ais.Unavailable, "node %s: %s", from, r.Error)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/jobs/pack"
 	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/rebuild"
 )
@@ -14,12 +15,28 @@ import (
 // Name is the name of the kind.
 const Name = "convert"
 
-// Kind has one runner take all targets through the phases of a policy change.
-var Kind = job.Kind{
-	Name: Name, Says: "Apply a changed bucket policy to the stored objects",
-	Way: job.Leased, Scope: job.OfBucket, Startable: true,
-	Tries: 10, Step: 2 * time.Minute, Batch: 1, Memory: 64 << 20, Kept: 100,
-	Due: due, Work: work, Routes: routes,
+// Needs is what the kind needs from its node.
+type Needs struct {
+	Coder   pack.Coder
+	Recoder Recoder
+}
+
+// Recoder changes how this target stores the objects of which it is the home.
+type Recoder interface {
+	// Rewrite stores records again with the bucket's current copy count, for a few seconds. Its result is valid even with an error.
+	Rewrite(ctx context.Context, b *ais.Bucket, slots *ais.SlotSet) (job.Rewritten, error)
+	// Unpack turns a coded volume that does not match the policy back into copies, and reports whether it found one.
+	Unpack(ctx context.Context, bucket ais.BucketID, policy ais.Policy) (bytes int64, found bool, err error)
+}
+
+// New returns the kind. It has one runner take all targets through the phases of a policy change.
+func New(n Needs) job.Kind {
+	return job.Kind{
+		Name: Name, Says: "Apply a changed bucket policy to the stored objects",
+		Way: job.Leased, Scope: job.OfBucket, Startable: true,
+		Tries: 10, Step: 2 * time.Minute, Batch: 1, Memory: 64 << 20, Kept: 100,
+		Due: due, Work: n.work, Routes: n.routes,
+	}
 }
 
 func due(v *control.View, now time.Time) (found []job.Candidate) {
@@ -32,12 +49,12 @@ func due(v *control.View, now time.Time) (found []job.Candidate) {
 	return found
 }
 
-func work(ctx context.Context, env *job.Env, t *job.Task) error {
-	return Apply(ctx, env, t, t.Job.Scope.Bucket)
+func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
+	return n.Apply(ctx, env, t, t.Job.Scope.Bucket)
 }
 
 // Apply converts a bucket until its data follows its policy, also if the policy changes again meanwhile.
-func Apply(ctx context.Context, env *job.Env, t *job.Task, bucket ais.BucketID) error {
+func (n Needs) Apply(ctx context.Context, env *job.Env, t *job.Task, bucket ais.BucketID) error {
 	for {
 		view := env.State.View()
 		b, ok := view.BucketByID(bucket)
@@ -52,7 +69,7 @@ func Apply(ctx context.Context, env *job.Env, t *job.Task, bucket ais.BucketID) 
 		}
 		h := view.CopyHistories()[b.ID]
 		coded := view.Policy(b).Data > 0
-		c := conversion{env: env, task: t, at: t.At, bucket: b.ID, change: h.Pending, coded: coded, recode: h.Recode && coded, silent: t.Job.Kind != Name}
+		c := conversion{coder: n.Coder, env: env, task: t, at: t.At, bucket: b.ID, change: h.Pending, coded: coded, recode: h.Recode && coded, silent: t.Job.Kind != Name}
 		if err := c.run(ctx, h.Rewriting()); err != nil && (ctx.Err() != nil || c.pending()) {
 			return err
 		}

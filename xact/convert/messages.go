@@ -20,5 +20,5 @@ type result struct {
 	Bytes   int64  `msg:"bytes"`
 	Error   string `msg:"error,omitempty"`   // of a part of the work
 	Full    bool   `msg:"full,omitempty"`    // the error is a lack of space
-	Blocked bool   `msg:"blocked,omitempty"` // the error is job.ErrCannotFree
+	Blocked bool   `msg:"blocked,omitempty"` // the error is pack.ErrCannotFree
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/rpc"
-	"github.com/ais/ais/xact/internal/pack"
+	"github.com/ais/ais/internal/jobs/pack"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -16,47 +16,47 @@ const replaceTurn = 5 * time.Second
 
 var turn = rpc.Method[order, result]{Path: "/job/convert"}
 
-func routes(env *job.Env) []rpc.Route {
+func (n Needs) routes(env *job.Env) []rpc.Route {
 	return []rpc.Route{turn.Handle(func(ctx context.Context, _ ais.NodeID, o order) (r result, err error) {
 		if err := env.Reach(ctx, ais.ControlIndex(o.Index)); err != nil {
 			return r, err
 		}
 		err = env.Under(ctx, job.Pass{Job: o.Job, Token: o.Token}, func(ctx context.Context) (err error) {
-			r, err = serve(ctx, env, o)
+			r, err = n.serve(ctx, env, o)
 			return err
 		})
 		return r, err
 	})}
 }
 
-func serve(ctx context.Context, env *job.Env, o order) (r result, err error) {
+func (n Needs) serve(ctx context.Context, env *job.Env, o order) (r result, err error) {
 	b, err := env.Bucket(ais.BucketID(o.Bucket))
 	if err != nil {
 		return r, err
 	}
 	switch {
-	case o.Replace && env.Compactor != nil:
-		q := pack.Request(env, nil, func(_, bytes int64) { r.Bytes += bytes })
+	case o.Replace && n.Coder.Compactor != nil:
+		q := n.Coder.Request(env, nil, func(_, bytes int64) { r.Bytes += bytes })
 		q.Convert, q.Turn = b.ID, replaceTurn
-		r.More, err = env.Compactor.Compact(ctx, q)
+		r.More, err = n.Coder.Compactor.Compact(ctx, q)
 	case o.Replace:
 	case o.Unpack:
-		r.Bytes, r.More, err = env.Recoder.Unpack(ctx, b.ID, env.State.View().Policy(b))
+		r.Bytes, r.More, err = n.Recoder.Unpack(ctx, b.ID, env.State.View().Policy(b))
 		return r, err
 	default:
-		r, err = rewrite(ctx, env, b, o.Rewrite)
+		r, err = n.rewrite(ctx, b, o.Rewrite)
 	}
 	if err != nil {
-		r.Error, r.Full, r.Blocked = err.Error(), ais.IsKind(err, ais.Exhausted), errors.Is(err, job.ErrCannotFree)
+		r.Error, r.Full, r.Blocked = err.Error(), ais.IsKind(err, ais.Exhausted), errors.Is(err, pack.ErrCannotFree)
 	}
 	return r, nil
 }
 
-func rewrite(ctx context.Context, env *job.Env, b *ais.Bucket, encoded []byte) (result, error) {
+func (n Needs) rewrite(ctx context.Context, b *ais.Bucket, encoded []byte) (result, error) {
 	slots, err := ais.ReadSlotSet(encoded)
 	if err != nil {
 		return result{}, err
 	}
-	done, err := env.Recoder.Rewrite(ctx, b, slots)
+	done, err := n.Recoder.Rewrite(ctx, b, slots)
 	return result{Done: done.Done.AppendTo(nil), Objects: done.Objects, Bytes: done.Bytes}, err
 }

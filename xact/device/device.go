@@ -21,31 +21,52 @@ const (
 // copyStep is the range of a clone between two checkpoints, in bytes.
 const copyStep = 16 << 20
 
-// Clone fills a device from a snapshot.
-var Clone = job.Kind{
-	Name: CloneName, Says: "Copy a snapshot of a block device to a new device",
-	Way: job.Leased, Scope: job.OfBucket,
-	Tries: 10, Step: time.Minute, Batch: 1, Memory: 16 << 20, Kept: 100,
-	Due:  due(CloneName, "it is a new clone", func(d *control.Device) bool { return d.State == control.DeviceCloning && d.Offline == "" }),
-	Work: clone,
+// Needs is what the kinds need from their node.
+type Needs struct{ Chunks Chunks }
+
+// Chunks works on the contents of block devices. The calls are safe to repeat, also by a former runner, and they wait
+// out passing failures.
+type Chunks interface {
+	// Copy copies the allocated chunks in a range of a clone from its source, and returns their number.
+	Copy(ctx context.Context, clone *control.Device, offset, length int64) (int, error)
+	// Trim deletes the versions of some chunks that neither the device nor a snapshot reads. Of a device that is being
+	// removed it deletes all.
+	Trim(ctx context.Context, d *control.Device, keys []string) error
+	// Empty waits for the running writes to a device's bucket, and reports whether it has no objects.
+	Empty(ctx context.Context, b *ais.Bucket) (bool, error)
 }
 
-// Remove deletes the chunks of a device, and then its record.
-var Remove = job.Kind{
-	Name: RemoveName, Says: "Delete the contents of a removed block device",
-	Way: job.Leased, Scope: job.OfBucket, RemovesBucket: true,
-	Tries: 10, Step: time.Minute, Batch: 1, Memory: 16 << 20, Kept: 100,
-	Due:  due(RemoveName, "it was removed", func(d *control.Device) bool { return d.State == control.DeviceRemoving }),
-	Work: remove,
+// NewClone returns the kind that fills a device from a snapshot.
+func NewClone(n Needs) job.Kind {
+	return job.Kind{
+		Name: CloneName, Says: "Copy a snapshot of a block device to a new device",
+		Way: job.Leased, Scope: job.OfBucket,
+		Tries: 10, Step: time.Minute, Batch: 1, Memory: 16 << 20, Kept: 100,
+		Due:  due(CloneName, "it is a new clone", func(d *control.Device) bool { return d.State == control.DeviceCloning && d.Offline == "" }),
+		Work: n.clone,
+	}
 }
 
-// Trim deletes the versions of chunks that only removed snapshots read.
-var Trim = job.Kind{
-	Name: TrimName, Says: "Reclaim the space of a block device's removed snapshots",
-	Way: job.Leased, Scope: job.OfBucket,
-	Tries: 10, Step: time.Minute, Batch: 1, Memory: 16 << 20, Kept: 100,
-	Due:  due(TrimName, "a snapshot was removed", func(d *control.Device) bool { return d.Untrimmed != 0 }),
-	Work: trim,
+// NewRemove returns the kind that deletes the chunks of a device, and then its record.
+func NewRemove(n Needs) job.Kind {
+	return job.Kind{
+		Name: RemoveName, Says: "Delete the contents of a removed block device",
+		Way: job.Leased, Scope: job.OfBucket, RemovesBucket: true,
+		Tries: 10, Step: time.Minute, Batch: 1, Memory: 16 << 20, Kept: 100,
+		Due:  due(RemoveName, "it was removed", func(d *control.Device) bool { return d.State == control.DeviceRemoving }),
+		Work: n.remove,
+	}
+}
+
+// NewTrim returns the kind that deletes the versions of chunks that only removed snapshots read.
+func NewTrim(n Needs) job.Kind {
+	return job.Kind{
+		Name: TrimName, Says: "Reclaim the space of a block device's removed snapshots",
+		Way: job.Leased, Scope: job.OfBucket,
+		Tries: 10, Step: time.Minute, Batch: 1, Memory: 16 << 20, Kept: 100,
+		Due:  due(TrimName, "a snapshot was removed", func(d *control.Device) bool { return d.Untrimmed != 0 }),
+		Work: n.trim,
+	}
 }
 
 func due(kind, reason string, wanted func(*control.Device) bool) func(*control.View, time.Time) []job.Candidate {
@@ -66,7 +87,7 @@ func current(env *job.Env, t *job.Task) *control.Device {
 	return d
 }
 
-func clone(ctx context.Context, env *job.Env, t *job.Task) error {
+func (n Needs) clone(ctx context.Context, env *job.Env, t *job.Task) error {
 	cloning := func() bool { d := current(env, t); return d != nil && d.State == control.DeviceCloning }
 	d := current(env, t)
 	if d == nil || d.State != control.DeviceCloning {
@@ -77,7 +98,7 @@ func clone(ctx context.Context, env *job.Env, t *job.Task) error {
 	for offset < d.Size {
 		length, chunks := min(copyStep, d.Size-offset), 0
 		err := env.Compute(ctx, t, func() (err error) {
-			chunks, err = env.Chunks.Copy(ctx, d, offset, length)
+			chunks, err = n.Chunks.Copy(ctx, d, offset, length)
 			return err
 		})
 		if !cloning() {
@@ -96,7 +117,7 @@ func clone(ctx context.Context, env *job.Env, t *job.Task) error {
 	return env.Propose(ctx, control.DeviceStep{ID: d.ID, Step: control.StepCloned})
 }
 
-func trim(ctx context.Context, env *job.Env, t *job.Task) error {
+func (n Needs) trim(ctx context.Context, env *job.Env, t *job.Task) error {
 	for {
 		d := current(env, t)
 		if d == nil || d.Untrimmed == 0 {
@@ -108,7 +129,7 @@ func trim(ctx context.Context, env *job.Env, t *job.Task) error {
 		if _, err := fmt.Sscan(t.At, &seen, &after); err != nil || seen != d.Untrimmed {
 			after = ""
 		}
-		if err := sweep(ctx, env, t, d, after); err != nil {
+		if err := n.sweep(ctx, env, t, d, after); err != nil {
 			return err
 		}
 		if err := env.Propose(ctx, control.DeviceStep{ID: d.ID, Step: control.StepTrimmed, Seen: d.Untrimmed}); err != nil {
@@ -117,17 +138,17 @@ func trim(ctx context.Context, env *job.Env, t *job.Task) error {
 	}
 }
 
-func remove(ctx context.Context, env *job.Env, t *job.Task) error {
+func (n Needs) remove(ctx context.Context, env *job.Env, t *job.Task) error {
 	for {
 		d := current(env, t)
 		b, err := env.Bucket(t.Job.Scope.Bucket)
 		if d == nil || err != nil {
 			return nil
 		}
-		if err := sweep(ctx, env, t, d, ""); err != nil {
+		if err := n.sweep(ctx, env, t, d, ""); err != nil {
 			return err
 		}
-		empty, err := env.Chunks.Empty(ctx, b)
+		empty, err := n.Chunks.Empty(ctx, b)
 		if err != nil {
 			return err
 		}
@@ -138,7 +159,7 @@ func remove(ctx context.Context, env *job.Env, t *job.Task) error {
 }
 
 // sweep trims the chunks after a key that may have a version to spare.
-func sweep(ctx context.Context, env *job.Env, t *job.Task, d *control.Device, after string) error {
+func (n Needs) sweep(ctx context.Context, env *job.Env, t *job.Task, d *control.Device, after string) error {
 	b, err := env.Bucket(d.ID)
 	if err != nil {
 		return err
@@ -157,7 +178,7 @@ func sweep(ctx context.Context, env *job.Env, t *job.Task, d *control.Device, af
 					keys = append(keys, e.Name)
 				}
 			}
-			if err := env.Chunks.Trim(ctx, d, keys); err != nil {
+			if err := n.Chunks.Trim(ctx, d, keys); err != nil {
 				return err
 			}
 			more, after = page.Truncated, page.Next

@@ -8,20 +8,34 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/jobs/pack"
 	"github.com/ais/ais/xact/convert"
-	"github.com/ais/ais/xact/internal/pack"
 	"github.com/ais/ais/xact/job"
 )
 
 // Name is the name of the kind.
 const Name = "ec"
 
-// Kind has one runner direct all homes, which encode their sets at the same time or have workers do so.
-var Kind = job.Kind{
-	Name: Name, Says: "Erasure-code the objects of one bucket with an ec policy, or of all such buckets",
-	Way: job.Leased, Scope: job.OfBucket, Startable: true, BucketOptional: true, Window: 10 * time.Second,
-	Tries: 10, Step: 2 * time.Minute, Batch: 1, Memory: 64 << 20, Kept: 100,
-	Check: check, Detect: detect, Work: work, Routes: pack.Routes,
+// Needs is what the kind needs from its node.
+type Needs struct {
+	Convert convert.Needs
+	Volumes Volumes
+}
+
+// Volumes finds this target's objects that wait for erasure coding.
+type Volumes interface {
+	// Packable returns the idle volumes that may hold objects of a bucket which are not erasure-coded yet.
+	Packable(bucket ais.BucketID, idle time.Duration) (volumes int, bytes int64)
+}
+
+// New returns the kind. It has one runner direct all homes, which encode their sets at the same time or have workers do so.
+func New(n Needs) job.Kind {
+	return job.Kind{
+		Name: Name, Says: "Erasure-code the objects of one bucket with an ec policy, or of all such buckets",
+		Way: job.Leased, Scope: job.OfBucket, Startable: true, BucketOptional: true, Window: 10 * time.Second,
+		Tries: 10, Step: 2 * time.Minute, Batch: 1, Memory: 64 << 20, Kept: 100,
+		Check: check, Detect: n.detect, Work: n.work, Routes: n.Convert.Coder.Routes,
+	}
 }
 
 // parameterCold marks an automatic job, which takes only the volumes that have been idle for ec.idle.
@@ -56,7 +70,7 @@ func check(s job.Start) error {
 	return nil // the job waits for a node that is away
 }
 
-func detect(env *job.Env, now time.Time) (found []job.Candidate) {
+func (n Needs) detect(env *job.Env, now time.Time) (found []job.Candidate) {
 	view, idle := env.State.View(), env.Config().Get(control.ECIdle).Duration()
 	usable := map[ais.Policy]bool{}
 	for _, b := range env.CodedBuckets(view) {
@@ -65,12 +79,12 @@ func detect(env *job.Env, now time.Time) (found []job.Candidate) {
 		}
 		policy := view.Policy(b)
 		if _, known := usable[policy]; !known {
-			usable[policy] = !pack.Away(view.Map(), view.Map().Holders(env.Sets.NewSet(policy.Data, policy.Parity))...)
+			usable[policy] = !pack.Away(view.Map(), view.Map().Holders(n.Convert.Coder.Sets.NewSet(policy.Data, policy.Parity))...)
 		}
 		if !usable[policy] {
 			continue
 		}
-		if volumes, bytes := env.Recoder.Packable(b.ID, idle); volumes > 0 {
+		if volumes, bytes := n.Volumes.Packable(b.ID, idle); volumes > 0 {
 			found = append(found, job.Candidate{Kind: Name, Scope: control.XactionScope{Bucket: b.ID}, Parameters: map[string]string{parameterCold: "true"},
 				Reason: fmt.Sprintf("idle full volumes: %d with %d MiB", volumes, bytes>>20)})
 		}
@@ -82,12 +96,12 @@ func detect(env *job.Env, now time.Time) (found []job.Candidate) {
 	return slices.Concat(found[first:], found[:first])[:candidatesMax]
 }
 
-func work(ctx context.Context, env *job.Env, t *job.Task) error {
+func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
 	if id := t.Job.Scope.Bucket; id != 0 {
-		return encode(ctx, env, t, id)
+		return n.encode(ctx, env, t, id)
 	}
 	for _, b := range env.CodedBuckets(env.State.View()) {
-		switch err := encode(ctx, env, t, b.ID); {
+		switch err := n.encode(ctx, env, t, b.ID); {
 		case err == nil, ais.IsKind(err, ais.NotFound) && ais.NounOf(err) == ais.NounBucket:
 		case ctx.Err() != nil || !job.Permanent(err) || ais.NounOf(err) == control.NounXaction:
 			return err
@@ -99,11 +113,11 @@ func work(ctx context.Context, env *job.Env, t *job.Task) error {
 	return nil
 }
 
-func encode(ctx context.Context, env *job.Env, t *job.Task, bucket ais.BucketID) error {
+func (n Needs) encode(ctx context.Context, env *job.Env, t *job.Task, bucket ais.BucketID) error {
 	// The entries must be as redundant as the sets that they will point into.
-	if err := convert.Apply(ctx, env, t, bucket); err != nil {
+	if err := n.Convert.Apply(ctx, env, t, bucket); err != nil {
 		return err
 	}
 	cold := t.Job.Parameters[parameterCold] != ""
-	return pack.Pass{Bucket: bucket, Cold: cold, Optional: cold}.Run(ctx, env, t)
+	return pack.Pass{Coder: n.Convert.Coder, Bucket: bucket, Cold: cold, Optional: cold}.Run(ctx, env, t)
 }

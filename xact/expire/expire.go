@@ -15,12 +15,22 @@ import (
 // Name is the name of the kind.
 const Name = "expire"
 
-// Kind covers all buckets with one job a day, and the changed buckets with one more after a change.
-var Kind = job.Kind{
-	Name: Name, Says: "Apply the lifecycle rules and end expired restores, in one bucket or in all",
-	Way: job.Partitioned, Scope: job.OfBucket, Startable: true, BucketOptional: true, BySlot: true,
-	Tries: 10, Step: 30 * time.Second, Batch: 4, Memory: 16 << 20, Kept: 100,
-	Check: check, Due: due, Work: work,
+// Needs is what the kind needs from its node.
+type Needs struct{ Store Store }
+
+// Store changes the archive state of the versions of which this target is the home.
+type Store interface {
+	Amend(ctx context.Context, r *ais.AmendRequest) (*ais.Object, error)
+}
+
+// New returns the kind. It covers all buckets with one job a day, and the changed buckets with one more after a change.
+func New(n Needs) job.Kind {
+	return job.Kind{
+		Name: Name, Says: "Apply the lifecycle rules and end expired restores, in one bucket or in all",
+		Way: job.Partitioned, Scope: job.OfBucket, Startable: true, BucketOptional: true, BySlot: true,
+		Tries: 10, Step: 30 * time.Second, Batch: 4, Memory: 16 << 20, Kept: 100,
+		Check: check, Due: due, Work: n.work,
+	}
 }
 
 // The parameters of an automatic job. Each job carries forward what the next decision needs.
@@ -104,12 +114,12 @@ func due(v *control.View, now time.Time) []job.Candidate {
 	return []job.Candidate{c}
 }
 
-func work(ctx context.Context, env *job.Env, t *job.Task) error {
+func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
 	since := ais.ControlIndex(number(t.Job, parameterSince))
 	want := func(b *ais.Bucket) bool { return b.Revision > since && hasWork(b) }
 	return job.EachBucket(ctx, env, t, want, func(scan *job.Scan) error {
 		if archives(scan.Bucket) {
-			if err := endRestores(ctx, env, t, scan.Bucket, time.UnixMilli(t.Job.Created)); err != nil || !hasRules(scan.Bucket) {
+			if err := n.endRestores(ctx, env, t, scan.Bucket, time.UnixMilli(t.Job.Created)); err != nil || !hasRules(scan.Bucket) {
 				return err
 			}
 		}
@@ -117,7 +127,7 @@ func work(ctx context.Context, env *job.Env, t *job.Task) error {
 		if err != nil {
 			return err
 		}
-		s := sweep{env: env, task: t, scan: scan, rules: rules, now: time.UnixMilli(t.Job.Created)}
+		s := sweep{Needs: n, env: env, task: t, scan: scan, rules: rules, now: time.UnixMilli(t.Job.Created)}
 		return s.run(ctx)
 	})
 }

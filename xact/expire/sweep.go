@@ -11,6 +11,7 @@ import (
 
 // sweep applies the rules of one bucket.
 type sweep struct {
+	Needs
 	env   *job.Env
 	task  *job.Task
 	scan  *job.Scan

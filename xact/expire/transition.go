@@ -29,7 +29,7 @@ func (s *sweep) transition(ctx context.Context) error {
 	if class == "" {
 		return nil
 	}
-	return apply(ctx, s.env, s.task, b, e, func(o *ais.Object, a ais.Archive) (*ais.Archive, error) {
+	return s.apply(ctx, s.task, b, e, func(o *ais.Object, a ais.Archive) (*ais.Archive, error) {
 		if a.State != 0 || o.ModifiedUnix != e.ModifiedUnix || o.Attributes.ETag != e.ETag {
 			return nil, archive.ErrUnchanged // on its way already, or overwritten since the listing
 		}
@@ -41,15 +41,15 @@ func (s *sweep) transition(ctx context.Context) error {
 }
 
 // endRestores releases the restored versions whose time is over.
-func endRestores(ctx context.Context, env *job.Env, t *job.Task, b *ais.Bucket, now time.Time) error {
+func (n Needs) endRestores(ctx context.Context, env *job.Env, t *job.Task, b *ais.Bucket, now time.Time) error {
 	return job.EachArchived(ctx, env, b, ais.ArchiveRestored, func(e *ais.ListEntry) error {
-		return apply(ctx, env, t, b, e, archive.Expire(b, now))
+		return n.apply(ctx, t, b, e, archive.Expire(b, now))
 	})
 }
 
-func apply(ctx context.Context, env *job.Env, t *job.Task, b *ais.Bucket, e *ais.ListEntry, step archive.Step) error {
+func (n Needs) apply(ctx context.Context, t *job.Task, b *ais.Bucket, e *ais.ListEntry, step archive.Step) error {
 	t.Pulse()
-	_, err := env.ImportStore.Amend(ctx, &ais.AmendRequest{Bucket: b, Name: e.Name, Version: &e.Version, Change: step.Change})
+	_, err := n.Store.Amend(ctx, &ais.AmendRequest{Bucket: b, Name: e.Name, Version: &e.Version, Change: step.Change})
 	switch {
 	case err == nil:
 		t.Done(1, 0)

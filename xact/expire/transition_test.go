@@ -13,7 +13,7 @@ import (
 // restoredHome is a target with one restored version.
 type restoredHome struct {
 	job.Home
-	job.ImportStore
+	Store
 	object ais.Object
 }
 
@@ -55,10 +55,10 @@ func TestRestoresExpireWithoutLifecycleRules(t *testing.T) {
 	}
 	home := &restoredHome{object: ais.Object{Name: "k", Size: 1,
 		Attributes: ais.Attributes{Archive: &ais.Archive{State: ais.ArchiveRestored, ExpiryUnix: end.Unix()}}}}
-	env := &job.Env{State: oneBucket{view: state.View()}, Home: home, ImportStore: home}
+	env := &job.Env{State: oneBucket{view: state.View()}, Home: home}
 	for i, want := range []ais.ArchiveState{ais.ArchiveRestored, ais.ArchivePending} {
 		run := job.NewRun(&control.Xaction{Kind: Name, Created: end.AddDate(0, 0, i-1).UnixMilli()})
-		if err := work(t.Context(), env, run.Task); err != nil || home.object.Attributes.Archive.State != want {
+		if err := (Needs{home}).work(t.Context(), env, run.Task); err != nil || home.object.Attributes.Archive.State != want {
 			t.Errorf("day %d: got %s, %v, want %s", i, home.object.Attributes.Archive.State, err, want)
 		}
 	}

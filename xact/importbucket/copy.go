@@ -53,7 +53,7 @@ func (h *home) copyWhole(ctx context.Context) (*ais.Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	if a.Encryption, err = h.env.ImportRules.NewEnvelope(ctx, h.bucket, false, encrypted(r.header)); err != nil {
+	if a.Encryption, err = h.Rules.NewEnvelope(ctx, h.bucket, false, encrypted(r.header)); err != nil {
 		return nil, err
 	}
 	d := h.download(ctx, r, h.Size)
@@ -66,7 +66,7 @@ func (h *home) copyWhole(ctx context.Context) (*ais.Object, error) {
 			return a, err
 		}}
 	if a.Encryption != nil {
-		key, err := h.env.ImportRules.OpenEnvelope(a.Encryption)
+		key, err := h.Rules.OpenEnvelope(a.Encryption)
 		if err != nil {
 			return nil, err
 		}
@@ -75,7 +75,7 @@ func (h *home) copyWhole(ctx context.Context) (*ais.Object, error) {
 		body.Name(ais.WriteID{})
 		put.Body = body
 	}
-	added, err := h.store.Put(ctx, put)
+	added, err := h.Store.Put(ctx, put)
 	return added, d.explain(err)
 }
 
@@ -88,7 +88,7 @@ func (h *home) admit(ctx context.Context, header http.Header) (ais.Attributes, e
 	if _, locks := h.bucket.ObjectLock(); !locks && (a.Retention.Mode != ais.RetentionNone || a.LegalHold == ais.LegalHoldOn) {
 		return a, ais.Errorf(ais.Precondition, "it is locked, and bucket %q has no object lock", h.bucket.Name)
 	}
-	return a, h.env.ImportRules.AllowImport(ctx, h.job, h.bucket, h.key, nil, &a)
+	return a, h.Rules.AllowImport(ctx, h.job, h.bucket, h.key, nil, &a)
 }
 
 // wholeChecksum returns the checksum of all bytes that a reply carries, if any. That of a multipart object may be one

@@ -12,13 +12,13 @@ import (
 
 var step = rpc.Method[order, result]{Path: "/import/step"}
 
-func routes(env *job.Env) []rpc.Route {
+func (n Needs) routes(env *job.Env) []rpc.Route {
 	return []rpc.Route{step.Handle(func(ctx context.Context, _ ais.NodeID, o order) (done result, err error) {
 		if err := env.Reach(ctx, ais.ControlIndex(o.Index)); err != nil {
 			return done, err
 		}
 		err = env.Under(ctx, job.Pass{Job: o.Job, Token: o.Token}, func(ctx context.Context) error {
-			h, err := newHome(ctx, env, o)
+			h, err := n.newHome(ctx, env, o)
 			if err == nil {
 				done.Stored, err = h.do(ctx)
 			}
@@ -37,10 +37,9 @@ type home struct {
 	order  order
 	job    *control.Xaction
 	bucket *ais.Bucket
-	store  job.ImportStore
 }
 
-func newHome(ctx context.Context, env *job.Env, o order) (*home, error) {
+func (n Needs) newHome(ctx context.Context, env *job.Env, o order) (*home, error) {
 	x, ok := env.State.View().Xaction(o.Job)
 	if !ok {
 		return nil, job.Refuse(ais.NotFound, "job %s does not exist", o.Job)
@@ -49,8 +48,8 @@ func newHome(ctx context.Context, env *job.Env, o order) (*home, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := &home{order: o, job: x, store: env.ImportStore}
-	h.object = object{source: &source{env: env, at: at, versioned: o.Versioned, locks: o.Locks}, key: o.Key, version: o.Source}
+	h := &home{order: o, job: x}
+	h.object = object{source: &source{Needs: n, env: env, at: at, versioned: o.Versioned, locks: o.Locks}, key: o.Key, version: o.Source}
 	if h.bucket, err = env.Bucket(x.Scope.Bucket); err != nil {
 		return nil, err
 	}
@@ -90,17 +89,17 @@ func (h *home) onTop() ais.Condition {
 }
 
 func (h *home) addMarker(ctx context.Context) (*stored, error) {
-	if err := h.env.ImportRules.AllowImport(ctx, h.job, h.bucket, h.key, nil, nil); err != nil {
+	if err := h.Rules.AllowImport(ctx, h.job, h.bucket, h.key, nil, nil); err != nil {
 		return nil, err
 	}
-	done, err := h.store.Delete(ctx, &ais.DeleteRequest{Bucket: h.bucket, Name: h.key, Condition: h.onTop(), ModifiedUnix: h.Modified})
+	done, err := h.Store.Delete(ctx, &ais.DeleteRequest{Bucket: h.bucket, Name: h.key, Condition: h.onTop(), ModifiedUnix: h.Modified})
 	return &stored{Version: done.Version[:], Modified: h.Modified}, err
 }
 
 // refresh copies the tags and lock of a version that is already here. It asks the source only if the listing differs or lacks them.
 func (h *home) refresh(ctx context.Context) error {
 	id := h.order.Local.id()
-	local, err := h.store.Stat(ctx, h.bucket, h.key, &id)
+	local, err := h.Store.Stat(ctx, h.bucket, h.key, &id)
 	if err != nil {
 		return err
 	}
@@ -117,10 +116,10 @@ func (h *home) refresh(ctx context.Context) error {
 		return err
 	}
 	want.apply(&local.Attributes)
-	if err := h.env.ImportRules.AllowImport(ctx, h.job, h.bucket, h.key, &id, &local.Attributes); err != nil {
+	if err := h.Rules.AllowImport(ctx, h.job, h.bucket, h.key, &id, &local.Attributes); err != nil {
 		return err
 	}
-	_, err = h.store.Amend(ctx, &ais.AmendRequest{Bucket: h.bucket, Name: h.key, Version: &id, Change: func(o *ais.Object) (ais.Attributes, error) {
+	_, err = h.Store.Amend(ctx, &ais.AmendRequest{Bucket: h.bucket, Name: h.key, Version: &id, Change: func(o *ais.Object) (ais.Attributes, error) {
 		a := o.Attributes
 		if !mark(a.Imported).valid(h.at, h.key, o.ModifiedUnix) {
 			return a, ais.Errorf(ais.Exists, "its tags or lock differ, and it was not imported from this source")
@@ -135,23 +134,23 @@ func (h *home) refresh(ctx context.Context) error {
 // remove deletes a version. The source has deleted it, so a governance retention is bypassed; other locks hold.
 func (h *home) remove(ctx context.Context) error {
 	id := h.order.Local.id()
-	if err := h.env.ImportRules.AllowImport(ctx, h.job, h.bucket, h.key, &id, nil); err != nil {
+	if err := h.Rules.AllowImport(ctx, h.job, h.bucket, h.key, &id, nil); err != nil {
 		return err
 	}
 	r := &ais.DeleteRequest{Bucket: h.bucket, Name: h.key, Version: &id, Bypass: true}
 	if id.IsNull() { // the only id that another write can reuse
 		r.Condition.IfModifiedTime = h.order.Local.Modified / 1000
 	}
-	_, err := h.store.Delete(ctx, r)
+	_, err := h.Store.Delete(ctx, r)
 	return err
 }
 
 func (h *home) discard(ctx context.Context) error {
 	var id ais.WriteID
 	copy(id[:], h.order.Upload)
-	page, err := h.store.ListParts(ctx, h.bucket, h.key, id, 0, 0)
+	page, err := h.Store.ListParts(ctx, h.bucket, h.key, id, 0, 0)
 	if err == nil && len(page.Upload.Attributes.Imported) > 0 {
-		err = h.store.Abort(ctx, h.bucket, h.key, id)
+		err = h.Store.Abort(ctx, h.bucket, h.key, id)
 	}
 	if ais.IsKind(err, ais.NotFound) {
 		return nil

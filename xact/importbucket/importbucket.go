@@ -24,19 +24,21 @@ const (
 // propertyEnded holds the id of the job that ended a bucket's import.
 const propertyEnded = "import-ended"
 
-// Kind makes one pass over the source. The bucket is read-only from the first pass until a final one succeeds.
-var Kind = job.Kind{
-	Name: Name, Says: "Copy a bucket of a remote with all its versions; the local bucket is read-only until a pass with --final",
-	Way: job.Leased, Scope: job.OfBucket, Startable: true,
-	Parameters: []job.Parameter{
-		{Name: control.RemoteParameter, Says: "the source, as REMOTE/BUCKET or REMOTE/BUCKET/PREFIX", Required: true, Leading: "REMOTE/BUCKET[/PREFIX]"},
-		{Name: ParameterFinal, Says: "also apply the source's deletions, and then make the bucket writable", Flag: true},
-		{Name: ParameterRelease, Says: "copy nothing, and make the bucket writable as it is", Flag: true},
-		{Name: ParameterForce, Says: "start although an earlier import into the bucket has ended", Flag: true},
-	},
-	Exclusive: true, Authorized: true,
-	Tries: 10, Step: time.Minute, Batch: 1, Memory: 32 << 20,
-	Check: check, Work: job.Patient(work), Routes: routes,
+// New returns the kind. It makes one pass over the source. The bucket is read-only from the first pass until a final one succeeds.
+func New(n Needs) job.Kind {
+	return job.Kind{
+		Name: Name, Says: "Copy a bucket of a remote with all its versions; the local bucket is read-only until a pass with --final",
+		Way: job.Leased, Scope: job.OfBucket, Startable: true,
+		Parameters: []job.Parameter{
+			{Name: control.RemoteParameter, Says: "the source, as REMOTE/BUCKET or REMOTE/BUCKET/PREFIX", Required: true, Leading: "REMOTE/BUCKET[/PREFIX]"},
+			{Name: ParameterFinal, Says: "also apply the source's deletions, and then make the bucket writable", Flag: true},
+			{Name: ParameterRelease, Says: "copy nothing, and make the bucket writable as it is", Flag: true},
+			{Name: ParameterForce, Says: "start although an earlier import into the bucket has ended", Flag: true},
+		},
+		Exclusive: true, Authorized: true,
+		Tries: 10, Step: time.Minute, Batch: 1, Memory: 32 << 20,
+		Check: check, Work: job.Patient(n.work), Routes: n.routes,
+	}
 }
 
 func option(x *control.Xaction, name string) bool { return x.Parameters[name] == "true" }
@@ -76,7 +78,7 @@ func mayRun(x *control.Xaction, b *ais.Bucket, at remote.Location) error {
 	return nil
 }
 
-func work(ctx context.Context, env *job.Env, t *job.Task) error {
+func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
 	b, err := env.Bucket(t.Job.Scope.Bucket)
 	if err != nil || b.Properties[propertyEnded] == t.Job.ID {
 		return err // or an earlier run has ended the import, and clients may have written since
@@ -88,7 +90,7 @@ func work(ctx context.Context, env *job.Env, t *job.Task) error {
 	if err := mayRun(t.Job, b, at); err != nil {
 		return err
 	}
-	p := newPass(env, t, at, b)
+	p := n.newPass(env, t, at, b)
 	if !option(t.Job, ParameterRelease) {
 		if err := p.begin(ctx); err != nil {
 			return err

@@ -47,7 +47,7 @@ func (h *home) copyParts(ctx context.Context, tag ais.ETag) (*ais.Object, error)
 		return nil, err
 	}
 	if u.envelope != nil {
-		if u.cipher, err = h.env.ImportRules.OpenEnvelope(u.envelope); err != nil {
+		if u.cipher, err = h.Rules.OpenEnvelope(u.envelope); err != nil {
 			return nil, err
 		}
 		defer u.cipher.Wipe()
@@ -65,7 +65,7 @@ func (h *home) copyParts(ctx context.Context, tag ais.ETag) (*ais.Object, error)
 		return nil, ais.Errorf(ais.Unavailable, "another attempt has ended the upload: %w", err)
 	}
 	if err != nil && !fatal(err) {
-		if err := h.store.Abort(ctx, h.bucket, h.key, u.id); fatal(err) {
+		if err := h.Store.Abort(ctx, h.bucket, h.key, u.id); fatal(err) {
 			return nil, err
 		}
 	}
@@ -97,7 +97,7 @@ func (u *upload) open(ctx context.Context, a ais.Attributes, encrypt bool) error
 		if candidate.Name != u.key {
 			break
 		}
-		page, err := u.store.ListParts(ctx, u.bucket, u.key, candidate.ID, 0, ais.PartsMax)
+		page, err := u.Store.ListParts(ctx, u.bucket, u.key, candidate.ID, 0, ais.PartsMax)
 		if fatal(err) {
 			return err
 		}
@@ -112,10 +112,10 @@ func (u *upload) open(ctx context.Context, a ais.Attributes, encrypt bool) error
 		u.id, u.envelope = candidate.ID, page.Upload.Attributes.Encryption
 		return nil
 	}
-	if a.Encryption, err = u.env.ImportRules.NewEnvelope(ctx, u.bucket, true, encrypt); err != nil {
+	if a.Encryption, err = u.Rules.NewEnvelope(ctx, u.bucket, true, encrypt); err != nil {
 		return err
 	}
-	created, err := u.store.CreateUpload(ctx, u.bucket, u.key, a)
+	created, err := u.Store.CreateUpload(ctx, u.bucket, u.key, a)
 	if err == nil {
 		u.id, u.envelope = created.ID, a.Encryption
 	}
@@ -163,7 +163,7 @@ func (u *upload) copyPart(ctx context.Context, number int, r *reply) (err error)
 		body := sse.NewBody(d, u.cipher)
 		put.Body, put.Begin = body, body.Name
 	}
-	u.parts[number-1], err = u.store.PutPart(ctx, put)
+	u.parts[number-1], err = u.Store.PutPart(ctx, put)
 	return d.explain(err)
 }
 
@@ -203,5 +203,5 @@ func (u *upload) complete(ctx context.Context, a ais.Attributes) (*ais.Object, e
 	for _, part := range u.parts {
 		r.Parts = append(r.Parts, ais.CompletedPart{Number: part.Number, ETag: part.ETag})
 	}
-	return u.store.Complete(ctx, r)
+	return u.Store.Complete(ctx, r)
 }

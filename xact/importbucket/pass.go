@@ -40,8 +40,8 @@ type pass struct {
 	progress atomic.Int64 // when a step last succeeded, in Unix nanoseconds
 }
 
-func newPass(env *job.Env, t *job.Task, at remote.Location, b *ais.Bucket) *pass {
-	return &pass{env: env, task: t, source: &source{env: env, at: at}, bucket: b, final: option(t.Job, ParameterFinal)}
+func (n Needs) newPass(env *job.Env, t *job.Task, at remote.Location, b *ais.Bucket) *pass {
+	return &pass{env: env, task: t, source: &source{Needs: n, env: env, at: at}, bucket: b, final: option(t.Job, ParameterFinal)}
 }
 
 // outcome is what became of a key.

@@ -25,6 +25,7 @@ const (
 
 // source is the remote bucket.
 type source struct {
+	Needs
 	env       *job.Env
 	at        remote.Location
 	versioned bool
@@ -32,7 +33,7 @@ type source struct {
 }
 
 func (s *source) client(ctx context.Context) (*remote.Client, error) {
-	return s.env.Remote(ctx, s.at.Remote)
+	return s.Remote(ctx, s.at.Remote)
 }
 
 // needs turns the denial of something that the whole job depends on into an error that names the permission.

@@ -16,26 +16,51 @@ import (
 // Name is the name of the kind.
 const Name = "inspect"
 
-// Kind inspects all disks at once, each at its own pace. Each disk records when its volumes and shards were inspected, so the
+// Needs is what the kind needs from its node.
+type Needs struct {
+	Volumes Volumes
+	Shards  Shards
+}
+
+// Volumes verifies the volumes on this target's disks.
+type Volumes interface {
+	// Inspections returns the inspection state of each disk in service.
+	Inspections() []job.Inspection
+	// Inspect reads, verifies and repairs one disk.
+	Inspect(ctx context.Context, r job.InspectRequest, p job.InspectProgress) error
+}
+
+// Shards verifies the shards on this target's disks. progress gets the amount since its last call.
+type Shards interface {
+	// Measure updates the share of a disk's shards in job.Inspection.Bytes.
+	Measure(at ais.MountpathID)
+	// InspectNext verifies a small part of the shards on a disk. It reports false once all were verified after since,
+	// in Unix milliseconds. Damaged shards become work for a rebuild.
+	InspectNext(ctx context.Context, at ais.MountpathID, since int64, bandwidth func() int64, progress func(bytes int64)) (bool, error)
+}
+
+// New returns the kind. It inspects all disks at once, each at its own pace. Each disk records when its volumes and shards were inspected, so the
 // checkpoint is only the time at which the job started.
-var Kind = job.Kind{
-	Name: Name, Says: "Read and verify stored data, and repair damage from other copies",
-	Way: job.Partitioned, Scope: job.OfTarget, Startable: true, BucketOptional: true, Yields: true,
-	Parameters: []job.Parameter{
-		{Name: job.ParameterTarget, Says: "the ID of one target; all targets by default"},
-		{Name: job.ParameterMountpath, Says: "the ID of one of its mountpaths; all by default"},
-	},
-	Tries: 3, Step: 2 * time.Minute, Batch: 1, Memory: 8 << 20, Kept: 200,
-	Detect: detect, Work: work,
+func New(n Needs) job.Kind {
+	return job.Kind{
+		Name: Name, Says: "Read and verify stored data, and repair damage from other copies",
+		Way: job.Partitioned, Scope: job.OfTarget, Startable: true, BucketOptional: true, Yields: true,
+		Parameters: []job.Parameter{
+			{Name: job.ParameterTarget, Says: "the ID of one target; all targets by default"},
+			{Name: job.ParameterMountpath, Says: "the ID of one of its mountpaths; all by default"},
+		},
+		Tries: 3, Step: 2 * time.Minute, Batch: 1, Memory: 8 << 20, Kept: 200,
+		Detect: n.detect, Work: n.work,
+	}
 }
 
 // parameterSince marks an automatic inspection that the first release recorded.
 const parameterSince = "since"
 
-func detect(env *job.Env, now time.Time) []job.Candidate {
+func (n Needs) detect(env *job.Env, now time.Time) []job.Candidate {
 	period := env.Config().Get(control.InspectPeriod).Duration()
 	c := job.Candidate{Kind: Name, Scope: control.XactionScope{Target: env.Self}}
-	for _, disk := range env.Volumes.Inspections() {
+	for _, disk := range n.Volumes.Inspections() {
 		if priority, reason := urgency(disk, period, now); priority > c.Priority {
 			c.Priority, c.Reason = priority, fmt.Sprintf("mountpath %s: %s", disk.Mountpath, reason)
 		}
@@ -46,18 +71,18 @@ func detect(env *job.Env, now time.Time) []job.Candidate {
 	return []job.Candidate{c}
 }
 
-func work(ctx context.Context, env *job.Env, t *job.Task) error {
+func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
 	if job.Automatic(t.Job) || t.Job.Parameters[parameterSince] != "" {
-		return inspectDue(ctx, env, t)
+		return n.inspectDue(ctx, env, t)
 	}
-	return inspectAll(ctx, env, t)
+	return n.inspectAll(ctx, env, t)
 }
 
 // inspectDue reads the volumes and shards that inspect.period asks for.
-func inspectDue(ctx context.Context, env *job.Env, t *job.Task) error {
+func (n Needs) inspectDue(ctx context.Context, env *job.Env, t *job.Task) error {
 	period := func() time.Duration { return env.Config().Get(control.InspectPeriod).Duration() }
 	due := func() (disks []ais.MountpathID) {
-		for _, disk := range env.Volumes.Inspections() {
+		for _, disk := range n.Volumes.Inspections() {
 			if priority, _ := urgency(disk, period(), time.Now()); priority > 0 {
 				disks = append(disks, disk.Mountpath)
 			}
@@ -65,27 +90,27 @@ func inspectDue(ctx context.Context, env *job.Env, t *job.Task) error {
 		return disks
 	}
 	return job.EachDisk(ctx, t, due, func(id ais.MountpathID) error {
-		env.Sets.Measure(id)
-		disk, ok := stateOf(env, id)
+		n.Shards.Measure(id)
+		disk, ok := n.stateOf(id)
 		if !ok {
 			return nil // it has just left service
 		}
 		began := time.Now()
 		request := job.InspectRequest{Mountpath: id, Since: began.Add(-period() / includeAfter).UnixMilli(),
 			Bandwidth: func() int64 { return pace(disk, period(), limit(env), began) }}
-		if err := env.Volumes.Inspect(ctx, request, progress{t, env}); err != nil {
-			return errors.Join(err, inspectShards(ctx, env, t, request, nil))
+		if err := n.Volumes.Inspect(ctx, request, progress{t, env}); err != nil {
+			return errors.Join(err, n.inspectShards(ctx, t, request, nil))
 		}
 		// Shards can take days. New damage in a volume ends the pass, and the next one starts with that.
-		return inspectShards(ctx, env, t, request, func() bool {
-			disk, _ := stateOf(env, id)
+		return n.inspectShards(ctx, t, request, func() bool {
+			disk, _ := n.stateOf(id)
 			return repairDue(disk, time.Now())
 		})
 	})
 }
 
-func stateOf(env *job.Env, id ais.MountpathID) (job.Inspection, bool) {
-	for _, disk := range env.Volumes.Inspections() {
+func (n Needs) stateOf(id ais.MountpathID) (job.Inspection, bool) {
+	for _, disk := range n.Volumes.Inspections() {
 		if disk.Mountpath == id {
 			return disk, true
 		}
@@ -94,13 +119,13 @@ func stateOf(env *job.Env, id ais.MountpathID) (job.Inspection, bool) {
 }
 
 // inspectShards verifies the shards that a request covers, until interrupt, which may be nil, reports true.
-func inspectShards(ctx context.Context, env *job.Env, t *job.Task, r job.InspectRequest, interrupt func() bool) error {
+func (n Needs) inspectShards(ctx context.Context, t *job.Task, r job.InspectRequest, interrupt func() bool) error {
 	read := func(bytes int64) {
 		t.ExpectMore(0, bytes)
 		t.Done(0, bytes)
 	}
 	for {
-		more, err := env.Sets.InspectNext(ctx, r.Mountpath, r.Since, r.Bandwidth, read)
+		more, err := n.Shards.InspectNext(ctx, r.Mountpath, r.Since, r.Bandwidth, read)
 		if err != nil || !more || interrupt != nil && interrupt() {
 			return err
 		}
@@ -108,14 +133,14 @@ func inspectShards(ctx context.Context, env *job.Env, t *job.Task, r job.Inspect
 }
 
 // inspectAll reads everything that an operator asked for, at inspect.bandwidth.
-func inspectAll(ctx context.Context, env *job.Env, t *job.Task) error {
+func (n Needs) inspectAll(ctx context.Context, env *job.Env, t *job.Task) error {
 	since, err := strconv.ParseInt(t.At, 10, 64)
 	if err != nil { // this is the first run
 		since = time.Now().UnixMilli()
 	}
 	t.Reached(strconv.FormatInt(since, 10))
 	var disks []ais.MountpathID
-	for _, disk := range env.Volumes.Inspections() {
+	for _, disk := range n.Volumes.Inspections() {
 		disks = append(disks, disk.Mountpath)
 	}
 	if only := t.Job.Scope.Mountpath; only != 0 && !slices.Contains(disks, only) {
@@ -128,11 +153,11 @@ func inspectAll(ctx context.Context, env *job.Env, t *job.Task) error {
 	return job.EachDisk(ctx, t, func() []ais.MountpathID { return disks }, func(id ais.MountpathID) error {
 		request := job.InspectRequest{Mountpath: id, Bucket: t.Job.Scope.Bucket, Since: since, All: true, Bandwidth: bandwidth}
 		if request.Bucket == 0 {
-			if err := inspectShards(ctx, env, t, request, nil); err != nil {
+			if err := n.inspectShards(ctx, t, request, nil); err != nil {
 				return err
 			}
 		}
-		return env.Volumes.Inspect(ctx, request, progress{t, env})
+		return n.Volumes.Inspect(ctx, request, progress{t, env})
 	})
 }
 

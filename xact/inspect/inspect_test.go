@@ -13,8 +13,6 @@ import (
 
 // fakeDisk has three parts of shards that are due.
 type fakeDisk struct {
-	job.Volumes
-	job.Sets
 	volumesErr error
 	hurtAfter  int // if not 0, a volume is found damaged after so many parts
 	read       int // parts
@@ -53,8 +51,8 @@ func TestAnAutomaticPassCoversShards(t *testing.T) {
 		"a repair has to wait": {fakeDisk{hurtAfter: 1}, 100},
 	} {
 		run := job.NewRun(&control.Xaction{ID: "x", Kind: Name, Parameters: map[string]string{job.ParameterAutomatic: "true"}})
-		env := &job.Env{State: control.NewMemory(control.NewView()), Volumes: &test.disk, Sets: &test.disk}
-		err := work(run.Start(t.Context()), env, run.Task)
+		env := &job.Env{State: control.NewMemory(control.NewView())}
+		err := Needs{&test.disk, &test.disk}.work(run.Start(t.Context()), env, run.Task)
 		if got := run.Report().Progress.Bytes; got != test.want || !errors.Is(err, test.disk.volumesErr) {
 			t.Errorf("%s: got %d bytes and %v, want %d and %v", what, got, err, test.want, test.disk.volumesErr)
 		}

@@ -14,7 +14,8 @@ import (
 	"github.com/ais/ais/internal/jobs/remote"
 )
 
-// Env is what a node offers to detectors and work functions. A node has one, which must not be copied.
+// Env is what a node offers to every kind. A node has one, which must not be copied. It gains no fields: a kind that needs
+// more declares that in its own package, and gets it in xact.Bind.
 type Env struct {
 	Self  ais.NodeID
 	State State
@@ -22,40 +23,51 @@ type Env struct {
 	Propose func(ctx context.Context, c control.Command) error
 	// UpdateBucket stores a bucket again, which completes its policy.
 	UpdateBucket func(ctx context.Context, b ais.Bucket) (*ais.Bucket, error)
-	// Disks asks a target which mountpaths it has in service.
-	Disks   func(ctx context.Context, target ais.NodeID) ([]ais.MountpathID, error)
-	Peers   rpc.Caller // reaches every node, this one included
-	Guard   Guard
-	Objects Objects
-	Feed    Feed
-	Access  Access // nil allows everything
-	Sets    Sets
-	Removal Removal
-	Results Results
-	Chunks  Chunks
-	// Remote returns the client of a remote. Call it for each batch of work, so that new keys take effect.
+	Peers        rpc.Caller // reaches every node, this one included
+	Guard        Guard
+	Objects      Objects
+	Home         Home   // fails on a node that is no target
+	Access       Access // nil allows everything
+	Log          *slog.Logger
+
+	// A node leaves the following fields empty. Only the deprecated variables of the kinds read them.
+
+	// Deprecated: use the Needs of the kind, such as convert.Needs.
+	Disks func(ctx context.Context, target ais.NodeID) ([]ais.MountpathID, error)
+	// Deprecated: use the Needs of the kind, such as archive.Needs.
 	Remote func(ctx context.Context, name string) (*remote.Client, error)
-
-	// This node's target. On any other node, the calls return nothing or an error.
-	Home        Home
-	Volumes     Volumes
-	Recoder     Recoder
-	Compactor   Compactor // may be nil
-	Checker     Checker
-	ImportStore ImportStore
-	ImportRules ImportRules
-	Mover       Mover
-	// HoldsArchived is a cheap test of whether EachArchived may find anything.
+	// Deprecated: use the Needs of the kind, such as archive.Needs.
 	HoldsArchived func(b *ais.Bucket, state ais.ArchiveState) bool
-
-	// CaughtUp reports whether a target is away and the others have nothing left to move under a map.
+	// Deprecated: use the Needs of the kind, such as rebalance.Needs.
 	CaughtUp func(ctx context.Context, m *cmap.Map) bool
-	NewID    func() string // generates the id of a job
-	Log      *slog.Logger
+	// Deprecated: use the Needs of the kind, such as resilver.Needs.
+	NewID func() string
+	// Deprecated: use the Needs of the kind, such as replicate.Needs.
+	Feed Feed
+	// Deprecated: use the Needs of the kind, such as rebuild.Needs.
+	Sets Sets
+	// Deprecated: use the Needs of the kind, such as removebucket.Needs.
+	Removal Removal
+	// Deprecated: use the Needs of the kind, such as audit.Needs.
+	Results Results
+	// Deprecated: use the Needs of the kind, such as device.Needs.
+	Chunks Chunks
+	// Deprecated: use the Needs of the kind, such as vacuum.Needs.
+	Volumes Volumes
+	// Deprecated: use the Needs of the kind, such as convert.Needs.
+	Recoder Recoder
+	// Deprecated: use the Needs of the kind, such as audit.Needs.
+	Checker Checker
+	// Deprecated: use the Needs of the kind, such as importbucket.Needs.
+	ImportStore ImportStore
+	// Deprecated: use the Needs of the kind, such as importbucket.Needs.
+	ImportRules ImportRules
+	// Deprecated: use the Needs of the kind, such as rebalance.Needs.
+	Mover Mover
 
 	moved     movedCache
-	coded     atomic.Pointer[codedBuckets]
-	archiving atomic.Pointer[codedBuckets]
+	coded     atomic.Pointer[selection]
+	archiving atomic.Pointer[selection]
 	limits    limits
 	seen      struct {
 		sync.Mutex
@@ -151,24 +163,33 @@ func (e *Env) WhileUp(ctx context.Context, t *Task, nodes []ais.NodeID, do func(
 	return err
 }
 
-type codedBuckets struct {
+// CodedBuckets returns the buckets with an erasure coding policy. It searches each view once, so detectors may call it.
+func (e *Env) CodedBuckets(v *control.View) []*ais.Bucket {
+	return selected(&e.coded, v, func(b *ais.Bucket) bool { return !b.Deleting && v.Policy(b).Data > 0 })
+}
+
+// ArchivingBuckets returns the buckets with an archive. It searches each view once, so detectors may call it.
+func (e *Env) ArchivingBuckets(v *control.View) []*ais.Bucket {
+	return selected(&e.archiving, v, func(b *ais.Bucket) bool { return b.Archive() != "" })
+}
+
+type selection struct {
 	view    *control.View
 	buckets []*ais.Bucket
 }
 
-// CodedBuckets returns the buckets with an erasure coding policy. It searches each view once, so detectors may call it.
-func (e *Env) CodedBuckets(v *control.View) []*ais.Bucket {
-	if c := e.coded.Load(); c != nil && c.view == v {
-		return c.buckets
+func selected(last *atomic.Pointer[selection], v *control.View, want func(*ais.Bucket) bool) []*ais.Bucket {
+	if s := last.Load(); s != nil && s.view == v {
+		return s.buckets
 	}
-	c := &codedBuckets{view: v}
+	s := &selection{view: v}
 	for _, b := range v.Buckets() {
-		if !b.Deleting && v.Policy(b).Data > 0 {
-			c.buckets = append(c.buckets, b)
+		if want(b) {
+			s.buckets = append(s.buckets, b)
 		}
 	}
-	e.coded.Store(c)
-	return c.buckets
+	last.Store(s)
+	return s.buckets
 }
 
 // forgetAfter is how long FirstSeen remembers a key that is not seen again.

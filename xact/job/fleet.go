@@ -38,18 +38,6 @@ type Targets struct {
 	Resilver func(ctx context.Context, id ais.NodeID) (*Resilver, error)
 }
 
-// Mover is this node's target as it moves data.
-type Mover interface {
-	// Backfill returns the work done under one map version.
-	Backfill(v ais.MapVersion) (Backfill, bool)
-	// Resilver returns the newest run, or nil if there was none since the node started.
-	Resilver() *Resilver
-	// Misplaced reports whether a slot is not on its assigned disk.
-	Misplaced() bool
-	// Changed is closed when a resilver run begins or ends, and on other changes of the target.
-	Changed() <-chan struct{}
-}
-
 // Backfill is one target's progress in a rebalance. It travels as JSON.
 type Backfill struct {
 	Version    ais.MapVersion `json:"version"`

@@ -65,6 +65,9 @@ const (
 	ParameterTarget    = "target"    // a node id, copied to the job's scope
 	ParameterMountpath = "mountpath" // a mountpath id of that node, copied to the job's scope
 	ParameterAutomatic = "automatic" // marks a job that a detector asked for
+
+	// ParameterBucketName holds the name that the bucket had at the start of a job which removes it.
+	ParameterBucketName = "bucket_name"
 )
 
 // Kind defines a kind of job. The CLI, REST validation, metrics and the scheduler all derive from it.
@@ -117,6 +120,8 @@ type Kind struct {
 	Work func(ctx context.Context, env *Env, t *Task) error `json:"-"`
 	// Tracker is set in a fleet kind, which has no Work.
 	Tracker *Tracker `json:"-"`
+	// Watch runs on the primary until ctx ends, for work that Due cannot see in the control state. It is optional.
+	Watch func(ctx context.Context, env *Env) `json:"-"`
 	// Routes returns the calls that Work makes to other nodes. It is optional.
 	Routes func(env *Env) []rpc.Route `json:"-"`
 }

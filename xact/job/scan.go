@@ -176,3 +176,22 @@ func (s *Scan) own() (ownKeys, error) {
 	}
 	return ownKeys{version: m.Version(), slots: t.slots, seed: uint64(view.Cluster().HashSeed), bucket: s.Bucket.ID}, nil
 }
+
+// EachArchived visits the versions in an archive state, or with 0 in any, of the keys of which this target is the home.
+// It reads only their index rows.
+func EachArchived(ctx context.Context, env *Env, b *ais.Bucket, state ais.ArchiveState, visit func(*ais.ListEntry) error) error {
+	list := ais.ListRequest{Bucket: b, Versions: true, Tags: ais.ArchiveFilter(state), Limit: ais.ListLimitMax}
+	for more := true; more; {
+		page, err := env.Home.List(ctx, env.State.View().Map().Version(), &list)
+		if err != nil {
+			return err
+		}
+		for i := range page.Entries {
+			if err := visit(&page.Entries[i]); err != nil {
+				return err
+			}
+		}
+		more, list.After, list.AfterVersion = page.Truncated, page.Next, &page.NextVersion
+	}
+	return nil
+}

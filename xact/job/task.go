@@ -67,6 +67,15 @@ func (t *Task) Done(objects, bytes int64) {
 	}
 }
 
+// DoneAtLeast raises the figures of the job to a total. Work that an earlier run has counted is thus not counted again.
+func (t *Task) DoneAtLeast(objects, bytes int64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	p := &t.told.Progress
+	p.Objects, p.Bytes = max(p.Objects, objects), max(p.Bytes, bytes)
+	t.told.Pulse++
+}
+
 // Wait pauses work that cannot continue for a moment. The job shows the reason until it makes progress again.
 func (t *Task) Wait(ctx context.Context, why error) error {
 	t.mu.Lock()

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/xact/job"
 )
@@ -12,12 +13,27 @@ import (
 // Name is the name of the kind.
 const Name = control.KindRebalance
 
-// Kind follows the cluster map, which also says when the job is done.
-var Kind = job.Kind{
-	Name: Name, Says: "Recheck all targets and restore missing replicas",
-	Way: job.Fleet, Scope: job.OfCluster, Startable: true, Preempted: true, Kept: 100,
-	Tracker: &job.Tracker{Track: track, Survey: survey, Begin: begin, DryRun: true},
-	Routes:  routes,
+// Needs is what the kind needs from its node.
+type Needs struct {
+	Mover Mover
+	// CaughtUp reports whether a target is away and the others have nothing left to move under a map.
+	CaughtUp func(ctx context.Context, m *cmap.Map) bool
+}
+
+// Mover is this node's target as it receives and sends replicas.
+type Mover interface {
+	// Backfill returns the work done under one map version.
+	Backfill(v ais.MapVersion) (job.Backfill, bool)
+}
+
+// New returns the kind. It follows the cluster map, which also says when the job is done.
+func New(n Needs) job.Kind {
+	return job.Kind{
+		Name: Name, Says: "Recheck all targets and restore missing replicas",
+		Way: job.Fleet, Scope: job.OfCluster, Startable: true, Preempted: true, Kept: 100,
+		Tracker: &job.Tracker{Track: n.track, Survey: survey, Begin: begin, DryRun: true},
+		Routes:  n.routes,
+	}
 }
 
 // Allowed reports whether targets may backfill, and whether an operator has stopped them. While rebalance.enabled is

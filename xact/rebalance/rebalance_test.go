@@ -19,17 +19,17 @@ import (
 // cluster is a control state with a primary that tracks rebalances, and targets whose figures a test sets.
 type cluster struct {
 	*control.Memory
-	t   *testing.T
-	env *job.Env
+	t     *testing.T
+	env   *job.Env
+	needs Needs
 
 	mu       sync.Mutex
 	figures  map[ais.NodeID]map[ais.MapVersion]job.Backfill
 	caughtUp bool
 }
 
-// target is a job.Mover that only backfills.
+// target is the Mover of one node.
 type target struct {
-	job.Mover
 	c  *cluster
 	id ais.NodeID
 }
@@ -45,18 +45,19 @@ func (c *cluster) Call(ctx context.Context, to ais.NodeID, _ string, request []b
 	if _, ok := c.View().Map().Node(to); !ok {
 		return nil, ais.Errorf(ais.NotFound, "there is no node %s", to)
 	}
-	return routes(&job.Env{State: c, Mover: target{c: c, id: to}})[0].Serve(ctx, rpc.Peer{Node: 1}, request)
+	return Needs{Mover: target{c: c, id: to}}.routes(&job.Env{State: c})[0].Serve(ctx, rpc.Peer{Node: 1}, request)
 }
 
 // run starts a test with a settled map of targets 1 and 2.
 func run(t *testing.T, test func(*testing.T, *cluster)) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &cluster{Memory: control.NewMemory(control.NewView()), t: t, figures: map[ais.NodeID]map[ais.MapVersion]job.Backfill{}}
-		c.env = &job.Env{Self: 1, State: c, Peers: c, Mover: target{c: c, id: 1}, Log: slog.New(slog.DiscardHandler),
+		c.env = &job.Env{Self: 1, State: c, Peers: c, Log: slog.New(slog.DiscardHandler),
 			Propose: func(ctx context.Context, command control.Command) error {
 				_, _, err := c.Propose(ctx, command)
 				return err
-			},
+			}}
+		c.needs = Needs{Mover: target{c: c, id: 1},
 			CaughtUp: func(context.Context, *cmap.Map) bool {
 				c.mu.Lock()
 				defer c.mu.Unlock()
@@ -67,7 +68,7 @@ func run(t *testing.T, test func(*testing.T, *cluster)) {
 		c.join(2)
 		c.do(control.ClusterLevel{Level: control.Level})
 		c.settle()
-		go track(t.Context(), c.env)
+		go c.needs.track(t.Context(), c.env)
 		test(t, c)
 	})
 }
@@ -228,7 +229,7 @@ func TestTheRecordHoldsTheFinalFigures(t *testing.T) {
 			t.Errorf("completed: got %+v, want 2 objects, and the sender done at the job's end", got)
 		}
 		c.report(1, job.Backfill{ObjSent: 50, Start: began, End: began})
-		if b, _ := Newest(c.env, c.View()); b.ObjSent != 2 {
+		if b, _ := c.needs.Newest(c.env, c.View()); b.ObjSent != 2 {
 			t.Errorf("after later repairs the target reports %d objects sent, want 2", b.ObjSent)
 		}
 	})

@@ -15,14 +15,14 @@ var Backfills = rpc.Method[[]ais.MapVersion, map[ais.MapVersion]job.Backfill]{Pa
 // versionsMax bounds the rebalances of one request, and the map versions of one rebalance.
 const versionsMax = 4096
 
-func routes(env *job.Env) []rpc.Route {
+func (n Needs) routes(env *job.Env) []rpc.Route {
 	return []rpc.Route{Backfills.Handle(func(_ context.Context, _ ais.NodeID, versions []ais.MapVersion) (map[ais.MapVersion]job.Backfill, error) {
 		if len(versions) > versionsMax {
 			return nil, ais.Errorf(ais.Invalid, "%d versions: at most %d", len(versions), versionsMax)
 		}
 		known, view := map[ais.MapVersion]job.Backfill{}, env.State.View()
 		for _, v := range versions {
-			if s, ok := status(env, view, v); ok {
+			if s, ok := n.status(env, view, v); ok {
 				known[v] = s
 			}
 		}
@@ -32,10 +32,10 @@ func routes(env *job.Env) []rpc.Route {
 
 // Newest returns this target's progress in the newest rebalance. Without a part in one it returns the backfill under
 // the current map.
-func Newest(env *job.Env, v *control.View) (job.Backfill, bool) {
+func (n Needs) Newest(env *job.Env, v *control.View) (job.Backfill, bool) {
 	id, _ := v.Rebalance()
 	if x, ok := v.Xaction(id); ok {
-		if s, ok := status(env, v, versionOf(x)); ok {
+		if s, ok := n.status(env, v, versionOf(x)); ok {
 			for _, p := range job.Recorded(x).Shares {
 				if p.Node == env.Self && p.Stage != job.Silent { // later repairs are not part of the job
 					s.ObjRcv, s.SizeRcv, s.ObjSent, s.SizeSent = p.Objects, p.Bytes, p.ObjectsSent, p.BytesSent
@@ -44,14 +44,14 @@ func Newest(env *job.Env, v *control.View) (job.Backfill, bool) {
 			return s, true
 		}
 	}
-	return status(env, v, v.Map().Version())
+	return n.status(env, v, v.Map().Version())
 }
 
 // status adds up this target's backfills under the map versions of one rebalance.
-func status(env *job.Env, view *control.View, v ais.MapVersion) (sum job.Backfill, known bool) {
+func (n Needs) status(env *job.Env, view *control.View, v ais.MapVersion) (sum job.Backfill, known bool) {
 	sum.Version = v
 	for last := lastVersion(view, v, env.Moved(view)); v <= last; v++ {
-		s, ok := env.Mover.Backfill(v)
+		s, ok := n.Mover.Backfill(v)
 		if !ok {
 			continue
 		}

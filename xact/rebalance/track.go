@@ -21,14 +21,15 @@ const (
 
 // tracker is the primary's view of rebalances during one term.
 type tracker struct {
+	Needs
 	env *job.Env
 	// leaving has the last figures of the targets that are being decommissioned. They leave the map as the job ends.
 	leaving   []job.Share
 	leavingOf string // the id of that job
 }
 
-func track(ctx context.Context, env *job.Env) {
-	t := &tracker{env: env}
+func (n Needs) track(ctx context.Context, env *job.Env) {
+	t := &tracker{Needs: n, env: env}
 	tick := time.NewTicker(pollEvery)
 	defer tick.Stop()
 	for polled := false; ctx.Err() == nil; {
@@ -76,7 +77,7 @@ func (t *tracker) next(ctx context.Context, v *control.View, poll bool) (c contr
 	}
 	if poll {
 		t.watchLeaving(ctx, v, x)
-		if t.env.CaughtUp(ctx, v.Map()) { // the map cannot settle while a target is away
+		if t.CaughtUp(ctx, v.Map()) { // the map cannot settle while a target is away
 			return t.update(ctx, v, control.XactionUpdate{ID: x.ID, Revision: x.Revision, State: control.XactionCompleted}), true
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/control"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -21,14 +22,27 @@ const (
 	abortsAtOnce = 16
 )
 
-// Kind deletes a bucket with the permissions of the identity that started the job. It is not exclusive: other jobs on
+// Needs is what the kind needs from its node.
+type Needs struct{ Removal Removal }
+
+// Removal deletes buckets on behalf of the identity that started a job.
+type Removal interface {
+	// AllowRemoval authorizes deleting a bucket with its contents, and these versions and uploads in particular.
+	AllowRemoval(ctx context.Context, x *control.Xaction, b *ais.Bucket, versions []ais.ListEntry, uploads []ais.Upload) error
+	// DeleteBucket deletes an empty bucket. The error is of kind Exists if it is not empty.
+	DeleteBucket(ctx context.Context, name string) error
+}
+
+// New returns the kind. It deletes a bucket with the permissions of the identity that started the job. It is not exclusive: other jobs on
 // the bucket fail once it is gone.
-var Kind = job.Kind{
-	Name: Name, Says: "Delete all versions and uploads of a bucket, and then the bucket",
-	Way: job.Leased, Scope: job.OfBucket, Startable: true,
-	Urgent: true, RemovesBucket: true,
-	Tries: 10, Step: time.Minute, Batch: 1, Memory: 16 << 20, Kept: 100,
-	Check: check, Work: work,
+func New(n Needs) job.Kind {
+	return job.Kind{
+		Name: Name, Says: "Delete all versions and uploads of a bucket, and then the bucket",
+		Way: job.Leased, Scope: job.OfBucket, Startable: true,
+		Urgent: true, RemovesBucket: true,
+		Tries: 10, Step: time.Minute, Batch: 1, Memory: 16 << 20, Kept: 100,
+		Check: check, Work: n.work,
+	}
 }
 
 func check(s job.Start) error {
@@ -50,13 +64,14 @@ type cursor struct {
 
 // removal is one run of the job.
 type removal struct {
+	Needs
 	env  *job.Env
 	task *job.Task
 	at   cursor
 }
 
-func work(ctx context.Context, env *job.Env, t *job.Task) error {
-	r := &removal{env: env, task: t}
+func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
+	r := &removal{Needs: n, env: env, task: t}
 	if json.Unmarshal([]byte(t.At), &r.at) != nil {
 		r.at = cursor{}
 	}
@@ -99,7 +114,7 @@ func (r *removal) allow(ctx context.Context, versions []ais.ListEntry, uploads [
 	if err != nil {
 		return nil, err
 	}
-	return b, r.env.Removal.AllowRemoval(ctx, r.task.Job, b, versions, uploads)
+	return b, r.Removal.AllowRemoval(ctx, r.task.Job, b, versions, uploads)
 }
 
 func (r *removal) checkpoint() {
@@ -222,6 +237,6 @@ func (r *removal) deleteBucket(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		return r.env.Removal.DeleteBucket(ctx, b.Name)
+		return r.Removal.DeleteBucket(ctx, b.Name)
 	})
 }

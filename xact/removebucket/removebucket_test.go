@@ -38,7 +38,7 @@ func newStore(t *testing.T) *store {
 	b := c.CreateBucket("photos", nil)
 	s := &store{job: &control.Xaction{ID: "j", Scope: control.XactionScope{Bucket: b.ID}}, listed: func() {}, deleted: func(string) error { return nil }}
 	s.buckets = control.NewBuckets(c.Nodes[0], s, time.Now)
-	s.env = &job.Env{State: c.Nodes[0].State, Objects: s, Removal: s, Guard: s}
+	s.env = &job.Env{State: c.Nodes[0].State, Objects: s, Guard: s}
 	for i := range 10 {
 		s.versions = append(s.versions, ais.ListEntry{Name: fmt.Sprint("k", i/2), Version: ais.VersionID{byte(100 - i)}, Size: 7})
 	}
@@ -103,7 +103,7 @@ func (s *store) count() int { return len(s.versions) + len(s.uploads) }
 
 func (s *store) run(ctx context.Context, from job.Report) job.Report {
 	r := job.ResumeRun(s.job, from, nil)
-	r.End(work(r.Start(ctx), s.env, r.Task))
+	r.End(Needs{s}.work(r.Start(ctx), s.env, r.Task))
 	return r.Report()
 }
 

@@ -39,7 +39,7 @@ func (r *run) replicate(ctx context.Context, items []item, from rewind) error {
 }
 
 func (r *run) destination(ctx context.Context) (destination, error) {
-	c, err := r.env.Remote(ctx, r.to.Remote)
+	c, err := r.Remote(ctx, r.to.Remote)
 	d := destination{Client: c, at: r.to}
 	d.literal = sync.OnceValues(func() (bool, error) { return d.probeLiteral(ctx) })
 	return d, err

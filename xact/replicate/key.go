@@ -66,7 +66,7 @@ func (r *run) sync(ctx context.Context, d destination, it item) (err error) {
 		return skip("it was archived before it was copied: restore it")
 	}
 	if envelope != nil {
-		key, err := r.env.ImportRules.OpenEnvelope(o.Attributes.Encryption)
+		key, err := r.Envelopes.OpenEnvelope(o.Attributes.Encryption)
 		if err != nil {
 			return err
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/sse"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -21,18 +22,49 @@ const (
 	ParameterForce  = "force"
 )
 
-// Kind replicates one bucket. An automatic job ends when the bucket is idle or its turn is over. A job that an operator
+// Needs is what the kind needs from its node.
+type Needs struct {
+	Feed      Feed
+	Envelopes Envelopes
+	// Remote returns the client of a remote. It is called for each batch of work, so that new keys take effect.
+	Remote func(ctx context.Context, name string) (*remote.Client, error)
+}
+
+// Feed reads the change feeds of buckets. It works on every node and does no authorization.
+type Feed interface {
+	// Changes returns up to limit changes after a cursor, oldest first. A limit outside 1 to ais.ChangesMax means
+	// ais.ChangesMax. The empty cursor starts with all that the bucket holds, and may report earlier deletions too.
+	//
+	// A reader that always continues with the cursor of the last page misses no change, whatever happens to the nodes:
+	// for each key, the last Change that it gets describes the key's final state. Reading has no effect, so a cursor
+	// can be stored, and used again on any node.
+	//
+	// Errors: ais.IsCursorExpired if the cursor is older than feed.retention, the feed was turned off meanwhile, or
+	// data was given up as lost; kind Invalid with ais.NounFeed if the feed is off, or with ais.NounCursor if the cursor
+	// is malformed or of another bucket; NotFound if the bucket is gone; Unavailable if the call should be repeated.
+	Changes(ctx context.Context, bucket ais.BucketID, cursor string, limit int) (*ais.ChangePage, error)
+}
+
+// Envelopes opens the keys of encrypted objects.
+type Envelopes interface {
+	// OpenEnvelope returns the key in an envelope. The caller wipes it.
+	OpenEnvelope(envelope []byte) (*sse.Key, error)
+}
+
+// New returns the kind. It replicates one bucket. An automatic job ends when the bucket is idle or its turn is over. A job that an operator
 // starts retries all failures, and ends when it has caught up.
-var Kind = job.Kind{
-	Name: Name, Says: "Bring the remote copy of a replicated bucket up to date now, and retry the objects that failed",
-	Way: job.Leased, Scope: job.OfBucket, Startable: true, Continuous: true,
-	Parameters: []job.Parameter{
-		{Name: ParameterResync, Says: "compare every object with its copy", Flag: true},
-		{Name: ParameterPrune, Says: "delete the objects of the destination that the bucket does not have", Flag: true},
-		{Name: ParameterForce, Says: "prune although the bucket is empty or has lost data", Flag: true},
-	},
-	Tries: 5, Step: 6 * time.Minute, Batch: 1, Memory: 96 << 20, Kept: 100,
-	Check: check, Due: due, Work: work,
+func New(n Needs) job.Kind {
+	return job.Kind{
+		Name: Name, Says: "Bring the remote copy of a replicated bucket up to date now, and retry the objects that failed",
+		Way: job.Leased, Scope: job.OfBucket, Startable: true, Continuous: true,
+		Parameters: []job.Parameter{
+			{Name: ParameterResync, Says: "compare every object with its copy", Flag: true},
+			{Name: ParameterPrune, Says: "delete the objects of the destination that the bucket does not have", Flag: true},
+			{Name: ParameterForce, Says: "prune although the bucket is empty or has lost data", Flag: true},
+		},
+		Tries: 5, Step: 6 * time.Minute, Batch: 1, Memory: 96 << 20, Kept: 100,
+		Check: check, Due: due, Work: n.work, Watch: n.watchAll,
+	}
 }
 
 func option(x *control.Xaction, name string) bool { return x.Parameters[name] == "true" }
@@ -122,4 +154,13 @@ func urlOf(v *control.View, at remote.Location) string {
 func Probe(ctx context.Context, c *remote.Client, at remote.Location) error {
 	_, err := destination{Client: c, at: at}.list(ctx, "", 1)
 	return err
+}
+
+// ProbeDestination probes a destination with the client of its remote.
+func (n Needs) ProbeDestination(ctx context.Context, at remote.Location) error {
+	c, err := n.Remote(ctx, at.Remote)
+	if err != nil {
+		return err
+	}
+	return Probe(ctx, c, at)
 }

@@ -106,13 +106,13 @@ func newSite(t *testing.T) *site {
 	b = s.propose(control.BucketUpdate{Bucket: bound}).Bucket
 	x := s.propose(control.XactionCreate{Xaction: control.Xaction{ID: "job", Kind: Name, Scope: control.XactionScope{Bucket: b.ID}}}).Xaction
 	env := &job.Env{State: s, Objects: s,
-		Remote: func(context.Context, string) (*remote.Client, error) { return &remote.Client{Client: client}, nil },
 		Propose: func(ctx context.Context, c control.Command) error {
 			_, _, err := s.state.Propose(ctx, c)
 			return err
 		}}
 	s.run = &run{progress: &progress{DeletesAfter: feed.PositionOf(stamp(10), 0)}, env: env, task: job.NewRun(x).Task, bucket: b, bound: b.Revision,
 		to: remote.Location{Remote: "second", Bucket: "copy"}}
+	s.run.Remote = func(context.Context, string) (*remote.Client, error) { return &remote.Client{Client: client}, nil }
 	return s
 }
 
@@ -349,14 +349,14 @@ func (f *fixedFeed) Changes(context.Context, ais.BucketID, string, int) (*ais.Ch
 
 func TestAnIdleBucketCausesNoCommand(t *testing.T) {
 	s, changes := newSite(t), &fixedFeed{}
-	s.run.env.Feed, s.run.CursorTime = changes, now()
+	s.run.Feed, s.run.CursorTime = changes, now()
 	if err := s.run.commit(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []int{0, 1} {
 		before := s.View().Index()
 		for range 3 {
-			if err := watch(t.Context(), s.run.env, s.run.bucket.ID); err != nil {
+			if err := s.run.watch(t.Context(), s.run.env, s.run.bucket.ID); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -23,6 +23,7 @@ const (
 // run is one run of a job.
 type run struct {
 	*progress
+	Needs
 	env       *job.Env
 	task      *job.Task
 	bucket    *ais.Bucket // as of the start of the run
@@ -38,13 +39,13 @@ type run struct {
 
 func now() int64 { return time.Now().Unix() }
 
-func work(ctx context.Context, env *job.Env, t *job.Task) error {
+func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
 	view := env.State.View()
 	b, ok := view.BucketByID(t.Job.Scope.Bucket)
 	record := view.Replications()[t.Job.Scope.Bucket]
 	err := errUnbound()
 	if ok && record != nil {
-		r := &run{progress: progressOf(record), env: env, task: t, bucket: b, bound: record.Bound, caughtUp: now()}
+		r := &run{progress: progressOf(record), Needs: n, env: env, task: t, bucket: b, bound: record.Bound, caughtUp: now()}
 		if r.to, err = remote.ParseLocation(b.ReplicatesTo()); err != nil {
 			return err
 		}
@@ -197,7 +198,7 @@ func (r *run) follow(ctx context.Context) (busy, complete bool, err error) {
 
 // read returns a page. If data has been given up as lost, it restarts the replication and reports an expired cursor.
 func (r *run) read(ctx context.Context, cursor string) (*ais.ChangePage, error) {
-	page, failed := r.env.Feed.Changes(ctx, r.bucket.ID, cursor, ais.ChangesMax)
+	page, failed := r.Feed.Changes(ctx, r.bucket.ID, cursor, ais.ChangesMax)
 	b, err := r.env.Bucket(r.bucket.ID)
 	if err != nil {
 		return nil, err
@@ -221,7 +222,7 @@ func (r *run) sample(ctx context.Context, at feed.Position) error {
 	}
 	r.Behind = max(r.Behind, r.SampleTime)
 	asked := now()
-	page, err := r.env.Feed.Changes(ctx, r.bucket.ID, "", 1)
+	page, err := r.Feed.Changes(ctx, r.bucket.ID, "", 1)
 	if err != nil {
 		return err
 	}
@@ -306,7 +307,7 @@ func (r *run) end(ctx context.Context, failure error) error {
 	}
 	if failure == nil && r.Behind != 0 { // the last page had changes
 		asked := now()
-		if page, err := r.env.Feed.Changes(ctx, r.bucket.ID, r.Cursor, 1); err == nil && len(page.Changes) == 0 {
+		if page, err := r.Feed.Changes(ctx, r.bucket.ID, r.Cursor, 1); err == nil && len(page.Changes) == 0 {
 			r.Cursor, r.CursorTime, r.Behind = page.Cursor, asked, 0
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/redundancy/feed"
-	"github.com/ais/ais/xact/job"
 )
 
 // Status is the state of a bucket's replication, as of the job's last commit.
@@ -55,11 +54,11 @@ func StatusOf(v *control.View, b *ais.Bucket, now time.Time) (*Status, error) {
 	return s, nil
 }
 
-// Pending counts the changes that wait, up to one page of the feed.
-func (s *Status) Pending(ctx context.Context, changes job.Feed) (count int, more bool, err error) {
-	page, err := changes.Changes(ctx, s.bucket, s.cursor, ais.ChangesMax)
+// PendingChanges counts the changes that wait, up to one page of the feed.
+func (n Needs) PendingChanges(ctx context.Context, s *Status) (count int, more bool, err error) {
+	page, err := n.Feed.Changes(ctx, s.bucket, s.cursor, ais.ChangesMax)
 	if ais.IsCursorExpired(err) {
-		page, err = changes.Changes(ctx, s.bucket, "", ais.ChangesMax)
+		page, err = n.Feed.Changes(ctx, s.bucket, "", ais.ChangesMax)
 	}
 	if err != nil {
 		return 0, false, err

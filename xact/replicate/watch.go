@@ -17,12 +17,12 @@ const (
 	watchGap   = 20 * time.Millisecond // between any two, which bounds the load with many buckets
 )
 
-// Watch marks the replications that need a job as due, until ctx ends. The primary runs it. An idle bucket costs one
+// watchAll marks the replications that need a job as due, until ctx ends. The primary runs it. An idle bucket costs one
 // empty page of its feed in each round, and no command.
-func Watch(ctx context.Context, env *job.Env) {
+func (n Needs) watchAll(ctx context.Context, env *job.Env) {
 	for job.Sleep(ctx, watchEvery) == nil {
 		for _, id := range slices.Sorted(maps.Keys(env.State.View().Replications())) {
-			if err := watch(ctx, env, id); err != nil {
+			if err := n.watch(ctx, env, id); err != nil {
 				env.Log.Debug("a replication is not marked as due yet", "bucket", id, "err", err)
 			}
 			if job.Sleep(ctx, watchGap) != nil {
@@ -32,7 +32,7 @@ func Watch(ctx context.Context, env *job.Env) {
 	}
 }
 
-func watch(ctx context.Context, env *job.Env, id ais.BucketID) error {
+func (n Needs) watch(ctx context.Context, env *job.Env, id ais.BucketID) error {
 	view := env.State.View()
 	b, ok := view.BucketByID(id)
 	record := view.Replications()[id]
@@ -44,7 +44,7 @@ func watch(ctx context.Context, env *job.Env, id ais.BucketID) error {
 	p, next, asked := progressOf(record), *record, now()
 	if p.Behind == 0 {
 		// The lag also grows while no job can run, or the feed cannot be read.
-		if page, err := env.Feed.Changes(ctx, id, p.Cursor, 1); err != nil || len(page.Changes) > 0 {
+		if page, err := n.Feed.Changes(ctx, id, p.Cursor, 1); err != nil || len(page.Changes) > 0 {
 			p.Behind = asked
 			next.Progress = p.String()
 		}

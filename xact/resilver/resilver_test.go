@@ -17,7 +17,6 @@ import (
 
 // target is the only target of a cluster, with its tracker. A test sets how its slots move.
 type target struct {
-	job.Mover
 	t     *testing.T
 	state *control.Memory
 
@@ -89,7 +88,8 @@ func run(t *testing.T, test func(*testing.T, *target)) {
 		m.do(control.ClusterInit{Cluster: 1, HashSeed: 1})
 		m.do(control.NodeJoin{Node: cmap.Node{ID: 1, Seat: 1, Roles: ais.RoleProxy | ais.RoleTarget, Weight: 100, Versions: cmap.Versions{Command: control.Level}}})
 		m.do(control.ClusterLevel{Level: control.Level})
-		go track(t.Context(), &job.Env{Self: 1, State: m.state, Mover: m, NewID: func() string { return fmt.Sprint("made", m.state.View().Index()) },
+		n := Needs{m, func() string { return fmt.Sprint("made", m.state.View().Index()) }}
+		go n.track(t.Context(), &job.Env{Self: 1, State: m.state,
 			Propose: func(ctx context.Context, c control.Command) error {
 				_, _, err := m.state.Propose(ctx, c)
 				return err

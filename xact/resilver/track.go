@@ -13,12 +13,12 @@ const (
 	idBytes      = 17 // the most that a node id takes in a checkpoint, with its separator
 )
 
-func track(ctx context.Context, env *job.Env) {
+func (n Needs) track(ctx context.Context, env *job.Env) {
 	known := "" // the run that needs no job of its own any more
 	for ctx.Err() == nil {
-		moved, changed := env.Mover.Changed(), env.State.Changed()
-		v, misplaced, run := env.State.View(), env.Mover.Misplaced(), env.Mover.Resilver()
-		part := &control.ResilverPart{Target: env.Self, Done: !misplaced, NewID: env.NewID}
+		moved, changed := n.Mover.Changed(), env.State.Changed()
+		v, misplaced, run := env.State.View(), n.Mover.Misplaced(), n.Mover.Resilver()
+		part := &control.ResilverPart{Target: env.Self, Done: !misplaced, NewID: n.NewID}
 		if run != nil {
 			part.Run, part.Objects, part.Bytes = keyOf(env.Self, run), run.Objects, run.Bytes
 			if part.Done = part.Done && !run.End.IsZero(); !run.End.IsZero() {

@@ -11,6 +11,22 @@ import (
 	"github.com/ais/ais/xact/job"
 )
 
+// Sweeper prepares a requested vacuum.
+type Sweeper interface {
+	// Sweeps returns the sweeps of the disks in service. The state tells them which buckets were removed.
+	Sweeps(job.State) map[ais.MountpathID]Sweep
+}
+
+// Sweep is what a requested vacuum does on one disk beyond the automatic rules.
+type Sweep interface {
+	// Garbage returns the volumes with more than a little garbage, whatever their age, and closes those that are open.
+	Garbage(ctx context.Context, alive func()) ([]job.Garbage, error)
+	// Unpurged returns the bytes of the tombstones that wait for their purge, or 0 if they are too few to matter.
+	Unpurged(ctx context.Context) (int64, error)
+	// Finish frees preallocated space and compacts the index.
+	Finish(ctx context.Context) error
+}
+
 const (
 	// sweepRounds bounds the passes over a disk that clients keep writing to. A tombstone can leave only after the
 	// records that it deletes, and the first pass may have copied it.
@@ -20,22 +36,22 @@ const (
 )
 
 // sweepDisks is the work of a requested job.
-func sweepDisks(ctx context.Context, env *job.Env, t *job.Task, of job.Sweeper) error {
-	all := of.Sweeps(env.State)
+func (n Needs) sweepDisks(ctx context.Context, env *job.Env, t *job.Task) error {
+	all := n.Sweeper.Sweeps(env.State)
 	disks := func() []ais.MountpathID { return slices.Collect(maps.Keys(all)) }
 	return job.EachDisk(ctx, t, disks, func(disk ais.MountpathID) error {
-		err := sweep(ctx, env, t, all[disk])
-		if _, serves := of.Sweeps(env.State)[disk]; err == nil || !serves {
+		err := n.sweep(ctx, env, t, all[disk])
+		if _, serves := n.Sweeper.Sweeps(env.State)[disk]; err == nil || !serves {
 			return nil
 		}
 		return fmt.Errorf("mountpath %s: %w", disk, err)
 	})
 }
 
-func sweep(ctx context.Context, env *job.Env, t *job.Task, w job.Sweep) error {
+func (n Needs) sweep(ctx context.Context, env *job.Env, t *job.Task, w Sweep) error {
 	rounds := func() error {
 		for range sweepRounds {
-			found, err := vacuumAll(ctx, env, t, func() ([]job.Garbage, error) { return w.Garbage(ctx, t.Pulse) })
+			found, err := n.vacuumAll(ctx, env, t, func() ([]job.Garbage, error) { return w.Garbage(ctx, t.Pulse) })
 			if err != nil || !found {
 				return err
 			}
@@ -60,7 +76,7 @@ func sweep(ctx context.Context, env *job.Env, t *job.Task, w job.Sweep) error {
 }
 
 // awaitPurge waits while a purge can be expected to release many tombstones.
-func awaitPurge(ctx context.Context, env *job.Env, t *job.Task, w job.Sweep) error {
+func awaitPurge(ctx context.Context, env *job.Env, t *job.Task, w Sweep) error {
 	for began := time.Now(); time.Since(began) < purgePatience; {
 		bytes, err := w.Unpurged(ctx)
 		if m := env.State.View().Map(); err != nil || bytes == 0 || m.Settled() != m.Version() {

@@ -9,25 +9,42 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/jobs/pack"
 	"github.com/ais/ais/xact/ec"
-	"github.com/ais/ais/xact/internal/pack"
 	"github.com/ais/ais/xact/job"
 )
 
 // Name is the name of the kind.
 const Name = "vacuum"
 
-// Kind vacuums one volume at a time on each disk, all disks at once. The store records how far each volume is, so the
+// Needs is what the kind needs from its node.
+type Needs struct {
+	Volumes Volumes
+	Sweeper Sweeper    // without one, a requested vacuum follows the automatic rules
+	Coder   pack.Coder // compacts coded sets
+}
+
+// Volumes reclaims space in the volumes on this target's disks.
+type Volumes interface {
+	// Garbage returns the volumes that are worth a vacuum, the most urgent of each disk first.
+	Garbage() []job.Garbage
+	// Vacuum moves the live records out of a volume and removes it. walked gets the position in the volume.
+	Vacuum(ctx context.Context, at ais.MountpathID, id ais.VolumeID, walked func(bytes int64)) error
+}
+
+// New returns the kind. It vacuums one volume at a time on each disk, all disks at once. The store records how far each volume is, so the
 // job needs no checkpoint.
-var Kind = job.Kind{
-	Name: Name, Says: "Reclaim the space of deleted and overwritten objects",
-	Way: job.Partitioned, Scope: job.OfTarget, Startable: true,
-	Parameters: []job.Parameter{
-		{Name: job.ParameterTarget, Says: "the ID of one target; all targets by default"},
-		{Name: job.ParameterMountpath, Says: "the ID of one of its mountpaths; all by default"},
-	},
-	Tries: 3, Step: 2 * time.Minute, Batch: 4, Memory: 8 << 20, Kept: 100, Yields: true,
-	Detect: detect, Work: work,
+func New(n Needs) job.Kind {
+	return job.Kind{
+		Name: Name, Says: "Reclaim the space of deleted and overwritten objects",
+		Way: job.Partitioned, Scope: job.OfTarget, Startable: true,
+		Parameters: []job.Parameter{
+			{Name: job.ParameterTarget, Says: "the ID of one target; all targets by default"},
+			{Name: job.ParameterMountpath, Says: "the ID of one of its mountpaths; all by default"},
+		},
+		Tries: 3, Step: 2 * time.Minute, Batch: 4, Memory: 8 << 20, Kept: 100, Yields: true,
+		Detect: n.detect, Work: n.work,
+	}
 }
 
 // Erasure coding empties volumes gradually. Automatic vacuum therefore waits for it, up to encodingWait, unless
@@ -44,17 +61,17 @@ type volumeID struct {
 }
 
 // due returns the volumes that automatic vacuum should work on now.
-func due(env *job.Env, now time.Time) []job.Garbage {
+func (n Needs) due(env *job.Env, now time.Time) []job.Garbage {
 	encoding := slices.ContainsFunc(env.State.View().Xactions(), func(x *control.Xaction) bool { return x.Kind == ec.Name && !x.State.Finished() })
-	return slices.DeleteFunc(env.Volumes.Garbage(), func(g job.Garbage) bool {
+	return slices.DeleteFunc(n.Volumes.Garbage(), func(g job.Garbage) bool {
 		return encoding && g.Dead < encodedDead && now.Sub(env.FirstSeen(volumeID{g.Mountpath, g.Volume}, now)) < encodingWait
 	})
 }
 
-func detect(env *job.Env, now time.Time) []job.Candidate {
-	all := due(env, now)
+func (n Needs) detect(env *job.Env, now time.Time) []job.Candidate {
+	all := n.due(env, now)
 	if len(all) == 0 {
-		if reason, priority := pack.CompactionDue(env); reason != "" {
+		if reason, priority := n.Coder.CompactionDue(); reason != "" {
 			return []job.Candidate{{Kind: Name, Scope: control.XactionScope{Target: env.Self}, Priority: priority, Reason: reason}}
 		}
 		return nil
@@ -65,21 +82,21 @@ func detect(env *job.Env, now time.Time) []job.Candidate {
 }
 
 // work counts volumes as the job's objects. An automatic job also takes up the garbage that appears meanwhile.
-func work(ctx context.Context, env *job.Env, t *job.Task) error {
-	err := vacuumDisks(ctx, env, t)
+func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
+	err := n.vacuumDisks(ctx, env, t)
 	if t.Job.Scope.Mountpath != 0 || t.Job.Scope.Volume != 0 || ctx.Err() != nil {
 		return err
 	}
-	return cmp.Or(err, pack.Compact(ctx, env, t))
+	return cmp.Or(err, n.Coder.Compact(ctx, env, t))
 }
 
-func vacuumDisks(ctx context.Context, env *job.Env, t *job.Task) error {
-	garbage := env.Volumes.Garbage
-	switch sweeper, ok := env.Volumes.(job.Sweeper); {
+func (n Needs) vacuumDisks(ctx context.Context, env *job.Env, t *job.Task) error {
+	garbage := n.Volumes.Garbage
+	switch {
 	case job.Automatic(t.Job):
-		garbage = func() []job.Garbage { return due(env, time.Now()) }
-	case t.Job.Scope.Volume == 0 && ok:
-		return sweepDisks(ctx, env, t, sweeper)
+		garbage = func() []job.Garbage { return n.due(env, time.Now()) }
+	case t.Job.Scope.Volume == 0 && n.Sweeper != nil:
+		return n.sweepDisks(ctx, env, t)
 	}
 	disks := func() (all []ais.MountpathID) {
 		for _, g := range garbage() {
@@ -88,7 +105,7 @@ func vacuumDisks(ctx context.Context, env *job.Env, t *job.Task) error {
 		return all
 	}
 	return job.EachDisk(ctx, t, disks, func(disk ais.MountpathID) error {
-		_, err := vacuumAll(ctx, env, t, func() ([]job.Garbage, error) {
+		_, err := n.vacuumAll(ctx, env, t, func() ([]job.Garbage, error) {
 			return slices.DeleteFunc(garbage(), func(g job.Garbage) bool {
 				return g.Mountpath != disk || t.Job.Scope.Volume != 0 && t.Job.Scope.Volume != g.Volume
 			}), nil
@@ -99,7 +116,7 @@ func vacuumDisks(ctx context.Context, env *job.Env, t *job.Task) error {
 
 // vacuumAll vacuums the listed volumes of a disk, and reports whether there were any. While one lacks space, it waits and
 // lists them again, because other volumes may have made room or become due.
-func vacuumAll(ctx context.Context, env *job.Env, t *job.Task, list func() ([]job.Garbage, error)) (found bool, failed error) {
+func (n Needs) vacuumAll(ctx context.Context, env *job.Env, t *job.Task, list func() ([]job.Garbage, error)) (found bool, failed error) {
 	expected := map[ais.VolumeID]bool{}
 	for {
 		volumes, err := list()
@@ -113,7 +130,7 @@ func vacuumAll(ctx context.Context, env *job.Env, t *job.Task, list func() ([]jo
 		t.ExpectMore(int64(len(expected)-known), 0)
 		var short error
 		for _, g := range volumes {
-			switch err := vacuum(ctx, env, t, g); {
+			switch err := n.vacuum(ctx, env, t, g); {
 			case ctx.Err() != nil:
 				return found, context.Cause(ctx)
 			case ais.IsKind(err, ais.Exhausted):
@@ -131,7 +148,7 @@ func vacuumAll(ctx context.Context, env *job.Env, t *job.Task, list func() ([]jo
 	}
 }
 
-func vacuum(ctx context.Context, env *job.Env, t *job.Task, g job.Garbage) error {
+func (n Needs) vacuum(ctx context.Context, env *job.Env, t *job.Task, g job.Garbage) error {
 	position := int64(0)
 	walked := func(bytes int64) {
 		if bytes > position { // the store also reports a position that has not moved
@@ -140,7 +157,7 @@ func vacuum(ctx context.Context, env *job.Env, t *job.Task, g job.Garbage) error
 		}
 	}
 	err := env.Scratch(ctx, t, g.Live, func() error {
-		return env.Compute(ctx, t, func() error { return env.Volumes.Vacuum(ctx, g.Mountpath, g.Volume, walked) })
+		return env.Compute(ctx, t, func() error { return n.Volumes.Vacuum(ctx, g.Mountpath, g.Volume, walked) })
 	})
 	switch {
 	case err == nil:

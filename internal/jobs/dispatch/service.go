@@ -12,18 +12,11 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/api"
-	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/coded"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/rpc"
-	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/internal/program/budget"
-	"github.com/ais/ais/internal/redundancy/recode"
 	"github.com/ais/ais/runner"
-	"github.com/ais/ais/target"
-	"github.com/ais/ais/volume"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/job"
 )
@@ -39,23 +32,14 @@ type Config struct {
 	Guard   *xact.Guard
 	Cursors runner.Cursors
 
+	Kinds        []job.Kind  // from xact.Bind
+	Routes       []rpc.Route // further calls that the node serves, also to itself
 	Objects      runner.Objects
+	Home         job.Home
 	Access       job.Access
-	Removal      job.Removal
-	Feed         job.Feed
-	Chunks       job.Chunks
-	Results      job.Results
-	Remote       func(ctx context.Context, name string) (*remote.Client, error)
-	ImportStore  job.ImportStore
-	ImportRules  job.ImportRules
-	Sets         *coded.Sets
-	Shards       func(context.Context) volume.Shards // reads the sets that are compacted
-	Plans        *recode.Plans
-	Target       func() (*target.Target, error) // fails until the disks are open, and on a node without any
 	UpdateBucket func(ctx context.Context, b ais.Bucket) (*ais.Bucket, error)
-	Disks        func(ctx context.Context, target ais.NodeID) ([]ais.MountpathID, error)
-	CaughtUp     func(ctx context.Context, m *cmap.Map) bool
-	Memory       budget.Shares // zero: the settings alone count
+	Free         func() map[ais.MountpathID]int64 // the free bytes of each disk
+	Memory       budget.Shares                    // zero: the settings alone count
 	Log          *slog.Logger
 }
 
@@ -64,45 +48,37 @@ type Service struct {
 	config  Config
 	env     *job.Env
 	routes  []rpc.Route
-	runner  *runner.Runner  // nil on a node that is neither target nor worker
-	recoder *recode.Recoder // nil on a node that is no target
+	runner  *runner.Runner // nil on a node that is neither target nor worker
 	primary primary
 }
 
 // New returns a Service. It starts nothing.
 func New(c Config) *Service {
-	s, disks := &Service{config: c}, storage{c.Target, c.Sets}
-	s.env = &job.Env{Self: c.State.Self(), State: c.State, Propose: s.propose, UpdateBucket: c.UpdateBucket, Disks: c.Disks, Peers: s,
-		Guard: c.Guard, Objects: runner.JobObjects{Objects: c.Objects}, Access: c.Access, Sets: sets{c.Sets}, Home: disks, Volumes: disks, Recoder: disks}
-	s.env.Feed = c.Feed
-	s.env.Chunks = c.Chunks
-	s.env.Removal, s.env.Results, s.env.Checker = c.Removal, c.Results, checker{c.Target}
-	s.env.Mover, s.env.CaughtUp, s.env.NewID, s.env.Log = mover{c.Target}, c.CaughtUp, api.NewXactionID, c.Log
-	s.env.Remote, s.env.ImportStore, s.env.ImportRules = c.Remote, c.ImportStore, c.ImportRules
-	s.env.HoldsArchived = disks.holdsArchived
-	s.routes = []rpc.Route{heartbeat.Handle(s.serveHeartbeat), fence.Handle(s.serveFence), reports.Handle(s.serveReports)}
-	for _, k := range xact.All() {
-		if k.Routes != nil {
+	s := &Service{config: c}
+	s.env = &job.Env{Self: c.State.Self(), State: c.State, Propose: s.propose, UpdateBucket: c.UpdateBucket, Peers: s,
+		Guard: c.Guard, Objects: runner.JobObjects{Objects: c.Objects}, Home: c.Home, Access: c.Access, Log: c.Log}
+	s.routes = append([]rpc.Route{heartbeat.Handle(s.serveHeartbeat), fence.Handle(s.serveFence), reports.Handle(s.serveReports)}, c.Routes...)
+	bound := map[string]*job.Kind{}
+	for _, k := range c.Kinds {
+		if bound[k.Name] = &k; k.Routes != nil {
 			s.routes = append(s.routes, k.Routes(s.env)...)
 		}
-	}
-	if c.Roles.Has(ais.RoleTarget) {
-		s.recoder = recode.New(recode.Config{Self: s.env.Self, View: c.State.View, Peers: s, Sets: c.Sets, Shards: c.Shards, Plans: c.Plans,
-			Target: func() (recode.Target, error) { return c.Target() }})
-		s.env.Compactor, s.routes = s.recoder, append(s.routes, s.recoder.Routes()...)
 	}
 	if c.Roles&(ais.RoleTarget|ais.RoleWorker) == 0 {
 		return s
 	}
-	run := runner.Config{Node: s.env.Self, State: c.State, Works: runner.ForKinds(s.env, c.Roles.Has(ais.RoleTarget)), Describe: s.describe,
+	run := runner.Config{Node: s.env.Self, State: c.State, Works: runner.Works(c.Kinds, s.env, c.Roles.Has(ais.RoleTarget)), Describe: s.describe,
 		Places: func() int { return int(c.State.Config().Get(control.JobsTasks).Int()) },
 		Tell:   s.sendHeartbeat, Fence: s.fenceAll, Cursors: c.Cursors, Log: c.Log}
 	if c.Roles.Has(ais.RoleTarget) {
-		run.Detect = func(k *job.Kind) []xact.Candidate { return xact.Detect(s.env, k, time.Now()) }
+		run.Detect = func(k *job.Kind) []xact.Candidate { return xact.Detect(s.env, bound[k.Name], time.Now()) }
 	}
 	s.runner = runner.New(run)
 	return s
 }
+
+// Env returns what this node offers to every kind.
+func (s *Service) Env() *job.Env { return s.env }
 
 // Routes returns the calls that other nodes make for jobs.
 func (s *Service) Routes() []rpc.Route { return s.routes }
@@ -113,14 +89,29 @@ func (s *Service) Run(ctx context.Context) error {
 		<-ctx.Done()
 		return nil
 	}
-	if s.recoder != nil {
-		ctx, stop := context.WithCancel(ctx)
-		var surveys sync.WaitGroup
-		defer surveys.Wait()
-		defer stop()
-		surveys.Go(func() { s.recoder.Run(ctx) })
-	}
 	return s.runner.Run(ctx)
+}
+
+// TrackAsPrimary runs the primary's trackers and the watches of the kinds, until ctx ends with this node's term.
+func (s *Service) TrackAsPrimary(ctx context.Context) { s.track(ctx, false) }
+
+// TrackAsTarget records this target's part in fleet jobs until ctx ends. The target must be open.
+func (s *Service) TrackAsTarget(ctx context.Context) error {
+	s.track(ctx, true)
+	return nil
+}
+
+func (s *Service) track(ctx context.Context, onTarget bool) {
+	var trackers sync.WaitGroup
+	for _, k := range s.config.Kinds {
+		if k.Tracker != nil && k.Tracker.OnTargets == onTarget {
+			trackers.Go(func() { k.Tracker.Track(ctx, s.env) })
+		}
+		if k.Watch != nil && !onTarget {
+			trackers.Go(func() { k.Watch(ctx, s.env) })
+		}
+	}
+	trackers.Wait()
 }
 
 // Call implements rpc.Caller. A call to this node does not use the network.
@@ -162,9 +153,7 @@ func (s *Service) describe(b *xact.Beat) {
 	c := s.config.State.Config()
 	b.Epoch, b.Load, b.Prefers = s.config.Epoch(), load(), c.PreferredTargets()
 	b.Limits = xact.Limits{Tasks: int(c.Get(control.JobsTasks).Int()), Memory: s.config.Memory.JobBytes(c.Get(control.JobsMemory).Size())}
-	if t, err := s.config.Target(); err == nil {
-		b.Free = freeSpace(t)
-	}
+	b.Free = s.config.Free()
 }
 
 // load returns the load average per core, or 0 if the system does not report it.

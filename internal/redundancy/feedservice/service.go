@@ -40,7 +40,7 @@ type Service struct {
 	handled atomic.Uint64 // the ais.LSN of the last loss of this target that has expired the cursors it concerns
 }
 
-// Changes implements job.Feed.
+// Changes implements replicate.Feed.
 func (s *Service) Changes(ctx context.Context, bucket ais.BucketID, cursor string, limit int) (page *ais.ChangePage, err error) {
 	for end := time.Now().Add(patience); ; {
 		view := s.State.View()

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/coded"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/jobs/pack"
 	"github.com/ais/ais/shard"
 	"github.com/ais/ais/volume"
 	"github.com/ais/ais/xact/job"
@@ -31,8 +32,8 @@ const (
 	restCorrupt = time.Hour
 )
 
-// Compact implements job.Compactor.
-func (r *Recoder) Compact(ctx context.Context, q job.CompactRequest) (more bool, err error) {
+// Compact implements pack.Compactor.
+func (r *Recoder) Compact(ctx context.Context, q pack.CompactRequest) (more bool, err error) {
 	if err := r.lock(ctx); err != nil {
 		return false, err
 	}
@@ -71,7 +72,7 @@ func (r *Recoder) Compact(ctx context.Context, q job.CompactRequest) (more bool,
 // pass is one call of Compact.
 type pass struct {
 	*Recoder
-	q     job.CompactRequest
+	q     pack.CompactRequest
 	rules *rules
 	began time.Time
 

@@ -11,10 +11,11 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/jobs/pack"
 	"github.com/ais/ais/xact/job"
 )
 
-func thorough() job.CompactRequest { return job.CompactRequest{Thorough: true} }
+func thorough() pack.CompactRequest { return pack.CompactRequest{Thorough: true} }
 
 func inBubble(t *testing.T, sets int, test func(t *testing.T, r *rig)) {
 	t.Helper()
@@ -77,7 +78,7 @@ func TestASetIsNotReplacedByOneAsLarge(t *testing.T) {
 		r.must(r.compact(thorough()))
 		r.delete(func(i int) bool { return i > 0 }) // one object needs bodies as large as two
 		before := r.Led()
-		if r.must(r.compact(job.CompactRequest{})); !slices.Equal(r.Led(), before) {
+		if r.must(r.compact(pack.CompactRequest{})); !slices.Equal(r.Led(), before) {
 			t.Errorf("got the sets %v, want %v", r.Led(), before)
 		}
 		r.owner.look(t.Context())
@@ -186,8 +187,8 @@ func TestSetsStayWhileTheyCouldNotBeFreed(t *testing.T) {
 	}{
 		"a node is down": {func(r *rig) {
 			r.Apply(control.NodeState{Changes: []cmap.StateChange{{ID: 3, State: cmap.Down}}})
-		}, job.ErrCannotFree},
-		"a disk is away":               {func(r *rig) { r.targets[2].unsure = true }, job.ErrCannotFree},
+		}, pack.ErrCannotFree},
+		"a disk is away":               {func(r *rig) { r.targets[2].unsure = true }, pack.ErrCannotFree},
 		"its home is still committing": {func(r *rig) { r.targets[1].planned = r.Led()[0] }, nil},
 		"a node runs an older release": {func(r *rig) {
 			r.fault = func(to ais.NodeID, _ string) (bool, error) {
@@ -228,13 +229,13 @@ func TestConversions(t *testing.T) {
 		if r.must(r.compact(thorough())); !slices.Equal(r.Led(), before) {
 			t.Errorf("a vacuum has changed the shape during the conversion: %v", r.Led())
 		}
-		r.must(r.compact(job.CompactRequest{Convert: r.bucket.ID}))
+		r.must(r.compact(pack.CompactRequest{Convert: r.bucket.ID}))
 		if got := r.Led(); len(got) != 1 || shapeOf(got[0]) != (shape{1, 2}) || !r.grown || r.volumeBytes() >= objectSize {
 			t.Errorf("got the sets %v, growing %t, and %d bytes in volumes", got, r.grown, r.volumeBytes())
 		}
 		r.check("with another code")
 		r.setPolicy("copies=3")
-		if r.must(r.compact(job.CompactRequest{Convert: r.bucket.ID})); r.used() != 0 {
+		if r.must(r.compact(pack.CompactRequest{Convert: r.bucket.ID})); r.used() != 0 {
 			t.Errorf("the sets %v are left", r.Led())
 		}
 		r.check("as copies")
@@ -257,7 +258,7 @@ func TestGarbageBecomesDueByItself(t *testing.T) {
 		if !dueAfter(idleAfter/2 + 2*surveyMost) {
 			t.Error("idle garbage is not due")
 		}
-		if r.must(r.compact(job.CompactRequest{})); dueAfter(surveyMost) {
+		if r.must(r.compact(pack.CompactRequest{})); dueAfter(surveyMost) {
 			t.Error("the new set is due")
 		}
 		if r.delete(func(i int) bool { return i < 6 }); !dueAfter(surveyMost) {

@@ -15,9 +15,9 @@ import (
 	"github.com/ais/ais/coded"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/jobs/pack"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
-	"github.com/ais/ais/xact/job"
 )
 
 // Surveys follow each other after surveyLeast while sets change, and after up to surveyMost otherwise. In a large
@@ -71,7 +71,7 @@ func (p *Plans) Find(set ais.SetID) *volume.Merge {
 	return nil
 }
 
-// Recoder is one target's part in compaction. It implements job.Compactor.
+// Recoder is one target's part in compaction. It implements pack.Compactor.
 type Recoder struct {
 	c    Config
 	due  atomic.Pointer[due]
@@ -91,7 +91,7 @@ func New(c Config) *Recoder {
 	return &Recoder{c: c, wake: make(chan struct{}, 1), turn: make(chan struct{}, 1)}
 }
 
-// Due implements job.Compactor.
+// Due implements pack.Compactor.
 func (r *Recoder) Due() (reason string, percent int) {
 	if d := r.due.Load(); d != nil {
 		return d.reason, d.percent
@@ -138,7 +138,7 @@ func (r *Recoder) look(ctx context.Context) (quiet bool) {
 		return true
 	}
 	count, worst := 0, 0.0
-	for _, g := range r.rules(job.CompactRequest{}).choose(sets) {
+	for _, g := range r.rules(pack.CompactRequest{}).choose(sets) {
 		count, worst = count+len(g.sets), max(worst, waste(g.sets[0], g.goal.copies))
 	}
 	if count > 0 {
@@ -147,7 +147,7 @@ func (r *Recoder) look(ctx context.Context) (quiet bool) {
 	return len(sets) > 0 && !slices.ContainsFunc(sets, func(s *set) bool { return time.Since(s.changed) < surveyMost })
 }
 
-func (r *Recoder) rules(q job.CompactRequest) *rules {
+func (r *Recoder) rules(q pack.CompactRequest) *rules {
 	view := r.c.View()
 	x := &rules{now: time.Now(), under: view.Map().Version(), convert: q.Convert, thorough: q.Thorough || q.Convert != 0,
 		garbage: float64(view.ConfigOf(r.c.Self.String()).Get(control.VacuumGarbage).Percent()) / 100,
@@ -176,7 +176,7 @@ func (r *Recoder) stores() map[ais.MountpathID]*volume.Store {
 var errOlderRelease = errors.New("a target runs an older release")
 
 // survey asks all targets about the sets that this one owns. It fails if compacted sets could not be freed now, with
-// job.ErrCannotFree or errOlderRelease.
+// pack.ErrCannotFree or errOlderRelease.
 func (r *Recoder) survey(ctx context.Context) ([]*set, error) {
 	known := map[ais.SetID]*set{}
 	for _, id := range r.c.Sets.Led() {
@@ -250,5 +250,5 @@ func referrers(m *cmap.Map) (all []ais.NodeID, err error) {
 }
 
 func cannotFree(format string, args ...any) error {
-	return ais.Errorf(ais.Unavailable, "%w while %s", job.ErrCannotFree, fmt.Sprintf(format, args...))
+	return ais.Errorf(ais.Unavailable, "%w while %s", pack.ErrCannotFree, fmt.Sprintf(format, args...))
 }

@@ -18,11 +18,11 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/jobs/pack"
 	"github.com/ais/ais/internal/testing/nodetest"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/shard"
 	"github.com/ais/ais/volume"
-	"github.com/ais/ais/xact/job"
 )
 
 const objectSize = 100 << 10
@@ -165,7 +165,7 @@ func (r *rig) setPolicy(policy string) {
 	r.bucket = r.Apply(control.BucketUpdate{Bucket: b}).Bucket
 }
 
-func (r *rig) compact(q job.CompactRequest) error {
+func (r *rig) compact(q pack.CompactRequest) error {
 	q.Done = func(int64, int64) {}
 	q.Limit = func(_ context.Context, encode func(func(int64)) error) error { return encode(func(int64) {}) }
 	q.Check = func(context.Context, ais.SetID) error {

@@ -1,4 +1,4 @@
-package dispatch
+package adapter
 
 import (
 	"context"
@@ -8,27 +8,26 @@ import (
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/volume"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/vacuum"
 )
 
-// sweep implements job.Sweep.
+// sweep implements vacuum.Sweep.
 type sweep struct {
 	volume.Sweep
 	disk  ais.MountpathID
 	state job.State
 }
 
-var _ job.Sweeper = storage{}
-
-func (s storage) Sweeps(state job.State) map[ais.MountpathID]job.Sweep {
-	all := map[ais.MountpathID]job.Sweep{}
+func (s Target) Sweeps(state job.State) map[ais.MountpathID]vacuum.Sweep {
+	all := map[ais.MountpathID]vacuum.Sweep{}
 	for _, w := range s.sweeps(state) {
 		all[w.disk] = w
 	}
 	return all
 }
 
-func (s storage) sweeps(state job.State) (all []sweep) {
-	t, err := s.target()
+func (s Target) sweeps(state job.State) (all []sweep) {
+	t, err := s.Open()
 	if err != nil {
 		return nil
 	}
@@ -44,11 +43,11 @@ func (s storage) sweeps(state job.State) (all []sweep) {
 const removedEvery = time.Minute
 
 // DropRemovedBuckets frees what this target holds of buckets that were removed while it was away, until ctx ends.
-func (s *Service) DropRemovedBuckets(ctx context.Context) error {
+func (f Fleet) DropRemovedBuckets(ctx context.Context) error {
 	for job.Sleep(ctx, removedEvery) == nil {
-		for _, w := range (storage{target: s.config.Target}).sweeps(s.config.State) {
+		for _, w := range f.Target.sweeps(f.State) {
 			if err := w.dropRemoved(ctx); err != nil && ctx.Err() == nil {
-				s.config.Log.Warn("cannot drop the objects of removed buckets", "mountpath", w.disk, "err", err)
+				f.Env.Log.Warn("cannot drop the objects of removed buckets", "mountpath", w.disk, "err", err)
 			}
 		}
 	}

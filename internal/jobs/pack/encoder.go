@@ -79,9 +79,9 @@ func (t *turns) take(ctx context.Context, encoder ais.NodeID, do func() error) e
 }
 
 // encodeOn has a node encode a planned set. Only an encoding on this node reports progress before its end.
-func encodeOn(ctx context.Context, env *job.Env, t *job.Task, encoder, home ais.NodeID, set ais.SetID, size int64, progress func(bytes int64)) error {
+func (c Coder) encodeOn(ctx context.Context, env *job.Env, t *job.Task, encoder, home ais.NodeID, set ais.SetID, size int64, progress func(bytes int64)) error {
 	if encoder == env.Self {
-		return encode(ctx, env, t, home, set, size, progress)
+		return c.encode(ctx, env, t, home, set, size, progress)
 	}
 	view := env.State.View()
 	rate := int64(slowestEncoder)
@@ -99,9 +99,9 @@ func encodeOn(ctx context.Context, env *job.Env, t *job.Task, encoder, home ais.
 }
 
 // encode computes a set on this node, within its limits. t is nil if another node runs the job.
-func encode(ctx context.Context, env *job.Env, t *job.Task, home ais.NodeID, set ais.SetID, size int64, progress func(bytes int64)) error {
+func (c Coder) encode(ctx context.Context, env *job.Env, t *job.Task, home ais.NodeID, set ais.SetID, size int64, progress func(bytes int64)) error {
 	return env.Compute(ctx, t, func() error {
-		return env.Sets.Encode(ctx, set, home, size, func(bytes int64) {
+		return c.Sets.Encode(ctx, set, home, size, func(bytes int64) {
 			progress(bytes)
 			_ = env.Transfer(ctx, t, bytes) // it fails only when ctx has ended, which Encode notices
 		})

@@ -27,27 +27,27 @@ var (
 )
 
 // Routes returns the calls of a Pass.
-func Routes(env *job.Env) []rpc.Route {
+func (c Coder) Routes(env *job.Env) []rpc.Route {
 	return []rpc.Route{
 		planSet.Handle(func(ctx context.Context, _ ais.NodeID, o order) (plan job.PackPlan, err error) {
-			c := env.Config()
+			config := env.Config()
 			request := job.PackRequest{Run: fmt.Sprintf("%s/%d/%s", o.Pass.Job, o.Pass.Token, o.Round), Below: o.Below, Bucket: o.Bucket, Set: o.Set,
-				Size: c.Get(control.ECSetSize).Size(), Idle: c.Get(control.ECIdle).Duration(), All: !o.Cold}
+				Size: config.Get(control.ECSetSize).Size(), Idle: config.Get(control.ECIdle).Duration(), All: !o.Cold}
 			if o.Size > 0 {
 				request.Size = min(request.Size, o.Size)
 			}
 			err = env.Under(ctx, o.Pass, func(ctx context.Context) (err error) {
-				plan, err = env.Recoder.Pack(ctx, request)
+				plan, err = c.Home.Pack(ctx, request)
 				return err
 			})
 			return plan, err
 		}),
 		commitSet.Handle(func(ctx context.Context, _ ais.NodeID, o order) (rpc.None, error) {
-			return rpc.None{}, env.Under(ctx, o.Pass, func(ctx context.Context) error { return env.Recoder.CommitPack(ctx, o.Set) })
+			return rpc.None{}, env.Under(ctx, o.Pass, func(ctx context.Context) error { return c.Home.CommitPack(ctx, o.Set) })
 		}),
 		encodeSet.Handle(func(ctx context.Context, _ ais.NodeID, o encodeOrder) (rpc.None, error) {
 			return rpc.None{}, env.Under(ctx, job.Pass{Job: o.Job, Token: o.Token}, func(ctx context.Context) error {
-				return encode(ctx, env, nil, ais.NodeID(o.Home), ais.SetID(o.Set), o.Size, func(int64) {})
+				return c.encode(ctx, env, nil, ais.NodeID(o.Home), ais.SetID(o.Set), o.Size, func(int64) {})
 			})
 		}),
 	}

@@ -25,8 +25,34 @@ const (
 	SpacePatience = 5 * time.Minute
 )
 
+// Coder is a node's part in making coded sets.
+type Coder struct {
+	Sets      Sets
+	Home      Home
+	Compactor Compactor // nil on a node that is no target
+	// Disks asks a target which mountpaths it has in service.
+	Disks func(ctx context.Context, target ais.NodeID) ([]ais.MountpathID, error)
+}
+
+// Sets computes coded sets. progress gets the amount since its last call.
+type Sets interface {
+	// NewSet generates the id of a set, with holders that are alive if possible.
+	NewSet(data, parity int) ais.SetID
+	// Encode reads a planned set from its home, computes parity and stores all shards.
+	Encode(ctx context.Context, set ais.SetID, home ais.NodeID, size int64, progress func(bytes int64)) error
+}
+
+// Home puts the objects of which this target is the home into coded sets.
+type Home interface {
+	// Pack plans the contents of a coded set.
+	Pack(ctx context.Context, r job.PackRequest) (job.PackPlan, error)
+	// CommitPack checks that all shards of a planned set are stored, and points the objects into it.
+	CommitPack(ctx context.Context, set ais.SetID) error
+}
+
 // Pass is one pass over all homes.
 type Pass struct {
+	Coder
 	Bucket   ais.BucketID
 	Cold     bool   // take only volumes that have been idle for ec.idle
 	Below    int    // if not 0, only slots with lower numbers
@@ -103,14 +129,14 @@ func (p Pass) set(ctx context.Context, env *job.Env, t *job.Task, home, encoder 
 	if policy.Data == 0 {
 		return 0, NotCoded(b, policy)
 	}
-	set := env.Sets.NewSet(policy.Data, policy.Parity)
+	set := p.Sets.NewSet(policy.Data, policy.Parity)
 	if Away(view.Map(), view.Map().Holders(set)...) {
 		if p.Optional {
 			return 0, nil
 		}
 		return 0, ais.Errorf(ais.Unavailable, "too few targets are alive for coded sets of %d+%d: objects stay in copies until one returns", policy.Data, policy.Parity)
 	}
-	err = CheckRoom(view.Map(), set, func(id ais.NodeID) ([]ais.MountpathID, error) { return env.Disks(ctx, id) })
+	err = CheckRoom(view.Map(), set, func(id ais.NodeID) ([]ais.MountpathID, error) { return p.Disks(ctx, id) })
 	if err != nil {
 		return 0, err
 	}
@@ -120,7 +146,7 @@ func (p Pass) set(ctx context.Context, env *job.Env, t *job.Task, home, encoder 
 		return 0, err
 	}
 	counted := int64(0)
-	err = encodeOn(ctx, env, t, encoder, home, set, plan.Size, func(bytes int64) {
+	err = p.encodeOn(ctx, env, t, encoder, home, set, plan.Size, func(bytes int64) {
 		bytes = min(bytes, plan.Bytes-counted) // without the padding of the shards
 		counted += bytes
 		t.Done(0, bytes)

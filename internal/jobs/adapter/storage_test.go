@@ -1,4 +1,4 @@
-package dispatch
+package adapter
 
 import (
 	"testing"
@@ -28,7 +28,7 @@ func TestShardsCountInTheInspectionOfADisk(t *testing.T) {
 	must(w.Finish(t.Context()))
 	all := coded.New(coded.Options{})
 	all.Arrange([]coded.Shelf{{Mountpath: 1, Folder: f}})
-	sets{all}.Measure(1)
+	Sets{all}.Measure(1)
 
 	written, size := f.Inspection()
 	for volumes, want := range map[int64]int64{0: written, written - 1: written - 1, written + 1: written} {

@@ -1,15 +1,24 @@
-package job
+package importbucket
 
 import (
 	"context"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/sse"
 )
 
-// ImportStore writes the keys of which this target is the home. For other keys it fails with StaleMap.
-type ImportStore interface {
+// Needs is what the kind needs from its node.
+type Needs struct {
+	Store Store
+	Rules Rules
+	// Remote returns the client of a remote. It is called for each batch of work, so that new keys take effect.
+	Remote func(ctx context.Context, name string) (*remote.Client, error)
+}
+
+// Store writes the keys of which this target is the home. For other keys it fails with StaleMap.
+type Store interface {
 	Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error)
 	Stat(ctx context.Context, b *ais.Bucket, key string, v *ais.VersionID) (*ais.Object, error)
 	Amend(ctx context.Context, r *ais.AmendRequest) (*ais.Object, error)
@@ -21,8 +30,8 @@ type ImportStore interface {
 	Abort(ctx context.Context, b *ais.Bucket, key string, id ais.WriteID) error
 }
 
-// ImportRules applies a bucket's policy and encryption to what an import writes.
-type ImportRules interface {
+// Rules applies a bucket's policy and encryption to what an import writes.
+type Rules interface {
 	// AllowImport authorizes a new version (v is nil) or a change to version v, with the attributes a. Without them it is a delete.
 	AllowImport(ctx context.Context, x *control.Xaction, b *ais.Bucket, key string, v *ais.VersionID, a *ais.Attributes) error
 	// NewEnvelope returns the encryption envelope for a new object: by the bucket's default, or by the cluster's key if

@@ -1,0 +1,14 @@
+package ec
+
+import (
+	"github.com/ais/ais/internal/jobs/pack"
+	"github.com/ais/ais/xact/convert"
+	"github.com/ais/ais/xact/job"
+)
+
+// Kind takes its needs from the deprecated fields of job.Env.
+//
+// Deprecated: use New.
+var Kind = job.FromEnv(func(e *job.Env) job.Kind {
+	return New(Needs{convert.Needs{Coder: pack.Coder{Sets: e.Sets, Home: e.Recoder, Disks: e.Disks}, Recoder: e.Recoder}, e.Recoder})
+})
