@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/job"
 )
@@ -200,7 +201,7 @@ func (p *part) try(ctx context.Context) (failure string, interrupted error) {
 			return r.Error, nil
 		}
 		p.update(func(last *xact.Report) { last.Why = "retrying after: " + r.Error })
-		if err := job.Sleep(ctx, xact.Backoff(tries)); err != nil {
+		if err := flow.Sleep(ctx, xact.Backoff(tries)); err != nil {
 			return "", err
 		}
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact"
-	"github.com/ais/ais/xact/job"
 )
 
 // shelf is the objects of a cluster, behind guards as targets have them.
@@ -408,7 +408,7 @@ func TestWaitingJobsGetTheirTurn(t *testing.T) {
 	})
 }
 
-func pause(ctx context.Context, d time.Duration) bool { return job.Sleep(ctx, d) == nil }
+func pause(ctx context.Context, d time.Duration) bool { return flow.Sleep(ctx, d) == nil }
 
 func TestAThrottledCopyMovesSteadily(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact/convert"
 	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/rebuild"
@@ -74,7 +75,7 @@ func (d *disks) left() (n int) {
 func (d *disks) work(ctx context.Context) error {
 	d.locked(func() { d.busy++; d.mostBusy = max(d.mostBusy, d.busy) })
 	defer d.locked(func() { d.busy-- })
-	return job.Sleep(ctx, time.Second)
+	return flow.Sleep(ctx, time.Second)
 }
 
 // nodeDisks implements what vacuum, inspect and ec need of a target.
@@ -115,7 +116,7 @@ func (d nodeDisks) Inspect(ctx context.Context, r job.InspectRequest, p job.Insp
 	d.locked(func() { d.inspected = append(d.inspected, r) })
 	disk := d.Inspections()[r.Mountpath-1]
 	for read := int64(0); read < disk.Bytes; read += r.Bandwidth() {
-		if err := job.Sleep(ctx, time.Second); err != nil {
+		if err := flow.Sleep(ctx, time.Second); err != nil {
 			return err
 		}
 		p.Done(0, r.Bandwidth())

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -173,7 +174,7 @@ func (c cleaner) close(ctx context.Context, id ais.BucketID) error {
 			return job.Refuse(ais.Precondition, "the archive stays, because %q cannot be restored: restore it again or delete it ('ais archive ls %s --state failed')", left, b.Name)
 		}
 		c.task.Pulse()
-		if err := job.Sleep(ctx, closePoll); err != nil {
+		if err := flow.Sleep(ctx, closePoll); err != nil {
 			return err
 		}
 	}

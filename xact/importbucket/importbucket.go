@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -178,7 +179,7 @@ func (p *pass) updateBucket(ctx context.Context, change func(*ais.Bucket) error)
 		if !ais.IsKind(err, ais.Precondition) {
 			return err
 		}
-		if err := job.Sleep(ctx, pauseMin); err != nil { // another request changed the bucket
+		if err := flow.Sleep(ctx, pauseMin); err != nil { // another request changed the bucket
 			return err
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -148,7 +149,7 @@ func (p *pass) persist(ctx context.Context, step func() error) error {
 			return ais.Errorf(ais.Unavailable, "%w", err)
 		}
 		p.task.Pulse()
-		if err := job.Sleep(ctx, pause/2+rand.N(pause/2)); err != nil {
+		if err := flow.Sleep(ctx, pause/2+rand.N(pause/2)); err != nil {
 			return err
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/sse"
 )
 
@@ -31,6 +32,11 @@ func FromEnv(construct func(*Env) Kind) Kind {
 	}
 	return k
 }
+
+// Sleep waits for a while, and returns an error if ctx ends first.
+//
+// Deprecated: the kinds use an internal function.
+func Sleep(ctx context.Context, d time.Duration) error { return flow.Sleep(ctx, d) }
 
 // The types of the deprecated fields of Env. The packages of the kinds document their methods.
 //

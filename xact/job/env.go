@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // Env is what a node offers to every kind. A node has one, which must not be copied. It gains no fields: a kind that needs
@@ -144,7 +145,7 @@ func (e *Env) WhileUp(ctx context.Context, t *Task, nodes []ais.NodeID, do func(
 	under, cancel := context.WithCancelCause(ctx)
 	var watch sync.WaitGroup
 	watch.Go(func() {
-		for Sleep(under, time.Second) == nil {
+		for flow.Sleep(under, time.Second) == nil {
 			t.Pulse()
 			m := e.State.View().Map()
 			for _, id := range nodes {

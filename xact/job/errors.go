@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // retryAfter is the pause before a transient failure is retried within a run.
@@ -59,20 +60,8 @@ func persist(ctx context.Context, do func() error) error {
 		if err := do(); !transient(err) {
 			return err
 		}
-		if err := Sleep(ctx, retryAfter); err != nil {
+		if err := flow.Sleep(ctx, retryAfter); err != nil {
 			return err
 		}
-	}
-}
-
-// Sleep waits for a while, and returns an error if ctx ends first.
-func Sleep(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // recheckEvery is how often waiting work reads its limit again and shows that it is alive.
@@ -37,7 +38,7 @@ func (e *Env) Transfer(ctx context.Context, t *Task, bytes int64) error {
 		if wait <= 0 {
 			return nil
 		}
-		if err := Sleep(ctx, min(wait, recheckEvery)); err != nil {
+		if err := flow.Sleep(ctx, min(wait, recheckEvery)); err != nil {
 			return err
 		}
 		t.Pulse()

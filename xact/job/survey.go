@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // Further stages of a Share.
@@ -44,25 +44,16 @@ type Survey struct {
 
 // AskEach returns a share for each target. It calls ask, concurrently, for those that are neither down nor out.
 func AskEach(targets []*cmap.Node, ask func(*Share) error) []Share {
-	shares, turn := make([]Share, len(targets)), make(chan struct{}, asksAtOnce)
-	var asks sync.WaitGroup
-	for i, n := range targets {
-		s := &shares[i]
-		*s = Share{Node: n.ID, Stage: Waiting}
+	return flow.Map(len(targets), asksAtOnce, func(i int) Share {
+		n := targets[i]
+		s := Share{Node: n.ID, Stage: Waiting}
 		if n.State == cmap.Down || n.State == cmap.Out {
 			s.Stage, s.Why = Silent, "it is "+n.State.String()
-			continue
+		} else if err := ask(&s); err != nil {
+			s.Stage, s.Why = Silent, err.Error()
 		}
-		turn <- struct{}{}
-		asks.Go(func() {
-			if err := ask(s); err != nil {
-				s.Stage, s.Why = Silent, err.Error()
-			}
-			<-turn
-		})
-	}
-	asks.Wait()
-	return shares
+		return s
+	})
 }
 
 // Slots returns how many slots are done, and how many there are to do in all.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // Task is one run of a job on this node, as its work function sees it. Its methods are safe for concurrent use.
@@ -82,7 +83,7 @@ func (t *Task) Wait(ctx context.Context, why error) error {
 	t.told.Waits = "waiting: " + why.Error()
 	t.told.Pulse++
 	t.mu.Unlock()
-	return Sleep(ctx, recheckEvery)
+	return flow.Sleep(ctx, recheckEvery)
 }
 
 // Pulse shows that the work is alive. It does nothing on a nil Task.

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // countedPages is how many pages Walk counts before it starts. It counts the rest beside the work.
@@ -26,7 +27,7 @@ func Walk(ctx context.Context, env *Env, t *Task, from, to *ais.Bucket, do Batch
 			counting, stop := context.WithCancel(ctx)
 			var rest sync.WaitGroup
 			rest.Go(func() {
-				for !c.advance(counting, math.MaxInt) && Sleep(counting, retryAfter) == nil {
+				for !c.advance(counting, math.MaxInt) && flow.Sleep(counting, retryAfter) == nil {
 				}
 			})
 			defer rest.Wait()

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -97,7 +98,7 @@ func (c *cluster) bucket() {
 }
 
 func (c *cluster) pass(d time.Duration) {
-	_ = job.Sleep(c.t.Context(), d) // the context outlives the test
+	_ = flow.Sleep(c.t.Context(), d) // the context outlives the test
 	synctest.Wait()
 }
 

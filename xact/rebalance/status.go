@@ -10,7 +10,7 @@ import (
 )
 
 // Backfills asks a target for its progress in the rebalances of some map versions.
-var Backfills = rpc.Method[[]ais.MapVersion, map[ais.MapVersion]job.Backfill]{Path: "/node/rebalances", JSON: true}
+var Backfills = rpc.Method[[]ais.MapVersion, map[ais.MapVersion]job.Backfill]{Path: "/node/rebalances", Codec: rpc.JSON}
 
 // versionsMax bounds the rebalances of one request, and the map versions of one rebalance.
 const versionsMax = 4096

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -39,7 +40,7 @@ func (n Needs) track(ctx context.Context, env *job.Env) {
 			// A refusal means that the job table has changed meanwhile, or is full.
 			if err := env.Propose(ctx, c); err != nil && ctx.Err() == nil {
 				env.Log.Info("cannot record a rebalance yet", "err", err)
-				_ = job.Sleep(ctx, refusedAgain) // the loop checks ctx
+				_ = flow.Sleep(ctx, refusedAgain) // the loop checks ctx
 			}
 			continue
 		}

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"sync"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -212,18 +212,15 @@ func (r *removal) delete(ctx context.Context, b *ais.Bucket, page []ais.ListEntr
 
 func (r *removal) abort(ctx context.Context, b *ais.Bucket, page []ais.Upload) error {
 	for ; len(page) > 0; page = page[min(len(page), abortsAtOnce):] {
-		errs := make([]error, min(len(page), abortsAtOnce))
-		var aborts sync.WaitGroup
-		for i := range errs {
-			aborts.Go(func() {
-				if err := r.env.Objects.AbortFor(ctx, r.task.Pass(), b, page[i].Name, page[i].ID); err == nil {
-					r.task.Done(1, 0)
-				} else if !ais.IsKind(err, ais.NotFound) {
-					errs[i] = err
-				}
-			})
-		}
-		aborts.Wait()
+		errs := flow.Map(min(len(page), abortsAtOnce), abortsAtOnce, func(i int) error {
+			err := r.env.Objects.AbortFor(ctx, r.task.Pass(), b, page[i].Name, page[i].ID)
+			if err == nil {
+				r.task.Done(1, 0)
+			} else if ais.IsKind(err, ais.NotFound) {
+				return nil
+			}
+			return err
+		})
 		if err := cmp.Or(errs...); err != nil {
 			return err
 		}

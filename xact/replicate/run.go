@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/feed"
 	"github.com/ais/ais/xact/job"
 )
@@ -97,7 +98,7 @@ func (r *run) run(ctx context.Context) error {
 			}
 		}
 		if complete && r.Replay == nil && !r.pruning {
-			if err := job.Sleep(ctx, pollEvery); err != nil {
+			if err := flow.Sleep(ctx, pollEvery); err != nil {
 				return err
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -20,12 +21,12 @@ const (
 // watchAll marks the replications that need a job as due, until ctx ends. The primary runs it. An idle bucket costs one
 // empty page of its feed in each round, and no command.
 func (n Needs) watchAll(ctx context.Context, env *job.Env) {
-	for job.Sleep(ctx, watchEvery) == nil {
+	for flow.Sleep(ctx, watchEvery) == nil {
 		for _, id := range slices.Sorted(maps.Keys(env.State.View().Replications())) {
 			if err := n.watch(ctx, env, id); err != nil {
 				env.Log.Debug("a replication is not marked as due yet", "bucket", id, "err", err)
 			}
-			if job.Sleep(ctx, watchGap) != nil {
+			if flow.Sleep(ctx, watchGap) != nil {
 				return
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -46,7 +47,7 @@ func (n Needs) track(ctx context.Context, env *job.Env) {
 		}
 		// A refusal means that another target has changed the job meanwhile, or that there is no primary.
 		if err := env.Propose(ctx, c); err != nil {
-			_ = job.Sleep(ctx, refusedAgain) // the loop checks ctx
+			_ = flow.Sleep(ctx, refusedAgain) // the loop checks ctx
 		} else if u.Progress != nil {
 			known = part.Run
 		}

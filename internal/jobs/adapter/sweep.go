@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/volume"
 	"github.com/ais/ais/xact/job"
@@ -44,7 +45,7 @@ const removedEvery = time.Minute
 
 // DropRemovedBuckets frees what this target holds of buckets that were removed while it was away, until ctx ends.
 func (f Fleet) DropRemovedBuckets(ctx context.Context) error {
-	for job.Sleep(ctx, removedEvery) == nil {
+	for flow.Sleep(ctx, removedEvery) == nil {
 		for _, w := range f.Target.sweeps(f.State) {
 			if err := w.dropRemoved(ctx); err != nil && ctx.Err() == nil {
 				f.Env.Log.Warn("cannot drop the objects of removed buckets", "mountpath", w.disk, "err", err)

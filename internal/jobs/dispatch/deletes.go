@@ -7,7 +7,7 @@ import (
 
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/nodestate"
-	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // deletesEvery is the shortest time between two searches for interrupted bucket deletes.
@@ -29,7 +29,7 @@ func (d Deletes) Orphaned(ctx context.Context) {
 		} else if ctx.Err() == nil {
 			d.Log.Warn("cannot roll back interrupted bucket deletes yet", "err", err)
 		}
-		if job.Sleep(ctx, deletesEvery) != nil {
+		if flow.Sleep(ctx, deletesEvery) != nil {
 			return
 		}
 	}
@@ -37,7 +37,7 @@ func (d Deletes) Orphaned(ctx context.Context) {
 
 // Own rolls back the deletes that this node began and could not finish. Every node runs it until ctx ends.
 func (d Deletes) Own(ctx context.Context) error {
-	for job.Sleep(ctx, deletesEvery) == nil {
+	for flow.Sleep(ctx, deletesEvery) == nil {
 		if err := d.Buckets.EndDeletes(ctx); err != nil && ctx.Err() == nil {
 			d.Log.Info("cannot roll back interrupted bucket deletes yet", "err", err)
 		}

@@ -2,17 +2,16 @@ package dispatch
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact"
-	"github.com/ais/ais/xact/job"
 )
 
 // fence returns once no older runner of the job acts on the node.
-var fence = rpc.Method[xact.Pass, rpc.None]{Path: "/target/fence-job", JSON: true}
+var fence = rpc.Method[xact.Pass, rpc.None]{Path: "/target/fence-job", Codec: rpc.JSON}
 
 const (
 	fenceTimeout = 5 * time.Second
@@ -33,20 +32,18 @@ func (s *Service) fenceAll(ctx context.Context, p xact.Pass) error {
 		if len(left) == 0 {
 			return nil
 		}
-		errs := make([]error, len(left))
 		short, cancel := context.WithTimeout(ctx, fenceTimeout)
-		var calls sync.WaitGroup
-		for i, id := range left {
-			calls.Go(func() { _, errs[i] = fence.Call(short, s, id, p) })
-		}
-		calls.Wait()
+		errs := flow.Map(len(left), len(left), func(i int) error {
+			_, err := fence.Call(short, s, left[i], p)
+			return err
+		})
 		cancel()
 		for i, id := range left {
 			if done[id] = errs[i] == nil; ais.IsKind(errs[i], ais.Precondition) {
 				return errs[i] // the job has another runner by now
 			}
 		}
-		if err := job.Sleep(ctx, fenceAgain); err != nil {
+		if err := flow.Sleep(ctx, fenceAgain); err != nil {
 			return err
 		}
 	}

@@ -9,11 +9,11 @@ import (
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact"
-	"github.com/ais/ais/xact/job"
 )
 
-var heartbeat = rpc.Method[xact.Beat, rpc.None]{Path: "/primary/beat", JSON: true}
+var heartbeat = rpc.Method[xact.Beat, rpc.None]{Path: "/primary/beat", Codec: rpc.JSON}
 
 const (
 	scheduleEvery = 500 * time.Millisecond // without news; the scheduler also looks for silence
@@ -55,11 +55,11 @@ func (s *Service) Schedule(ctx context.Context) {
 			// A refusal means that the job table has changed meanwhile, or is full.
 			if _, _, err := state.Propose(ctx, c); err != nil && ctx.Err() == nil {
 				s.config.Log.Debug("job decision refused", "err", err)
-				_ = job.Sleep(ctx, refusedAgain) // the loop checks ctx
+				_ = flow.Sleep(ctx, refusedAgain) // the loop checks ctx
 			}
 			continue
 		}
-		_ = job.Sleep(ctx, min(idleFactor*time.Since(began), scheduleEvery))
+		_ = flow.Sleep(ctx, min(idleFactor*time.Since(began), scheduleEvery))
 		select {
 		case <-changed:
 		case <-wake:

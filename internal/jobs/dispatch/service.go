@@ -5,7 +5,6 @@ import (
 	"log/slog"
 	"os"
 	"runtime"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -119,11 +118,7 @@ func (s *Service) Call(ctx context.Context, to ais.NodeID, route string, request
 	if to != s.env.Self {
 		return s.config.Network.Call(ctx, to, route, request)
 	}
-	i := slices.IndexFunc(s.routes, func(r rpc.Route) bool { return r.Path == route })
-	if i < 0 {
-		return nil, ais.Errorf(ais.NotFound, "no route %s", route)
-	}
-	return s.routes[i].Serve(ctx, rpc.Peer{Node: to}, request)
+	return rpc.Local(ctx, s.routes, to, route, request)
 }
 
 func (s *Service) propose(ctx context.Context, c control.Command) error {
@@ -134,7 +129,7 @@ func (s *Service) propose(ctx context.Context, c control.Command) error {
 	return err
 }
 
-var reports = rpc.Method[rpc.None, []xact.Report]{Path: "/node/jobs", JSON: true}
+var reports = rpc.Method[rpc.None, []xact.Report]{Path: "/node/jobs", Codec: rpc.JSON}
 
 // Reports asks a node for the progress of its jobs.
 func (s *Service) Reports(ctx context.Context, id ais.NodeID) ([]xact.Report, error) {

@@ -22,8 +22,8 @@ type order struct {
 }
 
 var (
-	planSet   = rpc.Method[order, job.PackPlan]{Path: "/target/pack", JSON: true}
-	commitSet = rpc.Method[order, rpc.None]{Path: "/target/commit-pack", JSON: true}
+	planSet   = rpc.Method[order, job.PackPlan]{Path: "/target/pack", Codec: rpc.JSON}
+	commitSet = rpc.Method[order, rpc.None]{Path: "/target/commit-pack", Codec: rpc.JSON}
 )
 
 // Routes returns the calls of a Pass.

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/spread"
 	"github.com/ais/ais/xact/job"
 )
@@ -70,12 +70,7 @@ func (p Pass) Run(ctx context.Context, env *job.Env, t *job.Task) error {
 	for {
 		m := env.State.View().Map()
 		homes := m.Members()
-		errs := make([]error, len(homes))
-		var lanes sync.WaitGroup
-		for i, home := range homes {
-			lanes.Go(func() { errs[i] = p.home(ctx, env, t, turns, home.ID) })
-		}
-		lanes.Wait()
+		errs := flow.Map(len(homes), len(homes), func(i int) error { return p.home(ctx, env, t, turns, homes[i].ID) })
 		if err := cmp.Or(errs...); err != nil || p.Cold || env.State.View().Map().Placed() <= m.Version() {
 			return err
 		}
@@ -99,7 +94,7 @@ func (p Pass) home(ctx context.Context, env *job.Env, t *job.Task, turns *turns,
 		case err == nil:
 			p.size, since = min(2*p.size, math.MaxInt64/4), time.Now()
 		case ais.IsKind(err, ais.StaleMap):
-			err = job.Sleep(ctx, staleAgain)
+			err = flow.Sleep(ctx, staleAgain)
 		case ais.IsKind(err, ais.Exhausted) && time.Since(since) < SpacePatience:
 			refusals++
 			p.Round = fmt.Sprintf("%s/%d", round, refusals) // the home counts the volumes of the refused set as done

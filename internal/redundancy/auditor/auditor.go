@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/xact/job"
 )
@@ -83,7 +84,7 @@ func (a *Auditor) Audit(ctx context.Context, deep bool) (*cmap.Map, *audit.Verdi
 		case try == auditTries:
 			return nil, nil, ais.Errorf(ais.Unavailable, "the cluster map changed during each of %d audits: try again when it is stable", try)
 		}
-		if err := job.Sleep(ctx, auditPause); err != nil {
+		if err := flow.Sleep(ctx, auditPause); err != nil {
 			return nil, nil, ais.Errorf(ais.Canceled, "audit: %w", err)
 		}
 	}
@@ -120,7 +121,7 @@ func (a *Auditor) compare(ctx context.Context, m *cmap.Map, v *audit.Verdict) er
 			break
 		}
 		if look > 0 {
-			if err := job.Sleep(ctx, auditPause); err != nil {
+			if err := flow.Sleep(ctx, auditPause); err != nil {
 				return err
 			}
 		}
