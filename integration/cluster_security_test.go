@@ -64,8 +64,8 @@ func TestClusterSecurity(t *testing.T) {
 // from its first day on.
 func clusterRoutes(t *testing.T) (routes []string) {
 	t.Helper()
-	row := regexp.MustCompile(`(?i)\broute[a-z]+ *= *"(/[^"]+)"`)
-	for _, pattern := range []string{"../node/*.go", "../consensus/*.go"} {
+	row := regexp.MustCompile(`(?i)\b(?:route[a-z]+ *=|Path:) *"(/[^"]+)"`)
+	for _, pattern := range []string{"../internal/cluster/membership/*.go", "../internal/cluster/primary/*.go", "../internal/cluster/report/*.go", "../consensus/*.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil {
 			t.Fatal(err)

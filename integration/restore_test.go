@@ -278,7 +278,8 @@ func TestCompatRestoreInAMixedCluster(t *testing.T) {
 			return r
 		}
 		_, err := os.Stat(filepath.Join(source, "node", "restore.go"))
-		detects := err == nil
+		_, moved := os.Stat(filepath.Join(source, "internal", "redundancy", "restore"))
+		detects := err == nil || moved == nil
 		for name, upgraded := range map[string][]int{"the node is upgraded": {2}, "its peers are upgraded": {0, 1}} {
 			t.Run(name, func(t *testing.T) {
 				r := start(t, upgraded...)

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/nodedir"
 	"github.com/ais/ais/internal/program/budget"
 )
 
@@ -160,6 +161,22 @@ func (c *Config) validateAddresses() error {
 
 // contacts returns the public addresses of the nodes that the configuration names.
 func (c *Config) contacts() []string { return slices.Concat(c.Join, c.Bootstrap) }
+
+// gossipContacts returns where those nodes gossip, unless they are configured otherwise.
+func (c *Config) gossipContacts() (hosts []string) {
+	for _, public := range c.contacts() {
+		if host, port, err := splitAddress(public); err == nil {
+			hosts = append(hosts, net.JoinHostPort(host, strconv.Itoa(port+gossipOffset)))
+		}
+	}
+	return hosts
+}
+
+// dir returns the settings that concern the node's directory.
+func (c *Config) dir(log *slog.Logger) nodedir.Config {
+	return nodedir.Config{Path: c.Dir, Roles: c.Roles, Join: c.Join, Bootstrap: c.Bootstrap, Secret: c.Secret,
+		Mountpaths: c.Mountpaths, AllowSharedFilesystem: c.AllowSharedFilesystem, Log: log}
+}
 
 func (c *Config) validateContacts() error {
 	if len(c.Join) > 0 && len(c.Bootstrap) > 0 {

@@ -16,7 +16,6 @@ import (
 	"github.com/ais/ais/internal/request/buckets"
 	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/runner"
-	"github.com/ais/ais/volume"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/convert"
 	"github.com/ais/ais/xact/replicate"
@@ -34,25 +33,25 @@ type jobSystem struct {
 }
 
 func (n *node) openDispatch() {
-	access, disks := n.jobAccess(), adapter.Target{Open: n.holds, Sets: n.coded}
-	parts := xact.Parts{Target: disks, Sets: adapter.Sets{Sets: n.coded}, Local: n.local, Gate: access, Feed: n.feeds, Remote: n.remotes.Client,
+	access, disks := n.jobAccess(), adapter.Target{Open: n.holds, Sets: n.shards.Sets}
+	parts := xact.Parts{Target: disks, Sets: adapter.Sets{Sets: n.shards.Sets}, Local: n.local, Gate: access, Feed: n.feeds, Remote: n.remotes.Client,
 		Removal: adapter.Removal{Access: access, Buckets: n.buckets}, Chunks: deviceChunks{n.block.Chunks, n.emptiness},
 		Audits: runner.CursorDir(filepath.Join(n.cfg.Dir, auditsBase)), NewID: api.NewXactionID,
 		Disks: func(ctx context.Context, id ais.NodeID) ([]ais.MountpathID, error) {
-			return api.DisksInService(ctx, peers{n}, id)
+			return api.DisksInService(ctx, &n.reports, id)
 		},
 		CaughtUp: func(ctx context.Context, m *cmap.Map) bool { return n.redundancy.CaughtUp(ctx, m) }}
 	j := &jobSystem{replication: replicate.Needs{Feed: parts.Feed, Remote: parts.Remote}}
 	var routes []rpc.Route
 	if n.cfg.Roles.Has(ais.RoleTarget) {
-		j.recoder = recode.New(recode.Config{Self: n.state.Self(), View: n.state.View, Peers: j, Sets: n.coded, Plans: &n.merges,
-			Shards: func(ctx context.Context) volume.Shards { return packed{ctx, n.coded, n.reclaim} },
+		j.recoder = recode.New(recode.Config{Self: n.state.Self(), View: n.state.View, Peers: j, Sets: n.shards.Sets, Plans: &n.shards.Plans,
+			Shards: n.shards.Reader,
 			Target: func() (recode.Target, error) { return n.holds() }})
 		parts.Compactor, routes = j.recoder, j.recoder.Routes()
 	}
 	j.Service = dispatch.New(dispatch.Config{State: n.state, Roles: n.cfg.Roles, Epoch: n.epoch, Clock: consensus.BootClock,
 		Primary: func() ais.NodeID { return n.replica.Status().Primary },
-		Network: n.network.ByID(), Guard: n.guard.Load(), Cursors: runner.CursorDir(filepath.Join(n.cfg.Dir, cursorsBase)),
+		Network: n.network.ByID(), Guard: n.guard, Cursors: runner.CursorDir(filepath.Join(n.cfg.Dir, cursorsBase)),
 		Kinds: xact.Bind(parts), Routes: routes, Objects: n.everywhere, Home: disks, Access: access, UpdateBucket: n.buckets.UpdateBucket,
 		Free: disks.Free, Memory: n.shares(), Log: n.log})
 	j.Fleet = adapter.Fleet{State: n.state, Env: j.Service.Env(), Target: disks, Memory: n.shares()}

@@ -1,13 +1,13 @@
-// Package node is one process of the store: it reads the configuration, builds the parts, wires them
-// and runs them. It is the only package that knows everybody, and it decides nothing else.
+// Package node is one process of the store: it reads the configuration, builds the parts, connects them and runs them.
+// It is the only package that knows all of them. The rules are theirs:
 //
 //	flags, environment, file ─► Config ─► Run
-//	                                       │ lock DIR, record, control log     who this node is
-//	                                       │ admission                         if it has no state: a certificate
-//	                                       │ mountpath.Open                    disks, boot epoch
-//	                                       │ replica, network, map, gossip     a part of its cluster
-//	                                       │ target.Open                       replay; then objects can be served
-//	                                       │ lease
+//	                                       │ nodedir                    lock DIR; who this node is; its mountpaths
+//	                                       │ membership                 found or join a cluster; gossip
+//	                                       │ consensus, primary         the control state, the lease
+//	                                       │ target, standing           replay; then objects can be served
+//	                                       │ diskservice, shardservice  mountpaths and coded sets while it runs
+//	                                       │ statecopy, survey, report  copies of the state, redundancy, readiness
 //	                                       ▼
 //	public port: front ─► proxy ─► frontend ─► s3, api ─► local ─► target
 //	cluster port: transport ─► consensus, proxy, calls
@@ -20,6 +20,5 @@
 // Raft, gossip and the network end, the admin port last. A node whose control state is to be replaced
 // stops likewise and starts again within Run.
 //
-// What survives a crash is the business of the parts; node itself keeps DIR/node.json (record), DIR/secret, DIR/tls
-// and a lock on DIR, which goes with the process. Each of them is replaced whole.
+// The package writes no files. What survives a crash is up to the parts.
 package node

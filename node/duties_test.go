@@ -20,17 +20,12 @@ func TestElectionBeforeTheNodeIsWired(t *testing.T) {
 			t.Errorf("stopping the half-started primary: %v", err)
 		}
 	}()
-	var err error
-	if n.record, _, err = readRecord(cfg.Dir); err != nil {
-		t.Fatal(err)
-	}
-	n.closers = append(n.closers, n.closeLog)
-	if err := errors.Join(n.openLog(), n.identify(g.ctx), n.beginEpoch(g.ctx), n.startReplica(g)); err != nil {
+	if err := errors.Join(n.lock(), n.openDir(g), n.startReplica(g)); err != nil {
 		t.Fatal(err)
 	}
 	// Only a serving primary records the node's new incarnation.
-	if err := n.await(g.ctx, func(v *control.View) bool {
-		self, ok := v.Map().Node(n.record.Node)
+	if err := n.state.Await(g.ctx, func(v *control.View) bool {
+		self, ok := v.Map().Node(n.dir.Record.Node)
 		return ok && self.Epoch == n.epoch()
 	}); err != nil {
 		t.Fatal(err)

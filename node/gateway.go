@@ -1,61 +1,110 @@
 package node
 
 import (
+	"context"
+	"slices"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/api"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/courier"
 	"github.com/ais/ais/everywhere"
+	"github.com/ais/ais/internal/cluster/report"
+	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/redundancy/auditor"
 	"github.com/ais/ais/internal/redundancy/feedservice"
 	"github.com/ais/ais/internal/redundancy/local"
+	"github.com/ais/ais/internal/redundancy/shardservice"
+	"github.com/ais/ais/internal/redundancy/survey"
 	"github.com/ais/ais/internal/request/buckets"
 	"github.com/ais/ais/internal/request/events"
+	"github.com/ais/ais/internal/request/quota"
 	"github.com/ais/ais/internal/request/routing"
 	"github.com/ais/ais/internal/request/watch"
 	"github.com/ais/ais/proxy"
+	"github.com/ais/ais/target"
+	"github.com/ais/ais/xact/replicate"
 )
 
 // openGateway builds the parts that a request passes on its way to a target.
 func (n *node) openGateway(g *group) (err error) {
-	if n.courier, err = courier.New(n.courierConfig(), n.network, n.book.Find, n.log); err != nil {
+	if n.courier, err = courier.New(n.courierConfig(), n.network, n.network.Find, n.log); err != nil {
 		return err
 	}
 	g.start("courier", controlPhase, n.courier.Run)
 	n.local = local.New(n.state, n.cfg.Roles)
 	n.handover = local.NewHandover(n.state, n.network.ByID(), n.local.Receiver())
-	others := &routing.Peers{Self: n.record.Node, Network: n.network, Local: n.local.Receiver(), Remote: n.courier, Report: n.replica.Accuse}
+	others := &routing.Peers{Self: n.dir.Record.Node, Network: n.network, Local: n.local.Receiver(), Remote: n.courier, Report: n.replica.Accuse}
 	if err := n.openEverywhere(others); err != nil {
 		return err
 	}
-	n.openCoded()
+	n.shards = shardservice.New(shardservice.Config{State: n.state, Network: n.network, Disks: n.dir.Disks, Target: n.holds, Log: n.log,
+		Reports: func(ctx context.Context, m *cmap.Map) map[ais.NodeID]*api.NodeReport {
+			return n.redundancy.Reports(ctx, m)
+		},
+		Compress: func() bool { return n.dispatch.Filling().Compress }})
+	n.disks.Sets = n.shards.Sets
 	n.openBuckets(g)
 	n.openEvents()
-	n.openRemotes(g)
+	n.remotes = remote.NewPool(n.state.View, n.keys.Key)
+	g.start("remotes", controlPhase, n.remotes.Run)
 	n.feeds = &feedservice.Service{State: n.state, Network: n.network.ByID(), Target: n.holds, Update: n.buckets.UpdateBucket, Log: n.log}
 	n.openBlock(g)
 	n.openDispatch()
-	n.openAuditor()
-	n.openUsage(g)
+	n.openReports()
 	if err := n.openObserver(g); err != nil {
 		return err
 	}
 	n.doors.State = n.state
 	n.gateway, err = proxy.New(proxy.Config{
-		Self: n.record.Node, Places: routing.NewPlaces(n.state), Do: others.Forward, DoShort: others.ForwardShort, Ready: n.local.Ready,
+		Self: n.dir.Record.Node, Places: routing.NewPlaces(n.state), Do: others.Forward, DoShort: others.ForwardShort, Ready: n.local.Ready,
 		Doors: n.doors.Front(), Domains: n.doors.Domains, Sites: n.doors.Sites, Form: n.doors.Form, Verifier: n.doors.Verifier,
-		OpenLocated: n.openLocated(g.ctx), TicketKey: n.state.TicketKey, Limits: proxy.DefaultLimits(), Log: n.log,
+		OpenLocated: n.shards.OpenLocated(g.ctx), TicketKey: n.state.TicketKey, Limits: proxy.DefaultLimits(), Log: n.log,
 	})
 	if err != nil {
 		return err
 	}
 	n.forwarded = routing.NewForwarded(n.state, n.doors.Started, n.gateway.Receive)
+	n.registerMetrics(g.ctx)
 	return nil
 }
 
+// auditsBase is the directory of the audit job's results, in the node's own directory.
+const auditsBase = "audits"
+
+// openReports builds the parts that tell how the cluster fares.
+func (n *node) openReports() {
+	n.reports = report.Reporter{State: n.state, Replica: n.replica, Network: n.network, Target: n.holds, Disks: &n.disks, Shards: n.shards,
+		Jobs: n.dispatch, Started: n.observer.Started}
+	n.redundancy = survey.New(survey.Config{State: n.state, Network: n.network.ByID(), Disks: n.dir.Disks, Target: n.holds, Sets: n.shards.Sets,
+		Reach: n.catchup.Reach, Node: n.reports.Node})
+	n.auditor = &auditor.Auditor{Self: n.dir.Record.Node, State: n.state, Network: n.network.ByID(), Jobs: n.dispatch, Remote: n.courier,
+		Local: func() (auditor.Target, error) { return n.holds() }}
+	n.meter = &quota.Meter{State: n.state, Network: n.network.ByID(), Own: func(ctx context.Context, q *target.UsageQuery) (*target.UsageShare, error) {
+		t, err := n.holds()
+		if err != nil {
+			return nil, err
+		}
+		return t.Usage(ctx, q)
+	}}
+}
+
+func (n *node) registerMetrics(ctx context.Context) {
+	// Only voters export the figures of buckets, which bounds the number of surveys and measurements.
+	exports := func() bool {
+		return n.health.Started() && slices.Contains(n.replica.Status().VoterSeats, n.dir.Boot.Seat)
+	}
+	n.metrics.MustRegister(n.meter.Metrics(ctx, exports), replicate.Metrics(n.state, exports))
+	n.metrics.MustRegister(n.redundancy.Metrics(ctx, exports), n.dispatch.Metrics(), n.gateway.Metrics())
+	n.metrics.MustRegister(n.reports.Metrics(n.postman, n.member)...)
+	n.metrics.MustRegister(n.shards.Metrics()...)
+}
+
 func (n *node) openEverywhere(lists everywhere.Lists) (err error) {
-	c := everywhere.Config{Self: n.record.Node, Guard: n.guard.Load(), Lists: lists, Cluster: n.state, Network: n.network,
-		Find: n.book.Find, Admit: n.jobAccess().AdmitCopy, Limits: everywhere.DefaultLimits()}
+	c := everywhere.Config{Self: n.dir.Record.Node, Guard: n.guard, Lists: lists, Cluster: n.state, Network: n.network,
+		Find: n.network.Find, Admit: n.jobAccess().AdmitCopy, Limits: everywhere.DefaultLimits()}
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		c.Own = local.Unrouted{Store: n.local}
 	}
@@ -66,13 +115,13 @@ func (n *node) openEverywhere(lists everywhere.Lists) (err error) {
 func (n *node) openBuckets(g *group) {
 	n.emptiness = buckets.NewEmptiness(n.state, n.network.ByID(), n.local.Receiver(), n.everywhere)
 	n.buckets = control.NewBuckets(n.replica, n.emptiness, time.Now)
-	n.buckets.RunAs(n.record.Node, n.epoch)
+	n.buckets.RunAs(n.dir.Record.Node, n.epoch)
 	n.catchup = buckets.New(g.ctx, buckets.Config{Table: n.buckets, State: n.state, Network: n.network.ByID(),
 		Primary: func() ais.NodeID { return n.replica.Status().Primary }, Updated: n.awaitConvertJob, Log: n.log})
 }
 
 func (n *node) openEvents() {
-	n.journals = &watch.Targets{Self: n.record.Node, Map: n.state.Map, Network: n.network.ByID()}
+	n.journals = &watch.Targets{Self: n.dir.Record.Node, Map: n.state.Map, Network: n.network.ByID()}
 	n.events = events.NewEmitter(n.state, n.buckets, n.local.PutWithoutEvent, &n.journals.Own)
 	n.sender = events.NewSender(n.state, n.everywhere, n.log)
 	n.metrics.MustRegister(events.Metrics(n.sender))

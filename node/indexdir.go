@@ -27,10 +27,10 @@ func (c *Config) checkIndexDir() error {
 func (n *node) openIndexDevice() volume.IndexDevice {
 	d := volume.IndexDevice{FS: disk.OS(), Dir: n.cfg.IndexDir, Refuge: filepath.Join(n.cfg.Dir, "index")}
 	var members []ais.MountpathID
-	for _, p := range n.disks.Paths() {
+	for _, p := range n.dir.Disks.Paths() {
 		members = append(members, p.ID)
 	}
-	if err := d.RemoveOthers(n.disks.Target(), members); err != nil {
+	if err := d.RemoveOthers(n.dir.Disks.Target(), members); err != nil {
 		n.log.Warn("cannot remove the indexes of former mountpaths", "dir", d.Dir, "err", err)
 	}
 	return d

@@ -5,21 +5,14 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
-	"github.com/ais/ais/target"
+	"github.com/ais/ais/audit"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/rebalance"
 )
 
 // jobs asks targets about jobs, and about what they hold. It implements api.Jobs.
 type jobs struct{ *node }
-
-// holds is the target of this node.
-func (n *node) holds() (*target.Target, error) {
-	if t := n.opened.Load(); t != nil {
-		return t, nil
-	}
-	return nil, ais.Errorf(ais.Unavailable, "node %s has no disks, or they are being opened", n.record.Node)
-}
 
 // Reports implements api.Jobs.
 func (n jobs) Reports(ctx context.Context, id ais.NodeID) ([]xact.Report, error) {
@@ -35,3 +28,11 @@ func (n jobs) Rebalances(ctx context.Context, id ais.NodeID, versions []ais.MapV
 	}
 	return all, err
 }
+
+// Audit implements api.Jobs.
+func (n jobs) Audit(ctx context.Context, deep bool) (*cmap.Map, *audit.Verdict, error) {
+	return n.auditor.Audit(ctx, deep)
+}
+
+// Told implements api.Jobs.
+func (n jobs) Told(ctx context.Context, m *cmap.Map) []audit.Told { return n.auditor.Told(ctx, m) }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/storage/diskservice"
 	"github.com/ais/ais/volume"
 )
 
@@ -75,15 +76,15 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 		control.LimitsUploadsMemory: when("14MiB", func() bool { return stores().StageBuffers == 7 }),
 		control.LimitsWriteTimeout:  when("7s", func() bool { return n.frontConfig().WriteTimeout == 7*time.Second }),
 
-		control.MountpathAutoEnable: when("true", func() bool { return diskHealthConfig(n.configured()).AutoEnable }),
-		control.MountpathIOErrLimit: when("7", func() bool { return diskHealthConfig(n.configured()).ErrorLimit == 7 }),
+		control.MountpathAutoEnable: when("true", func() bool { return diskservice.HealthConfig(n.configured()).AutoEnable }),
+		control.MountpathIOErrLimit: when("7", func() bool { return diskservice.HealthConfig(n.configured()).ErrorLimit == 7 }),
 		control.MountpathOutOfSpace: when("85%", func() bool {
 			c := stores()
 			reserve := c.Reserve(1000<<20, 0)
 			return reserve > 100<<20 && reserve <= 150<<20
 		}),
-		control.MountpathProbe: when("7s", func() bool { return diskHealthConfig(n.configured()).Probe == 7*time.Second }),
-		control.MountpathSlow:  when("7", func() bool { return diskHealthConfig(n.configured()).Slow == 7 }),
+		control.MountpathProbe: when("7s", func() bool { return diskservice.HealthConfig(n.configured()).Probe == 7*time.Second }),
+		control.MountpathSlow:  when("7", func() bool { return diskservice.HealthConfig(n.configured()).Slow == 7 }),
 
 		control.NetTCPCongestion: when(congestion, func() bool { return n.congestion() == congestion }),
 		control.NetTrustedProxies: when("127.0.0.0/8", func() bool {
@@ -153,7 +154,9 @@ func TestEveryConfigKeyHasAnEffect(t *testing.T) {
 func TestAChangeDuringTheStartReachesTheStores(t *testing.T) {
 	t.Parallel()
 	n := openKeyNode(t, (*node).open)
-	reserve := func() int64 { return n.target.Status()[0].Stats.Reserve }
+	stores, err := n.holds()
+	mustSucceed(t, err)
+	reserve := func() int64 { return stores.Status()[0].Stats.Reserve }
 	before := reserve()
 	// The first lowers the reserve of a large filesystem, the second that of a small one.
 	change := control.ConfigSet{Values: map[string]string{string(control.VolumeSize): "16MiB", string(control.MountpathOutOfSpace): "99%"}}

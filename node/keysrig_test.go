@@ -196,7 +196,7 @@ func (r *recordingTarget) Inspect(_ context.Context, request job.InspectRequest,
 }
 
 func (n *keyNode) jobEnv(r *recordingTarget) *job.Env {
-	return &job.Env{Self: n.record.Node, State: n.state, Guard: r}
+	return &job.Env{Self: n.dir.Record.Node, State: n.state, Guard: r}
 }
 
 // packRequest returns what an ec job asks of this node's target.
@@ -204,7 +204,7 @@ func (n *keyNode) packRequest() job.PackRequest {
 	r := &recordingTarget{}
 	for _, route := range (pack.Coder{Home: r}).Routes(n.jobEnv(r)) {
 		if route.Path == "/target/pack" {
-			_, err := route.Serve(n.t.Context(), rpc.Peer{Node: n.record.Node}, []byte(`{"cold": true}`))
+			_, err := route.Serve(n.t.Context(), rpc.Peer{Node: n.dir.Record.Node}, []byte(`{"cold": true}`))
 			mustSucceed(n.t, err)
 		}
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/program/auditlog"
 	"github.com/ais/ais/internal/program/observe"
-	"github.com/ais/ais/internal/request/frontend"
 	"github.com/ais/ais/transport/authority"
 )
 
@@ -31,8 +30,8 @@ func (n *node) openObserver(g *group) error {
 		g.start(name+" log", lastPhase, log.Run)
 		return log
 	}
-	n.observer = &observe.Service{Self: n.record.Node, Network: n.network.ByID(), Started: n.began, Messages: n.messages,
-		Audit: open(api.LogAudit), Requests: open(api.LogRequests)}
+	n.observer.Self, n.observer.Network = n.dir.Record.Node, n.network.ByID()
+	n.observer.Audit, n.observer.Requests = open(api.LogAudit), open(api.LogRequests)
 	n.metrics.MustRegister(n.observer.Metrics())
 	return nil
 }
@@ -50,10 +49,6 @@ func checkWritable(dir string) error {
 		return err
 	}
 	return errors.Join(f.Close(), os.Remove(f.Name()))
-}
-
-func (n *node) requestAuditor() *frontend.Auditor {
-	return &frontend.Auditor{Node: n.id(), Server: &n.doors, Administrative: n.observer.Audit, Requests: n.observer.Requests}
 }
 
 // showIdentity exports when the certificates of the cluster port expire.

@@ -32,27 +32,24 @@ func Offline(ctx context.Context, cfg Config, s Surroundings, rebuild bool, use 
 	if err := n.lock(); err != nil {
 		return err
 	}
-	if n.record, _, err = readRecord(cfg.Dir); err != nil {
+	if err := n.dir.Load(); err != nil {
 		return err
 	}
-	if err := n.openLog(); err != nil {
+	if err := n.dir.IdentifyByState(ctx); err != nil {
 		return err
 	}
-	n.closers = append(n.closers, n.closeLog)
-	if err := n.identifyByState(ctx); err != nil {
-		return err
-	}
-	view, err := consensus.StateOf(n.boot, false)
+	view, err := consensus.StateOf(n.dir.Boot, false)
 	if err != nil {
 		return err
 	}
-	if err := n.openDisks(ctx); err != nil {
+	if err := n.dir.OpenDisks(ctx); err != nil {
 		return err
 	}
+	n.fitHeap()
 	var errs []error
 	memory := n.openStoreMemory()
-	clock := volume.NewClock(n.disks.Target(), n.disks.Epoch(), uint16(view.Map().Generation()), uint64(view.Map().Version()))
-	for i, p := range n.disks.Paths() {
+	clock := volume.NewClock(n.dir.Disks.Target(), n.dir.Disks.Epoch(), uint16(view.Map().Generation()), uint64(view.Map().Version()))
+	for i, p := range n.dir.Disks.Paths() {
 		err := p.Err()
 		if err == nil {
 			err = n.useStore(ctx, i, view, clock, memory, rebuild, use)
@@ -66,13 +63,13 @@ func Offline(ctx context.Context, cfg Config, s Surroundings, rebuild bool, use 
 
 // useStore opens and runs the store of one mountpath for as long as use takes.
 func (n *node) useStore(ctx context.Context, i int, view *control.View, clock *volume.Clock, memory *volume.Memory, rebuild bool, use func(context.Context, string, *volume.Store) error) error {
-	p, seed := n.disks.Paths()[i], uint64(view.Cluster().HashSeed)
+	p, seed := n.dir.Disks.Paths()[i], uint64(view.Cluster().HashSeed)
 	st, err := volume.Open(ctx, volume.Options{
-		FS: p.FS, Dir: p.Data(), Cluster: n.disks.Cluster(), Target: n.disks.Target(), Mountpath: p.ID, Clock: clock,
+		FS: p.FS, Dir: p.Data(), Cluster: n.dir.Disks.Cluster(), Target: n.dir.Disks.Target(), Mountpath: p.ID, Clock: clock,
 		Slot:     func(b ais.BucketID, name string) ais.Slot { return cmap.SlotOf(seed, b, name) },
 		Copies:   func(b ais.BucketID) uint8 { return uint8(view.CopiesAt(b, view.Map().Version())) },
 		CopiesAt: func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(view.CopiesAt(b, v)) },
-		Config:   volumeConfig(view.ConfigOf(n.record.Node.String())), Logger: n.log, Rebuild: rebuild,
+		Config:   volumeConfig(view.ConfigOf(n.dir.Record.Node.String())), Logger: n.log, Rebuild: rebuild,
 		Memory: memory, Index: volume.IndexDevice{FS: disk.OS(), Dir: n.cfg.IndexDir, Stay: true},
 		Now: func() int64 { return time.Now().UnixMilli() },
 	})

@@ -2,16 +2,19 @@ package node
 
 import (
 	"context"
-	"crypto/rand"
-	"fmt"
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
-	"github.com/ais/ais/front"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/cluster/keyring"
+	"github.com/ais/ais/internal/cluster/membership"
+	"github.com/ais/ais/internal/cluster/nodenet"
+	"github.com/ais/ais/internal/cluster/report"
+	"github.com/ais/ais/internal/cluster/statecopy"
+	"github.com/ais/ais/internal/request/quota"
 	"github.com/ais/ais/internal/request/users"
-	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/target"
+	"github.com/ais/ais/transport/authority"
 )
 
 // firstLease is how long a start waits for a lease before it opens the public port without one.
@@ -19,260 +22,140 @@ const firstLease = time.Second
 
 // open opens the parts from the bottom up: who this node is, the control state, the other nodes, objects,
 // doors. It returns when all that the last life had acknowledged can be served.
-func (n *node) open(g *group) (err error) {
-	ctx := g.ctx
+func (n *node) open(g *group) error {
 	if err := n.cfg.checkIndexDir(); err != nil {
 		return err
 	}
-	if err := n.reservePorts(ctx); err != nil {
+	if err := n.reservePorts(g.ctx); err != nil {
 		return err
 	}
-	if err := n.space.open(ctx, n.cfg.Dir, n.log); err != nil {
+	if err := n.openDir(g); err != nil {
 		return err
 	}
-	if n.record, _, err = readRecord(n.cfg.Dir); err != nil {
-		return err
-	}
-	stored := n.record
-	if err := n.openLog(); err != nil {
-		return err
-	}
-	n.closers = append(n.closers, n.closeLog)
-	if err := n.identify(ctx); err != nil {
-		return err
-	}
-	if err := n.openSecret(); err != nil {
-		return err
-	}
-	n.openDiscovery()
-	members, err := n.bootstrap(ctx, stored)
-	if err != nil {
-		return err
-	}
-	if n.joining() {
-		if err := n.admission(ctx, members); err != nil {
-			return err
-		}
-	}
-	if err := n.beginEpoch(ctx); err != nil {
-		return err
-	}
-	g.start("ballast", controlPhase, func(ctx context.Context) error { return n.space.tend(ctx, n.log) })
 	if err := n.openCluster(g); err != nil {
 		return err
 	}
 	if err := n.openObjects(g); err != nil {
 		return err
 	}
-	return n.openDoors()
+	t, _ := n.holds()
+	n.health.Attach(report.Parts{State: n.state, Stopping: g.ctx, Target: t, Redundancy: n.redundancy,
+		Local: func() error { return n.local.Ready("", "", true) }, Reachable: func() bool { return len(n.journals.Journals()) > 0 }})
+	return n.openDoors(n.configured())
 }
 
-// joining reports whether this node has no state yet, and is to get it from others.
-func (n *node) joining() bool { return n.emptyLog() && !n.record.Forming }
+// openDir finds out who this node is and of which cluster, and opens its mountpaths.
+func (n *node) openDir(g *group) error {
+	if err := n.dir.Guard(g.ctx); err != nil {
+		return err
+	}
+	if err := n.dir.Load(); err != nil {
+		return err
+	}
+	if err := n.dir.Identify(g.ctx); err != nil {
+		return err
+	}
+	if err := n.dir.OpenSecret(); err != nil {
+		return err
+	}
+	c := &n.cfg
+	n.network = nodenet.New(&nodenet.Book{})
+	n.member = membership.New(membership.Config{Dir: n.dir, Network: n.network, Zone: c.Zone, Version: n.surroundings.Version,
+		Addresses: cmap.Addresses{Public: c.advertised(c.Listen), Cluster: c.advertised(c.Cluster), Gossip: c.advertised(c.Gossip)},
+		TLS:       c.TLSCert != "", Size: n.disks.Weigher.Size, RootAccessKey: c.RootAccessKey, RootSecretKey: c.RootSecretKey,
+		Announce: n.surroundings.Announce, Log: n.log})
+	if err := n.member.Admit(g.ctx, n.listenEarly, n.health.SetWaiting); err != nil {
+		return err
+	}
+	if err := n.dir.BeginEpoch(g.ctx); err != nil {
+		return err
+	}
+	n.health.SetID(n.dir.Record.Node)
+	n.fitHeap()
+	g.start("ballast", controlPhase, n.dir.Tend)
+	return nil
+}
 
-// emptyLog reports whether the control log holds nothing: it was made just now, or by a start that did
-// not come far.
-func (n *node) emptyLog() bool { return n.boot.Snapshot.Index == 0 && len(n.boot.Entries) == 0 }
+// fitHeap counts mountpaths that are out of service too, because they can return without a command.
+func (n *node) fitHeap() {
+	if n.surroundings.Heap != nil && n.dir.Disks != nil {
+		n.surroundings.Heap.Fit(len(n.dir.Disks.Paths()))
+	}
+}
 
-// openCluster makes this node a part of its cluster. The map need not know this process when it returns:
-// until then it has no lease.
+// openCluster makes this node a part of its cluster.
 func (n *node) openCluster(g *group) error {
-	ctx := g.ctx
-	agreed := ais.ControlIndex(n.boot.Hard.GetCommit())
+	committed := ais.ControlIndex(n.dir.Boot.Hard.GetCommit())
 	if err := n.startReplica(g); err != nil {
 		return err
 	}
-	if err := n.await(ctx, func(v *control.View) bool { return v.Index() >= agreed }); err != nil {
-		return err // what the log is sure of is applied without anybody else
+	if err := n.member.CatchUp(g.ctx, committed); err != nil {
+		return err
 	}
-	if level := n.replica.View().Level(); level > control.Level {
-		return ais.Errorf(ais.Invalid, "the cluster uses command level %d, but this ais supports level %d: it needs a newer ais", level, control.Level)
-	}
-	n.keys = keyring.New(keyring.Config{Self: n.record.Node, Epoch: n.epoch, State: n.replica, Network: n.network.ByID(),
-		Secret: n.clusterSecret(), Log: n.log})
+	n.keys = keyring.New(keyring.Config{Self: n.dir.Record.Node, Epoch: n.epoch, State: n.replica, Network: n.network.ByID(),
+		Secret: n.dir.ClusterSecret(), Log: n.log})
 	if err := n.openGateway(g); err != nil {
 		return err
 	}
 	close(n.wired)
-	n.showCluster()
-	n.startFinder(g)
-	certified := n.certified()
-	if certified {
-		if err := n.startEndpoint(g); err != nil {
-			return err
-		}
+	if finder := n.member.NewFinder(); finder != nil {
+		g.start("search for members", controlPhase, finder.Run)
 	}
-	if n.joining() {
-		if err := n.join(ctx, n.clusterHosts); err != nil {
-			return err
-		}
-		if err := n.awaitFirstState(ctx); err != nil {
-			return err
-		}
-	} else if err := n.begin(ctx); err != nil {
+	if err := n.member.Enter(g.ctx, func(id *authority.Identity) error { return n.startEndpoint(g, id) }); err != nil {
 		return err
 	}
-	if err := n.await(ctx, func(v *control.View) bool { return v.Cluster().ID != 0 && v.Secrets() != nil }); err != nil {
-		return err
-	}
-	if id := n.replica.View().Cluster().ID; id != n.record.Cluster {
-		return ais.Errorf(ais.Invalid, "the control state belongs to cluster %s, but this node belongs to cluster %s", id, n.record.Cluster)
-	}
-	if !certified {
-		if err := n.certify(); err != nil {
-			return err
-		}
-		if err := n.startEndpoint(g); err != nil {
-			return err
-		}
-	}
-	n.openJoins()
 	n.release.gossip()
 	n.release.gossipUDP()
-	if err := n.startGossip(g); err != nil {
-		return err
-	}
-	g.start("other nodes", controlPhase, n.followPeers)
-	g.start("incarnation", controlPhase, n.followIncarnation)
-	g.start("generation", controlPhase, n.followGeneration)
-	g.start("deletes of buckets", leavePhase, n.deletes().Own)
-	n.openPeople(g)
-	return nil
-}
-
-// openPeople makes what knows users and keys.
-func (n *node) openPeople(g *group) {
-	n.people = users.New(n.replica, n.keys)
-	g.start("keys", controlPhase, n.keys.Run)
-}
-
-// begin gives a new cluster what it needs: identity, secrets, a root key, its first node. A node of a
-// cluster that exists already only finds that all of it is there.
-func (n *node) begin(ctx context.Context) error {
-	// What is agreed on already is applied first: it may be that nothing is missing, and that there is no
-	// primary to ask just now.
-	if err := n.await(ctx, func(v *control.View) bool { return v.Index() >= n.committed }); err != nil {
-		return err
-	}
-	me, known := n.replica.View().Map().Node(n.record.Node)
-	if known && me.Roles&^n.cfg.Roles != 0 {
-		return ais.Errorf(ais.Precondition, "node %s has the roles %s in the cluster but was started with %s: roles can be added but not removed; remove the node and join it again", me.ID, me.Roles, n.cfg.Roles)
-	}
-	placed := known && me.Seat == n.boot.Seat && me.Roles == n.cfg.Roles
-	if !n.record.Forming && n.replica.View().Secrets() != nil && placed {
-		return nil
-	}
-	key, err := control.Begin(ctx, n.replica, control.FirstStart{AccessKey: n.cfg.RootAccessKey, Secret: n.cfg.RootSecretKey,
-		Cluster: n.record.Cluster, NowUnix: time.Now().UnixMilli(), Random: rand.Reader, Secrets: newSecrets})
+	talk, err := n.member.NewGossip(n.cfg.Gossip, n.cfg.gossipContacts())
 	if err != nil {
 		return err
 	}
-	if !placed {
-		if _, _, err := n.replica.Propose(ctx, n.joinCommand(n.self())); err != nil {
-			return err
-		}
-	}
-	if key == nil && n.record.Forming {
-		key = rootKey(n.replica.View()) // of a start that was cut short, perhaps before anybody had seen it
-	}
-	if key != nil && n.cfg.RootAccessKey == "" {
-		if _, err := fmt.Fprintf(n.surroundings.Announce, `This is the first start. Save the root key; it is shown only once:
-
-  access key  %s
-  secret key  %s
-
-`, key.AccessKey, key.Secret); err != nil {
-			return ais.Errorf(ais.Unavailable, "the root key cannot be shown: %w", err)
-		}
-	}
-	if n.record.Forming {
-		n.record.Forming = false
-		if err := n.record.write(n.space.files(), n.cfg.Dir); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// rootKey is a root key of the state; nil if there is none.
-func rootKey(v *control.View) *control.Key {
-	for _, k := range v.Keys() {
-		if k.Root {
-			return k
-		}
-	}
+	n.people = users.New(n.replica, n.keys)
+	g.start("gossip", controlPhase, talk.Run)
+	g.start("gossip hints", controlPhase, n.member.FollowHints)
+	g.start("other nodes", controlPhase, n.member.FollowPeers)
+	g.start("incarnation", controlPhase, n.standing.FollowIncarnation)
+	g.start("generation", controlPhase, n.member.FollowGeneration)
+	g.start("deletes of buckets", leavePhase, n.deletes().Own)
+	g.start("keys", controlPhase, n.keys.Run)
 	return nil
 }
 
 // openObjects opens the stores of a target, and waits a while for the lease under which they serve.
-func (n *node) openObjects(g *group) error {
-	if n.disks != nil {
-		if err := n.weigher.spread(g.ctx); err != nil {
-			return err
-		}
-		if err := n.openTarget(g.ctx); err != nil {
+func (n *node) openObjects(g *group) (err error) {
+	var t *target.Target
+	if n.dir.Disks != nil {
+		if t, err = n.openTarget(g.ctx); err != nil {
 			return err
 		}
 	}
-	if err := n.checkRestore(g.ctx); err != nil {
+	if err := n.standing.CheckRestore(g.ctx, n.feeds.Restored); err != nil {
 		g.fail(err) // the target still runs for a moment, to close its stores
-	} else if n.disks != nil {
+	} else if t != nil {
+		quotas := &quota.Quotas{Measure: n.meter.Usage, Targets: func() int { return len(n.state.Map().Members()) }}
 		g.start("restore check", leavePhase, func(ctx context.Context) error {
-			return n.restores.Run(ctx, func() { n.local.Attach(n.quotas.Enforce(n.target), n.events) })
+			return n.standing.Restores.Run(ctx, func() { n.local.Attach(quotas.Enforce(t), n.events) })
 		})
 	}
-	if n.disks != nil {
-		g.start("target", storePhase, n.target.Run)      // from here on: it is Run that closes the stores
-		g.start("disk health", leavePhase, n.checkDisks) // ends before the stores do
-		g.start("mountpaths of coded sets", leavePhase, n.followShards)
-		g.start("coded sets", leavePhase, n.coded.Run)
-		g.start("target status", controlPhase, n.followTarget)
-		g.start("buckets of the target", controlPhase, n.followBuckets)
-		g.start("copies of the control state", storePhase, n.keepCopies)
+	if t != nil {
+		g.start("target", storePhase, t.Run)                                                                                  // from here on: it is Run that closes the stores
+		g.start("disk health", leavePhase, func(ctx context.Context) error { return n.disks.CheckHealth(ctx, t, n.metrics) }) // ends before the stores do
+		g.start("mountpaths of coded sets", leavePhase, func(ctx context.Context) error { return n.shards.Follow(ctx, t) })
+		g.start("coded sets", leavePhase, n.shards.Sets.Run)
+		g.start("target status", controlPhase, n.standing.FollowTarget)
+		g.start("buckets of the target", controlPhase, n.standing.FollowBuckets)
+		g.start("copies of the control state", storePhase, func(ctx context.Context) error {
+			return statecopy.Keep(ctx, n.replica, n.dir.Disks, t.Changed, n.dir.ClusterSecret().Current, n.log)
+		})
 		g.start("resilvers of the target", controlPhase, n.dispatch.TrackAsTarget)
-		g.start("losses of the target", leavePhase, func(ctx context.Context) error { return n.feeds.WatchLosses(ctx, n.target, n.cfg.Dir) })
-		g.start("weight of the target", controlPhase, n.weigher.run)
+		g.start("losses of the target", leavePhase, func(ctx context.Context) error { return n.feeds.WatchLosses(ctx, t, n.cfg.Dir) })
+		g.start("weight of the target", controlPhase, n.disks.Weigher.Run)
 		g.start("removed buckets", leavePhase, n.dispatch.DropRemovedBuckets)
 	}
 	g.start("lease", leavePhase, n.leave)
-	if err := n.awaitLease(g.ctx, firstLease); err != nil {
+	if err := n.standing.AwaitServing(g.ctx, firstLease); err != nil {
 		return err
 	}
 	g.start("jobs", frontPhase, n.dispatch.Run)
 	return nil
-}
-
-// openDoors makes what answers clients.
-func (n *node) openDoors() error {
-	d, err := n.makeDoors(n.configured())
-	if err != nil {
-		return err
-	}
-	n.doors.Store(d)
-	config := n.frontConfig()
-	config.Observe = n.requestAuditor().Observe
-	config.Admit = n.openAdmission().Admit
-	n.front = front.New(config, n.frontHandlers(), n.log)
-	n.observer.Front.Store(n.front)
-	n.metrics.MustRegister(n.front.Metrics())
-	return nil
-}
-
-// openDisks makes the mountpaths' directories, and opens them.
-func (n *node) openDisks(ctx context.Context) (err error) {
-	n.disks, err = mountpath.Open(ctx, n.mountpaths())
-	if err != nil {
-		return err
-	}
-	n.closers = append(n.closers, n.disks.Close)
-	n.fitHeap()
-	return nil
-}
-
-// closeLog closes the control log, unless the replica does.
-func (n *node) closeLog() error {
-	if n.logOwned {
-		return nil
-	}
-	return n.raftLog.Close()
 }

@@ -50,3 +50,22 @@ func (n *node) listenPublic(ctx context.Context) (net.Listener, string, error) {
 	}
 	return ln, used, err
 }
+
+// listenEarly opens the public port for the time before the node has a cluster.
+func (n *node) listenEarly(ctx context.Context) (net.Listener, error) {
+	wrap := func(ln net.Listener) net.Listener { return ln }
+	if n.cfg.TLSCert != "" {
+		certificate, err := front.OpenCertificate(n.cfg.TLSCert, n.cfg.TLSKey, n.log)
+		if err != nil {
+			return nil, err
+		}
+		wrap = certificate.Listen
+	}
+	n.release.public()
+	var lc net.ListenConfig
+	ln, err := lc.Listen(ctx, "tcp", n.cfg.Listen)
+	if err != nil {
+		return nil, ais.Errorf(ais.Unavailable, "%w", err)
+	}
+	return wrap(ln), nil
+}

@@ -2,42 +2,40 @@ package node
 
 import (
 	"context"
-	"crypto/ed25519"
 	"errors"
 	"io"
 	"log/slog"
 	"net"
-	"os"
-	"path/filepath"
-	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/coded"
+	"github.com/ais/ais/admin"
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/control/raftlog"
 	"github.com/ais/ais/courier"
 	"github.com/ais/ais/everywhere"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/gossip"
 	"github.com/ais/ais/internal/block"
-	"github.com/ais/ais/internal/cluster/discovery"
 	"github.com/ais/ais/internal/cluster/keyring"
+	"github.com/ais/ais/internal/cluster/membership"
+	"github.com/ais/ais/internal/cluster/nodedir"
 	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/nodestate"
+	"github.com/ais/ais/internal/cluster/primary"
+	"github.com/ais/ais/internal/cluster/report"
 	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/program/budget"
 	"github.com/ais/ais/internal/program/observe"
 	"github.com/ais/ais/internal/redundancy/auditor"
 	"github.com/ais/ais/internal/redundancy/feedservice"
 	"github.com/ais/ais/internal/redundancy/local"
-	"github.com/ais/ais/internal/redundancy/reclaim"
-	"github.com/ais/ais/internal/redundancy/recode"
 	"github.com/ais/ais/internal/redundancy/restore"
+	"github.com/ais/ais/internal/redundancy/shardservice"
+	"github.com/ais/ais/internal/redundancy/standing"
+	"github.com/ais/ais/internal/redundancy/survey"
 	"github.com/ais/ais/internal/request/buckets"
 	"github.com/ais/ais/internal/request/events"
 	"github.com/ais/ais/internal/request/frontend"
@@ -45,13 +43,9 @@ import (
 	"github.com/ais/ais/internal/request/routing"
 	"github.com/ais/ais/internal/request/users"
 	"github.com/ais/ais/internal/request/watch"
-	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/internal/storage/diskservice"
 	"github.com/ais/ais/notify"
 	"github.com/ais/ais/proxy"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target"
-	"github.com/ais/ais/transport"
-	"github.com/ais/ais/transport/join"
 	"github.com/ais/ais/xact"
 )
 
@@ -76,14 +70,14 @@ type Heap interface {
 // or the operator starts one here) stops and starts again within Run.
 func Run(ctx context.Context, cfg Config, s Surroundings) error {
 	for {
-		err, newer, restored := runOnce(ctx, cfg, s), outdated{}, restore.Error{}
+		err, newer, restored := runOnce(ctx, cfg, s), membership.Outdated{}, restore.Error{}
 		switch {
 		case errors.As(err, &restored):
-			err = rejoinRestored(cfg, s, restored)
-		case errors.Is(err, errForceNew):
+			err = nodedir.RejoinRestored(cfg.dir(s.Log), restored)
+		case errors.Is(err, primary.ErrForceNew):
 			err = ForceNew(ctx, cfg, s, "")
 		case errors.As(err, &newer):
-			err = setStateAside(cfg, s, newer.newer)
+			err = nodedir.LeaveGeneration(cfg.dir(s.Log), newer.Newer)
 		default:
 			return err
 		}
@@ -93,11 +87,20 @@ func Run(ctx context.Context, cfg Config, s Surroundings) error {
 	}
 }
 
+// ForceNew starts a new generation of the cluster on a node that does not run: from its own control state,
+// or from a snapshot that was exported or lies on a mountpath. The node is the only voter afterwards; all
+// that belonged to the old generation is fenced off, and joins anew. It is for the survivor of a majority
+// that is lost for ever: what that majority agreed on without this node is lost.
+//
+// It waits a full lease first: until then a target that the lost majority had served may still serve.
+func ForceNew(ctx context.Context, cfg Config, s Surroundings, snapshot string) error {
+	return nodedir.ForceNew(ctx, cfg.dir(s.Log), snapshot)
+}
+
 // runOnce runs a node until it stops, for whatever reason.
 func runOnce(ctx context.Context, cfg Config, s Surroundings) (err error) {
-	n := &node{cfg: cfg, surroundings: s, log: s.Log, metrics: newRegistry(s.Version), began: time.Now()}
-	n.messages = observe.NewRing()
-	n.log = n.messages.Tee(s.Log)
+	n := &node{cfg: cfg, surroundings: s, metrics: newRegistry(s.Version), observer: observe.Service{Started: time.Now(), Messages: observe.NewRing()}}
+	n.log = n.observer.Messages.Tee(s.Log)
 	defer func() { err = errors.Join(err, n.close()) }()
 	if err := n.lock(); err != nil {
 		return err
@@ -112,7 +115,9 @@ func runOnce(ctx context.Context, cfg Config, s Surroundings) (err error) {
 	// once, and may go to another node.
 	g := newGroup(ctx)
 	n.group = g
-	g.start("admin port", lastPhase, func(ctx context.Context) error { return n.admin().Run(ctx, adminPort) })
+	adminServer := admin.New(admin.Options{Connections: budget.Process().Network(0).Admin,
+		Metrics: n.metrics, Health: n.health.Report, Gate: n.doors.AdmitRoot, MetricsToken: cfg.MetricsToken, Log: n.log})
+	g.start("admin port", lastPhase, func(ctx context.Context) error { return adminServer.Run(ctx, adminPort) })
 	if err := n.openAndServe(g); err != nil {
 		g.fail(err)
 	}
@@ -136,6 +141,7 @@ func (n *node) openAndServe(g *group) error {
 	if err := n.open(g); err != nil {
 		return err
 	}
+	server := n.openFront()
 	if err := n.serveISCSI(g); err != nil {
 		return err
 	}
@@ -146,11 +152,11 @@ func (n *node) openAndServe(g *group) error {
 	if certificate != nil {
 		publicPort = certificate.Listen(publicPort)
 	}
-	g.start("public port", frontPhase, func(ctx context.Context) error { return n.front.Run(ctx, publicPort) })
+	g.start("public port", frontPhase, func(ctx context.Context) error { return server.Run(ctx, publicPort) })
 	g.start("configuration", storePhase, n.followConfig)
-	n.health.ready.Store(true)
-	n.log.Info("ready", "listen", publicPort.Addr(), "tls", certificate != nil, "admin", n.cfg.Admin, "node", n.record.Node,
-		"congestion", congestion, "memory_bytes", n.shares().Total, "took", time.Since(n.began).Round(time.Millisecond))
+	n.health.SetReady()
+	n.log.Info("ready", "listen", publicPort.Addr(), "tls", certificate != nil, "admin", n.cfg.Admin, "node", n.dir.Record.Node,
+		"congestion", congestion, "memory_bytes", n.shares().Total, "took", time.Since(n.observer.Started).Round(time.Millisecond))
 	return nil
 }
 
@@ -159,85 +165,52 @@ type node struct {
 	cfg          Config
 	surroundings Surroundings
 	log          *slog.Logger
-	messages     *observe.Ring // the most recent of log
 	metrics      *prometheus.Registry
-	began        time.Time
-	health       health
+	observer     observe.Service
+	health       report.Health
+	reports      report.Reporter
 	release      reservations
-	space        dirSpace
+	group        *group
+	closers      []func() error // in the order of opening
 
-	record        record        // who this node is
-	life          atomic.Uint32 // the epoch that began while the process ran; 0: none
-	weigher       weigher
-	secret        []byte // what joins are proved by
-	logOptions    raftlog.Options
-	raftLog       *raftlog.Log
-	boot          *raftlog.Boot
-	logOwned      bool                // the replica closes the log
-	committed     ais.ControlIndex    // what the log knew to be agreed on when it was opened
-	restored      bool                // an earlier start found that the node was restored
-	logRolledBack bool                // set when the replica has stopped for that reason
-	confirmed     []replica.SlotStamp // what peers of release dac1c66 know this target to have stored
+	dir           *nodedir.Dir
+	member        *membership.Member
+	network       *nodenet.Network
+	postman       *consensus.Postman
+	replica       *consensus.Replica
+	logRolledBack bool // set when the replica has stopped for that reason
+	state         *nodestate.State
+	primary       primary.Calls
+	wired         chan struct{} // closed once the parts that the primary's duties use exist
+	keys          *keyring.Ring
 
-	group     *group
-	wired     chan struct{} // closed once the parts that the primary's duties use exist
-	network   *nodenet.Network
-	book      *nodenet.Book
-	postman   *consensus.Postman
-	replica   *consensus.Replica
-	state     *nodestate.State
-	endpoint  *transport.Endpoint
-	authority ed25519.PublicKey // of the cluster's authority
-	joins     func() (*join.Server, error)
-	gateway   *proxy.Gateway
-	forwarded *routing.Forwarded
-	courier   *courier.Courier // to the other targets
-	coded     *coded.Sets
-	reclaim   *reclaim.Rules
-	merges    recode.Plans
-	shelves   shelves
-	tended    atomic.Pointer[cmap.Map] // of which coded has heard; one that has settled is another
-
-	joinSecret func() (join.Secret, error)
-	discovery  *discovery.Client
-	finder     *discovery.Finder // nil if the configuration names no other node
-
-	everywhere *everywhere.Store
+	disks      diskservice.Service
+	standing   standing.Keeper // has the target, once it is open
+	shards     *shardservice.Service
+	courier    *courier.Courier // to the other targets
 	local      *local.Store
 	handover   *local.Handover
 	feeds      *feedservice.Service
-	restores   *restore.Checker
+	redundancy *survey.Service
+	auditor    *auditor.Auditor
+
+	doors      frontend.Server
+	gateway    *proxy.Gateway
+	forwarded  *routing.Forwarded
+	everywhere *everywhere.Store
+	people     *users.Directory
+	buckets    *control.Buckets
 	emptiness  *buckets.Emptiness
 	catchup    *buckets.Buckets
 	events     *events.Emitter
 	journals   *watch.Targets
 	sender     *notify.Sender
-	redundancy redundancy
 	meter      *quota.Meter
-	quotas     *quota.Quotas
+	block      *block.Service
 
-	guard    atomic.Pointer[xact.Guard] // says which runners of jobs may change what lies here
+	guard    *xact.Guard // says which runners of jobs may change what lies here
 	dispatch *jobSystem
-	auditor  *auditor.Auditor
-	observer *observe.Service
-	block    *block.Service
-
-	// Of what starts late, for the metrics.
-	talk       atomic.Pointer[gossip.Gossip]
-	joinServer atomic.Pointer[join.Server]
-
-	disks   *mountpath.Set                // nil on a node that is no target
-	target  *target.Target                // nil likewise
-	opened  atomic.Pointer[target.Target] // the same, once it is open
-	probes  probes
-	buckets *control.Buckets
-	people  *users.Directory
-	keys    *keyring.Ring
-	remotes *remote.Pool
-	front   *front.Server
-	doors   frontend.Server
-
-	closers []func() error // in the order of opening
+	remotes  *remote.Pool
 }
 
 // close lets go of everything, the last opened first.
@@ -261,14 +234,9 @@ func newRegistry(version string) *prometheus.Registry {
 }
 
 // lock makes the node's directory and takes it for this process.
-func (n *node) lock() error {
-	if err := os.MkdirAll(n.cfg.Dir, 0o700); err != nil {
-		return ais.Errorf(ais.Unavailable, "dir: %w", err)
+func (n *node) lock() (err error) {
+	if n.dir, err = nodedir.Lock(n.cfg.dir(n.log)); err == nil {
+		n.closers = append(n.closers, n.dir.Close)
 	}
-	lock, err := mountpath.LockFile(filepath.Join(n.cfg.Dir, "lock"))
-	if err != nil {
-		return ais.Errorf(ais.KindOf(err), "another node is running on %s: %w", n.cfg.Dir, err)
-	}
-	n.closers = append(n.closers, lock.Close)
-	return nil
+	return err
 }

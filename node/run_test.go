@@ -324,7 +324,7 @@ func TestOnlyRootKeysPassTheAdminGate(t *testing.T) {
 		}
 		return r
 	}
-	if err := n.admitRoot(request(testKey, testSecret)); !ais.IsKind(err, ais.Unavailable) {
+	if err := n.doors.AdmitRoot(request(testKey, testSecret)); !ais.IsKind(err, ais.Unavailable) {
 		t.Errorf("while starting: got %v, want kind Unavailable", err)
 	}
 	if err := n.lock(); err != nil {
@@ -340,11 +340,11 @@ func TestOnlyRootKeysPassTheAdminGate(t *testing.T) {
 	if err := n.open(g); err != nil {
 		t.Fatal(err)
 	}
-	if err := n.admitRoot(request(testKey, testSecret)); err != nil {
+	if err := n.doors.AdmitRoot(request(testKey, testSecret)); err != nil {
 		t.Errorf("a root key: %v", err)
 	}
 	for _, bad := range [][2]string{{"", ""}, {testKey, "another secret"}, {"nobody", testSecret}} {
-		if err := n.admitRoot(request(bad[0], bad[1])); !ais.IsKind(err, ais.Denied) {
+		if err := n.doors.AdmitRoot(request(bad[0], bad[1])); !ais.IsKind(err, ais.Denied) {
 			t.Errorf("key %q: got %v, want kind Denied", bad[0], err)
 		}
 	}

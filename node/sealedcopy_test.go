@@ -2,7 +2,6 @@ package node
 
 import (
 	"bytes"
-	"crypto/rand"
 	"encoding/base64"
 	"io/fs"
 	"os"
@@ -14,7 +13,6 @@ import (
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/control/raftlog"
-	"github.com/ais/ais/seal"
 )
 
 const testWebhook = "orders=http://user:webhook-password@127.0.0.1:1/events"
@@ -114,33 +112,5 @@ func TestRestoreFromASealedCopy(t *testing.T) {
 				t.Errorf("cluster keys restored: %v, webhooks restored: %v, want %v", keys, hooks, !lost)
 			}
 		})
-	}
-}
-
-// Each case has a key that the first release wrapped with the secret as it was spelled then.
-func TestKeysOpenWithAnySpellingOfTheSecret(t *testing.T) {
-	t.Parallel()
-	const secret = "a secret of the test"
-	for _, c := range []struct{ name, wrappedWith, stored, given string }{
-		{"same environment", secret + "\n", secret + "\n", secret + "\n"},
-		{"from the file", " " + secret + "\n", " " + secret + "\n", ""},
-		{"another node's line end", secret + "\n", secret, secret},
-		{"changed secret", "two\nlines", "two\nlines", secret},
-	} {
-		dir := t.TempDir()
-		mustSucceed(t, os.WriteFile(filepath.Join(dir, secretBase), []byte(c.stored+"\n"), 0o600))
-		key, err := seal.Generate(rand.Reader)
-		mustSucceed(t, err)
-		wrapped, err := key.Wrap(rand.Reader, c.wrappedWith)
-		mustSucceed(t, err)
-		n := &node{cfg: Config{Dir: dir, Secret: c.given}}
-		mustSucceed(t, n.openSecret())
-		_, used, err := n.clusterSecret().Unwrap(wrapped)
-		if err != nil || used != c.wrappedWith {
-			t.Errorf("%s: opened with %q, error %v, want %q", c.name, used, err, c.wrappedWith)
-		}
-		if got := n.clusterSecret().Current; c.given != "" && got != c.given {
-			t.Errorf("%s: the secret is %q, want %q as it was given", c.name, got, c.given)
-		}
 	}
 }

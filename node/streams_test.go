@@ -16,7 +16,7 @@ func TestThePrimaryAcceptsMoreThan256ConsensusStreams(t *testing.T) {
 	const streams = 300
 	r := start(t, testConfig(t, t.TempDir()))
 	defer r.stop()
-	id, err := authority.Load(filepath.Join(r.cfg.Dir, identityBase))
+	id, err := authority.Load(filepath.Join(r.cfg.Dir, "tls"))
 	if err != nil {
 		t.Fatal(err)
 	}

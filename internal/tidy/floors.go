@@ -119,6 +119,15 @@ var Floors = []Package{
 	{Path: "internal/request/quota", Floor: 5, Siblings: []string{"internal/redundancy/local", "target"}, Says: "Holds buckets to their quotas by what the targets count."},
 	{Path: "internal/program/observe", Floor: 5, Siblings: []string{"api"}, Says: "Lets any node read what another has recorded about itself."},
 	{Path: "internal/request/routing", Floor: 5, Siblings: []string{"everywhere", "proxy"}, Says: "Connects the gateway to the cluster."},
+	{Path: "internal/cluster/statecopy", Floor: 5, Siblings: []string{"consensus"}, Says: "Keeps a copy of the control state on each mountpath."},
+	{Path: "internal/cluster/nodedir", Floor: 5, Siblings: []string{"consensus", "internal/cluster/statecopy"}, Says: "Keeps who a node is in its directory."},
+	{Path: "internal/cluster/membership", Floor: 5, Siblings: []string{"consensus", "internal/cluster/nodedir"}, Says: "Makes a node a member of its cluster."},
+	{Path: "internal/cluster/primary", Floor: 5, Siblings: []string{"consensus"}, Says: "The primary's calls that do not go through Raft."},
+	{Path: "internal/cluster/report", Floor: 5, Siblings: []string{"admin", "api", "consensus", "target", "internal/cluster/membership", "internal/program/observe", "internal/redundancy/shardservice", "internal/storage/diskservice"}, Says: "Tells how a node fares."},
+	{Path: "internal/storage/diskservice", Floor: 5, Siblings: []string{"api", "coded", "consensus", "target", "internal/jobs/adapter", "internal/program/observe"}, Says: "Operates the mountpaths of a running target."},
+	{Path: "internal/redundancy/shardservice", Floor: 5, Siblings: []string{"api", "coded", "target", "internal/program/observe", "internal/redundancy/reclaim", "internal/redundancy/recode"}, Says: "Connects coded sets to a node's storage."},
+	{Path: "internal/redundancy/standing", Floor: 5, Siblings: []string{"coded", "consensus", "target", "internal/cluster/nodedir"}, Says: "Keeps a target in step with the control state."},
+	{Path: "internal/redundancy/survey", Floor: 5, Siblings: []string{"api", "coded", "target"}, Says: "Asks the targets how many failures each bucket survives."},
 
 	{Path: "node", Floor: 6, Says: "Reads configuration, builds the parts, runs them; the only package that knows everybody."},
 

@@ -1,0 +1,13 @@
+// Package nodedir keeps who a node is in the node's directory, and decides at a start whether the node is new, is known, or
+// has lost its state. It talks to no other node.
+//
+//	lock                    held for as long as the process uses the directory
+//	node.json               the node's ids, its epoch and its peers (Record)
+//	secret, secret.before   the cluster secret, and those that it replaced
+//	control/                the control log (package raftlog)
+//	tls/                    the node's key and certificates (package authority)
+//	restoring               a sealed copy of the control state, between force-new and the next start
+//
+// Each file is replaced whole. A start calls Lock, Guard, Load, Identify, OpenSecret and BeginEpoch, in this order and from
+// one goroutine. If it is killed after any of them, the next start succeeds.
+package nodedir

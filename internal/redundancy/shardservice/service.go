@@ -1,0 +1,217 @@
+package shardservice
+
+import (
+	"context"
+	"io"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/api"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/coded"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/nodenet"
+	"github.com/ais/ais/internal/cluster/nodestate"
+	"github.com/ais/ais/internal/program/budget"
+	"github.com/ais/ais/internal/program/observe"
+	"github.com/ais/ais/internal/redundancy/reclaim"
+	"github.com/ais/ais/internal/redundancy/recode"
+	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/shard"
+	"github.com/ais/ais/target"
+	"github.com/ais/ais/volume"
+)
+
+// Config is what a Service needs of its node.
+type Config struct {
+	State    *nodestate.State
+	Network  *nodenet.Network
+	Disks    *mountpath.Set                 // nil on a node that is no target
+	Target   func() (*target.Target, error) // fails until the stores are open
+	Reports  func(context.Context, *cmap.Map) map[ais.NodeID]*api.NodeReport
+	Compress func() bool // whether shards are compressed when they move
+	Log      *slog.Logger
+}
+
+// Service is a node's part in coded sets.
+type Service struct {
+	Config
+	Sets  *coded.Sets
+	Rules *reclaim.Rules
+	Plans recode.Plans
+
+	// One goroutine uses these: that which opens the node, then Follow.
+	folders map[*mountpath.Path]*shard.Folder // of the mountpaths that serve
+	told    []coded.Shelf                     // what Sets last heard of them
+}
+
+// New returns a service that has no shards until Arrange is called.
+func New(c Config) *Service {
+	s := &Service{Config: c}
+	o := coded.Options{Self: c.State.Self(), Network: c.Network, Find: c.Network.Find, Map: c.State.Map, Lease: c.State.Lease,
+		Bandwidth: func() int64 { return c.State.Config().Get(control.RebalanceBandwidth).Size() }, Compress: c.Compress, Logger: c.Log}
+	s.Rules = &reclaim.Rules{View: c.State.View, Lease: c.State.Lease, Reports: c.Reports,
+		Stores:  func() (reclaim.Stores, error) { return c.Target() },
+		Merging: func(set ais.SetID) bool { return s.Plans.Find(set) != nil },
+		Walk: func(ctx context.Context, v ais.VolumeID, size int64, visit func(ais.Slot, ais.Stamp) bool) error {
+			return volume.WalkShard(s.Reader(ctx), v, size, visit)
+		}}
+	if c.Disks != nil {
+		o.Home, o.MayRefer = home{s.Rules, s}, s.Rules.MayRefer
+	}
+	s.Sets = coded.New(o)
+	s.Rules.Sets = s.Sets
+	return s
+}
+
+// home is what the stores of this node know of coded sets. It implements coded.Home.
+type home struct {
+	*reclaim.Rules
+	service *Service
+}
+
+// ReadPlanned implements coded.Home.
+func (h home) ReadPlanned(set ais.SetID, shard int, p []byte, off int64) error {
+	if m := h.service.Plans.Find(set); m != nil {
+		return m.ReadAt(shard, p, off)
+	}
+	t, err := h.service.Target()
+	if err != nil {
+		return err
+	}
+	return t.ReadPlanned(set, shard, p, off)
+}
+
+// Reader returns how stores read what is packed. A read of a store has no context, so ctx limits them all.
+func (s *Service) Reader(ctx context.Context) volume.Shards { return packed{ctx, s.Sets, s.Rules} }
+
+type packed struct {
+	ctx   context.Context
+	sets  *coded.Sets
+	rules *reclaim.Rules
+}
+
+// packedMax is how long a store waits for a range of a shard.
+const packedMax = 20 * time.Second
+
+// ReadShard implements volume.Shards.
+func (p packed) ReadShard(v ais.VolumeID, b []byte, off int64) error {
+	ctx, cancel := context.WithTimeout(p.ctx, packedMax)
+	defer cancel()
+	return p.sets.ReadShard(ctx, v, b, off)
+}
+
+// ReadShardRaw implements volume.RawShards.
+func (p packed) ReadShardRaw(v ais.VolumeID, b []byte, off int64) error {
+	ctx, cancel := context.WithTimeout(p.ctx, packedMax)
+	defer cancel()
+	return p.sets.ReadShardRaw(ctx, v, b, off)
+}
+
+// Hold implements volume.Shards.
+func (p packed) Hold(ctx context.Context, set ais.SetID) error { return p.rules.Hold(ctx, set) }
+
+// OpenLocated returns proxy.Config.OpenLocated. Only targets may read shards.
+func (s *Service) OpenLocated(ctx context.Context) func([]byte) (io.ReadCloser, int64, error) {
+	if s.Disks == nil {
+		return nil
+	}
+	shards := s.Reader(context.WithoutCancel(ctx))
+	return func(located []byte) (io.ReadCloser, int64, error) { return volume.OpenLocated(shards, located) }
+}
+
+// Follow has folders come and go with the mountpaths, until ctx ends.
+func (s *Service) Follow(ctx context.Context, t *target.Target) error {
+	for {
+		changed := t.Changed()
+		s.Arrange()
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
+
+// Arrange opens the folders of the mountpaths that serve, and closes the others. Call it before the stores open: their
+// rows may point to shards of other nodes, which start at the same time.
+func (s *Service) Arrange() {
+	var all []coded.Shelf
+	there := map[*mountpath.Path]*shard.Folder{}
+	for _, p := range s.Disks.Paths() {
+		if !p.State().Readable() || p.Err() != nil {
+			continue
+		}
+		f := s.folders[p]
+		if f == nil {
+			var err error
+			if f, err = shard.Open(shard.Options{FS: p.FS, Dir: p.Data(), Cluster: s.Disks.Cluster(), Space: p.Space, OpenFiles: s.shardFiles}); err != nil {
+				s.Log.Error("shards of coded sets cannot be read", "mountpath", p.Dir, "err", err)
+				continue
+			}
+		}
+		there[p] = f
+		all = append(all, coded.Shelf{Mountpath: p.ID, Folder: f, Leaving: p.State() != mountpath.Enabled,
+			Filesystem: p.Filesystem()})
+	}
+	if s.folders != nil && slices.Equal(all, s.told) {
+		return
+	}
+	s.Sets.Arrange(all)
+	for p, f := range s.folders {
+		if there[p] == nil {
+			f.Close()
+		}
+	}
+	s.folders, s.told = there, all
+}
+
+// shardFiles returns how many shards a mountpath may keep open. Shards get the quarter of the budget that volumes leave.
+func (s *Service) shardFiles() int { return budget.VolumeFiles() / 4 / max(1, len(s.Disks.Paths())) }
+
+// Close closes the folders.
+func (s *Service) Close() error {
+	for _, f := range s.folders {
+		f.Close()
+	}
+	return nil
+}
+
+// Report says what lies here of coded sets.
+func (s *Service) Report() *api.Shards {
+	out := &api.Shards{}
+	for _, h := range s.Sets.Holdings() {
+		out.Shards += int64(h.Shards)
+	}
+	if due, known := s.Sets.Due(); known {
+		out.Due = new(int64(due))
+	}
+	return out
+}
+
+// Metrics exports what is done with coded sets.
+func (s *Service) Metrics() []prometheus.Collector {
+	return []prometheus.Collector{
+		observe.Series("ais_mountpath_shards", "Erasure-coded shards stored on the disk.", []string{"mountpath"}, func(emit func(float64, ...string)) {
+			for _, h := range s.Sets.Holdings() {
+				emit(float64(h.Shards), h.Mountpath.String())
+			}
+		}),
+		observe.Table[*coded.Counts]{Prefix: "ais_coded_", Rows: func(emit func(*coded.Counts, ...string)) { emit(new(s.Sets.Counts())) }, Figures: []observe.Figure[*coded.Counts]{
+			{Name: "reads_total", Help: "Shard ranges read for clients.", Value: func(c *coded.Counts) float64 { return float64(c.Reads) }},
+			{Name: "reads_here_total", Help: "Shard ranges read for clients from this node's own disks.", Value: func(c *coded.Counts) float64 { return float64(c.ReadsHere) }},
+			{Name: "reads_rebuilt_total", Help: "Shard ranges reconstructed from other shards because theirs was lost, damaged or slow.", Value: func(c *coded.Counts) float64 { return float64(c.Rebuilt) }},
+			{Name: "reads_late_total", Help: "Shard ranges whose shard responded slowly.", Value: func(c *coded.Counts) float64 { return float64(c.Late) }},
+			{Name: "read_bytes_total", Help: "Bytes of shard ranges read for clients.", Value: func(c *coded.Counts) float64 { return float64(c.ReadBytes) }},
+			{Name: "sets_encoded_total", Help: "Coded sets whose parity this node computed.", Value: func(c *coded.Counts) float64 { return float64(c.Encoded) }},
+			{Name: "encoded_bytes_total", Help: "Bytes of data shards read to compute parity.", Value: func(c *coded.Counts) float64 { return float64(c.EncodedIn) }},
+			{Name: "shards_moved_total", Help: "Shards moved from this node to their assigned place.", Value: func(c *coded.Counts) float64 { return float64(c.Moved) }},
+			{Name: "shards_mended_total", Help: "Lost or damaged shards that this node rebuilt.", Value: func(c *coded.Counts) float64 { return float64(c.Mended) }},
+			{Name: "shards_freed_total", Help: "Shards deleted on this node because their set was no longer used.", Value: func(c *coded.Counts) float64 { return float64(c.Freed) }},
+			{Name: "moved_bytes_total", Help: "Bytes of shards moved or rebuilt.", Value: func(c *coded.Counts) float64 { return float64(c.MovedBytes) }},
+		}}}
+}

@@ -1,0 +1,175 @@
+package standing
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/coded"
+	"github.com/ais/ais/consensus"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/cluster/nodedir"
+	"github.com/ais/ais/internal/cluster/nodenet"
+	"github.com/ais/ais/internal/cluster/nodestate"
+	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/restore"
+	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target"
+	"github.com/ais/ais/transport"
+)
+
+// Keeper is the standing of one node, which need not be a target.
+type Keeper struct {
+	Dir      *nodedir.Dir
+	Replica  *consensus.Replica
+	State    *nodestate.State
+	Restores *restore.Checker
+	Weight   func() uint32 // see consensus.Stands
+	Log      *slog.Logger
+
+	opened    atomic.Pointer[target.Target]
+	sets      *coded.Sets              // set before opened
+	tended    atomic.Pointer[cmap.Map] // of which sets has heard; one that has settled is another
+	confirmed []replica.SlotStamp      // what peers of release dac1c66 know this target to have stored
+}
+
+// Attach supplies the target once its stores are open.
+func (k *Keeper) Attach(t *target.Target, sets *coded.Sets) {
+	k.sets = sets
+	k.opened.Store(t)
+}
+
+// Target returns the target of this node.
+func (k *Keeper) Target() (*target.Target, error) {
+	if t := k.opened.Load(); t != nil {
+		return t, nil
+	}
+	return nil, ais.Errorf(ais.Unavailable, "node %s has no disks, or they are being opened", k.State.Self())
+}
+
+// Apply gives the target each newer version of the map, before any lease under it.
+func (k *Keeper) Apply(m *cmap.Map) {
+	t := k.opened.Load()
+	if t == nil {
+		return
+	}
+	k.Restores.BeforeMap(m)
+	if err := t.Apply(m); err != nil {
+		k.Log.Error("cannot drop slots that moved to other targets", "err", err)
+	}
+	if k.tended.Swap(m) != m {
+		k.sets.Changed()
+	}
+}
+
+// Stands is how this node stands with its slots, for the primary: one that is no target holds none.
+func (k *Keeper) Stands() consensus.Stands {
+	t := k.opened.Load()
+	switch {
+	case k.Dir.Roles.Has(ais.RoleTarget) && (t == nil || !k.Restores.Checked()):
+		return consensus.Stands{Opening: true}
+	case t == nil:
+		v := k.Replica.View().Map().Version()
+		return consensus.Stands{Whole: v, Sealed: v}
+	}
+	life := k.Dir.Epoch() // what is said below may be of a later life, which is told then
+	s := consensus.Stands{Whole: t.Settleable(), Sealed: t.Sealed(), Life: life, Weight: k.Weight()}
+	if me, ok := k.Replica.View().Map().Node(k.State.Self()); ok && me.State == cmap.Decommission && (!k.sets.Vacant() || t.Writing()) {
+		s.Sealed = 0 // it is needed until its shards of coded sets have moved, too, and its uploads have ended
+	}
+	return s
+}
+
+// Reborn has the map know that this target begins a new life.
+func (k *Keeper) Reborn(e ais.Epoch) {
+	k.Dir.RaiseEpoch(e)
+	k.Replica.StandingChanged()
+}
+
+// FollowTarget tells the primary what is new about the slots of this target.
+func (k *Keeper) FollowTarget(ctx context.Context) error {
+	for {
+		changed := k.opened.Load().Changed()
+		k.Replica.StandingChanged()
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
+
+// FollowBuckets tells the target of new buckets, once everybody here sees them.
+func (k *Keeper) FollowBuckets(ctx context.Context) error {
+	return k.State.Follow(ctx, func(*control.View) error {
+		k.opened.Load().BucketsChanged()
+		return nil
+	})
+}
+
+// AwaitServing waits for the first lease, and until the target serves its slots, for a while: a node without a lease
+// runs, and refuses what needs it.
+func (k *Keeper) AwaitServing(ctx context.Context, longest time.Duration) error {
+	t, end := k.opened.Load(), time.Now().Add(longest)
+	for (k.State.Lease() != nil || t != nil && (!k.Restores.Serving() || !t.AllReady())) && time.Now().Before(end) {
+		if err := flow.Sleep(ctx, 2*time.Millisecond); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Recall asks the peers about this node. It must run before the node has sent any other message.
+func (k *Keeper) Recall(ctx context.Context, endpoint transport.Network, hosts []string) (err error) {
+	start := restore.Start{Generation: k.State.Map().Generation(), Epoch: k.Dir.Record.Epoch, Seat: k.Dir.Boot.Seat, Logged: ais.ControlIndex(k.Dir.Boot.Snapshot.Index)}
+	if count := len(k.Dir.Boot.Entries); count > 0 {
+		start.Logged = ais.ControlIndex(k.Dir.Boot.Entries[count-1].GetIndex())
+	}
+	k.confirmed, err = start.Judge(restore.Recall(ctx, hosts, func(host string) rpc.Caller { return nodenet.At(endpoint, host) }))
+	return err
+}
+
+// FollowIncarnation returns an error if the map shows that the node was restored.
+func (k *Keeper) FollowIncarnation(ctx context.Context) error {
+	return k.State.Follow(ctx, func(v *control.View) error { return restore.Superseded(v.Map(), k.State.Self(), k.Dir.Epoch()) })
+}
+
+// CheckRestore compares the disks with the peers before the target runs, and marks their data as outdated if they
+// were restored. It calls outdating before it does that.
+func (k *Keeper) CheckRestore(ctx context.Context, outdating func(context.Context) error) (err error) {
+	if t := k.opened.Load(); t != nil {
+		disks := target.RestoreDisks(t)
+		disks.Intact = func() bool {
+			a := k.Dir.Disks.Arrangement()
+			return len(a.Missed)+len(a.Forgotten) == 0 && !slices.ContainsFunc(a.Paths, func(p *mountpath.Path) bool { return p.State().Readable() && p.Err() != nil })
+		}
+		err = k.Restores.Check(ctx, disks, k.Dir.Restored || disks.LostConfirmed(k.confirmed), func(ctx context.Context, only []ais.MountpathID) error {
+			k.Log.Warn("the disks may lack acknowledged writes: comparing all slots with their other replicas", "only", only)
+			k.Replica.StandingChanged()
+			var m *cmap.Map
+			err := k.State.Await(ctx, func(v *control.View) bool {
+				m = v.Map()
+				me, ok := m.Node(k.State.Self())
+				return ok && me.Epoch == k.Dir.Epoch()
+			})
+			if err == nil {
+				err = outdating(ctx)
+			}
+			if err != nil {
+				return err
+			}
+			return disks.Outdate(ctx, m.Version()-1, only...) // this incarnation began under a map of its own
+		})
+	}
+	if err != nil || !k.Dir.Restored {
+		return err
+	}
+	return restore.Forget(disk.OS(), k.Dir.Path)
+}

@@ -1,0 +1,141 @@
+package diskservice
+
+import (
+	"context"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/consensus"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/health"
+	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/target"
+	"github.com/ais/ais/volume"
+)
+
+// patients implements health.Disks: it shows the checker the mountpaths of this target.
+type patients struct {
+	disks  *mountpath.Set
+	target *target.Target
+}
+
+// List implements health.Disks.
+func (n patients) List() (all []health.Disk) {
+	for _, p := range n.disks.Paths() {
+		d := health.Disk{ID: p.ID, Dir: p.Data(), State: health.Off, Verify: p.Verify, Traffic: &p.Traffic}
+		switch state := p.State(); {
+		case state.Readable() && p.Err() == nil:
+			d.State = health.Serving
+		case state.Readable(), state == mountpath.Lost:
+			d.State = health.Faulty
+		}
+		all = append(all, d)
+	}
+	return all
+}
+
+// Disable implements health.Disks.
+func (n patients) Disable(id ais.MountpathID, reason error) { n.target.Fail(id, reason) }
+
+// Enable implements health.Disks.
+func (n patients) Enable(ctx context.Context, id ais.MountpathID) error {
+	return n.target.Enable(ctx, id, "")
+}
+
+// CheckHealth looks after the disks while the target serves. The registry has their metrics for that time.
+func (s *Service) CheckHealth(ctx context.Context, t *target.Target, registry prometheus.Registerer) error {
+	probe := prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "ais_mountpath_probe_seconds",
+		Help: "Duration of the last probe, which writes, syncs, reads and removes a small file."}, []string{"mountpath"})
+	verdicts := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "ais_mountpath_verdicts_total",
+		Help: "Times that the disk was disabled for a fault, enabled again, or found healthy while out of service."}, []string{"mountpath", "verdict"})
+	for _, m := range []prometheus.Collector{probe, verdicts, trafficMetrics(s.Disks)} {
+		if err := registry.Register(m); err != nil {
+			return ais.Errorf(ais.Internal, "metrics of the disks: %w", err)
+		}
+		defer registry.Unregister(m)
+	}
+	return health.New(health.Options{Disks: patients{s.Disks, t}, FS: disk.OS(), Clock: consensus.BootClock, Log: s.Log,
+		Config: func() health.Config { return HealthConfig(s.State.Config()) },
+		Probed: func(id ais.MountpathID, took time.Duration) { probe.WithLabelValues(id.String()).Set(took.Seconds()) },
+		Events: func(v health.Verdict) { verdicts.WithLabelValues(v.Disk.String(), v.Action.String()).Inc() }}).Run(ctx)
+}
+
+// HealthConfig takes the settings of the disk checker from the configuration.
+func HealthConfig(c *control.Config) health.Config {
+	return health.Config{Probe: c.Get(control.MountpathProbe).Duration(), ErrorLimit: int(c.Get(control.MountpathIOErrLimit).Int()),
+		Slow: int(c.Get(control.MountpathSlow).Int()), AutoEnable: c.Get(control.MountpathAutoEnable).Bool()}
+}
+
+// Note counts the error of a store's event against its disk, unless the index lies on another. Pebble writes the index
+// by itself, so the disk's own counters miss these errors.
+func (s *Service) Note(id ais.MountpathID, e volume.Event) {
+	if p := s.Disks.Arrangement().Path(id); p != nil && e.Err != nil && !e.IndexDevice {
+		p.Traffic.Note(e.Err)
+	}
+}
+
+// probeBase is the file that a probe writes.
+const probeBase = "probe"
+
+// probes are the writes by which it is found out that the disks answer. One hangs with its disk: it is not begun again, and
+// nobody waits for it if another disk answers.
+type probes struct {
+	mu    sync.Mutex
+	under map[*mountpath.Path]bool
+	ended chan struct{} // closed when any has ended, and replaced
+}
+
+// begin writes to all mountpaths that serve, but where that is under way, and gives a channel that is closed once one has
+// taken it; nil if none serves.
+func (b *probes) begin(paths []*mountpath.Path) <-chan struct{} {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.under == nil {
+		b.under, b.ended = map[*mountpath.Path]bool{}, make(chan struct{})
+	}
+	serving := false
+	for _, p := range paths {
+		if p.Err() != nil {
+			continue
+		}
+		if serving = true; b.under[p] {
+			continue
+		}
+		b.under[p] = true
+		go func() {
+			_ = p.FS.WriteFileSync(filepath.Join(p.Data(), probeBase), []byte("probe\n")) // an error is an answer, too
+			b.mu.Lock()
+			defer b.mu.Unlock()
+			delete(b.under, p)
+			close(b.ended)
+			b.ended = make(chan struct{})
+		}()
+	}
+	if !serving {
+		return nil
+	}
+	return b.ended
+}
+
+// Probe answers once one mountpath has answered to a write. A full disk, or one that is out of service, is
+// an answer, too: the node lives.
+func (s *Service) Probe(ctx context.Context) error {
+	if t, _ := s.Target(); t == nil {
+		return nil
+	}
+	ended := s.probes.begin(s.Disks.Paths())
+	if ended == nil {
+		return nil
+	}
+	select {
+	case <-ended:
+		return nil
+	case <-ctx.Done():
+		return ais.Errorf(ais.Unavailable, "no disk of node %s responds: %w", s.State.Self(), context.Cause(ctx))
+	}
+}

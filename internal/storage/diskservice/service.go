@@ -1,0 +1,181 @@
+package diskservice
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/api"
+	"github.com/ais/ais/coded"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/nodestate"
+	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/jobs/adapter"
+	"github.com/ais/ais/internal/storage/space"
+	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/target"
+	"github.com/ais/ais/xact/inspect"
+)
+
+var mountpathCall = rpc.Method[mountpathOrder, []api.Mountpath]{Path: "/node/mountpath", Codec: rpc.JSON}
+
+type mountpathOrder struct {
+	Verb api.MountpathVerb `json:"verb"`
+	api.MountpathChange
+}
+
+// Config is what a Service needs of its node.
+type Config struct {
+	State   *nodestate.State
+	Network rpc.Caller
+	Disks   *mountpath.Set
+	Target  func() (*target.Target, error) // fails until the stores are open
+	Sets    *coded.Sets                    // may be set later, before the stores open
+	Changed func()                         // is called after each command
+	Log     *slog.Logger
+}
+
+// Service is the mountpaths of one node. On a node that is no target it only passes commands on.
+type Service struct {
+	Config
+	Weigher Weigher
+	probes  probes
+}
+
+// Route returns what other nodes call.
+func (s *Service) Route() rpc.Route {
+	return mountpathCall.Handle(func(ctx context.Context, _ ais.NodeID, order mountpathOrder) ([]api.Mountpath, error) {
+		return s.change(ctx, &order)
+	})
+}
+
+// ChangeMountpath implements api.Operator.
+func (s *Service) ChangeMountpath(ctx context.Context, id ais.NodeID, verb api.MountpathVerb, c api.MountpathChange) ([]api.Mountpath, error) {
+	order := mountpathOrder{verb, c}
+	if id == s.State.Self() {
+		return s.change(ctx, &order)
+	}
+	return mountpathCall.Call(ctx, s.Network, id, order)
+}
+
+func (s *Service) change(ctx context.Context, order *mountpathOrder) ([]api.Mountpath, error) {
+	t, err := s.Target()
+	if err != nil {
+		return nil, err
+	}
+	ctx = context.WithoutCancel(ctx) // whoever asked may go, and it is done all the same
+	if order.Verb == api.AttachMountpath {
+		_, err = t.Attach(ctx, order.Path)
+	} else {
+		var p *mountpath.Path
+		if p, err = s.mountpathNamed(order.Path); err != nil {
+			return nil, err
+		}
+		switch order.Verb {
+		case api.DetachMountpath, api.DisableMountpath:
+			err = t.Retire(ctx, p.ID, order.Verb == api.DetachMountpath, order.Force)
+		case api.EnableMountpath:
+			err = t.Enable(ctx, p.ID, order.At)
+		case api.ForgetMountpath:
+			if order.Force || p.State().Readable() { // the latter is refused
+				err = t.Forget(ctx, p.ID)
+			} else {
+				err = t.Retire(ctx, p.ID, true, false)
+			}
+		default:
+			err = ais.Errorf(ais.Invalid, "unknown mountpath action %.100q", order.Verb)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	s.Log.Info("mountpath changed by an operator", "do", order.Verb, "mountpath", order.Path, "force", order.Force)
+	s.Changed()
+	if order.Weigh {
+		s.Weigher.tell(ctx, s.Weigher.measure(ctx))
+	}
+	return s.Report(ctx, t), nil
+}
+
+// mountpathNamed finds a mountpath by its directory or id.
+func (s *Service) mountpathNamed(name string) (*mountpath.Path, error) {
+	for _, p := range s.Disks.Paths() {
+		if p.Dir == filepath.Clean(name) || p.ID.String() == name {
+			return p, nil
+		}
+	}
+	return nil, ais.Errorf(ais.NotFound, "node %s has no mountpath %q", s.State.Self(), name)
+}
+
+// Report says how the disks of a target stand. It looks at them.
+func (s *Service) Report(ctx context.Context, t *target.Target) []api.Mountpath {
+	stores := t.Status()
+	paths := make([]*mountpath.Path, len(stores))
+	for i := range stores {
+		paths[i] = stores[i].Path
+	}
+	all := make([]api.Mountpath, len(paths))
+	usage := s.Disks.Usage(ctx, paths)
+	for i, p := range paths {
+		st := &stores[i]
+		m := api.Mountpath{ID: p.ID.String(), Path: p.Dir, State: p.State().String(), Total: usage[i].Total, Free: usage[i].Free, Sharing: usage[i].Sharing,
+			Used: st.Stats.Live + st.Stats.Dead + st.Stats.Index, Reserved: st.Stats.Reserve,
+			Leaving: int64(st.Leaving), Waiting: int64(st.Waiting), Failed: int64(st.Failed), Missed: int64(st.Missed)}
+		m.Full = st.Err == nil && m.Total > 0 && (st.Stats.Free < m.Reserved || st.Stats.Refusing && st.Stats.Free < 2*m.Reserved+ais.ExtentMax)
+		m.Shortage = waitingForSpace(p.Space)
+		if st.Err != nil {
+			if m.Error = st.Err.Error(); p.State().Readable() {
+				m.State = mountpath.Lost.String() // or about to be
+			}
+		}
+		all[i] = m
+	}
+	s.reportInspections(t, all)
+	return all
+}
+
+// waitingForSpace describes the background work that an account has refused lately.
+func waitingForSpace(a *space.Account) string {
+	var all []string
+	for _, s := range a.Shortages() {
+		if s.Priority > space.Client && s.Need > a.Room(s.Priority) {
+			all = append(all, fmt.Sprintf("%s needs %d bytes and may use %d", s.Who, s.Need, s.Room))
+		}
+	}
+	return strings.Join(all, ", ")
+}
+
+// reportInspections puts into mountpaths how their inspection stands.
+func (s *Service) reportInspections(t *target.Target, all []api.Mountpath) {
+	for _, st := range t.Inspections(time.Now().Add(-s.State.Config().Get(control.InspectPeriod).Duration()).UnixMilli()) {
+		out := &api.Inspection{Volumes: int64(st.Volumes), Checked: int64(st.Fresh), Bytes: st.Bytes, Found: st.Found, Repaired: st.Repaired,
+			Unrepairable: int64(len(st.Lost)) + st.LostMore, Warning: inspect.Warning(adapter.InspectionOf(&st, s.Sets), s.State.Config(), time.Now())}
+		if st.Oldest > 0 {
+			out.Oldest = time.UnixMilli(st.Oldest).UTC()
+		}
+		for _, x := range st.Lost {
+			o := api.LostObject{Bucket: s.bucketName(x.Bucket), Name: x.Name}
+			if !x.Version.IsNull() {
+				o.Version = x.Version.String()
+			}
+			out.Objects = append(out.Objects, o)
+		}
+		for i := range all {
+			if all[i].ID == st.Mountpath.String() {
+				all[i].Inspection = out
+			}
+		}
+	}
+}
+
+func (s *Service) bucketName(id ais.BucketID) string {
+	if b, ok := s.State.View().BucketByID(id); ok {
+		return b.Name
+	}
+	return "bucket " + strconv.FormatUint(uint64(id), 10)
+}

@@ -1,0 +1,118 @@
+package node
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/courier"
+	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/program/budget"
+	"github.com/ais/ais/internal/request/frontend"
+	"github.com/ais/ais/transport"
+	"github.com/ais/ais/volume"
+)
+
+// shares returns how the node's memory budget is divided.
+func (n *node) shares() budget.Shares { return budget.Divide(budget.NodeMemory(n.cfg.Memory)) }
+
+// limits returns the open-file limit of the process and the memory budget.
+func (n *node) limits() budget.Limits {
+	l := budget.Process()
+	l.MemoryBytes = n.shares().Total
+	return l
+}
+
+// openAdmission returns the memory check for client requests.
+func (n *node) openAdmission() *budget.Admission {
+	total, a := n.shares().Total, budget.NewAdmission()
+	if total < n.cfg.Memory {
+		n.log.Warn("memory budget lowered to what the machine or the cgroup has", "configured", n.cfg.Memory, "effective", total)
+	}
+	n.metrics.MustRegister(
+		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "ais_memory_budget_bytes",
+			Help: "Memory budget of the node. Compare it with process_resident_memory_bytes."}, func() float64 { return float64(total) }),
+		prometheus.NewCounterFunc(prometheus.CounterOpts{Name: "ais_memory_refused_requests_total",
+			Help: "Client requests that got 503 because the memory in use was near the budget."}, func() float64 { return float64(a.Refused()) }))
+	return a
+}
+
+// openStoreMemory returns the memory that the stores of all mountpaths share.
+func (n *node) openStoreMemory() *volume.Memory {
+	shares, mountpaths := n.shares(), len(n.dir.Disks.Paths())
+	if needed := budget.Needed(mountpaths); shares.Total < needed {
+		n.log.Warn("the memory budget is too small for this many mountpaths and may be exceeded", "memory_bytes", shares.Total,
+			"mountpaths", mountpaths, "needed_bytes", needed)
+	}
+	m := volume.NewMemory(shares.Index, shares.Uploads)
+	n.closers = append(n.closers, m.Close)
+	return m
+}
+
+func indexCacheMetrics(m *volume.Memory) []prometheus.Collector {
+	return []prometheus.Collector{
+		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "ais_memory_index_cache_bytes",
+			Help: "Index blocks in the cache that all disks share."}, func() float64 { return float64(m.CacheStats().Bytes) }),
+		prometheus.NewCounterFunc(prometheus.CounterOpts{Name: "ais_memory_index_cache_hits_total",
+			Help: "Index blocks that were found in the cache."}, func() float64 { return float64(m.CacheStats().Hits) }),
+		prometheus.NewCounterFunc(prometheus.CounterOpts{Name: "ais_memory_index_cache_misses_total",
+			Help: "Index blocks that had to be read from a file."}, func() float64 { return float64(m.CacheStats().Misses) }),
+	}
+}
+
+// courierConfig fits the replication streams to the budget.
+func (n *node) courierConfig() courier.Config {
+	c, stream := courier.Default(), n.shares().Stream
+	c.PendingBytes, c.TakenBytes = int(min(int64(c.PendingBytes), stream)), int(min(int64(c.TakenBytes), 2*stream))
+	return c
+}
+
+// networkBudget returns what the limits of the process leave for the network.
+func (n *node) networkBudget() budget.Network {
+	return n.limits().Network(int(n.configured().Get(control.LimitsHeaderSize).Size()))
+}
+
+// passedHeader is how much longer the header of a request may get on its way from one node to another.
+const passedHeader = 4 << 10
+
+// transportConfig returns the limits of the cluster port and of the connections to other nodes.
+func (n *node) transportConfig() transport.Config {
+	c, b, t := n.configured(), n.networkBudget(), transport.Default()
+	t.HeaderBytes = max(t.HeaderBytes, int(c.Get(control.LimitsHeaderSize).Size())) + passedHeader
+	t.ClientPause = c.Get(control.LimitsBodyTimeout).Duration()
+	t.Connections, t.PeerConnections, t.Outgoing = b.Peers, b.Peers, b.Peers
+	t.Handshakes = min(t.Handshakes, b.Peers/4)
+	t.Pool = min(t.Pool, b.Peers/8)
+	t.Passing, t.PassedPool = b.Forwarded, b.Forwarded
+	return t
+}
+
+// frontConfig takes the limits of the public port from the configuration.
+func (n *node) frontConfig() front.Config {
+	c, f := n.configured(), front.Default()
+	f.TrustedProxies = frontend.TrustedProxies(n.state, n.log)
+	f.CurrentDomains = n.bucketDomains
+	b, ample := n.networkBudget(), budget.Process().Network(int(c.Get(control.LimitsHeaderSize).Size()))
+	f.Connections = n.capped(control.LimitsConnections, b.Clients, ample.Clients)
+	f.Requests = n.capped(control.LimitsRequests, b.Requests, ample.Requests)
+	f.HeaderBytes = int(c.Get(control.LimitsHeaderSize).Size())
+	f.HeaderTimeout = c.Get(control.LimitsHeaderTimeout).Duration()
+	f.IdleTimeout = c.Get(control.LimitsIdleTimeout).Duration()
+	f.BodyTimeout = c.Get(control.LimitsBodyTimeout).Duration()
+	f.WriteTimeout = c.Get(control.LimitsWriteTimeout).Duration()
+	f.DrainTimeout = c.Get(control.LimitsDrainTimeout).Duration()
+	return f
+}
+
+// capped returns the value of a setting, or most if the node cannot afford more. ample is most without a memory budget.
+func (n *node) capped(key control.Name, most, ample int) int {
+	value := int(n.configured().Get(key).Int())
+	if value > most {
+		limits, log := n.limits(), n.log.Warn
+		if value <= ample { // only the budget is in the way, as it is meant to be
+			log = n.log.Info
+		}
+		log("setting lowered to fit the open-file and memory limits", "key", key, "configured", value, "effective", most,
+			"open_files", limits.Files, "memory_bytes", limits.MemoryBytes)
+	}
+	return min(value, most)
+}
