@@ -1,0 +1,79 @@
+package ec
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/jobs/pack"
+	"github.com/ais/ais/internal/testing/jobtest"
+	"github.com/ais/ais/xact/convert"
+	"github.com/ais/ais/xact/job"
+)
+
+// targets has idle volumes in every bucket. It records the plans that it is asked for, and finds nothing for them.
+type targets struct {
+	pack.Sets
+	pack.Home
+	mu    sync.Mutex
+	plans map[string]int
+}
+
+func (*targets) NewSet(data, parity int) ais.SetID { return ais.MakeSetID(1, data, parity) }
+
+func (*targets) Packable(ais.BucketID, time.Duration) (int, int64) { return 1, 1 << 30 }
+
+func (s *targets) Pack(_ context.Context, r job.PackRequest) (job.PackPlan, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.plans[fmt.Sprint(uint64(r.Bucket), r.All)]++
+	return job.PackPlan{}, nil
+}
+
+// setUp returns three targets with one bucket of copies and some of ec=2+1.
+func setUp(t *testing.T, coded int) (r *jobtest.Rig, s *targets, k job.Kind, ids []ais.BucketID) {
+	r, s = jobtest.New(t, 3), &targets{plans: map[string]int{}}
+	r.CreateBucket("plain", nil)
+	for i := range coded {
+		ids = append(ids, r.Apply(control.BucketCreate{Bucket: ais.Bucket{Name: fmt.Sprint("coded", i), Policy: r.Env.State.View().FullPolicy("ec=2+1")}}).Bucket.ID)
+	}
+	return r, s, New(Needs{Convert: convert.Needs{Coder: pack.Coder{Sets: s, Home: s}}, Volumes: s}), ids
+}
+
+func TestEveryCodedBucketGetsItsTurn(t *testing.T) {
+	r, _, k, want := setUp(t, candidatesMax+4)
+	var got []ais.BucketID
+	for second := range int64(2) {
+		found := k.Detect(r.Env, time.Unix(second, 0))
+		if len(found) != candidatesMax {
+			t.Fatalf("got %d candidates, want %d", len(found), candidatesMax)
+		}
+		for _, c := range found {
+			got = append(got, c.Scope.Bucket)
+		}
+	}
+	if slices.Sort(got); !slices.Equal(slices.Compact(got), want) {
+		t.Errorf("got jobs for other buckets than %v", want)
+	}
+}
+
+func TestOnlyARequestedJobTakesFreshVolumes(t *testing.T) {
+	r, s, k, ids := setUp(t, 2)
+	automatic := jobtest.On(ids[0])
+	automatic.Parameters = k.Detect(r.Env, time.Now())[0].Parameters
+	for _, x := range []control.Xaction{automatic, jobtest.On(0)} {
+		if got := r.Run(k, x, ""); got.Stage != job.Done {
+			t.Fatalf("got %+v", got)
+		}
+	}
+	first, second := uint64(ids[0]), uint64(ids[1])
+	if want := (map[string]int{fmt.Sprint(first, false): 3, fmt.Sprint(first, true): 3, fmt.Sprint(second, true): 3}); !reflect.DeepEqual(s.plans, want) {
+		t.Errorf("got the plans %v, want %v", s.plans, want)
+	}
+}
