@@ -179,6 +179,25 @@ import _ "time"
 func f() { go f() }
 `, CheckDisks, []string{"target/a.go:2 GiveUp", "target/a.go:3 LedgerOf", "target/internal/diskset/state.go:3 Write",
 			"target/internal/holding/a.go:3 time", "target/internal/holding/a.go:4 goroutine"}},
+		{"routes", `-- low/a.go --
+package low
+import ("m/transport"; "m/internal/cluster/rpc")
+func f() { m.HandleStream(stream, transport.Rule{}, h) }
+func g() { m.Handle("/raw", transport.Rule{}, h) }
+var rule transport.Rule
+var route = rpc.Route{Path: "/raw"}
+var routes = []rpc.Route{fine.Handle(h)}
+var fine = rpc.Method[Q, R]{Path: "/fine", Rule: rpc.Rule{InFlight: 1}}
+var old = rpc.Method[Q, R]{Path: oldPath, Codec: rpc.JSON}
+var json = rpc.Method[Q, R]{Path: "/json", Codec: rpc.JSON}
+var bytes = rpc.Method[Q, []byte]{Path: "/bytes", Reply: rpc.Bytes()}
+-- low/b.go --
+package low
+const stream, oldPath = "/stream", "/old"
+`, func(t *Tree) []Problem {
+			return CheckRoutes(t, map[string]string{"low stream": "a stream", "gone": "a stream"}, []string{"/old", "/fine"})
+		}, []string{"low/a.go:4 raw route", "low/a.go:5 raw route", "low/a.go:6 raw route", "low/a.go:10 /json is new",
+			"low/a.go:11 /bytes is new", "gone drop the row", "/fine drop the row"}},
 		{"postponed", "-- low/a.go --\npackage low\n\n// TO" + "DO: later\nvar a = \"FIX" + "ME\"\n", CheckPostponed,
 			[]string{"low/a.go:3 not-doing"}},
 		{"references", `-- low/a.go --

@@ -37,6 +37,7 @@ func rules() map[string]func(*Tree) []Problem {
 		"format":       CheckFormat,
 		"bans":         CheckBans,
 		"disks":        CheckDisks,
+		"routes":       func(t *Tree) []Problem { return CheckRoutes(t, rawRoutes, strings.Fields(olderEncodings)) },
 		"skips":        CheckSkips,
 		"causes":       CheckCauses,
 		"state":        func(t *Tree) []Problem { return CheckState(t, sharedState) },

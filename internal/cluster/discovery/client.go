@@ -22,13 +22,11 @@ const (
 	messageTimeout = 5 * time.Second // of each of the two round trips of a handshake
 )
 
-func statusMethod() rpc.Method[rpc.None, Status] {
-	return rpc.Method[rpc.None, Status]{Path: statusPath}
-}
+var statusCall = rpc.Method[rpc.None, Status]{Path: statusPath}
 
 // Responder returns the serving side of Ask, for join.Options.Answer.
 func Responder(status func() Status) func(context.Context, []byte) ([]byte, bool) {
-	route := statusMethod().Handle(func(context.Context, ais.NodeID, rpc.None) (Status, error) { return status(), nil })
+	route := statusCall.Handle(func(context.Context, ais.NodeID, rpc.None) (Status, error) { return status(), nil })
 	return func(ctx context.Context, payload []byte) ([]byte, bool) {
 		request, ok := bytes.CutPrefix(payload, []byte(route.Path))
 		if !ok {
@@ -81,21 +79,13 @@ func (c *Client) AskAll(ctx context.Context, addresses []string, enough func(Ans
 
 // Ask asks the node at a public address for its status.
 func (c *Client) Ask(ctx context.Context, address string) Answer {
-	status, err := statusMethod().Call(ctx, caller{c, address}, 0, rpc.None{})
+	status, err := statusCall.Call(ctx, rpc.CallerFunc(func(ctx context.Context, _ ais.NodeID, route string, request []byte) ([]byte, error) {
+		return c.Exchange(ctx, address, append([]byte(route), request...))
+	}), 0, rpc.None{})
 	if ais.IsKind(err, ais.Invalid) {
 		status, err = Status{Phase: Member}, nil
 	}
 	return Answer{Address: address, Status: status, Err: err}
-}
-
-// caller implements rpc.Caller for whichever node is at an address.
-type caller struct {
-	client  *Client
-	address string
-}
-
-func (c caller) Call(ctx context.Context, _ ais.NodeID, route string, request []byte) ([]byte, error) {
-	return c.client.Exchange(ctx, c.address, append([]byte(route), request...))
 }
 
 // Exchange sends a payload to a public address in a join handshake and returns the reply. Its errors are those of

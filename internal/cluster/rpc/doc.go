@@ -1,9 +1,10 @@
-// Package rpc gives calls between nodes a request type and a reply type. Every new call is declared as a Method.
+// Package rpc declares the calls between nodes. A Method has the path of a call, its request and reply types, their
+// encoding, and the roles and limits under which it is served. Package nodenet connects methods to the transport.
 //
-// Put the messages in a file of their own, with msg tags and the line
+// A new method uses msgp. Put its messages in a file of their own, with msg tags and the line
 //
 //	//go:generate ../../../.ci/tool msgp -io=false -tests=false -unexported
 //
 // and run "make generate". Messages are encoded as maps, so a node ignores the fields that it does not know.
-// Routes that a release serves as JSON keep that encoding through Method.JSON.
+// Older methods keep their bytes through another Codec or a Layout.
 package rpc
