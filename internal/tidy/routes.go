@@ -25,8 +25,9 @@ const olderEncodings = `
 /coded/have /coded/hurt /coded/planned /coded/read /coded/refers
 /courier/fetch /courier/fetch-extent /courier/list /courier/list-raw /courier/list-uploads /courier/look /courier/packed
 /courier/scan /courier/scan-slots /courier/seal /courier/states /courier/where-packed /courier/words
-/node/jobs /node/mountpath /node/rebalances /node/recall /node/stores
-/objects/abort /objects/abort-for /objects/delete /objects/delete-for /primary/beat
+/node/jobs /node/map /node/mountpath /node/rebalances /node/recall /node/report /node/stores
+/objects/abort /objects/abort-for /objects/delete /objects/delete-for
+/primary/beat /primary/fence /primary/handover /primary/report
 /target/commit /target/commit-pack /target/empty /target/fence-job /target/pack`
 
 // CheckRoutes: a call between nodes is an rpc.Method, and uses msgp. Adding a route to a mux takes a transport.Rule,

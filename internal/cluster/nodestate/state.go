@@ -107,16 +107,6 @@ func (s *State) CheckMember(from transport.Peer) error {
 	return nil
 }
 
-// MembersOnly wraps a handler in CheckMember.
-func (s *State) MembersOnly(h transport.CallHandler) transport.CallHandler {
-	return func(ctx context.Context, from transport.Peer, request []byte) ([]byte, error) {
-		if err := s.CheckMember(from); err != nil {
-			return nil, err
-		}
-		return h(ctx, from, request)
-	}
-}
-
 // Handle serves routes to the nodes on the map.
 func (s *State) Handle(m *transport.Mux, routes ...rpc.Route) {
 	nodenet.Serve(m, s.CheckMember, routes...)

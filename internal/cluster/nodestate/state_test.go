@@ -1,7 +1,6 @@
 package nodestate_test
 
 import (
-	"context"
 	"testing"
 
 	"github.com/ais/ais"
@@ -42,14 +41,13 @@ func TestConfigFollowsTheNodesOverrides(t *testing.T) {
 	}
 }
 
-func TestMembersOnly(t *testing.T) {
+func TestCheckMember(t *testing.T) {
 	c := nodetest.New(t, 2)
-	serve := c.Nodes[0].State.MembersOnly(func(context.Context, transport.Peer, []byte) ([]byte, error) { return nil, nil })
-	if _, err := serve(t.Context(), c.Nodes[1].Peer, nil); err != nil {
+	if err := c.Nodes[0].State.CheckMember(c.Nodes[1].Peer); err != nil {
 		t.Errorf("a member: %v", err)
 	}
 	for _, peer := range []transport.Peer{{Node: 9, Roles: ais.RoleProxy}, {Node: 2, Roles: ais.RoleProxy}} {
-		if _, err := serve(t.Context(), peer, nil); !ais.IsKind(err, ais.Denied) {
+		if err := c.Nodes[0].State.CheckMember(peer); !ais.IsKind(err, ais.Denied) {
 			t.Errorf("%+v: got %v, want Denied", peer, err)
 		}
 	}

@@ -12,11 +12,10 @@ type Method[Q, R any] struct {
 	Path string
 	Rule Rule
 
-	// Codec encodes both messages, except for one that has a Layout. Only routes that a release serves set these fields.
+	// Codec encodes both messages, except for one that has a Layout. New methods set none of the three.
 	Codec   Codec
 	Request Layout[Q]
 	Reply   Layout[R]
-	JSON    bool // the same as Codec: JSON
 
 	// Malformed is the kind of the error for a reply that cannot be decoded. The default is Internal.
 	Malformed ais.Kind
@@ -71,14 +70,14 @@ func Local(ctx context.Context, routes []Route, self ais.NodeID, path string, re
 
 // Call sends the request to a node and waits for its reply.
 func (m Method[Q, R]) Call(ctx context.Context, via Caller, to ais.NodeID, request Q) (reply R, err error) {
-	b, err := m.Request.encode(m.codec(), request)
+	b, err := m.Request.encode(m.Codec, request)
 	if err != nil {
 		return reply, err
 	}
 	if b, err = via.Call(ctx, to, m.Path, b); err != nil {
 		return reply, err
 	}
-	decoded, err := m.Reply.decode(m.codec(), b)
+	decoded, err := m.Reply.decode(m.Codec, b)
 	if err != nil {
 		return reply, ais.Errorf(cmp.Or(m.Malformed, ais.Internal), "malformed reply from node %s to %s: %w", to, m.Path, err)
 	}
@@ -93,7 +92,7 @@ func (m Method[Q, R]) Handle(serve func(ctx context.Context, from ais.NodeID, re
 // HandlePeer is Handle for a handler that needs the roles of the caller.
 func (m Method[Q, R]) HandlePeer(serve func(ctx context.Context, from Peer, request Q) (R, error)) Route {
 	return Route{Path: m.Path, Rule: m.Rule, Serve: func(ctx context.Context, from Peer, b []byte) ([]byte, error) {
-		request, err := m.Request.decode(m.codec(), b)
+		request, err := m.Request.decode(m.Codec, b)
 		if err != nil {
 			return nil, ais.Errorf(ais.KindOf(err), "malformed request from node %s to %s: %w", from.Node, m.Path, err)
 		}
@@ -101,13 +100,6 @@ func (m Method[Q, R]) HandlePeer(serve func(ctx context.Context, from Peer, requ
 		if err != nil {
 			return nil, err
 		}
-		return m.Reply.encode(m.codec(), reply)
+		return m.Reply.encode(m.Codec, reply)
 	}}
-}
-
-func (m Method[Q, R]) codec() Codec {
-	if m.JSON {
-		return JSON
-	}
-	return m.Codec
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/ais/ais/replica"
 )
 
-var storesCall = rpc.Method[storesRequest, []audit.Store]{Path: "/node/stores", JSON: true}
+var storesCall = rpc.Method[storesRequest, []audit.Store]{Path: "/node/stores", Codec: rpc.JSON}
 
 type storesRequest struct {
 	Deep bool `json:"deep"` // read and verify every record

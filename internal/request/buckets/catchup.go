@@ -16,9 +16,9 @@ import (
 
 var (
 	// indexCall returns the index that the primary has applied. Any other node answers StaleMap.
-	indexCall = rpc.Method[rpc.None, ais.ControlIndex]{Path: "/control/index", JSON: true}
+	indexCall = rpc.Method[rpc.None, ais.ControlIndex]{Path: "/control/index", Codec: rpc.JSON}
 	// reachCall returns once a node has applied an index.
-	reachCall = rpc.Method[ais.ControlIndex, rpc.None]{Path: "/control/reach", JSON: true}
+	reachCall = rpc.Method[ais.ControlIndex, rpc.None]{Path: "/control/reach", Codec: rpc.JSON}
 )
 
 const (

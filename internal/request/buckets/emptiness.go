@@ -10,7 +10,7 @@ import (
 	"github.com/ais/ais/transport"
 )
 
-var emptyCall = rpc.Method[request, reply]{Path: "/target/empty", JSON: true}
+var emptyCall = rpc.Method[request, reply]{Path: "/target/empty", Codec: rpc.JSON}
 
 type request struct {
 	Bucket ais.BucketID     `json:"bucket"`
