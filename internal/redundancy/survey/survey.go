@@ -73,13 +73,14 @@ func askTargets[T any](ctx context.Context, m *cmap.Map, ask func(context.Contex
 	ctx, cancel := context.WithTimeout(ctx, surveyMax)
 	defer cancel()
 	targets := slices.DeleteFunc(slices.Clone(m.Targets()), func(t *cmap.Node) bool { return t.State == cmap.Down || t.State == cmap.Out })
-	answers := map[ais.NodeID]*T{}
-	for i, answer := range flow.Map(len(targets), len(targets), func(i int) *T {
+	results := flow.Map(len(targets), len(targets), func(i int) *T {
 		if answer, err := ask(ctx, targets[i].ID); err == nil {
 			return answer
 		}
 		return nil
-	}) {
+	})
+	answers := map[ais.NodeID]*T{}
+	for i, answer := range results {
 		if answer != nil {
 			answers[targets[i].ID] = answer
 		}
