@@ -73,7 +73,7 @@ var Floors = []Package{
 	{Path: "auth", Floor: 4, Only: []int{1, 2}, Says: "Who asks: signatures, tokens, tickets."},
 	{Path: "internal/request/gate", Floor: 4, Siblings: []string{"auth", "front"}, Says: "The store as one identity may use it."},
 	{Path: "control", Floor: 4, Says: "The control state: buckets, keys, configuration, as versioned commands."},
-	{Path: "internal/jobs/remote", Floor: 4, Siblings: []string{"control"}, Says: "Connects to the S3 endpoints that an administrator has defined."},
+	{Path: "internal/jobs/remote", Floor: 4, Siblings: []string{"auth", "control"}, Says: "Connects to the S3 endpoints that an administrator has defined."},
 	{Path: "xact/job", Floor: 4, Siblings: []string{"control", "internal/jobs/remote"}, Says: "What a kind of job is written against."},
 	{Path: "internal/jobs/pack", Floor: 4, Siblings: []string{"control", "xact/job"}, Says: "Erasure-codes a bucket on all targets at once."},
 	{Path: "xact/*", Floor: 4, Siblings: []string{"control", "internal/jobs/remote", "xact/*", "internal/jobs/pack"}, Says: "One kind of job."},

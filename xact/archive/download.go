@@ -3,17 +3,13 @@ package archive
 import (
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"io"
-
-	"github.com/minio/minio-go/v7"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/jobs/remote"
 )
-
-// resumesMax is how often in a row a download continues after its connection broke without any data.
-const resumesMax = 3
 
 // verify reads a copy and compares it with the hash of the stored bytes.
 func (s *store) verify(ctx context.Context, c remoteCopy, size int64, want [sha256.Size]byte) error {
@@ -28,7 +24,7 @@ func (s *store) verify(ctx context.Context, c remoteCopy, size int64, want [sha2
 	return nil
 }
 
-// download reads a copy, and continues after a broken connection. Its reader verifies the content.
+// download reads a copy. Its reader verifies the content.
 type download struct {
 	*store
 	ctx          context.Context
@@ -45,44 +41,34 @@ func (d *download) Read(p []byte) (int, error) {
 	if d.offset == d.size {
 		return 0, io.EOF
 	}
-	for resumes := 0; ; resumes++ {
-		if err := d.connect(); err != nil {
-			return 0, err
-		}
-		n, err := d.body.Read(p[:min(int64(len(p)), d.size-d.offset)])
-		if d.offset += int64(n); err != nil {
-			d.close()
-		}
-		if n > 0 || err == nil {
-			return n, d.moved(n)
-		}
-		if resumes == resumesMax {
-			return 0, d.client.Error(err)
-		}
+	if err := d.connect(); err != nil {
+		return 0, err
 	}
+	n, err := d.body.Read(p[:min(int64(len(p)), d.size-d.offset)])
+	if d.offset += int64(n); errors.Is(err, io.EOF) && d.offset < d.size {
+		return n, d.damaged(fmt.Sprintf("has %d bytes instead of %d", d.offset, d.size))
+	} else if err != nil && !errors.Is(err, io.EOF) {
+		return n, err
+	}
+	return n, d.moved(n)
 }
 
 func (d *download) connect() error {
 	if d.body != nil {
 		return nil
 	}
-	var options minio.GetObjectOptions
-	if d.offset > 0 {
-		options.Set("Range", fmt.Sprintf("bytes=%d-", d.offset))
-	}
-	body, info, _, err := d.core.GetObject(d.ctx, d.at.Bucket, d.path, options)
-	if remote.Code(err) == "InvalidObjectState" {
+	o, err := d.remote.Get(d.ctx, d.path, remote.Read{})
+	switch {
+	case ais.NounOf(err) == remote.NounArchived:
 		return d.damaged("is itself archived there: restore it on the remote")
-	}
-	switch err = d.client.Error(err); {
-	case ais.IsKind(err, ais.NotFound) && ais.NounOf(err) == ais.NounObject:
+	case remote.VerdictOf(err) == remote.Absent:
 		return d.damaged("is missing")
 	case err != nil:
 		return err
 	}
-	if d.body = body; info.Size >= 0 && info.Size != d.size-d.offset {
+	if d.body = o.Body; o.Size >= 0 && o.Size != d.size {
 		d.close()
-		return d.damaged(fmt.Sprintf("has %d bytes instead of %d", d.offset+info.Size, d.size))
+		return d.damaged(fmt.Sprintf("has %d bytes instead of %d", o.Size, d.size))
 	}
 	return nil
 }

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/minio/minio-go/v7"
-
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/jobs/remote"
 )
@@ -18,7 +16,7 @@ import (
 const (
 	keyMax      = 512
 	segmentMax  = 180 // stores that keep objects in files allow 255 bytes between slashes
-	keyMetadata = "Ais-Key"
+	keyMetadata = "X-Amz-Meta-Ais-Key"
 )
 
 // errDamaged marks a copy that is missing, or differs from what was uploaded.
@@ -35,8 +33,7 @@ func copyOf(o *ais.Object, locator string) remoteCopy { return remoteCopy{locato
 
 // store is the directory on a remote that holds the copies of one bucket.
 type store struct {
-	client *remote.Client
-	core   minio.Core
+	remote remote.Bucket
 	at     remote.Location
 	moved  func(bytes int) error
 }
@@ -50,7 +47,7 @@ func (n Needs) openStore(ctx context.Context, location string) (*store, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &store{client: client, core: minio.Core{Client: client.Client}, at: at}, nil
+	return &store{remote: client.Bucket(at.Bucket), at: at}, nil
 }
 
 func (s *store) damaged(how string) error {
@@ -85,11 +82,11 @@ func (s *store) parse(path string) (c remoteCopy, ok bool) {
 
 // longKey reads the key of a copy from its metadata. It returns "" if that has none.
 func (s *store) longKey(ctx context.Context, path string) (string, error) {
-	info, err := s.client.StatObject(ctx, s.at.Bucket, path, minio.StatObjectOptions{})
+	info, err := s.remote.Stat(ctx, path, remote.Read{})
 	if err != nil {
-		return "", s.client.Error(err)
+		return "", err
 	}
-	key, err := base64.RawURLEncoding.DecodeString(info.UserMetadata[keyMetadata])
+	key, err := base64.RawURLEncoding.DecodeString(info.Header.Get(keyMetadata))
 	if err != nil || len(key) <= keyMax {
 		return "", nil
 	}
@@ -97,5 +94,5 @@ func (s *store) longKey(ctx context.Context, path string) (string, error) {
 }
 
 func (s *store) remove(ctx context.Context, c remoteCopy) error {
-	return s.client.Error(s.client.RemoveObject(ctx, s.at.Bucket, s.path(c), minio.RemoveObjectOptions{}))
+	return s.remote.Delete(ctx, s.path(c))
 }

@@ -4,10 +4,9 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/minio/minio-go/v7"
-
 	"github.com/ais/ais"
 	steps "github.com/ais/ais/internal/jobs/archive"
+	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -39,30 +38,24 @@ func (c cleaner) sweep(ctx context.Context, location string, b *ais.Bucket) erro
 	if err := s.checkIntact(); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithCancel(ctx) // ends the listings
-	defer cancel()
-	client, at := store.client, store.at
-	for o := range client.ListObjectsIter(ctx, at.Bucket, minio.ListObjectsOptions{Prefix: at.Prefix + "/", Recursive: true}) {
-		if o.Err != nil {
-			return client.Error(o.Err)
+	prefix := store.at.Prefix + "/"
+	for e, err := range store.remote.List(ctx, remote.Query{Prefix: prefix}) {
+		if err != nil {
+			return err
 		}
-		if err := s.examine(ctx, o.Key, garbage{size: o.Size}); err != nil {
+		if err := s.examine(ctx, e.Key, garbage{size: e.Size}); err != nil {
 			return err
 		}
 	}
-	for key, id, more := "", "", true; more; {
-		page, err := store.core.ListMultipartUploads(ctx, at.Bucket, at.Prefix+"/", key, id, "", 0)
+	for u, err := range store.remote.Uploads(ctx, prefix) {
 		if err != nil {
-			return cmp.Or(s.flush(ctx), client.Error(err))
+			return cmp.Or(s.flush(ctx), err)
 		}
-		for _, u := range page.Uploads {
-			if err := s.examine(ctx, u.Key, garbage{upload: u.UploadID}); err != nil {
-				return err
-			}
+		if err := s.examine(ctx, u.Key, garbage{upload: u.ID}); err != nil {
+			return err
 		}
-		key, id, more = page.NextKeyMarker, page.NextUploadIDMarker, page.IsTruncated && len(page.Uploads) > 0
 	}
-	return cmp.Or(s.flush(ctx), ctx.Err()) // minio-go ends a canceled listing without an error
+	return s.flush(ctx)
 }
 
 func (s *sweep) examine(ctx context.Context, path string, g garbage) (err error) {
@@ -91,7 +84,7 @@ func (s *sweep) examine(ctx context.Context, path string, g garbage) (err error)
 // same one twice, so a copy that is unused once stays so.
 func (s *sweep) used(ctx context.Context, path string, c remoteCopy) (_ bool, err error) {
 	if c.key == "" {
-		if c.key, err = s.store.longKey(ctx, path); steps.Overtaken(err) {
+		if c.key, err = s.store.longKey(ctx, path); remote.VerdictOf(err) == remote.Absent {
 			return true, nil // an unfinished upload has no readable metadata
 		} else if err != nil || c.key == "" {
 			return true, err
@@ -137,9 +130,9 @@ func (s *sweep) flush(ctx context.Context) error {
 		if g.upload == "" {
 			err = s.store.remove(ctx, g.copy)
 		} else {
-			err = s.store.client.Error(s.store.core.AbortMultipartUpload(ctx, s.store.at.Bucket, s.store.path(g.copy), g.upload))
+			err = s.store.remote.Abort(ctx, s.store.path(g.copy), g.upload)
 		}
-		if err != nil && ais.NounOf(err) != ais.NounUpload {
+		if err != nil {
 			return err
 		}
 		s.task.Done(1, g.size)

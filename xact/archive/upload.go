@@ -9,11 +9,10 @@ import (
 	"encoding/base64"
 	"hash"
 	"io"
-	"sync"
-
-	"github.com/minio/minio-go/v7"
+	"net/http"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/jobs/remote"
 )
 
 const (
@@ -24,22 +23,16 @@ const (
 // put uploads the stored bytes of a version, and returns their hash.
 func (s *store) put(ctx context.Context, c remoteCopy, r ais.ObjectReader) (sum [sha256.Size]byte, err error) {
 	u := &upload{store: s, path: s.path(c), hash: sha256.New(), source: source{ctx: ctx, object: r, moved: s.moved}}
-	options := minio.PutObjectOptions{DisableContentSha256: true} // Content-MD5 covers the transfer
+	header := http.Header{"Content-Type": {"application/octet-stream"}}
 	if len(c.key) > keyMax {
-		options.UserMetadata = map[string]string{keyMetadata: base64.RawURLEncoding.EncodeToString([]byte(c.key))}
+		header.Set(keyMetadata, base64.RawURLEncoding.EncodeToString([]byte(c.key)))
 	}
 	if size := r.Object().Size; size <= partMin {
-		err = u.send(0, size, func(body io.Reader, md5 string) error {
-			_, err := s.core.PutObject(ctx, s.at.Bucket, u.path, body, size, md5, "", options)
-			return err
-		})
+		_, err = u.send(0, size, func(c remote.Content) (string, error) { return s.remote.Put(ctx, u.path, header, c) })
 	} else {
-		err = u.sendParts(ctx, size, options)
+		err = u.sendParts(ctx, size, header)
 	}
-	if local := u.source.end(); local != nil { // minio-go would report it as a fault of the remote
-		return sum, local
-	}
-	return [sha256.Size]byte(u.hash.Sum(nil)), s.client.Error(err)
+	return [sha256.Size]byte(u.hash.Sum(nil)), err
 }
 
 // upload is one call of put.
@@ -51,60 +44,54 @@ type upload struct {
 }
 
 // send reads a range twice: once for its hashes, and once for the request.
-func (u *upload) send(offset, size int64, request func(body io.Reader, md5 string) error) error {
+func (u *upload) send(offset, size int64, request func(remote.Content) (etag string, err error)) (string, error) {
 	sum := md5.New()
 	if _, err := io.Copy(io.MultiWriter(sum, u.hash), io.NewSectionReader(&u.source, offset, size)); err != nil {
-		return err
+		return "", err
 	}
 	if err := u.moved(int(size)); err != nil {
-		return err
+		return "", err
 	}
-	return request(io.NewSectionReader(&u.source, offset, size), base64.StdEncoding.EncodeToString(sum.Sum(nil)))
+	return request(remote.Content{Body: io.NewSectionReader(&u.source, offset, size), Size: size, MD5: [md5.Size]byte(sum.Sum(nil))})
 }
 
-func (u *upload) sendParts(ctx context.Context, size int64, options minio.PutObjectOptions) error {
-	id, err := u.core.NewMultipartUpload(ctx, u.at.Bucket, u.path, options)
+func (u *upload) sendParts(ctx context.Context, size int64, header http.Header) error {
+	id, err := u.remote.CreateUpload(ctx, u.path, header)
 	if err != nil {
 		return err
 	}
-	var parts []minio.CompletePart
+	var etags []string
 	partSize := max(partMin, size/ais.PartsMax+1)
 	for offset := int64(0); offset < size && err == nil; offset += partSize {
-		n := min(partSize, size-offset)
-		err = u.send(offset, n, func(body io.Reader, md5 string) error {
-			part, err := u.core.PutObjectPart(ctx, u.at.Bucket, u.path, id, len(parts)+1, body, n,
-				minio.PutObjectPartOptions{Md5Base64: md5, DisableContentSha256: true})
-			parts = append(parts, minio.CompletePart{PartNumber: len(parts) + 1, ETag: part.ETag})
-			return err
+		var etag string
+		etag, err = u.send(offset, min(partSize, size-offset), func(c remote.Content) (string, error) {
+			return u.remote.PutPart(ctx, u.path, id, len(etags)+1, c)
 		})
+		etags = append(etags, etag)
 	}
 	if err == nil {
-		_, err = u.core.CompleteMultipartUpload(ctx, u.at.Bucket, u.path, id, parts, minio.PutObjectOptions{})
+		_, err = u.remote.Complete(ctx, u.path, id, etags)
 	}
 	if err != nil {
-		_ = u.core.AbortMultipartUpload(ctx, u.at.Bucket, u.path, id) // otherwise the cleanup does it
+		_ = u.remote.Abort(ctx, u.path, id) // otherwise the cleanup does it
 	}
 	return err
 }
 
-// source is an io.ReaderAt of an object. It has a lock because net/http may still read a body after its request has ended.
+// source is an io.ReaderAt of an object.
 type source struct {
 	ctx    context.Context
 	object ais.ObjectReader
 	moved  func(bytes int) error
 
-	mu     sync.Mutex
 	window bytes.Buffer
 	offset int64 // of window
 	err    error
-	ended  bool
 }
 
 // ReadAt is called only within the object.
 func (s *source) ReadAt(p []byte, offset int64) (n int, err error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for n < len(p) && s.err == nil && !s.ended {
+	for n < len(p) && s.err == nil {
 		at := offset + int64(n)
 		if at >= s.offset && at < s.offset+int64(s.window.Len()) {
 			n += copy(p[n:], s.window.Bytes()[at-s.offset:])
@@ -114,16 +101,5 @@ func (s *source) ReadAt(p []byte, offset int64) (n int, err error) {
 		s.offset = at
 		s.err = cmp.Or(s.object.WriteRange(s.ctx, &s.window, at, min(windowSize, s.object.Object().Size-at)), s.moved(0))
 	}
-	if n < len(p) {
-		return n, cmp.Or(s.err, io.ErrClosedPipe)
-	}
-	return n, nil
-}
-
-// end stops all use of the object, and returns the error that reading it met.
-func (s *source) end() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.ended = true
-	return s.err
+	return n, s.err
 }

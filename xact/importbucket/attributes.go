@@ -5,16 +5,12 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"mime"
 	"net/http"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/minio/minio-go/v7"
-
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/remote"
 )
 
 // details are the attributes of a version that can change without a new modification time.
@@ -81,29 +77,25 @@ func (o *object) details(ctx context.Context, h http.Header) (details, error) {
 		return d, err
 	}
 	if count := h.Get("X-Amz-Tagging-Count"); count != "" && count != "0" {
-		tags, err := o.remote.GetObjectTagging(ctx, o.at.Bucket, o.key, minio.GetObjectTaggingOptions{VersionID: o.ID})
+		tags, err := o.remote.Tags(ctx, o.key, o.ID)
 		if err != nil {
-			return d, fmt.Errorf("read its tags: %w", o.readError(err))
+			return d, fmt.Errorf("read its tags: %w", listedError(err))
 		}
-		d.tags = pairs(tags.ToMap())
+		d.tags = pairs(tags)
 	}
 	if o.locks && d.retention.Mode == ais.RetentionNone {
-		mode, until, err := o.remote.GetObjectRetention(ctx, o.at.Bucket, o.key, o.ID)
-		if err != nil && !unsupported(err) {
-			return d, fmt.Errorf("read its retention: %w", o.readError(err))
+		mode, until, err := o.remote.Retention(ctx, o.key, o.ID)
+		if err != nil {
+			return d, fmt.Errorf("read its retention: %w", listedError(err))
 		}
-		if err == nil && mode != nil && until != nil {
-			if d.retention, err = readRetention(string(*mode), until.Format(time.RFC3339)); err != nil {
-				return d, err
-			}
+		if d.retention, err = readRetention(mode, until); err != nil {
+			return d, err
 		}
 	}
 	if o.locks && d.hold == ais.LegalHoldNone {
-		status, err := o.remote.GetObjectLegalHold(ctx, o.at.Bucket, o.key, minio.GetObjectLegalHoldOptions{VersionID: o.ID})
-		if err != nil && !unsupported(err) {
-			return d, fmt.Errorf("read its legal hold: %w", o.readError(err))
-		}
-		if err == nil && status != nil && *status == minio.LegalHoldEnabled {
+		if held, err := o.remote.LegalHold(ctx, o.key, o.ID); err != nil {
+			return d, fmt.Errorf("read its legal hold: %w", listedError(err))
+		} else if held {
 			d.hold = ais.LegalHoldOn
 		}
 	}
@@ -113,15 +105,11 @@ func (o *object) details(ctx context.Context, h http.Header) (details, error) {
 // attributes returns all that is stored with the version, except its digests and encryption.
 func (o *object) attributes(ctx context.Context, h http.Header) (ais.Attributes, error) {
 	a := ais.Attributes{ContentType: h.Get("Content-Type"), CacheControl: h.Get("Cache-Control"), ContentDisposition: h.Get("Content-Disposition"),
-		ContentEncoding: h.Get("Content-Encoding"), ContentLanguage: h.Get("Content-Language"), Expires: remote.Expires(h),
+		ContentEncoding: h.Get("Content-Encoding"), ContentLanguage: h.Get("Content-Language"), Expires: h.Get("Expires"),
 		WebsiteRedirect: h.Get("X-Amz-Website-Redirect-Location"), Imported: newMark(o.at, o.key, o.version)}
 	for _, name := range slices.Sorted(maps.Keys(h)) {
 		if user, ok := strings.CutPrefix(strings.ToLower(name), "x-amz-meta-"); ok && user != "" {
-			value := strings.Join(h[name], ",")
-			if strings.ContainsFunc(value, func(c rune) bool { return c < ' ' && c != '\t' || c == 0x7f }) {
-				value = mime.QEncoding.Encode("UTF-8", value) // minio-go has decoded it, and no header could carry it so
-			}
-			a.User = append(a.User, ais.Pair{Name: user, Value: value})
+			a.User = append(a.User, ais.Pair{Name: user, Value: strings.Join(h[name], ",")})
 		}
 	}
 	d, err := o.details(ctx, h)

@@ -10,11 +10,9 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/minio/minio-go/v7"
-
 	"github.com/ais/ais"
 	"github.com/ais/ais/checksum"
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/sse"
 )
 
@@ -40,29 +38,29 @@ func (h *home) copy(ctx context.Context) (added *ais.Object, err error) {
 
 func (h *home) copyWhole(ctx context.Context) (*ais.Object, error) {
 	options := h.pinned()
-	options.Set("X-Amz-Checksum-Mode", "ENABLED")
+	options.Checksum = true
 	r, err := h.get(ctx, options)
 	if err != nil {
 		return nil, err
 	}
 	defer r.close()
-	if r.size >= 0 && r.size != h.Size {
-		return nil, ais.NounErrorf(ais.Precondition, nounChanged, "the source lists %d bytes and returns %d", h.Size, r.size)
+	if r.Size >= 0 && r.Size != h.Size {
+		return nil, ais.NounErrorf(ais.Precondition, remote.NounChanged, "the source lists %d bytes and returns %d", h.Size, r.Size)
 	}
-	a, err := h.admit(ctx, r.header)
+	a, err := h.admit(ctx, r.Header)
 	if err != nil {
 		return nil, err
 	}
-	if a.Encryption, err = h.Rules.NewEnvelope(ctx, h.bucket, false, encrypted(r.header)); err != nil {
+	if a.Encryption, err = h.Rules.NewEnvelope(ctx, h.bucket, false, encrypted(r.Header)); err != nil {
 		return nil, err
 	}
 	d := h.download(ctx, r, h.Size)
-	if a.Checksum = wholeChecksum(r.header); a.Checksum.Algorithm != ais.ChecksumNone {
+	if a.Checksum = wholeChecksum(r.Header); a.Checksum.Algorithm != ais.ChecksumNone {
 		d.checksum = checksum.New(a.Checksum.Algorithm)
 	}
 	put := &ais.PutRequest{Bucket: h.bucket, Name: h.key, Size: h.Size, Body: d, Condition: h.onTop(), Origin: ais.OriginCopy, ModifiedUnix: h.Modified,
 		Seal: func() (_ ais.Attributes, err error) {
-			a.ETag, err = h.verifyWhole(ctx, d, r.header, a.Checksum)
+			a.ETag, err = h.verifyWhole(ctx, d, r.Header, a.Checksum)
 			return a, err
 		}}
 	if a.Encryption != nil {
@@ -123,7 +121,7 @@ func (h *home) verifyWhole(ctx context.Context, d *download, header http.Header,
 }
 
 // readAgain verifies bytes for which the source has no usable digest: a second download must give the same MD5.
-func (h *home) readAgain(ctx context.Context, options minio.GetObjectOptions, size int64, first ais.ETag) error {
+func (h *home) readAgain(ctx context.Context, options remote.Read, size int64, first ais.ETag) error {
 	r, err := h.get(ctx, options)
 	if err != nil {
 		return err
@@ -156,7 +154,7 @@ type download struct {
 }
 
 func (h *home) download(ctx context.Context, r *reply, size int64) *download {
-	return &download{ctx: ctx, home: h, body: r.body, left: size, md5: md5.New()}
+	return &download{ctx: ctx, home: h, body: r.Body, left: size, md5: md5.New()}
 }
 
 func (d *download) Read(p []byte) (int, error) {
@@ -170,8 +168,10 @@ func (d *download) Read(p []byte) (int, error) {
 	}
 	d.left, d.unpaid = d.left-int64(n), d.unpaid+int64(n)
 	switch {
+	case errors.Is(err, io.EOF) && d.left > 0:
+		d.err = mismatch("its size")
 	case err != nil && d.left > 0:
-		d.err = ais.NounErrorf(ais.Unavailable, control.NounRemote, "remote %q broke off the download of %q: %w", d.home.at.Remote, d.home.key, err)
+		d.err = listedError(err)
 	case d.unpaid >= throttleBytes || d.left == 0:
 		d.err, d.unpaid = d.home.env.Transfer(d.ctx, nil, d.unpaid), 0
 	}

@@ -56,7 +56,7 @@ func (n Needs) newHome(ctx context.Context, env *job.Env, o order) (*home, error
 	if h.bucket.Properties[ais.PropertyImport] != at.String() || o.Versioned && h.bucket.Versioning != ais.VersioningEnabled {
 		return nil, ais.NounErrorf(ais.Precondition, ais.NounBucket, "bucket %q was changed during the import", h.bucket.Name)
 	}
-	h.remote, err = h.client(ctx)
+	h.remote, err = h.connect(ctx)
 	return h, err
 }
 
@@ -107,11 +107,11 @@ func (h *home) refresh(ctx context.Context) error {
 	if have == h.Details {
 		return nil
 	}
-	info, err := h.remote.StatObject(ctx, h.at.Bucket, h.key, h.pinned())
+	info, err := h.remote.Stat(ctx, h.key, h.pinned())
 	if err != nil {
-		return h.readError(err)
+		return listedError(err)
 	}
-	want, err := h.details(ctx, info.Headers)
+	want, err := h.details(ctx, info.Header)
 	if err != nil || want.fingerprint() == have {
 		return err
 	}

@@ -1,13 +1,13 @@
 package importbucket
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 
-	"github.com/minio/minio-go/v7"
-
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/jobs/remote"
 )
 
 // rereadsMax is how often a key is listed again because the source contradicts its listing.
@@ -18,30 +18,33 @@ func (p *pass) syncKey(ctx context.Context, both pair) (problems []error, err er
 	if err := ais.CheckName(both.key); err != nil {
 		return []error{err}, nil
 	}
-	stale := false
 	attempt := func() (err error) {
-		if stale {
+		if both.stale {
 			if both.local, err = versionsOf(both.key, p.localKeys(ctx, both.key, "")); err != nil {
 				return err
 			}
 		}
-		stale = true
+		both.stale = true
 		k := keySync{pass: p, pair: both}
 		err = k.run(ctx)
 		problems = k.problems
 		return err
 	}
 	for rereads := 0; ; rereads++ {
-		if err := p.persist(ctx, attempt); fatal(err) || ctx.Err() != nil {
-			return nil, err
+		if both.unsure {
+			both.source, err = versionsOf(both.key, p.sourceKeys(ctx, remote.Query{Prefix: both.key, Versions: p.source.versioned}))
+		}
+		if err == nil {
+			err = p.persist(ctx, attempt)
+		}
+		if fatal(err) || ctx.Err() != nil {
+			return nil, fmt.Errorf("%q: %w", both.key, cmp.Or(err, context.Cause(ctx)))
 		} else if err != nil {
-			problems = append(problems, err)
+			problems, err = append(problems, err), nil
 		}
-		if rereads == rereadsMax || !slices.ContainsFunc(problems, func(err error) bool { return ais.NounOf(err) == nounChanged }) {
+		both.unsure = slices.ContainsFunc(problems, func(err error) bool { return ais.NounOf(err) == remote.NounChanged })
+		if rereads == rereadsMax || !both.unsure {
 			return problems, nil
-		}
-		if both.source, err = versionsOf(both.key, p.sourceKeys(ctx, both.key, "")); err != nil {
-			return nil, err
 		}
 	}
 }
@@ -145,7 +148,7 @@ func (k *keySync) add(ctx context.Context) (present []bool, _ error) {
 		}
 		k.problems = append(k.problems, versionError(v.ID, err))
 		// A version that is added later needs the newer ones copied again and their first copies deleted, which a lock may forbid.
-		if _, locks := k.bucket.ObjectLock(); locks && !present[s] && ais.NounOf(err) != nounCustomerKey {
+		if _, locks := k.bucket.ObjectLock(); locks && !present[s] && ais.NounOf(err) != remote.NounCustomerKey {
 			break
 		}
 	}
@@ -217,7 +220,7 @@ func (k *keySync) applyDeletions(ctx context.Context) error {
 		case e.DeleteMarker:
 			markers = append(markers, l)
 		default:
-			if err := k.pass.source.gone(ctx, k.key, k.marks[l], e.ModifiedUnix); err != nil {
+			if err := k.pass.source.gone(ctx, k.key, k.marks[l], e.ModifiedUnix, len(k.pair.source) > 0); err != nil {
 				return err
 			}
 			if err := k.remove(ctx, l); err != nil {
@@ -226,10 +229,10 @@ func (k *keySync) applyDeletions(ctx context.Context) error {
 		}
 	}
 	if n := len(k.pair.source); len(markers) > 0 && n > 0 && !k.pair.source[n-1].Marker {
-		if current, err := k.pass.source.peek(ctx, k.key, minio.GetObjectOptions{}); err != nil {
+		if current, err := k.pass.source.peek(ctx, k.key, ""); err != nil {
 			return err
 		} else if current == nil {
-			return ais.NounErrorf(ais.Precondition, nounChanged, "it is deleted at the source, whose listing lacks the delete marker")
+			return ais.NounErrorf(ais.Precondition, remote.NounChanged, "it is deleted at the source, whose listing lacks the delete marker")
 		}
 	}
 	for _, l := range markers {

@@ -3,13 +3,10 @@ package importbucket
 import (
 	"context"
 	"iter"
-	"net/http"
 	"slices"
 
-	"github.com/minio/minio-go/v7"
-
 	"github.com/ais/ais"
-	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/jobs/remote"
 )
 
 // history is all versions of a key, oldest first.
@@ -18,90 +15,69 @@ type history[V any] struct {
 	versions []V
 }
 
-// repeatsMax is how many entries a listing may repeat before it counts as endless.
-const repeatsMax = 5000
-
-// list returns the keys of the source that follow after. It yields a key only once all its versions are known, and ends
+// list returns keys of the source, in its order. It yields a key only once all its versions are known, and ends
 // without an error only if the source said that the listing is complete.
-func (s *source) list(ctx context.Context, prefix, after string) iter.Seq2[history[version], error] {
+func (s *source) list(ctx context.Context, q remote.Query) iter.Seq2[history[version], error] {
+	q.Details = true
 	return func(yield func(history[version], error) bool) {
 		var h history[version]
 		flush := func() bool {
 			slices.Reverse(h.versions)
 			return len(h.versions) == 0 || yield(h, nil)
 		}
-		fail := func(err error) { yield(history[version]{}, err) }
-		c, err := s.client(ctx)
+		b, err := s.connect(ctx)
 		if err != nil {
-			fail(err)
+			yield(history[version]{}, err)
 			return
 		}
-		seen, repeats := map[string]bool{}, 0
-		options := minio.ListObjectsOptions{Prefix: prefix, StartAfter: after, Recursive: true, WithVersions: s.versioned, WithMetadata: true, FetchOwner: new(false)}
-		for o := range c.ListObjectsIter(ctx, s.at.Bucket, options) {
+		seen := map[string]bool{}
+		for e, err := range b.List(ctx, q) {
 			switch {
-			case o.Err != nil:
-				fail(needs(c.Error(o.Err), "list the bucket", "s3:ListBucket and s3:ListBucketVersions"))
+			case err != nil:
+				yield(history[version]{}, err)
 				return
-			case o.Key <= after || o.Key == h.key && seen[o.VersionID]:
-				if repeats++; o.Key != after && repeats > repeatsMax {
-					fail(ais.NounErrorf(ais.Invalid, control.NounRemote, "the listing of %s keeps repeating itself at %q", s.at, o.Key))
-					return
-				}
+			case e.Key == q.After, e.Key == h.key && seen[e.Version]:
 				continue
-			case o.Key < h.key:
-				fail(ais.NounErrorf(ais.Invalid, control.NounRemote, "the listing of %s is not in order: %q follows %q", s.at, o.Key, h.key))
-				return
-			case o.Key != h.key:
+			case e.Key != h.key:
 				if !flush() {
 					return
 				}
-				h = history[version]{key: o.Key}
+				h = history[version]{key: e.Key}
 				clear(seen)
 			}
-			seen[o.VersionID], repeats = true, 0
-			h.versions = append(h.versions, listed(&o))
-		}
-		if ctx.Err() != nil { // minio-go ends a canceled listing as it ends a complete one
-			fail(context.Cause(ctx))
-			return
+			seen[e.Version] = true
+			h.versions = append(h.versions, listed(&e))
 		}
 		flush()
 	}
 }
 
-func listed(o *minio.ObjectInfo) version {
-	v := version{ID: o.VersionID, Modified: max(o.LastModified.UnixMilli(), 1), Marker: o.IsDeleteMarker}
+func listed(e *remote.Entry) version {
+	v := version{ID: e.Version, Modified: max(e.Modified.UnixMilli(), 1), Marker: e.Marker}
 	if v.Marker {
 		return v
 	}
-	v.ETag, v.Size = o.ETag, o.Size
-	if len(o.UserMetadata) > 0 { // MinIO's extension
-		header := http.Header{}
-		for name, value := range o.UserMetadata {
-			header.Set(name, value)
-		}
-		if d, err := lockIn(header); err == nil {
-			d.tags = pairs(o.UserTags)
-			v.Details = d.fingerprint()
-		}
+	v.ETag, v.Size = e.ETag, e.Size
+	if d, err := lockIn(e.Header); e.Header != nil && err == nil {
+		d.tags = pairs(e.Tags)
+		v.Details = d.fingerprint()
 	}
 	return v
 }
 
 // sourceKeys is source.list, continued after transient failures.
-func (p *pass) sourceKeys(ctx context.Context, prefix, after string) iter.Seq2[history[version], error] {
+func (p *pass) sourceKeys(ctx context.Context, q remote.Query) iter.Seq2[history[version], error] {
 	return func(yield func(history[version], error) bool) {
 		for more := true; more; {
-			began := after
+			began := q.After
 			err := p.persist(ctx, func() error {
-				for h, err := range p.source.list(ctx, prefix, after) {
-					if transient(err) && after != began {
+				for h, err := range p.source.list(ctx, q) {
+					if transient(err) && q.After != began {
 						return nil // it has advanced, so it continues without a pause
 					} else if err != nil {
 						return err
 					}
-					if after = h.key; !yield(h, nil) {
+					if q.After = h.key; !yield(h, nil) {
 						break
 					}
 				}
@@ -162,10 +138,24 @@ type pair struct {
 	key    string
 	source []version
 	local  []ais.ListEntry
+
+	stale  bool // local must be listed again
+	unsure bool // source must be listed again
 }
 
-// join merges two listings. An error of either ends it, so a failed listing never looks like missing keys.
-func join(source iter.Seq2[history[version], error], local iter.Seq2[history[ais.ListEntry], error]) iter.Seq2[pair, error] {
+// hasCurrent reports whether the newest local version has the time and size of the source's.
+func (p *pair) hasCurrent() bool {
+	if len(p.local) == 0 {
+		return false
+	}
+	l, s := &p.local[len(p.local)-1], p.source[len(p.source)-1]
+	return !l.DeleteMarker && l.ModifiedUnix == s.Modified && l.Size == s.Size
+}
+
+// join merges two listings that begin after a key. An error of either ends it, so a failed listing never looks like missing keys.
+//
+// The source may list in any order. A key that comes late is stale, and its local versions have come before as a pair of their own.
+func join(after string, source iter.Seq2[history[version], error], local iter.Seq2[history[ais.ListEntry], error]) iter.Seq2[pair, error] {
 	return func(yield func(pair, error) bool) {
 		nextSource, stopSource := iter.Pull2(source)
 		defer stopSource()
@@ -188,6 +178,7 @@ func join(source iter.Seq2[history[version], error], local iter.Seq2[history[ais
 			if inLocal {
 				both.key, both.local = l.key, l.versions
 			}
+			both.stale, after = both.key <= after, max(after, both.key)
 			if !yield(both, nil) {
 				return
 			}

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/sse"
 )
 
@@ -35,15 +36,15 @@ func (h *home) copyParts(ctx context.Context, tag ais.ETag) (*ais.Object, error)
 		return nil, err
 	}
 	defer first.close()
-	if tag.Parts > 1 && first.header.Get("X-Amz-Mp-Parts-Count") != fmt.Sprint(tag.Parts) {
+	if tag.Parts > 1 && first.Header.Get("X-Amz-Mp-Parts-Count") != fmt.Sprint(tag.Parts) {
 		return nil, errNoParts
 	}
-	a, err := h.admit(ctx, first.header)
+	a, err := h.admit(ctx, first.Header)
 	if err != nil {
 		return nil, err
 	}
 	u := &upload{home: h, parts: make([]ais.PartInfo, tag.Parts)}
-	if err := u.open(ctx, a, encrypted(first.header)); err != nil {
+	if err := u.open(ctx, a, encrypted(first.Header)); err != nil {
 		return nil, err
 	}
 	if u.envelope != nil {
@@ -55,7 +56,7 @@ func (h *home) copyParts(ctx context.Context, tag ais.ETag) (*ais.Object, error)
 	var added *ais.Object
 	if err = u.fill(ctx, first); err == nil {
 		// MinIO without strict S3 compatibility gives every object a random ETag with one part.
-		err = u.verify(ctx, tag, encrypted(first.header) || tag.Parts == 1)
+		err = u.verify(ctx, tag, encrypted(first.Header) || tag.Parts == 1)
 	}
 	if err == nil {
 		a.ETag, a.Encryption = tag, u.envelope
@@ -74,12 +75,12 @@ func (h *home) copyParts(ctx context.Context, tag ais.ETag) (*ais.Object, error)
 
 func (h *home) getPart(ctx context.Context, number int) (*reply, error) {
 	options := h.pinned()
-	options.PartNumber = number
+	options.Part = number
 	r, err := h.get(ctx, options)
-	if ais.IsKind(err, ais.Invalid) && ais.NounOf(err) == "" {
+	if noun := ais.NounOf(err); noun == remote.NounRefused || noun == remote.NounUnsupported {
 		return nil, errNoParts
 	}
-	if err == nil && (r.size < 0 || r.size > ais.PartMax) {
+	if err == nil && (r.Size < 0 || r.Size > ais.PartMax) {
 		r.close()
 		return nil, errNoParts
 	}
@@ -153,11 +154,11 @@ func (u *upload) copyPart(ctx context.Context, number int, r *reply) (err error)
 		}
 		defer r.close()
 	}
-	if number < len(u.parts) && r.size < ais.PartMin {
+	if number < len(u.parts) && r.Size < ais.PartMin {
 		return errNoParts
 	}
-	d := u.download(ctx, r, r.size)
-	put := &ais.PartRequest{Bucket: u.bucket, Name: u.key, Upload: u.id, Number: number, Size: r.size, Body: d,
+	d := u.download(ctx, r, r.Size)
+	put := &ais.PartRequest{Bucket: u.bucket, Name: u.key, Upload: u.id, Number: number, Size: r.Size, Body: d,
 		Seal: func() (ais.ETag, ais.Checksum, error) { return d.etag(), ais.Checksum{}, nil }}
 	if u.cipher != nil {
 		body := sse.NewBody(d, u.cipher)
@@ -188,7 +189,7 @@ func (u *upload) verify(ctx context.Context, tag ais.ETag, opaque bool) error {
 			continue
 		}
 		options := u.pinned()
-		options.Set("Range", fmt.Sprintf("bytes=%d-%d", offset, offset+part.Size-1))
+		options.Offset, options.Length = offset, part.Size
 		if err := u.readAgain(ctx, options, part.Size, part.ETag); err != nil {
 			return err
 		}

@@ -3,11 +3,11 @@ package importbucket
 import (
 	"context"
 	"fmt"
+	"iter"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
 	"time"
-	"unicode/utf8"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -19,14 +19,12 @@ import (
 
 const (
 	keysPerTarget = 32
-	keysMax       = 128  // in progress at once
-	aheadMax      = 4096 // keys that may be done beyond the checkpoint while an earlier one is in progress
-	loggedMax     = 1000 // versions that a run names in the log
+	keysMax       = 128 // in progress at once
 
 	pauseMin = 100 * time.Millisecond
 	pauseMax = 5 * time.Second
 	patience = 30 * time.Second // without progress, after which a run fails and the scheduler retries it
-	// A step that fails this often ends the run although others make progress.
+	// A step that fails this often is given up although others make progress.
 	failuresMax = 30
 )
 
@@ -37,6 +35,7 @@ type pass struct {
 	source *source
 	bucket *ais.Bucket // changes only while no worker runs
 	final  bool
+	stop   context.CancelCauseFunc // ends run
 
 	progress atomic.Int64 // when a step last succeeded, in Unix nanoseconds
 }
@@ -45,64 +44,59 @@ func (n Needs) newPass(env *job.Env, t *job.Task, at remote.Location, b *ais.Buc
 	return &pass{env: env, task: t, source: &source{Needs: n, env: env, at: at}, bucket: b, final: option(t.Job, ParameterFinal)}
 }
 
-// outcome is what became of a key.
-type outcome struct {
-	key      string
-	done     chan struct{}
-	problems []error // versions that are not as at the source
-	err      error   // ends the run
+// run works through the keys after the checkpoint.
+func (p *pass) run(ctx context.Context) error {
+	ctx, p.stop = context.WithCancelCause(ctx)
+	defer p.stop(nil)
+	w := &window{task: p.task, log: p.env.Log.With("job", p.task.Job.ID, "bucket", p.bucket.Name)}
+	prefix, after := p.source.at.Prefix, p.task.At
+	pairs := join(after, p.sourceKeys(ctx, remote.Query{Prefix: prefix, After: after, Versions: p.source.versioned}), p.localKeys(ctx, prefix, after))
+	err := p.each(ctx, w, pairs, func(both *pair) (checkpoint, wanted bool) {
+		both.unsure = both.stale && p.source.versioned // a key that comes twice has only some of its versions each time
+		return len(both.source) > 0, true
+	})
+	if err != nil || !p.source.versioned || p.source.detailed {
+		return err
+	}
+	// SeaweedFS drops keys between the pages of a listing of versions, so the current objects are compared too. That costs
+	// little beside the request that each version takes at a source without a detailed listing.
+	pairs = join("", p.sourceKeys(ctx, remote.Query{Prefix: prefix}), p.localKeys(ctx, prefix, ""))
+	return p.each(ctx, w, pairs, func(both *pair) (checkpoint, wanted bool) {
+		both.unsure = true
+		return false, len(both.source) > 0 && !both.hasCurrent() && !w.failed(both.key)
+	})
 }
 
-// run works through the keys after the checkpoint, many at once, and moves the checkpoint in key order.
-func (p *pass) run(ctx context.Context) error {
-	ctx, cancel := context.WithCancelCause(ctx)
+// each syncs the pairs that choose wants, many at once. Only a key that the source has listed can be a checkpoint.
+func (p *pass) each(ctx context.Context, w *window, pairs iter.Seq2[pair, error], choose func(*pair) (checkpoint, wanted bool)) error {
 	var all sync.WaitGroup
-	defer all.Wait()
-	defer cancel(nil)
-	outcomes := make(chan *outcome, aheadMax)
-	var listErr error
-	all.Go(func() {
-		defer close(outcomes)
-		busy := make(chan struct{}, p.parallel())
-		prefix := p.source.at.Prefix
-		for both, err := range join(p.sourceKeys(ctx, prefix, p.task.At), p.localKeys(ctx, prefix, p.task.At)) {
-			if listErr = err; err != nil {
-				return
-			}
-			o := &outcome{key: both.key, done: make(chan struct{})}
-			select {
-			case outcomes <- o:
-			case <-ctx.Done():
-				return
-			}
-			busy <- struct{}{}
-			all.Go(func() {
-				defer func() { <-busy; close(o.done) }()
-				if o.problems, o.err = p.syncKey(ctx, both); o.err != nil {
-					cancel(o.err)
-				}
-			})
+	busy := make(chan struct{}, p.parallel())
+	for both, err := range pairs {
+		if err != nil {
+			all.Wait()
+			return err
 		}
-	})
-	logged := 0
-	for o := range outcomes {
-		if <-o.done; ctx.Err() != nil {
+		p.task.Pulse()
+		checkpoint, wanted := choose(&both)
+		if !wanted {
+			continue
+		}
+		busy <- struct{}{}
+		if ctx.Err() != nil {
 			break
 		}
-		for _, problem := range o.problems {
-			p.task.Leave(o.key, problem)
-			if logged++; logged <= loggedMax {
-				p.env.Log.Warn("object not imported", "job", p.task.Job.ID, "bucket", p.bucket.Name, "key", o.key, "error", problem)
+		k := w.begin(both.key, checkpoint)
+		all.Go(func() {
+			defer func() { <-busy }()
+			if problems, err := p.syncKey(ctx, both); err != nil {
+				p.stop(err)
+			} else {
+				w.end(k, problems)
 			}
-		}
-		if utf8.ValidString(o.key) { // the checkpoint is stored as JSON
-			p.task.Reached(o.key)
-		}
+		})
 	}
-	if ctx.Err() != nil {
-		return context.Cause(ctx)
-	}
-	return listErr
+	all.Wait()
+	return context.Cause(ctx)
 }
 
 func (p *pass) parallel() int {
@@ -128,7 +122,7 @@ func transient(err error) bool {
 
 // fatal reports whether an error concerns more than the version that met it.
 func fatal(err error) bool {
-	return err != nil && (transient(err) || job.General(err) || ais.NounOf(err) == control.NounRemote)
+	return err != nil && (transient(err) || job.General(err) || remote.VerdictOf(err) == remote.Misconfigured)
 }
 
 // persist repeats a step that fails transiently. Its growing pauses also slow the job down for a source that throttles.
@@ -145,7 +139,11 @@ func (p *pass) persist(ctx context.Context, step func() error) error {
 		if failures == 1 {
 			first = time.Now()
 		}
-		if failures == failuresMax || min(time.Since(first), time.Since(time.Unix(0, p.progress.Load()))) > patience {
+		stalled := min(time.Since(first), time.Since(time.Unix(0, p.progress.Load()))) > patience
+		if !stalled && failures == failuresMax && remote.VerdictOf(err) == remote.Away {
+			return ais.NounErrorf(ais.Internal, remote.NounFailing, "it failed %d times while other objects were copied: %w", failures, err)
+		}
+		if stalled || failures == failuresMax {
 			return ais.Errorf(ais.Unavailable, "%w", err)
 		}
 		p.task.Pulse()

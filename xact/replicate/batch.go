@@ -40,7 +40,7 @@ func (r *run) replicate(ctx context.Context, items []item, from rewind) error {
 
 func (r *run) destination(ctx context.Context) (destination, error) {
 	c, err := r.Remote(ctx, r.to.Remote)
-	d := destination{Client: c, at: r.to}
+	d := destination{Bucket: c.Bucket(r.to.Bucket), at: r.to}
 	d.literal = sync.OnceValues(func() (bool, error) { return d.probeLiteral(ctx) })
 	return d, err
 }
@@ -78,7 +78,7 @@ func (r *run) each(ctx context.Context, count int, do func(context.Context, dest
 				}
 				probe.Lock()
 				if time.Since(probe.last) >= probeEvery {
-					if err := Probe(ctx, d.Client, d.at); err != nil {
+					if err := d.Probe(ctx, d.at.Prefix); err != nil {
 						cancel(err)
 					}
 					probe.last = time.Now()

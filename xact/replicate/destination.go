@@ -2,13 +2,9 @@ package replicate
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"net/http/httptrace"
 	"strings"
-
-	"github.com/minio/minio-go/v7"
-	"github.com/minio/minio-go/v7/pkg/tags"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/jobs/remote"
@@ -16,7 +12,7 @@ import (
 
 // destination is where the copies are. Its methods take local keys, and return errors that have a kind.
 type destination struct {
-	*remote.Client
+	remote.Bucket
 	at    remote.Location
 	trace *httptrace.ClientTrace // counts the writes that get no answer
 	// literal is probeLiteral, asked once for a batch.
@@ -32,66 +28,54 @@ func (d destination) writing(ctx context.Context) context.Context {
 
 // stat returns nil if there is no copy.
 func (d destination) stat(ctx context.Context, name string) (*copied, error) {
-	info, err := d.StatObject(ctx, d.at.Bucket, d.key(name), minio.StatObjectOptions{})
-	if err = d.Error(err); ais.IsKind(err, ais.NotFound) && ais.NounOf(err) == ais.NounObject {
+	o, err := d.Stat(ctx, d.key(name), remote.Read{})
+	if remote.VerdictOf(err) == remote.Absent {
 		return nil, nil
 	} else if err != nil {
 		return nil, err
 	}
-	return &copied{size: info.Size, etag: info.ETag, header: info.Headers, mark: parseMark(info.Headers.Get(markHeader))}, nil
+	return &copied{size: o.Size, etag: o.ETag, header: o.Header, mark: parseMark(o.Header.Get(markHeader))}, nil
 }
 
 func (d destination) remove(ctx context.Context, name string) error {
 	if err := d.checkKey(name); err != nil {
 		return err
 	}
-	return d.Error(d.RemoveObject(d.writing(ctx), d.at.Bucket, d.key(name), minio.RemoveObjectOptions{}))
+	return d.Delete(d.writing(ctx), d.key(name))
 }
 
-var errResend = errors.New("the tags can only be sent with the object")
-
-// retag gives a matching copy the tags of its object. minio-go reads and writes only tags of ASCII letters, digits and
-// a few signs. Others travel in the header of an upload, so the mark tells whether they are current.
-func (d destination) retag(ctx context.Context, o *object, there *copied) error {
-	have, err := d.GetObjectTagging(ctx, d.at.Bucket, d.key(o.Name), minio.GetObjectTaggingOptions{})
-	_, unreadable := errors.AsType[tags.Error](err)
+// retag gives a matching copy the tags of its object.
+func (d destination) retag(ctx context.Context, o *object) error {
+	have, err := d.Tags(ctx, d.key(o.Name), "")
 	switch {
-	case unreadable && there.mark.tags == o.mark.tags, remote.Code(err) == "NotImplemented" && len(o.tags) == 0:
+	case ais.NounOf(err) == remote.NounUnsupported && len(o.tags) == 0:
 		return nil
-	case err != nil && !unreadable:
-		return d.Error(err)
-	case err == nil && maps.Equal(have.ToMap(), o.tags):
-		return nil
-	case len(o.tags) == 0:
-		return d.Error(d.RemoveObjectTagging(d.writing(ctx), d.at.Bucket, d.key(o.Name), minio.RemoveObjectTaggingOptions{}))
+	case err != nil || maps.Equal(have, o.tags):
+		return err
 	}
-	want, err := tags.MapToObjectTags(o.tags)
-	if err != nil {
-		return errResend
-	}
-	return d.Error(d.PutObjectTagging(d.writing(ctx), d.at.Bucket, d.key(o.Name), want, minio.PutObjectTaggingOptions{}))
+	return d.SetTags(d.writing(ctx), d.key(o.Name), o.tags)
 }
 
-// list returns up to limit keys after one. Fewer mean that there are no more.
+// list returns up to limit keys that follow one in the order of the store. Fewer mean that there are no more.
 func (d destination) list(ctx context.Context, after string, limit int) (names []string, err error) {
-	options := minio.ListObjectsOptions{Prefix: d.at.Prefix, Recursive: true, MaxKeys: limit}
+	query := remote.Query{Prefix: d.at.Prefix, PageSize: limit}
 	if after != "" {
-		options.StartAfter = d.key(after)
+		query.After = d.key(after)
 	}
-	for o := range d.ListObjectsIter(ctx, d.at.Bucket, options) {
-		if o.Err != nil {
-			return nil, d.Error(o.Err)
+	for e, err := range d.List(ctx, query) {
+		if err != nil {
+			return nil, err
 		}
-		name, inside := strings.CutPrefix(o.Key, d.at.Prefix)
+		name, inside := strings.CutPrefix(e.Key, d.at.Prefix)
 		if inside && name == "" { // the directory marker of the prefix
 			continue
 		}
-		if !inside || name <= after {
-			return nil, ais.Errorf(ais.Invalid, "remote %q lists the key %.100q out of order", d.Name, o.Key)
+		if !inside || name == after {
+			return nil, ais.Errorf(ais.Invalid, "remote %q lists the key %.100q out of order", d.Remote(), e.Key)
 		}
-		if names, after = append(names, name), name; len(names) == limit {
+		if names = append(names, name); len(names) == limit {
 			break
 		}
 	}
-	return names, context.Cause(ctx) // minio-go ends a canceled listing without an error
+	return names, nil
 }

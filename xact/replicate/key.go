@@ -3,7 +3,6 @@ package replicate
 import (
 	"cmp"
 	"context"
-	"errors"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/feed"
@@ -56,10 +55,9 @@ func (r *run) sync(ctx context.Context, d destination, it item) (err error) {
 		return err
 	}
 	if there != nil && o.matches(there) {
-		if err := d.retag(ctx, o, there); !errors.Is(err, errResend) {
-			return err
-		}
-	} else if there != nil && o.Created.Less(r.created(there)) && !r.justifies(it, there) {
+		return d.retag(ctx, o)
+	}
+	if there != nil && o.Created.Less(r.created(there)) && !r.justifies(it, there) {
 		return skip("its copy is newer, and was kept: the bucket may have lost that version")
 	}
 	if o.Attributes.Archive.IsStub() {

@@ -2,13 +2,13 @@ package replicate
 
 import (
 	"context"
+	"crypto/md5"
 	"crypto/rand"
 	"slices"
 	"strings"
 
-	"github.com/minio/minio-go/v7"
-
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/jobs/remote"
 )
 
 // nounForeignKey marks a key under which the destination cannot hold a copy.
@@ -23,7 +23,7 @@ func ambiguous(key string) bool {
 }
 
 // refused reports whether the store has answered that this one request is invalid.
-func refused(err error) bool { return ais.IsKind(err, ais.Invalid) && ais.NounOf(err) == "" }
+func refused(err error) bool { return ais.NounOf(err) == remote.NounRefused }
 
 // checkKey fails if a request for a key could reach the copy of another.
 func (d destination) checkKey(name string) error {
@@ -34,23 +34,23 @@ func (d destination) checkKey(name string) error {
 		return err
 	}
 	return ais.NounErrorf(ais.Invalid, nounForeignKey,
-		"remote %q treats keys as paths, and would reject this one or take it for another: rename or delete the object", d.Name)
+		"remote %q treats keys as paths, and would reject this one or take it for another: rename or delete the object", d.Remote())
 }
 
 // probeLiteral reports whether the store keeps ambiguous keys apart. It starts an upload under each form of such a key, and
 // tries to continue it under the plain form. No object is created.
 func (d destination) probeLiteral(ctx context.Context) (bool, error) {
-	core, dir := minio.Core{Client: d.Client.Client}, "ais-probe-"+rand.Text()
+	dir := "ais-probe-" + rand.Text()
 	for _, name := range []string{dir + "//x", "/" + dir + "/x", dir + "/./x", dir + "/y/../x"} {
-		id, err := core.NewMultipartUpload(ctx, d.at.Bucket, d.key(name), minio.PutObjectOptions{})
-		if err = d.Error(err); refused(err) {
+		id, err := d.CreateUpload(ctx, d.key(name), nil)
+		if refused(err) {
 			return false, nil
 		} else if err != nil {
 			return false, err
 		}
-		_, err = core.PutObjectPart(ctx, d.at.Bucket, d.key(dir+"/x"), id, 1, strings.NewReader("x"), 1, minio.PutObjectPartOptions{DisableContentSha256: true})
-		_ = core.AbortMultipartUpload(ctx, d.at.Bucket, d.key(name), id) // a failure costs only space
-		if err = d.Error(err); ais.NounOf(err) != ais.NounUpload {
+		_, err = d.PutPart(ctx, d.key(dir+"/x"), id, 1, remote.Content{Body: strings.NewReader("x"), Size: 1, MD5: md5.Sum([]byte("x"))})
+		_ = d.Abort(ctx, d.key(name), id) // a failure costs only space
+		if remote.VerdictOf(err) != remote.Absent {
 			return false, err
 		}
 	}
@@ -59,15 +59,13 @@ func (d destination) probeLiteral(ctx context.Context) (bool, error) {
 
 // lists reports whether the store lists exactly this key.
 func (d destination) lists(ctx context.Context, name string) (bool, error) {
-	for o := range d.ListObjectsIter(ctx, d.at.Bucket, minio.ListObjectsOptions{Prefix: d.key(name), Recursive: true, MaxKeys: 1}) {
-		if err := d.Error(o.Err); refused(err) {
-			return false, Probe(ctx, d.Client, d.at) // if other listings work, the key is the reason
-		} else if err != nil {
-			return false, err
+	for e, err := range d.List(ctx, remote.Query{Prefix: d.key(name), PageSize: 1}) {
+		if refused(err) {
+			return false, d.Probe(ctx, d.at.Prefix) // if other listings work, the key is the reason
 		}
-		return o.Key == d.key(name), nil
+		return e.Key == d.key(name), err
 	}
-	return false, context.Cause(ctx)
+	return false, nil
 }
 
 // copyOf returns the copy of a key, or nil. An error with nounForeignKey means that there is none and can be none.
@@ -81,7 +79,7 @@ func (r *run) copyOf(ctx context.Context, d destination, name string) (*copied, 
 	case refused(err):
 		foreign = ais.NounErrorf(ais.Invalid, nounForeignKey, "%w", err)
 	case there != nil && there.mark.source == sourceOf(r.bucket) && there.mark.key != digest(name):
-		foreign = ais.NounErrorf(ais.Invalid, nounForeignKey, "remote %q takes this key for another one, whose copy was kept: rename or delete the object", d.Name)
+		foreign = ais.NounErrorf(ais.Invalid, nounForeignKey, "remote %q takes this key for another one, whose copy was kept: rename or delete the object", d.Remote())
 	default:
 		return there, err
 	}

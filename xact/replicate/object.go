@@ -5,11 +5,9 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"mime"
 	"net/http"
 	"net/url"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/jobs/remote"
@@ -102,9 +100,7 @@ func encoded(h http.Header) http.Header {
 	for name, values := range h {
 		if strings.HasPrefix(name, metaPrefix) {
 			for i, value := range values {
-				if utf8.ValidString(value) {
-					values[i] = mime.QEncoding.Encode("UTF-8", value)
-				}
+				values[i] = remote.EncodeMetadata(value)
 			}
 		}
 	}
@@ -168,7 +164,7 @@ func (o *object) matches(c *copied) bool {
 	// The copy got there in another way: it is the original of a failover, say.
 	theirs := ais.Object{Attributes: ais.Attributes{ContentType: c.header.Get("Content-Type"), CacheControl: c.header.Get("Cache-Control"),
 		ContentDisposition: c.header.Get("Content-Disposition"), ContentEncoding: c.header.Get("Content-Encoding"),
-		ContentLanguage: c.header.Get("Content-Language"), Expires: remote.Expires(c.header), WebsiteRedirect: c.header.Get("X-Amz-Website-Redirect-Location")}}
+		ContentLanguage: c.header.Get("Content-Language"), Expires: c.header.Get("Expires"), WebsiteRedirect: c.header.Get("X-Amz-Website-Redirect-Location")}}
 	for name, values := range c.header {
 		if user, ok := strings.CutPrefix(name, metaPrefix); ok {
 			theirs.Attributes.User = append(theirs.Attributes.User, ais.Pair{Name: strings.ToLower(user), Value: strings.Join(values, ",")})

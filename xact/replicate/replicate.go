@@ -152,8 +152,7 @@ func urlOf(v *control.View, at remote.Location) string {
 
 // Probe checks that a destination exists and can be listed. Unlike a HEAD request, a listing says why it is refused.
 func Probe(ctx context.Context, c *remote.Client, at remote.Location) error {
-	_, err := destination{Client: c, at: at}.list(ctx, "", 1)
-	return err
+	return c.Bucket(at.Bucket).Probe(ctx, at.Prefix)
 }
 
 // ProbeDestination probes a destination with the client of its remote.

@@ -14,9 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/minio/minio-go/v7"
-	"github.com/minio/minio-go/v7/pkg/credentials"
-
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
@@ -80,6 +77,7 @@ func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("ETag", fmt.Sprintf("%x", md5.Sum(body)))
 	case s.header == nil:
 		w.WriteHeader(http.StatusNotFound)
+		_, _ = io.WriteString(w, "<Error><Code>NoSuchKey</Code></Error>")
 	default:
 		w.Header().Set(markHeader, s.header.Get(markHeader))
 		w.Header().Set("ETag", fmt.Sprintf("%x", md5.Sum(s.body)))
@@ -92,8 +90,7 @@ func newSite(t *testing.T) *site {
 	s := &site{t: t, state: control.NewMemory(control.NewView()), openErr: ais.NounErrorf(ais.NotFound, ais.NounObject, "none")}
 	server := httptest.NewServer(s)
 	t.Cleanup(server.Close)
-	client, err := minio.New(strings.TrimPrefix(server.URL, "http://"),
-		&minio.Options{Creds: credentials.NewStaticV4("key", "secret", ""), Region: "here", Transport: server.Client().Transport, MaxRetries: 1})
+	client, err := remote.NewClient(&control.Remote{Name: "second", URL: server.URL}, remote.Keys{Access: "key", Secret: "secret"}, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -112,7 +109,7 @@ func newSite(t *testing.T) *site {
 		}}
 	s.run = &run{progress: &progress{DeletesAfter: feed.PositionOf(stamp(10), 0)}, env: env, task: job.NewRun(x).Task, bucket: b, bound: b.Revision,
 		to: remote.Location{Remote: "second", Bucket: "copy"}}
-	s.run.Remote = func(context.Context, string) (*remote.Client, error) { return &remote.Client{Client: client}, nil }
+	s.run.Remote = func(context.Context, string) (*remote.Client, error) { return client, nil }
 	return s
 }
 

@@ -132,7 +132,7 @@ func (r *run) begin(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return Probe(ctx, d.Client, r.to)
+	return d.Probe(ctx, r.to.Prefix)
 }
 
 // step does one batch of each kind of work, so that none delays new changes for long. complete reports that all changes

@@ -4,16 +4,11 @@ import (
 	"cmp"
 	"context"
 	"crypto/md5"
-	"encoding/base64"
 	"io"
-	"maps"
 	"net/http"
-	"sync"
-
-	"github.com/minio/minio-go/v7"
-	"github.com/minio/minio-go/v7/pkg/encrypt"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/sse"
 )
 
@@ -37,8 +32,6 @@ type part struct {
 	offset, size int64
 	md5          [md5.Size]byte
 }
-
-func (p part) contentMD5() string { return base64.StdEncoding.EncodeToString(p.md5[:]) }
 
 // split divides an object. It keeps the parts of a multipart object if S3 allows them, and with them the ETag.
 func split(r ais.ObjectReader) (parts []part, multipart bool) {
@@ -83,8 +76,8 @@ func (u *upload) send(ctx context.Context) error {
 	if multipart {
 		put = u.putParts
 	}
-	got, err := put(ctx, parts, minio.PutObjectOptions{ServerSideEncryption: rawHeader(u.object.request(etag)), DisableContentSha256: true})
-	if err != nil || got.ETag == etag.String() {
+	got, err := put(ctx, parts, u.object.request(etag))
+	if err != nil || got == etag.String() {
 		return err
 	}
 	return u.readBack(ctx, parts)
@@ -103,50 +96,45 @@ func (u *upload) hash(ctx context.Context, parts []part) error {
 	return nil
 }
 
-func (u *upload) core() minio.Core { return minio.Core{Client: u.Client.Client} }
-
-func (u *upload) putWhole(ctx context.Context, parts []part, options minio.PutObjectOptions) (minio.UploadInfo, error) {
-	from := &body{ctx: ctx, upload: u, part: parts[0]}
-	info, err := u.core().PutObject(u.writing(ctx), u.at.Bucket, u.key(u.object.Name), from, parts[0].size, parts[0].contentMD5(), "", options)
-	return info, cmp.Or(from.end(), u.Error(err))
+func (u *upload) content(ctx context.Context, p part) remote.Content {
+	return remote.Content{Body: &body{ctx: ctx, upload: u, part: p}, Size: p.size, MD5: p.md5}
 }
 
-func (u *upload) putParts(ctx context.Context, parts []part, options minio.PutObjectOptions) (info minio.UploadInfo, err error) {
-	core, key := u.core(), u.key(u.object.Name)
+func (u *upload) putWhole(ctx context.Context, parts []part, header http.Header) (etag string, err error) {
+	return u.Put(u.writing(ctx), u.key(u.object.Name), header, u.content(ctx, parts[0]))
+}
+
+func (u *upload) putParts(ctx context.Context, parts []part, header http.Header) (etag string, err error) {
+	key := u.key(u.object.Name)
 	// A runner that died has left its upload. A failure to remove that one or this one costs only space.
-	if left, err := core.ListMultipartUploads(ctx, u.at.Bucket, key, "", "", "", 100); err == nil {
-		for _, old := range left.Uploads {
-			if old.Key == key {
-				_ = core.AbortMultipartUpload(ctx, u.at.Bucket, key, old.UploadID)
-			}
+	for old, err := range u.Uploads(ctx, key) {
+		if err != nil || old.Key != key {
+			break
 		}
+		_ = u.Abort(ctx, key, old.ID)
 	}
-	id, err := core.NewMultipartUpload(ctx, u.at.Bucket, key, options)
+	id, err := u.CreateUpload(ctx, key, header)
 	if err != nil {
-		return info, u.Error(err)
+		return "", err
 	}
 	defer func() {
 		if err != nil {
-			_ = core.AbortMultipartUpload(ctx, u.at.Bucket, key, id)
+			_ = u.Abort(ctx, key, id)
 		}
 	}()
-	var done []minio.CompletePart
+	etags := make([]string, len(parts))
 	for i, p := range parts {
-		from := &body{ctx: ctx, upload: u, part: p}
-		sent, err := core.PutObjectPart(ctx, u.at.Bucket, key, id, i+1, from, p.size, minio.PutObjectPartOptions{Md5Base64: p.contentMD5(), DisableContentSha256: true})
-		if err := cmp.Or(from.end(), u.Error(err)); err != nil {
-			return info, err
+		if etags[i], err = u.PutPart(ctx, key, id, i+1, u.content(ctx, p)); err != nil {
+			return "", err
 		}
-		done = append(done, minio.CompletePart{PartNumber: i + 1, ETag: sent.ETag})
 	}
-	info, err = core.CompleteMultipartUpload(u.writing(ctx), u.at.Bucket, key, id, done, minio.PutObjectOptions{})
-	return info, u.Error(err)
+	return u.Complete(u.writing(ctx), key, id, etags)
 }
 
 // readBack verifies a copy whose ETag is not the one that its bytes should give. A store that encrypts has its own
 // ETags, and is trusted to have checked Content-MD5.
 func (u *upload) readBack(ctx context.Context, parts []part) error {
-	mismatch := ais.Errorf(ais.Corrupt, "remote %q has stored other bytes than were sent", u.Name)
+	mismatch := ais.Errorf(ais.Corrupt, "remote %q has stored other bytes than were sent", u.Remote())
 	switch there, err := u.stat(ctx, u.object.Name); {
 	case err != nil:
 		return err
@@ -155,15 +143,15 @@ func (u *upload) readBack(ctx context.Context, parts []part) error {
 	case there.encrypted():
 		return nil
 	}
-	reply, _, _, err := u.core().GetObject(ctx, u.at.Bucket, u.key(u.object.Name), minio.GetObjectOptions{})
+	reply, err := u.Get(ctx, u.key(u.object.Name), remote.Read{})
 	if err != nil {
-		return u.Error(err)
+		return err
 	}
-	defer func() { _ = reply.Close() }() // it was only read
+	defer func() { _ = reply.Body.Close() }() // it was only read
 	for _, p := range parts {
 		sum := md5.New()
-		if _, err := io.CopyN(sum, reply, p.size); err != nil {
-			return u.Error(err)
+		if _, err := io.CopyN(sum, reply.Body, p.size); err != nil {
+			return err
 		}
 		if [md5.Size]byte(sum.Sum(nil)) != p.md5 {
 			return mismatch
@@ -175,35 +163,20 @@ func (u *upload) readBack(ctx context.Context, parts []part) error {
 	return nil
 }
 
-// rawHeader sets headers exactly as they are. PutObjectOptions would drop all tags if one is not ASCII, and cannot carry
-// an Expires that is not a date; its hook for encryption is the only one for other signed headers.
-type rawHeader http.Header
-
-func (rawHeader) Type() encrypt.Type { return encrypt.S3 }
-
-func (h rawHeader) Marshal(to http.Header) { maps.Copy(to, h) }
-
-// body reads one part. It can seek to its start, which lets minio-go repeat a request. net/http may still read it after
-// the request has returned, hence the lock.
+// body reads one part. It can seek to its start, so that a request can be repeated.
 type body struct {
 	ctx    context.Context
 	upload *upload
 	part   part
 
-	mu     sync.Mutex
 	read   int64 // of the part, into buffer
 	buffer []byte
 	taken  int // of buffer
 	err    error
-	ended  bool
 }
 
 func (b *body) Read(p []byte) (int, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
 	switch {
-	case b.ended:
-		return 0, io.ErrClosedPipe
 	case b.err != nil:
 		return 0, b.err
 	case b.taken < len(b.buffer):
@@ -223,21 +196,11 @@ func (b *body) Read(p []byte) (int, error) {
 }
 
 func (b *body) Seek(offset int64, whence int) (int64, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
 	if offset != 0 || whence != io.SeekStart {
 		return 0, ais.Errorf(ais.Internal, "an upload can only be repeated from its start")
 	}
 	b.read, b.buffer, b.taken = 0, b.buffer[:0], 0
 	return 0, b.err
-}
-
-// end stops all further reads, and returns the error of the local object, if any.
-func (b *body) end() error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.ended = true
-	return b.err
 }
 
 type appender []byte

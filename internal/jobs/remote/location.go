@@ -5,8 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/minio/minio-go/v7/pkg/s3utils"
-
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 )
@@ -22,10 +20,17 @@ func ParseLocation(text string) (Location, error) {
 	if at.Bucket == "" || control.CheckRemoteName(at.Remote) != nil {
 		return at, invalid("%.100q does not name a remote bucket: write REMOTE/BUCKET", text)
 	}
-	if err := s3utils.CheckValidBucketName(at.Bucket); err != nil {
-		return at, invalid("remote bucket %.100q: %w", at.Bucket, err)
+	if !validBucket(at.Bucket) {
+		return at, invalid("remote bucket %.100q: a name has 3 to 63 letters, digits and the signs . - _ :, with a letter or digit at each end", at.Bucket)
 	}
 	return at, nil
+}
+
+// validBucket admits more than ais.CheckBucketName, because other stores do.
+func validBucket(name string) bool {
+	const signs = ".-_:"
+	return len(name) >= ais.BucketMin && len(name) <= ais.BucketMax && strings.Trim(name, signs) == name &&
+		strings.Trim(name, signs+"0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ") == ""
 }
 
 // String returns the text that ParseLocation reads, which is also a reference for control.View.RemoteUsers.

@@ -52,7 +52,7 @@ func (p *Pool) Client(ctx context.Context, name string) (*Client, error) {
 		return nil, ais.NounErrorf(ais.Denied, control.NounRemote, "open the keys of remote %q: %w", name, err)
 	}
 	access, secret, _ := strings.Cut(string(plain), "\n")
-	c, err := newClient(r, Keys{access, secret}, tries)
+	c, err := NewClient(r, Keys{access, secret}, tries)
 	if err == nil {
 		p.clients[name] = c // the connections of the previous client close when they become idle
 	}
@@ -71,7 +71,7 @@ func (p *Pool) Close() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, c := range p.clients {
-		c.transport.CloseIdleConnections()
+		c.Close()
 	}
 }
 
@@ -89,7 +89,7 @@ func (p *Pool) Define(ctx context.Context, r control.Remote, accessKey, secretKe
 	switch {
 	case keys.Access == "" || keys.Secret == "" || strings.ContainsFunc(keys.Access+keys.Secret, unicode.IsControl):
 		return r, invalid("a remote needs an access key and a secret key, without control characters")
-	case strings.ContainsFunc(r.Region, func(c rune) bool { return c <= ' ' || c > '~' || c == '/' }):
+	case !validRegion(r.Region):
 		return r, invalid("%.100q is not a region", r.Region)
 	case r.CA != "" && address.Scheme != "https":
 		return r, invalid("a CA certificate needs an https URL")
@@ -108,6 +108,10 @@ func (p *Pool) Define(ctx context.Context, r control.Remote, accessKey, secretKe
 		return r, err
 	}
 	return r, try(ctx, &r, keys)
+}
+
+func validRegion(region string) bool {
+	return !strings.ContainsFunc(region, func(c rune) bool { return c <= ' ' || c > '~' || c == '/' })
 }
 
 // certificates returns only the certificates of a PEM file, so that a private key in it is never stored.
@@ -130,11 +134,11 @@ func certificates(text string) (string, error) {
 
 // try lists the buckets of a remote. Keys that are valid but may not do that pass.
 func try(ctx context.Context, r *control.Remote, keys Keys) error {
-	c, err := newClient(r, keys, 2)
+	c, err := NewClient(r, keys, 2)
 	if err != nil {
 		return err
 	}
-	defer c.transport.CloseIdleConnections()
+	defer c.Close()
 	ctx, cancel := context.WithTimeout(ctx, checkMax)
 	defer cancel()
 	return c.probe(ctx)

@@ -13,8 +13,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/minio/minio-go/v7"
-
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/testing/miniotest"
@@ -78,13 +76,13 @@ func TestMinIOAsRemote(t *testing.T) {
 		t.Fatal(err)
 	}
 	get := func(bucket string) error {
-		_, _, _, err := minio.Core{Client: c.Client}.GetObject(t.Context(), bucket, "absent", minio.GetObjectOptions{})
-		return c.Error(err)
+		_, err := c.Bucket(bucket).Stat(t.Context(), "absent", Read{})
+		return err
 	}
-	if err := get("photos"); !ais.IsKind(err, ais.NotFound) || ais.NounOf(err) != ais.NounObject {
+	if err := get("photos"); VerdictOf(err) != Absent {
 		t.Errorf("a missing key: got %v", err)
 	}
-	if err := get("absent"); !ais.IsKind(err, ais.NotFound) || ais.NounOf(err) != control.NounRemote {
+	if err := get("absent"); !ais.IsKind(err, ais.NotFound) || VerdictOf(err) != Misconfigured {
 		t.Errorf("a missing bucket: got %v", err)
 	}
 

@@ -1,0 +1,51 @@
+package remote
+
+import (
+	"encoding/base64"
+	"mime"
+	"net/http"
+	"strings"
+	"unicode/utf8"
+)
+
+const metaPrefix = "X-Amz-Meta-"
+
+func hasControl(value string) bool {
+	return strings.ContainsFunc(value, func(c rune) bool { return c < ' ' && c != '\t' || c == 0x7f })
+}
+
+func beyondPrintable(value string) bool {
+	return strings.ContainsFunc(value, func(c rune) bool { return c < ' ' || c > '~' })
+}
+
+// EncodeMetadata returns a value of user metadata as RFC 2047 words, if HTTP, a signature or the receiver would change it otherwise.
+func EncodeMetadata(value string) string {
+	if !utf8.ValidString(value) {
+		return value
+	}
+	if words := mime.QEncoding.Encode("UTF-8", value); words != value {
+		return words
+	}
+	if strings.Contains(value, "\t") || strings.TrimSpace(value) != value || decodeMetadata(value) != value {
+		return "=?UTF-8?b?" + base64.StdEncoding.EncodeToString([]byte(value)) + "?="
+	}
+	return value
+}
+
+// decodeMetadata keeps a value whose words are broken, or that no header could carry once it is decoded.
+func decodeMetadata(value string) string {
+	if decoded, err := new(mime.WordDecoder).DecodeHeader(value); err == nil && !hasControl(decoded) {
+		return decoded
+	}
+	return value
+}
+
+func decodeUserMetadata(h http.Header) {
+	for name, values := range h {
+		if strings.HasPrefix(name, metaPrefix) {
+			for i, value := range values {
+				values[i] = decodeMetadata(value)
+			}
+		}
+	}
+}

@@ -1,0 +1,99 @@
+package remote
+
+import (
+	"context"
+	"encoding/xml"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/ais/ais"
+)
+
+type tagging struct {
+	XMLName xml.Name
+	Tags    []tag `xml:"TagSet>Tag"`
+}
+
+type tag struct{ Key, Value string }
+
+// Tags returns the tags of a version, or of the current object. A store without tags fails with NounUnsupported.
+func (b Bucket) Tags(ctx context.Context, key, version string) (map[string]string, error) {
+	var doc tagging
+	err := b.call(ctx, request{Method: http.MethodGet, Key: key, Query: ofVersion(version, "tagging")}, decode("Tagging", &doc))
+	if err != nil && ais.NounOf(err) != nounUnset {
+		return nil, err
+	}
+	tags := map[string]string{}
+	for _, t := range doc.Tags {
+		tags[t.Key] = t.Value
+	}
+	return tags, nil
+}
+
+// SetTags replaces the tags of the current object.
+func (b Bucket) SetTags(ctx context.Context, key string, tags map[string]string) error {
+	if len(tags) == 0 {
+		return b.delete(ctx, key, ofVersion("", "tagging"))
+	}
+	doc := tagging{XMLName: xml.Name{Space: "http://s3.amazonaws.com/doc/2006-03-01/", Local: "Tagging"}}
+	for _, name := range slices.Sorted(maps.Keys(tags)) {
+		doc.Tags = append(doc.Tags, tag{name, tags[name]})
+	}
+	return b.call(ctx, request{Method: http.MethodPut, Key: key, Query: ofVersion("", "tagging"), Content: document(doc)}, acknowledged(new(string)))
+}
+
+// setting reads a document. One that does not exist, or that the store does not know, is not an error.
+func (b Bucket) setting(ctx context.Context, r request, accept acceptor) error {
+	r.Method = http.MethodGet
+	if err := b.call(ctx, r, accept); ais.NounOf(err) != nounUnset && ais.NounOf(err) != NounUnsupported {
+		return err
+	}
+	return nil
+}
+
+// Retention returns the mode and the date of a version's retention as S3 writes them, or empty strings.
+func (b Bucket) Retention(ctx context.Context, key, version string) (mode, until string, err error) {
+	var doc struct{ Mode, RetainUntilDate string }
+	err = b.setting(ctx, request{Key: key, Query: ofVersion(version, "retention")}, decode("Retention", &doc))
+	return doc.Mode, doc.RetainUntilDate, err
+}
+
+// LegalHold reports whether a version is under a legal hold.
+func (b Bucket) LegalHold(ctx context.Context, key, version string) (bool, error) {
+	var doc struct{ Status string }
+	err := b.setting(ctx, request{Key: key, Query: ofVersion(version, "legal-hold")}, decode("LegalHold", &doc))
+	return strings.EqualFold(doc.Status, "ON"), err
+}
+
+// Versioned reports whether the bucket has or had versioning.
+func (b Bucket) Versioned(ctx context.Context) (bool, error) {
+	var doc struct{ Status string }
+	err := b.setting(ctx, request{Query: ofVersion("", "versioning"), needs: "s3:GetBucketVersioning"}, decode("Versioning", &doc))
+	return doc.Status != "", err
+}
+
+// ObjectLock returns the bucket's object lock as a value for ais.PropertyObjectLock, or "" if it has none.
+func (b Bucket) ObjectLock(ctx context.Context) (string, error) {
+	var doc struct {
+		ObjectLockEnabled string
+		Default           struct {
+			Mode        string
+			Days, Years int
+		} `xml:"Rule>DefaultRetention"`
+	}
+	err := b.setting(ctx, request{Query: ofVersion("", "object-lock"), needs: "s3:GetBucketObjectLockConfiguration"}, decode("Lock", &doc))
+	if err != nil || doc.ObjectLockEnabled != "Enabled" {
+		return "", err
+	}
+	lock, mode := ais.ObjectLock{}.String(), strings.ToLower(doc.Default.Mode)
+	if doc.Default.Days != 0 {
+		lock = fmt.Sprintf("%s %d days", mode, doc.Default.Days)
+	} else if doc.Default.Years != 0 {
+		lock = fmt.Sprintf("%s %d years", mode, doc.Default.Years)
+	}
+	_, err = ais.ParseObjectLock(lock)
+	return lock, err
+}

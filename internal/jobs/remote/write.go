@@ -1,0 +1,68 @@
+package remote
+
+import (
+	"context"
+	"encoding/xml"
+	"net/http"
+	"net/url"
+	"strconv"
+)
+
+// Put stores an object, and returns its ETag.
+func (b Bucket) Put(ctx context.Context, key string, h http.Header, c Content) (etag string, err error) {
+	err = b.call(ctx, request{Method: http.MethodPut, Key: key, Header: h, Content: c}, acknowledged(&etag))
+	return etag, err
+}
+
+// Delete deletes the current object of a key, if there is one.
+func (b Bucket) Delete(ctx context.Context, key string) error { return b.delete(ctx, key, nil) }
+
+func (b Bucket) delete(ctx context.Context, key string, query url.Values) error {
+	if key == "" { // the request would delete the bucket
+		return b.client.errorOf(refusal(), &failure{Code: "InvalidArgument", Message: "The key is empty."})
+	}
+	if err := b.call(ctx, request{Method: http.MethodDelete, Key: key, Query: query}, acknowledged(new(string))); VerdictOf(err) != Absent {
+		return err
+	}
+	return nil
+}
+
+// CreateUpload starts a multipart upload, and returns its id.
+func (b Bucket) CreateUpload(ctx context.Context, key string, h http.Header) (string, error) {
+	var result struct {
+		ID string `xml:"UploadId"`
+	}
+	err := b.call(ctx, request{Method: http.MethodPost, Key: key, Query: url.Values{"uploads": {""}}, Header: h}, decode("Result", &result))
+	return result.ID, err
+}
+
+// PutPart stores a part, and returns its ETag. Parts are numbered from 1.
+func (b Bucket) PutPart(ctx context.Context, key, upload string, number int, c Content) (etag string, err error) {
+	query := url.Values{"uploadId": {upload}, "partNumber": {strconv.Itoa(number)}}
+	err = b.call(ctx, request{Method: http.MethodPut, Key: key, Query: query, Content: c}, acknowledged(&etag))
+	return etag, err
+}
+
+// Complete makes an object of the parts with these ETags, and returns its ETag.
+func (b Bucket) Complete(ctx context.Context, key, upload string, etags []string) (string, error) {
+	type part struct {
+		PartNumber int
+		ETag       string
+	}
+	var parts struct {
+		XMLName xml.Name `xml:"http://s3.amazonaws.com/doc/2006-03-01/ CompleteMultipartUpload"`
+		Part    []part
+	}
+	for i, etag := range etags {
+		parts.Part = append(parts.Part, part{i + 1, `"` + etag + `"`})
+	}
+	var result struct{ ETag string }
+	err := b.call(ctx, request{Method: http.MethodPost, Key: key, Query: url.Values{"uploadId": {upload}}, Content: document(parts),
+		Header: http.Header{"Content-Type": {"application/xml"}}}, decode("Result", &result))
+	return unquote(result.ETag), err
+}
+
+// Abort ends a multipart upload, if it exists.
+func (b Bucket) Abort(ctx context.Context, key, upload string) error {
+	return b.delete(ctx, key, url.Values{"uploadId": {upload}})
+}
