@@ -200,9 +200,7 @@ func (c BucketDeleted) apply(next *View, at ais.ControlIndex) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	same := func(x *ais.Bucket) bool { return x == b }
-	next.byName = slices.DeleteFunc(slices.Clone(next.byName), same)
-	next.byID = slices.DeleteFunc(slices.Clone(next.byID), same)
+	next.removeBucket(b.ID)
 	next.setHistory(b.ID, nil)
 	next.noteReplication(b, &ais.Bucket{ID: b.ID}, 0)
 	next.endDeletion(b.ID)

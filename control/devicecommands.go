@@ -310,8 +310,7 @@ func (c DeviceStep) apply(next *View, at ais.ControlIndex) (Result, error) {
 		}
 		d.State, d.Token, d.Owner, d.Source, d.Snapshots, d.Untrimmed = DeviceRemoving, at, DeviceOwner{}, nil, nil, 0
 	case c.Step == StepRemoved && d.State == DeviceRemoving:
-		its := func(b *ais.Bucket) bool { return b.ID == d.ID }
-		next.byName, next.byID = without(next.byName, its), without(next.byID, its)
+		next.removeBucket(d.ID)
 		next.devices = without(next.devices, func(x *Device) bool { return x == old })
 		return Result{}, nil
 	default:

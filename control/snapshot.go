@@ -40,6 +40,8 @@ type snapshot struct {
 
 	Histories map[ais.BucketID]*ais.CopyHistory `json:"copy_histories,omitempty"`
 
+	Removed []ais.BucketID `json:"removed_buckets,omitempty"`
+
 	Replications map[ais.BucketID]*Replication `json:"replications,omitempty"`
 
 	Devices   []*Device       `json:"devices,omitempty"`         // by id
@@ -83,6 +85,7 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 		Xactions:   append([]*Xaction{}, v.xactions...),
 		Recent:     append([]*outcome{}, v.recent...),
 		Histories:  v.histories,
+		Removed:    v.gone,
 		Devices:    v.devices,
 		Endpoints:  v.endpoints,
 		nextState:  v.next,
@@ -152,6 +155,7 @@ func (s *snapshot) view() (*View, error) {
 		leaseMost:  time.Duration(max(s.LeaseMost, 0)),
 		set:        s.Config,
 		config:     newConfig(s.Config[""]),
+		gone:       s.Removed,
 		next:       s.nextState,
 	}
 	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.replicationList, s.blockDevices, s.register, s.proposals} {

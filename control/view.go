@@ -38,6 +38,8 @@ type View struct {
 
 	deletions []Deletion // by bucket: of those that are being deleted, which node asked
 
+	gone []ais.BucketID // removed buckets, oldest first; at most removedMax
+
 	histories map[ais.BucketID]*ais.CopyHistory // of buckets whose policy has changed
 
 	replications map[ais.BucketID]*Replication // of buckets that are replicated to a remote

@@ -56,18 +56,7 @@ func (f Fleet) DropRemovedBuckets(ctx context.Context) error {
 }
 
 func (w sweep) dropRemoved(ctx context.Context) error {
-	v := w.state.View()
-	return w.DropBuckets(ctx, func(id ais.BucketID) bool {
-		_, exists := v.BucketByID(id)
-		return !exists && createdBefore(id, v.Index())
-	})
-}
-
-// createdBefore reports whether the control log up to an index has the creation of a bucket. The id is the index of that
-// entry. A bucket of an earlier generation may instead have been lost with the control state, and its objects stay.
-func createdBefore(id ais.BucketID, index ais.ControlIndex) bool {
-	const generationBits = 32 // each generation begins at a multiple of 2³²
-	return uint64(id) <= uint64(index) && uint64(id)>>generationBits == uint64(index)>>generationBits
+	return w.DropBuckets(ctx, w.state.View().Removed)
 }
 
 func (w sweep) Garbage(ctx context.Context, alive func()) (all []job.Garbage, err error) {
