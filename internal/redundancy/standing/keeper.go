@@ -17,6 +17,7 @@ import (
 	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/cluster/statecopy"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/mountpath"
@@ -131,6 +132,11 @@ func (k *Keeper) Recall(ctx context.Context, endpoint transport.Network, hosts [
 	start := restore.Start{Generation: k.State.Map().Generation(), Epoch: k.Dir.Record.Epoch, Seat: k.Dir.Boot.Seat, Logged: ais.ControlIndex(k.Dir.Boot.Snapshot.Index)}
 	if count := len(k.Dir.Boot.Entries); count > 0 {
 		start.Logged = ais.ControlIndex(k.Dir.Boot.Entries[count-1].GetIndex())
+	}
+	if k.Dir.Disks != nil {
+		if err := statecopy.KeepNewer(k.Dir.Disks.Paths(), start.Seat, start.Logged, k.Log); err != nil {
+			return err
+		}
 	}
 	k.confirmed, err = start.Judge(restore.Recall(ctx, hosts, func(host string) rpc.Caller { return nodenet.At(endpoint, host) }))
 	return err
