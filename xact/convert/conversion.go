@@ -54,7 +54,7 @@ func (c *conversion) run(ctx context.Context, rewrite bool) error {
 	}
 	err := c.repeat(ctx, func() (bool, error) {
 		results, err := c.round(ctx, order{Replace: true})
-		if errors.Is(err, pack.ErrCannotFree) && !c.coded {
+		if errors.Is(err, pack.ErrCannotFree) && !c.coded && !more(results) {
 			return true, nil // each store copies its records out below, and the sets are freed later
 		}
 		return err == nil && !more(results), err

@@ -32,7 +32,7 @@ type CompactRequest struct {
 	Done func(records, bytes int64)
 }
 
-// ErrCannotFree is wrapped by the error of a Compactor that does nothing because a node or a disk is away.
+// ErrCannotFree is wrapped by the error of a Compactor that waits for a node or a disk.
 var ErrCannotFree = errors.New("coded sets cannot be freed")
 
 const (

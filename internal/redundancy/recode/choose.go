@@ -33,8 +33,8 @@ type set struct {
 	id         ais.SetID
 	size       int64 // of each body
 	bucket     ais.BucketID
-	live, dead int64 // bytes, summed over all stores
-	busy       bool
+	live, dead int64        // bytes, summed over all stores
+	busyOn     ais.NodeID   // a target that has yet to point rows into it, or 0
 	users      []ais.NodeID // the targets that refer to it
 	history
 }
@@ -117,7 +117,7 @@ func (r *rules) goalOf(s *set) (goal, bool) {
 	own := shapeOf(s.id)
 	g := goal{bucket: s.bucket, shape: b.shape, copies: b.copies, must: b.shape != own, under: r.under}
 	switch {
-	case !ok || s.busy || s.live == 0:
+	case !ok || s.busyOn != 0 || s.live == 0:
 		return g, false
 	case r.convert != 0:
 		return g, s.bucket == r.convert && g.must

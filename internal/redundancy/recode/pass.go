@@ -55,7 +55,7 @@ func (r *Recoder) Compact(ctx context.Context, q pack.CompactRequest) (more bool
 	p := &pass{Recoder: r, q: q, rules: r.rules(q), began: time.Now()}
 	// These were left by an earlier pass, or all their objects are deleted.
 	empty := slices.DeleteFunc(slices.Clone(sets), func(s *set) bool {
-		return s.live > 0 || s.busy || q.Convert != 0 && s.bucket != q.Convert && !s.moved
+		return s.live > 0 || s.busyOn != 0 || q.Convert != 0 && s.bucket != q.Convert && !s.moved
 	})
 	if err := p.free(ctx, empty); err != nil {
 		return false, err
@@ -65,8 +65,10 @@ func (r *Recoder) Compact(ctx context.Context, q pack.CompactRequest) (more bool
 			return false, err
 		}
 	}
-	busy := slices.ContainsFunc(sets, func(s *set) bool { return s.busy && s.bucket == q.Convert })
-	return p.more || q.Convert != 0 && busy, p.skipped
+	if i := slices.IndexFunc(sets, func(s *set) bool { return s.busyOn != 0 && s.bucket == q.Convert }); q.Convert != 0 && i >= 0 {
+		return true, cmp.Or(p.skipped, cannotFree("node %s has not indexed all its objects in coded set %s", sets[i].busyOn, sets[i].id))
+	}
+	return p.more, p.skipped
 }
 
 // pass is one call of Compact.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -285,5 +286,24 @@ func TestReplicasInTwoSetsComeTogether(t *testing.T) {
 		r.must(r.compact(thorough()))
 		r.wantCompact("without room for a further set")
 		r.check("in the end")
+	})
+}
+
+func TestAConversionSaysWhichSetItWaitsFor(t *testing.T) {
+	inBubble(t, 2, func(t *testing.T, r *rig) {
+		busy := r.Led()[0]
+		r.setPolicy("ec=1+2")
+		r.targets[1].planned = busy
+		err := r.compact(pack.CompactRequest{Convert: r.bucket.ID})
+		if !errors.Is(err, pack.ErrCannotFree) || !strings.Contains(err.Error(), busy.String()) || !strings.Contains(err.Error(), ais.NodeID(2).String()) {
+			t.Errorf("got %v, want a wait for set %s on node 2", err, busy)
+		}
+		if got := r.Led(); len(got) != 2 || shapeOf(got[1]) != (shape{1, 2}) {
+			t.Errorf("got the sets %v, want the other one converted meanwhile", got)
+		}
+		r.targets[1].planned = 0
+		if r.must(r.compact(pack.CompactRequest{Convert: r.bucket.ID})); r.has(busy) {
+			t.Errorf("set %s is left", busy)
+		}
 	})
 }

@@ -210,7 +210,9 @@ func (r *Recoder) survey(ctx context.Context) ([]*set, error) {
 			mu.Lock()
 			for _, u := range reply.Sets {
 				if s := known[ais.SetID(u.Set)]; s != nil {
-					s.bucket, s.busy = max(s.bucket, ais.BucketID(u.Bucket)), s.busy || u.Busy
+					if s.bucket = max(s.bucket, ais.BucketID(u.Bucket)); u.Busy {
+						s.busyOn = node
+					}
 					s.live, s.dead, s.users = s.live+u.Live, s.dead+u.Dead, append(s.users, node)
 				}
 			}
