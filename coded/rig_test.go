@@ -143,6 +143,7 @@ type home struct {
 	mu    sync.Mutex
 	plans map[ais.SetID][][]byte
 	needs map[ais.SetID]bool
+	asked func() // if set, it is called once, after the next answer is decided
 }
 
 func (h *home) ReadPlanned(set ais.SetID, i int, p []byte, off int64) error {
@@ -161,6 +162,10 @@ func (h *home) Refers(sets []ais.SetID) []bool {
 	all := make([]bool, len(sets))
 	for i, set := range sets {
 		all[i] = h.needs[set]
+	}
+	if asked := h.asked; asked != nil {
+		h.asked = nil
+		asked()
 	}
 	return all
 }

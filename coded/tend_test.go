@@ -2,6 +2,7 @@ package coded
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -386,6 +387,27 @@ func TestEncodeFailsWhole(t *testing.T) {
 	for id, one := range n.nodes {
 		if id != worker && one.Holdings()[0].Shards != 0 {
 			t.Errorf("node %v has shards of a set that never was", id)
+		}
+	}
+}
+
+func TestAFreedSetIsNotReportedAsLost(t *testing.T) {
+	for _, freed := range []bool{true, false} {
+		n := newTown(t, 3, 1)
+		set, home := n.encode(1, 2, 1, bodies(1, 2, shard.Align)), n.nodes[1].home
+		home.asked = func() { // between the question of node 3 and its search for the shards
+			home.needs[set] = !freed
+			if err := errors.Join(n.nodes[1].remove(set), n.nodes[2].remove(set)); err != nil {
+				t.Error(err)
+			}
+		}
+		if err := n.nodes[3].Tend(t.Context()); (err == nil) != freed || n.nodes[3].Vacant() != freed {
+			t.Errorf("freed %t: got %v, and the last shard removed: %t", freed, err, n.nodes[3].Vacant())
+		}
+		home.need(set, true) // as a disk that returns with outdated rows does
+		n.nodes[1].Released(set.Volume(0))
+		if err := n.nodes[1].Tend(t.Context()); err != nil {
+			t.Errorf("freed %t: a node without a shard reports %v", freed, err)
 		}
 	}
 }
