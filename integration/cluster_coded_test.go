@@ -207,6 +207,25 @@ func damageCodedSets(t testing.TB, lease string) {
 			t.Fatalf("%d records were packed into sets of which the node has %d shards", x.Objects, shards)
 		}
 		all(t, f.nodes...)
+		f.awaitJob(f.nodes[0], f.startJob(f.nodes[0], api.XactionStart{Kind: "vacuum"}).ID, "is done", completed)
+		shards = len(shardsOf(t, f.nodes[1]))
+		eventually(t, jobWait, "the used bytes of a disk include its shards", func() error {
+			c, err := cluster(t.Context(), f.nodes[0])
+			if err != nil {
+				return err
+			}
+			used, want := int64(0), int64(0)
+			for _, m := range shownNode(c, f.id(f.nodes[1])).Mountpaths {
+				used += m.Used
+			}
+			for _, dir := range shelves(t, f.nodes[1]) {
+				want += allocatedBytes(dir) * 9 / 10
+			}
+			if used < want {
+				return fmt.Errorf("got %d, want at least %d", used, want)
+			}
+			return nil
+		})
 	})
 
 	f.step(t, "a node has lost its shards", func(t testing.TB) {

@@ -183,7 +183,7 @@ type Mountpath struct {
 	Free  int64 `json:"free"`
 	// Sharing is how many mountpaths of the node lie on this filesystem, this one included.
 	Sharing int `json:"sharing,omitempty"`
-	// Used is what volumes and index of the mountpath take.
+	// Used is what volumes, shards and index of the mountpath take.
 	Used     int64 `json:"used"`
 	Reserved int64 `json:"reserved,omitempty"` // what writes of clients leave free
 	Full     bool  `json:"full,omitempty"`     // writes are refused for lack of space

@@ -126,6 +126,9 @@ func (s *Service) Report(ctx context.Context, t *target.Target) []api.Mountpath 
 		m := api.Mountpath{ID: p.ID.String(), Path: p.Dir, State: p.State().String(), Total: usage[i].Total, Free: usage[i].Free, Sharing: usage[i].Sharing,
 			Used: st.Stats.Live + st.Stats.Dead + st.Stats.Index, Reserved: st.Stats.Reserve,
 			Leaving: int64(st.Leaving), Waiting: int64(st.Waiting), Failed: int64(st.Failed), Missed: int64(st.Missed)}
+		if shards := s.Sets.Folder(p.ID); shards != nil {
+			m.Used += shards.Bytes()
+		}
 		m.Full = st.Err == nil && m.Total > 0 && (st.Stats.Free < m.Reserved || st.Stats.Refusing && st.Stats.Free < 2*m.Reserved+ais.ExtentMax)
 		m.Shortage = waitingForSpace(p.Space)
 		if st.Err != nil {
