@@ -22,7 +22,7 @@ func (h diskHost) open(ctx context.Context) (*diskset.Set, error) {
 	return diskset.Open(ctx, diskset.Options{Self: opt.Self, Paths: opt.Disks, Map: opt.Map, Clock: t.clock, Scope: t.scope, Buckets: h, Slots: h,
 		Config: opt.Volume, Logger: opt.Logger, Now: opt.Now, StoreOptions: h.storeOptions, Placement: t.placement, Throttle: h.throttle,
 		Notify: t.news.tell, Changed: t.news.next, Bereft: opt.Bereft, Vacant: opt.Vacant, WentBack: opt.WentBack, Resilvering: opt.Resilvering,
-		Reborn: func(e ais.Epoch) { t.fills.lose(); opt.Reborn(e) }})
+		Reborn: func(e ais.Epoch) { t.fills.setWhole(0); opt.Reborn(e) }})
 }
 
 func (h diskHost) storeOptions(m *mount) volume.Options {

@@ -3,6 +3,7 @@ package target
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -37,7 +38,7 @@ func (t *Target) runFill(ctx context.Context) {
 		m = t.cluster.Load()
 		lacking, due, outdated := t.lackingSlots(ctx, m)
 		if lacking > 0 {
-			t.fills.lose()
+			t.fills.setWhole(0)
 		}
 		if lacking >= 0 && due.Count()+len(outdated) == 0 {
 			t.fills.caughtUp.Store(uint64(m.Version()))
@@ -166,8 +167,7 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 		above, err := t.fillSlot(ctx, m, slot, bulk)
 		if err != nil {
 			if ctx.Err() == nil {
-				t.fills.failed(err)
-				t.opt.Logger.Debug("slot backfill is incomplete", "slot", slot, "map", m.Version(), "err", err)
+				t.fills.failed(t.opt.Logger, fmt.Errorf("slot %d: %w", slot, err), t.opt.Now())
 			}
 			return // the others go on
 		}

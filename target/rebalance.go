@@ -2,6 +2,7 @@ package target
 
 import (
 	"context"
+	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -41,6 +42,7 @@ type filling struct {
 	runs    map[ais.MapVersion]*RebalanceStatus
 	newest  ais.MapVersion
 	wholeAt ais.MapVersion
+	warnAt  time.Time // the next warning, if attempts keep failing
 
 	caughtUp atomic.Uint64 // the map version under which no backfill is due, or 0
 
@@ -96,12 +98,19 @@ func (f *filling) done(slots int) {
 	}
 }
 
-func (f *filling) failed(err error) {
+// failed records an attempt, and warns now and then while no slot has been finished since the first failure.
+func (f *filling) failed(log *slog.Logger, err error, now time.Time) {
+	const firstWarning, nextWarning = 30 * time.Second, 5 * time.Minute
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if r := f.runs[f.newest]; r != nil {
-		r.Err = err.Error()
+	r, level := f.run(f.newest, now), slog.LevelDebug
+	if r.Err == "" {
+		f.warnAt = now.Add(firstWarning)
+	} else if now.After(f.warnAt) {
+		f.warnAt, level = now.Add(nextWarning), slog.LevelWarn
 	}
+	r.Err = err.Error()
+	log.Log(context.Background(), level, "backfill makes no progress", "map", r.Version, "slots", r.SlotsTotal-r.SlotsDone, "err", err)
 }
 
 // complete notes that nothing is left to fill.
@@ -122,14 +131,7 @@ func (f *filling) stopped(v ais.MapVersion, how Filling, now time.Time) {
 	}
 }
 
-// lose notes that not everything is here.
-func (f *filling) lose() {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.wholeAt = 0
-}
-
-// setWhole notes under which map everything is here; it reports whether that is news.
+// setWhole notes under which map everything is here, 0 for none; it reports whether that is news.
 func (f *filling) setWhole(v ais.MapVersion) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
