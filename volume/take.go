@@ -47,6 +47,11 @@ func (s *Store) Take(ctx context.Context, references [][]byte, o TakeOptions) er
 		if err != nil {
 			return err
 		}
+		if x.rec.Type == format.TypeExtent && !o.Held {
+			if err := s.forgetDead(x.rec.Write); err != nil {
+				return err
+			}
+		}
 		if o.Copies != 0 {
 			x.copies = o.Copies
 		}
@@ -69,6 +74,19 @@ func (s *Store) Take(ctx context.Context, references [][]byte, o TakeOptions) er
 		all = all[n:]
 	}
 	return first
+}
+
+// forgetDead lets a write begin again whose extents came before its slot was given up. No record could name it.
+func (s *Store) forgetDead(w ais.WriteID) error {
+	if !s.isDead(s.writes.firstOf(w)) {
+		return nil
+	}
+	a := s.lockAdopted(w)
+	defer s.unlockAdopted(a)
+	if !s.isDead(s.writes.firstOf(w)) { // another call was first
+		return nil
+	}
+	return s.beginAgain(a)
 }
 
 func sameSet(v ais.VolumeID, set ais.SetID) bool {
