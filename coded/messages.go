@@ -22,7 +22,7 @@ type diskState struct {
 	Filesystem int    `msg:"filesystem"` // the position of the first mountpath on the same one
 	Leaving    bool   `msg:"leaving"`
 	Room       int64  `msg:"room"`  // bytes, for the purpose
-	Ample      int64  `msg:"ample"` // bytes that clients could use too
+	Ample      int64  `msg:"ample"` // bytes beyond those that are left to clients
 	// Sets are the positions in the question of the sets with intact shards here, ascending. Shards has their masks.
 	Sets   []uint32 `msg:"sets"`
 	Shards []uint32 `msg:"shards"`

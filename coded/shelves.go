@@ -76,13 +76,17 @@ func refresh(shelves []Shelf) {
 	}
 }
 
+// hotShare is the part of a disk that shards leave to new objects while other nodes have more. The map gives small
+// nodes more than their share of shards, and the first full disk refuses writes.
+const hotShare = 10
+
 // describe returns the shelves without their shards. It does not use the disks.
 func describe(shelves []Shelf, why purpose) []diskState {
 	priority, _ := why.claim()
 	disks := make([]diskState, len(shelves))
 	for i, shelf := range shelves {
 		disks[i] = diskState{Dir: shelf.Folder.Dir(), Filesystem: i, Leaving: shelf.Leaving,
-			Room: shelf.Folder.RoomFor(priority), Ample: shelf.Folder.RoomFor(space.Client)}
+			Room: shelf.Folder.RoomFor(priority), Ample: shelf.Folder.RoomFor(space.Client) - shelf.Folder.Space().Total()/hotShare}
 		if shelf.Filesystem != "" {
 			disks[i].Filesystem = slices.IndexFunc(shelves, func(o Shelf) bool { return o.Filesystem == shelf.Filesystem })
 		}

@@ -371,3 +371,12 @@ func TestOrderWithAPurpose(t *testing.T) {
 		t.Errorf("an unknown purpose: got %v, want Invalid", err)
 	}
 }
+
+func TestANearlyFullNodeLeavesItsRoomToClients(t *testing.T) {
+	n := sized(t, 1, 1, 1, 1, 1)
+	fill(t, n.nodes[2].disks[0], smallDisk/10+smallDisk/20) // the reserve and a twentieth
+	sets := n.encodeMany(8, bodies(1, 2, shard.Align))
+	if n.wantCrowd("with one node nearly full", 1, sets...); !n.nodes[2].Vacant() {
+		t.Errorf("the nearly full node has got %d shards", n.nodes[2].Holdings()[0].Shards)
+	}
+}

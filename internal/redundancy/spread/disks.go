@@ -11,7 +11,7 @@ type Room uint8
 
 const (
 	Full  Room = iota
-	Tight      // it fits only into space that clients may not use
+	Tight      // it fits only into the reserve, or the space that is left to clients
 	Ample
 )
 
