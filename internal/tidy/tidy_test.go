@@ -34,6 +34,8 @@ func rules() map[string]func(*Tree) []Problem {
 		"names":        CheckNames,
 		"docs":         CheckDocs,
 		"length":       func(t *Tree) []Problem { return CheckLength(t, longFiles) },
+		"folders":      func(t *Tree) []Problem { return CheckFolders(t, internalFolders) },
+		"methods":      func(t *Tree) []Problem { return CheckMethods(t, largestTypes) },
 		"format":       CheckFormat,
 		"bans":         CheckBans,
 		"disks":        CheckDisks,
