@@ -2,11 +2,11 @@ package api
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/job"
 )
@@ -55,21 +55,17 @@ func (h *Handler) targets() job.Targets {
 
 // addFleet adds the targets' parts to the fleet jobs among all.
 func (h *Handler) addFleet(ctx context.Context, view *control.View, all []*control.Xaction, out []Xaction, now time.Time) {
-	var surveys sync.WaitGroup
-	for i, x := range all {
+	flow.All(flow.Unlimited, all, func(i int, x *control.Xaction) {
 		if trackerOf(x.Kind) == nil {
-			continue
+			return
 		}
-		surveys.Go(func() {
-			s, shown := surveyJob(ctx, view, x, h.targets()), &out[i]
-			shown.Objects, shown.Bytes, shown.Waiting = s.Objects, s.Bytes, s.Waiting
-			shown.Percent, shown.EstimatedEnd = progress(x, s, now)
-			for _, p := range s.Shares {
-				shown.Parts = append(shown.Parts, showShare(p))
-			}
-		})
-	}
-	surveys.Wait()
+		s, shown := surveyJob(ctx, view, x, h.targets()), &out[i]
+		shown.Objects, shown.Bytes, shown.Waiting = s.Objects, s.Bytes, s.Waiting
+		shown.Percent, shown.EstimatedEnd = progress(x, s, now)
+		for _, p := range s.Shares {
+			shown.Parts = append(shown.Parts, showShare(p))
+		}
+	})
 }
 
 func showShare(p job.Share) XactionPart {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact"
 )
 
@@ -93,25 +94,18 @@ func (h *Handler) askRunners(ctx context.Context, all []*control.Xaction) map[xa
 	}
 	ctx, cancel := context.WithTimeout(ctx, askMax)
 	defer cancel()
-	var asks sync.WaitGroup
 	var mu sync.Mutex
-	turn := make(chan struct{}, asksIn)
-	for _, id := range nodes {
-		turn <- struct{}{}
-		asks.Go(func() {
-			defer func() { <-turn }()
-			told, err := h.config.Jobs.Reports(ctx, id)
-			if err != nil {
-				return // what the register has is shown
-			}
-			mu.Lock()
-			defer mu.Unlock()
-			for _, r := range told {
-				reports[xact.Pass{Job: r.ID, Token: r.Token}] = r
-			}
-		})
-	}
-	asks.Wait()
+	flow.All(asksIn, nodes, func(_ int, id ais.NodeID) {
+		told, err := h.config.Jobs.Reports(ctx, id)
+		if err != nil {
+			return // what the register has is shown
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		for _, r := range told {
+			reports[xact.Pass{Job: r.ID, Token: r.Token}] = r
+		}
+	})
 	return reports
 }
 

@@ -4,12 +4,12 @@ import (
 	"context"
 	"net/http"
 	"slices"
-	"sync"
 
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // Observer reads the counters and the logs of any node.
@@ -30,21 +30,14 @@ func (h *Handler) getPerformance(w http.ResponseWriter, r *http.Request) error {
 	}
 	nodes := h.config.State.View().Map().Nodes()
 	out := Performance{Nodes: make([]NodeCounters, len(nodes))}
-	var all sync.WaitGroup
-	asking := make(chan struct{}, observedMax)
-	for i := range nodes {
-		asking <- struct{}{}
-		all.Go(func() {
-			defer func() { <-asking }()
-			counters, err := h.countersOf(r.Context(), nodes[i].ID, nodes[i].State)
-			if err != nil {
-				counters = NodeCounters{Error: err.Error()}
-			}
-			counters.Node = nodes[i].ID.String()
-			out.Nodes[i] = counters
-		})
-	}
-	all.Wait()
+	flow.All(observedMax, nodes, func(i int, _ cmap.Node) {
+		counters, err := h.countersOf(r.Context(), nodes[i].ID, nodes[i].State)
+		if err != nil {
+			counters = NodeCounters{Error: err.Error()}
+		}
+		counters.Node = nodes[i].ID.String()
+		out.Nodes[i] = counters
+	})
 	return answer(w, http.StatusOK, out)
 }
 

@@ -2,11 +2,11 @@ package bench
 
 import (
 	"context"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // Run executes a plan and reports what it measured. Single operations that fail are counted in the
@@ -72,14 +72,10 @@ func (w *worker) createBucket(ctx context.Context) error {
 // together runs f for every worker at once until f says that it has finished or ctx is canceled,
 // which also wakes those that wait for a slow server.
 func together(ctx context.Context, workers []*worker, f func(*worker) bool) {
-	var wg sync.WaitGroup
-	for _, w := range workers {
-		wg.Go(func() {
-			for ctx.Err() == nil && f(w) {
-			}
-		})
-	}
-	wg.Wait()
+	flow.All(flow.Unlimited, workers, func(_ int, w *worker) {
+		for ctx.Err() == nil && f(w) {
+		}
+	})
 }
 
 // prepare puts every key once.

@@ -138,12 +138,7 @@ func (v *logView) read(ctx context.Context, source *logSource, limit int) *api.L
 
 // tail prints the most recent entries. It fails only if no node answers.
 func (v *logView) tail(ctx context.Context) error {
-	pages := make([]*api.LogPage, len(v.sources))
-	var all sync.WaitGroup
-	for i, source := range v.sources {
-		all.Go(func() { pages[i] = v.read(ctx, source, max(v.query.Limit, 1)) })
-	}
-	all.Wait()
+	pages := flow.Map(len(v.sources), flow.Unlimited, func(i int) *api.LogPage { return v.read(ctx, v.sources[i], max(v.query.Limit, 1)) })
 	if len(v.sources) > 0 && !slices.ContainsFunc(v.sources, func(s *logSource) bool { return s.err == nil }) {
 		return v.sources[0].err
 	}
@@ -169,11 +164,9 @@ func (v *logView) tail(ctx context.Context) error {
 func (v *logView) follow(parent context.Context) error {
 	ctx, stop := context.WithCancelCause(parent)
 	defer stop(nil)
-	var all sync.WaitGroup
-	for _, source := range v.sources {
-		all.Go(func() { stop(v.followSource(ctx, source)) })
-	}
-	all.Wait()
+	flow.All(flow.Unlimited, v.sources, func(_ int, source *logSource) {
+		stop(v.followSource(ctx, source))
+	})
 	if parent.Err() != nil {
 		return nil
 	}

@@ -4,13 +4,13 @@ import (
 	"context"
 	"fmt"
 	"strconv"
-	"sync"
 
 	"github.com/spf13/cobra"
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 func newShowMap(s Surroundings, g *globals) *cobra.Command {
@@ -91,28 +91,21 @@ const mapsAtOnce = 8
 // askBeliefs asks every node for its map and compares it with m.
 func askBeliefs(ctx context.Context, r *remote, nodes []api.Node, m *cmap.Map) []belief {
 	all := make([]belief, len(nodes))
-	turn := make(chan struct{}, mapsAtOnce)
-	var asks sync.WaitGroup
-	for i, n := range nodes {
+	flow.All(mapsAtOnce, nodes, func(i int, n api.Node) {
 		b := &all[i]
 		b.Node, b.Differences = n.ID, []cmap.Difference{}
 		if n.State == cmap.Down.String() || n.State == cmap.Out.String() {
 			b.Error = "it is " + n.State
-			continue
+			return
 		}
-		turn <- struct{}{}
-		asks.Go(func() {
-			defer func() { <-turn }()
-			its, err := r.Map(ctx, n.ID)
-			if err != nil {
-				b.Error = "it does not answer: " + err.Error()
-				return
-			}
-			b.Version, b.Settled = its.Version(), its.Settled()
-			b.Differences = append(b.Differences, cmap.Diff(m, its)...)
-		})
-	}
-	asks.Wait()
+		its, err := r.Map(ctx, n.ID)
+		if err != nil {
+			b.Error = "it does not answer: " + err.Error()
+			return
+		}
+		b.Version, b.Settled = its.Version(), its.Settled()
+		b.Differences = append(b.Differences, cmap.Diff(m, its)...)
+	})
 	return all
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // dutyRunner runs what a primary does beside its machine, one term at a time. Its methods are for the
@@ -59,11 +60,7 @@ func (d *dutyRunner) fence(ctx context.Context, t ais.Term) {
 			break
 		}
 		d.opt.Config.Logger.Warn("the new primary cannot fence yet", "term", t, "err", err)
-		again := time.NewTimer(fenceAgain)
-		select {
-		case <-again.C:
-		case <-ctx.Done():
-			again.Stop()
+		if flow.Sleep(ctx, fenceAgain) != nil {
 			return
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/transport"
 )
 
@@ -129,11 +130,7 @@ func (p *Postman) carry(ctx context.Context, to ais.NodeID, box <-chan Message) 
 			p.log.Info("cannot send messages to peer", "node", to, "err", err)
 			told = true
 		}
-		again := time.NewTimer(reopenAfter)
-		select {
-		case <-again.C:
-		case <-ctx.Done():
-			again.Stop()
+		if flow.Sleep(ctx, reopenAfter) != nil {
 			return
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/transport"
 )
@@ -267,12 +268,7 @@ func (l *lane) log(err error) {
 
 // pause waits before the next attempt; it is false when there is nothing to attempt.
 func (l *lane) pause(ctx context.Context) bool {
-	t := time.NewTimer(reopenAfter)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
-	}
+	_ = flow.Sleep(ctx, reopenAfter)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.carried = !l.stopped && len(l.queue) > 0

@@ -188,14 +188,13 @@ func (s *Store) serveCopyFor(ctx context.Context, stream transport.Stream) error
 
 // copyHere copies what this node is the home of.
 func (s *Store) copyHere(ctx context.Context, c *ais.CopyRequest, each func(int, ais.CopyOutcome), moved func(int64)) {
-	flow.Map(len(c.Names), copyWorkers, func(i int) (none struct{}) {
+	flow.All(copyWorkers, c.Names, func(i int, _ string) {
 		size, err := s.copyOne(ctx, c, c.Names[i], moved)
 		o := ais.CopyOutcome{Copied: err == nil, Size: size, Err: err}
 		if gone := ais.IsKind(err, ais.NotFound) && ais.NounOf(err) != ais.NounBucket; gone || ais.IsKind(err, ais.Precondition) {
 			o.Err = nil
 		}
 		each(i, o)
-		return none
 	})
 }
 

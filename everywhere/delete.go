@@ -2,11 +2,10 @@ package everywhere
 
 import (
 	"context"
-	"sync"
-	"sync/atomic"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact"
 )
 
@@ -97,19 +96,15 @@ func (s *Store) batches(m *cmap.Map, requests []*ais.DeleteRequest, left []int, 
 
 // deleteOnce asks each home once.
 func (s *Store) deleteOnce(ctx context.Context, m *cmap.Map, p *xact.Pass, requests []*ais.DeleteRequest, left []int, done []ais.DeleteOutcome) {
-	var asking sync.WaitGroup
-	for _, b := range s.batches(m, requests, left, done) {
-		asking.Go(func() {
-			mine := make([]*ais.DeleteRequest, len(b.which))
-			for k, i := range b.which {
-				mine[k] = requests[i]
-			}
-			for k, o := range s.deleteAt(ctx, b.home, p, mine) {
-				done[b.which[k]] = o
-			}
-		})
-	}
-	asking.Wait()
+	flow.All(flow.Unlimited, s.batches(m, requests, left, done), func(_ int, b *batch) {
+		mine := make([]*ais.DeleteRequest, len(b.which))
+		for k, i := range b.which {
+			mine[k] = requests[i]
+		}
+		for k, o := range s.deleteAt(ctx, b.home, p, mine) {
+			done[b.which[k]] = o
+		}
+	})
 }
 
 func (s *Store) deleteAt(ctx context.Context, home ais.NodeID, p *xact.Pass, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
@@ -159,22 +154,13 @@ func (s *Store) callDelete(ctx context.Context, home ais.NodeID, p *xact.Pass, r
 
 // deleteHere deletes what this node is the home of.
 func (s *Store) deleteHere(ctx context.Context, requests []*ais.DeleteRequest) []ais.DeleteOutcome {
-	done := make([]ais.DeleteOutcome, len(requests))
-	var next atomic.Int64
-	var workers sync.WaitGroup
-	for range min(deleteWorkers, len(requests)) {
-		workers.Go(func() {
-			for i := next.Add(1) - 1; i < int64(len(requests)); i = next.Add(1) - 1 {
-				if s.config.Own == nil {
-					done[i].Err = ais.Errorf(ais.StaleMap, "this node is not a target and stores no objects")
-					continue
-				}
-				done[i].Result, done[i].Err = s.config.Own.Delete(ctx, requests[i])
-			}
-		})
-	}
-	workers.Wait()
-	return done
+	return flow.Map(len(requests), deleteWorkers, func(i int) (o ais.DeleteOutcome) {
+		if s.config.Own == nil {
+			return ais.DeleteOutcome{Err: ais.Errorf(ais.StaleMap, "this node is not a target and stores no objects")}
+		}
+		o.Result, o.Err = s.config.Own.Delete(ctx, requests[i])
+		return o
+	})
 }
 
 // Abort ends an open upload at the home of its name.

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 const (
@@ -174,12 +175,8 @@ func (g *Gossip) awaitAddress(ctx context.Context) (address []netip.AddrPort, er
 		if !told {
 			g.config.Logger.Warn("gossip waits for its address", "err", err)
 		}
-		timer := time.NewTimer(addressEvery)
-		select {
-		case <-ctx.Done():
-			timer.Stop()
+		if flow.Sleep(ctx, addressEvery) != nil {
 			return address, err
-		case <-timer.C:
 		}
 	}
 }

@@ -205,16 +205,9 @@ func (s *Sender) round(ctx context.Context, h Webhook, after *string) (left int,
 // a refusal only if all are refusals.
 func (s *Sender) postAll(ctx context.Context, h Webhook, b *ais.Bucket, events []ais.ListEntry) (taken []*ais.DeleteRequest, err error) {
 	errs := make([]error, len(events))
-	places := make(chan struct{}, atOnce)
-	var all sync.WaitGroup
-	for i := range events {
-		places <- struct{}{}
-		all.Go(func() {
-			errs[i] = s.post(ctx, h, b, events[i].Name)
-			<-places
-		})
-	}
-	all.Wait()
+	flow.All(atOnce, events, func(i int, _ ais.ListEntry) {
+		errs[i] = s.post(ctx, h, b, events[i].Name)
+	})
 	for i := range events {
 		if errs[i] != nil {
 			if err == nil || errors.Is(err, errRefused) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/internal/request/watch"
 	"github.com/ais/ais/policy"
@@ -102,11 +103,7 @@ func (l *listener) Read(p []byte) (int, error) {
 
 // poll waits for the next round of events and reports whether the stream continues.
 func (l *listener) poll() bool {
-	timer := time.NewTimer(listenPoll)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-l.ctx.Done():
+	if flow.Sleep(l.ctx, listenPoll) != nil {
 		return false
 	}
 	events, err := l.subscription.Next(l.ctx)

@@ -59,17 +59,13 @@ func (f Feed) neighborRows(ctx context.Context, h *homed, lacks *ais.SlotSet, q 
 	q.Slots = lacks.AppendTo(nil)
 	peers := slices.DeleteFunc(slices.Clone(h.m.Targets()), func(n *cmap.Node) bool { return n.ID == t.opt.Self || n.Still() && !n.Planned() })
 	rows, errs, replies := make([]feed.Rows, len(peers)), make([]error, len(peers)), make([]rawReply, len(peers))
-	var calls sync.WaitGroup
-	for i, n := range peers {
-		calls.Go(func() {
-			call, cancel := context.WithTimeout(ctx, lookPatience)
-			defer cancel()
-			if rows[i], errs[i] = f.Ask(call, n.ID, q); errs[i] == nil {
-				replies[i], errs[i] = witnessOf(n.ID, q.Map, &rows[i])
-			}
-		})
-	}
-	calls.Wait()
+	flow.All(flow.Unlimited, peers, func(i int, n *cmap.Node) {
+		call, cancel := context.WithTimeout(ctx, lookPatience)
+		defer cancel()
+		if rows[i], errs[i] = f.Ask(call, n.ID, q); errs[i] == nil {
+			replies[i], errs[i] = witnessOf(n.ID, q.Map, &rows[i])
+		}
+	})
 	for i, n := range peers {
 		if errs[i] == nil {
 			runs = append(runs, rows[i].Run)

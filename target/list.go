@@ -350,25 +350,21 @@ func (t *Target) rawNames(ctx context.Context, h *homed, lacks *ais.SlotSet, q *
 	replies := make([]rawReply, len(peers))
 	var last error
 	var mu sync.Mutex
-	var wg sync.WaitGroup
-	for i, id := range peers {
-		wg.Go(func() {
-			call, cancel := context.WithTimeout(ctx, lookPatience)
-			defer cancel()
-			list, err := t.opt.Peers.ListRaw(call, id, q)
-			mu.Lock()
-			defer mu.Unlock()
-			switch {
-			case err != nil:
-				last = err
-			case list.Map != h.m.Version():
-				last = ais.Errorf(ais.StaleMap, "node %s uses map version %d", id, list.Map)
-			default:
-				replies[i] = rawReply{id, list}
-			}
-		})
-	}
-	wg.Wait()
+	flow.All(flow.Unlimited, peers, func(i int, id ais.NodeID) {
+		call, cancel := context.WithTimeout(ctx, lookPatience)
+		defer cancel()
+		list, err := t.opt.Peers.ListRaw(call, id, q)
+		mu.Lock()
+		defer mu.Unlock()
+		switch {
+		case err != nil:
+			last = err
+		case list.Map != h.m.Version():
+			last = ais.Errorf(ais.StaleMap, "node %s uses map version %d", id, list.Map)
+		default:
+			replies[i] = rawReply{id, list}
+		}
+	})
 	if err := t.listable(h, lacks, t.opt.Copies(q.Bucket), replies, last); err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target/internal/diskset"
@@ -163,11 +164,9 @@ func (t *Target) Run(ctx context.Context) error {
 	t.begun.Store(true)
 	<-t.applying
 	t.news.tell()
-	var wg sync.WaitGroup
-	for _, f := range []func(context.Context){t.runSeal, t.runAsking, t.runTakeover, t.runFill, t.runStables, t.runStuck, t.runPurge, t.runHeal, t.runLostShards, t.disks.Run} {
-		wg.Go(func() { f(ctx) })
-	}
-	wg.Wait()
+	flow.All(flow.Unlimited, []func(context.Context){t.runSeal, t.runAsking, t.runTakeover, t.runFill, t.runStables, t.runStuck, t.runPurge, t.runHeal, t.runLostShards, t.disks.Run}, func(_ int, f func(context.Context)) {
+		f(ctx)
+	})
 	return nil
 }
 

@@ -366,19 +366,15 @@ func (m *measuring) homedAt(ctx context.Context, n *member) (keys []int, err err
 // probe writes objects until that is accepted, and tells how long after the moment that was.
 func (m *measuring) probe(ctx context.Context, through []*member, keys []int, from time.Time) times {
 	took := make(times, len(keys))
-	var probes sync.WaitGroup
-	for i, key := range keys {
-		probes.Go(func() {
-			for try := i; ctx.Err() == nil && time.Since(from) < changeMax; try++ {
-				if m.put(ctx, through[try%len(through)].index, key) == nil {
-					break
-				}
-				_ = flow.Sleep(ctx, probeRetry)
+	flow.All(flow.Unlimited, keys, func(i int, key int) {
+		for try := i; ctx.Err() == nil && time.Since(from) < changeMax; try++ {
+			if m.put(ctx, through[try%len(through)].index, key) == nil {
+				break
 			}
-			took[i] = time.Since(from)
-		})
-	}
-	probes.Wait()
+			_ = flow.Sleep(ctx, probeRetry)
+		}
+		took[i] = time.Since(from)
+	})
 	return took
 }
 

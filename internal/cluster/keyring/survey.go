@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/ais/ais"
@@ -14,6 +13,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // reportCall is served from control.RewrapLevel on.
@@ -88,25 +88,21 @@ func (r *Ring) survey(ctx context.Context, view *control.View) (s survey, err er
 	}
 	bounded, cancel := context.WithTimeout(ctx, askMax)
 	defer cancel()
-	var asks sync.WaitGroup
-	for i := range s.answers {
+	flow.All(flow.Unlimited, s.answers, func(i int, _ answer) {
 		a := &s.answers[i]
 		if a.node.ID != s.self && (a.node.State == cmap.Down || a.node.Versions.Command < control.RewrapLevel) {
-			continue
+			return
 		}
-		asks.Go(func() {
-			var got report
-			if a.node.ID == s.self {
-				got, a.err = r.report(ctx)
-			} else {
-				got, a.err = reportCall.Call(bounded, r.config.Network, a.node.ID, rpc.None{})
-			}
-			if a.err == nil {
-				a.report = &got
-			}
-		})
-	}
-	asks.Wait()
+		var got report
+		if a.node.ID == s.self {
+			got, a.err = r.report(ctx)
+		} else {
+			got, a.err = reportCall.Call(bounded, r.config.Network, a.node.ID, rpc.None{})
+		}
+		if a.err == nil {
+			a.report = &got
+		}
+	})
 	return s, nil
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"sync"
 	"time"
 
 	"github.com/ais/ais"
@@ -52,18 +51,14 @@ type fenceNotice struct {
 func (c *Calls) Fence(ctx context.Context, t ais.Term) error {
 	ctx, cancel := context.WithTimeout(ctx, fencePatience)
 	defer cancel()
-	var calls sync.WaitGroup
-	for _, other := range c.Replica.View().Map().Nodes() {
+	flow.All(flow.Unlimited, c.Replica.View().Map().Nodes(), func(_ int, other cmap.Node) {
 		if other.ID == c.Self || other.State == cmap.Out || other.State == cmap.Down {
-			continue
+			return
 		}
-		calls.Go(func() {
-			if _, err := fenceMethod.Call(ctx, c.Network, other.ID, fenceNotice{Node: c.Self, Term: t}); err != nil {
-				c.Log.Debug("cannot notify a node of the new term", "node", other.ID, "err", err)
-			}
-		})
-	}
-	calls.Wait()
+		if _, err := fenceMethod.Call(ctx, c.Network, other.ID, fenceNotice{Node: c.Self, Term: t}); err != nil {
+			c.Log.Debug("cannot notify a node of the new term", "node", other.ID, "err", err)
+		}
+	})
 	return nil
 }
 

@@ -2,6 +2,7 @@ package flow
 
 import (
 	"context"
+	"math"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -18,6 +19,9 @@ func Sleep(ctx context.Context, d time.Duration) error {
 		return context.Cause(ctx)
 	}
 }
+
+// Unlimited is the limit under which all calls run at once.
+const Unlimited = math.MaxInt
 
 // Map calls do for 0 to count-1, at most limit at a time, and returns the results in that order.
 func Map[R any](count, limit int, do func(i int) R) []R {
@@ -37,18 +41,25 @@ func Map[R any](count, limit int, do func(i int) R) []R {
 	return results
 }
 
+// All is Map for calls on items that have no result.
+func All[T any](limit int, items []T, do func(i int, item T)) {
+	Map(len(items), limit, func(i int) (none struct{}) {
+		do(i, items[i])
+		return none
+	})
+}
+
 // Each calls do for the items, at most limit at a time. The first error, or the end of ctx, cancels the running calls,
 // skips the others and is returned.
 func Each[T any](ctx context.Context, limit int, items []T, do func(context.Context, T) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	Map(len(items), limit, func(i int) (none struct{}) {
+	All(limit, items, func(_ int, item T) {
 		if ctx.Err() == nil {
-			if err := do(ctx, items[i]); err != nil {
+			if err := do(ctx, item); err != nil {
 				cancel(err)
 			}
 		}
-		return none
 	})
 	return context.Cause(ctx)
 }

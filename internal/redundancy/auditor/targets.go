@@ -2,13 +2,13 @@ package auditor
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/audit"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
 )
 
@@ -74,23 +74,16 @@ func (a *Auditor) told(ctx context.Context, m *cmap.Map, stores storesFunc) []au
 	for slot := range ais.Slots {
 		slots.Add(ais.Slot(slot))
 	}
-	var asks sync.WaitGroup
-	turn := make(chan struct{}, askedAtOnce)
-	for i := range all {
+	flow.All(askedAtOnce, all, func(i int, _ audit.Told) {
 		t := &all[i]
 		if t.Err != nil {
-			continue
+			return
 		}
-		turn <- struct{}{}
-		asks.Go(func() {
-			defer func() { <-turn }()
-			// The disks come first, so that a long read does not leave the slot states out of date.
-			if t.Stores, t.Err = stores(ctx, t.Node); t.Err == nil {
-				t.Stated, t.Err = a.states(ctx, t.Node, &replica.States{Map: m.Version(), Slots: slots})
-			}
-		})
-	}
-	asks.Wait()
+		// The disks come first, so that a long read does not leave the slot states out of date.
+		if t.Stores, t.Err = stores(ctx, t.Node); t.Err == nil {
+			t.Stated, t.Err = a.states(ctx, t.Node, &replica.States{Map: m.Version(), Slots: slots})
+		}
+	})
 	return all
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 const (
@@ -261,15 +262,11 @@ func (r result) holdsStart(m *cmap.Map, leased time.Time) bool {
 
 func (c *Checker) ask(ctx context.Context, peers []ais.NodeID) []result {
 	results := make([]result, len(peers))
-	var calls sync.WaitGroup
-	for i, id := range peers {
-		calls.Go(func() {
-			if results[i] = c.askPeer(ctx, id); results[i].done {
-				c.finish(id)
-			}
-		})
-	}
-	calls.Wait()
+	flow.All(flow.Unlimited, peers, func(i int, id ais.NodeID) {
+		if results[i] = c.askPeer(ctx, id); results[i].done {
+			c.finish(id)
+		}
+	})
 	return results
 }
 

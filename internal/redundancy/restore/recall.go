@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
 )
 
@@ -92,17 +93,13 @@ func Recall(ctx context.Context, hosts []string, at func(host string) rpc.Caller
 	ctx, cancel := context.WithTimeout(ctx, recallMax)
 	defer cancel()
 	var mu sync.Mutex
-	var calls sync.WaitGroup
-	for _, host := range hosts {
-		calls.Go(func() {
-			if r, err := recallCall.Call(ctx, at(host), 0, []byte(compares)); err == nil {
-				mu.Lock()
-				defer mu.Unlock()
-				all = append(all, r)
-			}
-		})
-	}
-	calls.Wait()
+	flow.All(flow.Unlimited, hosts, func(_ int, host string) {
+		if r, err := recallCall.Call(ctx, at(host), 0, []byte(compares)); err == nil {
+			mu.Lock()
+			defer mu.Unlock()
+			all = append(all, r)
+		}
+	})
 	return all
 }
 

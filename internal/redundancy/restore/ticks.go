@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 const (
@@ -190,11 +191,9 @@ func (t *ticker) tell(ctx context.Context) {
 		return slices.Contains(unchecked, id) || slices.Equal(t.told[id], ticks)
 	})
 	errs := make([]error, len(peers))
-	var calls sync.WaitGroup
-	for i, id := range peers {
-		calls.Go(func() { _, errs[i] = call(ctx, ticksCall, t.Network, id, tickList{ticks}, statusTimeout) })
-	}
-	calls.Wait()
+	flow.All(flow.Unlimited, peers, func(i int, id ais.NodeID) {
+		_, errs[i] = call(ctx, ticksCall, t.Network, id, tickList{ticks}, statusTimeout)
+	})
 	for i, id := range peers {
 		if errs[i] == nil {
 			t.told[id] = ticks

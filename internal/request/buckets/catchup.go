@@ -3,13 +3,13 @@ package buckets
 import (
 	"context"
 	"log/slog"
-	"sync"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/transport"
 )
@@ -105,18 +105,14 @@ func (k *Buckets) UpdateBucket(ctx context.Context, bucket ais.Bucket) (*ais.Buc
 func (k *Buckets) spread(ctx context.Context, index ais.ControlIndex) {
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
-	var calls sync.WaitGroup
-	for _, other := range k.config.State.Map().Nodes() {
+	flow.All(flow.Unlimited, k.config.State.Map().Nodes(), func(_ int, other cmap.Node) {
 		if other.ID == k.config.State.Self() || other.State != cmap.Alive {
-			continue
+			return
 		}
-		calls.Go(func() {
-			if _, err := reachCall.Call(ctx, k.config.Network, other.ID, index); err != nil {
-				k.config.Log.Debug("node has not confirmed a change", "node", other.ID, "err", err)
-			}
-		})
-	}
-	calls.Wait()
+		if _, err := reachCall.Call(ctx, k.config.Network, other.ID, index); err != nil {
+			k.config.Log.Debug("node has not confirmed a change", "node", other.ID, "err", err)
+		}
+	})
 }
 
 // Reach waits until this node has applied an index, for at most Patience.

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/target"
 )
 
@@ -91,27 +92,23 @@ func (s *survey) run(ctx context.Context) []ais.BucketUsage {
 // askHomes asks all homes at once. In a quiet cluster they count every slot.
 func (s *survey) askHomes(ctx context.Context) {
 	var mu sync.Mutex
-	var asking sync.WaitGroup
 	answered := map[ais.NodeID]bool{}
 	homes := slices.DeleteFunc(s.nodes.Members(), func(n *cmap.Node) bool { return n.State != cmap.Alive })
-	for _, n := range slices.DeleteFunc(slices.Clone(homes), func(n *cmap.Node) bool { return s.silent[n.ID] }) {
-		asking.Go(func() {
-			began := time.Now()
-			share, err := s.meter.ask(ctx, n.ID, &s.query)
-			mu.Lock()
-			defer mu.Unlock()
-			if err != nil {
-				s.silent[n.ID] = time.Since(began) >= answerMax
-				return
-			}
-			answered[n.ID] = true
-			s.add(share)
-			for i, word := range &share.Missing {
-				s.missing[i] |= word
-			}
-		})
-	}
-	asking.Wait()
+	flow.All(flow.Unlimited, slices.DeleteFunc(slices.Clone(homes), func(n *cmap.Node) bool { return s.silent[n.ID] }), func(_ int, n *cmap.Node) {
+		began := time.Now()
+		share, err := s.meter.ask(ctx, n.ID, &s.query)
+		mu.Lock()
+		defer mu.Unlock()
+		if err != nil {
+			s.silent[n.ID] = time.Since(began) >= answerMax
+			return
+		}
+		answered[n.ID] = true
+		s.add(share)
+		for i, word := range &share.Missing {
+			s.missing[i] |= word
+		}
+	})
 	if len(answered) == len(s.nodes.Members()) && len(answered) > 0 {
 		return
 	}

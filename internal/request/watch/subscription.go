@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // pollTimeout bounds how long a silent target delays the events of the others.
@@ -54,11 +54,9 @@ func (s *Subscription) poll(ctx context.Context) ([]Reply, error) {
 	defer cancel()
 	targets := s.cluster.Journals()
 	replies, errs := make([]Reply, len(targets)), make([]error, len(targets))
-	var calls sync.WaitGroup
-	for i, id := range targets {
-		calls.Go(func() { replies[i], errs[i] = s.cluster.ReadJournal(ctx, id, Poll{s.bucket, s.cursors[id]}) })
-	}
-	calls.Wait()
+	flow.All(flow.Unlimited, targets, func(i int, id ais.NodeID) {
+		replies[i], errs[i] = s.cluster.ReadJournal(ctx, id, Poll{s.bucket, s.cursors[id]})
+	})
 	for i, id := range targets {
 		if errs[i] == nil {
 			s.cursors[id] = replies[i].Cursor

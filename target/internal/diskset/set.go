@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target/internal/holding"
 	"github.com/ais/ais/target/internal/pace"
@@ -161,11 +162,9 @@ func (s *Set) complain(ctx context.Context, err error) {
 
 // Run does the background work until ctx ends. It follows Start.
 func (s *Set) Run(ctx context.Context) {
-	var loops sync.WaitGroup
-	for _, run := range []func(context.Context){s.runLosses, s.resilver.run} {
-		loops.Go(func() { run(ctx) })
-	}
-	loops.Wait()
+	flow.All(flow.Unlimited, []func(context.Context){s.runLosses, s.resilver.run}, func(_ int, run func(context.Context)) {
+		run(ctx)
+	})
 }
 
 // SetConfig changes the settings of all stores.
