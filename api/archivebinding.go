@@ -103,7 +103,7 @@ func newArchive(view *control.View, b *ais.Bucket, location string) (string, err
 		return "", ais.Errorf(ais.Invalid, "archive: the prefix may have %d bytes, and no empty, . or .. segment", archivePrefixMax-len(b.Name))
 	}
 	at.Prefix = path.Join(at.Prefix, b.Name+"-"+strings.ToLower(rand.Text()[:16]))
-	if other := replicate.Overlap(view, at, 0); other != "" { // pruning a replica would delete the copies
+	if other := replicate.Overlap(view, at, 0); other != "" {
 		return "", ais.Errorf(ais.Invalid, "archive: %s is inside the remote location that bucket %q uses: choose another bucket or prefix", location, other)
 	}
 	return at.String(), nil

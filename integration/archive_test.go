@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -127,6 +128,33 @@ func TestArchiveToMinIO(t *testing.T) {
 	f.run(t, "cleanup", m.cleanup)
 	f.run(t, "erasure coding", m.coded)
 	f.run(t, "loss", m.loss)
+}
+
+func TestPruningKeepsArchiveCopies(t *testing.T) {
+	t.Parallel()
+	cold, f := miniotest.Start(t), startFleet(t, 1)
+	cold.Bucket("cold", false)
+	m := minioArchive{newArchiveRig(t, f, f.nodes[0]), cold, startImportProxy(t, cold)}
+	m.addRemote("far", m.proxy.url, cold.AccessKey, cold.SecretKey)
+	m.addRemote("alias", cold.Client.EndpointURL().String(), cold.AccessKey, cold.SecretKey)
+	m.fill("films", 1, 100)
+	importPut(t, m.local, "films", strings.Repeat("l", 600), "its key is in the metadata", minio.PutObjectOptions{})
+	want := importHistory(t, m.local, "films")
+	m.ais("bucket", "props", "films", "archive=far/cold/site")
+	stubs := m.await("films", "released", 2)
+	replica := path.Dir(m.copies("site/")[0]) + "/report.null.YQ.data"
+	importPut(t, cold.Client, "cold", "stale", "x", minio.PutObjectOptions{})
+	m.ais("bucket", "create", "orders")
+	importPut(t, m.local, "orders", replica, "x", minio.PutObjectOptions{})
+	m.ais("bucket", "props", "orders", "replicate=alias/cold")
+	m.job("", "replicate", "orders", "--prune")
+	m.job("", "archive-clean")
+	if got := m.copies(""); len(got) != 3 || !slices.Contains(got, replica) {
+		t.Errorf("the remote has %q, want two archive copies and the replica", got)
+	}
+	m.restore(stubs...)
+	m.await("films", "restored", 2)
+	m.wantHistory("films", want)
 }
 
 func (m minioArchive) copies(prefix string) []string {

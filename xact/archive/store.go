@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	steps "github.com/ais/ais/internal/jobs/archive"
 	"github.com/ais/ais/internal/jobs/remote"
 )
 
@@ -71,7 +72,7 @@ const suffix = ".data"
 // parse reads what path wrote. The key is empty if it is in the metadata.
 func (s *store) parse(path string) (c remoteCopy, ok bool) {
 	fields := strings.Split(strings.TrimPrefix(path, s.at.Prefix+"/"), ".")
-	if len(fields) != 4 {
+	if len(fields) != 4 || !steps.IsCopy(path) || strings.Contains(fields[0], "/") {
 		return c, false
 	}
 	version, versionErr := ais.ParseVersionID(fields[1])

@@ -3,10 +3,12 @@ package replicate
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/jobs/archive"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -22,7 +24,7 @@ func mayPrune(x *control.Xaction, lost bool) error {
 	return nil
 }
 
-// prune deletes the next objects of the destination that the bucket does not have.
+// prune deletes the next objects of the destination that the bucket does not have, except archive copies.
 func (r *run) prune(ctx context.Context) (busy bool, err error) {
 	if !r.pruning {
 		return false, nil
@@ -35,7 +37,8 @@ func (r *run) prune(ctx context.Context) (busy bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	absent, err := r.absent(ctx, names)
+	// An archive copy is the only one of its object, whichever cluster wrote it and under whichever name of this store.
+	absent, err := r.absent(ctx, slices.DeleteFunc(slices.Clone(names), func(name string) bool { return archive.IsCopy(d.key(name)) }))
 	if err == nil && len(absent) > 0 {
 		err = r.confirmPrune(ctx)
 	}

@@ -6,5 +6,5 @@
 //	                                                                          failed
 //
 // A step is a pure function that the store runs under the key's lock, through ais.AmendRequest. Jobs, the S3 API and
-// external agents all use these steps. The package moves no data, and has no goroutines or locks.
+// external agents all use these steps. IsCopy recognises the copies on a remote. The package moves no data, and has no goroutines or locks.
 package archive
