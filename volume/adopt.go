@@ -134,7 +134,7 @@ func (s *Store) adoptable(records [][]byte, opt AdoptOptions) (first *op, err er
 		return nil, nil
 	}
 	ops[0].adds = priority < space.Reclaim
-	if ops[0].room, err = s.admit(priority, size); err != nil {
+	if ops[0].room, err = s.space.admit(priority, size); err != nil {
 		return nil, err
 	}
 	for i, o := range ops[1:] {

@@ -91,7 +91,7 @@ func (s *Store) AdoptExtent(ctx context.Context, write ais.WriteID, record []byt
 	if here {
 		return s.revive(write)
 	}
-	room, err := s.admit(AdoptOptions{Cold: cold, Priority: space.PriorityOf(ctx)}.priority(), int64(rec.Stored))
+	room, err := s.space.admit(AdoptOptions{Cold: cold, Priority: space.PriorityOf(ctx)}.priority(), int64(rec.Stored))
 	if err != nil {
 		return err
 	}

@@ -119,15 +119,6 @@ func (s *Store) weigh() (all []weighed) {
 	return all
 }
 
-func (s *Store) filesOf(ids []ais.VolumeID) (files []*file) {
-	for _, id := range ids {
-		if f := s.file(id); f != nil {
-			files = append(files, f)
-		}
-	}
-	return files
-}
-
 // vacuumOrder asks for the vacuum of one volume.
 type vacuumOrder struct {
 	ctx    context.Context

@@ -62,7 +62,7 @@ func (s *Store) openIndex(dir string) (*pebble.DB, *disk.Fuse, error) {
 	}
 	fuse.Protect(o)
 	if !s.place.separate {
-		o.FS = compactionFS{o.FS, s.space, &s.compactions}
+		o.FS = compactionFS{o.FS, s.Space(), &s.space.compactions}
 	}
 	db, err := pebble.Open(dir, o)
 	if e := fuse.Check(err); e != nil {
@@ -145,7 +145,7 @@ func (s *Store) flushIndex() error {
 		s.unflushed.Add(n)
 		return s.brokenIndex(s.indexError(err))
 	}
-	s.indexBytes.Store(int64(s.db.Metrics().DiskSpaceUsage()))
+	s.space.indexBytes.Store(int64(s.db.Metrics().DiskSpaceUsage()))
 	if seen := s.opt.watch.flushed; seen != nil {
 		seen(s)
 	}

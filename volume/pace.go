@@ -25,7 +25,7 @@ type pace struct {
 
 // resume waits for the end of the pause, and begins a stretch of work.
 func (p *pace) resume(ctx context.Context, s *Store) {
-	if left := time.Until(p.until); left > 0 && s.space.Free() >= 3*s.reserve() {
+	if left := time.Until(p.until); left > 0 && s.space.Free() >= 3*s.space.Reserved() {
 		t := time.NewTimer(left)
 		defer t.Stop()
 		select {

@@ -24,9 +24,9 @@ func TestPacePausesOnlyForRequests(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s, config := &Store{gate: newGate()}, DefaultConfig()
 			s.config.Store(&config)
-			s.space = space.New(disk.NewMem(disk.Options{Capacity: max(c.free, 4096)}), "/")
+			s.space.s, s.space.Account = s, space.New(disk.NewMem(disk.Options{Capacity: max(c.free, 4096)}), "/")
 			s.space.SetReserve(func(int64) int64 { return 1 << 30 })
-			if err := s.look(); err != nil {
+			if err := s.space.look(); err != nil {
 				t.Fatal(err)
 			}
 			s.gate.enter() // long before the work

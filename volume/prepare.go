@@ -41,7 +41,7 @@ func (t *Tx) form(o *op, p space.Priority) (err error) {
 	}
 	p = max(p, t.least)
 	o.adds, o.limited = p < space.Reclaim, p < space.System
-	if o.room, err = s.admit(p, o.rec.Size()); err != nil {
+	if o.room, err = s.space.admit(p, o.rec.Size()); err != nil {
 		return err
 	}
 	if !s.take(o) {

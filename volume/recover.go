@@ -21,7 +21,7 @@ import (
 // recover makes the index say what the volumes say. With the index there, only the tails that it does
 // not cover are replayed; without it everything is.
 func (s *Store) recover(ctx context.Context) error {
-	if err := s.tend(); err != nil {
+	if err := s.space.tend(); err != nil {
 		return err
 	}
 	if err := s.loadFiles(); err != nil {

@@ -32,11 +32,25 @@ func (s *Store) SealOpen(ctx context.Context, moved bool) error {
 	if len(open) == 0 || moved && !cold {
 		return nil
 	}
-	return s.sealAll(ctx, open)
+	return s.sealer.sealAll(ctx, open)
+}
+
+// sealer closes open volumes before they are full.
+type sealer struct{ s *Store }
+
+// filesOf returns those of the volumes that still exist.
+func (c sealer) filesOf(ids []ais.VolumeID) (files []*file) {
+	for _, id := range ids {
+		if f := c.s.file(id); f != nil {
+			files = append(files, f)
+		}
+	}
+	return files
 }
 
 // endAll asks the lanes to close some volumes. A lane that is busy does so with its next write, or the next call.
-func (s *Store) endAll(files []*file) {
+func (c sealer) endAll(files []*file) {
+	s := c.s
 	if len(files) == 0 {
 		return
 	}
@@ -56,16 +70,16 @@ func (s *Store) endAll(files []*file) {
 }
 
 // sealAll closes some volumes, and waits until they are sealed.
-func (s *Store) sealAll(ctx context.Context, files []*file) error {
+func (c sealer) sealAll(ctx context.Context, files []*file) error {
 	tick := time.NewTicker(sealTick)
 	defer tick.Stop()
 	for _, f := range files {
 		for row, _ := f.known(); row.State == StateOpen; row, _ = f.known() {
-			s.endAll(files)
-			s.wakeKeeper()
+			c.endAll(files)
+			c.s.wakeKeeper()
 			select {
 			case <-tick.C:
-			case <-s.finished:
+			case <-c.s.finished:
 				return errStopped()
 			case <-ctx.Done():
 				return ais.Errorf(ais.Canceled, "sealing volumes: %w", context.Cause(ctx))
@@ -81,15 +95,15 @@ func (l *largeLane) end(s *Store) {
 		return
 	}
 	defer l.mu.Unlock()
-	l.current = s.unlessEnding(l.current)
+	l.current = s.sealer.unlessEnding(l.current)
 }
 
 // unlessEnding returns a lane's volume, or retires it and returns nil.
-func (s *Store) unlessEnding(f *file) *file {
+func (c sealer) unlessEnding(f *file) *file {
 	if f == nil || !f.ending.Load() {
 		return f
 	}
-	s.retireFile(f)
+	c.s.retireFile(f)
 	return nil
 }
 

@@ -2,13 +2,22 @@ package volume
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais/internal/storage/space"
 )
 
+// storeSpace connects a store with the account of its disk.
+type storeSpace struct {
+	*space.Account
+	s           *Store
+	indexBytes  atomic.Int64 // at the last look
+	compactions compactions
+}
+
 // Space returns the account from which every writer of the store's disk reserves.
-func (s *Store) Space() *space.Account { return s.space }
+func (s *Store) Space() *space.Account { return s.space.Account }
 
 // writerOf names the writers of a store in a space.Shortage.
 func writerOf(p space.Priority) string {
@@ -22,32 +31,32 @@ func writerOf(p space.Priority) string {
 }
 
 // admit reserves the bytes of a record.
-func (s *Store) admit(p space.Priority, bytes int64) (space.Reservation, error) {
-	r, err := s.space.Reserve(p, bytes, writerOf(p))
+func (a *storeSpace) admit(p space.Priority, bytes int64) (space.Reservation, error) {
+	r, err := a.Reserve(p, bytes, writerOf(p))
 	if err != nil {
-		s.wakeKeeper()
+		a.s.wakeKeeper()
 	}
-	return r, s.diskError(err)
+	return r, a.s.diskError(err)
 }
 
 // look measures the filesystem and the index.
-func (s *Store) look() error {
-	if s.db != nil {
-		s.indexBytes.Store(int64(s.db.Metrics().DiskSpaceUsage()))
+func (a *storeSpace) look() error {
+	if db := a.s.db; db != nil {
+		a.indexBytes.Store(int64(db.Metrics().DiskSpaceUsage()))
 	}
-	return s.diskError(s.space.Refresh())
+	return a.s.diskError(a.Refresh())
 }
 
 // tend is look, and keeps the ballast.
-func (s *Store) tend() error {
-	if s.opt.Space == nil {
-		return s.look()
+func (a *storeSpace) tend() error {
+	if a.s.opt.Space == nil {
+		return a.look()
 	}
-	return s.diskError(s.space.Tend(s.indexBytes.Load()))
+	return a.s.diskError(a.Tend(a.indexBytes.Load()))
 }
 
-// runBallast tends the account. It is not the keeper's work, because the keeper may be waiting for space.
-func (s *Store) runBallast(ctx context.Context) {
+// run tends the account. It is not the keeper's work, because the keeper may be waiting for space.
+func (a *storeSpace) run(ctx context.Context) {
 	tick := time.NewTicker(keeperTick)
 	defer tick.Stop()
 	for failed := false; ; {
@@ -56,18 +65,15 @@ func (s *Store) runBallast(ctx context.Context) {
 			return
 		case <-tick.C:
 		}
-		err := s.tend()
+		err := a.tend()
 		if err != nil && !failed {
-			s.opt.Logger.Warn("cannot set space aside", "mountpath", s.opt.Mountpath, "err", err)
+			a.s.opt.Logger.Warn("cannot set space aside", "mountpath", a.s.opt.Mountpath, "err", err)
 		}
 		failed = err != nil
 	}
 }
 
-// reserve is the bytes that clients leave free.
-func (s *Store) reserve() int64 { return s.space.Reserved() }
-
 // reserveOf is the account's rule for the reserve.
-func (s *Store) reserveOf(total int64) int64 {
-	return s.config.Load().Reserve(total, s.indexBytes.Load())
+func (a *storeSpace) reserveOf(total int64) int64 {
+	return a.s.config.Load().Reserve(total, a.indexBytes.Load())
 }

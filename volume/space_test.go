@@ -206,7 +206,7 @@ func TestChangesThatAFullDiskTakes(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.hog(1 << 20)
-	if err := errors.Join(b.s.look(), hold(ais.LegalHoldOff)); err != nil {
+	if err := errors.Join(b.s.space.look(), hold(ais.LegalHoldOff)); err != nil {
 		t.Errorf("lifting a hold: %v", err)
 	}
 	if err := hold(ais.LegalHoldOn); !ais.IsKind(err, ais.Exhausted) {

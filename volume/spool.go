@@ -81,7 +81,7 @@ func (s *Store) spoolRegion() (*spooled, error) {
 }
 
 func (x *spooled) write(p []byte) error {
-	room, err := x.s.admit(space.Client, int64(len(p)))
+	room, err := x.s.space.admit(space.Client, int64(len(p)))
 	if err != nil {
 		return err
 	}

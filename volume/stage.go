@@ -127,7 +127,7 @@ func (g *Staged) extent(ctx context.Context, body io.Reader) (more bool, err err
 	if err != nil && err != io.EOF {
 		return false, err
 	}
-	room, e := s.admit(space.Client, int64(n))
+	room, e := s.space.admit(space.Client, int64(n))
 	if e != nil {
 		return false, e
 	}

@@ -25,7 +25,7 @@ type Stats struct {
 
 // Stats sums up the volumes.
 func (s *Store) Stats() Stats {
-	x := Stats{Total: s.space.Total(), Free: s.space.Free(), Reserve: s.reserve(), Index: s.indexBytes.Load(),
+	x := Stats{Total: s.space.Total(), Free: s.space.Free(), Reserve: s.space.Reserved(), Index: s.space.indexBytes.Load(),
 		Vacuumed: s.counters.vacuumed.Load(), Reclaimed: s.counters.reclaimed.Load(),
 		Torn: s.counters.torn.Load(), Damaged: s.counters.damaged.Load(), Failed: s.failed.Load(), IndexSeparate: s.place.separate}
 	x.Refusing = slices.ContainsFunc(s.space.Shortages(), func(w space.Shortage) bool { return w.Priority == space.Client })

@@ -69,10 +69,9 @@ type Store struct {
 	latches *latches
 	gate    *gate
 	pins    *pins
-	space   *space.Account
+	space   storeSpace
+	sealer  sealer
 
-	compactions compactions
-	indexBytes  atomic.Int64 // at the last look
 	// stopping ends the index's waits for space.
 	stopping      context.Context
 	beginStopping context.CancelFunc
@@ -171,13 +170,14 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 	s.system, s.drops, s.damaged = newSystemState(opt.MapVersion), newDrops(), make(map[damage]bool)
 	s.tags.reset()
 	s.config.Store(&opt.Config)
-	if s.space = opt.Space; s.space == nil {
-		s.space = space.New(s.opt.FS, opt.Dir)
+	s.sealer.s, s.space.s = s, s
+	if s.space.Account = opt.Space; opt.Space == nil {
+		s.space.Account = space.New(s.opt.FS, opt.Dir)
 	}
 	s.opt.FS = s.space.Cushion(s.opt.FS)
 	s.stopping, s.beginStopping = context.WithCancel(context.WithoutCancel(ctx))
 	defer context.AfterFunc(ctx, s.beginStopping)()
-	s.space.SetReserve(s.reserveOf)
+	s.space.SetReserve(s.space.reserveOf)
 	s.failure.ch = make(chan struct{})
 	s.small.class, s.small.queue = format.ClassSmall, make(chan *op, laneQueue)
 	s.small.wake, s.cold.wake = make(chan struct{}, 1), make(chan struct{}, 1)
@@ -233,7 +233,7 @@ func (s *Store) Run(ctx context.Context) error {
 	var jobs, fill, lane, committer sync.WaitGroup
 	jobs.Go(func() { s.runKeeper(ctx) })
 	jobs.Go(func() { s.runReaper(ctx) })
-	jobs.Go(func() { s.runBallast(ctx) })
+	jobs.Go(func() { s.space.run(ctx) })
 	jobs.Go(func() { s.runVacuum(ctx) })
 	jobs.Go(func() { s.runDropper(ctx) })
 	jobs.Go(func() { s.runTagBacklog(ctx) })
@@ -337,7 +337,7 @@ func (s *Store) SetConfig(c Config) error {
 		return err
 	}
 	s.config.Store(&c)
-	s.space.SetReserve(s.reserveOf)
+	s.space.SetReserve(s.space.reserveOf)
 	s.wakeKeeper()
 	return nil
 }

@@ -51,7 +51,7 @@ func (w Sweep) Garbage(ctx context.Context, alive func()) ([]Garbage, error) {
 	rules.garbage, rules.oldest, rules.thorough = min(rules.garbage, sweepGarbage), forever, true
 	patience, stop := context.WithTimeout(ctx, sweepSealPatience)
 	defer stop()
-	if err := s.sealAll(patience, s.filesOf(rules.toClose(s.weigh(), worthSealing))); err != nil && patience.Err() == nil {
+	if err := s.sealer.sealAll(patience, s.sealer.filesOf(rules.toClose(s.weigh(), worthSealing))); err != nil && patience.Err() == nil {
 		return nil, err
 	}
 	if ctx.Err() != nil {
@@ -118,7 +118,7 @@ func (w Sweep) Finish(ctx context.Context) error {
 	if err := w.compactIndex(ctx); err != nil {
 		return err
 	}
-	return s.look()
+	return s.space.look()
 }
 
 // compactIndex rewrites an index that is large and has many deleted rows. Pebble would do so only after further writes.
@@ -146,7 +146,7 @@ func (w Sweep) compactIndex(ctx context.Context) error {
 		}
 		held.Release() // the compaction reserves as it writes
 	}
-	fitting, cancel := s.compactions.whileFitting(ctx)
+	fitting, cancel := s.space.compactions.whileFitting(ctx)
 	defer cancel(nil)
 	err = s.db.Compact(fitting, []byte{0}, []byte{0xff}, false)
 	if ctx.Err() != nil {

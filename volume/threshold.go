@@ -5,7 +5,7 @@ package volume
 func (s *Store) garbageThreshold() float64 {
 	most := s.config.Load().VacuumGarbage
 	const least = 0.02
-	r, free := float64(s.reserve()), float64(s.space.Free())
+	r, free := float64(s.space.Reserved()), float64(s.space.Free())
 	if r <= 0 || free >= 3*r {
 		return most
 	}

@@ -59,7 +59,7 @@ func TestTheFullestStoreIsEncodedFirst(t *testing.T) {
 		for i := range objects {
 			b.put(fmt.Sprint(i), noise(1, 1<<20))
 		}
-		if err := b.s.look(); err != nil {
+		if err := b.s.space.look(); err != nil {
 			t.Fatal(err)
 		}
 		stores = append(stores, b.s)

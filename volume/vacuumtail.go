@@ -48,7 +48,7 @@ func (v *vacuumRun) shorten(ctx context.Context) error {
 	if err != nil || limited {
 		return s.readError(err)
 	}
-	if err := s.look(); err != nil {
+	if err := s.space.look(); err != nil {
 		return err
 	}
 	scratch := max(scratchMin, s.cold.live/scratchShare)
@@ -228,5 +228,5 @@ func (v *vacuumRun) truncate(ctx context.Context) error {
 	}
 	s.cold.emptied = 0
 	s.counters.reclaimed.Add(size - row.End)
-	return s.look()
+	return s.space.look()
 }
