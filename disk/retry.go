@@ -17,6 +17,7 @@ func IsShortage(err error) bool {
 const (
 	retryPause    = 20 * time.Millisecond
 	retryLogEvery = 10 // seconds
+	needMax       = 1 << 30
 )
 
 // RetryShortage returns fsys with operations that wait out a shortage instead of failing, so that the code above cannot
@@ -35,8 +36,8 @@ func IsFull(err error) bool {
 
 // Relief is what RetryFull turns to.
 type Relief interface {
-	// MakeRoom frees space or waits for some. It reports whether the refused operation is to be repeated.
-	MakeRoom() bool
+	// MakeRoom frees about so many bytes, or waits for some. It reports whether the refused operation is to be repeated.
+	MakeRoom(bytes int64) bool
 	// Spare reports whether Pebble may preallocate so many bytes.
 	Spare(bytes int64) bool
 }
@@ -54,7 +55,8 @@ type retryFS struct {
 }
 
 // again reports whether an operation that returned err is to be repeated. If so, it pauses first.
-func (r *retryFS) again(err error) bool {
+// need is the bytes that the operation lacks. It doubles, because a filesystem may want more than the data.
+func (r *retryFS) again(err error, need *int64) bool {
 	if err == nil || r.relief == nil && !IsShortage(err) {
 		return false
 	}
@@ -62,7 +64,9 @@ func (r *retryFS) again(err error) bool {
 		return false
 	}
 	if r.relief != nil {
-		return IsFull(err) && r.relief.MakeRoom()
+		bytes := max(*need, Alignment)
+		*need = min(2*bytes, needMax)
+		return IsFull(err) && r.relief.MakeRoom(bytes)
 	}
 	if last, now := r.loggedUnix.Load(), time.Now().Unix(); r.log != nil && now-last >= retryLogEvery && r.loggedUnix.CompareAndSwap(last, now) {
 		r.log.Warn("out of file descriptors or memory: disk operations are waiting", "err", err)
@@ -74,17 +78,19 @@ func (r *retryFS) again(err error) bool {
 	return true
 }
 
-func retry[T any](r *retryFS, op func() (T, error)) (T, error) {
+func retry[T any](r *retryFS, op func() (T, error)) (T, error) { return retryWrite(r, 0, op) }
+
+func retryWrite[T any](r *retryFS, bytes int64, op func() (T, error)) (T, error) {
 	for {
-		if v, err := op(); !r.again(err) {
+		if v, err := op(); !r.again(err, &bytes) {
 			return v, err
 		}
 	}
 }
 
 func (r *retryFS) do(op func() error) error {
-	for {
-		if err := op(); !r.again(err) {
+	for need := int64(0); ; {
+		if err := op(); !r.again(err, &need) {
 			return err
 		}
 	}
@@ -140,7 +146,7 @@ func (f *retryFile) ReadAt(p []byte, off int64) (int, error) {
 }
 
 func (f *retryFile) WriteAt(p []byte, off int64) (int, error) {
-	return retry(f.r, func() (int, error) { return f.File.WriteAt(p, off) })
+	return retryWrite(f.r, int64(len(p)), func() (int, error) { return f.File.WriteAt(p, off) })
 }
 
 func (f *retryFile) WriteVec(bufs [][]byte, off int64) (int, error) {

@@ -85,9 +85,9 @@ func (f *retryVFSFile) Write(p []byte) (int, error) { return f.resume(p, f.File.
 
 // resume continues a sequential read or write where a shortage stopped it.
 func (f *retryVFSFile) resume(p []byte, op func([]byte) (int, error)) (int, error) {
-	for done := 0; ; {
+	for done, need := 0, int64(len(p)); ; {
 		n, err := op(p[done:])
-		if done += n; !f.r.again(err) {
+		if done += n; !f.r.again(err, &need) {
 			return done, err
 		}
 	}

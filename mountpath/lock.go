@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 )
 
 // LockFile takes the lock file of a mountpath for this process, by flock(2): the kernel gives it back
@@ -39,12 +40,20 @@ func LockFile(name string) (io.Closer, error) {
 	return nil, ais.Errorf(ais.Unavailable, "lock %s: %w", name, err)
 }
 
-func writePid(f *os.File) error {
-	if err := f.Truncate(0); err != nil {
+// pidFile is the part of an os.File that writePid needs.
+type pidFile interface {
+	io.WriterAt
+	Truncate(size int64) error
+}
+
+func writePid(f pidFile) error {
+	if err := f.Truncate(0); err != nil && !disk.IsFull(err) {
 		return err
 	}
-	_, err := f.WriteAt([]byte(strconv.Itoa(os.Getpid())+"\n"), 0)
-	return err
+	if _, err := f.WriteAt([]byte(strconv.Itoa(os.Getpid())+"\n"), 0); !disk.IsFull(err) {
+		return err
+	}
+	return nil // the pid is only for a message
 }
 
 // holder names the process whose pid is in the lock file.

@@ -32,7 +32,7 @@ type Options struct {
 	// Space has the accounts of the process. Nil makes new ones.
 	Space *space.Accounts
 
-	// Expendable names a file in the data directory that is removed if a start finds no other space there.
+	// Expendable names a file in the data directory that is given up if a start finds no other space there.
 	Expendable string
 
 	// AllowSharedFilesystem takes mountpaths that share a filesystem, as on a developer's machine.
@@ -212,9 +212,9 @@ func (op *opening) salvage(ctx context.Context, dir string) {
 	defer cancel()
 	failure, err := within(ctx, op.Patience, nil, func() error {
 		account := space.New(op.FS, dataDir(dir))
-		err := account.Salvage(ctx, path.Join(dataDir(dir), volumesBase))
+		err := account.Salvage(ctx, path.Join(dataDir(dir), volumesBase), 100)
 		if op.Expendable != "" && account.Starved() {
-			_ = op.FS.Remove(path.Join(dataDir(dir), op.Expendable)) // it may not be there
+			_ = account.Absorb(path.Join(dataDir(dir), op.Expendable)) // it may not be there
 		}
 		return err
 	})

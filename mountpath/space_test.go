@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -47,5 +48,19 @@ func TestFullMountpathIsNotLostAtTheStart(t *testing.T) {
 			check(err)
 			check(errors.Join(s.Paths()[0].Err(), s.Close()))
 		})
+	}
+}
+
+// fullFile takes no byte.
+type fullFile struct{ errno syscall.Errno }
+
+func (fullFile) Truncate(int64) error                 { return nil }
+func (f fullFile) WriteAt([]byte, int64) (int, error) { return 0, f.errno }
+
+func TestLockNeedsNoSpace(t *testing.T) {
+	for errno, want := range map[syscall.Errno]error{syscall.ENOSPC: nil, syscall.EDQUOT: nil, syscall.EIO: syscall.EIO} {
+		if got := writePid(fullFile{errno}); !errors.Is(got, want) {
+			t.Errorf("%v: got %v, want %v", errno, got, want)
+		}
 	}
 }

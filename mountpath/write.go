@@ -19,7 +19,7 @@ type place struct {
 
 // writer replaces identities, and waits no longer than the patience for any. One goroutine at a time uses it.
 type writer struct {
-	files    func(dir string) disk.FS // for the files of a directory
+	fs       disk.FS
 	log      *slog.Logger
 	stop     <-chan struct{} // ends the waits for space; may be nil
 	record   place
@@ -30,8 +30,7 @@ type writer struct {
 }
 
 func newWriter(o *Options) *writer {
-	files := func(dir string) disk.FS { return space.New(o.FS, dir).Cushion(o.FS) }
-	return &writer{files: files, log: o.Logger, record: place{name: o.Record}, patience: o.Patience, hanging: map[string]<-chan error{}}
+	return &writer{fs: o.FS, log: o.Logger, record: place{name: o.Record}, patience: o.Patience, hanging: map[string]<-chan error{}}
 }
 
 // commit makes an identity durable, and gives those that did not take it. must are the members that it is about: if one
@@ -68,7 +67,7 @@ func firstOf(err error, failed map[ais.MountpathID]error) error {
 // nothing was written, or that the start was given up. It waits out a shortage of descriptors, memory or space, which must not count against a disk.
 func (w *writer) write(id identity, to ...place) (map[ais.MountpathID]error, error) {
 	for told := false; ; told = true {
-		failed, err := w.writeOnce(id, to)
+		failed, err := w.writeOnce(id, to, !told) // later, another place on the same filesystem may need the blocks
 		i := slices.IndexFunc(to, func(p place) bool { return disk.IsShortage(failed[p.id]) || disk.IsFull(failed[p.id]) && w.exists(p) })
 		if i < 0 {
 			return failed, err
@@ -86,13 +85,13 @@ func (w *writer) write(id identity, to ...place) (map[ais.MountpathID]error, err
 
 // exists reports whether a place has an identity already. A full disk without one is refused, not waited for.
 func (w *writer) exists(p place) bool {
-	_, err := w.files(path.Dir(p.name)).Stat(p.name)
+	_, err := w.fs.Stat(p.name)
 	return err == nil
 }
 
 const shortagePause = 100 * time.Millisecond
 
-func (w *writer) writeOnce(id identity, to []place) (map[ais.MountpathID]error, error) {
+func (w *writer) writeOnce(id identity, to []place, payBack bool) (map[ais.MountpathID]error, error) {
 	files := make([][]byte, len(to))
 	for i, p := range to {
 		mine, err := id, error(nil)
@@ -107,7 +106,7 @@ func (w *writer) writeOnce(id identity, to []place) (map[ais.MountpathID]error, 
 			continue
 		}
 		done := make(chan error, 1) // buffered: nobody may be waiting any more
-		go func() { done <- w.files(path.Dir(p.name)).WriteFileSync(p.name, files[i]) }()
+		go func() { done <- w.replace(p.name, files[i], payBack) }()
 		waits[i] = done
 	}
 	over := make(chan struct{})
@@ -119,6 +118,16 @@ func (w *writer) writeOnce(id identity, to []place) (map[ais.MountpathID]error, 
 		}
 	}
 	return failed, nil
+}
+
+// replace writes an identity. On a full disk it borrows from the ballast, and may pay back with the file that it replaces.
+func (w *writer) replace(name string, file []byte, payBack bool) error {
+	account := space.New(w.fs, path.Dir(name))
+	err := account.Cushion(w.fs).WriteFileSync(name, file)
+	if err == nil && payBack {
+		account.Regain(int64(len(file)))
+	}
+	return err
 }
 
 // hangs reports whether a write of before has not ended.

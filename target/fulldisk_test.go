@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/volume"
 )
 
 // fillDisk has another program take the disk of a node, but for half of the reserve.
@@ -135,4 +136,29 @@ func TestDeleteMarkersLeaveRoomOnAFullReplica(t *testing.T) {
 		}
 		s.wantAcknowledged(s.startPut(2, absent))
 	})
+}
+
+func TestWriteThatMayStandIsNotRefusedForSpace(t *testing.T) {
+	for _, full := range []ais.NodeID{1, 2} { // the replica, the home
+		runScript(t, 2, 2, func(s *script) {
+			s.nodes[full].mem.SetHook(func(op disk.Op) error {
+				if op.Kind == disk.OpPreallocate && strings.HasSuffix(op.Name, ".vol") {
+					return syscall.ENOSPC
+				}
+				return nil
+			})
+			for _, st := range s.nodes[full].target.disks.Stores() {
+				if err := volume.NewSweep(st).Finish(s.ctx); err != nil { // frees what is preallocated
+					t.Fatal(err)
+				}
+			}
+			put := s.startPut(2, "unknown")
+			if <-put.done; !ais.IsKind(put.err, ais.Unavailable) {
+				t.Errorf("node %d filled up in the last instant: got %v, want kind Unavailable", full, put.err)
+			}
+			s.nodes[full].mem.SetHook(nil)
+			s.sleep(4 * townLife)
+			s.wantAcknowledged(s.startPut(2, "new"))
+		})
+	}
 }

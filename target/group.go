@@ -156,7 +156,7 @@ func (t *Target) drop(o *operation) {
 //
 // taken is called once the entry names its payload for good. Before that nothing was done, and the error is of kind
 // Exhausted or StaleMap: another may have become the home since the entry was stamped, and nobody stamps under a map of which it is
-// not.
+// not. Afterwards it is of neither kind.
 func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p *volume.Pending, taken func()) error {
 	w := &write{t: t, s: o.s, tn: o.tn, flight: o.flight, keys: nameKey{o.bucket.ID, o.name}, lead: lead, pending: p}
 	if err := w.enlist(ctx); err != nil {
@@ -169,17 +169,11 @@ func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p
 	if err := p.Write(); err != nil {
 		// Whether it will come to light here is not known; copies may have it.
 		t.abandon(w)
-		if ais.IsKind(err, ais.StaleMap) {
-			err = ais.Errorf(ais.Unavailable, "write outcome unknown: %w", err)
-		}
-		return err
+		return outcomeUnknown(err)
 	}
 	w.local = true
 	done, err := w.drivePatiently(context.WithoutCancel(ctx))
-	if ais.IsKind(err, ais.StaleMap) { // which would say that nothing was done
-		err = ais.Errorf(ais.Unavailable, "write outcome unknown: %w", err)
-	}
-	if done {
+	if err = outcomeUnknown(err); done {
 		return err
 	}
 	w.wire() // the caller may reuse the payload from here on
@@ -188,6 +182,14 @@ func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p
 	default:
 		t.opt.Logger.Warn("too many writes are waiting for unresponsive replicas", "slot", w.s.slot)
 		w.giveIn()
+	}
+	return err
+}
+
+// outcomeUnknown replaces the kinds that would say that nothing was done.
+func outcomeUnknown(err error) error {
+	if ais.IsKind(err, ais.StaleMap) || ais.IsKind(err, ais.Exhausted) {
+		return ais.Errorf(ais.Unavailable, "write outcome unknown: %w", err)
 	}
 	return err
 }

@@ -182,9 +182,10 @@ func TestFullReplicaLeavesOneUnfinishedWrite(t *testing.T) {
 		put := func(key string) error {
 			return home.Hold(s.ctx, s.b, key, func(h *Held) error { return h.Put(s.ctx, 0, []byte("new")) })
 		}
-		for _, key := range []string{s.key, s.key, s.sibling} {
-			if err := put(key); !ais.IsKind(err, ais.Exhausted) {
-				t.Errorf("write of %s: got %v, want kind Exhausted", key, err)
+		kinds := []ais.Kind{ais.Unavailable, ais.Exhausted, ais.Exhausted} // only the first write is sent
+		for i, key := range []string{s.key, s.key, s.sibling} {
+			if err := put(key); !ais.IsKind(err, kinds[i]) {
+				t.Errorf("write of %s: got %v, want kind %s", key, err, kinds[i])
 			}
 			s.sleep(townLife)
 		}

@@ -372,10 +372,10 @@ func (c *client) outcome(a act, called int64, sent bool, err error) {
 	switch {
 	case err == nil:
 		w.history.add(c.id, a, called, told{})
-	case !sent:
+	case !sent, ais.IsKind(err, ais.Exhausted): // nothing was written
 	case ais.IsKind(err, ais.Precondition), ais.IsKind(err, ais.NotFound) && a.cond != "":
 		w.history.add(c.id, a, called, told{refused: true})
-	case ais.IsKind(err, ais.Unavailable) || ais.IsKind(err, ais.Internal) || ais.IsKind(err, ais.Exhausted) || ais.IsKind(err, ais.Canceled):
+	case ais.IsKind(err, ais.Unavailable) || ais.IsKind(err, ais.Internal) || ais.IsKind(err, ais.Canceled):
 		w.history.add(c.id, a, called, told{unknown: true})
 	default:
 		w.t.Errorf("client %d: %+v: got error %v (%v)", c.id, a, err, ais.KindOf(err))

@@ -14,6 +14,10 @@ const (
 	AdoptBytesMax   = groupBytes
 )
 
+// negligibleRecords is the bytes up to which a write that other replicas have is stored however full the disk is.
+// Reads of its key, and listings, wait for it.
+const negligibleRecords = 4 << 10
+
 // AdoptOptions say how records of another copy come in.
 type AdoptOptions struct {
 	Cold bool // to fill a copy: through the cold lane, and at least with the priority space.Restore
@@ -132,6 +136,9 @@ func (s *Store) adoptable(records [][]byte, opt AdoptOptions) (first *op, err er
 	}
 	if len(ops) == 0 {
 		return nil, nil
+	}
+	if priority == space.Reclaim && size <= negligibleRecords {
+		priority = space.System
 	}
 	ops[0].adds = priority < space.Reclaim
 	if ops[0].room, err = s.space.admit(priority, size); err != nil {

@@ -74,9 +74,11 @@ func (b *batch) commit() error {
 		b.emptiedNow()
 		return nil
 	}
+	bytes := b.b.Len()
 	err := b.rows.publish(b.s.rows.rowCache, func() error { return b.s.usage.commit(b.b, b.counted) })
 	if err == nil {
 		b.emptiedNow()
+		b.s.space.owe(bytes)
 	}
 	if seen := b.s.opt.watch.batch; seen != nil && err == nil {
 		seen(b.s)

@@ -152,6 +152,7 @@ func runFault(t *testing.T, seed uint64, x faultCase, after int) (fired bool) {
 	if err := w.release(); err != nil {
 		t.Fatalf("%s: before any fault: %v", what, err)
 	}
+	w.s.beginStopping() // or the index would wait out ENOSPC
 	count, over := 0, false
 	var mu sync.Mutex
 	w.mem.SetHook(func(op disk.Op) error {

@@ -281,15 +281,15 @@ func (f *file) poison(err error) {
 const preallocStep = 64 << 20
 
 // reserve preallocates in steps, so that out-of-space comes here and not from a write; the caller
-// holds the lane. size is that of a full volume. relieve, unless nil, frees a piece of the ballast.
-func (f *file) reserve(end, size int64, relieve func() bool) error {
+// holds the lane. size is that of a full volume. relieve, unless nil, frees bytes of the ballast.
+func (f *file) reserve(end, size int64, relieve func(int64) bool) error {
 	from := f.mu.prealloc
 	if from >= end {
 		return nil
 	}
 	step := f.space.Ahead(min(preallocStep, size/4, max(1<<20, end/8)))
 	to := max(min(from+step, size), end)
-	for {
+	for need := end - from; ; {
 		err := f.mu.writing.Preallocate(from, to-from)
 		switch {
 		case err == nil:
@@ -297,8 +297,8 @@ func (f *file) reserve(end, size int64, relieve func() bool) error {
 			return nil
 		case to > end: // a smaller step may still fit
 			to = end
-		case relieve != nil && disk.IsFull(err) && relieve():
-			to = max(end, from+f.space.Ahead(step)) // before another program takes it
+		case relieve != nil && disk.IsFull(err) && relieve(need):
+			need = min(2*max(need, disk.Alignment), preallocStep) // the filesystem may want more than the data
 		default:
 			return errors.Join(fmt.Errorf("volume %s: preallocate to %d: %w", f.id, end, err), f.space.Refresh())
 		}

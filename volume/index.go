@@ -116,11 +116,11 @@ func (s *Store) fail(err error) {
 	first := s.failure.err == nil
 	if first {
 		s.failure.err = err
+		s.failed.Store(true) // under the lock: a second caller goes on to broken, which must not return nil
 		close(s.failure.ch)
 	}
 	s.failure.mu.Unlock()
 	if first {
-		s.failed.Store(true)
 		s.event(Event{Kind: EventFailed, Err: err})
 	}
 }
@@ -141,7 +141,7 @@ func (s *Store) flushIndex() error {
 		return err
 	}
 	n := s.unflushed.Swap(0)
-	if err := s.fuse.Check(s.db.Flush()); err != nil {
+	if err := s.space.Pay(func() error { return s.fuse.Check(s.db.Flush()) }); err != nil {
 		s.unflushed.Add(n)
 		return s.brokenIndex(s.indexError(err))
 	}

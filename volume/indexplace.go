@@ -109,19 +109,14 @@ func (s *Store) placeIndex(ctx context.Context) error {
 		s.opt.Logger.Warn("the separate index is missing or outdated and will be rebuilt", "mountpath", s.opt.Mountpath, "dir", from.dir)
 	}
 	if from.dir != to.dir || !trusted {
-		if err := s.moveIndex(ctx, own, from, to, trusted); err != nil {
-			return err
-		}
-		token = ""
-	}
-	if !to.separate {
-		return nil
+		return s.moveIndex(ctx, own, from, to, trusted)
 	}
 	s.linkToken = token
 	return s.renewLink()
 }
 
-// moveIndex leaves a copy of a trusted index at to, or else no index, and no link. A crash at any point costs at most a rebuild.
+// moveIndex leaves a copy of a trusted index at to, or else no index, and links a separate place. The mountpath keeps its
+// own index until the link is durable. A crash at any point costs at most a rebuild.
 func (s *Store) moveIndex(ctx context.Context, own, from, to indexPlace, trusted bool) error {
 	if err := removeDir(to.fs, to.rebuilt()); err != nil {
 		return to.blame(err)
@@ -140,13 +135,8 @@ func (s *Store) moveIndex(ctx context.Context, own, from, to indexPlace, trusted
 			s.opt.Logger.Warn("cannot copy the index; it will be rebuilt", "mountpath", s.opt.Mountpath, "err", err)
 		}
 	}
-	if to.separate {
-		if err := removeDir(to.fs, to.index()); err != nil {
-			return to.blame(err)
-		}
-	}
-	if err := removeDir(own.fs, own.index()); err != nil {
-		return err
+	if err := removeDir(to.fs, to.index()); err != nil {
+		return to.blame(err)
 	}
 	if copied {
 		if err := to.fs.Rename(to.rebuilt(), to.index()); err != nil {
@@ -154,6 +144,19 @@ func (s *Store) moveIndex(ctx context.Context, own, from, to indexPlace, trusted
 		}
 		if err := to.fs.SyncDir(to.dir); err != nil {
 			return to.blame(err)
+		}
+	}
+	if to.separate {
+		// Pebble does not need its record of the options, whose block may be the only one for the link.
+		err := own.discard(s.opt.Space, func(name string) bool { return strings.HasPrefix(name, "OPTIONS-") })
+		if err == nil {
+			err = s.renewLink()
+		}
+		if err == nil {
+			err = own.discard(s.opt.Space, func(name string) bool { return name != linkName })
+		}
+		if err != nil {
+			return err
 		}
 	}
 	if trusted && from.separate {
@@ -198,9 +201,11 @@ func (s *Store) renewLink() error {
 	if err := makeDir(own.fs, own.index()); err != nil {
 		return err
 	}
-	if err := own.fs.WriteFileSync(own.link(), []byte(token+"\n"+to.dir)); err != nil {
+	link := []byte(token + "\n" + to.dir)
+	if err := own.fs.WriteFileSync(own.link(), link); err != nil {
 		return fmt.Errorf("link to the index: %w", err)
 	}
+	s.opt.regain(int64(len(link)))
 	s.linkToken = token
 	return to.blame(to.fs.WriteFileSync(to.token(), []byte(token+"\n")))
 }

@@ -3,6 +3,7 @@ package volume
 import (
 	"context"
 	"errors"
+	"io/fs"
 	"path"
 	"strings"
 	"sync/atomic"
@@ -75,6 +76,13 @@ func (f *compactionFile) Write(p []byte) (int, error) {
 	return f.File.Write(p)
 }
 
+// regain gives the ballast, if there is one, the first claim on bytes that the store has just freed on a full disk.
+func (o *Options) regain(bytes int64) {
+	if o.Space != nil {
+		o.Space.Regain(bytes)
+	}
+}
+
 // refugeSlack is the bytes that must be left where an index moves, beyond room for its rebuild.
 const refugeSlack = 4 << 20
 
@@ -104,4 +112,22 @@ func (p indexPlace) roomNeeded() int64 {
 		need += 2 * size
 	}
 	return need
+}
+
+// discard durably takes files out of an index. If the account, which may be nil, is starved, they become its ballast.
+func (p indexPlace) discard(account *space.Account, goes func(name string) bool) error {
+	names, err := p.fs.List(p.index())
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	remove := p.fs.Remove
+	if account != nil && account.Starved() {
+		remove = account.Absorb
+	}
+	for _, name := range names {
+		if err == nil && goes(name) {
+			err = remove(path.Join(p.index(), name))
+		}
+	}
+	return errors.Join(err, p.fs.SyncDir(p.index()))
 }

@@ -316,9 +316,9 @@ func (f *file) appendOps(ops []*op, iov *[][]byte, size int64) error {
 		}
 	}
 	*iov = v
-	var relieve func() bool
+	var relieve func(int64) bool
 	if urgent {
-		relieve = f.space.Relieve
+		relieve = f.space.Yield
 	} else if f.class == format.ClassSmall {
 		relieve = f.space.Lend
 	}

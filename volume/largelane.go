@@ -66,9 +66,9 @@ func (s *Store) appendExtent(l *largeLane, buf []byte, r *format.Record) (*file,
 		return nil, span{}, fmt.Errorf("volume %s accepts no more writes", f.id)
 	}
 	off := f.mu.written
-	var relieve func() bool
+	var relieve func(int64) bool
 	if l == &s.cold.large {
-		relieve = f.space.Relieve
+		relieve = f.space.Yield
 	}
 	if err := f.reserve(off+n, s.volumeSize(), relieve); err != nil {
 		f.mu.Unlock()

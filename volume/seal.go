@@ -83,7 +83,7 @@ func (s *Store) keep(last *time.Time) error {
 		}
 	}
 	c := s.config.Load()
-	if n := s.unflushed.Load(); n >= c.FlushBytes || n > 0 && time.Since(*last) >= c.FlushInterval {
+	if n := s.unflushed.Load(); n >= c.FlushBytes || s.space.Due() || n > 0 && time.Since(*last) >= c.FlushInterval {
 		*last = time.Now()
 		return s.flushIndex()
 	}

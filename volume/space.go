@@ -39,6 +39,13 @@ func (a *storeSpace) admit(p space.Priority, bytes int64) (space.Reservation, er
 	return r, a.s.diskError(err)
 }
 
+// owe notes bytes that the index has taken in, and has the keeper flush them while they fit.
+func (a *storeSpace) owe(bytes int) {
+	if !a.s.place.separate && a.Owe(int64(bytes)) {
+		a.s.wakeKeeper()
+	}
+}
+
 // look measures the filesystem and the index.
 func (a *storeSpace) look() error {
 	if db := a.s.db; db != nil {

@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
+	"sync"
+	"syscall"
 	"testing"
 
 	"github.com/ais/ais"
@@ -270,4 +273,125 @@ func (f freeing) Write(line []byte) (int, error) {
 	f.b.t.Errorf("%s", line)
 	f.b.unhog()
 	return len(line), nil
+}
+
+// Markers fill the index faster than the volumes, and vacuum frees nothing before the index is flushed.
+func TestVacuumWorksAfterMarkersHaveFilledTheDisk(t *testing.T) {
+	const objects, size = 20, 300_000
+	for _, before := range []int{0, 1000} {
+		b := newFullBench(t)
+		b.begin(true)
+		for i := range objects {
+			b.put(fmt.Sprint(i), noise(uint64(i), size))
+		}
+		var err error
+		for i := 0; err == nil; i++ {
+			if i == before {
+				b.hog(1 << 20)
+				b.must(b.s.space.look())
+			}
+			tx, e := b.s.Begin(t.Context(), testBucket, fmt.Sprintf("%x", noise(uint64(i), 450)))
+			b.must(e)
+			_, err = tx.Put(Entry{Versioned: true, Marker: true})
+			tx.End()
+		}
+		if !ais.IsKind(err, ais.Exhausted) {
+			t.Fatalf("the last marker: got %v, want kind Exhausted", err)
+		}
+		for i := range objects {
+			b.delete(fmt.Sprint(i))
+		}
+		settled(t, "vacuum has made room", func() bool { return b.s.Space().Room(space.Reclaim) > objects*size/2 })
+		b.end()
+	}
+}
+
+// oldData leaves a store as a release without ballast does, and returns how to start it with a refuge.
+func (b *fullBench) oldData() func(*Options) {
+	b.begin(false)
+	for i := range 1000 {
+		b.put(fmt.Sprintf("%x", noise(uint64(i), 64)), []byte("value"))
+	}
+	b.put("kept", noise(1, 100))
+	b.end()
+	b.hog(0)
+	other := disk.NewMem(disk.Options{})
+	return func(o *Options) {
+		o.Space, o.Index = space.New(b.mem, o.Dir), IndexDevice{FS: other, Refuge: "/index"}
+		o.Events = func(e Event) {
+			if e.Kind == EventRebuilt {
+				b.t.Error("the index was rebuilt")
+			}
+		}
+	}
+}
+
+func TestStoreWithoutBallastServesWhileAnotherProgramKeepsFilling(t *testing.T) {
+	b := newFullBench(t)
+	withRefuge := b.oldData()
+	var filling sync.Mutex
+	b.mem.SetHook(func(op disk.Op) error {
+		if (op.Kind == disk.OpSync || op.Kind == disk.OpSyncDir) && !strings.Contains(op.Name, "ballast") {
+			filling.Lock()
+			defer filling.Unlock()
+			b.hog(0)
+		}
+		return nil
+	})
+	for life := range 3 {
+		b.startWith(withRefuge)
+		b.want("kept", noise(1, 100))
+		for i := range 10 {
+			b.delete(fmt.Sprintf("%x", noise(uint64(10*life+i), 64)))
+		}
+		b.end()
+	}
+}
+
+func TestIndexStaysUntilItsLinkIsWritten(t *testing.T) {
+	b := newFullBench(t)
+	withRefuge := b.oldData()
+	b.mem.SetHook(func(op disk.Op) error {
+		if op.Kind == disk.OpCreate && strings.Contains(op.Name, linkName) {
+			return syscall.ENOSPC
+		}
+		return nil
+	})
+	o := b.options()
+	withRefuge(&o)
+	if _, err := Open(t.Context(), o); !disk.IsFull(err) {
+		t.Fatalf("got %v, want a lack of space", err)
+	}
+	b.mem.SetHook(nil)
+	b.unhog()
+	b.startWith(withRefuge)
+	b.want("kept", noise(1, 100))
+	b.end()
+}
+
+func TestSmallWriteOfAnotherReplicaUsesTheLastBallast(t *testing.T) {
+	home, b := newFullBench(t), newFullBench(t)
+	home.begin(false)
+	defer home.end()
+	b.begin(true)
+	defer b.end()
+	b.hog(0)
+	b.must(b.s.space.look())
+	for b.s.Space().Room(space.Reclaim) > 0 && b.s.Space().Relieve() {
+		b.hog(0)
+		b.must(b.s.space.look())
+	}
+	for size, fits := range map[int]bool{100: true, 100_000: false} {
+		tx, err := home.s.Begin(t.Context(), testBucket, fmt.Sprint(size))
+		b.must(err)
+		p, err := tx.Prepare(Entry{Payload: noise(1, size)})
+		tx.End()
+		b.must(err)
+		done := make(chan error, 1)
+		b.s.Adopt(p.Records(), AdoptOptions{Priority: space.Reclaim}, func(err error) { done <- err })
+		if err := <-done; fits && err != nil || !fits && !ais.IsKind(err, ais.Exhausted) {
+			t.Errorf("%d bytes: got %v, want them stored: %v", size, err, fits)
+		}
+		p.Abandon()
+	}
 }

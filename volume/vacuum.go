@@ -296,6 +296,7 @@ func (s *Store) removeRetired() error {
 		if err := s.opt.FS.Remove(f.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("volume %s: remove: %w", f.id, err)
 		}
+		s.opt.regain(row.End)
 		if err := s.opt.FS.SyncDir(s.volumesDir()); err != nil {
 			return fmt.Errorf("volume %s: remove: %w", f.id, err)
 		}

@@ -88,7 +88,7 @@ func (d *Dir) Guard(ctx context.Context) error {
 	}
 	d.account = d.accounts.Open(disk.OS(), d.Path, filesystem.ID)
 	d.FS = d.account.Guard(disk.OS(), "the control state", d.Log, ctx.Done())
-	if err := d.account.Salvage(ctx, filepath.Join(logDir(d.Path), "db")); err != nil {
+	if err := d.account.Salvage(ctx, filepath.Join(logDir(d.Path), "db"), 50); err != nil {
 		d.Log.Warn("cannot free the preallocated space of the control log", "err", err)
 	}
 	return nil

@@ -132,7 +132,7 @@ func (s *Service) Report(ctx context.Context, t *target.Target) []api.Mountpath 
 		m.Full = st.Err == nil && m.Total > 0 && (st.Stats.Free < m.Reserved || st.Stats.Refusing && st.Stats.Free < 2*m.Reserved+ais.ExtentMax)
 		m.Shortage = waitingForSpace(p.Space)
 		if st.Err != nil {
-			if m.Error = st.Err.Error(); p.State().Readable() {
+			if m.Error = st.Err.Error(); p.State().Readable() && p.Err() != nil { // not while its store is reopened
 				m.State = mountpath.Lost.String() // or about to be
 			}
 		}

@@ -26,14 +26,15 @@ const (
 )
 
 // floor returns the bytes that a priority below System leaves free.
-func floor(p Priority, reserve, ballast int64) int64 {
+func floor(p Priority, reserve, ballast, debt int64) int64 {
+	least := min(ballast/4, reserve/2) + debt
 	switch p {
 	case Client:
-		return reserve
+		return max(least, reserve)
 	case Restore:
-		return reserve / 4 * 3
+		return max(least, reserve/4*3)
 	}
-	return min(ballast/4, reserve/2)
+	return least
 }
 
 // filesystem is what the accounts of one filesystem share.
@@ -71,7 +72,12 @@ type Account struct {
 	// As of the last Refresh. base is the free bytes plus shared.spent, so that one load gives a consistent pair.
 	total, reserve, base, spentThen atomic.Int64
 
+	// reported is the free bytes by the filesystem. Of them, unusable were left when it last refused a write: a quota or
+	// the lack of inodes does not show in its figures. Each Tend finds out again.
+	reported, unusable atomic.Int64
+
 	ballast  ballast
+	debt     debt
 	refusals refusals
 }
 
@@ -95,9 +101,18 @@ func (a *Account) Refresh() error {
 	if rule := a.rule.Load(); rule != nil {
 		a.reserve.Store((*rule)(u.Total))
 	}
-	a.base.Store(u.Free + a.ballastBytes() + spent)
+	a.reported.Store(u.Free)
+	a.base.Store(max(0, u.Free-a.unusable.Load()) + a.ballastBytes() + spent)
 	a.spentThen.Store(spent)
 	return nil
+}
+
+// refused notes that the filesystem has refused a write for lack of space, whatever it reports as free.
+func (a *Account) refused() {
+	if a.ballast.tended.Load() && a.Refresh() == nil && a.reported.Load() >= fullBelow {
+		a.unusable.Store(a.reported.Load())
+		_ = a.Refresh() // the next Reserve meets an error again
+	}
 }
 
 // Total is the size of the filesystem in bytes; 0 before the first Refresh or Reserve.
@@ -114,7 +129,7 @@ func (a *Account) Room(p Priority) int64 { return a.room(p, a.shared.held.Load()
 
 func (a *Account) room(p Priority, held int64) int64 {
 	if p != System {
-		held += floor(p, a.Reserved(), a.ballastWanted())
+		held += floor(p, a.Reserved(), a.ballastWanted(), a.debtBytes())
 	}
 	return max(0, a.Free()-held)
 }

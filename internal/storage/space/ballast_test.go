@@ -1,7 +1,10 @@
 package space
 
 import (
+	"errors"
+	"fmt"
 	"log/slog"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -43,7 +46,7 @@ func TestGuardUsesTheBallastAndThenWaits(t *testing.T) {
 		files := New(m, "/").Guard(m, "a log", slog.New(slog.DiscardHandler), stop) // as after a restart
 		must(t, files.WriteFileSync("/small", make([]byte, mib/2)))
 		done := make(chan error)
-		go func() { done <- files.WriteFileSync("/large", make([]byte, mib)) }()
+		go func() { done <- files.WriteFileSync("/large", make([]byte, mib-startBytes)) }()
 		<-time.After(time.Hour)
 		must(t, m.Remove("/small"))
 		must(t, <-done)
@@ -52,4 +55,67 @@ func TestGuardUsesTheBallastAndThenWaits(t *testing.T) {
 			t.Fatalf("after the stop: got %v, want a lack of space", err)
 		}
 	})
+}
+
+func TestAWriteGetsOnlyWhatItLacks(t *testing.T) {
+	m := newDisk()
+	a := newAccount(t, new(Accounts), m)
+	must(t, a.Tend(0))
+	files := a.Cushion(m)
+	for i := range 100 { // the ballast has 16 files
+		occupy(t, m, fmt.Sprint("/other", i), diskFree(t, m))
+		must(t, files.WriteFileSync(fmt.Sprint("/small", i), []byte{1}))
+		must(t, m.Remove(fmt.Sprint("/small", i)))
+	}
+	if must(t, a.Refresh()); a.Free() != mib-99*disk.Alignment {
+		t.Fatalf("%d bytes are left, want all but a block for each write", a.Free())
+	}
+	must(t, m.Remove("/other0"))
+	if must(t, a.Tend(0)); a.ballastBytes() != mib {
+		t.Fatalf("the ballast has %d bytes, want it complete again", a.ballastBytes())
+	}
+}
+
+// A quota, or the lack of inodes, does not show in the free bytes.
+func TestRefusalsWithFreeBytesCountAsFull(t *testing.T) {
+	for _, errno := range []syscall.Errno{syscall.ENOSPC, syscall.EDQUOT} {
+		synctest.Test(t, func(t *testing.T) {
+			m := newDisk()
+			a := newAccount(t, new(Accounts), m)
+			must(t, a.Tend(0))
+			m.SetHook(func(op disk.Op) error {
+				if op.Kind == disk.OpCreate {
+					return errno
+				}
+				return nil
+			})
+			done := make(chan error, 1)
+			go func() { done <- a.Guard(m, "a log", slog.New(slog.DiscardHandler), nil).WriteFileSync("/log", nil) }()
+			<-time.After(time.Minute)
+			if must(t, a.Tend(0)); len(done) > 0 || a.Refuses(Client, "a write") == nil || !a.Starved() {
+				t.Errorf("%v: want a starved disk, on which the log waits and clients are refused", errno)
+			}
+			m.SetHook(nil)
+			must(t, errors.Join(<-done, a.Tend(0), a.Refuses(Client, "a write")))
+		})
+	}
+}
+
+func TestDebtIsHeldBackUntilItIsPaid(t *testing.T) {
+	m := disk.NewMem(disk.Options{Capacity: 8 << 30})
+	a := newAccount(t, new(Accounts), m)
+	room := a.Room(Reclaim)
+	if a.Owe(20*mib) || a.Room(Reclaim) != room-20*mib {
+		t.Errorf("due: %v, room: %d; want false, %d", a.Due(), a.Room(Reclaim), room-20*mib)
+	}
+	if must(t, a.Tend(0)); a.ballastBytes() != ballastBase+20*mib {
+		t.Errorf("the ballast has %d bytes, want it to cover the debt", a.ballastBytes())
+	}
+	if !a.Owe(20 * mib) {
+		t.Error("a debt of more than half of the largest ballast is not due")
+	}
+	must(t, a.Pay(func() error { a.Owe(mib); return nil }))
+	if a.debtBytes() != mib {
+		t.Errorf("the debt is %d, want what was owed during the flush", a.debtBytes())
+	}
 }
