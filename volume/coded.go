@@ -275,7 +275,7 @@ func (s *Store) unpack(ctx context.Context, f *file) error {
 		return ais.Errorf(ais.Unavailable, "shard %s has not been readable since recovery", f.id)
 	}
 	s.placing.Lock() // from now on nothing more of it is listed
-	room, err := s.reserveCopies(f)
+	room, err := s.space.reserveCopies(f)
 	if err == nil {
 		f.leaving.Store(true)
 	}
@@ -321,18 +321,18 @@ func (s *Store) unpack(ctx context.Context, f *file) error {
 }
 
 // reserveCopies reserves the space for the live records of a shard.
-func (s *Store) reserveCopies(f *file) (space.Reservation, error) {
+func (a *storeSpace) reserveCopies(f *file) (space.Reservation, error) {
 	row, dead := f.known()
 	if row.Live == 0 {
 		return space.Reservation{}, nil
 	}
 	// Leaving a shard that is mostly dead lowers use. One that was begun is finished, because it keeps all tombstones.
 	if row.VacuumTo == 0 && dead < row.Live {
-		if err := MayGrow(s, row.Live); err != nil {
+		if err := MayGrow(a.s, row.Live); err != nil {
 			return space.Reservation{}, err
 		}
 	}
-	return s.space.Reserve(space.Restore, row.Live, "copying objects out of a coded set")
+	return a.Reserve(space.Restore, row.Live, "copying objects out of a coded set")
 }
 
 // MayGrow returns an error of kind Exhausted if a conversion that takes so many more bytes would leave clients less than

@@ -14,7 +14,7 @@ var internalFolders = []string{"block", "cluster", "jobs", "program", "redundanc
 
 // largestTypes are the five types with the most methods. The numbers only go down: a new concern gets its own type.
 var largestTypes = map[string]int{
-	"volume.Store":  344,
+	"volume.Store":  334,
 	"target.Target": 248,
 	"s3.request":    212,
 	"api.Handler":   141,
