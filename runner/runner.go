@@ -116,23 +116,23 @@ func (r *Runner) follow(ctx context.Context, v *control.View, all *sync.WaitGrou
 			r.tasks = append(r.tasks, newRun(x))
 		}
 	}
-	running := 0
+	running := map[xact.Queue]int{}
 	r.tasks = slices.DeleteFunc(r.tasks, func(t run) bool {
 		if !mine[t.Pass()] {
 			t.Cancel() // a work that still ends does so under a token that nobody takes
 			return true
 		}
 		if takesPlace(t.Job) && t.Report().Stage == xact.Working {
-			running++
+			running[xact.QueueOf(v, t.Job)]++
 		}
 		return false
 	})
 	places := r.config.Places()
 	for _, t := range r.tasks {
-		counts := takesPlace(t.Job)
-		if t.Report().Stage == xact.Waiting && (!counts || running < places) {
+		counts, queue := takesPlace(t.Job), xact.QueueOf(v, t.Job)
+		if t.Report().Stage == xact.Waiting && (!counts || running[queue] < places) {
 			if counts {
-				running++
+				running[queue]++
 			}
 			under := t.Start(ctx)
 			all.Go(func() { r.do(under, t) })

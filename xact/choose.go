@@ -20,6 +20,7 @@ type runner struct {
 
 // pool is the runners at one decision.
 type pool struct {
+	view     *control.View
 	m        *cmap.Map
 	all      []runner // by id
 	upgraded bool     // every node knows partitioned jobs
@@ -33,6 +34,7 @@ type pool struct {
 type demand struct {
 	kind     *job.Kind
 	lane     lane
+	queue    Queue
 	all      bool // it covers all buckets
 	failedOn ais.NodeID
 }
@@ -50,7 +52,7 @@ func (s *Scheduler) upgraded(v *control.View) bool {
 // pool collects the nodes that can be given something now.
 func (s *Scheduler) pool(now ais.Instant, v *control.View) *pool {
 	nodes := v.Map().Nodes()
-	p := &pool{m: v.Map(), all: make([]runner, 0, len(s.heard)), upgraded: s.upgraded(v), zoneWeight: map[string]float64{}, chosen: map[demand]*runner{}}
+	p := &pool{view: v, m: v.Map(), all: make([]runner, 0, len(s.heard)), upgraded: s.upgraded(v), zoneWeight: map[string]float64{}, chosen: map[demand]*runner{}}
 	for i := range nodes {
 		n := &nodes[i]
 		if n.Member() {
@@ -67,7 +69,7 @@ func (s *Scheduler) pool(now ais.Instant, v *control.View) *pool {
 		}
 		k, ok := Lookup(x.Kind)
 		if r := p.find(x.Node); r != nil && ok {
-			r.given = append(r.given, given{k, laneOf(p.m, x)})
+			r.given = append(r.given, given{k, laneOf(p.m, x), QueueOf(v, x)})
 		}
 	}
 	return p
@@ -96,8 +98,9 @@ func (p *pool) shortage(x *control.Xaction) string {
 
 // given is a job that a runner has.
 type given struct {
-	kind *job.Kind
-	lane lane
+	kind  *job.Kind
+	lane  lane
+	queue Queue
 }
 
 // lane is what must not starve another: a flood of jobs about one bucket, or about the disks of one zone.
@@ -139,22 +142,28 @@ func (r *runner) takes(d demand) bool {
 	if !slices.Contains(r.beat.Kinds, k.Name) || d.all && !r.beat.Partitioned {
 		return false
 	}
-	memory, alike := k.Memory, 0
+	memory, alike, queued := k.Memory, 0, runner{}
 	for _, g := range r.given {
 		if memory += g.kind.Memory; g.kind == k {
 			alike++
+		}
+		if g.queue == d.queue {
+			queued.given = append(queued.given, g)
 		}
 	}
 	if k.Scope.Local() {
 		return alike < k.Batch
 	}
-	with := runner{given: append(slices.Clip(r.given), given{k, d.lane})}
-	return k.Urgent || memory <= r.beat.Limits.Memory && with.places() <= r.beat.Limits.Tasks
+	if len(queued.given) == 0 { // other queues must not keep all of this one waiting
+		memory = k.Memory
+	}
+	queued.given = append(queued.given, given{k, d.lane, d.queue})
+	return k.Urgent || memory <= r.beat.Limits.Memory && queued.places() <= r.beat.Limits.Tasks
 }
 
 // choose picks the runner for a job; nil if nobody takes it now.
 func (p *pool) choose(k *job.Kind, x *control.Xaction) *runner {
-	d := demand{kind: k, all: k.Scope == job.OfBucket && x.Scope.Bucket == 0}
+	d := demand{kind: k, queue: QueueOf(p.view, x), all: k.Scope == job.OfBucket && x.Scope.Bucket == 0}
 	if x.Scope.Target != 0 {
 		if r := p.find(x.Scope.Target); r != nil && r.takes(d) {
 			return r

@@ -66,10 +66,10 @@ func TestPlaces(t *testing.T) {
 		want  int
 	}{
 		{nil, 0},
-		{[]given{{one, a}, {one, a}}, 2},
-		{[]given{{many, a}, {many, a}, {many, a}, {many, a}}, 1},
-		{[]given{{many, a}, {many, a}, {many, a}, {many, a}, {many, a}}, 2},
-		{[]given{{many, a}, {many, b}, {one, a}}, 3},
+		{[]given{{one, a, Queue{}}, {one, a, Queue{}}}, 2},
+		{[]given{{many, a, Queue{}}, {many, a, Queue{}}, {many, a, Queue{}}, {many, a, Queue{}}}, 1},
+		{[]given{{many, a, Queue{}}, {many, a, Queue{}}, {many, a, Queue{}}, {many, a, Queue{}}, {many, a, Queue{}}}, 2},
+		{[]given{{many, a, Queue{}}, {many, b, Queue{}}, {one, a, Queue{}}}, 3},
 	} {
 		if got := (&runner{given: test.given}).places(); got != test.want {
 			t.Errorf("%d jobs: %d places, want %d", len(test.given), got, test.want)

@@ -16,9 +16,9 @@ const recheckEvery = time.Second
 type limits struct {
 	cpus, scratch pool
 
-	mu   sync.Mutex
-	debt float64   // bytes transferred beyond jobs.bandwidth
-	paid time.Time // when debt was last reduced
+	mu         sync.Mutex
+	owed, paid float64   // all bytes transferred, and those that jobs.bandwidth has covered; paid <= owed
+	paidAt     time.Time // when paid was last raised
 }
 
 // Compute runs one step of work within jobs.cpus. t may be nil.
@@ -31,33 +31,46 @@ func (e *Env) Scratch(ctx context.Context, t *Task, bytes int64, work func() err
 	return e.limits.scratch.use(ctx, t, bytes, func() int64 { return e.Config().Get(control.JobsScratch).Size() }, work)
 }
 
-// Transfer accounts for bytes sent between nodes, and waits until the node's jobs are within jobs.bandwidth again. t may be nil.
+// Transfer accounts for bytes sent between nodes, and waits until jobs.bandwidth has covered them and all earlier ones. Later
+// transfers do not delay it. t may be nil.
 func (e *Env) Transfer(ctx context.Context, t *Task, bytes int64) error {
-	for {
-		wait := e.limits.owe(bytes, e.Config().Get(control.JobsBandwidth).Size())
+	rate := func() int64 { return e.Config().Get(control.JobsBandwidth).Size() }
+	for place := e.limits.owe(bytes, rate()); ; t.Pulse() {
+		wait := e.limits.wait(place, rate())
 		if wait <= 0 {
 			return nil
 		}
 		if err := flow.Sleep(ctx, min(wait, recheckEvery)); err != nil {
 			return err
 		}
-		t.Pulse()
-		bytes = 0
 	}
 }
 
-// owe adds to the debt and returns how long it takes to pay at a rate in bytes per second.
-func (l *limits) owe(bytes, rate int64) time.Duration {
+// owe adds a transfer, and returns its place among all.
+func (l *limits) owe(bytes, rate int64) float64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	now := time.Now()
-	if rate == 0 {
-		l.debt, l.paid = 0, now
+	l.pay(rate)
+	l.owed += float64(bytes)
+	return l.owed
+}
+
+// wait returns how long it takes to reach a place at a rate in bytes per second.
+func (l *limits) wait(place float64, rate int64) time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.pay(rate); l.paid >= place {
 		return 0
 	}
-	l.debt = max(0, l.debt-now.Sub(l.paid).Seconds()*float64(rate)) + float64(bytes)
-	l.paid = now
-	return time.Duration(l.debt / float64(rate) * float64(time.Second))
+	return time.Duration((place - l.paid) / float64(rate) * float64(time.Second))
+}
+
+func (l *limits) pay(rate int64) {
+	now := time.Now()
+	if l.paid = min(l.owed, l.paid+now.Sub(l.paidAt).Seconds()*float64(rate)); rate == 0 {
+		l.paid = l.owed
+	}
+	l.paidAt = now
 }
 
 // pool is a weighted semaphore whose limit may change. A limit of 0 admits everything.
