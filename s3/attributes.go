@@ -1,6 +1,7 @@
 package s3
 
 import (
+	"encoding/base64"
 	"mime"
 	"slices"
 	"strings"
@@ -165,7 +166,7 @@ func decodeMetadata(value string) string {
 }
 
 // encodeMetadata is the way back: a value with characters beyond ASCII goes out as RFC 2047 has it.
-// Bytes that are not UTF-8 go out as they came in.
+// Bytes that are not UTF-8 go out as they came in. ASCII is encoded only if the receiver would trim or decode it.
 func encodeMetadata(value string) string {
 	ascii := true
 	for i := range len(value) {
@@ -173,6 +174,9 @@ func encodeMetadata(value string) string {
 			ascii = false
 			break
 		}
+	}
+	if ascii && (strings.TrimSpace(value) != value || decodeMetadata(value) != value) {
+		return "=?UTF-8?b?" + base64.StdEncoding.EncodeToString([]byte(value)) + "?="
 	}
 	if ascii || !utf8.ValidString(value) {
 		return value
