@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -37,6 +39,7 @@ func TestImportFromMinIO(t *testing.T) {
 	m.addRemote("old", m.proxy.url, source.AccessKey, source.SecretKey)
 	f.run(t, "history and cutover", m.history)
 	f.run(t, "a faulty source", m.faults)
+	f.run(t, "bit rot", m.bitRot)
 	f.run(t, "other kinds of buckets", m.destinations)
 	f.run(t, "kills", m.kills)
 	f.run(t, "keys of the remote", m.remoteKeys)
@@ -181,6 +184,30 @@ func (m minioImport) faults(t *testing.T) {
 	m.wantHistory(bucket, want)
 	m.finish(m.start(source, bucket, "--release"), "")
 	m.ais("rm", bucket+"/early")
+}
+
+// bitRot damages more objects than an import copies at once.
+func (m minioImport) bitRot(t *testing.T) {
+	const bucket = "rotten"
+	m.source.Bucket(bucket, false)
+	damaged := replicateKeys("bad", 65)
+	for _, key := range append(damaged, "good") {
+		importPut(t, m.source.Client, bucket, key, strings.Repeat("x", 140_000), minio.PutObjectOptions{})
+	}
+	files, err := filepath.Glob(filepath.Join(m.source.Drive(), bucket, "bad*", "*", "part.1"))
+	importOK(t, err)
+	for _, file := range files {
+		importOK(t, os.WriteFile(file, make([]byte, 140_032), 0o600))
+	}
+	m.ais("bucket", "create", bucket)
+	if x := m.finish(m.start("old/"+bucket, bucket, "--final"), `skipped: 65; the first is "bad0"`); !strings.Contains(x.Error, "unreadable") {
+		t.Errorf("got %q, want MinIO's reason", x.Error)
+	}
+	m.ais("stat", bucket+"/good")
+	for _, key := range damaged {
+		importOK(t, m.source.Client.RemoveObject(t.Context(), bucket, key, minio.RemoveObjectOptions{}))
+	}
+	m.finish(m.start("old/"+bucket, bucket, "--final"), "")
 }
 
 // destinations imports into a bucket with a quota and default encryption, and into an erasure-coded one with a target away.

@@ -146,6 +146,7 @@ var Floors = []Package{
 	{Path: "internal/mutants", Floor: 7, Says: "Takes rules out of the code to see that a test notices."},
 	{Path: "cli/internal/minioiam", Floor: 2, Says: "Translates MinIO's IAM export without granting more than MinIO did."},
 	{Path: "internal/testing/miniotest", Floor: 2, Says: "A real MinIO server for tests."},
+	{Path: "internal/testing/storetest", Floor: 3, Says: "The real S3 stores of other projects, for tests."},
 	{Path: "internal/testing/prereq", Floor: 1, Says: "What happens to a test whose prerequisite is missing."},
 	{Path: "internal/testport", Floor: 1, Says: "Ports for the nodes that tests start."},
 	{Path: "internal/testing/loopfs", Floor: 1, Siblings: []string{"internal/testing/prereq"}, Says: "Real filesystems on loop devices for tests."},

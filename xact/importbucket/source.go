@@ -65,6 +65,9 @@ func (s *source) probe(ctx context.Context) (empty bool, err error) {
 			return false, err
 		case ais.NounOf(err) == remote.NounDenied:
 			denial = job.Refuse(ais.Denied, "the remote's keys may not read tags (they need s3:GetObjectTagging and s3:GetObjectVersionTagging): %w", err)
+			if _, err := b.Stat(ctx, h.key, remote.Read{Version: v.ID}); err == nil { // otherwise the pass names this object
+				return false, denial
+			}
 		case err == nil, ais.NounOf(err) == remote.NounUnsupported:
 			return false, nil
 		}

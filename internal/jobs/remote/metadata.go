@@ -14,8 +14,8 @@ func hasControl(value string) bool {
 	return strings.ContainsFunc(value, func(c rune) bool { return c < ' ' && c != '\t' || c == 0x7f })
 }
 
-func beyondPrintable(value string) bool {
-	return strings.ContainsFunc(value, func(c rune) bool { return c < ' ' || c > '~' })
+func signedVariously(value string) bool {
+	return strings.Contains(value, "  ") || strings.ContainsFunc(value, func(c rune) bool { return c < ' ' || c > '~' })
 }
 
 // EncodeMetadata returns a value of user metadata as RFC 2047 words, if HTTP, a signature or the receiver would change it otherwise.
@@ -27,9 +27,26 @@ func EncodeMetadata(value string) string {
 		return words
 	}
 	if strings.Contains(value, "\t") || strings.TrimSpace(value) != value || decodeMetadata(value) != value {
-		return "=?UTF-8?b?" + base64.StdEncoding.EncodeToString([]byte(value)) + "?="
+		return encodedWord(value)
 	}
 	return value
+}
+
+func encodedWord(value string) string {
+	return "=?UTF-8?b?" + base64.StdEncoding.EncodeToString([]byte(value)) + "?="
+}
+
+// encodeSpaces replaces h if its user metadata has runs of spaces, which Garage signs in its own way. Other stores keep them as they are.
+func encodeSpaces(h *http.Header) (changed bool) {
+	encoded := h.Clone()
+	for name, values := range encoded {
+		for i, value := range values {
+			if strings.HasPrefix(name, metaPrefix) && strings.Contains(value, "  ") {
+				values[i], *h, changed = encodedWord(value), encoded, true
+			}
+		}
+	}
+	return changed
 }
 
 // decodeMetadata keeps a value whose words are broken, or that no header could carry once it is decoded.

@@ -59,6 +59,19 @@ func (p *Pool) Client(ctx context.Context, name string) (*Client, error) {
 	return c, err
 }
 
+// HidesKeys is Bucket.HidesKeys after a probe of a location. It reports false for a remote that has never answered.
+func (p *Pool) HidesKeys(ctx context.Context, at Location) bool {
+	c, err := p.Client(ctx, at.Remote)
+	if err != nil {
+		return false
+	}
+	b := c.Bucket(at.Bucket)
+	if !b.HidesKeys() {
+		_ = b.Probe(ctx, at.Prefix) // only the form of the reply matters
+	}
+	return b.HidesKeys()
+}
+
 // Run closes the pool when ctx ends.
 func (p *Pool) Run(ctx context.Context) error {
 	<-ctx.Done()

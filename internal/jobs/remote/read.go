@@ -39,7 +39,7 @@ func (r Read) request(method, key string) request {
 	if r.Part > 0 {
 		out.Query.Set("partNumber", strconv.Itoa(r.Part))
 	}
-	if r.ETag != "" {
+	if r.ETag != "" && r.Version == "" { // SeaweedFS would compare it with the current version; check covers both cases
 		out.Header.Set("If-Match", `"`+r.ETag+`"`)
 	}
 	if r.Length > 0 {

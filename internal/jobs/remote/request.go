@@ -78,8 +78,10 @@ func (b Bucket) call(ctx context.Context, r request, accept acceptor) error {
 			return err
 		case ctx.Err() != nil && !errors.Is(ctx.Err(), context.DeadlineExceeded):
 			return c.canceled(ctx)
-		case r.Method == http.MethodHead && f.Code == "" && f.status/100 == 4: // only the reply to a GET has an error document
+		case r.Method == http.MethodHead && f.Code == "" && f.status >= http.StatusBadRequest: // only the reply to a GET has an error document
 			r.Method = http.MethodGet
+			continue
+		case f.wrongSignature() && encodeSpaces(&r.Header):
 			continue
 		case f.wrongRegion() && c.region == "" && f.Region != "" && validRegion(f.Region) && !moved:
 			moved = true
@@ -184,8 +186,8 @@ func (c *Client) build(ctx context.Context, r *request) (*http.Request, error) {
 		if slices.ContainsFunc(values, hasControl) {
 			return nil, ais.NounErrorf(ais.Invalid, NounRefused, "HTTP cannot carry its header %s, which has a control character", name)
 		}
-		// Stores disagree on the signed form of tabs and Unicode spaces, so a header with either is signed only if S3 requires it.
-		if strings.HasPrefix(name, "X-Amz-") || name != "User-Agent" && !slices.ContainsFunc(values, beyondPrintable) {
+		// Stores disagree on the signed form of tabs, Unicode spaces and runs of spaces, so a header with them is signed only if S3 requires it.
+		if strings.HasPrefix(name, "X-Amz-") || name != "User-Agent" && !slices.ContainsFunc(values, signedVariously) {
 			for _, value := range values {
 				o.Headers = append(o.Headers, ais.Pair{Name: name, Value: value})
 			}

@@ -82,6 +82,10 @@ func (f *failure) timedOut() bool {
 	return ok && cause.Timeout()
 }
 
+func (f *failure) wrongSignature() bool {
+	return f.Code == "SignatureDoesNotMatch" || f.Code == "AccessDenied" && strings.Contains(f.Message, "Invalid signature")
+}
+
 func (f *failure) wrongRegion() bool {
 	return f.Code == "AuthorizationHeaderMalformed" || f.Code == "InvalidRegion"
 }
@@ -171,7 +175,7 @@ func judgeDocument(r *request, f *failure) judgement {
 	var found finding
 	says := func(text string) bool { return strings.Contains(f.Message, text) }
 	switch code := f.Code; {
-	case code == "SignatureDoesNotMatch", code == "AccessDenied" && says("Invalid signature"):
+	case f.wrongSignature():
 		return judgement{misconfigured(ais.Denied, "rejects the secret key"),
 			finding{ais.Invalid, NounRefused, "computes another signature for this key or its headers"}}
 	case code == "InvalidAccessKeyId", code == "AccessDenied" && says("No such key"):

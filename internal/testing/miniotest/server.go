@@ -70,6 +70,9 @@ func Start(t testing.TB) *Server {
 // Pid returns the id of the running process.
 func (s *Server) Pid() int { return s.process.Process.Pid }
 
+// Drive returns the directory in which the server keeps its buckets.
+func (s *Server) Drive() string { return filepath.Join(s.dir, "data") }
+
 // Kill ends the server with SIGKILL, if it runs.
 func (s *Server) Kill() {
 	if s.process != nil {
@@ -87,7 +90,7 @@ func (s *Server) Restart() {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	process := exec.Command(Program(s.t, "minio"), "server", "--quiet", "--address", s.address, filepath.Join(s.dir, "data"))
+	process := exec.Command(Program(s.t, "minio"), "server", "--quiet", "--address", s.address, s.Drive())
 	process.Env = []string{"HOME=" + s.dir, "MINIO_ROOT_USER=" + s.AccessKey, "MINIO_ROOT_PASSWORD=" + s.SecretKey,
 		"MINIO_UPDATE=off", "MINIO_BROWSER=off", "MINIO_CALLHOME_ENABLE=off", "MINIO_CI_CD=1", // the last allows a drive on the root disk
 		"MINIO_KMS_SECRET_KEY=test:MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY="}
