@@ -53,6 +53,7 @@ type town struct {
 	acked    acknowledged
 
 	// Set before the first node joins:
+	oneAccount bool                                                          // shards reserve space from the account of their mountpath
 	capacity   int64                                                         // of each filesystem; 0 is unlimited
 	filesystem func(*disk.Mem) disk.FS                                       // what targets see of their disk, if not nil
 	mounts     []string                                                      // of every target, if not nil

@@ -45,7 +45,11 @@ func (x *townCoder) arrange() (byDisk map[ais.MountpathID][]ais.VolumeID) {
 			continue
 		}
 		if x.folders[p] == nil {
-			f, err := shard.Open(shard.Options{FS: p.FS, Dir: p.Data(), Cluster: 1, Reserve: func(int64) int64 { return 0 }})
+			o := shard.Options{FS: p.FS, Dir: p.Data(), Cluster: 1, Reserve: func(int64) int64 { return 0 }}
+			if x.c.w.oneAccount {
+				o.Space = p.Space
+			}
+			f, err := shard.Open(o)
 			if err != nil {
 				panic(err)
 			}
