@@ -167,7 +167,7 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 		above, err := t.fillSlot(ctx, m, slot, bulk)
 		if err != nil {
 			if ctx.Err() == nil {
-				t.fills.failed(t.opt.Logger, fmt.Errorf("slot %d: %w", slot, err), t.opt.Now())
+				t.fills.failed(ctx, t.opt.Logger, fmt.Errorf("slot %d: %w", slot, err), t.opt.Now())
 			}
 			return // the others go on
 		}

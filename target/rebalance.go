@@ -99,7 +99,7 @@ func (f *filling) done(slots int) {
 }
 
 // failed records an attempt, and warns now and then while no slot has been finished since the first failure.
-func (f *filling) failed(log *slog.Logger, err error, now time.Time) {
+func (f *filling) failed(ctx context.Context, log *slog.Logger, err error, now time.Time) {
 	const firstWarning, nextWarning = 30 * time.Second, 5 * time.Minute
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -110,7 +110,7 @@ func (f *filling) failed(log *slog.Logger, err error, now time.Time) {
 		f.warnAt, level = now.Add(nextWarning), slog.LevelWarn
 	}
 	r.Err = err.Error()
-	log.Log(context.Background(), level, "backfill makes no progress", "map", r.Version, "slots", r.SlotsTotal-r.SlotsDone, "err", err)
+	log.Log(ctx, level, "backfill makes no progress", "map", r.Version, "slots", r.SlotsTotal-r.SlotsDone, "err", err)
 }
 
 // complete notes that nothing is left to fill.

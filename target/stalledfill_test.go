@@ -19,7 +19,7 @@ func TestABackfillThatKeepsFailingWarnsNowAndThen(t *testing.T) {
 		t.Helper()
 		for range seconds {
 			now = now.Add(time.Second)
-			f.failed(log, errors.New("the cause"), now)
+			f.failed(t.Context(), log, errors.New("the cause"), now)
 		}
 		if got := strings.Count(out.String(), "level=WARN"); got != want || strings.Count(out.String(), "the cause") != want {
 			t.Fatalf("got %d warnings, want %d with their cause:\n%s", got, want, &out)

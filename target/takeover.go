@@ -286,12 +286,12 @@ func (t *Target) alike(ctx context.Context, m *cmap.Map, filled map[ais.Slot]int
 	t.askStates(ctx, m, all)
 	for _, c := range all {
 		if len(c.states) < len(c.st.Group())-1 {
-			t.fills.failed(t.opt.Logger, fmt.Errorf("slot %d: not all of its replicas %v answer", c.s.slot, c.st.Group()), t.opt.Now())
+			t.fills.failed(ctx, t.opt.Logger, fmt.Errorf("slot %d: not all of its replicas %v answer", c.s.slot, c.st.Group()), t.opt.Now())
 			continue
 		}
 		if !t.equalEverywhere(c) {
 			if err := t.mend(ctx, c); err != nil {
-				t.fills.failed(t.opt.Logger, fmt.Errorf("slot %d: reconcile its replicas: %w", c.s.slot, err), t.opt.Now())
+				t.fills.failed(ctx, t.opt.Logger, fmt.Errorf("slot %d: reconcile its replicas: %w", c.s.slot, err), t.opt.Now())
 				continue
 			}
 		}

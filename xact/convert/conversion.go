@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/pack"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -169,7 +170,7 @@ func (c *conversion) repeat(ctx context.Context, step func() (done bool, err err
 	for since := time.Now(); c.pending(); {
 		before := c.objects + c.bytes
 		done, err := step()
-		waits, pause := ais.IsKind(err, ais.Exhausted) || errors.Is(err, pack.ErrCannotFree), func() error { return job.Sleep(ctx, idleAgain) }
+		waits, pause := ais.IsKind(err, ais.Exhausted) || errors.Is(err, pack.ErrCannotFree), func() error { return flow.Sleep(ctx, idleAgain) }
 		switch {
 		case done:
 			return nil

@@ -14,9 +14,9 @@ import (
 	"github.com/ais/ais/coded"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/pack"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/shard"
 	"github.com/ais/ais/volume"
-	"github.com/ais/ais/xact/job"
 )
 
 const (
@@ -316,7 +316,7 @@ func (p *pass) free(ctx context.Context, all []*set) error {
 			kept, err := p.remove(ctx, sets)
 			// A set without users is the remainder of an encoding. The others may still have readers.
 			sets, failed = slices.DeleteFunc(kept, func(s *set) bool { return !s.moved && (len(s.users) == 0 || failed != nil) }), cmp.Or(failed, err)
-			if len(sets) == 0 || try == freeTries || job.Sleep(ctx, freePause) != nil {
+			if len(sets) == 0 || try == freeTries || flow.Sleep(ctx, freePause) != nil {
 				break
 			}
 		}

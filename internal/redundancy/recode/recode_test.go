@@ -13,7 +13,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/pack"
-	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 func thorough() pack.CompactRequest { return pack.CompactRequest{Thorough: true} }
@@ -247,7 +247,7 @@ func TestGarbageBecomesDueByItself(t *testing.T) {
 	inBubble(t, 1, func(t *testing.T, r *rig) {
 		go r.owner.Run(t.Context())
 		dueAfter := func(d time.Duration) bool {
-			r.must(job.Sleep(t.Context(), d))
+			r.must(flow.Sleep(t.Context(), d))
 			synctest.Wait()
 			reason, _ := r.owner.Due()
 			return reason != ""

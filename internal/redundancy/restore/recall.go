@@ -111,6 +111,19 @@ type Start struct {
 	Logged     ais.ControlIndex // the last entry of its control log
 }
 
+// Known returns the last index of this node's generation that it or a peer has. A newer generation replaces them all.
+func (s Start) Known(all []Recollection) ais.ControlIndex {
+	known := s.Logged
+	for _, r := range all {
+		if r.Generation > s.Generation {
+			return ^ais.ControlIndex(0)
+		} else if r.Generation == s.Generation {
+			known = max(known, r.Index)
+		}
+	}
+	return known
+}
+
 // Judge returns an Error if a peer knows this incarnation already, or has entries that only this node could commit
 // and that its log lacks. Otherwise it returns the records for Disks.LostConfirmed.
 func (s Start) Judge(all []Recollection) (confirmed []replica.SlotStamp, err error) {

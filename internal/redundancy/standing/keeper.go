@@ -133,12 +133,13 @@ func (k *Keeper) Recall(ctx context.Context, endpoint transport.Network, hosts [
 	if count := len(k.Dir.Boot.Entries); count > 0 {
 		start.Logged = ais.ControlIndex(k.Dir.Boot.Entries[count-1].GetIndex())
 	}
+	peers := restore.Recall(ctx, hosts, func(host string) rpc.Caller { return nodenet.At(endpoint, host) })
 	if k.Dir.Disks != nil {
-		if err := statecopy.KeepNewer(k.Dir.Disks.Paths(), start.Seat, start.Logged, k.Log); err != nil {
+		if err := statecopy.CheckNewer(k.Dir.Disks.Paths(), start.Seat, start.Known(peers)); err != nil {
 			return err
 		}
 	}
-	k.confirmed, err = start.Judge(restore.Recall(ctx, hosts, func(host string) rpc.Caller { return nodenet.At(endpoint, host) }))
+	k.confirmed, err = start.Judge(peers)
 	return err
 }
 
