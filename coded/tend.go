@@ -187,7 +187,7 @@ func (s *Sets) review(ctx context.Context, sets []ais.SetID, f *findings) error 
 		switch t.await(m, plan.Holders); {
 		case t.lost == 0:
 		case !t.enough(set):
-			if err == nil && s.missed(ctx, m, set) {
+			if err == nil && missed(ctx, s, m, set) {
 				err = ais.Errorf(ais.Unavailable, "coded set %s: %d of its %d shards are left, %d are needed", set, k+parity-bits.OnesCount32(t.gone), k+parity, k)
 			}
 		case t.lost&^plan.Full == 0: // a job could only wait, and would hold up those that make room
@@ -202,7 +202,7 @@ func (s *Sets) review(ctx context.Context, sets []ais.SetID, f *findings) error 
 
 // missed reports whether this node is to report that a set has too few shards. The other holders may just have freed
 // it, so it asks again whether the set is needed. Without a shard of its own it leaves the report to them.
-func (s *Sets) missed(ctx context.Context, m *cmap.Map, set ais.SetID) bool {
+func missed(ctx context.Context, s *Sets, m *cmap.Map, set ais.SetID) bool {
 	_, _ = s.free(ctx, m, []ais.SetID{set}) // a shard that cannot be removed is reported below
 	intact, damaged := s.held(*s.shelves.Load(), set)
 	return slices.Max(append(intact, damaged)) != 0

@@ -43,6 +43,7 @@ const (
 	walksMost   = 8        // likewise
 	packedBatch = 2048     // references in one message
 
+	planIdleMost   = 10 * time.Minute // after which a plan counts as abandoned, and releases its volumes
 	vacuumPatience = time.Minute      // for vacuums that are under way when all is to be packed
 	openPatience   = 15 * time.Second // for a volume with a write that its replicas have not taken, perhaps for lack of space
 	vacuumLook     = 100 * time.Millisecond
@@ -52,6 +53,7 @@ const (
 type packing struct {
 	mu     sync.Mutex
 	plans  []*volume.Plan
+	idle   map[ais.SetID]time.Time // since when a plan is known to be unused
 	walks  []*walk
 	looked map[lookedAt]ais.MapVersion
 }
@@ -114,6 +116,28 @@ func (p *packing) add(x *volume.Plan) {
 		p.plans = p.plans[1:]
 	}
 	p.plans = append(p.plans, x)
+}
+
+// use is find for the job that works on the plan.
+func (p *packing) use(set ais.SetID) *volume.Plan {
+	p.mu.Lock()
+	delete(p.idle, set)
+	p.mu.Unlock()
+	return p.find(set)
+}
+
+// abandoned returns the plans that nobody has used since a call planIdleMost ago.
+func (p *packing) abandoned(now time.Time) (sets []ais.SetID) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	idle := map[ais.SetID]time.Time{}
+	for _, x := range p.plans {
+		if idle[x.Set()] = cmp.Or(p.idle[x.Set()], now); now.Sub(idle[x.Set()]) >= planIdleMost {
+			sets = append(sets, x.Set())
+		}
+	}
+	p.idle = idle
+	return sets
 }
 
 // DropPack forgets a plan.
@@ -357,7 +381,7 @@ func (t *Target) homeOn(m *cmap.Map, on *mount, copies int) *ais.SlotSet {
 // ReadPlanned reads from a data shard that is planned here, at an offset of the file that it becomes. It is NotFound where the plan
 // is not known any more.
 func (t *Target) ReadPlanned(set ais.SetID, shard int, p []byte, off int64) error {
-	x := t.packs.find(set)
+	x := t.packs.use(set)
 	if x == nil {
 		return ais.Errorf(ais.NotFound, "coded set %s is not planned on this node", set)
 	}
@@ -388,7 +412,7 @@ func (t *Target) Refers(sets []ais.SetID) []bool {
 // CommitPack has the copies of what a set holds lie there: first those of this target, then all others. The set is there, with all of
 // its shards. A copy that cannot be told keeps its own bytes, which is never wrong.
 func (t *Target) CommitPack(ctx context.Context, set ais.SetID) error {
-	plan := t.packs.find(set)
+	plan := t.packs.use(set)
 	if plan == nil {
 		return ais.Errorf(ais.NotFound, "coded set %s is no longer planned on this node", set)
 	}

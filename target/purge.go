@@ -33,6 +33,9 @@ func (t *Target) runPurge(ctx context.Context) {
 		for _, st := range t.disks.Stores() {
 			st.DropIdleWrites(idleMost.Milliseconds())
 		}
+		for _, set := range t.packs.abandoned(t.opt.Now()) {
+			t.DropPack(set)
+		}
 		m := t.cluster.Load()
 		allowed := t.purgeable(ctx, m)
 		if allowed.Count() == 0 || t.cluster.Load() != m || t.opt.Lease() != nil {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/transport"
 )
 
@@ -223,4 +224,29 @@ func (c *spaceCycle) verify(when string) {
 		}
 	}
 	c.inventory()
+}
+
+// A job that dies after planning a set must not keep the planned volumes from vacuum.
+func TestAnAbandonedPlanEnds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newSpaceCycle(t, "ec=2+1")
+		defer c.end()
+		set := c.coder(1).NewSet(2, 1)
+		var home *Target
+		c.must(c.atHome(c.keys[0], func(ctx context.Context, t *Target) error {
+			home = t
+			_, err := t.Put(ctx, putRequest(c.b, c.keys[0], c.bytes[:cycleObject]))
+			return err
+		}))
+		_, err := home.Pack(t.Context(), PackRequest{Run: "run", Bucket: c.b.ID, Set: set, Size: 4 << 20, All: true})
+		c.must(err)
+		for range 2 {
+			c.must(flow.Sleep(t.Context(), planIdleMost-purgeEvery))
+			c.must(home.ReadPlanned(set, 0, make([]byte, 1), 8192))
+		}
+		c.must(flow.Sleep(t.Context(), planIdleMost+2*purgeEvery))
+		if home.Refers([]ais.SetID{set})[0] {
+			t.Error("the plan outlives its job")
+		}
+	})
 }
