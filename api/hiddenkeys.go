@@ -15,8 +15,8 @@ type keyHider interface {
 }
 
 // hiddenKeys warns of the keys that an import cannot see.
-func (h *Handler) hiddenKeys(ctx context.Context, x *control.Xaction) []string {
-	remotes, known := h.config.Remotes.(keyHider)
+func hiddenKeys(ctx context.Context, all Remotes, x *control.Xaction) []string {
+	remotes, known := all.(keyHider)
 	at, err := remote.ParseLocation(x.Parameters[control.RemoteParameter])
 	if !known || err != nil || x.Kind != importbucket.Name {
 		return nil
