@@ -43,7 +43,7 @@ const (
 	ArchiveReleased  ArchiveState = 3 // only in the archive
 	ArchiveRestoring ArchiveState = 4 // only in the archive, and waits to be staged
 	ArchiveRestored  ArchiveState = 5 // in the cluster again, until Archive.ExpiryUnix
-	ArchiveFailed    ArchiveState = 6 // only in the archive, from which it could not be staged
+	ArchiveFailed    ArchiveState = 6 // only in the archive, where its copy is missing or damaged
 )
 
 var archiveStateNames = [...]string{"resident", "pending", "copied", "released", "restoring", "restored", "failed"}
@@ -77,7 +77,7 @@ type Archive struct {
 	SHA256      [32]byte // of the stored bytes; zero until the copy was read back and verified
 	RestoreDays uint32   // how long a restore lasts
 	ExpiryUnix  int64    // seconds; when a restored version is released again
-	Error       string   // why staging failed
+	Error       string   // why the copy is unusable, or why the last transfer failed
 }
 
 // IsStub reports whether the version's content is not in the cluster. a may be nil.
@@ -98,7 +98,7 @@ func (o *Object) CheckContent() error {
 	case ArchiveRestoring:
 		return NounErrorf(Precondition, NounArchived, "%q is archived, and its restore is still in progress", o.Name)
 	case ArchiveFailed:
-		return NounErrorf(Precondition, NounArchived, "%q is archived, and its last restore failed: %s", o.Name, a.Error)
+		return NounErrorf(Precondition, NounArchived, "%q is archived, and cannot be restored: %s", o.Name, a.Error)
 	}
 	return NounErrorf(Precondition, NounArchived, "%q is archived: restore it first", o.Name)
 }

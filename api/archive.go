@@ -25,7 +25,7 @@ const archivePrefix = "/v1/archive/"
 
 // stepParameters are the query parameters of each archive step.
 var stepParameters = map[string][]string{"request": {"class"}, "copied": {"locator", "sha256"}, "release": {"locator"},
-	"restore": {"days"}, "stage": nil, "fail": {"locator", "reason"}}
+	"restore": {"days"}, "cancel": nil, "stage": nil, "fail": {"locator", "reason"}}
 
 func (h *Handler) listArchive(w http.ResponseWriter, r *http.Request) error {
 	query, err := readQuery(r, "state", "prefix", "after", "after_version", "limit")
@@ -139,7 +139,7 @@ func sendStored(r *objectRequest, on gate.Resource) error {
 func (h *Handler) archiveStep(r *objectRequest, on gate.Resource, args url.Values) (*ais.Object, error) {
 	c, step, locator, raw := r.who.caller, args.Get("step"), args.Get("locator"), front.RequestBody(r.ctx)
 	if _, ok := stepParameters[step]; !ok {
-		return nil, ais.Errorf(ais.Invalid, "step %.40q: want request, copied, release, restore, stage or fail", step)
+		return nil, ais.Errorf(ais.Invalid, "step %.40q: want request, copied, release, restore, cancel, stage or fail", step)
 	}
 	if step == "stage" {
 		b := h.bodies.Get().(*body)
@@ -160,6 +160,8 @@ func (h *Handler) archiveStep(r *objectRequest, on gate.Resource, args url.Value
 			return nil, ais.Errorf(ais.Invalid, "class %.40q: want %s or %s", class, archive.Glacier, archive.DeepArchive)
 		}
 		return c.RequestArchive(on, class)
+	case "cancel":
+		return c.CancelRestore(on)
 	case "restore":
 		days, err := strconv.ParseUint(args.Get("days"), 10, 32)
 		if err != nil || days < 1 || days > archive.DaysMax {

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"crypto/rand"
 	"fmt"
 	"maps"
@@ -8,11 +9,13 @@ import (
 	"path"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/lifecycle"
+	"github.com/ais/ais/xact/archive"
 	"github.com/ais/ais/xact/replicate"
 )
 
@@ -30,6 +33,13 @@ func showArchive(v *control.View, b *ais.Bucket) (archive, state string) {
 		return archive, "cleanup_suspended"
 	}
 	return archive, "active"
+}
+
+func archiveNotes(ctx context.Context, view *control.View, objects archive.Lister) []string {
+	if objects == nil {
+		return nil
+	}
+	return bounded(archive.Notes(ctx, view, objects, time.Now()))
 }
 
 // setArchive gives a bucket an archive, or begins to remove it. It returns what the operator should know.

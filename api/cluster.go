@@ -35,14 +35,15 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 		keys = h.keyFindings(ctx)
 	})
 	caller := askedOf(r).caller
-	var overQuota []string
+	var overQuota, archives []string
 	if caller.Admin() == nil {
 		asking.Go(func() { overQuota = h.quotaNotes(r.Context(), view) })
+		asking.Go(func() { archives = archiveNotes(r.Context(), view, h.config.Archives) })
 	}
 	tolerances := h.tolerances(r.Context(), 0)
 	asking.Wait()
 	out.addKeyFindings(keys)
-	out.Notes = append(out.Notes, overQuota...)
+	out.Notes = append(append(out.Notes, archives...), overQuota...)
 	out.addTolerances(view, tolerances, caller.Admin() == nil)
 	if caller.Admin() == nil {
 		out.Notes = append(out.Notes, h.doubts.notes(view)...)

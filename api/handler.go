@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/request/gate"
+	"github.com/ais/ais/xact/archive"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -35,14 +36,15 @@ type Config struct {
 	Judge       Judge
 	Users       access.Users
 	Secrets     Secrets
-	Keys        KeyChecker  // optional; without it the status and audits say nothing about keys
-	Source      gate.Opener // optional; opens objects on any node
-	Feed        gate.Feed   // optional; without it there are no change feeds
-	Scheduled   job.State   // optional; State, if nodes run its jobs. Without it a request empties a bucket itself
-	Observer    Observer    // optional; without it there are no counters and logs
-	Remotes     Remotes     // optional; without it no remote can be added
-	Replication Replication // optional; without it destinations are not probed, and pending changes not counted
-	Devices     Devices     // optional; without it there are no block devices
+	Keys        KeyChecker     // optional; without it the status and audits say nothing about keys
+	Source      gate.Opener    // optional; opens objects on any node
+	Feed        gate.Feed      // optional; without it there are no change feeds
+	Scheduled   job.State      // optional; State, if nodes run its jobs. Without it a request empties a bucket itself
+	Observer    Observer       // optional; without it there are no counters and logs
+	Remotes     Remotes        // optional; without it no remote can be added
+	Replication Replication    // optional; without it destinations are not probed, and pending changes not counted
+	Archives    archive.Lister // optional; without it the status says nothing about archives
+	Devices     Devices        // optional; without it there are no block devices
 	Log         *slog.Logger
 }
 

@@ -364,10 +364,11 @@ paths:
       operationId: archiveStep
       summary: Change the archive state of a version
       description: |
-        `request` queues the version for the archive, and `restore` for staging. The other steps are for the agent of a
-        bucket with `archive=external`. 409 means that the version's state does not allow the step.
+        `request` queues the version for the archive, and `restore` for staging. `cancel` withdraws a restore that has not
+        finished. The other steps are for the agent of a bucket with `archive=external`.
+        409 means that the version's state does not allow the step.
       parameters:
-        - {name: step, in: query, required: true, description: What to do., schema: {type: string, enum: [request, copied, release, restore, stage, fail]}}
+        - {name: step, in: query, required: true, description: What to do., schema: {type: string, enum: [request, copied, release, restore, cancel, stage, fail]}}
         - {name: class, in: query, description: For `request`., schema: {type: string, enum: [GLACIER, DEEP_ARCHIVE], default: GLACIER}}
         - {name: days, in: query, description: For `restore`., schema: {type: integer, minimum: 1, maximum: 36500}}
         - {name: locator, in: query, description: "For `copied`, `release` and `fail`: identifies the agent's copy.", schema: {type: string, maxLength: 1024}}
@@ -1612,7 +1613,7 @@ components:
         locator: {type: string, description: Identifies the copy in the archive.}
         sha256: {type: string, description: "Of the stored bytes, once the copy is verified."}
         expiry: {type: string, format: date-time, description: Of a restore.}
-        error: {type: string, description: Why the last restore failed.}
+        error: {type: string, description: "Why the copy is unusable, or why the last transfer failed."}
     ArchiveEntry:
       type: object
       additionalProperties: false

@@ -15,7 +15,7 @@ type ArchivedObject struct {
 	Locator string    `json:"locator,omitempty"`
 	SHA256  string    `json:"sha256,omitempty"`
 	Expiry  time.Time `json:"expiry,omitzero"` // of a restore
-	Error   string    `json:"error,omitempty"` // why the last restore failed
+	Error   string    `json:"error,omitempty"` // why the copy is unusable, or why the last transfer failed
 }
 
 // ArchiveEntry is a version in a listing by archive state.

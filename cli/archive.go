@@ -27,11 +27,15 @@ objects there. These commands do the same for single objects, and show what wait
 			return r.Restore(ctx, v, days)
 		})
 	restore.Flags().IntVar(&days, "days", 1, "how long the object stays readable")
+	cancel := newArchiveStep(s, g, "cancel", "Cancel a restore that has not finished; the object stays archived",
+		func(ctx context.Context, r *remote, v api.ObjectVersion) (*api.ArchivedObject, error) {
+			return r.CancelRestore(ctx, v)
+		})
 	show := newArchiveStep(s, g, "show", "Show the archive state of an object",
 		func(ctx context.Context, r *remote, v api.ObjectVersion) (*api.ArchivedObject, error) {
 			return r.ArchiveState(ctx, v)
 		})
-	c.AddCommand(newArchiveList(s, g), show, add, restore)
+	c.AddCommand(newArchiveList(s, g), show, add, restore, cancel)
 	return c
 }
 

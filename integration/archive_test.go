@@ -130,7 +130,7 @@ func TestArchiveToMinIO(t *testing.T) {
 	f.run(t, "loss", m.loss)
 }
 
-func TestPruningKeepsArchiveCopies(t *testing.T) {
+func TestArchiveSurvivesAPruneAndACanceledRestore(t *testing.T) {
 	t.Parallel()
 	cold, f := miniotest.Start(t), startFleet(t, 1)
 	cold.Bucket("cold", false)
@@ -152,6 +152,12 @@ func TestPruningKeepsArchiveCopies(t *testing.T) {
 	if got := m.copies(""); len(got) != 3 || !slices.Contains(got, replica) {
 		t.Errorf("the remote has %q, want two archive copies and the replica", got)
 	}
+	m.proxy.inject(func(_ http.ResponseWriter, r *http.Request, _ http.Handler) bool { <-r.Context().Done(); return true })
+	m.restore(stubs[0])
+	if out := m.ais("archive", "cancel", "films/"+stubs[0].Name); !strings.Contains(out, "released") {
+		t.Errorf("after a canceled restore: %s", out)
+	}
+	m.proxy.inject(nil)
 	m.restore(stubs...)
 	m.await("films", "restored", 2)
 	m.wantHistory("films", want)
@@ -223,10 +229,22 @@ func (m minioArchive) faults(t *testing.T) {
 	}
 	importPut(t, m.cold.Client, "cold", copies[0], strings.ToUpper(string(originals[0])), minio.PutObjectOptions{})
 	importOK(t, m.cold.Client.RemoveObject(t.Context(), "cold", copies[1], minio.RemoveObjectOptions{}))
+	m.job("the archived copy on remote", "archive-inspect", bucket, "--all")
+	m.await(bucket, "failed", 2)
+	if status := m.ais("show", "cluster"); !strings.Contains(status, "missing or damaged (2)") {
+		t.Errorf("the status does not report the damage:\n%s", status)
+	}
+	eventually(t, jobWait, "the metric counts the damage", func() error {
+		got, err := m.asked.askAdmin(t.Context(), "/metrics")
+		if err == nil && !strings.Contains(got, `ais_bucket_archive_damaged_objects{bucket="faulty"} 2`) {
+			err = io.EOF
+		}
+		return err
+	})
 	m.restore(stubs...)
 	m.await(bucket, "restored", 1)
 	failed := m.await(bucket, "failed", 2)
-	m.refuses("its last restore failed: the archived copy on remote", "cat", bucket+"/"+failed[0].Name)
+	m.refuses("cannot be restored: the archived copy on remote", "cat", bucket+"/"+failed[0].Name)
 	for i, original := range originals {
 		importPut(t, m.cold.Client, "cold", copies[i], string(original), minio.PutObjectOptions{})
 	}

@@ -25,6 +25,7 @@ import (
 	"github.com/ais/ais/internal/request/watch"
 	"github.com/ais/ais/proxy"
 	"github.com/ais/ais/target"
+	"github.com/ais/ais/xact/archive"
 	"github.com/ais/ais/xact/replicate"
 )
 
@@ -99,6 +100,7 @@ func (n *node) registerMetrics(ctx context.Context) {
 	n.metrics.MustRegister(n.meter.Metrics(ctx, exports), replicate.Metrics(n.state, exports))
 	n.metrics.MustRegister(n.redundancy.Metrics(ctx, exports), n.dispatch.Metrics(), n.gateway.Metrics())
 	n.metrics.MustRegister(n.reports.Metrics(n.postman, n.member)...)
+	n.metrics.MustRegister(archive.Metrics(ctx, n.state, n.everywhere, exports))
 	n.metrics.MustRegister(n.shards.Metrics()...)
 }
 

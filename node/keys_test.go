@@ -52,6 +52,10 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 
 		control.FeedRetention: {test: "integration/replicate_test.go:TestReplicateToAnotherCluster"},
 
+		control.InspectArchiveBandwidth: {test: "xact/archive/inspect_test.go:TestAnInspectionKeepsToItsBandwidth"},
+		control.InspectArchivePeriod:    {test: "xact/archive/inspect_test.go:TestInspectionsAreDueOnceInAPeriod"},
+		control.InspectArchiveSample:    {test: "xact/archive/inspect_test.go:TestConsecutiveInspectionsReadEveryCopyOnce"},
+
 		control.InspectBandwidth: when("7MiB", func() bool { return n.inspectBandwidth() == 7<<20 }),
 		control.InspectPeriod:    when("1h", func() bool { return n.inspectionDue(time.Hour) }),
 

@@ -158,7 +158,7 @@ func (p *part) pass(ctx context.Context) {
 		}
 		return
 	}
-	if p.failure = cmp.Or(failure, p.failure); failure != "" && p.detected() {
+	if p.failure = cmp.Or(failure, p.failure); failure != "" && p.detected() && !p.runner.config.Paced[p.kind.Name] {
 		p.lane.rests.Store(time.Now().Add(xact.RestAfter).UnixMilli())
 	}
 	if p.slots != nil {

@@ -40,6 +40,8 @@ type Config struct {
 
 	// Detect returns the work of a kind that this target finds on its disks. It is nil on any other node.
 	Detect func(*job.Kind) []xact.Candidate
+	// Paced has the kinds for which Detect leaves out failed work; see job.Kind.Paced.
+	Paced map[string]bool
 	// Cursors keeps the parts of partitioned jobs across restarts. If it is nil they start over.
 	Cursors Cursors
 }

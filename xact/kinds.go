@@ -70,6 +70,7 @@ func Bind(p Parts) []job.Kind {
 	return []job.Kind{
 		archive.New(archives),
 		archive.NewClean(archives),
+		archive.NewInspect(archives),
 		audit.New(audit.Needs{Checker: p.Target, Store: p.Audits}),
 		convert.New(converts),
 		copybucket.Kind,

@@ -58,6 +58,11 @@ func (c *Client) Restore(ctx context.Context, v ObjectVersion, days int) (*Archi
 	return c.archived(ctx, v.call(http.MethodPut, url.Values{"step": {"restore"}, "days": {strconv.Itoa(days)}}))
 }
 
+// CancelRestore withdraws a restore that has not finished. The version stays archived.
+func (c *Client) CancelRestore(ctx context.Context, v ObjectVersion) (*ArchivedObject, error) {
+	return c.archived(ctx, v.call(http.MethodPut, url.Values{"step": {"cancel"}}))
+}
+
 // ReadStored opens the bytes that an agent archives. An encrypted object stays encrypted. The caller closes the reader.
 func (c *Client) ReadStored(ctx context.Context, v ObjectVersion) (io.ReadCloser, error) {
 	resp, err := c.do(ctx, v.call(http.MethodGet, url.Values{"content": {"true"}}))

@@ -126,6 +126,14 @@ groups:
           summary: '{{ $value }} objects on {{ $labels.instance }} have no intact replica'
           description: List them with `ais show inspect`. Bring back offline nodes and disks, or upload the objects again.
 
+      - alert: AisArchiveDamaged
+        expr: max by (job, bucket) (ais_bucket_archive_damaged_objects) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The archived copies of {{ $value }} objects in bucket {{ $labels.bucket }} are missing or damaged
+          description: List them with `ais archive ls BUCKET --state failed`. Repair the copies on the remote and run `ais start archive-inspect`, or upload the objects again.
+
       - alert: AisJobStuck
         expr: max by (job, kind) (ais_jobs{state="stuck"}) > 0
         for: 15m

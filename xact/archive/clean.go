@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -79,27 +80,30 @@ func (n Needs) clean(ctx context.Context, env *job.Env, t *job.Task) error {
 	if id := t.Job.Scope.Bucket; id != 0 {
 		return c.one(ctx, id)
 	}
-	var retry error // one failing remote must not keep the others from being cleaned
-	note := func(what string, err error) {
-		if err != nil && job.General(err) {
-			retry = fmt.Errorf("%s: %w", what, err)
-		} else if err != nil {
-			t.Leave(what, err)
-		}
-	}
+	archives := map[string][]func() (string, error){} // by remote, so that one which fails or hangs delays no other
 	for _, r := range env.State.View().Remotes() {
 		for _, location := range r.Abandoned {
-			note(location, c.empty(ctx, r.Name, location))
+			archives[r.Name] = append(archives[r.Name], func() (string, error) { return location, c.empty(ctx, r.Name, location) })
 		}
 	}
 	for _, b := range env.ArchivingBuckets(env.State.View()) {
 		if managed(b) && t.Job.Parameters[parameterAbandoned] == "" {
-			if err := c.sweep(ctx, b.Archive(), b); ais.NounOf(err) != ais.NounBucket {
-				note(b.Name, err)
-			}
+			archives[remoteOf(b)] = append(archives[remoteOf(b)], func() (string, error) { return b.Name, c.sweep(ctx, b.Archive(), b) })
 		}
 	}
-	return retry
+	remotes := slices.Collect(maps.Values(archives))
+	return cmp.Or(flow.Map(len(remotes), len(remotes), func(i int) (retry error) {
+		for _, clean := range remotes[i] {
+			switch what, err := clean(); {
+			case err == nil, ais.NounOf(err) == ais.NounBucket:
+			case job.General(err):
+				retry = fmt.Errorf("%s: %w", what, err)
+			default:
+				t.Leave(what, err)
+			}
+		}
+		return retry
+	})...)
 }
 
 type cleaner struct {

@@ -46,9 +46,9 @@ func (d *download) Read(p []byte) (int, error) {
 	}
 	n, err := d.body.Read(p[:min(int64(len(p)), d.size-d.offset)])
 	if d.offset += int64(n); errors.Is(err, io.EOF) && d.offset < d.size {
-		return n, d.damaged(fmt.Sprintf("has %d bytes instead of %d", d.offset, d.size))
+		return n, d.checkSize(d.offset, d.size)
 	} else if err != nil && !errors.Is(err, io.EOF) {
-		return n, err
+		return n, d.judge(err)
 	}
 	return n, d.moved(n)
 }
@@ -58,19 +58,35 @@ func (d *download) connect() error {
 		return nil
 	}
 	o, err := d.remote.Get(d.ctx, d.path, remote.Read{})
-	switch {
-	case ais.NounOf(err) == remote.NounArchived:
-		return d.damaged("is itself archived there: restore it on the remote")
-	case remote.VerdictOf(err) == remote.Absent:
-		return d.damaged("is missing")
-	case err != nil:
+	if err != nil {
+		return d.judge(err)
+	}
+	if err := d.checkSize(o.Size, d.size); err != nil {
+		_ = o.Body.Close() // nothing was read
 		return err
 	}
-	if d.body = o.Body; o.Size >= 0 && o.Size != d.size {
-		d.close()
-		return d.damaged(fmt.Sprintf("has %d bytes instead of %d", o.Size, d.size))
-	}
+	d.body = o.Body
 	return nil
+}
+
+// judge turns the error of a read into errDamaged, if the remote works and the copy does not.
+func (s *store) judge(err error) error {
+	switch {
+	case remote.VerdictOf(err) == remote.Absent:
+		return s.damaged("is missing")
+	case ais.NounOf(err) == remote.NounArchived:
+		return s.damaged("is itself archived there: restore it on the remote")
+	case ais.NounOf(err) == remote.NounFailing:
+		return s.damaged("cannot be read: " + err.Error())
+	}
+	return err
+}
+
+func (s *store) checkSize(got, want int64) error {
+	if got < 0 || got == want {
+		return nil
+	}
+	return s.damaged(fmt.Sprintf("has %d bytes instead of %d", got, want))
 }
 
 func (d *download) close() {

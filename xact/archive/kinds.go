@@ -1,30 +1,28 @@
 package archive
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"slices"
-	"sync"
+	"io"
+	"strings"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
-	steps "github.com/ais/ais/internal/jobs/archive"
 	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/xact/job"
 )
 
 // The names of the kinds.
 const (
-	Name      = "archive"
-	StageName = "stage"
-	CleanName = "archive-clean"
+	Name        = "archive"
+	StageName   = "stage"
+	CleanName   = "archive-clean"
+	InspectName = "archive-inspect"
 )
 
-// workers is how many versions a target moves at once.
-const workers = 4
+// detectMax bounds a detector's listing, which delays a heartbeat.
+const detectMax = 200 * time.Millisecond
 
 // Needs is what the kinds need from their node.
 type Needs struct {
@@ -47,26 +45,37 @@ type Store interface {
 }
 
 // New returns the kind that copies the pending versions to the archive, verifies the copies, and releases the versions.
-func New(n Needs) job.Kind {
-	return queue{n, Name, toArchive, (*mover).archive}.kind("Copy the objects that wait for the archive, verify the copies, and release the local data")
-}
+func New(n Needs) job.Kind { return archiving(n, newRests()) }
 
 // NewStage returns the kind that brings content back. It is a kind of its own, so that a restore never waits for a long transition.
-func NewStage(n Needs) job.Kind {
-	return queue{n, StageName, toStage, (*mover).stage}.kind("Bring back the archived objects that wait for a restore")
+func NewStage(n Needs) job.Kind { return staging(n, newRests()) }
+
+func archiving(n Needs, r *rests) job.Kind {
+	return queue{n, r, Name, toArchive, (*mover).archive}.kind("Copy the objects that wait for the archive, verify the copies, and release the local data")
+}
+
+func staging(n Needs, r *rests) job.Kind {
+	return queue{n, r, StageName, toStage, (*mover).stage}.kind("Bring back the archived objects that wait for a restore")
 }
 
 // queue is the versions in some states, and what is done with each.
 type queue struct {
 	Needs
+	rests  *rests
 	name   string
 	states func(*ais.Bucket) []ais.ArchiveState
-	move   func(*mover, context.Context, *ais.ListEntry) error
+	move   func(*mover, context.Context, *ais.Object) error
 }
 
 func (q queue) kind(says string) job.Kind {
-	return job.Kind{Name: q.name, Says: says, Way: job.Partitioned, Scope: job.OfBucket, Startable: true, BucketOptional: true,
+	return job.Kind{Name: q.name, Says: says, Way: job.Partitioned, Scope: job.OfBucket, Startable: true, BucketOptional: true, Paced: true,
 		Tries: 7, Step: 2 * time.Minute, Batch: 4, Memory: 16 << 20, Kept: 100, Check: q.check, Detect: q.detect, Work: q.work}
+}
+
+// remoteOf returns the name of the remote that has a bucket's archive.
+func remoteOf(b *ais.Bucket) string {
+	name, _, _ := strings.Cut(b.Archive(), "/")
+	return name
 }
 
 // managed reports whether ais moves the data of a bucket's archive.
@@ -105,69 +114,34 @@ func (q queue) check(s job.Start) error {
 	return nil
 }
 
-func (q queue) detect(env *job.Env, _ time.Time) []job.Candidate {
+func (q queue) detect(env *job.Env, now time.Time) []job.Candidate {
+	rests, ctx := q.rests.snapshot()
+	failing := map[ais.BucketID]bool{}
+	for i := range rests {
+		failing[i.bucket] = true
+	}
 	for _, b := range env.ArchivingBuckets(env.State.View()) {
+		whole := item{bucket: b.ID}
 		for _, state := range q.states(b) {
-			if q.Index.HoldsArchived(b, state) {
-				return []job.Candidate{{Kind: q.name, Scope: control.XactionScope{Target: env.Self},
-					Reason: fmt.Sprintf("bucket %s has %s objects", b.Name, state)}}
+			if now.Before(rests[whole].until) || !q.Index.HoldsArchived(b, state) ||
+				failing[b.ID] && every(ctx, env, b, state, func(e *ais.ListEntry) bool { return now.Before(rests[whole.of(e)].until) }) {
+				continue
 			}
+			return []job.Candidate{{Kind: q.name, Scope: control.XactionScope{Target: env.Self},
+				Reason: fmt.Sprintf("bucket %s has %s objects", b.Name, state)}}
 		}
 	}
 	return nil
 }
 
-// work continues with the other buckets if the archive of one fails, and then returns that error.
-func (q queue) work(ctx context.Context, env *job.Env, t *job.Task) (failed error) {
-	for _, b := range env.ArchivingBuckets(env.State.View()) {
-		if id := t.Job.Scope.Bucket; id != 0 && id != b.ID {
-			continue
+// every reports whether all versions in a state are known to pass a test.
+func every(ctx context.Context, env *job.Env, b *ais.Bucket, state ais.ArchiveState, test func(*ais.ListEntry) bool) bool {
+	ctx, cancel := context.WithTimeout(ctx, detectMax)
+	defer cancel()
+	return job.EachArchived(ctx, env, b, state, func(e *ais.ListEntry) error {
+		if !test(e) {
+			return io.EOF
 		}
-		m := &mover{Needs: q.Needs, env: env, task: t, bucket: b}
-		for _, state := range q.states(b) {
-			if err := q.drain(ctx, m, state); err != nil && ais.NounOf(err) != ais.NounBucket {
-				failed = cmp.Or(failed, fmt.Errorf("bucket %q: %w", b.Name, err))
-				break
-			}
-		}
-	}
-	return failed
-}
-
-// drain moves the versions in one state. After an error that the next version would meet too, it begins no further one.
-func (q queue) drain(ctx context.Context, m *mover, state ais.ArchiveState) error {
-	listing, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
-	var moves sync.WaitGroup
-	busy := make(chan struct{}, workers)
-	err := job.EachArchived(listing, m.env, m.bucket, state, func(e *ais.ListEntry) error {
-		if busy <- struct{}{}; listing.Err() != nil {
-			return listing.Err()
-		}
-		moves.Go(func() {
-			if err := q.moveOne(ctx, m, state, e); err != nil {
-				stop(err)
-			}
-			<-busy
-		})
 		return nil
-	})
-	moves.Wait()
-	return cmp.Or(context.Cause(listing), err)
-}
-
-// moveOne returns only the errors that are not about this version.
-func (q queue) moveOne(ctx context.Context, m *mover, state ais.ArchiveState, e *ais.ListEntry) error {
-	if b, err := m.env.Bucket(m.bucket.ID); err != nil || !slices.Contains(q.states(b), state) {
-		return err
-	}
-	m.task.Pulse()
-	switch err := q.move(m, ctx, e); {
-	case err == nil, errors.Is(err, steps.ErrUnchanged), steps.Overtaken(err):
-	case job.General(err), ais.NounOf(err) == control.NounRemote:
-		return err
-	default:
-		m.task.Leave(m.bucket.Name+"/"+e.Name, err)
-	}
-	return nil
+	}) == nil
 }

@@ -13,12 +13,16 @@ import (
 	"github.com/ais/ais/xact/job"
 )
 
+// stallMax is how long a transfer may stand still. It is longer than the remote's client needs for a verdict.
+const stallMax = 15 * time.Minute
+
 // mover moves the versions of one bucket.
 type mover struct {
 	Needs
 	env    *job.Env
 	task   *job.Task
 	bucket *ais.Bucket
+	stall  *time.Timer // ends a transfer that stands still
 }
 
 // apply runs a step on the version o. The step is made from the bucket as it is under the key's lock.
@@ -37,12 +41,13 @@ func (m *mover) apply(ctx context.Context, o *ais.Object, content io.Reader, ste
 	return err
 }
 
-// store returns the archive. Its transfers count as the job's activity and against jobs.bandwidth.
+// store returns the archive. Its transfers count as activity, and against jobs.bandwidth.
 func (m *mover) store(ctx context.Context, location string) (*store, error) {
 	s, err := m.openStore(ctx, location)
 	if err == nil {
 		s.moved = func(bytes int) error {
-			m.task.Pulse()
+			m.stall.Stop()
+			defer m.stall.Reset(stallMax)
 			return m.env.Transfer(ctx, m.task, int64(bytes))
 		}
 	}
@@ -50,11 +55,7 @@ func (m *mover) store(ctx context.Context, location string) (*store, error) {
 }
 
 // archive takes a pending version through copy, verification and release.
-func (m *mover) archive(ctx context.Context, e *ais.ListEntry) error {
-	o, err := m.Store.Stat(ctx, m.bucket, e.Name, &e.Version)
-	if err != nil || o.Attributes.Archive == nil || o.Attributes.Archive.State != ais.ArchivePending {
-		return err
-	}
+func (m *mover) archive(ctx context.Context, o *ais.Object) error {
 	s, err := m.store(ctx, m.bucket.Archive())
 	if err != nil {
 		return err
@@ -71,7 +72,7 @@ func (m *mover) archive(ctx context.Context, e *ais.ListEntry) error {
 		}
 	}
 	if !intact {
-		if at, sum, err = m.upload(ctx, s, o); err != nil {
+		if at, sum, err = m.upload(ctx, s, o, steps.Begin); err != nil {
 			return err
 		}
 	}
@@ -82,16 +83,17 @@ func (m *mover) archive(ctx context.Context, e *ais.ListEntry) error {
 	case err == nil:
 		m.task.Done(1, o.Size)
 	case ais.IsKind(err, ais.Invalid): // its stub would be too large; left pending, it would be uploaded for ever
-		return errors.Join(err, m.apply(ctx, o, nil, func(b *ais.Bucket) steps.Step { return steps.Copied(b, at.locator, sum) }))
+		m.task.Leave(m.bucket.Name+"/"+o.Name, err)
+		return m.apply(ctx, o, nil, func(b *ais.Bucket) steps.Step { return steps.Copied(b, at.locator, sum) })
 	}
 	return err
 }
 
 // upload makes a new copy and reads it back. Each attempt has its own locator, so a late request of an earlier attempt
 // cannot replace a verified copy.
-func (m *mover) upload(ctx context.Context, s *store, o *ais.Object) (at remoteCopy, sum [sha256.Size]byte, err error) {
+func (m *mover) upload(ctx context.Context, s *store, o *ais.Object, begin func(*ais.Bucket, string) steps.Step) (at remoteCopy, sum [sha256.Size]byte, err error) {
 	at = copyOf(o, rand.Text())
-	if err := m.apply(ctx, o, nil, func(b *ais.Bucket) steps.Step { return steps.Begin(b, at.locator) }); err != nil {
+	if err := m.apply(ctx, o, nil, func(b *ais.Bucket) steps.Step { return begin(b, at.locator) }); err != nil {
 		return at, sum, err
 	}
 	if earlier := o.Attributes.Archive.Locator; earlier != "" {
@@ -112,11 +114,7 @@ func (m *mover) upload(ctx context.Context, s *store, o *ais.Object) (at remoteC
 }
 
 // stage brings back the content of a stub. For an archive that is being removed, it also makes versions resident.
-func (m *mover) stage(ctx context.Context, e *ais.ListEntry) error {
-	o, err := m.Store.Stat(ctx, m.bucket, e.Name, &e.Version)
-	if err != nil || o.Attributes.Archive == nil {
-		return err
-	}
+func (m *mover) stage(ctx context.Context, o *ais.Object) error {
 	a := o.Attributes.Archive
 	if !a.IsStub() || !managed(m.bucket) {
 		return m.apply(ctx, o, nil, func(b *ais.Bucket) steps.Step { return whileClosing(b, steps.Recall) })
@@ -131,7 +129,7 @@ func (m *mover) stage(ctx context.Context, e *ais.ListEntry) error {
 		if b.ArchiveClosing() {
 			return steps.Staged(time.Now).Then(steps.Recall)
 		}
-		return steps.Staged(time.Now)
+		return steps.Step(steps.Awaited).Then(steps.Staged(time.Now))
 	})
 	if ais.IsKind(err, ais.Invalid) && ais.NounOf(err) == ais.NounPayload {
 		err = s.damaged("has another SHA-256 than the object had")
@@ -152,16 +150,14 @@ func whileClosing(b *ais.Bucket, step steps.Step) steps.Step {
 	return func(*ais.Object, ais.Archive) (*ais.Archive, error) { return nil, steps.ErrUnchanged }
 }
 
-// fail records in the stub that its copy is unusable. An automatic job succeeds, because its failure would delay all
-// other restores on this target.
+// fail records in the stub that its copy is unusable, and names it in the job's result.
 func (m *mover) fail(ctx context.Context, o *ais.Object, why error) error {
 	locator := o.Attributes.Archive.Locator
-	if err := m.apply(ctx, o, nil, func(*ais.Bucket) steps.Step { return steps.Fail(locator, why.Error()) }); err != nil {
+	err := m.apply(ctx, o, nil, func(*ais.Bucket) steps.Step { return steps.Fail(locator, why.Error()) })
+	if err != nil && !errors.Is(err, steps.ErrUnchanged) {
 		return err
 	}
-	m.env.Log.Error("cannot restore an archived object", "bucket", m.bucket.Name, "key", o.Name, "version", o.Version, "locator", locator, "err", why)
-	if job.Automatic(m.task.Job) {
-		return nil
-	}
-	return why
+	m.env.Log.Error("an archived object cannot be restored", "bucket", m.bucket.Name, "key", o.Name, "version", o.Version, "locator", locator, "err", why)
+	m.task.Leave(m.bucket.Name+"/"+o.Name, why)
+	return nil
 }

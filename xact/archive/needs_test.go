@@ -4,6 +4,7 @@ import (
 	"context"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -83,10 +84,10 @@ func TestEachKindFindsItsOwnVersions(t *testing.T) {
 }
 
 func TestAnAbsentRemoteChangesNoVersion(t *testing.T) {
-	for state, construct := range map[ais.ArchiveState]func(Needs) job.Kind{ais.ArchivePending: New, ais.ArchiveRestoring: NewStage} {
+	for state, construct := range map[ais.ArchiveState]func(Needs, *rests) job.Kind{ais.ArchivePending: archiving, ais.ArchiveRestoring: staging} {
 		r, n, a := withVersion(t, state, false)
-		if got := r.Run(construct(n), jobtest.On(0), ""); got.Stage != job.Broken || a.Archive.State != state {
-			t.Errorf("%s: got %+v and the state %s, want a run that is retried", state, got, a.Archive.State)
+		if got := r.Run(construct(n, quickRests()), jobtest.On(0), ""); !strings.Contains(got.Error, "the remote is away") || a.Archive.State != state {
+			t.Errorf("%s: got %+v and the state %s, want a failure that names the remote", state, got, a.Archive.State)
 		}
 	}
 }

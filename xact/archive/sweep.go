@@ -19,6 +19,7 @@ type sweep struct {
 	store  *store
 	bucket *ais.Bucket // nil if no bucket uses the archive
 	unused []garbage
+	kept   bool // the remote has refused to delete a copy
 }
 
 // garbage is an unused copy, or an unfinished upload of one.
@@ -55,7 +56,10 @@ func (c cleaner) sweep(ctx context.Context, location string, b *ais.Bucket) erro
 			return err
 		}
 	}
-	return s.flush(ctx)
+	if err := s.flush(ctx); err != nil || !s.kept || b != nil {
+		return err
+	}
+	return ais.Errorf(ais.Precondition, "the remote has refused to delete some copies") // so the archive is not forgotten
 }
 
 func (s *sweep) examine(ctx context.Context, path string, g garbage) (err error) {
@@ -66,7 +70,7 @@ func (s *sweep) examine(ctx context.Context, path string, g garbage) (err error)
 	}
 	if s.bucket != nil {
 		used, err := s.used(ctx, path, g.copy)
-		if err != nil && !job.General(err) {
+		if err != nil && !job.General(err) && !ofRemote(err) {
 			s.task.Leave(path, err)
 			return nil
 		}
@@ -132,10 +136,15 @@ func (s *sweep) flush(ctx context.Context) error {
 		} else {
 			err = s.store.remote.Abort(ctx, s.store.path(g.copy), g.upload)
 		}
-		if err != nil {
+		switch {
+		case remote.VerdictOf(err) == remote.Bad:
+			s.task.Leave(s.store.path(g.copy), err)
+			s.kept = true
+		case err != nil:
 			return err
+		default:
+			s.task.Done(1, g.size)
 		}
-		s.task.Done(1, g.size)
 	}
 	s.unused = s.unused[:0]
 	return nil

@@ -86,6 +86,8 @@ type Kind struct {
 	// Continuous says that the jobs of a bucket continue each other's work. They run one at a time, and a failure does not
 	// suspend automatic ones, because the kind paces its own retries.
 	Continuous bool
+	// Paced says that the detector leaves out the work that has just failed, so a failure does not suspend the kind.
+	Paced bool
 	// Preempted says that a newer cluster map ends the job and starts another.
 	Preempted bool
 	// Window is how long after a job completed an identical request without a key counts as its duplicate.

@@ -154,13 +154,38 @@ func Restore(days uint32, now time.Time) Step {
 		case a.State == ais.ArchiveRestoring:
 		case a.IsStub():
 			a.State, a.RestoreDays, a.Error = ais.ArchiveRestoring, days, ""
-		case a.Verified() && o.Attributes.StorageClass == a.Class:
-			a.State, a.RestoreDays, a.ExpiryUnix = ais.ArchiveRestored, days, expiry(days, now)
+		case a.State == ais.ArchiveRestored, a.Verified() && o.Attributes.StorageClass == a.Class:
+			a.State, a.RestoreDays, a.ExpiryUnix, a.Error = ais.ArchiveRestored, days, expiry(days, now), ""
 		default:
 			return nil, refuse("%q is not archived, and can be read as it is", o.Name)
 		}
 		return &a, nil
 	}
+}
+
+// Cancel withdraws a restore whose content has not arrived. It leaves any other stub as it is.
+func Cancel(b *ais.Bucket) Step {
+	return func(o *ais.Object, a ais.Archive) (*ais.Archive, error) {
+		switch {
+		case a.State == ais.ArchiveRestored:
+			return nil, refuse("%q is restored already: release it with 'ais archive add'", o.Name)
+		case !a.IsStub():
+			return nil, refuse("%q is not archived, so it has no restore to cancel", o.Name)
+		case b.ArchiveClosing():
+			return nil, refuse("the archive of bucket %q is being removed, which restores every object", b.Name)
+		case a.State == ais.ArchiveRestoring:
+			a.State, a.RestoreDays, a.Error = ais.ArchiveReleased, 0, ""
+		}
+		return &a, nil
+	}
+}
+
+// Awaited refuses a version whose restore was canceled.
+func Awaited(o *ais.Object, a ais.Archive) (*ais.Archive, error) {
+	if a.State != ais.ArchiveRestoring {
+		return nil, refuse("%q no longer waits for a restore", o.Name)
+	}
+	return &a, nil
 }
 
 // expiry is the first midnight UTC after so many days, as in S3.
@@ -179,13 +204,62 @@ func Staged(now func() time.Time) Step {
 	}
 }
 
-// Fail ends a restore whose copy is missing or damaged. The stub keeps its locator, so the restore can be repeated.
+// Fail records that the copy of a stub is missing or damaged, which ends its restore. The stub keeps its locator, so a restore can
+// be tried again.
 func Fail(locator, reason string) Step {
 	return func(o *ais.Object, a ais.Archive) (*ais.Archive, error) {
 		if !a.IsStub() || a.Locator != locator {
 			return nil, refuse("%q is not a stub with this locator", o.Name)
 		}
-		a.State, a.Error = ais.ArchiveFailed, strings.ToValidUTF8(reason[:min(len(reason), ais.ArchiveErrorMax)], "")
+		a.State, a.Error = ais.ArchiveFailed, shorten(reason)
+		return &a, nil
+	}
+}
+
+func shorten(reason string) string {
+	return strings.ToValidUTF8(reason[:min(len(reason), ais.ArchiveErrorMax)], "")
+}
+
+// Note records why a version that waits for a job could not be moved. It keeps waiting.
+func Note(reason string) Step {
+	return func(_ *ais.Object, a ais.Archive) (*ais.Archive, error) {
+		if a.State != ais.ArchivePending && a.State != ais.ArchiveRestoring {
+			return nil, ErrUnchanged
+		}
+		a.Error = shorten(reason)
+		return &a, nil
+	}
+}
+
+// Intact undoes Fail, after the copy was verified again.
+func Intact(locator string) Step {
+	return func(_ *ais.Object, a ais.Archive) (*ais.Archive, error) {
+		if a.State != ais.ArchiveFailed || a.Locator != locator {
+			return nil, ErrUnchanged
+		}
+		a.State, a.RestoreDays, a.Error = ais.ArchiveReleased, 0, ""
+		return &a, nil
+	}
+}
+
+// Renew is Begin for a restored version whose copy is bad. The restore goes on, and cannot end in a release without a new copy.
+func Renew(b *ais.Bucket, locator string) Step {
+	return func(o *ais.Object, a ais.Archive) (*ais.Archive, error) {
+		if a.State != ais.ArchiveRestored {
+			return nil, refuse("%q is %s, not restored", o.Name, a.State)
+		}
+		a.Store, a.Locator, a.SHA256 = b.Archive(), locator, [sha256.Size]byte{}
+		return &a, accepts(b, o)
+	}
+}
+
+// Renewed records that the copy which Renew has begun was read back and verified.
+func Renewed(locator string, sum [sha256.Size]byte) Step {
+	return func(o *ais.Object, a ais.Archive) (*ais.Archive, error) {
+		if a.State != ais.ArchiveRestored || a.Locator != locator {
+			return nil, refuse("%q no longer waits for this copy", o.Name)
+		}
+		a.SHA256 = sum
 		return &a, nil
 	}
 }

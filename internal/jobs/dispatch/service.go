@@ -70,6 +70,10 @@ func New(c Config) *Service {
 		Places: func() int { return int(c.State.Config().Get(control.JobsTasks).Int()) },
 		Tell:   s.sendHeartbeat, Fence: s.fenceAll, Cursors: c.Cursors, Log: c.Log}
 	if c.Roles.Has(ais.RoleTarget) {
+		run.Paced = map[string]bool{}
+		for name, k := range bound {
+			run.Paced[name] = k.Paced
+		}
 		run.Detect = func(k *job.Kind) []xact.Candidate { return xact.Detect(s.env, bound[k.Name], time.Now()) }
 	}
 	s.runner = runner.New(run)

@@ -25,6 +25,11 @@ func (c *Caller) Restore(on Resource, days uint32) (o *ais.Object, before ais.Ar
 	return o, before, err
 }
 
+// CancelRestore withdraws a restore that has not finished.
+func (c *Caller) CancelRestore(on Resource) (*ais.Object, error) {
+	return c.step(restoreObject, on, nil, archive.Cancel(on.Bucket))
+}
+
 // RequestArchive queues a version for the archive.
 func (c *Caller) RequestArchive(on Resource, class string) (*ais.Object, error) {
 	return c.step(archiveObject, on, nil, archive.Request(on.Bucket, class))
