@@ -300,8 +300,7 @@ func (m minioArchive) kills(t *testing.T) {
 	}
 	interrupted(func() {
 		m.ais("bucket", "props", bucket, "archive=far/cold")
-		m.await(bucket, "pending", 6)
-		m.ais("start", "archive", bucket) // the automatic job rests after the failures of the last part
+		m.await(bucket, "pending", 6) // the automatic job starts, although it has just failed for another bucket
 	})
 	stubs := m.await(bucket, "released", 6)
 	interrupted(func() { m.restore(stubs...) })
@@ -498,7 +497,7 @@ func (r archiveRig) anotherCluster(t *testing.T) {
 
 	r.ais("bucket", "create", "imported")
 	r.addRemote("self", r.asked.url(), rootKey, rootSecret)
-	r.finish(r.start("self/"+bucket+"/parts", "imported"), "archived at the source")
+	r.finish(r.start("self/"+bucket+"/parts", "imported"), "has archived the object")
 
 	importOK(t, far.MakeBucket(t.Context(), "mirror", minio.MakeBucketOptions{}))
 	r.ais("bucket", "create", "both")

@@ -16,7 +16,7 @@ var (
 		GetBucketVersioning PutBucketVersioning GetBucketPolicy PutBucketPolicy DeleteBucketPolicy GetBucketPolicyStatus
 		GetBucketTagging PutBucketTagging GetLifecycleConfiguration PutLifecycleConfiguration
 		GetEncryptionConfiguration PutEncryptionConfiguration GetBucketObjectLockConfiguration PutBucketObjectLockConfiguration
-		GetBucketNotification PutBucketNotification ListenBucketNotification`)
+		GetBucketNotification PutBucketNotification ListenBucketNotification GetBucketCors GetReplicationConfiguration`)
 )
 
 // derived are the actions of ais for requests that MinIO decides by another action, the base.
@@ -29,12 +29,13 @@ var derived = [...]struct {
 	{"GetObjectTagging", "GetObjectVersionTagging", withBase},
 	{"ListBucket", "ListBucketVersions", withBase},
 	{"DeleteObject", "DeleteObjectVersion", withBoth},
-	{"PutObjectTagging", "PutObjectVersionTagging", withBoth},
-	{"DeleteObjectTagging", "DeleteObjectVersionTagging", withBoth},
+	{"PutObjectTagging", "PutObjectVersionTagging", withBase},
+	{"DeleteObjectTagging", "DeleteObjectVersionTagging", withBase},
 	{"GetObjectAttributes", "GetObjectVersionAttributes", withBoth},
 	{"GetObject", "GetObjectAttributes GetObjectVersionAttributes GetObjectTorrent GetObjectVersionTorrent", never},
 	{"GetObjectVersion", "GetObject GetObjectTorrent GetObjectVersionTorrent", never},
-	{"GetBucketPolicy", "GetBucketAcl GetObjectAcl GetObjectVersionAcl GetBucketWebsite GetBucketCORS", never},
+	{"GetBucketPolicy", "GetBucketAcl", withBase},
+	{"GetBucketPolicy", "GetObjectAcl GetObjectVersionAcl GetBucketWebsite GetBucketCORS", never},
 	{"PutBucketPolicy", "PutBucketAcl PutObjectAcl PutObjectVersionAcl PutBucketOwnershipControls PutBucketPublicAccessBlock PutBucketWebsite PutBucketCORS", never},
 	{"PutBucketTagging", "TagResource UntagResource", never},
 	{"GetBucketTagging", "ListTagsForResource", never},

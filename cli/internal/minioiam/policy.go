@@ -52,9 +52,10 @@ func (t *texts) UnmarshalJSON(b []byte) error {
 
 // translation is the state of translating one policy.
 type translation struct {
-	statements []statement
-	losses     []string
-	number     int // of the statement in progress
+	statements   []statement
+	losses       []string
+	number       int  // of the statement in progress
+	listsBuckets bool // an Allow does
 }
 
 func (t *translation) lose(format string, args ...any) {
@@ -84,6 +85,9 @@ func translate(document []byte) (translated json.RawMessage, losses []string, er
 		}
 		t.add(s)
 	}
+	if t.listsBuckets { // MinIO needs no permission to show the buckets that a user may list, and ais shows no others
+		t.statements = append(t.statements, statement{Effect: "Allow", Action: texts{"s3:ListAllMyBuckets"}, Resource: texts{policy.ResourcePrefix + "*"}})
+	}
 	if len(t.statements) == 0 {
 		return nil, t.losses, nil
 	}
@@ -108,16 +112,23 @@ func (t *translation) add(s statement) {
 	if s.denies() {
 		t.resources(&s, true)
 		t.statements = append(t.statements, s)
+		if requests := s.alsoRefused(); len(requests) > 0 {
+			t.lose("in ais it also denies %s", strings.Join(requests, ", "))
+		}
 		if also := s.alsoDenied(); len(also) > 0 {
 			s.Sid, s.Action, s.NotAction = "", also, nil
 			t.statements = append(t.statements, s)
 		}
 		return
 	}
+	if slices.Contains(s.Action, "s3:GetObjectVersion") { // MinIO takes it for both
+		s.Action = append(s.Action, "s3:GetObject")
+	}
 	actions, onBuckets := s.allowedActions()
 	if !t.resources(&s, onBuckets) {
 		return
 	}
+	t.listsBuckets = t.listsBuckets || s.listsBuckets()
 	if s.grantsWholeBuckets() {
 		s.Action = texts{"s3:*"}
 		t.statements = append(t.statements, s)
@@ -130,6 +141,9 @@ func (t *translation) add(s statement) {
 		if !strings.ContainsAny(action, "*?") && action != "s3:CreateBucket" && !slices.Contains(actions, action) {
 			t.lose("%s is not granted: it has no equivalent, or no effect by itself", action)
 		}
+	}
+	if requests := s.notAllowed(actions); len(requests) > 0 {
+		t.lose("in ais it does not allow %s", strings.Join(requests, ", "))
 	}
 	if s.Action, s.NotAction = actions, nil; len(actions) > 0 {
 		t.statements = append(t.statements, s)
@@ -213,10 +227,19 @@ func (t *translation) resources(s *statement, onBuckets bool) bool {
 		// MinIO compares a request for a bucket as "bucket/", and ais as "bucket".
 		bucket, key, hasKey := strings.Cut(r, "/")
 		inexact := strings.ContainsAny(variable.ReplaceAllString(bucket, ""), "*?") && !strings.HasSuffix(bucket, "*")
+		ofBuckets := hasKey && strings.Trim(key, "*") == ""
+		if ofBuckets && key == "" && strings.HasSuffix(bucket, "*") { // without the slash it would match objects
+			inexact = true
+		}
+		if widen && inexact && onBuckets && (ofBuckets || !hasKey) {
+			t.lose("%s matches more in ais than in MinIO", r)
+		}
 		switch {
 		case !onBuckets:
-		case hasKey && strings.Trim(key, "*") == "" && (widen || !inexact && key != ""):
+		case ofBuckets && (widen || !inexact):
 			kept = append(kept, bucket)
+		case ofBuckets:
+			t.lose("%s does not match buckets in ais: name them", r)
 		case !hasKey && inexact && !widen:
 			t.lose("%s is dropped, because it would match buckets in ais and does not in MinIO", r)
 			continue
