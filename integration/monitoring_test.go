@@ -119,7 +119,7 @@ func TestMonitoring(t *testing.T) {
 	defer remote.Close()
 	p := startPrometheus(t, targets, remote.Listener.Addr().String(), token)
 
-	// The metrics of buckets, replications, webhooks and status classes exist once there is one of each.
+	// The metrics of buckets, replications, archives, webhooks and status classes exist once there is one of each.
 	c := newRaw(&node{t: t, port: dev.Nodes[0].Ports.Public})
 	hook := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer hook.Close()
@@ -134,11 +134,13 @@ func TestMonitoring(t *testing.T) {
 	})
 	c.makeBucket(t, "source")
 	c.makeBucket(t, "copy")
+	c.makeBucket(t, "cold")
 	eventually(t, hangMax, "the cluster accepts remotes", func() error {
 		self := api.RemoteCreate{Name: "self", URL: fmt.Sprint("http://127.0.0.1:", dev.Nodes[0].Ports.Public), AccessKey: rootKey, SecretKey: rootSecret, Force: true}
 		return c.rest(t.Context(), "POST", "/v1/remotes", self, nil)
 	})
 	c.want(t, 200, "", `PATCH /v1/buckets/source {"replicate":"self/copy"}`)
+	c.want(t, 200, "", `PATCH /v1/buckets/watched {"archive":"self/cold"}`)
 	c.want(t, 501, "watched", "GET /@?analytics")
 	c.want(t, 200, "watched", "PUT /@/key text")
 	load := func() { c.want(t, 200, "watched", "HEAD /@/key") }
