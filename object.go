@@ -261,6 +261,9 @@ type DeleteRequest struct {
 	Ordered   bool // the delete gets a stamp, and so its place among the writes of the name, even if nothing is there
 	// ModifiedUnix is the time to record for a delete marker, in milliseconds; 0 is now. It is not sent between nodes.
 	ModifiedUnix int64
+	// RepeatOfUnix is not 0 if an earlier attempt, begun at this time in milliseconds, may have been applied. The delete
+	// then adds no marker on top of another, and fails with kind Precondition if the object was written after that time.
+	RepeatOfUnix int64
 }
 
 // DeleteResult says what a delete did. Deleting what is not there is no error.

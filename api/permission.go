@@ -44,6 +44,11 @@ func takeStores(c *Config) *gate.Gate {
 	}); ok {
 		guarded.Amend = store.Amend
 	}
+	if store, ok := c.Source.(interface {
+		DeleteAll(context.Context, []*ais.DeleteRequest) []ais.DeleteOutcome
+	}); ok {
+		guarded.DeleteAll = store.DeleteAll
+	}
 	c.Objects, c.Uploads, c.Buckets, c.Source = nil, nil, nil, nil
 	c.Feed = nil
 	return gate.New(guarded)

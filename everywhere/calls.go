@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/xact"
 )
@@ -74,7 +75,7 @@ func handleForJob[Q, R any](s *Store, m rpc.Method[forJob[Q], R], serve func(con
 	})
 }
 
-// caller implements rpc.Caller. It sends a change to a home, once.
+// caller implements rpc.Caller. It sends a change to a home, once, and waits until that is marked down at most.
 type caller struct{ *Store }
 
 func (s caller) Call(ctx context.Context, home ais.NodeID, route string, request []byte) ([]byte, error) {
@@ -84,5 +85,14 @@ func (s caller) Call(ctx context.Context, home ais.NodeID, route string, request
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.config.Limits.Answer)
 	defer cancel()
-	return s.config.Network.Call(ctx, to, route, request)
+	alive, stop := s.until(ctx, func(m *cmap.Map) bool {
+		n, ok := m.Node(home)
+		return !ok || n.State == cmap.Down
+	})
+	defer stop()
+	reply, err := s.config.Network.Call(alive, to, route, request)
+	if err != nil && alive.Err() != nil && ctx.Err() == nil {
+		err = ais.Errorf(ais.Unavailable, "node %s is down: %w", home, err)
+	}
+	return reply, err
 }

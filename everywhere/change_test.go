@@ -83,6 +83,7 @@ func TestADeleteThatWasNotActedUponIsSentAgain(t *testing.T) {
 }
 
 // TestADeleteThatMayHaveBeenDoneIsNotSentAgain: the home dies with the request in hand, or says that it does not know.
+// The nodes are of a release that does not recognize repeats.
 func TestADeleteThatMayHaveBeenDoneIsNotSentAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newRig(t, 3)

@@ -17,6 +17,7 @@ const (
 	deleteNoneAny     = 4
 	deleteSize        = 8
 	deleteBypass      = 16
+	deleteRepeat      = 32
 	outcomeMarker     = 1
 	outcomeExisted    = 2
 	objectLatest      = 1
@@ -195,7 +196,7 @@ func appendDeletes(b []byte, requests []*ais.DeleteRequest) []byte {
 		c := &r.Condition
 		b = appendBlob(b, r.Name)
 		b = append(b, bitIf(r.Version != nil, deleteVersion)|bitIf(c.IfMatchAny, deleteMatchAny)|bitIf(c.IfNoneMatchAny, deleteNoneAny)|
-			bitIf(c.IfSize != nil, deleteSize)|bitIf(r.Bypass, deleteBypass))
+			bitIf(c.IfSize != nil, deleteSize)|bitIf(r.Bypass, deleteBypass)|bitIf(r.RepeatOfUnix != 0, deleteRepeat))
 		if r.Version != nil {
 			b = append(b, r.Version[:]...)
 		}
@@ -205,6 +206,9 @@ func appendDeletes(b []byte, requests []*ais.DeleteRequest) []byte {
 			b = binary.AppendVarint(b, *c.IfSize)
 		}
 		b = binary.AppendVarint(b, c.IfModifiedTime)
+		if r.RepeatOfUnix != 0 {
+			b = binary.AppendVarint(b, r.RepeatOfUnix)
+		}
 	}
 	return b
 }
@@ -218,7 +222,7 @@ func decodeDeletes(b []byte) (bucketRef, []*ais.DeleteRequest, error) {
 	requests := make([]*ais.DeleteRequest, d.count(deleteLeast))
 	for i := range requests {
 		r := &ais.DeleteRequest{Name: d.name()}
-		f := d.flags(deleteVersion | deleteMatchAny | deleteNoneAny | deleteSize | deleteBypass)
+		f := d.flags(deleteVersion | deleteMatchAny | deleteNoneAny | deleteSize | deleteBypass | deleteRepeat)
 		r.Bypass = f&deleteBypass != 0
 		if f&deleteVersion != 0 {
 			v := ais.VersionID(d.id())
@@ -233,6 +237,9 @@ func decodeDeletes(b []byte) (bucketRef, []*ais.DeleteRequest, error) {
 			c.IfSize = &n
 		}
 		c.IfModifiedTime = d.varint()
+		if f&deleteRepeat != 0 {
+			r.RepeatOfUnix = d.varint()
+		}
 		requests[i] = r
 	}
 	return ref, requests, d.end("delete")

@@ -2,6 +2,7 @@ package everywhere
 
 import (
 	"context"
+	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -46,16 +47,12 @@ func (s *Store) deleteAll(ctx context.Context, p *xact.Pass, requests []*ais.Del
 	}
 	w := wait{s: s}
 	defer w.end()
+	attempts := newAttempts(requests, s.config.Cluster.Map())
 	for len(left) > 0 {
 		changed := s.config.Cluster.Changed()
-		s.deleteOnce(ctx, s.config.Cluster.Map(), p, requests, left, done)
-		again := left[:0]
-		for _, i := range left {
-			if done[i].Err != nil && undone(done[i].Err) {
-				again = append(again, i)
-			}
-		}
-		if left = again; len(left) > 0 && !w.again(ctx, changed) {
+		s.deleteOnce(ctx, s.config.Cluster.Map(), p, attempts.next, left, done)
+		left = slices.DeleteFunc(left, func(i int) bool { return attempts.final(i, &done[i]) })
+		if len(left) > 0 && !w.again(ctx, changed) {
 			break
 		}
 	}
@@ -178,9 +175,9 @@ func (s *Store) abort(ctx context.Context, p *xact.Pass, b *ais.Bucket, name str
 	defer w.end()
 	for {
 		changed := s.config.Cluster.Changed()
-		err := s.abortOnce(ctx, p, b, name, id)
+		again, err := s.abortOnce(ctx, p, b, name, id)
 		switch {
-		case err == nil || !undone(err):
+		case !again:
 			return err
 		case !w.again(ctx, changed):
 			return ais.Errorf(ais.Unavailable, "no node is serving this key at the moment: %w", err)
@@ -188,22 +185,23 @@ func (s *Store) abort(ctx context.Context, p *xact.Pass, b *ais.Bucket, name str
 	}
 }
 
-func (s *Store) abortOnce(ctx context.Context, p *xact.Pass, b *ais.Bucket, name string, id ais.WriteID) error {
+// abortOnce also reports whether to try again. If another home has applied an interrupted attempt, the next gets NotFound.
+func (s *Store) abortOnce(ctx context.Context, p *xact.Pass, b *ais.Bucket, name string, id ais.WriteID) (again bool, err error) {
 	home, err := s.home(s.config.Cluster.Map(), b, name)
 	if err != nil {
-		return unsent{err}
+		return true, err
 	}
 	if home == s.config.Self && s.config.Own != nil {
 		refused := s.guarded(ctx, p, func(ctx context.Context) { err = s.config.Own.Abort(ctx, b, name, id) })
 		if refused != nil {
-			return refused
+			err = refused
 		}
-		return err
+		return undone(err), err
 	}
 	if q := (upload{bucketRef{b.ID, b.Revision}, name, id}); p != nil {
 		_, err = abortForCall.Call(ctx, caller{s}, home, forJob[upload]{*p, q})
 	} else {
 		_, err = abortCall.Call(ctx, caller{s}, home, q)
 	}
-	return err
+	return passing(err), err
 }

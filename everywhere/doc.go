@@ -14,9 +14,9 @@
 // # Holding
 //
 // A request that nobody can answer just now is tried again for Config.Hold, whenever the map changes and every 50 to
-// 200 ms; at most Config.Held wait. Questions may be repeated. A change is repeated only after an answer of kind
-// StaleMap, which means that nothing was done, or where nothing was sent; any other failure leaves it open what became of
-// it.
+// 200 ms; at most Config.Held wait. Questions may be repeated. A delete is sent again unchanged after an answer of kind
+// StaleMap, which means that nothing was done, or where nothing was sent. If its outcome is unknown it is marked as a repeat
+// (attempts.go). A read continues from another replica (resume.go).
 //
 // A page is of one version of the map: a target that has another says StaleMap, and the page is begun again. While it
 // waits for a silent target it watches the map, so it ends as soon as that is given up.
@@ -29,7 +29,7 @@
 //
 //	bucket          id, revision: the answerer has seen that revision, or says StaleMap
 //	delete          bucket, count × [name blob, flags, (version), if-match, if-none-match, modified since, unmodified
-//	                since, (size), modified time]; a list of tags is a count × [16 bytes, parts]
+//	                since, (size), modified time, (time of the first attempt)]; a list of tags is a count × [16 bytes, parts]
 //	   its reply    count × [0, flags, version] or [1 + kind, noun blob, message blob]
 //	abort           bucket, name blob, upload; its reply is empty
 //	open            bucket, name blob, flags, (version): the header of the first frame

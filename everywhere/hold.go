@@ -27,9 +27,9 @@ func undone(err error) bool {
 	return ais.IsKind(err, ais.StaleMap)
 }
 
-// passing reports whether a question may get an answer later.
+// passing reports whether a question may get an answer later. A node that stops cancels what it serves.
 func passing(err error) bool {
-	return ais.IsKind(err, ais.StaleMap) || ais.IsKind(err, ais.Unavailable)
+	return ais.IsKind(err, ais.StaleMap) || ais.IsKind(err, ais.Unavailable) || ais.IsKind(err, ais.Canceled)
 }
 
 // wait is a request that waits for its answer.
@@ -84,7 +84,7 @@ func ask[T any](ctx context.Context, s *Store, question func(ctx context.Context
 	for {
 		changed := s.config.Cluster.Changed() // before the look, so that no change is missed
 		m := s.config.Cluster.Map()
-		under, stop := s.under(whole, m)
+		under, stop := s.until(whole, func(newest *cmap.Map) bool { return newest.Version() != m.Version() })
 		v, err := question(under, m)
 		overtaken := under.Err() != nil && whole.Err() == nil
 		stop()
@@ -101,15 +101,15 @@ func ask[T any](ctx context.Context, s *Store, question func(ctx context.Context
 	}
 }
 
-// under gives a context that ends when m is not the newest map any more. stop must be called.
-func (s *Store) under(ctx context.Context, m *cmap.Map) (under context.Context, stop func()) {
+// until gives a context that ends when over is true of the newest map. stop must be called.
+func (s *Store) until(ctx context.Context, over func(*cmap.Map) bool) (under context.Context, stop func()) {
 	under, cancel := context.WithCancel(ctx)
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
 		for {
 			changed := s.config.Cluster.Changed()
-			if s.config.Cluster.Map().Version() != m.Version() {
+			if over(s.config.Cluster.Map()) {
 				cancel()
 				return
 			}

@@ -13,6 +13,14 @@ import (
 // Open opens an object wherever it lies: what a copy reads that is made elsewhere. The caller closes the reader,
 // which is for use within ctx.
 func (s *Store) Open(ctx context.Context, b *ais.Bucket, name string, v *ais.VersionID) (ais.ObjectReader, error) {
+	r, err := s.open(ctx, b, name, v)
+	if _, remote := r.(*reader); remote && r.Inline() == nil {
+		return &resuming{ObjectReader: r, store: s, bucket: b}, nil
+	}
+	return r, err
+}
+
+func (s *Store) open(ctx context.Context, b *ais.Bucket, name string, v *ais.VersionID) (ais.ObjectReader, error) {
 	return ask(ctx, s, func(under context.Context, m *cmap.Map) (ais.ObjectReader, error) {
 		if s.config.Own != nil {
 			r, err := s.config.Own.Open(ctx, b, name, v)

@@ -197,24 +197,34 @@ func TestOpenWaits(t *testing.T) {
 
 // TestTheHomeDiesWhileItIsRead: the reader says so, and gives nothing that is not there.
 func TestTheHomeDiesWhileItIsRead(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		g := newRig(t, 4)
-		data := pattern(20 * chunk)
-		g.put("o", data)
-		s := g.elsewhere("o")
-		r, err := s.Open(t.Context(), g.bucket(), "o", nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var b bytes.Buffer
-		if err := r.WriteRange(t.Context(), &b, 0, 10); err != nil {
-			t.Fatal(err)
-		}
-		g.memory.SetFault(hostOf(s.config.Self), hostOf(g.homeOf("o").id), transport.Fault{Cut: true})
-		err = r.WriteRange(t.Context(), &b, 10, int64(len(data))-10)
-		if !ais.IsKind(err, ais.Unavailable) || !bytes.HasPrefix(data, b.Bytes()) {
-			t.Errorf("got %v with %d bytes", err, b.Len())
-		}
-		_ = r.Close()
-	})
+	for _, replica := range []string{"same", "unreachable", "overwritten"} {
+		synctest.Test(t, func(t *testing.T) {
+			g := newRig(t, 4)
+			data := pattern(20 * chunk)
+			g.put("o", data)
+			s := g.elsewhere("o")
+			r, err := s.Open(t.Context(), g.bucket(), "o", nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var b bytes.Buffer
+			if err := r.WriteRange(t.Context(), &b, 0, 10); err != nil {
+				t.Fatal(err)
+			}
+			g.copyOf("o").change(func() { g.copyOf("o").clean["o"] = replica != "unreachable" })
+			if replica == "overwritten" {
+				r.Object().Modified = ais.MakeStamp(1, 1, 1, 1)
+			}
+			g.memory.SetFault(hostOf(s.config.Self), hostOf(g.homeOf("o").id), transport.Fault{Cut: true})
+			err = r.WriteRange(t.Context(), &b, 10, int64(len(data))-10)
+			good := ais.IsKind(err, ais.Unavailable) && bytes.HasPrefix(data, b.Bytes())
+			if replica == "same" {
+				good = err == nil && bytes.Equal(data, b.Bytes())
+			}
+			if !good {
+				t.Errorf("%s: got %v with %d bytes", replica, err, b.Len())
+			}
+			_ = r.Close()
+		})
+	}
 }

@@ -85,6 +85,7 @@ type fake struct {
 	reads   []string          // "offset+size" of WriteRange
 	asked   int               // calls
 	deleter watch.Requester   // of the last Delete
+	repeats bool              // the last Delete was marked as a repeat
 }
 
 func (f *fake) home(name string) bool {
@@ -143,6 +144,7 @@ func (f *fake) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteResu
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.deleter, _ = watch.RequesterOf(ctx)
+	f.repeats = r.RepeatOfUnix != 0
 	if err := f.begin(r.Name, true); err != nil {
 		return ais.DeleteResult{}, err
 	}

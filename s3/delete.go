@@ -3,6 +3,8 @@ package s3
 import (
 	"encoding/xml"
 	"errors"
+	"math"
+	"strings"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/request/gate"
@@ -10,7 +12,7 @@ import (
 
 func (r *request) deleteObject() error {
 	v, err := r.readVersion()
-	if isMissingVersion(err) { // what is not there is deleted
+	if isMissingVersion(err) && !r.hasHeader(headerIfMatch) { // what is not there is deleted
 		r.set(headerVersion, r.arg("versionId"))
 		r.noContent()
 		return nil
@@ -34,13 +36,14 @@ func (r *request) deleteObject() error {
 		c.IfModifiedTime = unix
 	}
 	request := &ais.DeleteRequest{Bucket: r.bucket, Name: r.address.key, Version: v, Bypass: r.bypasses(), Condition: c}
+	markRetry(r, request)
 	result, err := r.deletedAlready(request)
 	if result == nil && err == nil {
 		var done ais.DeleteResult
 		done, err = r.caller.Delete(request)
 		result = &done
 	}
-	if v != nil && ais.IsKind(err, ais.NotFound) && ais.NounOf(err) != ais.NounBucket {
+	if v != nil && ais.IsKind(err, ais.NotFound) && ais.NounOf(err) != ais.NounBucket && !needsObject(&c) {
 		result, err = &ais.DeleteResult{Version: *v}, nil
 	}
 	if err != nil {
@@ -62,9 +65,25 @@ func isMissingVersion(err error) bool {
 	return ok && f.code == codeNoSuchVersion
 }
 
-// deletedAlready gives the result of a delete under conditions of what is not there: nothing is done, and that is fine. Of
-// an object that is deleted but for its older versions the conditions must hold: it has no tag and no bytes. nil: there is
-// something to delete, or there are no conditions.
+// needsObject reports whether a condition has If-Match, which fails where there is no object.
+func needsObject(c *ais.Condition) bool { return c.IfMatchAny || len(c.IfMatch) > 0 }
+
+// markRetry keeps the retry of an AWS SDK, which numbers its attempts, from adding a second delete marker.
+func markRetry(r *request, d *ais.DeleteRequest) {
+	if r.bucket.Versioning != ais.VersioningEnabled {
+		return
+	}
+	for field := range strings.SplitSeq(r.header("Amz-Sdk-Request"), ";") {
+		if text, ok := strings.CutPrefix(strings.TrimSpace(field), "attempt="); ok {
+			if n, ok := parseOffset(text); ok && n > 1 {
+				d.RepeatOfUnix = math.MaxInt64 // a new request deletes whatever was written before it
+			}
+		}
+	}
+}
+
+// deletedAlready gives the result of a conditional delete of what is not there: without If-Match it succeeds and does
+// nothing. A delete marker has no tag and no bytes. nil: the store decides.
 func (r *request) deletedAlready(d *ais.DeleteRequest) (*ais.DeleteResult, error) {
 	if d.Condition.IsZero() || d.Version != nil {
 		return nil, nil
@@ -73,8 +92,10 @@ func (r *request) deletedAlready(d *ais.DeleteRequest) (*ais.DeleteResult, error
 	switch noun := ais.NounOf(err); {
 	case err == nil || !ais.IsKind(err, ais.NotFound):
 		return nil, err
-	case noun == ais.NounMarker && (len(d.Condition.IfMatch) > 0 || d.Condition.IfSize != nil && *d.Condition.IfSize != 0 || d.Condition.IfModifiedTime != 0):
+	case noun == ais.NounMarker && (needsObject(&d.Condition) || d.Condition.IfSize != nil && *d.Condition.IfSize != 0 || d.Condition.IfModifiedTime != 0):
 		return nil, ais.NounErrorf(ais.Precondition, headerIfMatch, "the object is deleted")
+	case needsObject(&d.Condition):
+		return nil, nil // the store refuses it
 	}
 	return &ais.DeleteResult{}, nil
 }
@@ -129,6 +150,12 @@ func (r *request) deleteObjects() error {
 	}
 	done := r.deleteAll(d.Objects)
 	r.auditDeletes(d.Objects, done)
+	for _, o := range done {
+		// Clients retry a 503, but not an error inside a 200. The kind must not be StaleMap: other keys are deleted.
+		if o.Err != nil && failureOf(o.Err).code == codeServiceUnavailable && ais.NounOf(o.Err) != ais.NounLost {
+			return ais.Errorf(ais.Unavailable, "%w", o.Err)
+		}
+	}
 	p := r.h.newPage()
 	p.b = appendDocument(p.b, "DeleteResult")
 	for i := range done {
@@ -151,7 +178,7 @@ func (r *request) deleteAll(targets []deleteTarget) []ais.DeleteOutcome {
 	requests, which := make([]*ais.DeleteRequest, 0, len(targets)), make([]int, 0, len(targets))
 	for i := range targets {
 		request, err := r.readTarget(&targets[i])
-		if isMissingVersion(err) {
+		if isMissingVersion(err) && targets[i].ETag == "" {
 			done[i].Err = r.caller.Allow(gate.DeleteObject, gate.Resource{Bucket: r.bucket, Key: targets[i].Key, Version: new(ais.VersionID), Remote: true})
 			continue
 		}
@@ -204,6 +231,7 @@ func (r *request) readTarget(t *deleteTarget) (*ais.DeleteRequest, error) {
 		request.Condition.IfModifiedTime = unix
 	}
 	request.Condition.IfSize = t.Size
+	markRetry(r, request)
 	return request, nil
 }
 

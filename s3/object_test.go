@@ -257,8 +257,7 @@ func TestConditionalWrites(t *testing.T) {
 	w.expect(204, "", "DELETE", "/bucket/key", "", "If-Match", quotedMD5([]byte("two")), "X-Amz-If-Match-Size", "3")
 	w.expect(404, "NoSuchKey", "GET", "/bucket/key", "")
 	w.expect(204, "", "DELETE", "/bucket/key", "")
-	// What is not there cannot differ from what is expected.
-	w.expect(204, "", "DELETE", "/bucket/key", "", "If-Match", quotedMD5([]byte("two")))
+	w.expect(404, "NoSuchKey", "DELETE", "/bucket/key", "", "If-Match", quotedMD5([]byte("two")))
 }
 
 func TestBodies(t *testing.T) {

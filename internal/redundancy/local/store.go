@@ -188,7 +188,7 @@ func (s *Store) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteRes
 		ordered.Ordered = true
 		r = &ordered
 	}
-	done, err := t.Delete(ctx, r)
+	done, err := deleteOnce(ctx, t, r)
 	if done, err = leased(s, done, err); err != nil {
 		return done, err
 	}

@@ -2,6 +2,7 @@ package buckets
 
 import (
 	"context"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -45,8 +46,33 @@ func NewEmptiness(state *nodestate.State, network rpc.Caller, own Quiescer, obje
 	return &Emptiness{state: state, network: network, own: own, objects: objects}
 }
 
-// Empty implements control.Emptiness. It fails if a serving target does not answer.
+// A target that does not answer is asked again every retryPause, for at most retryTime: it returns, or is marked down.
+const (
+	retryPause = 100 * time.Millisecond
+	retryTime  = 10 * time.Second
+)
+
+// Empty implements control.Emptiness. It fails if a serving target does not answer within retryTime.
 func (c *Emptiness) Empty(ctx context.Context, b *ais.Bucket) (bool, error) {
+	for began := time.Now(); ; {
+		empty, err := c.askAll(ctx, b)
+		if err == nil && empty {
+			return c.listsNothing(ctx, b)
+		}
+		temporary := ais.IsKind(err, ais.Unavailable) || ais.IsKind(err, ais.StaleMap) || ais.IsKind(err, ais.Canceled)
+		if !temporary || time.Since(began) >= retryTime {
+			return false, err
+		}
+		select {
+		case <-time.After(retryPause):
+		case <-ctx.Done():
+			return false, err
+		}
+	}
+}
+
+// askAll has every serving target finish its writes to the bucket.
+func (c *Emptiness) askAll(ctx context.Context, b *ais.Bucket) (bool, error) {
 	view := c.state.View()
 	for _, t := range view.Map().Targets() {
 		if t.State == cmap.Down || t.State == cmap.Out {
@@ -56,6 +82,10 @@ func (c *Emptiness) Empty(ctx context.Context, b *ais.Bucket) (bool, error) {
 			return false, err
 		}
 	}
+	return true, nil
+}
+
+func (c *Emptiness) listsNothing(ctx context.Context, b *ais.Bucket) (bool, error) {
 	page, err := c.objects.List(ctx, &ais.ListRequest{Bucket: b, Versions: true, Limit: 1})
 	if err != nil || len(page.Entries) > 0 {
 		return false, err

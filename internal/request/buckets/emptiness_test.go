@@ -46,6 +46,10 @@ func TestEmpty(t *testing.T) {
 			cut(c)
 			c.Apply(control.NodeState{Changes: []cmap.StateChange{{ID: 2, State: cmap.Down}}})
 		}},
+		"marked down during the check": {empty: true, fault: func(c *nodetest.Cluster) {
+			c.Nodes[1].Expire()
+			time.AfterFunc(3*time.Second, func() { c.Apply(control.NodeState{Changes: []cmap.StateChange{{ID: 2, State: cmap.Down}}}) })
+		}},
 		"write in progress on a lagging target": {store: fakeStore{writing: 1}, fault: func(c *nodetest.Cluster) {
 			c.Nodes[1].Lag(true)
 			time.AfterFunc(time.Second, func() { c.Nodes[1].Lag(false) })

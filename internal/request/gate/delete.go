@@ -38,6 +38,7 @@ func (c *Caller) DeleteAll(requests []*ais.DeleteRequest) []ais.DeleteOutcome {
 	}
 	if len(allowed) > 0 {
 		for k, outcome := range c.gate.config.DeleteAll(c.changeContext(allowed[0].Bucket), allowed) {
+			outcome.Err = c.missing(allowed[k].Bucket, outcome.Err)
 			done[positions[k]] = outcome
 		}
 	}

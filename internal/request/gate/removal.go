@@ -86,10 +86,16 @@ func (c *Caller) deleteVersions(b *ais.Bucket) error {
 		if err := c.allowPurge(b, page); err != nil {
 			return err
 		}
-		return flow.Each(ctx, deleteWorkers, page, func(_ context.Context, e ais.ListEntry) error {
-			_, err := c.gate.config.Objects.Delete(ctx, &ais.DeleteRequest{Bucket: b, Name: e.Name, Version: &e.Version})
-			return err
-		})
+		requests := make([]*ais.DeleteRequest, len(page))
+		for i := range page {
+			requests[i] = &ais.DeleteRequest{Bucket: b, Name: page[i].Name, Version: &page[i].Version}
+		}
+		for _, o := range c.gate.config.DeleteAll(ctx, requests) {
+			if o.Err != nil {
+				return o.Err
+			}
+		}
+		return nil
 	})
 }
 

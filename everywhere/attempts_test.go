@@ -1,0 +1,44 @@
+package everywhere
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+)
+
+func TestAnInterruptedDeleteIsRepeatedAtTheNextHome(t *testing.T) {
+	for name, succeeds := range map[string]bool{"cat": true, "locked": false} {
+		synctest.Test(t, func(t *testing.T) {
+			g := newRig(t, 3)
+			for _, n := range g.view.Map().Members() {
+				start := cmap.Start{ID: n.ID, Epoch: n.Epoch + 1, Seat: n.Seat, Addresses: n.Addresses, Versions: n.Versions}
+				start.Versions.Command = repeatLevel
+				m := must(t)(g.view.Map().Start([]cmap.Start{start}))
+				g.view.set(func() { g.view.m = m })
+			}
+			g.put(name, nil)
+			home, next, from := g.homeOf(name), g.copyOf(name), g.elsewhere(name)
+			home.change(func() { home.fails = ais.Errorf(ais.Unavailable, "the lease has expired") })
+			time.AfterFunc(3*time.Second, func() { g.setState(home.id, cmap.Down) })
+			_, err := from.Delete(t.Context(), &ais.DeleteRequest{Bucket: g.bucket(), Name: name, Condition: ais.Condition{IfMatchAny: true}})
+			next.change(func() {
+				if !next.repeats || succeeds && err != nil || !succeeds && !ais.IsKind(err, ais.Unavailable) {
+					t.Errorf("%s: got %v, marked as a repeat: %t", name, err, next.repeats)
+				}
+			})
+		})
+	}
+}
+
+func TestOlderHomesGetNoRepeatMark(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newRig(t, 3)
+		_, err := g.elsewhere("cat").Delete(t.Context(), &ais.DeleteRequest{Bucket: g.bucket(), Name: "cat", RepeatOfUnix: 1})
+		if home := g.homeOf("cat"); err != nil || home.repeats {
+			t.Errorf("got %v, marked as a repeat: %t", err, home.repeats)
+		}
+	})
+}
