@@ -23,6 +23,8 @@ type Config struct {
 	Observe func(ctx *fasthttp.RequestCtx, api bool) Observation
 	// Admit is called for every request within the limit of Requests, with the number in flight. False means 503. May be nil.
 	Admit func(inFlight int64) bool
+	// KeepAlive is called for every S3 PUT without a body, and returns nil unless the request may take long. May be nil.
+	KeepAlive func(*fasthttp.RequestCtx) *KeepAlive
 
 	Connections   int           // open connections; one more gets 503 and is closed
 	Requests      int           // requests in flight; one more gets 503

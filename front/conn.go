@@ -314,6 +314,9 @@ func (c *conn) sayContinue() error {
 
 // Write sends p, and c.tail behind it in the same call if there is one.
 func (c *conn) Write(p []byte) (n int, err error) {
+	if c.request.replied {
+		return len(p), nil
+	}
 	c.enter(waitWrite)
 	if c.tail != nil {
 		n, err = c.tcp.WriteBoth(p, c.tail)

@@ -21,6 +21,8 @@ type requestState struct {
 	in, out   int64
 	observed  Observation
 	failure   error // of the dialect; nil if it did not refuse
+	early     *earlyReply
+	replied   bool // by early: what fasthttp writes is dropped
 }
 
 // door is the front that answers a request.
@@ -85,6 +87,11 @@ func (s *Server) serve(ctx *fasthttp.RequestCtx) {
 	case r.door == doorAPI:
 		s.handlers.API(ctx)
 	default:
+		if f.size == 0 && ctx.IsPut() && !f.http10 && s.config.KeepAlive != nil {
+			if k := s.config.KeepAlive(ctx); k != nil {
+				r.early = startEarlyReply(c, k)
+			}
+		}
 		s.handlers.S3(ctx)
 	}
 }
@@ -125,6 +132,9 @@ func (s *Server) settle(ctx *fasthttp.RequestCtx, c *conn) {
 	c.request.status = ctx.Response.StatusCode()
 	if o := c.request.observed; o != nil {
 		o.Answered(ctx)
+	}
+	if e := c.request.early; e != nil {
+		e.finish(&ctx.Response)
 	}
 	if c.buf != nil {
 		wipeSecrets(&ctx.Request.Header, (*c.buf)[:c.r])

@@ -57,7 +57,7 @@ func (n *node) openDoors(c *control.Config) error {
 	if err != nil {
 		return err
 	}
-	n.doors.Store(&frontend.Handlers{S3: s3Handler, API: rest, Verifier: verifier, Jobs: jobGate, Envelopes: s3Handler,
+	n.doors.Store(&frontend.Handlers{S3: s3Handler, API: rest, Verifier: verifier, Jobs: jobGate, Envelopes: s3Handler, KeepAlive: s3Handler.KeepAlive,
 		Audit:   frontend.Auditing{S3: s3Handler.Audit, API: rest.Audit, Form: s3Handler.AuditForm, Requests: c.Get(control.AuditLogRequests).Bool()},
 		Domains: signatures.Domains, Sites: domains(c, control.S3WebsiteDomain)})
 	return nil
@@ -100,6 +100,7 @@ func (n *node) openFront() *front.Server {
 	config := n.frontConfig()
 	config.Observe = (&frontend.Auditor{Node: n.id(), Server: &n.doors, Administrative: n.observer.Audit, Requests: n.observer.Requests}).Observe
 	config.Admit = n.openAdmission().Admit
+	config.KeepAlive = n.doors.KeepAlive
 	server := front.New(config, h, n.log)
 	n.observer.Front.Store(server)
 	n.metrics.MustRegister(server.Metrics())

@@ -34,6 +34,7 @@ type Handlers struct {
 	Jobs      *gate.Gate     // authorizes what jobs do
 	Envelopes gate.Envelopes // encrypts what jobs write
 	Audit     Auditing
+	KeepAlive func(*fasthttp.RequestCtx) *front.KeepAlive
 	Domains   []string // s3.domain
 	Sites     []string // s3.website_domain
 }
@@ -61,6 +62,9 @@ func (s *Server) Sites() []string { return s.Load().Sites }
 
 // Verifier implements proxy.Config.Verifier.
 func (s *Server) Verifier() proxy.Verifier { return s.Load().Verifier }
+
+// KeepAlive implements front.Config.KeepAlive.
+func (s *Server) KeepAlive(ctx *fasthttp.RequestCtx) *front.KeepAlive { return s.Load().KeepAlive(ctx) }
 
 // Front returns the server as the handlers of a port.
 func (s *Server) Front() front.Handlers {

@@ -1,0 +1,96 @@
+package front
+
+import (
+	"bytes"
+	"fmt"
+	"time"
+
+	"github.com/valyala/fasthttp"
+)
+
+// KeepAlive describes how the client of a slow request is kept from timing out: the reply begins with status 200 before
+// the handler has finished, and is padded once a second.
+type KeepAlive struct {
+	After  time.Duration // a handler that finishes sooner replies as usual
+	Header []byte        // the header lines that are known in advance, each ending in CR LF
+	Prolog string        // what every body begins with; white space may follow it
+	// PadHeader pads a header line instead of the body, so that the handler's headers still reach the client.
+	PadHeader bool
+	// ErrorInBody says that the client recognizes an error document under status 200. Otherwise a failure cuts the reply.
+	ErrorInBody bool
+}
+
+// earlyReply sends a reply as a KeepAlive describes it. Its goroutine owns the connection's writing side until finish.
+type earlyReply struct {
+	*KeepAlive
+	conn        *conn
+	timer       *time.Timer
+	stop, ended chan struct{}
+}
+
+// startEarlyReply is for a request without a body, whose handler does not use the connection.
+func startEarlyReply(c *conn, k *KeepAlive) *earlyReply {
+	_ = c.sayContinue() // a failed write fails the reply as well
+	e := &earlyReply{KeepAlive: k, conn: c, stop: make(chan struct{}), ended: make(chan struct{})}
+	e.timer = time.AfterFunc(k.After, e.pad)
+	return e
+}
+
+func (e *earlyReply) pad() {
+	defer close(e.ended)
+	next := fmt.Appendf(nil, "HTTP/1.1 200 OK\r\nConnection: close\r\nTransfer-Encoding: chunked\r\nDate: %s\r\n",
+		fasthttp.AppendHTTPDate(nil, time.Now()))
+	padding := []byte(".")
+	if e.PadHeader {
+		next = append(next, "X-Ais-Working: ."...)
+	} else {
+		next = appendChunk(fmt.Appendf(next, "%s\r\n", e.Header), []byte(e.Prolog))
+		padding = appendChunk(nil, []byte("        ")) // clients that use curl want more than one byte a second
+	}
+	for ; ; next = padding {
+		if _, err := e.conn.Write(next); err != nil {
+			return
+		}
+		select {
+		case <-time.After(time.Second):
+		case <-e.stop:
+			return
+		}
+	}
+}
+
+// finish sends the rest of the handler's reply in fasthttp's place, if the early reply has begun.
+func (e *earlyReply) finish(reply *fasthttp.Response) {
+	if e.timer.Stop() {
+		return
+	}
+	close(e.stop)
+	<-e.ended
+	var body bytes.Buffer
+	if reply.BodyWriteTo(&body) == nil && (reply.StatusCode() == fasthttp.StatusOK || e.ErrorInBody) {
+		_, _ = e.conn.Write(e.rest(&reply.Header, body.Bytes())) // the connection ends either way
+	}
+	reply.SetConnectionClose()
+	e.conn.request.replied = true
+}
+
+func (e *earlyReply) rest(header *fasthttp.ResponseHeader, body []byte) (b []byte) {
+	if e.PadHeader {
+		for name, value := range header.All() {
+			if !isName(name, "content-length") && !isName(name, "transfer-encoding") && !isName(name, "connection") && !isName(name, "date") {
+				b = fmt.Appendf(b, "\r\n%s: %s", name, value)
+			}
+		}
+		b = append(b, "\r\n\r\n"...)
+	} else {
+		body = bytes.TrimPrefix(body, []byte(e.Prolog))
+	}
+	return append(appendChunk(b, body), "0\r\n\r\n"...)
+}
+
+func appendChunk(b, chunk []byte) []byte {
+	if len(chunk) == 0 {
+		return b // it would end the body
+	}
+	return fmt.Appendf(b, "%x\r\n%s\r\n", len(chunk), chunk)
+}

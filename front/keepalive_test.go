@@ -1,0 +1,67 @@
+package front_test
+
+import (
+	"bufio"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais/front"
+)
+
+// impatient gives up after 3 s of silence.
+type impatient struct{ *client }
+
+func (c impatient) Read(p []byte) (int, error) {
+	_ = c.SetDeadline(time.Now().Add(3 * time.Second))
+	return c.Conn.Read(p)
+}
+
+func TestASlowReplyIsKeptAlive(t *testing.T) {
+	for name, test := range map[string]struct {
+		keep         front.KeepAlive
+		takes        time.Duration
+		status, want int // want 0: the reply is cut
+		version      string
+	}{
+		"fast":                   {status: 404, want: 404, version: "7"},
+		"padded body":            {takes: time.Minute, status: 200, want: 200},
+		"padded header":          {keep: front.KeepAlive{PadHeader: true}, takes: time.Minute, status: 200, want: 200, version: "7"},
+		"error in the body":      {keep: front.KeepAlive{ErrorInBody: true}, takes: time.Minute, status: 503, want: 200},
+		"error for other client": {takes: time.Minute, status: 503},
+		"error in padded header": {keep: front.KeepAlive{PadHeader: true}, takes: time.Minute, status: 503},
+	} {
+		inBubble(t, func(t *testing.T) {
+			test.keep.After, test.keep.Prolog = time.Second, "<?xml?>"
+			c := servePipe(t, func(c *front.Config) {
+				c.KeepAlive = func(*fasthttp.RequestCtx) *front.KeepAlive { return &test.keep }
+			}, func(ctx *fasthttp.RequestCtx) {
+				<-time.After(test.takes)
+				ctx.SetStatusCode(test.status)
+				ctx.Response.Header.Set("Version", "7")
+				ctx.SetBodyString("<?xml?><Result/>")
+			})
+			c.say("PUT /b/o HTTP/1.1\r\nHost: h\r\n\r\n")
+			c.r = bufio.NewReader(impatient{c})
+			var body []byte
+			r, err := http.ReadResponse(c.r, nil)
+			if err == nil {
+				body, err = io.ReadAll(r.Body)
+				_ = r.Body.Close()
+			}
+			if (err != nil) != (test.want == 0) {
+				t.Fatalf("%s: got %q, %v", name, body, err)
+			}
+			if err == nil && (r.StatusCode != test.want || r.Header.Get("Version") != test.version || strings.ReplaceAll(string(body), " ", "") != "<?xml?><Result/>") {
+				t.Errorf("%s: got %d %v %q", name, r.StatusCode, r.Header, body)
+			}
+			if test.takes > 0 {
+				c.wantClosed()
+			}
+		})
+	}
+}

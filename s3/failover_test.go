@@ -1,0 +1,85 @@
+package s3
+
+import (
+	"context"
+	"crypto/md5"
+	"encoding/base64"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais"
+)
+
+func (w *world) versionedBucket(name string) {
+	w.expect(200, "", "PUT", "/"+w.bucket(name)+"?versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>")
+}
+
+func (w *world) deleteBatch(bucket, object string, headers ...string) *reply {
+	body := "<Delete><Object>" + object + "</Object></Delete>"
+	sum := md5.Sum([]byte(body))
+	return w.do("POST", "/"+bucket+"?delete", body, append(headers, "Content-MD5", base64.StdEncoding.EncodeToString(sum[:]))...)
+}
+
+func TestAnUnfinishedBatchDeleteCanBeRetried(t *testing.T) {
+	var repeat atomic.Bool
+	w := newWorld(t, func(c *Config) {
+		c.DeleteAll = func(_ context.Context, r []*ais.DeleteRequest) []ais.DeleteOutcome {
+			repeat.Store(r[0].RepeatOfUnix != 0)
+			return []ais.DeleteOutcome{{Err: ais.Errorf(ais.Unavailable, "the home is down")}}
+		}
+	})
+	w.versionedBucket("bbb")
+	for header, want := range map[string]bool{"": false, "attempt=1; max=3": false, "ttl=20300101T000000Z; attempt=2; max=3": true} {
+		if got := w.deleteBatch("bbb", "<Key>k</Key>", "Amz-Sdk-Request", header); got.status != 503 || repeat.Load() != want {
+			t.Errorf("%q: got %d, marked as a repeat: %t", header, got.status, repeat.Load())
+		}
+	}
+}
+
+func TestOnlyOneDeleteWithIfMatchSucceeds(t *testing.T) {
+	w := newWorld(t)
+	w.bucket("plain")
+	w.versionedBucket("versioned")
+	for bucket, want := range map[string]code{"plain": codeNoSuchKey, "versioned": codePreconditionFailed} {
+		path, a := "/"+bucket+"/k", answers[want]
+		for _, match := range []string{"*", w.do("PUT", path, "x").header.Get("ETag")} {
+			w.put(bucket, "k", "x")
+			w.expect(204, "", "DELETE", path, "", "If-Match", match)
+			w.expect(a.status, a.name, "DELETE", path, "", "If-Match", match)
+			w.expect(404, "NoSuchKey", "DELETE", path+"?versionId=null", "", "If-Match", match)
+			if got := w.deleteBatch(bucket, "<Key>k</Key><ETag>"+match+"</ETag>"); !strings.Contains(got.body, "<Code>"+a.name) {
+				t.Errorf("%s, ETag %s: got %s", bucket, match, got.body)
+			}
+		}
+	}
+	w.expect(204, "", "DELETE", "/plain/k", "", "X-Amz-If-Match-Size", "1")
+}
+
+func TestHowCopiesAreKeptAlive(t *testing.T) {
+	var config Config
+	w := newWorld(t, func(c *Config) { config = *c })
+	w.bucket("plain")
+	w.versionedBucket("versioned")
+	h, err := New(config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, test := range []struct {
+		to, agent              string
+		padHeader, errorInBody bool
+	}{{"plain", "aws-sdk-cpp/1.11", false, true}, {"versioned", "aws-sdk-go/1.44", true, true}, {"plain", "minio-go/v7", false, false}} {
+		var ctx fasthttp.RequestCtx
+		ctx.Request.SetRequestURI("/" + test.to + "/k")
+		if h.KeepAlive(&ctx) != nil {
+			t.Error("an empty upload gets an early reply")
+		}
+		ctx.Request.Header.SetUserAgent(test.agent)
+		ctx.Request.Header.Set(headerCopySource, "plain/source")
+		if k := h.KeepAlive(&ctx); k.PadHeader != test.padHeader || k.ErrorInBody != test.errorInBody {
+			t.Errorf("%+v: got %+v", test, k)
+		}
+	}
+}

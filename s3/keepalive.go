@@ -1,0 +1,51 @@
+package s3
+
+import (
+	"bytes"
+	"fmt"
+	"time"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/front"
+)
+
+// How long a copy runs before its reply begins.
+const (
+	keepAliveSDK   = 1500 * time.Millisecond // the AWS SDK for C++ gives up after 3 s of silence
+	keepAliveOther = 12 * time.Second        // longer than a request waits for a home, so that a failover still ends in 503
+)
+
+// KeepAlive implements front.Config.KeepAlive for CopyObject and UploadPartCopy.
+func (h *Handler) KeepAlive(ctx *fasthttp.RequestCtx) *front.KeepAlive {
+	header := &ctx.Request.Header
+	if len(header.Peek(headerCopySource)) == 0 {
+		return nil
+	}
+	from, err := parseCopySource(string(header.Peek(headerCopySource)))
+	if err != nil {
+		return nil
+	}
+	path, _ := front.Target(ctx)
+	to, err := parseAddress(header.Host(), path, h.config.Domains)
+	if err != nil {
+		return nil
+	}
+	k := &front.KeepAlive{After: keepAliveOther, Prolog: xmlHeader, PadHeader: h.describesObjects(from.bucket) || h.describesObjects(to.bucket)}
+	k.Header = fmt.Appendf(nil, "Server: %s\r\nContent-Type: %s\r\n%s: %s\r\n%s: %s\r\n",
+		serverName, contentTypeXML, headerRequestID, front.RequestID(ctx), headerID2, h.id2)
+	for name := range header.All() {
+		k.PadHeader = k.PadHeader || string(name) == headerOrigin || bytes.HasPrefix(name, []byte("X-Amz-Server-Side-Encryption"))
+	}
+	if agent := header.UserAgent(); len(header.Peek("Amz-Sdk-Invocation-Id")) > 0 || bytes.Contains(agent, []byte("aws-sdk-")) {
+		k.After, k.ErrorInBody = keepAliveSDK, true
+	}
+	return k
+}
+
+// describesObjects reports whether replies about a bucket's objects may have headers for a version or for encryption.
+func (h *Handler) describesObjects(bucket string) bool {
+	b, err := h.gate.Bucket(bucket)
+	return err != nil || b.Versioning != ais.VersioningOff || b.Properties[bucketEncryption.property] != ""
+}
