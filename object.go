@@ -105,6 +105,7 @@ type Attributes struct {
 	Encryption []byte   // how the bytes are encrypted: package sse. Of an opened object it is whole, and good for a copy of the bytes
 	ACL        []byte   // opaque
 	Imported   []byte   // opaque; says which version of which remote an import copied
+	Lineage    string   // opaque; says which site a version came from, and when its attributes changed
 	Archive    *Archive // nil unless the version is archived or waits for that
 	Unknown    []byte   // encoded attributes that this version does not know; carried verbatim
 }
@@ -196,6 +197,8 @@ type Condition struct {
 	IfModifiedTime    int64  // current version was modified in exactly this Unix second; 0 unset
 	// IfNewest names the newest version, delete markers included. Only the home evaluates it; Check does not.
 	IfNewest *Newest
+	// Arrival is set for a write or delete that another site has made. Only the home evaluates it, and IsZero ignores it.
+	Arrival *Arrival
 }
 
 // Versioning is the state of a bucket.
@@ -248,6 +251,8 @@ type AmendRequest struct {
 	// Content is the stored bytes of a stub that Change ends; they must match Archive.SHA256. A Change that makes a stub
 	// releases the bytes.
 	Content io.Reader
+	// Arrived says that another site has made the change, so that Change gives the Lineage too.
+	Arrived bool
 }
 
 // DeleteRequest deletes the current version (Version nil), which under versioning adds a delete

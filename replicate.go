@@ -19,3 +19,20 @@ func (b *Bucket) WithReplication(destination string) Bucket {
 	}
 	return next
 }
+
+// PropertyPaired marks a bucket that exchanges versions with a bucket of another cluster. It is never removed, because
+// versions that the cluster stamps by itself would rank below those that the bucket has got since.
+const PropertyPaired = "paired"
+
+// Paired reports whether the bucket orders its versions in a way that other clusters share.
+func (b *Bucket) Paired() bool { return b.Properties[PropertyPaired] != "" }
+
+// NounArrival marks the failure of Condition.Arrival.
+const NounArrival Noun = "arrival"
+
+// Arrival identifies a version or a deletion that comes from another site. The store checks no object lock for it.
+type Arrival struct {
+	Version  VersionID
+	Created  Stamp
+	Replaces Stamp // Modified of the record or tombstone that the version must have here; zero for none
+}

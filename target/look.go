@@ -69,7 +69,7 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 	tn, since := o.s.tenure(o.copies), o.s.since
 	st := tn.standing()
 	o.s.mu.Unlock()
-	if o.newest {
+	if o.newest = o.newest && !t.newest(o.bucket).Paired(); o.newest { // else Created says nothing about maps and homes
 		if own, err := t.newestHere(o, since); own || err != nil {
 			return nil, err
 		}
@@ -462,7 +462,7 @@ func (t *Target) writeAnewFrom(ctx context.Context, s *slotState, tn *tenure, mo
 	}()
 	defer t.flights.end(t.flights.begin(it.Bucket, t.clock))
 	for i := range records {
-		if records[i], err = restamp(records[i], t.clock.Stamp()); err != nil {
+		if records[i], err = volume.Restamp(records[i], t.clock.Stamp()); err != nil {
 			return err
 		}
 	}
@@ -481,26 +481,6 @@ func (t *Target) writeAnewFrom(ctx context.Context, s *slotState, tn *tenure, mo
 		return err
 	}
 	return nil
-}
-
-// restamp gives a record another stamp. When the entry was created, and its version id, stay.
-func restamp(r replica.Record, stamp ais.Stamp) (replica.Record, error) {
-	h, n, err := format.DecodeHead(r, 0, 0)
-	if err != nil {
-		return nil, ais.Errorf(ais.Corrupt, "record from another replica: %w", err)
-	}
-	meta, err := format.DecodeMeta(h.Meta)
-	if err != nil {
-		return nil, ais.Errorf(ais.Corrupt, "record from another replica: %w", err)
-	}
-	if meta.Created.IsZero() && (h.Type == format.TypePut || h.Type == format.TypeCommit) {
-		meta.Created = h.Modified
-	}
-	h.Modified = stamp
-	h.Meta = format.AppendMeta(nil, &meta)
-	out := format.AppendHead(make([]byte, 0, len(r)+64), &h)
-	format.Place(out, 0, 0, 0)
-	return append(out, r[n:]...), nil
 }
 
 // found makes the finding, if something stays elsewhere.

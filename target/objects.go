@@ -122,12 +122,7 @@ func (t *Target) put(ctx context.Context, o *operation, c *ais.Condition, e volu
 	}
 	defer tx.End()
 	o.tx = tx
-	if err := t.check(ctx, o, tx, c); err != nil {
-		t.drop(o)
-		return nil, notDone(err)
-	}
-	e.Versioned = t.newest(o.bucket).Versioning == ais.VersioningEnabled
-	p, err := tx.Prepare(e)
+	p, err := o.prepare(ctx, t, c, e)
 	if err != nil {
 		t.drop(o)
 		return nil, notDone(err)
@@ -136,6 +131,30 @@ func (t *Target) put(ctx context.Context, o *operation, c *ais.Condition, e volu
 		return nil, err
 	}
 	return p.Object, nil
+}
+
+// prepare checks the condition on a locked key, and forms the record of an entry.
+func (o *operation) prepare(ctx context.Context, t *Target, c *ais.Condition, e volume.Entry) (_ *volume.Pending, err error) {
+	if err := t.check(ctx, o, o.tx, c); err != nil {
+		return nil, err
+	}
+	if e.Created, err = o.order(ctx, t, c.Arrival, false); err != nil {
+		return nil, err
+	}
+	if c.Arrival != nil {
+		e.Versioned = !c.Arrival.Version.IsNull()
+	} else {
+		e.Versioned, e.Attributes.Lineage = t.newest(o.bucket).Versioning == ais.VersioningEnabled, ""
+	}
+	return o.tx.Prepare(e)
+}
+
+// lookLocked is look for a change that depends on the state of its locked key.
+func (o *operation) lookLocked(ctx context.Context, t *Target) (*finding, error) {
+	if err := t.unstuck(o.s, nameKey{o.bucket.ID, o.name}); err != nil {
+		return nil, err
+	}
+	return t.look(ctx, o)
 }
 
 // notDone gives an error under a change of which nothing was done yet the kind by which it may be asked for again: what is not to
@@ -152,10 +171,7 @@ func (t *Target) check(ctx context.Context, o *operation, tx *volume.Tx, c *ais.
 	if c.IsZero() {
 		return nil
 	}
-	if err := t.unstuck(o.s, nameKey{o.bucket.ID, o.name}); err != nil {
-		return err
-	}
-	found, err := t.look(ctx, o)
+	found, err := o.lookLocked(ctx, t)
 	if err != nil {
 		return err
 	}
@@ -224,25 +240,30 @@ func (t *Target) Open(ctx context.Context, b *ais.Bucket, name string, v *ais.Ve
 
 // Stat gives an object version without its bytes.
 func (t *Target) Stat(ctx context.Context, b *ais.Bucket, name string, v *ais.VersionID) (*ais.Object, error) {
-	o, err := t.operate(b, name)
-	if err != nil {
-		return nil, err
-	}
-	o.newest = v == nil
-	o.brief = true
-	for tried := false; ; {
-		found, err := t.answer(ctx, o)
-		if err != nil {
-			return nil, err
-		}
+	return readMetadata(ctx, t, b, name, v == nil, func(o *operation, found *finding) (*ais.Object, error) {
 		if found != nil {
 			return found.stat(v)
 		}
-		x, err := o.lead.Stat(b.ID, name, v)
-		moved, e := t.still(o)
-		switch {
+		return o.lead.Stat(b.ID, name, v)
+	})
+}
+
+// readMetadata calls read until its result may be given to a client. newest is that of the operation.
+func readMetadata[T any](ctx context.Context, t *Target, b *ais.Bucket, name string, newest bool, read func(*operation, *finding) (T, error)) (none T, _ error) {
+	o, err := t.operate(b, name)
+	if err != nil {
+		return none, err
+	}
+	o.newest, o.brief = newest, true
+	for tried := false; ; {
+		found, err := t.answer(ctx, o)
+		if err != nil {
+			return none, err
+		}
+		x, err := read(o, found)
+		switch moved, e := t.still(o); {
 		case e != nil:
-			return nil, e
+			return none, e
 		case moved:
 		case err != nil && !tried && t.healed(ctx, o, err):
 			tried = true
@@ -383,7 +404,11 @@ func (t *Target) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteRe
 	}
 	defer tx.End()
 	o.tx = tx
-	if err := t.checkDelete(ctx, o, tx, r); err != nil {
+	rank, err := o.order(ctx, t, r.Condition.Arrival, true)
+	if err == nil && r.Condition.Arrival == nil {
+		err = t.checkDelete(ctx, o, tx, r)
+	}
+	if err != nil {
 		t.drop(o)
 		return none, err
 	}
@@ -392,7 +417,7 @@ func (t *Target) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteRe
 	always := r.Ordered || !t.disks.InSync(o.s.slot, o.copies) || len(o.s.writes) > 0 || o.s.m.Settled() != o.s.m.Version()
 	o.s.mu.Unlock()
 	always = always || complete(o.lead, o.bucket.ID) != nil
-	p, existed, err := tx.PrepareDelete(version, always, now)
+	p, existed, err := tx.PrepareRankedDelete(version, always, now, rank)
 	if err != nil || p == nil {
 		t.drop(o)
 		return ais.DeleteResult{Version: version}, err
@@ -417,10 +442,7 @@ func (t *Target) checkDelete(ctx context.Context, o *operation, tx *volume.Tx, r
 	case r.Version == nil || r.Condition.IsZero() && !locks:
 		return t.check(ctx, o, tx, &r.Condition)
 	}
-	if err := t.unstuck(o.s, nameKey{o.bucket.ID, o.name}); err != nil {
-		return err
-	}
-	found, err := t.look(ctx, o)
+	found, err := o.lookLocked(ctx, t)
 	if err != nil {
 		return err
 	}

@@ -1,13 +1,11 @@
 package target
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/volume"
-	"github.com/ais/ais/volume/format"
 )
 
 // CreateUpload opens a multipart upload.
@@ -149,11 +147,7 @@ func (t *Target) hold(ctx context.Context, o *operation) (*volume.Tx, *finding, 
 		return nil, nil, err
 	}
 	o.tx = tx
-	var found *finding
-	err = t.unstuck(o.s, nameKey{o.bucket.ID, o.name})
-	if err == nil {
-		found, err = t.look(ctx, o)
-	}
+	found, err := o.lookLocked(ctx, t)
 	if err != nil {
 		t.drop(o)
 		tx.End()
@@ -207,7 +201,7 @@ func (t *Target) Complete(ctx context.Context, r *ais.CompleteRequest) (*ais.Obj
 		t.drop(o)
 		return c.Done, nil
 	}
-	p, err := t.complete(ctx, o, tx, c, r)
+	p, err := o.complete(ctx, t, c, r)
 	if err != nil {
 		t.drop(o)
 		return nil, err
@@ -219,8 +213,8 @@ func (t *Target) Complete(ctx context.Context, r *ais.CompleteRequest) (*ais.Obj
 }
 
 // complete forms the record of a completion.
-func (t *Target) complete(ctx context.Context, o *operation, tx *volume.Tx, c *volume.Completion, r *ais.CompleteRequest) (*volume.Pending, error) {
-	infos, parts, err := chosen(c, r.Parts)
+func (o *operation) complete(ctx context.Context, t *Target, c *volume.Completion, r *ais.CompleteRequest) (*volume.Pending, error) {
+	infos, parts, err := c.Choose(r.Parts)
 	if err != nil {
 		return nil, err
 	}
@@ -228,45 +222,5 @@ func (t *Target) complete(ctx context.Context, o *operation, tx *volume.Tx, c *v
 	if err != nil {
 		return nil, err
 	}
-	if err := t.check(ctx, o, tx, &r.Condition); err != nil {
-		return nil, err
-	}
-	return tx.Prepare(volume.Entry{Attributes: attributes, ModifiedUnix: cmp.Or(r.ModifiedUnix, t.opt.Now().UnixMilli()), Parts: parts, Upload: r.Upload,
-		Versioned: t.newest(r.Bucket).Versioning == ais.VersioningEnabled})
-}
-
-// chosen looks up the parts that a completion names, and holds the client's view of them to what is
-// stored.
-func chosen(c *volume.Completion, want []ais.CompletedPart) (infos []ais.PartInfo, parts []format.CommitPart, err error) {
-	if len(want) == 0 {
-		return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounPart, "completing an upload requires at least one part")
-	}
-	// The order is wrong whatever is stored: it is told first.
-	for i := 1; i < len(want); i++ {
-		if want[i].Number <= want[i-1].Number {
-			return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounOrder, "part %d is listed after part %d", want[i].Number, want[i-1].Number)
-		}
-	}
-	var size int64
-	for i := range want {
-		w := &want[i]
-		info, part, ok := c.Part(w.Number)
-		if !ok || w.ETag != info.ETag {
-			return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounPart, "part %d does not exist or has a different ETag", w.Number)
-		}
-		if w.Checksum.Algorithm != ais.ChecksumNone && (w.Checksum.Algorithm != info.Checksum.Algorithm || !bytes.Equal(w.Checksum.Value, info.Checksum.Value)) {
-			return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounPart, "part %d has a different checksum", w.Number)
-		}
-		if i < len(want)-1 && info.Size < ais.PartMin {
-			return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounPartSize, "part %d has %d bytes: every part but the last must have at least %d",
-				w.Number, info.Size, ais.PartMin)
-		}
-		size += info.Size
-		infos = append(infos, info)
-		parts = append(parts, part)
-	}
-	if size > ais.ObjectMax {
-		return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounSize, "object of %d bytes: at most %d", size, int64(ais.ObjectMax))
-	}
-	return infos, parts, nil
+	return o.prepare(ctx, t, &r.Condition, volume.Entry{Attributes: attributes, ModifiedUnix: cmp.Or(r.ModifiedUnix, t.opt.Now().UnixMilli()), Parts: parts, Upload: r.Upload})
 }

@@ -329,13 +329,14 @@ func (b *batch) insertEntry(bucket ais.BucketID, name string, e, x *row, at wher
 	default:
 		if newest && hasCur { // a delete marker on top
 			b.putEntry(bucket, name, asVersion, cur)
+		}
+		if newest && hasCur || at == asCurrent {
 			b.key = currentKey(b.key[:0], bucket, name)
 			b.del()
 			current = false
 		}
-		if !newest && at == asCurrent && hasNext && next.live() && e.Created.Less(next.Created) {
-			// The null version was current and has been written again with an older creation: cannot
-			// happen while creations grow, and the newest other version takes its place if it does.
+		if !newest && !hasCur && next.live() {
+			// The null version was on top, and another site's, which ranks lower, has replaced it.
 			b.delVersion(bucket, name, &next)
 			b.putEntry(bucket, name, asCurrent, &next)
 			current = true

@@ -106,7 +106,9 @@ func (s *Store) Restate(ctx context.Context, it Item) error {
 			m.Created = it.Created
 		}
 	case ItemTombstone:
-		m.Version = it.Version
+		if m.Version = it.Version; it.Version.IsNull() && it.Created != it.Modified {
+			m.Created = it.Created
+		}
 	case ItemClosed:
 		r.Flags, m.Upload = format.FlagUploadAborted, it.Upload
 	default:

@@ -21,6 +21,8 @@ type Entry struct {
 	// the place of the one before.
 	Versioned bool
 	Marker    bool // a delete marker: no bytes
+	// Created is its place among the versions, and the id of a new version. Zero stands for its stamp.
+	Created ais.Stamp
 }
 
 // op begins a record of the name.
@@ -63,7 +65,7 @@ func (t *Tx) Prepare(e Entry) (*Pending, error) {
 	if e.Attributes.Archive != nil { // a copy must not share the locator of its source
 		e.Attributes = e.Attributes.Unarchived()
 	}
-	o.meta = format.Meta{ModifiedUnix: e.ModifiedUnix, Attributes: e.Attributes, Upload: e.Upload}
+	o.meta = format.Meta{Created: e.Created, ModifiedUnix: e.ModifiedUnix, Attributes: e.Attributes, Upload: e.Upload}
 	if !e.Versioned {
 		o.rec.Flags |= format.FlagNullVersion
 	}
@@ -96,8 +98,9 @@ func (t *Tx) Prepare(e Entry) (*Pending, error) {
 	if err := t.form(o, priority); err != nil {
 		return nil, err
 	}
+	version := o.rec.VersionID(&o.meta)
 	if !e.Upload.IsZero() {
-		o.also = t.uploadTomb(e.Upload, &completion{o.rec.Modified, e.Attributes, e.Versioned})
+		o.also = t.uploadTomb(e.Upload, &completion{o.rec.Modified, e.Attributes, version})
 		o.also.done = nil // the COMMIT's is told
 		if err := t.form(o.also, space.System); err != nil {
 			s.abandon(o)
@@ -105,11 +108,8 @@ func (t *Tx) Prepare(e Entry) (*Pending, error) {
 		}
 	}
 	obj := &ais.Object{Bucket: t.bucket, Name: t.name, Latest: true, DeleteMarker: e.Marker, Modified: o.rec.Modified,
-		Created: o.rec.Modified, Size: int64(o.rec.Logical), ModifiedUnix: e.ModifiedUnix,
+		Version: version, Created: o.rec.Created(&o.meta), Size: int64(o.rec.Logical), ModifiedUnix: e.ModifiedUnix,
 		PartCount: int(e.Attributes.ETag.Parts), Attributes: e.Attributes}
-	if e.Versioned {
-		obj.Version = ais.VersionID(o.rec.Modified)
-	}
 	return &Pending{s: s, o: o, Object: obj, staged: e.Staged}, nil
 }
 
@@ -130,6 +130,11 @@ func (t *Tx) Put(e Entry) (*Pending, error) {
 // PrepareDelete forms a tombstone for one version of the name, and gives what there is of it. If there
 // is no such version the Pending is nil, unless always is set (a slot that is filling).
 func (t *Tx) PrepareDelete(v ais.VersionID, always bool, unix int64) (p *Pending, existed *ais.Object, err error) {
+	return t.PrepareRankedDelete(v, always, unix, ais.Stamp{})
+}
+
+// PrepareRankedDelete is PrepareDelete for a paired bucket, in which the tombstone of the null version has a rank.
+func (t *Tx) PrepareRankedDelete(v ais.VersionID, always bool, unix int64, rank ais.Stamp) (p *Pending, existed *ais.Object, err error) {
 	existed, err = t.Version(v)
 	if err != nil || existed == nil && !always {
 		return nil, nil, err
@@ -137,6 +142,7 @@ func (t *Tx) PrepareDelete(v ais.VersionID, always bool, unix int64) (p *Pending
 	o := t.op(format.TypeTombstone)
 	o.meta = format.Meta{ModifiedUnix: unix, Version: v}
 	if v.IsNull() {
+		o.meta.Created = rank
 		o.rec.Flags |= format.FlagNullVersion
 	}
 	if err := t.form(o, space.System); err != nil {
@@ -159,7 +165,7 @@ func (t *Tx) Delete(v ais.VersionID, always bool, unix int64) (existed *ais.Obje
 type completion struct {
 	version    ais.Stamp
 	attributes ais.Attributes
-	versioned  bool
+	id         ais.VersionID
 }
 
 // uploadTomb gives the TOMBSTONE of an upload, not yet formed: of an aborted one, or of one that became an
@@ -172,9 +178,7 @@ func (t *Tx) uploadTomb(id ais.WriteID, became *completion) *op {
 		o.rec.Flags = format.FlagUploadCompleted
 		o.meta.Created = became.version
 		o.meta.Attributes = ais.Attributes{ETag: became.attributes.ETag, Checksum: became.attributes.Checksum}
-		if became.versioned {
-			o.meta.Version = ais.VersionID(became.version)
-		}
+		o.meta.Version = became.id
 	}
 	return o
 }

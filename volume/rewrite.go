@@ -119,3 +119,23 @@ func (t *Tx) PrepareRewrite(ctx context.Context, it Item) (*Pending, error) {
 	p.wire = append(p.Records(), records[1:]...)
 	return p, nil
 }
+
+// Restamp gives a record another stamp. When the entry was created, and its version id, stay.
+func Restamp(r []byte, stamp ais.Stamp) ([]byte, error) {
+	h, n, err := format.DecodeHead(r, 0, 0)
+	if err != nil {
+		return nil, ais.Errorf(ais.Corrupt, "record from another replica: %w", err)
+	}
+	meta, err := format.DecodeMeta(h.Meta)
+	if err != nil {
+		return nil, ais.Errorf(ais.Corrupt, "record from another replica: %w", err)
+	}
+	if meta.Created.IsZero() && (h.Type == format.TypePut || h.Type == format.TypeCommit) {
+		meta.Created = h.Modified
+	}
+	h.Modified = stamp
+	h.Meta = format.AppendMeta(nil, &meta)
+	out := format.AppendHead(make([]byte, 0, len(r)+64), &h)
+	format.Place(out, 0, 0, 0)
+	return append(out, r[n:]...), nil
+}

@@ -249,8 +249,15 @@ func (s *Store) writeVolumeList() error {
 
 // madeBy gives the version of the name that was written with a stamp, or a blank if it is gone.
 func (t *Tx) madeBy(modified ais.Stamp) (*ais.Object, error) {
-	for _, v := range []ais.VersionID{ais.NullVersion, ais.VersionID(modified)} {
-		o, err := t.s.Stat(t.bucket, t.name, &v)
+	h, err := History(t.s, t.bucket, t.name)
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range h.Records {
+		if r.Modified != modified {
+			continue
+		}
+		o, err := t.s.Stat(t.bucket, t.name, &r.Version)
 		switch {
 		case err == nil && o.Modified == modified:
 			return o, nil
@@ -283,7 +290,7 @@ func (s *Store) finishRecovery() error {
 			if err != nil {
 				return err
 			}
-			became = &completion{u.Modified, made.Attributes, !made.Version.IsNull()}
+			became = &completion{u.Modified, made.Attributes, made.Version}
 		}
 		o := t.uploadTomb(id, became)
 		// The stamp is not noted as on its way: landing, it would make all before it count as stable.

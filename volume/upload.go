@@ -278,3 +278,39 @@ func (s *Store) fillUploads(it *pebble.Iterator, base []byte, r *ais.UploadListR
 	}
 	return nil
 }
+
+// Choose looks up the parts that a completion names, and holds the client's view of them to what is
+// stored.
+func (c *Completion) Choose(want []ais.CompletedPart) (infos []ais.PartInfo, parts []format.CommitPart, err error) {
+	if len(want) == 0 {
+		return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounPart, "completing an upload requires at least one part")
+	}
+	// The order is wrong whatever is stored: it is told first.
+	for i := 1; i < len(want); i++ {
+		if want[i].Number <= want[i-1].Number {
+			return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounOrder, "part %d is listed after part %d", want[i].Number, want[i-1].Number)
+		}
+	}
+	var size int64
+	for i := range want {
+		w := &want[i]
+		info, part, ok := c.Part(w.Number)
+		if !ok || w.ETag != info.ETag {
+			return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounPart, "part %d does not exist or has a different ETag", w.Number)
+		}
+		if w.Checksum.Algorithm != ais.ChecksumNone && (w.Checksum.Algorithm != info.Checksum.Algorithm || !bytes.Equal(w.Checksum.Value, info.Checksum.Value)) {
+			return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounPart, "part %d has a different checksum", w.Number)
+		}
+		if i < len(want)-1 && info.Size < ais.PartMin {
+			return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounPartSize, "part %d has %d bytes: every part but the last must have at least %d",
+				w.Number, info.Size, ais.PartMin)
+		}
+		size += info.Size
+		infos = append(infos, info)
+		parts = append(parts, part)
+	}
+	if size > ais.ObjectMax {
+		return nil, nil, ais.NounErrorf(ais.Invalid, ais.NounSize, "object of %d bytes: at most %d", size, int64(ais.ObjectMax))
+	}
+	return infos, parts, nil
+}

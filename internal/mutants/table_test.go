@@ -4,7 +4,7 @@ import "slices"
 
 // table is the rules that are taken out, one at a time.
 func table() []mutation {
-	return append(slices.Concat(archiveTable(), holdingTable(), recodeTable(), shardsTable(), spaceTable(), remoteTable()), []mutation{
+	return append(slices.Concat(archiveTable(), holdingTable(), recodeTable(), shardsTable(), spaceTable(), remoteTable(), sitesTable()), []mutation{
 		// Acknowledgement and visibility.
 		{"an acknowledged write is on every replica", "target", "TestAckWaitsForEveryReplica",
 			"target/group.go", edits{"return !w.held[m]": "return false"}},
@@ -410,7 +410,7 @@ func table() []mutation {
 
 		// Deletes.
 		{"a delete in a backfilling slot leaves a tombstone", "target", "TestDeleteBeforeBackfillLeavesTombstone",
-			"target/objects.go", edits{"tx.PrepareDelete(version, always, now)": "tx.PrepareDelete(version, r.Ordered, now)"}},
+			"target/objects.go", edits{"tx.PrepareRankedDelete(version, always, ": "tx.PrepareRankedDelete(version, r.Ordered, "}},
 		{"a former replica discards the slot when the map is settled", "target", "TestFormerReplicaDiscardsSettledSlot",
 			"target/internal/holding/step.go", edits{"d.Readable && d.Unsettled {": "false {"}},
 		{"tombstones are kept while a replica is away", "target", "TestTombstoneOutlastsAbsentReplica",

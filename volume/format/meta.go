@@ -51,6 +51,7 @@ const (
 	tagACL                tag = 32
 	tagHoldLifted         tag = 33
 	tagImported           tag = 40
+	tagLineage            tag = 41
 	tagArchive            tag = 48
 )
 
@@ -131,6 +132,7 @@ func appendAttributes(dst []byte, a *ais.Attributes) []byte {
 	if len(a.Imported) > 0 {
 		dst = append(appendEntry(dst, tagImported, len(a.Imported)), a.Imported...)
 	}
+	dst = appendText(dst, tagLineage, a.Lineage)
 	if a.Archive != nil {
 		dst = appendArchive(dst, a.Archive)
 	}

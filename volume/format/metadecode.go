@@ -155,6 +155,8 @@ func (d *metaDecoder) attribute(a *ais.Attributes, t tag, value []byte) (err err
 		}
 	case tagImported:
 		err = d.bytesOnce(&a.Imported, t, value)
+	case tagLineage:
+		err = d.textOnce(&a.Lineage, t, value)
 	case tagArchive:
 		if err = d.once(t, value, -1); err == nil {
 			a.Archive, err = d.archive(value)

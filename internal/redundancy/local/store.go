@@ -2,11 +2,14 @@ package local
 
 import (
 	"context"
+	"math/rand/v2"
 	"sync/atomic"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/courier"
 	"github.com/ais/ais/internal/cluster/nodestate"
+	"github.com/ais/ais/internal/redundancy/siteorder"
 	"github.com/ais/ais/target"
 )
 
@@ -31,6 +34,7 @@ type Target interface {
 	courier.SlotScanner
 	Ready(b *ais.Bucket, key string, write bool) error
 	AllReady() bool
+	History(ctx context.Context, b *ais.Bucket, key string) (siteorder.History, error)
 	Commit(ctx context.Context, b *ais.Bucket, r *target.Received) (target.Committed, error)
 	Quiesce(ctx context.Context, b *ais.Bucket) error
 }
@@ -166,13 +170,32 @@ func (s *Store) Stat(ctx context.Context, b *ais.Bucket, key string, v *ais.Vers
 	return leased(s, o, err)
 }
 
+// History returns the versions, tombstones and open uploads of a key.
+func (s *Store) History(ctx context.Context, b *ais.Bucket, key string) (siteorder.History, error) {
+	t, err := s.target()
+	if err != nil {
+		return siteorder.History{}, err
+	}
+	h, err := t.History(ctx, b, key)
+	return leased(s, h, err)
+}
+
 // Amend changes the attributes of an object version.
 func (s *Store) Amend(ctx context.Context, r *ais.AmendRequest) (*ais.Object, error) {
 	t, err := s.writable()
 	if err != nil {
 		return nil, err
 	}
-	o, err := t.Amend(ctx, r)
+	stamped := *r
+	stamped.Change = func(o *ais.Object) (ais.Attributes, error) {
+		old := o.Attributes
+		a, err := r.Change(o)
+		if b, ok := s.state.View().BucketByID(r.Bucket.ID); ok && b.Paired() && !r.Arrived {
+			a = siteorder.Amended(&old, a, time.Now(), rand.Uint64())
+		}
+		return a, err
+	}
+	o, err := t.Amend(ctx, &stamped)
 	return leased(s, o, err)
 }
 

@@ -1,0 +1,53 @@
+package target
+
+import (
+	"context"
+	"math/rand/v2"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/siteorder"
+	"github.com/ais/ais/volume"
+)
+
+// History returns the versions, tombstones and open uploads of a key.
+func (t *Target) History(ctx context.Context, b *ais.Bucket, name string) (siteorder.History, error) {
+	return readMetadata(ctx, t, b, name, false, func(o *operation, found *finding) (siteorder.History, error) {
+		h, err := volume.History(o.lead, b.ID, name)
+		found.addTo(&h)
+		return h, err
+	})
+}
+
+// addTo adds the versions that get-from-neighbor has left on other nodes. f may be nil.
+func (f *finding) addTo(h *siteorder.History) {
+	for i := 0; f != nil && i < len(f.rows); i++ {
+		if o := f.rows[i].object; o != nil {
+			h.Set(siteorder.RecordOf(o))
+		}
+	}
+}
+
+// order returns the Created stamp for a write of a locked key, or for the deletion of its null version. It is zero
+// unless the bucket is paired.
+func (o *operation) order(ctx context.Context, t *Target, a *ais.Arrival, deletes bool) (created ais.Stamp, err error) {
+	if a == nil && !t.newest(o.bucket).Paired() {
+		return created, nil
+	}
+	o.brief = true
+	found, err := o.lookLocked(ctx, t)
+	if err != nil {
+		return created, notDone(err)
+	}
+	v := ais.NullVersion
+	if a != nil {
+		v = a.Version
+	}
+	h, err := o.tx.Head(v)
+	switch found.addTo(&h); {
+	case err != nil || a == nil && deletes:
+		return h.Of(v).Rank(), err
+	case a != nil:
+		return a.Created, h.Admit(a)
+	}
+	return h.Next(t.opt.Now(), rand.Uint64()), nil
+}

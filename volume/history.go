@@ -1,0 +1,56 @@
+package volume
+
+import (
+	"cmp"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/siteorder"
+)
+
+func (r *row) record() siteorder.Record {
+	x := siteorder.Record{Kind: siteorder.Data, Version: r.version(), Created: r.Created, Modified: r.Modified, ModifiedUnix: r.ModifiedUnix}
+	switch r.Kind {
+	case rowMarker:
+		x.Kind = siteorder.Marker
+	case rowTomb:
+		x.Kind = siteorder.Tombstone
+	}
+	return x
+}
+
+// History returns the versions, tombstones and open uploads that a store has of a key.
+func History(s *Store, bucket ais.BucketID, name string) (h siteorder.History, err error) {
+	if err := s.enter(); err != nil {
+		return h, err
+	}
+	defer s.leave()
+	if err := s.clear(s.opt.Slot(bucket, name)); err != nil {
+		return h, err
+	}
+	snap := s.db.NewSnapshot()
+	rows, err := s.rowsOf(snap, bucket, name)
+	for i := range rows {
+		switch l := &rows[i]; l.kind {
+		case logEntry:
+			h.Records = append(h.Records, l.row.record())
+		case logUpload:
+			h.Uploads = append(h.Uploads, l.id)
+		}
+	}
+	return h, s.readError(cmp.Or(err, s.indexError(snap.Close())))
+}
+
+// Head returns two records of the key's history: the newest, and that of one version.
+func (t *Tx) Head(v ais.VersionID) (h siteorder.History, err error) {
+	x, at, newest, found, err := t.s.find(t.s.db, nil, t.bucket, t.name, v)
+	if err == nil && !found {
+		newest, found, err = t.s.newestVersion(t.s.db, t.bucket, t.name, ais.Stamp{})
+	}
+	if found {
+		h.Set(newest.record())
+	}
+	if at != nowhere {
+		h.Set(x.record())
+	}
+	return h, t.s.readError(err)
+}
