@@ -31,7 +31,7 @@ var (
 // not administrative. Administrative is every write that is not to an object, and the export, which reveals secrets.
 func (h *Handler) Audit(ctx *fasthttp.RequestCtx, all bool) *auditlog.Record {
 	path, query := front.Target(ctx)
-	ofObject := bytes.HasPrefix(path, []byte(objectsPrefix)) || bytes.HasPrefix(path, []byte(archivePrefix))
+	ofObject := bytes.HasPrefix(path, []byte(objectsPrefix)) || bytes.HasPrefix(path, []byte(archivePrefix)) || bytes.HasPrefix(path, []byte(replicasPrefix))
 	administrative := !ctx.IsGet() && !ctx.IsHead() && !ofObject || string(path) == "/v1/cluster/export"
 	if !administrative && !all {
 		return nil

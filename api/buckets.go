@@ -197,7 +197,11 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err := h.probeArchive(r, old, &b, in.Force); err != nil {
 			return err
 		}
-		warnings = append(warnings, notes...)
+		limits, err := prepareReplication(r.Context(), &h.config, old, &b, in.Force)
+		if err != nil {
+			return err
+		}
+		warnings = slices.Concat(warnings, notes, limits)
 		changed, err := askedOf(r).caller.UpdateBucket(old, b, in.actions()...)
 		if err == nil {
 			warn(w, warnings...)

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/jobs/sitelink"
 	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/xact/archive"
 	"github.com/ais/ais/xact/job"
@@ -46,6 +47,8 @@ type Config struct {
 	Archives    archive.Lister // optional; without it the status says nothing about archives
 	Devices     Devices        // optional; without it there are no block devices
 	Log         *slog.Logger
+
+	Arrivals *sitelink.Receiver // optional; without it no other site can send versions
 }
 
 // Handler answers REST requests. It is safe for any number of goroutines. It starts none, but for the
@@ -135,6 +138,9 @@ func (h *Handler) route(ctx *fasthttp.RequestCtx, path, query []byte) error {
 	}
 	if rest, ok := bytes.CutPrefix(path, []byte(archivePrefix)); ok {
 		return h.archived(ctx, &who, rest, query)
+	}
+	if rest, ok := bytes.CutPrefix(path, []byte(replicasPrefix)); ok {
+		return serveReplica(h, ctx, &who, rest, query)
 	}
 	if bucket, ok := listedBucket(ctx, path); ok {
 		return h.list(ctx, &who, bucket, query)

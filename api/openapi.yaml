@@ -133,6 +133,60 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/ReplicationStatus"}}}
         "404": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/pairing:
+    parameters:
+      - {$ref: "#/components/parameters/bucket"}
+    get:
+      tags: [buckets]
+      operationId: getPairing
+      summary: Read what another cluster needs to know to replicate to a bucket
+      description: For the replication of other clusters. Requires `s3:ListBucket`.
+      responses:
+        "200":
+          description: The state of the bucket.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Pairing"}}}
+        default: {$ref: "#/components/responses/Error"}
+    put:
+      tags: [buckets]
+      operationId: pairBucket
+      summary: Prepare a bucket for the versions of another cluster's bucket
+      description: |
+        For the replication of other clusters. It turns on the change feed, and versioning and object lock if the other
+        bucket has them. Requires `s3:ReplicateObject`, and the permissions for those two settings if they change.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Pairing"}}}
+      responses:
+        "200":
+          description: The new state of the bucket.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Pairing"}}}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/replicas/{bucket}/{name}:
+    put:
+      tags: [objects]
+      operationId: putReplica
+      summary: Offer a version, delete marker or deletion to a paired bucket
+      description: For the replication of other clusters. Requires `s3:ReplicateObject`, and what a client would need for the same change.
+      parameters:
+        - {$ref: "#/components/parameters/bucket"}
+        - {name: name, in: path, required: true, description: "The object key, as for `/v1/objects`.", schema: {type: string, minLength: 1}}
+        - {name: redirect, in: query, description: "As for `/v1/objects`.", schema: {type: boolean, default: true}}
+        - {name: digest, in: query, required: true, description: The SHA-256 of the header in the body., schema: {type: string}}
+      requestBody:
+        required: true
+        content: {application/octet-stream: {schema: {type: string, format: binary}}}
+      responses:
+        "200":
+          description: What the bucket has done.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [result]
+                properties:
+                  result: {type: string, enum: [equal, stored, wanted, newer, locked]}
+                  parts: {type: array, items: {type: integer}, description: The parts that have arrived of a version that is wanted.}
+        default: {$ref: "#/components/responses/Error"}
   /v1/buckets/{bucket}/objects:
     get:
       tags: [objects]
@@ -1655,7 +1709,10 @@ components:
       properties:
         bucket: {type: string}
         destination: {type: string}
-        state: {type: string, enum: [synced, syncing, failing]}
+        state: {type: string, enum: [synced, syncing, incomplete, failing], description: "`incomplete` means that no change waits, but keys were skipped or pruning is needed."}
+        mode: {type: string, enum: [versions, current], description: What is replicated. It is absent until the destination has answered.}
+        mode_reason: {type: string, description: Why only current objects are replicated.}
+        two_way: {type: boolean, description: The destination replicates to this bucket.}
         lag_seconds: {type: integer, format: int64, description: "The age of the oldest change that is not at the destination, failed keys included."}
         pending: {type: integer, description: "Changes that wait, up to 1,000. It is -1 if the change feed cannot be read."}
         pending_more: {type: boolean}
@@ -1667,6 +1724,19 @@ components:
         last_error_time: {type: string, format: date-time}
         prune_needed: {type: boolean, description: The destination may still have objects that were deleted.}
         data_lost: {type: boolean, description: The destination may have objects that the cluster has lost.}
+    Pairing:
+      type: object
+      additionalProperties: false
+      required: [site]
+      properties:
+        site: {type: string, description: A decimal number that identifies the bucket among those of all clusters.}
+        peer: {type: string, description: "The bucket that it replicates to, or 0."}
+        current: {type: boolean, description: It replicates only current objects there.}
+        founder: {type: string, description: "The bucket whose versions from before the pairing it may have, or 0."}
+        losses: {type: string, description: It changes when the bucket may have lost data.}
+        paired: {type: boolean}
+        versioned: {type: boolean}
+        locks: {type: boolean}
     ReplicationKey:
       type: object
       additionalProperties: false

@@ -61,6 +61,8 @@ func (h *Handler) getReplication(w http.ResponseWriter, r *http.Request) error {
 		out.State = "failing"
 	case s.Working || out.Pending != 0:
 		out.State = "syncing"
+	case len(s.Skipped) > 0 || s.SkippedMore || s.PruneNeeded:
+		out.State = "incomplete"
 	}
 	return answer(w, http.StatusOK, out)
 }
@@ -68,7 +70,8 @@ func (h *Handler) getReplication(w http.ResponseWriter, r *http.Request) error {
 func showReplication(b *ais.Bucket, s *replicate.Status, root bool) ReplicationStatus {
 	out := ReplicationStatus{Bucket: b.Name, Destination: b.ReplicatesTo(), State: "synced", LagSeconds: int64(s.Lag / time.Second), Pending: -1,
 		Failed: []ReplicationKey{}, FailedMore: s.FailedMore, Skipped: []ReplicationKey{}, SkippedMore: s.SkippedMore,
-		LastError: s.LastError, LastErrorTime: s.LastErrorTime, PruneNeeded: s.PruneNeeded, DataLost: s.DataLost}
+		LastError: s.LastError, LastErrorTime: s.LastErrorTime, PruneNeeded: s.PruneNeeded, DataLost: s.DataLost,
+		Mode: s.Mode, ModeReason: s.ModeReason, TwoWay: s.TwoWay}
 	const withheld = "the reason is shown to root only" // it can name the address of the remote
 	for _, k := range s.Failed {
 		if !root {
@@ -105,6 +108,22 @@ func (h *Handler) setReplication(r *http.Request, c *BucketChange, view *control
 	}
 	feed.Set(b, true, time.Now())
 	return nil
+}
+
+// preparer is the optional part of Replication that pairs a bucket with a new destination.
+type preparer interface {
+	Prepare(ctx context.Context, v *control.View, b *ais.Bucket, ask bool) (warnings []string, err error)
+}
+
+// prepareReplication completes a bucket whose destination changes. With force the first job contacts the destination.
+func prepareReplication(ctx context.Context, c *Config, old, b *ais.Bucket, force bool) (warnings []string, _ error) {
+	p, ok := c.Replication.(preparer)
+	if to := b.ReplicatesTo(); !ok || to == "" || to == old.ReplicatesTo() {
+		return nil, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, probeMax)
+	defer cancel()
+	return p.Prepare(ctx, c.State.View(), b, !force)
 }
 
 func (h *Handler) destination(ctx context.Context, view *control.View, b *ais.Bucket, text string, force bool) (string, error) {

@@ -96,8 +96,16 @@ func atLeast(count int, more bool) string {
 
 func printReplicationDetails(s Surroundings, g *globals, r *api.ReplicationStatus) error {
 	var notes string
+	switch {
+	case r.ModeReason != "":
+		notes = fmt.Sprintf("\nOnly current objects are replicated, because %s.\n", printable(r.ModeReason))
+	case r.TwoWay:
+		notes = "\nAll versions are replicated, in both directions.\n"
+	case r.Mode == "versions":
+		notes = "\nAll versions are replicated.\n"
+	}
 	if r.LastError != "" {
-		notes = fmt.Sprintf("\nLast error, at %s: %s\n", moment(r.LastErrorTime), printable(r.LastError))
+		notes += fmt.Sprintf("\nLast error, at %s: %s\n", moment(r.LastErrorTime), printable(r.LastError))
 	}
 	switch {
 	case r.DataLost:

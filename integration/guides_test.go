@@ -47,6 +47,9 @@ func TestGuides(t *testing.T) {
 				symlink(t, miniotest.Program(t, "mc"), filepath.Join(shell.bin, "mc"))
 				shell.env = []string{"MINIO_URL=" + old.URL, "MINIO_ROOT_USER=" + old.AccessKey, "MINIO_ROOT_PASSWORD=" + old.SecretKey}
 			}
+			if strings.Contains(script, "$WEST_URL") {
+				shell.env = append(shell.env, "WEST_URL="+startNode(t).url(), "WEST_ACCESS_KEY="+rootKey, "WEST_SECRET_KEY="+rootSecret)
+			}
 			if err := shell.run(t.Context(), filepath.Join(cluster, "env")); err != nil {
 				t.Errorf("%s: %v", strings.TrimPrefix(page, "../"), err)
 			}

@@ -71,6 +71,11 @@ func (r replicateRig) awaitSynced(bucket string) apiclient.ReplicationStatus {
 	return r.await(bucket, "catches up", func(s apiclient.ReplicationStatus) bool { return s.State == "synced" && s.LagSeconds == 0 })
 }
 
+func (r replicateRig) awaitIncomplete(bucket string) apiclient.ReplicationStatus {
+	r.t.Helper()
+	return r.await(bucket, "does what it can", func(s apiclient.ReplicationStatus) bool { return s.State == "incomplete" })
+}
+
 // replicateContents describes the current objects of a bucket, except for the keys in skip.
 func replicateContents(t testing.TB, c *minio.Client, bucket string, skip ...string) (lines []string) {
 	t.Helper()
@@ -140,6 +145,7 @@ func TestReplicateToMinIO(t *testing.T) {
 	m.addRemote("second", m.proxy.url, server.AccessKey, server.SecretKey)
 	f.run(t, "contents", m.contents)
 	f.run(t, "a faulty destination", m.faults)
+	f.run(t, "hidden and lost copies", m.unlisted)
 	f.run(t, "kills", m.kills)
 	f.run(t, "data loss", m.loss)
 }
@@ -170,7 +176,7 @@ func (m minioReplica) contents(t *testing.T) {
 	importPutParts(t, m.local, bucket, "parts", minio.PutObjectOptions{UserTags: map[string]string{"big": "yes"}}, 1, 2)
 	importPutParts(t, m.local, bucket, "parts-sparse", minio.PutObjectOptions{}, 2, 7)
 	importPutParts(t, m.local, bucket, "parts-secret", minio.PutObjectOptions{ServerSideEncryption: named}, 1, 2)
-	if s := m.awaitSynced(bucket); len(s.Skipped) != 1 || !strings.Contains(m.ais("show", "replication", bucket), "SSE-C") {
+	if s := m.awaitIncomplete(bucket); len(s.Skipped) != 1 || !strings.Contains(m.ais("show", "replication", bucket), "SSE-C") {
 		t.Errorf("got %+v, want the SSE-C object skipped", s)
 	}
 	m.wantEqual(bucket, "customer")
@@ -294,6 +300,30 @@ func (m minioReplica) faults(t *testing.T) {
 	m.wantEqual(bucket)
 }
 
+func (m minioReplica) unlisted(t *testing.T) {
+	const bucket = "reports"
+	m.bind(bucket)
+	m.put(bucket, "first", "early", "late/q1")
+	m.flush("", bucket)
+	m.put(bucket, "second", "early/q1", "late")
+	m.flush("lists no key below", bucket)
+	if s := m.awaitIncomplete(bucket); len(s.Skipped) != 2 {
+		t.Errorf("got %+v, want early/q1 and late", s.Skipped)
+	}
+	m.ais("rm", bucket+"/early")
+	m.ais("rm", bucket+"/late")
+	m.flush("", bucket)
+	for _, key := range []string{"early/q1", "late/q1"} {
+		importOK(t, m.there.RemoveObject(t.Context(), bucket, key, minio.RemoveObjectOptions{}))
+	}
+	m.put(bucket, "third", "new")
+	if s := m.awaitIncomplete(bucket); !strings.Contains(s.Skipped[0].Reason, "has lost its copy") {
+		t.Errorf("got %+v after the destination was emptied", s.Skipped)
+	}
+	m.flush("", bucket)
+	m.wantEqual(bucket)
+}
+
 func (m minioReplica) kills(t *testing.T) {
 	const bucket = "killed"
 	m.bind(bucket)
@@ -347,18 +377,18 @@ func (m minioReplica) loss(t *testing.T) {
 		_, err := m.try("", "cluster", "forget", id, "--force")
 		return err
 	})
-	m.await(bucket, "notices the loss", func(s apiclient.ReplicationStatus) bool { return s.DataLost && s.State == "synced" })
+	m.await(bucket, "notices the loss", func(s apiclient.ReplicationStatus) bool { return s.DataLost && s.State == "incomplete" })
 	left := replicateContents(t, m.local, bucket)
 	if len(left) == len(want) {
 		t.Fatal("no object was lost")
 	}
 	m.refuses("has lost data", "start", "replicate", bucket, "--prune")
-	m.flush("", bucket, "--resync")
+	m.flush("may have others", bucket, "--resync")
 	m.wantCopy(bucket, want)
 	m.put(bucket, "later", "later")
-	m.flush("", bucket)
+	m.flush("may have others", bucket)
 	m.ais("rm", bucket+"/later")
-	m.flush("", bucket)
+	m.flush("may have others", bucket)
 	m.wantCopy(bucket, want)
 }
 
@@ -368,7 +398,11 @@ func TestReplicateToAnotherCluster(t *testing.T) {
 	f, g := startFleet(t, 1), startFleet(t, 1)
 	first, second := newImportRig(t, f, f.nodes[0]), newImportRig(t, g, g.nodes[0])
 	r, back := replicateRig{first, second.local}, replicateRig{second, first.local}
-	r.addRemote("second", second.asked.url(), rootKey, rootSecret)
+	// Without s3:ReplicateObject, the key gets only the current objects there.
+	second.ais("policy", "set", "copies", config(t, `{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Resource":"*",
+		"Action":["s3:List*","s3:Get*","s3:PutObject*","s3:DeleteObject*","s3:AbortMultipartUpload"]}]}`))
+	second.ais("user", "create", "first", "--policy", "copies", "--access-key", "FIRSTKEY", "--secret-key", "first-secret")
+	r.addRemote("second", second.asked.url(), "FIRSTKEY", "first-secret")
 	r.bind(bucket)
 	r.put(bucket, "first", "a//b", "/kept", "a/../kept", "deleted", "kept")
 	importPut(t, r.local, bucket, "large", strings.Repeat("0123456789abcdef", 4<<20)+"!", minio.PutObjectOptions{DisableMultipart: true})
@@ -403,7 +437,7 @@ func TestReplicateToAnotherCluster(t *testing.T) {
 	r.await(bucket, "lags without a job", func(s apiclient.ReplicationStatus) bool { return s.LagSeconds > 0 })
 	second.asked.start()
 	f.set(map[string]string{"feed.retention": "168h", "jobs.tasks": "2"})
-	if s := r.awaitSynced(bucket); !s.PruneNeeded || s.DataLost {
+	if s := r.awaitIncomplete(bucket); !s.PruneNeeded || s.DataLost {
 		t.Errorf("after an expired cursor: got %+v", s)
 	}
 	r.wantEqual(bucket, "odd", "deleted")

@@ -34,14 +34,14 @@ type jobSystem struct {
 
 func (n *node) openDispatch() {
 	access, disks := n.jobAccess(), adapter.Target{Open: n.holds, Sets: n.shards.Sets}
-	parts := xact.Parts{Target: disks, Sets: adapter.Sets{Sets: n.shards.Sets}, Local: n.local, Gate: access, Feed: n.feeds, Remote: n.remotes.Client,
+	parts := xact.Parts{Target: disks, Sets: adapter.Sets{Sets: n.shards.Sets}, Local: n.local, Objects: n.everywhere, Gate: access, Feed: n.feeds, Remote: n.remotes.Client,
 		Removal: adapter.Removal{Access: access, Buckets: n.buckets}, Chunks: deviceChunks{n.block.Chunks, n.emptiness},
 		Audits: runner.CursorDir(filepath.Join(n.cfg.Dir, auditsBase)), NewID: api.NewXactionID,
 		Disks: func(ctx context.Context, id ais.NodeID) ([]ais.MountpathID, error) {
 			return api.DisksInService(ctx, &n.reports, id)
 		},
 		CaughtUp: func(ctx context.Context, m *cmap.Map) bool { return n.redundancy.CaughtUp(ctx, m) }}
-	j := &jobSystem{replication: replicate.Needs{Feed: parts.Feed, Remote: parts.Remote}}
+	j := &jobSystem{replication: replicate.Needs{Feed: parts.Feed, Remote: parts.Remote, Objects: parts.Objects}}
 	var routes []rpc.Route
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		j.recoder = recode.New(recode.Config{Self: n.state.Self(), View: n.state.View, Peers: j, Sets: n.shards.Sets, Plans: &n.shards.Plans,

@@ -14,12 +14,14 @@ import (
 	"github.com/ais/ais/internal/cluster/keyring"
 	"github.com/ais/ais/internal/cluster/primary"
 	"github.com/ais/ais/internal/cluster/statecopy"
+	"github.com/ais/ais/internal/jobs/sitelink"
 	"github.com/ais/ais/internal/request/console"
 	"github.com/ais/ais/internal/request/events"
 	"github.com/ais/ais/internal/request/frontend"
 	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/internal/storage/diskservice"
 	"github.com/ais/ais/s3"
+	"github.com/ais/ais/xact/replicate"
 )
 
 // id is the node's name in the cluster.
@@ -43,7 +45,8 @@ func (n *node) openDoors(c *control.Config) error {
 		Judge: judge, Users: n.people, Sessions: func(r auth.SessionRequest) (auth.SessionCredential, error) {
 			return auth.NewSession(signatures.ClusterKey, rand.Reader, r)
 		},
-		Region: signatures.Region, Domains: domains(c, control.S3Domain), SiteDomains: domains(c, control.S3WebsiteDomain), Host: n.id(), Log: n.log,
+		Replication: (&replicate.ObjectStatus{View: n.state.View}).Of,
+		Region:      signatures.Region, Domains: domains(c, control.S3Domain), SiteDomains: domains(c, control.S3WebsiteDomain), Host: n.id(), Log: n.log,
 		AnyRegion: signatures.AnyRegion, Watch: n.journals, Ready: n.health.Serving, NodeReady: func() bool { return n.health.Report().Ready }, Policy: n.people.Policy,
 		Roots: n.keys, KeyIDs: strings.Fields(c.Get(control.S3KMSKeys).Text()), CustomerKeys: customerKeys(c), Webhooks: events.Webhooks(c, n.log)})
 	if err != nil {
@@ -53,6 +56,7 @@ func (n *node) openDoors(c *control.Config) error {
 	rest, err := api.New(api.Config{Objects: objects, Uploads: objects, Feed: n.feeds, Buckets: n.catchup, State: n.catchup.State(), Scheduled: n.state,
 		Peers: &n.reports, Jobs: jobs{n}, Redundancy: n.redundancy, Meter: n.meter, Operator: operator{&n.primary, &n.disks, n.keys}, Joiner: n.member, Verifier: verifier, Credentials: n.people,
 		Archives: n.everywhere,
+		Arrivals: &sitelink.Receiver{View: n.state.View, UpdateBucket: n.catchup.UpdateBucket, Peer: replicate.PeerOf, Objects: n.everywhere, Store: n.local, Envelopes: s3Handler},
 		Judge:    judge, Users: n.people, Secrets: n.keys, Keys: n.keys, Encryption: s3Handler, Source: n.everywhere, Devices: n.block, Observer: &n.observer, Remotes: n.remotes, Replication: n.dispatch.replication, Log: n.log})
 	if err != nil {
 		return err

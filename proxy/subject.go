@@ -76,6 +76,9 @@ func apiSubject(h *head) subject {
 		rest, ok = bytes.CutPrefix(h.path, []byte("/v1/archive/"))
 	}
 	if !ok {
+		rest, ok = bytes.CutPrefix(h.path, []byte("/v1/replicas/"))
+	}
+	if !ok {
 		return subject{}
 	}
 	switch string(h.method) {

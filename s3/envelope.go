@@ -11,7 +11,7 @@ import (
 // cluster's key if the bucket has none and required is set. Otherwise it returns nil.
 func (h *Handler) NewEnvelope(ctx context.Context, b *ais.Bucket, multipart, required bool) ([]byte, error) {
 	byDefault, err := bucketEncryption.parsed(h, b)
-	w := wish{Envelope: sse.Envelope{Method: sse.Cluster, InPieces: multipart}}
+	w := sse.Envelope{Method: sse.Cluster}
 	switch {
 	case err != nil:
 		return nil, err
@@ -23,7 +23,12 @@ func (h *Handler) NewEnvelope(ctx context.Context, b *ais.Bucket, multipart, req
 	if w.Method == sse.Named && w.KeyID == "" {
 		w.KeyID = DefaultKeyID
 	}
-	e, err := h.encrypt(ctx, w)
+	return h.NewEnvelopeLike(ctx, &w, multipart)
+}
+
+// NewEnvelopeLike returns the envelope for a new object that is encrypted as another is, by a key of the cluster.
+func (h *Handler) NewEnvelopeLike(ctx context.Context, like *sse.Envelope, multipart bool) ([]byte, error) {
+	e, err := h.encrypt(ctx, wish{Envelope: sse.Envelope{Method: like.Method, KeyID: like.KeyID, Context: like.Context, BucketKey: like.BucketKey, InPieces: multipart}})
 	if err != nil {
 		return nil, err
 	}

@@ -60,6 +60,8 @@ type Config struct {
 	CustomerKeys front.Channel
 	// Webhooks are those that buckets may have told of their events.
 	Webhooks []notify.Webhook
+	// Replication returns the x-amz-replication-status of a version, or "". Nil: no version has one.
+	Replication func(*ais.Bucket, *ais.Object) string
 	// Watch supplies live events. Nil: listening is refused.
 	Watch watch.Cluster
 	// Ready reports whether this node, or the whole cluster, serves requests. Nil: ServeProbe answers nothing.

@@ -90,6 +90,7 @@ const (
 	headerStorageClass      = "X-Amz-Storage-Class"
 	headerTagging           = "X-Amz-Tagging"
 	headerTaggingCount      = "X-Amz-Tagging-Count"
+	headerReplication       = "X-Amz-Replication-Status"
 	headerTaggingDirective  = "X-Amz-Tagging-Directive"
 	headerVersion           = "X-Amz-Version-Id"
 	headerWebsiteRedirect   = "X-Amz-Website-Redirect-Location"
@@ -186,6 +187,9 @@ func (r *request) setObject(o *ais.Object) {
 		r.setInt(headerTaggingCount, int64(len(a.Tags)))
 	}
 	r.setLock(o)
+	if status := r.h.config.Replication; status != nil {
+		r.setIf(headerReplication, status(r.bucket, o))
+	}
 	missing := int64(0)
 	for i := range a.User {
 		if !r.setUser(&a.User[i]) {

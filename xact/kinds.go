@@ -49,7 +49,12 @@ type Parts struct {
 		pack.Sets
 		rebuild.Sets
 	}
-	Local     importbucket.Store // the keys of which this target is the home
+	// Local has the keys of which this target is the home.
+	Local interface {
+		importbucket.Store
+		replicate.Store
+	}
+	Objects   replicate.Objects
 	Gate      importbucket.Rules
 	Removal   removebucket.Removal
 	Feed      replicate.Feed
@@ -85,7 +90,7 @@ func Bind(p Parts) []job.Kind {
 		rebalance.New(rebalance.Needs{Mover: p.Target, CaughtUp: p.CaughtUp}),
 		rebuild.New(rebuild.Needs{Sets: p.Sets}),
 		removebucket.New(removebucket.Needs{Removal: p.Removal}),
-		replicate.New(replicate.Needs{Feed: p.Feed, Envelopes: p.Gate, Remote: p.Remote}),
+		replicate.New(replicate.Needs{Feed: p.Feed, Envelopes: p.Gate, Remote: p.Remote, Store: p.Local, Objects: p.Objects}),
 		resilver.New(resilver.Needs{Mover: p.Target, NewID: p.NewID}),
 		archive.NewStage(archives),
 		vacuum.New(vacuum.Needs{Volumes: p.Target, Sweeper: p.Target, Coder: coder}),

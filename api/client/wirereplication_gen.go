@@ -8,7 +8,7 @@ import "time"
 type ReplicationStatus struct {
 	Bucket      string `json:"bucket"`
 	Destination string `json:"destination"` // REMOTE/BUCKET[/PREFIX]
-	State       string `json:"state"`       // "synced", "syncing" or "failing"
+	State       string `json:"state"`       // "synced", "syncing", "incomplete" or "failing"
 	LagSeconds  int64  `json:"lag_seconds"` // of the oldest change that is not at the destination, failed keys included
 	// Pending counts the changes that wait, up to 1,000. It is -1 if the change feed cannot be read.
 	Pending     int  `json:"pending"`
@@ -23,6 +23,10 @@ type ReplicationStatus struct {
 	LastErrorTime time.Time `json:"last_error_time,omitzero"`
 	PruneNeeded   bool      `json:"prune_needed"` // deletions may have been missed
 	DataLost      bool      `json:"data_lost"`    // the destination may have objects that the cluster has lost
+	// Mode is "versions" or "current", once the destination has answered. ModeReason says why it is "current".
+	Mode       string `json:"mode,omitempty"`
+	ModeReason string `json:"mode_reason,omitempty"`
+	TwoWay     bool   `json:"two_way,omitempty"` // the destination replicates to this bucket
 }
 
 // ReplicationKey is a key that was not replicated.

@@ -1,36 +1,77 @@
 package replicate
 
 import (
+	"cmp"
 	"context"
-	"net/http/httptrace"
-	"sync"
-	"sync/atomic"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/jobs/sitelink"
+	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/feed"
 )
 
+// A key whose home is away or changes is ordered again so often.
 const (
-	workers    = 16
-	probeEvery = time.Second
+	homeTries = 8
+	homePause = 250 * time.Millisecond
 )
 
-// item is a key to replicate.
-type item struct {
-	name    string
-	deleted ais.Stamp // the newest deletion of one of its versions that the feed has reported; zero if none
+// atHomes reports whether the targets take orders. Otherwise the runner sends everything itself.
+func (r *run) atHomes() bool { return r.Store != nil && r.env.State.View().Level() >= sitelink.Level }
+
+// newOrder returns an order without items. again is set for keys that were replicated before.
+func (r *run) newOrder(from rewind, again bool) order {
+	pass := r.task.Pass()
+	o := order{Job: pass.Job, Token: pass.Token, Index: uint64(r.env.State.View().Index()), Bucket: uint64(r.bucket.ID), Bound: uint64(r.bound),
+		DeletesAfter: r.DeletesAfter, Defer: r.atHomes()}
+	if r.Mode != modeVersions {
+		return o
+	}
+	o.Peer, o.Mutual, o.Again, o.Overwrite = uint64(r.Peer), r.Mutual, again, from.Overwrite
+	switch {
+	case r.PruneNeeded && !from.Overwrite: // after a long outage the destination has forgotten what it has deleted
+	case again:
+		o.ReturnUpTo = feed.End()
+	default:
+		o.ReturnUpTo = r.DeletesAfter
+	}
+	return o
 }
 
 // replicate brings the copies of some keys up to date, and records the outcomes. from covers the failures that do not
-// fit the list. After an error the batch must be repeated.
-func (r *run) replicate(ctx context.Context, items []item, from rewind) error {
-	outcomes, err := r.each(ctx, len(items), func(ctx context.Context, d destination, i int) error { return r.sync(ctx, d, items[i]) })
-	if err != nil {
+// fit the list, and the keys that go to the backlog. After an error the batch must be repeated.
+func (r *run) replicate(ctx context.Context, items []item, from rewind, again bool) error {
+	o := r.newOrder(from, again)
+	for _, it := range items {
+		if it.Listed = r.lists(it.Name); r.backlog.has(it.Name) {
+			r.postpone(o, it, from)
+		} else {
+			o.Items = append(o.Items, it)
+		}
+	}
+	return r.record(o, r.dispatch(ctx, o), from)
+}
+
+// record notes what became of an order.
+func (r *run) record(o order, done report, from rewind) error {
+	if r.task.Done(done.Objects, done.Bytes); done.Doubt {
+		r.doubtBacklog(r.bucket, r.backlog.rewind(), now())
+	}
+	if err := done.Failure.err(); err != nil {
 		return err
 	}
 	overflow := false
-	for i, it := range items {
-		overflow = !r.note(it, outcomes[i], now()) || overflow
+	for i, it := range o.Items {
+		if err := done.Outcomes[i].err(); ais.NounOf(err) == nounDeferred {
+			r.postpone(o, it, from)
+		} else {
+			overflow = !r.note(it, err, now()) || overflow
+		}
 	}
 	if overflow {
 		r.overflow(r.bucket, from, now())
@@ -38,58 +79,72 @@ func (r *run) replicate(ctx context.Context, items []item, from rewind) error {
 	return nil
 }
 
-func (r *run) destination(ctx context.Context) (destination, error) {
-	c, err := r.Remote(ctx, r.to.Remote)
-	d := destination{Bucket: c.Bucket(r.to.Bucket), at: r.to}
-	d.literal = sync.OnceValues(func() (bool, error) { return d.probeLiteral(ctx) })
-	return d, err
+// dispatch has the homes carry out their parts of an order. It does not use the progress.
+func (r *run) dispatch(ctx context.Context, o order) (all report) {
+	all.Outcomes = make([]outcome, len(o.Items))
+	var open []int
+	for i := range o.Items {
+		open = append(open, i)
+	}
+	for try := 0; try < homeTries && len(open) > 0 && all.Failure.Text == ""; try++ {
+		if err := flow.Sleep(ctx, time.Duration(try)*homePause); err != nil {
+			all.Failure = outcomeOf(err)
+			break
+		}
+		byHome := map[ais.NodeID][]int{}
+		for _, i := range open {
+			home := r.homeOf(o.Items[i].Name)
+			byHome[home] = append(byHome[home], i)
+		}
+		homes := slices.Collect(maps.Keys(byHome))
+		open = nil
+		for h, done := range flow.Map(len(homes), flow.Unlimited, func(h int) report { return r.call(ctx, homes[h], o, byHome[homes[h]]) }) {
+			all.Objects, all.Bytes, all.Doubt, all.Failure = all.Objects+done.Objects, all.Bytes+done.Bytes, all.Doubt || done.Doubt, cmp.Or(all.Failure, done.Failure)
+			for k, outcome := range done.Outcomes {
+				i := byHome[homes[h]][k]
+				if all.Outcomes[i] = outcome; r.atHomes() && ofHome(outcome.err()) {
+					open = append(open, i)
+				}
+			}
+		}
+	}
+	return all
 }
 
-// each calls do for count keys, several at a time. No error of one key says whether the others would fail too, so a
-// failure is followed by a probe of the destination. Only if that fails does the batch end with an error.
-func (r *run) each(ctx context.Context, count int, do func(context.Context, destination, int) error) ([]error, error) {
-	if count == 0 {
-		return nil, nil
+// ofHome reports whether an error says that the home of a key is away or changing.
+func ofHome(err error) bool {
+	return (ais.IsKind(err, ais.StaleMap) || ais.IsKind(err, ais.Unavailable)) && remote.VerdictOf(err) == remote.None && ais.NounOf(err) != nounDeferred
+}
+
+// homeOf returns 0 for a key that this node is to send.
+func (r *run) homeOf(name string) (home ais.NodeID) {
+	if view := r.env.State.View(); r.atHomes() {
+		home, _ = view.Map().Home(cmap.SlotOf(uint64(view.Cluster().HashSeed), r.bucket.ID, name))
 	}
-	d, err := r.destination(ctx)
+	return home
+}
+
+// call gives some items of an order to one node.
+func (r *run) call(ctx context.Context, home ais.NodeID, whole order, items []int) (done report) {
+	o := whole
+	o.Items = nil
+	for _, i := range items {
+		o.Items = append(o.Items, whole.Items[i])
+	}
+	var others []ais.NodeID
+	if home != 0 {
+		others = append(others, home)
+	}
+	err := r.env.WhileUp(ctx, r.task, others, func(ctx context.Context) (err error) {
+		if home == 0 {
+			done = r.carryOut(ctx, r.env, o)
+		} else if done, err = sendCall.Call(ctx, r.env.Peers, home, o); err == nil && done.Failure.Text == "" && len(done.Outcomes) != len(items) {
+			err = ais.Errorf(ais.Internal, "node %s reports on %d of %d keys", home, len(done.Outcomes), len(items))
+		}
+		return err
+	})
 	if err != nil {
-		return nil, err
+		return report{Outcomes: slices.Repeat([]outcome{outcomeOf(err)}, len(items)), Failure: outcomeOf(context.Cause(ctx)), Doubt: o.Peer == 0 || o.Overwrite}
 	}
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	var probe struct {
-		sync.Mutex
-		last time.Time
-	}
-	var next, unanswered atomic.Int64
-	d.trace = &httptrace.ClientTrace{WroteHeaders: func() { unanswered.Add(1) }, GotFirstResponseByte: func() { unanswered.Add(-1) }}
-	outcomes := make([]error, count)
-	var all sync.WaitGroup
-	for range min(workers, count) {
-		all.Go(func() {
-			for i := int(next.Add(1) - 1); i < count && ctx.Err() == nil; i = int(next.Add(1) - 1) {
-				if err := r.checkBound(); err != nil {
-					cancel(err)
-					return
-				}
-				outcomes[i] = do(ctx, d, i)
-				if r.task.Pulse(); outcomes[i] == nil || ais.NounOf(outcomes[i]) == nounSkipped {
-					continue
-				}
-				probe.Lock()
-				if time.Since(probe.last) >= probeEvery {
-					if err := d.Probe(ctx, d.at.Prefix); err != nil {
-						cancel(err)
-					}
-					probe.last = time.Now()
-				}
-				probe.Unlock()
-			}
-		})
-	}
-	all.Wait()
-	if unanswered.Load() > 0 {
-		r.doubt(now())
-	}
-	return outcomes, context.Cause(ctx)
+	return done
 }

@@ -6,7 +6,9 @@ import (
 	"github.com/ais/ais/xact/job"
 )
 
-func needsOf(e *job.Env) Needs { return Needs{e.Feed, e.ImportRules, e.Remote} }
+func needsOf(e *job.Env) Needs {
+	return Needs{Feed: e.Feed, Envelopes: e.ImportRules, Remote: e.Remote}
+}
 
 // Kind takes its needs from the deprecated fields of job.Env.
 //

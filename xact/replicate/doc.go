@@ -1,9 +1,12 @@
-// Package replicate is the job that keeps a bucket of a remote equal to the current objects of a local bucket.
+// Package replicate is the job that keeps a bucket of a remote equal to a local bucket.
 //
 //	Watch (primary) ── sees changes after the cursor ──► control.Replication.Due ──► job
-//	job: feed page ──► for each key: open it, HEAD the copy, then PUT, retag or DELETE ──► commit the cursor
+//	job: feed page ──► an order for each home ──► commit the cursor
+//	                     ├─ to a paired bucket: offer the changed versions (package sitelink)
+//	                     ├─ to any other: open the key, HEAD the copy, then PUT, retag or DELETE
+//	                     └─ a large object goes to the backlog, and gets an order of its own
 //
 // Everything that survives a crash is in control.Replication: the cursor, the keys to retry, and the parts of the feed
-// to read again. Work after the last commit is repeated. One goroutine owns that state; the workers of a batch only
-// return outcomes. docs/internals/replicate.md has the safety argument.
+// to read again. Work after the last commit is repeated. One goroutine owns that state; orders only return outcomes.
+// docs/internals/replicate.md has the safety argument.
 package replicate

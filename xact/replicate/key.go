@@ -6,7 +6,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/feed"
-	"github.com/ais/ais/sse"
 )
 
 // nounSkipped marks an outcome that a retry cannot change. The key is replicated again when it changes.
@@ -15,105 +14,96 @@ const nounSkipped ais.Noun = "not-replicated"
 func skip(why string) error { return ais.NounErrorf(ais.Precondition, nounSkipped, "%s", why) }
 
 // open returns the current object of a key, or nil if the cluster answers that there is none.
-func (r *run) open(ctx context.Context, name string) (ais.ObjectReader, error) {
-	b, err := r.env.Bucket(r.bucket.ID)
+func (s *sender) open(ctx context.Context, name string) (ais.ObjectReader, error) {
+	b, err := s.env.Bucket(s.bucket.ID)
 	if err != nil {
 		return nil, err
 	}
-	reader, err := r.env.Objects.Open(ctx, b, name, nil)
+	reader, err := s.env.Objects.Open(ctx, b, name, nil)
 	if noun := ais.NounOf(err); ais.IsKind(err, ais.NotFound) && (noun == ais.NounObject || noun == ais.NounMarker) {
 		return nil, nil
 	}
 	return reader, err
 }
 
-// sync makes the copy of a key match its current object. It does not change the progress.
-func (r *run) sync(ctx context.Context, d destination, it item) (err error) {
-	reader, err := r.open(ctx, it.name)
+// sync makes the copy of a key match its current object.
+func (s *sender) sync(ctx context.Context, it item) (err error) {
+	reader, err := s.open(ctx, it.Name)
 	if err != nil {
 		return err
 	}
 	if reader == nil {
-		return r.syncAbsent(ctx, d, it)
+		return s.syncAbsent(ctx, it)
 	}
 	defer func() { _ = reader.Close() }() // it was only read
-	o := describe(r.bucket, reader.Object())
-	if o.ownCopy && d.at.Prefix != "" {
+	b, err := s.env.Bucket(s.bucket.ID)   // it may have been paired before this version was written
+	if err != nil {
+		return err
+	}
+	o := describe(b, reader.Object())
+	if o.ownCopy && s.to.at.Prefix != "" {
 		return skip("it is a copy that this bucket's replication has written")
 	}
-	var envelope *sse.Envelope
-	if o.encrypted() {
-		if envelope, err = sse.Decode(o.Attributes.Encryption); err != nil {
-			return err
-		}
-		if envelope.Method == sse.Customer {
-			return skip("it is encrypted with a customer's key (SSE-C)")
-		}
+	if ofCustomer(&o.Attributes) {
+		return skip("it is encrypted with a customer's key (SSE-C)")
 	}
-	there, err := r.copyOf(ctx, d, it.name)
+	there, err := s.copyOf(ctx, it.Name)
 	if err != nil {
 		return err
 	}
 	if there != nil && o.matches(there) {
-		return d.retag(ctx, o)
+		return cmp.Or(s.to.retag(ctx, o), s.hidden(ctx, it, false))
 	}
-	if there != nil && o.Created.Less(r.created(there)) && !r.justifies(it, there) {
+	if there != nil && o.mark.created.Less(s.created(there)) && !s.justifies(it, there) {
 		return skip("its copy is newer, and was kept: the bucket may have lost that version")
 	}
-	if o.Attributes.Archive.IsStub() {
-		return skip("it was archived before it was copied: restore it")
+	if err := s.mayUpload(o.Object); err != nil {
+		return err
 	}
-	if envelope != nil {
-		key, err := r.Envelopes.OpenEnvelope(o.Attributes.Encryption)
-		if err != nil {
-			return err
-		}
-		plain, err := sse.Read(reader, envelope, key)
-		if err != nil {
-			key.Wipe()
-			return err
-		}
-		reader = plain
+	if reader, err = s.decrypted(reader); err != nil {
+		return err
 	}
-	u := upload{destination: d, object: o, reader: reader, pace: func(bytes int64) error {
-		r.task.Pulse()
-		return cmp.Or(r.checkBound(), r.env.Transfer(ctx, r.task, bytes))
-	}}
+	hidden := s.hidden(ctx, it, there == nil)
+	u := upload{destination: s.to, object: o, reader: reader, pace: func(bytes int64) error { return s.pace(ctx, bytes) }}
 	if err := u.send(ctx); err != nil {
 		return err
 	}
-	r.task.Done(1, o.Size)
-	return nil
+	s.sent(o.Size)
+	return hidden
 }
 
 // syncAbsent deletes the copy of a key that has no object, if a deletion explains that.
-func (r *run) syncAbsent(ctx context.Context, d destination, it item) error {
-	if !r.justifies(it, nil) {
+func (s *sender) syncAbsent(ctx context.Context, it item) error {
+	if !s.justifies(it, nil) {
 		return nil
 	}
-	there, err := r.copyOf(ctx, d, it.name)
+	there, err := s.copyOf(ctx, it.Name)
 	if ais.NounOf(err) == nounForeignKey {
 		return nil
 	}
-	if err != nil || there == nil || !r.justifies(it, there) {
+	if err != nil || there == nil || !s.justifies(it, there) {
 		return err
 	}
-	if err := d.remove(ctx, it.name); err != nil {
+	if err := s.to.remove(ctx, it.Name); err != nil {
 		return err
 	}
-	r.task.Done(1, 0)
+	s.sent(0)
 	return nil
 }
 
 // justifies reports whether a deletion allows removing a copy, or replacing it with an older version. The deletion must
 // be one that this replication has witnessed, and newer than the copy: an old tombstone can outlive a lost object.
-func (r *run) justifies(it item, there *copied) bool {
-	return r.DeletesAfter.Less(feed.PositionOf(it.deleted, 0)) && r.created(there).Less(it.deleted)
+func (s *sender) justifies(it item, there *copied) bool {
+	return s.witnessed(it.Deleted) && s.created(there).Less(it.Deleted)
+}
+
+func (s *sender) witnessed(deletion ais.Stamp) bool {
+	return feed.Position(s.DeletesAfter).Less(feed.PositionOf(deletion, 0))
 }
 
 // created returns the stamp of the version that a copy was made of, or zero if it is not known to be of this bucket.
-func (r *run) created(there *copied) ais.Stamp {
-	if there == nil || there.mark.source != sourceOf(r.bucket) {
+func (s *sender) created(there *copied) ais.Stamp {
+	if there == nil || there.mark.source != sourceOf(s.bucket) {
 		return ais.Stamp{}
 	}
 	return there.mark.created

@@ -69,7 +69,8 @@ func (d destination) lists(ctx context.Context, name string) (bool, error) {
 }
 
 // copyOf returns the copy of a key, or nil. An error with nounForeignKey means that there is none and can be none.
-func (r *run) copyOf(ctx context.Context, d destination, name string) (*copied, error) {
+func (s *sender) copyOf(ctx context.Context, name string) (*copied, error) {
+	d := s.to
 	if err := d.checkKey(name); err != nil {
 		return nil, err
 	}
@@ -78,7 +79,7 @@ func (r *run) copyOf(ctx context.Context, d destination, name string) (*copied, 
 	switch {
 	case refused(err):
 		foreign = ais.NounErrorf(ais.Invalid, nounForeignKey, "%w", err)
-	case there != nil && there.mark.source == sourceOf(r.bucket) && there.mark.key != digest(name):
+	case there != nil && there.mark.source == sourceOf(s.bucket) && there.mark.key != digest(name):
 		foreign = ais.NounErrorf(ais.Invalid, nounForeignKey, "remote %q takes this key for another one, whose copy was kept: rename or delete the object", d.Remote())
 	default:
 		return there, err

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/ais/ais"
@@ -50,6 +51,10 @@ func parseMark(text string) mark {
 	return mark{f[0], ais.Stamp(created), f[2], f[3], f[4], f[5]}
 }
 
+func isCopy(o *ais.Object) bool {
+	return slices.ContainsFunc(o.Attributes.User, func(p ais.Pair) bool { return p.Name == markName && parseMark(p.Value).source != "" })
+}
+
 // digest hashes values. fmt prints maps in the order of their keys.
 func digest(values ...any) string {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q", values))
@@ -89,6 +94,9 @@ func describe(b *ais.Bucket, from *ais.Object) *object {
 	}
 	o.mark = mark{source: sourceOf(b), created: from.Created, tags: digest(o.tags), key: digest(from.Name),
 		content: digest(fmt.Sprint(a.ETag.String(), " ", from.Size, o.encrypted()), o.header)}
+	if b.Paired() { // Created cannot be compared with the stamps of deletions
+		o.mark.created = from.Modified
+	}
 	return o
 }
 

@@ -1,6 +1,7 @@
 package replicate
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/redundancy/feed"
+	"github.com/ais/ais/internal/redundancy/siteorder"
 )
 
 // Bounds of what the control state holds for one bucket.
@@ -29,11 +31,17 @@ const (
 // progress is control.Replication.Progress. Times are Unix seconds, and 0 is none.
 //
 // Every change before Cursor is at the destination, or its key is in Failed or Skipped, or it is after the cursor of
-// Overflow or Replay.
+// Overflow, Backlog or Replay.
 type progress struct {
 	Cursor     string `json:"cursor,omitempty"`
 	CursorTime int64  `json:"cursor_time,omitempty"`
 	URL        string `json:"url,omitempty"` // of the remote that Cursor holds for
+
+	Mode       string         `json:"mode,omitempty"`
+	Obstacle   string         `json:"obstacle,omitempty"` // why Mode is modeCurrent
+	Peer       siteorder.Site `json:"peer,omitempty"`     // the destination, if it is an ais cluster
+	PeerLosses string         `json:"peer_losses,omitempty"`
+	Mutual     bool           `json:"mutual,omitempty"` // Peer replicates to this bucket
 
 	// Behind is a time up to which all changes are before Cursor. It is 0 if no later change is known.
 	Behind int64 `json:"behind,omitempty"`
@@ -49,8 +57,10 @@ type progress struct {
 	Failed      []entry `json:"failed,omitempty"`
 	Skipped     []entry `json:"skipped,omitempty"`
 	SkippedMore bool    `json:"skipped_more,omitempty"`
+	Missing     entry   `json:"missing,omitzero"` // what the last spot check did not find
 
 	Overflow *rewind  `json:"overflow,omitempty"` // covers the failures for which Failed had no room
+	Backlog  *rewind  `json:"backlog,omitempty"`  // covers the large objects that the run has not yet sent
 	Late     []rewind `json:"late,omitempty"`     // at most two; they cover what a late request could undo
 	Replay   *rewind  `json:"replay,omitempty"`   // is being read, beside Cursor
 
@@ -72,7 +82,7 @@ type history struct {
 // entry is a key that was not replicated.
 type entry struct {
 	Name    string `json:"name"`
-	Deleted []byte `json:"deleted,omitempty"` // item.deleted
+	Deleted []byte `json:"deleted,omitempty"` // item.Deleted
 	Reason  string `json:"reason"`
 	Since   int64  `json:"since"`
 	Tries   int    `json:"tries,omitempty"`
@@ -85,6 +95,9 @@ type rewind struct {
 	At     int64  `json:"at,omitempty"`    // when to start
 	Since  int64  `json:"since,omitempty"` // the first failure that it covers
 	Tries  int    `json:"tries,omitempty"`
+
+	Behind    int64 `json:"behind,omitempty"`    // the time of the oldest unsent change that it covers
+	Overwrite bool  `json:"overwrite,omitempty"` // as in siteorder.Terms
 }
 
 // progressOf reads a record. Unreadable progress counts as none, so the replication starts over.
@@ -122,23 +135,29 @@ func (p *progress) deletion(name string) (newest ais.Stamp) {
 	return newest
 }
 
+// lists reports whether a key is named as failed or skipped.
+func (p *progress) lists(name string) bool {
+	named := func(e entry) bool { return e.Name == name }
+	return slices.ContainsFunc(p.Failed, named) || slices.ContainsFunc(p.Skipped, named)
+}
+
 // note records the outcome for a key. It reports false for a failure that does not fit.
 func (p *progress) note(it item, outcome error, now int64) (kept bool) {
-	e := entry{Name: it.name, Since: now}
+	e, listed := entry{Name: it.Name, Since: now}, p.lists(it.Name)
 	forget := func(old entry) bool {
-		if old.Name == it.name {
+		if old.Name == it.Name {
 			e.Since, e.Tries = old.Since, old.Tries
 		}
-		return old.Name == it.name
+		return old.Name == it.Name
 	}
 	if p.Failed, p.Skipped = slices.DeleteFunc(p.Failed, forget), slices.DeleteFunc(p.Skipped, forget); outcome == nil {
 		return true
 	}
-	if e.Reason = reason(outcome); !it.deleted.IsZero() {
-		e.Deleted = it.deleted[:]
+	if e.Reason = reason(outcome); !ais.Stamp(it.Deleted).IsZero() {
+		e.Deleted = it.Deleted[:]
 	}
 	if ais.NounOf(outcome) == nounSkipped {
-		if len(p.Skipped) < skippedMax {
+		if len(p.Skipped) < skippedMax && len(p.Skipped)+len(p.Failed) < skippedMax+failedMax {
 			p.Skipped = append(p.Skipped, e)
 		} else {
 			p.SkippedMore = true
@@ -146,7 +165,7 @@ func (p *progress) note(it item, outcome error, now int64) (kept bool) {
 		return true
 	}
 	p.Error, p.ErrorTime = e.Reason, now
-	if len(p.Failed) == failedMax {
+	if len(p.Failed) >= failedMax && !listed {
 		return false
 	}
 	e.Tries++
@@ -162,6 +181,28 @@ func earlier(b *ais.Bucket, x, y string) string {
 		return y
 	}
 	return x
+}
+
+// settled returns the cursor before which every change is at the destination, or listed.
+func (p *progress) settled(b *ais.Bucket) string {
+	cursor := p.Cursor
+	for _, r := range []*rewind{p.Overflow, p.Backlog, p.Replay} {
+		if r != nil {
+			cursor = earlier(b, cursor, r.Cursor)
+		}
+	}
+	return cursor
+}
+
+// resume has the large objects found again that the last run has left.
+func (p *progress) resume(b *ais.Bucket) {
+	left := p.Backlog
+	if p.Backlog = nil; left == nil {
+		return
+	}
+	r := cmp.Or(p.Replay, left)
+	r.Cursor, r.Behind, r.Overwrite = earlier(b, r.Cursor, left.Cursor), min(cmp.Or(r.Behind, left.Behind), left.Behind), r.Overwrite || left.Overwrite
+	p.Replay = r
 }
 
 // overflow schedules a replay for a failure in the page after from.
@@ -190,6 +231,14 @@ func (p *progress) doubt(now int64) {
 	p.Late = append(p.Late, rewind{Cursor: p.Cursor, At: at})
 }
 
+// doubtBacklog is doubt for a run that has read on while large objects were in flight.
+func (p *progress) doubtBacklog(b *ais.Bucket, backlog *rewind, now int64) {
+	if p.doubt(now); backlog != nil {
+		last := &p.Late[len(p.Late)-1]
+		last.Cursor = earlier(b, last.Cursor, backlog.Cursor)
+	}
+}
+
 // startReplay starts a rewind that is due, unless one is being read.
 func (p *progress) startReplay(now int64) {
 	switch {
@@ -202,11 +251,11 @@ func (p *progress) startReplay(now int64) {
 }
 
 // resync has all keys compared again, beside the new changes.
-func (p *progress) resync() {
+func (p *progress) resync(overwrite bool) {
 	if p.Replay == nil {
 		p.Replay = new(rewind)
 	}
-	p.Replay.Cursor, p.SkippedMore = "", false
+	p.Replay.Cursor, p.Replay.Overwrite, p.SkippedMore, p.Missing = "", overwrite || p.Replay.Overwrite, false, entry{}
 }
 
 // restart begins a full pass, after the feed has refused Cursor. That pass is not told of all deletions.
@@ -224,7 +273,7 @@ func (p *progress) resting(now int64) bool {
 
 // hasWork reports whether a job has something to do even if the feed has no new change.
 func (p *progress) hasWork(now int64) bool {
-	return p.Behind != 0 || p.Failures > 0 || p.Replay != nil || p.Overflow != nil && p.Overflow.At <= now ||
+	return p.Behind != 0 || p.Failures > 0 || p.Replay != nil || p.Backlog != nil || p.Overflow != nil && p.Overflow.At <= now ||
 		len(p.Late) > 0 && p.Late[0].At <= now || slices.ContainsFunc(p.Failed, func(e entry) bool { return e.At <= now })
 }
 
@@ -244,8 +293,9 @@ func (p *progress) lag(now int64) (seconds int64) {
 	for _, e := range p.Failed {
 		since(e.Since)
 	}
-	for _, r := range []*rewind{p.Overflow, p.Replay} {
+	for _, r := range []*rewind{p.Overflow, p.Backlog, p.Replay} {
 		if r != nil {
+			since(r.Behind)
 			since(r.Since)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/redundancy/siteorder"
 	"github.com/ais/ais/sse"
 	"github.com/ais/ais/xact/job"
 )
@@ -28,6 +29,21 @@ type Needs struct {
 	Envelopes Envelopes
 	// Remote returns the client of a remote. It is called for each batch of work, so that new keys take effect.
 	Remote func(ctx context.Context, name string) (*remote.Client, error)
+	// Without Store and Objects, the runner sends all objects itself, and only current ones.
+	Store   Store
+	Objects Objects
+}
+
+// Objects reads the objects of all targets, also outside a job.
+type Objects interface {
+	List(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error)
+	Open(ctx context.Context, b *ais.Bucket, key string, v *ais.VersionID) (ais.ObjectReader, error)
+}
+
+// Store reads the keys of which this target is the home.
+type Store interface {
+	History(ctx context.Context, b *ais.Bucket, key string) (siteorder.History, error)
+	Open(ctx context.Context, b *ais.Bucket, key string, v *ais.VersionID) (ais.ObjectReader, error)
 }
 
 // Feed reads the change feeds of buckets. It works on every node and does no authorization.
@@ -58,12 +74,12 @@ func New(n Needs) job.Kind {
 		Name: Name, Says: "Bring the remote copy of a replicated bucket up to date now, and retry the objects that failed",
 		Way: job.Leased, Scope: job.OfBucket, Startable: true, Continuous: true,
 		Parameters: []job.Parameter{
-			{Name: ParameterResync, Says: "compare every object with its copy", Flag: true},
+			{Name: ParameterResync, Says: "compare every object with its copy, and undo the changes at a destination that does not replicate", Flag: true},
 			{Name: ParameterPrune, Says: "delete the objects of the destination that the bucket does not have", Flag: true},
-			{Name: ParameterForce, Says: "prune although the bucket is empty or has lost data", Flag: true},
+			{Name: ParameterForce, Says: "prune although the bucket is empty, has lost data, or is replicated to by its destination", Flag: true},
 		},
 		Tries: 5, Step: 6 * time.Minute, Batch: 1, Memory: 96 << 20, Kept: 100,
-		Check: check, Due: due, Work: n.work, Watch: n.watchAll,
+		Check: check, Due: due, Work: n.work, Watch: n.watchAll, Routes: n.routes,
 	}
 }
 
@@ -78,7 +94,7 @@ func check(s job.Start) error {
 	case option(s.Job, ParameterForce) && !option(s.Job, ParameterPrune):
 		return job.Refuse(ais.Invalid, "%s: force applies only to prune", Name)
 	case option(s.Job, ParameterPrune):
-		return mayPrune(s.Job, progressOf(record).DataLost)
+		return mayPrune(s.Job, progressOf(record))
 	}
 	return nil
 }

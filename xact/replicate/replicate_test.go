@@ -130,7 +130,7 @@ func (s *site) apply(kind ais.ChangeKind, at byte) string {
 
 func (s *site) applyTo(name string, kind ais.ChangeKind, at byte) string {
 	s.t.Helper()
-	if err := s.run.apply(s.t.Context(), []ais.Change{{Name: name, Kind: kind, Stamp: stamp(at)}}, rewind{}); err != nil {
+	if err := s.run.apply(s.t.Context(), []ais.Change{{Name: name, Kind: kind, Stamp: stamp(at)}}, rewind{}, false); err != nil {
 		s.t.Fatal(err)
 	}
 	s.mu.Lock()
@@ -277,7 +277,7 @@ func TestAStaleRunnerDeletesNothing(t *testing.T) {
 		s.apply(ais.ChangeWritten, 20)
 		s.object, s.run.Cursor, s.run.env.State = nil, "later", staleState{view: s.View()}
 		change(s)
-		err := s.run.apply(t.Context(), []ais.Change{{Name: "key", Kind: ais.ChangeRemoved, Stamp: stamp(30)}}, rewind{})
+		err := s.run.apply(t.Context(), []ais.Change{{Name: "key", Kind: ais.ChangeRemoved, Stamp: stamp(30)}}, rewind{}, false)
 		if !ais.IsKind(err, ais.Precondition) || s.apply(ais.ChangeWritten, 31) != "copied" {
 			t.Errorf("%s: got %v, want a refusal and the copy kept", name, err)
 		}
@@ -319,8 +319,8 @@ func TestAnUnansweredWriteIsCheckedLater(t *testing.T) {
 func TestTheLargestProgressFitsTheControlState(t *testing.T) {
 	s, worst := newSite(t), strings.Repeat("<", 1020) // JSON takes six bytes for each
 	for i := range 100 {
-		s.run.note(item{fmt.Sprint(worst, "f", i), stamp(1)}, errors.New(worst), now())
-		s.run.note(item{fmt.Sprint(worst, "s", i), stamp(1)}, skip(worst), now())
+		s.run.note(item{Name: fmt.Sprint(worst, "f", i), Deleted: stamp(1)}, errors.New(worst), now())
+		s.run.note(item{Name: fmt.Sprint(worst, "s", i), Deleted: stamp(1)}, skip(worst), now())
 	}
 	if err := s.run.commit(t.Context()); err != nil {
 		t.Fatal(err)

@@ -3,6 +3,7 @@ package replicate
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 	"time"
 
@@ -36,6 +37,10 @@ type run struct {
 	committed time.Time
 	caughtUp  int64 // when the last complete page was read
 	changed   bool  // there is progress to commit
+	recheck   bool  // the skipped keys are to be tried again
+	backlog   backlog
+	greeted   time.Time
+	greetedAs ais.ControlIndex // the bucket's revision then
 }
 
 func now() int64 { return time.Now().Unix() }
@@ -66,8 +71,10 @@ func errUnbound() error {
 	return ais.NounErrorf(ais.Precondition, ais.NounBucket, "the replication of the bucket was turned off or has another destination")
 }
 
-func (r *run) checkBound() error {
-	if record := r.env.State.View().Replications()[r.bucket.ID]; record == nil || record.Bound != r.bound {
+func (r *run) checkBound() error { return checkBound(r.env, r.bucket, r.bound) }
+
+func checkBound(env *job.Env, b *ais.Bucket, bound ais.ControlIndex) error {
+	if record := env.State.View().Replications()[b.ID]; record == nil || record.Bound != bound {
 		return errUnbound()
 	}
 	return nil
@@ -77,7 +84,12 @@ func (r *run) run(ctx context.Context) error {
 	if err := r.begin(ctx); err != nil {
 		return err
 	}
-	began, active, reached := time.Now(), time.Now(), false
+	stop := r.backlog.start(ctx, len(r.env.State.View().Map().Nodes()), r.dispatch)
+	defer func() {
+		stop()
+		_, _ = r.collect() // what stop has failed stays in the backlog
+	}()
+	began, active, reached, awaited := time.Now(), time.Now(), false, math.MaxInt
 	for {
 		busy, complete, err := r.step(ctx)
 		if err != nil {
@@ -87,17 +99,19 @@ func (r *run) run(ctx context.Context) error {
 			active = time.Now()
 		}
 		switch automatic := job.Automatic(r.task.Job); {
-		case automatic && (time.Since(active) >= idleMax || time.Since(began) >= turnMax || r.awaited()):
+		case automatic && r.turnEnds(time.Since(began), time.Since(active)):
 			return nil
-		case !automatic && reached && r.Replay == nil && !r.pruning:
-			return nil
+		case !automatic && reached && r.Replay == nil && !r.pruning && !r.recheck:
+			if awaited = min(awaited, r.backlog.added); !r.backlog.holdsUpTo(awaited) {
+				return nil
+			}
 		}
 		if r.changed && (!complete || time.Since(r.committed) >= commitEvery) {
 			if err := r.commit(ctx); err != nil {
 				return err
 			}
 		}
-		if complete && r.Replay == nil && !r.pruning {
+		if complete && r.Replay == nil && !r.pruning || len(r.backlog.keys) >= backlogMax {
 			if err := flow.Sleep(ctx, pollEvery); err != nil {
 				return err
 			}
@@ -105,14 +119,40 @@ func (r *run) run(ctx context.Context) error {
 	}
 }
 
+// turnEnds reports whether an automatic job ends now. With a backlog it ends only for another job, and finishes the
+// transfers that have begun.
+func (r *run) turnEnds(age, idle time.Duration) bool {
+	b := &r.backlog
+	if len(b.keys) == 0 {
+		return idle >= idleMax || age >= turnMax || r.awaited()
+	}
+	if r.awaited() || age >= turnMax && r.othersWait() {
+		b.paused.Store(true)
+	}
+	return b.paused.Load() && b.sending.Load() == 0
+}
+
+// othersWait reports whether more buckets are due than have a running job.
+func (r *run) othersWait() bool {
+	view := r.env.State.View()
+	waiting := len(due(view, time.Now()))
+	for _, x := range view.Xactions() {
+		if x.Kind == Name && x.State == control.XactionRunning {
+			waiting--
+		}
+	}
+	return waiting > 0
+}
+
 func (r *run) begin(ctx context.Context) error {
 	if r.Running { // the last runner may have left requests in flight
-		r.doubt(now())
+		r.doubtBacklog(r.bucket, r.Backlog, now())
 	}
+	r.resume(r.bucket)
 	r.Running = true
 	requested := !job.Automatic(r.task.Job)
 	r.pruning = option(r.task.Job, ParameterPrune)
-	if requested {
+	if r.recheck = requested; requested {
 		for i := range r.Failed {
 			r.Failed[i].At = 0
 		}
@@ -120,19 +160,40 @@ func (r *run) begin(ctx context.Context) error {
 			r.Overflow.At = 0
 		}
 	}
-	if option(r.task.Job, ParameterResync) && r.task.At == "" {
-		r.resync()
+	if err := r.findStart(ctx); err != nil {
+		return err
 	}
+	if err := r.renewPairing(ctx); err != nil {
+		return err
+	}
+	if err := r.applyOptions(ctx); err != nil {
+		return err
+	}
+	r.checkSpot(ctx)
 	if err := r.commit(ctx); err != nil || !requested {
 		return err
 	}
 	r.pruned = cmp.Or(r.task.At, checkpointBegun)
 	r.task.Reached(r.pruned)
-	d, err := r.destination(ctx)
-	if err != nil {
-		return err
+	return nil
+}
+
+// applyOptions starts the full pass that a job asks for, unless an earlier run of the job has.
+func (r *run) applyOptions(ctx context.Context) error {
+	switch {
+	case r.task.At != "":
+	case r.pruning && r.Mode == modeVersions: // every recorded deletion counts
+		if err := r.confirmPrune(ctx); err != nil {
+			return err
+		}
+		r.DeletesAfter = feed.PositionOf(ais.Stamp{}, 1)
+		r.resync(true)
+	case option(r.task.Job, ParameterResync):
+		r.resync(true)
+	case r.recheck && r.SkippedMore: // only a full pass finds the keys that the list does not name
+		r.resync(false)
 	}
-	return d.Probe(ctx, r.to.Prefix)
+	return nil
 }
 
 // step does one batch of each kind of work, so that none delays new changes for long. complete reports that all changes
@@ -140,9 +201,15 @@ func (r *run) begin(ctx context.Context) error {
 func (r *run) step(ctx context.Context) (busy, complete bool, err error) {
 	if url := urlOf(r.env.State.View(), r.to); url != r.URL {
 		if r.URL != "" { // another server, perhaps
-			r.resync()
+			r.resync(false)
 		}
 		r.URL = url
+	}
+	if busy, err = r.collect(); err == nil {
+		err = r.renewPairing(ctx)
+	}
+	if r.changed = r.changed || busy; err != nil || len(r.backlog.keys) >= backlogMax {
+		return true, false, err
 	}
 	r.startReplay(now())
 	r.changed = r.changed || r.Cursor == ""
@@ -172,17 +239,14 @@ func (r *run) follow(ctx context.Context) (busy, complete bool, err error) {
 	if err != nil {
 		return false, false, err
 	}
-	at, start, err := feed.Span(page.Cursor, r.bucket)
+	at, _, err := feed.Span(page.Cursor, r.bucket)
 	if err != nil {
 		return false, false, err
-	}
-	if r.DeletesAfter == (feed.Position{}) {
-		r.DeletesAfter = start
 	}
 	if busy = len(page.Changes) > 0; busy {
 		r.Behind = cmp.Or(r.Behind, r.caughtUp)
 	}
-	if err := r.apply(ctx, page.Changes, rewind{Cursor: r.Cursor}); err != nil {
+	if err := r.apply(ctx, page.Changes, rewind{Cursor: r.Cursor}, false); err != nil {
 		return false, false, err
 	}
 	if r.Cursor, r.CursorTime = page.Cursor, asked; page.More {
@@ -246,7 +310,7 @@ func (r *run) replay(ctx context.Context) (busy bool, err error) {
 		return true, nil
 	}
 	if err == nil {
-		err = r.apply(ctx, page.Changes, *from)
+		err = r.apply(ctx, page.Changes, *from, true)
 	}
 	if err != nil {
 		return false, err
@@ -260,26 +324,29 @@ func (r *run) replay(ctx context.Context) (busy bool, err error) {
 // retry repeats the failed keys that are due.
 func (r *run) retry(ctx context.Context) (busy bool, err error) {
 	var items []item
-	for _, e := range r.Failed {
-		if e.At <= now() {
-			items = append(items, item{e.Name, r.deletion(e.Name)})
+	for i, e := range slices.Concat(r.Failed, r.Skipped) {
+		if due := r.recheck || i < len(r.Failed) && e.At <= now(); due && !r.backlog.has(e.Name) {
+			items = append(items, item{Name: e.Name, Deleted: r.deletion(e.Name)})
 		}
 	}
-	return len(items) > 0, r.replicate(ctx, items, rewind{}) // each of them has its place in Failed
+	r.recheck = false
+	return len(items) > 0, r.replicate(ctx, items, rewind{Cursor: r.Cursor}, true) // a failure of each has its place in a list
 }
 
 // apply replicates the keys of the page after from.
-func (r *run) apply(ctx context.Context, changes []ais.Change, from rewind) error {
+func (r *run) apply(ctx context.Context, changes []ais.Change, from rewind, again bool) error {
 	var items []item
 	index, deletes := map[string]int{}, false
 	for _, c := range changes {
 		i, seen := index[c.Name]
 		if !seen {
-			i, index[c.Name], items = len(items), len(items), append(items, item{c.Name, r.deletion(c.Name)})
+			i, index[c.Name], items = len(items), len(items), append(items, item{Name: c.Name, Deleted: r.deletion(c.Name)})
 		}
-		if c.Kind != ais.ChangeWritten && items[i].deleted.Less(c.Stamp) {
-			items[i].deleted, deletes = c.Stamp, true
+		var deleted ais.Stamp
+		if c.Kind != ais.ChangeWritten {
+			deleted, deletes = c.Stamp, true
 		}
+		items[i].add(deleted, c.Version)
 	}
 	// The removal of a bucket turns off its replication before it deletes. A commit after the page was read proves that
 	// this has not happened, however old this node's view is.
@@ -288,7 +355,7 @@ func (r *run) apply(ctx context.Context, changes []ais.Change, from rewind) erro
 			return err
 		}
 	}
-	return r.replicate(ctx, items, from)
+	return r.replicate(ctx, items, from, again)
 }
 
 // awaited reports whether another job waits for this one.
@@ -325,6 +392,13 @@ func (r *run) end(ctx context.Context, failure error) error {
 			r.bucket.Name, r.Failed[0].Name, r.Failed[0].Reason)
 	case r.failedMore():
 		return ais.Errorf(ais.Unavailable, "objects were not replicated: %s", r.Error)
+	case len(r.Skipped) > 0:
+		return ais.Errorf(ais.Precondition, "the destination differs in skipped objects ('ais show replication %s' lists them); the first is %q: %s",
+			r.bucket.Name, r.Skipped[0].Name, r.Skipped[0].Reason)
+	case r.SkippedMore || r.Missing.Name != "":
+		return ais.Errorf(ais.Precondition, "the destination differs in skipped objects: --resync compares all")
+	case r.PruneNeeded:
+		return ais.Errorf(ais.Precondition, "all objects are replicated, but the destination may have others: see 'ais show replication %s'", r.bucket.Name)
 	}
 	return nil
 }
@@ -332,6 +406,7 @@ func (r *run) end(ctx context.Context, failure error) error {
 // commit stores the progress. It fails if the job has another runner, or the bucket another destination.
 func (r *run) commit(ctx context.Context) error {
 	pass := r.task.Pass()
+	r.Backlog = r.backlog.rewind()
 	err := r.env.Propose(ctx, control.ReplicationUpdate{Bucket: r.bucket.ID, Job: pass.Job, Token: pass.Token,
 		Replication: control.Replication{Bound: r.bound, Due: r.Running || r.hasWork(now()) && !r.resting(now()), Progress: r.String()}})
 	if err == nil {

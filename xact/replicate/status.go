@@ -19,8 +19,11 @@ type Status struct {
 	FailedMore, SkippedMore bool // the lists are incomplete
 	LastError               string
 	LastErrorTime           time.Time
-	PruneNeeded             bool // deletions may have been missed
-	DataLost                bool // the destination may have objects that the cluster has lost
+	PruneNeeded             bool   // deletions may have been missed
+	DataLost                bool   // the destination may have objects that the cluster has lost
+	Mode                    string // "versions" or "current"; "" until the destination has answered
+	ModeReason              string // why it is "current"
+	TwoWay                  bool
 
 	bucket ais.BucketID
 	cursor string
@@ -45,9 +48,13 @@ func StatusOf(v *control.View, b *ais.Bucket, now time.Time) (*Status, error) {
 		}
 		return all
 	}
-	s := &Status{Lag: time.Duration(p.lag(now.Unix())) * time.Second, Working: p.Behind != 0 || p.Replay != nil || p.Cursor == "",
+	s := &Status{Lag: time.Duration(p.lag(now.Unix())) * time.Second, Working: p.Behind != 0 || p.Replay != nil || p.Backlog != nil || p.Cursor == "",
 		Failing: p.Failures > 0 || len(p.Failed) > 0 || p.failedMore(), Failed: keys(p.Failed), Skipped: keys(p.Skipped), FailedMore: p.failedMore(),
 		SkippedMore: p.SkippedMore, LastError: p.Error, PruneNeeded: p.PruneNeeded, DataLost: p.DataLost, bucket: b.ID, cursor: p.Cursor}
+	s.Mode, s.ModeReason, s.TwoWay = p.Mode, p.Obstacle, p.Mutual
+	if p.Missing.Name != "" {
+		s.Skipped = append(keys([]entry{p.Missing}), s.Skipped...)
+	}
 	if p.ErrorTime != 0 {
 		s.LastErrorTime = time.Unix(p.ErrorTime, 0).UTC()
 	}
@@ -69,14 +76,19 @@ func (n Needs) PendingChanges(ctx context.Context, s *Status) (count int, more b
 // Passed reports whether replication needs the content of a version no longer. That also holds without replication.
 func Passed(v *control.View, b *ais.Bucket, o *ais.Object) bool {
 	record := v.Replications()[b.ID]
-	if record == nil || !o.Latest {
+	if record == nil {
 		return true
 	}
 	p := progressOf(record)
-	passed := func(cursor string) bool {
-		at, _, err := feed.Span(cursor, b)
-		return err == nil && feed.PositionOf(o.Modified, 0).Less(at)
-	}
-	return passed(p.Cursor) && (p.Overflow == nil || passed(p.Overflow.Cursor)) && (p.Replay == nil || passed(p.Replay.Cursor)) &&
-		!slices.ContainsFunc(p.Failed, func(e entry) bool { return e.Name == o.Name })
+	return !p.covers(o) || p.passed(b, o) && !slices.ContainsFunc(p.Failed, func(e entry) bool { return e.Name == o.Name })
+}
+
+// covers reports whether the replication may be one that copies a version.
+func (p *progress) covers(o *ais.Object) bool {
+	return o.Latest || p.Mode == modeVersions || p.Mode == "" && p.CursorTime == 0
+}
+
+func (p *progress) passed(b *ais.Bucket, o *ais.Object) bool {
+	at, _, err := feed.Span(p.settled(b), b)
+	return err == nil && feed.PositionOf(o.Modified, 0).Less(at)
 }

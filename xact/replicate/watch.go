@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/ais/ais"
@@ -21,6 +22,9 @@ const (
 // watchAll marks the replications that need a job as due, until ctx ends. The primary runs it. An idle bucket costs one
 // empty page of its feed in each round, and no command.
 func (n Needs) watchAll(ctx context.Context, env *job.Env) {
+	var destinations sync.WaitGroup // apart, because a remote can hang
+	defer destinations.Wait()
+	destinations.Go(func() { n.watchDestinations(ctx, env) })
 	for flow.Sleep(ctx, watchEvery) == nil {
 		for _, id := range slices.Sorted(maps.Keys(env.State.View().Replications())) {
 			if err := n.watch(ctx, env, id); err != nil {

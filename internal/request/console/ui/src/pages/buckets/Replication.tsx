@@ -29,7 +29,14 @@ export const Replication = ({ bucket }: BucketProps) => (
   </Property>
 );
 
-const states = { synced: ["good", "In sync"], syncing: ["info", "Catching up"], failing: ["bad", "Failing"] } as const;
+const states = {
+  synced: ["good", "In sync"],
+  syncing: ["info", "Catching up"],
+  incomplete: ["warn", "Incomplete"],
+  failing: ["bad", "Failing"],
+} as const;
+
+const modes = { versions: "All versions", current: "Current objects" };
 
 function Status({ bucket }: BucketProps) {
   const query = useQuery(
@@ -45,6 +52,7 @@ function Status({ bucket }: BucketProps) {
             rows={[
               ["State", <Badge tone={states[status.state][0]}>{states[status.state][1]}</Badge>],
               ["Destination", status.destination],
+              ["Copies", status.mode && modes[status.mode] + (status.two_way ? ", in both directions" : "")],
               ["Lag", duration(status.lag_seconds)],
               ["Changes waiting", status.pending > 0 && count(status.pending) + (status.pending_more ? " or more" : "")],
             ]}

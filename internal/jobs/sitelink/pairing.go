@@ -1,0 +1,143 @@
+package sitelink
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"maps"
+	"strconv"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/redundancy/feed"
+	"github.com/ais/ais/internal/redundancy/siteorder"
+)
+
+// Level is the command level from which every node orders the versions of a paired bucket.
+const Level = 8
+
+// Pairing is what one side tells the other about its bucket.
+type Pairing struct {
+	Site siteorder.Site `json:"site,string"`
+	// Peer is the bucket that this one replicates to, if that is known.
+	Peer    siteorder.Site `json:"peer,string"`
+	Current bool           `json:"current"` // it sends only current objects there, through S3
+	// Founder is the one site whose versions from before the pairing the bucket may have. The ids of such versions
+	// cannot be compared with those of another site.
+	Founder siteorder.Site `json:"founder,string"`
+	// Losses changes when the bucket may have lost data.
+	Losses    string `json:"losses"`
+	Paired    bool   `json:"paired"`
+	Versioned bool   `json:"versioned"`
+	Locks     bool   `json:"locks"`
+}
+
+// Lister lists a bucket on all targets.
+type Lister interface {
+	List(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, error)
+}
+
+// SiteOf returns the identity of a bucket.
+func SiteOf(v *control.View, b *ais.Bucket) siteorder.Site {
+	sum := sha256.Sum256(fmt.Append(nil, uint64(v.Cluster().ID), uint64(b.ID), b.CreatedUnix))
+	return siteorder.Site(binary.LittleEndian.Uint64(sum[:]))
+}
+
+// Describe returns the state of a bucket, without Peer and Current.
+func Describe(ctx context.Context, v *control.View, objects Lister, b *ais.Bucket) (Pairing, error) {
+	state, _ := feed.StateOf(b) // zero without a feed
+	p := Pairing{Site: SiteOf(v, b), Losses: fmt.Sprint(uint64(state.Epoch), v.Map().Generation()), Paired: b.Paired(), Versioned: b.Versioning != ais.VersioningOff}
+	if _, p.Locks = b.ObjectLock(); p.Paired {
+		founder, err := strconv.ParseUint(b.Properties[ais.PropertyPaired], 16, 64)
+		p.Founder = siteorder.Site(founder)
+		return p, err
+	}
+	page, err := objects.List(ctx, &ais.ListRequest{Bucket: b, Versions: true, Limit: 1})
+	if err == nil && (len(page.Entries) > 0 || page.Truncated) {
+		p.Founder = p.Site
+	}
+	return p, err
+}
+
+// Obstacle says why a bucket cannot send its versions to another, or returns "".
+func Obstacle(from, to Pairing) string {
+	switch {
+	case from.Site == to.Site:
+		return "the destination is the bucket itself"
+	case to.Versioned && !from.Versioned:
+		return "only the destination has versioning"
+	case from.Versioned && from.Founder != 0 && to.Founder != 0 && from.Founder != to.Founder:
+		return "both buckets had versions of their own before they were paired"
+	}
+	return ""
+}
+
+// Serves reports whether a bucket can take the versions of another without a change of its settings.
+func (p Pairing) Serves(from Pairing) bool {
+	return p.Paired && (p.Versioned || !from.Versioned) && (p.Locks || !from.Locks) && (p.Founder != 0 || from.Founder == 0)
+}
+
+// Paired returns a copy of a bucket that is paired. Its feed is on, which keeps the tombstones that stop a late copy.
+func Paired(b ais.Bucket, founder siteorder.Site) ais.Bucket {
+	feed.Set(&b, true, time.Now())
+	b.Properties = maps.Clone(b.Properties)
+	b.Properties[ais.PropertyPaired] = strconv.FormatUint(uint64(founder), 16)
+	return b
+}
+
+// Status returns the state of a bucket to another site.
+func (r *Receiver) Status(ctx context.Context, who Rights, b *ais.Bucket) (Pairing, error) {
+	if err := who.AllowStatus(b); err != nil {
+		return Pairing{}, err
+	}
+	p, err := Describe(ctx, r.View(), r.Objects, b)
+	p.Peer, p.Current = r.Peer(r.View(), b)
+	return p, err
+}
+
+// Pair prepares a bucket for the versions of another, and returns its new state.
+func (r *Receiver) Pair(ctx context.Context, who Rights, b *ais.Bucket, from Pairing) (Pairing, error) {
+	own, err := r.Status(ctx, who, b)
+	if err != nil {
+		return own, err
+	}
+	next := Paired(*b, cmp.Or(own.Founder, from.Founder))
+	if from.Versioned && !own.Versioned || from.Locks && !own.Locks {
+		next.Versioning = ais.VersioningEnabled
+	}
+	if from.Locks && !own.Locks {
+		next.Properties[ais.PropertyObjectLock] = ais.ObjectLock{}.String()
+	}
+	switch err, why := who.AllowPairing(b, &next), Obstacle(from, own); {
+	case err != nil:
+		return own, err
+	case from.Site == 0 || why != "":
+		return own, ais.Errorf(ais.Invalid, "cannot pair bucket %q: %s", b.Name, cmp.Or(why, "the request names no site"))
+	case own.Serves(from):
+		return own, nil
+	}
+	if err := CheckLevel(r.View()); err != nil {
+		return own, err
+	}
+	if b, err = r.UpdateBucket(ctx, next); err != nil {
+		return own, err
+	}
+	return r.Status(ctx, who, b)
+}
+
+// CheckLevel returns nil if a cluster can pair buckets. The error is of kind Unavailable if it will in a moment, and
+// Invalid while one of its nodes runs an older release.
+func CheckLevel(v *control.View) error {
+	if v.Level() >= Level {
+		return nil
+	}
+	for _, n := range v.Map().Nodes() {
+		if n.Versions.Command < Level {
+			return ais.Errorf(ais.Invalid, "node %s runs a release that cannot replicate versions", n.ID)
+		}
+	}
+	return ais.Errorf(ais.Unavailable, "the cluster is raising its command level")
+}

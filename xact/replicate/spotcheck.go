@@ -1,0 +1,97 @@
+package replicate
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/jobs/sitelink"
+	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/xact/job"
+)
+
+const (
+	spotEvery = time.Minute
+	spotMax   = 20 * time.Second
+	spotKeys  = 100 // among which the oldest is checked
+)
+
+// spotCheck looks for the copy of one object that was replicated, and returns its key if the destination has lost it.
+// A destination that replicates back reports its own deletions.
+func (n Needs) spotCheck(ctx context.Context, env *job.Env, b *ais.Bucket, p *progress) (missing string, _ error) {
+	if p.Mutual || p.SkippedMore || p.Cursor == "" {
+		return "", nil
+	}
+	page, err := env.Objects.List(ctx, &ais.ListRequest{Bucket: b, Limit: spotKeys})
+	if err != nil {
+		return "", err
+	}
+	var oldest *ais.ListEntry
+	for i, e := range page.Entries {
+		if !p.lists(e.Name) && (oldest == nil || e.ModifiedUnix < oldest.ModifiedUnix) {
+			oldest = &page.Entries[i]
+		}
+	}
+	if oldest == nil {
+		return "", nil
+	}
+	d, err := n.destination(ctx, b)
+	if err != nil {
+		return "", err
+	}
+	if there, err := d.stat(ctx, oldest.Name); there != nil || remote.VerdictOf(err) == remote.Bad {
+		return "", nil
+	} else if err != nil {
+		return "", err
+	}
+	since, err := n.Feed.Changes(ctx, b.ID, p.settled(b), ais.ChangesMax)
+	if err != nil || since.More || slices.ContainsFunc(since.Changes, func(c ais.Change) bool { return c.Name == oldest.Name }) {
+		return p.Missing.Name, err
+	}
+	return oldest.Name, nil
+}
+
+// checkSpot records the result of a spot check. A job that an operator has started compares all objects after a miss.
+func (r *run) checkSpot(ctx context.Context) {
+	name, err := r.spotCheck(ctx, r.env, r.bucket, r.progress)
+	switch {
+	case err != nil: // the run meets the same error, or the next one checks again
+	case name == "":
+		r.Missing = entry{}
+	case !job.Automatic(r.task.Job):
+		r.resync(false)
+	case name != r.Missing.Name:
+		r.Missing = entry{Name: name, Since: now(), Reason: "the destination has lost its copy, and perhaps others: --resync sends them again"}
+	}
+}
+
+// watchDestinations has a job run for each idle bucket whose destination has changed, until ctx ends.
+func (n Needs) watchDestinations(ctx context.Context, env *job.Env) {
+	for flow.Sleep(ctx, spotEvery) == nil {
+		view := env.State.View()
+		flow.All(workers, slices.Collect(maps.Keys(view.Replications())), func(_ int, id ais.BucketID) {
+			ctx, cancel := context.WithTimeout(ctx, spotMax)
+			defer cancel()
+			next := *view.Replications()[id]
+			if b, ok := view.BucketByID(id); ok && !next.Due && n.destinationChanged(ctx, env, b, progressOf(&next)) {
+				next.Due = true
+				_ = env.Propose(ctx, control.ReplicationUpdate{Bucket: id, Replication: next}) // the next round tries again
+			}
+		})
+	}
+}
+
+func (n Needs) destinationChanged(ctx context.Context, env *job.Env, b *ais.Bucket, p *progress) bool {
+	if d, err := n.destination(ctx, b); err == nil && p.Mode == modeVersions {
+		g := greeting{own: sitelink.Pairing{Site: sitelink.SiteOf(env.State.View(), b)}}
+		if g.theirs, err = (&sitelink.Link{Bucket: d.Bucket}).Status(ctx); declined(err) || err == nil && (p.replaced(g.theirs) || p.Mutual != g.mutual()) {
+			return true
+		}
+	}
+	missing, err := n.spotCheck(ctx, env, b, p)
+	return remote.VerdictOf(err) == remote.Misconfigured || err == nil && missing != p.Missing.Name
+}
