@@ -50,6 +50,9 @@ func (h *Handler) answerConfig(w http.ResponseWriter, r *http.Request, node stri
 		if s.Name == control.NotifyWebhooks {
 			value = notify.Redact(value, askedOf(r).caller.Admin() != nil)
 		}
+		if s.Name == control.NotifyWebhookTokens {
+			value = notify.Redact(value, true)
+		}
 		out.Settings = append(out.Settings, Setting{Name: string(s.Name), Value: value, Default: s.Default,
 			Set: c.IsSet(s.Name), AtStart: s.Restart, Type: s.Type.String(), Scope: s.Scope.String(), Description: s.Help})
 	}
@@ -76,6 +79,9 @@ func (h *Handler) setConfig(w http.ResponseWriter, r *http.Request, node string)
 		text, err := settingText(name, in[name])
 		if err == nil && name == string(control.NotifyWebhooks) {
 			text, err = notify.Unredact(text, h.config.State.View().Config().Get(control.NotifyWebhooks).Text())
+		}
+		if err == nil && name == string(control.NotifyWebhookTokens) {
+			text, err = notify.UnredactTokens(text, h.config.State.View().Config().Get(control.NotifyWebhookTokens).Text())
 		}
 		if err != nil {
 			return err

@@ -83,6 +83,7 @@ func (v *Verifier) Authenticate(req *Request) (Identity, Payload, error) {
 
 func (v *Verifier) authenticate(s *scratch, req *Request) (Identity, Payload, error) {
 	req.Headers.VisitAll(s.visit)
+	s.restoreSent()
 	if err := s.query.parse(req.RawQuery); err != nil {
 		return Identity{}, Payload{}, err
 	}
@@ -147,6 +148,8 @@ type scratch struct {
 	trailer        []byte
 	securityToken  []byte
 
+	sent []headerLine // see restoreSent
+
 	version2 bool // the credentials are of Signature Version 2
 }
 
@@ -180,6 +183,9 @@ func (s *scratch) collect(name, value []byte) {
 	case "authorization":
 		s.authorization = trimSpace(value)
 		s.authorizations++
+	case "ais-sent":
+		name, value, _ := bytes.Cut(value, []byte(":"))
+		s.sent = append(s.sent, headerLine{name: name, value: value})
 	case "date":
 		s.date = trimSpace(value)
 	case "x-amz-date":

@@ -18,9 +18,11 @@ func checkProposed(name Name, value string) error {
 	if len(value) > valueMax {
 		return ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: value of %d bytes: at most %d", name, len(value), valueMax)
 	}
-	last := value[strings.LastIndexByte(value, '.')+1:]
-	if (name == S3Domain || name == S3WebsiteDomain) && last != "" && strings.Trim(last, "0123456789") == "" {
-		return ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: %q ends in a number, so IP addresses would be taken for buckets", name, value)
+	for domain := range strings.FieldsSeq(value) {
+		last := domain[strings.LastIndexByte(domain, '.')+1:]
+		if (name == S3Domain || name == S3WebsiteDomain) && last != "" && strings.Trim(last, "0123456789") == "" {
+			return ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: %q ends in a number, so IP addresses would be taken for buckets", name, domain)
+		}
 	}
 	return nil
 }
@@ -28,12 +30,26 @@ func checkProposed(name Name, value string) error {
 // checkDomains refuses a bucket domain that contains a node's host name: all requests to that node would go to a bucket.
 func (v *View) checkDomains(c ConfigSet) error {
 	for _, name := range [...]Name{S3Domain, S3WebsiteDomain} {
-		domain := c.Values[string(name)]
-		for _, n := range v.nodes.Nodes() {
-			host, _, _ := net.SplitHostPort(n.Addresses.Public)
-			if domain != "" && strings.HasSuffix(strings.ToLower(host), "."+domain) {
-				return ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: the node address %s would be taken for a bucket: use a subdomain such as s3.%s", name, host, domain)
+		for domain := range strings.FieldsSeq(c.Values[string(name)]) {
+			for _, n := range v.nodes.Nodes() {
+				host, _, _ := net.SplitHostPort(n.Addresses.Public)
+				if strings.HasSuffix(strings.ToLower(host), "."+domain) {
+					return ais.NounErrorf(ais.Invalid, ais.NounConfig, "%s: the node address %s would be taken for a bucket: use a subdomain such as s3.%s", name, host, domain)
+				}
 			}
+		}
+	}
+	return nil
+}
+
+// listsLevel is the command level from which nodes read several domains and the tokens of webhooks.
+const listsLevel = 8
+
+// checkUnderstood refuses values that an older node would drop, or would not keep secret.
+func (v *View) checkUnderstood(c ConfigSet) error {
+	for name, most := range map[Name]int{S3Domain: 1, S3WebsiteDomain: 1, NotifyWebhookTokens: 0} {
+		if v.level < listsLevel && len(strings.Fields(c.Values[string(name)])) > most {
+			return ais.NounErrorf(ais.Precondition, ais.NounConfig, "%s: this value cannot be set until every node has been upgraded", name)
 		}
 	}
 	return nil

@@ -63,8 +63,10 @@ func (s *Setting) normalize(text string) (string, error) {
 		return NormalizePolicy(text), nil
 	}
 	switch s.Name {
-	case NetTCPCongestion, RebalanceCompression, S3CustomerKeys, S3Region, S3Domain, S3WebsiteDomain:
+	case NetTCPCongestion, RebalanceCompression, S3CustomerKeys, S3Region:
 		return strings.ToLower(text), nil
+	case S3Domain, S3WebsiteDomain:
+		return strings.Join(strings.Fields(strings.ReplaceAll(strings.ToLower(text), ",", " ")), " "), nil
 	case S3Ownership:
 		for _, name := range ownerships {
 			if strings.EqualFold(text, name) {

@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"github.com/ais/ais"
 )
 
@@ -59,7 +60,7 @@ func (v *View) CopiesMost() int {
 // then its versions.
 func CheckState(v *View, c Command) error {
 	if set, ok := c.(ConfigSet); ok {
-		return v.checkDomains(set)
+		return cmp.Or(v.checkDomains(set), v.checkUnderstood(set))
 	}
 	update, ok := c.(BucketUpdate)
 	if !ok {

@@ -54,6 +54,7 @@ const (
 	InspectArchiveSample    Name = "inspect.archive_sample"
 	InspectBandwidth        Name = "inspect.bandwidth"
 	InspectPeriod           Name = "inspect.period"
+	NotifyWebhookTokens     Name = "notify.webhook_tokens"
 	NotifyWebhooks          Name = "notify.webhooks"
 	RebalanceBandwidth      Name = "rebalance.bandwidth"
 	RebalanceCompression    Name = "rebalance.compression"
@@ -183,6 +184,8 @@ var settings = [...]Setting{
 		Help: "TCP congestion control for client connections, such as cubic or reno; empty uses the system default."},
 	{Name: NetTrustedProxies, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkTrustedProxies,
 		Help: "Comma-separated CIDR ranges of reverse proxies whose forwarded scheme and client address are trusted; empty trusts none."},
+	{Name: NotifyWebhookTokens, Type: TypeText, Scope: ScopeCluster, check: checkWebhookTokens, secret: true,
+		Help: "Bearer tokens for the webhooks in notify.webhooks: NAME=TOKEN pairs separated by spaces."},
 	{Name: NotifyWebhooks, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkWebhooks, secret: true,
 		Help: "Webhooks for bucket events: NAME=URL pairs separated by spaces, each with a unique name of letters, digits, - and _, and an http or https URL."},
 	{Name: RebalanceBandwidth, Type: TypeSize, Default: "0", Scope: ScopeNode,
@@ -201,8 +204,8 @@ var settings = [...]Setting{
 		Help: "Start a resilver automatically when the mountpaths of a target change. 'ais start resilver' works either way."},
 	{Name: S3CustomerKeys, Type: TypeText, Default: KeysByLocal, Scope: ScopeCluster, check: checkCustomerKeys,
 		Help: "Connections that may carry customer-provided encryption keys (SSE-C): tls, local (TLS or the same machine) or any."},
-	{Name: S3Domain, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkDomain,
-		Help: "Domain for virtual-hosted-style requests (BUCKET.s3.example.com); empty allows only path-style requests."},
+	{Name: S3Domain, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkDomainList,
+		Help: "Space-separated domains for virtual-hosted-style requests (BUCKET.s3.example.com); empty allows only path-style requests."},
 	{Name: S3KMSKeys, Type: TypeText, Default: "", Scope: ScopeCluster,
 		Help: "Space-separated key names that clients may use with aws:kms, in addition to the default key; empty allows any name."},
 	{Name: S3Ownership, Type: TypeText, Default: "auto", Scope: ScopeCluster, check: checkOwnership,
@@ -211,8 +214,8 @@ var settings = [...]Setting{
 		Help: "Region that S3 clients must sign for and that GetBucketLocation returns. Until it is set, any region is accepted."},
 	{Name: S3SignatureV2, Type: TypeBool, Default: "true", Scope: ScopeCluster,
 		Help: "Accept S3 requests signed with AWS Signature Version 2."},
-	{Name: S3WebsiteDomain, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkDomain,
-		Help: "Domain for static website hosting (BUCKET.s3-website.example.com); empty turns it off."},
+	{Name: S3WebsiteDomain, Type: TypeText, Default: "", Scope: ScopeCluster, check: checkDomainList,
+		Help: "Space-separated domains for static website hosting (BUCKET.s3-website.example.com); empty turns it off."},
 	{Name: VacuumGarbage, Type: TypePercent, Default: "30%", Scope: ScopeNode, min: "1%", max: "100%",
 		Help: "Share of deleted data at which a volume is vacuumed (compacted). The threshold drops as free space runs low, and is at most 10% for a requested vacuum."},
 	{Name: VacuumMinAge, Type: TypeDuration, Default: "0s", Scope: ScopeNode, max: "8760h",
@@ -347,9 +350,29 @@ func checkCompression(s string) error {
 	return nil
 }
 
+func checkWebhookTokens(s string) error {
+	_, err := notify.ParseTokens(s)
+	return err
+}
+
 func checkWebhooks(s string) error {
 	_, err := notify.ParseWebhooks(s)
 	return err
+}
+
+func checkDomainList(s string) error {
+	domains := strings.Split(s, " ")
+	for i, domain := range domains {
+		if err := checkDomain(domain); err != nil {
+			return err
+		}
+		for k, other := range domains {
+			if k != i && strings.HasSuffix("."+domain, "."+other) {
+				return ais.Errorf(ais.Invalid, "%q and %q overlap, so a host name could mean two buckets", domain, other)
+			}
+		}
+	}
+	return nil
 }
 
 func checkDomain(s string) error {

@@ -14,6 +14,7 @@ type framing struct {
 	http10   bool
 	close    bool // the client closes after this request
 	expect   bool // the client waits for 100 Continue before it sends the body
+	unusual  bool // one of fragileHeaders may not survive parsing, or the client has sent headerSent
 	refusal  int  // status with which the request is refused; 0: it is fine
 	complain string
 }
@@ -40,11 +41,11 @@ func parseFraming(head []byte) (f framing) {
 	switch version := line[last+1:]; string(version) {
 	case "HTTP/1.1":
 	case "HTTP/1.0":
-		f.http10, f.close = true, true
+		f.http10, f.close, f.unusual = true, true, true
 	default:
 		return refuse(505, "unsupported HTTP version: use HTTP/1.1")
 	}
-	hosts, lengths, codings := 0, 0, 0
+	var hosts, lengths, codings, expects, connections, agents, types int
 	for {
 		if line, rest, ok = cutLine(rest); !ok {
 			return refuse(400, "a header line must end in CR LF")
@@ -64,14 +65,28 @@ func parseFraming(head []byte) (f framing) {
 		case len("expect"):
 			if isName(name, "expect") {
 				f.expect = isName(value, "100-continue") && !f.http10 // others are ignored, as S3 does
+				expects++
+				f.unusual = f.unusual || string(value) != "100-continue"
+			}
+			f.unusual = f.unusual || isName(name, "cookie")
+		case len("trailer"), len(headerSent):
+			f.unusual = f.unusual || isName(name, "trailer") || isName(name, "ais-sent")
+		case len("content-type"):
+			if isName(name, "content-type") {
+				types++
 			}
 		case len("connection"):
 			if isName(name, "connection") {
 				f.connection(value)
+				connections++
+			} else if isName(name, "user-agent") {
+				agents++
 			}
+			f.unusual = f.unusual || len(value) == 0
 		case len("content-length"):
 			if isName(name, "content-length") {
 				lengths++
+				f.unusual = f.unusual || len(value) > 1 && value[0] == '0'
 				if f.size, ok = parseDigits(value); !ok {
 					return refuse(400, "malformed Content-Length")
 				}
@@ -79,6 +94,7 @@ func parseFraming(head []byte) (f framing) {
 		case len("transfer-encoding"):
 			if isName(name, "transfer-encoding") {
 				codings++
+				f.unusual = f.unusual || string(value) != "chunked"
 				if !isName(value, "chunked") {
 					return refuse(501, "unsupported transfer coding: only chunked is supported")
 				}
@@ -101,6 +117,7 @@ func parseFraming(head []byte) (f framing) {
 	}
 	f.declared = lengths+codings > 0
 	f.expect = f.expect && f.declared
+	f.unusual = f.unusual || max(expects, connections, agents, types) > 1 || expects > 0 && !f.expect
 	return f
 }
 

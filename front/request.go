@@ -66,6 +66,9 @@ func (s *Server) serve(ctx *fasthttp.RequestCtx) {
 		ctx.Request.Header.Set("Expect", "100-continue")
 	}
 	ctx.Request.SetRequestURIBytes(f.target)
+	if f.unusual {
+		keepSent(&ctx.Request.Header)
+	}
 	if f.close || s.draining.Load() {
 		ctx.SetConnectionClose()
 	}

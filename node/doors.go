@@ -48,7 +48,7 @@ func (n *node) openDoors(c *control.Config) error {
 		Replication: (&replicate.ObjectStatus{View: n.state.View}).Of,
 		Region:      signatures.Region, Domains: domains(c, control.S3Domain), SiteDomains: domains(c, control.S3WebsiteDomain), Host: n.id(), Log: n.log,
 		AnyRegion: signatures.AnyRegion, Watch: n.journals, Ready: n.health.Serving, NodeReady: func() bool { return n.health.Report().Ready }, Policy: n.people.Policy,
-		Roots: n.keys, KeyIDs: strings.Fields(c.Get(control.S3KMSKeys).Text()), CustomerKeys: customerKeys(c), Webhooks: events.Webhooks(c, n.log)})
+		Roots: n.keys, KeyIDs: strings.Fields(c.Get(control.S3KMSKeys).Text()), CustomerKeys: customerKeys(c), Accessed: n.events.Accessed, Webhooks: events.Webhooks(c, n.log)})
 	if err != nil {
 		return err
 	}
@@ -91,7 +91,7 @@ func customerKeys(c *control.Config) front.Channel {
 	return front.ChannelLocal
 }
 
-// domains is the domain that a key sets; none if it is empty.
+// domains is the domains that a key sets; none if it is empty.
 func domains(c *control.Config, name control.Name) []string {
 	return strings.Fields(c.Get(name).Text())
 }

@@ -94,7 +94,8 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 		control.NetTrustedProxies: when("127.0.0.0/8", func() bool {
 			return n.s3("PUT /photos/key", customerKey, "X-Forwarded-For: 192.0.2.1", "X-Forwarded-Proto: http").says(insecure)
 		}),
-		control.NotifyWebhooks: {test: "integration/webhook_test.go:TestWebhookAfterCrash"},
+		control.NotifyWebhookTokens: {test: "internal/request/events/webhooks_test.go:TestWebhooksGetTheirTokens"},
+		control.NotifyWebhooks:      {test: "integration/webhook_test.go:TestWebhookAfterCrash"},
 
 		control.RebalanceBandwidth:     when("7MiB", func() bool { return n.dispatch.Filling().Bandwidth == 7<<20 }),
 		control.RebalanceCompression:   when("always", func() bool { return n.dispatch.Filling().Compress }),

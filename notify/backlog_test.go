@@ -54,7 +54,7 @@ func (d *delivery) setPath(path string) { d.path.Store(path) }
 
 func (d *delivery) webhooks() []Webhook {
 	if path := d.path.Load().(string); path != "" {
-		return []Webhook{{"orders", "http://shop.example.org" + path}}
+		return []Webhook{{Name: "orders", URL: "http://shop.example.org" + path}}
 	}
 	return nil
 }

@@ -55,9 +55,21 @@ const (
 	RemovedMarker   = "s3:ObjectRemoved:DeleteMarkerCreated"
 )
 
+// The events of reads, as MinIO names them.
+const (
+	AccessedGet  = accessed + "Get"
+	AccessedHead = accessed + "Head"
+
+	accessed = "s3:ObjectAccessed:"
+)
+
+// WantsReads reports whether a bucket may have a rule for reads. It is cheap enough for every request.
+func WantsReads(b *ais.Bucket) bool { return strings.Contains(b.Properties[Property], accessed) }
+
 func known(event string) bool {
 	switch event {
-	case CreatedPut, CreatedPost, CreatedCopy, CreatedComplete, "s3:ObjectCreated:*", RemovedDelete, RemovedMarker, "s3:ObjectRemoved:*":
+	case CreatedPut, CreatedPost, CreatedCopy, CreatedComplete, "s3:ObjectCreated:*", RemovedDelete, RemovedMarker, "s3:ObjectRemoved:*",
+		AccessedGet, AccessedHead, accessed + "*":
 		return true
 	}
 	return false
@@ -162,18 +174,24 @@ func (r *Rule) wants(event, object string) bool {
 	if r.Filter == nil {
 		return true
 	}
-	return !slices.ContainsFunc(r.Filter.Rules, func(f FilterRule) bool {
-		if strings.EqualFold(f.Name, "prefix") {
-			return !strings.HasPrefix(object, f.Value)
-		}
-		return !strings.HasSuffix(object, f.Value)
-	})
+	return !slices.ContainsFunc(r.Filter.Rules, func(f FilterRule) bool { return !f.matches(object) })
+}
+
+// matches takes the value both URL-encoded, as AWS does, and literally, as MinIO does.
+func (f FilterRule) matches(key string) bool {
+	has := strings.HasSuffix
+	if strings.EqualFold(f.Name, "prefix") {
+		has = strings.HasPrefix
+	}
+	decoded, err := url.QueryUnescape(f.Value)
+	return has(key, f.Value) || err == nil && has(key, decoded)
 }
 
 // Webhook is an address that events are posted to.
 type Webhook struct {
-	Name string
-	URL  string
+	Name  string
+	URL   string
+	Token string // sent as a bearer token; may be empty
 }
 
 // ParseWebhooks reads NAME=URL, with blanks between them.
@@ -190,7 +208,7 @@ func ParseWebhooks(text string) (hooks []Webhook, err error) {
 		if slices.ContainsFunc(hooks, func(h Webhook) bool { return h.Name == name }) {
 			return nil, ais.Errorf(ais.Invalid, "webhook %s is listed twice", name)
 		}
-		hooks = append(hooks, Webhook{name, address})
+		hooks = append(hooks, Webhook{Name: name, URL: address})
 	}
 	return hooks, nil
 }

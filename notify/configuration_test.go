@@ -53,3 +53,25 @@ func TestWants(t *testing.T) {
 		}
 	}
 }
+
+func TestFiltersMayBeURLEncoded(t *testing.T) {
+	for test, want := range map[[2]string]bool{
+		{"my+photos/", "my photos/a"}: true, {"day%3D1/", "day=1/a"}: true, {"day=1/", "day=1/a"}: true,
+		{"c++/", "c++/a"}: true, {"100%", "100%/a"}: true, {"100%", "other"}: false, {"a%2Bb", "a b"}: false,
+	} {
+		if got := (FilterRule{"prefix", test[0]}).matches(test[1]); got != want {
+			t.Errorf("%q: got %t", test, got)
+		}
+	}
+}
+
+func TestTokens(t *testing.T) {
+	for _, text := range []string{"hunter2", "hunter2==", "a=Bearer hunter2", "a=hunter2 a=hunter2", "a=hunter2\x01"} {
+		if _, err := ParseTokens(text); err == nil || strings.Contains(err.Error(), "hunter2") {
+			t.Errorf("%q: got %v, want an error without the token", text, err)
+		}
+	}
+	if got, err := UnredactTokens(Redact("a=hunter2", true)+" b=new", "a=hunter2"); got != "a=hunter2 b=new" {
+		t.Errorf("written back: got %q, %v", got, err)
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"net/textproto"
 	"net/url"
 	"strings"
 	"sync/atomic"
@@ -35,6 +36,8 @@ type Event struct {
 	ETag    string
 	By      string    // who made the change; "" if that is not known
 	Stamp   ais.Stamp // orders the changes of a name
+	// Attributes are those of the object; nil for a delete.
+	Attributes *ais.Attributes
 
 	// These identify the client's request. They are empty for a change that the cluster made itself.
 	SourceIP  string
@@ -42,9 +45,25 @@ type Event struct {
 	HostID    string // x-amz-id-2
 }
 
-// Created is the event of an object that was written.
+// Created is the event of an object that was written or read.
 func Created(name string, o *ais.Object) Event {
-	return Event{Name: name, Object: o.Name, Version: o.Version, Size: o.Size, ETag: o.Attributes.ETag.String(), By: o.Attributes.Owner, Stamp: o.Modified}
+	return Event{Name: name, Object: o.Name, Version: o.Version, Size: o.Size, ETag: o.Attributes.ETag.String(), By: o.Attributes.Owner, Stamp: o.Modified,
+		Attributes: &o.Attributes}
+}
+
+// Metadata returns the object's content type, and its user metadata by header name, as in MinIO's events.
+func (e *Event) Metadata() (contentType string, user map[string]string) {
+	if e.Attributes == nil {
+		return "", nil
+	}
+	user = map[string]string{}
+	for _, p := range e.Attributes.User {
+		user[textproto.CanonicalMIMEHeaderKey("x-amz-meta-"+p.Name)] = p.Value
+	}
+	if contentType = e.Attributes.ContentType; contentType != "" {
+		user["content-type"] = contentType
+	}
+	return contentType, user
 }
 
 // Removed is the event of a delete.
@@ -172,6 +191,9 @@ type record struct {
 			ETag      string `json:"eTag,omitempty"`
 			Version   string `json:"versionId,omitempty"`
 			Sequencer string `json:"sequencer"`
+
+			ContentType string            `json:"contentType,omitempty"`
+			User        map[string]string `json:"userMetadata,omitempty"`
 		} `json:"object"`
 	} `json:"s3"`
 }
@@ -188,6 +210,7 @@ func (o *Outbox) message(b *ais.Bucket, r *Rule, e *Event) message {
 	x.S3.Bucket.Name, x.S3.Bucket.Owner.ID, x.S3.Bucket.ARN = b.Name, b.Owner, "arn:aws:s3:::"+b.Name
 	object := &x.S3.Object
 	object.Key, object.ETag, object.Sequencer = url.QueryEscape(e.Object), e.ETag, hex.EncodeToString(e.Stamp[:])
+	object.ContentType, object.User = e.Metadata()
 	if e.ETag != "" {
 		object.Size = &e.Size
 	}

@@ -23,8 +23,8 @@ const (
 	refusedPages = 10  // pages of refused events after which a round ends
 	lookEvery    = time.Second
 	pauseMax     = time.Minute
-	answerMax    = 64 << 10 // bytes of an answer that are read
-	eventSizeMax = 64 << 10 // bytes: an event has one name, and some that are given by the operator
+	answerMax    = 64 << 10  // bytes of an answer that are read
+	eventSizeMax = 256 << 10 // bytes: a key and the metadata of an object, which JSON may expand sixfold
 )
 
 // SenderConfig is what a Sender is made of.
@@ -79,7 +79,7 @@ func (s *Sender) countsOf(name string) *Counts {
 }
 
 // Run posts events until ctx ends. Each webhook has its own worker, so one that does not answer delays no other. When
-// a webhook is removed or gets another URL, its worker is stopped, with its requests and its backoff.
+// a webhook is removed or gets another URL or token, its worker is stopped, with its requests and its backoff.
 func (s *Sender) Run(ctx context.Context) {
 	workers := map[Webhook]func(){} // how to stop each
 	for {
@@ -246,6 +246,9 @@ func (s *Sender) post(ctx context.Context, h Webhook, b *ais.Bucket, name string
 	}
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("User-Agent", "ais")
+	if h.Token != "" {
+		req.Header.Set("Authorization", "Bearer "+h.Token)
+	}
 	resp, err := s.config.Client.Do(req)
 	if err != nil {
 		return withoutURL(err)

@@ -95,7 +95,7 @@ func (r *receiver) RoundTrip(req *http.Request) (*http.Response, error) {
 	if err := json.NewDecoder(req.Body).Decode(&m); err != nil {
 		return nil, err
 	}
-	if time.Now().Before(r.up) || strings.Contains(m.Key, "poison") {
+	if time.Now().Before(r.up) || strings.Contains(m.Key, "poison") || req.Header.Get("Authorization") != "Bearer t0" {
 		return answer, nil
 	}
 	r.got = append(r.got, m)
@@ -119,14 +119,14 @@ func TestTold(t *testing.T) {
 			if i == 0 {
 				name = "poison"
 			}
-			if err := out.Keep(t.Context(), b, Event{Name: CreatedPut, Object: name, ETag: "x", Stamp: ais.MakeStamp(1, 2, 3, uint64(i))}); err != nil {
+			if err := out.Keep(t.Context(), b, Event{Name: CreatedPut, Object: name, ETag: "x", Attributes: &ais.Attributes{ContentType: "a/b"}, Stamp: ais.MakeStamp(1, 2, 3, uint64(i))}); err != nil {
 				t.Fatal(err)
 			}
 		}
 		if err := out.Keep(t.Context(), &ais.Bucket{Name: "quiet"}, Event{Name: CreatedPut, Object: "cat"}); err != nil || len(s.bodies) != count {
 			t.Fatalf("kept %d events, error %v, want %d", len(s.bodies), err, count)
 		}
-		sender := NewSender(SenderConfig{Webhooks: func() []Webhook { return []Webhook{{"orders", "http://shop.example.org/"}} },
+		sender := NewSender(SenderConfig{Webhooks: func() []Webhook { return []Webhook{{Name: "orders", URL: "http://shop.example.org/", Token: "t0"}} },
 			Bucket: func() (*ais.Bucket, bool) { return &s.bucket, true }, List: s.list, Open: s.open, Delete: s.delete,
 			Client: &http.Client{Transport: r}, Log: slog.New(slog.DiscardHandler)})
 		ctx, stop := context.WithCancel(t.Context())
@@ -140,7 +140,7 @@ func TestTold(t *testing.T) {
 			t.Fatalf("told %d events, %d wait, want %d and the refused one", len(r.got), len(s.bodies), count-1)
 		}
 		last := r.got[slices.IndexFunc(r.got, func(m message) bool { return m.Key == "photos/cat 249" })].Records[0]
-		if o := last.S3.Object; o.Key != "cat+249" || o.Sequencer != "000100000000020000030000000000f9" || last.Name != "ObjectCreated:Put" {
+		if o := last.S3.Object; o.Key != "cat+249" || o.ContentType != "a/b" || o.Sequencer != "000100000000020000030000000000f9" || last.Name != "ObjectCreated:Put" {
 			t.Errorf("the record: got %+v", last)
 		}
 		sender.Each(func(name string, c *Counts) {

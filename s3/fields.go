@@ -22,7 +22,7 @@ type field struct {
 // listFields and singleFields are the headers that operations read, besides checksums, grants and user metadata.
 var (
 	listFields = [...]string{headerCacheControl, headerContentEncoding, headerContentLanguage, headerIfMatch, headerIfNoneMatch,
-		headerCopyIfMatch, headerCopyIfNoneMatch, headerObjectAttributes, headerRequestHeaders}
+		headerCopyIfMatch, headerCopyIfNoneMatch, headerObjectAttributes, headerOptionalAttributes, headerRequestHeaders}
 	singleFields = [...]string{headerACL, headerBucketLock, headerBypass, headerChecksumAlgorithm, headerChecksumMode, headerChecksumType,
 		headerContentDisp, headerContentMD5, headerContentType, headerCopyCustomerAlgorithm, headerCopyCustomerKey, headerCopyCustomerMD5,
 		headerCopyIfModified, headerCopyIfUnmodified, headerCopyRange, headerCopySource, headerCustomerAlgorithm, headerCustomerKey,

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/notify"
 	"github.com/valyala/fasthttp"
 )
 
@@ -111,6 +112,7 @@ func (r *request) getObject() error {
 		return err
 	}
 	u.tell(r)
+	recordRead(r, notify.AccessedGet, reader.Object())
 	front.SendObject(r.ctx, reader, piece.offset, piece.size)
 	return nil
 }
@@ -144,6 +146,7 @@ func (r *request) headObject() error {
 		return err
 	}
 	u.tell(r)
+	recordRead(r, notify.AccessedHead, o)
 	r.ctx.Response.Header.SetContentLength(int(piece.size))
 	return nil
 }

@@ -62,6 +62,8 @@ type Config struct {
 	Webhooks []notify.Webhook
 	// Replication returns the x-amz-replication-status of a version, or "". Nil: no version has one.
 	Replication func(*ais.Bucket, *ais.Object) string
+	// Accessed records a read in a bucket whose notification rules ask for reads. Nil: none is recorded.
+	Accessed func(context.Context, *ais.Bucket, notify.Event) error
 	// Watch supplies live events. Nil: listening is refused.
 	Watch watch.Cluster
 	// Ready reports whether this node, or the whole cluster, serves requests. Nil: ServeProbe answers nothing.
@@ -196,6 +198,7 @@ type request struct {
 	unknown    string                  // a header that a write must not ignore
 	constraint string                  // the LocationConstraint of CreateBucket
 	upload     formFile                // the file of a form
+	archives   listedArchives          // of a listing
 	site       bool                    // it is for people: errors are pages
 }
 
@@ -207,7 +210,7 @@ func (r *request) release() {
 	r.address, r.identity, r.payload = address{}, auth.Identity{}, auth.Payload{}
 	r.caller.Release()
 	r.unknown, r.constraint = "", ""
-	r.upload, r.site = formFile{}, false
+	r.upload, r.site, r.archives = formFile{}, false, nil
 	r.body.release()
 }
 
@@ -266,7 +269,9 @@ func headersOver(h *fasthttp.RequestHeader, most int) bool {
 	}
 	size := 0
 	for name, value := range h.All() {
-		size += len(name) + len(": ") + len(value) + len("\r\n")
+		if string(name) != "Ais-Sent" { // front's copy of another line
+			size += len(name) + len(": ") + len(value) + len("\r\n")
+		}
 	}
 	return size > most
 }

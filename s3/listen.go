@@ -141,7 +141,8 @@ func (l *listener) record(e *watch.Event) map[string]any {
 		"s3": map[string]any{
 			"s3SchemaVersion": "1.0",
 			"bucket":          map[string]any{"name": e.BucketName, "arn": policy.ResourcePrefix + e.BucketName},
-			"object":          map[string]any{"key": key, "size": e.Size, "eTag": e.ETag, "versionId": e.Version, "sequencer": e.Sequencer},
+			"object": map[string]any{"key": key, "size": e.Size, "eTag": e.ETag, "versionId": e.Version, "sequencer": e.Sequencer,
+				"contentType": e.ContentType, "userMetadata": e.User},
 		},
 	}
 }

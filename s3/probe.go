@@ -14,7 +14,7 @@ import (
 
 // ServeProbe answers unsigned health checks, and reports whether the request was one: /_healthz and /_readyz, which no
 // bucket can be named, and MinIO's, which `mc ready` and existing load balancers use. The public objects of a bucket
-// named minio take precedence.
+// named minio take precedence. It also refuses MinIO's other APIs.
 func (h *Handler) ServeProbe(ctx *fasthttp.RequestCtx) bool {
 	path, query := front.Target(ctx)
 	if ready := string(path) == "/_readyz"; (ready || string(path) == "/_healthz") && h.config.NodeReady != nil && h.readsNoBucketHost(ctx) {
@@ -23,6 +23,9 @@ func (h *Handler) ServeProbe(ctx *fasthttp.RequestCtx) bool {
 			ctx.SetStatusCode(fasthttp.StatusServiceUnavailable)
 			ctx.Response.Header.Set(headerRetryAfter, retryAfter)
 		}
+		return true
+	}
+	if call, ok := bytes.CutPrefix(path, []byte("/minio/")); ok && h.refuseMinIO(ctx, string(call)) {
 		return true
 	}
 	name, ok := bytes.CutPrefix(path, []byte("/minio/health/"))

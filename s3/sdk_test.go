@@ -23,7 +23,7 @@ import (
 // An SDK input is implemented (testdata/sdk-inputs.txt), ignored or refused (both in docs/reference/s3.md).
 var (
 	ignoredInputs = strings.Fields(`RequestPayer MFA Token ConfirmRemoveSelfBucketAccess SkipDestinationValidation AnnotationDirective
-OptionalObjectAttributes DisplayName Tier RestoreRequest.Description`)
+DisplayName Tier RestoreRequest.Description`)
 	refusedInputs = strings.Fields(`WriteOffsetBytes ObjectLockEventHold ObjectLockEventHoldDurationDays ObjectLockEventHoldDurationYears
 EventHold EventHoldDuration DefaultEventHold BucketNamespace CreateBucketConfiguration.Location CreateBucketConfiguration.Bucket
 LoggingEnabled EventBridgeConfiguration RestoreRequest.Type SelectParameters OutputLocation`)

@@ -1,6 +1,8 @@
 package s3
 
 import (
+	"cmp"
+	"fmt"
 	"html"
 	"net/url"
 	"strconv"
@@ -45,7 +47,7 @@ func (r *request) serveSite(bucket string) error {
 		return fail(codeInvalidURI)
 	}
 	if d.All != nil {
-		r.redirect(fasthttp.StatusMovedPermanently, d.All.Protocol, d.All.HostName, key)
+		r.redirect(fasthttp.StatusMovedPermanently, d.All.Protocol, d.All.HostName, escapeKey(key))
 		return nil
 	}
 	if rule := d.rule(key, 0); rule != nil {
@@ -62,8 +64,13 @@ func (r *request) serveSite(bucket string) error {
 		return nil
 	}
 	if d.Error != nil && answers[f.code].status/100 == 4 {
-		if err := r.sendPage(d.Error.Key); err == nil {
-			r.ctx.SetStatusCode(answers[f.code].status)
+		asked := r.fields
+		r.fields = new(fasthttp.RequestHeader) // the range and the conditions were about another object
+		err := r.sendPage(d.Error.Key)
+		if r.fields = asked; err == nil {
+			if r.ctx.Response.StatusCode() == fasthttp.StatusOK { // the error document may be a redirect
+				r.ctx.SetStatusCode(answers[f.code].status)
+			}
 			return nil
 		}
 	}
@@ -94,12 +101,16 @@ func (r *request) readPage(d *websiteDocument, key string) error {
 		return r.sendPage(key + d.Index.Suffix)
 	}
 	err := r.sendPage(key)
-	if err == nil || answers[failureOf(err).code].status != fasthttp.StatusNotFound {
+	if err == nil {
+		return nil
+	}
+	// A missing key is forbidden where the public may not list the bucket.
+	if status := answers[failureOf(err).code].status; status != fasthttp.StatusNotFound && status != fasthttp.StatusForbidden {
 		return err
 	}
 	if reader, indexErr := r.openPage(key + "/" + d.Index.Suffix); indexErr == nil {
 		_ = reader.Close() // only whether it is there
-		r.redirect(fasthttp.StatusFound, "", "", key+"/")
+		r.redirect(fasthttp.StatusFound, "", "", escapeKey(key)+"/")
 		return nil
 	}
 	return err
@@ -155,15 +166,15 @@ func (r *request) sendPage(key string) error {
 
 // follow sends the browser where a rule says.
 func (r *request) follow(rule *siteRule, key string) {
-	to := rule.Redirect
+	to, target := rule.Redirect, escapeKey(key)
 	switch {
 	case to.ReplaceKey != nil:
-		key = *to.ReplaceKey
+		target = escapeReplacement(*to.ReplaceKey)
 	case to.ReplacePrefix != nil:
 		if c := rule.Condition; c != nil && c.Prefix != nil {
 			key = strings.TrimPrefix(key, *c.Prefix)
 		}
-		key = *to.ReplacePrefix + key
+		target = escapeReplacement(*to.ReplacePrefix) + escapeKey(key)
 	}
 	status, protocol, host := fasthttp.StatusMovedPermanently, "", ""
 	if to.Status != nil {
@@ -175,19 +186,44 @@ func (r *request) follow(rule *siteRule, key string) {
 	if to.HostName != nil {
 		host = *to.HostName
 	}
-	r.redirect(status, protocol, host, key)
+	r.redirect(status, protocol, host, target)
 }
 
-// redirect sends the browser to a key; protocol and host are those of the request where they are empty.
-func (r *request) redirect(status int, protocol, host, key string) {
-	u := url.URL{Scheme: protocol, Host: host, Path: "/" + key}
+// escapeKey returns a key as the path of a URL, without the leading slash.
+func escapeKey(key string) string { return (&url.URL{Path: "/" + key}).EscapedPath()[1:] }
+
+// escapeReplacement is escapeKey for a text of the configuration, in which ? begins a query and # a fragment.
+func escapeReplacement(text string) string {
+	at := strings.IndexAny(text, "?#")
+	if at < 0 {
+		return escapeKey(text)
+	}
+	b := []byte(escapeKey(text[:at]))
+	for _, c := range []byte(text[at:]) {
+		if c <= ' ' || c > '~' {
+			b = fmt.Appendf(b, "%%%02X", c)
+		} else {
+			b = append(b, c)
+		}
+	}
+	return string(b)
+}
+
+// redirect sends the browser to an escaped target. Protocol, host and query are those of the request unless given. The host
+// may be followed by a path.
+func (r *request) redirect(status int, protocol, host, target string) {
 	if protocol == "" {
-		u.Scheme, _, _ = strings.Cut(r.origin(), ":")
+		protocol, _, _ = strings.Cut(r.origin(), ":")
 	}
-	if host == "" {
-		u.Host = string(r.ctx.Request.Header.Host())
+	host, folder, _ := strings.Cut(strings.TrimSuffix(host, "/"), "/")
+	if folder != "" {
+		target = escapeKey(folder) + "/" + target
 	}
-	r.set(headerLocation, u.String())
+	if path, _, _ := strings.Cut(target, "#"); len(r.query) > 0 && !strings.Contains(path, "?") {
+		target = path + escapeReplacement("?"+string(r.query)) + target[len(path):]
+	}
+	u := url.URL{Scheme: protocol, Host: cmp.Or(host, string(r.ctx.Request.Header.Host()))}
+	r.set(headerLocation, u.String()+"/"+target)
 	r.ctx.SetStatusCode(status)
 }
 

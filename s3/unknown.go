@@ -18,7 +18,7 @@ var harmlessHeaders = map[string]bool{
 	"User-Agent": true, "Api-Version": true, "Te": true, "Cf-Id": true, "Sdk-Invocation-Id": true, "Sdk-Request": true,
 	// Inputs for features that are never switched on.
 	"Request-Payer": true, "Mfa": true, "Bucket-Object-Lock-Token": true, "Confirm-Remove-Self-Bucket-Access": true,
-	"Skip-Destination-Validation": true, "Object-Annotation-Directive": true, "Optional-Object-Attributes": true,
+	"Skip-Destination-Validation": true, "Object-Annotation-Directive": true,
 	// Response headers, which some tools send back when they copy an object.
 	"Request-Id": true, "Id-2": true, "Version-Id": true, "Expiration": true, "Tagging-Count": true, "Mp-Parts-Count": true,
 	"Missing-Meta": true, "Replication-Status": true, "Restore": true, "Bucket-Region": true,
@@ -39,6 +39,9 @@ func (r *request) noteUnknown(name []byte) {
 func (r *request) checkUnderstood() error {
 	writes := r.op.method != methodGet && r.op.method != methodHead
 	for name, value := range r.args.All() {
+		if bytes.HasPrefix(name, []byte("replication-")) { // MinIO's metrics, check and resync
+			return failWith(codeNotImplemented, minioRefusal+"'ais show replication'.")
+		}
 		if !r.understands(name, value, writes) {
 			return notImplemented("query parameter", string(name))
 		}

@@ -72,14 +72,24 @@ func (e *Emitter) Deleted(ctx context.Context, r *ais.DeleteRequest, done ais.De
 	return e.emit(ctx, r.Bucket, notify.Removed(r, done))
 }
 
+// Accessed records a read. Watchers do not get it.
+func (e *Emitter) Accessed(ctx context.Context, b *ais.Bucket, event notify.Event) error {
+	return e.outbox.Keep(ctx, b, e.attributed(ctx, event))
+}
+
 func (e *Emitter) emit(ctx context.Context, b *ais.Bucket, event notify.Event) error {
 	e.journal.Add(b, event, time.Now())
+	return e.outbox.Keep(space.Raise(ctx, space.Reclaim), b, e.attributed(ctx, event)) // the change stands, and may be a delete on a full disk
+}
+
+// attributed returns the event with the client that caused it.
+func (e *Emitter) attributed(ctx context.Context, event notify.Event) notify.Event {
 	event.By = watch.ByCluster
 	if who, ok := watch.RequesterOf(ctx); ok {
 		event.By, event.SourceIP, event.RequestID = who.Principal, who.SourceIP, who.RequestID
 		event.HostID = base64.StdEncoding.EncodeToString([]byte(cmp.Or(who.Node, e.state.Self()).String())) // as in S3 replies
 	}
-	return e.outbox.Keep(space.Raise(ctx, space.Reclaim), b, event) // the change stands, and may be a delete on a full disk
+	return event
 }
 
 func (e *Emitter) region() string { return e.state.Config().Get(control.S3Region).Text() }

@@ -23,6 +23,10 @@ func Webhooks(c *control.Config, log *slog.Logger) []notify.Webhook {
 	if err != nil { // it was validated when it was set
 		log.Error("cannot read the webhook configuration", "err", err)
 	}
+	tokens, _ := notify.ParseTokens(c.Get(control.NotifyWebhookTokens).Text()) // validated likewise
+	for i := range hooks {
+		hooks[i].Token = tokens[hooks[i].Name]
+	}
 	return hooks
 }
 

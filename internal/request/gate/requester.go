@@ -24,6 +24,9 @@ func (c *Caller) changeContext(b *ais.Bucket) context.Context {
 	return watch.WithRequester(c.ctx, info)
 }
 
+// EventContext returns the context for recording an event of the caller in a bucket.
+func (c *Caller) EventContext(b *ais.Bucket) context.Context { return c.changeContext(b) }
+
 func (c *Caller) fact(key string) string {
 	if values := c.facts.Fact(key); len(values) > 0 {
 		return values[0]

@@ -13,7 +13,7 @@ import (
 
 const (
 	journalSize   = 1 << 14   // events
-	replyMax      = 256 << 10 // bytes of keys and overhead in one reply, before encoding
+	replyMax      = 256 << 10 // bytes of keys, metadata and overhead in one reply, before encoding
 	eventOverhead = 256
 	interestFor   = time.Minute
 )
@@ -44,6 +44,7 @@ func (j *Journal) Add(b *ais.Bucket, e notify.Event, now time.Time) {
 		return
 	}
 	event := Event{Bucket: b.ID, BucketName: b.Name, Name: e.Name, Key: e.Object, ETag: e.ETag, Size: e.Size, Sequencer: hex.EncodeToString(e.Stamp[:]), Time: now}
+	event.ContentType, event.User = e.Metadata()
 	if !e.Version.IsNull() {
 		event.Version = e.Version.String()
 	}
@@ -78,7 +79,10 @@ func (j *Journal) Read(p Poll, now time.Time) Reply {
 	for size := 0; r.Cursor.Next < end.Next && size < replyMax; r.Cursor.Next++ {
 		if e := &j.mu.ring[r.Cursor.Next%journalSize]; p.Bucket == 0 || e.Bucket == p.Bucket {
 			r.Events = append(r.Events, *e)
-			size += len(e.Key) + eventOverhead
+			size += len(e.Key) + len(e.ContentType) + eventOverhead
+			for name, value := range e.User {
+				size += len(name) + len(value)
+			}
 		}
 	}
 	return r

@@ -21,6 +21,9 @@ type Event struct {
 	Size       int64        `msg:"size,omitempty"`
 	Sequencer  string       `msg:"sequencer"`
 	Time       time.Time    `msg:"time"`
+
+	ContentType string            `msg:"content_type,omitempty"`
+	User        map[string]string `msg:"user,omitempty"`
 }
 
 // Cursor is a position in one target's journal. The zero value means "from now on".

@@ -72,8 +72,8 @@ func (z Cursor) Msgsize() (s int) {
 func (z *Event) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
 	// check for omitted fields
-	zb0001Len := uint32(9)
-	var zb0001Mask uint16 /* 9 bits */
+	zb0001Len := uint32(11)
+	var zb0001Mask uint16 /* 11 bits */
 	_ = zb0001Mask
 	if z.Version == "" {
 		zb0001Len--
@@ -86,6 +86,14 @@ func (z *Event) MarshalMsg(b []byte) (o []byte, err error) {
 	if z.Size == 0 {
 		zb0001Len--
 		zb0001Mask |= 0x40
+	}
+	if z.ContentType == "" {
+		zb0001Len--
+		zb0001Mask |= 0x200
+	}
+	if z.User == nil {
+		zb0001Len--
+		zb0001Mask |= 0x400
 	}
 	// variable map header, size zb0001Len
 	o = append(o, 0x80|uint8(zb0001Len))
@@ -125,6 +133,20 @@ func (z *Event) MarshalMsg(b []byte) (o []byte, err error) {
 		// string "time"
 		o = append(o, 0xa4, 0x74, 0x69, 0x6d, 0x65)
 		o = msgp.AppendTime(o, z.Time)
+		if (zb0001Mask & 0x200) == 0 { // if not omitted
+			// string "content_type"
+			o = append(o, 0xac, 0x63, 0x6f, 0x6e, 0x74, 0x65, 0x6e, 0x74, 0x5f, 0x74, 0x79, 0x70, 0x65)
+			o = msgp.AppendString(o, z.ContentType)
+		}
+		if (zb0001Mask & 0x400) == 0 { // if not omitted
+			// string "user"
+			o = append(o, 0xa4, 0x75, 0x73, 0x65, 0x72)
+			o = msgp.AppendMapHeader(o, uint32(len(z.User)))
+			for za0001, za0002 := range z.User {
+				o = msgp.AppendString(o, za0001)
+				o = msgp.AppendString(o, za0002)
+			}
+		}
 	}
 	return
 }
@@ -205,6 +227,40 @@ func (z *Event) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "Time")
 				return
 			}
+		case "content_type":
+			z.ContentType, bts, err = msgp.ReadStringBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "ContentType")
+				return
+			}
+		case "user":
+			var zb0003 uint32
+			zb0003, bts, err = msgp.ReadMapHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "User")
+				return
+			}
+			if z.User == nil {
+				z.User = make(map[string]string, zb0003)
+			} else if len(z.User) > 0 {
+				clear(z.User)
+			}
+			for zb0003 > 0 {
+				var za0002 string
+				zb0003--
+				var za0001 string
+				za0001, bts, err = msgp.ReadStringBytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "User")
+					return
+				}
+				za0002, bts, err = msgp.ReadStringBytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "User", za0001)
+					return
+				}
+				z.User[za0001] = za0002
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -219,7 +275,13 @@ func (z *Event) UnmarshalMsg(bts []byte) (o []byte, err error) {
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z *Event) Msgsize() (s int) {
-	s = 1 + 7 + msgp.Uint64Size + 12 + msgp.StringPrefixSize + len(z.BucketName) + 5 + msgp.StringPrefixSize + len(z.Name) + 4 + msgp.StringPrefixSize + len(z.Key) + 8 + msgp.StringPrefixSize + len(z.Version) + 5 + msgp.StringPrefixSize + len(z.ETag) + 5 + msgp.Int64Size + 10 + msgp.StringPrefixSize + len(z.Sequencer) + 5 + msgp.TimeSize
+	s = 1 + 7 + msgp.Uint64Size + 12 + msgp.StringPrefixSize + len(z.BucketName) + 5 + msgp.StringPrefixSize + len(z.Name) + 4 + msgp.StringPrefixSize + len(z.Key) + 8 + msgp.StringPrefixSize + len(z.Version) + 5 + msgp.StringPrefixSize + len(z.ETag) + 5 + msgp.Int64Size + 10 + msgp.StringPrefixSize + len(z.Sequencer) + 5 + msgp.TimeSize + 13 + msgp.StringPrefixSize + len(z.ContentType) + 5 + msgp.MapHeaderSize
+	if z.User != nil {
+		for za0001, za0002 := range z.User {
+			_ = za0002
+			s += msgp.StringPrefixSize + len(za0001) + msgp.StringPrefixSize + len(za0002)
+		}
+	}
 	return
 }
 
