@@ -59,7 +59,8 @@ func TestConfigDefaults(t *testing.T) {
 func TestSettingsThatNeedARestart(t *testing.T) {
 	for _, s := range Settings() {
 		name := string(s.Name)
-		if want := strings.HasPrefix(name, "limits.") || name == "net.tcp_congestion"; s.Restart != want {
+		ofUsers := s.Name == LimitsFairShare || strings.HasPrefix(name, "limits.user_")
+		if want := strings.HasPrefix(name, "limits.") && !ofUsers || name == "net.tcp_congestion"; s.Restart != want {
 			t.Errorf("%s takes effect at a restart only: %v, want %v", name, s.Restart, want)
 		}
 	}

@@ -36,11 +36,14 @@ const (
 	LimitsBodyTimeout       Name = "limits.body_timeout"
 	LimitsConnections       Name = "limits.connections"
 	LimitsDrainTimeout      Name = "limits.drain_timeout"
+	LimitsFairShare         Name = "limits.fair_share"
 	LimitsHeaderSize        Name = "limits.header_size"
 	LimitsHeaderTimeout     Name = "limits.header_timeout"
 	LimitsIdleTimeout       Name = "limits.idle_timeout"
 	LimitsRequests          Name = "limits.requests"
 	LimitsUploadsMemory     Name = "limits.uploads_memory"
+	LimitsUserBandwidth     Name = "limits.user_bandwidth"
+	LimitsUserRequests      Name = "limits.user_requests"
 	LimitsWriteTimeout      Name = "limits.write_timeout"
 	MountpathAutoEnable     Name = "mountpath.auto_enable"
 	MountpathIOErrLimit     Name = "mountpath.io_err_limit"
@@ -158,6 +161,8 @@ var settings = [...]Setting{
 		Help: "Maximum number of client connections to a node. Further connections get status 503."},
 	{Name: LimitsDrainTimeout, Type: TypeDuration, Default: "30s", Scope: ScopeNode, Restart: true, max: "24h",
 		Help: "How long a stopping node waits for requests in flight."},
+	{Name: LimitsFairShare, Type: TypeBool, Default: "true", Scope: ScopeNode,
+		Help: "Whether a node with several active users queues the requests of busy users, so that the others are served promptly."},
 	{Name: LimitsHeaderSize, Type: TypeSize, Default: "32KiB", Scope: ScopeNode, Restart: true, min: "4KiB", max: "1MiB",
 		Help: "Maximum size of the request headers. Larger requests get status 431."},
 	{Name: LimitsHeaderTimeout, Type: TypeDuration, Default: "30s", Scope: ScopeNode, Restart: true, min: "1s", max: "24h",
@@ -168,6 +173,10 @@ var settings = [...]Setting{
 		Help: "Maximum number of concurrent client requests on a node. Further requests get status 503."},
 	{Name: LimitsUploadsMemory, Type: TypeSize, Default: "128MiB", Scope: ScopeNode, Restart: true, min: "8MiB", max: "64GiB",
 		Help: "Memory for upload buffers on each mountpath. Further uploads are buffered in a temporary file."},
+	{Name: LimitsUserBandwidth, Type: TypeText, Scope: ScopeNode, check: checkUserLimits(LimitsUserBandwidth),
+		Help: "Maximum bytes per second of a user on each node: USER=SIZE pairs separated by spaces, where * is every other user except root."},
+	{Name: LimitsUserRequests, Type: TypeText, Scope: ScopeNode, check: checkUserLimits(LimitsUserRequests),
+		Help: "Maximum requests per second of a user on each node: USER=NUMBER pairs separated by spaces, where * is every other user except root."},
 	{Name: LimitsWriteTimeout, Type: TypeDuration, Default: "1m", Scope: ScopeNode, Restart: true, min: "1s", max: "24h",
 		Help: "How long a client may accept no data of a response before it is disconnected."},
 	{Name: MountpathAutoEnable, Type: TypeBool, Default: "false", Scope: ScopeNode,

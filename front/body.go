@@ -103,7 +103,11 @@ func (b *Body) Read(p []byte) (n int, err error) {
 	if n := b.kept.again(p); n > 0 {
 		return n, nil
 	}
-	n, err = b.read(p)
+	if b.conn != nil && b.conn.request.paced {
+		n, err = b.readPaced(p)
+	} else {
+		n, err = b.read(p)
+	}
 	b.kept.note(p[:n])
 	return n, err
 }

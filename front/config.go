@@ -23,6 +23,9 @@ type Config struct {
 	Observe func(ctx *fasthttp.RequestCtx, api bool) Observation
 	// Admit is called for every request within the limit of Requests, with the number in flight. False means 503. May be nil.
 	Admit func(inFlight int64) bool
+	// Share is called for every admitted request, with the number of open connections, and may wait. An error means 503.
+	// It and the Turn may be nil.
+	Share func(ctx *fasthttp.RequestCtx, api bool, connections int) (Turn, error)
 	// KeepAlive is called for every S3 PUT without a body, and returns nil unless the request may take long. May be nil.
 	KeepAlive func(*fasthttp.RequestCtx) *KeepAlive
 

@@ -317,6 +317,13 @@ func (c *conn) Write(p []byte) (n int, err error) {
 	if c.request.replied {
 		return len(p), nil
 	}
+	if c.request.paced {
+		return c.writePaced(p)
+	}
+	return c.write(p)
+}
+
+func (c *conn) write(p []byte) (n int, err error) {
 	c.enter(waitWrite)
 	if c.tail != nil {
 		n, err = c.tcp.WriteBoth(p, c.tail)

@@ -21,6 +21,8 @@ type requestState struct {
 	in, out   int64
 	observed  Observation
 	failure   error // of the dialect; nil if it did not refuse
+	turn      Turn
+	paced     bool // by turn
 	early     *earlyReply
 	replied   bool // by early: what fasthttp writes is dropped
 }
@@ -87,6 +89,7 @@ func (s *Server) serve(ctx *fasthttp.RequestCtx) {
 		s.errorReply(&ctx.Response, c, fasthttp.StatusServiceUnavailable, "too many requests in flight")
 	case s.config.Admit != nil && !s.config.Admit(s.inFlight.Load()):
 		s.errorReply(&ctx.Response, c, fasthttp.StatusServiceUnavailable, "too many requests in flight for the node's memory budget")
+	case s.config.Share != nil && !s.takeTurn(ctx, c):
 	case r.door == doorAPI:
 		s.handlers.API(ctx)
 	default:
@@ -155,6 +158,10 @@ func (s *Server) finish(c *conn) {
 	r.active = false
 	s.inFlight.Add(-1)
 	s.metrics.count(r)
+	if r.turn != nil {
+		r.turn.End()
+		r.turn, r.paced = nil, false
+	}
 	if r.observed != nil {
 		r.observed.Finished(r.in, r.out)
 		r.observed = nil

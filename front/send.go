@@ -127,7 +127,7 @@ func isNetError(err error) bool {
 
 // writeBehind sends what bw holds and p behind it in one call, without copying p.
 func (c *conn) writeBehind(bw *bufio.Writer, p []byte) error {
-	if c.tcp == nil || bw.Buffered() == 0 {
+	if c.tcp == nil || c.request.paced || bw.Buffered() == 0 {
 		_, err := bw.Write(p)
 		if err == nil {
 			err = bw.Flush()
@@ -165,7 +165,7 @@ func (w *socketWriter) Write(p []byte) (n int, err error) {
 // Socket sends the header if it has not left and gives the bare TCP connection, nil where there is
 // none. It is for sendfile; bytes sent on it count as sent by Write.
 func (w *socketWriter) Socket() (*net.TCPConn, error) {
-	if w.conn.tcp == nil {
+	if w.conn.tcp == nil || w.conn.request.paced {
 		return nil, nil
 	}
 	if bw := w.header; bw != nil {

@@ -43,6 +43,7 @@ type Server struct {
 	ids      uint64          // random, the high bits of request ids
 	lastID   atomic.Uint64
 	inFlight atomic.Int64
+	open     atomic.Int32 // len(conns)
 	refusing atomic.Int32 // connections in turnAway
 	draining atomic.Bool  // no request but those in flight
 	halted   atomic.Bool  // those neither
@@ -180,6 +181,7 @@ func (s *Server) admit(c *conn) bool {
 		return false
 	}
 	s.conns[c] = struct{}{}
+	s.open.Add(1)
 	return true
 }
 
@@ -187,6 +189,7 @@ func (s *Server) forget(c *conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.conns, c)
+	s.open.Add(-1)
 }
 
 func (s *Server) eachConn(f func(*conn)) {

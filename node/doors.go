@@ -61,6 +61,7 @@ func (n *node) openDoors(c *control.Config) error {
 	if err != nil {
 		return err
 	}
+	n.sharer.Configure(c, verifier)
 	n.doors.Store(&frontend.Handlers{S3: s3Handler, API: rest, Verifier: verifier, Jobs: jobGate, Envelopes: s3Handler, KeepAlive: s3Handler.KeepAlive,
 		Audit:   frontend.Auditing{S3: s3Handler.Audit, API: rest.Audit, Form: s3Handler.AuditForm, Requests: c.Get(control.AuditLogRequests).Bool()},
 		Domains: signatures.Domains, Sites: domains(c, control.S3WebsiteDomain)})
@@ -97,7 +98,7 @@ func domains(c *control.Config, name control.Name) []string {
 }
 
 // openFront returns what serves the public port: the console, the gateway, and behind it the handlers.
-func (n *node) openFront() *front.Server {
+func (n *node) openFront(g *group) *front.Server {
 	h := n.doors.Front()
 	web := console.New(n.bucketDomains)
 	h.S3, h.API = web.Wrap(n.gateway.S3), web.Wrap(n.gateway.API)
@@ -105,6 +106,8 @@ func (n *node) openFront() *front.Server {
 	config.Observe = (&frontend.Auditor{Node: n.id(), Server: &n.doors, Administrative: n.observer.Audit, Requests: n.observer.Requests}).Observe
 	config.Admit = n.openAdmission().Admit
 	config.KeepAlive = n.doors.KeepAlive
+	config.Share = n.sharer.Enter
+	g.start("fair share", storePhase, func(ctx context.Context) error { return n.sharer.Run(ctx, config.Requests) })
 	server := front.New(config, h, n.log)
 	n.observer.Front.Store(server)
 	n.metrics.MustRegister(server.Metrics())

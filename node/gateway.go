@@ -67,7 +67,7 @@ func (n *node) openGateway(g *group) (err error) {
 	if err != nil {
 		return err
 	}
-	n.forwarded = routing.NewForwarded(n.state, n.doors.Started, n.gateway.Receive)
+	n.forwarded = routing.NewForwarded(n.state, n.doors.Started, n.sharer.Forwarded(n.gateway.Receive))
 	n.registerMetrics(g.ctx)
 	return nil
 }

@@ -66,6 +66,10 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 		control.JobsScratch:          {test: "runner/part_test.go:TestLimitsOnVacuum"},
 		control.JobsTasks:            when("7", func() bool { return n.runner().Tasks == 7 }),
 
+		control.LimitsFairShare:     {test: "internal/request/share/sharer_test.go:TestOnlySeveralUsersAreQueued"},
+		control.LimitsUserBandwidth: {test: "internal/request/share/sharer_test.go:TestBandwidthLimits"},
+		control.LimitsUserRequests:  {test: "internal/request/share/sharer_test.go:TestRequestLimits"},
+
 		control.LimitsBodyTimeout: when("7s", func() bool {
 			return n.frontConfig().BodyTimeout == 7*time.Second && n.transportConfig().ClientPause == 7*time.Second
 		}),

@@ -41,6 +41,7 @@ import (
 	"github.com/ais/ais/internal/request/frontend"
 	"github.com/ais/ais/internal/request/quota"
 	"github.com/ais/ais/internal/request/routing"
+	"github.com/ais/ais/internal/request/share"
 	"github.com/ais/ais/internal/request/users"
 	"github.com/ais/ais/internal/request/watch"
 	"github.com/ais/ais/internal/storage/diskservice"
@@ -141,7 +142,7 @@ func (n *node) openAndServe(g *group) error {
 	if err := n.open(g); err != nil {
 		return err
 	}
-	server := n.openFront()
+	server := n.openFront(g)
 	if err := n.serveISCSI(g); err != nil {
 		return err
 	}
@@ -195,6 +196,7 @@ type node struct {
 	auditor    *auditor.Auditor
 
 	doors      frontend.Server
+	sharer     share.Sharer
 	gateway    *proxy.Gateway
 	forwarded  *routing.Forwarded
 	everywhere *everywhere.Store

@@ -122,6 +122,7 @@ var Floors = []Package{
 	{Path: "internal/request/quota", Floor: 5, Siblings: []string{"internal/redundancy/local", "target"}, Says: "Holds buckets to their quotas by what the targets count."},
 	{Path: "internal/program/observe", Floor: 5, Siblings: []string{"api"}, Says: "Lets any node read what another has recorded about itself."},
 	{Path: "internal/request/routing", Floor: 5, Siblings: []string{"everywhere", "proxy"}, Says: "Connects the gateway to the cluster."},
+	{Path: "internal/request/share", Floor: 5, Says: "Divides a node between its users."},
 	{Path: "internal/cluster/statecopy", Floor: 5, Siblings: []string{"consensus"}, Says: "Keeps a copy of the control state on each mountpath."},
 	{Path: "internal/cluster/nodedir", Floor: 5, Siblings: []string{"consensus", "internal/cluster/statecopy"}, Says: "Keeps who a node is in its directory."},
 	{Path: "internal/cluster/membership", Floor: 5, Siblings: []string{"consensus", "internal/cluster/nodedir"}, Says: "Makes a node a member of its cluster."},

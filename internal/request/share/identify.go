@@ -1,0 +1,53 @@
+package share
+
+import (
+	"bytes"
+	"hash/crc32"
+	"time"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais/access"
+	"github.com/ais/ais/auth"
+	"github.com/ais/ais/front"
+)
+
+// anonymous is the name of all clients without valid credentials. No user can have it.
+const anonymous = "(anonymous)"
+
+// claimOf returns a hash of the access key or token that a request names, without verifying it.
+func claimOf(ctx *fasthttp.RequestCtx) uint32 {
+	claim, end := ctx.Request.Header.PeekCanonical([]byte("Authorization")), byte('/')
+	if len(claim) == 0 {
+		_, query := front.Target(ctx)
+		if claim, end = query, '%'; bytes.Contains(query, []byte("X-Amz-Credential=")) {
+			_, claim, _ = bytes.Cut(query, []byte("X-Amz-Credential="))
+		}
+	}
+	if i := bytes.IndexByte(claim, end); i >= 0 {
+		claim = claim[:i]
+	}
+	return crc32.ChecksumIEEE(claim)
+}
+
+// identify returns the verified user of a request, so that nobody can spend another's share. It returns "" for requests that
+// are never held or limited: health checks, joins, and root's administration.
+func identify(v *auth.Verifier, ctx *fasthttp.RequestCtx, api bool) string {
+	path, query := front.Target(ctx)
+	id, _, err := v.Authenticate(&auth.Request{Method: ctx.Method(), RawPath: path, RawQuery: query, Host: ctx.Request.Header.Host(),
+		ContentLength: int64(ctx.Request.Header.ContentLength()), Headers: &ctx.Request.Header, Now: time.Now()})
+	switch {
+	case err == nil && id.Root:
+		if api && !bytes.Contains(path, []byte("/objects")) {
+			return ""
+		}
+		return access.RootName
+	case err == nil && id.User != nil:
+		return id.User.Name
+	}
+	switch string(path) {
+	case "/_healthz", "/_readyz", "/minio/health/live", "/minio/health/ready", "/minio/health/cluster", "/minio/health/cluster/read", "/v1/join":
+		return ""
+	}
+	return anonymous
+}
