@@ -49,7 +49,7 @@ func (a *attempts) final(i int, o *ais.DeleteOutcome) bool {
 		a.mark(i, a.beganUnix)
 		return false
 	case a.unknown[i] && (ais.IsKind(o.Err, ais.Precondition) || ais.IsKind(o.Err, ais.NotFound)):
-		o.Err = ais.Errorf(ais.Unavailable, "delete outcome unknown: %s", o.Err.Error())
+		o.Err = ais.Errorf(ais.Unavailable, "delete outcome unknown: %w", o.Err)
 	}
 	return true
 }

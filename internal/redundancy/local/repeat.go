@@ -2,13 +2,13 @@ package local
 
 import (
 	"context"
-	"errors"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/siteorder"
 )
 
 // deleteOnce applies a delete unless an earlier attempt has done so. See ais.DeleteRequest.RepeatOfUnix.
-func deleteOnce(ctx context.Context, t Objects, r *ais.DeleteRequest) (none ais.DeleteResult, err error) {
+func deleteOnce(ctx context.Context, t Target, r *ais.DeleteRequest) (none ais.DeleteResult, err error) {
 	if r.RepeatOfUnix == 0 || r.Version != nil && !r.Version.IsNull() { // a version id is never used again
 		return t.Delete(ctx, r)
 	}
@@ -29,8 +29,12 @@ func deleteOnce(ctx context.Context, t Objects, r *ais.DeleteRequest) (none ais.
 	case ais.NounOf(err) != ais.NounMarker:
 		pinned.Condition.IfNoneMatchAny = true
 	case r.Version == nil:
-		if v := markerOf(err); !v.IsNull() {
-			return ais.DeleteResult{Version: v, DeleteMarker: true, Existed: true, Modified: ais.Stamp(v)}, nil
+		history, err := t.History(ctx, r.Bucket, r.Name)
+		if err != nil {
+			return none, err
+		}
+		if m := history.Newest(); m.Kind == siteorder.Marker && !m.Version.IsNull() {
+			return ais.DeleteResult{Version: m.Version, DeleteMarker: true, Existed: true, Modified: m.Modified}, nil
 		}
 		pinned.Condition.IfNoneMatchAny = true // a null marker replaces the one before it
 	}
@@ -39,12 +43,4 @@ func deleteOnce(ctx context.Context, t Objects, r *ais.DeleteRequest) (none ais.
 		return none, ais.Errorf(ais.StaleMap, "the key changed during the delete")
 	}
 	return done, err
-}
-
-// markerOf returns the version of the delete marker that an error of Stat names.
-func markerOf(err error) (v ais.VersionID) {
-	if e, ok := errors.AsType[*ais.Error](err); ok {
-		v, _ = ais.ParseVersionID(e.Message) // the null version if it names none
-	}
-	return v
 }

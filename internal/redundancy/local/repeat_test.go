@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/siteorder"
 )
 
 // markedTarget has a delete marker as the newest version of every key.
@@ -17,10 +18,14 @@ func (m markedTarget) Stat(context.Context, *ais.Bucket, string, *ais.VersionID)
 	return nil, ais.NounErrorf(ais.NotFound, ais.NounMarker, "%s", m.marker)
 }
 
+func (m markedTarget) History(context.Context, *ais.Bucket, string) (siteorder.History, error) {
+	return siteorder.History{Records: []siteorder.Record{{Kind: siteorder.Marker, Version: m.marker, Created: ais.Stamp(m.marker), Modified: ais.Stamp{3}}}}, nil
+}
+
 func TestARepeatedDeleteIsAppliedOnce(t *testing.T) {
 	r := &ais.DeleteRequest{Name: "cat", RepeatOfUnix: 2000}
 	marked := markedTarget{marker: ais.VersionID{7}}
-	if done, err := deleteOnce(t.Context(), marked, r); err != nil || !done.DeleteMarker || done.Version != marked.marker {
+	if done, err := deleteOnce(t.Context(), marked, r); err != nil || !done.DeleteMarker || done.Version != marked.marker || done.Modified != (ais.Stamp{3}) {
 		t.Errorf("deleted before: got %+v, %v, want the existing marker", done, err)
 	}
 	f := &fakeTarget{during: func() {}, object: ais.Object{ModifiedUnix: 2001}}
