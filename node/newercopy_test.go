@@ -34,8 +34,10 @@ func TestADirectoryOlderThanTheDisksIsRefused(t *testing.T) {
 
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second) // ends a node that starts after all
 	defer cancel()
-	if err := Run(ctx, cfg, discarded()); !ais.IsKind(err, ais.Corrupt) || !strings.Contains(err.Error(), copyOn(cfg.Mountpaths[0])) {
-		t.Fatalf("got %v, want kind Corrupt and the name of the newer copy", err)
+	for range 12 { // as a service manager does
+		if err := Run(ctx, cfg, discarded()); !ais.IsKind(err, ais.Corrupt) || !strings.Contains(err.Error(), copyOn(cfg.Mountpaths[0])) {
+			t.Fatalf("got %v, want kind Corrupt and the name of the newer copy", err)
+		}
 	}
 	must(os.RemoveAll(filepath.Join(cfg.Dir, "control")))
 	must(ForceNew(t.Context(), cfg, discarded(), copyOn(cfg.Mountpaths[0])))

@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/report"
 	"github.com/ais/ais/internal/cluster/statecopy"
+	"github.com/ais/ais/internal/redundancy/standing"
 	"github.com/ais/ais/internal/request/quota"
 	"github.com/ais/ais/internal/request/users"
 	"github.com/ais/ais/target"
@@ -85,6 +86,9 @@ func (n *node) fitHeap() {
 
 // openCluster makes this node a part of its cluster.
 func (n *node) openCluster(g *group) error {
+	if err := standing.CheckLog(g.ctx, n.dir, n.member.ClusterHosts()); err != nil {
+		return err
+	}
 	committed := ais.ControlIndex(n.dir.Boot.Hard.GetCommit())
 	if err := n.startReplica(g); err != nil {
 		return err

@@ -88,4 +88,7 @@ func (e *Endpoint) Run(ctx context.Context, ln net.Listener) error {
 	return err
 }
 
+// Close cuts the connections of an endpoint that only made calls, and was never run.
+func (e *Endpoint) Close() { e.shut() }
+
 var _ Network = (*Endpoint)(nil)

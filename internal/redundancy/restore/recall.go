@@ -111,13 +111,12 @@ type Start struct {
 	Logged     ais.ControlIndex // the last entry of its control log
 }
 
-// Known returns the last index of this node's generation that it or a peer has. A newer generation replaces them all.
-func (s Start) Known(all []Recollection) ais.ControlIndex {
-	known := s.Logged
+// Known returns the last index of a generation that a peer has. A newer generation replaces them all.
+func Known(all []Recollection, g ais.Generation) (known ais.ControlIndex) {
 	for _, r := range all {
-		if r.Generation > s.Generation {
+		if r.Generation > g {
 			return ^ais.ControlIndex(0)
-		} else if r.Generation == s.Generation {
+		} else if r.Generation == g {
 			known = max(known, r.Index)
 		}
 	}

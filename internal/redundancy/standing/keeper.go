@@ -14,10 +14,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/cluster/nodedir"
-	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/nodestate"
-	"github.com/ais/ais/internal/cluster/rpc"
-	"github.com/ais/ais/internal/cluster/statecopy"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/mountpath"
@@ -129,17 +126,8 @@ func (k *Keeper) AwaitServing(ctx context.Context, longest time.Duration) error 
 
 // Recall asks the peers about this node. It must run before the node has sent any other message.
 func (k *Keeper) Recall(ctx context.Context, endpoint transport.Network, hosts []string) (err error) {
-	start := restore.Start{Generation: k.State.Map().Generation(), Epoch: k.Dir.Record.Epoch, Seat: k.Dir.Boot.Seat, Logged: ais.ControlIndex(k.Dir.Boot.Snapshot.Index)}
-	if count := len(k.Dir.Boot.Entries); count > 0 {
-		start.Logged = ais.ControlIndex(k.Dir.Boot.Entries[count-1].GetIndex())
-	}
-	peers := restore.Recall(ctx, hosts, func(host string) rpc.Caller { return nodenet.At(endpoint, host) })
-	if k.Dir.Disks != nil {
-		if err := statecopy.CheckNewer(k.Dir.Disks.Paths(), start.Seat, start.Known(peers)); err != nil {
-			return err
-		}
-	}
-	k.confirmed, err = start.Judge(peers)
+	start := restore.Start{Generation: k.State.Map().Generation(), Epoch: k.Dir.Record.Epoch, Seat: k.Dir.Boot.Seat, Logged: logged(k.Dir)}
+	k.confirmed, err = start.Judge(recall(ctx, endpoint, hosts))
 	return err
 }
 
