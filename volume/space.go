@@ -80,7 +80,16 @@ func (a *storeSpace) run(ctx context.Context) {
 	}
 }
 
-// reserveOf is the account's rule for the reserve.
+// indexRoomMax is the room that the compactions of a large index need, because each rewrites only a part of it.
+const indexRoomMax = 1 << 30
+
+// reserveOf is the account's rule for the reserve. Deletes enlarge the index until a compaction has run, which may
+// rewrite all of a small one. Without room for both, a disk with many small objects could not be emptied.
 func (a *storeSpace) reserveOf(total int64) int64 {
-	return a.s.config.Load().Reserve(total, a.indexBytes.Load())
+	index := a.indexBytes.Load()
+	reserve := a.s.config.Load().Reserve(total, index)
+	if index == 0 || a.s.place.separate { // the place is fixed before the index is first measured
+		return reserve
+	}
+	return max(reserve, min(2*index, indexRoomMax, total/2))
 }

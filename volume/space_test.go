@@ -395,3 +395,17 @@ func TestSmallWriteOfAnotherReplicaUsesTheLastBallast(t *testing.T) {
 		p.Abandon()
 	}
 }
+
+func TestClientsLeaveRoomToRewriteTheIndex(t *testing.T) {
+	b := newFullBench(t)
+	b.begin(true)
+	defer b.end()
+	for i := range 2000 {
+		b.put(fmt.Sprintf("%x", noise(uint64(i), 500)), nil)
+	}
+	b.must(errors.Join(b.s.flushIndex(), b.s.space.look()))
+	const keyBytes = 2000 * 1000 // the index has each key at least twice
+	if got := b.s.Space().Reserved(); got < 4*keyBytes {
+		t.Errorf("got a reserve of %d bytes for an index of %d, want twice the index", got, b.s.Stats().Index)
+	}
+}
