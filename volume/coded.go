@@ -275,7 +275,7 @@ func (s *Store) unpack(ctx context.Context, f *file) error {
 		return ais.Errorf(ais.Unavailable, "shard %s has not been readable since recovery", f.id)
 	}
 	s.placing.Lock() // from now on nothing more of it is listed
-	room, err := s.space.reserveCopies(f)
+	room, err := s.space.reserveCopies(f, space.PriorityOf(ctx))
 	if err == nil {
 		f.leaving.Store(true)
 	}
@@ -320,11 +320,17 @@ func (s *Store) unpack(ctx context.Context, f *file) error {
 	return s.letGo(f)
 }
 
-// reserveCopies reserves the space for the live records of a shard.
-func (a *storeSpace) reserveCopies(f *file) (space.Reservation, error) {
+// reserveCopies reserves the space for the live records of a shard. The priority is Reclaim if the copies of all
+// stores take less than the set.
+func (a *storeSpace) reserveCopies(f *file, p space.Priority) (space.Reservation, error) {
 	row, dead := f.known()
 	if row.Live == 0 {
 		return space.Reservation{}, nil
+	}
+	const who = "copying objects out of a coded set"
+	// The set stays if another store has no room, so a quarter of the reserve is left to vacuum and compaction.
+	if p == space.Reclaim && a.Refresh() == nil && a.Room(p) >= row.Live+a.Reserved()/4 {
+		return a.Reserve(p, row.Live, who)
 	}
 	// Leaving a shard that is mostly dead lowers use. One that was begun is finished, because it keeps all tombstones.
 	if row.VacuumTo == 0 && dead < row.Live {
@@ -332,7 +338,7 @@ func (a *storeSpace) reserveCopies(f *file) (space.Reservation, error) {
 			return space.Reservation{}, err
 		}
 	}
-	return a.Reserve(space.Restore, row.Live, "copying objects out of a coded set")
+	return a.Reserve(space.Restore, row.Live, who)
 }
 
 // MayGrow returns an error of kind Exhausted if a conversion that takes so many more bytes would leave clients less than

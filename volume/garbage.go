@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/space"
 )
 
 // Garbage is a volume that a vacuum would make room in.
@@ -205,7 +206,7 @@ func (s *Store) obey(ctx context.Context, o *vacuumOrder) error {
 	if !f.vacuumable(&row) && !(o.hurt && (f.missing.Load() || f.unreadable) && f.allIndexed()) {
 		return ais.Errorf(ais.Precondition, "volume %s is %s: it cannot be vacuumed now", f.id, row.State)
 	}
-	ctx, stop := context.WithCancel(ctx)
+	ctx, stop := context.WithCancel(space.Raise(ctx, space.PriorityOf(o.ctx)))
 	defer stop()
 	defer context.AfterFunc(o.ctx, stop)()
 	err := s.vacuum(ctx, f)

@@ -52,4 +52,6 @@ type references struct {
 type departure struct {
 	Sets []uint64 `msg:"sets"`
 	Copy bool     `msg:"copy,omitempty"` // release the others too, by copying their records into volumes
+	// Gains says that those copies take less than the sets, so they may use the reserve.
+	Gains bool `msg:"gains,omitempty"`
 }

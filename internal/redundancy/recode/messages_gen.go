@@ -10,12 +10,16 @@ import (
 func (z *departure) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
 	// check for omitted fields
-	zb0001Len := uint32(2)
-	var zb0001Mask uint8 /* 2 bits */
+	zb0001Len := uint32(3)
+	var zb0001Mask uint8 /* 3 bits */
 	_ = zb0001Mask
 	if z.Copy == false {
 		zb0001Len--
 		zb0001Mask |= 0x2
+	}
+	if z.Gains == false {
+		zb0001Len--
+		zb0001Mask |= 0x4
 	}
 	// variable map header, size zb0001Len
 	o = append(o, 0x80|uint8(zb0001Len))
@@ -32,6 +36,11 @@ func (z *departure) MarshalMsg(b []byte) (o []byte, err error) {
 			// string "copy"
 			o = append(o, 0xa4, 0x63, 0x6f, 0x70, 0x79)
 			o = msgp.AppendBool(o, z.Copy)
+		}
+		if (zb0001Mask & 0x4) == 0 { // if not omitted
+			// string "gains"
+			o = append(o, 0xa5, 0x67, 0x61, 0x69, 0x6e, 0x73)
+			o = msgp.AppendBool(o, z.Gains)
 		}
 	}
 	return
@@ -80,6 +89,12 @@ func (z *departure) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "Copy")
 				return
 			}
+		case "gains":
+			z.Gains, bts, err = msgp.ReadBoolBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Gains")
+				return
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -94,7 +109,7 @@ func (z *departure) UnmarshalMsg(bts []byte) (o []byte, err error) {
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z *departure) Msgsize() (s int) {
-	s = 1 + 5 + msgp.ArrayHeaderSize + (len(z.Sets) * (msgp.Uint64Size)) + 5 + msgp.BoolSize
+	s = 1 + 5 + msgp.ArrayHeaderSize + (len(z.Sets) * (msgp.Uint64Size)) + 5 + msgp.BoolSize + 6 + msgp.BoolSize
 	return
 }
 

@@ -179,7 +179,7 @@ func (b *batch) recode(ctx context.Context, sets []*set) error {
 func (b *batch) copyOut(ctx context.Context) error {
 	s := b.sets[0]
 	b.committed = true
-	if err := b.leave(ctx, b.sets, true); err != nil {
+	if err := b.leave(ctx, b.sets, departure{Copy: true, Gains: b.rules.gains(b.sets, s.live)}); err != nil {
 		return err
 	}
 	return b.finish(ctx, 0, s.live/int64(max(1, b.goal.copies)))
@@ -292,7 +292,7 @@ func (b *batch) repoint(ctx context.Context, all []volume.Packed) error {
 	})
 }
 
-func (p *pass) leave(ctx context.Context, sets []*set, copyOut bool) error {
+func (p *pass) leave(ctx context.Context, sets []*set, how departure) error {
 	of := map[ais.NodeID][]uint64{}
 	for _, s := range sets {
 		for _, node := range s.users {
@@ -300,7 +300,7 @@ func (p *pass) leave(ctx context.Context, sets []*set, copyOut bool) error {
 		}
 	}
 	return each(slices.Sorted(maps.Keys(of)), func(node ais.NodeID) error {
-		if _, err := leaveCall.Call(ctx, p.c.Peers, node, departure{Sets: of[node], Copy: copyOut}); err != nil {
+		if _, err := leaveCall.Call(ctx, p.c.Peers, node, departure{Sets: of[node], Copy: how.Copy, Gains: how.Gains}); err != nil {
 			return ais.Errorf(ais.KindOf(err), "node %s: %w", node, err)
 		}
 		return nil
@@ -308,10 +308,10 @@ func (p *pass) leave(ctx context.Context, sets []*set, copyOut bool) error {
 }
 
 // free has sets without live records released and removed. It fails if one stays whose records were moved, because
-// moving more would then raise use.
+// moving more would then raise use. A set that only downloads keep goes when they end, and does not hold up the others.
 func (p *pass) free(ctx context.Context, all []*set) error {
 	for sets := range slices.Chunk(all, setsAtOnce) {
-		failed := p.leave(ctx, sets, false)
+		failed := p.leave(ctx, sets, departure{})
 		for try := 1; len(sets) > 0; try++ {
 			kept, err := p.remove(ctx, sets)
 			// A set without users is the remainder of an encoding. The others may still have readers.
@@ -320,12 +320,30 @@ func (p *pass) free(ctx context.Context, all []*set) error {
 				break
 			}
 		}
+		if len(sets) > 0 && failed == nil {
+			sets, failed = p.notBeingRead(ctx, sets)
+		}
 		if i := slices.IndexFunc(sets, func(s *set) bool { return s.moved }); i >= 0 {
 			return ais.Errorf(ais.Unavailable, "coded set %s is not freed yet: %v", sets[i].id, cmp.Or(failed, errors.New("a store still refers to it")))
 		}
 		p.skipped = cmp.Or(p.skipped, failed)
 	}
 	return nil
+}
+
+// notBeingRead omits the sets that all stores have released, and that some still refer to for their readers.
+func (p *pass) notBeingRead(ctx context.Context, sets []*set) ([]*set, error) {
+	now := map[ais.SetID]*set{}
+	for _, s := range sets {
+		now[s.id] = &set{}
+	}
+	if err := p.measure(ctx, now); err != nil {
+		return sets, err
+	}
+	return slices.DeleteFunc(sets, func(s *set) bool {
+		use := now[s.id]
+		return len(use.users) > 0 && use.bucket == 0 && use.live == 0 && use.busyOn == 0
+	}), nil
 }
 
 // remove has the holders free sets, and returns those of which a shard may be left.

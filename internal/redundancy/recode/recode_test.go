@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/pack"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/storage/space"
 )
 
 func thorough() pack.CompactRequest { return pack.CompactRequest{Thorough: true} }
@@ -305,5 +306,45 @@ func TestAConversionSaysWhichSetItWaitsFor(t *testing.T) {
 		if r.must(r.compact(pack.CompactRequest{Convert: r.bucket.ID})); r.has(busy) {
 			t.Errorf("set %s is left", busy)
 		}
+	})
+}
+
+// After the loss of a disk, repairs take all the space that they may.
+func TestCopyingOutThatGainsSpaceUsesTheReserve(t *testing.T) {
+	inBubble(t, 1, func(t *testing.T, r *rig) {
+		r.tooFew = true
+		r.delete(func(i int) bool { return i > 1 })
+		for _, x := range r.targets {
+			account := x.store.Space()
+			r.must(account.Refresh())
+			repairs, err := account.Reserve(space.System, account.Free()-account.Reserved()/2, "repairs")
+			r.must(err)
+			defer repairs.Release()
+		}
+		if err := r.compact(thorough()); err != nil || len(r.sets) > 0 {
+			t.Errorf("got %v and the sets %v, want none", err, r.Led())
+		}
+		r.check("after copying out")
+	})
+}
+
+func TestADownloadKeepsOnlyItsOwnSet(t *testing.T) {
+	inBubble(t, 3, func(t *testing.T, r *rig) {
+		r.Apply(control.ConfigSet{Values: map[string]string{string(control.ECSetSize): "1MiB"}})
+		r.delete(everyThird)
+		old, read := r.Led(), make(chan error)
+		r.stall = make(chan struct{})
+		resume := r.stall
+		go func() {
+			_, err := r.targets[1].store.Stat(r.bucket.ID, "1", nil)
+			read <- err
+		}()
+		synctest.Wait()
+		if err := r.compact(thorough()); err != nil || !r.has(old[0]) || r.has(old[1]) || r.has(old[2]) {
+			t.Errorf("got %v and the sets %v, want only the first of %v kept", err, r.Led(), old)
+		}
+		close(resume)
+		r.must(errors.Join(<-read, r.compact(thorough())))
+		r.wantCompact("after the download")
 	})
 }

@@ -190,13 +190,34 @@ func (r *Recoder) survey(ctx context.Context) ([]*set, error) {
 		r.known = nil
 		return nil, nil
 	}
-	targets, err := referrers(r.c.View().Map())
-	if err != nil {
+	if err := r.measure(ctx, known); err != nil {
 		return nil, err
 	}
 	ids := slices.Sorted(maps.Keys(known))
+	sets, now := make([]*set, len(ids)), time.Now()
+	for i, id := range ids {
+		s, old := known[id], r.known[id]
+		if old != nil {
+			s.history = old.history
+		}
+		if old == nil || old.live != s.live {
+			s.changed, s.futile = now, goal{}
+		}
+		sets[i] = s
+	}
+	r.known = known
+	return sets, nil
+}
+
+// measure adds what the targets use of some sets to them.
+func (r *Recoder) measure(ctx context.Context, known map[ais.SetID]*set) error {
+	targets, err := referrers(r.c.View().Map())
+	if err != nil {
+		return err
+	}
+	ids := slices.Sorted(maps.Keys(known))
 	var mu sync.Mutex // guards the sets
-	err = each(targets, func(node ais.NodeID) error {
+	return each(targets, func(node ais.NodeID) error {
 		for part := range slices.Chunk(ids, setsAtOnce) {
 			reply, err := surveyCall.Call(ctx, r.c.Peers, node, setList{Sets: convertAll[uint64](part)})
 			switch {
@@ -220,22 +241,6 @@ func (r *Recoder) survey(ctx context.Context) ([]*set, error) {
 		}
 		return nil
 	})
-	if err != nil {
-		return nil, err
-	}
-	sets, now := make([]*set, len(ids)), time.Now()
-	for i, id := range ids {
-		s, old := known[id], r.known[id]
-		if old != nil {
-			s.history = old.history
-		}
-		if old == nil || old.live != s.live {
-			s.changed, s.futile = now, goal{}
-		}
-		sets[i] = s
-	}
-	r.known = known
-	return sets, nil
 }
 
 // referrers returns the targets that may refer to a set. It fails if one of them is away.

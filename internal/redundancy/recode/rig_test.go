@@ -43,6 +43,7 @@ type rig struct {
 	sets     map[ais.SetID][][]byte
 	made     uint64
 	capacity int64
+	stall    chan struct{}                                         // if set, the next read of a shard waits for it
 	grown    bool                                                  // a set was stored as one that takes more than it frees
 	fault    func(ais.NodeID, string) (delivered bool, lost error) // decides about each call, if set
 }
@@ -312,6 +313,12 @@ func (r *rig) Free(_ context.Context, sets []ais.SetID) (kept []ais.SetID) {
 func (r *rig) ReadShard(v ais.VolumeID, p []byte, off int64) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if stall := r.stall; stall != nil {
+		r.stall = nil
+		r.mu.Unlock()
+		<-stall
+		r.mu.Lock()
+	}
 	set, i := v.Shard()
 	if r.sets[set] == nil {
 		return ais.Errorf(ais.Unavailable, "set %s is freed", set)

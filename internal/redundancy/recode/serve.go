@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/shard"
 	"github.com/ais/ais/volume"
@@ -80,6 +81,9 @@ func serveRepoint(ctx context.Context, t Target, q references) (rpc.None, error)
 }
 
 func serveLeave(ctx context.Context, t Target, q departure) (rpc.None, error) {
+	if q.Gains {
+		ctx = space.Raise(ctx, space.Reclaim)
+	}
 	stores := t.Stores()
 	return rpc.None{}, each(slices.Collect(maps.Keys(stores)), func(disk ais.MountpathID) error {
 		for _, set := range convertAll[ais.SetID](q.Sets) {
