@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/audit"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/jobs/sitesettings"
 )
 
 // Asking the nodes.
@@ -48,6 +49,7 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	if caller.Admin() == nil {
 		out.Notes = append(out.Notes, h.doubts.notes(view)...)
 		out.Notes = append(out.Notes, replicationNotes(view)...)
+		out.Notes = append(out.Notes, sitesettings.Notes(view)...)
 		out.Notes = append(out.Notes, deviceNotes(view)...)
 	}
 	for i := range out.Nodes {

@@ -1174,6 +1174,60 @@ paths:
       responses:
         "204": {description: Deleted.}
         default: {$ref: "#/components/responses/Error"}
+  /v1/remotes/{remote}/settings:
+    parameters:
+      - {name: remote, in: path, required: true, schema: {type: string}}
+    get:
+      tags: [remotes]
+      operationId: getSiteSettings
+      summary: Show whether users and bucket settings reach a remote
+      responses:
+        "200":
+          description: The status.
+          content: {application/json: {schema: {$ref: "#/components/schemas/SiteSettings"}}}
+        default: {$ref: "#/components/responses/Error"}
+    put:
+      tags: [remotes]
+      operationId: startSiteSettings
+      summary: Carry users and bucket settings to another ais cluster
+      description: Each request starts a comparison, to which its options apply. The state is `syncing` until that has ended.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/SiteSettingsRequest"}}}
+      responses:
+        "200":
+          description: The status.
+          content: {application/json: {schema: {$ref: "#/components/schemas/SiteSettings"}}}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      tags: [remotes]
+      operationId: stopSiteSettings
+      summary: Stop carrying users and bucket settings
+      responses:
+        "204": {description: Stopped. The remote keeps what it has received.}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/site-settings:
+    get:
+      tags: [remotes]
+      operationId: getSettingsInventory
+      summary: Describe the users and bucket settings to a cluster that sends its own
+      parameters:
+        - {name: from, in: query, required: true, schema: {type: string}, description: The id of the sending cluster.}
+      responses:
+        "200":
+          description: The digests of all items.
+          content: {application/json: {schema: {$ref: "#/components/schemas/SiteEnvelope"}}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [remotes]
+      operationId: receiveSetting
+      summary: Apply one change from another cluster
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/SiteEnvelope"}}}
+      responses:
+        "204": {description: Applied.}
+        default: {$ref: "#/components/responses/Error"}
   /v1/devices:
     get:
       tags: [devices]
@@ -1530,7 +1584,7 @@ components:
         region: {type: string}
         ca: {type: string, description: PEM certificates.}
         created: {type: string, format: date-time}
-        used_by: {type: array, items: {type: string}, description: "The buckets and unfinished jobs that refer to it."}
+        used_by: {type: array, items: {type: string}, description: "The buckets, unfinished jobs and site settings that refer to it."}
     RemoteCreate:
       type: object
       additionalProperties: false
@@ -1543,6 +1597,38 @@ components:
         access_key: {type: string}
         secret_key: {type: string}
         force: {type: boolean, description: Replace a remote of this name.}
+    SiteSettings:
+      type: object
+      additionalProperties: false
+      required: [remote, state, failed, failed_count, skipped, skipped_count]
+      properties:
+        remote: {type: string}
+        state: {type: string, enum: ["off", syncing, synced, failing]}
+        error: {type: string, description: Why the last comparison did not finish.}
+        failing_since: {type: string, format: date-time}
+        failed: {type: array, items: {$ref: "#/components/schemas/SiteFinding"}, description: The first 100 items that were not carried.}
+        failed_count: {type: integer}
+        skipped: {type: array, items: {$ref: "#/components/schemas/SiteFinding"}, description: The first 100 items that differ by design.}
+        skipped_count: {type: integer}
+    SiteFinding:
+      type: object
+      additionalProperties: false
+      required: [item, reason]
+      properties:
+        item: {type: string, description: Such as user/alice or bucket/photos/cors.}
+        reason: {type: string}
+    SiteSettingsRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        overwrite: {type: array, items: {type: string}, description: "Items to take over from the remote, or `all`."}
+        force: {type: boolean, description: Send although this cluster was restored from an older state.}
+    SiteEnvelope:
+      type: object
+      additionalProperties: false
+      required: [sealed]
+      properties:
+        sealed: {type: string, format: byte, description: "A message between clusters, encrypted under the secret key of the request."}
     RemoteList:
       type: object
       additionalProperties: false

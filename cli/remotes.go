@@ -18,7 +18,7 @@ func newRemotes(s Surroundings, g *globals) *cobra.Command {
 	remove := &cobra.Command{Use: "rm NAME…", Short: "Remove remotes that no bucket or job uses; their data stays", Args: cobra.MinimumNArgs(1),
 		RunE: removeEach(s, g, func(ctx context.Context, r *remote, name string) error { return r.DeleteRemote(ctx, name) })}
 	remove.ValidArgsFunction = completeArgs(g, completeRemote)
-	c.AddCommand(newRemoteAdd(s, g), newRemoteList(s, g), remove)
+	c.AddCommand(newRemoteAdd(s, g), newRemoteList(s, g), remove, newSiteSettings(s, g))
 	return c
 }
 

@@ -65,6 +65,8 @@ var goldenCommands = []string{
 	`{"v":1,"kind":"root.put","body":{"root":{"number":1,"wrapped":"d3JhcHBlZA==","created":7000}}}`,
 	`{"v":1,"kind":"remote.put","body":{"remote":{"name":"old","url":"https://host","region":"eu","ca":"PEM","sealed":"c2VhbGVk","created":8000}}}`,
 	`{"v":1,"kind":"remote.delete","body":{"name":"old"}}`,
+	`{"v":1,"kind":"site.link","body":{"link":{"remote":"old","progress":"p","revision":3},"remove":true}}`,
+	`{"v":1,"kind":"site.change","body":{"cluster":"00000000000000c2","seen":3,"sent":4,"received":5,"item":{"name":"group/g","digest":"d"},"command":{"v":1,"kind":"group.delete","body":{"name":"g"}}}}`,
 	`{"v":1,"kind":"replication.update","body":{"bucket":4,"replication":{"bound":5,"revision":6,"due":true,"progress":"p"},"job":"j","token":7}}`,
 	`{"v":1,"kind":"bucket.convert","body":{"id":4,"change":9,"step":"switch"}}`,
 	`{"v":1,"kind":"device.create","body":{"name":"vm","serial":"0123456789abcdef","size":8192,"chunk_size":4096,"copies":2,"created":9000,"access":{"initiators":["iqn.a"],"chap_user":"u","sealed":"c2VhbGVk"},"source":{"device":3,"layer":1}}}`,
@@ -83,6 +85,7 @@ func TestCommandGolden(t *testing.T) {
 	kinds := map[Kind]bool{}
 	remote := Remote{Name: "old", URL: "https://host", Region: "eu", CA: "PEM", Sealed: []byte("sealed"), CreatedUnix: 8000}
 	for _, c := range append(append(everyScript(), deviceCommands()...), RemotePut{remote}, RemoteDelete{"old"}, ReplicationUpdate{4, Replication{5, 6, true, "p"}, "j", 7}, BucketConvert{ID: 4, Change: 9, Step: ConvertSwitch},
+		SiteLinkPut{SiteLink{"old", "p", 3}, true}, SiteChange{0xc2, 3, 4, 5, SiteItem{"group/g", "d"}, []byte(`{"v":1,"kind":"group.delete","body":{"name":"g"}}`)},
 		RootRewrap{1, []byte("old"), []byte("new")}, NodeCapacity{0xa1, 900}) {
 		kinds[c.Kind()] = true
 		b, err := Encode(c)

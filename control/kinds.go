@@ -65,6 +65,8 @@ var knownKinds = [...]kindRow{
 	{KindBlockAnnounce, BlockLevel, 1, false, decodeAs[BlockAnnounce]},
 	{KindRootRewrap, RewrapLevel, 1, false, decodeAs[RootRewrap]},
 	{KindNodeCapacity, CapacityLevel, 1, true, decodeAs[NodeCapacity]},
+	{KindSiteLink, sitesLevel, 1, false, decodeAs[SiteLinkPut]},
+	{KindSiteChange, sitesLevel, 1, true, decodeAs[SiteChange]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {

@@ -81,6 +81,9 @@ func encodedSize(item any) int {
 func CheckLimits(v *View, c Command, pendingBytes int) error {
 	switch c := c.(type) {
 	case BucketCreate, BucketUpdate, UserPut, GroupPut, PolicyPut, XactionCreate:
+	case SiteChange:
+		inner, _ := c.inner() // Check reports the error
+		return CheckLimits(v, inner, pendingBytes)
 	case KeyPut:
 		if _, exists := v.Key(c.Key.AccessKey); exists || c.Key.Root {
 			return nil // an administrator can always disable a key, or replace the root key

@@ -122,6 +122,11 @@ func drawCommand(t *rapid.T, v *View) Command {
 		return RemotePut{Remote{Name: fmt.Sprint("remote-", small("remote")), URL: "http://host", Sealed: []byte{1}}}
 	case KindRemoteDelete:
 		return RemoteDelete{Name: fmt.Sprint("remote-", small("remote"))}
+	case KindSiteLink:
+		return SiteLinkPut{Link: SiteLink{Remote: fmt.Sprint("remote-", small("remote"))}}
+	case KindSiteChange:
+		inner, _ := Encode(GroupPut{Group{Name: fmt.Sprint("group-", small("group"))}})
+		return SiteChange{Cluster: ais.ClusterID(1 + small("site")), Seen: v.GrantIndex(), Item: SiteItem{name(), "digest"}, Command: inner}
 	case KindReplicationUpdate:
 		id, revision := bucket()
 		return ReplicationUpdate{Bucket: id, Replication: Replication{Bound: revision, Revision: revision}}

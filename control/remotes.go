@@ -73,7 +73,7 @@ func (v *View) Remote(name string) (*Remote, error) {
 	return r, nil
 }
 
-// RemoteUsers returns what refers to a remote, as "bucket NAME" and "job ID".
+// RemoteUsers returns what refers to a remote, as "bucket NAME", "job ID" and "site settings".
 func (v *View) RemoteUsers(name string) (users []string) {
 	refers := func(text string) bool { return text == name || strings.HasPrefix(text, name+"/") }
 	for _, b := range v.byName {
@@ -87,6 +87,9 @@ func (v *View) RemoteUsers(name string) (users []string) {
 		if !x.State.Finished() && refers(x.Parameters[RemoteParameter]) {
 			users = append(users, "job "+x.ID)
 		}
+	}
+	if _, linked := v.SiteLink(name); linked {
+		users = append(users, "site settings")
 	}
 	return users
 }

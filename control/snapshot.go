@@ -44,6 +44,9 @@ type snapshot struct {
 
 	Replications map[ais.BucketID]*Replication `json:"replications,omitempty"`
 
+	Links []*SiteLink `json:"site_links,omitempty"` // by remote
+	Sites []*Site     `json:"sites,omitempty"`      // by cluster
+
 	Devices   []*Device       `json:"devices,omitempty"`         // by id
 	Endpoints []BlockEndpoint `json:"block_endpoints,omitempty"` // by node
 	nextState
@@ -80,6 +83,8 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 		Seal:       v.seal,
 		Roots:      v.roots,
 		Remotes:    v.remotes,
+		Links:      v.links,
+		Sites:      v.sites,
 		Config:     v.set,
 		LeaseMost:  int64(v.leaseMost),
 		Xactions:   append([]*Xaction{}, v.xactions...),
@@ -158,7 +163,7 @@ func (s *snapshot) view() (*View, error) {
 		gone:       s.Removed,
 		next:       s.nextState,
 	}
-	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.replicationList, s.blockDevices, s.register, s.proposals} {
+	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.siteList, s.replicationList, s.blockDevices, s.register, s.proposals} {
 		if err := fill(v); err != nil {
 			return nil, err
 		}

@@ -32,6 +32,8 @@ type View struct {
 	seal     *Seal             // nil before there was one
 	roots    []Root            // by number
 	remotes  []*Remote         // by name
+	links    []*SiteLink       // by remote
+	sites    []*Site           // by cluster
 
 	devices   []*Device       // by id; each has the bucket of that id
 	endpoints []BlockEndpoint // by node

@@ -87,6 +87,7 @@ func (n *node) servePrimary(ctx context.Context, _ ais.Term) {
 	work.Go(func() { n.dispatch.Schedule(ctx) })
 	work.Go(func() { n.sender.Run(ctx) })
 	work.Go(func() { n.feeds.Expire(ctx) })
+	work.Go(func() { n.siteSettings().Run(ctx) })
 	work.Wait()
 }
 

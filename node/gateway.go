@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/everywhere"
 	"github.com/ais/ais/internal/cluster/report"
 	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/jobs/sitesettings"
 	"github.com/ais/ais/internal/redundancy/auditor"
 	"github.com/ais/ais/internal/redundancy/feedservice"
 	"github.com/ais/ais/internal/redundancy/local"
@@ -51,6 +52,7 @@ func (n *node) openGateway(g *group) (err error) {
 	n.openEvents()
 	n.remotes = remote.NewPool(n.state.View, n.keys.Key)
 	g.start("remotes", controlPhase, n.remotes.Run)
+	n.metrics.MustRegister(sitesettings.Metrics(n.state.View))
 	n.feeds = &feedservice.Service{State: n.state, Network: n.network.ByID(), Target: n.holds, Update: n.buckets.UpdateBucket, Log: n.log}
 	n.openBlock(g)
 	n.openDispatch()

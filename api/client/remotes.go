@@ -23,3 +23,28 @@ func (c *Client) CreateRemote(ctx context.Context, create RemoteCreate) (*Remote
 func (c *Client) DeleteRemote(ctx context.Context, name string) error {
 	return c.json(ctx, http.MethodDelete, "/v1/remotes/"+url.PathEscape(name), nil, nil, nil)
 }
+
+// SiteLink controls the carrying of users and bucket settings to one remote.
+type SiteLink struct {
+	Client *Client
+	Remote string
+}
+
+// Status reports whether the settings reach the remote.
+func (l SiteLink) Status(ctx context.Context) (*SiteSettings, error) {
+	s := new(SiteSettings)
+	return s, l.Client.json(ctx, http.MethodGet, l.path(), nil, nil, s)
+}
+
+// Start turns the link on. It starts a comparison, and does not wait for it.
+func (l SiteLink) Start(ctx context.Context, r SiteSettingsRequest) (*SiteSettings, error) {
+	s := new(SiteSettings)
+	return s, l.Client.json(ctx, http.MethodPut, l.path(), nil, r, s)
+}
+
+// Stop turns the link off. The remote keeps what it has received.
+func (l SiteLink) Stop(ctx context.Context) error {
+	return l.Client.json(ctx, http.MethodDelete, l.path(), nil, nil, nil)
+}
+
+func (l SiteLink) path() string { return "/v1/remotes/" + url.PathEscape(l.Remote) + "/settings" }

@@ -126,6 +126,14 @@ groups:
           summary: '{{ $value }} objects on {{ $labels.instance }} have no intact replica'
           description: List them with `ais show inspect`. Bring back offline nodes and disks, or upload the objects again.
 
+      - alert: AisSiteSettingsFailing
+        expr: max by (job) (ais_site_settings_failing) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Some users or bucket settings do not reach a second site
+          description: A revoked key may still work there. `ais show cluster` names the remote.
+
       - alert: AisArchiveDamaged
         expr: max by (job, bucket) (ais_bucket_archive_damaged_objects) > 0
         for: 5m

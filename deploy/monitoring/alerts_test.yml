@@ -138,6 +138,7 @@ tests:
       - {series: 'ais_takeover_slots{job="ais", instance="a"}', values: 4x60}
       - {series: 'ais_inspect_unrepairable{job="ais", instance="a"}', values: 1x60}
       - {series: 'ais_bucket_archive_damaged_objects{job="ais", instance="a", bucket="b"}', values: 1x60}
+      - {series: 'ais_site_settings_failing{job="ais", instance="a"}', values: 1x60}
     promql_expr_test:
       - expr: *firing
         eval_time: 1m
@@ -149,6 +150,7 @@ tests:
           - {labels: '{alertname="AisSlotsNotServed"}', value: 1}
           - {labels: '{alertname="AisObjectsUnrepairable"}', value: 1}
           - {labels: '{alertname="AisArchiveDamaged"}', value: 1}
+          - {labels: '{alertname="AisSiteSettingsFailing"}', value: 1}
 
   - name: a backfill stalls
     interval: 1m

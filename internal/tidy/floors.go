@@ -76,6 +76,7 @@ var Floors = []Package{
 	{Path: "control", Floor: 4, Says: "The control state: buckets, keys, configuration, as versioned commands."},
 	{Path: "internal/jobs/remote", Floor: 4, Siblings: []string{"auth", "control"}, Says: "Connects to the S3 endpoints that an administrator has defined."},
 	{Path: "internal/jobs/sitelink", Floor: 4, Siblings: []string{"auth", "control", "internal/jobs/remote"}, Says: "Carries the versions of a paired bucket to another cluster."},
+	{Path: "internal/jobs/sitesettings", Floor: 4, Siblings: []string{"control", "internal/jobs/remote"}, Says: "Carries the settings that clients depend on to another cluster."},
 	{Path: "xact/job", Floor: 4, Siblings: []string{"control", "internal/jobs/remote"}, Says: "What a kind of job is written against."},
 	{Path: "internal/jobs/pack", Floor: 4, Siblings: []string{"control", "xact/job"}, Says: "Erasure-codes a bucket on all targets at once."},
 	{Path: "xact/*", Floor: 4, Siblings: []string{"control", "internal/jobs/remote", "xact/*", "internal/jobs/pack", "internal/jobs/sitelink"}, Says: "One kind of job."},

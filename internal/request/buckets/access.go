@@ -22,7 +22,7 @@ func (s State) Propose(ctx context.Context, c control.Command) (ais.ControlIndex
 	at, result, err := s.Proposer.Propose(ctx, c)
 	switch c.Kind() {
 	case control.KindKeyPut, control.KindKeyDelete, control.KindUserPut, control.KindUserDelete,
-		control.KindGroupPut, control.KindGroupDelete, control.KindPolicyPut, control.KindPolicyDelete,
+		control.KindGroupPut, control.KindGroupDelete, control.KindPolicyPut, control.KindPolicyDelete, control.KindSiteChange,
 		control.KindDeviceCreate, control.KindDeviceUpdate, control.KindDeviceStep, control.KindSnapshotCreate, control.KindSnapshotDelete:
 		if err == nil {
 			s.buckets.spread(ctx, at)
