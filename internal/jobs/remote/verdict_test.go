@@ -66,6 +66,7 @@ func TestVerdicts(t *testing.T) {
 		"a bare 404":                   {answer(404, ""), Bad, Away},
 		"a 404 page with a request id": {answer(404, "<html>NoSuchKey</html>", "X-Amz-Request-Id", "1"), Bad, Away},
 		"a page of a web server":       {answer(200, "<html>Welcome</html>"), Bad, Away},
+		"an empty page":                {answer(200, ""), Bad, Away},
 		"a 404 without a request id":   {refuse(404, "NoSuchKey", "Key not found"), Absent, Absent},
 		"no bucket":                    {refuse(404, "NoSuchBucket", ""), Misconfigured, Misconfigured},
 		"a bad gateway":                {answer(502, ""), Bad, Away},
@@ -102,6 +103,8 @@ func TestAnOutageThatEndsIsNotBlamedOnAnObject(t *testing.T) {
 	b := serve(t, func(w http.ResponseWriter, r *http.Request) { listed.Store(true); healthy(w, r) }, func(w http.ResponseWriter, _ *http.Request) {
 		if !listed.Load() {
 			w.WriteHeader(http.StatusBadGateway)
+		} else {
+			w.WriteHeader(http.StatusNoContent)
 		}
 	})
 	if err := b.Delete(t.Context(), "key"); err != nil {
@@ -178,5 +181,18 @@ func TestALocalFailureHasNoVerdict(t *testing.T) {
 	cancel()
 	if err := b.Probe(ctx, ""); !ais.IsKind(err, ais.Canceled) || VerdictOf(err) != None {
 		t.Errorf("a canceled request: got %v", err)
+	}
+}
+
+func TestAnEmptyPageConfirmsNoDeletion(t *testing.T) {
+	for want, read := range map[Verdict]http.HandlerFunc{None: refuse(404, "NoSuchKey", ""), Bad: answer(200, "", "Last-Modified", modified)} {
+		b := serve(t, healthy, func(w http.ResponseWriter, r *http.Request) {
+			if r.Method != http.MethodDelete {
+				read(w, r)
+			}
+		})
+		if err := b.Delete(t.Context(), "key"); VerdictOf(err) != want || (err == nil) != (want == None) {
+			t.Errorf("got %v, want %s", err, want)
+		}
 	}
 }

@@ -21,7 +21,17 @@ func (b Bucket) delete(ctx context.Context, key string, query url.Values) error 
 	if key == "" { // the request would delete the bucket
 		return b.client.errorOf(refusal(), &failure{Code: "InvalidArgument", Message: "The key is empty."})
 	}
-	if err := b.call(ctx, request{Method: http.MethodDelete, Key: key, Query: query}, acknowledged(new(string))); VerdictOf(err) != Absent {
+	var status int
+	err := b.call(ctx, request{Method: http.MethodDelete, Key: key, Query: query}, func(reply *http.Response) error {
+		status = reply.StatusCode
+		return acknowledged(new(string))(reply)
+	})
+	if err == nil && status != http.StatusNoContent && len(query) == 0 { // an empty 200 may be from a load balancer
+		if _, err = b.Stat(ctx, key, Read{}); err == nil {
+			err = b.client.errorOf(failing("still has the object after its deletion"), &failure{status: status})
+		}
+	}
+	if VerdictOf(err) != Absent {
 		return err
 	}
 	return nil
