@@ -3,6 +3,8 @@ package archive
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -65,6 +67,9 @@ func Notes(ctx context.Context, v *control.View, objects Lister, now time.Time) 
 			notes = append(notes, fmt.Sprintf("the inspection of archives is behind inspect.archive_period (%s): raise inspect.archive_bandwidth, or lower inspect.archive_sample",
 				control.FormatDuration(periodOf(v))))
 		}
+		if leftUninspected(v, x) {
+			notes = append(notes, fmt.Sprintf("an archive could not be inspected, so its objects may not be restorable: see 'ais show job %s', remove the cause, and run 'ais start %s'", x.ID, InspectName))
+		}
 	}
 	for _, d := range damages(ctx, v, objects) {
 		count := fmt.Sprint(d.count)
@@ -76,6 +81,17 @@ func Notes(ctx context.Context, v *control.View, objects Lister, now time.Time) 
 		}
 	}
 	return notes
+}
+
+// leftUninspected reports whether a job has skipped an archive, and no later one has covered its buckets.
+func leftUninspected(v *control.View, x *control.Xaction) bool {
+	covers := func(y *control.Xaction, id ais.BucketID) bool { return y.Scope.Bucket == 0 || y.Scope.Bucket == id }
+	return x.Kind == InspectName && x.State == control.XactionFailed && strings.Contains(x.Error, notInspected) &&
+		slices.ContainsFunc(v.Buckets(), func(b *ais.Bucket) bool { return managed(b) && covers(x, b.ID) }) &&
+		!slices.ContainsFunc(v.Xactions(), func(y *control.Xaction) bool {
+			ran := y.State == control.XactionCompleted || y.State == control.XactionFailed
+			return y.Kind == InspectName && ran && y.Revision > x.Revision && covers(y, x.Scope.Bucket)
+		})
 }
 
 type metrics struct {

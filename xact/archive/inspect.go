@@ -25,6 +25,9 @@ const (
 	parameterAll  = "all"
 	parameterPass = "pass" // counts the automatic jobs, and so selects their samples
 
+	// notInspected is in the error of a job that had to skip an archive.
+	notInspected = "its archive was not inspected"
+
 	// inspectLevel is a command level at which every target knows the kind.
 	inspectLevel = 7
 )
@@ -107,6 +110,8 @@ func (n Needs) inspect(ctx context.Context, env *job.Env, t *job.Task) error {
 		}
 	}
 	var remotes sync.WaitGroup
+	var first sync.Once
+	var skipped error // it outranks the single objects in the result
 	for name, all := range buckets {
 		remotes.Go(func() {
 			for _, b := range slices.SortedFunc(slices.Values(all), func(a, b *ais.Bucket) int { return cmp.Compare(a.ID, b.ID) }) {
@@ -117,14 +122,15 @@ func (n Needs) inspect(ctx context.Context, env *job.Env, t *job.Task) error {
 				if err := in.bucket(ctx, b, after); ctx.Err() != nil {
 					return
 				} else if err != nil && !outdated(err) {
-					t.Leave(b.Name, fmt.Errorf("its archive was not inspected: %w", err))
+					t.Leave(b.Name, fmt.Errorf("%s: %w", notInspected, err))
+					first.Do(func() { skipped = ais.Errorf(ais.Precondition, "bucket %q: %s: %w", b.Name, notInspected, err) })
 				}
 				in.reach(b, position{Bucket: b.ID + 1})
 			}
 		})
 	}
 	remotes.Wait()
-	return context.Cause(ctx)
+	return cmp.Or(context.Cause(ctx), skipped)
 }
 
 func (in *inspection) reach(b *ais.Bucket, p position) {
@@ -164,11 +170,11 @@ func (in *inspection) bucket(ctx context.Context, b *ais.Bucket, after string) e
 	return nil
 }
 
-// persist repeats do after a transient failure. An automatic job waits for a remote until its period is over.
+// persist repeats do after a transient failure. An automatic job waits for a remote that is away until its period is over.
 func (in *inspection) persist(ctx context.Context, do func() error) error {
 	for try := 1; ; try++ {
 		err := do()
-		waits := job.Automatic(in.task.Job) && ofRemote(err) && time.Since(time.UnixMilli(in.task.Job.Created)) < periodOf(in.env.State.View())
+		waits := job.Automatic(in.task.Job) && remote.VerdictOf(err) == remote.Away && time.Since(time.UnixMilli(in.task.Job.Created)) < periodOf(in.env.State.View())
 		if !waits && (!job.General(err) || ofRemote(err) || outdated(err) || try >= tries) {
 			return err
 		}

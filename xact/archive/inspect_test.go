@@ -140,3 +140,28 @@ func TestAnInspectionKeepsToItsBandwidth(t *testing.T) {
 		}
 	})
 }
+
+func TestALostArchiveBucketIsReportedUntilItIsInspected(t *testing.T) {
+	r := newRig(t)
+	r.add("first/key", ais.ArchiveReleased)
+	r.add("second/key", ais.ArchiveReleased)
+	inspect := func(id string, x control.Xaction, want int) {
+		t.Helper()
+		x.ID, x.Kind = id, InspectName
+		made, state := r.Apply(control.XactionCreate{Xaction: x}).Xaction, control.XactionFailed
+		got := r.Run(NewInspect(r.needs), x, "")
+		if got.Stage == job.Done {
+			state = control.XactionCompleted
+		}
+		made = r.Apply(control.XactionUpdate{ID: id, Revision: made.Revision, State: control.XactionRunning}).Xaction
+		r.Apply(control.XactionUpdate{ID: id, Revision: made.Revision, State: state, Error: got.Error})
+		if notes := Notes(t.Context(), r.Env.State.View(), r, time.Now()); len(notes) != want {
+			t.Errorf("%s: got %q after %q, want %d notes", id, notes, got.Error, want)
+		}
+	}
+	r.fault("/first/", refuse(http.StatusNotFound, "NoSuchBucket"))
+	inspect("lost", automatic(), 1)
+	inspect("other", jobtest.On(r.bucket("second").ID), 1)
+	r.fault("/first/", nil)
+	inspect("back", jobtest.On(0), 0)
+}

@@ -3,6 +3,7 @@ package archive
 import (
 	"context"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -57,12 +58,16 @@ func transient(err error) bool {
 type rests struct {
 	tick time.Duration // between two scans of a queue, and the first rest
 
-	mu       sync.Mutex
-	all      map[item]rest
+	mu  sync.Mutex
+	all map[item]rest
+	// blamed says when a version last met a failure of its whole remote. It may be the cause, as one that does not fit is.
+	blamed   map[item]time.Time
 	detached context.Context // from the job that added to all; a detector gets no context
 }
 
-func newRests() *rests { return &rests{tick: time.Second, all: map[item]rest{}} }
+func newRests() *rests {
+	return &rests{tick: time.Second, all: map[item]rest{}, blamed: map[item]time.Time{}}
+}
 
 // fail begins the next rest of an item, unless it rests already. It reports whether the failure is now to be reported.
 func (s *rests) fail(ctx context.Context, t *job.Task, i item, why error) bool {
@@ -82,6 +87,35 @@ func (s *rests) fail(ctx context.Context, t *job.Task, i item, why error) bool {
 	r.until, r.why, r.task = now.Add(s.tick*min(1<<min(r.failures-1, 10), longest)), why, t
 	s.all[i], s.detached = r, context.WithoutCancel(ctx)
 	return r.reported()
+}
+
+// blame sends a version to the end of its queue. Beyond restsMax it forgets the one that was blamed first.
+func (s *rests) blame(i item) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.blamed[i] = time.Now(); len(s.blamed) > restsMax {
+		delete(s.blamed, slices.MinFunc(slices.Collect(maps.Keys(s.blamed)), func(a, b item) int { return s.blamed[a].Compare(s.blamed[b]) }))
+	}
+}
+
+// inTurn lists the versions of a queue, the blamed ones last and in the order of their failures.
+func (s *rests) inTurn(ctx context.Context, env *job.Env, b *ais.Bucket, state ais.ArchiveState, do func(*ais.ListEntry) error) error {
+	s.mu.Lock()
+	blamed, whole := maps.Clone(s.blamed), item{bucket: b.ID}
+	s.mu.Unlock()
+	var last []*ais.ListEntry
+	err := job.EachArchived(ctx, env, b, state, func(e *ais.ListEntry) error {
+		if blamed[whole.of(e)].IsZero() {
+			return do(e)
+		}
+		last = append(last, e)
+		return nil
+	})
+	slices.SortFunc(last, func(x, y *ais.ListEntry) int { return blamed[whole.of(x)].Compare(blamed[whole.of(y)]) })
+	for i := 0; i < len(last) && err == nil; i++ {
+		err = do(last[i])
+	}
+	return err
 }
 
 func (s *rests) resting(i item) bool {

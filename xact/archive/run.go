@@ -163,7 +163,7 @@ func (r *run) scan(ctx context.Context, m *mover, whole item, slots chan struct{
 	delete(gone, whole)
 	idle := true
 	for _, state := range r.states(m.bucket) {
-		err := job.EachArchived(listing, r.env, m.bucket, state, func(e *ais.ListEntry) error {
+		err := r.rests.inTurn(listing, r.env, m.bucket, state, func(e *ais.ListEntry) error {
 			i := whole.of(e)
 			delete(gone, i)
 			if r.isActive(i) {
@@ -248,8 +248,9 @@ func outdated(err error) bool {
 
 // settle records how the work on an item has ended, and returns its error.
 func (r *run) settle(ctx context.Context, m *mover, i item, err error) error {
-	if ofRemote(err) {
-		i = i.whole()
+	if ofRemote(err) && i.key != "" {
+		r.rests.blame(i)
+		i, err = i.whole(), fmt.Errorf("%q: %w", i.key, err)
 	}
 	switch {
 	case err == nil:

@@ -170,3 +170,18 @@ func TestTheCleanupDeletesOnlyCopiesAndPassesWhatFails(t *testing.T) {
 		}
 	}
 }
+
+func TestObjectsThatDoNotFitHoldUpNoOther(t *testing.T) {
+	r := newRig(t)
+	for i := range 2 * workers {
+		r.fault(r.add(fmt.Sprint("first/large-", i), ais.ArchivePending), refuse(http.StatusInsufficientStorage, "XMinioStorageFull"))
+	}
+	r.add("first/small", ais.ArchivePending)
+	k := archiving(r.needs, quickRests())
+	for range 2 { // each run has several tries, and each try reaches at least one more object
+		if got := r.Run(k, jobtest.On(0), ""); !strings.Contains(got.Error, `"large-`) || !strings.Contains(got.Error, "is full") {
+			t.Errorf("got %q, want the object and the cause", got.Error)
+		}
+	}
+	r.want(ais.ArchiveReleased, "first/small")
+}

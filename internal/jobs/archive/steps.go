@@ -147,11 +147,16 @@ func Release(b *ais.Bucket, locator string) Step {
 	}
 }
 
+// failedBefore begins the error of a failed stub while it is restored again, so that Cancel does not forget the damage.
+const failedBefore = "before this restore: "
+
 // Restore queues a stub for staging, or sets a new expiry if the content is in the cluster again.
 func Restore(days uint32, now time.Time) Step {
 	return func(o *ais.Object, a ais.Archive) (*ais.Archive, error) {
 		switch {
 		case a.State == ais.ArchiveRestoring:
+		case a.State == ais.ArchiveFailed:
+			a.State, a.RestoreDays, a.Error = ais.ArchiveRestoring, days, shorten(failedBefore+a.Error)
 		case a.IsStub():
 			a.State, a.RestoreDays, a.Error = ais.ArchiveRestoring, days, ""
 		case a.State == ais.ArchiveRestored, a.Verified() && o.Attributes.StorageClass == a.Class:
@@ -173,6 +178,8 @@ func Cancel(b *ais.Bucket) Step {
 			return nil, refuse("%q is not archived, so it has no restore to cancel", o.Name)
 		case b.ArchiveClosing():
 			return nil, refuse("the archive of bucket %q is being removed, which restores every object", b.Name)
+		case a.State == ais.ArchiveRestoring && strings.HasPrefix(a.Error, failedBefore):
+			a.State, a.RestoreDays, a.Error = ais.ArchiveFailed, 0, a.Error[len(failedBefore):]
 		case a.State == ais.ArchiveRestoring:
 			a.State, a.RestoreDays, a.Error = ais.ArchiveReleased, 0, ""
 		}
@@ -223,7 +230,7 @@ func shorten(reason string) string {
 // Note records why a version that waits for a job could not be moved. It keeps waiting.
 func Note(reason string) Step {
 	return func(_ *ais.Object, a ais.Archive) (*ais.Archive, error) {
-		if a.State != ais.ArchivePending && a.State != ais.ArchiveRestoring {
+		if a.State != ais.ArchivePending && a.State != ais.ArchiveRestoring || strings.HasPrefix(a.Error, failedBefore) {
 			return nil, ErrUnchanged
 		}
 		a.Error = shorten(reason)
