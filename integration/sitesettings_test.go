@@ -60,13 +60,17 @@ func TestSiteSettings(t *testing.T) {
 	}
 	first.addRemote("second", second.asked.url(), rootKey, rootSecret)
 	second.addRemote("first", first.asked.url(), "alice-key", secret)
-	root1.want(t, 200, bucket, `PATCH /v1/buckets/@ {"replicate":"second/@","quota_objects":7654321,"force":true}`)
 	root2.want(t, 200, "", "PUT /v1/remotes/first/settings {}") // it is repeated until the command level has risen
 	fails(second, "first", "root key")
 	root1.want(t, 200, "", "PUT /v1/remotes/second/settings {}")
 	fails(first, "second", "sends site settings itself")
+	first.ais("remote", "settings", "second", "off")
 	second.ais("remote", "settings", "first", "off")
 
+	root2.want(t, 200, bucket, "PUT /@")
+	root1.want(t, 200, bucket, `PATCH /v1/buckets/@ {"replicate":"second/@","quota_objects":7654321}`)
+	alice1.want(t, 200, "fresh", "PUT /@")
+	root1.want(t, 200, "fresh", `PATCH /v1/buckets/@ {"replicate":"second/@","force":true}`)
 	root2.want(t, 200, "", fmt.Sprintf(allow, "s3:Get*"))
 	fails(first, "second", "the remote has its own")
 	if got := first.ais("show", "cluster", "--json"); !strings.Contains(got, "do not reach remote second") || first.asked.counter("ais_site_settings_failing") != 1 {
@@ -83,6 +87,7 @@ func TestSiteSettings(t *testing.T) {
 		t.Errorf("got %s, want the quota and no replication", got)
 	}
 	alice2.want(t, 200, bucket, "PUT /@/open x")
+	alice2.want(t, 200, "fresh", "PUT /@/key x")
 	alice2.want(t, 403, bucket, "PUT /@/closed x")
 	alice2.want(t, 200, "", "GET /")
 	root1.want(t, 200, "", fmt.Sprintf(allow, "s3:GetObject"))

@@ -23,6 +23,7 @@ const (
 
 	partAccess     = "access" // with the owner; its properties restrict each other, so they change together
 	partVersioning = "versioning"
+	partLock       = "object-lock"
 )
 
 // parts are the settings of a bucket that are carried, in the order in which they can be set.
@@ -31,7 +32,7 @@ var parts = [...]struct {
 	properties []string
 }{
 	{partVersioning, nil},
-	{"object-lock", []string{ais.PropertyObjectLock}},
+	{partLock, []string{ais.PropertyObjectLock}},
 	{"encryption", []string{"encryption"}},
 	{"quota", []string{ais.PropertyQuotaBytes, ais.PropertyQuotaObjects}},
 	{"tags", []string{"tagging"}},

@@ -124,7 +124,7 @@ func (p *pass) gone(kind string) []string {
 // settle makes one item equal, unless the receiver has made it what it is.
 func (p *pass) settle(ctx context.Context, item string) error {
 	want, current, carried := p.digests[item], p.there.Current[item], p.there.Carried[item]
-	overwrite := slices.Contains(p.request.Overwrite, item) || slices.Contains(p.request.Overwrite, overwriteAll)
+	overwrite := slices.Contains(p.request.Overwrite, item) || slices.Contains(p.request.Overwrite, overwriteAll) || carried == "" && p.setByPairing(item)
 	switch kind, _, _ := split(item); {
 	case want == current && carried == want:
 		return nil
@@ -152,6 +152,23 @@ func (p *pass) settle(ctx context.Context, item string) error {
 	}
 	p.there.Current[item], p.there.Carried[item] = want, want
 	return nil
+}
+
+// setByPairing reports whether an item at the receiver is what replication makes it when it pairs two buckets.
+func (p *pass) setByPairing(item string) bool {
+	_, name, part := split(item)
+	var set value
+	switch b, found := p.view.Bucket(name); {
+	case !found || !b.Paired():
+		return false
+	case part == partVersioning:
+		set.Versioning = ais.VersioningEnabled
+	case part == partLock:
+		set.Properties = map[string]string{ais.PropertyObjectLock: ais.ObjectLock{}.String()}
+	default:
+		return false
+	}
+	return p.there.Current[item] == set.digest()
 }
 
 // fill gives a change its value. A name in it must not mean something else at the receiver, or nothing, because either could grant more.

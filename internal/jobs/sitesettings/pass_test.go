@@ -203,6 +203,17 @@ func TestReceiverKeepsItsOwn(t *testing.T) {
 	b.has(true, "key/spare")
 }
 
+func TestWhatPairingHasSetIsNoConflict(t *testing.T) {
+	for lock, failed := range map[string][]string{ais.ObjectLock{}.String(): nil, "compliance 9 days": {"bucket/orders/object-lock"}} {
+		a, b := newPair(t)
+		a.bucket("orders", func(b *ais.Bucket) {
+			b.Properties[ais.PropertyPaired], b.Properties[ais.PropertyObjectLock] = "1", "governance 1 days"
+		})
+		b.bucket("orders", func(b *ais.Bucket) { b.Versioning, b.Properties[ais.PropertyObjectLock] = ais.VersioningEnabled, lock })
+		a.send(b, failed...)
+	}
+}
+
 func TestRootStaysLocal(t *testing.T) {
 	a, b := newPair(t)
 	root := b.View().Keys()[0]
