@@ -17,7 +17,7 @@ func TestEveryBodyFieldIsAuditedOrSecret(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	secrets := []string{"secret_key", "chap_secret", "ca"} // a CA file may come with its private key
+	secrets := []string{"secret_key", "chap_secret", "sealed", "ca"} // a CA file may come with its private key
 	for path, item := range doc.Paths.Map() {
 		for method, op := range item.Operations() {
 			if op.RequestBody == nil || op.RequestBody.Value.Content[contentJSON] == nil || strings.HasPrefix(path, objectsPrefix) {

@@ -34,12 +34,22 @@ func visitRemotes(t *testing.T, s *service) {
 		{"POST", "", remoteBody + "}", 409},
 		{"POST", "", remoteBody + `,"force":true}`, 201},
 		{"GET", "", "", 200},
+		{"PUT", "/typo/settings", "{}", 404},
+		{"PUT", "/old/settings", "{}", 200},
+		{"GET", "/old/settings", "", 200},
+		{"DELETE", "/old/settings", "", 204},
 		{"DELETE", "/old", "", 204},
 		{"DELETE", "/old", "", 404},
 	} {
 		if status, _, body := s.raw(t, c.method, "/v1/remotes"+c.path, c.body, nil); status != c.status || strings.Contains(body, "hidden") {
 			t.Errorf("%+v: got %d %s", c, status, body)
 		}
+	}
+	if status, _, body := s.raw(t, "GET", "/v1/site-settings?from=00000000000000c2", "", nil); status != 200 {
+		t.Errorf("the inventory: got %d %s", status, body)
+	}
+	if status, _, body := s.raw(t, "POST", "/v1/site-settings", `{"sealed":"AAAA"}`, nil); status != 400 {
+		t.Errorf("a damaged change: got %d %s", status, body)
 	}
 }
 
