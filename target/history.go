@@ -51,3 +51,18 @@ func (o *operation) order(ctx context.Context, t *Target, a *ais.Arrival, delete
 	}
 	return h.Next(t.opt.Now(), rand.Uint64()), nil
 }
+
+// checkNewest evaluates ais.Condition.IfNewest. found is the result of get-from-neighbor, or nil.
+func checkNewest(tx *volume.Tx, found *finding, want *ais.Newest) error {
+	if want == nil {
+		return nil
+	}
+	h, err := tx.Head(ais.NullVersion)
+	found.addTo(&h)
+	newest := h.Newest()
+	got := ais.Newest{Absent: !newest.Exists(), Version: newest.Version, ModifiedUnix: newest.ModifiedUnix}
+	if err == nil && got != *want {
+		return ais.NounErrorf(ais.Precondition, ais.NounNewest, "the key has another newest version than expected")
+	}
+	return err
+}
