@@ -24,6 +24,7 @@ var (
 		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "parameters", "path", "policies", "policy", "quota_bytes", "quota_objects", "statement", "user",
 		"overwrite", "region", "replicate", "url",
 		"accept_loss", "chap_user", "chunk_size", "copies", "initiators", "size", "source",
+		"current", "founder", "locks", "losses", "paired", "peer", "site", "versioned",
 		"version", "versioning", "weigh"}
 )
 

@@ -21,19 +21,20 @@ func noArrivals() error {
 
 // servePairing reads the state of a bucket for another site, or pairs the bucket with that site's.
 func servePairing(h *Handler, w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
 	b, err := h.gate.Bucket(chi.URLParam(r, "bucket"))
+	askedOf(r).facts.listing = &ais.ListRequest{Bucket: b, Limit: 1}
 	var p sitelink.Pairing
 	switch who := (gate.Arrivals{Caller: askedOf(r).caller}); {
 	case err != nil:
 	case h.config.Arrivals == nil:
 		err = noArrivals()
 	case r.Method == http.MethodGet:
-		if _, err = readQuery(r); err == nil {
-			askedOf(r).facts.listing = &ais.ListRequest{Bucket: b, Limit: 1}
-			p, err = h.config.Arrivals.Status(r.Context(), who, b)
-		}
+		p, err = h.config.Arrivals.Status(r.Context(), who, b)
 	default:
-		if err = readInto(r, &p); err == nil {
+		if err = readBody(r, &p); err == nil {
 			p, err = h.config.Arrivals.Pair(r.Context(), who, b, p)
 		}
 	}

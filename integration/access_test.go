@@ -162,10 +162,12 @@ func testParity(t *testing.T, people map[string]person) {
 func testAdministration(t *testing.T, people map[string]person) {
 	session := people["session"]
 	for _, route := range api.Routes() {
-		if !regexp.MustCompile(`^(GET|HEAD)|/buckets|/objects|/archive|/join`).MatchString(route) {
+		if !regexp.MustCompile(`^(GET|HEAD)|/buckets|/objects|/archive|/replicas|/join`).MatchString(route) {
 			session.want(t, 403, "", route+" {}", session.headers...)
 		}
 	}
+	people["stranger"].want(t, 403, "parity-0", "PUT /v1/replicas/@/key?redirect=false x")
+	people["stranger"].want(t, 403, "parity-0", `PUT /v1/buckets/@/pairing {"site":"1"}`)
 	root := people["root"]
 	root.want(t, 400, "", "POST / Action=AssumeRole&RoleSessionName=job&PolicyArns.member.1.arn=arn:aws:iam::000000000000:policy/typo")
 	root.want(t, 501, "", "POST / Action=GetSessionToken&Policy={}")

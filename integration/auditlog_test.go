@@ -34,7 +34,7 @@ func everyOperation(t *testing.T, node string) (calls []auditedCall) {
 		request := regexp.MustCompile(`\{\w+\}`).ReplaceAllString(fill.Replace(route), "none")
 		read := strings.HasPrefix(route, "GET") || strings.HasPrefix(route, "HEAD")
 		calls = append(calls, auditedCall{operation: route, request: request,
-			administrative: !read && !strings.Contains(route, "/objects") && !strings.Contains(route, "/archive") || route == "GET /v1/cluster/export"})
+			administrative: !read && !strings.HasSuffix(route, "/{bucket}/{name}") || route == "GET /v1/cluster/export"})
 	}
 	source := sourceText(t, "..", "s3", "route.go")
 	rows := regexp.MustCompile(`\{name: "(\w+)", method: method(\w+), on: on(\w+)(?:, sub: "([\w-]+)")?(, copies: true)?`).FindAllStringSubmatch(source, -1)
