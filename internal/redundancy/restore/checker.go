@@ -105,7 +105,9 @@ func (c *Checker) Check(ctx context.Context, d *Disks, restored bool, record fun
 	l.unsaved = false
 	var some []ais.MountpathID
 	if !restored {
-		began, ticks := time.Now(), readTicks(d.Mountpaths())
+		began := time.Now()
+		ticks, remembered := readTicks(d.Mountpaths())
+		c.ticks.note(d.Self, remembered...) // the node's directory may have gone back with a disk
 		c.begin(unchecked.Starts, ticks)
 		c.ledger.Store(l)
 		if restored, some = c.checkReachable(ctx, append(d.Rewound(), rewound(ticks, c.ticks.of(d.Self))...)); !restored && c.known != nil {

@@ -5,8 +5,8 @@
 //
 //   - The control state (recall.go). Before a node sends any other message, it asks its peers for its incarnation.
 //   - The objects (checker.go). Before a target serves, it compares its disks with what each peer saw it confirm.
-//   - The ticks (ticks.go). While a disk is written, a number on it rises, which the node and a few peers remember. A disk
-//     that starts with a lower one has gone back, also if no peer had its writes.
+//   - The ticks (ticks.go). While a disk is written, a number on it rises, which the node, its other disks and a few peers
+//     remember. A disk that starts with a lower one has gone back, also if no peer had its writes.
 //
 // The second check has two steps, so that an ordinary start reads few records:
 //

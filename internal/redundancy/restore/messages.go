@@ -16,7 +16,8 @@ type status struct {
 	Ticks     []tick `msg:"ticks"`     // the newest that the caller has sent
 }
 
-// tickList is the request of ticksCall: the newest durable tick of each of the caller's mountpaths.
+// tickList is the request of ticksCall: the newest durable tick of each of the caller's mountpaths. In the file "tick"
+// of a mountpath, its own new tick precedes those.
 type tickList struct {
 	Ticks []tick `msg:"ticks"`
 }

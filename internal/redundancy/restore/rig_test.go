@@ -37,6 +37,8 @@ type content struct {
 
 // machine is a node with one disk.
 type machine struct {
+	further []Mountpath // beside the one on data
+
 	r     *rig
 	id    ais.NodeID
 	files disk.FS // the node's directory
@@ -199,7 +201,7 @@ func (n *machine) disks() *Disks {
 	epoch := n.epoch
 	return &Disks{Self: n.id, Slots: []ais.Slot{0}, Map: n.clusterMap, Flush: func() {},
 		Counts:     func() []int { return []int{2} },
-		Mountpaths: func() []Mountpath { return []Mountpath{{ID: 1, FS: n.data, Dir: "/", Store: n}} },
+		Mountpaths: func() []Mountpath { return append([]Mountpath{{ID: 1, FS: n.data, Dir: "/", Store: n}}, n.further...) },
 		Epoch:      func() ais.Epoch { return epoch },
 		Lead:       func(*cmap.Map, ais.Slot, int) (Store, error) { return n, nil },
 		Rewound:    func() []ais.MountpathID { return nil },

@@ -8,7 +8,7 @@ import "github.com/ais/ais"
 //msgp:replace ais.NodeID with:uint64
 //msgp:tuple tick
 
-// tick is a number on a mountpath that rises while its store is written. It is the content of the file "tick".
+// tick is a number on a mountpath that rises while its store is written.
 type tick struct {
 	Mountpath ais.MountpathID
 	Epoch     ais.Epoch

@@ -42,22 +42,25 @@ func rewound(atStart, remembered []tick) (ids []ais.MountpathID) {
 
 // WentBack reports whether a mountpath that returns to the running target has an older tick than when it left.
 func (c *Checker) WentBack(p Mountpath) bool {
-	back := len(rewound(readTicks([]Mountpath{p}), c.ticks.of(c.disks.Self))) > 0
+	own, _ := readTicks([]Mountpath{p})
+	back := len(rewound(own, c.ticks.of(c.disks.Self))) > 0
 	if back {
 		c.Log.Warn("the disks may lack acknowledged writes: a mountpath has returned in an earlier state", "mountpath", p.Dir)
 	}
 	return back
 }
 
-// readTicks omits a mountpath whose tick is unreadable. One that has no tick counts as older than any.
-func readTicks(paths []Mountpath) (all []tick) {
+// readTicks returns the tick of each mountpath, and those that they remember of each other. It omits a mountpath whose
+// file is unreadable. One that has none counts as older than any.
+func readTicks(paths []Mountpath) (own, remembered []tick) {
 	for _, p := range paths {
-		t := tick{Mountpath: p.ID}
-		if err := readFile(p.FS, filepath.Join(p.Dir, tickBase), &t); (err == nil || errors.Is(err, fs.ErrNotExist)) && t.Mountpath == p.ID {
-			all = append(all, t)
+		f := tickList{[]tick{{Mountpath: p.ID}}}
+		err := readFile(p.FS, filepath.Join(p.Dir, tickBase), &f)
+		if (err == nil || errors.Is(err, fs.ErrNotExist)) && len(f.Ticks) > 0 && f.Ticks[0].Mountpath == p.ID {
+			own, remembered = append(own, f.Ticks[0]), append(remembered, f.Ticks[1:]...)
 		}
 	}
-	return all
+	return own, remembered
 }
 
 // tickBook remembers the newest ticks of this target and of some peers.
@@ -169,7 +172,8 @@ func (t *ticker) tick() {
 		t.last[p.ID], begun = w, append(begun, w)
 		go func() {
 			defer close(w.done)
-			if w.err = writeFile(p.FS, filepath.Join(p.Dir, tickBase), &next); w.err == nil {
+			file := tickList{append([]tick{next}, t.ticks.of(t.disks.Self)...)}
+			if w.err = writeFile(p.FS, filepath.Join(p.Dir, tickBase), &file); w.err == nil {
 				t.ticks.note(t.disks.Self, next)
 			}
 		}()

@@ -60,6 +60,28 @@ func TestADiskWithAnOlderTickIsNoticedWithoutPeers(t *testing.T) {
 	})
 }
 
+func TestADiskThatGoesBackWithTheDirectoryIsNoticedByAnother(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.a.crash()
+		r.a.further = []Mountpath{{ID: 2, FS: disk.NewMem(disk.Options{}), Dir: "/", Store: r.a}}
+		r.a.start()
+		r.pass(tickEvery)
+		tick, book := r.snapshotFile(r.a.data, tickBase), r.snapshotFile(r.a.files, ticksBase)
+		for _, name := range []string{"first", "second"} {
+			r.put(name)
+			r.pass(tickEvery)
+		}
+		r.a.crash()
+		tick()
+		book()
+		r.cutOff(true, r.b, r.next)
+		r.a.start()
+		if r.wantNoticed(r.a); !slices.Equal(r.a.only, []ais.MountpathID{1}) {
+			t.Errorf("the finding names mountpaths %v, want only the restored one", r.a.only)
+		}
+	})
+}
+
 func TestAFindingIsNotRepeatedByTheNextStart(t *testing.T) {
 	runRig(t, func(r *rig) {
 		r.loseUnsharedWrite(false)
