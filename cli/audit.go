@@ -18,11 +18,7 @@ elsewhere, that released data has been removed, and that every mountpath is in s
 
 The command prints a line for each finding, and fails if a check failed or could not be completed.`,
 		Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, _ []string, r *remote) error {
 			a, err := r.Audit(c.Context(), deep)
 			if err != nil {
 				return err
@@ -43,7 +39,7 @@ The command prints a line for each finding, and fails if a check failed or could
 				}
 			}
 			return ais.Errorf(ais.Corrupt, "the audit did not pass: %s", count(int64(bad), "finding"))
-		},
+		}),
 	}
 	c.Flags().BoolVar(&deep, "deep", false, "also read and verify every record, as a job that continues if this command is interrupted")
 	return c

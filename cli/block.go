@@ -97,11 +97,7 @@ func newBlockList(s Surroundings, g *globals) *cobra.Command {
 		Use:   "ls",
 		Short: "List devices",
 		Args:  cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, _ []string, r *remote) error {
 			devices, err := r.Devices(c.Context())
 			if err != nil {
 				return err
@@ -118,7 +114,7 @@ func newBlockList(s Surroundings, g *globals) *cobra.Command {
 				t.add(d.Name, g.units.size(d.Size), used, strconv.Itoa(d.Copies), strconv.Itoa(len(d.Snapshots)), d.State, cmp.Or(d.Owner, "-"))
 			}
 			return t.print(s.Stdout, !g.noHeaders)
-		},
+		}),
 	}
 }
 
@@ -128,11 +124,7 @@ func newBlockShow(s Surroundings, g *globals) *cobra.Command {
 		Short:             "Show a device with its URL, owner, snapshots and sessions, or one snapshot",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: completeArgs(g, completeDevice),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			name, snapshot, isSnapshot := strings.Cut(args[0], "@")
 			d, err := r.Device(c.Context(), name)
 			if err != nil {
@@ -142,7 +134,7 @@ func newBlockShow(s Surroundings, g *globals) *cobra.Command {
 				return printSnapshot(s, g, d, snapshot)
 			}
 			return printDevice(s, g, d)
-		},
+		}),
 	}
 }
 

@@ -28,11 +28,7 @@ func newBucketCreate(s Surroundings, g *globals) *cobra.Command {
 		Short:   "Create buckets",
 		Example: "  ais bucket create photos\n  ais bucket create archive --policy ec=4+2",
 		Args:    cobra.MinimumNArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) (err error) {
 			var made []*api.Bucket
 			for _, arg := range args {
 				if create.Name, err = parseBucket(arg); err != nil {
@@ -51,7 +47,7 @@ func newBucketCreate(s Surroundings, g *globals) *cobra.Command {
 				return printJSON(s.Stdout, made)
 			}
 			return nil
-		},
+		}),
 	}
 	c.Flags().StringVar(&create.Policy, "policy", "", "redundancy policy: copies=N or ec=K+M (default: the cluster's bucket.policy)")
 	c.Flags().IntVar(&create.MinCopies, "min-copies", 0, "replicas that must be available for a write (default: derived from the policy)")
@@ -64,13 +60,9 @@ func newBucketList(s Surroundings, g *globals) *cobra.Command {
 		Use:   "ls",
 		Short: "List buckets",
 		Args:  cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, _ []string, r *remote) error {
 			return listBuckets(c.Context(), s, g, r)
-		},
+		}),
 	}
 }
 
@@ -239,11 +231,7 @@ func newBucketRemove(s Surroundings, g *globals) *cobra.Command {
 		Use:   "rm BUCKET…",
 		Short: "Remove empty buckets, or with --force buckets and their contents",
 		Args:  cobra.MinimumNArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			for _, arg := range args {
 				name, err := parseBucket(arg)
 				if err != nil {
@@ -263,7 +251,7 @@ func newBucketRemove(s Surroundings, g *globals) *cobra.Command {
 				}
 			}
 			return nil
-		},
+		}),
 	}
 	c.Flags().BoolVar(&force, "force", false, "also delete all objects, as a job that continues if this command is interrupted")
 	c.ValidArgsFunction = completeArgs(g, completeBucket)

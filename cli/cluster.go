@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 func newCluster(s Surroundings, g *globals) *cobra.Command {
@@ -28,11 +29,7 @@ func nodeVerb(s Surroundings, g *globals, use, short, long string, verb api.Node
 		Short: short,
 		Long:  long,
 		Args:  cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			n, err := r.node(c.Context(), args[0])
 			if err != nil {
 				return err
@@ -42,7 +39,7 @@ func nodeVerb(s Surroundings, g *globals, use, short, long string, verb api.Node
 				return err
 			}
 			return printChangedNode(s, g, did, n.ID, changed)
-		},
+		}),
 		ValidArgsFunction: completeArgs(g, completeNode),
 	}
 }
@@ -153,11 +150,7 @@ the node returns, it is only reported as orphaned.
 
 With MOUNTPATH, forget one lost or disabled disk and keep the node.`,
 		Args: cobra.RangeArgs(1, 2),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			n, err := r.node(c.Context(), args[0])
 			if err != nil {
 				return err
@@ -178,7 +171,7 @@ With MOUNTPATH, forget one lost or disabled disk and keep the node.`,
 				return err
 			}
 			return printChangedNode(s, g, "node %s is forgotten", n.ID, changed)
-		},
+		}),
 		ValidArgsFunction: func(c *cobra.Command, args []string, toComplete string) ([]string, cobra.ShellCompDirective) {
 			if len(args) == 1 {
 				return completeMountpath(c.Context(), g, args[0]), cobra.ShellCompDirectiveNoFileComp
@@ -218,11 +211,7 @@ func newExport(s Surroundings, g *globals) *cobra.Command {
 		Long: `Export the cluster map, buckets, keys, configuration, job table and cluster secrets, for use with
 'ais cluster force-new --snapshot'. Protect the file as you protect the root access key.`,
 		Args: cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			state, err := r.Export(c.Context())
 			if err != nil {
 				return err
@@ -236,7 +225,7 @@ func newExport(s Surroundings, g *globals) *cobra.Command {
 			}
 			notice(s.Stdout, "%s of control state saved as %s", g.units.size(int64(len(state))), args[0])
 			return nil
-		},
+		}),
 		ValidArgsFunction: completeArgs(g, completeFiles),
 	}
 }
@@ -248,17 +237,13 @@ func newKeyVerb(s Surroundings, g *globals) *cobra.Command {
 		Long: `Encrypt new SSE-S3 and SSE-KMS objects under a new root encryption key. Existing objects keep their key and
 stay readable. To move an object to the new key, copy it onto itself.`,
 		Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, _ []string, r *remote) error {
 			if _, err := r.NewKey(c.Context()); err != nil {
 				return err
 			}
 			notice(s.Stdout, "new objects are encrypted under a new root key")
 			return nil
-		},
+		}),
 		ValidArgsFunction: completeNothing,
 	}
 }
@@ -354,10 +339,8 @@ func awaitGeneration(ctx context.Context, r *remote, old int64) (api.MapSummary,
 		case ctx.Err() == nil || last == nil:
 			last = err
 		}
-		select {
-		case <-ctx.Done():
+		if !flow.Wait(ctx, again.C) {
 			return api.MapSummary{}, ais.Errorf(ais.Unavailable, "no new generation after %s; the node's log has more: %w", generationMax, last)
-		case <-again.C:
 		}
 	}
 }

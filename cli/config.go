@@ -131,11 +131,7 @@ func newShowConfig(s Surroundings, g *globals) *cobra.Command {
 		Short:   "Show the configuration of the cluster or of a node",
 		Example: "  ais show config cluster\n  ais show config cluster limits --describe",
 		Args:    cobra.RangeArgs(1, 2),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			settings, err := r.configOf(c.Context(), args[0])
 			if err != nil {
 				return err
@@ -154,7 +150,7 @@ func newShowConfig(s Surroundings, g *globals) *cobra.Command {
 				return printJSON(s.Stdout, nested(settings))
 			}
 			return printConfig(s, g, settings, help)
-		},
+		}),
 	}
 	c.Flags().BoolVar(&help, "describe", false, "add a description of each key")
 	c.ValidArgsFunction = func(c *cobra.Command, args []string, toComplete string) ([]string, cobra.ShellCompDirective) {

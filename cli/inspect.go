@@ -18,11 +18,7 @@ records, which are repaired from other replicas.
 
 Objects with no intact copy are listed below the table. Reads of them fail until they are overwritten or deleted.`,
 		Args: cobra.MaximumNArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			cluster, err := r.Cluster(c.Context())
 			if err != nil {
 				return err
@@ -36,7 +32,7 @@ Objects with no intact copy are listed below the table. Reads of them fail until
 				nodes = []api.Node{*n}
 			}
 			return printInspections(s, g, nodes)
-		},
+		}),
 	}
 	c.ValidArgsFunction = completeArgs(g, completeNode)
 	return c

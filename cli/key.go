@@ -26,11 +26,7 @@ func newKeyCreate(s Surroundings, g *globals) *cobra.Command {
 		Short:   "Create an access key for a user; the secret key is shown only once",
 		Example: "  ais key create alice\n  ais key create root",
 		Args:    cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			create.User = args[0]
 			k, err := r.CreateAccessKey(c.Context(), create)
 			if err != nil {
@@ -42,7 +38,7 @@ func newKeyCreate(s Surroundings, g *globals) *cobra.Command {
 			t := table{headers: []string{"ACCESS KEY", "SECRET KEY"}}
 			t.add(k.AccessKey, k.SecretKey)
 			return t.print(s.Stdout, !g.noHeaders)
-		},
+		}),
 	}
 	c.Flags().StringVar(&create.AccessKey, "access-key", "", "access key (default: generated, with its secret key)")
 	c.Flags().StringVar(&create.SecretKey, "secret-key", "", "secret key that belongs to --access-key")
@@ -55,11 +51,7 @@ func newKeyList(s Surroundings, g *globals) *cobra.Command {
 		Use:   "ls [USER]",
 		Short: "List the access keys of all users or of one user",
 		Args:  cobra.MaximumNArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			user := ""
 			if len(args) > 0 {
 				user = args[0]
@@ -80,7 +72,7 @@ func newKeyList(s Surroundings, g *globals) *cobra.Command {
 				t.add(k.AccessKey, k.User, state, moment(k.Created))
 			}
 			return t.print(s.Stdout, !g.noHeaders)
-		},
+		}),
 	}
 	c.ValidArgsFunction = completeArgs(g, completeUser)
 	return c
@@ -91,11 +83,7 @@ func newKeySwitch(s Surroundings, g *globals, verb, short string, disabled bool)
 		Use:   verb + " KEY…",
 		Short: short,
 		Args:  cobra.MinimumNArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			for _, name := range args {
 				if _, err := r.SwitchAccessKey(c.Context(), name, disabled); err != nil {
 					return err
@@ -105,7 +93,7 @@ func newKeySwitch(s Surroundings, g *globals, verb, short string, disabled bool)
 				}
 			}
 			return nil
-		},
+		}),
 	}
 	c.ValidArgsFunction = completeArgs(g, completeAccessKey)
 	return c

@@ -24,11 +24,7 @@ func newPolicySet(s Surroundings, g *globals) *cobra.Command {
 		Short:   "Create or replace a policy from an AWS IAM policy document",
 		Example: "  ais policy set reports reports.json\n  ais user set alice --policy ownbuckets,reports",
 		Args:    cobra.ExactArgs(2),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			document, err := readPolicyFile(s, args[1])
 			if err != nil {
 				return err
@@ -42,7 +38,7 @@ func newPolicySet(s Surroundings, g *globals) *cobra.Command {
 			}
 			notice(s.Stdout, "%q set", p.Name)
 			return nil
-		},
+		}),
 	}
 	c.ValidArgsFunction = completeArgs(g, completePolicy, completeFiles)
 	return c
@@ -53,11 +49,7 @@ func newPolicyList(s Surroundings, g *globals) *cobra.Command {
 		Use:   "ls",
 		Short: "List policies",
 		Args:  cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, _ []string, r *remote) error {
 			policies, err := r.Policies(c.Context())
 			if err != nil {
 				return err
@@ -74,7 +66,7 @@ func newPolicyList(s Surroundings, g *globals) *cobra.Command {
 				t.add(p.Name, by)
 			}
 			return t.print(s.Stdout, !g.noHeaders)
-		},
+		}),
 	}
 }
 
@@ -83,11 +75,7 @@ func newPolicyShow(s Surroundings, g *globals) *cobra.Command {
 		Use:   "show NAME",
 		Short: "Print the document of a policy",
 		Args:  cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			p, err := r.Policy(c.Context(), args[0])
 			if err != nil {
 				return err
@@ -99,7 +87,7 @@ func newPolicyShow(s Surroundings, g *globals) *cobra.Command {
 			b.WriteByte('\n')
 			_, err = b.WriteTo(s.Stdout)
 			return err
-		},
+		}),
 	}
 	c.ValidArgsFunction = completeArgs(g, completePolicy)
 	return c

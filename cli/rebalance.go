@@ -24,11 +24,7 @@ func newShowRebalance(s Surroundings, g *globals) *cobra.Command {
 		Use:   "rebalance [ID]",
 		Short: "Show what each target has moved in the current or last rebalance",
 		Args:  cobra.MaximumNArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			shown, err := findRebalances(c.Context(), r, args)
 			if err != nil {
 				return err
@@ -44,7 +40,7 @@ func newShowRebalance(s Surroundings, g *globals) *cobra.Command {
 				return printJSON(s.Stdout, append([]api.Xaction{}, shown...))
 			}
 			return printRebalances(s, g, shown)
-		},
+		}),
 		ValidArgsFunction: completeArgs(g, completeJob),
 	}
 	c.Flags().BoolVar(&follow, "progress", false, "wait for the rebalance to end, with a progress bar for each target on a terminal")

@@ -6,6 +6,8 @@ import (
 	"io"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/cmap"
@@ -24,6 +26,17 @@ func (g *globals) connect() (*remote, error) {
 		return nil, err
 	}
 	return g.client(g.warnings)
+}
+
+// connected returns the RunE of a command that needs a client.
+func (g *globals) connected(run func(c *cobra.Command, args []string, r *remote) error) func(*cobra.Command, []string) error {
+	return func(c *cobra.Command, args []string) error {
+		r, err := g.connect()
+		if err != nil {
+			return err
+		}
+		return run(c, args, r)
+	}
 }
 
 // dialTimeout bounds the wait for a node whose address drops packets.

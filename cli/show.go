@@ -44,11 +44,7 @@ Buckets:
   NODE TOLERANCE, DISK TOLERANCE  failures that the bucket survives now / by its policy
   ZONE TOLERANCE                  the same for whole zones, if there are several`,
 		Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, _ []string, r *remote) error {
 			cluster, err := r.Cluster(c.Context())
 			if err != nil {
 				return err
@@ -57,7 +53,7 @@ Buckets:
 				return printJSON(s.Stdout, cluster)
 			}
 			return printCluster(s, g, cluster)
-		},
+		}),
 	}
 }
 
@@ -184,11 +180,7 @@ func newShowStorage(s Surroundings, g *globals) *cobra.Command {
 counts the slots that must move to another disk; those shown as waiting need a backfill from other nodes first.
 MISSED counts the slots of a lost disk that are not yet in sync on another disk of the node.`,
 		Args: cobra.MaximumNArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			cluster, err := r.Cluster(c.Context())
 			if err != nil {
 				return err
@@ -205,7 +197,7 @@ MISSED counts the slots of a lost disk that are not yet in sync on another disk 
 				nodes = []api.Node{*n}
 			}
 			return printStorage(s, g, nodes)
-		},
+		}),
 	}
 	c.ValidArgsFunction = completeArgs(g, completeNode)
 	return c

@@ -22,11 +22,7 @@ func newShowMap(s Surroundings, g *globals) *cobra.Command {
 differs from that map.`,
 		Example: "  ais show map\n  ais show map --diff",
 		Args:    cobra.MaximumNArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			cluster, err := r.Cluster(c.Context())
 			if err != nil {
 				return err
@@ -50,7 +46,7 @@ differs from that map.`,
 				return printJSON(s.Stdout, m)
 			}
 			return printMap(s, g, m)
-		},
+		}),
 	}
 	c.Flags().BoolVar(&diff, "diff", false, "compare the maps of all nodes")
 	c.ValidArgsFunction = completeArgs(g, completeNode)

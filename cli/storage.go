@@ -41,11 +41,7 @@ func mountpathVerb(s Surroundings, g *globals, verb api.MountpathVerb, short, lo
 		Short: short,
 		Long:  long,
 		Args:  cobra.ExactArgs(2),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			n, err := r.node(c.Context(), args[0])
 			if err != nil {
 				return err
@@ -60,7 +56,7 @@ func mountpathVerb(s Surroundings, g *globals, verb api.MountpathVerb, short, lo
 			}
 			notice(s.Stdout, "%s", describeMountpath(n.ID, args[1], all))
 			return nil
-		},
+		}),
 		ValidArgsFunction: func(c *cobra.Command, args []string, toComplete string) ([]string, cobra.ShellCompDirective) {
 			if len(args) == 1 && verb != api.AttachMountpath {
 				return completeMountpath(c.Context(), g, args[0]), cobra.ShellCompDirectiveNoFileComp
@@ -142,11 +138,7 @@ func newAdvanced(s Surroundings, g *globals) *cobra.Command {
 		Long: `Move misplaced data to its assigned disk, on one node or on all. A resilver starts automatically after every
 disk change. Use this command to resume one that was stopped.`,
 		Args: cobra.MaximumNArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			id := ""
 			if len(args) == 1 {
 				n, err := r.node(c.Context(), args[0])
@@ -164,7 +156,7 @@ disk change. Use this command to resume one that was stopped.`,
 			}
 			notice(s.Stdout, "Started %s %q, use 'ais show job xaction %s' to monitor the progress", x.Kind, x.ID, x.ID)
 			return nil
-		},
+		}),
 		ValidArgsFunction: completeArgs(g, completeNode),
 	})
 	return c

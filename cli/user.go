@@ -31,11 +31,7 @@ Other users of this machine can read the value of --secret-key while the command
 		Example: "  ais user create alice\n  ais user create backup --policy readonly\n" +
 			"  ais user create alice --access-key ALICE --secret-key … --display-name 'Alice A.' --email alice@example.org",
 		Args: cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			create.Name = args[0]
 			if c.Flags().Changed("policy") {
 				create.Policies = &policies
@@ -51,7 +47,7 @@ Other users of this machine can read the value of --secret-key while the command
 			t.add("access key", u.AccessKey)
 			t.add("secret key", u.SecretKey)
 			return t.print(s.Stdout, !g.noHeaders)
-		},
+		}),
 	}
 	f := c.Flags()
 	f.StringVar(&create.AccessKey, "access-key", "", "access key (default: generated, with its secret key)")
@@ -83,11 +79,7 @@ func newUserList(s Surroundings, g *globals) *cobra.Command {
 		Use:   "ls",
 		Short: "List users",
 		Args:  cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, _ []string, r *remote) error {
 			users, err := r.Users(c.Context())
 			if err != nil {
 				return err
@@ -100,7 +92,7 @@ func newUserList(s Surroundings, g *globals) *cobra.Command {
 				t.add(u.Name, u.ID, orDash(strings.Join(u.Groups, ",")), orDash(strings.Join(u.Policies, ",")), orDash(strings.Join(u.Keys, ",")))
 			}
 			return t.print(s.Stdout, !g.noHeaders)
-		},
+		}),
 	}
 }
 
@@ -109,17 +101,13 @@ func newUserShow(s Surroundings, g *globals) *cobra.Command {
 		Use:   "show NAME",
 		Short: "Show a user; the root keys belong to the user root",
 		Args:  cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			u, err := r.User(c.Context(), args[0])
 			if err != nil {
 				return err
 			}
 			return showUser(s, g, u)
-		},
+		}),
 	}
 	c.ValidArgsFunction = completeArgs(g, completeUser)
 	return c
@@ -143,11 +131,7 @@ func newUserSet(s Surroundings, g *globals) *cobra.Command {
 		Example: "  ais user set alice --policy readwrite,own-reports\n  ais user set alice --inline uploads=uploads.json\n" +
 			"  ais user set root --display-name 'The operator'",
 		Args: cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) (err error) {
 			var change api.UserChange
 			f := c.Flags()
 			for name, to := range map[string]struct {
@@ -182,7 +166,7 @@ func newUserSet(s Surroundings, g *globals) *cobra.Command {
 				return err
 			}
 			return showUser(s, g, u)
-		},
+		}),
 	}
 	f := c.Flags()
 	f.StringVar(&display, "display-name", "", "name shown next to the canonical ID")
@@ -235,11 +219,7 @@ func newUserGroup(s Surroundings, g *globals) *cobra.Command {
 		Short:   "Create a group or replace its policies",
 		Example: "  ais user group set auditors readonly",
 		Args:    cobra.MinimumNArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			group, err := r.PutGroup(c.Context(), args[0], args[1:])
 			if err != nil {
 				return err
@@ -249,17 +229,13 @@ func newUserGroup(s Surroundings, g *globals) *cobra.Command {
 			}
 			notice(s.Stdout, "%q has %s", group.Name, orDash(strings.Join(group.Policies, ",")))
 			return nil
-		},
+		}),
 	}
 	list := &cobra.Command{
 		Use:   "ls",
 		Short: "List groups",
 		Args:  cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, _ []string, r *remote) error {
 			groups, err := r.Groups(c.Context())
 			if err != nil {
 				return err
@@ -272,7 +248,7 @@ func newUserGroup(s Surroundings, g *globals) *cobra.Command {
 				t.add(group.Name, orDash(strings.Join(group.Policies, ",")), orDash(strings.Join(group.Members, ",")))
 			}
 			return t.print(s.Stdout, !g.noHeaders)
-		},
+		}),
 	}
 	remove := &cobra.Command{Use: "rm GROUP…", Short: "Remove groups that have no members", Args: cobra.MinimumNArgs(1),
 		RunE: removeEach(s, g, func(ctx context.Context, r *remote, name string) error { return r.DeleteGroup(ctx, name) })}

@@ -21,11 +21,7 @@ func newStop(s Surroundings, g *globals) *cobra.Command {
 		Use:   "stop KIND|ID",
 		Short: "Stop a job, or all jobs of a kind",
 		Args:  cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			ids, err := runningOf(c.Context(), r, args[0])
 			if err != nil {
 				return err
@@ -45,7 +41,7 @@ func newStop(s Surroundings, g *globals) *cobra.Command {
 				return printJSON(s.Stdout, stopped)
 			}
 			return nil
-		},
+		}),
 		ValidArgsFunction: completeArgs(g, completeUnfinishedJob),
 	}
 }
@@ -88,11 +84,7 @@ Three kinds wait for a state of the cluster:
   resilver   no resilver is running, and none starts within two seconds
   convert    no bucket is changing its policy`,
 		Args: cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			r, err := g.connect()
-			if err != nil {
-				return err
-			}
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) (err error) {
 			ctx := c.Context()
 			if timeout > 0 {
 				var cancel context.CancelFunc
@@ -125,7 +117,7 @@ Three kinds wait for a state of the cluster:
 			}
 			notice(s.Stdout, "%s", said)
 			return nil
-		},
+		}),
 		ValidArgsFunction: completeArgs(g, completeJob),
 	}
 	c.Flags().DurationVar(&timeout, "timeout", 0, "give up after this long, such as 10m (default: no limit)")

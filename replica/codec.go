@@ -89,6 +89,14 @@ func (d *decoder) end(what string) error {
 	return nil
 }
 
+// decoded returns a message only if it is valid.
+func decoded[M any](message *M, err error) (*M, error) {
+	if err != nil {
+		return nil, err
+	}
+	return message, nil
+}
+
 // take gives the next n bytes; nil where there are fewer.
 func (d *decoder) take(n int) []byte {
 	if n > len(d.b) {
@@ -218,10 +226,7 @@ func DecodeWrite(b []byte) (*Write, error) {
 	w.Epoch, w.Incarnation = ais.MapVersion(d.u64()), ais.Epoch(d.u32())
 	w.Stable = d.id16()
 	w.Records = d.records()
-	if err := d.end("write"); err != nil {
-		return nil, err
-	}
-	return w, nil
+	return decoded(w, d.end("write"))
 }
 
 // Size is how many bytes AppendTo appends.
@@ -254,10 +259,7 @@ func DecodeExtent(b []byte) (*Extent, error) {
 	x.Epoch = ais.MapVersion(d.u64())
 	x.Write = d.id16()
 	x.Record = d.blob()
-	if err := d.end("extent"); err != nil {
-		return nil, err
-	}
-	return x, nil
+	return decoded(x, d.end("extent"))
 }
 
 // slotStampSize is the bytes of a SlotStamp.
@@ -280,8 +282,5 @@ func DecodeStable(b []byte) (*Stable, error) {
 	s := &Stable{Slots: list(d, slotStampSize, func() SlotStamp {
 		return SlotStamp{Slot: ais.Slot(d.u16()), Copies: d.u8(), Epoch: ais.MapVersion(d.u64()), Stamp: d.id16()}
 	})}
-	if err := d.end("stable"); err != nil {
-		return nil, err
-	}
-	return s, nil
+	return decoded(s, d.end("stable"))
 }

@@ -80,10 +80,7 @@ func (s *Seal) AppendTo(b []byte) []byte { return appendU64(append(b, codecVersi
 func DecodeSeal(b []byte) (*Seal, error) {
 	d := decode(b)
 	s := &Seal{Map: ais.MapVersion(d.u64())}
-	if err := d.end("seal"); err != nil {
-		return nil, err
-	}
-	return s, nil
+	return decoded(s, d.end("seal"))
 }
 
 // AppendTo appends the bytes of s.
@@ -93,10 +90,7 @@ func (s *Sealed) AppendTo(b []byte) []byte { return appendU64(append(b, codecVer
 func DecodeSealed(b []byte) (*Sealed, error) {
 	d := decode(b)
 	s := &Sealed{Map: ais.MapVersion(d.u64())}
-	if err := d.end("sealed"); err != nil {
-		return nil, err
-	}
-	return s, nil
+	return decoded(s, d.end("sealed"))
 }
 
 // AppendTo appends the bytes of l.
@@ -112,10 +106,7 @@ func DecodeLook(b []byte) (*Look, error) {
 	l := &Look{
 		Map: ais.MapVersion(d.u64()), Slot: ais.Slot(d.u16()), Copies: d.u8(), Bucket: ais.BucketID(d.u64()), Name: d.text(),
 	}
-	if err := d.end("look"); err != nil {
-		return nil, err
-	}
-	return l, nil
+	return decoded(l, d.end("look"))
 }
 
 // AppendTo appends the bytes of h.
@@ -127,10 +118,7 @@ func (h *Held) AppendTo(b []byte) []byte {
 func DecodeHeld(b []byte) (*Held, error) {
 	d := decode(b)
 	h := &Held{Word: d.word(), Items: d.items()}
-	if err := d.end("held"); err != nil {
-		return nil, err
-	}
-	return h, nil
+	return decoded(h, d.end("held"))
 }
 
 // AppendTo appends the bytes of s.
@@ -146,10 +134,7 @@ func DecodeScan(b []byte) (*Scan, error) {
 	s := &Scan{
 		Map: ais.MapVersion(d.u64()), Slot: ais.Slot(d.u16()), Copies: d.u8(), After: d.id16(), Limit: int(d.u64()), Bytes: int(d.u64()),
 	}
-	if err := d.end("scan"); err != nil {
-		return nil, err
-	}
-	return s, nil
+	return decoded(s, d.end("scan"))
 }
 
 // AppendTo appends the bytes of s.
@@ -169,10 +154,7 @@ func (s *Scanned) AppendTo(b []byte) []byte {
 func DecodeScanned(b []byte) (*Scanned, error) {
 	d := decode(b)
 	s := &Scanned{Word: d.word(), Items: d.items(), More: d.bool(), Records: list(d, 4, d.records)}
-	if err := d.end("scanned"); err != nil {
-		return nil, err
-	}
-	return s, nil
+	return decoded(s, d.end("scanned"))
 }
 
 // AppendTo appends the bytes of f.
@@ -185,10 +167,7 @@ func (f *Fetch) AppendTo(b []byte) []byte {
 func DecodeFetch(b []byte) (*Fetch, error) {
 	d := decode(b)
 	f := &Fetch{Slot: ais.Slot(d.u16()), References: d.bool(), Bytes: int(d.u64()), Items: d.items()}
-	if err := d.end("fetch"); err != nil {
-		return nil, err
-	}
-	return f, nil
+	return decoded(f, d.end("fetch"))
 }
 
 // AppendTo appends the bytes of f.
@@ -220,10 +199,7 @@ func (f *Fetched) Size() int {
 func DecodeFetched(b []byte) (*Fetched, error) {
 	d := decode(b)
 	f := &Fetched{Records: list(d, 4, d.records)}
-	if err := d.end("fetched"); err != nil {
-		return nil, err
-	}
-	return f, nil
+	return decoded(f, d.end("fetched"))
 }
 
 // AppendTo appends the bytes of f.
@@ -236,10 +212,7 @@ func (f *FetchExtent) AppendTo(b []byte) []byte {
 func DecodeFetchExtent(b []byte) (*FetchExtent, error) {
 	d := decode(b)
 	f := &FetchExtent{Slot: ais.Slot(d.u16()), References: d.bool(), Write: d.id16(), Sequence: d.u32()}
-	if err := d.end("fetch of an extent"); err != nil {
-		return nil, err
-	}
-	return f, nil
+	return decoded(f, d.end("fetch of an extent"))
 }
 
 // AppendTo appends the bytes of f.
@@ -254,10 +227,7 @@ func (f *FetchedExtent) Size() int { return 1 + 4 + len(f.Record) }
 func DecodeFetchedExtent(b []byte) (*FetchedExtent, error) {
 	d := decode(b)
 	f := &FetchedExtent{Record: d.blob()}
-	if err := d.end("fetched extent"); err != nil {
-		return nil, err
-	}
-	return f, nil
+	return decoded(f, d.end("fetched extent"))
 }
 
 // AppendTo appends the bytes of p.
@@ -269,10 +239,7 @@ func (p *Packed) AppendTo(b []byte) []byte {
 func DecodePacked(b []byte) (*Packed, error) {
 	d := decode(b)
 	p := &Packed{References: d.records()}
-	if err := d.end("packed"); err != nil {
-		return nil, err
-	}
-	return p, nil
+	return decoded(p, d.end("packed"))
 }
 
 // AppendTo appends the bytes of r.
@@ -295,10 +262,7 @@ func (s *States) AppendTo(b []byte) []byte {
 func DecodeStates(b []byte) (*States, error) {
 	d := decode(b)
 	s := &States{Map: ais.MapVersion(d.u64()), Slots: d.slots()}
-	if err := d.end("states"); err != nil {
-		return nil, err
-	}
-	return s, nil
+	return decoded(s, d.end("states"))
 }
 
 // AppendTo appends the bytes of w.
@@ -310,10 +274,7 @@ func (w *Words) AppendTo(b []byte) []byte {
 func DecodeWords(b []byte) (*Words, error) {
 	d := decode(b)
 	w := &Words{Map: ais.MapVersion(d.u64()), Copies: d.u8(), Slots: d.slots()}
-	if err := d.end("words"); err != nil {
-		return nil, err
-	}
-	return w, nil
+	return decoded(w, d.end("words"))
 }
 
 // AppendTo appends the bytes of w.
@@ -325,10 +286,7 @@ func (w *Worded) AppendTo(b []byte) []byte {
 func DecodeWorded(b []byte) (*Worded, error) {
 	d := decode(b)
 	w := &Worded{Empty: d.slots(), Words: d.slotWords()}
-	if err := d.end("worded"); err != nil {
-		return nil, err
-	}
-	return w, nil
+	return decoded(w, d.end("worded"))
 }
 
 func appendSlotWords(b []byte, words []SlotWord) []byte {
@@ -369,8 +327,5 @@ func DecodeStated(b []byte) (*Stated, error) {
 		}
 	})
 	s.Lacking = d.slots()
-	if err := d.end("stated"); err != nil {
-		return nil, err
-	}
-	return s, nil
+	return decoded(s, d.end("stated"))
 }

@@ -39,10 +39,7 @@ func DecodeListRaw(b []byte) (*ListRaw, error) {
 	l.Prefix, l.After = d.text(), d.text()
 	l.Tags = d.tags(f&listRawTags != 0)
 	l.Slots = d.slots()
-	if err := d.end("raw list"); err != nil {
-		return nil, err
-	}
-	return l, nil
+	return decoded(l, d.end("raw list"))
 }
 
 // AppendTo appends the bytes of l.
@@ -74,10 +71,7 @@ func DecodeRawList(b []byte) (*RawList, error) {
 	})
 	l.Whole = d.slots()
 	l.Words = d.slotWords()
-	if err := d.end("raw page"); err != nil {
-		return nil, err
-	}
-	return l, nil
+	return decoded(l, d.end("raw page"))
 }
 
 // AppendTo appends the bytes of l. Of the bucket its properties are left out: they say nothing about a list.
@@ -109,10 +103,7 @@ func DecodeListHomed(b []byte) (*ListHomed, error) {
 	} else {
 		l.Request = d.request()
 	}
-	if err := d.end("list"); err != nil {
-		return nil, err
-	}
-	return l, nil
+	return decoded(l, d.end("list"))
 }
 
 func (d *decoder) request() ais.ListRequest {
@@ -209,10 +200,7 @@ func DecodeListPage(b []byte) (*ais.ListPage, error) {
 	d := decode(b)
 	p := &ais.ListPage{Truncated: d.bool(), NextVersion: d.id16(), Next: d.text()}
 	p.Entries = list(d, entryLeast, d.entry)
-	if err := d.end("page"); err != nil {
-		return nil, err
-	}
-	return p, nil
+	return decoded(p, d.end("page"))
 }
 
 // AppendUploadPage appends the bytes of the answer to a ListHomed of uploads.
@@ -235,8 +223,5 @@ func DecodeUploadPage(b []byte) (*ais.UploadPage, error) {
 	p := &ais.UploadPage{Truncated: d.bool(), NextUpload: d.id16(), NextName: d.text()}
 	p.Prefixes = list(d, 4, d.text)
 	p.Uploads = list(d, uploadLeast, d.upload)
-	if err := d.end("page of uploads"); err != nil {
-		return nil, err
-	}
-	return p, nil
+	return decoded(p, d.end("page of uploads"))
 }

@@ -44,10 +44,7 @@ func DecodeScanSlots(b []byte) (*ScanSlots, error) {
 	d := decode(b)
 	s := &ScanSlots{Map: ais.MapVersion(d.u64()), Bytes: int(d.u64())}
 	s.Slots = list(d, 2+1, func() SlotCopies { return SlotCopies{Slot: ais.Slot(d.u16()), Copies: d.u8()} })
-	if err := d.end("scan of slots"); err != nil {
-		return nil, err
-	}
-	return s, nil
+	return decoded(s, d.end("scan of slots"))
 }
 
 // pageLeast is the size of a page without items.
@@ -83,8 +80,5 @@ func DecodeScannedSlots(b []byte) (*ScannedSlots, error) {
 	s.Pages = list(d, pageLeast, func() Scanned {
 		return Scanned{Word: d.word(), Items: d.items(), More: d.bool(), Records: list(d, 4, d.records)}
 	})
-	if err := d.end("scanned slots"); err != nil {
-		return nil, err
-	}
-	return s, nil
+	return decoded(s, d.end("scanned slots"))
 }
