@@ -147,12 +147,7 @@ func (g *Gossip) runAt(parent context.Context, advertise netip.AddrPort) (err er
 func (g *Gossip) awaitMove(ctx context.Context, current netip.AddrPort) {
 	ticker := time.NewTicker(recheckEvery)
 	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-		}
+	for flow.Wait(ctx, ticker.C) {
 		now, err := g.config.advertised(ctx)
 		if err != nil || now[0].Addr().IsLoopback() && !current.Addr().IsLoopback() {
 			continue // the name, or those of the seeds, do not resolve just now
@@ -185,12 +180,7 @@ func (g *Gossip) awaitAddress(ctx context.Context) (address []netip.AddrPort, er
 func (g *Gossip) keepMeta(ctx context.Context) {
 	ticker := time.NewTicker(metaEvery)
 	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-		}
+	for flow.Wait(ctx, ticker.C) {
 		before := string(g.encodedMeta())
 		if err := g.readMeta(); err != nil {
 			g.config.Logger.Error("gossip failed", "err", err)

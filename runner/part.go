@@ -71,7 +71,7 @@ func (p *part) update(change func(*xact.Report)) {
 	defer p.mu.Unlock()
 	before := p.last
 	if change(&p.last); p.last != before {
-		wake(p.runner.due)
+		flow.Wake(p.runner.due)
 	}
 }
 

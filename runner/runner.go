@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/job"
 )
@@ -138,7 +139,7 @@ func (r *Runner) follow(ctx context.Context, v *control.View, all *sync.WaitGrou
 			}
 			under := t.Start(ctx)
 			all.Go(func() { r.do(under, t) })
-			wake(r.due)
+			flow.Wake(r.due)
 		}
 	}
 }
@@ -223,8 +224,8 @@ func (r *Runner) do(ctx context.Context, t run) {
 	t.End(err)
 	objects, bytes, steps := t.Sum()
 	r.account(t.Job, began, t.Report().Error, objects, bytes, steps)
-	wake(r.ended)
-	wake(r.due)
+	flow.Wake(r.ended)
+	flow.Wake(r.due)
 }
 
 // account adds a job, or a pass of a part, that has ended here to the speeds.
@@ -239,14 +240,6 @@ func (r *Runner) account(x *control.Xaction, began time.Time, failure string, ob
 	r.speeds[x.Kind] = s
 	r.mu.Unlock()
 	r.config.Log.Info("job ended on this node", "job", x.ID, "kind", x.Kind, "objects", objects, "bytes", bytes, "took", time.Since(began).Round(time.Millisecond), "err", failure)
-}
-
-// wake fills a channel of one; what is in it already says the same.
-func wake(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
 }
 
 // Beat is what this node has to say as a runner.

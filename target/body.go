@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
@@ -168,10 +169,7 @@ func (t *Target) stage(ctx context.Context, o *operation) error {
 	for o.s.shift != nil {
 		shift := o.s.shift
 		o.s.mu.Unlock()
-		select {
-		case <-shift:
-		case <-ctx.Done():
-		}
+		flow.Wait(ctx, shift)
 		o.s.mu.Lock()
 		if ctx.Err() != nil {
 			return ais.Errorf(ais.Canceled, "slot %d is moving to another mountpath: %w", o.s.slot, ctx.Err())

@@ -77,10 +77,7 @@ func (t *Target) runFill(ctx context.Context) {
 			wait = fillLater // a witness may answer next time
 		}
 		if wait == 0 {
-			select {
-			case <-changed:
-			case <-ctx.Done():
-			}
+			flow.Wait(ctx, changed)
 			if !t.disks.Resilvering() {
 				continue
 			}
@@ -145,12 +142,8 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 	life := t.clock.Epoch()
 	watch.Go(func() { // a newer map ends the fill, and the loss of a mountpath
 		defer cancel()
-		for changed := t.news.next(); ctx.Err() == nil && t.Map().Version() == m.Version() && t.Map().Generation() == m.Generation() && t.clock.Epoch() == life; {
-			select {
-			case <-changed:
-				changed = t.news.next()
-			case <-ctx.Done():
-			}
+		for changed := t.news.next(); ctx.Err() == nil && t.Map().Version() == m.Version() && t.Map().Generation() == m.Generation() && t.clock.Epoch() == life; changed = t.news.next() {
+			flow.Wait(ctx, changed)
 		}
 	})
 	t.fills.begin(m.Version(), lacking.Count(), t.opt.Now())

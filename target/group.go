@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
@@ -74,10 +75,7 @@ func (t *Target) stamping(ctx context.Context, o *operation) (moved bool, err er
 	for s.shift != nil {
 		shift := s.shift
 		s.mu.Unlock()
-		select {
-		case <-shift:
-		case <-ctx.Done():
-		}
+		flow.Wait(ctx, shift)
 		s.mu.Lock()
 		if ctx.Err() != nil {
 			return false, ais.Errorf(ais.Canceled, "slot %d is moving to another mountpath: %w", s.slot, ctx.Err())

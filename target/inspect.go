@@ -244,9 +244,7 @@ func (t *Target) reopened(ctx context.Context, m *mount, old *volume.Store) (*vo
 		if err := m.Path.Err(); err != nil {
 			return nil, err
 		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
+		if !flow.Wait(ctx, changed) {
 			return nil, ais.Errorf(ais.Canceled, "inspection: %w", context.Cause(ctx))
 		}
 	}

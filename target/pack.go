@@ -432,20 +432,14 @@ func (t *Target) CommitPack(ctx context.Context, set ais.SetID) error {
 		if _, err := t.Packed(ctx, t.opt.Self, &replica.Packed{References: own}); err != nil {
 			return err
 		}
-		var told sync.WaitGroup
-		for id, refs := range others {
-			told.Go(func() {
-				for len(refs) > 0 {
-					n := min(len(refs), packedBatch)
-					if _, err := t.opt.Peers.Packed(ctx, id, &replica.Packed{References: refs[:n]}); err != nil {
-						t.opt.Logger.Warn("cannot release the replicas of erasure-coded objects", "node", id, "objects", len(refs), "err", err)
-						return
-					}
-					refs = refs[n:]
+		flow.Entries(others, func(id ais.NodeID, refs []replica.Record) {
+			for part := range slices.Chunk(refs, packedBatch) {
+				if _, err := t.opt.Peers.Packed(ctx, id, &replica.Packed{References: part}); err != nil {
+					t.opt.Logger.Warn("cannot release the replicas of erasure-coded objects", "node", id, "objects", len(refs), "err", err)
+					return
 				}
-			})
-		}
-		told.Wait()
+			}
+		})
 		return nil
 	})
 }

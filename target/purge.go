@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/volume"
 )
 
@@ -24,12 +25,7 @@ func (t *Target) runPurge(ctx context.Context) {
 	tick := time.NewTicker(purgeEvery)
 	defer tick.Stop()
 	under, before := ais.MapVersion(0), map[slotClass]ais.Stamp{}
-	for {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
-		}
+	for flow.Wait(ctx, tick.C) {
 		for _, st := range t.disks.Stores() {
 			st.DropIdleWrites(idleMost.Milliseconds())
 		}

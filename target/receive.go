@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
@@ -145,9 +146,7 @@ func (t *Target) awaitMap(ctx context.Context, v ais.MapVersion) error {
 		if t.Sealed() >= v {
 			return nil
 		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
+		if !flow.Wait(ctx, changed) {
 			return ais.Errorf(ais.Unavailable, "this target has not applied map version %d yet", v)
 		}
 	}
@@ -377,9 +376,7 @@ func (t *Target) States(ctx context.Context, from ais.NodeID, q *replica.States)
 		}
 		s.mu.Unlock()
 		for _, end := range ends {
-			select {
-			case <-end:
-			case <-ctx.Done():
+			if !flow.Wait(ctx, end) {
 				return nil, ais.Errorf(ais.Canceled, "%w", ctx.Err())
 			}
 		}

@@ -140,10 +140,7 @@ func (t *Target) runSeal(ctx context.Context) {
 			t.news.tell()
 			continue
 		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-		}
+		flow.Wait(ctx, changed)
 	}
 }
 
@@ -164,9 +161,7 @@ func (t *Target) endOlder(ctx context.Context) bool {
 		}
 		s.mu.Unlock()
 		for _, end := range ends {
-			select {
-			case <-end:
-			case <-ctx.Done():
+			if !flow.Wait(ctx, end) {
 				return false
 			}
 		}
@@ -204,10 +199,7 @@ func (t *Target) runAsking(ctx context.Context) {
 			wg.Go(func() { t.ask(ctx, n.ID) })
 		}
 		t.seal.mu.Unlock()
-		select {
-		case <-changed:
-		case <-ctx.Done():
-		}
+		flow.Wait(ctx, changed)
 	}
 }
 

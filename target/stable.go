@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
@@ -166,12 +167,7 @@ func (t *Target) runStables(ctx context.Context) {
 	tick := time.NewTicker(stableEvery)
 	defer tick.Stop()
 	var told *cmap.Map
-	for {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
-		}
+	for flow.Wait(ctx, tick.C) {
 		if m := t.cluster.Load(); m != told {
 			t.tellAgain(m)
 			told = m

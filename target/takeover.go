@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
@@ -43,14 +44,10 @@ func (t *Target) wholeFor(slot ais.Slot, place int, classes []int) bool {
 func (t *Target) runTakeover(ctx context.Context) {
 	for ctx.Err() == nil {
 		changed := t.news.next()
-		var again <-chan time.Time
 		if t.takeOver(ctx) > 0 {
-			again = time.After(takeoverAgain)
-		}
-		select {
-		case <-changed:
-		case <-again:
-		case <-ctx.Done():
+			flow.Pause(ctx, takeoverAgain, changed)
+		} else {
+			flow.Wait(ctx, changed)
 		}
 	}
 }
@@ -188,39 +185,35 @@ func (t *Target) askStates(ctx context.Context, m *cmap.Map, all []*candidate) {
 		}
 	}
 	var mu sync.Mutex
-	var wg sync.WaitGroup
-	for id, cs := range byNode {
-		wg.Go(func() {
-			for part := range slices.Chunk(cs, statesAtOnce) {
-				slots := &ais.SlotSet{}
-				bySlot := make(map[ais.Slot]*candidate, len(part))
-				for _, c := range part {
-					slots.Add(c.s.slot)
-					bySlot[c.s.slot] = c
-				}
-				call, cancel := context.WithTimeout(ctx, statePatience)
-				reply, err := t.opt.Peers.States(call, id, &replica.States{Map: m.Version(), Slots: slots})
-				cancel()
-				if err != nil || reply.Map != m.Version() {
-					return
-				}
-				mu.Lock()
-				for slot, c := range bySlot {
-					c.states[id] = []replica.SlotState{}
-					if !reply.Lacking.Has(slot) {
-						c.whole = append(c.whole, id)
-					}
-				}
-				for _, st := range reply.States {
-					if c := bySlot[st.Slot]; c != nil {
-						c.states[id] = append(c.states[id], st)
-					}
-				}
-				mu.Unlock()
+	flow.Entries(byNode, func(id ais.NodeID, cs []*candidate) {
+		for part := range slices.Chunk(cs, statesAtOnce) {
+			slots := &ais.SlotSet{}
+			bySlot := make(map[ais.Slot]*candidate, len(part))
+			for _, c := range part {
+				slots.Add(c.s.slot)
+				bySlot[c.s.slot] = c
 			}
-		})
-	}
-	wg.Wait()
+			call, cancel := context.WithTimeout(ctx, statePatience)
+			reply, err := t.opt.Peers.States(call, id, &replica.States{Map: m.Version(), Slots: slots})
+			cancel()
+			if err != nil || reply.Map != m.Version() {
+				return
+			}
+			mu.Lock()
+			for slot, c := range bySlot {
+				c.states[id] = []replica.SlotState{}
+				if !reply.Lacking.Has(slot) {
+					c.whole = append(c.whole, id)
+				}
+			}
+			for _, st := range reply.States {
+				if c := bySlot[st.Slot]; c != nil {
+					c.states[id] = append(c.states[id], st)
+				}
+			}
+			mu.Unlock()
+		}
+	})
 	oneClass := len(t.classes()) <= 1
 	for _, c := range all {
 		c.oneClass = oneClass
@@ -229,31 +222,24 @@ func (t *Target) askStates(ctx context.Context, m *cmap.Map, all []*candidate) {
 
 // settleCandidates makes those slots ready of which all has been said, and returns how many.
 func (t *Target) settleCandidates(ctx context.Context, all []*candidate) int {
-	mend := make(chan *candidate)
 	var opened atomic.Int64
-	var wg sync.WaitGroup
-	for range mendAtOnce {
-		wg.Go(func() {
-			for c := range mend {
-				if err := t.mend(ctx, c); err != nil {
-					t.opt.Logger.Debug("cannot take over a slot yet", "slot", c.s.slot, "err", err)
-				} else if t.open(c) {
-					opened.Add(1)
-				}
-			}
-		})
-	}
+	var differing []*candidate
 	for _, c := range all {
 		switch {
 		case len(c.states) < len(c.st.Group())-1: // somebody has not answered
 		case !t.equalEverywhere(c):
-			mend <- c
+			differing = append(differing, c)
 		case t.open(c):
 			opened.Add(1)
 		}
 	}
-	close(mend)
-	wg.Wait()
+	flow.All(mendAtOnce, differing, func(_ int, c *candidate) {
+		if err := t.mend(ctx, c); err != nil {
+			t.opt.Logger.Debug("cannot take over a slot yet", "slot", c.s.slot, "err", err)
+		} else if t.open(c) {
+			opened.Add(1)
+		}
+	})
 	return int(opened.Load())
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
 )
 
@@ -135,30 +136,26 @@ func (a *worded) word(slot ais.Slot) (replica.Word, bool) {
 func (t *Target) askWords(ctx context.Context, m *cmap.Map, sets map[asked]*ais.SlotSet) map[asked]*worded {
 	answers := make(map[asked]*worded, len(sets))
 	var mu sync.Mutex
-	var all sync.WaitGroup
-	for k, slots := range sets {
-		all.Go(func() {
-			a := &worded{words: make(map[ais.Slot]replica.Word, slots.Count())}
-			for part := range slices.Chunk(slices.Collect(slots.All()), fillStates) {
-				call, cancel := context.WithTimeout(ctx, statePatience)
-				reply, err := askSource(call, t.opt.Peers.Words, k.node, &replica.Words{Map: m.Version(), Copies: uint8(k.class), Slots: setOf(part)})
-				cancel()
-				if err != nil {
-					break
-				}
-				for i := range reply.Words {
-					a.words[reply.Words[i].Slot] = reply.Words[i].Word
-				}
-				for slot := range reply.Empty.All() {
-					a.empty.Add(slot)
-				}
+	flow.Entries(sets, func(k asked, slots *ais.SlotSet) {
+		a := &worded{words: make(map[ais.Slot]replica.Word, slots.Count())}
+		for part := range slices.Chunk(slices.Collect(slots.All()), fillStates) {
+			call, cancel := context.WithTimeout(ctx, statePatience)
+			reply, err := askSource(call, t.opt.Peers.Words, k.node, &replica.Words{Map: m.Version(), Copies: uint8(k.class), Slots: setOf(part)})
+			cancel()
+			if err != nil {
+				break
 			}
-			mu.Lock()
-			defer mu.Unlock()
-			answers[k] = a
-		})
-	}
-	all.Wait()
+			for i := range reply.Words {
+				a.words[reply.Words[i].Slot] = reply.Words[i].Word
+			}
+			for slot := range reply.Empty.All() {
+				a.empty.Add(slot)
+			}
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		answers[k] = a
+	})
 	return answers
 }
 

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // steady is a light load at a fixed rate: reads of objects that are there, and if wanted writes beside them. What is
@@ -88,9 +90,7 @@ func (s *steady) work(ctx context.Context, worker int) {
 	defer tick.Stop()
 	random := rand.New(rand.NewPCG(uint64(worker), 0xa15))
 	for n := 0; ; n++ {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
+		if !flow.Wait(ctx, tick.C) {
 			return
 		}
 		s.one(ctx, random, s.writes > 0 && n%s.writes == s.writes-1)

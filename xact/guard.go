@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -90,9 +91,7 @@ func (g *Guard) Fence(ctx context.Context, p Pass) error {
 		if a.pass.Job != p.Job {
 			continue
 		}
-		select {
-		case <-a.ended:
-		case <-ctx.Done():
+		if !flow.Wait(ctx, a.ended) {
 			return context.Cause(ctx)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/block/scsi"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // lookEvery is how often the lease is checked, and a failed proposal repeated.
@@ -36,11 +37,7 @@ func (s *Service) follow(ctx context.Context) {
 }
 
 func await(ctx context.Context, changed <-chan struct{}) {
-	select {
-	case <-changed:
-	case <-time.After(lookEvery):
-	case <-ctx.Done():
-	}
+	flow.Pause(ctx, lookEvery, changed)
 }
 
 // owns reports whether this incarnation is the live owner of a device.

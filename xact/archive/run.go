@@ -89,10 +89,7 @@ func (r *run) start(i item, do func()) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		delete(r.active, i)
-		select {
-		case r.ended <- struct{}{}:
-		default:
-		}
+		flow.Wake(r.ended)
 	})
 }
 

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/ais/ais"
@@ -204,15 +203,11 @@ func (c *conversion) round(ctx context.Context, o order) ([]result, error) {
 	}
 	results, errs := make([]result, len(targets)), make([]error, len(targets))
 	err := c.env.WhileUp(ctx, c.task, targets, func(ctx context.Context) error { // one large object can take hours
-		var calls sync.WaitGroup
-		for i, id := range targets {
-			calls.Go(func() {
-				if results[i], errs[i] = turn.Call(ctx, c.env.Peers, id, o); results[i].Error != "" {
-					errs[i] = results[i].err(id)
-				}
-			})
-		}
-		calls.Wait()
+		flow.All(flow.Unlimited, targets, func(i int, id ais.NodeID) {
+			if results[i], errs[i] = turn.Call(ctx, c.env.Peers, id, o); results[i].Error != "" {
+				errs[i] = results[i].err(id)
+			}
+		})
 		return cmp.Or(errs...)
 	})
 	for _, r := range results {

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/pack"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/rebuild"
 )
@@ -89,9 +90,7 @@ func AwaitJob(ctx context.Context, state job.State, b *ais.Bucket) {
 		}) {
 			return
 		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
+		if !flow.Wait(ctx, changed) {
 			return
 		}
 	}

@@ -122,9 +122,7 @@ func (e *Env) Reach(ctx context.Context, index ais.ControlIndex) error {
 		if e.State.View().Index() >= index {
 			return nil
 		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
+		if !flow.Wait(ctx, changed) {
 			return context.Cause(ctx)
 		}
 	}

@@ -82,10 +82,7 @@ type pool struct {
 
 func (p *pool) use(ctx context.Context, t *Task, amount int64, limit func() int64, work func() error) error {
 	for freed := p.take(amount, limit()); freed != nil; freed = p.take(amount, limit()) {
-		select {
-		case <-freed:
-		case <-time.After(recheckEvery):
-		case <-ctx.Done():
+		if !flow.Pause(ctx, recheckEvery, freed) {
 			return context.Cause(ctx)
 		}
 		t.Pulse()

@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 const (
@@ -86,10 +87,7 @@ func (c *Client) run(ctx context.Context, by authority, r request) (failed error
 			r.Ops, left = again, places
 			c.Retries.Add(1)
 		}
-		select {
-		case <-changed:
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if !flow.Pause(ctx, pause, changed) {
 			return ais.Errorf(ais.Canceled, "%w", context.Cause(ctx))
 		}
 	}

@@ -198,9 +198,7 @@ func (s *Server) replace(ctx context.Context, c *connection) error {
 		old.end(errReplaced)
 	}
 	for _, old := range earlier {
-		select {
-		case <-old.ended:
-		case <-ctx.Done():
+		if !flow.Wait(ctx, old.ended) {
 			return refuse(statusUnavailable, "commands of an earlier session are still running")
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"runtime"
 
 	"github.com/ais/ais/internal/block/pdu"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 const statusCheckCondition = 0x02
@@ -26,10 +27,7 @@ func (s *session) send(r reply) {
 // queue is send for a caller that holds mu.
 func (s *session) queue(r reply) {
 	if s.replies = append(s.replies, r); len(s.replies) == 1 {
-		select {
-		case s.wake <- struct{}{}:
-		default:
-		}
+		flow.Wake(s.wake)
 	}
 }
 
@@ -40,9 +38,7 @@ type numbers struct{ expected, limit uint32 }
 func (s *session) write() error {
 	var batch []reply
 	for {
-		select {
-		case <-s.wake:
-		case <-s.conn.ctx.Done():
+		if !flow.Wait(s.conn.ctx, s.wake) {
 			return nil
 		}
 		// Workers that can run now add their replies to this batch, which saves a system call for each.

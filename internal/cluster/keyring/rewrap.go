@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // rewrapAgain is the pause between two attempts to wrap keys with the current secret.
@@ -27,10 +28,7 @@ func (r *Ring) Run(ctx context.Context) error {
 			told = err.Error()
 			r.config.Log.Warn("keys are not wrapped with the current cluster secret yet", "error", err)
 		}
-		select {
-		case <-again.C:
-		case <-ctx.Done():
-		}
+		flow.Wait(ctx, again.C)
 	}
 	return nil
 }

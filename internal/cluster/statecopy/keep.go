@@ -52,9 +52,7 @@ func Keep(ctx context.Context, r *consensus.Replica, disks *mountpath.Set, disks
 				k.run(ctx)
 			}()
 		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
+		if !flow.Wait(ctx, changed) {
 			for p, ended := range keepers {
 				if p.Err() == nil {
 					<-ended

@@ -95,10 +95,7 @@ func (s *Service) serveHeartbeat(_ context.Context, from ais.NodeID, b xact.Beat
 		return rpc.None{}, ais.Errorf(ais.StaleMap, "node %s is not the primary", s.env.Self)
 	}
 	p.scheduler.Beat(s.config.Clock(), &b)
-	select {
-	case p.wake <- struct{}{}:
-	default:
-	}
+	flow.Wake(p.wake)
 	return rpc.None{}, nil
 }
 

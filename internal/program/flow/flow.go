@@ -2,7 +2,9 @@ package flow
 
 import (
 	"context"
+	"maps"
 	"math"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -12,11 +14,37 @@ import (
 func Sleep(ctx context.Context, d time.Duration) error {
 	t := time.NewTimer(d)
 	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
+	if !Wait(ctx, t.C) {
 		return context.Cause(ctx)
+	}
+	return nil
+}
+
+// Wait receives from a channel. It reports false if ctx ends first.
+func Wait[T any](ctx context.Context, c <-chan T) bool {
+	select {
+	case <-c:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// Pause waits for a duration or for wake, and reports whether ctx is still live.
+func Pause(ctx context.Context, d time.Duration, wake <-chan struct{}) bool {
+	select {
+	case <-time.After(d):
+	case <-wake:
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}
+
+// Wake signals on a buffered channel, unless a signal is pending.
+func Wake(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
 	}
 }
 
@@ -47,6 +75,11 @@ func All[T any](limit int, items []T, do func(i int, item T)) {
 		do(i, items[i])
 		return none
 	})
+}
+
+// Entries calls do for all entries of a map at once.
+func Entries[K comparable, V any](m map[K]V, do func(K, V)) {
+	All(Unlimited, slices.Collect(maps.Keys(m)), func(_ int, k K) { do(k, m[k]) })
 }
 
 // Each calls do for the items, at most limit at a time. The first error, or the end of ctx, cancels the running calls,

@@ -40,10 +40,7 @@ func (r *Recoder) Compact(ctx context.Context, q pack.CompactRequest) (more bool
 	defer func() {
 		r.due.Store(nil)
 		<-r.turn
-		select {
-		case r.wake <- struct{}{}:
-		default:
-		}
+		flow.Wake(r.wake)
 	}()
 	sets, err := r.survey(ctx)
 	if errors.Is(err, errOlderRelease) {

@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/jobs/pack"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
@@ -102,11 +103,8 @@ func (r *Recoder) Due() (reason string, percent int) {
 // Run keeps Due current until ctx ends.
 func (r *Recoder) Run(ctx context.Context) {
 	for pause := surveyLeast; ; {
-		select {
-		case <-ctx.Done():
+		if !flow.Pause(ctx, pause, r.wake) {
 			return
-		case <-r.wake:
-		case <-time.After(pause):
 		}
 		if r.lock(ctx) != nil {
 			return

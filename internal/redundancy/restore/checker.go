@@ -192,7 +192,7 @@ func (c *Checker) checkReachable(ctx context.Context, some []ais.MountpathID) (l
 				peers = append(peers, r.peer)
 			}
 		}
-		if len(peers) > 0 && !pause(ctx, retrySoon, nil) {
+		if len(peers) > 0 && !flow.Pause(ctx, retrySoon, nil) {
 			break
 		}
 	}
@@ -237,7 +237,7 @@ func (c *Checker) Run(ctx context.Context, serve func()) error {
 		if left == 0 && !leased.IsZero() {
 			<-ctx.Done()
 		}
-		if !pause(ctx, wait, c.called) {
+		if !flow.Pause(ctx, wait, c.called) {
 			return nil
 		}
 	}
@@ -345,7 +345,7 @@ func (c *Checker) saveUnchecked() {
 func (c *Checker) keepLedger(ctx context.Context) {
 	l, failing := c.ledger.Load(), false
 	for wait, running := saveMin, true; running && l != nil; {
-		running = pause(ctx, wait, nil)
+		running = flow.Pause(ctx, wait, nil)
 		began := time.Now()
 		var f *ledgerFile
 		_ = l.with(context.WithoutCancel(ctx), true, func() { // fails only if its context ends
@@ -361,16 +361,4 @@ func (c *Checker) keepLedger(ctx context.Context) {
 		}
 		failing = err != nil
 	}
-}
-
-// pause waits for a time or for wake, and reports whether ctx is still live.
-func pause(ctx context.Context, d time.Duration, wake <-chan struct{}) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-wake:
-	case <-ctx.Done():
-	}
-	return ctx.Err() == nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 const (
@@ -33,10 +34,7 @@ func (c *Checker) Routes() []rpc.Route {
 func (c *Checker) serveStatus(_ context.Context, from ais.NodeID, _ rpc.None) (status, error) {
 	s := status{Opening: c.ledger.Load() == nil, Unchecked: slices.Contains(c.uncheckedPeers(), from), Ticks: c.ticks.of(from)}
 	if s.Unchecked {
-		select {
-		case c.called <- struct{}{}:
-		default:
-		}
+		flow.Wake(c.called)
 	}
 	return s, nil
 }

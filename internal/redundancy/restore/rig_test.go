@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
@@ -97,7 +98,7 @@ func (r *rig) locked(f func()) {
 }
 
 func (r *rig) pass(d time.Duration) {
-	pause(r.t.Context(), d, nil)
+	flow.Pause(r.t.Context(), d, nil)
 	synctest.Wait()
 }
 

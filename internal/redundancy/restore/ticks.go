@@ -145,7 +145,7 @@ func newTicker(c *Checker) *ticker {
 func (t *ticker) run(ctx context.Context) {
 	c := t.Checker
 	for running := true; running; {
-		running = pause(ctx, tickEvery, nil)
+		running = flow.Pause(ctx, tickEvery, nil)
 		t.tick()
 		t.tell(context.WithoutCancel(ctx))
 		if f := c.ticks.changes(c.disks.Map(), t.failing); f != nil {

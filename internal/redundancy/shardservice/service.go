@@ -17,6 +17,7 @@ import (
 	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/program/budget"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/program/observe"
 	"github.com/ais/ais/internal/redundancy/reclaim"
 	"github.com/ais/ais/internal/redundancy/recode"
@@ -129,9 +130,7 @@ func (s *Service) Follow(ctx context.Context, t *target.Target) error {
 	for {
 		changed := t.Changed()
 		s.Arrange()
-		select {
-		case <-changed:
-		case <-ctx.Done():
+		if !flow.Wait(ctx, changed) {
 			return nil
 		}
 	}

@@ -96,9 +96,7 @@ func (k *Keeper) FollowTarget(ctx context.Context) error {
 	for {
 		changed := k.opened.Load().Changed()
 		k.Replica.StandingChanged()
-		select {
-		case <-changed:
-		case <-ctx.Done():
+		if !flow.Wait(ctx, changed) {
 			return nil
 		}
 	}

@@ -3,6 +3,8 @@ package routing
 import (
 	"context"
 	"sync"
+
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // inFlight counts the forwarded requests that are being served.
@@ -47,8 +49,5 @@ func (p *inFlight) drain(ctx context.Context) {
 	}
 	idle := p.idle
 	p.mu.Unlock()
-	select {
-	case <-idle:
-	case <-ctx.Done():
-	}
+	flow.Wait(ctx, idle)
 }

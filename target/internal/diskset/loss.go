@@ -32,10 +32,7 @@ func (s *Set) runLosses(ctx context.Context) {
 			}
 			seen = version
 		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-		}
+		flow.Wait(ctx, changed)
 	}
 }
 

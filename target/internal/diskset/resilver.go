@@ -152,11 +152,7 @@ func (r *resilver) run(ctx context.Context) {
 			_ = flow.Sleep(ctx, resilverAgain)
 		}
 		if wait == 0 {
-			select {
-			case <-changed:
-			case <-time.After(time.Minute): // a filesystem may have grown
-			case <-ctx.Done():
-			}
+			flow.Pause(ctx, time.Minute, changed) // a filesystem may have grown
 		}
 	}
 }
@@ -188,9 +184,7 @@ func (r *resilver) finish(ctx context.Context, sweep bool) (again, occupied bool
 		}
 		d.Path.Disable(ais.Errorf(ais.Unavailable, "removed from service by an operator"))
 		d.stop()
-		select {
-		case <-d.ended: // and so have its readers
-		case <-ctx.Done():
+		if !flow.Wait(ctx, d.ended) { // and so have its readers
 			return false, false
 		}
 		if err := s.opt.Paths.Retired(ctx, d.Path.ID); err != nil {

@@ -106,13 +106,11 @@ func Open(ctx context.Context, opt Options) (*Set, error) {
 	s.config.Store(&opt.Config)
 	paths := opt.Paths.Paths()
 	disks, errs := make([]*Disk, len(paths)), make([]error, len(paths))
-	var opening sync.WaitGroup
-	for i, p := range paths {
+	flow.All(flow.Unlimited, paths, func(i int, p *mountpath.Path) {
 		if disks[i] = newDisk(p); p.Err() == nil {
-			opening.Go(func() { _, errs[i] = s.open(ctx, disks[i], false) })
+			_, errs[i] = s.open(ctx, disks[i], false)
 		}
-	}
-	opening.Wait()
+	})
 	failure := ais.Errorf(ais.Unavailable, "no mountpath is in service")
 	for i, d := range disks {
 		if errs[i] != nil {

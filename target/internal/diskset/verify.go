@@ -23,19 +23,11 @@ func (v *verifier) add(slots ...ais.Slot) {
 	for _, slot := range slots {
 		v.due.Add(slot)
 	}
-	select {
-	case v.wake <- struct{}{}:
-	default:
-	}
+	flow.Wake(v.wake)
 }
 
 func (v *verifier) run(ctx context.Context) {
-	for ; ctx.Err() == nil; _ = flow.Sleep(ctx, retryAfter) {
-		select {
-		case <-v.wake:
-		case <-ctx.Done():
-			return
-		}
+	for ; flow.Wait(ctx, v.wake); _ = flow.Sleep(ctx, retryAfter) {
 		v.set.writing.Lock()
 		due := v.due
 		v.set.writing.Unlock()
