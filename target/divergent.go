@@ -133,7 +133,7 @@ func (t *Target) copiesOf(ctx context.Context, c *candidate, class int) (all []c
 		if id == t.opt.Self || !slices.Contains(c.whole, id) {
 			continue
 		}
-		items, err := c.scanWhole(ctx, t, id, class, ais.Stamp{})
+		items, err := t.scanAll(ctx, id, c.m, c.s.slot, class, ais.Stamp{}, func(w *replica.Word) bool { return w.Whole })
 		if err != nil {
 			return nil, err
 		}

@@ -256,12 +256,9 @@ func (t *Target) compareWith(ctx context.Context, m *cmap.Map, id ais.NodeID, sl
 		if err != nil || reply.Map != m.Version() {
 			return
 		}
-		theirs := map[ais.Slot]map[int]replica.SlotState{}
+		theirs := map[ais.Slot][]replica.SlotState{}
 		for _, st := range reply.States {
-			if theirs[st.Slot] == nil {
-				theirs[st.Slot] = map[int]replica.SlotState{}
-			}
-			theirs[st.Slot][int(st.Copies)] = st
+			theirs[st.Slot] = append(theirs[st.Slot], st)
 		}
 		for _, slot := range part {
 			if !reply.Lacking.Has(slot) && t.holdsSame(m, slot, classes, id, theirs[slot]) {
@@ -274,7 +271,7 @@ func (t *Target) compareWith(ctx context.Context, m *cmap.Map, id ais.NodeID, sl
 
 // holdsSame reports whether each local copy holds of a slot what another does, for the counts of copies that it is
 // to hold.
-func (t *Target) holdsSame(m *cmap.Map, slot ais.Slot, classes []int, id ais.NodeID, theirs map[int]replica.SlotState) bool {
+func (t *Target) holdsSame(m *cmap.Map, slot ais.Slot, classes []int, id ais.NodeID, theirs []replica.SlotState) bool {
 	for _, class := range classes {
 		if !t.standingOf(m, slot, class).Has(t.opt.Self) {
 			continue
@@ -285,7 +282,7 @@ func (t *Target) holdsSame(m *cmap.Map, slot ais.Slot, classes []int, id ais.Nod
 		for _, mount := range t.disks.Replicas(slot, class) {
 			if st := mount.Store(); st == nil {
 				return false
-			} else if d := st.SlotDigest(slot, uint8(class)); d.Sum != theirs[class].Sum || d.Count != theirs[class].Count {
+			} else if d := st.SlotDigest(slot, uint8(class)); d.Sum != stateOf(theirs, class).Sum || d.Count != stateOf(theirs, class).Count {
 				return false
 			}
 		}

@@ -229,6 +229,25 @@ func TestSoleNodeRepairsADiskThatHasGoneBack(t *testing.T) {
 	})
 }
 
+// Node 1 stands in for node 2. It is not in sync, and has no commit watermark that could prove the loss.
+func TestHomeGetsItsLostLastRecordsFromAStandIn(t *testing.T) {
+	for _, value := range []string{"new", absent} {
+		runScript(t, 3, 2, func(s *script) {
+			s.kill(2)
+			home := s.nodes[3]
+			snapshot := home.mem.Clone()
+			s.wantAcknowledged(s.startPut(3, value))
+			home.crash(disk.LoseAll)
+			home.mem = snapshot.Crash(home.rng, disk.LoseAll)
+			s.revive(3)
+			s.wantValue(value, 3)
+			s.revive(2)
+			s.settleMap()
+			s.wantConverged(value, 3, 2)
+		})
+	}
+}
+
 func copyTree(t *testing.T, from, to *disk.Mem, name string) {
 	names, err := from.List(name)
 	if err == nil {

@@ -109,9 +109,10 @@ func (t *Target) unready(s *slotState) {
 
 // candidate is a slot to be taken over.
 type candidate struct {
-	s  *slotState
-	m  *cmap.Map
-	st *replica.Standing // for the highest count of copies
+	s     *slotState
+	m     *cmap.Map
+	st    *replica.Standing // for the highest count of copies
+	since ais.Stamp         // when this process last began to serve the slot
 	// classes are the counts of copies that are brought in line: those for which the copy here is whole, or about to be.
 	classes []int
 	// states are what the other members have said; whole are those whose copies are whole for all that they hold.
@@ -144,7 +145,7 @@ func (t *Target) takeOver(ctx context.Context) (left int) {
 		} else {
 			left++
 			// What is under way from the time before ends first.
-			if c := (&candidate{s: s, m: m, st: t.standingOf(m, s.slot, most)}); len(s.writes)+len(s.received)+s.anew == 0 && s.shift == nil && t.mayTakeOver(c.st) {
+			if c := (&candidate{s: s, m: m, st: t.standingOf(m, s.slot, most), since: s.since}); len(s.writes)+len(s.received)+s.anew == 0 && s.shift == nil && t.mayTakeOver(c.st) {
 				c.classes = countList(uint32(t.disks.View(slot, most).InSync & countSet(classes)))
 				if len(c.classes) == 0 && len(classes) > 0 {
 					t.makeReady(c) // it asks others before it answers
@@ -250,7 +251,6 @@ func (t *Target) settleCandidates(ctx context.Context, all []*candidate) int {
 func (t *Target) alike(ctx context.Context, m *cmap.Map, filled map[ais.Slot]int) map[ais.Slot]ais.Stamp {
 	done := map[ais.Slot]ais.Stamp{}
 	most, classes := mostOf(t.classes()), t.classes()
-	since := map[*candidate]ais.Stamp{}
 	var all []*candidate
 	for _, slot := range slices.Sorted(maps.Keys(filled)) {
 		s := t.lockSlot(slot)
@@ -264,7 +264,7 @@ func (t *Target) alike(ctx context.Context, m *cmap.Map, filled map[ais.Slot]int
 				c.classes = c.classes[1:]
 			}
 			l := looking{t: t, since: s.since}
-			c.own, since[c] = l.ownTenure, s.since
+			c.own, c.since = l.ownTenure, s.since
 			all = append(all, c)
 		}
 		s.mu.Unlock()
@@ -281,7 +281,7 @@ func (t *Target) alike(ctx context.Context, m *cmap.Map, filled map[ais.Slot]int
 				continue
 			}
 		}
-		done[c.s.slot] = since[c]
+		done[c.s.slot] = c.since
 	}
 	return done
 }
@@ -309,6 +309,9 @@ func (t *Target) equalEverywhere(c *candidate) bool {
 		mounts := t.disks.Writers(c.s.slot, class)
 		all, err := t.statesOf(c, class, mounts)
 		if err != nil {
+			return false
+		}
+		if slices.ContainsFunc(group, func(id ais.NodeID) bool { return !c.tailAfter(t, id, class).IsZero() }) {
 			return false
 		}
 		filling := slices.ContainsFunc(group, func(id ais.NodeID) bool { return id != t.opt.Self && !slices.Contains(c.whole, id) })
@@ -352,18 +355,36 @@ func (t *Target) statesOf(c *candidate, class int, mounts []*mount) (all []repli
 	}
 	group := c.m.Group(c.s.slot, class)
 	for id := range c.states {
-		if !slices.Contains(group, id) || !t.mayBeWhole(c, id) {
-			continue
+		if slices.Contains(group, id) && t.mayBeWhole(c, id) {
+			all = append(all, stateOf(c.states[id], class))
 		}
-		state := replica.SlotState{} // of a copy that holds nothing
-		for _, st := range c.states[id] {
-			if int(st.Copies) == class {
-				state = st
-			}
-		}
-		all = append(all, state)
 	}
 	return all, nil
+}
+
+// stateOf returns what a member has said of a copy count; zero if it holds nothing.
+func stateOf(states []replica.SlotState, class int) (state replica.SlotState) {
+	if i := slices.IndexFunc(states, func(s replica.SlotState) bool { return int(s.Copies) == class }); i >= 0 {
+		state = states[i]
+	}
+	return state
+}
+
+// tailAfter returns the stamp after which a member that is not in sync has uncommitted records of the current replica
+// set, or zero. They are the only copies if this home's disk has lost its last records.
+func (c *candidate) tailAfter(t *Target, id ais.NodeID, class int) (none ais.Stamp) {
+	newest := stateOf(c.states[id], class).Newest
+	if c.own != nil || newest.IsZero() || slices.Contains(c.whole, id) {
+		return none
+	}
+	bounds := []ais.Stamp{c.since, ais.MakeStamp(uint16(c.m.Generation()), uint64(t.standingOf(c.m, c.s.slot, class).Epoch()), 0, 0)}
+	if lead, err := t.disks.Lead(c.s.slot, class); err == nil {
+		bounds = append(bounds, t.disks.Committed(lead, c.s.slot, class))
+	}
+	if after := slices.MaxFunc(bounds, ais.Stamp.Compare); after.Less(newest) {
+		return after
+	}
+	return none
 }
 
 // mayBeWhole reports whether a member may be whole for some count of copies, as it says itself or as it is asked: one
@@ -402,16 +423,10 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 		}
 	}
 	for id := range c.states {
-		if !tn.standing().Has(id) || !t.mayBeWhole(c, id) {
+		if !tn.standing().Has(id) {
 			continue
 		}
-		var after ais.Stamp
-		for _, st := range c.states[id] {
-			if int(st.Copies) == class {
-				after = st.Stable
-			}
-		}
-		items, err := c.scanWhole(ctx, t, id, class, after)
+		items, err := c.uncommitted(ctx, t, id, class)
 		if err != nil {
 			return err
 		}
@@ -441,19 +456,27 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 	return nil
 }
 
-// scanWhole reads what a copy holds of a slot above a stamp: nothing if it is not whole, for then what it holds is left
-// to its fill.
-func (c *candidate) scanWhole(ctx context.Context, t *Target, from ais.NodeID, class int, after ais.Stamp) ([]replica.Item, error) {
-	pages, lacks := 0, false
-	all, err := t.scanAll(ctx, from, c.m, c.s.slot, class, after, func(w *replica.Word) bool {
-		pages++
-		lacks = !w.Whole && pages == 1 && !slices.Contains(c.whole, from)
-		return w.Whole
-	})
-	if lacks {
+// uncommitted lists the records of a member that the home must bring to all. If the member is not in sync, only its
+// tail counts, and only if it is a witness of the current replica set. The rest is left to its backfill.
+func (c *candidate) uncommitted(ctx context.Context, t *Target, from ais.NodeID, class int) (all []replica.Item, err error) {
+	scan := func(after ais.Stamp, good func(*replica.Word) bool) bool {
+		pages, counts := 0, true
+		all, err = t.scanAll(ctx, from, c.m, c.s.slot, class, after, func(w *replica.Word) bool {
+			pages++
+			counts = good(w) || pages > 1 || slices.Contains(c.whole, from)
+			return good(w)
+		})
+		return counts
+	}
+	if t.mayBeWhole(c, from) && scan(stateOf(c.states[from], class).Stable, func(w *replica.Word) bool { return w.Whole }) {
+		return all, err
+	}
+	tail, last := c.tailAfter(t, from, class), len(t.standingOf(c.m, c.s.slot, class).Chain)-1
+	if tail.IsZero() || !scan(tail, func(w *replica.Word) bool { return w.Cut == c.m.Cut() && last < len(w.Groups) && w.Groups[last] }) {
 		return nil, nil
 	}
-	return all, err
+	// The last incarnation may have answered without the records of those before it.
+	return slices.DeleteFunc(all, func(it replica.Item) bool { return it.Modified.Epoch()+1 < t.clock.Epoch() }), err
 }
 
 // scanAll reads what a copy holds of a slot above a stamp, as long as its word is good.

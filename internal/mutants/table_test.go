@@ -158,6 +158,8 @@ func table() []mutation {
 			"internal/redundancy/restore/ticks.go", edits{"&file); w.err == nil {": "&file); true {"}},
 		{"restore: disks remember each other's ticks", "internal/redundancy/restore", "TestADiskThatGoesBackWithTheDirectoryIsNoticedByAnother",
 			"internal/redundancy/restore/checker.go", edits{"c.ticks.note(d.Self, remembered...)": "_ = remembered"}},
+		{"a takeover fetches the last records from a replica that is not in sync", "target", "TestHomeGetsItsLostLastRecordsFromAStandIn",
+			"target/takeover.go", edits{"after.Less(newest) {": "false {"}},
 		{"outdated records stay until their replacement is verified", "target", "TestSpareDiskRepairsTheOthersBeforeItIsErased",
 			"target/internal/holding/step.go", edits{"writes == 0 && !o.Verified": "false"}},
 		{"restore: a peer that is new in the map is checked", "internal/redundancy/restore", "TestPeerThatJoinedAfterTheSnapshotIsChecked",
