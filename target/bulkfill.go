@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/pace"
@@ -89,11 +90,7 @@ func (t *Target) fillInBulk(ctx context.Context, m *cmap.Map, p *pace.Throttle, 
 			b.rest = append(b.rest, slot)
 		}
 	}
-	var workers sync.WaitGroup
-	for range fillWorkers * max(1, t.opt.Filling().Multiplier) {
-		workers.Go(func() { b.work(ctx) })
-	}
-	workers.Wait()
+	flow.All(flow.Unlimited, make([]struct{}, fillWorkers*max(1, t.opt.Filling().Multiplier)), func(int, struct{}) { b.work(ctx) })
 	slices.Sort(b.rest)
 	return b.rest
 }

@@ -169,11 +169,7 @@ func (t *Target) reconcile(ctx context.Context, c *candidate) error {
 	if err := c.s.bringing(); err != nil {
 		return err
 	}
-	defer func() {
-		c.s.mu.Lock()
-		c.s.anew--
-		c.s.mu.Unlock()
-	}()
+	defer c.s.brought()
 	for _, class := range c.classes {
 		copies, err := t.copiesOf(ctx, c, class)
 		if err != nil || len(copies) == 0 {

@@ -140,12 +140,8 @@ func (t *Target) spreadFrom(ctx context.Context, o *operation, tn *tenure, mount
 	if err := o.s.bringing(); err != nil {
 		return false, err
 	}
-	defer func() {
-		o.s.mu.Lock()
-		o.s.anew--
-		o.s.mu.Unlock()
-		t.steady.moved(o.s.slot, o.copies)
-	}()
+	defer t.steady.moved(o.s.slot, o.copies)
+	defer o.s.brought()
 	ctx, cancel := context.WithTimeout(ctx, bringPatience)
 	defer cancel()
 	if pulled = have == nil || have.Modified != it.Modified; pulled {

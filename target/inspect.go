@@ -162,25 +162,13 @@ func (t *Target) inspectEach(mounts []*mount, do func(*mount) error) error {
 
 // pacer keeps reading within a bandwidth.
 type pacer struct {
-	t     *Target
 	limit func() int64
-	from  time.Time
-	read  int64
+	rate  flow.Rate
 }
 
-// paceWindow is over how long a bandwidth is kept: what was not used before is not made up for.
-const paceWindow = time.Second
-
 func (c *pacer) wait(ctx context.Context, n int64) error {
-	now := time.Now()
-	if now.Sub(c.from) > paceWindow {
-		c.from, c.read = now, 0
-	}
-	c.read += n
-	if limit := c.limit(); limit > 0 {
-		if ahead := time.Duration(float64(c.read)/float64(limit)*float64(time.Second)) - now.Sub(c.from); ahead > 0 {
-			_ = flow.Sleep(ctx, ahead)
-		}
+	if ahead := time.Until(c.rate.Spend(n, c.limit())); ahead > 0 {
+		_ = flow.Sleep(ctx, ahead)
 	}
 	if err := ctx.Err(); err != nil {
 		return ais.Errorf(ais.Canceled, "inspection: %w", context.Cause(ctx))
@@ -190,7 +178,7 @@ func (c *pacer) wait(ctx context.Context, n int64) error {
 
 // inspectVolume reads one volume, and heals what it finds.
 func (t *Target) inspectVolume(ctx context.Context, m *mount, v volume.Inspection, q *InspectRequest, p InspectProgress) error {
-	pace := &pacer{t: t, limit: q.Bandwidth}
+	pace := &pacer{limit: q.Bandwidth}
 	st, err := m.Serving()
 	if err != nil {
 		return err
@@ -301,7 +289,7 @@ const bucketPage = 1000
 
 // inspectBucket reads all that a mountpath holds of a bucket.
 func (t *Target) inspectBucket(ctx context.Context, m *mount, q *InspectRequest, p InspectProgress) error {
-	pace := &pacer{t: t, limit: q.Bandwidth}
+	pace := &pacer{limit: q.Bandwidth}
 	for after := ""; ; {
 		st, err := m.Serving()
 		if err != nil {

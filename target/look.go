@@ -111,9 +111,7 @@ func (t *Target) look(ctx context.Context, o *operation) (*finding, error) {
 		}
 	}
 	cancel()
-	o.s.mu.Lock()
-	o.s.anew--
-	o.s.mu.Unlock()
+	o.s.brought()
 	t.steady.moved(o.s.slot, o.copies)
 	if err != nil {
 		return nil, err
@@ -454,12 +452,8 @@ func (t *Target) writeAnewFrom(ctx context.Context, s *slotState, tn *tenure, mo
 	if err := s.bringing(); err != nil {
 		return err
 	}
-	defer func() {
-		s.mu.Lock()
-		s.anew--
-		s.mu.Unlock()
-		t.steady.moved(s.slot, tn.copies())
-	}()
+	defer t.steady.moved(s.slot, tn.copies())
+	defer s.brought()
 	defer t.flights.end(t.flights.begin(it.Bucket, t.clock))
 	for i := range records {
 		if records[i], err = volume.Restamp(records[i], t.clock.Stamp()); err != nil {

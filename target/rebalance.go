@@ -38,12 +38,12 @@ type RebalanceStatus struct {
 
 // filling is the fills of this target.
 type filling struct {
-	mu      sync.Mutex
-	runs    map[ais.MapVersion]*RebalanceStatus
-	newest  ais.MapVersion
-	wholeAt ais.MapVersion
-	warnAt  time.Time // the next warning, if attempts keep failing
+	mu     sync.Mutex
+	runs   map[ais.MapVersion]*RebalanceStatus
+	newest ais.MapVersion
+	warnAt time.Time // the next warning, if attempts keep failing
 
+	wholeAt  atomic.Uint64
 	caughtUp atomic.Uint64 // the map version under which no backfill is due, or 0
 
 	reads firstReads
@@ -132,19 +132,9 @@ func (f *filling) stopped(v ais.MapVersion, how Filling, now time.Time) {
 }
 
 // setWhole notes under which map everything is here, 0 for none; it reports whether that is news.
-func (f *filling) setWhole(v ais.MapVersion) bool {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	was := f.wholeAt
-	f.wholeAt = v
-	return was != v
-}
+func (f *filling) setWhole(v ais.MapVersion) bool { return f.wholeAt.Swap(uint64(v)) != uint64(v) }
 
-func (f *filling) whole() ais.MapVersion {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return f.wholeAt
-}
+func (f *filling) whole() ais.MapVersion { return ais.MapVersion(f.wholeAt.Load()) }
 
 func (f *filling) received(g diskset.Gain, took time.Duration) {
 	f.lastBatch.Store(int64(took))

@@ -59,11 +59,8 @@ func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 }
 
 func setStable(mounts []*mount, slot ais.Slot, copies uint8, v ais.Stamp) {
-	if v.IsZero() {
-		return
-	}
 	for _, m := range mounts {
-		if st := m.Store(); st != nil {
+		if st := m.Store(); st != nil && !v.IsZero() {
 			st.SetStable(slot, copies, v)
 		}
 	}

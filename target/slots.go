@@ -165,6 +165,13 @@ func (s *slotState) leave(tn *tenure) {
 	s.retired = slices.DeleteFunc(s.retired, func(x *tenure) bool { return x == tn })
 }
 
+// brought ends what bringing has begun.
+func (s *slotState) brought() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.anew--
+}
+
 // busy reports whether an operation is under way that may stamp, or has. s.mu is held.
 func (s *slotState) busy() bool {
 	return s.anew > 0 || len(s.retired) > 0 || slices.ContainsFunc(s.tenures, func(tn *tenure) bool { return tn.ops > 0 })

@@ -91,7 +91,7 @@ type inspection struct {
 
 	mu      sync.Mutex
 	reached map[string]position // by remote; the checkpoint
-	paid    time.Time           // when the bytes so far are within inspect.archive_bandwidth
+	rate    flow.Rate
 }
 
 // position says that the buckets with lower ids are done, and this one up to a key.
@@ -233,17 +233,7 @@ func (in *inspection) version(ctx context.Context, m *mover, e *ais.ListEntry) e
 // pace counts bytes, and waits until they are within inspect.archive_bandwidth.
 func (in *inspection) pace(ctx context.Context, bytes int) error {
 	in.task.Done(0, int64(bytes))
-	rate := in.env.Config().Get(control.InspectArchiveBandwidth).Size()
-	if rate == 0 {
-		return nil
-	}
-	in.mu.Lock()
-	if credit := time.Now().Add(-burst); in.paid.Before(credit) {
-		in.paid = credit
-	}
-	in.paid = in.paid.Add(time.Duration(float64(bytes) / float64(rate) * float64(time.Second)))
-	until := in.paid
-	in.mu.Unlock()
+	until := in.rate.Spend(int64(bytes), in.env.Config().Get(control.InspectArchiveBandwidth).Size())
 	for time.Now().Before(until) {
 		if err := flow.Sleep(ctx, min(time.Until(until), time.Second)); err != nil {
 			return err
@@ -252,9 +242,6 @@ func (in *inspection) pace(ctx context.Context, bytes int) error {
 	}
 	return nil
 }
-
-// burst is how much idle time counts as bandwidth. It makes up for sleeps that last too long.
-const burst = 100 * time.Millisecond
 
 // exists checks that a copy is there, with its size.
 func (s *store) exists(ctx context.Context, c remoteCopy, size int64) error {

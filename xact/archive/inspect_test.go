@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/testing/jobtest"
 	"github.com/ais/ais/xact/job"
 )
@@ -135,7 +136,7 @@ func TestAnInspectionKeepsToItsBandwidth(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if got := time.Since(began); got != 10*time.Second-burst {
+		if got := time.Since(began); got != 10*time.Second-flow.Burst {
 			t.Errorf("10 MiB took %s of simulated time", got)
 		}
 	})
