@@ -56,12 +56,8 @@ func (t *Target) repairDifferences(ctx context.Context, c *candidate, seen map[a
 	if err != nil {
 		return err
 	}
-	stay := 0
-	for d := range now {
-		if seen[d] {
-			stay++
-		}
-	}
+	maps.DeleteFunc(now, func(d audit.Difference, _ bool) bool { return !seen[d] })
+	stay := len(now)
 	if stay == 0 {
 		return nil
 	}

@@ -112,9 +112,7 @@ func (t *Target) lackingSlots(ctx context.Context, m *cmap.Map) (lacking int, du
 	for _, slot := range t.scope {
 		pass.next(ctx)
 		if s := t.slots[slot].Load(); s != nil {
-			s.mu.Lock()
-			t.refresh(s) // or it keeps an old map in memory
-			s.mu.Unlock()
+			t.lock(s).mu.Unlock() // refreshes it, or it keeps an old map in memory
 		}
 		v := t.disks.View(slot, most)
 		if v.Map != m {

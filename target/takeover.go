@@ -260,9 +260,7 @@ func (t *Target) alike(ctx context.Context, m *cmap.Map, filled map[ais.Slot]int
 			done[slot] = ais.Stamp{}
 		default:
 			c := &candidate{s: s, m: m, st: t.standingOf(m, slot, most), classes: classes}
-			for len(c.classes) > 0 && c.classes[0] <= filled[slot] {
-				c.classes = c.classes[1:]
-			}
+			c.classes = slices.DeleteFunc(slices.Clone(classes), func(class int) bool { return class <= filled[slot] })
 			l := looking{t: t, since: s.since}
 			c.own, c.since = l.ownTenure, s.since
 			all = append(all, c)
