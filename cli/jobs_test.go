@@ -150,6 +150,8 @@ func TestWaitRebalance(t *testing.T) {
 	}
 	stopped := moving()
 	stopped.State, stopped.Error = "aborted", "stopped by an operator"
+	preempted := stopped
+	preempted.Error = "pre-empted by g5"
 	enabled := api.Settings{Settings: []api.Setting{{Name: "rebalance.enabled", Value: "true"}}}
 	disabled := api.Settings{Settings: []api.Setting{{Name: "rebalance.enabled", Value: "false"}}}
 	for name, test := range map[string]struct {
@@ -163,6 +165,7 @@ func TestWaitRebalance(t *testing.T) {
 		"cut":          {api.Xactions{Map: m(5, 3, 5)}, enabled, "", 0, "all available replicas are in sync (map version 5); the map settles when no target is down or in maintenance\n"},
 		"stopped":      {api.Xactions{Map: m(5, 3, 3), Xactions: []api.Xaction{stopped}}, enabled, "", 1, "rebalance g1 is aborted: stopped by an operator"},
 		"disabled":     {api.Xactions{Map: m(5, 3, 3)}, disabled, "", 1, "rebalance.enabled is false"},
+		"replaced":     {api.Xactions{Map: m(5, 3, 3), Xactions: []api.Xaction{preempted}}, enabled, "--timeout=2s", 1, "has not ended within"},
 		"not in time":  {api.Xactions{Map: m(5, 3, 3), Xactions: []api.Xaction{moving()}}, enabled, "--timeout=50ms", 1, "rebalance has not ended within 50ms"},
 		"not recorded": {api.Xactions{Map: m(5, 5, 5), Xactions: []api.Xaction{moving()}}, enabled, "--timeout=50ms", 1, "has not ended within"},
 		"nothing runs": {api.Xactions{Map: m(5, 3, 3)}, enabled, "--timeout=50ms", 1, "has not ended within"},

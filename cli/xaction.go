@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -210,7 +211,7 @@ func waitRebalance(ctx context.Context, s Surroundings, g *globals, r *remote) (
 				if err := mayRun(ctx, r, rebalance); err != nil {
 					return nil, "", err
 				}
-				if newest != nil && newest.State != "completed" {
+				if newest != nil && newest.State != "completed" && !replaced(newest) {
 					return nil, "", endedBadly(newest)
 				}
 			}
@@ -220,6 +221,9 @@ func waitRebalance(ctx context.Context, s Surroundings, g *globals, r *remote) (
 		}
 	}
 }
+
+// replaced reports whether a newer map has aborted a rebalance. The run of that map may be recorded seconds later.
+func replaced(x *api.Xaction) bool { return strings.HasPrefix(x.Error, "pre-empted by ") }
 
 // waitResilver waits for all resilvers. One that follows what was just done to a disk is a job a moment later.
 func waitResilver(ctx context.Context, s Surroundings, g *globals, r *remote) (*api.Xaction, string, error) {
