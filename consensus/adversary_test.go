@@ -221,7 +221,7 @@ func TestNothingIsSettledBeforeAllHaveAppliedIt(t *testing.T) {
 	set(cmap.Maintenance)
 	r.until("node 4 has a lease under the map without node 3", func() bool {
 		m := r.nodes[4].machine
-		return m.Map().Version() == r.primary().machine.Map().Version() && m.LeaseDeadline() > r.now+ais.Instant(5*time.Second)
+		return m.Map().Version() == r.primary().machine.Map().Version() && m.LeaseDeadline() > r.now+ais.Instant(1500*time.Millisecond)
 	})
 	for id := range r.nodes {
 		r.cut[[2]ais.NodeID{4, id}], r.cut[[2]ais.NodeID{id, 4}] = id != 4, id != 4

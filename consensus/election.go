@@ -18,6 +18,15 @@ const (
 	snapshotAfter = ais.Instant(2 * time.Second)
 )
 
+// renewalsPerGrant makes renewals more frequent than renewEvery where grants are short.
+const renewalsPerGrant = 4
+
+// A voter gives up on a primary whose port was closed within absentFor, once it has missed two heartbeats.
+const (
+	absentFor   = ais.Instant(time.Second)
+	absentTicks = 2 * heartbeatTicks
+)
+
 // tick lets time pass.
 func (m *Machine) tick() {
 	gap := m.now - m.lastTick
@@ -39,6 +48,9 @@ func (m *Machine) tick() {
 // drawn here and not in Raft, so that the simulator can repeat it.
 func (m *Machine) maybeCampaign() {
 	m.quiet++
+	if m.now < m.absentUntil && m.quiet >= absentTicks {
+		m.hastenElection()
+	}
 	if m.quiet < m.campaignAt && !m.soleVoter() {
 		return
 	}
@@ -52,6 +64,29 @@ func (m *Machine) maybeCampaign() {
 	if err := m.raft.Campaign(); err != nil {
 		m.refuse("campaign refused by raft")
 	}
+}
+
+// unreachable notes that a node's port took no connection.
+func (m *Machine) unreachable(id ais.NodeID) {
+	switch {
+	case m.presiding():
+		m.office.judge.Absent(id)
+	case id == m.primaryNode() && m.voter():
+		m.absentUntil = m.now + absentFor
+	}
+}
+
+// hastenElection frees this voter's vote, and has it campaign soon. Voters take turns, so that the votes do not split.
+// The pre-vote fails unless a majority has given up on the primary.
+func (m *Machine) hastenElection() {
+	turn := 0
+	for _, seat := range m.conf.GetVoters() {
+		if seat < uint64(m.seat) && seat != uint64(m.leader) {
+			turn++
+		}
+	}
+	m.absentUntil, m.campaignAt = 0, min(m.campaignAt, m.quiet+1+turn*heartbeatTicks)
+	_ = m.raft.ForgetLeader() // no error: it is not the leader
 }
 
 // soleVoter reports whether this node alone is a quorum: it has nobody to wait for.

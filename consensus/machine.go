@@ -85,10 +85,11 @@ type Machine struct {
 	leader ais.SeatID // 0: nobody known
 	term   ais.Term
 
-	quiet      int            // ticks since the primary, or a candidate that got the vote, was heard
-	campaignAt int            // value of quiet at which this voter campaigns
-	newer      ais.Generation // one above the own that others speak of; 0: none
-	newerFrom  ais.NodeID     // who does
+	quiet       int            // ticks since the primary, or a candidate that got the vote, was heard
+	campaignAt  int            // value of quiet at which this voter campaigns
+	absentUntil ais.Instant    // until then the primary's port counts as closed
+	newer       ais.Generation // one above the own that others speak of; 0: none
+	newerFrom   ais.NodeID     // who does
 
 	// seats says which node sits where, as far as the map or messages tell.
 	seats map[ais.SeatID]ais.NodeID
@@ -226,7 +227,7 @@ func (m *Machine) Step(now ais.Instant, e Event) {
 	if m.now == 0 {
 		m.lastTick = now
 		m.began = now
-		m.lives = lease.NewLives(now, m.leaseLife(), 0)
+		m.lives = lease.NewLives(now, m.grantLife(), 0)
 	}
 	m.now = max(m.now, now)
 	if m.failed != nil {
@@ -255,6 +256,8 @@ func (m *Machine) Step(now ais.Instant, e Event) {
 		if m.presiding() {
 			m.office.judge.Suspected(m.now, e.Node)
 		}
+	case Unreachable:
+		m.unreachable(e.Node)
 	case Accused:
 		if m.presiding() {
 			m.office.judge.Accused(m.now, e.By, e.Node)

@@ -54,6 +54,7 @@ type Pull struct {
 }
 
 // Accuse is the word of a home that a replica of its group does not answer. It is repeated while that lasts.
+// A restarted target names itself while it opens its stores; older primaries ignore that.
 type Accuse struct {
 	Node ais.NodeID
 }
@@ -95,6 +96,10 @@ type (
 
 	// Suspected is gossip's guess that a node does not answer. It decides nothing.
 	Suspected struct{ Node ais.NodeID }
+
+	// Unreachable says that a node's port took no connection. Its process has probably ended, but may be serving behind
+	// a firewall.
+	Unreachable struct{ Node ais.NodeID }
 
 	// Accused is the report of By, a home, that a replica of its group does not answer.
 	Accused struct{ By, Node ais.NodeID }
@@ -139,6 +144,8 @@ func (Reports) event()    {}
 func (Stands) event()     {}
 func (Probed) event()     {}
 func (Leave) event()      {}
+
+func (Unreachable) event() {}
 
 // Effects is what is to be done after a Step, in this order: write Persist and step Durable; send the
 // messages of the Effects that come then. Until Durable nothing else is handed in, and Send is empty

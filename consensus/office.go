@@ -94,7 +94,7 @@ func (o *office) rivalry(now ais.Instant) string {
 func (m *Machine) followRole(s *raft.SoftState) {
 	was := m.role
 	if lead := ais.SeatID(s.Lead); lead != m.leader {
-		m.leader = lead
+		m.leader, m.absentUntil = lead, 0
 		m.renewAt = m.now // a new primary waits to see who is there
 	}
 	m.role = s.RaftState
@@ -119,13 +119,12 @@ func (m *Machine) enterOffice() {
 	m.duty(term.Won{Term: m.term})
 }
 
-// leaseLongest is the longest life that a lease in force may have. A process that has not run for so long
-// cannot know when the configured life was changed last, and reckons with the longest ever.
+// leaseLongest is how long after the election a grant of an earlier primary may last. This process cannot know which
+// lives were in force before it began, and reckons with the longest ever, granted at that moment.
 func (m *Machine) leaseLongest() time.Duration {
-	if most := m.view.LeaseMost(); m.now-m.began < ais.Instant(most) {
-		return most
-	}
-	return m.lives.Longest(m.now)
+	unseen := m.began + ais.Instant(m.view.LeaseMost())
+	end := max(unseen, m.lives.End(m.office.elected))
+	return min(time.Duration(end-m.office.elected), m.view.LeaseMost())
 }
 
 // leaveOffice ends it, at once: what was proposed and not agreed on is for the next primary to decide.
@@ -243,7 +242,7 @@ func (m *Machine) roundDone(r raft.ReadState) {
 
 func (m *Machine) grant(round uint64) {
 	o := m.office
-	for _, g := range o.grantor.Confirm(m.now, round, m.Map(), m.view.GrantIndex(), m.leaseLife()) {
+	for _, g := range o.grantor.Confirm(m.now, round, m.Map(), m.view.GrantIndex(), m.grantLife()) {
 		m.send(Message{To: g.Node, Grant: &g})
 	}
 }
@@ -367,7 +366,7 @@ func known(s *cmap.Start, n *cmap.Node) bool {
 
 func (m *Machine) judgeConfig() judge.Config {
 	c := m.view.Config()
-	return judge.Config{Lease: m.leaseLife(), OutAfter: c.Get(control.ClusterOutAfter).Duration(), Brake: c.Get(control.ClusterBrake).Percent()}
+	return judge.Config{Lease: m.leaseLife(), Grace: m.grace(), OutAfter: c.Get(control.ClusterOutAfter).Duration(), Brake: c.Get(control.ClusterBrake).Percent()}
 }
 
 // lowestCommand is the newest level of commands that every node of the map knows.

@@ -21,10 +21,13 @@ func (m *Machine) renew() {
 		m.goodbye(primary, self)
 		return
 	}
+	m.renewAt = m.now + min(renewEvery, ais.Instant(m.grantLife()/renewalsPerGrant))
 	if m.staysAway(primary, self) {
+		if self.State == cmap.Alive && m.reads(primary, 2) {
+			m.send(Message{To: primary, Accuse: &Accuse{Node: m.cfg.Node}})
+		}
 		return
 	}
-	m.renewAt = m.now + renewEvery
 	r := &Renewal{Lease: m.holder.Renew(m.now, m.Map().Version(), m.view.Index())}
 	if m.reads(primary, 2) {
 		r.Lease.Whole, r.Lease.Sealed = m.standing()
@@ -39,8 +42,11 @@ func (m *Machine) renew() {
 // alive, writes to its slots wait for it, and an index rebuild can take hours. If half of the other targets are away too,
 // it does not wait: they may need its shards to open their stores.
 func (m *Machine) staysAway(primary ais.NodeID, self *cmap.Node) bool {
-	if !m.stands.Opening || self.Epoch >= m.cfg.Epoch || primary == m.cfg.Node {
+	if !m.stands.Opening || self.Epoch >= m.cfg.Epoch {
 		return false
+	}
+	if primary == m.cfg.Node && (self.Seat != m.seat || self.Addresses != m.cfg.Start.Addresses) {
+		return false // the others need the map to find their primary
 	}
 	others, alive := 0, 0
 	for _, n := range m.Map().Members() {
@@ -145,6 +151,10 @@ func (m *Machine) goodbye(primary ais.NodeID, self *cmap.Node) {
 func (m *Machine) leaseLife() time.Duration {
 	return m.view.Config().Get(control.ClusterLease).Duration()
 }
+
+// grace is the part of a lease that is not granted, and grantLife the rest.
+func (m *Machine) grace() time.Duration     { return lease.Grace(m.leaseLife(), m.view.Level()) }
+func (m *Machine) grantLife() time.Duration { return m.leaseLife() - m.grace() }
 
 // Lease is the state of the node's own lease, for people.
 func (m *Machine) Lease() *lease.Holder { return m.holder }

@@ -2,8 +2,12 @@ package consensus
 
 import (
 	"context"
+	"errors"
+	"io"
 	"log/slog"
+	"net"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/ais/ais"
@@ -35,6 +39,7 @@ type Postman struct {
 	network transport.Network
 	book    AddressBook
 	log     *slog.Logger
+	deliver func(Event) // see ReportTo
 
 	mu struct {
 		sync.Mutex
@@ -50,6 +55,9 @@ func NewPostman(n transport.Network, book AddressBook, log *slog.Logger) *Postma
 	p.mu.boxes = map[ais.NodeID]chan Message{}
 	return p
 }
+
+// ReportTo has deliver called with an Unreachable whenever a peer's port takes no connection. Call it before Run.
+func (p *Postman) ReportTo(deliver func(Event)) { p.deliver = deliver }
 
 // Run carries messages until ctx ends, and returns when all that it started has ended.
 func (p *Postman) Run(ctx context.Context) error {
@@ -99,27 +107,40 @@ func (p *Postman) Dropped() uint64 {
 // it knows how to live with that.
 func (p *Postman) carry(ctx context.Context, to ais.NodeID, box <-chan Message) {
 	var stream transport.Stream
-	defer func() {
+	var broken chan struct{} // closed when the stream ends; nil without one
+	hangUp := func() {
 		if stream != nil {
 			_ = stream.Close() // nothing more to say to it
+			<-broken
+			stream, broken = nil, nil
 		}
-	}()
+	}
+	defer hangUp()
 	told := false
 	for {
 		var m Message
 		select {
 		case m = <-box:
+		case <-broken:
+			hangUp()
+			// The next message may be far off, so find out now whether the peer has ended.
+			if s, err := p.open(ctx, to); err == nil {
+				_ = s.Close() // it has not
+				_ = flow.Sleep(ctx, reopenAfter)
+			}
+			continue
 		case <-ctx.Done():
 			return
 		}
 		var err error
 		if stream == nil {
-			stream, err = p.open(ctx, to)
+			if stream, err = p.open(ctx, to); err == nil {
+				broken = watch(ctx, stream)
+			}
 		}
 		if err == nil {
 			if err = p.write(ctx, stream, &m); err != nil {
-				_ = stream.Close() // broken already
-				stream = nil
+				hangUp()
 			}
 		}
 		if err == nil {
@@ -143,7 +164,30 @@ func (p *Postman) open(ctx context.Context, to ais.NodeID) (transport.Stream, er
 	}
 	ctx, cancel := context.WithTimeout(ctx, openMax)
 	defer cancel()
-	return p.network.Open(ctx, transport.Address{Node: to, Host: host}, RouteMessages)
+	s, err := p.network.Open(ctx, transport.Address{Node: to, Host: host}, RouteMessages)
+	if portClosed(err) && p.deliver != nil {
+		p.deliver(Unreachable{Node: to})
+	}
+	return s, err
+}
+
+// portClosed reports whether a connection was not accepted, or was closed at once, as a port forwarder does. A process
+// that is overloaded or paused causes neither: its kernel accepts the connection, and the handshake times out.
+func portClosed(err error) bool {
+	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
+		return true
+	}
+	return errors.Is(err, syscall.ECONNRESET) || errors.Is(err, io.EOF)
+}
+
+// watch returns a channel that is closed when a stream ends. The peer sends nothing on it.
+func watch(ctx context.Context, s transport.Stream) chan struct{} {
+	broken := make(chan struct{})
+	go func() {
+		defer close(broken)
+		_, _, _ = s.Receive(ctx)
+	}()
+	return broken
 }
 
 func (p *Postman) write(ctx context.Context, s transport.Stream, m *Message) error {

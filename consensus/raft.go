@@ -69,7 +69,7 @@ func (m *Machine) install(s *raftpb.Snapshot) {
 	m.applied, m.compacted = s.GetMetadata().GetIndex(), s.GetMetadata().GetIndex()
 	m.logBytes, m.snapshotBytes = 0, len(s.GetData())
 	m.began = m.now // which lives of leases were set on the way there is not known, as after a start
-	m.lives.Set(m.now, m.leaseLife())
+	m.lives.Set(m.now, m.grantLife())
 	m.learnSeats()
 	m.afterApply(true)
 }
@@ -130,7 +130,7 @@ func (m *Machine) applyEntry(e *raftpb.Entry) {
 		return
 	}
 	m.view = view
-	m.lives.Set(m.now, m.leaseLife()) // after each entry: a life that was set for a moment counts, too
+	m.lives.Set(m.now, m.grantLife()) // after each entry: a life that was set for a moment counts, too
 	id := control.EntryID(e.GetData())
 	if ticket, ok := m.tickets[id]; ok {
 		delete(m.tickets, id)

@@ -152,6 +152,10 @@ func (m *Machine) receiveAccuse(from ais.NodeID, a *Accuse) {
 		m.refuse("accusation to a node that is not primary")
 		return
 	}
+	if a.Node == from {
+		m.office.judge.Absent(from)
+		return
+	}
 	m.office.judge.Accused(m.now, from, a.Node)
 }
 

@@ -66,6 +66,7 @@ type Replica struct {
 	duties   *dutyRunner   // of the term
 	dropped  atomic.Uint64 // events that found the queue full
 	lease    atomic.Int64  // ais.Instant: end of the lease
+	sole     atomic.Bool   // see SoleVoter
 	status   atomic.Pointer[Status]
 	done     chan struct{} // closed when Run takes nothing more
 }
@@ -197,6 +198,7 @@ func (r *Replica) perform() error {
 			r.Publish(e.View)
 		}
 		r.lease.Store(int64(r.machine.LeaseDeadline()))
+		r.sole.Store(r.machine.serving() && r.machine.soleVoter())
 		for _, o := range e.Outcomes {
 			r.tickets[o.Ticket] <- o // has room for it
 			delete(r.tickets, o.Ticket)
@@ -266,6 +268,9 @@ func (r *Replica) LeaseDeadline() ais.Instant { return ais.Instant(r.lease.Load(
 
 // Status is how the machine stood after its last event.
 func (r *Replica) Status() Status { return *r.status.Load() }
+
+// SoleVoter reports whether this node serves as primary and is a quorum by itself.
+func (r *Replica) SoleVoter() bool { return r.sole.Load() }
 
 // SetPrimary asks this node, if it is primary, to hand the office over.
 func (r *Replica) SetPrimary(ctx context.Context, to ais.NodeID) error {

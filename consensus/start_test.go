@@ -79,3 +79,30 @@ func TestRestartedTargetStaysAwayWhileItOpensItsStores(t *testing.T) {
 		r.until("the node is alive", func() bool { return state(slow) == cmap.Alive })
 	}
 }
+
+// Writes wait for a target that is alive, so it must not be while it rebuilds an index.
+func TestOpeningPrimaryIsDown(t *testing.T) {
+	for _, nodes := range []int{2, 3} { // of two, only the primary votes
+		r := newRig(t)
+		r.quietly = true
+		r.form(nodes)
+		r.run(10 * time.Second)
+		slow := r.primary()
+		state := func() cmap.State { n, _ := r.nodes[2].machine.Map().Node(slow.id); return n.State }
+		r.kill(slow)
+		r.start(slow, false)
+		r.step(slow, Stands{Opening: true})
+		r.until("there is a primary", func() bool { return r.primary() != nil })
+		r.step(r.primary(), SetPrimary{Node: slow.id})
+		r.until("the opening target is primary", func() bool { return r.primary() == slow })
+		r.run(7 * time.Second)
+		if got := state(); got != cmap.Down {
+			t.Errorf("%d nodes: the opening primary is %s, want down", nodes, got)
+		}
+		if got, want := r.primary() == slow, nodes == 2; got != want {
+			t.Errorf("%d nodes: it is still primary: got %t, want %t", nodes, got, want)
+		}
+		r.step(slow, Stands{})
+		r.until("the node is alive", func() bool { return state() == cmap.Alive })
+	}
+}

@@ -26,8 +26,8 @@ const (
 	clusterSecret = "integration secret of a cluster"
 	// agreeMax is how long a cluster may take until all its nodes say the same, once nothing changes.
 	agreeMax = hangMax
-	// testLease shortens failovers. Nodes renew once a second, so it survives a stall of almost 3 s; the minimum
-	// of 2 s, which the benchmarks use, expires after a stall of 0.9 s.
+	// testLease shortens failovers. Nodes renew twice a second, so it survives a stall of over 3 s; the minimum
+	// of 2 s, which the benchmarks use, expires after a stall of 1.4 s.
 	testLease = "4s"
 )
 

@@ -67,3 +67,31 @@ func blockIndex(t *testing.T, n *node) (restore func()) {
 		}
 	}
 }
+
+// Of two nodes only the first votes, so it stays primary while it opens its index.
+func TestWritesGoOnWhileThePrimaryOpensItsStores(t *testing.T) {
+	t.Parallel() // it mostly waits
+	f := startFleet(t, 2)
+	slow, n := f.nodes[0], f.nodes[1]
+	values := f.smallBucket("plain", "copies=2")
+	f.awaitSettled(hangMax)
+	slow.kill()
+	restore := blockIndex(t, slow)
+	slow.launch()
+	f.awaitState(hangMax, n, f.id(slow), "down")
+	for i := range values {
+		values[i] = value{values[i].key, 2, 100}
+		storeValue(t, n, "plain", values[i])
+	}
+	eventually(t, hangMax, "an unknown bucket is reported as such", func() error {
+		if r, err := newRaw(n).do(t.Context(), call{method: "GET", path: "/unknown"}); err != nil || r.code != "NoSuchBucket" {
+			return fmt.Errorf("got %v, %v", r, err)
+		}
+		return nil
+	})
+	slow.kill()
+	restore()
+	slow.start()
+	f.agree(hangMax)
+	awaitValues(t, slow, "plain", values)
+}

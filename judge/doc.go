@@ -11,6 +11,7 @@
 // A node is put down when its lease must have run out and
 //   - one more lease has gone (its answers to probes put that off by one lease, at most), or
 //   - it stands convicted: two say that it does not answer, of whom the primary itself may be one, or
+//   - it is absent: its process seems to have ended, so that it gets no grace period, or
 //   - it gave the lease back.
 //
 // A node that is down returns when it renews, later each time if it falls often. Down for long enough it

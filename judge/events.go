@@ -18,6 +18,15 @@ func (j *Judge) Renewed(now ais.Instant, id ais.NodeID, epoch ais.Epoch) {
 		return
 	}
 	n.renewed, n.renewedEpoch, n.inTerm, n.gaveBack = now, epoch, true, false
+	n.absent = false
+}
+
+// Absent notes a sign that a node's process has ended: its port takes no connection, or its next process is starting.
+// That proves nothing, since a firewall looks the same. The node loses only its grace period, until it renews.
+func (j *Judge) Absent(id ais.NodeID) {
+	if n := j.nodes[id]; n != nil {
+		n.absent = true
+	}
 }
 
 // GaveBack notes that a process gives its lease back, because it is about to end.
@@ -107,13 +116,13 @@ func (j *Judge) accused(now ais.Instant, n *node) bool {
 }
 
 // PrimaryStopped says that the primary stood still for gap, until now: its own silence looks like that
-// of all others. For one lease nobody is judged.
+// of all others. For one lease nobody is judged by silence.
 func (j *Judge) PrimaryStopped(now ais.Instant, gap time.Duration) {
 	if gap <= 0 {
 		return
 	}
 	j.stopped = now + ais.Instant(j.cfg.Lease)
 	for _, n := range j.nodes {
-		n.probe = probe{}
+		n.probe, n.absent = probe{}, false
 	}
 }

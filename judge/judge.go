@@ -12,6 +12,7 @@ import (
 // Config is what an operator may set, at any time.
 type Config struct {
 	Lease    time.Duration // life of a lease
+	Grace    time.Duration // its last part, which is not granted: see lease.Grace
 	OutAfter time.Duration // how long a node is down before it is put out
 	Brake    int           // percent of the targets: if more than that go down together, nobody is put out
 }
@@ -50,6 +51,8 @@ const (
 	returnLimit = time.Hour
 )
 
+const reasonAbsent = "its process has ended or cannot be reached"
+
 // Judge judges nodes, for one term of a primary. All instants are on the primary's clock.
 type Judge struct {
 	cfg     Config
@@ -78,6 +81,7 @@ type node struct {
 
 	accusers map[ais.NodeID]accusation // at most one of each node of the map
 	probe    probe
+	absent   bool // since its last renewal there was a sign that its process has ended
 
 	shunned bool        // convicted by its accusers: gets no lease
 	verdict cmap.State  // that was given and is not in the map yet; equal to state: none
@@ -85,6 +89,7 @@ type node struct {
 	reason  string
 
 	judged bool          // put down, or out, by this judge for a fault
+	early  bool          // put down as absent, which is not counted as a fall yet
 	falls  []ais.Instant // for a fault, of the last hour, the last fallsFree+1
 	back   ais.Instant   // when it last became alive
 	wait   time.Duration // before its return, after too many falls
@@ -161,7 +166,7 @@ func (n *node) enter(now ais.Instant, s cmap.State, e ais.Epoch) {
 		case s == cmap.Down:
 			n.fell = now
 			n.judged = n.verdict == cmap.Down
-			if n.judged && !n.hasGivenBack() {
+			if n.early = n.reason == reasonAbsent; n.judged && !n.early && !n.hasGivenBack() {
 				n.countFall(now)
 			}
 		case s == cmap.Out:

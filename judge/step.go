@@ -101,10 +101,12 @@ func (j *Judge) judge(now ais.Instant, n *node, nodes []*node, l Leases, may boo
 		case n.hasGivenBack() && now >= l.Expiry(n.id):
 			// The node's own word, and final: nothing need be waited for, whoever gave the lease.
 			state, reason = cmap.Down, "released its lease"
+		case j.ended(now, n) && now >= l.Expiry(n.id) && l.MayReassign(now):
+			state, reason = cmap.Down, reasonAbsent
 		case may && l.MayReassign(now):
 			state, reason = j.judgeAlive(now, n, l)
 		}
-		if !may && !n.hasGivenBack() {
+		if !may && !n.hasGivenBack() && reason != reasonAbsent {
 			return Verdict{}, false
 		}
 	case cmap.Down:
@@ -125,9 +127,17 @@ func (j *Judge) judge(now ais.Instant, n *node, nodes []*node, l Leases, may boo
 	return Verdict{Node: n.id, Epoch: n.epoch, State: state, Reason: reason}, true
 }
 
+// ended reports whether a node is absent and has had the time of one grant to renew. A stall of the primary does not
+// delay that, because it closes no port.
+func (j *Judge) ended(now ais.Instant, n *node) bool {
+	return n.absent && j.settled && now-max(n.since, n.renewed) >= ais.Instant(j.cfg.Lease-j.cfg.Grace)
+}
+
 // judgeAlive finds whether a node is to be put down. Never while it may believe that it has a lease.
 func (j *Judge) judgeAlive(now ais.Instant, n *node, l Leases) (cmap.State, string) {
 	expiry, lease := l.Expiry(n.id), ais.Instant(j.cfg.Lease)
+	// The grace period follows, except where the wait for an earlier primary's leases has included it.
+	expiry = max(expiry, min(expiry+ais.Instant(j.cfg.Grace), max(n.renewed, j.elected)+lease))
 	// Who has just come, come back, or started, has had no lease, and as much time as one gives to get it.
 	silent := max(expiry, n.since+lease) + lease
 	switch {
@@ -151,6 +161,10 @@ func (j *Judge) renews(now ais.Instant, n *node) bool {
 
 // judgeDown finds whether a node that is down returns, or is put out.
 func (j *Judge) judgeDown(now ais.Instant, n *node, nodes []*node, may bool) (cmap.State, string) {
+	if n.early && now-n.fell >= ais.Instant(j.cfg.Lease+j.cfg.Grace) {
+		n.early = false
+		n.countFall(now) // by now its silence would have put it down; a quicker restart is free
+	}
 	if j.renews(now, n) {
 		switch {
 		case now < n.returnAt():

@@ -45,3 +45,8 @@ func (l *Lives) Longest(now ais.Instant) time.Duration {
 	}
 	return l.current
 }
+
+// End returns when every lease that was requested before an instant has ended.
+func (l *Lives) End(before ais.Instant) ais.Instant {
+	return max(before+ais.Instant(l.current), l.until)
+}

@@ -41,6 +41,7 @@ func (n *node) startReplica(g *group) (err error) {
 	if err != nil {
 		return err
 	}
+	n.postman.ReportTo(n.replica.Deliver)
 	n.dir.RaftLog = nil // Run closes it
 	n.state = nodestate.New(self, n.replica, consensus.LeaseClock())
 	n.network.Map = n.state.Map

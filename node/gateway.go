@@ -121,7 +121,8 @@ func (n *node) openBuckets(g *group) {
 	n.buckets = control.NewBuckets(n.replica, n.emptiness, time.Now)
 	n.buckets.RunAs(n.dir.Record.Node, n.epoch)
 	n.catchup = buckets.New(g.ctx, buckets.Config{Table: n.buckets, State: n.state, Network: n.network.ByID(),
-		Primary: func() ais.NodeID { return n.replica.Status().Primary }, Updated: n.awaitConvertJob, Log: n.log})
+		SoleVoter: n.replica.SoleVoter,
+		Primary:   func() ais.NodeID { return n.replica.Status().Primary }, Updated: n.awaitConvertJob, Log: n.log})
 }
 
 func (n *node) openEvents() {

@@ -27,6 +27,7 @@ type network struct {
 	w       *world
 	weather weather
 	cut     map[path]int // how many faults keep a path shut
+	rejects bool         // a shut path refuses connections, as a firewall may; otherwise it is silent
 }
 
 func newNetwork(w *world) network {
@@ -71,6 +72,9 @@ func (n *network) send(msg consensus.Message) {
 	w := n.w
 	p := path{msg.From, msg.To}
 	to := w.node(msg.To)
+	if to != nil && (n.cut[p] > 0 && n.rejects || n.cut[p] == 0 && to.state == off && !to.powerless) {
+		n.refuse(w.node(msg.From), to)
+	}
 	if to == nil || n.cut[p] > 0 || w.rng.IntN(1000) < n.weather.loss {
 		w.trace.event("lost", uint64(msg.From), uint64(msg.To))
 		return
@@ -84,6 +88,20 @@ func (n *network) send(msg consensus.Message) {
 	}
 	for range copies {
 		w.after(n.delay(), func() { to.deliver(consensus.Received{Message: msg}) })
+	}
+}
+
+// refuse tells a process that another's port takes no connection. The news may be late, and wrong by then.
+func (n *network) refuse(from, to *node) {
+	from.live(n.delay(), func() { from.deliver(consensus.Unreachable{Node: to.id}) })
+}
+
+// reset breaks the connections to a node. Its peers dial again at once, and are refused.
+func (n *network) reset(to *node) {
+	for _, from := range n.w.nodes {
+		if from != to {
+			n.refuse(from, to)
+		}
 	}
 }
 

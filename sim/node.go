@@ -38,6 +38,8 @@ type node struct {
 	falls      int            // how often it went down
 	gone       bool           // left the cluster for ever
 	wanted     bool           // in the cluster, or on its way into it: runs again after the faults
+	powerless  bool           // its machine went off with its last process, and refuses no connection
+	level      uint32         // the command level of its program
 	mirror     *journal       // what its log must hold
 
 	// Of the process.
@@ -86,7 +88,7 @@ func (n *node) live(d time.Duration, do func()) {
 
 // describe is the node as the map shall have it.
 func (n *node) describe() cmap.Node {
-	d := cmap.Node{ID: n.id, Roles: n.roles, Zone: n.zone, Epoch: n.epoch, Seat: n.seat, Addresses: n.addresses(), Versions: versions()}
+	d := cmap.Node{ID: n.id, Roles: n.roles, Zone: n.zone, Epoch: n.epoch, Seat: n.seat, Addresses: n.addresses(), Versions: n.versions()}
 	if d.IsTarget() {
 		d.Weight = 100
 	}
@@ -97,8 +99,8 @@ func (n *node) addresses() cmap.Addresses {
 	return cmap.Addresses{Public: n.name + ":8080", Cluster: n.name + ":8081", Gossip: n.name + ":8082"}
 }
 
-func versions() cmap.Versions {
-	return cmap.Versions{Format: 1, Wire: 2, Command: control.Level, Program: "sim"}
+func (n *node) versions() cmap.Versions {
+	return cmap.Versions{Format: 1, Wire: 2, Command: n.level, Program: "sim"}
 }
 
 // start starts a process, as the node does: the log is opened, a damaged one set aside; with a new log the
@@ -137,7 +139,7 @@ func (n *node) start() {
 	first := n.id == firstNode && n.started == 1
 	n.machine, err = consensus.New(consensus.Config{
 		Node: n.id, Roles: n.roles, Epoch: n.epoch,
-		Start:     cmap.Start{ID: n.id, Epoch: n.epoch, Seat: n.seat, Addresses: n.addresses(), Versions: versions()},
+		Start:     cmap.Start{ID: n.id, Epoch: n.epoch, Seat: n.seat, Addresses: n.addresses(), Versions: n.versions()},
 		Bootstrap: first, SnapshotEvery: w.snapshotEvery, Random: newGenerator(w.seed, uint64(n.id)<<24+uint64(n.epoch)), Logger: w.logger(n),
 	}, boot)
 	if err != nil {
@@ -187,8 +189,10 @@ func (n *node) stop(power bool) {
 	n.storage.stop(power)
 	n.life++
 	n.state, n.machine, n.lease, n.writing, n.inbox = off, nil, 0, nil, nil
-	if power {
+	if n.powerless = power; power {
 		n.clock = newClock(w.rng, w.now)
+	} else {
+		w.net.reset(n)
 	}
 	w.trace.event("stop", uint64(n.id))
 	w.see(ended{n})

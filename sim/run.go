@@ -85,6 +85,7 @@ func (w *world) random(ctx context.Context) {
 	w.snapshotEvery = uint64(pick(8, 32, 64, 1024))
 	w.realDisks = w.rng.IntN(4) == 0
 	w.encode = w.rng.IntN(4) == 0
+	w.net.rejects = w.seed%2 == 0
 	proxies, targets := pick(1, 2, 3, 3, 3, 3, 4, 5, 5), pick(0, 0, 0, 1, 2)
 	for i := range proxies + targets {
 		roles := ais.RoleProxy | ais.RoleTarget
@@ -103,7 +104,7 @@ func (w *world) random(ctx context.Context) {
 		}
 	}
 	w.runUntil(ctx, clusterBack, func() bool { return w.reference.Cluster().ID != 0 })
-	if life := pick(2, 2, 2, 3, 6); life != 6 {
+	if life := pick(2, 2, 3, 6, 6); life != 6 {
 		// Short leases, so that a run holds many judgements.
 		w.propose(-1, w.nodes[0], control.ConfigSet{Values: map[string]string{string(control.ClusterLease): fmt.Sprintf("%ds", life)}}, nil)
 	}

@@ -69,7 +69,7 @@ type ack struct {
 // moved to another mountpath, nothing is counted: the name is to be latched there. A body that lies on the old one already
 // is lost with it.
 func (t *Target) stamping(ctx context.Context, o *operation) (moved bool, err error) {
-	s := o.s
+	s, expired := o.s, t.opt.Lease() // before the lock: it may wait for a renewal
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for s.shift != nil {
@@ -82,7 +82,7 @@ func (t *Target) stamping(ctx context.Context, o *operation) (moved bool, err er
 		}
 	}
 	t.refresh(s)
-	if err := t.mayWrite(s, o.bucket); err != nil {
+	if err := t.mayWrite(s, o.bucket, expired); err != nil {
 		return false, err
 	}
 	if moved, err = t.moved(o); moved && o.staged {
@@ -98,7 +98,7 @@ func (t *Target) stamping(ctx context.Context, o *operation) (moved bool, err er
 }
 
 // mayWrite says why this target may not order writes of a slot now. s.mu is held, and the slot fresh.
-func (t *Target) mayWrite(s *slotState, b *ais.Bucket) error {
+func (t *Target) mayWrite(s *slotState, b *ais.Bucket, expired error) error {
 	if err := t.beginning(); err != nil {
 		return ais.Errorf(ais.StaleMap, "%w", err)
 	}
@@ -108,8 +108,8 @@ func (t *Target) mayWrite(s *slotState, b *ais.Bucket) error {
 	if !s.ready {
 		return ais.Errorf(ais.StaleMap, "slot %d is being taken over", s.slot) // nothing was done: it may be asked again
 	}
-	if err := t.opt.Lease(); err != nil {
-		return err
+	if expired != nil {
+		return expired
 	}
 	copies := t.opt.Copies(b.ID)
 	tn := s.tenure(copies)

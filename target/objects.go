@@ -108,9 +108,10 @@ func (t *Target) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error
 
 // orders says why this target may not order writes of a name now: before a body is read for nothing.
 func (t *Target) orders(o *operation) error {
+	expired := t.opt.Lease()
 	t.lock(o.s)
 	defer o.s.mu.Unlock()
-	return t.mayWrite(o.s, o.bucket)
+	return t.mayWrite(o.s, o.bucket, expired)
 }
 
 // put checks the condition, stamps the entry, as a new version if the bucket now has them, and brings it to the group.

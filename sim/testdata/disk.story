@@ -28,8 +28,8 @@ start n3
 
 run 5s
 ----
-  13.9s  map 5: n3 has a new Raft member id
-  13.9s  n3 has a lease
+  14.3s  map 5: n3 has a new Raft member id
+  14.4s  n3 has a lease
 
 show
 ----

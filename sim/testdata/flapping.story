@@ -28,13 +28,29 @@ n1: alive, lease
 n2: alive, lease
 n3: alive, lease
 
-# Every four seconds is more than a lease bears now and then. The others' slots stay where they are.
+# Every four seconds is more than a grant bears, but within the grace period. The others' slots stay where they are.
 
 flap n1 n3 60s 4s
 ----
 
 run 70s
 ----
+  69.9s  n3 has no lease any more
+  72.4s  n3 has a lease
+  78.3s  n3 has no lease any more
+  80.4s  n3 has a lease
+  86.3s  n3 has no lease any more
+  88.5s  n3 has a lease
+  93.7s  n3 has no lease any more
+  96.4s  n3 has a lease
+ 101.7s  n3 has no lease any more
+ 104.4s  n3 has a lease
+ 110.3s  n3 has no lease any more
+ 112.3s  n3 has a lease
+ 118.2s  n3 has no lease any more
+ 120.3s  n3 has a lease
+ 126.2s  n3 has no lease any more
+ 128.3s  n3 has a lease
 
 show
 ----

@@ -39,8 +39,8 @@ nodes 1
 
 run 3s
 ----
-   5.5s  map 4: n3 joins
-   5.5s  n3 has a lease
+   5.4s  map 4: n3 joins
+   5.4s  n3 has a lease
 
 show
 ----
@@ -63,7 +63,7 @@ nodes 2 target
 run 3s
 ----
    8.9s  map 6: n5 joins
-   9.1s  n5 has a lease
+   9.0s  n5 has a lease
 
 show
 ----

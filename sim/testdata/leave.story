@@ -95,10 +95,10 @@ run 2s
 ----
   14.4s  map 9: n1 is decommission
   14.5s  map 10: n1 is removed
+  16.3s  n1 has no lease any more
 
 leave n1
 ----
-  16.4s  n1 has no lease any more
 
 kill n1
 ----
@@ -117,8 +117,8 @@ nodes 1
 
 run 8s
 ----
-  16.7s  map 11: n4 joins
-  16.7s  n4 has a lease
+  16.5s  map 11: n4 joins
+  16.5s  n4 has a lease
 
 kill n4
 ----
@@ -128,8 +128,8 @@ state n4 decommission
 
 run 10s
 ----
-  24.6s  map 12: n4 is decommission
-  30.2s  map 14: n4 is removed
+  24.5s  map 12: n4 is decommission
+  30.3s  map 14: n4 is removed
 
 remove n4
 ----

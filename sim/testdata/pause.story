@@ -19,9 +19,9 @@ pause n1
 
 run 20s
 ----
-   9.1s  n2 is elected primary
-   9.1s  n2 serves as primary
-  21.2s  map 5: n1 is down
+   9.2s  n2 is elected primary
+   9.2s  n2 serves as primary
+  21.3s  map 5: n1 is down
 
 show
 ----

@@ -1,5 +1,5 @@
-# The primary dies. Another is elected within two seconds and takes commands; the slots of the dead node go
-# to others only once its lease has run out and the new primary has waited one full lease.
+# The primary dies. Another is elected within half a second and takes commands; the slots of the dead node go
+# to others only once its lease has run out and the new primary has waited for the length of a grant.
 
 nodes 3
 ----
@@ -27,13 +27,13 @@ kill n1
 
 create n2 photos
 ----
-   9.1s  n2 is elected primary
-   9.1s  n2 serves as primary
-   9.3s  bucket photos is created, after 0.9 s
+   8.5s  n2 is elected primary
+   8.5s  n2 serves as primary
+   8.7s  bucket photos is created, after 0.3 s
 
 run 20s
 ----
-  21.2s  map 5: n1 is down
+  10.6s  map 5: n1 is down
 
 show
 ----
@@ -44,12 +44,12 @@ n3: alive, lease
 
 start n1
 ----
-  29.3s  n1 has no lease any more
+  28.7s  n1 has no lease any more
 
 run 5s
 ----
-  29.5s  map 6: n1 is alive
-  29.6s  n1 has a lease
+  28.9s  map 6: n1 is alive
+  28.9s  n1 has a lease
 
 show
 ----

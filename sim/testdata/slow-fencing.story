@@ -23,7 +23,7 @@ kill n1
 
 run 30s
 ----
-   9.1s  n2 is elected primary
+   8.5s  n2 is elected primary
 
 create n2 early
 ----
@@ -31,8 +31,8 @@ create n2 early
 
 run 30s
 ----
-  69.1s  n2 serves as primary
-  69.1s  map 5: n1 is down
+  68.5s  n2 serves as primary
+  68.5s  map 5: n1 is down
 
 create n2 photos
 ----

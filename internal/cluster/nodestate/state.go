@@ -27,6 +27,7 @@ type State struct {
 	clock    func() ais.Instant
 	config   atomic.Pointer[viewConfig]
 	applying atomic.Pointer[control.View]
+	polling  chan struct{} // held by the one caller of Lease that polls for a renewal
 }
 
 // viewConfig caches the node's configuration in one view.
@@ -37,20 +38,11 @@ type viewConfig struct {
 
 // New returns the state of node self. clock is the one that the replica's lease deadline refers to.
 func New(self ais.NodeID, r Replica, clock func() ais.Instant) *State {
-	return &State{Replica: r, self: self, clock: clock}
+	return &State{Replica: r, self: self, clock: clock, polling: make(chan struct{}, 1)}
 }
 
 // Self returns the id of this node.
 func (s *State) Self() ais.NodeID { return s.self }
-
-// Lease returns nil while the node holds a lease. Without one, another node may have taken its place, so callers
-// check when an answer is ready, and not only when the request arrives.
-func (s *State) Lease() error {
-	if s.clock() < s.LeaseDeadline() {
-		return nil
-	}
-	return ais.Errorf(ais.Unavailable, "node %s has no lease: it cannot reach the primary, or the primary cannot reach a majority", s.self)
-}
 
 // LeaseMost returns the longest lease that any node may hold.
 func (s *State) LeaseMost() time.Duration { return s.View().LeaseMost() }

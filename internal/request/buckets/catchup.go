@@ -37,6 +37,8 @@ type Config struct {
 	State   *nodestate.State
 	Network rpc.Caller
 	Primary func() ais.NodeID // 0 if none is known
+	// SoleVoter reports whether only this node votes, so that no other can be primary. It may be nil.
+	SoleVoter func() bool
 	// Updated is called before a change of a bucket is acknowledged.
 	Updated func(context.Context, *ais.Bucket)
 	Log     *slog.Logger
@@ -131,6 +133,9 @@ func (k *Buckets) serveIndex(context.Context, ais.NodeID, rpc.None) (ais.Control
 	state := k.config.State
 	if !k.isPrimary() {
 		return 0, ais.Errorf(ais.StaleMap, "node %s is not the primary", state.Self())
+	}
+	if k.config.SoleVoter != nil && k.config.SoleVoter() {
+		return state.View().Index(), nil // it has no lease while it opens its stores
 	}
 	return state.View().Index(), state.Lease() // without a lease there may be another primary
 }

@@ -1,0 +1,49 @@
+package nodestate
+
+import (
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/lease"
+)
+
+// renewalPoll is how often a late renewal is looked for.
+const renewalPoll = 5 * time.Millisecond
+
+// Lease returns nil while the node holds a lease. Without one, another node may have taken its place, so callers
+// check when an answer is ready, and not only when the request arrives.
+//
+// During the grace period it waits for a renewal. The caller must hold no lock that applying a map needs.
+func (s *State) Lease() error {
+	if s.granted() || s.awaitRenewal() {
+		return nil
+	}
+	return ais.Errorf(ais.Unavailable, "node %s has no lease: it cannot reach the primary, or the primary cannot reach a majority", s.self)
+}
+
+func (s *State) granted() bool { return s.clock() < s.LeaseDeadline() }
+
+// awaitRenewal reports whether a grant arrives within the grace period, with the node alive in every map meanwhile.
+func (s *State) awaitRenewal() bool {
+	view := s.View()
+	before, ok := view.Map().Node(s.self)
+	if !ok || before.State != cmap.Alive {
+		return false
+	}
+	grace := lease.Grace(view.Config().Get(control.ClusterLease).Duration(), view.Level())
+	end := s.LeaseDeadline() + ais.Instant(lease.Usable(grace))
+	s.polling <- struct{}{}
+	defer func() { <-s.polling }()
+	for {
+		granted := s.granted() // before the map is read: a grant counts only once its map is visible
+		if now, ok := s.Map().Node(s.self); !ok || now.Since != before.Since || now.Epoch != before.Epoch {
+			return false
+		}
+		if granted || s.LeaseDeadline() == 0 || s.clock() >= end {
+			return granted
+		}
+		time.Sleep(renewalPoll)
+	}
+}

@@ -1,0 +1,27 @@
+package mutants
+
+// leaseTable has the rules of a fast failover.
+func leaseTable() []mutation {
+	rule := func(name, pkg, test, file, old, changed string) mutation {
+		return mutation{"lease: " + name, pkg, test, file, edits{old: changed}}
+	}
+	const state = "internal/cluster/nodestate"
+	return []mutation{
+		rule("a refused connection ends no grant", "sim", "TestFirewallAfterTheLeaseWasShortened",
+			"judge/step.go", "j.ended(now, n) && now >= l.Expiry(n.id) && l.MayReassign(now)", "j.ended(now, n)"),
+		rule("the grace period is not granted", "sim", "TestFirewallBeforeALiveNode",
+			"consensus/office.go", "m.view.GrantIndex(), m.grantLife()", "m.view.GrantIndex(), m.leaseLife()"),
+		rule("a new primary waits for longer grants that it has seen", "sim", "TestFirewallAfterTheLeaseWasShortened",
+			"lease/lives.go", "max(before+ais.Instant(l.current), l.until)", "before+ais.Instant(l.current)"),
+		rule("a new primary waits for grants from before its start", "sim", "TestFirewallAfterTheVotersRestarted",
+			"consensus/office.go", "m.began + ais.Instant(m.view.LeaseMost())", "m.began"),
+		rule("a mixed cluster has no grace period", "sim", "TestFirewallInAMixedCluster",
+			"lease/grace.go", "level < graceLevel", "false"),
+		rule("a slow node keeps its grace period", "sim", "TestStalledNodeStaysAlive",
+			"judge/step.go", "expiry+ais.Instant(j.cfg.Grace)", "expiry"),
+		rule("nothing is answered during the grace period", state, "TestLeaseWaitsForALateRenewal",
+			state+"/lease.go", "return granted\n", "return true\n"),
+		rule("a request does not wait across its node's absence", state, "TestLeaseWaitsForALateRenewal",
+			state+"/lease.go", "now.Since != before.Since ||", ""),
+	}
+}
