@@ -263,6 +263,7 @@ func BenchmarkISCSIFailover(b *testing.B) {
 			} else {
 				c.makePrimary(owner)
 			}
+			outlastFirstLease(t)
 			write()
 			timed(t, figure, func() {
 				owner.kill()
@@ -272,7 +273,7 @@ func BenchmarkISCSIFailover(b *testing.B) {
 			c.agree(agreeMax)
 			c.awaitSettled(agreeMax)
 		}
-	}, atMost("resume-s", 15), atMost("resume-primary-s", 15))
+	}, atMost("resume-s", 6), atMost("resume-primary-s", 6))
 }
 
 // startQEMUWriter keeps a device open in qemu-io. The function writes 4 MiB, which touches chunks on every node.
