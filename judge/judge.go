@@ -157,7 +157,7 @@ func (j *Judge) follow(now ais.Instant, m *cmap.Map) {
 func (n *node) enter(now ais.Instant, s cmap.State, e ais.Epoch) {
 	if n.epoch != e || s == cmap.Alive {
 		clear(n.accusers)
-		n.probe = probe{}
+		n.probe, n.absent = probe{}, false
 	}
 	n.since = now
 	if n.state != s {

@@ -103,6 +103,18 @@ func TestStalledNodeStaysAlive(t *testing.T) {
 	})
 }
 
+// A node that has lost its log is alive from its join, and may be slow to send its first renewal.
+func TestRejoinedNodeIsNotAbsent(t *testing.T) {
+	failovers(t, control.Level, func(f failover) {
+		f.victim.stop(false)
+		f.wantAfter(failoverMax, cmap.Down)
+		f.victim.storage.damage()
+		f.bend.onSend = func(n *node, m *consensus.Message) bool { return n != f.victim || m.Renewal == nil }
+		f.victim.start()
+		f.wantAfter(8*time.Second, cmap.Alive)
+	})
+}
+
 func TestFirewallBeforeALiveNode(t *testing.T) {
 	failovers(t, control.Level, func(f failover) {
 		f.firewall()
