@@ -36,6 +36,8 @@ func (s *State) awaitRenewal() bool {
 	end := s.LeaseDeadline() + ais.Instant(lease.Usable(grace))
 	s.polling <- struct{}{}
 	defer func() { <-s.polling }()
+	poll := time.NewTicker(renewalPoll)
+	defer poll.Stop()
 	for {
 		granted := s.granted() // before the map is read: a grant counts only once its map is visible
 		if now, ok := s.Map().Node(s.self); !ok || now.Since != before.Since || now.Epoch != before.Epoch {
@@ -44,6 +46,6 @@ func (s *State) awaitRenewal() bool {
 		if granted || s.LeaseDeadline() == 0 || s.clock() >= end {
 			return granted
 		}
-		time.Sleep(renewalPoll)
+		<-poll.C // a node that stops returns its lease, which ends the wait
 	}
 }
