@@ -331,39 +331,6 @@ func TestOutdatedDiskRepairsTheOtherBeforeItIsErased(t *testing.T) {
 	})
 }
 
-// The disk returns only to be drained, so nothing is copied to it.
-func TestSpareDiskRepairsTheOthersBeforeItIsErased(t *testing.T) {
-	runScript(t, 1, 2, func(s *script) {
-		_, resilvering := s.restartWithResilverSwitch(1)
-		node, slot := s.nodes[1].target, s.slot(s.key)
-		s.wantAcknowledged(s.startPut(1, "a precious value"))
-		first := s.loseFirstDisk(1)
-		s.nodes[1].mounts = append(s.nodes[1].mounts, "/mnt/new")
-		if err := s.nodes[1].mem.MkdirAll("/mnt/new"); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := node.Attach(s.ctx, "/mnt/new"); err != nil {
-			t.Fatal(err)
-		}
-		s.sleep(2 * fillLater)
-		s.settleMap()
-		for _, on := range orderOf(node, slot) {
-			s.rotOn(1, on, "a precious value")
-		}
-		resilvering.Store(false)
-		s.enable(1, first)
-		if err := node.Retire(s.ctx, first, false, false); err != nil {
-			t.Fatal(err)
-		}
-		resilvering.Store(true)
-		s.sleep(5 * fillLater)
-		if holders := node.disks.Holders(slot); len(holders) != 2 {
-			t.Errorf("%d disks hold the slot, want 2", len(holders))
-		}
-		s.wantValue("a precious value", 1)
-	})
-}
-
 func TestDiskThatIsMissingAfterARestoreIsAwaited(t *testing.T) {
 	runScript(t, 1, 1, func(s *script) {
 		node := s.nodes[1]

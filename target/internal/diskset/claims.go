@@ -128,10 +128,8 @@ func (s *Set) step(ctx context.Context, st *state, slots []ais.Slot, o holding.O
 	e, inUse := s.edit(st), s.opt.Buckets.InUse()
 	for v, slots := range alike {
 		// An earlier release may have reported this node as in sync.
-		for disk, effect := range holding.Step(v.Facts, holding.Occasion{InUse: inUse, Next: o.Next, Report: o.Report || v.unmigrated(), Verified: o.Verified}) {
-			if e.do(v, disk, effect, slots...); effect.Verify {
-				s.verifier.add(slots...)
-			}
+		for disk, effect := range holding.Step(v.Facts, holding.Occasion{InUse: inUse, Next: o.Next, Report: o.Report || v.unmigrated()}) {
+			e.do(v, disk, effect, slots...)
 		}
 	}
 	return e, e.commit(ctx)

@@ -5,7 +5,7 @@
 //	ledger of each store ────┼─► holding.Facts ─► View ─► the target reads and writes through it
 //	cluster map ─────────────┘                      └───► holding.Step ─► withdraw claims, drop, write claims
 //
-// Goroutines: Run starts one for each store, one that deals with losses, one for the resilver and one for the verifier.
+// Goroutines: Run starts one for each store, one that deals with losses and one for the resilver.
 //
 // Locks, in order: arranging for a change of the disks, which may take minutes; writing while claims or the order of a
 // slot change; reading, which readers of several stores hold against drops.

@@ -1,6 +1,7 @@
 package diskset
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"iter"
@@ -202,7 +203,7 @@ func (r *resilver) clean(ctx context.Context, moves []*move) error {
 	}
 	s := r.set
 	for _, x := range dirty {
-		if err := s.verifier.repair(ctx, x.slot); err != nil {
+		if err := r.healSources(ctx, x); err != nil {
 			return err
 		}
 	}
@@ -218,6 +219,22 @@ func (r *resilver) clean(ctx context.Context, moves []*move) error {
 		}
 	}
 	return e.commit(ctx)
+}
+
+// healSources verifies and repairs what is to be copied: an outdated record may be the last intact copy of it.
+func (r *resilver) healSources(ctx context.Context, x *move) error {
+	for t, copies := range x.copies() {
+		items, err := Items(x.pair(t).from, x.slot, copies, ais.Stamp{})
+		for i := 0; i < len(items) && err == nil; i++ {
+			if _, err = x.pair(t).from.Verify(ctx, items[i]); ais.IsKind(err, ais.Corrupt) || ais.IsKind(err, ais.Unavailable) {
+				err = nil // damage is repaired below, and neither disk has a copy of shards
+			}
+		}
+		if err = cmp.Or(err, r.set.opt.Slots.Heal(ctx, x.view.state.live[t.From], x.slot)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // copySmall ignores errors, which copy meets again.

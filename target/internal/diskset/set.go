@@ -87,7 +87,6 @@ type Set struct {
 	Revived  atomic.Bool   // records have come back into use, and may point into coded sets that were freed meanwhile
 	standIns atomic.Bool   // a disk that stands in for an absent node may lack records
 	resilver resilver
-	verifier verifier
 }
 
 // turn is a lock whose holder may wait for long.
@@ -102,7 +101,7 @@ const retryAfter = time.Second
 // Open opens the stores of all mountpaths that are there. One that cannot be opened is disabled if another can serve.
 func Open(ctx context.Context, opt Options) (*Set, error) {
 	s := &Set{opt: opt, arranging: make(turn, 1), writing: make(turn, 1)}
-	s.resilver.set, s.verifier.set, s.verifier.wake = s, s, make(chan struct{}, 1)
+	s.resilver.set = s
 	s.config.Store(&opt.Config)
 	paths := opt.Paths.Paths()
 	disks, errs := make([]*Disk, len(paths)), make([]error, len(paths))
@@ -161,7 +160,7 @@ func (s *Set) complain(ctx context.Context, err error) {
 
 // Run does the background work until ctx ends. It follows Start.
 func (s *Set) Run(ctx context.Context) {
-	flow.All(flow.Unlimited, []func(context.Context){s.runLosses, s.resilver.run, s.verifier.run}, func(_ int, run func(context.Context)) {
+	flow.All(flow.Unlimited, []func(context.Context){s.runLosses, s.resilver.run}, func(_ int, run func(context.Context)) {
 		run(ctx)
 	})
 }

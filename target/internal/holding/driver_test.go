@@ -245,18 +245,7 @@ func (r *run) takeAim(n int) (changed bool) {
 	return changed
 }
 
-// verify drops the outdated records that wait only for the verification of their replacement.
-func (r *run) verify(n int) {
-	v, o := r.look(n), Occasion{InUse: r.inUse(), Next: moment(r.nodes[n].applied.version + 1)}
-	if slices.ContainsFunc(v.Disks, func(d Disk) bool { return d.outdated()&v.Full != 0 }) &&
-		slices.ContainsFunc(Step(v.Facts, o), func(e Effect) bool { return e.Verify }) {
-		o.Verified = true
-		r.carryOut(n, v, r.effects(v, o))
-	}
-}
-
 func (r *run) resilver(n int) {
-	r.verify(n)
 	v, disks := r.look(n), &r.nodes[n].disks
 	if !slices.ContainsFunc(v.Disks, func(d Disk) bool { return d.Position != d.Aim }) {
 		return

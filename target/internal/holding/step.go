@@ -14,8 +14,6 @@ type Occasion struct {
 	// Report: the node is about to report that it is in sync. The history may then be shortened, so each disk that is in
 	// sync must first say so in its claim.
 	Report bool
-	// Verified: the records of the lead disks have just been read, and repaired if necessary.
-	Verified bool
 }
 
 // Effect is what one disk must do, in this order, each part durably: write Before if there is a Drop, drop, and write
@@ -24,7 +22,6 @@ type Effect struct {
 	Before Claim
 	Drop   Counts // the records of buckets that have only these counts; All drops the slot
 	After  Claim
-	Verify bool // outdated records stay only because the occasion is not Verified
 }
 
 // Step returns what each disk must do to agree with the map and the order of the disks. It can be repeated at any time.
@@ -77,9 +74,6 @@ func (v *Verdict) release(e *Effect, d *Disk, o Occasion) {
 	replaced := (v.Full | v.surplus() | All&^o.InUse) &^ writes
 	// A bucket that is converted is read with its lower count, so a disk that stays open for one keeps all higher ones.
 	replaced &^= Above(bits.TrailingZeros32(uint32(d.Claim.Open()&o.InUse&^replaced)) - 1)
-	if kept := d.outdated() & replaced & v.Full & o.InUse &^ coming; kept != 0 && writes == 0 && !o.Verified {
-		coming, e.Verify = coming|kept, true // their replacement may have rotted since it was written
-	}
 	// A disk that gets no writes misses deletes, whose tombstones are purged once the node is in sync.
 	d.Claim = d.Claim.withdrawn(replaced | v.InSync&^writes&^d.Claim.Open())
 	e.drop(d, replaced&^coming)
