@@ -33,6 +33,9 @@ func (c *Condition) Check(cur *Object) error {
 	if c.IfModifiedTime != 0 && cur != nil && cur.ModifiedUnix/1000 != c.IfModifiedTime {
 		return failed("x-amz-if-match-last-modified-time")
 	}
+	if s := c.IfNotAfter; cur != nil && !s.IsZero() && MakeStamp(s.Generation(), s.MapVersion(), cur.Modified.Epoch(), s.Counter()).Less(cur.Modified) {
+		return Errorf(Precondition, "the key was written after the request began")
+	}
 	return nil
 }
 
@@ -48,5 +51,5 @@ func hasETag(tags []ETag, t ETag) bool {
 // IsZero reports whether the condition always holds, so that nothing need be read to check it.
 func (c *Condition) IsZero() bool {
 	return !c.IfMatchAny && !c.IfNoneMatchAny && c.IfMatch == nil && c.IfNoneMatch == nil && c.IfModifiedSince == 0 &&
-		c.IfUnmodifiedSince == 0 && c.IfSize == nil && c.IfModifiedTime == 0 && c.IfNewest == nil
+		c.IfUnmodifiedSince == 0 && c.IfSize == nil && c.IfModifiedTime == 0 && c.IfNewest == nil && c.IfNotAfter.IsZero()
 }

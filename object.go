@@ -197,6 +197,9 @@ type Condition struct {
 	IfModifiedTime    int64  // current version was modified in exactly this Unix second; 0 unset
 	// IfNewest names the newest version, delete markers included. Only the home evaluates it; Check does not.
 	IfNewest *Newest
+	// IfNotAfter, unless zero, is a stamp of one of the key's homes, whose epoch does not count. There must be no current
+	// version that was written or changed later. It is not sent with a delete between nodes.
+	IfNotAfter Stamp
 	// Arrival is set for a write or delete that another site has made. Only the home evaluates it, and IsZero ignores it.
 	Arrival *Arrival
 }
@@ -266,9 +269,9 @@ type DeleteRequest struct {
 	Ordered   bool // the delete gets a stamp, and so its place among the writes of the name, even if nothing is there
 	// ModifiedUnix is the time to record for a delete marker, in milliseconds; 0 is now. It is not sent between nodes.
 	ModifiedUnix int64
-	// RepeatOfUnix is not 0 if an earlier attempt, begun at this time in milliseconds, may have been applied. The delete
-	// then adds no marker on top of another, and fails with kind Precondition if the object was written after that time.
-	RepeatOfUnix int64
+	// RepeatAfter is not zero if an earlier attempt may have been applied. It is a stamp of the home from before that attempt.
+	// The delete then adds no marker on top of another, and fails with kind Precondition if the object was written later.
+	RepeatAfter Stamp
 }
 
 // DeleteResult says what a delete did. Deleting what is not there is no error.

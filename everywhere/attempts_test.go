@@ -1,6 +1,7 @@
 package everywhere
 
 import (
+	"context"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -21,12 +22,17 @@ func TestAnInterruptedDeleteIsRepeatedAtTheNextHome(t *testing.T) {
 			}
 			g.put(name, nil)
 			home, next, from := g.homeOf(name), g.copyOf(name), g.elsewhere(name)
+			var counter uint64
+			from.config.Stamp = func(context.Context, ais.NodeID, ais.MapVersion) (ais.Stamp, error) {
+				counter++
+				return ais.MakeStamp(1, 1, 1, counter), nil
+			}
 			home.change(func() { home.fails = ais.Errorf(ais.Unavailable, "the lease has expired") })
 			time.AfterFunc(3*time.Second, func() { g.setState(home.id, cmap.Down) })
 			_, err := from.Delete(t.Context(), &ais.DeleteRequest{Bucket: g.bucket(), Name: name, Condition: ais.Condition{IfMatchAny: true}})
 			next.change(func() {
-				if !next.repeats || succeeds && err != nil || !succeeds && !ais.IsKind(err, ais.Unavailable) {
-					t.Errorf("%s: got %v, marked as a repeat: %t", name, err, next.repeats)
+				if next.repeats != ais.MakeStamp(1, 1, 1, 1) || succeeds && err != nil || !succeeds && !ais.IsKind(err, ais.Unavailable) {
+					t.Errorf("%s: got %v, marked as a repeat: %s", name, err, next.repeats)
 				}
 			})
 		})
@@ -36,9 +42,9 @@ func TestAnInterruptedDeleteIsRepeatedAtTheNextHome(t *testing.T) {
 func TestOlderHomesGetNoRepeatMark(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newRig(t, 3)
-		_, err := g.elsewhere("cat").Delete(t.Context(), &ais.DeleteRequest{Bucket: g.bucket(), Name: "cat", RepeatOfUnix: 1})
-		if home := g.homeOf("cat"); err != nil || home.repeats {
-			t.Errorf("got %v, marked as a repeat: %t", err, home.repeats)
+		_, err := g.elsewhere("cat").Delete(t.Context(), &ais.DeleteRequest{Bucket: g.bucket(), Name: "cat", RepeatAfter: ais.Stamp{1}})
+		if home := g.homeOf("cat"); err != nil || !home.repeats.IsZero() {
+			t.Errorf("got %v, marked as a repeat: %s", err, home.repeats)
 		}
 	})
 }

@@ -196,7 +196,7 @@ func appendDeletes(b []byte, requests []*ais.DeleteRequest) []byte {
 		c := &r.Condition
 		b = appendBlob(b, r.Name)
 		b = append(b, bitIf(r.Version != nil, deleteVersion)|bitIf(c.IfMatchAny, deleteMatchAny)|bitIf(c.IfNoneMatchAny, deleteNoneAny)|
-			bitIf(c.IfSize != nil, deleteSize)|bitIf(r.Bypass, deleteBypass)|bitIf(r.RepeatOfUnix != 0, deleteRepeat))
+			bitIf(c.IfSize != nil, deleteSize)|bitIf(r.Bypass, deleteBypass)|bitIf(!r.RepeatAfter.IsZero(), deleteRepeat))
 		if r.Version != nil {
 			b = append(b, r.Version[:]...)
 		}
@@ -206,8 +206,8 @@ func appendDeletes(b []byte, requests []*ais.DeleteRequest) []byte {
 			b = binary.AppendVarint(b, *c.IfSize)
 		}
 		b = binary.AppendVarint(b, c.IfModifiedTime)
-		if r.RepeatOfUnix != 0 {
-			b = binary.AppendVarint(b, r.RepeatOfUnix)
+		if !r.RepeatAfter.IsZero() {
+			b = append(b, r.RepeatAfter[:]...)
 		}
 	}
 	return b
@@ -238,7 +238,7 @@ func decodeDeletes(b []byte) (bucketRef, []*ais.DeleteRequest, error) {
 		}
 		c.IfModifiedTime = d.varint()
 		if f&deleteRepeat != 0 {
-			r.RepeatOfUnix = d.varint()
+			r.RepeatAfter = d.id()
 		}
 		requests[i] = r
 	}

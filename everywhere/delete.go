@@ -47,10 +47,10 @@ func (s *Store) deleteAll(ctx context.Context, p *xact.Pass, requests []*ais.Del
 	}
 	w := wait{s: s}
 	defer w.end()
-	attempts := newAttempts(requests, s.config.Cluster.Map())
+	attempts := newAttempts(requests, s.config.Cluster.Map(), s.config.Stamp != nil)
 	for len(left) > 0 {
 		changed := s.config.Cluster.Changed()
-		s.deleteOnce(ctx, s.config.Cluster.Map(), p, attempts.next, left, done)
+		s.deleteOnce(ctx, s.config.Cluster.Map(), p, attempts, left, done)
 		left = slices.DeleteFunc(left, func(i int) bool { return attempts.final(i, &done[i]) })
 		if len(left) > 0 && !w.again(ctx, changed) {
 			break
@@ -92,11 +92,23 @@ func (s *Store) batches(m *cmap.Map, requests []*ais.DeleteRequest, left []int, 
 }
 
 // deleteOnce asks each home once.
-func (s *Store) deleteOnce(ctx context.Context, m *cmap.Map, p *xact.Pass, requests []*ais.DeleteRequest, left []int, done []ais.DeleteOutcome) {
-	flow.All(flow.Unlimited, s.batches(m, requests, left, done), func(_ int, b *batch) {
+func (s *Store) deleteOnce(ctx context.Context, m *cmap.Map, p *xact.Pass, a *attempts, left []int, done []ais.DeleteOutcome) {
+	flow.All(flow.Unlimited, s.batches(m, a.next, left, done), func(_ int, b *batch) {
+		var before ais.Stamp
+		var err error
+		if a.repeats {
+			before, err = s.config.Stamp(ctx, b.home, m.Version())
+		}
 		mine := make([]*ais.DeleteRequest, len(b.which))
 		for k, i := range b.which {
-			mine[k] = requests[i]
+			if mine[k] = a.next[i]; err != nil {
+				done[i].Err = unsent{err}
+			} else if !a.unknown[i] {
+				a.before[i] = before
+			}
+		}
+		if err != nil {
+			return
 		}
 		for k, o := range s.deleteAt(ctx, b.home, p, mine) {
 			done[b.which[k]] = o

@@ -29,7 +29,7 @@
 //
 //	bucket          id, revision: the answerer has seen that revision, or says StaleMap
 //	delete          bucket, count × [name blob, flags, (version), if-match, if-none-match, modified since, unmodified
-//	                since, (size), modified time, (time of the first attempt)]; a list of tags is a count × [16 bytes, parts]
+//	                since, (size), modified time, (stamp before the first attempt)]; a list of tags is a count × [16 bytes, parts]
 //	   its reply    count × [0, flags, version] or [1 + kind, noun blob, message blob]
 //	abort           bucket, name blob, upload; its reply is empty
 //	open            bucket, name blob, flags, (version): the header of the first frame

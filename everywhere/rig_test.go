@@ -85,7 +85,7 @@ type fake struct {
 	reads   []string          // "offset+size" of WriteRange
 	asked   int               // calls
 	deleter watch.Requester   // of the last Delete
-	repeats bool              // the last Delete was marked as a repeat
+	repeats ais.Stamp         // RepeatAfter of the last Delete
 }
 
 func (f *fake) home(name string) bool {
@@ -144,7 +144,7 @@ func (f *fake) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteResu
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.deleter, _ = watch.RequesterOf(ctx)
-	f.repeats = r.RepeatOfUnix != 0
+	f.repeats = r.RepeatAfter
 	if err := f.begin(r.Name, true); err != nil {
 		return ais.DeleteResult{}, err
 	}

@@ -57,6 +57,8 @@ type Config struct {
 	Limits  Limits
 	// Admit, if set, applies the bucket's ownership and default encryption to an object that a job copies.
 	Admit func(context.Context, *ais.PutRequest, *ais.Attributes) error
+	// Stamp returns a stamp that precedes all later writes of a home. Without it no delete of unknown outcome is repeated.
+	Stamp func(ctx context.Context, home ais.NodeID, under ais.MapVersion) (ais.Stamp, error)
 }
 
 // Limits bound what waits.

@@ -112,6 +112,9 @@ func (n *node) openEverywhere(lists everywhere.Lists) (err error) {
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		c.Own = local.Unrouted{Store: n.local}
 	}
+	c.Stamp = func(ctx context.Context, home ais.NodeID, under ais.MapVersion) (ais.Stamp, error) {
+		return n.feeds.Stamp(ctx, home, under) // which is built later
+	}
 	n.everywhere, err = everywhere.New(c)
 	return err
 }

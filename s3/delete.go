@@ -76,7 +76,7 @@ func markRetry(r *request, d *ais.DeleteRequest) {
 	for field := range strings.SplitSeq(r.header("Amz-Sdk-Request"), ";") {
 		if text, ok := strings.CutPrefix(strings.TrimSpace(field), "attempt="); ok {
 			if n, ok := parseOffset(text); ok && n > 1 {
-				d.RepeatOfUnix = math.MaxInt64 // a new request deletes whatever was written before it
+				d.RepeatAfter = ais.MakeStamp(math.MaxUint16, 0, 0, 0) // a new request deletes whatever was written before it
 			}
 		}
 	}

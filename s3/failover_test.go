@@ -27,7 +27,7 @@ func TestAnUnfinishedBatchDeleteCanBeRetried(t *testing.T) {
 	var repeat atomic.Bool
 	w := newWorld(t, func(c *Config) {
 		c.DeleteAll = func(_ context.Context, r []*ais.DeleteRequest) []ais.DeleteOutcome {
-			repeat.Store(r[0].RepeatOfUnix != 0)
+			repeat.Store(!r[0].RepeatAfter.IsZero())
 			return []ais.DeleteOutcome{{Err: ais.Errorf(ais.Unavailable, "the home is down")}}
 		}
 	})

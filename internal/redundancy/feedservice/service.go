@@ -64,6 +64,20 @@ func (s *Service) Changes(ctx context.Context, bucket ais.BucketID, cursor strin
 	}
 }
 
+// Stamp implements everywhere.Config.Stamp. The epoch of the stamp is not the home's.
+func (s *Service) Stamp(ctx context.Context, home ais.NodeID, under ais.MapVersion) (now ais.Stamp, err error) {
+	view := s.State.View()
+	if view.Map().Version() != under {
+		return now, ais.Errorf(ais.StaleMap, "map %d is not the current one", under)
+	}
+	err = s.attempt(ctx, view, func(ctx context.Context) error {
+		clock, err := homes{s}.Clock(ctx, home, feed.Query{Map: under})
+		now = clock.Now.Stamp()
+		return err
+	})
+	return now, err
+}
+
 // attempt runs do until it ends or the map changes, so that it does not wait for a node that has been marked down.
 func (s *Service) attempt(ctx context.Context, view *control.View, do func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, attemptMax)
@@ -146,11 +160,16 @@ func (s *Service) open(q feed.Query) (target.Feed, *ais.Bucket, error) {
 }
 
 func (s *Service) serveClock(ctx context.Context, _ ais.NodeID, q feed.Query) (feed.Clock, error) {
-	f, _, err := s.open(q)
+	if q.Bucket != 0 { // Stamp names none
+		if _, _, err := s.open(q); err != nil {
+			return feed.Clock{}, err
+		}
+	}
+	t, err := s.Target()
 	if err != nil {
 		return feed.Clock{}, err
 	}
-	return f.Clock(ctx, q)
+	return target.Feed{Target: t}.Clock(ctx, q)
 }
 
 func (s *Service) servePart(ctx context.Context, _ ais.NodeID, q feed.Query) (feed.Part, error) {

@@ -14,27 +14,26 @@ type markedTarget struct {
 	marker ais.VersionID
 }
 
-func (m markedTarget) Stat(context.Context, *ais.Bucket, string, *ais.VersionID) (*ais.Object, error) {
-	return nil, ais.NounErrorf(ais.NotFound, ais.NounMarker, "%s", m.marker)
-}
-
 func (m markedTarget) History(context.Context, *ais.Bucket, string) (siteorder.History, error) {
 	return siteorder.History{Records: []siteorder.Record{{Kind: siteorder.Marker, Version: m.marker, Created: ais.Stamp(m.marker), Modified: ais.Stamp{3}}}}, nil
 }
 
 func TestARepeatedDeleteIsAppliedOnce(t *testing.T) {
-	r := &ais.DeleteRequest{Name: "cat", RepeatOfUnix: 2000}
+	r := &ais.DeleteRequest{Name: "cat", Bucket: &ais.Bucket{Versioning: ais.VersioningEnabled}, RepeatAfter: ais.MakeStamp(1, 5, 9, 20)}
 	marked := markedTarget{marker: ais.VersionID{7}}
 	if done, err := deleteOnce(t.Context(), marked, r); err != nil || !done.DeleteMarker || done.Version != marked.marker || done.Modified != (ais.Stamp{3}) {
 		t.Errorf("deleted before: got %+v, %v, want the existing marker", done, err)
 	}
-	f := &fakeTarget{during: func() {}, object: ais.Object{ModifiedUnix: 2001}}
-	if _, err := deleteOnce(t.Context(), f, r); !ais.IsKind(err, ais.Precondition) || f.deleted.Name != "" {
-		t.Errorf("written since: got %v and the delete %+v", err, f.deleted)
+	f := &fakeTarget{during: func() {}}
+	r.Bucket = &ais.Bucket{}
+	if _, err := deleteOnce(t.Context(), f, r); err != nil {
+		t.Fatal(err)
 	}
-	f.object.ModifiedUnix = 1999
-	_, err := deleteOnce(t.Context(), f, r)
-	if pin := f.deleted.Condition.IfNewest; err != nil || pin == nil || pin.ModifiedUnix != 1999 {
-		t.Errorf("still there: got %v and the delete %+v, want one of that object only", err, f.deleted)
+	// The times of all these objects are zero, as if their home's clock were far behind.
+	for written, spared := range map[ais.Stamp]bool{ais.MakeStamp(1, 5, 2, 19): false, ais.MakeStamp(1, 4, 12, 99): false,
+		ais.MakeStamp(1, 5, 2, 21): true, ais.MakeStamp(1, 6, 1, 1): true} {
+		if err := f.deleted.Condition.Check(&ais.Object{Modified: written}); ais.IsKind(err, ais.Precondition) != spared || f.deleted.Condition.IsZero() {
+			t.Errorf("an object with the stamp %s: got %v, want it spared: %t", written, err, spared)
+		}
 	}
 }

@@ -124,7 +124,7 @@ func operations(ctx context.Context) []operation {
 		{"Put", true, true, func(s *Store) error { return second(s.Put(ctx, &ais.PutRequest{})) }},
 		{"Delete", true, true, func(s *Store) error { return second(s.Delete(ctx, &ais.DeleteRequest{})) }},
 		{"Complete", true, true, func(s *Store) error { return second(s.Complete(ctx, &ais.CompleteRequest{})) }},
-		{"Amend", true, false, func(s *Store) error { return second(s.Amend(ctx, nil)) }},
+		{"Amend", true, false, func(s *Store) error { return second(s.Amend(ctx, &ais.AmendRequest{})) }},
 		{"CreateUpload", true, false, func(s *Store) error { return second(s.CreateUpload(ctx, b, "key", ais.Attributes{})) }},
 		{"PutPart", true, false, func(s *Store) error { return second(s.PutPart(ctx, &ais.PartRequest{})) }},
 		{"Abort", true, false, func(s *Store) error { return s.Abort(ctx, b, "key", id) }},
