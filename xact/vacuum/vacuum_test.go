@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ais/ais"
@@ -73,13 +74,23 @@ func (b *blocked) Compact(context.Context, pack.CompactRequest) (bool, error) {
 	return false, pack.ErrCannotFree
 }
 
-func TestBlockedCompactionDoesNotFailTheJob(t *testing.T) {
+func TestBlockedCompactionDoesNotFailAnAutomaticJob(t *testing.T) {
 	r, sets := jobtest.New(t, 1), &blocked{}
 	k := New(Needs{Volumes: withDead(), Coder: pack.Coder{Compactor: sets}})
 	if found := k.Detect(r.Env, time.Now()); len(found) != 1 || found[0].Priority != 40 {
 		t.Errorf("got %v, want a job for the sets", found)
 	}
-	if got := r.Run(k, jobtest.On(0), ""); got.Stage != job.Done || sets.passes != 1 {
+	if got := r.Run(k, jobtest.On(0, job.ParameterAutomatic, "true"), ""); got.Stage != job.Done || sets.passes != 1 {
 		t.Errorf("got %+v after %d passes, want success after one", got, sets.passes)
 	}
+}
+
+func TestBlockedCompactionFailsARequestedJob(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		v, sets := withDead(50), &blocked{}
+		got := jobtest.New(t, 1).Run(New(Needs{Volumes: v, Coder: pack.Coder{Compactor: sets}}), jobtest.On(0), "")
+		if !strings.Contains(got.Error, pack.ErrCannotFree.Error()) || sets.passes < 2 || len(v.garbage) > 0 {
+			t.Errorf("got %+v after %d passes, want the volume vacuumed, several passes, and the reason", got, sets.passes)
+		}
+	})
 }

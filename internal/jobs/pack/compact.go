@@ -38,7 +38,7 @@ var ErrCannotFree = errors.New("coded sets cannot be freed")
 const (
 	// automaticTurn is how long an automatic vacuum compacts sets before it looks at volumes again.
 	automaticTurn = 30 * time.Second
-	// compactPatience is how long a requested vacuum waits for the room that other targets are making.
+	// compactPatience is how long a requested vacuum waits for an absent node or disk, or for the room that other targets are making.
 	compactPatience = 30 * time.Second
 )
 
@@ -74,10 +74,10 @@ func (c Coder) Compact(ctx context.Context, env *job.Env, t *job.Task) error {
 		switch err := env.WhileUp(ctx, t, nil, pass); {
 		case err == nil || ctx.Err() != nil:
 			return err
-		case !r.Thorough || errors.Is(err, ErrCannotFree): // a failed job would suspend the vacuum of volumes too
+		case !r.Thorough: // a failed automatic job would suspend the vacuum of volumes too
 			env.Log.Warn("coded sets are compacted later", "err", err)
 			return nil
-		case !ais.IsKind(err, ais.Exhausted):
+		case !ais.IsKind(err, ais.Exhausted) && !errors.Is(err, ErrCannotFree):
 			return err
 		case time.Since(since) > compactPatience:
 			t.Leave("coded sets", err)
