@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net/textproto"
 	"net/url"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -121,6 +122,12 @@ func (o *Outbox) Keep(ctx context.Context, b *ais.Bucket, e Event) error {
 		}
 	}
 	return nil
+}
+
+// Wants reports whether Keep would store an event of this name about a key.
+func (o *Outbox) Wants(b *ais.Bucket, name, key string) bool {
+	c, err := Parse([]byte(b.Properties[Property]))
+	return err == nil && slices.ContainsFunc(c.Rules, func(r Rule) bool { return r.wants(name, key) })
 }
 
 // put stores the body of a request that is to be sent.

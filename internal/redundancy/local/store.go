@@ -43,6 +43,8 @@ type Target interface {
 type Events interface {
 	Put(ctx context.Context, r *ais.PutRequest, o *ais.Object) error
 	Completed(ctx context.Context, b *ais.Bucket, o *ais.Object) error
+	// AdmitDelete refuses a delete whose event could not be stored. size returns the bytes of the version, or 0.
+	AdmitDelete(ctx context.Context, r *ais.DeleteRequest, size func() int64) error
 	Deleted(ctx context.Context, r *ais.DeleteRequest, done ais.DeleteResult) error
 	// Durable reports whether the events of a bucket must not be lost.
 	Durable(b *ais.Bucket) bool
@@ -206,6 +208,9 @@ func (s *Store) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteRes
 		return ais.DeleteResult{}, err
 	}
 	if t.events.Durable(r.Bucket) {
+		if err := t.admitDelete(ctx, r); err != nil {
+			return ais.DeleteResult{}, err
+		}
 		// An earlier attempt may have deleted the key and failed before its event. The retry's event needs a version.
 		ordered := *r
 		ordered.Ordered = true
@@ -216,6 +221,15 @@ func (s *Store) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteRes
 		return done, err
 	}
 	return done, t.events.Deleted(ctx, r, done)
+}
+
+func (t *attached) admitDelete(ctx context.Context, r *ais.DeleteRequest) error {
+	return t.events.AdmitDelete(ctx, r, func() int64 {
+		if o, err := t.Stat(ctx, r.Bucket, r.Name, r.Version); err == nil {
+			return o.Size
+		}
+		return 0
+	})
 }
 
 // CreateUpload starts a multipart upload.

@@ -81,6 +81,7 @@ func (f *fakeTarget) Quiesce(context.Context, *ais.Bucket) error {
 type fakeEvents struct {
 	count   int
 	durable bool
+	refusal error
 	err     error
 }
 
@@ -89,6 +90,10 @@ func (f *fakeEvents) Completed(context.Context, *ais.Bucket, *ais.Object) error 
 func (f *fakeEvents) Durable(*ais.Bucket) bool                                  { return f.durable }
 func (f *fakeEvents) Deleted(context.Context, *ais.DeleteRequest, ais.DeleteResult) error {
 	return f.add()
+}
+
+func (f *fakeEvents) AdmitDelete(context.Context, *ais.DeleteRequest, func() int64) error {
+	return f.refusal
 }
 
 func (f *fakeEvents) add() error {
@@ -181,6 +186,14 @@ func TestDeleteWithDurableEventIsOrdered(t *testing.T) {
 		if _, err := r.Delete(t.Context(), &ais.DeleteRequest{}); err != nil || r.target.deleted.Ordered != r.events.durable {
 			t.Errorf("durable %t: got ordered %t, error %v", r.events.durable, r.target.deleted.Ordered, err)
 		}
+	}
+}
+
+func TestDeleteWithoutRoomForItsEventHasNoEffect(t *testing.T) {
+	r := newRig(t)
+	r.events.durable, r.events.refusal = true, ais.Errorf(ais.Exhausted, "no room")
+	if _, err := r.Delete(t.Context(), &ais.DeleteRequest{Name: "cat"}); !ais.IsKind(err, ais.Exhausted) || r.target.deleted.Name != "" {
+		t.Errorf("got %v with %q deleted, want kind Exhausted and no delete", err, r.target.deleted.Name)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
+	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
@@ -27,11 +28,14 @@ type Emitter struct {
 	buckets Buckets
 	journal *watch.Journal
 	outbox  *notify.Outbox
+	put     func(context.Context, *ais.PutRequest) (*ais.Object, error)
+
+	overdrawn atomic.Int64 // events that took the space kept for deletes since the outbox last had room
 }
 
 // NewEmitter returns an emitter that stores events with put, which must not emit an event itself.
 func NewEmitter(state *nodestate.State, buckets Buckets, put func(context.Context, *ais.PutRequest) (*ais.Object, error), journal *watch.Journal) *Emitter {
-	e := &Emitter{state: state, buckets: buckets, journal: journal}
+	e := &Emitter{state: state, buckets: buckets, journal: journal, put: put}
 	e.outbox = notify.NewOutbox(notify.OutboxConfig{Node: state.Self(), Region: e.region, Bucket: e.outboxBucket, Here: e.isHome, Put: put, Now: time.Now})
 	return e
 }
@@ -64,12 +68,17 @@ func (e *Emitter) Completed(ctx context.Context, b *ais.Bucket, o *ais.Object) e
 	return e.emit(ctx, b, notify.Created(notify.CreatedComplete, o))
 }
 
-// Deleted records a delete.
+// Deleted records a delete that AdmitDelete has allowed. An event that does not fit takes the space kept for deletes.
 func (e *Emitter) Deleted(ctx context.Context, r *ais.DeleteRequest, done ais.DeleteResult) error {
 	if !e.wanted(r.Bucket) {
 		return nil
 	}
-	return e.emit(ctx, r.Bucket, notify.Removed(r, done))
+	event := notify.Removed(r, done)
+	if err := e.emit(ctx, r.Bucket, event); ais.NounOf(err) != ais.NounSpace {
+		return err
+	}
+	e.overdrawn.Add(1)
+	return e.outbox.Keep(space.Raise(ctx, space.System), r.Bucket, e.attributed(ctx, event))
 }
 
 // Accessed records a read. Watchers do not get it.

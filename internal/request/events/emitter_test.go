@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"io"
 	"reflect"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -25,6 +26,7 @@ type rig struct {
 	cluster *nodetest.Cluster
 	journal watch.Journal
 	stored  []map[string]any // the records in the outbox
+	full    bool             // only the space kept for deletes is left
 }
 
 func newRig(t *testing.T) *rig {
@@ -36,6 +38,12 @@ func newRig(t *testing.T) *rig {
 		}
 		if home, _ := n.State.Map().Home(n.State.Slot(p.Bucket.ID, p.Name)); home != 1 || p.Bucket.Name != notify.Bucket {
 			t.Errorf("event %s/%s has the home %s, want this node", p.Bucket.Name, p.Name, home)
+		}
+		if r.full && space.PriorityOf(ctx) < space.System {
+			return nil, ais.NounErrorf(ais.Exhausted, ais.NounSpace, "a disk is full")
+		}
+		if !strings.HasPrefix(p.Name, "orders/") {
+			return nil, nil
 		}
 		var message struct{ Records []map[string]any }
 		body, err := io.ReadAll(p.Body)
@@ -107,5 +115,43 @@ func TestUnwantedEventsCostNothing(t *testing.T) {
 	put, o := &ais.PutRequest{Bucket: r.cluster.CreateBucket("photos", nil)}, &ais.Object{}
 	if n := testing.AllocsPerRun(10, func() { _ = r.Put(t.Context(), put, o) }); n != 0 || len(r.stored) != 0 {
 		t.Errorf("got %v allocations and %d events, want none", n, len(r.stored))
+	}
+}
+
+func TestDeleteOnAFullDiskHasItsEventOrIsRefused(t *testing.T) {
+	r := newRig(t)
+	b := r.cluster.CreateBucket("photos", map[string]string{notify.Property: rules})
+	other := r.cluster.CreateBucket("other", map[string]string{notify.Property: strings.Replace(rules, "<Event>s3:ObjectRemoved:*</Event>", "", 1)})
+	versioned := *b
+	versioned.Versioning = ais.VersioningEnabled
+	const tries = 2 * overdraftMax
+	for _, step := range []struct {
+		name            string
+		full            bool
+		bucket          *ais.Bucket
+		size            int64
+		deleted, events int
+	}{
+		{"small objects", true, b, 10, 1, 1},
+		{"markers free nothing", true, &versioned, gainfulBytes, 0, 0},
+		{"large objects", true, b, gainfulBytes, overdraftMax - 1, overdraftMax - 1},
+		{"no rule for deletes", true, other, 10, tries, 0},
+		{"room again", false, b, 10, tries, tries},
+		{"full again", true, b, gainfulBytes, overdraftMax, overdraftMax},
+	} {
+		r.full, r.stored = step.full, nil
+		q, deleted := &ais.DeleteRequest{Bucket: step.bucket, Name: "cat"}, 0
+		for range tries {
+			if ais.IsKind(r.AdmitDelete(t.Context(), q, func() int64 { return step.size }), ais.Exhausted) {
+				continue
+			}
+			deleted++
+			if err := r.Deleted(t.Context(), q, ais.DeleteResult{}); err != nil {
+				t.Fatalf("%s: a delete that took effect failed: %v", step.name, err)
+			}
+		}
+		if deleted != step.deleted || len(r.stored) != step.events {
+			t.Errorf("%s: got %d deletes and %d events, want %d and %d", step.name, deleted, len(r.stored), step.deleted, step.events)
+		}
 	}
 }
