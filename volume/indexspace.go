@@ -3,10 +3,12 @@ package volume
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"path"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -103,15 +105,29 @@ func (o *Options) needsRefuge() bool {
 	return err == nil && there.Free >= own.roomNeeded() && makeDir(o.Index.FS, o.Index.Refuge) == nil
 }
 
-// roomNeeded is the free bytes that another place needs for the index. Files that cannot be read do not count.
-func (p indexPlace) roomNeeded() int64 {
-	need := int64(refugeSlack)
+// refugeGain is the size of the smallest index for whose space a running store stops. With less it might not open again.
+const refugeGain = 128 << 10
+
+// seekRefuge stops a store that has used up its ballast, if the next Open would move its index away. Nothing else could
+// make room, because vacuum needs a flush of the index. The owner opens a store again that ran out of space.
+// It waits for large downloads, during which the store could not close.
+func (a *storeSpace) seekRefuge() {
+	if s := a.s; a.Drained() && !s.place.separate && s.pins.empty() && s.place.size() >= refugeGain && s.opt.needsRefuge() {
+		s.fail(s.diskError(fmt.Errorf("reopening it to move its index: %w", syscall.ENOSPC)))
+	}
+}
+
+// roomNeeded is the free bytes that another place needs for the index.
+func (p indexPlace) roomNeeded() int64 { return refugeSlack + 2*p.size() }
+
+// size is the bytes of the index. Files that cannot be read do not count.
+func (p indexPlace) size() (bytes int64) {
 	names, _ := p.fs.List(p.index())
 	for _, name := range names {
 		size, _ := p.fs.Stat(path.Join(p.index(), name))
-		need += 2 * size
+		bytes += size
 	}
-	return need
+	return bytes
 }
 
 // discard durably takes files out of an index. If the account, which may be nil, is starved, they become its ballast.

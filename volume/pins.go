@@ -39,3 +39,9 @@ func (p *pins) held(w ais.WriteID) bool {
 	defer p.mu.Unlock()
 	return p.m[w] > 0
 }
+
+func (p *pins) empty() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return len(p.m) == 0
+}

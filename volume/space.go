@@ -77,6 +77,7 @@ func (a *storeSpace) run(ctx context.Context) {
 			a.s.opt.Logger.Warn("cannot set space aside", "mountpath", a.s.opt.Mountpath, "err", err)
 		}
 		failed = err != nil
+		a.seekRefuge()
 	}
 }
 

@@ -409,3 +409,28 @@ func TestClientsLeaveRoomToRewriteTheIndex(t *testing.T) {
 		t.Errorf("got a reserve of %d bytes for an index of %d, want twice the index", got, b.s.Stats().Index)
 	}
 }
+
+func TestStoreThatUsesUpItsBallastMovesItsIndex(t *testing.T) {
+	b := newFullBench(t)
+	withRefuge := b.oldData()
+	b.unhog()
+	b.startWith(withRefuge)
+	b.put("unflushed", noise(2, 100))
+	b.delete("kept")
+	settled(t, "the store stops", func() bool {
+		b.s.Space().Yield(1 << 20)
+		b.hog(0)
+		return b.s.Err() != nil
+	})
+	if err := b.stop(); IsIndexError(err) || !disk.IsFull(err) {
+		t.Fatalf("got %v, want a lack of space, after which a store is opened again", err)
+	}
+	b.hog(0)
+	b.startWith(withRefuge)
+	b.wantNone("kept")
+	b.want("unflushed", noise(2, 100))
+	b.delete("unflushed")
+	b.must(b.s.flushIndex())
+	b.exact()
+	b.end()
+}

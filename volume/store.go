@@ -134,7 +134,7 @@ func Open(ctx context.Context, opt Options) (*Store, error) {
 	}
 	opt.Logger.Error("cannot use the index directory; the index stays on the mountpath until the next start",
 		"mountpath", opt.Mountpath, "dir", opt.Index.Dir, "err", err)
-	opt.Index.Dir, opt.Index.Stay = "", false
+	opt.Index.Dir, opt.Index.Refuge, opt.Index.Stay = "", "", false
 	return openStore(ctx, opt)
 }
 

@@ -85,6 +85,11 @@ func (a *Account) Starved() bool {
 	return err == nil && need > 0 && (a.reported.Load() < need || disk.IsFull(a.grow(need)))
 }
 
+// Drained reports whether the filesystem is full and Yield has nothing left to give, as of the last Tend.
+func (a *Account) Drained() bool {
+	return a.reported.Load() < fullBelow && a.ballastBytes() <= startBytes
+}
+
 // grow adds a file to the ballast. ballast.mu is held.
 func (a *Account) grow(bytes int64) error {
 	if err := a.fs.MkdirAll(a.ballastPath("")); err != nil {
