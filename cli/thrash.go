@@ -28,6 +28,9 @@ operations and faults, but not their timing. The exit code is 1 if a check fails
 With --disk-size, it runs the space cycle instead: on small filesystems it fills the cluster, restarts it, deletes,
 converts, replaces a disk and fills it again. That needs root.
 
+With --two-sites, two clusters replicate to each other while clients write at both, nodes are killed and the link
+breaks. They must end equal.
+
 Progress goes to stderr every ten seconds, and the result to stdout.`,
 		Example: `  ais thrash --seed 7
   ais thrash --seed 7 --duration 2h --nemeses kill,partition --dir /data/thrash --keep
@@ -62,7 +65,7 @@ Progress goes to stderr every ten seconds, and the result to stdout.`,
 	f.IntVar(&o.Faults, "faults", 0, "continue past --duration until this many faults have been injected")
 	f.IntVar(&o.DataFaults, "data-faults", 0, "continue past --duration until this many faults have damaged or removed data")
 	f.DurationVar(&o.Span, "span", 0, "longest time for which a fault is held (default 20s)")
-	f.DurationVar(&o.Gap, "gap", 0, "longest pause between two attempts at a fault (default 6s)")
+	f.DurationVar(&o.Gap, "gap", 0, "longest pause between two attempts at a fault (default 6s, or 1m with --two-sites)")
 	f.DurationVar(&o.Settle, "settle", 0, "if no map has settled for this long, pause the faults until one does (default: never)")
 	f.IntVar(&o.Port, "port", 0, "first of the 120 ports that the nodes use (default: any free range)")
 	f.Uint64Var(&o.Seed, "seed", o.Seed, "random seed for keys, sizes, requests and faults")
@@ -73,6 +76,7 @@ Progress goes to stderr every ten seconds, and the result to stdout.`,
 	f.IntVar(&o.Disks, "mountpaths", 0, "mountpaths of each node (default: as many as the faults need)")
 	f.Var(bytesFlag{&o.DiskSize}, "disk-size", "run the space cycle on filesystems of this size, in place of the load and faults")
 	f.StringVar(&o.Policy, "policy", "", "bucket policy of the space cycle (default copies=2)")
+	f.BoolVar(&o.TwoSites, "two-sites", false, "run two clusters of --nodes each that replicate to each other")
 	f.StringVar(&nemeses, "nemeses", nemeses, "comma-separated faults to inject: "+strings.Join(thrash.Nemeses(), ", ")+", all; \"\" is none")
 	f.StringVar(&o.Dir, "dir", "", "directory for data and logs, kept after the run (default: a temporary directory, kept if a check fails)")
 	f.BoolVar(&o.Keep, "keep", false, "keep the temporary directory even if the run passes")

@@ -41,6 +41,9 @@ type Options struct {
 	// DiskSize, if set, replaces the load and the faults with the space cycle, on filesystems of so many bytes. It needs root.
 	DiskSize int64
 	Policy   string // of the bucket in that cycle; "" is copies=2
+
+	// TwoSites runs two clusters of Nodes each that replicate to each other, with their own load and faults. Gap 0 is then a minute.
+	TwoSites bool
 }
 
 // Default is a run of three minutes with all nemeses. It lacks Program and Progress.
@@ -67,6 +70,11 @@ func (o *Options) Validate() error {
 		return fmt.Errorf("port: %d: want 0 to %d", o.Port, lastFirstPort)
 	case o.Duration < time.Second:
 		return fmt.Errorf("duration: %v: want at least 1s", o.Duration)
+	}
+	if o.TwoSites {
+		if err := o.validateSites(); err != nil {
+			return err
+		}
 	}
 	if o.DiskSize != 0 {
 		if err := o.validateCycle(); err != nil {
@@ -160,7 +168,7 @@ func Run(ctx context.Context, o Options) (report *Report, err error) {
 	defer r.client.close()
 	err = r.all(ctx)
 	report = r.ledger.finish()
-	if o.DiskSize == 0 {
+	if o.DiskSize == 0 && !o.TwoSites {
 		report.Keys, report.Checked = len(r.names.every()), r.mu.checked
 	}
 	if err == nil && !report.Failed() && !o.Keep && !kept {
@@ -180,6 +188,9 @@ func (r *run) all(ctx context.Context) error {
 		}
 	} else if !portsFree(ctx, r.Port) {
 		return fmt.Errorf("some of the %d ports from %d on are in use", portsPerNode*nodesMax, r.Port)
+	}
+	if r.TwoSites {
+		return r.twoSites(ctx)
 	}
 	if needsNetwork(r.Nemeses) {
 		r.fleet.subnet = fmt.Sprintf("127.%d.%d", 64+r.number%128, r.number>>8%256)
