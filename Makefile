@@ -175,6 +175,10 @@ thrash-space: build ## fill, empty, convert and repair small clusters on loop de
 	set -e; for shape in '1 3 copies=2' '3 2 copies=2' '2 2 ec=2+2' '1 6 ec=4+2' '3 2 ec=4+2'; do set -- $$shape; \
 		$(binary) thrash --seed $(SEED) --disk-size $(DISK_SIZE) --nodes $$1 --mountpaths $$2 --policy $$3; done
 
+.PHONY: thrash-sites
+thrash-sites: build ## write at two sites for five minutes while nodes die and the link breaks; they must end equal; SEED
+	$(binary) thrash --two-sites --seed $(SEED) --duration 5m --nodes 3 --clients 8 --think 50ms
+
 .PHONY: thrash-ci
 thrash-ci: build ## run the short thrash test of CI (under three minutes): kills, stops, partitions, joins
 	$(binary) thrash --seed $(SEED) --duration 100s --devices 2 --nemeses kill,stop,partition,join
@@ -196,6 +200,10 @@ figures: build ## measure a cluster on this machine: a join, a leave, a loss, a 
 .PHONY: bench-block
 bench-block: tools ## measure a block device beside tgt (as root, with Debian's tgt), on three nodes, and across a failover
 	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkISCSI' -benchtime 1x ./integration
+
+.PHONY: bench-sites
+bench-sites: tools ## measure the replication lag between two sites at half the PUT rate (two minutes)
+	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkReplicationLag' -benchtime 1x ./integration
 
 .PHONY: bench-vacuum
 bench-vacuum: tools ## measure disk use under sustained overwrites of a device and of objects
