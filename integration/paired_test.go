@@ -98,7 +98,8 @@ func TestPairedBuckets(t *testing.T) {
 	for _, part := range []struct {
 		name string
 		run  func(*testing.T)
-	}{{"history", p.history}, {"both directions", p.bothDirections}, {"large objects", p.large}, {"an emptied destination", p.emptied}, {"loops", p.loops}} {
+	}{{"history", p.history}, {"unseen locks", p.unseenLocks}, {"an early deletion", p.earlyDeletion},
+		{"both directions", p.bothDirections}, {"large objects", p.large}, {"an emptied destination", p.emptied}, {"loops", p.loops}, {"an upgrade", p.upgrade}} {
 		f.run(t, part.name, func(inner *testing.T) {
 			g.in(inner)
 			defer g.in(t)
@@ -155,6 +156,63 @@ func (p pairedSites) history(t *testing.T) {
 	hold(e.there, "summed", minio.LegalHoldDisabled)
 	e.flush("", bucket)
 	e.wantSameVersions(bucket, "customer")
+}
+
+// unseenLocks has a root key, which may bypass locks, meet some that its site has never lifted.
+func (p pairedSites) unseenLocks(t *testing.T) {
+	const bucket = "backup"
+	e, w := p.east, p.west
+	w.ais("bucket", "create", bucket)
+	w.put(bucket, "west", "held")
+	w.ais("bucket", "props", bucket, "versioning=enabled")
+	importOK(t, w.local.SetObjectLockConfig(t.Context(), bucket, new(minio.Governance), new(uint(1)), new(minio.Days)))
+	w.want(200, bucket, "PUT /@/held?legal-hold <LegalHold><Status>ON</Status></LegalHold>")
+	e.ais("bucket", "create", bucket)
+	e.ais("bucket", "props", bucket, "versioning=suspended", "replicate=second/"+bucket)
+	e.put(bucket, "east", "retained")
+	e.flush("", bucket)
+	e.put(bucket, "east", "held")
+	e.want(204, bucket, "DELETE /@/retained?versionId=null")
+	e.flush("is locked at the destination", bucket)
+	w.want(200, bucket, "HEAD /@/retained")
+	if got := string(w.want(200, bucket, "GET /@/held").body); got != "west" {
+		t.Errorf("the version under a legal hold has become %q", got)
+	}
+}
+
+// earlyDeletion deletes a held version at the site that has not received it yet.
+func (p pairedSites) earlyDeletion(t *testing.T) {
+	const bucket = "early"
+	e, w := p.east, p.west
+	e.bind(bucket)
+	w.ais("bucket", "props", bucket, "replicate=second/"+bucket)
+	w.flush("", bucket)
+	e.flush("", bucket)
+	e.ais("bucket", "props", bucket, "versioning=enabled")
+	importOK(t, e.local.SetObjectLockConfig(t.Context(), bucket, nil, nil, nil))
+	eventually(t, hangMax, "the settings arrive without a write", func() error {
+		_, _, _, _, err := w.local.GetObjectLockConfig(t.Context(), bucket)
+		return err
+	})
+	// With notification rules, a deletion is recorded even if it finds nothing.
+	hook := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer hook.Close()
+	w.set(map[string]string{"notify.webhooks": "hook=" + hook.URL})
+	eventually(t, hangMax, "the webhook is known", func() error {
+		if got := newRaw(w.asked).ask(t, bucket, "PUT /@?notification <NotificationConfiguration><QueueConfiguration><Queue>arn:ais:sqs::hook:webhook</Queue>"+
+			"<Event>s3:ObjectCreated:Copy</Event></QueueConfiguration></NotificationConfiguration>"); got.status != 200 {
+			return fmt.Errorf("got %v", got)
+		}
+		return nil
+	})
+	_, release := e.hold(func(*http.Request) bool { return true })
+	held := importPut(t, e.local, bucket, "held", "held", minio.PutObjectOptions{LegalHold: minio.LegalHoldEnabled})
+	w.want(204, bucket, "DELETE /@/held?versionId="+held)
+	w.flush("", bucket)
+	release()
+	if e.flush("", bucket); e.wantSameVersions(bucket) != 1 {
+		t.Error("the version under a legal hold is gone")
+	}
 }
 
 func (p pairedSites) bothDirections(t *testing.T) {
@@ -279,4 +337,39 @@ func (p pairedSites) loops(t *testing.T) {
 	p.west.refuses("would undo writes", "bucket", "props", bucket, "replicate=second/"+bucket)
 	p.west.ais("bucket", "props", bucket, "replicate=second/"+bucket, "--force")
 	p.west.flush("would undo writes", bucket)
+}
+
+// upgrade begins with a loop between sites that cannot pair, and ends with paired buckets.
+func (p pairedSites) upgrade(*testing.T) {
+	const bucket = "upgraded"
+	e, w := p.east, p.west
+	older := func(out http.ResponseWriter, r *http.Request, _ http.Handler) bool {
+		unknown := strings.HasSuffix(r.URL.Path, bucket+"/pairing")
+		if unknown {
+			http.NotFound(out, r)
+		}
+		return unknown
+	}
+	e.link.inject(older)
+	w.link.inject(older)
+	e.bind(bucket)
+	e.put(bucket, "body", "kept", "deleted")
+	e.flush("", bucket)
+	w.ais("bucket", "props", bucket, "replicate=second/"+bucket)
+	w.flush("", bucket)
+	w.link.inject(nil)
+	w.flush("", bucket)
+	e.link.inject(nil)
+	e.flush("would undo writes", bucket)
+	w.flush("would undo writes", bucket)
+
+	for _, s := range []pairedSite{e, w} {
+		s.ais("bucket", "props", bucket, "replicate=none")
+	}
+	e.put(bucket, "new", "kept")
+	e.want(204, bucket, "DELETE /@/deleted")
+	e.ais("bucket", "props", bucket, "replicate=second/"+bucket)
+	e.flush("--prune deletes that", bucket)
+	e.flush("", bucket, "--prune")
+	e.wantSameVersions(bucket)
 }

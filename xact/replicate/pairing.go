@@ -171,7 +171,7 @@ func (r *run) findStart(ctx context.Context) (err error) {
 // renewPairing greets the destination, if that was not done lately or the bucket's settings have changed.
 func (r *run) renewPairing(ctx context.Context) error {
 	b, err := r.env.Bucket(r.bucket.ID)
-	if err = cmp.Or(err, r.checkBound()); err != nil || b.Revision == r.greetedAs && time.Since(r.greeted) < greetEvery {
+	if err = cmp.Or(err, r.checkBound()); err != nil || b.Revision == r.GreetedAs && time.Since(r.greeted) < greetEvery {
 		return err
 	}
 	if r.Mode == "" && r.CursorTime != 0 {
@@ -179,6 +179,9 @@ func (r *run) renewPairing(ctx context.Context) error {
 	}
 	g, err := r.greet(ctx, r.env.State.View(), b, r.Mode)
 	if err != nil {
+		if r.Mode == modeCurrent && g.mutual() {
+			r.Peer = g.theirs.Site // it stops the other direction too, which would send this one's stale copies back
+		}
 		return err
 	}
 	if next, changed := g.paired(b); changed {
@@ -197,7 +200,7 @@ func (r *run) renewPairing(ctx context.Context) error {
 	}
 	known := r.Peer == g.theirs.Site
 	if r.Peer, r.PeerLosses = g.theirs.Site, g.theirs.Losses; known {
-		r.greeted, r.greetedAs = time.Now(), b.Revision
+		r.greeted, r.GreetedAs = time.Now(), b.Revision
 		return nil
 	}
 	// Of two sites that begin to replicate to each other at once, one must see the other before it sends.

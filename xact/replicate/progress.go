@@ -42,6 +42,8 @@ type progress struct {
 	Peer       siteorder.Site `json:"peer,omitempty"`     // the destination, if it is an ais cluster
 	PeerLosses string         `json:"peer_losses,omitempty"`
 	Mutual     bool           `json:"mutual,omitempty"` // Peer replicates to this bucket
+	// GreetedAs is the revision of the bucket whose settings Peer knows.
+	GreetedAs ais.ControlIndex `json:"greeted_as,omitempty"`
 
 	// Behind is a time up to which all changes are before Cursor. It is 0 if no later change is known.
 	Behind int64 `json:"behind,omitempty"`

@@ -40,7 +40,6 @@ type run struct {
 	recheck   bool  // the skipped keys are to be tried again
 	backlog   backlog
 	greeted   time.Time
-	greetedAs ais.ControlIndex // the bucket's revision then
 }
 
 func now() int64 { return time.Now().Unix() }

@@ -59,7 +59,8 @@ func (n Needs) watch(ctx context.Context, env *job.Env, id ais.BucketID) error {
 		return err
 	}
 	aging := time.Duration(asked-p.CursorTime)*time.Second > view.Config().Get(control.FeedRetention).Duration()/2
-	next.Due = next.Due || (p.hasWork(asked) || aging || p.URL != urlOf(view, to)) && !p.resting(asked)
+	untold := p.Mutual && p.GreetedAs != b.Revision // the other direction stands still while only this bucket has versioning
+	next.Due = next.Due || (p.hasWork(asked) || aging || untold || p.URL != urlOf(view, to)) && !p.resting(asked)
 	if next == *record {
 		return nil
 	}

@@ -18,8 +18,8 @@ func (a *arrival) takeData(ctx context.Context) (Reply, error) {
 	if err := a.who.AllowVersion(a.bucket, a.key, &attributes); err != nil {
 		return Reply{}, err
 	}
-	if lock, _ := a.bucket.ObjectLock(); a.bucket.ReplicatesTo() == "" && attributes.Retention.Mode == ais.RetentionNone {
-		attributes.Retention = lock.Retention(time.Now())
+	if lock, on := a.bucket.ObjectLock(); on && a.bucket.ReplicatesTo() == "" {
+		attributes = siteorder.Retained(attributes, lock.Retention(time.Now()))
 	}
 	switch {
 	case a.meta.PartCount > 0:

@@ -136,7 +136,7 @@ func (a *arrival) apply(ctx context.Context) (reply Reply, err error) {
 		return reply, ais.Errorf(ais.Exists, "another version has the id %s here", a.meta.Version)
 	case action == siteorder.Keep:
 		reply.Result = Newer
-	case a.Step == stepAsk && action == siteorder.Take && a.have.Exists():
+	case a.Step == stepAsk && a.have.Exists(): // also for a deletion from before the pairing, which has no rank
 		return Reply{Result: Wanted}, nil
 	case a.Step == stepAsk:
 		return Reply{Result: Equal}, nil
@@ -166,13 +166,8 @@ func (a *arrival) condition() ais.Condition {
 func (a *arrival) take(ctx context.Context) (Reply, error) {
 	r := &ais.DeleteRequest{Bucket: a.bucket, Name: a.key, Condition: a.condition(), Ordered: true, ModifiedUnix: a.meta.ModifiedUnix}
 	if a.object != nil {
-		if err := siteorder.CheckDelete(a.object.Attributes, a.From, time.Now(), a.who.MayBypass(a.bucket, a.key, a.meta.Version)); err != nil {
+		if err := a.mayRemove(); err != nil {
 			return Reply{}, err
-		}
-		if a.bucket.Versioning == ais.VersioningEnabled { // no write of a client would replace it
-			if err := a.who.AllowDelete(a.bucket, a.key, &a.meta.Version); err != nil {
-				return Reply{}, err
-			}
 		}
 	}
 	switch {
@@ -184,6 +179,25 @@ func (a *arrival) take(ctx context.Context) (Reply, error) {
 		r.Version = &a.meta.Version
 	}
 	return Reply{Result: Stored}, a.delete(ctx, r)
+}
+
+// mayRemove checks the locks of the version that the record takes the place of, and the sender's right to remove it.
+func (a *arrival) mayRemove() error {
+	// Only the deletion of this very version shows that the sender has had it, and has lifted its locks.
+	seen := a.Kind == siteorder.Tombstone && (!a.meta.Version.IsNull() || a.meta.Created == a.have.Rank())
+	if err := siteorder.CheckDelete(a.object.Attributes, a.From, time.Now(), seen && a.who.MayBypass(a.bucket, a.key, a.meta.Version)); err != nil {
+		return err
+	}
+	if lifted := a.object.Attributes; lifted.LegalHold == ais.LegalHoldOn {
+		lifted.LegalHold = ais.LegalHoldOff
+		if err := a.who.AllowChange(a.bucket, a.object, &lifted); err != nil {
+			return err
+		}
+	}
+	if a.bucket.Versioning == ais.VersioningEnabled { // no write of a client would replace it
+		return a.who.AllowDelete(a.bucket, a.key, &a.meta.Version)
+	}
+	return nil
 }
 
 func (a *arrival) delete(ctx context.Context, r *ais.DeleteRequest) error {

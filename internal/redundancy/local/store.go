@@ -207,6 +207,9 @@ func (s *Store) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteRes
 	if err != nil {
 		return ais.DeleteResult{}, err
 	}
+	if unknown, err := deletesUnknown(ctx, t, r); unknown || err != nil {
+		return leased(s, ais.DeleteResult{Version: *r.Version}, err)
+	}
 	if t.events.Durable(r.Bucket) {
 		if err := t.admitDelete(ctx, r); err != nil {
 			return ais.DeleteResult{}, err
@@ -230,6 +233,22 @@ func (t *attached) admitDelete(ctx context.Context, r *ais.DeleteRequest) error 
 		}
 		return 0
 	})
+}
+
+// deletesUnknown reports whether a client deletes a version that a paired bucket has never had. That must leave no
+// tombstone: the other site may have the version, and would take the tombstone as proof that its lock was lifted here.
+func deletesUnknown(ctx context.Context, t Target, r *ais.DeleteRequest) (bool, error) {
+	if r.Version == nil || r.Version.IsNull() || r.Condition.Arrival != nil || !r.Bucket.Paired() {
+		return false, nil
+	}
+	if _, err := t.Stat(ctx, r.Bucket, r.Name, r.Version); err == nil { // cheaper than the whole history
+		return false, nil
+	}
+	h, err := t.History(ctx, r.Bucket, r.Name)
+	if err != nil || h.Of(*r.Version).Kind != siteorder.Absent {
+		return false, err
+	}
+	return true, r.Condition.Check(nil)
 }
 
 // CreateUpload starts a multipart upload.

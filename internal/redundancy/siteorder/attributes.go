@@ -98,6 +98,16 @@ func Arrived(offered ais.Attributes, from Site) ais.Attributes {
 	return offered
 }
 
+// Retained gives a copy without a retention the default of its bucket. That is a change which the sender has not
+// seen, so its deletions do not pass it. The stamp is the earliest that yields to the sender's next change.
+func Retained(a ais.Attributes, byDefault ais.Retention) ais.Attributes {
+	next := a
+	if a.Retention.Mode == ais.RetentionNone {
+		next.Retention = byDefault
+	}
+	return Amended(&a, next, time.Unix(0, 0), 0)
+}
+
 // Merged is the result of Merge.
 type Merged struct {
 	ais.Attributes
@@ -115,8 +125,7 @@ func Merge(have, offered *ais.Attributes, from Site, now time.Time, overwrite bo
 		if same && order == 0 {
 			continue
 		}
-		// Equal stamps with different values come from the receiver's default retention, or from a change that began
-		// before the pairing.
+		// Equal stamps with different values come from a change that began before the pairing.
 		defaulted := field == retention && offered.Retention.Mode == ais.RetentionNone
 		take := order > 0 || order == 0 && l.Source == from && !defaulted || overwrite && (field == tags || field == acl)
 		if mine, other := complies(have, now), complies(offered, now); field == retention && mine != other {
