@@ -29,6 +29,12 @@ func (s pairedSender) sync(ctx context.Context, it item) (worst error) {
 	if s.Overwrite { // no other late request can undo anything
 		ctx = s.to.writing(ctx)
 	}
+	if !it.Listed && len(it.Versions) == 1 && ais.Stamp(it.Deleted).IsZero() { // a single write needs the history only to confirm a skip
+		o := sitelink.Offer{Record: siteorder.Record{Kind: siteorder.Data, Version: it.Versions[0]}, Key: it.Name, Overwrite: s.Overwrite, Latest: true}
+		if err := s.offer(ctx, o, false); ais.NounOf(err) != nounSkipped {
+			return err
+		}
+	}
 	h, err := s.Store.History(ctx, s.bucket, it.Name)
 	if err != nil {
 		return err
@@ -109,7 +115,7 @@ func (s pairedSender) offerData(ctx context.Context, o sitelink.Offer, again boo
 	if siteorder.LineageOf(&object.Attributes).EqualTo == s.link.To && feed.Position(s.ReturnUpTo).Less(feed.PositionOf(object.Modified, 0)) {
 		return reply, nil
 	}
-	o.Record = siteorder.RecordOf(object)
+	o.Record, o.Latest = siteorder.RecordOf(object), o.Latest && object.Latest
 	if r, ok := o.Content.(interface{ Parts() []ais.PartInfo }); ok {
 		if parts := r.Parts(); len(parts) > 0 && parts[0].Number > 0 {
 			o.Parts = parts

@@ -56,7 +56,8 @@ func NewClient(r *control.Remote, keys Keys, tries int) (*Client, error) {
 	}
 	transport := &http.Transport{DialContext: dial, TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS12}, TLSHandshakeTimeout: connectMax,
 		MaxIdleConnsPerHost: idleConnMax, IdleConnTimeout: silenceMax / 4,
-		DisableCompression: true} // an object with Content-Encoding: gzip must arrive as it is stored
+		WriteBufferSize:    32 << 10, // a small object leaves with its header, in one system call
+		DisableCompression: true}     // an object with Content-Encoding: gzip must arrive as it is stored
 	if r.CA != "" {
 		transport.TLSClientConfig.RootCAs = x509.NewCertPool()
 		transport.TLSClientConfig.RootCAs.AppendCertsFromPEM([]byte(r.CA))
