@@ -21,8 +21,8 @@ import (
 
 const (
 	lagWriters = 64
-	lagPoll    = 100 * time.Millisecond
-	lagSamples = 20 // a second
+	lagPoll    = 50 * time.Millisecond
+	lagSamples = 10 // a second
 )
 
 // BenchmarkReplicationLag measures a node's rate of 4 KiB PUTs, and then writes at half of it to a bucket that replicates
@@ -52,21 +52,27 @@ func BenchmarkReplicationLag(b *testing.B) {
 	r.ais("bucket", "create", "alone")
 	_, full := putAtPace(b, source, "alone", calibration, 0, func(int, string) {})
 
-	var readers sync.WaitGroup
-	var mu sync.Mutex
+	// One reader awaits the samples in turn. That can overstate a lag, but its load does not grow with the lag.
+	type sample struct {
+		path         string
+		acknowledged time.Time
+	}
+	samples, every := make(chan sample, 4*lagSamples*duration/time.Second), max(1, int(full/2/lagSamples))
+	var reader sync.WaitGroup
 	var lags []time.Duration
-	every := max(1, int(full/2/lagSamples))
-	count, rate := putAtPace(b, source, "paired", duration, time.Duration(2*float64(time.Second)/full), func(n int, path string) {
-		if acknowledged := time.Now(); n%every == 0 {
-			readers.Go(func() {
-				lag := awaitCopy(b, destination, path, acknowledged)
-				mu.Lock()
-				defer mu.Unlock()
-				lags = append(lags, lag)
-			})
+	reader.Go(func() {
+		for s := range samples {
+			awaitCopy(b, destination, s.path)
+			lags = append(lags, time.Since(s.acknowledged))
 		}
 	})
-	if readers.Wait(); b.Failed() {
+	count, rate := putAtPace(b, source, "paired", duration, time.Duration(2*float64(time.Second)/full), func(n int, path string) {
+		if n%every == 0 {
+			samples <- sample{path, time.Now()}
+		}
+	})
+	close(samples)
+	if reader.Wait(); b.Failed() {
 		return
 	}
 	slices.Sort(lags)
@@ -116,15 +122,16 @@ func putAtPace(b *testing.B, c *raw, bucket string, duration, interval time.Dura
 	return int(next.Load()), float64(next.Load()) / time.Since(began).Seconds()
 }
 
-// awaitCopy returns the time until a key is readable. It asks less often as that grows, so as not to add to it.
-func awaitCopy(b *testing.B, c *raw, path string, since time.Time) time.Duration {
-	ctx, cancel := context.WithTimeout(b.Context(), 10*time.Minute)
+func awaitCopy(b *testing.B, c *raw, path string) {
+	ctx, cancel := context.WithTimeout(b.Context(), hangMax)
 	defer cancel()
-	for flow.Sleep(ctx, max(lagPoll, time.Since(since)/10)) == nil {
-		if r, err := c.do(ctx, call{method: http.MethodGet, path: path}); err == nil && r.status == http.StatusOK {
-			return time.Since(since)
+	for !b.Failed() {
+		r, err := c.do(ctx, call{method: http.MethodGet, path: path})
+		if err == nil && r.status == http.StatusOK {
+			return
+		}
+		if flow.Sleep(ctx, lagPoll) != nil {
+			b.Errorf("%s has not arrived: %v, %v", path, r, err)
 		}
 	}
-	b.Errorf("%s has not arrived", path)
-	return 0
 }
