@@ -47,7 +47,7 @@ func (a *attempts) final(i int, o *ais.DeleteOutcome) bool {
 		a.unknown[i] = true
 		a.mark(i, a.before[i])
 		return false
-	case a.unknown[i] && (ais.IsKind(o.Err, ais.Precondition) || ais.IsKind(o.Err, ais.NotFound)):
+	case a.unknown[i] && (ais.IsKind(o.Err, ais.Precondition) || ais.IsKind(o.Err, ais.NotFound) || ais.IsKind(o.Err, ais.Exhausted)):
 		o.Err = ais.Errorf(ais.Unavailable, "delete outcome unknown: %w", o.Err)
 	}
 	return true
