@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/redundancy/tolerance"
+	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/volume"
@@ -327,6 +328,44 @@ func TestOutdatedDiskRepairsTheOtherBeforeItIsErased(t *testing.T) {
 		s.rotOn(1, orderOf(s.nodes[1].target, s.slot(s.key))[0], "a precious value")
 		s.enable(1, first)
 		s.sleep(2 * fillLater)
+		s.wantValue("a precious value", 1)
+	})
+}
+
+// The disk returns as the third of the slot, so nothing is copied to it.
+func TestSpareDiskRepairsTheOthersBeforeItIsErased(t *testing.T) {
+	runScript(t, 1, 2, func(s *script) {
+		_, resilvering := s.restartWithResilverSwitch(1)
+		node, slot := s.nodes[1].target, s.slot(s.key)
+		s.wantAcknowledged(s.startPut(1, "a precious value"))
+		first := s.loseFirstDisk(1)
+		s.nodes[1].mounts = append(s.nodes[1].mounts, "/mnt/new")
+		if err := s.nodes[1].mem.MkdirAll("/mnt/new"); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := node.Attach(s.ctx, "/mnt/new"); err != nil {
+			t.Fatal(err)
+		}
+		s.sleep(2 * fillLater)
+		s.settleMap()
+		pins := mountpath.Pinning{}
+		for _, on := range orderOf(node, slot) {
+			s.rotOn(1, on, "a precious value")
+			pins[slot] = append(pins[slot], on.Path.ID)
+		}
+		resilvering.Store(false)
+		s.enable(1, first)
+		if err := s.nodes[1].paths.Pin(s.ctx, s.nodes[1].paths.Arrangement(), pins); err != nil {
+			t.Fatal(err)
+		}
+		s.enable(1, first) // the target takes up the new arrangement
+		s.change(func(m *cmap.Map) (*cmap.Map, error) { return m.Touch() })
+		s.settleMap()
+		resilvering.Store(true)
+		s.sleep(5 * fillLater)
+		if holders := node.disks.Holders(slot); len(holders) != 2 {
+			t.Errorf("%d disks hold the slot, want 2", len(holders))
+		}
 		s.wantValue("a precious value", 1)
 	})
 }

@@ -70,9 +70,9 @@ func (x *move) pair(t holding.Transfer) pair {
 	return pair{x.view.state.stores[t.From], x.view.state.stores[t.To]}
 }
 
-// empty reports whether neither side of any transfer has records.
+// empty reports whether neither side of any transfer has records, and nothing is to be verified.
 func (x *move) empty() bool {
-	return !slices.ContainsFunc(x.transfers, func(t holding.Transfer) bool {
+	return x.view.Replaced() == 0 && !slices.ContainsFunc(x.transfers, func(t holding.Transfer) bool {
 		return (x.view.Disks[t.From].Held|x.view.Disks[t.To].Held)&t.Counts != 0
 	})
 }
@@ -191,7 +191,8 @@ func (r *resilver) clean(ctx context.Context, moves []*move) error {
 	var dirty []*move
 	r.locked(func() {
 		for _, x := range moves {
-			if !r.begun.Has(x.slot) && slices.ContainsFunc(x.transfers, func(t holding.Transfer) bool { return t.Exact && x.view.Disks[t.To].Held&t.Counts != 0 }) {
+			occupied := slices.ContainsFunc(x.transfers, func(t holding.Transfer) bool { return t.Exact && x.view.Disks[t.To].Held&t.Counts != 0 })
+			if !r.begun.Has(x.slot) && (occupied || x.view.Replaced() != 0) {
 				dirty = append(dirty, x)
 			} else {
 				r.begun.Add(x.slot)
@@ -221,16 +222,21 @@ func (r *resilver) clean(ctx context.Context, moves []*move) error {
 	return e.commit(ctx)
 }
 
-// healSources verifies and repairs what is to be copied: an outdated record may be the last intact copy of it.
+// healSources verifies and repairs what replaces outdated records: an outdated record may be the last intact copy of it.
 func (r *resilver) healSources(ctx context.Context, x *move) error {
-	for t, copies := range x.copies() {
-		items, err := Items(x.pair(t).from, x.slot, copies, ais.Stamp{})
+	for copies := 1; copies <= ais.CopiesMax; copies++ {
+		lead := x.view.Lead(copies)
+		if !(x.view.InSync & x.view.Disks[lead].Held).Has(copies) {
+			continue
+		}
+		st := x.view.state.stores[lead]
+		items, err := Items(st, x.slot, copies, ais.Stamp{})
 		for i := 0; i < len(items) && err == nil; i++ {
-			if _, err = x.pair(t).from.Verify(ctx, items[i]); ais.IsKind(err, ais.Corrupt) || ais.IsKind(err, ais.Unavailable) {
-				err = nil // damage is repaired below, and neither disk has a copy of shards
+			if _, err = st.Verify(ctx, items[i]); err == nil || ais.IsKind(err, ais.Corrupt) || ais.IsKind(err, ais.Unavailable) {
+				err = pace.Of(ctx).Next(ctx) // damage is repaired below, and neither disk has a copy of shards
 			}
 		}
-		if err = cmp.Or(err, r.set.opt.Slots.Heal(ctx, x.view.state.live[t.From], x.slot)); err != nil {
+		if err = cmp.Or(err, r.set.opt.Slots.Heal(ctx, x.view.state.live[lead], x.slot)); err != nil {
 			return err
 		}
 	}

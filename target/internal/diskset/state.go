@@ -194,7 +194,11 @@ func (st *state) view(slot ais.Slot) *View {
 	all := make([]stored, 0, 4)
 	for i := range st.live {
 		x := st.read(i, slot)
-		x.position, x.aim = min(x.position, st.most), min(x.aim, st.most) // no later position has a role
+		for _, p := range [...]*int{&x.position, &x.aim} {
+			if *p != holding.Unplaced {
+				*p = min(*p, st.most) // no later position has a role
+			}
+		}
 		key = appendNumbers(key, uint64(pos.Local[min(i, len(pos.Local)-1)]), uint64(x.position), uint64(x.aim), uint64(x.Counts), uint64(x.Damage), bit(x.returning), uint64(x.lostAt), uint64(len(x.Claim)))
 		if m := &x.marked; x.Claim == "" {
 			key = appendNumbers(key, uint64(m.Whole), uint64(m.Above), bit(m.Doubt), uint64(m.Since), uint64(m.Lost))

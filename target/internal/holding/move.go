@@ -76,6 +76,15 @@ func (v *Verdict) source(to, copies int) int {
 	return -1
 }
 
+// Replaced returns the counts that are in sync, and of which a disk has outdated records. The move drops those, so their
+// replacement must be verified first: one of them may be the last intact copy.
+func (v *Verdict) Replaced() (counts Counts) {
+	for i := range v.Disks {
+		counts |= v.Disks[i].outdated()
+	}
+	return counts & v.InSync
+}
+
 // Leaves reports whether a disk holds a replica now, and none in the aim.
 func (v *Verdict) Leaves(disk int) bool {
 	replicas, _ := v.assigned(v.Disks[disk].Aim)

@@ -68,6 +68,9 @@ func (v *Verdict) release(e *Effect, d *Disk, o Occasion) {
 		aimed, _ := v.assigned(v.Disks[i].Aim)
 		coming |= aimed &^ r.InSync & v.Member & o.InUse
 	}
+	if d.Position == Unplaced && d.Aim != Unplaced { // the resilver verifies the slot before it gives the disk a position
+		coming |= d.outdated() & v.Member & o.InUse
+	}
 	if writes != 0 { // a bucket could be converted to one of these counts, and would find its outdated records here
 		coming = 0
 	}
