@@ -18,8 +18,6 @@ import (
 const (
 	pollEvery   = 500 * time.Millisecond // of the feed, by a job that has caught up
 	commitEvery = 2 * time.Second
-	idleMax     = 5 * time.Second // an automatic job waits so long for further changes
-	turnMax     = time.Minute     // then it gives its worker slot to other buckets
 )
 
 // run is one run of a job.
@@ -116,31 +114,6 @@ func (r *run) run(ctx context.Context) error {
 			}
 		}
 	}
-}
-
-// turnEnds reports whether an automatic job ends now. With a backlog it ends only for another job, and finishes the
-// transfers that have begun.
-func (r *run) turnEnds(age, idle time.Duration) bool {
-	b := &r.backlog
-	if len(b.keys) == 0 {
-		return idle >= idleMax || age >= turnMax || r.awaited()
-	}
-	if r.awaited() || age >= turnMax && r.othersWait() {
-		b.paused.Store(true)
-	}
-	return b.paused.Load() && b.sending.Load() == 0
-}
-
-// othersWait reports whether more buckets are due than have a running job.
-func (r *run) othersWait() bool {
-	view := r.env.State.View()
-	waiting := len(due(view, time.Now()))
-	for _, x := range view.Xactions() {
-		if x.Kind == Name && x.State == control.XactionRunning {
-			waiting--
-		}
-	}
-	return waiting > 0
 }
 
 func (r *run) begin(ctx context.Context) error {
@@ -355,13 +328,6 @@ func (r *run) apply(ctx context.Context, changes []ais.Change, from rewind, agai
 		}
 	}
 	return r.replicate(ctx, items, from, again)
-}
-
-// awaited reports whether another job waits for this one.
-func (r *run) awaited() bool {
-	return slices.ContainsFunc(r.env.State.View().Xactions(), func(x *control.Xaction) bool {
-		return x.Kind == Name && x.Scope == r.task.Job.Scope && x.ID != r.task.Job.ID && !x.State.Finished()
-	})
 }
 
 // end records how the run went, and returns the result of the job.
