@@ -35,6 +35,7 @@ func (c Arrivals) AllowVersion(b *ais.Bucket, key string, a *ais.Attributes) err
 	if u, ok := c.gate.config.Users.User(a.Owner); !ok || u.ID != a.Owner {
 		a.Owner = ""
 	}
+	c.arriving = a
 	return c.AllowNew(b, key, a)
 }
 

@@ -82,7 +82,8 @@ type session struct {
 	identity auth.Identity
 	facts    Facts
 	now      time.Time
-	imports  bool // the caller is the import of the bucket
+	imports  bool            // the caller is the import of the bucket
+	arriving *ais.Attributes // of a version from another site, which has an envelope instead of encryption headers
 
 	on     Resource        // of the current or last decision
 	wanted *ais.Attributes // the tags and lock that the operation sets; nil until they are known

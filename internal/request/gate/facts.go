@@ -78,6 +78,9 @@ func (c *Caller) value(key string) []string {
 		if !c.on.Upload.IsZero() {
 			return c.uploadEncryption(key)
 		}
+		if c.arriving != nil {
+			return encryptionValue(c.arriving.Encryption, key)
+		}
 	}
 	if strings.HasPrefix(key, "aws:") {
 		f := access.Facts{User: c.identity.User, Region: c.gate.config.Region, Now: c.now}
@@ -127,7 +130,12 @@ func (c *Caller) uploadEncryption(key string) []string {
 	if err != nil {
 		return nil
 	}
-	switch e, err := sse.Decode(u.Attributes.Encryption); {
+	return encryptionValue(u.Attributes.Encryption, key)
+}
+
+// encryptionValue returns the value of the header that asks for such an envelope.
+func encryptionValue(envelope []byte, key string) []string {
+	switch e, err := sse.Decode(envelope); {
 	case err != nil || e.Method == sse.Customer:
 		return nil
 	case strings.HasSuffix(key, "-key-id"):
