@@ -24,6 +24,7 @@ const (
 	partAccess     = "access" // with the owner; its properties restrict each other, so they change together
 	partVersioning = "versioning"
 	partLock       = "object-lock"
+	partIdentity   = "identity" // only in the record: the two buckets between which the other parts were carried
 )
 
 // parts are the settings of a bucket that are carried, in the order in which they can be set.
@@ -188,6 +189,11 @@ func settingOf(v *control.View, b *ais.Bucket, part string) *value {
 		return nil
 	}
 	return s
+}
+
+// identityOf tells a bucket from others that had its name, in any cluster.
+func identityOf(v *control.View, b *ais.Bucket) string {
+	return digestOf([]any{v.Cluster().ID, b.ID, b.CreatedUnix})
 }
 
 // rootID is the canonical id of root, which each cluster can choose.

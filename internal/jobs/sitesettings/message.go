@@ -35,6 +35,7 @@ type inventory struct {
 	Received uint64            `json:"received"`
 	Current  map[string]string `json:"current"` // digests by item
 	Carried  map[string]string `json:"carried"` // the same, as they were last carried
+	Buckets  map[string]string `json:"buckets"` // identities by name
 }
 
 // change sets or removes one item.
@@ -50,8 +51,8 @@ type change struct {
 	Value  *value `json:"value"`             // nil removes the item
 	Secret string `json:"secret,omitempty"`  // of a key
 	UserID string `json:"user_id,omitempty"` // of the user of a key
-	// Handover, if set, leaves the item as it is, and records that it was carried in the other direction with this digest.
-	Handover string `json:"handover,omitempty"`
+	// Record, if set, leaves the item as it is, and records that it was carried with this digest. "" forgets it.
+	Record *string `json:"record,omitempty"`
 }
 
 func wrap(key *seal.Key, purpose string, message any) (Envelope, error) {

@@ -88,17 +88,59 @@ func (p *pass) run(ctx context.Context) (err error) {
 		} else if err != nil {
 			return err
 		}
+		if kind, name, part := split(item); kind == kindBucket && part == "" && p.there.Current[item] != "" {
+			if err := p.bind(ctx, name); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
+}
+
+// bind forgets what was carried for a bucket if either site has created it again. Nobody has removed the settings that
+// the new bucket lacks.
+func (p *pass) bind(ctx context.Context, name string) error {
+	if p.there.Buckets[name] == "" { // this pass has created it
+		now, err := p.to.inventory(ctx, p.view.Cluster().ID)
+		if err != nil {
+			return err
+		}
+		if p.there.Buckets[name] = now.Buckets[name]; now.Buckets[name] == "" {
+			return ais.Errorf(ais.Unavailable, "remote %q does not show the new bucket %q yet", p.remote, name)
+		}
+	}
+	b, _ := p.view.Bucket(name)
+	here, there, prefix := identityOf(p.view, b), p.there.Buckets[name], kindBucket+"/"+name+"/"
+	both := digestOf(min(here, there) + max(here, there)) // the same in either direction
+	if p.there.Carried[prefix+partIdentity] == both {
+		return nil
+	}
+	for _, part := range parts {
+		if err := p.record(ctx, prefix+part.name, ""); err != nil {
+			return err
+		}
+	}
+	return p.record(ctx, prefix+partIdentity, both)
+}
+
+// record sets the digest with which an item counts as carried.
+func (p *pass) record(ctx context.Context, item, digest string) error {
+	if p.there.Carried[item] == digest {
+		return nil
+	}
+	err := p.send(ctx, &change{Item: item, Record: &digest})
+	if err == nil {
+		p.there.Carried[item] = digest
+	}
+	return err
 }
 
 // handOver moves the record of what the receiver has sent to this cluster before, so that those items now follow this one.
 func (p *pass) handOver(ctx context.Context) error {
 	for _, item := range p.view.Site(p.there.Cluster).Items {
-		if err := p.send(ctx, &change{Item: item.Name, Handover: item.Digest}); err != nil {
+		if err := p.record(ctx, item.Name, item.Digest); err != nil {
 			return err
 		}
-		p.there.Carried[item.Name] = item.Digest
 		if err := commit(ctx, p.State, func(*control.View) (control.SiteChange, error) {
 			return control.SiteChange{Cluster: p.there.Cluster, Item: control.SiteItem{Name: item.Name}}, nil
 		}); err != nil {
@@ -125,12 +167,13 @@ func (p *pass) gone(kind string) []string {
 func (p *pass) settle(ctx context.Context, item string) error {
 	want, current, carried := p.digests[item], p.there.Current[item], p.there.Carried[item]
 	overwrite := slices.Contains(p.request.Overwrite, item) || slices.Contains(p.request.Overwrite, overwriteAll) || carried == "" && p.setByPairing(item)
-	switch kind, _, _ := split(item); {
+	switch kind, _, part := split(item); {
 	case want == current && carried == want:
 		return nil
+	case want == current && part != "": // an equal setting follows from now on, or it would outlive its removal here
 	case want == current && carried == "" && !overwrite && kind != kindKey: // a key would outlive its removal here
 		return nil
-	case want == "" && carried == "":
+	case want == "" && carried == "" && part != partAccess: // other access could grant more
 		p.result.Skipped.add(Finding{item, "only the remote has it"})
 		return nil
 	case want == current && carried != "", current == carried, overwrite:

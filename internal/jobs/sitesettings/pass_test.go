@@ -350,3 +350,45 @@ func TestReceiverRefusesBadChanges(t *testing.T) {
 		}
 	}
 }
+
+func TestBucketCreatedAgainRemovesNothing(t *testing.T) {
+	for _, lostAtReceiver := range []bool{false, true} {
+		for changes := range 4 {
+			lost, kept := newPair(t)
+			lost.send(kept)
+			kept.bucket("orders", func(b *ais.Bucket) { b.Properties[ais.PropertyReplicate] = "other/orders" })
+			if lostAtReceiver {
+				lost.turn(false, Request{})
+				lost, kept = kept, lost
+			}
+			b, _ := lost.View().Bucket("orders")
+			lost.do(control.BucketUpdate{Bucket: *b, Rename: "former"})
+			lost.bucket("orders", func(b *ais.Bucket) { b.Properties[ais.PropertyReplicate] = "other/orders" })
+			lost.pass(&lossy{kept.receiver(), changes})
+			kept.has(true, "bucket/orders/cors")
+			lost.send(kept)
+			lost.turn(false, Request{})
+			kept.send(lost)
+			lost.has(true, "bucket/orders/cors", "bucket/orders/versioning")
+		}
+	}
+}
+
+func TestEqualSettingFollows(t *testing.T) {
+	a, b := newPair(t)
+	b.bucket("orders", func(b *ais.Bucket) { b.Properties["cors"] = "rules" })
+	a.send(b)
+	a.bucket("orders", func(b *ais.Bucket) { delete(b.Properties, "cors") })
+	a.send(b)
+	b.equals(a)
+}
+
+func TestAccessThatOnlyTheReceiverGrantsIsAConflict(t *testing.T) {
+	a, b := newPair(t)
+	b.bucket("orders", func(b *ais.Bucket) { b.Properties[access.ACLProperty] = "Fstranger" })
+	a.send(b, "bucket/orders/access")
+	b.has(true, "bucket/orders/access")
+	a.turn(true, Request{Overwrite: []string{"bucket/orders/access"}})
+	a.send(b)
+	b.equals(a)
+}

@@ -51,7 +51,10 @@ func (r Receiver) inventory(_ context.Context, sender ais.ClusterID) (*inventory
 	v := r.State.View()
 	site := v.Site(sender)
 	in := &inventory{Cluster: v.Cluster().ID, Sends: len(v.SiteLinks()) > 0, Received: site.Received,
-		Current: digestsOf(v, itemsOf(v, v.Buckets())), Carried: map[string]string{}}
+		Current: digestsOf(v, itemsOf(v, v.Buckets())), Carried: map[string]string{}, Buckets: map[string]string{}}
+	for _, b := range v.Buckets() {
+		in.Buckets[b.Name] = identityOf(v, b)
+	}
 	for _, item := range site.Items {
 		in.Carried[item.Name] = item.Digest
 	}
@@ -61,13 +64,16 @@ func (r Receiver) inventory(_ context.Context, sender ais.ClusterID) (*inventory
 func (r Receiver) apply(ctx context.Context, c *change) error {
 	return commit(ctx, r.State, func(v *control.View) (control.SiteChange, error) {
 		site, current := v.Site(c.From), valueOf(v, c.Item).digest()
-		out := control.SiteChange{Cluster: c.From, Received: c.Serial, Item: control.SiteItem{Name: c.Item, Digest: cmp.Or(c.Handover, c.Value.digest())}}
+		out := control.SiteChange{Cluster: c.From, Received: c.Serial, Item: control.SiteItem{Name: c.Item, Digest: c.Value.digest()}}
 		switch {
 		case c.To != v.Cluster().ID, len(v.SiteLinks()) > 0, c.Serial < site.Received:
 			return out, ais.Errorf(ais.Unavailable, "the change is out of date")
 		case c.Current != current, c.Carried != site.Digest(c.Item):
 			return out, refuse("it was changed meanwhile")
-		case c.Handover != "", current == out.Item.Digest:
+		case c.Record != nil:
+			out.Item.Digest = *c.Record
+			return out, nil
+		case current == out.Item.Digest:
 			return out, nil
 		}
 		inner, err := r.command(ctx, v, c)
