@@ -256,6 +256,17 @@ func (p pairedSites) bothDirections(t *testing.T) {
 	if w.flush("", "plain"); returned.Load() > 0 {
 		t.Error("a copy was sent back")
 	}
+
+	w.want(200, "plain", "PUT /@?lifecycle <LifecycleConfiguration><Rule><Status>Enabled</Status><Filter/>"+
+		"<Expiration><Date>2020-01-01T00:00:00Z</Date></Expiration></Rule></LifecycleConfiguration>")
+	eventually(t, hangMax, "the rule is applied", func() error { // a job that the rule has started may be in the way
+		_, err := w.try("", "start", "expire", "plain", "--progress")
+		return err
+	})
+	w.flush("", "plain")
+	e.want(404, "plain", "HEAD /@/both")
+	e.want(200, "plain", "HEAD /@/once")
+	w.want(204, "plain", "DELETE /@?lifecycle")
 }
 
 func (p pairedSites) large(t *testing.T) {

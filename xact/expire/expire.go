@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/lifecycle"
 	"github.com/ais/ais/xact/job"
+	"github.com/ais/ais/xact/replicate"
 )
 
 // Name is the name of the kind.
@@ -128,6 +129,9 @@ func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
 			return err
 		}
 		s := sweep{Needs: n, env: env, task: t, scan: scan, rules: rules, now: time.UnixMilli(t.Job.Created)}
+		if peer, current := replicate.PeerOf(env.State.View(), scan.Bucket); !current {
+			s.peer = peer
+		}
 		return s.run(ctx)
 	})
 }

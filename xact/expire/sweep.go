@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/siteorder"
 	"github.com/ais/ais/lifecycle"
 	"github.com/ais/ais/xact/job"
 )
@@ -17,6 +18,7 @@ type sweep struct {
 	scan  *job.Scan
 	rules *lifecycle.Configuration
 	now   time.Time
+	peer  siteorder.Site // the paired bucket to which this one replicates, or 0
 
 	// A version is judged once the next one is known, because a rule may ask whether it is the only one of its key.
 	held  *ais.ListEntry
@@ -117,8 +119,27 @@ func (s *sweep) judge(ctx context.Context) error {
 	case lifecycle.Expire: // only if it is still the current version
 		r.Condition = ais.Condition{IfMatch: []ais.ETag{e.ETag}, IfSize: new(e.Size), IfModifiedTime: e.ModifiedUnix / 1000}
 	}
+	if theirs, err := s.ofPeer(ctx); err != nil || theirs {
+		return err
+	}
 	s.due, s.sizes = append(s.due, r), append(s.sizes, e.Size)
 	return nil
+}
+
+// ofPeer reports whether the held version came from s.peer, whose rules then expire it at both sites. Here it could
+// expire by a rule or a tag that has changed there meanwhile, and that deletion would remove the original too.
+func (s *sweep) ofPeer(ctx context.Context) (bool, error) {
+	if s.peer == 0 || s.held.DeleteMarker {
+		return false, nil
+	}
+	s.task.Pulse()
+	r, err := s.env.Objects.Open(ctx, s.scan.Bucket, s.held.Name, &s.held.Version)
+	if ais.IsKind(err, ais.NotFound) {
+		return false, nil
+	} else if err != nil {
+		return false, err
+	}
+	return siteorder.LineageOf(&r.Object().Attributes).Source == s.peer, r.Close()
 }
 
 // remove deletes the first count of s.due.
