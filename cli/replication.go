@@ -98,11 +98,11 @@ func printReplicationDetails(s Surroundings, g *globals, r *api.ReplicationStatu
 	var notes string
 	switch {
 	case r.ModeReason != "":
-		notes = fmt.Sprintf("\nOnly current objects are replicated, because %s.\n", printable(r.ModeReason))
+		notes = fmt.Sprintf("\nMode: only current objects, because %s.\n", printable(r.ModeReason))
 	case r.TwoWay:
-		notes = "\nAll versions are replicated, in both directions.\n"
+		notes = "\nMode: all versions, in both directions.\n"
 	case r.Mode == "versions":
-		notes = "\nAll versions are replicated.\n"
+		notes = "\nMode: all versions.\n"
 	}
 	if r.LastError != "" {
 		notes += fmt.Sprintf("\nLast error, at %s: %s\n", moment(r.LastErrorTime), printable(r.LastError))
