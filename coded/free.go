@@ -84,7 +84,7 @@ func (s *Sets) tellHurt(ctx context.Context, by map[ais.NodeID][]ais.SetID) (fai
 
 // newest reports whether a map is the newest of the cluster.
 func (s *Sets) newest(m *cmap.Map) bool {
-	return s.opt.Map().Version() == m.Version() && s.opt.Map().Settled() == m.Settled() && s.opt.Lease() == nil
+	return s.opt.Lease() == nil && s.opt.Map().Version() == m.Version() && s.opt.Map().Settled() == m.Settled() // Lease may wait
 }
 
 // idle are those of some sets that no target needs.

@@ -175,7 +175,7 @@ func (p *Postman) open(ctx context.Context, to ais.NodeID) (transport.Stream, er
 // that is overloaded or paused causes neither: its kernel accepts the connection, and the handshake times out.
 func portClosed(err error) bool {
 	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
-		return true
+		return errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, syscall.EHOSTUNREACH) || errors.Is(err, syscall.ECONNRESET)
 	}
 	return errors.Is(err, syscall.ECONNRESET) || errors.Is(err, io.EOF)
 }

@@ -35,6 +35,8 @@ func TestPostmanReportsAClosedPort(t *testing.T) {
 		&net.OpError{Op: "read", Err: syscall.ECONNRESET}:   1,
 		io.EOF: 1,
 		&net.OpError{Op: "read", Err: os.ErrDeadlineExceeded}: 0,
+		&net.OpError{Op: "dial", Err: os.ErrDeadlineExceeded}: 0,
+		&net.OpError{Op: "dial", Err: syscall.EMFILE}:         0,
 		context.DeadlineExceeded:                              0,
 	} {
 		inPost(t, func(t *testing.T, p *post) {

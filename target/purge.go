@@ -34,7 +34,7 @@ func (t *Target) runPurge(ctx context.Context) {
 		}
 		m := t.cluster.Load()
 		allowed := t.purgeable(ctx, m)
-		if allowed.Count() == 0 || t.cluster.Load() != m || t.opt.Lease() != nil {
+		if allowed.Count() == 0 || t.opt.Lease() != nil || t.cluster.Load() != m {
 			clear(before)
 			continue
 		}

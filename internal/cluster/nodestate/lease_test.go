@@ -44,6 +44,9 @@ func TestLeaseWaitsForALateRenewal(t *testing.T) {
 				}
 				r.deadline.Store(int64(test.deadline))
 			})
+			if wholeGrant := state.View().LeaseMost(); state.LeaseMost() < wholeGrant+test.waits {
+				t.Errorf("%s: a takeover waits %v, less than a grant of %v and %v", name, state.LeaseMost(), wholeGrant, test.waits)
+			}
 			if err := state.Lease(); (err == nil) != test.held || time.Since(began) != test.waits {
 				t.Errorf("%s: got %v after %v, want a lease (%t) after %v", name, err, time.Since(began), test.held, test.waits)
 			}

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/lease"
 	"github.com/ais/ais/transport"
 )
 
@@ -44,8 +45,12 @@ func New(self ais.NodeID, r Replica, clock func() ais.Instant) *State {
 // Self returns the id of this node.
 func (s *State) Self() ais.NodeID { return s.self }
 
-// LeaseMost returns the longest lease that any node may hold.
-func (s *State) LeaseMost() time.Duration { return s.View().LeaseMost() }
+// LeaseMost returns the longest time after a renewal in which Lease can succeed on any node. A grant from before the
+// cluster had a grace period lasts a whole lease, and may be followed by one.
+func (s *State) LeaseMost() time.Duration {
+	v := s.View()
+	return v.LeaseMost() + lease.Grace(v.LeaseMost(), v.Level())
+}
 
 // Config returns the cluster configuration with this node's overrides.
 func (s *State) Config() *control.Config {

@@ -137,7 +137,8 @@ func (k *Buckets) serveIndex(context.Context, ais.NodeID, rpc.None) (ais.Control
 	if k.config.SoleVoter != nil && k.config.SoleVoter() {
 		return state.View().Index(), nil // it has no lease while it opens its stores
 	}
-	return state.View().Index(), state.Lease() // without a lease there may be another primary
+	err := state.Lease() // without a lease there may be another primary; it may wait, so the index is read after it
+	return state.View().Index(), err
 }
 
 func (k *Buckets) serveReach(ctx context.Context, _ ais.NodeID, index ais.ControlIndex) (rpc.None, error) {
