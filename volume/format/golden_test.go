@@ -52,6 +52,7 @@ func sampleMeta() Meta {
 			Encryption:         []byte{0xee, 0x01},
 			ACL:                []byte("<acl/>"),
 			Imported:           []byte("mark"),
+			Lineage:            "site",
 			Archive: &ais.Archive{State: ais.ArchiveFailed, Class: "GLACIER", Store: "cold/b/d", Locator: "id", SHA256: [32]byte{1, 31: 2},
 				RestoreDays: 7, ExpiryUnix: 1800000000, Error: "gone"},
 			Unknown: []byte{0x00, 0x10, 0x03, 0x00, 'n', 'e', 'w'}, // tag 4096, three bytes
@@ -167,7 +168,8 @@ func TestGoldenBytes(t *testing.T) {
 	}
 	m := sampleMeta()
 	golden(t, "metadata-imported", AppendMeta(nil, &Meta{Attributes: ais.Attributes{Imported: m.Attributes.Imported}}))
-	m.Attributes.Imported = nil // an optional entry that came after the first release
+	golden(t, "metadata-lineage", AppendMeta(nil, &Meta{Attributes: ais.Attributes{Lineage: m.Attributes.Lineage}}))
+	m.Attributes.Imported, m.Attributes.Lineage = nil, "" // optional entries that came after the first release
 	golden(t, "metadata-archive", AppendMeta(nil, &Meta{Attributes: ais.Attributes{Archive: m.Attributes.Archive}}))
 	m.Attributes.Archive = nil
 	golden(t, "metadata", AppendMeta(nil, &m))
