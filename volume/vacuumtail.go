@@ -58,7 +58,8 @@ func (v *vacuumRun) shorten(ctx context.Context) error {
 		}
 		row, _ := f.known()
 		room := s.space.Room(space.Reclaim)
-		if row.Live <= max(negligibleLive, min(scratch, room)) || f.bad.Load() != nil {
+		// The room is reserved only later, and the index takes some of it meanwhile.
+		if row.Live <= max(negligibleLive, min(scratch, room*3/4)) || f.bad.Load() != nil {
 			return v.truncate(ctx)
 		}
 		if s.cold.emptied >= scratch || room < vacuumBytes {
