@@ -48,18 +48,17 @@ func (v *vacuumRun) shorten(ctx context.Context) error {
 	if err != nil || limited {
 		return s.readError(err)
 	}
-	if err := s.space.look(); err != nil {
-		return err
-	}
 	scratch := max(scratchMin, s.cold.live/scratchShare)
 	for ; ; s.cold.rest(ctx, s) {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
+		if err := s.space.look(); err != nil {
+			return err
+		}
 		row, _ := f.known()
 		room := s.space.Room(space.Reclaim)
-		// The room is reserved only later, and the index takes some of it meanwhile.
-		if row.Live <= max(negligibleLive, min(scratch, room*3/4)) || f.bad.Load() != nil {
+		if row.Live <= max(negligibleLive, min(scratch, safeRoom(room))) || f.bad.Load() != nil {
 			return v.truncate(ctx)
 		}
 		if s.cold.emptied >= scratch || room < vacuumBytes {
@@ -111,8 +110,11 @@ func (v *vacuumRun) room(row *volRow) (space.Priority, int64) {
 	if size, err := v.s.opt.FS.Stat(v.f.path); room < loan && err == nil && size <= row.End {
 		return space.System, loan
 	}
-	return space.Reclaim, room
+	return space.Reclaim, safeRoom(room)
 }
+
+// safeRoom is the part of the room that a step counts on. It is reserved only later, and the index takes some meanwhile.
+func safeRoom(room int64) int64 { return room - room/8 }
 
 // emptyEnd moves the last records out of the volume, as many as make a step and have room.
 func (v *vacuumRun) emptyEnd(row *volRow, priority space.Priority, room int64) error {
