@@ -32,10 +32,10 @@ func TestADirectoryOlderThanTheDisksIsRefused(t *testing.T) {
 	must(os.RemoveAll(filepath.Join(cfg.Dir, "control")))
 	must(os.Rename(backup, filepath.Join(cfg.Dir, "control")))
 
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute) // ends a node that starts after all
-	defer cancel()
 	for range 12 { // as a service manager does
-		if err := Run(ctx, cfg, discarded()); !ais.IsKind(err, ais.Corrupt) || !strings.Contains(err.Error(), copyOn(cfg.Mountpaths[0])) {
+		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second) // ends a node that starts after all
+		err := Run(ctx, cfg, discarded())
+		if cancel(); !ais.IsKind(err, ais.Corrupt) || !strings.Contains(err.Error(), copyOn(cfg.Mountpaths[0])) {
 			t.Fatalf("got %v, want kind Corrupt and the name of the newer copy", err)
 		}
 	}

@@ -306,6 +306,25 @@ func TestVacuumWorksAfterMarkersHaveFilledTheDisk(t *testing.T) {
 	}
 }
 
+func TestUnflushedIndexBytesAreHeldBack(t *testing.T) {
+	b := newFullBench(t)
+	b.begin(false)
+	defer b.end()
+	heldBack := func() int64 { return b.s.Space().Room(space.System) - b.s.Space().Room(space.Reclaim) }
+	const rounds = 10
+	grown := 0
+	for i := range rounds { // the store may flush by itself in one of them
+		b.must(b.s.flushIndex())
+		before, key := heldBack(), fmt.Sprintf("%x", noise(uint64(i), 450))
+		if b.put(key, nil); heldBack() >= before+int64(len(key)) {
+			grown++
+		}
+	}
+	if grown < rounds/2 {
+		t.Errorf("a new key took room from vacuum in %d of %d rounds", grown, rounds)
+	}
+}
+
 // oldData leaves a store as a release without ballast does, and returns how to start it with a refuge.
 func (b *fullBench) oldData() func(*Options) {
 	b.begin(false)

@@ -27,7 +27,7 @@ func spaceTable() []mutation {
 			"target/receive.go", "x.Epoch == replica.EpochOwed", "false"),
 		rule("a stamped write is not refused for space", "target", "TestWriteThatMayStandIsNotRefusedForSpace",
 			"target/group.go", "ais.IsKind(err, ais.StaleMap) || ais.IsKind(err, ais.Exhausted)", "ais.IsKind(err, ais.StaleMap)"),
-		rule("what the index has not flushed is held back", "volume", "TestVacuumWorksAfterMarkersHaveFilledTheDisk",
+		rule("what the index has not flushed is held back", "volume", "TestUnflushedIndexBytesAreHeldBack",
 			"volume/space.go", "!a.s.place.separate && a.Owe(", "false && a.Owe("),
 		rule("an index that leaves a starved disk becomes its ballast", "volume", "TestStoreWithoutBallastServesWhileAnotherProgramKeepsFilling",
 			"volume/indexspace.go", "remove = account.Absorb", "_ = account.Absorb"),
