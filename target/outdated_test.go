@@ -230,25 +230,6 @@ func TestSoleNodeRepairsADiskThatHasGoneBack(t *testing.T) {
 	})
 }
 
-// Node 1 stands in for node 2. It is not in sync, and has no commit watermark that could prove the loss.
-func TestHomeGetsItsLostLastRecordsFromAStandIn(t *testing.T) {
-	for _, value := range []string{"new", absent} {
-		runScript(t, 3, 2, func(s *script) {
-			s.kill(2)
-			home := s.nodes[3]
-			snapshot := home.mem.Clone()
-			s.wantAcknowledged(s.startPut(3, value))
-			home.crash(disk.LoseAll)
-			home.mem = snapshot.Crash(home.rng, disk.LoseAll)
-			s.revive(3)
-			s.wantValue(value, 3)
-			s.revive(2)
-			s.settleMap()
-			s.wantConverged(value, 3, 2)
-		})
-	}
-}
-
 func copyTree(t *testing.T, from, to *disk.Mem, name string) {
 	names, err := from.List(name)
 	if err == nil {
@@ -332,8 +313,13 @@ func TestOutdatedDiskRepairsTheOtherBeforeItIsErased(t *testing.T) {
 	})
 }
 
-// The disk returns as the third of the slot, so nothing is copied to it.
+// The disk returns as the third of the slot, or is drained at once, so nothing is copied to it.
 func TestSpareDiskRepairsTheOthersBeforeItIsErased(t *testing.T) {
+	t.Run("kept", func(t *testing.T) { repairFromSpareDisk(t, false) })
+	t.Run("drained", func(t *testing.T) { repairFromSpareDisk(t, true) })
+}
+
+func repairFromSpareDisk(t *testing.T, drained bool) {
 	runScript(t, 1, 2, func(s *script) {
 		_, resilvering := s.restartWithResilverSwitch(1)
 		node, slot := s.nodes[1].target, s.slot(s.key)
@@ -359,6 +345,11 @@ func TestSpareDiskRepairsTheOthersBeforeItIsErased(t *testing.T) {
 			t.Fatal(err)
 		}
 		s.enable(1, first) // the target takes up the new arrangement
+		if drained {
+			if err := node.Retire(s.ctx, first, false, false); err != nil {
+				t.Fatal(err)
+			}
+		}
 		s.change(func(m *cmap.Map) (*cmap.Map, error) { return m.Touch() })
 		s.settleMap()
 		resilvering.Store(true)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/holding"
@@ -19,6 +20,14 @@ func RestoreDisks(t *Target) *restore.Disks {
 				all = append(all, restore.Mountpath{ID: d.Path.ID, FS: d.Path.FS, Dir: d.Path.Data(), Store: st})
 			}
 			return all
+		},
+		Doubt: func(ctx context.Context, doubts []restore.Doubt) error {
+			for changed := t.Changed(); !t.begun.Load(); changed = t.Changed() {
+				if !flow.Wait(ctx, changed) {
+					return ctx.Err()
+				}
+			}
+			return t.disks.Doubt(ctx, doubts)
 		},
 		Lead: func(_ *cmap.Map, slot ais.Slot, copies int) (restore.Store, error) { return t.disks.Lead(slot, copies) },
 		Word: func(slot ais.Slot, copies int) replica.Word {

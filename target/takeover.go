@@ -145,7 +145,7 @@ func (t *Target) takeOver(ctx context.Context) (left int) {
 		} else {
 			left++
 			// What is under way from the time before ends first.
-			if c := (&candidate{s: s, m: m, st: t.standingOf(m, s.slot, most), since: s.since}); len(s.writes)+len(s.received)+s.anew == 0 && s.shift == nil && t.mayTakeOver(c.st) {
+			if c := (&candidate{s: s, m: m, st: t.standingOf(m, s.slot, most)}); len(s.writes)+len(s.received)+s.anew == 0 && s.shift == nil && t.mayTakeOver(c.st) {
 				c.classes = countList(uint32(t.disks.View(slot, most).InSync & countSet(classes)))
 				if len(c.classes) == 0 && len(classes) > 0 {
 					t.makeReady(c) // it asks others before it answers
@@ -309,9 +309,6 @@ func (t *Target) equalEverywhere(c *candidate) bool {
 		if err != nil {
 			return false
 		}
-		if slices.ContainsFunc(group, func(id ais.NodeID) bool { return !c.tailAfter(t, id, class).IsZero() }) {
-			return false
-		}
 		filling := slices.ContainsFunc(group, func(id ais.NodeID) bool { return id != t.opt.Self && !slices.Contains(c.whole, id) })
 		if !filling && !slices.ContainsFunc(all, func(s replica.SlotState) bool { return s.Sum != all[0].Sum || s.Count != all[0].Count }) {
 			continue
@@ -368,23 +365,6 @@ func stateOf(states []replica.SlotState, class int) (state replica.SlotState) {
 	return state
 }
 
-// tailAfter returns the stamp after which a member that is not in sync has uncommitted records of the current replica
-// set, or zero. They are the only copies if this home's disk has lost its last records.
-func (c *candidate) tailAfter(t *Target, id ais.NodeID, class int) (none ais.Stamp) {
-	newest := stateOf(c.states[id], class).Newest
-	if c.own != nil || newest.IsZero() || slices.Contains(c.whole, id) {
-		return none
-	}
-	bounds := []ais.Stamp{c.since, ais.MakeStamp(uint16(c.m.Generation()), uint64(t.standingOf(c.m, c.s.slot, class).Epoch()), 0, 0)}
-	if lead, err := t.disks.Lead(c.s.slot, class); err == nil {
-		bounds = append(bounds, t.disks.Committed(lead, c.s.slot, class))
-	}
-	if after := slices.MaxFunc(bounds, ais.Stamp.Compare); after.Less(newest) {
-		return after
-	}
-	return none
-}
-
 // mayBeWhole reports whether a member may be whole for some count of copies, as it says itself or as it is asked: one
 // that lacks the slot for one count may have all for another.
 func (t *Target) mayBeWhole(c *candidate, id ais.NodeID) bool {
@@ -421,7 +401,7 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 		}
 	}
 	for id := range c.states {
-		if !tn.standing().Has(id) {
+		if !tn.standing().Has(id) || !t.mayBeWhole(c, id) {
 			continue
 		}
 		items, err := c.uncommitted(ctx, t, id, class)
@@ -454,27 +434,19 @@ func (t *Target) mendClass(ctx context.Context, c *candidate, class int) error {
 	return nil
 }
 
-// uncommitted lists the records of a member that the home must bring to all. If the member is not in sync, only its
-// tail counts, and only if it is a witness of the current replica set. The rest is left to its backfill.
-func (c *candidate) uncommitted(ctx context.Context, t *Target, from ais.NodeID, class int) (all []replica.Item, err error) {
-	scan := func(after ais.Stamp, good func(*replica.Word) bool) bool {
-		pages, counts := 0, true
-		all, err = t.scanAll(ctx, from, c.m, c.s.slot, class, after, func(w *replica.Word) bool {
-			pages++
-			counts = good(w) || pages > 1 || slices.Contains(c.whole, from)
-			return good(w)
-		})
-		return counts
-	}
-	if t.mayBeWhole(c, from) && scan(stateOf(c.states[from], class).Stable, func(w *replica.Word) bool { return w.Whole }) {
-		return all, err
-	}
-	tail, last := c.tailAfter(t, from, class), len(t.standingOf(c.m, c.s.slot, class).Chain)-1
-	if tail.IsZero() || !scan(tail, func(w *replica.Word) bool { return w.Cut == c.m.Cut() && last < len(w.Groups) && w.Groups[last] }) {
+// uncommitted lists the records of a member above its commit watermark. It lists none if the member is not in sync:
+// those are left to its backfill.
+func (c *candidate) uncommitted(ctx context.Context, t *Target, from ais.NodeID, class int) ([]replica.Item, error) {
+	pages, lacks := 0, false
+	all, err := t.scanAll(ctx, from, c.m, c.s.slot, class, stateOf(c.states[from], class).Stable, func(w *replica.Word) bool {
+		pages++
+		lacks = !w.Whole && pages == 1 && !slices.Contains(c.whole, from)
+		return w.Whole
+	})
+	if lacks {
 		return nil, nil
 	}
-	// The last incarnation may have answered without the records of those before it.
-	return slices.DeleteFunc(all, func(it replica.Item) bool { return it.Modified.Epoch()+1 < t.clock.Epoch() }), err
+	return all, err
 }
 
 // scanAll reads what a copy holds of a slot above a stamp, as long as its word is good.

@@ -61,8 +61,11 @@ type Checker struct {
 	current start // without peers
 	known   []ais.NodeID
 
+	servingSince ais.MapVersion // writes of this map and later ones may be under way
+
 	mu     sync.Mutex
 	starts []start
+	doubts []Doubt // not recorded yet
 }
 
 // NewChecker returns a Checker that tells its peers that the target is still opening.
@@ -222,11 +225,13 @@ func (c *Checker) Run(ctx context.Context, serve func()) error {
 			c.ledger.Store(nil)
 			return Error{DisksOnly: true}
 		}
+		c.recordDoubts(ctx)
 		left := len(c.uncheckedPeers())
 		if left != len(peers) {
 			c.saveUnchecked()
 		}
 		if !c.Serving() && ctx.Err() == nil && !slices.ContainsFunc(results, func(r result) bool { return r.holdsStart(c.disks.Map(), leased) }) {
+			c.servingSince = c.disks.Map().Version()
 			serve()
 			c.serving.Store(true)
 		}
@@ -234,7 +239,7 @@ func (c *Checker) Run(ctx context.Context, serve func()) error {
 		if c.Serving() && (left > 0 || !leased.IsZero()) {
 			wait = retryLate
 		}
-		if left == 0 && !leased.IsZero() {
+		if left+len(c.doubts) == 0 && !leased.IsZero() {
 			<-ctx.Done()
 		}
 		if !flow.Pause(ctx, wait, c.called) {

@@ -14,6 +14,7 @@ const (
 	summarySlots = 4096 // slots of one summary
 	rangesMax    = 512  // ranges of one request
 	pageRecords  = 512  // records of one reply
+	tailRecords  = 512  // after so many, a reply takes no further slot
 
 	statusTimeout  = time.Second // after it a peer counts as unreachable
 	compareTimeout = 10 * time.Second
@@ -28,7 +29,8 @@ var (
 
 // Routes returns the calls with which peers check their disks against this target.
 func (c *Checker) Routes() []rpc.Route {
-	return []rpc.Route{statusCall.Handle(c.serveStatus), summaryCall.Handle(c.serveSummary), recordsCall.Handle(c.serveRecords), ticksCall.Handle(c.serveTicks)}
+	return []rpc.Route{statusCall.Handle(c.serveStatus), summaryCall.Handle(c.serveSummary), recordsCall.Handle(c.serveRecords),
+		tailsCall.Handle(c.serveTails), ticksCall.Handle(c.serveTicks)}
 }
 
 func (c *Checker) serveStatus(_ context.Context, from ais.NodeID, _ rpc.None) (status, error) {
@@ -136,7 +138,7 @@ func (c comparison) run(ctx context.Context) (bool, error) {
 			return lost, err
 		}
 	}
-	return false, nil
+	return false, c.findDoubts(ctx)
 }
 
 // agrees reports whether a slot needs no further look, whatever the target claims.

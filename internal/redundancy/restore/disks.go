@@ -23,7 +23,7 @@ type Store interface {
 	Incomplete(of func(ais.BucketID) bool) bool
 }
 
-// Disks is how this package reads a target. All functions work before the target runs.
+// Disks is how this package reads a target. All functions but Doubt work before the target runs.
 type Disks struct {
 	Self       ais.NodeID
 	Slots      []ais.Slot
@@ -33,6 +33,8 @@ type Disks struct {
 	Epoch      func() ais.Epoch
 	// Outdate declares that some disks, or all if none is named, may lack writes made under maps up to a version.
 	Outdate func(ctx context.Context, upTo ais.MapVersion, only ...ais.MountpathID) error
+	// Doubt withdraws the claims to some maps, which the backfill then fetches. It waits until the target runs.
+	Doubt func(context.Context, []Doubt) error
 	// Lead returns the store that serves a slot.
 	Lead func(m *cmap.Map, slot ais.Slot, copies int) (Store, error)
 	// Word returns what the target claims of a slot.
@@ -169,27 +171,32 @@ func (d *Disks) kept(r record) bool {
 }
 
 func (d *Disks) lostRecord(c claim, lead Store, at position, confirmed confirmation, theirs []record) (bool, error) {
-	stores := []Store{lead}
-	if !c.inSync { // a witness may have the writes of different replica sets on different disks
-		stores = d.stores()
-	}
 	for _, r := range theirs {
 		if !c.mustHold(r, at, confirmed) || !d.kept(r) {
 			continue
 		}
-		var mine []record
-		for _, st := range stores {
-			items, err := st.NameItems(r.Key.Bucket, r.Key.Name)
-			if err != nil {
-				return false, err
-			}
-			mine = append(mine, recordsOf(items)...)
-		}
-		if lacks(mine, r) {
-			return true, nil
+		if missing, err := d.missing(c, lead, r); missing || err != nil {
+			return missing, err
 		}
 	}
 	return false, nil
+}
+
+// missing reports whether the stores behind a claim lack a peer's record.
+func (d *Disks) missing(c claim, lead Store, theirs record) (bool, error) {
+	stores := []Store{lead}
+	if !c.inSync { // a witness may have the writes of different replica sets on different disks
+		stores = d.stores()
+	}
+	var mine []record
+	for _, st := range stores {
+		items, err := st.NameItems(theirs.Key.Bucket, theirs.Key.Name)
+		if err != nil {
+			return false, err
+		}
+		mine = append(mine, recordsOf(items)...)
+	}
+	return lacks(mine, theirs), nil
 }
 
 // lostTombstone needs all of the peer's records of the slot.

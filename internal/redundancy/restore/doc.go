@@ -1,10 +1,12 @@
 // Package restore detects that a node or one of its disks has gone back in time.
 //
 // A disk that was restored from a snapshot, or that lost its last synced records, still has its in-sync marks. Only
-// other nodes can tell that it lacks acknowledged writes. There are three checks:
+// other nodes can tell that it lacks acknowledged writes. There are four checks:
 //
 //   - The control state (recall.go). Before a node sends any other message, it asks its peers for its incarnation.
 //   - The objects (checker.go). Before a target serves, it compares its disks with what each peer saw it confirm.
+//   - The last writes (tails.go). A peer that is not in sync cannot tell which of its records were acknowledged. If the
+//     target lacks one, it stops claiming that record's map in that slot. This also happens after an ordinary crash.
 //   - The ticks (ticks.go). While a disk is written, a number on it rises, which the node, its other disks and a few peers
 //     remember. A disk that starts with a lower one has gone back, also if no peer had its writes.
 //
@@ -19,7 +21,7 @@
 // A confirmation only selects slots. The proof is always a record: one that the target claims to hold and lacks, or one
 // that it still holds after its tombstone was purged. The rules are the pure functions of rules.go.
 //
-// The package does not repair anything. The node records a finding with Disks.Outdate.
+// The package does not repair anything. The node records a finding with Disks.Outdate or Disks.Doubt.
 //
 // # Files
 //

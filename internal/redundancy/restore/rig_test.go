@@ -59,6 +59,7 @@ type machine struct {
 	noticed bool
 	only    []ais.MountpathID
 	serving bool
+	doubts  []Doubt
 }
 
 func runRig(t *testing.T, steps func(r *rig)) {
@@ -205,6 +206,7 @@ func (n *machine) disks() *Disks {
 		Mountpaths: func() []Mountpath { return append([]Mountpath{{ID: 1, FS: n.data, Dir: "/", Store: n}}, n.further...) },
 		Epoch:      func() ais.Epoch { return epoch },
 		Lead:       func(*cmap.Map, ais.Slot, int) (Store, error) { return n, nil },
+		Doubt:      func(_ context.Context, doubts []Doubt) error { n.doubts = append(n.doubts, doubts...); return nil },
 		Rewound:    func() []ais.MountpathID { return nil },
 		Kept:       func(ais.BucketID, ais.MapVersion) bool { return !n.r.dropped },
 		Rewritten:  func(int, ais.MapVersion) bool { return false },

@@ -38,6 +38,21 @@ func (h history) throughout(from ais.Stamp, to ais.MapVersion, ok func(set int) 
 	return true
 }
 
+// setOf returns the replica set under which a record was stamped, or -1 if the history does not tell.
+func (h history) setOf(s ais.Stamp) int {
+	for i, set := range slices.Backward(h.sets) {
+		if set.Version != 0 && replica.MomentOf(h.generation, set.Version) <= momentOf(s) {
+			return i
+		}
+	}
+	return -1
+}
+
+// together reports whether two nodes were in one replica set.
+func (h history) together(a, b ais.NodeID) bool {
+	return slices.ContainsFunc(h.sets, func(set cmap.Group) bool { return slices.Contains(set.Nodes, a) && slices.Contains(set.Nodes, b) })
+}
+
 // confirm derives a confirmation from a replica's newest record and its commit watermark under a map. It also returns
 // the nodes that must have stored the record.
 func (h history) confirm(k slotKey, newest, watermark ais.Stamp, under ais.MapVersion) (confirmation, []ais.NodeID) {
@@ -87,6 +102,15 @@ func (c claim) suspect(at position, confirmed confirmation) (after ais.Stamp, ok
 func (c claim) mustHold(theirs record, at position, confirmed confirmation) bool {
 	claimed := c.covers(theirs.Stamp, confirmed.Map) || c.trimmed && theirs.Stamp == confirmed.Stamp
 	return claimed && at.Watermark.Less(theirs.Stamp) && !confirmed.Stamp.Less(theirs.Stamp)
+}
+
+// mayHaveLost reports whether the replica must give up a claim if it lacks a record of a witness. If the peer is in
+// sync, a takeover copies the record instead. No tombstone for it can have been purged: the peer has those of the
+// record's own replica set, and none is purged while the history has a later one.
+func (c claim) mayHaveLost(theirs record, peer ais.NodeID, peerInSync bool) bool {
+	without := func(set cmap.Group) bool { return !slices.Contains(set.Nodes, peer) }
+	i := c.setOf(theirs.Stamp)
+	return i >= 0 && c.witness[i] && !without(c.sets[i]) && (!peerInSync || slices.ContainsFunc(c.sets, without))
 }
 
 // lacks reports whether a record is missing from those that a target has of the same name.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/holding"
 	"github.com/ais/ais/volume"
@@ -88,4 +89,26 @@ func (s *Set) check(ctx context.Context, v *View, slot ais.Slot, copies int, wit
 		}
 	}
 	return err
+}
+
+// Doubt withdraws the claims of all disks to maps of which they may have lost a write. It follows Start.
+func (s *Set) Doubt(ctx context.Context, doubts []restore.Doubt) error {
+	s.writing.Lock()
+	defer s.writing.Unlock()
+	e, bySlot := s.edit(s.state()), map[ais.Slot][]restore.Doubt{}
+	for _, x := range doubts {
+		bySlot[x.Slot] = append(bySlot[x.Slot], x)
+	}
+	defer s.changed()
+	for slot, doubts := range bySlot {
+		defer s.opt.Slots.Interrupt(slot)
+		v := e.state.view(slot)
+		for disk, d := range v.Disks {
+			for _, x := range doubts {
+				d.Claim = d.Claim.Doubted(1<<x.Copies, x.Map)
+			}
+			e.do(v, disk, holding.Effect{After: d.Claim}, slot)
+		}
+	}
+	return e.commit(ctx)
 }

@@ -127,10 +127,13 @@ func (s *Set) step(ctx context.Context, st *state, slots []ais.Slot, o holding.O
 	}
 	e, inUse := s.edit(st), s.opt.Buckets.InUse()
 	for v, slots := range alike {
+		verify := false
 		// An earlier release may have reported this node as in sync.
-		for disk, effect := range holding.Step(v.Facts, holding.Occasion{InUse: inUse, Next: o.Next, Report: o.Report || v.unmigrated()}) {
+		for disk, effect := range holding.Step(v.Facts, holding.Occasion{InUse: inUse, Next: o.Next, Report: o.Report || v.unmigrated(), Verified: o.Verified}) {
 			e.do(v, disk, effect, slots...)
+			verify = verify || effect.Verify
 		}
+		s.resilver.mustVerify(slots, verify)
 	}
 	return e, e.commit(ctx)
 }

@@ -343,7 +343,7 @@ func (r *resilver) switchOver(ctx context.Context, copiedFor *state, slots []ais
 	after := newLayout(s.opt.Paths.Arrangement(), e.state.disks, nil)
 	st := s.publish(nil, after)
 	s.void(moved)
-	_, err = s.step(ctx, st, slots, holding.Occasion{Next: st.next()})
+	_, err = s.step(ctx, st, slots, holding.Occasion{Next: st.next(), Verified: true})
 	s.complain(ctx, err)
 	for v, slots := range alike {
 		for i := 0; i < len(slots) && v.Member&^v.InSync&s.opt.Buckets.InUse() != 0; i++ {

@@ -39,6 +39,8 @@ type resilver struct {
 	// begun are the slots whose new disks hold only what this process has copied for the aim.
 	begun ais.SlotSet
 	aim   *mountpath.Layout
+	// unverified are the slots whose outdated records wait for a pass, also if nothing is to move.
+	unverified ais.SlotSet
 }
 
 // Resilver returns the status of the newest run.
@@ -73,6 +75,29 @@ func (r *resilver) failures() (slots ais.SlotSet) {
 func (r *resilver) failed(slot ais.Slot, err error) {
 	r.set.opt.Logger.Debug("cannot move a slot to its mountpath yet", "slot", slot, "err", err)
 	r.locked(func() { r.failing.Add(slot); r.status.Err = err.Error() })
+}
+
+func (r *resilver) mustVerify(slots []ais.Slot, must bool) {
+	r.mu.Lock()
+	for _, slot := range slots {
+		if r.unverified.Remove(slot); must {
+			r.unverified.Add(slot)
+		}
+	}
+	if r.mu.Unlock(); must {
+		r.set.opt.Notify()
+	}
+}
+
+// due returns the slots that need a pass.
+func (r *resilver) due(a *mountpath.Arrangement) *ais.SlotSet {
+	slots := *a.Astray()
+	r.locked(func() {
+		for w := range slots {
+			slots[w] |= r.unverified[w]
+		}
+	})
+	return &slots
 }
 
 func (r *resilver) gained(g Gain) {
@@ -121,7 +146,7 @@ func (r *resilver) run(ctx context.Context) {
 	evener := &mountpath.Evener{Set: s.opt.Paths, Self: s.opt.Self, Reserve: func(size int64) int64 { return s.Config().Reserve(size, 0) }}
 	for again, swept := resilverAgain, true; ctx.Err() == nil; {
 		changed, st := s.opt.Changed(), r.even(ctx, evener)
-		astray, wait := st.arrangement.Astray(), time.Duration(0)
+		astray, wait := r.due(st.arrangement), time.Duration(0)
 		for copies, due := st.most, !s.Unborn(st.m) && s.standIns.Swap(false); due && copies > st.m.FewestAlive(st.m.Version()); copies-- {
 			if s.opt.Buckets.InUse().Has(copies) && s.fillStandIns(ctx, copies) != nil {
 				s.standIns.Store(true)

@@ -137,6 +137,15 @@ func (c Claim) Damaged(damage ais.LSN, intactFrom replica.Moment) Claim {
 	return c.within(All, max(intactFrom, 1), Forever)
 }
 
+// Doubted no longer claims the writes of one map for some counts.
+func (c Claim) Doubted(counts Counts, at replica.Moment) Claim {
+	var later []Span
+	for _, s := range c.Spans {
+		later = append(later, Span{Counts: s.Counts & counts, From: max(s.From, at+1), To: s.To})
+	}
+	return c.within(counts, 0, at-1).with(later...)
+}
+
 // Returned is the claim of a disk that was out of service. If its node has needed it ever since the loss, no tombstone
 // of the slot can have been purged, and the disk holds what it held. In every other case its records are outdated.
 func (c Claim) Returned(needed bool, lostAt replica.Moment) Claim {

@@ -17,6 +17,7 @@ const (
 	nodeForgotten
 	nodeJoins
 	nodeRestored
+	nodeDoubts
 	diskFails
 	diskForgotten
 	diskAttached
@@ -64,6 +65,7 @@ func events() []event {
 		onNode("is forgotten", nodeForgotten, (*run).nodeForgotten)
 		onNode("joins", nodeJoins, (*run).nodeJoins)
 		onNode("is restored", nodeRestored, (*run).nodeRestored)
+		onNode("doubts its last writes", nodeDoubts, (*run).nodeDoubts)
 		for i := range sizeMax {
 			onDisk := func(what string, kind kinds, apply func(*run, int, int) bool) {
 				onNode(fmt.Sprintf("disk %d %s", i, what), kind, func(r *run, n int) bool { return r.nodes[n].exists && apply(r, n, i) })
@@ -165,6 +167,19 @@ func (r *run) nodeRestored(n int) bool {
 		d.returning, d.needed = d.state >= inService, false
 	}
 	r.start(n)
+	return true
+}
+
+// nodeDoubts restarts a node, which then stops claiming the last map under which it ran.
+func (r *run) nodeDoubts(n int) bool {
+	if !r.running(n) || r.copies[0] < 2 || len(r.cluster.Map.Members()) < 2 {
+		return false
+	}
+	last := moment(r.cluster.version)
+	r.start(n)
+	for _, i := range r.look(n).disks {
+		r.store(n, i, r.claim(r.claimOf(n, i, r.cluster).Doubted(1<<r.copies[0], last)), "doubt")
+	}
 	return true
 }
 

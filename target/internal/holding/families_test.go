@@ -34,6 +34,10 @@ func TestRestores(t *testing.T) {
 	enumerate(t, family{shapes: shapes("2", "2", "2"), kinds: nodeStops | diskFails | diskRots | nodeRestored | snapshotTaken, events: 6, faults: 3})
 }
 
+func TestDoubtedWrites(t *testing.T) {
+	enumerate(t, family{shapes: shapes("23", "2", "23"), kinds: nodeStops | nodeDoubts | diskFails, events: 6, faults: 2})
+}
+
 func TestPolicies(t *testing.T) {
 	enumerate(t, family{shapes: shapes("12", "2", "123"), kinds: diskFails | nodeRestored | bucketCreated | policyChanged, events: 6, faults: 3, faulty: 1})
 }

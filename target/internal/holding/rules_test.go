@@ -88,7 +88,7 @@ func TestOutdatedRecordsStayWhileTheirSlotHasToMove(t *testing.T) {
 		}
 		f := settledFacts(lead, Disk{Position: Unplaced, Held: 1 << 1}, Disk{Position: Unplaced})
 		f.Disks[0].Aim, f.Disks[1].Aim, f.Disks[2].Aim = lead.Aim, Unplaced, third
-		if got := Step(f, Occasion{InUse: 1 << 1, Next: moment(6)})[1].Drop.Has(1); got != wantDrop {
+		if got := Step(f, Occasion{InUse: 1 << 1, Next: moment(6), Verified: true})[1].Drop.Has(1); got != wantDrop {
 			t.Errorf("the third disk is to get position %d: dropped %v, want %v", third, got, wantDrop)
 		}
 	}

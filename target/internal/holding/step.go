@@ -14,6 +14,8 @@ type Occasion struct {
 	// Report: the node is about to report that it is in sync. The history may then be shortened, so each disk that is in
 	// sync must first say so in its claim.
 	Report bool
+	// Verified: the resilver has read the records of the in-sync disk, and repaired them.
+	Verified bool
 }
 
 // Effect is what one disk must do, in this order, each part durably: write Before if there is a Drop, drop, and write
@@ -22,6 +24,8 @@ type Effect struct {
 	Before Claim
 	Drop   Counts // the records of buckets that have only these counts; All drops the slot
 	After  Claim
+	// Verify: outdated records stay only because their replacement is not verified.
+	Verify bool
 }
 
 // Step returns what each disk must do to agree with the map and the order of the disks. It can be repeated at any time.
@@ -68,8 +72,9 @@ func (v *Verdict) release(e *Effect, d *Disk, o Occasion) {
 		aimed, _ := v.assigned(v.Disks[i].Aim)
 		coming |= aimed &^ r.InSync & v.Member & o.InUse
 	}
-	if d.Position == Unplaced && d.Aim != Unplaced { // the resilver verifies the slot before it gives the disk a position
-		coming |= d.outdated() & v.Member & o.InUse
+	var unverified Counts
+	if d.Position == Unplaced && !o.Verified { // a returned disk may have the last intact copy
+		unverified = d.outdated() & v.Member & o.InUse &^ coming
 	}
 	if writes != 0 { // a bucket could be converted to one of these counts, and would find its outdated records here
 		coming = 0
@@ -79,7 +84,8 @@ func (v *Verdict) release(e *Effect, d *Disk, o Occasion) {
 	replaced &^= Above(bits.TrailingZeros32(uint32(d.Claim.Open()&o.InUse&^replaced)) - 1)
 	// A disk that gets no writes misses deletes, whose tombstones are purged once the node is in sync.
 	d.Claim = d.Claim.withdrawn(replaced | v.InSync&^writes&^d.Claim.Open())
-	e.drop(d, replaced&^coming)
+	e.Verify = replaced&unverified != 0
+	e.drop(d, replaced&^coming&^unverified)
 }
 
 // extend opens a disk for the counts that it is assigned, and claims what is known without a backfill.

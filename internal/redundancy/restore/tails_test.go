@@ -1,0 +1,86 @@
+package restore
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/volume"
+)
+
+// In each case replica a restarts without a record that a peer has, and that nobody knows as committed.
+func TestDoubts(t *testing.T) {
+	only := func(r *rig, on *machine) volume.Item {
+		it := r.stamp(volume.ItemEntry, "last")
+		r.store(it, on)
+		return it
+	}
+	for name, c := range map[string]struct {
+		doubted bool
+		steps   func(*rig) volume.Item
+	}{
+		"on a stand-in": {true, func(r *rig) volume.Item {
+			r.setState(r.b, cmap.Down)
+			return only(r, r.next)
+		}},
+		"on a former stand-in": {true, func(r *rig) volume.Item {
+			r.setState(r.b, cmap.Down)
+			defer r.setState(r.b, cmap.Alive)
+			return only(r, r.next)
+		}},
+		"before a record that both have": {true, func(r *rig) volume.Item {
+			r.setState(r.b, cmap.Down)
+			it := only(r, r.next)
+			r.store(r.stamp(volume.ItemEntry, "other"), r.a, r.next)
+			return it
+		}},
+		"on a peer that does not know that it is down": {true, func(r *rig) volume.Item {
+			r.locked(func() { r.b.stale = r.m })
+			defer r.setState(r.b, cmap.Down)
+			return only(r, r.b)
+		}},
+		"on a peer that answers late": {true, func(r *rig) volume.Item {
+			r.locked(func() { r.b.unreachable = true })
+			defer r.setState(r.b, cmap.Down)
+			return only(r, r.b)
+		}},
+		"on a peer in sync": {false, func(r *rig) volume.Item { return only(r, r.b) }},
+		"on a peer in sync with an older map": {false, func(r *rig) volume.Item {
+			r.locked(func() { r.b.stale = r.m })
+			defer r.setState(r.next, cmap.Down)
+			return only(r, r.b)
+		}},
+		"written while the target was down": {false, func(r *rig) volume.Item {
+			r.setState(r.a, cmap.Down)
+			defer r.setState(r.a, cmap.Alive)
+			return only(r, r.next)
+		}},
+		"replaced since": {false, func(r *rig) volume.Item {
+			r.setState(r.b, cmap.Down)
+			defer only(r, r.a)
+			return only(r, r.next)
+		}},
+		"on a peer that is no witness": {false, func(r *rig) volume.Item {
+			r.setState(r.b, cmap.Down)
+			r.next.unmarked = true
+			return only(r, r.next)
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			runRig(t, func(r *rig) {
+				r.a.crash()
+				last := c.steps(r)
+				r.a.start()
+				r.locked(func() { r.b.unreachable = false })
+				r.pass(2 * retryLate)
+				var want []Doubt
+				if c.doubted {
+					want = []Doubt{{0, 2, momentOf(last.Modified)}}
+				}
+				if r.wantNoticed(); !slices.Equal(r.a.doubts, want) {
+					t.Errorf("doubts %v, want %v", r.a.doubts, want)
+				}
+			})
+		})
+	}
+}

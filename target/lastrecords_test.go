@@ -1,0 +1,81 @@
+package target
+
+import (
+	"context"
+	"log/slog"
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/redundancy/restore"
+)
+
+// checkerNetwork lets one node call the checkers of others.
+type checkerNetwork struct {
+	from     ais.NodeID
+	checkers map[ais.NodeID]*restore.Checker
+}
+
+func (n checkerNetwork) Call(ctx context.Context, to ais.NodeID, path string, request []byte) ([]byte, error) {
+	if c := n.checkers[to]; c != nil {
+		for _, r := range c.Routes() {
+			if r.Path == path {
+				return r.Serve(ctx, rpc.Peer{Node: n.from}, request)
+			}
+		}
+	}
+	return nil, ais.Errorf(ais.NotFound, "no route")
+}
+
+// checkAgainst compares a target with a peer, as its node does at a start.
+func (s *script) checkAgainst(id, peer ais.NodeID) {
+	checkers := map[ais.NodeID]*restore.Checker{}
+	ctx, cancel := context.WithCancel(s.ctx)
+	defer cancel()
+	for _, id := range []ais.NodeID{peer, id} {
+		checkers[id] = restore.NewChecker(restore.Config{FS: disk.NewMem(disk.Options{}), Dir: "/", Network: checkerNetwork{id, checkers}, Log: slog.New(slog.DiscardHandler),
+			Index: func() ais.ControlIndex { return 0 }, Reach: func(context.Context, ais.ControlIndex) error { return nil }, Lease: func() error { return nil }})
+		err := checkers[id].Check(ctx, RestoreDisks(s.nodes[id].target), false, func(context.Context, []ais.MountpathID) error { return restore.Error{} })
+		if err != nil {
+			s.t.Fatal(err)
+		}
+	}
+	if err := checkers[id].Run(ctx, cancel); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+// Node 1 stands in for node 2. It has no commit watermark that could prove the loss on node 3.
+func TestLostLastRecordsComeBackFromAPeerThatIsNotInSync(t *testing.T) {
+	for _, value := range []string{"new", absent} {
+		for name, between := range map[string]func(*script){
+			"at once":                 func(*script) {},
+			"after a second restart":  func(s *script) { s.revive(3); s.nodes[3].crash(disk.LoseAll) },
+			"after the peer has left": func(s *script) { s.revive(2) },
+		} {
+			t.Run(name, func(t *testing.T) {
+				runScript(t, 3, 2, func(s *script) {
+					s.kill(2)
+					home := s.nodes[3]
+					snapshot := home.mem.Clone()
+					s.wantAcknowledged(s.startPut(3, value))
+					home.crash(disk.LoseAll)
+					home.mem = snapshot.Crash(home.rng, disk.LoseAll)
+					between(s)
+					home.start()
+					s.checkAgainst(3, 1)
+					s.step()
+					s.sleep(townLife)
+					s.wantValue(value, 3)
+					if s.state(2) != cmap.Alive {
+						s.revive(2)
+					}
+					s.settleMap()
+					s.wantConverged(value, 3, 2)
+				})
+			})
+		}
+	}
+}
