@@ -283,7 +283,22 @@ func (s *scratch) matches(req *Request, sig *signature, payloadHash []byte, key 
 	if err == nil && !match && sig.except == "" && !bytes.Equal(s.sorted, req.RawQuery) {
 		match, err = s.compare(req, req.RawPath, req.RawQuery, sig, payloadHash, key)
 	}
+	if err == nil && !match && s.foldSpace() {
+		return s.matches(req, sig, payloadHash, key)
+	}
 	return match, err
+}
+
+// foldSpace turns each run of white space in the signed headers into one space, and reports whether any has changed.
+// botocore and minio-go sign that form, while the AWS SDK for Go leaves tabs as they are.
+func (s *scratch) foldSpace() (changed bool) {
+	for i := range s.headers {
+		if h := &s.headers[i]; h.signed {
+			folded := bytes.Join(bytes.Fields(h.value), []byte{' '})
+			h.value, changed = folded, changed || !bytes.Equal(folded, h.value)
+		}
+	}
+	return changed
 }
 
 func (s *scratch) compare(req *Request, path, query []byte, sig *signature, payloadHash []byte, key *signingKey) (bool, error) {

@@ -311,3 +311,26 @@ func TestPresignKeepsQuery(t *testing.T) {
 		t.Errorf("Presign gives %q, %v, want it behind the query that was there", got, err)
 	}
 }
+
+func TestTakesBothFormsOfWhiteSpace(t *testing.T) {
+	v, now := newTestVerifier(t), time.Now()
+	for _, value := range []string{"a\tb", "a \t\t b", "a\u00a0b"} {
+		kept := newHTTP(t, "PUT", "http://localhost/b/k", nil)
+		kept.Header.Set("X-Amz-Content-Sha256", UnsignedPayload)
+		kept.Header.Set("X-Amz-Meta-Note", value)
+		folded := signer.SignV4(*kept.Clone(t.Context()), testKey, testSecret, "", "us-east-1")
+		if err := v4.NewSigner().SignHTTP(t.Context(), aws.Credentials{AccessKeyID: testKey, SecretAccessKey: testSecret}, kept, UnsignedPayload, "s3", "us-east-1", now); err != nil {
+			t.Fatal(err)
+		}
+		for form, r := range map[string]*http.Request{"kept": kept, "folded": folded} {
+			req, _ := onWire(t, r, now, false)
+			if _, _, err := v.Authenticate(req); err != nil {
+				t.Errorf("%q, %s: %v", value, form, err)
+			}
+			r.Header.Set("X-Amz-Meta-Note", "a\tc")
+			req, _ = onWire(t, r, now, false)
+			_, _, err := v.Authenticate(req)
+			wantReason(t, "another value", err, SignatureMismatch)
+		}
+	}
+}
