@@ -109,6 +109,9 @@ func (b *Body) Read(p []byte) (n int, err error) {
 		n, err = b.read(p)
 	}
 	b.kept.note(p[:n])
+	if b.conn != nil && b.conn.request.early != nil {
+		b.conn.request.early.arm()
+	}
 	return n, err
 }
 

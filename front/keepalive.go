@@ -11,7 +11,7 @@ import (
 // KeepAlive describes how the client of a slow request is kept from timing out: the reply begins with status 200 before
 // the handler has finished, and is padded once a second.
 type KeepAlive struct {
-	After  time.Duration // a handler that finishes sooner replies as usual
+	After  time.Duration // from the end of the request body; a handler that finishes sooner replies as usual
 	Header []byte        // the header lines that are known in advance, each ending in CR LF
 	Prolog string        // what every body begins with; white space may follow it
 	// PadHeader pads a header line instead of the body, so that the handler's headers still reach the client.
@@ -28,12 +28,14 @@ type earlyReply struct {
 	stop, ended chan struct{}
 }
 
-// startEarlyReply is for a request without a body, whose handler does not use the connection.
-func startEarlyReply(c *conn, k *KeepAlive) *earlyReply {
-	_ = c.sayContinue() // a failed write fails the reply as well
-	e := &earlyReply{KeepAlive: k, conn: c, stop: make(chan struct{}), ended: make(chan struct{})}
-	e.timer = time.AfterFunc(k.After, e.pad)
-	return e
+// arm starts the timer once the body has been read. From then on the handler does not use the connection.
+func (e *earlyReply) arm() {
+	if e.timer != nil || !e.conn.body.complete() {
+		return
+	}
+	_ = e.conn.sayContinue() // a failed write fails the reply as well
+	e.stop, e.ended = make(chan struct{}), make(chan struct{})
+	e.timer = time.AfterFunc(e.After, e.pad)
 }
 
 func (e *earlyReply) pad() {
@@ -61,7 +63,7 @@ func (e *earlyReply) pad() {
 
 // finish sends the rest of the handler's reply in fasthttp's place, if the early reply has begun.
 func (e *earlyReply) finish(reply *fasthttp.Response) {
-	if e.timer.Stop() {
+	if e.timer == nil || e.timer.Stop() {
 		return
 	}
 	close(e.stop)

@@ -23,13 +23,15 @@ func (c impatient) Read(p []byte) (int, error) {
 
 func TestASlowReplyIsKeptAlive(t *testing.T) {
 	for name, test := range map[string]struct {
-		keep         front.KeepAlive
-		takes        time.Duration
-		status, want int // want 0: the reply is cut
-		version      string
+		keep          front.KeepAlive
+		takes         time.Duration
+		status, want  int // want 0: the reply is cut
+		version, body string
 	}{
 		"fast":                   {status: 404, want: 404, version: "7"},
 		"padded body":            {takes: time.Minute, status: 200, want: 200},
+		"after a slow body":      {body: "<Parts/>", takes: time.Minute, status: 200, want: 200},
+		"fast after a slow body": {body: "<Parts/>", status: 404, want: 404, version: "7"},
 		"padded header":          {keep: front.KeepAlive{PadHeader: true}, takes: time.Minute, status: 200, want: 200, version: "7"},
 		"error in the body":      {keep: front.KeepAlive{ErrorInBody: true}, takes: time.Minute, status: 503, want: 200},
 		"error for other client": {takes: time.Minute, status: 503},
@@ -40,12 +42,22 @@ func TestASlowReplyIsKeptAlive(t *testing.T) {
 			c := servePipe(t, func(c *front.Config) {
 				c.KeepAlive = func(*fasthttp.RequestCtx) *front.KeepAlive { return &test.keep }
 			}, func(ctx *fasthttp.RequestCtx) {
+				if got, err := front.ReadAll(ctx, 100); err != nil || string(got) != test.body {
+					t.Errorf("%s: the handler read %q, %v", name, got, err)
+				}
 				<-time.After(test.takes)
 				ctx.SetStatusCode(test.status)
 				ctx.Response.Header.Set("Version", "7")
 				ctx.SetBodyString("<?xml?><Result/>")
 			})
-			c.say("PUT /b/o HTTP/1.1\r\nHost: h\r\n\r\n")
+			_ = c.SetDeadline(time.Now().Add(time.Minute))
+			if test.body == "" {
+				c.say("PUT /b/o HTTP/1.1\r\nHost: h\r\n\r\n")
+			} else {
+				c.say("POST /b/o HTTP/1.1\r\nHost: h\r\nContent-Length: 8\r\n\r\n" + test.body[:4])
+				<-time.After(2 * time.Second)
+				c.say(test.body[4:])
+			}
 			c.r = bufio.NewReader(impatient{c})
 			var body []byte
 			r, err := http.ReadResponse(c.r, nil)

@@ -93,9 +93,10 @@ func (s *Server) serve(ctx *fasthttp.RequestCtx) {
 	case r.door == doorAPI:
 		s.handlers.API(ctx)
 	default:
-		if f.size == 0 && ctx.IsPut() && !f.http10 && s.config.KeepAlive != nil {
+		if (f.size == 0 && ctx.IsPut() || ctx.IsPost()) && !f.http10 && s.config.KeepAlive != nil {
 			if k := s.config.KeepAlive(ctx); k != nil {
-				r.early = startEarlyReply(c, k)
+				r.early = &earlyReply{KeepAlive: k, conn: c}
+				r.early.arm()
 			}
 		}
 		s.handlers.S3(ctx)
@@ -140,6 +141,7 @@ func (s *Server) settle(ctx *fasthttp.RequestCtx, c *conn) {
 		o.Answered(ctx)
 	}
 	if e := c.request.early; e != nil {
+		c.request.early = nil // discarding the body must not arm it
 		e.finish(&ctx.Response)
 	}
 	if c.buf != nil {

@@ -81,5 +81,13 @@ func TestHowCopiesAreKeptAlive(t *testing.T) {
 		if k := h.KeepAlive(&ctx); k.PadHeader != test.padHeader || k.ErrorInBody != test.errorInBody {
 			t.Errorf("%+v: got %+v", test, k)
 		}
+		ctx.Request.Header.Del(headerCopySource)
+		ctx.Request.Header.SetMethod("POST")
+		for query, completes := range map[string]bool{"uploadId=1": true, "x-id=CompleteMultipartUpload&uploadId=1": true, "uploads": false, "delete": false} {
+			ctx.Request.SetRequestURI("/" + test.to + "/k?" + query)
+			if k := h.KeepAlive(&ctx); (k != nil) != completes || completes && k.PadHeader != test.padHeader {
+				t.Errorf("%+v, POST ?%s: got %+v", test, query, k)
+			}
+		}
 	}
 }

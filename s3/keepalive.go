@@ -11,28 +11,37 @@ import (
 	"github.com/ais/ais/front"
 )
 
-// How long a copy runs before its reply begins.
+// How long a request runs before its reply begins.
 const (
 	keepAliveSDK   = 1500 * time.Millisecond // the AWS SDK for C++ gives up after 3 s of silence
 	keepAliveOther = 12 * time.Second        // longer than a request waits for a home, so that a failover still ends in 503
 )
 
-// KeepAlive implements front.Config.KeepAlive for CopyObject and UploadPartCopy.
+// KeepAlive implements front.Config.KeepAlive for CopyObject, UploadPartCopy and CompleteMultipartUpload. A completion
+// moves no data, but may wait for a failover, or for a new replica to receive the parts.
 func (h *Handler) KeepAlive(ctx *fasthttp.RequestCtx) *front.KeepAlive {
 	header := &ctx.Request.Header
-	if len(header.Peek(headerCopySource)) == 0 {
+	path, query := front.Target(ctx)
+	describesSource := false
+	switch source := header.Peek(headerCopySource); {
+	case ctx.IsPost():
+		if !bytes.HasPrefix(query, []byte("uploadId=")) && !bytes.Contains(query, []byte("&uploadId=")) {
+			return nil
+		}
+	case len(source) == 0:
 		return nil
+	default:
+		from, err := parseCopySource(string(source))
+		if err != nil {
+			return nil
+		}
+		describesSource = h.describesObjects(from.bucket)
 	}
-	from, err := parseCopySource(string(header.Peek(headerCopySource)))
-	if err != nil {
-		return nil
-	}
-	path, _ := front.Target(ctx)
 	to, err := parseAddress(header.Host(), path, h.config.Domains)
 	if err != nil {
 		return nil
 	}
-	k := &front.KeepAlive{After: keepAliveOther, Prolog: xmlHeader, PadHeader: h.describesObjects(from.bucket) || h.describesObjects(to.bucket)}
+	k := &front.KeepAlive{After: keepAliveOther, Prolog: xmlHeader, PadHeader: describesSource || h.describesObjects(to.bucket)}
 	k.Header = fmt.Appendf(nil, "Server: %s\r\nContent-Type: %s\r\n%s: %s\r\n%s: %s\r\n",
 		serverName, contentTypeXML, headerRequestID, front.RequestID(ctx), headerID2, h.id2)
 	for name := range header.All() {
