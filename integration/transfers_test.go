@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"sync"
+	"syscall"
 	"testing"
 )
 
@@ -94,6 +95,22 @@ func TestPlannedChangesFailNoUpload(t *testing.T) {
 		})
 	})
 	wantCLI(t, n, "", "cluster", "maintenance", "stop", other)
+	f.awaitSettled(hangMax)
+	uploadAcross(t, n, "stop", func() {
+		if err := f.nodes[1].cmd.Process.Signal(syscall.SIGTERM); err != nil {
+			t.Fatal(err)
+		}
+		eventually(t, hangMax, "the node is down", func() error {
+			c, err := cluster(t.Context(), n)
+			if err == nil && shownNode(c, other).State != "down" {
+				err = errors.New("it is not")
+			}
+			return err
+		})
+	})
+	f.nodes[1].kill()
+	f.nodes[1].start()
+	f.agree(hangMax)
 	f.awaitSettled(hangMax)
 	uploadAcross(t, n, "decommission", func() { wantCLI(t, n, "", "cluster", "decommission", other) })
 	wantCLI(t, n, "settled", "wait", "rebalance")

@@ -165,11 +165,15 @@ func (n *node) epoch() ais.Epoch { return n.dir.Epoch() }
 // leaveMax is how long a node that ends waits for the others to know.
 const leaveMax = 2 * time.Second
 
-// drainMax is how long a node that ends waits for what it serves for other nodes.
+// drainMax is how long a node that ends keeps its lease for what it serves for other nodes. New writes to its slots wait meanwhile.
 const drainMax = 2 * time.Second
 
-// leave waits for the end, ends what it serves for other nodes, and says goodbye.
+// leave waits for the end, ends what it serves for other nodes, and says goodbye. Uploads and copies that are still
+// running then have the rest of the drain timeout, and the new homes commit them.
 func (n *node) leave(ctx context.Context) error {
+	<-n.group.ctx.Done()
+	rest, end := context.WithTimeout(context.WithoutCancel(ctx), n.configured().Get(control.LimitsDrainTimeout).Duration())
+	defer end()
 	<-ctx.Done()
 	last, done := context.WithTimeout(context.WithoutCancel(ctx), drainMax)
 	n.forwarded.Drain(last)
@@ -178,6 +182,9 @@ func (n *node) leave(ctx context.Context) error {
 	defer cancel()
 	if err := n.replica.Leave(bye); err != nil {
 		n.log.Info("left without confirmation from the primary", "err", err)
+	}
+	if self, ok := n.state.Map().Node(n.state.Self()); ok && self.State != cmap.Alive {
+		n.forwarded.Drain(rest)
 	}
 	return nil
 }

@@ -109,7 +109,7 @@ func (t *Target) mayWrite(s *slotState, b *ais.Bucket, expired error) error {
 		return ais.Errorf(ais.StaleMap, "slot %d is being taken over", s.slot) // nothing was done: it may be asked again
 	}
 	if expired != nil {
-		return expired
+		return ais.Errorf(ais.StaleMap, "%w", expired) // the next home can take the body
 	}
 	copies := t.opt.Copies(b.ID)
 	tn := s.tenure(copies)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/request/gate"
@@ -113,12 +114,12 @@ func (s *Server) serveLeased(ctx *fasthttp.RequestCtx, h Handler) {
 	}
 }
 
-// handedOver reports whether a request is an upload that outlasted this node's planned removal from service. It was
+// handedOver reports whether a request is an upload that outlasted this node's removal from service. It was
 // committed under the new home's lease.
 func (s *Server) handedOver(ctx *fasthttp.RequestCtx) bool {
 	upload := ctx.IsPut() || len(ctx.Request.Header.MultipartFormBoundary()) > 0
 	self, ok := s.State.Map().Node(s.State.Self())
-	return upload && ctx.Response.StatusCode() < fasthttp.StatusBadRequest && ok && self.Planned()
+	return upload && ctx.Response.StatusCode() < fasthttp.StatusBadRequest && ok && self.State != cmap.Alive
 }
 
 func refuse(ctx *fasthttp.RequestCtx, h Handler, kind ais.Kind, err error) {

@@ -34,6 +34,5 @@ func (f *Forwarded) Serve(ctx *fasthttp.RequestCtx, from transport.Peer) {
 	f.receive(ctx)
 }
 
-// Drain refuses further requests, and waits until those in flight have ended or ctx does. Call it before the node
-// returns its lease, without which they would fail.
+// Drain refuses further requests, and waits until those in flight have ended or ctx does. It may be called again.
 func (f *Forwarded) Drain(ctx context.Context) { f.inFlight.drain(ctx) }
