@@ -17,13 +17,14 @@ const renewalPoll = 5 * time.Millisecond
 //
 // During the grace period it waits for a renewal. The caller must hold no lock that applying a map needs.
 func (s *State) Lease() error {
-	if s.granted() || s.awaitRenewal() {
+	if s.Granted() || s.awaitRenewal() {
 		return nil
 	}
 	return ais.Errorf(ais.Unavailable, "node %s has no lease: it cannot reach the primary, or the primary cannot reach a majority", s.self)
 }
 
-func (s *State) granted() bool { return s.clock() < s.LeaseDeadline() }
+// Granted reports whether Lease would succeed without waiting.
+func (s *State) Granted() bool { return s.clock() < s.LeaseDeadline() }
 
 // awaitRenewal reports whether a grant arrives within the grace period, with the node alive in every map meanwhile.
 func (s *State) awaitRenewal() bool {
@@ -39,7 +40,7 @@ func (s *State) awaitRenewal() bool {
 	poll := time.NewTicker(renewalPoll)
 	defer poll.Stop()
 	for {
-		granted := s.granted() // before the map is read: a grant counts only once its map is visible
+		granted := s.Granted() // before the map is read: a grant counts only once its map is visible
 		if now, ok := s.Map().Node(s.self); !ok || now.Since != before.Since || now.Epoch != before.Epoch {
 			return false
 		}

@@ -102,6 +102,9 @@ func leased[T any](s *Store, result T, err error) (T, error) {
 
 // Ready returns nil if this node would serve a key now. With an empty key it asks about all of the node's slots.
 func (s *Store) Ready(bucket, key string, write bool) error {
+	if !write && !s.state.Granted() { // another replica can answer sooner than a renewal may come
+		return ais.Errorf(ais.Unavailable, "node %s has no lease", s.state.Self())
+	}
 	if err := s.state.Lease(); err != nil {
 		return err
 	}

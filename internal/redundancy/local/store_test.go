@@ -3,8 +3,11 @@ package local
 import (
 	"context"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/testing/nodetest"
 )
 
@@ -235,4 +238,21 @@ func TestPutDoesNotAllocate(t *testing.T) {
 	if n := testing.AllocsPerRun(10, func() { _, _ = r.Put(t.Context(), put) }); n != 0 {
 		t.Errorf("got %v allocations, want 0", n)
 	}
+}
+
+// lateReplica has a grant that ended at instant 1.
+type lateReplica struct{ nodestate.Replica }
+
+func (lateReplica) LeaseDeadline() ais.Instant { return 1 }
+
+func TestOnlyWritesWaitForARenewal(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		s := New(nodestate.New(1, lateReplica{nodetest.New(t, 2).Nodes[0]}, func() ais.Instant { return 1 + ais.Instant(time.Since(began)) }), ais.RoleTarget)
+		for _, write := range []bool{false, true} {
+			if err := s.Ready("photos", "cat", write); err == nil || (time.Since(began) > 0) != write {
+				t.Errorf("write %t: got %v after %v", write, err, time.Since(began))
+			}
+		}
+	})
 }
