@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// placeTime is how long a request keeps its place in the window. A slow client or a stalled write then holds nobody up.
+// placeTime is the least time for which a request keeps its place in the window. A slow client or a stalled write then holds nobody up.
 const placeTime = 250 * time.Millisecond
 
 // user is the state of one user, or of all anonymous clients.
@@ -19,6 +19,7 @@ type user struct {
 type queue struct {
 	window  window
 	running []*turn
+	timed   []*turn // have lost their places, and tell the window their service time when they end; at most its size
 	backlog []*user // those with waiting requests; the one that was served last is at the end
 	waiting int
 	room    int // bounds waiting
@@ -54,12 +55,19 @@ func (q *queue) start(t *turn, now time.Time) {
 func (q *queue) advance(now time.Time) {
 	q.window.expire(now)
 	q.running = slices.DeleteFunc(q.running, func(t *turn) bool {
-		if !t.ended.Load() && now.Sub(t.start) < placeTime {
+		if !t.ended.Load() && now.Sub(t.start) < q.window.place() {
 			return false
 		}
-		if t.user.running--; len(t.user.waiting) > 0 {
-			q.window.observe(t.start, now)
+		if t.user.running--; len(t.user.waiting) > 0 && (t.ended.Load() || len(q.timed) < q.window.size) {
+			q.timed = append(q.timed, t)
 		}
+		return true
+	})
+	q.timed = slices.DeleteFunc(q.timed, func(t *turn) bool {
+		if !t.ended.Load() {
+			return t.start.Before(q.window.began)
+		}
+		q.window.observe(t.start, now)
 		return true
 	})
 	for len(q.backlog) > 0 {

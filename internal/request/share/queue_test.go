@@ -70,3 +70,32 @@ func TestAWindowThatHoldsNobodyBackStartsOver(t *testing.T) {
 		t.Errorf("the window went from %d to %d", grown, q.window.size)
 	}
 }
+
+// Requests that outlast their places must still show whether the node or the client is slow.
+func TestTheWindowFollowsSlowRequests(t *testing.T) {
+	const alone, tick = 300 * time.Millisecond, 10 * time.Millisecond
+	for _, capacity := range []int{8, 200} {
+		q, u, now := &queue{room: 100_000, window: window{least: 4, size: 4}}, new(user), time.Unix(0, 0)
+		for range 20_000 {
+			q.enter(&turn{user: u}, now)
+		}
+		done, most := map[*turn]time.Duration{}, 0
+		for ; now.Unix() < 20; now = now.Add(tick) {
+			q.advance(now)
+			for _, r := range q.running {
+				done[r] += 0
+			}
+			most = max(most, len(done))
+			share := tick * time.Duration(capacity) / time.Duration(max(capacity, len(done)))
+			for r := range done {
+				if done[r] += share; done[r] >= alone {
+					r.ended.Store(true)
+					delete(done, r)
+				}
+			}
+		}
+		if most < capacity || most > 5*capacity {
+			t.Errorf("capacity %d: up to %d requests ran at once", capacity, most)
+		}
+	}
+}

@@ -183,7 +183,7 @@ func (s *Sharer) advance(now time.Time) time.Time {
 	defer s.mu.Unlock()
 	q := &s.mu.queue
 	if q.advance(now); len(q.running) > 0 {
-		return q.running[0].start.Add(placeTime)
+		return q.running[0].start.Add(q.window.place())
 	}
 	return now.Add(time.Minute)
 }

@@ -3,9 +3,10 @@ package share
 import "time"
 
 const (
-	roundTime  = 50 * time.Millisecond // the least time between two changes of the size
-	probeEvery = 10 * time.Second      // how often the unloaded service time is measured again
-	slack      = 2.5                   // how many times as long as unloaded a request may take
+	roundTime    = 50 * time.Millisecond // the least time between two changes of the size
+	probeEvery   = 10 * time.Second      // how often the unloaded service time is measured again
+	slack        = 2.5                   // how many times as long as unloaded a request may take
+	placeTimeMax = 2 * time.Second
 	// negligible is a service time for which no throughput is given up.
 	negligible = 500 * time.Microsecond
 )
@@ -42,6 +43,12 @@ func (w *window) observe(start, end time.Time) {
 	if end.Sub(w.probed) > max(probeEvery, 200*w.unloaded) { // slow requests need longer to regain the size
 		w.size = w.least
 	}
+}
+
+// place returns how long a request keeps its place. If ordinary requests outlasted that, the size would bound only the rate
+// at which they start.
+func (w *window) place() time.Duration {
+	return min(max(placeTime, 2*slack*w.unloaded), placeTimeMax)
 }
 
 // expire starts over if no round has ended for long. Nobody waits under a size that is too large, so observe cannot correct it.
