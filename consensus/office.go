@@ -122,9 +122,13 @@ func (m *Machine) enterOffice() {
 // leaseLongest is how long after the election a grant of an earlier primary may last. This process cannot know which
 // lives were in force before it began, and reckons with the longest ever, granted at that moment.
 func (m *Machine) leaseLongest() time.Duration {
-	unseen := m.began + ais.Instant(m.view.LeaseMost())
+	most := m.view.LeaseMost()
+	if m.view.AlwaysGraceful() {
+		most -= lease.Grace(most, control.Level)
+	}
+	unseen := m.began + ais.Instant(most)
 	end := max(unseen, m.lives.End(m.office.elected))
-	return min(time.Duration(end-m.office.elected), m.view.LeaseMost())
+	return min(time.Duration(end-m.office.elected), most)
 }
 
 // leaveOffice ends it, at once: what was proposed and not agreed on is for the next primary to decide.

@@ -153,7 +153,13 @@ func (m *Machine) leaseLife() time.Duration {
 }
 
 // grace is the part of a lease that is not granted, and grantLife the rest.
-func (m *Machine) grace() time.Duration     { return lease.Grace(m.leaseLife(), m.view.Level()) }
+func (m *Machine) grace() time.Duration {
+	if m.view.AlwaysGraceful() {
+		return lease.Grace(m.leaseLife(), control.Level) // also before the founder has raised the level
+	}
+	return lease.Grace(m.leaseLife(), m.view.Level())
+}
+
 func (m *Machine) grantLife() time.Duration { return m.leaseLife() - m.grace() }
 
 // Lease is the state of the node's own lease, for people.

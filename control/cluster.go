@@ -144,6 +144,17 @@ func (v *View) LeaseMost() time.Duration {
 	return max(v.leaseMost, v.config.Get(ClusterLease).Duration())
 }
 
+// gracefulLevel is the command level from which the state records AlwaysGraceful.
+const gracefulLevel = 9
+
+// AlwaysGraceful reports whether no grant of this cluster has ever included the grace period of its lease. That holds
+// if the founder raised the command level before the map knew any other process.
+func (v *View) AlwaysGraceful() bool {
+	const founding = 2 // the version of the first map with a node
+	nodes := v.nodes.Nodes()
+	return v.graceful || v.nodes.Version() == founding && len(nodes) == 1 && nodes[0].Versions.Command >= gracefulLevel
+}
+
 // generationGap is what indices are rounded up to for a new generation.
 const generationGap = 1 << 32
 
@@ -374,6 +385,7 @@ func (c ClusterLevel) apply(next *View, _ ais.ControlIndex) (Result, error) {
 			return Result{}, ais.Errorf(ais.Precondition, "command level %d: node %s supports only up to level %d", c.Level, nodes[i].ID, known)
 		}
 	}
+	next.graceful = next.graceful || c.Level >= gracefulLevel && next.AlwaysGraceful()
 	next.level = c.Level
 	return Result{}, nil
 }

@@ -35,6 +35,7 @@ type snapshot struct {
 	Remotes    []*Remote         `json:"remotes,omitempty"`    // by name
 	Config     map[string]values `json:"config"`               // by node, the cluster's under ""
 	LeaseMost  int64             `json:"lease_most,omitempty"` // see View.LeaseMost; nanoseconds
+	Graceful   bool              `json:"graceful,omitempty"`   // see View.AlwaysGraceful
 	Xactions   []*Xaction        `json:"xactions"`
 	Recent     []*outcome        `json:"recent"` // by index
 
@@ -87,6 +88,7 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 		Sites:      v.sites,
 		Config:     v.set,
 		LeaseMost:  int64(v.leaseMost),
+		Graceful:   v.graceful,
 		Xactions:   append([]*Xaction{}, v.xactions...),
 		Recent:     append([]*outcome{}, v.recent...),
 		Histories:  v.histories,
@@ -158,6 +160,7 @@ func (s *snapshot) view() (*View, error) {
 		secrets:    s.Secrets,
 		nodes:      s.Map,
 		leaseMost:  time.Duration(max(s.LeaseMost, 0)),
+		graceful:   s.Graceful,
 		set:        s.Config,
 		config:     newConfig(s.Config[""]),
 		gone:       s.Removed,

@@ -50,6 +50,7 @@ type View struct {
 	recent   []*outcome // of the last proposals, by index; ids are unique; at most recentMax
 
 	leaseMost time.Duration     // see LeaseMost; 0: it was never changed
+	graceful  bool              // see AlwaysGraceful
 	set       map[string]values // what is set, by node; the cluster's under ""
 	config    *Config           // the cluster's, made from set
 

@@ -12,9 +12,6 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
-	"time"
-
-	"github.com/ais/ais/internal/program/flow"
 )
 
 const (
@@ -119,9 +116,6 @@ func (a application) outlive(t *testing.T, o outage, dir string) error {
 	for _, n := range f.nodes {
 		defer n.kill()
 	}
-	if a.name == "pyarrow" {
-		outlastFirstLease(t)
-	}
 	var struck atomic.Bool
 	request := regexp.MustCompile(o.request)
 	url := watchRequests(t, f.nodes[1], func(sent []byte) {
@@ -166,9 +160,6 @@ func startFailoverCluster(t testing.TB, primary bool) (f *fleet, victim *node) {
 	}
 	return f, f.nodes[2]
 }
-
-// outlastFirstLease waits until every process has run for a lease. Before that, none would mark a node down as primary.
-func outlastFirstLease(t testing.TB) { _ = flow.Sleep(t.Context(), 6*time.Second) }
 
 type watchingWriter func([]byte)
 
@@ -223,7 +214,6 @@ func BenchmarkTimingFailover(b *testing.B) {
 					})
 				}
 			}
-			outlastFirstLease(t)
 			write()
 			timed(t, figure, func() {
 				victim.kill()

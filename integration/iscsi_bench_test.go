@@ -263,7 +263,6 @@ func BenchmarkISCSIFailover(b *testing.B) {
 			} else {
 				c.makePrimary(owner)
 			}
-			outlastFirstLease(t)
 			write()
 			timed(t, figure, func() {
 				owner.kill()

@@ -161,3 +161,15 @@ func TestFirewallInAMixedCluster(t *testing.T) {
 		f.wantAfter(7*time.Second, cmap.Down)
 	})
 }
+
+func TestYoungPrimaryMarksDownSoon(t *testing.T) {
+	failovers(t, control.Level, func(f failover) {
+		for _, n := range f.nodes {
+			n.stop(false)
+			n.start()
+		}
+		f.wantAfter(2500*time.Millisecond, cmap.Alive)
+		f.firewall()
+		f.wantAfter(failoverMax, cmap.Down)
+	})
+}

@@ -14,7 +14,7 @@ func leaseTable() []mutation {
 		rule("a new primary waits for longer grants that it has seen", "sim", "TestFirewallAfterTheLeaseWasShortened",
 			"lease/lives.go", "max(before+ais.Instant(l.current), l.until)", "before+ais.Instant(l.current)"),
 		rule("a new primary waits for grants from before its start", "sim", "TestFirewallAfterTheVotersRestarted",
-			"consensus/office.go", "m.began + ais.Instant(m.view.LeaseMost())", "m.began"),
+			"consensus/office.go", "m.began + ais.Instant(most)", "m.began"),
 		rule("a mixed cluster has no grace period", "sim", "TestFirewallInAMixedCluster",
 			"lease/grace.go", "level < graceLevel", "false"),
 		rule("a slow node keeps its grace period", "sim", "TestStalledNodeStaysAlive",

@@ -59,7 +59,6 @@ create n3 videos
 show
 ----
 primary: n3, voters: n3
-holds: no node is marked down yet: leases from an earlier primary may still be valid
 n1: down, off
 n2: down, off
 n3: alive, lease
