@@ -162,7 +162,7 @@ clients-long: tools ## run the client tests with 10,000 files and one of 5 GiB
 
 .PHONY: failover
 failover: tools ## run pyarrow, s5cmd, boto3 and rclone ten times each while another node is killed or stopped
-	AIS_LONG=1 go test -timeout 1h -count=1 -v -run '^TestApplicationsOutliveANode$$' ./integration
+	CI=1 AIS_LONG=1 go test -timeout 1h -count=1 -parallel 3 -v -run '^TestApplicationsOutliveANode$$' ./integration
 
 .PHONY: thrash
 thrash: build ## run a real cluster under load and faults for DURATION (2h); SEED, NODES, CLIENTS, NEMESES (fault kinds)

@@ -78,7 +78,7 @@ func applications() []application {
 }
 
 // TestApplicationsOutliveANode runs each application through one outage of a node other than its endpoint. The long form
-// runs each through all, and needs a quiet machine.
+// runs each through all, repeats nothing, and needs a quiet machine.
 func TestApplicationsOutliveANode(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -96,6 +96,9 @@ func TestApplicationsOutliveANode(t *testing.T) {
 		}
 		for _, o := range all {
 			t.Run(app.name+"/"+o.name, func(t *testing.T) {
+				if long() && app.name != "pyarrow" {
+					t.Parallel() // after pyarrow, which needs the machine to itself
+				}
 				requireProgram(t, app.program)
 				err := app.outlive(t, o, dir)
 				// pyarrow's timeout of 3 s also measures the machine. No other failure is repeated.
@@ -137,11 +140,10 @@ func (a application) outlive(t *testing.T, o outage, dir string) error {
 	if !struck.Load() {
 		return fmt.Errorf("no request matched %q", o.request)
 	}
-	var left []listed
-	eventually(t, hangMax, "the bucket is listed", func() (err error) {
-		left, err = newRaw(f.nodes[1]).tryList(t.Context(), failoverBucket, false, 1000)
+	left, err := newRaw(f.nodes[1]).tryList(t.Context(), failoverBucket, false, 1000)
+	if err != nil {
 		return err
-	})
+	}
 	if len(left) > 0 {
 		return fmt.Errorf("objects were not deleted: %q", names(left))
 	}
