@@ -62,7 +62,7 @@ func TestSnapshotRefuses(t *testing.T) {
 	}{
 		{"a newer format", `"format":2`, `"format":3`, ais.Invalid, "newer ais"},
 		{"no format", `"format":2`, `"format":0`, ais.Invalid, "format 0"},
-		{"a higher level", `"level":1`, `"level":9`, ais.Invalid, "newer ais"},
+		{"a higher level", `"level":1`, `"level":99`, ais.Invalid, "newer ais"},
 		{"no level", `"level":1,`, ``, ais.Corrupt, "no level"},
 		{"an unknown field", `"level":1,`, `"level":1,"colour":"red",`, ais.Corrupt, "colour"},
 		{"no JSON", `{"format"`, `{format`, ais.Corrupt, "not readable"},
