@@ -212,6 +212,7 @@ func (c *Checker) Run(ctx context.Context, serve func()) error {
 	defer cancel()
 	saving.Go(func() { c.keepLedger(ctx) })
 	saving.Go(func() { c.ticker.run(ctx) })
+	c.recordDoubts(ctx) // at once: the target runs, and a silent peer delays the next round
 	var leased time.Time
 	for {
 		if leased.IsZero() && c.Lease() == nil {

@@ -34,7 +34,7 @@ func (c *Checker) Routes() []rpc.Route {
 }
 
 func (c *Checker) serveStatus(_ context.Context, from ais.NodeID, _ rpc.None) (status, error) {
-	s := status{Opening: c.ledger.Load() == nil, Unchecked: slices.Contains(c.uncheckedPeers(), from), Ticks: c.ticks.of(from)}
+	s := status{Opening: c.ledger.Load() == nil, Unchecked: slices.Contains(c.uncheckedPeers(), from) || c.overclaims(), Ticks: c.ticks.of(from)}
 	if s.Unchecked {
 		flow.Wake(c.called)
 	}

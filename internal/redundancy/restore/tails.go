@@ -7,6 +7,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/volume"
 )
 
 var tailsCall = rpc.Method[tailsRequest, tailsReply]{Path: "/restore/tails"}
@@ -57,16 +58,18 @@ func (d *Disks) tail(peer ais.NodeID, at position, current bool) (tail, error) {
 			continue
 		}
 		after := slices.MaxFunc([]ais.Stamp{at.Watermark, ais.MakeStamp(uint16(mine.generation), uint64(set.Version), 0, 0)}, ais.Stamp.Compare)
-		items, _, err := lead.Log(k.Slot, k.Copies, after, pageRecords)
+		items, more, err := lead.Log(k.Slot, k.Copies, after, pageRecords)
+		if more && err == nil && after.Less(at.Frontier) { // the peer may have all of that page
+			first := slices.DeleteFunc(items, func(it volume.Item) bool { return at.Frontier.Less(it.Modified) })
+			items, _, err = lead.Log(k.Slot, k.Copies, at.Frontier, pageRecords)
+			items = append(first, items...)
+		}
 		if err != nil {
 			return t, err
 		}
 		for _, r := range recordsOf(items) {
-			if mine.setOf(r.Stamp) != i || !d.kept(r) {
-				continue
-			}
-			if t.Records = append(t.Records, r); at.Frontier.Less(r.Stamp) && !r.Deleted {
-				break // the peer lacks it, and one is enough
+			if mine.setOf(r.Stamp) == i && d.kept(r) { // one is not enough: the peer may have replaced it since
+				t.Records = append(t.Records, r)
 			}
 		}
 	}
@@ -148,5 +151,14 @@ func (c *Checker) recordDoubts(ctx context.Context) {
 		return
 	}
 	c.Log.Info("other replicas have last writes that this target lacks: backfilling their slots", "records", len(c.doubts))
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	c.doubts = nil
+}
+
+// overclaims reports whether the target runs with claims that are in doubt. A peer must not backfill from it yet.
+func (c *Checker) overclaims() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.Checked() && len(c.doubts) > 0
 }

@@ -1,9 +1,12 @@
 package restore
 
 import (
+	"context"
 	"slices"
+	"strconv"
 	"testing"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/volume"
 )
@@ -44,6 +47,25 @@ func TestDoubts(t *testing.T) {
 			defer r.setState(r.b, cmap.Down)
 			return only(r, r.b)
 		}},
+		"after a page of records that both have": {true, func(r *rig) volume.Item {
+			r.setState(r.b, cmap.Down)
+			for i := range pageRecords {
+				r.store(r.stamp(volume.ItemEntry, strconv.Itoa(i)), r.a, r.next)
+			}
+			return only(r, r.next)
+		}},
+		"after a lost record that was replaced before the peer answered": {true, func(r *rig) volume.Item {
+			r.setState(r.b, cmap.Down)
+			r.store(r.stamp(volume.ItemEntry, "other"), r.next)
+			it := only(r, r.next)
+			r.locked(func() { r.next.unreachable = true })
+			r.setState(r.next, cmap.Down)
+			r.a.start()
+			r.store(r.stamp(volume.ItemEntry, "other"), r.a)
+			r.a.crash()
+			r.locked(func() { r.next.unreachable = false })
+			return it
+		}},
 		"on a peer in sync": {false, func(r *rig) volume.Item { return only(r, r.b) }},
 		"on a peer in sync with an older map": {false, func(r *rig) volume.Item {
 			r.locked(func() { r.b.stale = r.m })
@@ -81,6 +103,43 @@ func TestDoubts(t *testing.T) {
 					t.Errorf("doubts %v, want %v", r.a.doubts, want)
 				}
 			})
+		})
+	}
+}
+
+// silentPeer is the network of a machine on which calls to one node time out.
+type silentPeer struct {
+	*machine
+	silent ais.NodeID
+}
+
+func (n silentPeer) Call(ctx context.Context, to ais.NodeID, route string, request []byte) ([]byte, error) {
+	if to == n.silent {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+	return n.machine.Call(ctx, to, route, request)
+}
+
+// Until a doubt is recorded, the peer can backfill from the target and drop the only copy.
+func TestDoubtsDoNotWaitForASilentPeer(t *testing.T) {
+	for _, late := range []bool{false, true} {
+		runRig(t, func(r *rig) {
+			r.a.crash()
+			r.setState(r.b, cmap.Down)
+			r.store(r.stamp(volume.ItemEntry, "last"), r.next)
+			if late {
+				r.next.crash()
+				r.setState(r.next, cmap.Down)
+			}
+			r.a.open()
+			r.a.checker.Network = silentPeer{r.a, r.b.id}
+			if r.a.start(); late {
+				r.next.start()
+			}
+			if len(r.a.doubts) != 1 {
+				t.Errorf("late %v: doubts %v when both targets run, want one", late, r.a.doubts)
+			}
 		})
 	}
 }
