@@ -26,6 +26,14 @@ func (id *identity) forgotten() (all []Missed, err error) {
 	return all, nil
 }
 
+// MissedOf returns the record of a mountpath's loss, or nil if no slot needs the mountpath.
+func (a *Arrangement) MissedOf(id ais.MountpathID) *Missed {
+	if i := slices.IndexFunc(a.Missed, func(x Missed) bool { return x.Mountpath == id }); i >= 0 {
+		return &a.Missed[i]
+	}
+	return nil
+}
+
 // forget keeps what a mountpath that is being removed held.
 func (id *identity) forget(r *memberRecord) {
 	if len(r.Held) == 0 {

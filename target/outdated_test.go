@@ -361,6 +361,32 @@ func repairFromSpareDisk(t *testing.T, drained bool) {
 	})
 }
 
+// The copy is the last record of its volume, where recovery cannot tell damage from a torn write.
+func TestRottenCopyIsNotForgottenInACrash(t *testing.T) {
+	runScript(t, 1, 2, func(s *script) {
+		node := s.nodes[1]
+		s.wantAcknowledged(s.startPut(1, "a precious value"))
+		first := s.loseFirstDisk(1)
+		node.mounts = append(node.mounts, "/mnt/new")
+		if err := node.mem.MkdirAll("/mnt/new"); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := node.target.Attach(s.ctx, "/mnt/new"); err != nil {
+			t.Fatal(err)
+		}
+		s.sleep(2 * fillLater)
+		s.settleMap()
+		for _, on := range orderOf(node.target, s.slot(s.key)) {
+			s.rotOn(1, on, "a precious value")
+		}
+		node.crash(disk.KeepAll)
+		s.revive(1)
+		s.enable(1, first)
+		s.sleep(5 * fillLater)
+		s.wantValue("a precious value", 1)
+	})
+}
+
 func TestDiskThatIsMissingAfterARestoreIsAwaited(t *testing.T) {
 	runScript(t, 1, 1, func(s *script) {
 		node := s.nodes[1]

@@ -255,6 +255,8 @@ func table() []mutation {
 			"target/internal/holding/judge.go", edits{"s.Complete && unbroken &&": "s.Complete && (unbroken || true) &&"}},
 		{"a spare disk keeps its outdated records for the resilver", "target", "TestSpareDiskRepairsTheOthersBeforeItIsErased",
 			"target/internal/holding/step.go", edits{"d.Position == Unplaced && !o.Verified": "false"}},
+		{"the index covers what was copied between disks", "target", "TestRottenCopyIsNotForgottenInACrash",
+			"target/internal/diskset/copy.go", edits{"d.copiedTo.Swap(false)": "d == nil"}},
 		{"a slot is verified although nothing is copied", "target", "TestSpareDiskRepairsTheOthersBeforeItIsErased",
 			"target/internal/diskset/move.go", edits{"x.view.Replaced() == 0 && ": ""}},
 		{"an outdated disk repairs the other before it is erased", "target", "TestOutdatedDiskRepairsTheOtherBeforeItIsErased",

@@ -106,6 +106,7 @@ func (s *Set) Level(ctx context.Context, slot ais.Slot, copies int) error {
 				return errors.Join(err, s.opt.Slots.Heal(ctx, v.state.live[from], slot)) // a record may be damaged, or an extent missing
 			}
 			dest.SetStable(slot, uint8(copies), watermark)
+			v.state.live[to].copiedTo.Store(true)
 		}
 	}
 	return nil

@@ -111,3 +111,13 @@ func (p pair) add(ctx context.Context, in *Intake, it *volume.Item, records [][]
 		return p.from.ReadExtent(ctx, w, seq, true)
 	})
 }
+
+// flushCopies makes the indexes cover what was copied between disks. No later record proves that the last copies were
+// synced, so after a crash their damage would pass for a torn write, and the disk would keep its claim without them.
+func (s *Set) flushCopies(ctx context.Context) {
+	for d, st := range s.Serving() {
+		if d.copiedTo.Swap(false) {
+			s.complain(ctx, st.Flush())
+		}
+	}
+}

@@ -16,10 +16,11 @@ import (
 type Disk struct {
 	Path *mountpath.Path
 
-	store atomic.Pointer[volume.Store]
-	last  atomic.Pointer[volume.Store] // the last that was open: its claims still say which writes need this disk
-	stop  context.CancelFunc           // ends the store; nil before it runs
-	ended chan struct{}                // closed when the store has ended
+	store    atomic.Pointer[volume.Store]
+	last     atomic.Pointer[volume.Store] // the last that was open: its claims still say which writes need this disk
+	stop     context.CancelFunc           // ends the store; nil before it runs
+	ended    chan struct{}                // closed when the store has ended
+	copiedTo atomic.Bool                  // since flushCopies
 }
 
 func newDisk(p *mountpath.Path) *Disk { return &Disk{Path: p, ended: make(chan struct{})} }

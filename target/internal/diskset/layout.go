@@ -38,23 +38,12 @@ func find(disks []*Disk, id ais.MountpathID) *Disk {
 	return nil
 }
 
-// position returns the place of a disk in a slot's order, or holding.Unplaced.
-func position(l *mountpath.Layout, slot ais.Slot, d *Disk) int { return l.Position(slot, d.Path.ID) }
-
 // awaited returns a disk that was lost with records of a slot and has not returned, or nil.
 func (l *layout) awaited(slot ais.Slot) *Disk {
 	for _, x := range l.arrangement.Missed {
 		if x.Slots.Has(slot) && find(l.live, x.Mountpath) == nil {
 			return find(l.disks, x.Mountpath)
 		}
-	}
-	return nil
-}
-
-// missed returns the record of a disk's loss, or nil if no slot needs the disk.
-func (l *layout) missed(id ais.MountpathID) *mountpath.Missed {
-	if i := slices.IndexFunc(l.arrangement.Missed, func(x mountpath.Missed) bool { return x.Mountpath == id }); i >= 0 {
-		return &l.arrangement.Missed[i]
 	}
 	return nil
 }

@@ -141,6 +141,7 @@ func (r *resilver) pass(ctx context.Context, st *state, astray *ais.SlotSet) (mo
 		})
 	}
 	go func() { workers.Wait(); close(ready) }()
+	defer s.flushCopies(ctx)
 	return moved + r.switchReady(ctx, st, ready)
 }
 
@@ -265,6 +266,7 @@ func (r *resilver) copy(ctx context.Context, x *move) error {
 			return errors.Join(err, r.set.opt.Slots.Heal(ctx, x.view.state.live[t.From], x.slot))
 		}
 		r.gained(gained)
+		x.view.state.live[t.To].copiedTo.Store(true)
 	}
 	return nil
 }

@@ -53,7 +53,7 @@ func (s *Set) Retire(ctx context.Context, id ais.MountpathID, detach, force bool
 	case d == nil:
 		return ais.Errorf(ais.NotFound, "there is no mountpath %s", id)
 	case !d.Path.State().Readable() && detach:
-		if missed := st.missed(id); missed != nil && !force {
+		if missed := st.arrangement.MissedOf(id); missed != nil && !force {
 			return ais.Errorf(ais.Precondition, "mountpath %s is %s and may hold this node's only copy of data in %d slots: enable it, or forget it", d.Path.Dir, d.Path.State(), missed.Slots.Count())
 		}
 		return s.forget(ctx, id)
@@ -66,7 +66,7 @@ func (s *Set) Retire(ctx context.Context, id ais.MountpathID, detach, force bool
 		if err := s.lose(ctx); err != nil {
 			return err
 		}
-		if err := s.opt.Paths.Decline(ctx, id); err != nil || !detach || s.state().missed(id) != nil {
+		if err := s.opt.Paths.Decline(ctx, id); err != nil || !detach || s.state().arrangement.MissedOf(id) != nil {
 			return err // it stays on the list until other disks have what it alone held
 		}
 		return s.forget(ctx, id)
@@ -160,14 +160,15 @@ type DiskStatus struct {
 
 // Status returns the state of all mountpaths.
 func (s *Set) Status() []DiskStatus {
-	st, waiting, failing := s.state(), s.resilver.waiting.Load(), s.resilver.failures()
+	st, waiting, failing := s.state(), s.resilver.waiting.Load(), ais.SlotSet{}
+	s.resilver.locked(func() { failing = s.resilver.failing })
 	all, of := make([]DiskStatus, len(st.disks)), map[*Disk]*DiskStatus{}
 	for i, d := range st.disks {
 		store, err := d.Serving()
 		if all[i], of[d] = (DiskStatus{Path: d.Path, Err: err}), &all[i]; err == nil {
 			all[i].Stats = store.Stats()
 		}
-		if missed := st.missed(d.Path.ID); missed != nil {
+		if missed := st.arrangement.MissedOf(d.Path.ID); missed != nil {
 			all[i].Missed = missed.Slots.Count()
 		}
 	}

@@ -67,11 +67,6 @@ func (r *resilver) locked(f func()) {
 	f()
 }
 
-func (r *resilver) failures() (slots ais.SlotSet) {
-	r.locked(func() { slots = r.failing })
-	return slots
-}
-
 func (r *resilver) failed(slot ais.Slot, err error) {
 	r.set.opt.Logger.Debug("cannot move a slot to its mountpath yet", "slot", slot, "err", err)
 	r.locked(func() { r.failing.Add(slot); r.status.Err = err.Error() })
@@ -203,7 +198,7 @@ func (r *resilver) finish(ctx context.Context, sweep bool) (again, occupied bool
 		if !leaving(d) {
 			continue
 		}
-		if st := d.Store(); st == nil || len(st.HeldSlots()) > 0 || s.state().missed(d.Path.ID) != nil || s.opt.Vacant != nil && !s.opt.Vacant(d.Path.ID) {
+		if st := d.Store(); st == nil || len(st.HeldSlots()) > 0 || s.state().arrangement.MissedOf(d.Path.ID) != nil || s.opt.Vacant != nil && !s.opt.Vacant(d.Path.ID) {
 			occupied = true
 			continue
 		}

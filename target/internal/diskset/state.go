@@ -44,7 +44,8 @@ type views struct {
 
 // draft returns a state that is not in use yet.
 func (s *Set) draft(m *cmap.Map, l *layout) *state {
-	st := &state{layout: l, buckets: s.opt.Buckets, m: m, memo: s.opt.Placement(m), most: max(1, bits.Len32(uint32(s.opt.Buckets.InUse()))-1), shared: map[string]*View{}}
+	inUse := cmp.Or(s.opt.Buckets.InUse(), 1<<2) // a second disk must claim the slots before the first bucket has writes
+	st := &state{layout: l, buckets: s.opt.Buckets, m: m, memo: s.opt.Placement(m), most: bits.Len32(uint32(inUse)) - 1, shared: map[string]*View{}}
 	for _, d := range l.live {
 		store, facts := d.Store(), holding.Disk{}
 		if facts.Readable = store != nil; store != nil && m.Settled() > 0 {
@@ -143,9 +144,9 @@ type stored struct {
 
 func (st *state) read(i int, slot ais.Slot) stored {
 	d, a := st.live[i], st.arrangement
-	x := stored{position: position(a.LayoutOf(slot), slot, d)}
+	x := stored{position: a.LayoutOf(slot).Position(slot, d.Path.ID)}
 	if x.aim = x.position; len(a.Earlier) > 0 {
-		x.aim = position(a.Aim, slot, d)
+		x.aim = a.Aim.Position(slot, d.Path.ID)
 	}
 	store := d.last.Load()
 	if store == nil {
@@ -156,7 +157,7 @@ func (st *state) read(i int, slot ais.Slot) stored {
 		return x
 	}
 	lost, restored := st.losses(slot, d)
-	if missed := st.missed(d.Path.ID); missed != nil && missed.Slots.Has(slot) {
+	if missed := st.arrangement.MissedOf(d.Path.ID); missed != nil && missed.Slots.Has(slot) {
 		at := replica.Moment(missed.Since)
 		if x.returning = true; at >= st.settled() && at > restored && at != holding.Forever {
 			x.lostAt = at
