@@ -99,7 +99,7 @@ func holdingTable() []mutation {
 		rule("a disk that stays open for a count keeps the higher ones", "TestCrashesOfOneNode",
 			"step.go", "replaced &^= Above(", "_ = Above("),
 		rule("an assigned disk keeps its outdated records", "TestEverySingleFault",
-			"step.go", "e.drop(d, replaced&^coming)", "e.drop(d, replaced&^coming|writes&^d.Claim.Open()&d.outdated())"),
+			"step.go", "e.drop(d, replaced&^coming&^unverified)", "e.drop(d, replaced&^coming&^unverified|writes&^d.Claim.Open()&d.outdated())"),
 		rule("a new span begins with the next map", "TestEverySingleFault",
 			"step.go", "From: o.Next,", "From: o.Next - 1,"),
 		rule("outdated records do not become current without a check", "TestDisksOfOneNode",

@@ -54,22 +54,3 @@ type recordsReply struct {
 	Settled ais.MapVersion   `msg:"settled"`
 	Pages   []page           `msg:"pages"`
 }
-
-// tailsRequest asks for the records after the caller's positions, in slots where the callee is not in sync.
-type tailsRequest struct {
-	Map       ais.MapVersion `msg:"map"`
-	Positions []position     `msg:"positions"`
-}
-
-type tailsReply struct {
-	Index    ais.ControlIndex `msg:"index"`
-	Answered int              `msg:"answered"` // the first positions, at least one
-	Tails    []tail           `msg:"tails"`
-}
-
-// tail has records of the replica sets that the callee is a witness of.
-type tail struct {
-	Key     slotKey  `msg:"key"`
-	InSync  bool     `msg:"in_sync"` // by a map that is older than the caller's
-	Records []record `msg:"records"`
-}

@@ -1,0 +1,26 @@
+package restore
+
+import "github.com/ais/ais"
+
+//go:generate ../../../.ci/tool msgp -io=false -tests=false -unexported
+//msgp:replace ais.ControlIndex with:uint64
+//msgp:replace ais.MapVersion with:uint64
+
+// tailsRequest asks for the records after the caller's positions, in slots where the callee is not in sync.
+type tailsRequest struct {
+	Map       ais.MapVersion `msg:"map"`
+	Positions []position     `msg:"positions"`
+}
+
+type tailsReply struct {
+	Index    ais.ControlIndex `msg:"index"`
+	Answered int              `msg:"answered"` // the first positions, at least one
+	Tails    []tail           `msg:"tails"`
+}
+
+// tail has records of the replica sets that the callee is a witness of.
+type tail struct {
+	Key     slotKey  `msg:"key"`
+	InSync  bool     `msg:"in_sync"` // by a map that is older than the caller's
+	Records []record `msg:"records"`
+}
