@@ -40,7 +40,7 @@ func TestComparingSlotsDoesNotVisitBucketsPerSlot(t *testing.T) {
 			node.equalEverywhere(c)
 		}
 		wantFewVisits("takeover")
-		node.compare(s.ctx, m, lacking, &marking{t: node, filled: map[ais.Slot]int{}, m: m, pass: node.disks.Backfill(m, lacking), restart: func() {}})
+		node.compare(s.ctx, m, lacking, &marking{t: node, filled: map[ais.Slot]int{}, m: m, pass: node.disks.Backfill(s.ctx, m, lacking), restart: func() {}})
 		wantFewVisits("backfill")
 	})
 }

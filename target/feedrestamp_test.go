@@ -55,7 +55,7 @@ func TestFeedWaitsForATakeoverAtTheEndOfABackfill(t *testing.T) {
 		home, slot, slots := s.nodes[4].target, s.slot(s.key), &ais.SlotSet{}
 		slots.Add(slot)
 		slots.Add(slot - 1)
-		k := &marking{t: home, filled: map[ais.Slot]int{}, pass: home.disks.Backfill(home.Map(), slots), restart: func() {}}
+		k := &marking{t: home, filled: map[ais.Slot]int{}, pass: home.disks.Backfill(s.ctx, home.Map(), slots), restart: func() {}}
 		earlier, syncing := home.slots.at(slot-1), make(chan struct{})
 		signal := sync.OnceFunc(func() { close(syncing) })
 		onVolumeSync(s.nodes[4], func() error { signal(); return nil })

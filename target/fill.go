@@ -147,7 +147,7 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 	t.fills.begin(m.Version(), lacking.Count(), t.opt.Now())
 	t.fills.reads.backfilling.Store(true)
 	defer t.fills.reads.backfilling.Store(false)
-	marks := &marking{t: t, filled: map[ais.Slot]int{}, m: m, pass: t.disks.Backfill(m, lacking), restart: cancel}
+	marks := &marking{t: t, filled: map[ais.Slot]int{}, m: m, pass: t.disks.Backfill(ctx, m, lacking), restart: cancel}
 	defer marks.flush(ctx, 1)
 	rest := t.compare(ctx, m, lacking, marks)
 	fillOne := func(ctx context.Context, slot ais.Slot, bulk firstPages) {

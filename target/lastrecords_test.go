@@ -29,12 +29,12 @@ func (n checkerNetwork) Call(ctx context.Context, to ais.NodeID, path string, re
 	return nil, ais.Errorf(ais.NotFound, "no route")
 }
 
-// checkAgainst compares a target with a peer, as its node does at a start.
-func (s *script) checkAgainst(id, peer ais.NodeID) {
+// checkAgainst compares a target with its live peers, as its node does at a start.
+func (s *script) checkAgainst(id ais.NodeID, peers ...ais.NodeID) {
 	checkers := map[ais.NodeID]*restore.Checker{}
 	ctx, cancel := context.WithCancel(s.ctx)
 	defer cancel()
-	for _, id := range []ais.NodeID{peer, id} {
+	for _, id := range append(peers, id) {
 		checkers[id] = restore.NewChecker(restore.Config{FS: disk.NewMem(disk.Options{}), Dir: "/", Network: checkerNetwork{id, checkers}, Log: slog.New(slog.DiscardHandler),
 			Index: func() ais.ControlIndex { return 0 }, Reach: func(context.Context, ais.ControlIndex) error { return nil }, Lease: func() error { return nil }})
 		err := checkers[id].Check(ctx, RestoreDisks(s.nodes[id].target), false, func(context.Context, []ais.MountpathID) error { return restore.Error{} })
@@ -78,4 +78,24 @@ func TestLostLastRecordsComeBackFromAPeerThatIsNotInSync(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestLostLastRecordsComeBackAfterTheClaimWasCopied(t *testing.T) {
+	runScript(t, 3, 2, func(s *script) {
+		s.kill(2)
+		home := s.nodes[3]
+		snapshot := home.mem.Clone()
+		s.wantAcknowledged(s.startPut(3, "new"))
+		home.crash(disk.LoseAll)
+		home.mem = snapshot.Crash(home.rng, disk.LoseAll)
+		s.kill(1)
+		s.revive(3)
+		s.revive(2)
+		s.awaitBackfill(2)
+		s.nodes[1].start()
+		s.checkAgainst(3, 1, 2)
+		s.step()
+		s.settleMap()
+		s.wantConverged("new", 3, 2)
+	})
 }

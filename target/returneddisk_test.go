@@ -161,7 +161,7 @@ func TestBackfillMarksNothingAfterADiskLoss(t *testing.T) {
 		var lacking ais.SlotSet
 		lacking.Add(slot)
 		m := home.Map()
-		marks := &marking{t: home, filled: map[ais.Slot]int{}, pass: home.disks.Backfill(m, &lacking), restart: func() {}}
+		marks := &marking{t: home, filled: map[ais.Slot]int{}, pass: home.disks.Backfill(s.ctx, m, &lacking), restart: func() {}}
 		if err := home.Enable(s.ctx, first, ""); err != nil {
 			t.Fatal(err)
 		}

@@ -160,6 +160,8 @@ func table() []mutation {
 			"internal/redundancy/restore/checker.go", edits{"c.ticks.note(d.Self, remembered...)": "_ = remembered"}},
 		{"a target gives up its claim to a write that only a peer has", "target", "TestLostLastRecordsComeBackFromAPeerThatIsNotInSync",
 			"target/internal/diskset/check.go", edits{"d.Claim = d.Claim.Doubted(": "_ = d.Claim.Doubted("}},
+		{"a doubt reaches the nodes that have copied the claim", "target", "TestLostLastRecordsComeBackAfterTheClaimWasCopied",
+			"internal/redundancy/restore/doubts.go", edits{"id != self &&": "id != self && false &&"}},
 		{"restore: the last records of a peer in sync cost no claim", "internal/redundancy/restore", "TestDoubts",
 			"internal/redundancy/restore/rules.go", edits{"(!peerInSync ||": "(true ||"}},
 		{"restore: a peer that is new in the map is checked", "internal/redundancy/restore", "TestPeerThatJoinedAfterTheSnapshotIsChecked",

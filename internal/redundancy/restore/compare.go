@@ -30,7 +30,7 @@ var (
 // Routes returns the calls with which peers check their disks against this target.
 func (c *Checker) Routes() []rpc.Route {
 	return []rpc.Route{statusCall.Handle(c.serveStatus), summaryCall.Handle(c.serveSummary), recordsCall.Handle(c.serveRecords),
-		tailsCall.Handle(c.serveTails), ticksCall.Handle(c.serveTicks)}
+		tailsCall.Handle(c.serveTails), doubtsCall.Handle(c.serveDoubts), ticksCall.Handle(c.serveTicks)}
 }
 
 func (c *Checker) serveStatus(_ context.Context, from ais.NodeID, _ rpc.None) (status, error) {

@@ -1,10 +1,16 @@
 package restore
 
-import "github.com/ais/ais"
+import (
+	"github.com/ais/ais"
+	"github.com/ais/ais/replica"
+)
 
 //go:generate ../../../.ci/tool msgp -io=false -tests=false -unexported
 //msgp:replace ais.ControlIndex with:uint64
 //msgp:replace ais.MapVersion with:uint64
+//msgp:replace ais.Slot with:uint16
+//msgp:replace replica.Moment with:uint64
+//msgp:tuple Doubt
 
 // tailsRequest asks for the records after the caller's positions, in slots where the callee is not in sync.
 type tailsRequest struct {
@@ -23,4 +29,16 @@ type tail struct {
 	Key     slotKey  `msg:"key"`
 	InSync  bool     `msg:"in_sync"` // by a map that is older than the caller's
 	Records []record `msg:"records"`
+}
+
+// Doubt says that a target lacks a record of a slot, which may have been acknowledged under a map.
+type Doubt struct {
+	Slot   ais.Slot
+	Copies int
+	Map    replica.Moment
+}
+
+// doubtList is the request of doubtsCall.
+type doubtList struct {
+	Doubts []Doubt `msg:"doubts"`
 }

@@ -4,8 +4,165 @@ package restore
 
 import (
 	"github.com/ais/ais"
+	"github.com/ais/ais/replica"
 	"github.com/tinylib/msgp/msgp"
 )
+
+// MarshalMsg implements msgp.Marshaler
+func (z Doubt) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// array header, size 3
+	o = append(o, 0x93)
+	o = msgp.AppendUint16(o, uint16(z.Slot))
+	o = msgp.AppendInt(o, z.Copies)
+	o = msgp.AppendUint64(o, uint64(z.Map))
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *Doubt) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadArrayHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	if zb0001 != 3 {
+		err = msgp.ArrayError{Wanted: 3, Got: zb0001}
+		return
+	}
+	{
+		var zb0002 uint16
+		zb0002, bts, err = msgp.ReadUint16Bytes(bts)
+		if err != nil {
+			err = msgp.WrapError(err, "Slot")
+			return
+		}
+		z.Slot = ais.Slot(zb0002)
+	}
+	z.Copies, bts, err = msgp.ReadIntBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err, "Copies")
+		return
+	}
+	{
+		var zb0003 uint64
+		zb0003, bts, err = msgp.ReadUint64Bytes(bts)
+		if err != nil {
+			err = msgp.WrapError(err, "Map")
+			return
+		}
+		z.Map = replica.Moment(zb0003)
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z Doubt) Msgsize() (s int) {
+	s = 1 + msgp.Uint16Size + msgp.IntSize + msgp.Uint64Size
+	return
+}
+
+// MarshalMsg implements msgp.Marshaler
+func (z *doubtList) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// map header, size 1
+	// string "doubts"
+	o = append(o, 0x81, 0xa6, 0x64, 0x6f, 0x75, 0x62, 0x74, 0x73)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Doubts)))
+	for za0001 := range z.Doubts {
+		// array header, size 3
+		o = append(o, 0x93)
+		o = msgp.AppendUint16(o, uint16(z.Doubts[za0001].Slot))
+		o = msgp.AppendInt(o, z.Doubts[za0001].Copies)
+		o = msgp.AppendUint64(o, uint64(z.Doubts[za0001].Map))
+	}
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *doubtList) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var field []byte
+	_ = field
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	for zb0001 > 0 {
+		zb0001--
+		field, bts, err = msgp.ReadMapKeyZC(bts)
+		if err != nil {
+			err = msgp.WrapError(err)
+			return
+		}
+		switch msgp.UnsafeString(field) {
+		case "doubts":
+			var zb0002 uint32
+			zb0002, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Doubts")
+				return
+			}
+			if cap(z.Doubts) >= int(zb0002) {
+				z.Doubts = (z.Doubts)[:zb0002]
+			} else {
+				z.Doubts = make([]Doubt, zb0002)
+			}
+			for za0001 := range z.Doubts {
+				var zb0003 uint32
+				zb0003, bts, err = msgp.ReadArrayHeaderBytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Doubts", za0001)
+					return
+				}
+				if zb0003 != 3 {
+					err = msgp.ArrayError{Wanted: 3, Got: zb0003}
+					return
+				}
+				{
+					var zb0004 uint16
+					zb0004, bts, err = msgp.ReadUint16Bytes(bts)
+					if err != nil {
+						err = msgp.WrapError(err, "Doubts", za0001, "Slot")
+						return
+					}
+					z.Doubts[za0001].Slot = ais.Slot(zb0004)
+				}
+				z.Doubts[za0001].Copies, bts, err = msgp.ReadIntBytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Doubts", za0001, "Copies")
+					return
+				}
+				{
+					var zb0005 uint64
+					zb0005, bts, err = msgp.ReadUint64Bytes(bts)
+					if err != nil {
+						err = msgp.WrapError(err, "Doubts", za0001, "Map")
+						return
+					}
+					z.Doubts[za0001].Map = replica.Moment(zb0005)
+				}
+			}
+		default:
+			bts, err = msgp.Skip(bts)
+			if err != nil {
+				err = msgp.WrapError(err)
+				return
+			}
+		}
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z *doubtList) Msgsize() (s int) {
+	s = 1 + 7 + msgp.ArrayHeaderSize + (len(z.Doubts) * (17 + msgp.Uint16Size + msgp.IntSize + msgp.Uint64Size))
+	return
+}
 
 // MarshalMsg implements msgp.Marshaler
 func (z *tail) MarshalMsg(b []byte) (o []byte, err error) {

@@ -6,18 +6,10 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/rpc"
-	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
 
 var tailsCall = rpc.Method[tailsRequest, tailsReply]{Path: "/restore/tails"}
-
-// Doubt says that a target lacks a record of a slot, which may have been acknowledged under a map.
-type Doubt struct {
-	Slot   ais.Slot
-	Copies int
-	Map    replica.Moment
-}
 
 func (c *Checker) serveTails(_ context.Context, from ais.NodeID, q tailsRequest) (reply tailsReply, err error) {
 	l := c.ledger.Load()
@@ -138,27 +130,4 @@ func (c comparison) compareTail(t tail) error {
 		}
 	}
 	return nil
-}
-
-// recordDoubts withdraws the claims that the comparisons have put in doubt. No comparison may be running. After a failure
-// the doubts stay for the next call, and the target serves meanwhile: a full disk must still accept deletes.
-func (c *Checker) recordDoubts(ctx context.Context) {
-	if len(c.doubts) == 0 {
-		return
-	}
-	if err := c.disks.Doubt(ctx, c.doubts); err != nil {
-		c.Log.Warn("cannot record which slots need a backfill", "err", err)
-		return
-	}
-	c.Log.Info("other replicas have last writes that this target lacks: backfilling their slots", "records", len(c.doubts))
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.doubts = nil
-}
-
-// overclaims reports whether the target runs with claims that are in doubt. A peer must not backfill from it yet.
-func (c *Checker) overclaims() bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.Checked() && len(c.doubts) > 0
 }

@@ -4,9 +4,12 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/holding"
 )
@@ -50,6 +53,7 @@ func (s *Set) extend(ctx context.Context, tokens map[ais.Slot]token, claim func(
 	for t, slots := range alike {
 		for disk := range t.view.Disks {
 			e.do(t.view, disk, holding.Effect{After: claim(t, disk)}, slots...)
+			t.view.state.live[disk].copiedTo.Store(true)
 		}
 	}
 	if err = e.commit(ctx); err == nil {
@@ -65,7 +69,10 @@ type Backfill struct {
 }
 
 // Backfill begins a pass. It leaves out the slots with outdated records, which Check must see first.
-func (s *Set) Backfill(m *cmap.Map, slots *ais.SlotSet) *Backfill {
+func (s *Set) Backfill(ctx context.Context, m *cmap.Map, slots *ais.SlotSet) *Backfill {
+	for at := s.doubted.Load(); at != nil && time.Since(*at) < restore.DoubtPause && ctx.Err() == nil; at = s.doubted.Load() {
+		_ = flow.Sleep(ctx, restore.DoubtPause-time.Since(*at))
+	}
 	b, inUse := &Backfill{s, make(map[ais.Slot]token, slots.Count())}, s.opt.Buckets.InUse()
 	for slot := range slots.All() {
 		if t := s.token(slot); t.view.Map.Version() == m.Version() && t.view.Outdated&inUse == 0 {
@@ -106,7 +113,6 @@ func (s *Set) Level(ctx context.Context, slot ais.Slot, copies int) error {
 				return errors.Join(err, s.opt.Slots.Heal(ctx, v.state.live[from], slot)) // a record may be damaged, or an extent missing
 			}
 			dest.SetStable(slot, uint8(copies), watermark)
-			v.state.live[to].copiedTo.Store(true)
 		}
 	}
 	return nil

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -99,6 +100,7 @@ func (s *Set) Doubt(ctx context.Context, doubts []restore.Doubt) error {
 	for _, x := range doubts {
 		bySlot[x.Slot] = append(bySlot[x.Slot], x)
 	}
+	s.doubted.Store(new(time.Now()))
 	defer s.changed()
 	for slot, doubts := range bySlot {
 		defer s.opt.Slots.Interrupt(slot)

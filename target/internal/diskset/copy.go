@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
@@ -112,12 +113,14 @@ func (p pair) add(ctx context.Context, in *Intake, it *volume.Item, records [][]
 	})
 }
 
-// flushCopies makes the indexes cover what was copied between disks. No later record proves that the last copies were
+// flushCopies makes the indexes cover what was copied to their disks. No later record proves that the last copies were
 // synced, so after a crash their damage would pass for a torn write, and the disk would keep its claim without them.
 func (s *Set) flushCopies(ctx context.Context) {
 	for d, st := range s.Serving() {
 		if d.copiedTo.Swap(false) {
-			s.complain(ctx, st.Flush())
+			done := make(chan struct{})
+			go func() { s.complain(ctx, st.Flush()); close(done) }()
+			flow.Pause(ctx, resilverLongest, done) // the disk may hang
 		}
 	}
 }

@@ -82,10 +82,11 @@ type Set struct {
 	reading            sync.RWMutex
 
 	views
-	life     atomic.Uint32 // the incarnation that the last loss began
-	untidy   atomic.Bool   // some slot may need a Step that no event will bring
-	Revived  atomic.Bool   // records have come back into use, and may point into coded sets that were freed meanwhile
-	standIns atomic.Bool   // a disk that stands in for an absent node may lack records
+	life     atomic.Uint32             // the incarnation that the last loss began
+	untidy   atomic.Bool               // some slot may need a Step that no event will bring
+	Revived  atomic.Bool               // records have come back into use, and may point into coded sets that were freed meanwhile
+	standIns atomic.Bool               // a disk that stands in for an absent node may lack records
+	doubted  atomic.Pointer[time.Time] // the last call of Doubt
 	resilver resilver
 }
 
