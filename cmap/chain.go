@@ -45,6 +45,7 @@ type point struct {
 type chain struct {
 	points   []point
 	everyone []ais.NodeID // after NextGeneration: who may hold anything; nil otherwise
+	coming   *ranking     // of the membership that is expected next, or nil; only a cache
 }
 
 func newChain(v ais.MapVersion) chain {
@@ -83,7 +84,7 @@ func (c *chain) rankingOf(members []member) (*ranking, bool) {
 			return p.ranking, true
 		}
 	}
-	return nil, false
+	return c.coming, c.coming != nil && sameRanks(c.coming.members, members)
 }
 
 // sameRanks reports whether a and b differ at most in who is alive, or lost.
@@ -113,7 +114,7 @@ func (c *chain) without(id ais.NodeID) chain {
 func (c *chain) settleAt(v ais.MapVersion) chain {
 	settled := *c.now()
 	settled.version = v
-	return chain{points: []point{settled}}
+	return chain{points: []point{settled}, coming: c.coming}
 }
 
 // cutAt is the chain without what lies between the settled placement and that of v.

@@ -22,6 +22,9 @@ func (m *Map) Prepare() {
 	for i := range m.chain.points {
 		m.chain.points[i].ranking.row(0)
 	}
+	if m.chain.coming != nil {
+		m.chain.coming.row(0)
+	}
 }
 
 // Reuse is m with the rankings that another map has computed, where memberships are equal: for a map

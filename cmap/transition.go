@@ -33,7 +33,23 @@ type WeightChange struct {
 // be below the map's, a target stays one, and an empty zone leaves the zone that it had. It is alive
 // afterwards, a member again if it was out; maintenance and decommission are the operator's words and
 // stay.
-func (m *Map) Join(n Node) (*Map, error) {
+func (m *Map) Join(n Node) (*Map, error) { return m.join(n, Alive) }
+
+// JoinOut is Join, but a new node is out: it gets no slots until it is made alive.
+// Prepare computes the ranks for that in advance.
+func (m *Map) JoinOut(n Node) (*Map, error) {
+	alive, err := m.Join(n)
+	if err != nil {
+		return nil, err
+	}
+	next, err := m.join(n, Out)
+	if err == nil {
+		next.chain.coming = alive.chain.now().ranking
+	}
+	return next, err
+}
+
+func (m *Map) join(n Node, first State) (*Map, error) {
 	next := m.draft()
 	n.Since = next.version
 	i, known := m.find(n.ID)
@@ -59,7 +75,7 @@ func (m *Map) Join(n Node) (*Map, error) {
 			n.Since = old.Since
 		}
 	} else {
-		n.State, n.Unleased = Alive, false
+		n.State, n.Unleased = first, false
 	}
 	if err := n.check(); err != nil {
 		return nil, err

@@ -40,8 +40,11 @@ func (m *Machine) renew() {
 
 // staysAway reports whether a restarted target keeps its start from the primary until its stores are open. Once it is
 // alive, writes to its slots wait for it, and an index rebuild can take hours. If half of the other targets are away too,
-// it does not wait: they may need its shards to open their stores.
+// it does not wait: they may need its shards to open their stores. A target that has joined as out waits until it runs.
 func (m *Machine) staysAway(primary ais.NodeID, self *cmap.Node) bool {
+	if _, sealed := m.standing(); (m.stands.Opening || sealed == 0) && self.State == cmap.Out && self.Epoch == m.cfg.Epoch {
+		return true
+	}
 	if !m.stands.Opening || self.Epoch >= m.cfg.Epoch {
 		return false
 	}

@@ -106,3 +106,20 @@ func TestOpeningPrimaryIsDown(t *testing.T) {
 		r.until("the node is alive", func() bool { return state() == cmap.Alive })
 	}
 }
+
+func TestJoiningTargetIsOutWhileItOpensItsStores(t *testing.T) {
+	r := newRig(t)
+	r.quietly = true
+	r.form(2)
+	r.run(3 * time.Second)
+	slow, joining := r.add(3, false), r.node(3)
+	state := func() cmap.State { n, _ := r.primary().machine.Map().Node(slow.id); return n.State }
+	r.step(slow, Stands{Opening: true})
+	joining.State = cmap.Out
+	r.propose(control.NodeJoin{Node: joining})
+	if r.run(30 * time.Second); state() != cmap.Out {
+		t.Errorf("the opening target is %s, want out", state())
+	}
+	r.step(slow, Stands{})
+	r.until("the node is alive", func() bool { return state() == cmap.Alive })
+}

@@ -44,3 +44,15 @@ func TestOnlyTheFirstNodeBringsItsCapacityBeforeTheLevel(t *testing.T) {
 		t.Errorf("the second node: got %v and level %d, want kind Unavailable and level 1", err, second.Level())
 	}
 }
+
+// An older node would apply the same command, and make the node alive.
+func TestJoiningAsOutWaitsForItsLevel(t *testing.T) {
+	for level, want := range map[uint32]cmap.State{joinOutLevel - 1: cmap.Alive, joinOutLevel: cmap.Out} {
+		v := NewView()
+		v.level = level
+		_, err := NodeJoin{cmap.Node{ID: 1, Seat: 1, Roles: ais.RoleTarget, Weight: 1, State: cmap.Out, Versions: cmap.Versions{Command: Level}}}.apply(v, 1)
+		if n, _ := v.Map().Node(1); err != nil || n.State != want {
+			t.Errorf("level %d: got %+v, %v, want it %s", level, n, err, want)
+		}
+	}
+}

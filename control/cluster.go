@@ -208,6 +208,9 @@ func checkText(texts ...string) error {
 	return nil
 }
 
+// joinOutLevel is the command level from which a new node can join in the state out. Below it the state is ignored.
+const joinOutLevel = 9
+
 func (c NodeJoin) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	if err := next.readable(c.Node.ID, c.Node.Versions); err != nil {
 		return Result{}, err
@@ -217,6 +220,9 @@ func (c NodeJoin) apply(next *View, _ ais.ControlIndex) (Result, error) {
 			return Result{}, err
 		}
 		next.level = CapacityLevel
+	}
+	if c.Node.State == cmap.Out && next.level >= joinOutLevel {
+		return next.moved(next.nodes.JoinOut(c.Node))
 	}
 	return next.moved(next.nodes.Join(c.Node))
 }

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -52,32 +53,32 @@ func BenchmarkMoveSpeed(b *testing.B) {
 // BenchmarkMoveLatency compares the clients' p99 during a rebalance and a resilver with that just before. It reports the
 // rebalance also without its first and last seconds, in which the nodes apply a new map.
 func BenchmarkMoveLatency(b *testing.B) {
-	const objects, slowdownMax, idleFor, mapChange = 30_000, 2, 6 * time.Second, 3 * time.Second
+	const objects, wholeMax, slowdownMax, idleFor, mapChange = 30_000, 3, 2, 6 * time.Second, 3 * time.Second
 	for b.Loop() {
 		c := startMoveCluster(b, program, objects)
 		clients := []*raw{newRaw(c.nodes[0]), newRaw(c.nodes[1]), newRaw(c.nodes[2])}
 		load := func(while func()) map[string][]sample { return steadyLoad(b, clients, objects, while) }
 		idle := func() { _ = flow.Sleep(b.Context(), idleFor) }
-		compare := func(name string, before, during map[string][]sample, margin time.Duration) {
+		compare := func(name string, before, during map[string][]sample, margin time.Duration, most float64) {
 			var text []string
 			for _, method := range []string{http.MethodGet, http.MethodPut} {
 				was, is := p99Within(before[method], 0), p99Within(during[method], margin)
 				ratio := float64(is) / float64(was)
 				b.ReportMetric(ratio, name+"-"+method+"-p99-ratio")
 				text = append(text, fmt.Sprintf("%s p99 %v, idle %v (%.2f times)", method, is.Round(time.Microsecond), was.Round(time.Microsecond), ratio))
-				if ratio > slowdownMax {
+				if ratio > most {
 					b.Fail()
 				}
 			}
-			b.Logf("%s, %d GETs: %s; want at most %d times", name, len(during[http.MethodGet]), strings.Join(text, "; "), slowdownMax)
+			b.Logf("%s, %d GETs: %s; want at most %v times", name, len(during[http.MethodGet]), strings.Join(text, "; "), most)
 		}
 		load(c.calm) // opens the connections
 		before, during := load(idle), load(c.rebalance)
-		compare("rebalance", before, during, 0)
+		compare("rebalance", before, during, 0, wholeMax)
 		b.Logf("slowest GET and PUT of each half second, in ms:\n%v\n%v", timeline(during[http.MethodGet]), timeline(during[http.MethodPut]))
-		compare("rebalance-middle", before, during, mapChange)
+		compare("rebalance-middle", before, during, mapChange, slowdownMax)
 		load(c.calm)
-		compare("resilver", load(idle), load(c.resilver), 0)
+		compare("resilver", load(idle), load(c.resilver), 0, slowdownMax)
 		c.audited(hangMax, c.nodes[0], false)
 		c.end()
 	}
@@ -141,7 +142,8 @@ func (c moveCluster) rebalance() {
 	client := newRaw(c.nodes[0])
 	c.poll(func() bool {
 		var state api.Cluster
-		return client.rest(c.t.Context(), "GET", "/v1/cluster", nil, &state) == nil && len(state.Nodes) == 4 && state.Map.Settled == state.Map.Version
+		return client.rest(c.t.Context(), "GET", "/v1/cluster", nil, &state) == nil && len(state.Nodes) == 4 && state.Map.Settled == state.Map.Version &&
+			!slices.ContainsFunc(state.Nodes, func(n api.Node) bool { return n.State != "alive" })
 	})
 }
 

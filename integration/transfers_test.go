@@ -97,6 +97,7 @@ func TestPlannedChangesFailNoUpload(t *testing.T) {
 	wantCLI(t, n, "", "cluster", "maintenance", "stop", other)
 	f.awaitSettled(hangMax)
 	uploadAcross(t, n, "stop", func() {
+		compatCall("PUT /moving/later", "x").must(t, newRaw(n)) // the last upload reaches its home meanwhile
 		if err := f.nodes[1].cmd.Process.Signal(syscall.SIGTERM); err != nil {
 			t.Fatal(err)
 		}

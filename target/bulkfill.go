@@ -82,8 +82,9 @@ func (t *Target) fillInBulk(ctx context.Context, m *cmap.Map, p *pace.Throttle, 
 		return slots
 	}
 	b := &bulkFill{t: t, m: m, throttle: p, fill: fill, failed: map[ais.NodeID]bool{}}
-	classes := t.classes()
+	classes, pass := t.classes(), slotPass{t: t}
 	for _, slot := range slots {
+		pass.next(ctx)
 		if source, scans, _ := b.firstScans(slot, classes); len(scans) > 0 {
 			b.put(source, slot)
 		} else {
@@ -98,10 +99,9 @@ func (t *Target) fillInBulk(ctx context.Context, m *cmap.Map, p *pace.Throttle, 
 // firstScans returns the source that fillSlot asks first, and for which copy counts. A home must not ask before it has
 // taken the slot over, which due reports.
 func (b *bulkFill) firstScans(slot ais.Slot, classes []int) (source ais.NodeID, scans []replica.SlotCopies, due bool) {
-	t, s := b.t, b.t.slots.at(slot)
-	s.mu.Lock()
+	t, s := b.t, b.t.lockSlot(slot)
 	defer s.mu.Unlock()
-	if t.refresh(s); s.m != b.m {
+	if s.m != b.m {
 		return 0, nil, false
 	}
 	home := s.home()

@@ -94,6 +94,7 @@ func (t *Target) Apply(m *cmap.Map) error {
 	if m == old || replica.MomentOf(m.Generation(), m.Version()) < replica.MomentOf(old.Generation(), old.Version()) {
 		return nil
 	}
+	m.Prepare() // requests go by the old map meanwhile
 	if t.begun.Load() {
 		t.tellStables(t.steady.count()) // a new home has to copy whatever is not known to be committed
 	}

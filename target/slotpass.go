@@ -7,9 +7,9 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 )
 
-// A pass pauses for passPause after every passSlots slots, which take about a third of that time.
+// A pass pauses for passPause after every passSlots slots, which take about a tenth of that time.
 const (
-	passSlots = 512
+	passSlots = 256
 	passPause = 1500 * time.Microsecond
 )
 
@@ -33,13 +33,9 @@ func (t *Target) yieldToClients(ctx context.Context) {
 	}
 }
 
-// takeoverFirst bounds how long a backfill lets a takeover go first.
-const takeoverFirst = 500 * time.Millisecond
-
-// yieldToTakeover waits while requests wait for this target to take over its slots.
+// yieldToTakeover lets the takeovers on all nodes go first after a map change, because requests wait for them.
 func (t *Target) yieldToTakeover(ctx context.Context) {
-	const poll = 10 * time.Millisecond
-	for waited := time.Duration(0); waited < takeoverFirst && !t.AllReady() && t.clientsServed() && ctx.Err() == nil; waited += poll {
-		_ = flow.Sleep(ctx, poll)
+	if t.clientsServed() {
+		_ = flow.Sleep(ctx, 300*time.Millisecond)
 	}
 }

@@ -170,6 +170,7 @@ func (t *Target) runStables(ctx context.Context) {
 	var told *cmap.Map
 	for flow.Wait(ctx, tick.C) {
 		if m := t.cluster.Load(); m != told {
+			t.yieldToTakeover(ctx)
 			t.tellAgain(m)
 			told = m
 		}

@@ -63,11 +63,10 @@ func (t *Target) surveySlots() (*cmap.Map, []tolerance.Replicas) {
 		pass := slotPass{t: t}
 		for _, slot := range t.scope {
 			pass.next(t.life)
-			st := t.standingOf(m, slot, class)
-			key := alike{t.disks.View(slot, class), &st.Chain[0]}
+			key := alike{t.disks.View(slot, class), &t.placement(m).Groups(slot, class)[0]}
 			disks, ok := known[key]
 			if !ok {
-				disks = string(redundancyOf(key.view, st, t.opt.Self))
+				disks = string(redundancyOf(key.view, t.standingOf(m, slot, class), t.opt.Self))
 				known[key] = disks
 			}
 			if disks != "" && !t.incomplete(t.disks.Replicas(slot, class), class) {

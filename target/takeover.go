@@ -56,7 +56,8 @@ func (t *Target) runTakeover(ctx context.Context) {
 type untaken struct {
 	mu    sync.Mutex
 	m     *cmap.Map
-	slots map[ais.Slot]struct{}
+	slots ais.SlotSet
+	count int
 
 	interruptions atomic.Uint64 // counts the calls of unready
 	marking       atomic.Int32  // flushes of marks under way: their slots look in sync, and may still need a takeover
@@ -67,32 +68,31 @@ func (u *untaken) under(t *Target, m *cmap.Map) []ais.Slot {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.m != m {
-		u.m, u.slots = m, map[ais.Slot]struct{}{}
+		u.m, u.slots, u.count = m, ais.SlotSet{}, 0
 		for _, slot := range t.scope {
 			if home, ok := m.Home(slot); ok && home == t.opt.Self {
-				u.slots[slot] = struct{}{}
+				u.slots.Add(slot)
+				u.count++
 			}
 		}
 	}
-	return slices.Sorted(maps.Keys(u.slots))
+	return slices.Collect(u.slots.All())
 }
 
 func (u *untaken) done(m *cmap.Map, slot ais.Slot) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.m == m {
-		delete(u.slots, slot)
+	if u.m == m && u.slots.Has(slot) {
+		u.count--
+		u.slots.Remove(slot)
 	}
 }
 
 // AllReady reports whether this target serves all the slots that it is the home of.
 func (t *Target) AllReady() bool {
-	if !t.begun.Load() {
-		return false
-	}
 	t.untaken.mu.Lock()
 	defer t.untaken.mu.Unlock()
-	return t.untaken.m == t.cluster.Load() && len(t.untaken.slots) == 0
+	return t.begun.Load() && t.untaken.m == t.cluster.Load() && t.untaken.count == 0
 }
 
 // unready has a slot taken over anew. s.mu is held.
@@ -100,8 +100,9 @@ func (t *Target) unready(s *slotState) {
 	s.ready, s.looked = false, nil
 	t.untaken.mu.Lock()
 	defer t.untaken.mu.Unlock()
-	if home := s.home(); t.untaken.slots != nil && home == t.opt.Self {
-		t.untaken.slots[s.slot] = struct{}{}
+	if s.home() == t.opt.Self && !t.untaken.slots.Has(s.slot) {
+		t.untaken.slots.Add(s.slot)
+		t.untaken.count++
 	}
 	t.homedNow.Store(nil)
 	t.untaken.interruptions.Add(1)

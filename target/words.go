@@ -33,8 +33,9 @@ type asked struct {
 func (t *Target) sift(ctx context.Context, m *cmap.Map, slots []ais.Slot) (empty, rest []ais.Slot) {
 	classes := t.classes()
 	var open []inquired
-	sets := map[asked]*ais.SlotSet{}
+	sets, pass := map[asked]*ais.SlotSet{}, slotPass{t: t}
 	for _, slot := range slots {
+		pass.next(ctx)
 		all, ok := t.inquiries(m, slot, classes)
 		if !ok {
 			rest = append(rest, slot)
@@ -139,6 +140,7 @@ func (t *Target) askWords(ctx context.Context, m *cmap.Map, sets map[asked]*ais.
 	flow.Entries(sets, func(k asked, slots *ais.SlotSet) {
 		a := &worded{words: make(map[ais.Slot]replica.Word, slots.Count())}
 		for part := range slices.Chunk(slices.Collect(slots.All()), fillStates) {
+			t.yieldToClients(ctx)
 			call, cancel := context.WithTimeout(ctx, statePatience)
 			reply, err := askSource(call, t.opt.Peers.Words, k.node, &replica.Words{Map: m.Version(), Copies: uint8(k.class), Slots: setOf(part)})
 			cancel()

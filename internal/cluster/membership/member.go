@@ -222,8 +222,12 @@ var joinMethod = rpc.Method[cmap.Node, []cmap.Node]{Path: "/cluster/join", Codec
 // joinAgain is the pause between two rounds of asking everybody known.
 const joinAgain = 200 * time.Millisecond
 
-// joinCommand leaves the capacity out until the cluster can record it.
+// joinCommand leaves the capacity out until the cluster can record it. Where clients may be writing, a new target is out
+// at first, so that no write waits while it opens its disks. Its first renewal makes it alive.
 func (m *Member) joinCommand(joining cmap.Node) control.NodeJoin {
+	if v := m.Replica.View(); joining.IsTarget() && len(v.Buckets()) > 0 && len(v.Map().Members()) > 0 {
+		joining.State = cmap.Out
+	}
 	if control.CheckLevel(m.Replica.View(), control.NodeJoin{Node: joining}) != nil {
 		joining.Capacity = 0
 	}

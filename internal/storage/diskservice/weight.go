@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/program/flow"
@@ -76,7 +77,12 @@ func (w *Weigher) Spread(ctx context.Context) error {
 	defer cancel()
 	_ = w.State.Await(joined, func(v *control.View) bool { _, ok := v.Map().Node(w.State.Self()); return ok }) // else the resilver does it
 	e := mountpath.Evener{Set: w.Disks, Self: w.State.Self(), Reserve: defaultReserve}
-	return e.Begin(ctx, w.State.View().Map())
+	m := w.State.Map()
+	if next, err := m.SetStates([]cmap.StateChange{{ID: e.Self, State: cmap.Alive}}); err == nil {
+		m = next // it has joined as out
+		m.Prepare()
+	}
+	return e.Begin(ctx, m)
 }
 
 func capacityMiB(size *mountpath.Size) uint32 {
