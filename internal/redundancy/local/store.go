@@ -43,7 +43,9 @@ type Target interface {
 type Events interface {
 	Put(ctx context.Context, r *ais.PutRequest, o *ais.Object) error
 	Completed(ctx context.Context, b *ais.Bucket, o *ais.Object) error
-	// AdmitDelete refuses a delete whose event could not be stored. size returns the bytes of the version, or 0.
+	// These refuse a change whose event could not be stored. size returns the bytes of the version, or 0.
+	AdmitPut(ctx context.Context, r *ais.PutRequest) error
+	AdmitComplete(ctx context.Context, r *ais.CompleteRequest) error
 	AdmitDelete(ctx context.Context, r *ais.DeleteRequest, size func() int64) error
 	Deleted(ctx context.Context, r *ais.DeleteRequest, done ais.DeleteResult) error
 	// Durable reports whether the events of a bucket must not be lost.
@@ -126,9 +128,16 @@ func (s *Store) Ready(bucket, key string, write bool) error {
 
 // Put stores an object and its event.
 func (s *Store) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error) {
+	t, err := s.target()
+	if err == nil {
+		err = t.events.AdmitPut(ctx, r)
+	}
+	if err != nil {
+		return nil, err
+	}
 	o, err := s.PutWithoutEvent(ctx, r)
 	if err == nil {
-		err = s.opened.Load().events.Put(ctx, r, o)
+		err = t.events.Put(ctx, r, o)
 	}
 	if err != nil {
 		return nil, err
@@ -229,6 +238,15 @@ func (s *Store) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteRes
 	return done, t.events.Deleted(ctx, r, done)
 }
 
+// DeleteWithoutEvent removes what PutWithoutEvent has stored.
+func (s *Store) DeleteWithoutEvent(ctx context.Context, r *ais.DeleteRequest) error {
+	t, err := s.writable()
+	if err == nil {
+		_, err = t.Delete(ctx, r)
+	}
+	return err
+}
+
 func (t *attached) admitDelete(ctx context.Context, r *ais.DeleteRequest) error {
 	return t.events.AdmitDelete(ctx, r, func() int64 {
 		if o, err := t.Stat(ctx, r.Bucket, r.Name, r.Version); err == nil {
@@ -290,6 +308,9 @@ func (s *Store) ListParts(ctx context.Context, b *ais.Bucket, key string, id ais
 // Complete joins parts into an object, and stores the event.
 func (s *Store) Complete(ctx context.Context, r *ais.CompleteRequest) (*ais.Object, error) {
 	t, err := s.writable()
+	if err == nil {
+		err = t.events.AdmitComplete(ctx, r)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -95,6 +95,8 @@ func (f *fakeEvents) Deleted(context.Context, *ais.DeleteRequest, ais.DeleteResu
 	return f.add()
 }
 
+func (f *fakeEvents) AdmitPut(context.Context, *ais.PutRequest) error           { return f.refusal }
+func (f *fakeEvents) AdmitComplete(context.Context, *ais.CompleteRequest) error { return f.refusal }
 func (f *fakeEvents) AdmitDelete(context.Context, *ais.DeleteRequest, func() int64) error {
 	return f.refusal
 }
@@ -197,6 +199,11 @@ func TestDeleteWithoutRoomForItsEventHasNoEffect(t *testing.T) {
 	r.events.durable, r.events.refusal = true, ais.Errorf(ais.Exhausted, "no room")
 	if _, err := r.Delete(t.Context(), &ais.DeleteRequest{Name: "cat"}); !ais.IsKind(err, ais.Exhausted) || r.target.deleted.Name != "" {
 		t.Errorf("got %v with %q deleted, want kind Exhausted and no delete", err, r.target.deleted.Name)
+	}
+	_, put := r.Put(t.Context(), &ais.PutRequest{})
+	_, completed := r.Complete(t.Context(), &ais.CompleteRequest{})
+	if !ais.IsKind(put, ais.Exhausted) || !ais.IsKind(completed, ais.Exhausted) {
+		t.Errorf("uploads: got %v and %v, want kind Exhausted", put, completed)
 	}
 }
 

@@ -22,21 +22,28 @@ type Buckets interface {
 	CreateBucket(ctx context.Context, b ais.Bucket) (*ais.Bucket, error)
 }
 
+// Objects stores the outbox. *local.Store is one.
+type Objects interface {
+	PutWithoutEvent(context.Context, *ais.PutRequest) (*ais.Object, error)
+	DeleteWithoutEvent(context.Context, *ais.DeleteRequest) error
+}
+
 // Emitter records the changes that this node makes as a home. It implements local.Events.
 type Emitter struct {
 	state   *nodestate.State
 	buckets Buckets
 	journal *watch.Journal
 	outbox  *notify.Outbox
-	put     func(context.Context, *ais.PutRequest) (*ais.Object, error)
+	objects Objects
 
-	overdrawn atomic.Int64 // events that took the space kept for deletes since the outbox last had room
+	overdrawn   atomic.Int64              // events that took the space kept for deletes since the outbox last had room
+	overdrawnAt atomic.Pointer[time.Time] // of the last; set before overdrawn
 }
 
-// NewEmitter returns an emitter that stores events with put, which must not emit an event itself.
-func NewEmitter(state *nodestate.State, buckets Buckets, put func(context.Context, *ais.PutRequest) (*ais.Object, error), journal *watch.Journal) *Emitter {
-	e := &Emitter{state: state, buckets: buckets, journal: journal, put: put}
-	e.outbox = notify.NewOutbox(notify.OutboxConfig{Node: state.Self(), Region: e.region, Bucket: e.outboxBucket, Here: e.isHome, Put: put, Now: time.Now})
+// NewEmitter returns an emitter that stores events as objects.
+func NewEmitter(state *nodestate.State, buckets Buckets, objects Objects, journal *watch.Journal) *Emitter {
+	e := &Emitter{state: state, buckets: buckets, journal: journal, objects: objects}
+	e.outbox = notify.NewOutbox(notify.OutboxConfig{Node: state.Self(), Region: e.region, Bucket: e.outboxBucket, Here: e.isHome, Put: objects.PutWithoutEvent, Now: time.Now})
 	return e
 }
 
@@ -50,14 +57,17 @@ func (e *Emitter) Put(ctx context.Context, r *ais.PutRequest, o *ais.Object) err
 	if !e.wanted(r.Bucket) {
 		return nil
 	}
-	name := notify.CreatedPut
+	return e.emit(ctx, r.Bucket, notify.Created(putEvent(r), o))
+}
+
+func putEvent(r *ais.PutRequest) string {
 	switch r.Origin {
 	case ais.OriginPost:
-		name = notify.CreatedPost
+		return notify.CreatedPost
 	case ais.OriginCopy:
-		name = notify.CreatedCopy
+		return notify.CreatedCopy
 	}
-	return e.emit(ctx, r.Bucket, notify.Created(name, o))
+	return notify.CreatedPut
 }
 
 // Completed records that a multipart upload became an object.
@@ -68,17 +78,12 @@ func (e *Emitter) Completed(ctx context.Context, b *ais.Bucket, o *ais.Object) e
 	return e.emit(ctx, b, notify.Created(notify.CreatedComplete, o))
 }
 
-// Deleted records a delete that AdmitDelete has allowed. An event that does not fit takes the space kept for deletes.
+// Deleted records a delete.
 func (e *Emitter) Deleted(ctx context.Context, r *ais.DeleteRequest, done ais.DeleteResult) error {
 	if !e.wanted(r.Bucket) {
 		return nil
 	}
-	event := notify.Removed(r, done)
-	if err := e.emit(ctx, r.Bucket, event); ais.NounOf(err) != ais.NounSpace {
-		return err
-	}
-	e.overdrawn.Add(1)
-	return e.outbox.Keep(space.Raise(ctx, space.System), r.Bucket, e.attributed(ctx, event))
+	return e.emit(ctx, r.Bucket, notify.Removed(r, done))
 }
 
 // Accessed records a read. Watchers do not get it.
@@ -86,9 +91,16 @@ func (e *Emitter) Accessed(ctx context.Context, b *ais.Bucket, event notify.Even
 	return e.outbox.Keep(ctx, b, e.attributed(ctx, event))
 }
 
+// emit records an admitted change. An event that does not fit takes the space kept for deletes.
 func (e *Emitter) emit(ctx context.Context, b *ais.Bucket, event notify.Event) error {
 	e.journal.Add(b, event, time.Now())
-	return e.outbox.Keep(space.Raise(ctx, space.Reclaim), b, e.attributed(ctx, event)) // the change stands, and may be a delete on a full disk
+	event = e.attributed(ctx, event)
+	if err := e.outbox.Keep(space.Raise(ctx, space.Reclaim), b, event); ais.NounOf(err) != ais.NounSpace {
+		return err
+	}
+	e.overdrawnAt.Store(new(time.Now()))
+	e.overdrawn.Add(1)
+	return e.outbox.Keep(space.Raise(ctx, space.System), b, event)
 }
 
 // attributed returns the event with the client that caused it.

@@ -27,12 +27,25 @@ type rig struct {
 	journal watch.Journal
 	stored  []map[string]any // the records in the outbox
 	full    bool             // only the space kept for deletes is left
+	roomAt  time.Time        // when full ends by itself
+	probes  int              // in the outbox
+	put     func(context.Context, *ais.PutRequest) (*ais.Object, error)
+}
+
+func (r *rig) PutWithoutEvent(ctx context.Context, p *ais.PutRequest) (*ais.Object, error) {
+	r.full = r.full && (r.roomAt.IsZero() || time.Now().Before(r.roomAt))
+	return r.put(ctx, p)
+}
+
+func (r *rig) DeleteWithoutEvent(context.Context, *ais.DeleteRequest) error {
+	r.probes--
+	return nil
 }
 
 func newRig(t *testing.T) *rig {
 	r := &rig{cluster: nodetest.New(t, 3)}
 	n := r.cluster.Nodes[0]
-	put := func(ctx context.Context, p *ais.PutRequest) (*ais.Object, error) {
+	r.put = func(ctx context.Context, p *ais.PutRequest) (*ais.Object, error) {
 		if space.PriorityOf(ctx) < space.Reclaim {
 			t.Errorf("a full disk would refuse the event %s", p.Name)
 		}
@@ -43,6 +56,7 @@ func newRig(t *testing.T) *rig {
 			return nil, ais.NounErrorf(ais.Exhausted, ais.NounSpace, "a disk is full")
 		}
 		if !strings.HasPrefix(p.Name, "orders/") {
+			r.probes++
 			return nil, nil
 		}
 		var message struct{ Records []map[string]any }
@@ -53,7 +67,7 @@ func newRig(t *testing.T) *rig {
 		r.stored = append(r.stored, message.Records...)
 		return nil, err
 	}
-	r.Emitter = NewEmitter(n.State, control.NewBuckets(n, nil, time.Now), put, &r.journal)
+	r.Emitter = NewEmitter(n.State, control.NewBuckets(n, nil, time.Now), r, &r.journal)
 	return r
 }
 
@@ -118,7 +132,39 @@ func TestUnwantedEventsCostNothing(t *testing.T) {
 	}
 }
 
-func TestDeleteOnAFullDiskHasItsEventOrIsRefused(t *testing.T) {
+func TestUploadOnAFullDiskHasItsEventOrIsRefused(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, ctx := newRig(t), t.Context()
+		put := &ais.PutRequest{Bucket: r.cluster.CreateBucket("photos", map[string]string{notify.Property: rules})}
+		r.full = true
+		if err := r.Put(ctx, put, &ais.Object{}); err != nil || len(r.stored) != 1 {
+			t.Fatalf("an upload that took effect: got %v and %d events, want its event", err, len(r.stored))
+		}
+		for _, err := range []error{r.AdmitPut(ctx, put), r.AdmitComplete(ctx, &ais.CompleteRequest{Bucket: put.Bucket})} {
+			if !ais.IsKind(err, ais.Exhausted) {
+				t.Errorf("the next upload: got %v, want kind Exhausted", err)
+			}
+		}
+	})
+}
+
+func TestSmallDeleteWaitsForDeliveries(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t)
+		q := &ais.DeleteRequest{Bucket: r.cluster.CreateBucket("photos", map[string]string{notify.Property: rules})}
+		r.full, r.roomAt = true, time.Now().Add(roomPatience/2)
+		if err := r.Deleted(t.Context(), q, ais.DeleteResult{}); err != nil {
+			t.Fatal(err)
+		}
+		if err := r.AdmitDelete(t.Context(), q, func() int64 { return 1 }); err != nil || r.full || r.probes != 0 {
+			t.Errorf("got %v, full %t, %d probes left; want admission once there is room, and no probe", err, r.full, r.probes)
+		}
+	})
+}
+
+func TestDeleteOnAFullDiskHasItsEventOrIsRefused(t *testing.T) { synctest.Test(t, deleteOnAFullDisk) }
+
+func deleteOnAFullDisk(t *testing.T) {
 	r := newRig(t)
 	b := r.cluster.CreateBucket("photos", map[string]string{notify.Property: rules})
 	other := r.cluster.CreateBucket("other", map[string]string{notify.Property: strings.Replace(rules, "<Event>s3:ObjectRemoved:*</Event>", "", 1)})
