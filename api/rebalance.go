@@ -72,22 +72,6 @@ func (s *survey) settling(view *control.View) (notes []string) {
 	return notes
 }
 
-// keptSets names the way out of a circle: coded sets stay until a map has settled without a node that is out, and the
-// backfill for that map may need their space.
-func (s *survey) keptSets(wasMember func(ais.NodeID) bool) (notes []string) {
-	short := slices.ContainsFunc(s.nodes, func(n surveyed) bool {
-		return n.report != nil && n.report.Shards != nil && n.report.Shards.Shards > 0 &&
-			slices.ContainsFunc(n.report.Mountpaths, func(p Mountpath) bool { return p.Shortage != "" })
-	})
-	for _, n := range s.nodes {
-		if short && n.IsTarget() && n.State == cmap.Out && wasMember(n.ID) {
-			notes = append(notes, fmt.Sprintf("deleted erasure-coded objects keep their space until the data of node %s is backfilled: "+
-				"start that node, add capacity, delete replicated objects, or give the node up with 'ais cluster forget'", n.ID))
-		}
-	}
-	return notes
-}
-
 // copies says which copies the policies want and cannot have.
 func (s *survey) copies(view *control.View) (notes []string) {
 	m, alive, mountpaths, asked := view.Map(), 0, 0, true

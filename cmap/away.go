@@ -33,3 +33,23 @@ func (m *Map) HasForgotten() bool {
 
 // WasMember reports whether a node may have been a member at any time since the settled map.
 func (m *Map) WasMember(id ais.NodeID) bool { return m.cut != m.settled || m.chain.has(id) }
+
+// Returned reports whether a target may have been out since the settled map, and a member before that.
+func (m *Map) Returned(id ais.NodeID) bool {
+	if n, ok := m.Node(id); !ok || n.State == Out || n.Since <= m.settled {
+		return false
+	}
+	has := func(p point) bool { return slices.ContainsFunc(p.members, func(x member) bool { return x.ID == id }) }
+	first := slices.IndexFunc(m.chain.points, has)
+	return m.cut != m.settled || first >= 0 && slices.ContainsFunc(m.chain.points[first:], func(p point) bool { return !has(p) })
+}
+
+// OutUnsettled returns the targets that are out, and whose records count until a map settles without them.
+func (m *Map) OutUnsettled() (ids []ais.NodeID) {
+	for _, n := range m.Targets() {
+		if n.State == Out && m.WasMember(n.ID) {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}

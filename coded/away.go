@@ -27,6 +27,12 @@ func (s *Sets) awayMayNeed(ctx context.Context, m *cmap.Map, away []ais.NodeID, 
 	return !s.Short(ctx, set)
 }
 
+// OutMayNeed reports whether a set would stay for a target that is out, even if no other referred to it.
+func (s *Sets) OutMayNeed(ctx context.Context, set ais.SetID) bool {
+	m := s.opt.Map()
+	return s.awayMayNeed(ctx, m, m.OutUnsettled(), set)
+}
+
 // Short reports whether a set has too few shards to be read, even if the targets that do not answer have theirs.
 func (s *Sets) Short(ctx context.Context, set ais.SetID) bool {
 	m := s.opt.Map()

@@ -109,11 +109,7 @@ func (s *Sets) idle(ctx context.Context, m *cmap.Map, sets []ais.SetID) []ais.Se
 		}
 		return nil
 	})
-	for _, n := range m.Targets() {
-		if n.State == cmap.Out && m.WasMember(n.ID) { // its entries count until a map settles without it
-			silent = append(silent, n.ID)
-		}
-	}
+	silent = append(silent, m.OutUnsettled()...)
 	var idle []ais.SetID
 	for i, set := range sets {
 		if !needed[i] && !s.awayMayNeed(ctx, m, silent, set) {

@@ -7,8 +7,12 @@ import (
 	"github.com/ais/ais"
 )
 
-// Led returns the sets whose first shard is on this node.
+// Led returns the sets whose first shard is on this node. Of a set whose rebuild waits for room, that is the first
+// shard that is left. A set may appear twice.
 func (s *Sets) Led() (sets []ais.SetID) {
+	if l := s.inherited.Load(); l != nil {
+		sets = slices.Clone(*l)
+	}
 	for _, shelf := range *s.shelves.Load() {
 		for _, v := range shelf.Folder.List() {
 			if set, i := v.Shard(); i == 0 {
@@ -26,7 +30,7 @@ func (s *Sets) BodySize(set ais.SetID) (int64, error) { return s.sizeOf(set) }
 // the sets of which shards are still here.
 func (s *Sets) Free(ctx context.Context, sets []ais.SetID) (kept []ais.SetID) {
 	here := func() []ais.SetID {
-		return slices.DeleteFunc(slices.Clone(sets), func(set ais.SetID) bool { return !s.holdsAny(set) })
+		return slices.DeleteFunc(slices.Clone(sets), func(set ais.SetID) bool { return !holdsAny(s, set) })
 	}
 	if held := here(); len(held) > 0 {
 		if _, err := s.free(ctx, s.opt.Map(), held); err != nil {
@@ -36,7 +40,7 @@ func (s *Sets) Free(ctx context.Context, sets []ais.SetID) (kept []ais.SetID) {
 	return here()
 }
 
-func (s *Sets) holdsAny(set ais.SetID) bool {
+func holdsAny(s *Sets, set ais.SetID) bool {
 	k, m, _ := set.Shape()
 	for i := range k + m {
 		if _, ok := s.shelfOf(set.Volume(i)); ok {

@@ -50,6 +50,8 @@ type Options struct {
 
 // Sets is a node's part in the coded sets. All methods may be used by many goroutines at once.
 type Sets struct {
+	inherited atomic.Pointer[[]ais.SetID] // findings.inherited of the last full review
+
 	opt      Options
 	log      *slog.Logger
 	routes   []rpc.Route // that this node also calls on itself

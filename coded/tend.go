@@ -101,6 +101,7 @@ func (s *Sets) tendSets(ctx context.Context, everything bool) error {
 		}
 	}
 	if everything {
+		s.inherited.Store(&f.inherited)
 		if s.due.Store(f.due); failed != nil {
 			s.due.Store(-1)
 		}
@@ -157,6 +158,8 @@ type findings struct {
 	lacking map[ais.SetID]int          // those of which Rebuild has to compute shards here, and how many more they may lose
 	tell    map[ais.NodeID][]ais.SetID // those of which others have to
 	waiting error                      // why one of them would be safer if a disk had room
+
+	inherited []ais.SetID // those whose first shard is lost and has no room, and whose next is here
 }
 
 // review frees those of some sets that nobody needs, and finds what there is to do about the others.
@@ -177,6 +180,9 @@ func (s *Sets) review(ctx context.Context, sets []ais.SetID, f *findings) error 
 			continue
 		}
 		f.due++
+		if t.gone&plan.Full&1 != 0 && t.tell == 0 && t.enough(set) {
+			f.inherited = append(f.inherited, set)
+		}
 		if f.waiting == nil && (idle || (t.move|t.lost)&plan.Full != 0) && found.full(bytes) != nil {
 			f.waiting = found.explain(ais.Errorf(ais.Exhausted, "shards of coded set %s wait for room", set), bytes)
 		}

@@ -141,7 +141,7 @@ func (n *node) routes() *transport.Mux {
 	n.catchup.Serve(m)
 	n.block.Serve(m)
 	n.everywhere.Serve(m, n.state.CheckMember)
-	n.shards.Sets.Serve(m, n.state.CheckMember)
+	n.shards.Serve(m)
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		n.courier.Serve(m, n.local.Receiver())
 		n.emptiness.Serve(m)

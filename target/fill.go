@@ -338,7 +338,8 @@ func (t *Target) fillSlot(ctx context.Context, m *cmap.Map, slot ais.Slot, bulk 
 // name that node as the source of the older records.
 func (t *Target) Settleable() ais.MapVersion {
 	whole, m, v := t.WholeUnder(), t.cluster.Load(), t.disks.View(0, 1)
-	if len(v.Disks) > 1 && m.FewestAlive(m.Version()) < v.Most && slices.ContainsFunc(m.Members(), func(n *cmap.Node) bool { return n.State != cmap.Alive }) {
+	if len(v.Disks) > 1 && m.FewestAlive(m.Version()) < v.Most && slices.ContainsFunc(m.Members(), func(n *cmap.Node) bool { return n.State != cmap.Alive }) ||
+		t.opt.SetGone != nil && t.relinker.Due(m, t.opt.Self) { // the replicas that took its place must keep their entries
 		return 0
 	}
 	return whole

@@ -2,11 +2,11 @@ package target
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/relink"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/volume"
 )
@@ -25,43 +25,25 @@ func (t *Target) incomplete(mounts []*mount, copies int) bool {
 	return slices.ContainsFunc(mounts, func(m *mount) bool { return diskHost{t}.Incomplete(m.Store(), copies) })
 }
 
-// runLostShards completes recoveries that met unreadable shards. After a restore or the return of a disk it also
-// replaces the records that point into coded sets which the cluster has freed since.
+// runLostShards repairs what points into coded sets that are unreadable or were freed.
 func (t *Target) runLostShards(ctx context.Context) {
 	restored := slices.ContainsFunc(t.opt.Disks.Arrangement().Forgotten, func(x mountpath.Missed) bool { return x.Restored })
-	for t.opt.SetGone != nil && ctx.Err() == nil {
-		if t.incomplete(t.disks.Disks(), 0) {
-			for _, st := range t.disks.Stores() {
-				if err := st.ReplayDeferred(ctx, t.opt.SetGone); err != nil && ctx.Err() == nil {
-					t.opt.Logger.Warn("cannot index the keys in coded sets", "err", err)
-				}
-			}
-			t.disks.CountsChanged()
-		}
-		restored = t.disks.Revived.Swap(false) || restored
-		if m := t.cluster.Load(); restored && m.Settled() == m.Version() && t.WholeUnder() == m.Version() {
-			restored = t.replaceFreedShards(ctx) != nil
-		}
+	host := relink.Host[*mount]{Self: t.opt.Self, Map: t.Map, InSync: t.WholeUnder, Stores: t.disks.Serving(), Shards: t.opt.Shards,
+		Gone: t.opt.SetGone, Heal: t.healRead, Changed: t.disks.CountsChanged, Log: t.opt.Logger}
+	for ; t.opt.SetGone != nil && ctx.Err() == nil; restored = false {
+		t.relinker.Step(ctx, host, t.disks.Revived.Swap(false) || restored)
 		_ = flow.Sleep(ctx, shardsAgain)
 	}
 }
 
-func (t *Target) replaceFreedShards(ctx context.Context) (failed error) {
-	for on, st := range t.disks.Serving() {
-		lost := false
-		for _, ref := range st.ShardRefs() {
-			if set, _ := ref.Volume.Shard(); t.opt.SetGone(ctx, set) {
-				st.ShardLost(ref.Volume)
-				lost = true
-			}
-		}
-		if !lost {
-			continue
-		}
-		for _, held := range st.HeldSlots() {
-			_, err := t.healRead(ctx, on, held.Slot)
-			failed = errors.Join(failed, err)
-		}
+// ReplicasOf returns the stores that a map assigns a slot to, or none if one is unusable or the target has another map.
+func ReplicasOf(t *Target, under ais.MapVersion, slot ais.Slot, copies int) (stores []*volume.Store, inSync bool) {
+	v := t.disks.View(slot, copies)
+	for _, m := range t.disks.Replicas(slot, copies) {
+		stores = append(stores, m.Store())
 	}
-	return failed
+	if v.Map.Version() != under || v.Outdated.Has(copies) || slices.Contains(stores, nil) {
+		return nil, false
+	}
+	return stores, v.InSync.Has(copies) && slices.Contains(stores, v.LeadDisk(copies).Store())
 }

@@ -1,7 +1,9 @@
 package target
 
 import (
+	"cmp"
 	"context"
+	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
@@ -21,6 +23,7 @@ const (
 // refer to. Those that are there no more are passed over: something newer took their place, which the caller
 // gets otherwise. cold: it is a fill.
 func (t *Target) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, to []*mount, cold bool) (g diskset.Gain, err error) {
+	var refused error
 	for len(items) > 0 {
 		if err := t.pace(ctx); err != nil {
 			return g, err
@@ -38,12 +41,17 @@ func (t *Target) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items
 		}
 		got, err := t.take(ctx, from, slot, q.Items, reply.Records, to, cold)
 		g.Objects, g.Bytes = g.Objects+got.Objects, g.Bytes+got.Bytes
-		if err != nil {
+		if !goesOn(err, to) {
 			return g, err
 		}
-		items = items[len(reply.Records):]
+		items, refused = items[len(reply.Records):], cmp.Or(refused, err)
 	}
-	return g, nil
+	return g, refused
+}
+
+// goesOn reports whether more is to be fetched after an error. Locations of coded records fit where data does not.
+func goesOn(err error, to []*mount) bool {
+	return err == nil || ais.NounOf(err) == ais.NounSpace && !slices.ContainsFunc(to, func(m *mount) bool { return !m.Path.Space.TakesLocations() })
 }
 
 // take adopts fetched records.

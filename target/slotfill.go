@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -58,7 +59,7 @@ func (f *slotFill) begin() error {
 
 // scan fetches from a source all that is newer there. ok says whether its word may be counted.
 func (f *slotFill) scan(ctx context.Context, from ais.NodeID) error {
-	after := f.after
+	after, refused := f.after, error(nil)
 	for page := 0; ; page++ {
 		reply, err := f.page(ctx, from, after, page == 0)
 		if err != nil {
@@ -88,23 +89,23 @@ func (f *slotFill) scan(ctx context.Context, from ais.NodeID) error {
 		began := time.Now()
 		given := min(len(reply.Records), len(lack))
 		g, err := f.t.take(ctx, from, f.s.slot, lack[:given], reply.Records[:given], f.mounts, true)
-		if err == nil {
+		if refused = cmp.Or(refused, err); goesOn(err, f.mounts) {
 			var more diskset.Gain
 			more, err = f.t.pull(ctx, from, f.s.slot, lack[given:], f.mounts, true)
 			g.Objects, g.Bytes = g.Objects+more.Objects, g.Bytes+more.Bytes
 		}
 		f.t.fills.received(g, time.Since(began))
-		if err != nil {
+		if refused = cmp.Or(refused, err); !goesOn(err, f.mounts) {
 			if len(lack) > 1 && !ais.IsKind(err, ais.Exhausted) && !errors.Is(err, errSilent) {
 				f.pullReadable(ctx, from, lack)
 			}
 			return err
 		}
-		for i := range lack { // only now it is here: another source is asked for what did not come
+		for i := 0; i < len(lack) && refused == nil; i++ { // only now it is here: another source is asked for what did not come
 			f.have[keyOf(&lack[i])] = &lack[i]
 		}
 		if !reply.More || len(reply.Items) == 0 {
-			return nil
+			return refused
 		}
 		after = reply.Items[len(reply.Items)-1].Modified
 	}

@@ -69,8 +69,8 @@ func TestSpaceCycle(t *testing.T) {
 	}
 }
 
-func newSpaceCycle(t *testing.T, policy string) *spaceCycle {
-	w := newTown(t, 1, townKeys(96), 2)
+func newSpaceCycle(t *testing.T, policy string, moreBuckets ...int) *spaceCycle {
+	w := newTown(t, 1, townKeys(96), append(moreBuckets, 2)...)
 	s := &smallCluster{script: &script{teller: &teller{town: w, b: w.bucket[0]}}, onDisks: map[diskID]diskContent{}, taken: map[ais.MountpathID]bool{}}
 	s.policy, _ = ais.ParsePolicy(policy)
 	s.locked(func() {

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/relink"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target/internal/diskset"
@@ -107,6 +108,7 @@ type Target struct {
 	flights   flights
 	fills     filling
 	packs     packing
+	relinker  relink.Relinker[*mount]
 	answers   answers
 	full      space.Replicas // the refusals for lack of space; node 0 stands for the further local copies
 	stuck     chan *write    // writes whose clients do not wait any more

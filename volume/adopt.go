@@ -2,6 +2,7 @@ package volume
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/storage/space"
@@ -136,6 +137,9 @@ func (s *Store) adoptable(records [][]byte, opt AdoptOptions) (first *op, err er
 	}
 	if len(ops) == 0 {
 		return nil, nil
+	}
+	if priority == space.Restore && s.space.TakesLocations() && !slices.ContainsFunc(ops, func(o *op) bool { return o.rec.Type == format.TypePut }) {
+		priority = space.Reclaim // they only name extents, which may be in coded sets
 	}
 	if priority == space.Reclaim && size <= negligibleRecords {
 		priority = space.System

@@ -43,6 +43,8 @@ type file struct {
 	leaving atomic.Bool
 	// missing: the index knows the volume and the file is not there.
 	missing atomic.Bool
+	// doubted is set by DoubtShard.
+	doubted atomic.Bool
 	idle    chan struct{} // closed when gone and the last reader has left
 
 	reading atomic.Pointer[handle]

@@ -97,7 +97,7 @@ func (s *Store) limitCut() error {
 // lost reports whether the record at a place cannot be read any more, so that an equal one elsewhere is better.
 func (s *Store) lost(p place) bool {
 	f := s.file(p.Volume)
-	return f == nil || f.missing.Load() || f.unreadable || f.isBad(p)
+	return f == nil || f.missing.Load() || f.doubted.Load() || f.unreadable || f.isBad(p)
 }
 
 // shade is the shadow that a record casts once another takes its place. One of a missing volume does: the file may come back

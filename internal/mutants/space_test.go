@@ -6,7 +6,15 @@ func spaceTable() []mutation {
 		return mutation{"space: " + name, pkg, test, file, edits{old: changed}}
 	}
 	const account = "internal/storage/space"
+	const reclaim, replaced = "internal/redundancy/reclaim", "TestOutTargetKeepsSetsUntilItsEntriesAreReplaced"
+	const returned = "TestReturnedNodeLeavesFreedSetsBeforeTheMapSettles"
 	return []mutation{
+		rule("node out: a live record needs all its replicas", reclaim, replaced, reclaim+"/replaced.go", "all&covers != 0", "some&covers != 0"),
+		rule("node out: only an in-sync replica knows that a record is deleted", reclaim, replaced, reclaim+"/replaced.go", " && some&inSync != 0", ""),
+		rule("node out: the map settles only after its repair", "target", returned,
+			"target/fill.go", "t.opt.SetGone != nil && t.relinker", "false && t.relinker"),
+		rule("node out: keys that were lost with a freed set are backfilled", "target", returned,
+			"internal/redundancy/relink/relink.go", "volume.LoseKeys(st, set) == nil", "true"),
 		rule("a reservation counts until it is written", account, "TestConcurrentWritersDoNotOverbook",
 			account+"/account.go", "CompareAndSwap(held, held+bytes)", "CompareAndSwap(held, held)"),
 		rule("a full disk is no corrupt index", "volume", "TestIndexWaitsForSpace",

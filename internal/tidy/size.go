@@ -15,7 +15,7 @@ var internalFolders = []string{"block", "cluster", "jobs", "program", "redundanc
 // largestTypes are the five types with the most methods. The numbers only go down: a new concern gets its own type.
 var largestTypes = map[string]int{
 	"volume.Store":  334,
-	"target.Target": 248,
+	"target.Target": 247,
 	"s3.request":    212,
 	"api.Handler":   141,
 	"coded.Sets":    100,

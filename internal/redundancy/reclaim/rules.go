@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/volume"
 )
 
 // Rules answers the questions of package coded and of the stores from what one node knows.
@@ -20,6 +21,10 @@ type Rules struct {
 	Reports func(context.Context, *cmap.Map) map[ais.NodeID]*api.NodeReport
 	// Walk calls visit for each record of a data shard whose body has that size, until visit returns false.
 	Walk func(ctx context.Context, shard ais.VolumeID, size int64, visit func(ais.Slot, ais.Stamp) bool) error
+	// References is Walk with the bucket of each record, and a reference to it.
+	References func(ctx context.Context, shard ais.VolumeID, size int64, visit func(ais.BucketID, volume.Packed) bool) error
+	// Ask returns the Answer of a target for each record, as a replica under a map.
+	Ask func(ctx context.Context, id ais.NodeID, under ais.MapVersion, copies int, records []volume.Packed) ([]byte, error)
 	// Stores returns the stores of this node. It fails until they are open.
 	Stores func() (Stores, error)
 	// Merging reports whether this node is making a set out of others.
@@ -59,7 +64,8 @@ func (r *Rules) Hold(ctx context.Context, set ais.SetID) error {
 	return r.Sets.Confirm(ctx, set, needed)
 }
 
-// MayRefer implements coded.Options.MayRefer: one of the absent targets may have an entry for a record of the set.
+// MayRefer implements coded.Options.MayRefer: one of the absent targets may have an entry for a record of the set,
+// and others have not taken its place.
 func (r *Rules) MayRefer(ctx context.Context, m *cmap.Map, away []ais.NodeID, set ais.SetID, size int64) (found bool, err error) {
 	view := r.View()
 	copies := mostCopies(view.CopiesMost(), view.CopyHistories(), m.Settled())
@@ -71,7 +77,12 @@ func (r *Rules) MayRefer(ctx context.Context, m *cmap.Map, away []ais.NodeID, se
 	for i := 0; i < data && !found && err == nil; i++ {
 		err = r.Walk(ctx, set.Volume(i), size, visit)
 	}
-	return found, err
+	if !found || err != nil || !mayBeReplaced(view.Level(), m, away) {
+		return found, err
+	}
+	c := &census{rules: r, view: view, m: m}
+	replaced, err := c.run(ctx, set, size, func(slot ais.Slot) bool { return !visit(slot, ais.Stamp{}) })
+	return !replaced, err
 }
 
 // mostCopies returns the size of the largest replica set since the settled map. wanted is that of the current policies.

@@ -18,8 +18,9 @@ type rig struct {
 	*Rules
 	*nodetest.Cluster
 	set       ais.SetID
-	short     []bool // the next answers of Short
-	confirmed int    // the count that Confirm was asked for
+	bucket    ais.BucketID // of the records
+	short     []bool       // the next answers of Short
+	confirmed int          // the count that Confirm was asked for
 	reports   map[ais.NodeID]*api.NodeReport
 	records   [2][]record // by data shard
 	unread    [2]error
@@ -37,7 +38,7 @@ func newRig(t *testing.T) *rig {
 	for _, n := range r.Nodes {
 		r.reports[n.Peer.Node] = &api.NodeReport{Mountpaths: []api.Mountpath{{State: api.StateEnabled}, {State: api.StateEnabled}}}
 	}
-	r.Rules = &Rules{View: r.Nodes[0].View, Lease: r.Nodes[0].State.Lease, Sets: r, Walk: r.walk, Merging: func(set ais.SetID) bool { return set == merged },
+	r.Rules = &Rules{View: r.Nodes[0].View, Lease: r.Nodes[0].State.Lease, Sets: r, Walk: r.walk, References: r.references, Merging: func(set ais.SetID) bool { return set == merged },
 		Reports: func(context.Context, *cmap.Map) map[ais.NodeID]*api.NodeReport { return r.reports }}
 	return r
 }

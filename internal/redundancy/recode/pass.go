@@ -49,6 +49,9 @@ func (r *Recoder) Compact(ctx context.Context, q pack.CompactRequest) (more bool
 	if err != nil {
 		return false, err
 	}
+	if out := r.c.View().Map().OutUnsettled(); q.Convert != 0 && len(sets) > 0 && len(out) > 0 { // the backfill needs the room first
+		return false, cannotFree("node %s is out", out[0])
+	}
 	p := &pass{Recoder: r, q: q, rules: r.rules(q), began: time.Now()}
 	// These were left by an earlier pass, or all their objects are deleted.
 	empty := slices.DeleteFunc(slices.Clone(sets), func(s *set) bool {
@@ -175,11 +178,22 @@ func (b *batch) recode(ctx context.Context, sets []*set) error {
 
 func (b *batch) copyOut(ctx context.Context) error {
 	s := b.sets[0]
+	if err := b.freeable(ctx, s); err != nil {
+		return err
+	}
 	b.committed = true
 	if err := b.leave(ctx, b.sets, departure{Copy: true, Gains: b.rules.gains(b.sets, s.live)}); err != nil {
 		return err
 	}
 	return b.finish(ctx, 0, s.live/int64(max(1, b.goal.copies)))
+}
+
+// freeable returns an error if a set would stay after its records have moved.
+func (b *batch) freeable(ctx context.Context, s *set) error {
+	if b.c.Sets.OutMayNeed(ctx, s.id) {
+		return cannotFree("a node is out, and its entries for set %s are not backfilled yet", s.id)
+	}
+	return nil
 }
 
 func (b *batch) finish(ctx context.Context, records, bytes int64) error {
@@ -209,6 +223,9 @@ func (b *batch) gather(ctx context.Context, id ais.SetID, sets []*set) (merge *v
 			}
 		}
 		b.sets = sets[:i+1]
+		if err := b.freeable(ctx, s); err != nil {
+			return nil, err
+		}
 		listed, err := b.list(ctx, s)
 		if err != nil {
 			return nil, err

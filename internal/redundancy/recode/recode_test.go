@@ -190,6 +190,7 @@ func TestSetsStayWhileTheyCouldNotBeFreed(t *testing.T) {
 		"a node is down": {func(r *rig) {
 			r.Apply(control.NodeState{Changes: []cmap.StateChange{{ID: 3, State: cmap.Down}}})
 		}, pack.ErrCannotFree},
+		"a node that is out needs it":  {func(r *rig) { r.outNeeds = true }, pack.ErrCannotFree},
 		"a disk is away":               {func(r *rig) { r.targets[2].unsure = true }, pack.ErrCannotFree},
 		"its home is still committing": {func(r *rig) { r.targets[1].planned = r.Led()[0] }, nil},
 		"a node runs an older release": {func(r *rig) {
@@ -210,6 +211,18 @@ func TestSetsStayWhileTheyCouldNotBeFreed(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestSetsAreCompactedWhileANodeIsOut(t *testing.T) {
+	inBubble(t, 1, func(t *testing.T, r *rig) {
+		r.delete(everyThird)
+		before := r.Led()[0]
+		r.Join(4, control.Level)
+		r.Apply(control.NodeState{Changes: []cmap.StateChange{{ID: 4, State: cmap.Out}}})
+		if err := r.compact(thorough()); err != nil || slices.Contains(r.Led(), before) {
+			t.Errorf("got %v and the sets %v, want %v replaced", err, r.Led(), before)
+		}
+	})
 }
 
 func TestATooSmallClusterCopiesOutOnlyWhatGainsSpace(t *testing.T) {

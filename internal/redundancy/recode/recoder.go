@@ -49,6 +49,7 @@ type Sets interface {
 	Encode(ctx context.Context, p coded.Plan, progress func(bytes int64)) error
 	Confirm(ctx context.Context, set ais.SetID, least int) error
 	Free(ctx context.Context, sets []ais.SetID) (kept []ais.SetID)
+	OutMayNeed(ctx context.Context, set ais.SetID) bool
 	Released(v ais.VolumeID)
 }
 
@@ -241,13 +242,13 @@ func (r *Recoder) measure(ctx context.Context, known map[ais.SetID]*set) error {
 	})
 }
 
-// referrers returns the targets that may refer to a set. It fails if one of them is away.
+// referrers returns the targets that may refer to a set. It fails if one of them is away and not out.
 func referrers(m *cmap.Map) (all []ais.NodeID, err error) {
 	for _, n := range m.Targets() {
 		switch {
 		case !n.Still():
 			all = append(all, n.ID)
-		case n.State != cmap.Out || m.WasMember(n.ID):
+		case n.State != cmap.Out:
 			return nil, cannotFree("node %s is %s", n.ID, n.State)
 		}
 	}

@@ -31,6 +31,8 @@ const objectSize = 100 << 10
 // parity. Node 1 owns all of them.
 type rig struct {
 	*nodetest.Cluster
+	outNeeds bool
+
 	t       *testing.T
 	bucket  *ais.Bucket
 	targets []*testTarget
@@ -296,6 +298,8 @@ func (r *rig) Hold(ctx context.Context, set ais.SetID) error {
 }
 
 func (r *rig) Released(ais.VolumeID) {}
+
+func (r *rig) OutMayNeed(context.Context, ais.SetID) bool { return r.outNeeds }
 
 func (r *rig) Free(_ context.Context, sets []ais.SetID) (kept []ais.SetID) {
 	for _, set := range sets {

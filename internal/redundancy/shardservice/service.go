@@ -58,6 +58,10 @@ func New(c Config) *Service {
 	s.Rules = &reclaim.Rules{View: c.State.View, Lease: c.State.Lease, Reports: c.Reports,
 		Stores:  func() (reclaim.Stores, error) { return c.Target() },
 		Merging: func(set ais.SetID) bool { return s.Plans.Find(set) != nil },
+		Ask:     s.ask,
+		References: func(ctx context.Context, v ais.VolumeID, size int64, visit func(ais.BucketID, volume.Packed) bool) error {
+			return volume.WalkReferences(s.Reader(ctx), v, size, visit)
+		},
 		Walk: func(ctx context.Context, v ais.VolumeID, size int64, visit func(ais.Slot, ais.Stamp) bool) error {
 			return volume.WalkShard(s.Reader(ctx), v, size, visit)
 		}}

@@ -127,6 +127,10 @@ func (a *Account) Reserved() int64 { return a.reserve.Load() }
 // Room is the most bytes that a priority could reserve, by the last Refresh and the reservations since.
 func (a *Account) Room(p Priority) int64 { return a.room(p, a.shared.held.Load()) }
 
+// TakesLocations reports whether a backfill without room for data may still store where erasure-coded records are,
+// which lets their sets be compacted. It leaves a quarter of the reserve for that.
+func (a *Account) TakesLocations() bool { return a.Room(Reclaim) > a.Reserved()/4 }
+
 func (a *Account) room(p Priority, held int64) int64 {
 	if p != System {
 		held += floor(p, a.Reserved(), a.ballastWanted(), a.debtBytes())

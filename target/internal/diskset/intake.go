@@ -43,7 +43,7 @@ func (in *Intake) Add(ctx context.Context, to *volume.Store, copies uint8, recor
 	default:
 		if err := BringPayload(ctx, to, records, in.Cold, read); err != nil {
 			in.Fail(err)
-			return false
+			return ais.NounOf(err) == ais.NounSpace && to.Space().TakesLocations()
 		}
 		in.open.Add(1)
 		to.Adopt(records, volume.AdoptOptions{Cold: in.Cold, Copies: copies, New: in.New, Priority: space.PriorityOf(ctx)}, func(err error) {

@@ -1,0 +1,158 @@
+package target
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/storage/space"
+	"github.com/ais/ais/transport"
+	"github.com/ais/ais/volume"
+)
+
+const codedKeys = 24
+
+func (c *spaceCycle) putAtHomeOf(key string, b *ais.Bucket, name string, data []byte) {
+	c.must(c.atHome(key, func(ctx context.Context, t *Target) error {
+		_, err := t.Put(ctx, putRequest(b, name, data))
+		return err
+	}))
+}
+
+// storeCoded erasure-codes some objects, with and without extents.
+func (c *spaceCycle) storeCoded() {
+	for i, key := range c.keys[:codedKeys] {
+		c.stored[key] = c.bytes[i:][:(1+i%2)*100_000]
+		c.putAtHomeOf(key, c.b, key, c.stored[key])
+	}
+	c.reclaim()
+}
+
+func (c *spaceCycle) putOut(id ais.NodeID) {
+	c.stopNode(id)
+	c.setState(cmap.Out, id)
+	c.sleep(3 * townLife)
+}
+
+func TestBackfillWithoutRoomBringsLocations(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newSpaceCycle(t, "ec=2+1", 2)
+		defer c.end()
+		for _, key := range c.keys[:codedKeys] { // each slot begins with an object that will not fit
+			for i, hot := 0, c.bucket[1]; ; i++ {
+				if name := fmt.Sprint(i); c.nodes[1].target.slotOf(hot.ID, name) == c.slot(key) {
+					c.putAtHomeOf(key, hot, name, c.bytes[:200_000])
+					break
+				}
+			}
+		}
+		c.storeCoded()
+		for _, node := range c.running() {
+			for _, st := range node.target.Stores() {
+				c.must(st.Space().Refresh())
+				_, err := st.Space().Reserve(space.System, st.Space().Room(space.Restore), "the test")
+				c.must(err)
+			}
+		}
+		c.putOut(3)
+		m, records := c.Newest(), 0
+		if m.Settled() == m.Version() {
+			t.Fatal("the backfill had room")
+		}
+		for _, v := range slices.Concat(c.coder(1).Intact()...) {
+			set, _ := v.Shard()
+			size, err := c.coder(1).BodySize(set)
+			c.must(err)
+			for i := range 2 {
+				c.must(volume.WalkReferences(townShards{c.coder(1)}, set.Volume(i), size, func(_ ais.BucketID, x volume.Packed) bool {
+					records++
+					for _, id := range m.Group(x.Slot, 2) {
+						stores, _ := ReplicasOf(c.nodes[id].target, m.Version(), x.Slot, 2)
+						if got, err := volume.PresenceOf(stores[0], x.Reference); got != volume.Present {
+							t.Errorf("node %d, slot %d: got presence %d, %v, want the record", id, x.Slot, got, err)
+						}
+					}
+					return true
+				}))
+			}
+		}
+		if records < codedKeys/2 {
+			t.Errorf("got %d coded records, want most of %d", records, codedKeys)
+		}
+	})
+}
+
+func TestReturnedNodeLeavesFreedSetsBeforeTheMapSettles(t *testing.T) {
+	for name, how := range map[string]struct{ gone, rebuild bool }{"gone": {true, false}, "in doubt": {}, "without its index": {true, true}} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := newSpaceCycle(t, "ec=2+1")
+				defer c.end()
+				c.storeCoded()
+				equip := c.equip
+				c.locked(func() {
+					c.waits = true
+					c.equip = func(node *citizen, o *Options, mux *transport.Mux, end *transport.Endpoint) {
+						equip(node, o, mux, end)
+						o.SetGone = func(ctx context.Context, set ais.SetID) bool { // slower than the backfill
+							return flow.Sleep(ctx, 3*time.Second) == nil && how.gone && c.coder(3).Short(ctx, set)
+						}
+					}
+				})
+				disks := c.nodes[3].target.disks.Disks()
+				c.putOut(3)
+				if !how.rebuild {
+					c.remove(3)
+				}
+				c.freeAllSets()
+				for i := 0; how.rebuild && i < len(disks); i++ {
+					c.must(disk.PebbleFS(c.nodes[3].mem).RemoveAll(disks[i].Path.Data() + "/index"))
+				}
+				c.revive(3)
+				c.locked(func() { c.waits = false })
+				c.settled()
+				withdrawn := false
+				for _, st := range c.nodes[3].target.Stores() {
+					withdrawn = withdrawn || st.LossesAfter(0, &ais.SlotSet{}) != 0
+					if refs := st.ShardRefs(); len(refs) > 0 {
+						t.Errorf("the map has settled while node 3 points into %v", refs)
+					}
+				}
+				if how.rebuild && !withdrawn {
+					t.Error("node 3 has discarded location lists, and kept its claims")
+				}
+				c.verify("after the return")
+				for key := range c.stored {
+					if stores, _ := ReplicasOf(c.nodes[3].target, c.Newest().Version(), c.slot(key), 2); slices.Contains(c.Newest().Group(c.slot(key), 2), 3) {
+						r, err := stores[0].Open(c.b.ID, key, nil)
+						c.must(err)
+						c.must(r.Close())
+					}
+				}
+			})
+		})
+	}
+}
+
+// freeAllSets has the running nodes copy their records out of all sets, and removes their shards.
+func (c *spaceCycle) freeAllSets() {
+	for _, node := range c.running() {
+		for found, err := true, error(nil); found; c.must(err) {
+			_, found, err = node.target.Unpack(c.ctx, c.b.ID, ais.Policy{})
+		}
+	}
+	for _, node := range c.running() {
+		for _, f := range c.coder(node.id).folders {
+			for _, v := range slices.Clone(f.List()) {
+				c.must(f.Remove(v))
+			}
+		}
+	}
+}
