@@ -188,10 +188,10 @@ bench: build ## measure a node on this machine's disk: throughput, latency, serv
 	.ci/bench $(BENCH)
 
 .PHONY: compare
-compare: build ## measure ais beside MinIO, Garage and SeaweedFS (about 25 minutes); writes bin/compare.md and bin/compare.svg
+compare: build ## measure ais beside MinIO, Garage and SeaweedFS (about 35 minutes); writes bin/compare.md and bin/compare.svg
 	@.ci/peers
 	go build -o bin/_tools/peers/bin/bare ./cli/internal/compare/bare
-	$(binary) bench compare --chart bin/compare.svg $(COMPARE) | tee bin/compare.md
+	.ci/isolated $(binary) bench compare --minio-host 192.0.2.1 --chart bin/compare.svg $(COMPARE) | tee bin/compare.md
 
 .PHONY: figures
 figures: build ## measure a cluster on this machine: a join, a leave, a loss, a restart, with 100,000 objects (some minutes)

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"crypto/tls"
 	"errors"
 	"io"
 	"net"
@@ -28,8 +29,9 @@ type reply struct {
 // conn is one kept-alive connection. For one goroutine.
 type conn struct {
 	host string
-	tcp  *net.TCPConn // nil: to be dialled
-	stop func() bool  // lets go of ctx; set with tcp
+	tls  *tls.Config // nil: plain HTTP
+	tcp  net.Conn    // nil: to be dialled
+	stop func() bool // lets go of ctx; set with tcp
 	raw  syscall.RawConn
 	in   *bufio.Reader
 	out  []byte // head and small body
@@ -55,8 +57,12 @@ func (c *conn) dial(ctx context.Context) error {
 	if c.raw, err = tcp.SyscallConn(); err != nil {
 		return errors.Join(err, tcp.Close())
 	}
-	c.tcp = tcp
-	c.in.Reset(tcp)
+	if c.tcp = tcp; c.tls != nil {
+		config := c.tls.Clone()
+		config.ServerName, _, _ = net.SplitHostPort(c.host) // it was just dialled
+		c.tcp = tls.Client(tcp, config)
+	}
+	c.in.Reset(c.tcp)
 	c.stop = context.AfterFunc(ctx, func() {
 		_ = tcp.SetDeadline(time.Unix(1, 0)) // wakes whoever reads or writes
 	})
@@ -257,6 +263,10 @@ func (c *conn) take(r *reply, n int64, use bodyUse) error {
 		}
 		c.kept = c.kept[:have+int(n)]
 		_, err := io.ReadFull(c.in, c.kept[have:])
+		return err
+	}
+	if c.tls != nil {
+		_, err := c.in.Discard(int(n))
 		return err
 	}
 	held := min(n, int64(c.in.Buffered()))

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"crypto/tls"
 	"net/url"
 	"strconv"
 	"strings"
@@ -32,6 +33,8 @@ type Plan struct {
 	Region    string
 	Bucket    string // made if it does not exist
 	Prefix    string // of every key, and of every listing
+
+	TLS *tls.Config // if set, Endpoint is https://host:port[/path]
 
 	Op       Operation
 	Mix      string // weights of Mixed: "get=70,put=30"
@@ -93,12 +96,16 @@ func (p *Plan) target() (target, error) {
 	if err != nil {
 		return target{}, ais.Errorf(ais.Invalid, "endpoint %q: %w", p.Endpoint, err)
 	}
-	if u.Scheme != "http" || u.Hostname() == "" {
-		return target{}, ais.Errorf(ais.Invalid, "endpoint %q: want http://host:port", p.Endpoint)
+	scheme, port := "http", ":80"
+	if p.TLS != nil {
+		scheme, port = "https", ":443"
+	}
+	if u.Scheme != scheme || u.Hostname() == "" {
+		return target{}, ais.Errorf(ais.Invalid, "endpoint %q: want %s://host:port", p.Endpoint, scheme)
 	}
 	t := target{host: u.Host, base: strings.TrimRight(u.EscapedPath(), "/")}
 	if u.Port() == "" {
-		t.host += ":80"
+		t.host += port
 	}
 	return t, nil
 }

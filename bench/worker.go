@@ -75,6 +75,7 @@ func newWorkers(l *load) []*worker {
 		ws[i] = &worker{load: l, conn: newConn(l.heads.target.host),
 			random: rand.New(rand.NewPCG(uint64(i), 0xa15))}
 		ws[i].byShare = make([]latencies, len(l.mix))
+		ws[i].conn.tls = l.plan.TLS
 	}
 	return ws
 }

@@ -5,7 +5,9 @@ package cli
 import (
 	"errors"
 	"io"
+	"net"
 	"os"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -19,9 +21,10 @@ func newBenchCompare(s Surroundings, g *globals) *cobra.Command {
 		Use:   "compare",
 		Short: "Measure ais beside MinIO, Garage and SeaweedFS on this machine",
 		Long: `Start each system in turn on loopback, run the same loads against it, and print Markdown tables of the medians.
-A system is ais, aisec (ais with ec=2+1), minio, garage or weed, followed by its number of nodes.
+A system is ais, aisec (ais with ec=2+1), minio (one process), miniod (distributed), garage or weed,
+followed by its number of nodes. aisectls and miniodtls use HTTPS.
 bare and barec are a server that does only the unavoidable work, with two copies and with one.
-The data needs up to 10 GB in --dir and is removed afterwards. 'make compare' installs the other servers.`,
+The data needs up to 20 GB in --dir and is removed afterwards. 'make compare' installs the other servers.`,
 		Example: `  ais bench compare --systems ais1,ais3 --rows get-4KiB,put-4KiB --rounds 1`,
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) (err error) {
@@ -32,6 +35,10 @@ The data needs up to 10 GB in --dir and is removed afterwards. 'make compare' in
 				return err
 			}
 			o.Progress = s.Stderr
+			o.Certify = func(dir string, host net.IP) (string, string, error) {
+				t, err := devCertificate(dir, true, time.Now(), host)
+				return t.certificate, t.key, err
+			}
 			result, failed := compare.Run(c.Context(), o)
 			if result == nil {
 				return failed
@@ -51,10 +58,11 @@ The data needs up to 10 GB in --dir and is removed afterwards. 'make compare' in
 	f.StringSliceVar(&o.Systems, "systems", o.Systems, "systems to measure")
 	f.StringSliceVar(&o.Rows, "rows", o.Rows, "loads to run")
 	f.IntVar(&o.Rounds, "rounds", o.Rounds, "how often to measure each system")
-	f.DurationVar(&o.Duration, "duration", o.Duration, "how long to measure each row")
+	f.DurationVar(&o.Duration, "duration", o.Duration, "how long to measure each row; GETs of 64 MiB take twice as long, and PUTs four times")
 	f.StringVar(&chart, "chart", "", "write a bar chart to this SVG file")
 	f.StringVar(&o.Dir, "dir", o.Dir, "directory on the disk to measure")
 	f.IntVar(&o.Port, "port", o.Port, "first port to use; each node takes ten")
+	f.IPVar(&o.MinIOHost, "minio-host", o.MinIOHost, "address of this machine for distributed MinIO, which refuses loopback in a container")
 	f.StringVar(&o.Peers, "peers", o.Peers, "directory with the programs minio, garage, weed and bare")
 	f.StringVar(&o.Program, "ais", "", "ais binary to measure (default: this one)")
 	return c

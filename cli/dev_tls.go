@@ -37,7 +37,7 @@ func (t devTLS) arguments() []string {
 }
 
 // devCertificate is the certificate in dir; if there is none it is made where wanted. now is when it begins to count.
-func devCertificate(dir string, wanted bool, now time.Time) (devTLS, error) {
+func devCertificate(dir string, wanted bool, now time.Time, also ...net.IP) (devTLS, error) {
 	t := devTLS{certificate: filepath.Join(dir, "tls.crt"), key: filepath.Join(dir, "tls.key")}
 	_, err := os.Stat(t.certificate)
 	switch {
@@ -60,7 +60,7 @@ func devCertificate(dir string, wanted bool, now time.Time) (devTLS, error) {
 		NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(10, 0, 0),
 		KeyUsage: x509.KeyUsageDigitalSignature | x509.KeyUsageCertSign, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 		IsCA: true, BasicConstraintsValid: true,
-		DNSNames: []string{"localhost"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1), net.IPv6loopback}}
+		DNSNames: []string{"localhost"}, IPAddresses: append([]net.IP{net.IPv4(127, 0, 0, 1), net.IPv6loopback}, also...)}
 	certificate, err := x509.CreateCertificate(rand.Reader, &about, &about, key.Public(), key)
 	if err != nil {
 		return devTLS{}, err

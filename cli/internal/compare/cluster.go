@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -30,7 +32,10 @@ const (
 type cluster struct {
 	system
 	program, dir   string
+	host           net.IP
 	port           int
+	tls            *tls.Config // of its clients; nil: plain HTTP
+	certify        func(dir string, host net.IP) (certificate, key string, err error)
 	access, secret string
 	env            []string
 	servers        []server
@@ -45,7 +50,9 @@ type server struct {
 // program returns the absolute path of a system's binary.
 func (o *Options) program(s system) (string, error) {
 	name := o.Program
-	if s.isPeer() {
+	if s.isMinIOCluster() {
+		name = filepath.Join(o.Peers, "minio")
+	} else if s.isPeer() {
 		name = filepath.Join(o.Peers, s.product)
 	} else if s.isFloor() {
 		name = filepath.Join(o.Peers, "bare")
@@ -58,7 +65,10 @@ func (o *Options) program(s system) (string, error) {
 
 func (o *Options) newCluster(s system, dir string) (*cluster, error) {
 	// Garage accepts only keys of this form.
-	c := &cluster{system: s, port: o.Port, access: "GK" + randomHex(12), secret: randomHex(32)}
+	c := &cluster{system: s, host: net.IPv4(127, 0, 0, 1), certify: o.Certify, port: o.Port, access: "GK" + randomHex(12), secret: randomHex(32)}
+	if s.isMinIOCluster() {
+		c.host = o.MinIOHost
+	}
 	var err error
 	if c.program, err = o.program(s); err != nil {
 		return nil, err
@@ -86,11 +96,31 @@ func randomHex(n int) string {
 	return hex.EncodeToString(b)
 }
 
-func (c *cluster) address(offset int) string { return "127.0.0.1:" + strconv.Itoa(c.port+offset) }
+func (c *cluster) address(offset int) string {
+	return net.JoinHostPort(c.host.String(), strconv.Itoa(c.port+offset))
+}
+
+func (c *cluster) url(offset int) string {
+	if c.usesTLS() {
+		return "https://" + c.address(offset)
+	}
+	return "http://" + c.address(offset)
+}
+
+// trust has all clients accept the certificate in a file.
+func (c *cluster) trust(certificate string) error {
+	text, err := os.ReadFile(certificate)
+	c.tls, c.env = &tls.Config{RootCAs: x509.NewCertPool()}, append(c.env, "AIS_CA_CERT="+certificate)
+	if err == nil && !c.tls.RootCAs.AppendCertsFromPEM(text) {
+		err = fmt.Errorf("%s holds no certificate", certificate)
+	}
+	return err
+}
 
 // start returns when the system has stored objects over all of its connections.
 func (c *cluster) start(ctx context.Context) error {
-	start := map[string]func(context.Context) error{"ais": c.startAIS, "aisec": c.startAIS,
+	start := map[string]func(context.Context) error{"ais": c.startAIS, "aisec": c.startAIS, "aisectls": c.startAIS,
+		"miniod": c.startMinIO, "miniodtls": c.startMinIO,
 		"minio": c.startMinIO, "garage": c.startGarage, "weed": c.startSeaweedFS, "bare": c.startFloor, "barec": c.startFloor}[c.product]
 	if err := start(ctx); err != nil {
 		return err
@@ -107,7 +137,8 @@ func (c *cluster) start(ctx context.Context) error {
 // plan returns the plan of a row, without warm-up or duration.
 func (c *cluster) plan(r row) bench.Plan {
 	p := bench.Default()
-	p.Endpoint, p.AccessKey, p.SecretKey, p.Bucket, p.PIDs = "http://"+c.address(0), c.access, c.secret, bucket, c.pids
+	p.TLS = c.tls
+	p.Endpoint, p.AccessKey, p.SecretKey, p.Bucket, p.PIDs = c.url(0), c.access, c.secret, bucket, c.pids
 	p.Op, p.Prefix, p.Size, p.Keys, p.Conns, p.Warmup, p.Duration = r.op, r.prefix, r.size, r.keys, r.conns, 0, 0
 	return p
 }
@@ -115,7 +146,7 @@ func (c *cluster) plan(r row) bench.Plan {
 // store writes the objects that a plan reads.
 func (c *cluster) store(ctx context.Context, p bench.Plan) error {
 	p.Prepare, p.ErrorMax = true, 0
-	if _, err := bench.Run(ctx, p); err != nil || c.product != "aisec" {
+	if _, err := bench.Run(ctx, p); err != nil || !c.isCoded() {
 		return err
 	}
 	if _, err := c.call(ctx, "start", "ec", bucket); err != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"runtime"
 	"slices"
@@ -28,6 +29,10 @@ type Options struct {
 	Rounds   int
 	Duration time.Duration // of one row
 	Progress io.Writer
+
+	MinIOHost net.IP // on which distributed MinIO listens
+	// Certify writes a self-signed certificate and its key into dir, and returns their paths. miniodtls needs it.
+	Certify func(dir string, host net.IP) (certificate, key string, err error)
 }
 
 // Ports is how many consecutive ports a system may use.
@@ -37,8 +42,8 @@ const nodesMax = 8
 
 // Default returns the options of the published comparison.
 func Default() Options {
-	o := Options{Peers: "bin/_tools/peers/bin", Dir: ".", Port: 19000, Rounds: 3, Duration: 3 * time.Second, Progress: io.Discard,
-		Systems: []string{"ais1", "minio1", "ais3", "minio3", "garage3", "weed3", "aisec3", "bare1", "bare3", "barec3"}}
+	o := Options{Peers: "bin/_tools/peers/bin", Dir: ".", Port: 19000, Rounds: 3, Duration: 3 * time.Second, Progress: io.Discard, MinIOHost: net.IPv4(127, 0, 0, 1),
+		Systems: []string{"ais1", "minio1", "ais3", "miniod3", "garage3", "weed3", "aisec3", "aisectls3", "miniodtls3", "bare1", "bare3", "barec3"}}
 	for _, r := range rows {
 		o.Rows = append(o.Rows, r.name)
 	}
@@ -64,6 +69,17 @@ var rows = []row{
 	{"put-64MiB", "new-large/", bench.Put, 64 << 20, 1 << 30, 4},
 }
 
+// duration lengthens the rows of large objects, so that they have about 50 operations by default.
+func (r row) duration(usual time.Duration) time.Duration {
+	switch {
+	case r.size < 64<<20:
+		return usual
+	case r.op == bench.Put:
+		return 4 * usual
+	}
+	return 2 * usual
+}
+
 func (r row) title() string {
 	if r.op == bench.List {
 		return "LIST 1,000 keys"
@@ -78,11 +94,18 @@ type system struct {
 }
 
 var products = map[string]string{"ais": "ais", "aisec": "ais, erasure-coded", "minio": "MinIO", "garage": "Garage", "weed": "SeaweedFS",
+	"miniod": "MinIO cluster", "aisectls": "ais, coded, HTTPS", "miniodtls": "MinIO cluster, HTTPS",
 	"bare": "the bare server", "barec": "the bare server"}
 
 func (s system) String() string { return s.product + strconv.Itoa(s.nodes) }
 
-func (s system) isAIS() bool { return s.product == "ais" || s.product == "aisec" }
+func (s system) isAIS() bool { return s.product == "ais" || s.isCoded() }
+
+func (s system) isCoded() bool { return strings.HasPrefix(s.product, "aisec") }
+
+func (s system) isMinIOCluster() bool { return strings.HasPrefix(s.product, "miniod") }
+
+func (s system) usesTLS() bool { return strings.HasSuffix(s.product, "tls") }
 
 func (s system) isPeer() bool { return !s.isAIS() && !s.isFloor() }
 
@@ -92,8 +115,8 @@ func parseSystem(name string) (system, error) {
 	s := system{product, nodes}
 	switch {
 	case err != nil || products[product] == "" || nodes < 1 || nodes > nodesMax || s.String() != name:
-		return s, ais.Errorf(ais.Invalid, "system %q: want ais, aisec, minio, garage, weed, bare or barec, followed by 1 to %d nodes, such as ais3", name, nodesMax)
-	case product == "aisec" && nodes < 3:
+		return s, ais.Errorf(ais.Invalid, "system %q: want ais, aisec, aisectls, minio, miniod, miniodtls, garage, weed, bare or barec, followed by 1 to %d nodes, such as ais3", name, nodesMax)
+	case (s.isCoded() || s.isMinIOCluster()) && nodes < 3:
 		return s, ais.Errorf(ais.Invalid, "system %s: ec=2+1 needs at least three nodes", name)
 	}
 	return s, nil
@@ -205,7 +228,10 @@ func (o *Options) measure(ctx context.Context, s system, loads []row, result *Re
 			stored[r.prefix] = true
 		}
 		syscall.Sync() // the unsynced writes of one row must not slow the next
-		p.Warmup, p.Duration = min(o.Duration/4, 500*time.Millisecond), o.Duration
+		p.Warmup, p.Duration = min(o.Duration/4, 500*time.Millisecond), r.duration(o.Duration)
+		if r.op == bench.Get && r.size >= 64<<20 { // until the objects are in the page cache
+			p.Warmup = o.Duration
+		}
 		report, err := bench.Run(ctx, p)
 		if err != nil {
 			return fmt.Errorf("%s: %w", r.name, err)

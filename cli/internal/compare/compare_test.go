@@ -54,6 +54,19 @@ func TestTables(t *testing.T) {
 	}
 }
 
+func TestHTTPSIsComparedWithHTTPS(t *testing.T) {
+	r := exampleResult(t)
+	for product, rate := range map[string]float64{"miniod": 1500, "aisectls": 5000, "miniodtls": 4000} {
+		r.systems = append(r.systems, system{product, 3})
+		r.Samples = append(r.Samples, Sample{product + "3", "get-4KiB", &bench.Report{OpsPerSecond: rate}})
+	}
+	for _, want := range []string{"| 6,000 | 1,500 | 4.00 |", "| 5,000 | 4,000 | 1.25 |", "| 12,000 | 3,000 SeaweedFS |"} {
+		if got := r.Markdown(); !strings.Contains(got, want) {
+			t.Errorf("%q is missing from\n%s", want, got)
+		}
+	}
+}
+
 func TestFloorTables(t *testing.T) {
 	r := exampleResult(t)
 	chart := r.SVG()
@@ -115,7 +128,7 @@ func TestInvalidOptions(t *testing.T) {
 func TestPortInUseIsRefused(t *testing.T) {
 	o := Default()
 	o.Program, o.Port = os.Args[0], testport.Take(t, 10)
-	l, err := net.Listen("tcp", (&cluster{port: o.Port}).address(3))
+	l, err := net.Listen("tcp", (&cluster{host: net.IPv4(127, 0, 0, 1), port: o.Port}).address(3))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -57,7 +57,7 @@ func median(values []float64) float64 {
 // bestPeer returns the fastest other product with as many nodes.
 func (r *Result) bestPeer(nodes int, of row) (name string, best figures) {
 	for _, s := range r.systems {
-		if f := r.figures(s, of); s.isPeer() && s.nodes == nodes && f.rate > best.rate {
+		if f := r.figures(s, of); s.isPeer() && !s.usesTLS() && s.nodes == nodes && f.rate > best.rate {
 			name, best = products[s.product], f
 		}
 	}
@@ -74,7 +74,9 @@ func (r *Result) Markdown() string {
 		case "ais":
 			out += r.againstPeers(s) + r.againstDisk(s)
 		case "aisec":
-			out += r.againstCopies(s)
+			out += r.againstMinIO(s, system{"miniod", s.nodes}) + r.againstCopies(s)
+		case "aisectls":
+			out += r.againstMinIO(s, system{"miniodtls", s.nodes})
 		case "bare":
 			out += r.againstFloor(s) + r.againstDisk(s)
 		case "barec":
@@ -121,6 +123,18 @@ func (r *Result) againstDisk(s system) string {
 		}
 	}
 	return table(counted(s.nodes, "node")+", "+products[s.product]+" against the disk", []string{"operation", "MB/s from clients", "MB/s to the disk", "of its synced write rate"}, lines)
+}
+
+// againstMinIO compares two clusters that erasure-code.
+func (r *Result) againstMinIO(s, minio system) string {
+	var lines [][]string
+	for _, of := range r.rows {
+		if f, peer := r.figures(s, of), r.figures(minio, of); peer.rate > 0 {
+			lines = append(lines, []string{of.title(), number(f.rate), number(peer.rate), ratio(f.rate, peer.rate), duration(f.cpu), duration(peer.cpu)})
+		}
+	}
+	return table(counted(s.nodes, "node")+", `ec=2+1` against a "+products[minio.product],
+		[]string{"operation", "ais ops/s", "MinIO ops/s", "ratio", "ais CPU per op", "MinIO CPU per op"}, lines)
 }
 
 func (r *Result) againstCopies(s system) string {

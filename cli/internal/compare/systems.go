@@ -3,19 +3,23 @@ package compare
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
+
+	"github.com/ais/ais/bench"
 )
 
 // Node i of every system uses the ten ports from 10·i on.
 
 func (c *cluster) startAIS(ctx context.Context) error {
 	c.env = append(c.env, "AIS_ROOT_ACCESS_KEY="+c.access, "AIS_ROOT_SECRET_KEY="+c.secret,
-		"AIS_ACCESS_KEY="+c.access, "AIS_SECRET_KEY="+c.secret, "AIS_ENDPOINT=http://"+c.address(0))
-	err := c.serve(ctx, "dev", "--dir", "cluster", "--nodes", strconv.Itoa(c.nodes), "--mountpaths", "1", "--port", strconv.Itoa(c.port))
+		"AIS_ACCESS_KEY="+c.access, "AIS_SECRET_KEY="+c.secret, "AIS_ENDPOINT="+c.url(0))
+	err := c.serve(ctx, "dev", "--dir", "cluster", "--nodes", strconv.Itoa(c.nodes), "--mountpaths", "1", "--port", strconv.Itoa(c.port),
+		"--tls="+strconv.FormatBool(c.usesTLS()))
 	if err != nil {
 		return err
 	}
@@ -27,6 +31,9 @@ func (c *cluster) startAIS(ctx context.Context) error {
 		}
 		return json.Unmarshal(text, &described)
 	})
+	if err == nil && c.usesTLS() {
+		err = c.trust(filepath.Join(c.dir, "cluster", "tls.crt"))
+	}
 	if err != nil {
 		return err
 	}
@@ -34,23 +41,58 @@ func (c *cluster) startAIS(ctx context.Context) error {
 	for _, n := range described.Nodes {
 		c.pids = append(c.pids, n.PID)
 	}
-	if _, err := c.callWhenUp(ctx, "wait", "rebalance"); err != nil || c.product != "aisec" {
+	if _, err := c.callWhenUp(ctx, "wait", "rebalance"); err != nil || !c.isCoded() {
 		return err
 	}
 	_, err = c.call(ctx, "bucket", "create", bucket, "--policy", "ec=2+1")
 	return err
 }
 
-// startMinIO runs one process with a drive for each node.
+// startMinIO runs one process with a drive for each node, or a cluster.
 func (c *cluster) startMinIO(ctx context.Context) error {
 	c.env = append(c.env, "MINIO_ROOT_USER="+c.access, "MINIO_ROOT_PASSWORD="+c.secret,
 		"MINIO_UPDATE=off", "MINIO_CALLHOME_ENABLE=off", "MINIO_BROWSER=off",
 		"MINIO_CI_CD=1") // accepts drives on the root filesystem
+	if c.isMinIOCluster() {
+		return c.startMinIOCluster(ctx)
+	}
 	args := []string{"server", "--address", c.address(0)}
 	for i := range c.nodes {
 		args = append(args, filepath.Join(c.dir, fmt.Sprint("drive", i)))
 	}
 	return c.serve(ctx, args...)
+}
+
+// startMinIOCluster runs one process for each node. With a certificate they also use TLS among themselves.
+func (c *cluster) startMinIOCluster(ctx context.Context) error {
+	if c.usesTLS() {
+		certificate, key, err := c.certify(c.dir, c.host)
+		if err == nil {
+			err = errors.Join(c.trust(certificate), os.Link(certificate, filepath.Join(c.dir, "public.crt")), os.Link(key, filepath.Join(c.dir, "private.key")))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	var drives []string
+	for i := range c.nodes {
+		drives = append(drives, c.url(10*i)+filepath.Join(c.dir, fmt.Sprint("drive", i)))
+	}
+	for i := range c.nodes {
+		if err := c.serve(ctx, append([]string{"server", "--certs-dir", c.dir, "--address", c.address(10 * i)}, drives...)...); err != nil {
+			return err
+		}
+	}
+	// It takes writes as soon as it has a quorum, and would then write fewer shards.
+	return c.retry(ctx, func(ctx context.Context) error {
+		prefix := randomHex(8)
+		probe := c.plan(row{prefix: prefix + "/", op: bench.Put, size: 1, keys: 1, conns: 1})
+		err := c.store(ctx, probe)
+		for i := 0; i < c.nodes && err == nil; i++ {
+			_, err = os.Stat(filepath.Join(c.dir, fmt.Sprint("drive", i), bucket, prefix))
+		}
+		return err
+	})
 }
 
 // startSeaweedFS runs the master, the filer, the S3 gateway and a volume server in one process, and a volume server
