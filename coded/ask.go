@@ -71,20 +71,23 @@ func (s *Sets) have(ctx context.Context, to ais.NodeID, sets []ais.SetID) ([]had
 
 // Bounds of what is served at once; one more is refused as Unavailable.
 const (
-	readsMost  = 1024
-	writesMost = 64
+	readsMost    = 1024
+	writesMost   = 64
+	arrivalsMost = 256
 )
 
 // Serve puts the routes into a mux. admit refuses who is not of the cluster any more.
 func (s *Sets) Serve(m *transport.Mux, admit func(transport.Peer) error) {
 	nodenet.Serve(m, admit, s.routes...)
 	nodenet.Serve(m, admit, disksCall.Handle(s.serveDisks), arrangedCall.Handle(s.serveArranged))
-	m.HandleStream(routeWrite, transport.Rule{Roles: coders, InFlight: writesMost}, func(ctx context.Context, from transport.Peer, st transport.Stream) error {
+	write := func(ctx context.Context, from transport.Peer, st transport.Stream) error {
 		if err := admit(from); err != nil {
 			return err
 		}
 		return s.serveWrite(ctx, st)
-	})
+	}
+	m.HandleStream(routeWrite, transport.Rule{Roles: coders, InFlight: writesMost}, write)
+	m.HandleStream(routeArrive, transport.Rule{Roles: ais.RoleTarget, InFlight: arrivalsMost}, write)
 }
 
 func (s *Sets) serveRead(_ context.Context, _ ais.NodeID, q shardRead) ([]byte, error) {
@@ -174,6 +177,11 @@ func (s *Sets) serveRefers(_ context.Context, _ ais.NodeID, q question) ([]byte,
 	if s.opt.Home == nil {
 		return reply, nil
 	}
+	for i, set := range q.sets { // before the stores, which take over from a writer
+		if s.Pins.Pinned(set) {
+			reply[i] = 1
+		}
+	}
 	for i, needed := range s.opt.Home.Refers(q.sets) {
 		if needed {
 			reply[i] = 1
@@ -225,6 +233,13 @@ func (s *Sets) serveWrite(ctx context.Context, st transport.Stream) error {
 			return err
 		}
 		left -= int64(len(p))
+		bufpool.Put(p)
 	}
-	return w.Finish(ctx)
+	if err := w.Finish(ctx); err != nil {
+		return err
+	}
+	if st.CloseSend() != nil { // the sender has given up, and may have looked for this shard too early to have it freed
+		s.hurtSet(o.volume)
+	}
+	return nil
 }

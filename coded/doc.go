@@ -9,6 +9,8 @@
 //	                                                ├─ flow: read ▶ code ▶ write ─▶ holders ─▶ shard.Folder
 //	Tend ──── k shards that are there, for lost ones┘
 //
+//	OpenStripe ── a body as it arrives ─ deal ▶ code ▶ write ─▶ holders
+//
 //	ReadShard ─ here? ─ the holder ─ whoever has it ─┬─▶ verified bytes
 //	                         └ late, lost, damaged ─ k others, computed
 //

@@ -31,7 +31,11 @@ func (s *Sets) Encode(ctx context.Context, p Plan, progress func(bytes int64)) e
 	if err != nil {
 		return err
 	}
-	sinks, err := s.openNew(ctx, p)
+	why := forEncoding
+	if p.Grows {
+		why = forRecoding
+	}
+	sinks, err := s.openNew(ctx, p.Set, p.Size, why)
 	defer abort(sinks)
 	if err != nil {
 		return err
@@ -73,34 +77,25 @@ func (s *Sets) readPlan(ctx context.Context, p *Plan, k int, w *window) error {
 }
 
 // openNew places a new set, and begins to write its shards. What it gives is to be aborted in any case.
-func (s *Sets) openNew(ctx context.Context, p Plan) ([]sink, error) {
-	m, why, bytes := s.opt.Map(), forEncoding, (&shard.Header{Size: p.Size}).FileSize()
-	if p.Grows {
-		why = forRecoding
-	}
-	holders, sets := m.Holders(p.Set), []ais.SetID{p.Set}
+func (s *Sets) openNew(ctx context.Context, set ais.SetID, size int64, why purpose) ([]sink, error) {
+	m, bytes := s.opt.Map(), (&shard.Header{Size: size}).FileSize()
+	holders, sets := m.Holders(set), []ais.SetID{set}
 	found := s.takeStock(ctx, m, sets, why, func(id ais.NodeID) bool { return slices.Contains(holders, id) })
-	if spread.Place(m, p.Set, found.of(0, bytes)).Cramped {
+	if spread.Place(m, set, found.of(0, bytes)).Cramped {
 		found = s.takeStock(ctx, m, sets, why, nil)
 	}
-	plan, err := spread.PlaceNew(m, p.Set, found.of(0, bytes))
+	plan, err := spread.PlaceNew(m, set, found.of(0, bytes))
 	if err != nil {
 		return nil, found.explain(err, bytes)
 	}
-	return s.openAll(ctx, p.Set, plan.Holders, 1<<len(plan.Holders)-1, p.Size, why)
+	return s.openAll(ctx, set, plan.Holders, 1<<len(plan.Holders)-1, size, why)
 }
 
 // openAll begins to write those shards of a set that have a bit in which, each to its holder. What it gives is to be aborted in any case.
 func (s *Sets) openAll(ctx context.Context, set ais.SetID, holders []ais.NodeID, which uint32, size int64, why purpose) ([]sink, error) {
 	sinks := make([]sink, len(holders))
-	if len(holders) == 0 {
-		return nil, ais.Errorf(ais.Unavailable, "the cluster has no targets")
-	}
-	m := s.opt.Map()
-	for i, id := range holders {
-		if n, ok := m.Node(id); which>>i&1 != 0 && (!ok || n.State != cmap.Alive) {
-			return nil, ais.NounErrorf(ais.Unavailable, ais.NounNode, "node %v, the holder of shard %d of coded set %s, is not alive", id, i, set)
-		}
+	if err := checkAlive(s.opt.Map(), set, holders, which); err != nil {
+		return nil, err
 	}
 	return sinks, atOnce(len(holders), func(i int) (err error) {
 		if which>>i&1 != 0 {
@@ -108,6 +103,19 @@ func (s *Sets) openAll(ctx context.Context, set ais.SetID, holders []ais.NodeID,
 		}
 		return err
 	})
+}
+
+// checkAlive fails unless the holders of the shards that have a bit in which are alive.
+func checkAlive(m *cmap.Map, set ais.SetID, holders []ais.NodeID, which uint32) error {
+	if len(holders) == 0 {
+		return ais.Errorf(ais.Unavailable, "the cluster has no targets")
+	}
+	for i, id := range holders {
+		if n, ok := m.Node(id); which>>i&1 != 0 && (!ok || n.State != cmap.Alive) {
+			return ais.NounErrorf(ais.Unavailable, ais.NounNode, "node %v, the holder of shard %d of coded set %s, is not alive", id, i, set)
+		}
+	}
+	return nil
 }
 
 func abort(sinks []sink) {

@@ -160,7 +160,7 @@ func (s *Sets) open(ctx context.Context, to ais.NodeID, o order) (sink, error) {
 		return w, nil
 	}
 	there, err := s.openThere(ctx, to, o, compress.Requested(ctx))
-	if ais.IsKind(err, ais.Invalid) { // an older release
+	if ais.IsKind(err, ais.Invalid) && o.purpose != forArrival { // an older release
 		o.purpose = unstated
 		there, err = s.openThere(ctx, to, o, compress.Requested(ctx))
 	}
@@ -177,7 +177,11 @@ func (s *Sets) openThere(ctx context.Context, to ais.NodeID, o order, compressed
 		return nil, err
 	}
 	t := &thereSink{node: to, volume: o.volume, compressed: compressed}
-	if t.stream, err = s.opt.Network.Open(ctx, address, routeWrite); err != nil {
+	route := routeWrite
+	if o.purpose == forArrival {
+		route = routeArrive
+	}
+	if t.stream, err = s.opt.Network.Open(ctx, address, route); err != nil {
 		return nil, t.wrap(err)
 	}
 	header := o.append(nil)

@@ -9,6 +9,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/hedge"
 	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/redundancy/stripe"
 	"github.com/ais/ais/shard"
 )
 
@@ -20,6 +21,9 @@ func (s *Sets) ReadShard(ctx context.Context, v ais.VolumeID, p []byte, off int6
 }
 
 func (s *Sets) readShard(ctx context.Context, v ais.VolumeID, p []byte, off int64, raw bool) error {
+	if stripe.Is(v) {
+		return readStripe(ctx, s, v, p, off, raw)
+	}
 	s.counts.reads.Add(1)
 	s.counts.readBytes.Add(int64(len(p)))
 	err := s.readHere(v, p, off, raw)
@@ -54,7 +58,7 @@ func (s *Sets) readThere(ctx context.Context, q span, p []byte, raw bool) error 
 			began := time.Now()
 			b, err := s.fetch(ctx, q, rawInto)
 			if err == nil || ctx.Err() != nil { // given up for the other way: it took at least so long
-				s.patient.note(time.Since(began))
+				patienceFor(s, q.size).note(time.Since(began))
 			}
 			return b, err
 		}
@@ -64,7 +68,7 @@ func (s *Sets) readThere(ctx context.Context, q span, p []byte, raw bool) error 
 		}
 		return pieces[i], nil
 	}
-	a, errs := hedge.First(ctx, 2, s.patient.get(), try, func([]byte) {})
+	a, errs := hedge.First(ctx, 2, patienceFor(s, q.size).get(), try, func([]byte) {})
 	if errs != nil {
 		if err := errs[1]; err != nil {
 			return err
@@ -204,7 +208,7 @@ func (s *Sets) gather(ctx context.Context, set ais.SetID, lost uint32, off int64
 	for asked < min(k, len(order)) {
 		ask()
 	}
-	timer := time.NewTimer(s.patient.get())
+	timer := time.NewTimer(patienceFor(s, size).get())
 	defer timer.Stop()
 	pieces := make([][]byte, k+m)
 	reason := ais.Errorf(ais.Unavailable, "no node was asked") // the first
@@ -226,7 +230,7 @@ func (s *Sets) gather(ctx context.Context, set ais.SetID, lost uint32, off int64
 		case <-timer.C:
 			if asked < len(order) {
 				ask()
-				timer.Reset(s.patient.get())
+				timer.Reset(patienceFor(s, size).get())
 			}
 		}
 	}

@@ -59,6 +59,9 @@ type Sets struct {
 	arranged atomic.Bool // shelves are known
 	counts   counters
 	patient  patience
+	bulk     patience // for ranges above bulkFrom
+	Pins     *Pins
+	writers  atomic.Int32 // unfinished StripeWriters
 	pace     pace
 	tending  chan struct{} // holds one token: one Tend at a time
 	work     chan struct{} // holds a token while Run has something new to do
@@ -97,6 +100,7 @@ func New(o Options) *Sets {
 	}
 	s := &Sets{opt: o, log: o.Logger, tending: make(chan struct{}, 1), work: make(chan struct{}, 1), codes: map[[2]int]reedsolomon.Encoder{},
 		known: map[ais.SetID]*whereabouts{}, hurt: map[ais.SetID]struct{}{}, lacking: map[ais.SetID]int{}, released: map[ais.SetID]struct{}{}, leaving: map[ais.VolumeID]int{}, locating: map[ais.SetID]chan struct{}{}, placing: map[ais.VolumeID]ais.MountpathID{}}
+	s.Pins = &Pins{released: s.Released, sets: map[ais.SetID]*pin{}}
 	s.shelves.Store(&[]Shelf{})
 	s.due.Store(-1)
 	s.routes = compress.Serve(readCall.Handle(s.serveRead), plannedCall.Handle(s.servePlanned), haveCall.Handle(s.serveHave),
@@ -189,6 +193,7 @@ type Counts struct {
 	Late       int64 // of them, those whose shard was too slow
 	ReadBytes  int64
 	Encoded    int64 // sets that were encoded here
+	Striped    int64 // sets that were encoded here while their bodies arrived
 	EncodedIn  int64 // bytes of data shards read for that
 	Moved      int64 // shards brought from here to another place
 	Mended     int64 // shards that were lost or damaged, computed anew here
@@ -197,14 +202,14 @@ type Counts struct {
 }
 
 type counters struct {
-	reads, readsHere, rebuilt, late, readBytes, encoded, encodedIn, moved, mended, freed, movedBytes atomic.Int64
+	reads, readsHere, rebuilt, late, readBytes, encoded, striped, encodedIn, moved, mended, freed, movedBytes atomic.Int64
 }
 
 // Counts gives what was done since the start.
 func (s *Sets) Counts() Counts {
 	c := &s.counts
 	return Counts{Reads: c.reads.Load(), ReadsHere: c.readsHere.Load(), Rebuilt: c.rebuilt.Load(), Late: c.late.Load(), ReadBytes: c.readBytes.Load(),
-		Encoded: c.encoded.Load(), EncodedIn: c.encodedIn.Load(), Moved: c.moved.Load(), Mended: c.mended.Load(), Freed: c.freed.Load(), MovedBytes: c.movedBytes.Load()}
+		Encoded: c.encoded.Load(), Striped: c.striped.Load(), EncodedIn: c.encodedIn.Load(), Moved: c.moved.Load(), Mended: c.mended.Load(), Freed: c.freed.Load(), MovedBytes: c.movedBytes.Load()}
 }
 
 // Holdings is what lies on a shelf now.
@@ -231,6 +236,16 @@ const (
 	patienceFirst = 50 * time.Millisecond // the quantile, before anything is known
 	patienceStep  = 0.1                   // up, for each answer that took longer; a 99th of it down for each other one: so 99 of 100 are below
 )
+
+// bulkFrom is the size above which the latency of a read is mostly its transfer.
+const bulkFrom = 256 << 10
+
+func patienceFor(s *Sets, size int) *patience {
+	if size > bulkFrom {
+		return &s.bulk
+	}
+	return &s.patient
+}
 
 func (p *patience) quantile() int64 {
 	if now := p.nanoseconds.Load(); now > 0 {

@@ -23,9 +23,10 @@ const (
 	forMoving                   // to a node that has a disk for it
 	forRepair                   // it is lost or has to leave, so any disk is better than none
 	forLevelling                // to a disk that is as safe, and emptier
+	forArrival                  // a new set of a body that a client is sending
 )
 
-func (p purpose) stated() bool { return p > unstated && p <= forLevelling }
+func (p purpose) stated() bool { return p > unstated && p <= forArrival }
 
 // claim returns the priority of the space for a purpose, and the name under which a shortage is shown.
 func (p purpose) claim() (space.Priority, string) {
@@ -34,6 +35,8 @@ func (p purpose) claim() (space.Priority, string) {
 		return space.Reclaim, "erasure coding"
 	case forRecoding:
 		return space.Restore, "recoding"
+	case forArrival:
+		return space.Client, "a write"
 	case forLevelling:
 		return space.Client, "balancing shards"
 	}
@@ -126,7 +129,7 @@ func (s *Sets) create(o order) (sink, error) {
 			return 0, ais.Errorf(ais.Unavailable, "no mountpath of node %v can store a shard", s.opt.Self)
 		case slices.ContainsFunc(disks, func(d spread.Disk) bool { return !d.Leaving && d.Shards>>i&1 != 0 }):
 			return 0, ais.Errorf(ais.Exists, "shard %s is already on this node", o.volume)
-		case (o.purpose == forEncoding || o.purpose == forRecoding) && !spread.Vacant(disks):
+		case (o.purpose == forEncoding || o.purpose == forRecoding || o.purpose == forArrival) && !spread.Vacant(disks):
 			return 0, ais.Errorf(ais.Unavailable, "every mountpath of node %v has a shard of coded set %s already", s.opt.Self, set)
 		}
 		return at, nil
@@ -163,6 +166,9 @@ func (s *Sets) begin(o order, choose func(disks []spread.Disk, bytes int64) (int
 	if w.file, err = shelves[at].Folder.CreateFor(priority, who, o.volume, o.size); err != nil {
 		w.done()
 		return nil, err
+	}
+	if o.purpose == forArrival {
+		w.file.LikeReplica()
 	}
 	return w, nil
 }

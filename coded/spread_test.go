@@ -366,7 +366,7 @@ func TestOrderWithAPurpose(t *testing.T) {
 	if got, err := readOrder(b); hex.EncodeToString(b) != "021122334455667788001000000000000004" || got != o || err != nil {
 		t.Errorf("%x is read as %+v, %v", b, got, err)
 	}
-	b[orderLen] = byte(forLevelling + 1)
+	b[orderLen] = byte(forArrival + 1)
 	if _, err := readOrder(b); !ais.IsKind(err, ais.Invalid) {
 		t.Errorf("an unknown purpose: got %v, want Invalid", err)
 	}

@@ -26,6 +26,9 @@ var (
 
 const routeWrite = "/coded/write" // a stream: first an order, then the body in frames; its end says that the shard is there for good
 
+// routeArrive is routeWrite with a limit of its own, so that slow clients cannot hold up repairs.
+const routeArrive = "/coded/arrive"
+
 const coders = ais.RoleTarget | ais.RoleWorker
 
 const wireVersion = 1

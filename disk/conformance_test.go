@@ -239,8 +239,8 @@ func conformDirect(t *testing.T, fsys FS, dir string) {
 	check(t, err)
 	defer f.Close()
 	p := AlignedBuffer(3 * Alignment)
-	if !addressAligned(p) || len(p) != 3*Alignment {
-		t.Fatalf("AlignedBuffer: got %d bytes, aligned %v", len(p), addressAligned(p))
+	if !AddressAligned(p) || len(p) != 3*Alignment {
+		t.Fatalf("AlignedBuffer: got %d bytes, aligned %v", len(p), AddressAligned(p))
 	}
 	copy(p, pattern(len(p), 1))
 	_, err = f.WriteAt(p, Alignment)

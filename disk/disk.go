@@ -111,6 +111,7 @@ func AlignedBuffer(size int) []byte {
 	return raw[skip : skip+size : skip+size]
 }
 
-func addressAligned(p []byte) bool {
+// AddressAligned reports whether p begins at a multiple of Alignment.
+func AddressAligned(p []byte) bool {
 	return uintptr(unsafe.Pointer(unsafe.SliceData(p)))%Alignment == 0
 }

@@ -49,7 +49,7 @@ func (f *memFile) wrap(kind OpKind, err error) error {
 
 // aligned says whether the file takes a read or write of this buffer.
 func (f *memFile) aligned(p []byte, off int64) bool {
-	return !f.direct || off%Alignment == 0 && len(p)%Alignment == 0 && (len(p) == 0 || addressAligned(p))
+	return !f.direct || off%Alignment == 0 && len(p)%Alignment == 0 && (len(p) == 0 || AddressAligned(p))
 }
 
 func (f *memFile) ReadAt(p []byte, off int64) (int, error) {

@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/primary"
+	"github.com/ais/ais/internal/redundancy/local"
 	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/internal/redundancy/standing"
 	"github.com/ais/ais/internal/storage/diskservice"
@@ -146,6 +147,7 @@ func (n *node) routes() *transport.Mux {
 		n.courier.Serve(m, n.local.Receiver())
 		n.emptiness.Serve(m)
 		n.handover.Serve(m)
+		local.Uploads{Store: n.local}.Serve(m)
 		n.state.Handle(m, n.feeds.Routes()...)
 		n.state.Handle(m, n.standing.Restores.Routes()...)
 		n.state.Handle(m, n.meter.Route())

@@ -45,7 +45,7 @@ func (n *node) openDispatch() {
 	var routes []rpc.Route
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		j.recoder = recode.New(recode.Config{Self: n.state.Self(), View: n.state.View, Peers: j, Sets: n.shards.Sets, Plans: &n.shards.Plans,
-			Shards: n.shards.Reader,
+			Shards: n.shards.Reader, Pinned: n.shards.Sets.Pins.Pinned,
 			Target: func() (recode.Target, error) { return n.holds() }})
 		parts.Compactor, routes = j.recoder, j.recoder.Routes()
 	}

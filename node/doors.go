@@ -35,7 +35,7 @@ func (n *node) openDoors(c *control.Config) error {
 	signatures.AnyRegion, signatures.Domains = !c.IsSet(control.S3Region), domains(c, control.S3Domain)
 	signatures.Version2 = c.Get(control.S3SignatureV2).Bool()
 	signatures.NoVersion2Forms = !signatures.Version2
-	objects := frontend.NewObjects(n.local, n.everywhere)
+	objects := frontend.NewObjects(n.local, n.everywhere, n.network.ByID())
 	judge := access.NewJudge(access.Ownership(c.Get(control.S3Ownership).Text()))
 	verifier, err := auth.NewVerifier(signatures, n.people)
 	if err != nil {

@@ -47,8 +47,9 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 		control.ClusterLease:    when("1m", func() bool { return n.leaseLeft() > 6*time.Second }),
 		control.ClusterOutAfter: {test: "consensus/settings_test.go:TestOutAfterAndBrakeApplyAtOnce"},
 
-		control.ECIdle:    when("7m", func() bool { return n.packRequest().Idle == 7*time.Minute }),
-		control.ECSetSize: when("7MiB", func() bool { return n.packRequest().Size == 7<<20 }),
+		control.ECArrivalSize: {test: "integration/arrival_test.go:TestCodingOnArrival"},
+		control.ECIdle:        when("7m", func() bool { return n.packRequest().Idle == 7*time.Minute }),
+		control.ECSetSize:     when("7MiB", func() bool { return n.packRequest().Size == 7<<20 }),
 
 		control.FeedRetention: {test: "integration/replicate_test.go:TestReplicateToAnotherCluster"},
 

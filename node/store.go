@@ -48,12 +48,14 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		WentBack: func(p *mountpath.Path) bool {
 			return n.standing.Restores.WentBack(restore.Mountpath{ID: p.ID, FS: p.FS, Dir: p.Data()})
 		},
-		Shards: n.shards.Reader(context.WithoutCancel(ctx)),
-		Hot:    n.shards.Rules.Hot,
-		Volume: volumeConfig(n.configured()),
-		Memory: memory,
-		Index:  n.openIndexDevice(),
-		Logger: n.log, Events: func(m ais.MountpathID, e volume.Event) {
+		Shards:   n.shards.Reader(context.WithoutCancel(ctx)),
+		Coding:   n.shards.Coding,
+		Receives: n.shards.Receives,
+		Hot:      n.shards.Rules.Hot,
+		Volume:   volumeConfig(n.configured()),
+		Memory:   memory,
+		Index:    n.openIndexDevice(),
+		Logger:   n.log, Events: func(m ais.MountpathID, e volume.Event) {
 			events.WithLabelValues(m.String(), e.Kind.String()).Inc()
 			n.disks.Note(m, e)
 			if e.Kind == volume.EventVacuumed && e.Volume.Coded() {

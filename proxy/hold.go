@@ -64,6 +64,12 @@ func (p *passage) try() bool {
 	return p.redirect(home) || p.passOn(home)
 }
 
+// receives reports whether the request is an upload that this node should take itself, which saves its body one hop.
+func (p *passage) receives() bool {
+	return p.door == doorS3 && p.ctx.IsPut() && !p.subject.copies && p.g.config.Receives != nil &&
+		p.g.config.Receives(p.subject.bucket, p.subject.name, p.client.body.Size())
+}
+
 // anyCopy reports whether a copy may answer.
 func (p *passage) anyCopy() bool { return p.safe() && p.client.body.Size() == 0 && !p.subject.atHome }
 

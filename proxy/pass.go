@@ -42,6 +42,9 @@ func (p *passage) passOn(home Home) (answered bool) {
 		if good, err := p.ask(home); !good {
 			return p.refusedBusy(err)
 		}
+		if p.receives() && p.here() {
+			return true
+		}
 	}
 	a := p.attempt(front.Context(p.ctx))
 	p.client.attempt = a

@@ -22,6 +22,9 @@ type Writer struct {
 	at     int64  // bytes of the body that are written
 	hashes []byte // of the blocks written
 	ended  bool
+
+	direct disk.File // for the body; may be nil
+	unread bool      // Finish does not read the body back
 }
 
 // Create is CreateFor with the priority of a client.
@@ -94,19 +97,48 @@ func (w *Writer) begin(p space.Priority, who string) error {
 	return nil
 }
 
+// LikeReplica has the body written as the extents of a replica are, for a client that waits: past the page cache, and
+// without being read back.
+func (w *Writer) LikeReplica() {
+	w.unread = true
+	if h, err := w.folder.opt.FS.OpenFile(w.name, disk.ReadWrite|disk.Direct); err == nil { // the other handle serves too
+		w.direct = h
+		_ = w.handle.Truncate(w.header.FileSize()) // saves each write the change of the size
+	}
+}
+
+// writeBody writes the next bytes.
+func (w *Writer) writeBody(p []byte) error {
+	h := w.handle
+	if w.direct != nil && disk.AddressAligned(p) {
+		h = w.direct
+	}
+	_, err := h.WriteAt(p, HeaderSize+w.at)
+	if err == nil && !h.Direct() {
+		_ = h.Writeback(HeaderSize+w.at, int64(len(p))) // advice, so that less is left for the sync
+	}
+	return err
+}
+
+func (w *Writer) closeDirect() {
+	if w.direct != nil {
+		_ = w.direct.Close() // the sync of the other handle reports what has failed
+		w.direct = nil
+	}
+}
+
 // Write appends to the body. All pieces but the last are a multiple of BlockSize long. It does not keep p.
 func (w *Writer) Write(p []byte) error {
 	if left := w.header.Size - w.at; int64(len(p)) > left || w.at%BlockSize != 0 || len(p)%BlockSize != 0 && int64(len(p)) != left {
 		return ais.Errorf(ais.Invalid, "shard %s: %d bytes of %d at %d", w.header.Volume, len(p), w.header.Size, w.at)
 	}
-	if _, err := w.handle.WriteAt(p, HeaderSize+w.at); err != nil {
-		return diskError(w.name, err)
-	}
-	_ = w.handle.Writeback(HeaderSize+w.at, int64(len(p))) // advice, so that less is left for the sync
 	for b := p; len(b) > 0; {
 		n := min(BlockSize, len(b))
 		w.hashes = appendHash(w.hashes, b[:n])
 		b = b[n:]
+	}
+	if err := w.writeBody(p); err != nil {
+		return diskError(w.name, err)
 	}
 	w.at += int64(len(p))
 	return nil
@@ -134,14 +166,17 @@ func (w *Writer) finish(ctx context.Context) error {
 	if _, err := w.handle.WriteAt(appendTail(w.hashes, v), w.header.end()); err != nil {
 		return diskError(w.name, err)
 	}
+	w.closeDirect()
 	if err := w.handle.Sync(); err != nil {
 		return diskError(w.name, err)
 	}
 	if h, err := readHeader(w.handle); err != nil || h != w.header {
 		return ais.Errorf(ais.Corrupt, "%s: read back: header %+v, want %+v: %w", w.name, h, w.header, err)
 	}
-	if err := verify(ctx, w.handle, &w.header, nil); err != nil {
-		return ais.Errorf(ais.KindOf(err), "%s: read back: %w", w.name, err)
+	if !w.unread {
+		if err := verify(ctx, w.handle, &w.header, nil); err != nil {
+			return ais.Errorf(ais.KindOf(err), "%s: read back: %w", w.name, err)
+		}
 	}
 	if err := w.handle.Close(); err != nil {
 		return diskError(w.name, err)
@@ -180,6 +215,7 @@ func (w *Writer) Abort() {
 		return
 	}
 	w.ended = true
+	w.closeDirect()
 	if w.handle != nil {
 		_ = w.handle.Close() // what was written is not wanted
 	}

@@ -128,6 +128,13 @@ func (t *Target) read(ctx context.Context, o *operation, body io.Reader, size in
 	p.on = o
 	p.relay = t.newRelay(ctx, o)
 	p.staged = o.lead.StageTee(o.bucket.ID, o.name, p.relay.extent)
+	if t.opt.Coding != nil {
+		p.staged.Code(t.opt.Coding(o.bucket.ID, size))
+	}
+	if o.guest && !p.relay.tn.standing().Has(t.opt.Self) && !p.staged.BeginCoding(ctx) { // it would store a needless copy
+		p.release()
+		return p, ais.Errorf(ais.StaleMap, "this target is not a replica of slot %d", o.s.slot)
+	}
 	if o.begin != nil {
 		o.begin(p.staged.Write())
 	}
@@ -143,7 +150,7 @@ func (t *Target) read(ctx context.Context, o *operation, body io.Reader, size in
 		}
 		return p, err
 	}
-	if err := p.relay.last(p.staged.Write()); err != nil {
+	if err := p.relay.last(p.staged); err != nil {
 		p.release()
 		return p, notDone(err)
 	}
@@ -225,25 +232,40 @@ func (r *relay) give(to member, x *replica.Extent) error {
 	return nil
 }
 
-// last waits until the other copies have all extents durably. The error is that of a copy that has no room.
-func (r *relay) last(write ais.WriteID) error {
-	if !r.sent {
+// last waits until the copies have all extents, or their locations, durably. The error is that of the lead store, or of
+// a copy that has no room.
+func (r *relay) last(g *volume.Staged) (err error) {
+	if r.sent = g.Size() > 0; !r.sent {
 		return nil
 	}
 	var wg sync.WaitGroup
 	errs := make([]error, len(r.to))
 	for i, to := range r.to {
 		if !r.failed[to] {
-			wg.Go(func() { errs[i] = r.t.giveExtent(r.ctx, r.slot, r.tn, to, &replica.Extent{Write: write, Last: true}) })
+			wg.Go(func() { errs[i] = r.end(g, r.tn, to) })
 		}
 	}
+	if r.tn.standing().Has(r.t.opt.Self) {
+		err = g.Index(r.ctx)
+	}
 	wg.Wait()
-	for _, err := range errs {
-		if ais.IsKind(err, ais.Exhausted) {
+	for i, to := range r.to {
+		if ais.IsKind(errs[i], ais.Exhausted) {
+			return errs[i]
+		}
+		r.failed[to] = r.failed[to] || errs[i] != nil
+	}
+	return err
+}
+
+// end sends a copy the locations of the coded extents, and waits until all that it was sent is durable.
+func (r *relay) end(g *volume.Staged, tn *tenure, to member) error {
+	for list := range g.Locations() {
+		if err := r.t.giveExtent(r.ctx, r.slot, tn, to, &replica.Extent{Write: g.Write(), Record: list}); err != nil {
 			return err
 		}
 	}
-	return nil
+	return r.t.giveExtent(r.ctx, r.slot, tn, to, &replica.Extent{Write: g.Write(), Last: true})
 }
 
 // drop tells the other copies that nothing will name the extents.

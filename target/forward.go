@@ -12,7 +12,8 @@ import (
 )
 
 // A body can take hours to arrive, and the client cannot send it again. If its slot has moved by then, the target
-// that received it sends the extents to the new replica set and asks the new home to commit them.
+// that received it sends the extents to the new replica set and asks the new home to commit them. A gateway
+// that is a target takes large bodies in the same way, so that they do not pass through the home.
 
 // forwardSmall is how long a body in memory waits for a home. The gateway can usually send such a body again.
 const forwardSmall = 5 * time.Second
@@ -37,6 +38,19 @@ type Received struct {
 type Committed struct {
 	Object *ais.Object
 	Part   ais.PartInfo
+}
+
+// admit says why this target may not receive a body of that size now.
+func (o *operation) admit(t *Target, size int64) error {
+	err := t.orders(o)
+	if err == nil || t.opt.Receives == nil || t.beginning() != nil {
+		return err
+	}
+	if home, ok := o.m.Home(o.s.slot); ok && home != t.opt.Self && t.opt.Receives(o.bucket.Name, o.name, size) {
+		o.guest = true
+		return nil
+	}
+	return err
 }
 
 // Commit stores a body that another target has received. After an error of kind StaleMap, or one with the noun
@@ -87,7 +101,7 @@ func (t *Target) store(ctx context.Context, o *operation, r Received, p *payload
 		return done, false, err
 	}
 	defer t.leave(o.bucket.ID)
-	if t.opt.Forward == nil || p.relay == nil || p.relay.current(o) {
+	if t.opt.Forward == nil || p.relay == nil || !o.guest && p.relay.current(o) {
 		if done, err = t.commitHere(ctx, o, &r, p); t.opt.Forward == nil || p.named || !ais.IsKind(err, ais.StaleMap) {
 			return done, false, err
 		}
@@ -155,12 +169,20 @@ func (p *payload) sendMissing(ctx context.Context, o *operation, tn *tenure, mem
 			r.to, r.failed[to] = append(r.to, to), true
 		}
 		if r.failed[to] {
-			x := transfer{t: p.t, slot: o.s.slot, tn: tn, from: o.lead, to: to}
-			if err := x.send(ctx, []volume.WriteRange{p.staged.Range()}); err != nil {
+			x := transfer{t: p.t, slot: o.s.slot, tn: tn, from: o.lead, to: to, first: p.staged.Coded()}
+			err := x.send(ctx, []volume.WriteRange{p.staged.Range()})
+			if err == nil && x.first > 0 {
+				err = r.end(p.staged, tn, to)
+			}
+			// The home reports any other member that does not answer, and sends it what it lacks.
+			if err != nil && (to.node == tn.standing().Home() || ais.IsKind(err, ais.Exhausted)) {
 				return err
 			}
-			r.failed[to] = false
+			r.failed[to] = err != nil
 		}
+	}
+	if tn.standing().Has(p.t.opt.Self) {
+		return p.staged.Index(ctx)
 	}
 	return nil
 }

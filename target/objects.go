@@ -23,6 +23,7 @@ type operation struct {
 	role   role       // in which this target was when it was asked
 	since  ais.Stamp  // and of what tenure, as a home
 	staged bool       // its body lies on the mountpath of lead
+	guest  bool       // its body is received here for another home
 	newest bool       // it is about the current version alone
 	brief  bool       // it needs metadata only
 
@@ -89,7 +90,7 @@ func (t *Target) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error
 	if err != nil {
 		return nil, err
 	}
-	if err := t.orders(o); err != nil {
+	if err := o.admit(t, r.Size); err != nil {
 		return nil, err
 	}
 	p, err := t.read(ctx, o, r.Body, r.Size, false)

@@ -5,12 +5,12 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/packing"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/volume"
 )
@@ -39,147 +39,15 @@ type PackPlan struct {
 // Bounds of plans.
 const (
 	packLeast   = 64 << 10 // bytes of each data shard, below which files cost more than packing saves, unless all is asked for
-	plansMost   = 8        // at once; the oldest goes
-	walksMost   = 8        // likewise
 	packedBatch = 2048     // references in one message
 
-	planIdleMost   = 10 * time.Minute // after which a plan counts as abandoned, and releases its volumes
 	vacuumPatience = time.Minute      // for vacuums that are under way when all is to be packed
 	openPatience   = 15 * time.Second // for a volume with a write that its replicas have not taken, perhaps for lack of space
 	vacuumLook     = 100 * time.Millisecond
 )
 
-// packing are the plans that this target has made, and which volumes have nothing left to be packed.
-type packing struct {
-	mu     sync.Mutex
-	plans  []*volume.Plan
-	idle   map[ais.SetID]time.Time // since when a plan is known to be unused
-	walks  []*walk
-	looked map[lookedAt]ais.MapVersion
-}
-
-// walk is how far a run of a job has come with the volumes of this target: each is looked at once.
-type walk struct {
-	run    string
-	bucket ais.BucketID
-
-	planning sync.Mutex // held while a set is planned
-	// guarded by packing.mu
-	volumes map[volumeOn]bool // that there were when it began; true: it is behind
-}
-
-// volumeOn is a volume of a mountpath: ids are unique within one only.
-type volumeOn struct {
-	mount  ais.MountpathID
-	volume ais.VolumeID
-}
-
-// walkOf gives the walk of a run, and whether it just begins.
-func (p *packing) walkOf(r *PackRequest) (w *walk, fresh bool) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, w := range p.walks {
-		if w.run == r.Run && w.bucket == r.Bucket {
-			return w, false
-		}
-	}
-	if len(p.walks) == walksMost {
-		p.walks = p.walks[1:]
-	}
-	w = &walk{run: r.Run, bucket: r.Bucket, volumes: map[volumeOn]bool{}}
-	p.walks = append(p.walks, w)
-	return w, true
-}
-
-type lookedAt struct {
-	bucket ais.BucketID
-	volume volumeOn
-}
-
-func (p *packing) find(set ais.SetID) *volume.Plan {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, x := range p.plans {
-		if x.Set() == set {
-			return x
-		}
-	}
-	return nil
-}
-
-// add keeps a plan. One that nobody has finished for long makes room.
-func (p *packing) add(x *volume.Plan) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if len(p.plans) == plansMost {
-		p.plans[0].Close()
-		p.plans = p.plans[1:]
-	}
-	p.plans = append(p.plans, x)
-}
-
-// use is find for the job that works on the plan.
-func (p *packing) use(set ais.SetID) *volume.Plan {
-	p.mu.Lock()
-	delete(p.idle, set)
-	p.mu.Unlock()
-	return p.find(set)
-}
-
-// abandoned returns the plans that nobody has used since a call planIdleMost ago.
-func (p *packing) abandoned(now time.Time) (sets []ais.SetID) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	idle := map[ais.SetID]time.Time{}
-	for _, x := range p.plans {
-		if idle[x.Set()] = cmp.Or(p.idle[x.Set()], now); now.Sub(idle[x.Set()]) >= planIdleMost {
-			sets = append(sets, x.Set())
-		}
-	}
-	p.idle = idle
-	return sets
-}
-
 // DropPack forgets a plan.
-func (t *Target) DropPack(set ais.SetID) {
-	p := &t.packs
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if i := slices.IndexFunc(p.plans, func(x *volume.Plan) bool { return x.Set() == set }); i >= 0 {
-		p.plans[i].Close()
-		p.plans = slices.Delete(p.plans, i, i+1)
-	}
-}
-
-// ended ends a run's walk: its volumes have nothing left of the bucket that this target would pack under a map.
-func (p *packing) ended(w *walk, m ais.MapVersion) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.looked == nil {
-		p.looked = map[lookedAt]ais.MapVersion{}
-	}
-	for v := range w.volumes {
-		p.looked[lookedAt{w.bucket, v}] = m
-	}
-	clear(w.volumes)
-}
-
-// passed notes which volumes a run has behind it.
-func (p *packing) passed(w *walk, on ais.MountpathID, volumes []ais.VolumeID) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, v := range volumes {
-		w.volumes[volumeOn{on, v}] = true
-	}
-}
-
-// ahead reports whether a run is still to look at a volume.
-func (p *packing) ahead(w *walk, v volumeOn) bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	behind, known := w.volumes[v]
-	return known && !behind
-}
+func (t *Target) DropPack(set ais.SetID) { t.packs.Drop(set) }
 
 // Packable is how many live bytes lie in idle volumes that may have something of a bucket to be packed, and in how many.
 func (t *Target) Packable(bucket ais.BucketID, idle time.Duration) (volumes int, bytes int64) {
@@ -187,12 +55,9 @@ func (t *Target) Packable(bucket ais.BucketID, idle time.Duration) (volumes int,
 	if t.CaughtUp() != m.Version() { // slots that are being backfilled would be passed over
 		return 0, 0
 	}
-	p := &t.packs
-	p.mu.Lock()
-	defer p.mu.Unlock()
 	for mount, st := range t.disks.Serving() {
 		for v, x := range st.Packable(idle, false) {
-			if at, ok := p.looked[lookedAt{bucket, volumeOn{mount.Path.ID, v}}]; !ok || at != m.Version() {
+			if !t.packs.Looked(bucket, mount.Path.ID, v, m.Version()) {
 				volumes++
 				bytes += x.Live
 			}
@@ -211,9 +76,9 @@ func (t *Target) Pack(ctx context.Context, r PackRequest) (*PackPlan, error) {
 	if !ok {
 		return nil, ais.Errorf(ais.Invalid, "invalid coded set id %s", r.Set)
 	}
-	w, fresh := t.packs.walkOf(&r)
-	w.planning.Lock()
-	defer w.planning.Unlock()
+	w, fresh := t.packs.WalkOf(r.Run, r.Bucket)
+	w.Planning.Lock()
+	defer w.Planning.Unlock()
 	if fresh {
 		if _, err := t.extendWalk(ctx, w, &r, false); err != nil {
 			return nil, err
@@ -235,31 +100,31 @@ func (t *Target) Pack(ctx context.Context, r PackRequest) (*PackPlan, error) {
 			break
 		}
 	}
-	t.packs.ended(w, m.Version())
+	t.packs.Ended(w, m.Version())
 	return &PackPlan{}, nil
 }
 
 // planNext plans a set of what a run has still to look at; nil if that is too little.
-func (t *Target) planNext(ctx context.Context, w *walk, r *PackRequest, m *cmap.Map, data int) (*PackPlan, error) {
+func (t *Target) planNext(ctx context.Context, w *packing.Walk, r *PackRequest, m *cmap.Map, data int) (*PackPlan, error) {
 	for mount, st := range volume.FullestFirst(t.disks.Serving()) {
 		missed := &missedPacks{t: t, m: m, on: st, by: map[ais.NodeID][]replica.Record{}}
 		slots := t.homeOn(m, mount, t.opt.Copies(r.Bucket))
 		plan, looked, err := st.Plan(ctx, volume.PlanOptions{Set: r.Set, Bucket: r.Bucket, Body: r.Size / int64(data), Idle: r.Idle, All: r.All,
 			Want:  func(slot ais.Slot) bool { return slots.Has(slot) && (r.Below == 0 || int(slot) < r.Below) },
 			Other: func(slot ais.Slot, reference []byte) { missed.note(ctx, slot, reference) },
-			Skip:  func(v ais.VolumeID) bool { return !t.packs.ahead(w, volumeOn{mount.Path.ID, v}) }})
+			Skip:  func(v ais.VolumeID) bool { return !t.packs.Ahead(w, mount.Path.ID, v) }})
 		if err != nil {
 			return nil, err
 		}
 		missed.askAll(ctx)
-		t.packs.passed(w, mount.Path.ID, looked)
+		t.packs.Passed(w, mount.Path.ID, looked)
 		if plan == nil {
 			continue
 		} else if !r.All && plan.Bytes() < int64(data)*packLeast {
 			plan.Close()
 			continue
 		}
-		t.packs.add(plan)
+		t.packs.Add(plan)
 		return &PackPlan{Size: plan.Size(), Records: plan.Records(), Bytes: plan.Bytes()}, nil
 	}
 	return nil, nil
@@ -271,7 +136,7 @@ func (t *Target) vacuuming() bool {
 
 // extendWalk notes which volumes there are for a run: what is written while it goes on is for the next one. With moved set they are only those
 // that vacuum has made since. It reports whether there are any.
-func (t *Target) extendWalk(ctx context.Context, w *walk, r *PackRequest, moved bool) (more bool, err error) {
+func (t *Target) extendWalk(ctx context.Context, w *packing.Walk, r *PackRequest, moved bool) (more bool, err error) {
 	for mount, st := range t.disks.Serving() {
 		if r.All {
 			sealing, cancel := context.WithTimeout(ctx, openPatience)
@@ -280,15 +145,11 @@ func (t *Target) extendWalk(ctx context.Context, w *walk, r *PackRequest, moved 
 				return false, err
 			}
 		}
-		there := st.Packable(r.Idle, r.All)
-		t.packs.mu.Lock()
-		for v, x := range there {
-			at := volumeOn{mount.Path.ID, v}
-			if _, known := w.volumes[at]; !known && (x.Moved || !moved) {
-				w.volumes[at], more = false, true
+		for v, x := range st.Packable(r.Idle, r.All) {
+			if (x.Moved || !moved) && t.packs.Extend(w, mount.Path.ID, v) {
+				more = true
 			}
 		}
-		t.packs.mu.Unlock()
 	}
 	return more, nil
 }
@@ -381,7 +242,7 @@ func (t *Target) homeOn(m *cmap.Map, on *mount, copies int) *ais.SlotSet {
 // ReadPlanned reads from a data shard that is planned here, at an offset of the file that it becomes. It is NotFound where the plan
 // is not known any more.
 func (t *Target) ReadPlanned(set ais.SetID, shard int, p []byte, off int64) error {
-	x := t.packs.use(set)
+	x := t.packs.Use(set)
 	if x == nil {
 		return ais.Errorf(ais.NotFound, "coded set %s is not planned on this node", set)
 	}
@@ -404,7 +265,7 @@ func (t *Target) Refers(sets []ais.SetID) []bool {
 		}
 	}
 	for i, set := range sets {
-		l[i] = l[i] || unknown || t.packs.find(set) != nil
+		l[i] = l[i] || unknown || t.packs.Find(set) != nil
 	}
 	return l
 }
@@ -412,7 +273,7 @@ func (t *Target) Refers(sets []ais.SetID) []bool {
 // CommitPack has the copies of what a set holds lie there: first those of this target, then all others. The set is there, with all of
 // its shards. A copy that cannot be told keeps its own bytes, which is never wrong.
 func (t *Target) CommitPack(ctx context.Context, set ais.SetID) error {
-	plan := t.packs.use(set)
+	plan := t.packs.Use(set)
 	if plan == nil {
 		return ais.Errorf(ais.NotFound, "coded set %s is no longer planned on this node", set)
 	}

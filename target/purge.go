@@ -29,7 +29,7 @@ func (t *Target) runPurge(ctx context.Context) {
 		for _, st := range t.disks.Stores() {
 			st.DropIdleWrites(idleMost.Milliseconds())
 		}
-		for _, set := range t.packs.abandoned(t.opt.Now()) {
+		for _, set := range t.packs.Abandoned(t.opt.Now()) {
 			t.DropPack(set)
 		}
 		m := t.cluster.Load()

@@ -422,6 +422,8 @@ func storeExtent(ctx context.Context, st *volume.Store, x *replica.Extent) (err 
 	case x.Drop:
 		st.DropWrite(x.Write)
 		return nil
+	case volume.IsLocations(x.Record):
+		err = volume.TakeLocations(ctx, st, x.Write, x.Record)
 	case volume.IsReference(x.Record):
 		err = st.Take(ctx, [][]byte{x.Record}, volume.TakeOptions{})
 	case len(x.Record) > 0:

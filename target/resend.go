@@ -69,13 +69,14 @@ type transfer struct {
 	tn         *tenure
 	from       *volume.Store
 	to         member
+	first      uint32                // earlier extents are left out
 	references bool                  // erasure-coded extents are sent as their locations
 	sent       func(bytes int) error // optional; called after each extent, and an error ends the transfer
 }
 
 func (x *transfer) send(ctx context.Context, writes []volume.WriteRange) error {
 	for _, w := range writes {
-		for seq := range w.Extents {
+		for seq := x.first; seq < w.Extents; seq++ {
 			record, err := x.from.ReadExtent(ctx, w.Write, seq, x.references)
 			if err != nil {
 				return err

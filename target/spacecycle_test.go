@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/packing"
 	"github.com/ais/ais/transport"
 )
 
@@ -241,10 +242,10 @@ func TestAnAbandonedPlanEnds(t *testing.T) {
 		_, err := home.Pack(t.Context(), PackRequest{Run: "run", Bucket: c.b.ID, Set: set, Size: 4 << 20, All: true})
 		c.must(err)
 		for range 2 {
-			c.must(flow.Sleep(t.Context(), planIdleMost-purgeEvery))
+			c.must(flow.Sleep(t.Context(), packing.IdleMost-purgeEvery))
 			c.must(home.ReadPlanned(set, 0, make([]byte, 1), 8192))
 		}
-		c.must(flow.Sleep(t.Context(), planIdleMost+2*purgeEvery))
+		c.must(flow.Sleep(t.Context(), packing.IdleMost+2*purgeEvery))
 		if home.Refers([]ais.SetID{set})[0] {
 			t.Error("the plan outlives its job")
 		}

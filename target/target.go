@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/packing"
 	"github.com/ais/ais/internal/redundancy/relink"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/mountpath"
@@ -57,6 +58,10 @@ type Options struct {
 	// Shards reads what is packed; nil: nothing is. Hot is as in volume.Options.
 	Shards volume.Shards
 	Hot    func(ais.BucketID, ais.SetID) bool
+	// Coding returns how a body is erasure-coded as it arrives, or nil if it is replicated. May be nil.
+	Coding func(bucket ais.BucketID, size int64) *volume.Coding
+	// Receives reports whether this target takes a body for another home, and has it committed by Forward. May be nil.
+	Receives func(bucket, name string, size int64) bool
 	// Vacant reports whether nothing but what the stores keep lies on a mountpath that is to go. Nil: nothing else ever does.
 	Vacant   func(ais.MountpathID) bool
 	WentBack func(*mountpath.Path) bool // reports whether a mountpath returns in an earlier state than it left; may be nil
@@ -107,8 +112,8 @@ type Target struct {
 	untaken   untaken
 	flights   flights
 	fills     filling
-	packs     packing
 	relinker  relink.Relinker[*mount]
+	packs     packing.Table
 	answers   answers
 	full      space.Replicas // the refusals for lack of space; node 0 stands for the further local copies
 	stuck     chan *write    // writes whose clients do not wait any more

@@ -54,11 +54,11 @@ func (t *Target) PutPart(ctx context.Context, r *ais.PartRequest) (ais.PartInfo,
 	if err != nil {
 		return none, err
 	}
-	if err := t.orders(o); err != nil {
+	if err := o.admit(t, r.Size); err != nil {
 		return none, err
 	}
 	o.brief = true
-	for moved := true; moved; { // where the slot does not lie any more there is no upload either
+	for moved := !o.guest; moved; { // where the slot does not lie any more there is no upload either
 		if _, err := t.answer(ctx, o); err != nil {
 			return none, notDone(err)
 		}

@@ -25,7 +25,7 @@ const (
 // takes minutes elsewhere happens often.
 var settings = [...]struct{ key, value string }{
 	{"volume.size", "64MiB"}, {"cluster.lease", "4s"}, {"cluster.out_after", "15s"}, {"vacuum.min_age", "1s"},
-	{"ec.idle", "5s"}, {"ec.set_size", "8MiB"},
+	{"ec.idle", "5s"}, {"ec.set_size", "8MiB"}, {"ec.arrival_size", "256KiB"},
 }
 
 // form makes the cluster: the first node alone, the others join it; then the bucket.
@@ -53,7 +53,7 @@ func (r *run) form(ctx context.Context) error {
 	}
 	policy := cmp.Or(r.Policy, "copies=2")
 	if slices.Contains(r.Nemeses, nemesisPack) {
-		policy = "ec=2+1" // two copies, until it is packed
+		policy = "ec=2+1" // small objects have two copies until they are packed
 		if r.Nodes < 3 {
 			policy = "ec=1+1"
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/redundancy/stripe"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
@@ -109,14 +110,9 @@ func (f *file) list(bytes int64) {
 func (s *Store) Refers(sets []ais.SetID) []bool {
 	s.filesMu.RLock()
 	defer s.filesMu.RUnlock()
-	needed := make(map[ais.SetID]bool, len(s.coded)+len(s.holding))
-	for id := range s.coded {
-		set, _ := id.Shard()
-		needed[set] = true
-	}
 	l := make([]bool, len(sets))
 	for i, set := range sets {
-		l[i] = needed[set] || s.holding[set] > 0
+		l[i] = slices.ContainsFunc(stripe.Volumes(set), func(v ais.VolumeID) bool { return s.coded[v] != nil }) || s.holding[set] > 0
 	}
 	return l
 }
@@ -271,6 +267,23 @@ func (s *Store) readPlaces(y *format.System, lsn ais.LSN, fn func(w *window, x *
 // unpack empties a data shard as far as it is held here: what is live is copied to volumes of the store's own, list by
 // list. Then the store does not refer to it any more. It does not begin unless all of that fits.
 func (s *Store) unpack(ctx context.Context, f *file) error {
+	if err := emptyShard(ctx, s, f); err != nil {
+		return err
+	}
+	emptied := []*file{f}
+	for _, other := range s.codedList() { // a deleted object leaves a stripe for each part: they share the flush
+		row, _ := other.known()
+		if other != f && len(emptied) < releasedAtOnce && stripe.Is(other.id) && row.Count == 0 && other.vacuumable(&row) && emptyShard(ctx, s, other) == nil {
+			emptied = append(emptied, other)
+		}
+	}
+	return s.letGo(emptied...)
+}
+
+// releasedAtOnce is how many shards are released with one flush of the index.
+const releasedAtOnce = 256
+
+func emptyShard(ctx context.Context, s *Store, f *file) error {
 	if s.deferred.hasShard(f.id) {
 		return ais.Errorf(ais.Unavailable, "shard %s has not been readable since recovery", f.id)
 	}
@@ -306,7 +319,8 @@ func (s *Store) unpack(ctx context.Context, f *file) error {
 			return ais.Errorf(ais.Canceled, "copy objects out of shard %s: %w", f.id, err)
 		}
 		var err error
-		if row, _ := f.known(); row.Count == 0 && f.bad.Load() != nil { // the shard is lost, and all of it was replaced
+		// The shard is lost and all of it was replaced, or it has only extents, which cast no shadows.
+		if row, _ := f.known(); row.Count == 0 && (f.bad.Load() != nil || stripe.Is(f.id)) {
 			err = s.commitFunc(func(b *batch) error { return b.dropSystem(key) })
 		} else {
 			err = s.unpackList(ctx, f, key)
@@ -317,7 +331,7 @@ func (s *Store) unpack(ctx context.Context, f *file) error {
 			return fmt.Errorf("shard %s: %w", f.id, err)
 		}
 	}
-	return s.letGo(f)
+	return nil
 }
 
 // reserveCopies reserves the space for the live records of a shard. The priority is Reclaim if the copies of all
@@ -421,20 +435,24 @@ func (s *Store) unpackList(ctx context.Context, f *file, key []byte) error {
 }
 
 // letGo ends it that the store refers to a data shard. The index that needs it no more is durable before anybody hears so.
-func (s *Store) letGo(f *file) error {
-	if row, _ := f.known(); row.Live != 0 || row.Count != 0 {
-		return fmt.Errorf("%d bytes in %d records of shard %s are live but unlisted", row.Live, row.Count, f.id)
-	}
-	if err := s.writeSystem(&format.System{Kind: format.SystemVolumeGone, Volume: f.id}); err != nil {
-		return err
-	}
-	if err := s.setState(f, StateUnlinking); err != nil {
-		return err
+func (s *Store) letGo(shards ...*file) error {
+	for _, f := range shards {
+		if row, _ := f.known(); row.Live != 0 || row.Count != 0 {
+			return fmt.Errorf("%d bytes in %d records of shard %s are live but unlisted", row.Live, row.Count, f.id)
+		}
+		if err := s.writeSystem(&format.System{Kind: format.SystemVolumeGone, Volume: f.id}); err != nil {
+			return err
+		}
+		if err := s.setState(f, StateUnlinking); err != nil {
+			return err
+		}
 	}
 	if err := s.flushIndex(); err != nil {
 		return err
 	}
-	f.retire()
+	for _, f := range shards {
+		f.retire()
+	}
 	s.counters.unshadowed.Add(1)
 	return s.removeLetGo()
 }

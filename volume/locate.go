@@ -3,15 +3,15 @@ package volume
 import (
 	"encoding/binary"
 	"io"
+	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/volume/format"
 )
 
-// locateMax is the longest range that Locate describes. Nothing keeps its shards from being freed once the object is
-// deleted, so a long download stays with the Reader, which pins them.
-const locateMax = 64 << 20
+// locateMax is the longest range that Locate describes. Its description fits into a short reply between nodes.
+const locateMax = 2 << 30
 
 // piece is a range of one extent in a data shard. On the wire it is these fields, little-endian.
 type piece struct {
@@ -72,7 +72,13 @@ func OpenLocated(shards Shards, located []byte) (io.ReadCloser, int64, error) {
 		}
 		size += p.Size
 	}
-	r := &locatedReader{shards: shards, pieces: pieces, buf: bufpool.Get(readChunk)}
+	r := newLocatedReader(shards, pieces)
+	if b, ok := shards.(BulkShards); ok { // the object may be deleted during the download
+		for _, p := range pieces {
+			set, _ := p.Shard.Shard()
+			r.held = append(r.held, b.Pin(set))
+		}
+	}
 	if err := r.fill(); err != nil {
 		_ = r.Close()
 		return nil, 0, err
@@ -80,12 +86,53 @@ func OpenLocated(shards Shards, located []byte) (io.ReadCloser, int64, error) {
 	return r, size, nil
 }
 
+// BulkShards is an optional extension of Shards, for downloads.
+type BulkShards interface {
+	// Bulk permits a reader to hold a whole extent in memory until it calls release. It returns nil if too many do.
+	Bulk() (release func())
+	// Pin keeps a set from being freed until unpin is called.
+	Pin(set ais.SetID) (unpin func())
+}
+
 type locatedReader struct {
 	shards Shards
 	pieces []piece       // what is still to be read
 	table  *format.Table // of pieces[0]; nil until it is read
 	buf    []byte
-	ready  []byte // the part of buf that is verified and unread
+	ready  []byte   // the part of buf that is verified and unread
+	held   []func() // give back what BulkShards has granted
+}
+
+// newLocatedReader takes pieces over.
+func newLocatedReader(shards Shards, pieces []piece) *locatedReader {
+	r, size := &locatedReader{shards: shards, pieces: pieces}, readChunk
+	if b, ok := shards.(BulkShards); ok && slices.ContainsFunc(pieces, func(p piece) bool { return p.Size > readChunk }) {
+		if release := b.Bulk(); release != nil {
+			size, r.held = ais.ExtentMax, append(r.held, release)
+		}
+	}
+	r.buf = bufpool.Get(size + tableMax)
+	return r
+}
+
+// tableMax is room for the block table of an extent.
+const tableMax = 4 << 10
+
+// WriteTo saves the copy that Read makes.
+func (r *locatedReader) WriteTo(w io.Writer) (sent int64, err error) {
+	for err == nil {
+		if len(r.ready) > 0 {
+			n, err := w.Write(r.ready)
+			if sent, r.ready = sent+int64(n), r.ready[n:]; err != nil {
+				return sent, ais.Errorf(ais.Canceled, "send: %w", err)
+			}
+		}
+		if len(r.pieces) == 0 {
+			break
+		}
+		err = r.fill()
+	}
+	return sent, err
 }
 
 func (r *locatedReader) Read(p []byte) (int, error) {
@@ -99,21 +146,40 @@ func (r *locatedReader) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// fill reads and verifies the next blocks.
+// fill reads and verifies the next blocks. If they reach the end of the payload, the block table comes with them.
 func (r *locatedReader) fill() error {
 	if len(r.pieces) == 0 {
 		return io.EOF
 	}
 	p := &r.pieces[0]
-	if r.table == nil {
-		if err := r.readTable(p); err != nil {
+	start := p.From - p.From%ais.BlockSize
+	end := min(start+int64(len(r.buf)-tableMax), (p.From+p.Size+ais.BlockSize-1)/ais.BlockSize*ais.BlockSize, p.Stored)
+	record := format.Record{Stored: uint64(p.Stored), PayloadHash: p.Hash}
+	parse := func(raw []byte) error {
+		table, err := format.ParseTable(&record, raw)
+		if err == nil {
+			r.table = &table
+		}
+		return err
+	}
+	chunk := r.buf[:end-start]
+	read, together := chunk, r.table == nil && end == p.Stored
+	if together {
+		read = r.buf[:len(chunk)+record.TableLen()]
+	} else if r.table == nil {
+		raw := make([]byte, record.TableLen())
+		if err := readShardChecked(r.shards, p.Shard, raw, p.Payload+p.Stored, func() error { return parse(raw) }); err != nil {
 			return err
 		}
 	}
-	start := p.From - p.From%ais.BlockSize
-	end := min(start+readChunk, (p.From+p.Size+ais.BlockSize-1)/ais.BlockSize*ais.BlockSize, p.Stored)
-	chunk := r.buf[:end-start]
-	err := readShardChecked(r.shards, p.Shard, chunk, p.Payload+start, func() error { return verifyBlocks(r.table, start, chunk) })
+	err := readShardChecked(r.shards, p.Shard, read, p.Payload+start, func() error {
+		if together {
+			if err := parse(read[len(chunk):]); err != nil {
+				return err
+			}
+		}
+		return verifyBlocks(r.table, start, chunk)
+	})
 	if err != nil {
 		return err
 	}
@@ -124,20 +190,15 @@ func (r *locatedReader) fill() error {
 	return nil
 }
 
-func (r *locatedReader) readTable(p *piece) error {
-	record := format.Record{Stored: uint64(p.Stored), PayloadHash: p.Hash}
-	raw := make([]byte, record.TableLen())
-	return readShardChecked(r.shards, p.Shard, raw, p.Payload+p.Stored, func() error {
-		table, err := format.ParseTable(&record, raw)
-		if err == nil {
-			r.table = &table
-		}
-		return err
-	})
+func (r *locatedReader) Close() error {
+	r.release()
+	return nil
 }
 
-func (r *locatedReader) Close() error {
+func (r *locatedReader) release() {
 	bufpool.Put(r.buf)
-	r.pieces, r.buf, r.ready = nil, nil, nil
-	return nil
+	for _, release := range r.held {
+		release()
+	}
+	*r = locatedReader{}
 }

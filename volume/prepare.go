@@ -92,6 +92,9 @@ func (t *Tx) Prepare(e Entry) (*Pending, error) {
 		o.payload = e.Payload
 		o.rec.Logical = uint64(len(e.Payload))
 	}
+	if err := e.Staged.checkIndexed(); err != nil {
+		return nil, err
+	}
 	if e.Staged != nil && s.isDead(e.Staged.first) {
 		return nil, ais.Errorf(ais.StaleMap, "slot %d was dropped from this mountpath while the body was being received", t.slot)
 	}
@@ -218,6 +221,9 @@ func (s *Store) CreateUpload(ctx context.Context, bucket ais.BucketID, name stri
 func (t *Tx) PreparePart(id ais.WriteID, number int, g *Staged, tag ais.ETag, sum ais.Checksum) (*Pending, ais.PartInfo, error) {
 	s := t.s
 	if _, err := s.openUpload(t.bucket, t.name, id); err != nil {
+		return nil, ais.PartInfo{}, err
+	}
+	if err := g.checkIndexed(); err != nil {
 		return nil, ais.PartInfo{}, err
 	}
 	info := ais.PartInfo{Number: number, Size: g.size, ETag: tag, Checksum: sum, ModifiedUnix: s.opt.Now()}

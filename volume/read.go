@@ -514,6 +514,14 @@ func (rd *Reader) sendVerified(f *file, w io.Writer, x *extentRow, in, n int64) 
 	verify := rd.s.config.Load().VerifyGet
 	rec := format.Record{Stored: uint64(x.Stored), PayloadHash: x.PayloadHash}
 	payload := x.Place.Off + int64(x.Place.HeadLen)
+	if verify && f.id.Coded() {
+		r := newLocatedReader(rd.s.opt.Shards, []piece{{f.id, payload, x.Stored, x.PayloadHash, in, n}})
+		defer r.release()
+		if _, err := r.WriteTo(w); err != nil {
+			return fmt.Errorf("volume %s: extent at %d: %w", f.id, x.Place.Off, err)
+		}
+		return nil
+	}
 	buf := bufpool.Get(readChunk)
 	defer bufpool.Put(buf)
 	var table format.Table

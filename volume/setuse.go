@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/stripe"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
@@ -21,9 +22,8 @@ type ShardUse struct {
 
 // UseOf returns the data shards of a set that a store refers to.
 func UseOf(s *Store, set ais.SetID) (all []ShardUse) {
-	data, _, _ := set.Shape()
-	for i := range data {
-		f := s.file(set.Volume(i))
+	for _, v := range stripe.Volumes(set) {
+		f := s.file(v)
 		if f == nil {
 			continue
 		}

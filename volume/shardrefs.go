@@ -39,17 +39,21 @@ func (s *Store) ShardLost(v ais.VolumeID) {
 // WalkShard calls visit with the slot and stamp of each record in a data shard whose body has the given size, until
 // visit returns false. Extents have a zero stamp.
 func WalkShard(shards Shards, v ais.VolumeID, size int64, visit func(ais.Slot, ais.Stamp) bool) error {
-	return walkShard(shards, v, size, func(rec *format.Record, _ int64) bool { return visit(rec.Slot, rec.Modified) })
+	return walkShard(shards, v, size, func(rec *format.Record, _ place) bool { return visit(rec.Slot, rec.Modified) })
 }
 
 // WalkReferences is WalkShard with the bucket of each record, and a reference to it.
 func WalkReferences(shards Shards, v ais.VolumeID, size int64, visit func(ais.BucketID, Packed) bool) error {
-	return walkShard(shards, v, size, func(rec *format.Record, off int64) bool {
-		return visit(rec.Bucket, Packed{Slot: rec.Slot, Reference: referenceTo(rec, place{Volume: v, Off: off, Size: rec.Size()})})
+	return walkShard(shards, v, size, func(rec *format.Record, at place) bool {
+		return visit(rec.Bucket, Packed{Slot: rec.Slot, Reference: referenceTo(rec, at)})
 	})
 }
 
-func walkShard(shards Shards, v ais.VolumeID, size int64, visit func(rec *format.Record, off int64) bool) error {
+func walkShard(shards Shards, v ais.VolumeID, size int64, visit func(rec *format.Record, at place) bool) error {
+	v, size, err := recordsOf(shards, v, size)
+	if err != nil {
+		return err
+	}
 	f := newFile(nil, "", v, v, format.ClassShard)
 	f.reading.Store(newHandle(shardFile{shards: shards, id: v}))
 	w := &window{f: f, to: headerEnd + size, size: windowSize, strict: true}
@@ -62,7 +66,7 @@ func walkShard(shards Shards, v ais.VolumeID, size int64, visit func(rec *format
 			}
 			return err
 		}
-		if err != nil || !visit(&rec, off) {
+		if err != nil || !visit(&rec, place{Volume: v, Off: off, Size: rec.Size()}) {
 			return err
 		}
 		off += rec.Size()

@@ -33,6 +33,7 @@ type Staged struct {
 	done     bool
 	err      error // the store takes no more writes
 	first    arrival
+	coded    codedBody
 	tee      func(write ais.WriteID, sequence uint32, record []byte) error
 }
 
@@ -64,6 +65,9 @@ func (g *Staged) ReadFrom(ctx context.Context, body io.Reader) (int64, error) {
 	}
 	for {
 		more, err := g.extent(ctx, body)
+		if err == nil {
+			err = g.settleRun(ctx, more)
+		}
 		if err != nil {
 			return g.size, err
 		}
@@ -127,36 +131,47 @@ func (g *Staged) extent(ctx context.Context, body io.Reader) (more bool, err err
 	if err != nil && err != io.EOF {
 		return false, err
 	}
-	room, e := s.space.admit(space.Client, int64(n))
-	if e != nil {
-		return false, e
-	}
 	r.Stored, r.Logical, r.LSN = uint64(n), uint64(n), s.opt.Clock.LSN()
 	r.PayloadHash = hasher.finish(buf[head : head+n])
 	format.AppendHead(buf[:0], &r)
 	end := head + n
 	end += copy(buf[end:], hasher.table)
 	clear(buf[end:footprint(format.TypeExtent, format.ClassLarge, r.Size())])
-	lane := s.large.take()
-	f, at, appendErr := s.appendExtent(lane, buf, &r)
-	lane.mu.Unlock()
-	room.Release()
-	if appendErr != nil {
-		return false, appendErr
+	if run := g.openRun(ctx); run != nil {
+		e = run.add(ctx, &r, buf)
+	} else {
+		e = g.replicate(&r, buf, end)
 	}
-	if g.first.lsn == 0 {
-		g.first = arrival{r.Slot, r.Bucket, r.LSN}
-	}
-	g.ops = append(g.ops, &op{rec: r, file: f, at: at})
-	if g.tee != nil {
-		format.Place(buf[:head], 0, 0, 0)
-		if e := g.tee(g.write, g.sequence, buf[:end]); e != nil {
-			return false, e
-		}
+	if e != nil {
+		return false, e
 	}
 	g.size += int64(n)
 	g.sequence++
 	return err == nil, nil
+}
+
+// replicate appends the extent in buf[:end], which is padded, and gives it to the tee.
+func (g *Staged) replicate(r *format.Record, buf []byte, end int) error {
+	room, err := g.s.space.admit(space.Client, int64(r.Stored))
+	if err != nil {
+		return err
+	}
+	lane := g.s.large.take()
+	f, at, err := g.s.appendExtent(lane, buf, r)
+	lane.mu.Unlock()
+	if room.Release(); err != nil {
+		return err
+	}
+	if g.first.lsn == 0 {
+		g.first = arrival{r.Slot, r.Bucket, r.LSN}
+	}
+	// Only adopted extents are noted as staged when the first of their write is not here.
+	g.ops = append(g.ops, &op{rec: *r, file: f, at: at, adopted: g.Coded() > 0})
+	if g.tee == nil {
+		return nil
+	}
+	format.Place(buf[:r.HeadLen()], 0, 0, 0)
+	return g.tee(g.write, g.sequence, buf[:end])
 }
 
 // fillPiece reads until piece is full or body returns an error.
@@ -218,6 +233,7 @@ func (g *Staged) part() format.CommitPart {
 func (g *Staged) Taken() {
 	if !g.done {
 		g.done = true
+		g.coded.close()
 		g.s.writes.unuse(g.uses(), false)
 		g.s.leave()
 	}
@@ -233,8 +249,9 @@ func (g *Staged) Abort() {
 	}
 	g.done = true
 	defer g.s.leave()
+	g.coded.close()
 	g.s.writes.unuse(g.uses(), false)
-	if g.sequence == 0 && len(g.ops) == 0 {
+	if g.first.lsn == 0 && (g.sequence == 0 || g.coded.Coding != nil) { // nothing of it is in this store
 		return
 	}
 	ops := g.ops

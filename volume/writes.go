@@ -113,6 +113,17 @@ func (t *writeTable) adopt(w ais.WriteID, now int64) *adoptedWrite {
 	return st.adopted
 }
 
+// recordDue is how long a complete body waits for its record, in milliseconds. A later record has it sent again.
+const recordDue = 60_000
+
+// expect notes that the body of a write is complete.
+func (t *writeTable) expect(w ais.WriteID, now int64) {
+	a := t.adopt(w, now)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	a.due = true
+}
+
 // adopting gives that state, or nil.
 func (t *writeTable) adopting(w ais.WriteID) *adoptedWrite {
 	t.mu.Lock()
@@ -143,6 +154,9 @@ func (t *writeTable) idle(w ais.WriteID, since, now int64) bool {
 	if st == nil {
 		t.m[w] = &writeState{adopted: &adoptedWrite{id: w, touched: now}}
 		return since >= now
+	}
+	if st.adopted != nil && st.adopted.due {
+		since = max(since, now-recordDue)
 	}
 	return st.users == 0 && st.adopted != nil && st.adopted.touched <= since
 }

@@ -25,6 +25,7 @@ var Floors = []Package{
 	{Path: "volume/format", Floor: 1, Says: "The bytes of volumes on disk."},
 	{Path: "checksum", Floor: 1, Says: "The digests that S3 clients send, computed while bytes stream by."},
 	{Path: "cmap", Floor: 1, Says: "The cluster map as an immutable value."},
+	{Path: "internal/redundancy/stripe", Floor: 1, Says: "The layout of a coded set that is written while its records arrive."},
 	{Path: "internal/redundancy/spread", Floor: 1, Siblings: []string{"cmap"}, Says: "Decides where the shards of a coded set should be."},
 	{Path: "internal/storage/balance", Floor: 1, Says: "Chooses the slots that leave a target's fullest disks."},
 	{Path: "policy", Floor: 1, Says: "The policy language of AWS: documents read once, evaluated often."},
@@ -64,6 +65,7 @@ var Floors = []Package{
 
 	{Path: "audit", Floor: 3, Says: "What is wrong with where everything lies, by what the targets say."},
 
+	{Path: "internal/redundancy/packing", Floor: 3, Says: "What a home remembers while an ec job runs."},
 	{Path: "internal/redundancy/restore", Floor: 3, Says: "Detects that a node or one of its disks has gone back in time."},
 
 	{Path: "target/internal/holding", Floor: 3, Says: "Decides what a disk may claim of a slot."},

@@ -15,6 +15,7 @@ var rawRoutes = map[string]string{
 	`node "/"`:                        "forwarded client requests are HTTP",
 	"courier RouteParcels":            "a stream: the replication hot path",
 	"coded routeWrite":                "a stream: the body of a shard",
+	"coded routeArrive":               "a stream: the body of a shard that a client is sending",
 	"everywhere routeOpen":            "a stream: the bytes of an object",
 	"everywhere routeCopyFor":         "a stream: the progress of a copy",
 }

@@ -172,16 +172,11 @@ func Away(m *cmap.Map, nodes ...ais.NodeID) bool {
 // any node unless there is only one.
 func CheckRoom(m *cmap.Map, set ais.SetID, disks func(ais.NodeID) ([]ais.MountpathID, error)) error {
 	data, parity, _ := set.Shape()
-	shards := map[ais.NodeID]int{}
-	for _, id := range m.Holders(set) {
-		shards[id]++
+	holders := m.Holders(set)
+	if err := spread.CheckShare(holders, parity); err != nil {
+		return err
 	}
-	for _, count := range shards {
-		if count > parity && len(shards) > 1 {
-			return ais.Errorf(ais.Precondition, "with %d targets, one would store %d shards of a set, and only %d may be lost: objects stay in copies", len(shards), count, parity)
-		}
-	}
-	if len(shards) == data+parity {
+	if len(slices.Compact(slices.Sorted(slices.Values(holders)))) == data+parity {
 		return nil
 	}
 	var nodes []spread.Node // with fewer members than shards, all may be needed

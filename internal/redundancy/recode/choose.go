@@ -16,6 +16,13 @@ const (
 	idleAfter     = 10 * time.Minute
 )
 
+// Every set costs memory and a place in each survey, and every part of an upload makes one. Merging writes the data a
+// second time, so an owner merges small sets only while it has many.
+const (
+	smallBody = 16 << 20
+	smallKept = 8192
+)
+
 type shape struct{ data, parity int }
 
 func shapeOf(set ais.SetID) shape {
@@ -74,6 +81,7 @@ type rules struct {
 	garbage  float64      // vacuum.garbage
 	thorough bool
 	short    bool
+	crowded  bool // the owner has more than smallKept small sets; set by choose
 }
 
 // group is sets that may be merged, the most wasteful first.
@@ -84,9 +92,16 @@ type group struct {
 
 // choose returns the sets that are worth compacting or have the wrong shape.
 func (r *rules) choose(all []*set) (groups []group) {
+	small := 0
+	for _, s := range all {
+		if s.size < smallBody {
+			small++
+		}
+	}
+	r.crowded = small > smallKept
 	for _, s := range all {
 		g, ok := r.goalOf(s)
-		if !ok || !g.must && waste(s, g.copies) <= r.threshold(s) || r.now.Before(s.rests) && !r.thorough {
+		if !ok || !g.must && !r.surplus(s) && waste(s, g.copies) <= r.threshold(s) || r.now.Before(s.rests) && !r.thorough {
 			continue
 		}
 		i := slices.IndexFunc(groups, func(x group) bool { return x.goal == g })
@@ -109,6 +124,11 @@ func (r *rules) choose(all []*set) (groups []group) {
 		slices.SortStableFunc(g.sets, func(a, b *set) int { return cmp.Compare(order(b), order(a)) })
 	}
 	return groups
+}
+
+// surplus reports whether a set is to be merged with others however full it is.
+func (r *rules) surplus(s *set) bool {
+	return r.crowded && s.size < smallBody && r.now.Sub(s.changed) >= idleAfter
 }
 
 // goalOf reports false for a set that is to be left alone.
@@ -147,9 +167,12 @@ func (r *rules) threshold(s *set) float64 {
 	return 1 // a new set has only padding, and may be merged with the next ones
 }
 
-// gains reports whether replacing sets by so many bytes is worth the work. Every compaction that it allows lowers use,
-// so compactions come to an end.
+// gains reports whether replacing sets by so many bytes is worth the work. Every compaction that it allows lowers use
+// or the number of sets, so compactions come to an end.
 func (r *rules) gains(sets []*set, bytes int64) bool {
+	if len(sets) > 1 && slices.ContainsFunc(sets, r.surplus) && bytes <= footprintOf(sets)+footprintOf(sets)/16 {
+		return true
+	}
 	least := 0.0
 	for _, s := range sets {
 		least += float64(s.footprint()) * min(r.threshold(s), wasteThorough) / 2

@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/pack"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/stripe"
 	"github.com/ais/ais/shard"
 	"github.com/ais/ais/volume"
 )
@@ -237,12 +238,17 @@ func (b *batch) gather(ctx context.Context, id ais.SetID, sets []*set) (merge *v
 
 // list adds the records of a set that any store points to, and returns their size.
 func (b *batch) list(ctx context.Context, s *set) (bytes int64, err error) {
-	for i := range shapeOf(s.id).data {
-		for from := int64(shard.HeaderSize); from < shard.HeaderSize+s.size; from += listBytes {
+	for _, v := range stripe.Volumes(s.id) {
+		size, step := s.size, int64(listBytes)
+		if stripe.Is(v) { // it has only extents, so one reply holds them all
+			size *= int64(shapeOf(s.id).data)
+			step = size
+		}
+		for from := int64(shard.HeaderSize); from < shard.HeaderSize+size; from += step {
 			var mu sync.Mutex // guards live and b.listers
-			v, live := s.id.Volume(i), map[int64]record{}
+			live := map[int64]record{}
 			err := each(s.users, func(node ais.NodeID) error {
-				reply, err := listCall.Call(ctx, b.c.Peers, node, shardRange{Shard: uint64(v), From: from, To: from + listBytes})
+				reply, err := listCall.Call(ctx, b.c.Peers, node, shardRange{Shard: uint64(v), From: from, To: from + step})
 				mu.Lock()
 				defer mu.Unlock()
 				for _, x := range reply.Records {
@@ -256,7 +262,7 @@ func (b *batch) list(ctx context.Context, s *set) (bytes int64, err error) {
 				return 0, err
 			}
 			for _, x := range live {
-				if x.HeadLen <= 0 || x.Size < int64(x.HeadLen) || x.Off < from || x.Size > shard.HeaderSize+s.size-x.Off {
+				if x.HeadLen <= 0 || x.Size < int64(x.HeadLen) || x.Off < from || x.Size > shard.HeaderSize+size-x.Off {
 					return 0, ais.Errorf(ais.Corrupt, "shard %s cannot have a record of %d bytes at offset %d", v, x.Size, x.Off)
 				}
 				b.records = append(b.records, volume.ShardRecord{Shard: v, Off: x.Off, Size: x.Size, HeadLen: x.HeadLen, Slot: ais.Slot(x.Slot)})
@@ -328,8 +334,8 @@ func (p *pass) free(ctx context.Context, all []*set) error {
 		failed := p.leave(ctx, sets, departure{})
 		for try := 1; len(sets) > 0; try++ {
 			kept, err := p.remove(ctx, sets)
-			// A set without users is the remainder of an encoding. The others may still have readers.
-			sets, failed = slices.DeleteFunc(kept, func(s *set) bool { return !s.moved && (len(s.users) == 0 || failed != nil) }), cmp.Or(failed, err)
+			// A set without a bucket is being uploaded or downloaded, or remains of an encoding. The others may still have readers.
+			sets, failed = slices.DeleteFunc(kept, func(s *set) bool { return !s.moved && (s.bucket == 0 || failed != nil) }), cmp.Or(failed, err)
 			if len(sets) == 0 || try == freeTries || flow.Sleep(ctx, freePause) != nil {
 				break
 			}

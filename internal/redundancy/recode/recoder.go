@@ -38,6 +38,7 @@ type Config struct {
 	Sets   Sets
 	Shards func(context.Context) volume.Shards
 	Plans  *Plans
+	Pinned func(ais.SetID) bool   // an upload or a download on this node needs the set; may be nil
 	Target func() (Target, error) // fails until the disks are open
 }
 

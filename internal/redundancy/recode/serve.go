@@ -43,7 +43,7 @@ func (r *Recoder) serveSurvey(_ context.Context, t Target, q setList) (usage, er
 	reply, stores := usage{Unsure: t.Refers([]ais.SetID{0})[0]}, t.Stores() // no set has the id 0
 	for _, set := range convertAll[ais.SetID](q.Sets) {
 		u := setUsage{Set: uint64(set), Busy: r.c.Plans.Find(set) != nil || t.ReadPlanned(set, 0, nil, shard.HeaderSize) == nil}
-		refers := u.Busy
+		refers := u.Busy || r.c.Pinned != nil && r.c.Pinned(set)
 		for _, st := range stores {
 			for _, x := range volume.UseOf(st, set) {
 				u.Bucket, u.Live, u.Dead, u.Busy = cmp.Or(u.Bucket, uint64(x.Bucket)), u.Live+x.Live, u.Dead+x.Dead, u.Busy || x.Deferred

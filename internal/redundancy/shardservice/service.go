@@ -44,6 +44,7 @@ type Service struct {
 	Sets  *coded.Sets
 	Rules *reclaim.Rules
 	Plans recode.Plans
+	bulk  chan struct{} // a token for each reader that holds a whole extent
 
 	// One goroutine uses these: that which opens the node, then Follow.
 	folders map[*mountpath.Path]*shard.Folder // of the mountpaths that serve
@@ -52,7 +53,7 @@ type Service struct {
 
 // New returns a service that has no shards until Arrange is called.
 func New(c Config) *Service {
-	s := &Service{Config: c}
+	s := &Service{Config: c, bulk: make(chan struct{}, bulkReaders)}
 	o := coded.Options{Self: c.State.Self(), Network: c.Network, Find: c.Network.Find, Map: c.State.Map, Lease: c.State.Lease,
 		Bandwidth: func() int64 { return c.State.Config().Get(control.RebalanceBandwidth).Size() }, Compress: c.Compress, Logger: c.Log}
 	s.Rules = &reclaim.Rules{View: c.State.View, Lease: c.State.Lease, Reports: c.Reports,
@@ -66,7 +67,7 @@ func New(c Config) *Service {
 			return volume.WalkShard(s.Reader(ctx), v, size, visit)
 		}}
 	if c.Disks != nil {
-		o.Home, o.MayRefer = home{s.Rules, s}, s.Rules.MayRefer
+		o.Home, o.MayRefer = home{s.Rules, s}, s.mayRefer
 	}
 	s.Sets = coded.New(o)
 	s.Rules.Sets = s.Sets
@@ -92,13 +93,32 @@ func (h home) ReadPlanned(set ais.SetID, shard int, p []byte, off int64) error {
 }
 
 // Reader returns how stores read what is packed. A read of a store has no context, so ctx limits them all.
-func (s *Service) Reader(ctx context.Context) volume.Shards { return packed{ctx, s.Sets, s.Rules} }
+func (s *Service) Reader(ctx context.Context) volume.Shards {
+	return packed{ctx, s.Sets, s.Rules, s.bulk}
+}
 
 type packed struct {
 	ctx   context.Context
 	sets  *coded.Sets
 	rules *reclaim.Rules
+	bulk  chan struct{}
 }
+
+// bulkReaders is how many downloads read whole extents at once. Further ones read in smaller steps.
+const bulkReaders = 32
+
+// Bulk implements volume.BulkShards.
+func (p packed) Bulk() (release func()) {
+	select {
+	case p.bulk <- struct{}{}:
+		return func() { <-p.bulk }
+	default:
+		return nil
+	}
+}
+
+// Pin implements volume.BulkShards.
+func (p packed) Pin(set ais.SetID) (unpin func()) { return p.sets.Pins.Pin(set) }
 
 // packedMax is how long a store waits for a range of a shard.
 const packedMax = 20 * time.Second
@@ -211,6 +231,7 @@ func (s *Service) Metrics() []prometheus.Collector {
 			{Name: "reads_late_total", Help: "Shard ranges whose shard responded slowly.", Value: func(c *coded.Counts) float64 { return float64(c.Late) }},
 			{Name: "read_bytes_total", Help: "Bytes of shard ranges read for clients.", Value: func(c *coded.Counts) float64 { return float64(c.ReadBytes) }},
 			{Name: "sets_encoded_total", Help: "Coded sets whose parity this node computed.", Value: func(c *coded.Counts) float64 { return float64(c.Encoded) }},
+			{Name: "sets_striped_total", Help: "Coded sets that this node wrote while their objects arrived.", Value: func(c *coded.Counts) float64 { return float64(c.Striped) }},
 			{Name: "encoded_bytes_total", Help: "Bytes of data shards read to compute parity.", Value: func(c *coded.Counts) float64 { return float64(c.EncodedIn) }},
 			{Name: "shards_moved_total", Help: "Shards moved from this node to their assigned place.", Value: func(c *coded.Counts) float64 { return float64(c.Moved) }},
 			{Name: "shards_mended_total", Help: "Lost or damaged shards that this node rebuilt.", Value: func(c *coded.Counts) float64 { return float64(c.Mended) }},

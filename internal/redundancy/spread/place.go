@@ -310,6 +310,20 @@ func PlaceNew(m *cmap.Map, set ais.SetID, nodes []Node) (Plan, error) {
 		data, parity, short.needs, short.node, short.has)
 }
 
+// CheckShare refuses the holders of a new set unless parity covers the loss of any of them, or there is only one.
+func CheckShare(holders []ais.NodeID, parity int) error {
+	shards := map[ais.NodeID]int{}
+	for _, id := range holders {
+		shards[id]++
+	}
+	for _, count := range shards {
+		if count > parity && len(shards) > 1 {
+			return ais.Errorf(ais.Precondition, "with %d targets, one would store %d shards of a set, and only %d may be lost: objects stay in copies", len(shards), count, parity)
+		}
+	}
+	return nil
+}
+
 type shortfall struct {
 	node       ais.NodeID
 	needs, has int

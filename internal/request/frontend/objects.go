@@ -5,6 +5,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/everywhere"
+	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/redundancy/local"
 )
 
@@ -13,10 +14,26 @@ import (
 type Objects struct {
 	*local.Store
 	cluster *everywhere.Store
+	uploads local.Uploads
 }
 
 // NewObjects joins the local store with that of the cluster.
-func NewObjects(own *local.Store, cluster *everywhere.Store) *Objects { return &Objects{own, cluster} }
+func NewObjects(own *local.Store, cluster *everywhere.Store, network rpc.Caller) *Objects {
+	return &Objects{own, cluster, local.Uploads{Store: own, Network: network}}
+}
+
+// ListParts returns a page of an upload's parts. A page without parts may come from another node.
+func (o *Objects) ListParts(ctx context.Context, b *ais.Bucket, key string, id ais.WriteID, after, limit int) (*ais.PartPage, error) {
+	page, err := o.Store.ListParts(ctx, b, key, id, after, limit)
+	if limit > 0 || !ais.IsKind(err, ais.StaleMap) {
+		return page, err
+	}
+	upload, err := o.uploads.Find(ctx, b, key, id)
+	if err != nil {
+		return nil, err
+	}
+	return &ais.PartPage{Upload: upload}, nil
+}
 
 // Delete deletes a key at its home.
 func (o *Objects) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteResult, error) {

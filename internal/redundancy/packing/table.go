@@ -1,0 +1,168 @@
+package packing
+
+import (
+	"cmp"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/volume"
+)
+
+// IdleMost is the time after which a plan counts as abandoned, and releases its volumes.
+const IdleMost = 10 * time.Minute
+
+const (
+	plansMost = 8 // at once; the oldest goes
+	walksMost = 8 // likewise
+)
+
+// Table has the plans that a target has made, and which volumes have nothing left to be packed.
+type Table struct {
+	mu     sync.Mutex
+	plans  []*volume.Plan
+	idle   map[ais.SetID]time.Time // since when a plan is known to be unused
+	walks  []*Walk
+	looked map[lookedAt]ais.MapVersion
+}
+
+// Walk is how far a run of a job has come with the volumes of this target: each is looked at once.
+type Walk struct {
+	run    string
+	bucket ais.BucketID
+
+	Planning sync.Mutex // held while a set is planned
+	// guarded by Table.mu
+	volumes map[volumeOn]bool // that there were when it began; true: it is behind
+}
+
+// volumeOn is a volume of a mountpath: ids are unique within one only.
+type volumeOn struct {
+	mount  ais.MountpathID
+	volume ais.VolumeID
+}
+
+// WalkOf gives the walk of a run, and whether it just begins.
+func (p *Table) WalkOf(run string, bucket ais.BucketID) (w *Walk, fresh bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, w := range p.walks {
+		if w.run == run && w.bucket == bucket {
+			return w, false
+		}
+	}
+	if len(p.walks) == walksMost {
+		p.walks = p.walks[1:]
+	}
+	w = &Walk{run: run, bucket: bucket, volumes: map[volumeOn]bool{}}
+	p.walks = append(p.walks, w)
+	return w, true
+}
+
+type lookedAt struct {
+	bucket ais.BucketID
+	volume volumeOn
+}
+
+// Find returns the plan of a set, or nil.
+func (p *Table) Find(set ais.SetID) *volume.Plan {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, x := range p.plans {
+		if x.Set() == set {
+			return x
+		}
+	}
+	return nil
+}
+
+// Add keeps a plan. One that nobody has finished for long makes room.
+func (p *Table) Add(x *volume.Plan) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(p.plans) == plansMost {
+		p.plans[0].Close()
+		p.plans = p.plans[1:]
+	}
+	p.plans = append(p.plans, x)
+}
+
+// Use is Find for the job that works on the plan.
+func (p *Table) Use(set ais.SetID) *volume.Plan {
+	p.mu.Lock()
+	delete(p.idle, set)
+	p.mu.Unlock()
+	return p.Find(set)
+}
+
+// Abandoned returns the plans that nobody has used since a call IdleMost ago.
+func (p *Table) Abandoned(now time.Time) (sets []ais.SetID) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	idle := map[ais.SetID]time.Time{}
+	for _, x := range p.plans {
+		if idle[x.Set()] = cmp.Or(p.idle[x.Set()], now); now.Sub(idle[x.Set()]) >= IdleMost {
+			sets = append(sets, x.Set())
+		}
+	}
+	p.idle = idle
+	return sets
+}
+
+// Drop forgets a plan.
+func (p *Table) Drop(set ais.SetID) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if i := slices.IndexFunc(p.plans, func(x *volume.Plan) bool { return x.Set() == set }); i >= 0 {
+		p.plans[i].Close()
+		p.plans = slices.Delete(p.plans, i, i+1)
+	}
+}
+
+// Ended ends a run's walk: its volumes have nothing left of the bucket that this target would pack under a map.
+func (p *Table) Ended(w *Walk, m ais.MapVersion) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.looked == nil {
+		p.looked = map[lookedAt]ais.MapVersion{}
+	}
+	for v := range w.volumes {
+		p.looked[lookedAt{w.bucket, v}] = m
+	}
+	clear(w.volumes)
+}
+
+// Passed notes which volumes a run has behind it.
+func (p *Table) Passed(w *Walk, on ais.MountpathID, volumes []ais.VolumeID) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, v := range volumes {
+		w.volumes[volumeOn{on, v}] = true
+	}
+}
+
+// Ahead reports whether a run is still to look at a volume.
+func (p *Table) Ahead(w *Walk, on ais.MountpathID, v ais.VolumeID) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	behind, known := w.volumes[volumeOn{on, v}]
+	return known && !behind
+}
+
+// Extend adds a volume to a run, and reports whether it is new to it.
+func (p *Table) Extend(w *Walk, on ais.MountpathID, v ais.VolumeID) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	behind, known := w.volumes[volumeOn{on, v}]
+	w.volumes[volumeOn{on, v}] = behind
+	return !known
+}
+
+// Looked reports whether a run that had a volume has ended under a map.
+func (p *Table) Looked(bucket ais.BucketID, on ais.MountpathID, v ais.VolumeID, m ais.MapVersion) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	at, ok := p.looked[lookedAt{bucket, volumeOn{on, v}}]
+	return ok && at == m
+}
