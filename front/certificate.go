@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/bulktls"
 	"github.com/ais/ais/internal/program/typed"
 )
 
@@ -35,7 +36,27 @@ func OpenCertificate(certificate, key string, log *slog.Logger) (*Certificate, e
 
 // Listen makes the connections of ln TLS, 1.2 or later. The handshake is made when the first byte is read.
 func (c *Certificate) Listen(ln net.Listener) net.Listener {
-	return tls.NewListener(ln, &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: c.newest, NextProtos: []string{"http/1.1"}})
+	return tls.NewListener(ln, c.config())
+}
+
+func (c *Certificate) config() *tls.Config {
+	return &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: c.newest, NextProtos: []string{"http/1.1"}}
+}
+
+// ListenBulk is Listen for a Server. Its connections need fewer system calls for large bodies, and are no *tls.Conn.
+func (c *Certificate) ListenBulk(ln net.Listener) net.Listener { return bulkListener{ln, c.config()} }
+
+type bulkListener struct {
+	net.Listener
+	config *tls.Config
+}
+
+func (l bulkListener) Accept() (net.Conn, error) {
+	nc, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return bulktls.New(nc, tls.Server, l.config), nil
 }
 
 // newest is the certificate for one handshake. Two calls of stat cost nothing beside it.

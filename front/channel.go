@@ -7,6 +7,8 @@ import (
 	"net"
 
 	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais/internal/program/bulktls"
 )
 
 // Channel is who could read along between the client and the node that it is connected to.
@@ -37,7 +39,8 @@ func ChannelOf(ctx *fasthttp.RequestCtx) Channel {
 func SetChannel(ctx *fasthttp.RequestCtx, c Channel) { ctx.SetUserValue(channelKey{}, c) }
 
 func channelOf(c net.Conn) Channel {
-	if _, ok := c.(*tls.Conn); ok {
+	switch c.(type) {
+	case *tls.Conn, *bulktls.Conn:
 		return ChannelEncrypted
 	}
 	if a, ok := c.RemoteAddr().(*net.TCPAddr); ok && a.IP.IsLoopback() {

@@ -151,7 +151,7 @@ func (n *node) openAndServe(g *group) error {
 		return ais.Errorf(ais.KindOf(err), "public port: %w", err)
 	}
 	if certificate != nil {
-		publicPort = certificate.Listen(publicPort)
+		publicPort = certificate.ListenBulk(publicPort)
 	}
 	g.start("public port", frontPhase, func(ctx context.Context) error { return server.Run(ctx, publicPort) })
 	g.start("configuration", storePhase, n.followConfig)

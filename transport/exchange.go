@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/program/bulktls"
 )
 
 // interrupter is a request body whose Read can be ended from another goroutine. Reads fail until resume is called.
@@ -128,7 +129,7 @@ func sendBody(w *bufio.Writer, body io.Reader, size int) error {
 		}
 		_, _ = w.WriteString("\r\n\r\n") // chunkLead was the size of the last chunk
 	}
-	buf := bufpool.Get(min(max(size, 0), gatherBytes))
+	buf := bufpool.Get(min(max(size, 0), bulktls.GatherBytes))
 	defer bufpool.Put(buf)
 	for left := size; left > 0; {
 		n, err := body.Read(buf[:min(left, len(buf))])

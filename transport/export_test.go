@@ -5,6 +5,8 @@ import (
 	"net"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/ais/ais/internal/program/bulktls"
 )
 
 // DialForTest makes a bare connection, for tests that speak out of turn on it.
@@ -16,7 +18,7 @@ func (m *Memory) DialForTest(ctx context.Context, from string, self Peer, to str
 
 // UserTimeoutForTest returns TCP_USER_TIMEOUT of a handler's connection.
 func UserTimeoutForTest(nc net.Conn) (ms int, err error) {
-	raw, err := nc.(*accepted).Conn.(*tlsConn).NetConn().(*net.TCPConn).SyscallConn()
+	raw, err := nc.(*accepted).Conn.(*bulktls.Conn).NetConn().(*net.TCPConn).SyscallConn()
 	if err == nil {
 		_ = raw.Control(func(fd uintptr) { ms, err = unix.GetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT) })
 	}

@@ -7,6 +7,8 @@ import (
 	"strconv"
 
 	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais/internal/program/bulktls"
 )
 
 // deferBody keeps fasthttp from waiting for the body of a forwarded request, or sending 100 Continue, before the handler
@@ -46,7 +48,7 @@ func (c *accepted) followClient() {
 		return
 	}
 	c.forwards = true
-	if tc, ok := c.Conn.(*tlsConn); ok {
+	if tc, ok := c.Conn.(*bulktls.Conn); ok {
 		if tcp, ok := tc.NetConn().(*net.TCPConn); ok {
 			if raw, err := tcp.SyscallConn(); err == nil {
 				_ = setUserTimeout(raw, 0) // it also expires on a live peer's zero window

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/bulktls"
 	"github.com/ais/ais/transport/authority"
 	"golang.org/x/sys/unix"
 )
@@ -100,7 +101,7 @@ func (l *tlsLinks) dial(ctx context.Context, to Address) (net.Conn, Peer, error)
 		}
 		return err
 	}
-	tc := newTLSConn(nc, tls.Client, config)
+	tc := bulktls.New(nc, tls.Client, config)
 	if err := tc.HandshakeContext(ctx); err != nil {
 		_ = nc.Close()
 		return nil, Peer{}, ais.Errorf(ais.Unavailable, "%s: %w", to, err)
@@ -126,7 +127,7 @@ func (l *tlsLinks) welcome(ctx context.Context, nc net.Conn) (net.Conn, Peer, er
 			_ = limitSilence("", "", raw)
 		}
 	}
-	tc := newTLSConn(nc, tls.Server, l.server)
+	tc := bulktls.New(nc, tls.Server, l.server)
 	if err := tc.HandshakeContext(ctx); err != nil {
 		return nil, Peer{}, err
 	}
@@ -136,8 +137,8 @@ func (l *tlsLinks) welcome(ctx context.Context, nc net.Conn) (net.Conn, Peer, er
 
 // quiet looks into the socket: between two requests there is nothing in it, not even the end.
 func (l *tlsLinks) quiet(nc net.Conn) bool {
-	tc, ok := nc.(*tlsConn)
-	if !ok || tc.socket.ahead != nil {
+	tc, ok := nc.(*bulktls.Conn)
+	if !ok || tc.Buffered() {
 		return false
 	}
 	tcp, ok := tc.NetConn().(*net.TCPConn)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/program/bulktls"
 )
 
 // A trunk is one connection that carries many short requests at once, so that they share TLS records, system calls and
@@ -85,7 +86,7 @@ func (o *outbox) put(kind messageKind, id uint64, parts ...[]byte) {
 	o.mu.Lock()
 	first := len(o.queued) == 0
 	if first {
-		o.queued = bufpool.Get(max(messageHead+size, 2*recordBytes))[:0]
+		o.queued = bufpool.Get(max(messageHead+size, 2*bulktls.RecordBytes))[:0]
 	}
 	b := binary.LittleEndian.AppendUint32(o.queued, uint32(size))
 	b = binary.LittleEndian.AppendUint64(append(b, byte(kind)), id)

@@ -19,6 +19,7 @@ var Floors = []Package{
 	{Path: "internal/program/typed", Floor: 0, Siblings: []string{"."}, Says: "Reads values as people type them."},
 	{Path: "internal/program/flow", Floor: 0, Says: "Waits for time or for parallel calls."},
 	{Path: "internal/program/bufpool", Floor: 0, Says: "Recycles byte buffers."},
+	{Path: "internal/program/bulktls", Floor: 0, Siblings: []string{"internal/program/bufpool", "internal/program/rawtcp"}, Says: "TLS connections that move many records in one system call."},
 	{Path: "internal/program/rawtcp", Floor: 0, Says: "Socket calls that do not wake the scheduler."},
 
 	{Path: "disk", Floor: 1, Says: "Files as the engine needs them: a real disk, one in memory that can crash."},

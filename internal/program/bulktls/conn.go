@@ -1,4 +1,4 @@
-package transport
+package bulktls
 
 import (
 	"crypto/tls"
@@ -10,38 +10,42 @@ import (
 	"github.com/ais/ais/internal/program/rawtcp"
 )
 
+// Sizes in bytes.
 const (
-	recordBytes = 16 << 10  // the largest TLS record
-	gatherBytes = 256 << 10 // records that leave in one system call
+	RecordBytes = 16 << 10  // the largest TLS record
+	GatherBytes = 256 << 10 // records that leave in one system call
 	aheadBytes  = 128 << 10 // records that arrive in one
 )
 
-// tlsConn is a TLS connection that moves many records in one system call. crypto/tls makes a call for each record, which
+// Conn is a TLS connection that moves many records in one system call. crypto/tls makes a call for each record, which
 // costs more than encrypting it.
-type tlsConn struct {
+type Conn struct {
 	*tls.Conn
 	socket *socket
 }
 
-// newTLSConn wraps a socket. side is tls.Client or tls.Server.
-func newTLSConn(nc net.Conn, side func(net.Conn, *tls.Config) *tls.Conn, config *tls.Config) *tlsConn {
+// New wraps a socket. side is tls.Client or tls.Server.
+func New(nc net.Conn, side func(net.Conn, *tls.Config) *tls.Conn, config *tls.Config) *Conn {
 	s := &socket{Conn: rawtcp.Wrap(nc), bare: nc}
 	if tcp, ok := nc.(*net.TCPConn); ok {
 		s.raw, _ = tcp.SyscallConn() // without it there is no reading ahead
 	}
-	return &tlsConn{Conn: side(s, config), socket: s}
+	return &Conn{Conn: side(s, config), socket: s}
 }
 
 // NetConn returns the socket.
-func (c *tlsConn) NetConn() net.Conn { return c.socket.bare }
+func (c *Conn) NetConn() net.Conn { return c.socket.bare }
 
-func (c *tlsConn) Write(p []byte) (int, error) {
-	if len(p) <= recordBytes {
+// Buffered reports whether bytes were read ahead from the socket.
+func (c *Conn) Buffered() bool { return c.socket.ahead != nil }
+
+func (c *Conn) Write(p []byte) (int, error) {
+	if len(p) <= RecordBytes {
 		return c.Conn.Write(p)
 	}
 	// The last record carries the others with it, so that every wait for the socket happens inside tls.Conn.Write,
 	// where Close can interrupt it.
-	last := (len(p) - 1) / recordBytes * recordBytes
+	last := (len(p) - 1) / RecordBytes * RecordBytes
 	c.socket.hold(true)
 	n, err := c.Conn.Write(p[:last])
 	c.socket.hold(false)
@@ -82,9 +86,9 @@ func (s *socket) Write(p []byte) (int, error) {
 		if !s.holding {
 			return s.Conn.Write(p)
 		}
-		s.held = bufpool.Get(gatherBytes)[:0]
+		s.held = bufpool.Get(GatherBytes)[:0]
 	}
-	if s.held = append(s.held, p...); s.holding && len(s.held) < gatherBytes {
+	if s.held = append(s.held, p...); s.holding && len(s.held) < GatherBytes {
 		return len(p), nil
 	}
 	_, err := s.Conn.Write(s.held)
@@ -102,7 +106,7 @@ func (s *socket) Read(p []byte) (int, error) {
 	}
 	if s.ahead == nil {
 		n, err := s.Conn.Read(p)
-		s.bulk = n >= recordBytes
+		s.bulk = n >= RecordBytes
 		return n, err
 	}
 	n := copy(p, s.unread)
@@ -123,7 +127,7 @@ func (s *socket) readAhead() {
 			bufpool.Put(buf)
 			return err != syscall.EAGAIN
 		}
-		s.ahead, s.unread, s.bulk = buf, buf[:n], n >= recordBytes
+		s.ahead, s.unread, s.bulk = buf, buf[:n], n >= RecordBytes
 		return true
 	})
 }
