@@ -11,7 +11,21 @@ type Ask struct {
 // List makes one page of what the sources have. fetch is called with asks of different sources, and answers each in
 // order; its errors are List's. The page is complete: all names of all sources from its beginning to its end.
 func List(r *ais.ListRequest, sources int, fetch func([]Ask) ([]*ais.ListPage, error)) (*ais.ListPage, error) {
+	return list(r, sources, false, fetch)
+}
+
+// ListLocal is List for sources that are read one after another, such as the disks of a target. It bounds the rounds, so
+// the page ends early if sources keep returning less than they were asked for.
+func ListLocal[S any](r *ais.ListRequest, sources []S, read func(S, *ais.ListRequest) (*ais.ListPage, error)) (*ais.ListPage, error) {
+	if len(sources) == 1 {
+		return read(sources[0], r)
+	}
+	return list(r, len(sources), true, inTurn(func(a *Ask) (*ais.ListPage, error) { return read(sources[a.Source], &a.Request) }))
+}
+
+func list(r *ais.ListRequest, sources int, local bool, fetch func([]Ask) ([]*ais.ListPage, error)) (*ais.ListPage, error) {
 	m := newListing(r, sources)
+	m.local = local
 	for round := m.nextRound(); len(round) > 0; round = m.nextRound() {
 		asks := make([]Ask, len(round))
 		for i, d := range round {

@@ -2,6 +2,7 @@ package merge
 
 import (
 	"math"
+	"slices"
 	"sort"
 
 	"github.com/ais/ais"
@@ -11,6 +12,8 @@ const (
 	// guessedRounds is the number of rounds that ask for an estimate. Later rounds ask for all that a source could
 	// contribute, so one more completes the page.
 	guessedRounds = 2
+	// localRounds complete a page if every source returns what it is asked for.
+	localRounds = guessedRounds + 1
 	// roundRowsMax bounds the rows that one round asks for, and with them the memory of a page.
 	roundRowsMax = 1 << 17
 )
@@ -41,6 +44,7 @@ type merging[E any, M comparable] struct {
 	sources []source[M]
 	limit   int
 	rounds  int
+	local   bool     // the rounds are bounded, so entries need not be copied to let their replies be freed
 	rows    []row[E] // the lowest rows seen, in order, each prefix once; at most limit
 	dropped bool     // rows beyond the limit were seen
 	spare   []row[E] // the buffer for the next value of rows
@@ -50,24 +54,27 @@ func newMerging[E any, M comparable](limit, sources int) merging[E, M] {
 	return merging[E, M]{limit: max(limit, 0), sources: make([]source[M], sources)}
 }
 
-// add merges one reply of a source, which is sorted. It copies the entries that it keeps, so the reply can be freed.
+// add merges one reply of a source, which is sorted.
 func (m *merging[E, M]) add(i int, rows []row[E], more bool, next place[M]) error {
 	s := &m.sources[i]
 	s.given += len(rows)
-	out, old := m.spare[:0], m.rows
-	for len(rows) > 0 && len(out) < m.limit {
-		r := rows[0]
-		if len(old) > 0 && old[0].name <= r.name {
-			if r.prefix && old[0].prefix && old[0].name == r.name {
-				rows = rows[1:]
-			}
-			out, old = append(out, old[0]), old[1:]
+	out, old := slices.Grow(m.spare[:0], min(m.limit, len(rows)*len(m.sources))), m.rows
+	for ; len(rows) > 0; rows = rows[1:] {
+		r, before := rows[0], 0
+		for room := min(len(old), m.limit-len(out)); before < room && old[before].name <= r.name; {
+			before++
+		}
+		out, old = append(out, old[:before]...), old[before:]
+		if last := len(out) - 1; r.prefix && before > 0 && out[last].prefix && out[last].name == r.name {
 			continue
 		}
-		if r.entry != nil {
+		if len(out) == m.limit {
+			break
+		}
+		if r.entry != nil && !m.local {
 			r.entry = new(*r.entry)
 		}
-		out, rows = append(out, r), rows[1:]
+		out = append(out, r)
 	}
 	kept := min(len(old), m.limit-len(out))
 	m.rows, m.spare = append(out, old[:kept]...), m.rows
@@ -90,6 +97,9 @@ type demand struct{ source, rows int }
 
 // nextRound returns what to ask of the sources that could still change the page: nothing if the page is complete.
 func (m *merging[E, M]) nextRound() (round []demand) {
+	if m.local && m.rounds == localRounds {
+		return nil
+	}
 	total := 0
 	for i := range m.sources {
 		s := &m.sources[i]
@@ -145,4 +155,15 @@ func (m *merging[E, M]) result() (rows []row[E], truncated bool, end place[M]) {
 // stuck is the error for an answer that would make a list go round in a circle.
 func stuck(i int) error {
 	return ais.Errorf(ais.Internal, "listing source %d reports more results, but returned none after the requested position", i)
+}
+
+// inTurn answers the asks of a round one after another.
+func inTurn[A, P any](read func(*A) (P, error)) func([]A) ([]P, error) {
+	return func(asks []A) (pages []P, err error) {
+		pages = make([]P, len(asks))
+		for i := 0; i < len(asks) && err == nil; i++ {
+			pages[i], err = read(&asks[i])
+		}
+		return pages, err
+	}
 }

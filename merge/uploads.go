@@ -10,7 +10,20 @@ type UploadAsk struct {
 
 // Uploads makes one page of open uploads, as List does of objects: uploads and common prefixes in one order.
 func Uploads(r *ais.UploadListRequest, sources int, fetch func([]UploadAsk) ([]*ais.UploadPage, error)) (*ais.UploadPage, error) {
+	return listUploads(r, sources, false, fetch)
+}
+
+// UploadsLocal is ListLocal for open uploads.
+func UploadsLocal[S any](r *ais.UploadListRequest, sources []S, read func(S, *ais.UploadListRequest) (*ais.UploadPage, error)) (*ais.UploadPage, error) {
+	if len(sources) == 1 {
+		return read(sources[0], r)
+	}
+	return listUploads(r, len(sources), true, inTurn(func(a *UploadAsk) (*ais.UploadPage, error) { return read(sources[a.Source], &a.Request) }))
+}
+
+func listUploads(r *ais.UploadListRequest, sources int, local bool, fetch func([]UploadAsk) ([]*ais.UploadPage, error)) (*ais.UploadPage, error) {
 	m := newUploads(r.Limit, sources)
+	m.local = local
 	for round := m.nextRound(); len(round) > 0; round = m.nextRound() {
 		asks := make([]UploadAsk, len(round))
 		for i, d := range round {

@@ -2,6 +2,7 @@ package target
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -134,7 +135,7 @@ func (t *Target) list(ctx context.Context, version ais.MapVersion, r *ais.ListRe
 			return nil, err
 		}
 	}
-	pages, err := t.pages(ctx, h, r)
+	page, err := t.page(ctx, h, r)
 	if err != nil {
 		return nil, err
 	}
@@ -145,44 +146,33 @@ func (t *Target) list(ctx context.Context, version ais.MapVersion, r *ais.ListRe
 				hidden[e.Name] = true
 			}
 		}
-		for _, p := range pages {
-			p.Entries = slices.DeleteFunc(p.Entries, func(e ais.ListEntry) bool { return !e.IsPrefix && hidden[e.Name] })
-		}
+		page.Entries = slices.DeleteFunc(page.Entries, func(e ais.ListEntry) bool { return !e.IsPrefix && hidden[e.Name] })
 		if r.Tags != nil {
 			dropUnmatched(elsewhere)
 		}
-		pages = append(pages, elsewhere)
+		page = merge.Pages([]*ais.ListPage{page, elsewhere}, r.Limit)
 	}
-	if len(pages) == 0 {
-		pages = append(pages, &ais.ListPage{})
-	}
-	page := merge.Pages(pages, r.Limit)
 	bound.cut(page)
 	return page, t.current(h)
 }
 
-// pages are those of all mountpaths.
-func (t *Target) pages(ctx context.Context, h *homed, r *ais.ListRequest) (pages []*ais.ListPage, err error) {
+// page merges the mountpaths, and reads from each about its share.
+func (t *Target) page(ctx context.Context, h *homed, r *ais.ListRequest) (*ais.ListPage, error) {
 	t.disks.Pin()
 	defer t.disks.Unpin()
 	leads, err := h.leads(t, t.opt.Copies(r.Bucket.ID))
 	if err != nil {
 		return nil, err
 	}
-	for st, slots := range leads {
+	return merge.ListLocal(r, slices.Collect(maps.Keys(leads)), func(st *volume.Store, r *ais.ListRequest) (*ais.ListPage, error) {
 		if err := ctx.Err(); err != nil {
 			return nil, ais.Errorf(ais.Canceled, "list: %w", err)
 		}
 		if err := complete(st, r.Bucket.ID); err != nil {
 			return nil, err
 		}
-		p, err := st.List(r, slots.Has)
-		if err != nil {
-			return nil, err
-		}
-		pages = append(pages, p)
-	}
-	return pages, nil
+		return st.List(r, leads[st].Has)
+	})
 }
 
 // behind is the name behind which a list goes on: behind all that lies under a common prefix that ended the page before.
@@ -566,18 +556,12 @@ func (t *Target) listUploads(ctx context.Context, version ais.MapVersion, r *ais
 	if err != nil {
 		return nil, err
 	}
-	var pages []*ais.UploadPage
-	for st, slots := range leads {
-		p, err := st.Uploads(r, slots.Has)
-		if err != nil {
-			return nil, err
-		}
-		pages = append(pages, p)
+	page, err := merge.UploadsLocal(r, slices.Collect(maps.Keys(leads)), func(st *volume.Store, r *ais.UploadListRequest) (*ais.UploadPage, error) {
+		return st.Uploads(r, leads[st].Has)
+	})
+	if err != nil {
+		return nil, err
 	}
-	if len(pages) == 0 {
-		pages = append(pages, &ais.UploadPage{})
-	}
-	page := merge.UploadPages(pages, r.Limit)
 	if bound.set && (!page.Truncated || page.NextName > bound.name) {
 		page.Uploads = slices.DeleteFunc(page.Uploads, func(u ais.Upload) bool { return u.Name > bound.name })
 		page.Prefixes = slices.DeleteFunc(page.Prefixes, func(p string) bool { return p > bound.name })

@@ -511,8 +511,8 @@ func TestListingNoticesAnotherLead(t *testing.T) {
 		h.lacking(home, 2)
 		s.enable(3, lost)
 		s.sleep(2 * fillLater)
-		if pages, err := home.pages(s.ctx, h, &ais.ListRequest{Bucket: s.b, Limit: 10}); !ais.IsKind(err, ais.StaleMap) {
-			t.Errorf("got %+v, %v, want the listing to begin again", pages, err)
+		if page, err := home.page(s.ctx, h, &ais.ListRequest{Bucket: s.b, Limit: 10}); !ais.IsKind(err, ais.StaleMap) {
+			t.Errorf("got %+v, %v, want the listing to begin again", page, err)
 		}
 	})
 }
