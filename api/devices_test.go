@@ -62,6 +62,9 @@ func visitDevices(t *testing.T, s *service) {
 		{"PATCH", "/vm", `{"size":4096}`, 400, "cannot shrink"},
 		{"PATCH", "/vm", `{"chap_user":"v"}`, 400, "both a user and a secret"},
 		{"POST", "/vm/snapshots", `{"name":"s"}`, 201, `:s/0"`},
+		{"POST", "/vm/snapshots/other/rollback", "", 404, "has no snapshot"},
+		{"POST", "/vm/snapshots/s/rollback", "", 409, "is logged in"},
+		{"POST", "/vm/snapshots/s/rollback?force=true", "", 200, `"state":"ready"`},
 		{"POST", "", `{"name":"clone","source":"vm"}`, 400, "DEVICE@SNAPSHOT"},
 		{"POST", "", `{"name":"clone","source":"vm@s"}`, 201, `"initiators":["iqn.host"],"chap_user":"u"`},
 		{"PATCH", "/vm", `{"initiators":[],"chap_user":""}`, 200, `"initiators":[],"snapshots"`},
@@ -144,4 +147,12 @@ func TestForgettingDataTakesDevicesOffline(t *testing.T) {
 			s.wantReply(t, "PATCH", "/v1/devices/vm", `{"accept_loss":true}`, http.StatusOK, `"state":"ready"`)
 		}
 	}
+}
+
+func TestRollbackWaitsForTheUpgrade(t *testing.T) {
+	s := start(t)
+	s.fleet.propose(t, control.ClusterLevel{Level: control.RollbackLevel - 1})
+	s.fleet.propose(t, control.DeviceCreate{Name: "vm", Serial: "0123456789abcdef", Size: 4096, ChunkSize: 4096, Copies: 1})
+	s.wantReply(t, "POST", "/v1/devices/vm/snapshots", `{"name":"s"}`, http.StatusCreated, "")
+	s.wantReply(t, "POST", "/v1/devices/vm/snapshots/s/rollback", "", http.StatusServiceUnavailable, "upgraded")
 }

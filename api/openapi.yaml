@@ -1303,6 +1303,25 @@ paths:
           description: The device.
           content: {application/json: {schema: {$ref: "#/components/schemas/Device"}}}
         default: {$ref: "#/components/responses/Error"}
+  /v1/devices/{device}/snapshots/{snapshot}/rollback:
+    parameters:
+      - {name: device, in: path, required: true, schema: {type: string}}
+      - {name: snapshot, in: path, required: true, schema: {type: string}}
+    post:
+      tags: [devices]
+      operationId: rollbackDevice
+      summary: Return a block device to a snapshot
+      description: The device gets the content and size of the snapshot. All snapshots stay. Data that is in none of them is lost.
+      parameters:
+        - name: force
+          in: query
+          description: Roll back even if the device has sessions, and close them.
+          schema: {type: boolean, default: false}
+      responses:
+        "200":
+          description: The device.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Device"}}}
+        default: {$ref: "#/components/responses/Error"}
   /v1/devices/{device}/snapshots/{snapshot}:
     parameters:
       - {name: device, in: path, required: true, schema: {type: string}}

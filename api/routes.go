@@ -102,6 +102,7 @@ var routes = [...]route{
 	{http.MethodGet, "/v1/devices/{device}", (*Handler).getDevice},
 	{http.MethodPatch, "/v1/devices/{device}", (*Handler).changeDevice},
 	{http.MethodDelete, "/v1/devices/{device}", (*Handler).deleteDevice},
+	{http.MethodPost, "/v1/devices/{device}/snapshots/{snapshot}/rollback", rollbackDevice},
 	{http.MethodPost, "/v1/devices/{device}/snapshots", (*Handler).createSnapshot},
 	{http.MethodDelete, "/v1/devices/{device}/snapshots/{snapshot}", (*Handler).deleteSnapshot},
 	{http.MethodGet, documentPath, nil},

@@ -18,7 +18,7 @@ func newBlock(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{Use: "block", Short: "Manage block devices, which hosts reach over iSCSI", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(newBlockCreate(s, g), newBlockList(s, g), newBlockShow(s, g), newBlockResize(s, g), newBlockAccess(s, g),
-		newBlockSnapshot(s, g), newBlockClone(s, g), newBlockRemove(s, g), newBlockAcceptLoss(s, g))
+		newBlockSnapshot(s, g), newBlockRollback(s, g), newBlockClone(s, g), newBlockRemove(s, g), newBlockAcceptLoss(s, g))
 	return c
 }
 
@@ -295,4 +295,28 @@ func completeDevice(ctx context.Context, g *globals, text string) (names []strin
 		return err
 	})
 	return names, cobra.ShellCompDirectiveNoFileComp
+}
+
+func newBlockRollback(s Surroundings, g *globals) *cobra.Command {
+	var force bool
+	c := &cobra.Command{
+		Use:   "rollback DEVICE@SNAPSHOT",
+		Short: "Return a device to a snapshot",
+		Long: `Give a device the content and size that it had at a snapshot. This copies nothing, and all snapshots stay.
+Data that is in no snapshot is lost: to be able to undo the rollback, take a snapshot first.
+
+Log the initiators out first. A host that keeps its cache of the device across a rollback damages the file system.`,
+		Example:           "  ais block rollback vm1@before-upgrade",
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: completeArgs(g, completeDevice),
+		RunE: showingDevice(s, g, func(c *cobra.Command, r *remote, args []string) (*api.Device, error) {
+			device, snapshot, _ := strings.Cut(args[0], "@")
+			if device == "" || snapshot == "" {
+				return nil, usagef("%q does not name a snapshot: use DEVICE@SNAPSHOT", args[0])
+			}
+			return r.RollbackDevice(c.Context(), device, snapshot, force)
+		}),
+	}
+	c.Flags().BoolVar(&force, "force", false, "also if initiators are logged in; their sessions are closed")
+	return c
 }

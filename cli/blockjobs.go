@@ -23,7 +23,7 @@ func newBlockClone(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "clone DEVICE[@SNAPSHOT] NAME",
 		Short: "Copy a snapshot to a new device",
-		Long: `Copy a snapshot to a new device, which is independent of its source. To restore a snapshot, clone it.
+		Long: `Copy a snapshot to a new device, which is independent of its source.
 Without @SNAPSHOT, the command takes a snapshot and removes it when the copy is done.
 
 The clone gets the access rules of its source, unless --initiator or --chap-user is given.

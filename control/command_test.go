@@ -74,6 +74,7 @@ var goldenCommands = []string{
 	`{"v":1,"kind":"device.claim","body":{"id":4,"token":5,"node":"00000000000000a1","epoch":2,"renew":true}}`,
 	`{"v":1,"kind":"device.step","body":{"id":4,"step":"trimmed","seen":7}}`,
 	`{"v":1,"kind":"device.snapshot","body":{"id":4,"name":"s","created":9000}}`,
+	`{"v":1,"kind":"device.rollback","body":{"id":4,"token":5,"base":1}}`,
 	`{"v":1,"kind":"device.unsnapshot","body":{"id":4,"name":"s"}}`,
 	`{"v":1,"kind":"block.announce","body":{"endpoint":{"node":"00000000000000a1","epoch":2,"portal":"h:4","access":"h:5"}}}`,
 	`{"v":1,"kind":"root.rewrap","body":{"number":1,"old":"b2xk","wrapped":"bmV3"}}`,

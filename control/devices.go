@@ -73,7 +73,8 @@ type Device struct {
 	// Layer is the number of the chunk versions that writes create. It is above the layer of every snapshot.
 	Layer     uint64           `json:"layer,omitempty"`
 	Snapshots []DeviceSnapshot `json:"snapshots,omitempty"` // oldest first
-	// Untrimmed is the index of the last removal of a snapshot, until its space is reclaimed.
+	Branches  []DeviceBranch   `json:"branches,omitempty"`  // oldest first
+	// Untrimmed is the index of the last rollback or removal of a snapshot, until its space is reclaimed.
 	Untrimmed ais.ControlIndex `json:"untrimmed,omitempty"`
 }
 
@@ -91,7 +92,7 @@ type DeviceOwner struct {
 	Since ais.ControlIndex `json:"since"`
 }
 
-// DeviceSnapshot consists of each chunk's newest version with a number of at most Layer.
+// DeviceSnapshot consists of each chunk's newest version that Layer includes; see Device.Includes.
 type DeviceSnapshot struct {
 	Name        string `json:"name"`
 	Layer       uint64 `json:"layer"`

@@ -19,6 +19,7 @@ func deviceCommands() []Command {
 		DeviceClaim{ID: 4, Token: 5, Node: 0xa1, Epoch: 2, Renew: true},
 		DeviceStep{ID: 4, Step: StepTrimmed, Seen: 7},
 		SnapshotCreate{ID: 4, Name: "s", CreatedUnix: 9000},
+		DeviceRollback{ID: 4, Token: 5, Base: 1},
 		SnapshotDelete{ID: 4, Name: "s"},
 		BlockAnnounce{BlockEndpoint{Node: 0xa1, Epoch: 2, Portal: "h:4", Access: "h:5"}},
 	}
@@ -182,6 +183,8 @@ func drawDeviceCommand(t *rapid.T, v *View, kind Kind, node ais.NodeID) Command 
 		return DeviceStep{ID: d.ID, Seen: d.Untrimmed, Step: rapid.SampledFrom([]DeviceStepName{StepCloned, StepTrimmed, StepOnline, StepRemove, StepRemoved}).Draw(t, "step")}
 	case KindSnapshotCreate:
 		return SnapshotCreate{ID: d.ID, Name: name}
+	case KindDeviceRollback:
+		return DeviceRollback{ID: d.ID, Token: d.Token, Base: rapid.Uint64Max(2).Draw(t, "base")}
 	case KindSnapshotDelete:
 		return SnapshotDelete{ID: d.ID, Name: name}
 	}

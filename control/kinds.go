@@ -67,6 +67,7 @@ var knownKinds = [...]kindRow{
 	{KindNodeCapacity, CapacityLevel, 1, true, decodeAs[NodeCapacity]},
 	{KindSiteLink, sitesLevel, 1, false, decodeAs[SiteLinkPut]},
 	{KindSiteChange, sitesLevel, 1, true, decodeAs[SiteChange]},
+	{KindDeviceRollback, RollbackLevel, 1, true, decodeAs[DeviceRollback]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {

@@ -130,7 +130,7 @@ func drawCommand(t *rapid.T, v *View) Command {
 	case KindReplicationUpdate:
 		id, revision := bucket()
 		return ReplicationUpdate{Bucket: id, Replication: Replication{Bound: revision, Revision: revision}}
-	case KindDeviceCreate, KindDeviceUpdate, KindDeviceClaim, KindDeviceStep, KindSnapshotCreate, KindSnapshotDelete, KindBlockAnnounce:
+	case KindDeviceCreate, KindDeviceUpdate, KindDeviceClaim, KindDeviceStep, KindDeviceRollback, KindSnapshotCreate, KindSnapshotDelete, KindBlockAnnounce:
 		return drawDeviceCommand(t, v, kind, nodeID())
 	case KindRootPut:
 		return RootPut{Root{Number: uint32(small("root")), Wrapped: []byte{1}}}

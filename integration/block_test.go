@@ -85,6 +85,19 @@ func TestBlockCommands(t *testing.T) {
 	want(snapshot.Target, 1)
 	want(clone.Target, 1)
 
+	run("snapshot", "vm@two")
+	fill(vm.Target, 3)
+	run("rollback", "vm@one", "--force")
+	want(vm.Target, 1)
+	awaitUsed("vm", 2*size)
+	run("rollback", "vm@two", "--force")
+	run("rm", "vm@two")
+
+	thin := c.create(api.DeviceCreate{Name: "thin", Size: 16 << 40}) // a visit of each chunk would take hours
+	with(thin.Target, func(conn *initiator.Conn) error { return conn.Write(ctx, thin.Size-512, bytes.Repeat([]byte{1}, 512)) })
+	run("clone", "thin", "thin-copy")
+	awaitUsed("thin-copy", int64(thin.ChunkSize))
+
 	root := newRaw(n)
 	for _, request := range []string{"GET /v1/buckets/@", "GET /v1/buckets/@/objects", "GET /v1/buckets/@/usage", "GET /v1/buckets/@/changes", "DELETE /v1/buckets/@?force=true",
 		"GET /v1/objects/@/00000000", "PUT /v1/objects/@/00000000 x", "GET /@", "GET /@/00000000", "PUT /@/00000000 x", "DELETE /@/00000000",

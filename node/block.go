@@ -77,7 +77,7 @@ func (n *node) openBlock(g *group) {
 	}
 }
 
-// deviceChunks implements device.Chunks.
+// deviceChunks implements device.Chunks and device.SparseChunks.
 type deviceChunks struct {
 	*chunk.Client
 	*buckets.Emptiness

@@ -50,3 +50,10 @@ func (c *Client) CreateSnapshot(ctx context.Context, device, name string) (*Devi
 func (c *Client) DeleteSnapshot(ctx context.Context, device, name string, force bool) error {
 	return c.json(ctx, http.MethodDelete, devicePath(device)+"/snapshots/"+url.PathEscape(name), url.Values{"force": {strconv.FormatBool(force)}}, nil, nil)
 }
+
+// RollbackDevice gives a block device the content and size of one of its snapshots. Without force it fails while an
+// initiator is logged in to the device.
+func (c *Client) RollbackDevice(ctx context.Context, device, snapshot string, force bool) (*Device, error) {
+	d := new(Device)
+	return d, c.json(ctx, http.MethodPost, devicePath(device)+"/snapshots/"+url.PathEscape(snapshot)+"/rollback", url.Values{"force": {strconv.FormatBool(force)}}, nil, d)
+}

@@ -3,7 +3,6 @@ package device
 import (
 	"context"
 	"fmt"
-	"strconv"
 	"time"
 
 	"github.com/ais/ais"
@@ -17,9 +16,6 @@ const (
 	RemoveName = "device-remove"
 	TrimName   = "device-trim"
 )
-
-// copyStep is the range of a clone between two checkpoints, in bytes.
-const copyStep = 16 << 20
 
 // Needs is what the kinds need from their node.
 type Needs struct{ Chunks Chunks }
@@ -64,7 +60,7 @@ func NewTrim(n Needs) job.Kind {
 		Name: TrimName, Says: "Reclaim the space of a block device's removed snapshots",
 		Way: job.Leased, Scope: job.OfBucket,
 		Tries: 10, Step: time.Minute, Batch: 1, Memory: 16 << 20, Kept: 100,
-		Due:  due(TrimName, "a snapshot was removed", func(d *control.Device) bool { return d.Untrimmed != 0 }),
+		Due:  due(TrimName, "a snapshot was removed, or the device was rolled back", func(d *control.Device) bool { return d.Untrimmed != 0 }),
 		Work: n.trim,
 	}
 }
@@ -85,36 +81,6 @@ func due(kind, reason string, wanted func(*control.Device) bool) func(*control.V
 func current(env *job.Env, t *job.Task) *control.Device {
 	d, _ := env.State.View().DeviceByID(t.Job.Scope.Bucket) // the only error is NotFound
 	return d
-}
-
-func (n Needs) clone(ctx context.Context, env *job.Env, t *job.Task) error {
-	cloning := func() bool { d := current(env, t); return d != nil && d.State == control.DeviceCloning }
-	d := current(env, t)
-	if d == nil || d.State != control.DeviceCloning {
-		return nil
-	}
-	t.Expect(0, d.Size)
-	offset, _ := strconv.ParseInt(t.At, 10, 64) // 0 without a checkpoint
-	for offset < d.Size {
-		length, chunks := min(copyStep, d.Size-offset), 0
-		err := env.Compute(ctx, t, func() (err error) {
-			chunks, err = n.Chunks.Copy(ctx, d, offset, length)
-			return err
-		})
-		if !cloning() {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		offset += length
-		t.Done(int64(chunks), length)
-		t.Reached(strconv.FormatInt(offset, 10))
-		if err := env.Transfer(ctx, t, int64(chunks*d.ChunkSize)); err != nil {
-			return err
-		}
-	}
-	return env.Propose(ctx, control.DeviceStep{ID: d.ID, Step: control.StepCloned})
 }
 
 func (n Needs) trim(ctx context.Context, env *job.Env, t *job.Task) error {
@@ -174,7 +140,8 @@ func (n Needs) sweep(ctx context.Context, env *job.Env, t *job.Task, d *control.
 			for i := range page.Entries {
 				e := &page.Entries[i]
 				cut := page.Truncated && e.Name == page.Next // its other versions are not listed
-				if spare := d.State == control.DeviceRemoving || !e.Latest || e.Size == 0 || cut; spare && (len(keys) == 0 || keys[len(keys)-1] != e.Name) {
+				abandoned := !d.Includes(d.Layer, layerOf(e))
+				if spare := d.State == control.DeviceRemoving || !e.Latest || e.Size == 0 || cut || abandoned; spare && (len(keys) == 0 || keys[len(keys)-1] != e.Name) {
 					keys = append(keys, e.Name)
 				}
 			}
@@ -192,3 +159,6 @@ func (n Needs) sweep(ctx context.Context, env *job.Env, t *job.Task, d *control.
 	}
 	return nil
 }
+
+// layerOf returns the layer that a version of a chunk belongs to.
+func layerOf(e *ais.ListEntry) uint64 { return ais.Stamp(e.Version).Counter() }

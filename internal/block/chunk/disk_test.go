@@ -14,21 +14,24 @@ import (
 
 // TestDiskMatchesModel holds a device and its snapshots to byte slices under random commands.
 func TestDiskMatchesModel(t *testing.T) {
-	for seed := range uint64(4) {
+	for seed := range uint64(8) {
 		inBubble(t, func(r *rig) {
 			random, ctx, k := rand.New(rand.NewPCG(seed, 1)), r.t.Context(), r.open()
 			content, frozen := make([]byte, testChunks*testChunk), map[string][]byte{}
 			for step := range 200 {
 				offset := random.IntN(len(content)/scsi.BlockSize) * scsi.BlockSize
 				length := min(len(content)-offset, (1+random.IntN(1<<random.IntN(7)))*scsi.BlockSize)
-				switch choice, d := random.IntN(20), r.device(r.id); {
+				switch choice, d := random.IntN(20+int(seed/4)*3), r.device(r.id); {
+				case choice > 20 && len(d.Snapshots) > 0:
+					s := d.Snapshots[random.IntN(len(d.Snapshots))]
+					k, content = r.rollBack(s.Layer), bytes.Clone(frozen[s.Name])
 				case choice < 9:
 					copy(content[offset:], bytes.Repeat([]byte{byte(1 + step)}, length))
 					r.write(k, int64(offset), byte(1+step), length)
 				case choice < 15:
 					clear(content[offset:][:length])
 					r.must(k.Discard(ctx, int64(offset), int64(length)))
-				case choice == 15:
+				case choice == 15 || choice == 20:
 					frozen[fmt.Sprint("s", step)] = bytes.Clone(content)
 					r.Apply(control.SnapshotCreate{ID: r.id, Name: fmt.Sprint("s", step)})
 				case choice < 18 && len(d.Snapshots) > 0:

@@ -25,6 +25,8 @@ const surveyFirst, surveyMax = 250 * time.Millisecond, 30 * time.Second
 // class is the low bits of a chunk's index. Counting by class bounds the memory, and errs toward a needless tombstone.
 type class = uint16
 
+const classes = 1 << 16
+
 // doubts counts the writes of a device that are running or have failed. The zero value is ready.
 type doubts struct {
 	mu     sync.Mutex

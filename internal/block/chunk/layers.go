@@ -18,14 +18,15 @@ func (h *Home) step(ctx context.Context, k Key, d *control.Device, r *request, v
 	}
 	switch v {
 	case verbRead:
-		return 0, read(ctx, k, atMost, o)
+		return 0, read(ctx, k, d, atMost, o)
 	case verbProbe:
-		o.allocated, err = probe(k, atMost)
+		l, _, err := visible(k, d, atMost)
+		o.allocated = l.Size > 0
 		return 0, err
 	case verbWrite:
 		return h.write(ctx, k, d, o.Patches)
 	case verbDiscard:
-		if zeros, err := zerosFrom(k, o.Offset, r.Certain); err != nil || zeros {
+		if zeros, err := zerosFrom(k, d, o.Offset, r.Certain); err != nil || zeros {
 			return 0, err
 		}
 		if int(o.Length) == d.ChunkSize {
@@ -38,22 +39,41 @@ func (h *Home) step(ctx context.Context, k Key, d *control.Device, r *request, v
 	return 0, ais.Errorf(ais.Invalid, "unknown chunk operation %d", v)
 }
 
-func read(ctx context.Context, k Key, atMost uint64, o *op) error {
+func read(ctx context.Context, k Key, d *control.Device, atMost uint64, o *op) error {
 	n := 0
-	err := k.Read(ctx, atMost, func(content []byte) { n = copy(o.into, content[min(int(o.Offset), len(content)):]) })
+	err := readVisible(ctx, k, d, atMost, func(content []byte) { n = copy(o.into, content[min(int(o.Offset), len(content)):]) })
 	clear(o.into[n:])
 	o.allocated = n > 0
 	return err
 }
 
-func probe(k Key, atMost uint64) (allocated bool, err error) {
+// visible returns the layer that the device or snapshot with the newest layer atMost reads, and false if there is none.
+func visible(k Key, d *control.Device, atMost uint64) (target.Layer, bool, error) {
 	top, ok, err := k.Top()
-	if err != nil || !ok || top.Number <= atMost {
-		return top.Size > 0, err
+	if err != nil || !ok || d.Includes(atMost, top.Number) {
+		return top, ok, err
 	}
 	layers, err := k.Layers()
-	i := slices.IndexFunc(layers, func(l target.Layer) bool { return l.Number <= atMost })
-	return i >= 0 && layers[i].Size > 0, err
+	if i := newestIncluded(layers, d, atMost); i >= 0 {
+		return layers[i], true, err
+	}
+	return target.Layer{}, false, err
+}
+
+func newestIncluded(layers []target.Layer, d *control.Device, atMost uint64) int {
+	return slices.IndexFunc(layers, func(l target.Layer) bool { return d.Includes(atMost, l.Number) })
+}
+
+// readVisible is Key.Read without the layers that a rollback has abandoned.
+func readVisible(ctx context.Context, k Key, d *control.Device, atMost uint64, use func([]byte)) error {
+	if len(d.Branches) == 0 {
+		return k.Read(ctx, atMost, use)
+	}
+	l, ok, err := visible(k, d, atMost)
+	if err != nil || !ok {
+		return err
+	}
+	return k.Read(ctx, l.Number, use)
 }
 
 // write applies patches to the newest layer and stores the result as the device's current layer.
@@ -74,8 +94,8 @@ func (h *Home) write(ctx context.Context, k Key, d *control.Device, patches []pa
 }
 
 // zerosFrom reports whether a chunk reads as zeros from an offset on, and no record of an absent node can change that.
-func zerosFrom(k Key, offset uint32, certain bool) (bool, error) {
-	top, _, err := k.Top()
+func zerosFrom(k Key, d *control.Device, offset uint32, certain bool) (bool, error) {
+	top, _, err := visible(k, d, target.TopLayer)
 	return top.Size <= int64(offset) && (k.Settled() || certain && k.InSync()), err
 }
 
@@ -92,7 +112,7 @@ func (h *Home) modify(ctx context.Context, k Key, d *control.Device, change func
 	buffer := h.buffers.Get().(*[control.ChunkSizeMax]byte)
 	defer h.buffers.Put(buffer)
 	n := 0
-	if err := k.Read(ctx, target.TopLayer, func(content []byte) { n = copy(buffer[:], content) }); err != nil {
+	if err := readVisible(ctx, k, d, target.TopLayer, func(content []byte) { n = copy(buffer[:], content) }); err != nil {
 		return 0, err
 	}
 	return put(ctx, k, d, change(buffer[:n]))
@@ -101,11 +121,12 @@ func (h *Home) modify(ctx context.Context, k Key, d *control.Device, change func
 // put stores the current layer. It asks for a trim if that hides a layer which no snapshot reads.
 func put(ctx context.Context, k Key, d *control.Device, content []byte) (next verb, err error) {
 	if d.Layer > 0 {
-		top, ok, err := k.Top()
+		top, ok, err := visible(k, d, target.TopLayer)
 		if err != nil {
 			return 0, err
 		}
-		if ok && top.Number < d.Layer && !d.HasSnapshotIn(top.Number, d.Layer) {
+		// A snapshot on another branch may read a newer layer instead, which only trim can tell.
+		if ok && top.Number < d.Layer && (len(d.Branches) > 0 || !d.HasSnapshotIn(top.Number, d.Layer)) {
 			next = verbTrim
 		}
 	}
@@ -137,8 +158,9 @@ func trim(ctx context.Context, k Key, d *control.Device) (verb, error) {
 	if err != nil {
 		return 0, err
 	}
+	tops := d.Tops()
 	for i, l := range slices.Backward(layers) {
-		unread := i > 0 && !d.HasSnapshotIn(l.Number, layers[i-1].Number)
+		unread := !slices.ContainsFunc(tops, func(top uint64) bool { return newestIncluded(layers, d, top) == i })
 		hidesNothing := i == len(layers)-1 && l.Size == 0 && k.Settled()
 		if d.State == control.DeviceRemoving || unread || hidesNothing {
 			if len(layers) == 1 {
