@@ -230,6 +230,16 @@ type PutRequest struct {
 	ModifiedUnix int64
 	// Forwarded is set by the store if another target committed the write, under its own lease.
 	Forwarded bool
+	// Reuse is optional. A store that makes use of it calls neither Body nor Seal.
+	Reuse *Reuse
+}
+
+// Reuse says that a version of the same key already holds the content of a PutRequest. The new version may then refer to
+// those stored bytes, and keeps their parts and encryption.
+type Reuse struct {
+	Source *Object
+	// Seal returns the attributes for that case. The store may still read the body afterwards.
+	Seal func() (Attributes, error)
 }
 
 // Origin is how the bytes of an object came, for those who are told of it.

@@ -152,9 +152,13 @@ func (r *request) copyObject() error {
 	}
 	r.beginCopy(o, reader, span{size: o.Size}, algorithm)
 	encryption.declare(&attributes)
+	var reuse *ais.Reuse
+	if o.Bucket == r.bucket.ID && src.address == r.address {
+		reuse = reusePayload(r, reader, encryption, algorithm, &attributes)
+	}
 	made, err := r.caller.Put(&ais.PutRequest{
 		Bucket: r.bucket, Name: r.address.key, Size: o.Size, Body: encryption.body(&r.body),
-		Condition: r.readCondition(objectConditions), Origin: ais.OriginCopy,
+		Condition: r.readCondition(objectConditions), Origin: ais.OriginCopy, Reuse: reuse,
 		Seal: func() (ais.Attributes, error) {
 			var err error
 			attributes.ETag, attributes.Checksum, err = r.finishCopy(o, algorithm)

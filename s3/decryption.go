@@ -26,7 +26,7 @@ func (r *request) unlock(o *ais.Object, h customerHeaders) (*unlocked, error) {
 		}
 		return nil, nil
 	}
-	e, err := sse.Decode(o.Attributes.Encryption)
+	e, err := r.h.envelopes.decode(o)
 	if err != nil {
 		return nil, err
 	}

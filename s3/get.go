@@ -178,11 +178,9 @@ func (r *request) describe(o *ais.Object, parts ais.ObjectReader) (span, error) 
 // pieceChecksum is the checksum of what is read: that of the object, or of one part where the object's is made of those of
 // its parts. Of other pieces none is known.
 func (r *request) pieceChecksum(o *ais.Object, parts ais.ObjectReader, piece span) *ais.Checksum {
-	if p, ok := parts.(parted); ok && o.Attributes.Checksum.Composite && r.args.Has("partNumber") {
+	if o.Attributes.Checksum.Composite && r.args.Has("partNumber") {
 		n, _ := r.readPartNumber()
-		all := p.Parts()
-		if i := slices.IndexFunc(all, func(p ais.PartInfo) bool { return p.Number == n }); i >= 0 {
-			sum := all[i].Checksum
+		if sum, ok := partChecksum(parts, n); ok {
 			sum.Composite = true // as AWS says of the part of such an object
 			return &sum
 		}
@@ -191,6 +189,22 @@ func (r *request) pieceChecksum(o *ais.Object, parts ais.ObjectReader, piece spa
 		return &o.Attributes.Checksum
 	}
 	return &ais.Checksum{}
+}
+
+// partChecksum avoids the list of all parts if the reader can look one up.
+func partChecksum(reader ais.ObjectReader, n int) (ais.Checksum, bool) {
+	switch p := reader.(type) {
+	case interface {
+		PartChecksum(int) (ais.Checksum, bool)
+	}:
+		return p.PartChecksum(n)
+	case parted:
+		all := p.Parts()
+		if i := slices.IndexFunc(all, func(p ais.PartInfo) bool { return p.Number == n }); i >= 0 {
+			return all[i].Checksum, true
+		}
+	}
+	return ais.Checksum{}, false
 }
 
 // wantsChecksum reports whether x-amz-checksum-mode asks for the checksum.

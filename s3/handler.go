@@ -95,6 +95,7 @@ type Handler struct {
 	fields    map[string]field
 	listeners atomic.Int64
 	router    *router
+	envelopes envelopeCache
 	id2       []byte
 	requests  sync.Pool // *request
 	pages     sync.Pool // *page
@@ -133,7 +134,7 @@ func New(c Config) (*Handler, error) {
 		}
 		*list = domains
 	}
-	h := &Handler{config: c, router: newRouter(), changes: make(chan struct{}, 1)}
+	h := &Handler{envelopes: newEnvelopeCache(), config: c, router: newRouter(), changes: make(chan struct{}, 1)}
 	h.fields = newFields()
 	h.gate = gate.New(gate.Config{Objects: c.Objects, Uploads: c.Uploads, Parts: c.Uploads, Buckets: c.Buckets, Amend: c.Objects.Amend,
 		Source: c.Source, DeleteAll: c.DeleteAll, Encrypt: h.Encrypt, Judge: c.Judge, Users: c.Users, Region: c.Region})

@@ -32,7 +32,7 @@ func (h *Handler) Encrypt(ctx context.Context, b *ais.Bucket, body io.Reader) (i
 // Decrypt gives the bytes of an encrypted object in the clear. One that is encrypted by a customer's key is Denied: the other dialect
 // takes none. It fails without closing r.
 func (h *Handler) Decrypt(r ais.ObjectReader) (ais.ObjectReader, error) {
-	e, err := sse.Decode(r.Object().Attributes.Encryption)
+	e, err := h.envelopes.decode(r.Object())
 	if err != nil {
 		return nil, err
 	}

@@ -28,6 +28,7 @@ type Envelope struct {
 	salt   [saltSize]byte
 	sealed [sealedSize]byte
 	pieces []Piece // nil where they are not known yet
+	ends   []int64 // the offset after each piece
 }
 
 // Piece is bytes that were encrypted as one: those of one write.
@@ -100,6 +101,12 @@ func Decode(b []byte) (*Envelope, error) {
 	var err error
 	if e.pieces, err = decodePieces(b); err == nil && !e.InPieces {
 		err = damaged("unexpected pieces")
+	}
+	e.ends = make([]int64, len(e.pieces))
+	var end int64
+	for i := range e.pieces {
+		end += e.pieces[i].Size
+		e.ends[i] = end
 	}
 	return e, err
 }

@@ -3,6 +3,7 @@ package sse
 import (
 	"context"
 	"io"
+	"slices"
 
 	"github.com/ais/ais"
 )
@@ -12,6 +13,7 @@ type reader struct {
 	ais.ObjectReader
 	key    *Key
 	pieces []Piece
+	ends   []int64
 	stream *Stream // of the piece that was read last
 	piece  int     // which that is
 	plain  []byte  // of Inline
@@ -24,13 +26,12 @@ const decryptedAtOnce = 32 << 10
 // Read gives the bytes of an object in the clear. e is its envelope, key what the envelope held; the key belongs to the reader
 // from then on. Closing it closes r and forgets the key.
 func Read(r ais.ObjectReader, e *Envelope, key *Key) (ais.ObjectReader, error) {
-	d := &reader{ObjectReader: r, key: key, pieces: []Piece{{Size: r.Object().Size}}}
-	if e.InPieces {
-		d.pieces = e.pieces
+	d, size := &reader{ObjectReader: r, key: key, pieces: e.pieces, ends: e.ends}, int64(0)
+	if !e.InPieces {
+		d.pieces, d.ends = []Piece{{Size: r.Object().Size}}, []int64{r.Object().Size}
 	}
-	size := int64(0)
-	for i := range d.pieces {
-		size += d.pieces[i].Size
+	if len(d.ends) > 0 {
+		size = d.ends[len(d.ends)-1]
 	}
 	if size != r.Object().Size {
 		return nil, damaged("the pieces do not match the object")
@@ -41,13 +42,10 @@ func Read(r ais.ObjectReader, e *Envelope, key *Key) (ais.ObjectReader, error) {
 // each calls do for each piece of a range: with its stream, where in the piece the range begins, where in the object,
 // and how many bytes of it are wanted.
 func (r *reader) each(offset, size int64, do func(s *Stream, in, offset, size int64) error) error {
-	begin := int64(0)
-	for i := range r.pieces {
+	for size > 0 {
+		i, _ := slices.BinarySearch(r.ends, offset+1)
 		p := &r.pieces[i]
-		in := offset - begin
-		if begin += p.Size; size == 0 || in >= p.Size {
-			continue
-		}
+		in := offset - (r.ends[i] - p.Size)
 		if r.stream == nil || r.piece != i {
 			var err error
 			if r.stream, err = r.key.Stream(p.Write); err != nil {

@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/ais/ais"
@@ -74,4 +75,17 @@ func (t *Target) fetchVersion(ctx context.Context, o *operation, found *finding,
 		return ais.Errorf(ais.Unavailable, "%q has not been backfilled to this node yet: %w", o.name, err)
 	}
 	return nil
+}
+
+// reuse stores a version that refers to the extents of another. It works on a copy of the operation, which the caller may still need.
+func (o operation) reuse(ctx context.Context, t *Target, r *ais.PutRequest) (*ais.Object, error) {
+	a, err := r.Reuse.Seal()
+	if err == nil {
+		err = t.awaitDeletion(ctx, o.bucket.ID, deletionWait, t.enter)
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer t.leave(o.bucket.ID)
+	return t.put(ctx, &o, &r.Condition, volume.Entry{Attributes: a, ModifiedUnix: cmp.Or(r.ModifiedUnix, t.opt.Now().UnixMilli()), Reuse: r.Reuse.Source}, func() {})
 }

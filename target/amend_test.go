@@ -164,3 +164,70 @@ func TestAmendAtANewHome(t *testing.T) {
 		want("second")
 	})
 }
+
+func TestSharedExtentsFollowTheirSlot(t *testing.T) {
+	tell(t, 3, 2, townKeys(2), func(s *teller) {
+		const key = "k0"
+		b, data := *s.b, noise(1, 2*adoptMost)
+		b.Versioning = ais.VersioningEnabled
+		atHome := func(do func(context.Context, *Target) error) {
+			s.t.Helper()
+			if _, err := s.c.write(s.b, key, do); err != nil {
+				s.t.Fatalf("%v\n%s", err, s.picture())
+			}
+		}
+		remove := func(o *ais.Object) {
+			atHome(func(ctx context.Context, t *Target) error {
+				_, err := t.Delete(ctx, &ais.DeleteRequest{Bucket: &b, Name: key, Version: &o.Version})
+				return err
+			})
+		}
+		put := func(source *ais.Object, reuses bool) (made *ais.Object) {
+			s.t.Helper()
+			body := bytes.NewReader(data)
+			atHome(func(ctx context.Context, t *Target) (err error) {
+				q := putRequest(&b, key, data)
+				body.Reset(data)
+				if q.Body = body; source != nil {
+					q.Reuse = &ais.Reuse{Source: source, Seal: q.Seal}
+				}
+				made, err = t.Put(ctx, q)
+				return err
+			})
+			if made.Version.IsNull() || (body.Len() > 0) != reuses {
+				s.t.Errorf("got version %s and %d unread bytes, want reuse: %v", made.Version, body.Len(), reuses)
+			}
+			return made
+		}
+		first := put(nil, false)
+		away := s.group(key)[1]
+		s.down(away)
+		second := put(first, true)
+		remove(first)
+		third := put(second, true)
+		s.back(away)
+		s.settled()
+		s.fill(false)
+		s.joinAsHome(key)
+		remove(put(third, false)) // the new home has no extents yet
+		s.fill(true)
+		s.settled()
+		remove(second)
+		for range 2 {
+			atHome(func(ctx context.Context, t *Target) error {
+				r, err := t.Open(ctx, &b, key, &third.Version)
+				if err != nil {
+					return err
+				}
+				var got bytes.Buffer
+				if err = r.WriteRange(ctx, &got, 0, third.Size); err == nil && !bytes.Equal(got.Bytes(), data) {
+					s.t.Error("the content differs")
+				}
+				return errors.Join(err, r.Close())
+			})
+			s.leaveInOrder(s.home(key))
+			s.settled()
+		}
+		remove(third)
+	})
+}

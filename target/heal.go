@@ -66,26 +66,10 @@ func (t *Target) healRead(ctx context.Context, on *mount, slot ais.Slot) (healed
 // mendingReader reads a large object. Where it comes upon damage it has that healed, and goes on behind what the client has got: what was
 // sent was verified.
 type mendingReader struct {
-	ais.ObjectReader
+	*volume.Reader
 	t *Target
 	o *operation
 	b *ais.Bucket
-}
-
-// Parts are those of a multipart object.
-func (r *mendingReader) Parts() []ais.PartInfo {
-	if p, ok := r.ObjectReader.(interface{ Parts() []ais.PartInfo }); ok {
-		return p.Parts()
-	}
-	return nil
-}
-
-// Locate implements front.Locator.
-func (r *mendingReader) Locate(offset, size int64) []byte {
-	if stored, ok := r.ObjectReader.(*volume.Reader); ok {
-		return stored.Locate(offset, size)
-	}
-	return nil
 }
 
 // sentWriter counts what has gone through.
@@ -103,7 +87,7 @@ func (w *sentWriter) Write(p []byte) (int, error) {
 // WriteRange implements ais.ObjectReader.
 func (r *mendingReader) WriteRange(ctx context.Context, w io.Writer, offset, size int64) error {
 	out := &sentWriter{Writer: w}
-	err := r.ObjectReader.WriteRange(ctx, out, offset, size)
+	err := r.Reader.WriteRange(ctx, out, offset, size)
 	for before := int64(-1); ais.IsKind(err, ais.Corrupt) && out.sent > before && r.t.healed(ctx, r.o, err); {
 		before = out.sent
 		version := r.Object().Version

@@ -3,6 +3,7 @@ package target
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -92,6 +93,11 @@ func (t *Target) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error
 	}
 	if err := o.admit(t, r.Size); err != nil {
 		return nil, err
+	}
+	if r.Reuse != nil {
+		if made, err := o.reuse(ctx, t, r); !errors.Is(err, volume.ErrNotReusable) {
+			return made, err
+		}
 	}
 	p, err := t.read(ctx, o, r.Body, r.Size, false)
 	if err != nil {
@@ -233,7 +239,7 @@ func (t *Target) Open(ctx context.Context, b *ais.Bucket, name string, v *ais.Ve
 		case err != nil:
 			return nil, err
 		case r.Inline() == nil && r.Object().Size > 0 && t.disks.Config().VerifyGet:
-			return &mendingReader{ObjectReader: r, t: t, o: o, b: b}, nil
+			return &mendingReader{Reader: r, t: t, o: o, b: b}, nil
 		default:
 			return r, nil
 		}

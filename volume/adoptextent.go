@@ -274,29 +274,16 @@ func (b *batch) unstage(writes []writeOf) {
 	}
 }
 
-// dropStaged gives up the extents of a write that no entry has come to name, and that no record on its way
-// refers to. If dropping, writeTable.dropped must follow the commit.
-func (b *batch) dropStaged(w writeOf, later bool) (dropping bool, err error) {
-	ok, err := b.s.isKey(b.r, writeKey(nil, spaceStaged, w.ID))
-	if err != nil || !ok || !b.s.writes.drop(w.ID) {
-		return false, err
-	}
-	return true, b.dropWrite(w, w.ID, later)
-}
-
 // giveUpWrite gives up the extents of a write that nobody names: ops, which are in no index, and what is
 // staged. With later set they are left to the reaper.
 func (s *Store) giveUpWrite(w writeOf, ops []*op, later bool) error {
-	dropping := false
-	err := s.commitFunc(func(b *batch) (err error) {
+	return s.commitFunc(func(b *batch) error {
 		b.passOver(ops)
-		dropping, err = b.dropStaged(w, later)
-		return err
+		if staged, err := s.isKey(b.r, writeKey(nil, spaceStaged, w.ID)); err != nil || !staged {
+			return err
+		}
+		return b.dropWrite(w, w.ID, later)
 	})
-	if dropping {
-		s.writes.dropped(w.ID)
-	}
-	return err
 }
 
 // DropWrite gives up the adopted extents of a write, unless a record refers to them.

@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/vacancy"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -31,6 +32,8 @@ type batch struct {
 	counted map[bucketSlot]ais.Usage // changes of usage that are not committed yet
 	failed  error                    // a read for a derived row failed, so the batch must not be committed
 	rows    rowChanges
+	listed  vacancy.Changes
+	dropped []ais.WriteID // no new record may refer to them before the batch has ended
 	key     []byte
 	val     []byte
 	scratch []byte
@@ -51,6 +54,7 @@ func (s *Store) newBatch(indexed bool) *batch {
 // commit writes the batch, with the rows of the volumes and slots that it touched. It is not synced:
 // the volumes are the truth.
 func (b *batch) commit() error {
+	defer b.endDrops()
 	if b.failed != nil {
 		return b.failed
 	}
@@ -75,7 +79,9 @@ func (b *batch) commit() error {
 		return nil
 	}
 	bytes := b.b.Len()
-	err := b.rows.publish(b.s.rows.rowCache, func() error { return b.s.usage.commit(b.b, b.counted) })
+	err := b.s.gaps.Commit(&b.listed, func() error {
+		return b.rows.publish(b.s.rows.rowCache, func() error { return b.s.usage.commit(b.b, b.counted) })
+	})
 	if err == nil {
 		b.emptiedNow()
 		b.s.space.owe(bytes)
@@ -90,22 +96,39 @@ func (b *batch) commit() error {
 func (b *batch) reset() {
 	b.b.Reset()
 	b.rows.reset()
+	b.listed.Reset()
 	clear(b.counted)
 	b.emptied = nil
 }
 
-func (b *batch) close() { _ = b.b.Close() }
+func (b *batch) close() {
+	b.endDrops()
+	_ = b.b.Close()
+}
+
+func (b *batch) endDrops() {
+	for _, w := range b.dropped {
+		b.s.writes.dropped(w)
+	}
+	b.dropped = b.dropped[:0]
+}
 
 // set writes b.val at b.key. A batch in memory cannot fail short of a bug, so the error is kept for
 // the commit, which repeats it.
 func (b *batch) set() {
 	_ = b.b.Set(b.key, b.val, nil)
 	b.changed(b.val)
+	if isListed(b.key) {
+		b.listed.Set(b.key)
+	}
 }
 
 func (b *batch) del() {
 	_ = b.b.Delete(b.key, nil)
 	b.changed(nil)
+	if isListed(b.key) {
+		b.listed.Delete(b.key)
+	}
 }
 
 func (b *batch) changed(value []byte) {
@@ -233,7 +256,7 @@ func (b *batch) mergeEntry(slot ais.Slot, bucket ais.BucketID, name string, e ro
 				b.unstage(writes) // extents that were lost have come again
 				return nil
 			}
-			if e.Kind == rowCommit {
+			if e.Kind == rowCommit && !b.usedByOthers(bucket, name, &e) {
 				return b.dropWrites(writes, &x)
 			}
 			return nil
@@ -241,7 +264,7 @@ func (b *batch) mergeEntry(slot ais.Slot, bucket ais.BucketID, name string, e ro
 		e.Shadows = x.Shadows + b.s.shade(x.Place)
 		b.unlive(x.Place, x.Kind == rowTomb)
 		b.removeEntry(slot, bucket, name, &x)
-		if x.Kind == rowCommit && c > 0 {
+		if x.Kind == rowCommit && c > 0 && !b.usedByOthers(bucket, name, &x) {
 			old, err := b.s.writesOf(&x)
 			if err != nil {
 				// The list of what it named cannot be read: its extents stay, as a leak that a rebuild ends.
@@ -251,7 +274,7 @@ func (b *batch) mergeEntry(slot ais.Slot, bucket ais.BucketID, name string, e ro
 			}
 		}
 	}
-	if e.Kind == rowCommit && (b.replay || b.adopted || len(writes) == 1 || x.stub()) {
+	if e.Kind == rowCommit {
 		b.unstage(writes)
 	}
 	current, err := b.insertEntry(bucket, name, &e, &x, at, &cur, hasCur)
@@ -457,10 +480,11 @@ func (b *batch) dropNotIn(writes, kept []writeOf) error {
 // dropWrite gives up the extents of one write, now or (later) by the reaper. Readers of the object
 // have pinned its first write.
 func (b *batch) dropWrite(w writeOf, first ais.WriteID, later bool) error {
-	if !b.replay && b.s.writes.held(w.ID) {
+	if !b.s.writes.drop(w.ID) {
 		b.stage(w.ID) // a record on its way refers to it
 		return nil
 	}
+	b.dropped = append(b.dropped, w.ID)
 	b.key = writeKey(b.key[:0], spaceStaged, w.ID)
 	b.del()
 	if later {
@@ -521,7 +545,7 @@ func (b *batch) applyExtent(r *format.Record, p place) error {
 		b.key = writeKey(b.key[:0], spaceTrash, r.Write) // what was given up of the write is wanted again
 		b.del()
 	}
-	if r.Sequence == 0 && !b.replay || (b.replay || b.adopted) && !known {
+	if !known && (r.Sequence == 0 || b.replay || b.adopted) {
 		b.stage(r.Write)
 	}
 	b.enlive(p, false, ais.Stamp{})

@@ -346,7 +346,7 @@ func observeUploads(s *Store, id ais.BucketID, page int, seen map[nameKey]*model
 // readPart reads the bytes of a part of an open upload.
 func readPart(s *Store, p *partRow) ([]byte, error) {
 	rd := &Reader{s: s, object: ais.Object{Size: p.Size}, row: row{Kind: rowCommit},
-		parts: []format.CommitPart{{Write: p.Write, Extents: extentsOf(p.Size), ExtentSize: ais.ExtentMax, Size: uint64(p.Size)}}}
+		partList: partList{starts: []int64{0}, parts: []format.CommitPart{{Write: p.Write, Extents: extentsOf(p.Size), ExtentSize: ais.ExtentMax, Size: uint64(p.Size)}}}}
 	var out bytes.Buffer
 	err := rd.WriteRange(context.Background(), &out, 0, p.Size)
 	return out.Bytes(), err

@@ -21,6 +21,10 @@ func (b *batch) addEntry(slot ais.Slot, bucket ais.BucketID, name string, e *row
 	b.key = changeKey(b.key[:0], bucket, feed.PositionOf(e.Modified, slot))
 	b.val = appendChange(b.val[:0], e.version(), name)
 	b.set()
+	if e.sharing() {
+		b.key, b.val = shareKey(b.key[:0], e), b.val[:0]
+		b.set()
+	}
 }
 
 // removeEntry removes what addEntry and addTags added.
@@ -31,5 +35,9 @@ func (b *batch) removeEntry(slot ais.Slot, bucket ais.BucketID, name string, x *
 	b.count(slot, bucket, x.usage(-1))
 	b.key = changeKey(b.key[:0], bucket, feed.PositionOf(x.Modified, slot))
 	b.del()
+	if x.sharing() {
+		b.key = shareKey(b.key[:0], x)
+		b.del()
+	}
 	b.removeTags(bucket, name, x)
 }

@@ -512,7 +512,7 @@ func (b *batch) dropRow(slot ais.Slot, l *logged) error {
 		return b.dropWrite(writeOf{x.Write, extentsOf(x.Size)}, x.Write, true)
 	}
 	x := &l.row
-	if x.Kind == rowCommit {
+	if x.Kind == rowCommit && !b.usedByOthers(l.bucket, l.name, x) {
 		writes, err := b.s.writesOf(x)
 		if err != nil {
 			// As when it is overwritten: its extents stay, as a leak that a rebuild ends.

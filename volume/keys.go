@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"bytes"
 	"encoding/binary"
 
 	"github.com/ais/ais"
@@ -17,6 +18,7 @@ const (
 	spaceExtent   byte = 0x20 // write id, sequence → place of an extent
 	spaceStaged   byte = 0x21 // write id → nothing: extents that no entry names yet
 	spaceTrash    byte = 0x22 // write id → nothing: extents that no entry names any more
+	spaceShare    byte = 0x23 // first write id, version id → nothing: the version shares these extents
 	spaceUpload   byte = 0x30 // bucket, escaped name, upload id → nothing: the open uploads in name order
 	spaceUploadID byte = 0x31 // upload id → row of an upload, open or closed
 	spacePart     byte = 0x32 // upload id, part number → row of a part
@@ -37,6 +39,20 @@ const (
 	spaceTagCursor  byte = 0x64 // → the slot log key before which the tags are indexed
 	spaceChange     byte = 0x68 // bucket, position in the change feed → version id, name
 )
+
+// bucketKeyBytes is the length of a key space and a bucket id.
+const bucketKeyBytes = 9
+
+// isListed reports whether listings scan the space of a key. Its rows must change only through batch.set and batch.del.
+func isListed(key []byte) bool {
+	return key[0] == spaceCurrent || key[0] == spaceVersion || key[0] == spaceUpload
+}
+
+// escapedFrom returns the least key of an escaped name that is not below name. All names that begin with name begin with it.
+func escapedFrom(base []byte, name string) []byte {
+	k := appendEscaped(bytes.Clone(base), name)
+	return k[:len(k)-2]
+}
 
 // appendEscaped appends name so that it can be followed by more key: a zero byte becomes 00 FF, and
 // 00 01 ends it. The order of escaped names is that of the names.

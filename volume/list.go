@@ -4,9 +4,8 @@ import (
 	"bytes"
 	"strings"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/vacancy"
 )
 
 // seeksMax bounds the seeks over common prefixes in one page, so that a page costs about the same
@@ -16,6 +15,9 @@ const seeksMax = 4096
 // skipsMax bounds the names that one page looks at and does not show, because they lie in slots that are not
 // asked for. A page cut by it is Truncated, and may be empty; Next is then the last name looked at.
 const skipsMax = 16384
+
+// entriesAtFirst is the room with which a page begins: about the share of one disk among many.
+const entriesAtFirst = 128
 
 // sieve says which names a list shows: those in slots that keep wants, and of slots that are being emptied only
 // what lies above their floor.
@@ -95,7 +97,7 @@ func (s *Store) List(r *ais.ListRequest, keep func(ais.Slot) bool) (*ais.ListPag
 		}
 	}
 	v := s.newSieve(r.Bucket.ID, keep)
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
+	it, err := s.gaps.Open(s.db, lower, upper)
 	if err != nil {
 		return nil, s.readError(s.indexError(err))
 	}
@@ -125,13 +127,16 @@ func isCommonPrefix(name string, r *ais.ListRequest) bool {
 }
 
 // fillPage walks the current rows of a bucket. Names of a page share one string.
-func fillPage(it *pebble.Iterator, skip int, base []byte, r *ais.ListRequest, v *sieve) (*ais.ListPage, error) {
+func fillPage(it *vacancy.Cursor, skip int, base []byte, r *ais.ListRequest, v *sieve) (*ais.ListPage, error) {
 	page := &ais.ListPage{}
 	var names []byte
 	ends := make([]int, 0, min(r.Limit, 1000))
 	seeks := 0
 	seek := make([]byte, 0, 256)
 	valid := it.First()
+	if valid {
+		page.Entries = make([]ais.ListEntry, 0, min(r.Limit, entriesAtFirst))
+	}
 	for valid {
 		name := it.Key()[skip:]
 		if len(page.Entries) == r.Limit || seeks > seeksMax {
@@ -211,8 +216,11 @@ func (s *Store) listVersions(r *ais.ListRequest, keep func(ais.Slot) bool) (*ais
 	if err := w.open(); err != nil {
 		return nil, s.readError(err)
 	}
-	err := w.fill()
-	for _, it := range []*pebble.Iterator{w.cur, w.ver} {
+	err := w.start()
+	if err == nil {
+		err = w.fill()
+	}
+	for _, it := range []*vacancy.Cursor{w.cur, w.ver} {
 		if e := it.Error(); err == nil && e != nil {
 			err = s.indexError(e)
 		}
@@ -231,26 +239,31 @@ type versionWalk struct {
 	r                *ais.ListRequest
 	sieve            *sieve
 	curBase, verBase []byte
-	cur, ver         *pebble.Iterator
+	cur, ver         *vacancy.Cursor
 	page             ais.ListPage
 	seeks            int
 }
 
 func (w *versionWalk) open() (err error) {
 	r := w.r
-	bounds := func(base []byte) *pebble.IterOptions {
-		return &pebble.IterOptions{LowerBound: base, UpperBound: successor(bytes.Clone(base))}
+	under := func(prefix []byte) (*vacancy.Cursor, error) {
+		return w.s.gaps.Open(w.s.db, prefix, successor(bytes.Clone(prefix)))
 	}
-	if w.cur, err = w.s.db.NewIter(bounds(bytes.Clone(w.curBase))); err != nil {
+	if w.cur, err = under(currentKey(nil, r.Bucket.ID, r.Prefix)); err != nil {
 		return w.s.indexError(err)
 	}
-	if w.ver, err = w.s.db.NewIter(bounds(bytes.Clone(w.verBase))); err != nil {
+	if w.ver, err = under(escapedFrom(w.verBase, r.Prefix)); err != nil {
 		_ = w.cur.Close()
 		return w.s.indexError(err)
 	}
-	from := r.Prefix
+	return nil
+}
+
+// start moves to the beginning of the page.
+func (w *versionWalk) start() error {
+	r := w.r
 	if r.After == "" || r.After < r.Prefix {
-		w.seek(from)
+		w.seek(r.Prefix)
 		return nil
 	}
 	// A common prefix has no versions to go on in: callers that hand back what ended a page name one.
@@ -265,20 +278,14 @@ func (w *versionWalk) open() (err error) {
 	if key := startAfter(nil, r); key == nil {
 		w.ver.SeekGE(successor(bytes.Clone(w.verBase)))
 	} else {
-		w.ver.SeekGE(w.escapedFrom(key))
+		w.ver.SeekGE(escapedFrom(w.verBase, string(key)))
 	}
 	return nil
 }
 
-// escapedFrom is the least version key of a name that is not below name.
-func (w *versionWalk) escapedFrom(name []byte) []byte {
-	k := appendEscaped(bytes.Clone(w.verBase), string(name))
-	return k[:len(k)-2] // without the end mark: everything that begins so or sorts behind
-}
-
 func (w *versionWalk) seek(name string) {
 	w.cur.SeekGE(append(bytes.Clone(w.curBase), name...))
-	w.ver.SeekGE(w.escapedFrom([]byte(name)))
+	w.ver.SeekGE(escapedFrom(w.verBase, name))
 }
 
 // seekVersion goes behind one version of a name.
@@ -330,9 +337,6 @@ func (w *versionWalk) fill() error {
 		name, it := curName, w.cur
 		if curName == nil || verName != nil && bytes.Compare(verName, curName) < 0 {
 			name, it = verName, w.ver
-		}
-		if !bytes.HasPrefix(name, []byte(r.Prefix)) {
-			return nil
 		}
 		if len(w.page.Entries) == r.Limit || w.seeks > seeksMax {
 			w.page.Truncated = true

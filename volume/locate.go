@@ -30,8 +30,9 @@ func (rd *Reader) Locate(offset, size int64) []byte {
 		return nil
 	}
 	var located []byte
-	for i := 0; i < len(rd.parts) && size > 0; i++ {
-		part := &rd.parts[i]
+	parts, offset := rd.from(offset)
+	for i := 0; i < len(parts) && size > 0; i++ {
+		part := &parts[i]
 		for offset < int64(part.Size) && size > 0 {
 			x, ok := rd.codedExtent(part.Write, uint32(offset/int64(part.ExtentSize)))
 			from := offset % int64(part.ExtentSize)

@@ -13,6 +13,7 @@ import (
 type Memory struct {
 	indexBytes, uploadBytes int64
 	rows                    *rowCache
+	partLists               *partListCache
 
 	mu    sync.Mutex
 	cache *pebble.Cache // nil before the first store opens, and after Close
@@ -20,7 +21,8 @@ type Memory struct {
 
 // NewMemory returns the memory for any number of stores. indexBytes is for index blocks, rows and memtables.
 func NewMemory(indexBytes, uploadBytes int64) *Memory {
-	return &Memory{indexBytes: indexBytes, uploadBytes: uploadBytes, rows: newRowCache(indexBytes / 32 * 11)} // the row filters get 1/32
+	return &Memory{indexBytes: indexBytes, uploadBytes: uploadBytes,
+		rows: newRowCache(indexBytes / 32 * 10), partLists: newPartListCache(indexBytes / 32)} // the row filters get 1/32
 }
 
 // indexCache returns a reference, which the caller releases. Pebble subtracts each memtable from the cache.

@@ -8,7 +8,7 @@ import (
 	"github.com/ais/ais/volume/format"
 )
 
-// Entry is what a Tx writes. Exactly one of Payload, Staged and Parts says where the bytes are;
+// Entry is what a Tx writes. Exactly one of Payload, Staged, Parts and Reuse says where the bytes are;
 // an empty object has none of them.
 type Entry struct {
 	Attributes   ais.Attributes
@@ -17,6 +17,7 @@ type Entry struct {
 	Staged       *Staged
 	Parts        []format.CommitPart // a completed upload: the writes of its parts
 	Upload       ais.WriteID         // the upload that Parts complete
+	Reuse        *ais.Object         // a version of the same name, whose extents and encryption the entry gets
 	// Versioned: the entry is a new version of the name. Otherwise it is the null version, and takes
 	// the place of the one before.
 	Versioned bool
@@ -69,6 +70,9 @@ func (t *Tx) Prepare(e Entry) (*Pending, error) {
 	if !e.Versioned {
 		o.rec.Flags |= format.FlagNullVersion
 	}
+	if e.Reuse != nil {
+		return t.prepareReuse(o, e.Reuse)
+	}
 	priority := space.Client
 	if e.Marker {
 		o.rec.Flags |= format.FlagDeleteMarker
@@ -110,10 +114,15 @@ func (t *Tx) Prepare(e Entry) (*Pending, error) {
 			return nil, err
 		}
 	}
-	obj := &ais.Object{Bucket: t.bucket, Name: t.name, Latest: true, DeleteMarker: e.Marker, Modified: o.rec.Modified,
-		Version: version, Created: o.rec.Created(&o.meta), Size: int64(o.rec.Logical), ModifiedUnix: e.ModifiedUnix,
-		PartCount: int(e.Attributes.ETag.Parts), Attributes: e.Attributes}
-	return &Pending{s: s, o: o, Object: obj, staged: e.Staged}, nil
+	return &Pending{s: s, o: o, Object: t.objectOf(o), staged: e.Staged}, nil
+}
+
+// objectOf returns the version that a new record makes.
+func (t *Tx) objectOf(o *op) *ais.Object {
+	r, m := &o.rec, &o.meta
+	return &ais.Object{Bucket: t.bucket, Name: t.name, Latest: true, DeleteMarker: r.Flags&format.FlagDeleteMarker != 0, Modified: r.Modified,
+		Version: r.VersionID(m), Created: r.Created(m), Size: int64(r.Logical), ModifiedUnix: m.ModifiedUnix,
+		PartCount: int(m.Attributes.ETag.Parts), Attributes: m.Attributes}
 }
 
 // Put writes an entry that no other copy waits for: it returns when the entry is durable and visible.

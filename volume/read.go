@@ -13,7 +13,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/bufpool"
-	"github.com/ais/ais/sse"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -33,7 +32,7 @@ type Reader struct {
 	buf    []byte // pooled: the record of the entry
 	inline []byte // payload inside buf
 
-	parts   []format.CommitPart
+	partList
 	extents []extentRow // of a small enough single write, with their volumes pinned
 	pinned  bool        // the first write is pinned
 	closed  bool
@@ -205,7 +204,7 @@ func (s *Store) open(r *row, bucket ais.BucketID, name string, latest bool) (*Re
 		return nil, s.moved(r.Place)
 	}
 	defer f.release()
-	rd := &Reader{s: s, row: *r, buf: bufpool.Get(int(r.Place.Size))}
+	rd := &Reader{s: s, row: *r}
 	if err := rd.load(f, bucket, name, latest); err != nil {
 		rd.unpin()
 		return nil, err
@@ -219,11 +218,18 @@ func (s *Store) open(r *row, bucket ais.BucketID, name string, latest bool) (*Re
 	return rd, nil
 }
 
-// load reads the whole record and verifies it.
+// load reads the record and verifies it. If its part list is cached, it reads only the head.
 func (rd *Reader) load(f *file, bucket ais.BucketID, name string, latest bool) error {
 	r := &rd.row
+	size, id, cached := int(r.Place.Size), partListID{r.First, r.Modified}, false
+	if r.Writes >= cachedPartsMin {
+		if rd.partList, cached = rd.s.partLists.Get(id); cached {
+			size = r.Place.HeadLen
+		}
+	}
+	rd.buf = bufpool.Get(size)
 	rest := rd.buf[r.Place.HeadLen:]
-	verify := r.Kind == rowInline && rd.s.config.Load().VerifyGet || r.Kind == rowCommit
+	verify := r.Kind == rowInline && rd.s.config.Load().VerifyGet || r.Kind == rowCommit && !cached
 	var rec format.Record
 	err := rd.s.readChecked(f, rd.buf, r.Place.Off, verify, func() (err error) {
 		if rec, err = rd.s.checkHead(f, r, name, rd.buf); err != nil || !verify {
@@ -242,28 +248,24 @@ func (rd *Reader) load(f *file, bucket ais.BucketID, name string, latest bool) e
 		return err
 	}
 	rd.object = *o
-	if uint64(len(rest)) < rec.Stored {
+	if !cached && uint64(len(rest)) < rec.Stored {
 		return ais.Errorf(ais.Corrupt, "volume %s: record at %d is longer than its index entry says", f.id, r.Place.Off)
 	}
 	if r.Kind == rowInline {
 		rd.inline = rest[:rec.Stored:rec.Stored]
 		return nil
 	}
-	if r.Kind == rowCommit {
-		rd.parts, err = format.DecodeCommit(rest[:rec.Stored])
-		if err != nil {
+	if !cached {
+		if rd.partList, err = decodePartList(rest[:rec.Stored], o.Attributes.Encryption); err != nil {
 			return ais.Errorf(ais.Corrupt, "volume %s: commit at %d: %w", f.id, r.Place.Off, err)
 		}
-		if a := &rd.object.Attributes; len(a.Encryption) > 0 {
-			pieces := make([]sse.Piece, len(rd.parts))
-			for i := range rd.parts {
-				pieces[i] = sse.Piece{Write: rd.parts[i].Write, Size: int64(rd.parts[i].Size)}
-			}
-			a.Encryption = sse.Carry(a.Encryption, pieces)
+		if r.Writes >= cachedPartsMin {
+			rd.s.partLists.Add(id, rd.partList, rd.bytes())
 		}
-		bufpool.Put(rd.buf)
-		rd.buf = nil
 	}
+	rd.object.Attributes.Encryption = rd.envelope
+	bufpool.Put(rd.buf)
+	rd.buf = nil
 	return nil
 }
 
@@ -375,14 +377,20 @@ func (rd *Reader) Part(n int) (offset, size int64, ok bool) {
 	if rd.object.PartCount == 0 {
 		return 0, rd.object.Size, n == 1
 	}
-	for i := range rd.parts {
-		p := &rd.parts[i]
-		if int(p.Number) == n {
-			return offset, int64(p.Size), true
-		}
-		offset += int64(p.Size)
+	i, ok := rd.numbered(n)
+	if !ok {
+		return 0, 0, false
 	}
-	return 0, 0, false
+	return rd.starts[i], int64(rd.parts[i].Size), true
+}
+
+// PartChecksum returns the checksum of one part of a multipart object.
+func (rd *Reader) PartChecksum(n int) (sum ais.Checksum, ok bool) {
+	i, ok := rd.numbered(n)
+	if ok {
+		sum = rd.parts[i].Checksum
+	}
+	return sum, ok
 }
 
 // Parts are the parts of a multipart object.
@@ -434,12 +442,9 @@ func (rd *Reader) WriteRange(ctx context.Context, w io.Writer, offset, size int6
 		_, err := w.Write(rd.inline[offset : offset+size])
 		return err
 	}
-	for i := range rd.parts {
-		p := &rd.parts[i]
-		if offset >= int64(p.Size) {
-			offset -= int64(p.Size)
-			continue
-		}
+	parts, offset := rd.from(offset)
+	for i := range parts {
+		p := &parts[i]
 		n := min(size, int64(p.Size)-offset)
 		for left := n; left > 0; {
 			if err := ctx.Err(); err != nil {

@@ -89,6 +89,7 @@ const (
 	rowNull      byte = 1 << 0 // the version id is null
 	rowCreated   byte = 1 << 1 // created differs from modified
 	rowComposite byte = 1 << 2 // the checksum is composite
+	rowShares    byte = 1 << 3 // the origin of shared extents follows
 )
 
 // row is what the index knows of one entry: an object version, a delete marker or a tombstone.
@@ -114,6 +115,9 @@ type row struct {
 	// First is the first write id that a COMMIT names; readers pin it. Writes is how many it names.
 	First  ais.WriteID
 	Writes uint32
+	// Shares and Origin are those of format.Meta.
+	Shares bool
+	Origin ais.VersionID
 }
 
 func (r *row) version() ais.VersionID {
@@ -135,6 +139,9 @@ func (r *row) append(b []byte) []byte {
 	}
 	if r.Composite {
 		flags |= rowComposite
+	}
+	if r.Shares {
+		flags |= rowShares
 	}
 	b = append(b, rowVersion, byte(r.Kind), flags, r.Copies)
 	b = append(b, r.Modified[:]...)
@@ -161,6 +168,9 @@ func (r *row) append(b []byte) []byte {
 	if r.Kind == rowCommit {
 		b = append(b, r.First[:]...)
 		b = binary.AppendUvarint(b, uint64(r.Writes))
+		if r.Shares {
+			b = append(b, r.Origin[:]...)
+		}
 	}
 	return b
 }
@@ -197,6 +207,9 @@ func decodeRow(v []byte) (row, error) {
 	if r.Kind == rowCommit {
 		r.First = d.write()
 		r.Writes = uint32(d.uvarint())
+		if r.Shares = flags&rowShares != 0; r.Shares {
+			r.Origin = ais.VersionID(d.stamp())
+		}
 	}
 	if d.bad || r.Kind < rowInline || r.Kind > rowTomb {
 		return row{}, ais.Errorf(ais.Corrupt, "cannot decode index row of %d bytes", len(v))
@@ -226,7 +239,7 @@ func newRow(r *format.Record, m *format.Meta, p place, copies uint8) row {
 	case r.Flags&format.FlagDeleteMarker != 0:
 		x.Kind = rowMarker
 	case r.Type == format.TypeCommit:
-		x.Kind = rowCommit
+		x.Kind, x.Shares, x.Origin = rowCommit, m.Shares, m.Origin
 	default:
 		x.Kind = rowInline
 	}

@@ -51,3 +51,10 @@ func (o *Options) rowFilterBytes() int64 {
 	}
 	return o.Memory.indexBytes / 32 / int64(o.stores())
 }
+
+func (o *Options) partListCache() *partListCache {
+	if o.Memory == nil {
+		return newPartListCache(o.Config.IndexCache / 32)
+	}
+	return o.Memory.partLists
+}

@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/storage/space"
+	"github.com/ais/ais/internal/storage/vacancy"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -31,7 +32,9 @@ type Store struct {
 	linkToken string // of a separate index
 	db        *pebble.DB
 	fuse      *disk.Fuse
-	rows      cachedIndex // of db
+	rows      cachedIndex    // of db
+	gaps      *vacancy.Table // of the listed key spaces of db
+	partLists *partListCache
 
 	handles handleCache
 	filesMu sync.RWMutex
@@ -152,6 +155,8 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 		slots:        newSlotTable(),
 		writes:       newWriteTable(),
 		latches:      newLatches(),
+		gaps:         vacancy.NewTable(bucketKeyBytes),
+		partLists:    opt.partListCache(),
 		gate:         newGate(),
 		pins:         newPins(),
 		commits:      make(chan *unit, 256),
@@ -238,6 +243,7 @@ func (s *Store) Run(ctx context.Context) error {
 	jobs.Go(func() { s.runDropper(ctx) })
 	jobs.Go(func() { s.runTagBacklog(ctx) })
 	jobs.Go(func() { s.loadRowFilter(ctx) })
+	jobs.Go(func() { _ = s.readError(s.indexError(s.gaps.Run(ctx, s.db))) }) // an error stops the store
 	for i := range s.fills {
 		fill.Go(func() { s.runSmallLane(fillCtx, &s.fills[i]) })
 	}

@@ -6,9 +6,8 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/vacancy"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -191,7 +190,7 @@ func (s *Store) Uploads(r *ais.UploadListRequest, keep func(ais.Slot) bool) (*ai
 		return page, nil
 	}
 	base := appendBucket(nil, spaceUpload, r.Bucket.ID)
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: base, UpperBound: successor(bytes.Clone(base))})
+	it, err := s.gaps.Open(s.db, escapedFrom(base, r.Prefix), successor(escapedFrom(base, r.Prefix)))
 	if err != nil {
 		return nil, s.readError(s.indexError(err))
 	}
@@ -208,32 +207,25 @@ func (s *Store) Uploads(r *ais.UploadListRequest, keep func(ais.Slot) bool) (*ai
 	return page, nil
 }
 
-func (s *Store) fillUploads(it *pebble.Iterator, base []byte, r *ais.UploadListRequest, page *ais.UploadPage, keep func(ais.Slot) bool) error {
-	escaped := func(name string) []byte {
-		k := appendEscaped(bytes.Clone(base), name)
-		return k[:len(k)-2]
-	}
-	valid := it.SeekGE(escaped(r.Prefix))
+func (s *Store) fillUploads(it *vacancy.Cursor, base []byte, r *ais.UploadListRequest, page *ais.UploadPage, keep func(ais.Slot) bool) error {
+	var from []byte
 	if r.AfterName >= r.Prefix && r.AfterName != "" {
 		switch {
 		case !r.AfterUpload.IsZero():
-			valid = it.SeekGE(append(uploadKey(nil, r.Bucket.ID, r.AfterName, r.AfterUpload), 0))
+			from = append(uploadKey(nil, r.Bucket.ID, r.AfterName, r.AfterUpload), 0)
 		default:
 			lr := ais.ListRequest{Prefix: r.Prefix, Delimiter: r.Delimiter, After: r.AfterName}
 			k := startAfter(nil, &lr)
 			if k == nil {
 				return nil
 			}
-			valid = it.SeekGE(escaped(string(k)))
+			from = escapedFrom(base, string(k))
 		}
 	}
-	for skips := 0; valid; {
+	for skips, valid := 0, it.SeekGE(from); valid; {
 		name, rest, ok := cutEscaped(it.Key()[len(base):])
 		if !ok || len(rest) != 16 {
 			return ais.Errorf(ais.Corrupt, "cannot decode upload key %x", it.Key())
-		}
-		if !bytes.HasPrefix(name, []byte(r.Prefix)) {
-			return nil
 		}
 		if len(page.Uploads)+len(page.Prefixes) == r.Limit {
 			page.Truncated = true
@@ -259,7 +251,7 @@ func (s *Store) fillUploads(it *pebble.Iterator, base []byte, r *ais.UploadListR
 				if next == nil {
 					return nil
 				}
-				valid = it.SeekGE(escaped(string(next)))
+				valid = it.SeekGE(escapedFrom(base, string(next)))
 				continue
 			}
 		}

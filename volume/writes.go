@@ -64,14 +64,6 @@ func (t *writeTable) forget(w ais.WriteID, st *writeState) {
 	}
 }
 
-// held reports whether a record on its way refers to a write.
-func (t *writeTable) held(w ais.WriteID) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	st := t.m[w]
-	return st != nil && st.users > 0
-}
-
 // drop notes that the extents of a write are being taken out; false if a record will refer to them. dropped
 // must follow when the batch is committed, or failed.
 func (t *writeTable) drop(w ais.WriteID) bool {

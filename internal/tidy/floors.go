@@ -20,6 +20,8 @@ var Floors = []Package{
 	{Path: "internal/program/flow", Floor: 0, Says: "Waits for time or for parallel calls."},
 	{Path: "internal/program/bufpool", Floor: 0, Says: "Recycles byte buffers."},
 	{Path: "internal/program/bulktls", Floor: 0, Siblings: []string{"internal/program/bufpool", "internal/program/rawtcp"}, Says: "TLS connections that move many records in one system call."},
+	{Path: "internal/program/lru", Floor: 0, Says: "Keeps recently used values within a bound in bytes."},
+	{Path: "internal/storage/vacancy", Floor: 0, Says: "Lets scans of an index jump over deleted keys."},
 	{Path: "internal/program/rawtcp", Floor: 0, Says: "Socket calls that do not wake the scheduler."},
 
 	{Path: "disk", Floor: 1, Says: "Files as the engine needs them: a real disk, one in memory that can crash."},

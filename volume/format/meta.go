@@ -15,6 +15,8 @@ type Meta struct {
 	Upload       ais.WriteID   // the upload that a PART is of, a COMMIT completes, a TOMBSTONE ends
 	PartNumber   uint32        // of PART
 	PartCount    uint32        // of a COMMIT that completes an upload: its parts
+	Shares       bool          // of a COMMIT: its extents were written for Origin, a version of the same key
+	Origin       ais.VersionID
 	Attributes   ais.Attributes
 }
 
@@ -32,6 +34,7 @@ const (
 	tagUpload             tag = 4
 	tagPartNumber         tag = 5
 	tagPartCount          tag = 6
+	tagOrigin             tag = 7
 	tagETag               tag = 16
 	tagChecksum           tag = 17
 	tagContentType        tag = 18
@@ -86,6 +89,9 @@ func AppendMeta(dst []byte, m *Meta) []byte {
 	}
 	if m.PartCount != 0 {
 		dst = le.AppendUint32(appendEntry(dst, tagPartCount, 4), m.PartCount)
+	}
+	if m.Shares {
+		dst = append(appendEntry(dst, tagOrigin|tagMust, len(m.Origin)), m.Origin[:]...)
 	}
 	return appendAttributes(dst, &m.Attributes)
 }

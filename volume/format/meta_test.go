@@ -100,7 +100,7 @@ func entry(b []byte, t tag, value []byte) []byte {
 
 func TestUnknownMetadata(t *testing.T) {
 	known := entry(nil, tagOwner, []byte("me"))
-	b := entry(entry(bytes.Clone(known), 300, []byte("later")), 7, nil)
+	b := entry(entry(bytes.Clone(known), 300, []byte("later")), 15, nil)
 	m, err := DecodeMeta(append(bytes.Clone(b), known[:0]...))
 	if err != nil || m.Attributes.Owner != "me" || !bytes.Equal(m.Attributes.Unknown, b[len(known):]) {
 		t.Errorf("optional: got %+v, error %v; want it carried as %x", m.Attributes, err, b[len(known):])

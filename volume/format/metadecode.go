@@ -96,6 +96,10 @@ func (d *metaDecoder) field(m *Meta, t tag, value []byte) (err error) {
 		if err = d.once(t, value, 4); err == nil {
 			m.PartNumber = le.Uint32(value)
 		}
+	case tagOrigin:
+		if err = d.once(t, value, len(m.Origin)); err == nil {
+			m.Shares, m.Origin = true, ais.VersionID(value)
+		}
 	case tagPartCount:
 		if err = d.once(t, value, 4); err == nil {
 			m.PartCount = le.Uint32(value)

@@ -145,11 +145,17 @@ func (s *Store) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error)
 	return o, nil
 }
 
+// reuseLevel is the command level from which every node knows that versions can share extents.
+const reuseLevel = 9
+
 // PutWithoutEvent stores an object. The outbox stores events with it.
 func (s *Store) PutWithoutEvent(ctx context.Context, r *ais.PutRequest) (*ais.Object, error) {
 	t, err := s.writable()
 	if err != nil {
 		return nil, err
+	}
+	if r.Reuse != nil && s.state.View().Level() < reuseLevel {
+		r.Reuse = nil
 	}
 	o, err := t.Put(ctx, r)
 	if r.Forwarded { // committed under the new home's lease

@@ -91,6 +91,7 @@ func (c *Caller) Admit(r *ais.PutRequest, a *ais.Attributes) error {
 		return err
 	}
 	seal := r.Seal
+	r.Reuse = nil // the stored bytes are not encrypted
 	r.Body, r.Seal = body, func() (ais.Attributes, error) {
 		sealed, err := seal()
 		finish(&sealed)
