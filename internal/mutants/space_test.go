@@ -11,6 +11,7 @@ func spaceTable() []mutation {
 	return []mutation{
 		rule("node out: a live record needs all its replicas", reclaim, replaced, reclaim+"/replaced.go", "all&covers != 0", "some&covers != 0"),
 		rule("node out: only an in-sync replica knows that a record is deleted", reclaim, replaced, reclaim+"/replaced.go", " && some&inSync != 0", ""),
+		rule("node out: an uncommitted overwrite is no delete", reclaim, replaced, reclaim+"/replaced.go", "targetInSync && committed", "targetInSync"),
 		rule("node out: the map settles only after its repair", "target", returned,
 			"target/fill.go", "t.opt.SetGone != nil && t.relinker", "false && t.relinker"),
 		rule("node out: keys that were lost with a freed set are backfilled", "target", returned,

@@ -25,11 +25,27 @@ const (
 const (
 	covers = 1 << iota // all its local replicas have the record, or a newer one of its key
 	lacks              // none of them has the record
-	inSync
+	inSync             // and all that it has of the slot is committed
 )
 
+// Log is the part of volume.Store that tells how far a slot is committed.
+type Log interface {
+	Newest(slot ais.Slot, copies uint8) (ais.Stamp, error)
+	Stable(slot ais.Slot, copies uint8) ais.Stamp
+}
+
+// Committed reports whether no local replica has an entry of a slot above its commit watermark. Such an entry may yet be
+// lost, and the record that it replaced is then current again. The whole slot counts because an extent does not name its
+// key. Call it after looking the record up.
+func Committed[L Log](replicas []L, slot ais.Slot, copies uint8) bool {
+	return !slices.ContainsFunc(replicas, func(l L) bool {
+		newest, err := l.Newest(slot, copies)
+		return err != nil || l.Stable(slot, copies).Less(newest)
+	})
+}
+
 // Answer sums up what the local replicas of one target have of a record.
-func Answer(replicas []volume.Presence, targetInSync bool) (answer byte) {
+func Answer(replicas []volume.Presence, targetInSync, committed bool) (answer byte) {
 	if len(replicas) == 0 || slices.Contains(replicas, volume.Unusable) {
 		return 0
 	}
@@ -39,7 +55,7 @@ func Answer(replicas []volume.Presence, targetInSync bool) (answer byte) {
 	if !slices.Contains(replicas, volume.Present) {
 		answer |= lacks
 	}
-	if targetInSync {
+	if targetInSync && committed {
 		answer |= inSync
 	}
 	return answer

@@ -55,7 +55,8 @@ func (s *Service) answer(q question) (reply answers, err error) {
 				return answers{}, err
 			}
 		}
-		reply.Records = append(reply.Records, reclaim.Answer(found, inSync))
+		committed := reclaim.Committed(stores, ais.Slot(x.Slot), uint8(q.Copies))
+		reply.Records = append(reply.Records, reclaim.Answer(found, inSync, committed))
 	}
 	return reply, nil
 }
