@@ -108,11 +108,21 @@ func (o *Options) needsRefuge() bool {
 // refugeGain is the size of the smallest index for whose space a running store stops. With less it might not open again.
 const refugeGain = 128 << 10
 
-// seekRefuge stops a store that has used up its ballast, if the next Open would move its index away. Nothing else could
+// Vacuum, compaction and events stall before the ballast is used up. That is worth a stop only if it lasts, and if the
+// index is soon moved: plain deletes still work.
+const (
+	stalledTicks    = 5
+	stalledIndexMax = 64 << 20
+)
+
+// seekRefuge stops a store that has stalled or used up its ballast, if the next Open would move its index away. Nothing else could
 // make room, because vacuum needs a flush of the index. The owner opens a store again that ran out of space.
 // It waits for large downloads, during which the store could not close.
 func (a *storeSpace) seekRefuge() {
-	if s := a.s; a.Drained() && !s.place.separate && s.pins.empty() && s.place.size() >= refugeGain && s.opt.needsRefuge() {
+	if a.stalled++; a.Room(space.Reclaim) >= refugeGain || a.indexBytes.Load() > stalledIndexMax {
+		a.stalled = 0
+	}
+	if s := a.s; (a.Drained() || a.stalled >= stalledTicks) && !s.place.separate && s.pins.empty() && s.place.size() >= refugeGain && s.opt.needsRefuge() {
 		s.fail(s.diskError(fmt.Errorf("reopening it to move its index: %w", syscall.ENOSPC)))
 	}
 }

@@ -14,6 +14,7 @@ type storeSpace struct {
 	s           *Store
 	indexBytes  atomic.Int64 // at the last look
 	compactions compactions
+	stalled     int // consecutive ticks of run with next to no room for space.Reclaim
 }
 
 // Space returns the account from which every writer of the store's disk reserves.

@@ -453,3 +453,27 @@ func TestStoreThatUsesUpItsBallastMovesItsIndex(t *testing.T) {
 	b.exact()
 	b.end()
 }
+
+func TestStoreWithoutRoomToReclaimMovesItsIndex(t *testing.T) {
+	b := newFullBench(t)
+	withRefuge := b.oldData()
+	b.unhog()
+	b.startWith(withRefuge)
+	settled(t, "the store stops", func() bool {
+		b.hog(0)
+		b.must(b.s.Space().Refresh())
+		if room := b.s.Space().Room(space.Reclaim); room > 0 {
+			b.s.Space().Yield(room)
+		}
+		return b.s.Err() != nil
+	})
+	if b.s.Space().Drained() {
+		t.Error("the store has waited until its ballast was used up")
+	}
+	if err := b.stop(); !disk.IsFull(err) {
+		t.Fatalf("got %v, want a lack of space", err)
+	}
+	b.startWith(withRefuge)
+	b.must(b.s.Space().Refuses(space.Reclaim, "an event"))
+	b.end()
+}
