@@ -180,7 +180,7 @@ func (b *batch) applyOp(o *op) error {
 	b.s.release(o, true)
 	b.adopted, b.taken, b.held = o.adopted, o.taken, o.held
 	var err error
-	if o.rec.Type != format.TypeSystem && b.s.givenUp(o.rec.Slot, o.rec.Bucket, o.rec.LSN) {
+	if o.rec.Type != format.TypeSystem && !o.received && b.s.givenUp(o.rec.Slot, o.rec.Bucket, o.rec.LSN) {
 		err = ais.Errorf(ais.StaleMap, "slot %d was dropped from this mountpath during the request", o.rec.Slot)
 	} else {
 		err = b.apply(&o.rec, &o.meta, o.payload, p, o.copies, o.writes)

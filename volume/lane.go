@@ -43,6 +43,9 @@ type op struct {
 	err  error
 	done chan error  // gets one value: when durable if hold, else when applied
 	tell func(error) // or this is called
+
+	// received: an extent from a client. It outlasts a drop of its slot, so that the new replicas can be sent it.
+	received bool
 }
 
 // Bounds of one group of the small lane.

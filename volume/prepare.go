@@ -96,11 +96,8 @@ func (t *Tx) Prepare(e Entry) (*Pending, error) {
 		o.payload = e.Payload
 		o.rec.Logical = uint64(len(e.Payload))
 	}
-	if err := e.Staged.checkIndexed(); err != nil {
+	if err := e.Staged.checkHere(); err != nil {
 		return nil, err
-	}
-	if e.Staged != nil && s.isDead(e.Staged.first) {
-		return nil, ais.Errorf(ais.StaleMap, "slot %d was dropped from this mountpath while the body was being received", t.slot)
 	}
 	if err := t.form(o, priority); err != nil {
 		return nil, err
@@ -232,7 +229,7 @@ func (t *Tx) PreparePart(id ais.WriteID, number int, g *Staged, tag ais.ETag, su
 	if _, err := s.openUpload(t.bucket, t.name, id); err != nil {
 		return nil, ais.PartInfo{}, err
 	}
-	if err := g.checkIndexed(); err != nil {
+	if err := g.checkHere(); err != nil {
 		return nil, ais.PartInfo{}, err
 	}
 	info := ais.PartInfo{Number: number, Size: g.size, ETag: tag, Checksum: sum, ModifiedUnix: s.opt.Now()}

@@ -166,7 +166,7 @@ func (g *Staged) replicate(r *format.Record, buf []byte, end int) error {
 		g.first = arrival{r.Slot, r.Bucket, r.LSN}
 	}
 	// Only adopted extents are noted as staged when the first of their write is not here.
-	g.ops = append(g.ops, &op{rec: *r, file: f, at: at, adopted: g.Coded() > 0})
+	g.ops = append(g.ops, &op{rec: *r, file: f, at: at, received: true, adopted: g.Coded() > 0})
 	if g.tee == nil {
 		return nil
 	}

@@ -188,8 +188,11 @@ func (g *Staged) Index(ctx context.Context) error {
 	return nil
 }
 
-// checkIndexed refuses an entry that would name extents of which the store knows nothing.
-func (g *Staged) checkIndexed() error {
+// checkHere refuses a record that would name extents that the store has given up, or knows nothing of.
+func (g *Staged) checkHere() error {
+	if g != nil && g.s.isDead(g.first) {
+		return ais.Errorf(ais.StaleMap, "slot %d was dropped from this mountpath while the body was being received", g.slot)
+	}
 	if g != nil && g.Coded() > 0 && !g.coded.indexed {
 		return ais.Errorf(ais.StaleMap, "slot %d came to this node while the body was being received", g.slot)
 	}

@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"bytes"
 	"testing"
 
 	"github.com/ais/ais"
@@ -41,4 +42,21 @@ func TestExtentsOfASlotThatWasGivenUpComeAgainAsReferences(t *testing.T) {
 	}
 	b.must(adopt(s, true, records...))
 	b.want("large", data)
+}
+
+func TestBodyOutlastsADropOfItsSlot(t *testing.T) {
+	b, ctx := newBench(t, disk.NewMem(disk.Options{})), t.Context()
+	b.start()
+	defer b.end()
+	slots := &ais.SlotSet{}
+	slots.Add(b.s.opt.Slot(testBucket, "large"))
+	g := b.s.StageTee(testBucket, "large", func(ais.WriteID, uint32, []byte) error { return b.s.GiveUp(ctx, slots, nil, 1) })
+	defer g.Abort()
+	_, err := g.ReadFrom(ctx, bytes.NewReader(noise(1, 3*ais.InlineMax)))
+	b.must(err)
+	_, err = b.s.ReadExtent(ctx, g.Write(), 0, false) // for the new replicas
+	b.must(err)
+	if err := g.checkHere(); !ais.IsKind(err, ais.StaleMap) {
+		t.Errorf("naming it in this store: got %v, want StaleMap", err)
+	}
 }
