@@ -8,7 +8,7 @@ import (
 
 // Config is the limits of a Courier. Every limit has a named reaction.
 type Config struct {
-	Streams      int           // to one peer for Write and Stable, and as many again for Extent
+	Streams      int           // to one peer for Extent; Write and Stable share one more
 	PendingBytes int           // of messages to one peer on one stream that wait or are not answered; more: the caller waits
 	RoomWait     time.Duration // how long it waits for room; then Unavailable
 	TakenBytes   int           // of messages that one stream of a peer has brought and that are not answered; more are not read

@@ -127,10 +127,12 @@ func stopped() error { return ais.Errorf(ais.Unavailable, "courier: not running"
 // is not known whether they arrived. w is copied before Write returns. While too much waits for that
 // node, Write waits (Config.PendingBytes, Config.RoomWait).
 func (c *Courier) Write(to ais.NodeID, w *replica.Write, done func(error)) {
-	err := ais.Errorf(ais.Exhausted, "write of %d bytes: at most %d", w.Size(), ParcelMax)
-	if w.Size() <= ParcelMax {
+	var err error
+	if w.Size() > ParcelMax {
+		err = ais.Errorf(ais.Exhausted, "write of %d bytes: at most %d", w.Size(), ParcelMax)
+	} else {
 		var l *lane
-		if l, err = c.lane(to, false, int(w.Slot)); err == nil {
+		if l, err = c.lane(to, false, 0); err == nil {
 			err = l.write(w, done)
 		}
 	}

@@ -10,7 +10,7 @@
 //	               the extents of one write in order, those of several side by side
 //	Seal, Look, …  one transport.Call each
 //
-// A lane is one stream to one node, Config.Streams for records and as many for extents. Each has one carrier, which sends
+// A lane is one stream to one node, one for records and Config.Streams for extents. Each has one carrier, which sends
 // whatever has been queued since it last looked, as few frames as may be, and one goroutine that hears the answers
 // and calls done. It lives while something is carried, and Config.Idle longer. A session has one goroutine that
 // reads, one that sends answers, and one for each write of which extents are being stored.

@@ -38,25 +38,39 @@ type write struct {
 	pending *volume.Pending
 	records []replica.Record // see wire
 
-	acks   chan ack
-	held   map[member]bool      // who has it durably, in this tenure
-	sent   map[member]bool      // who was sent it and has not answered
-	again  map[member]time.Time // when a copy that failed is tried again
-	silent map[member]bool      // whose last answer was none; an error is an answer
-	wait   map[member]time.Duration
-	short  []member                 // who has answered that it is full; it may have stored the write all the same
-	round  atomic.Int64             // grows with each tenure: answers of earlier ones do not count; -1: it has ended
-	m      *cmap.Map                // that lives is of; guarded by s.mu
-	lives  map[ais.NodeID]ais.Epoch // the processes of the group: what a former one had, the next may have lost
-	local  bool                     // it is durable in lead
-	full   atomic.Bool              // a copy has no room
-	resent bool                     // a copy was sent the payload
+	acks       chan *ack
+	deliveries []delivery
+	round      atomic.Int64 // grows with each tenure: answers of earlier ones do not count; -1: it has ended
+	m          *cmap.Map    // the last that sameLives has seen; guarded by s.mu
+	local      bool         // it is durable in lead
+	full       atomic.Bool  // a copy has no room
+	resent     bool         // a copy was sent the payload
 }
 
 // member is one that must have a write: a node, or further local copies of this one.
 type member struct {
 	node ais.NodeID
 	at   *mount // of a further local copy
+}
+
+// delivery is the state of a write at one member.
+type delivery struct {
+	to     member
+	held   bool          // it has the write durably, in this tenure
+	sent   bool          // it has not answered yet
+	silent bool          // its last answer was none; an error is an answer
+	short  bool          // it has answered that it is full; it may have stored the write all the same
+	wait   time.Duration // after a failure
+	again  time.Time     // when that wait ends
+}
+
+// at returns the delivery to a member. It is valid until the next call.
+func (w *write) at(to member) *delivery {
+	i := slices.IndexFunc(w.deliveries, func(d delivery) bool { return d.to == to })
+	if i < 0 {
+		i, w.deliveries = len(w.deliveries), append(w.deliveries, delivery{to: to})
+	}
+	return &w.deliveries[i]
 }
 
 type ack struct {
@@ -243,21 +257,13 @@ func (w *write) checkRoom(ctx context.Context) (err error) {
 // sameLives reports whether the members of the group are the processes that they were, and notes them. s.mu is held,
 // and the slot fresh.
 func (w *write) sameLives() bool {
-	if w.m == w.s.m {
-		return true
-	}
-	same := true
-	lives := map[ais.NodeID]ais.Epoch{}
-	for _, id := range w.tn.standing().Group() {
-		if n, ok := w.s.m.Node(id); ok {
-			lives[id] = n.Epoch
-			if was, known := w.lives[id]; known && was != n.Epoch {
-				same = false
-			}
-		}
-	}
-	w.m, w.lives = w.s.m, lives
-	return same
+	before := w.m
+	w.m = w.s.m
+	return before == nil || before == w.m || !slices.ContainsFunc(w.tn.standing().Group(), func(id ais.NodeID) bool {
+		was, known := before.Node(id)
+		now, ok := w.m.Node(id)
+		return known && ok && was.Epoch != now.Epoch
+	})
 }
 
 // abandon ends a write whose fate here is not known, and has the slot taken over anew.
@@ -300,27 +306,28 @@ func (w *write) members() (all []member) {
 // send sends the write to all who lack it. It reports who must have it.
 func (w *write) send() (all []member) {
 	w.s.mu.Lock()
-	if all = w.members(); len(all) == 0 {
+	if all = w.members(); !slices.ContainsFunc(all, func(m member) bool { d := w.at(m); return !d.held && !d.sent }) {
 		w.s.mu.Unlock()
-		return nil
+		return all
 	}
 	msg := replica.Write{Slot: w.s.slot, Copies: uint8(w.tn.copies()), Epoch: w.t.epochFor(w.tn.standing(), w.keys.bucket), Incarnation: w.t.clock.Epoch(),
 		Stable: w.t.stableAtHome(w.lead, w.s.slot, w.tn.copies())}
 	w.s.mu.Unlock()
 	msg.Records = w.wire()
 	if w.acks == nil {
-		w.acks, w.held, w.sent = make(chan ack, 4*(ais.CopiesMax+1)), map[member]bool{}, map[member]bool{}
+		w.acks = make(chan *ack, 4*(ais.CopiesMax+1))
 	}
 	now := time.Now()
 	for _, to := range all {
-		if w.held[to] || w.sent[to] || w.again[to].After(now) {
+		d := w.at(to)
+		if d.held || d.sent || d.again.After(now) {
 			continue
 		}
-		w.sent[to] = true
+		d.sent = true
 		round := w.round.Load()
 		done := func(err error) {
 			if w.round.Load() == round { // else nobody may take it
-				w.acks <- ack{to, round, err}
+				w.acks <- &ack{to, round, err}
 			}
 		}
 		if to.at != nil {
@@ -362,7 +369,7 @@ func (w *write) drive(ctx context.Context) (done bool, err error) {
 		case <-accuse.C:
 			now := time.Now()
 			for _, to := range all {
-				if to.node != 0 && (w.sent[to] || w.silent[to]) && (now.Sub(began) >= accuseAnyway || w.t.answers.silentFor(to.node, now) >= accuseAfter) {
+				if d := w.at(to); to.node != 0 && (d.sent || d.silent) && (now.Sub(began) >= accuseAnyway || w.t.answers.silentFor(to.node, now) >= accuseAfter) {
 					w.t.opt.Accuse(to.node)
 				}
 			}
@@ -393,17 +400,16 @@ func (w *write) follow() bool {
 	if !w.sameLives() || moved {
 		// What a copy had under an older map, or in an earlier life, it may have lost, or dropped, since.
 		w.round.Add(1)
-		clear(w.held)
-		clear(w.sent)
-		clear(w.again)
-		clear(w.wait)
+		for i, d := range w.deliveries {
+			w.deliveries[i] = delivery{to: d.to, silent: d.silent, short: d.short}
+		}
 	}
 	return home == w.t.opt.Self && w.s.ready
 }
 
 // complete ends the write if all have it, in the tenure in which it is counted.
 func (w *write) complete(all []member) bool {
-	if !w.local || slices.ContainsFunc(all, func(m member) bool { return !w.held[m] }) {
+	if !w.local || slices.ContainsFunc(all, func(m member) bool { return !w.at(m).held }) {
 		return false
 	}
 	w.t.lock(w.s)
@@ -441,19 +447,16 @@ func (w *write) giveIn() {
 }
 
 // answered takes the answer of a copy. An error is for the client.
-func (w *write) answered(ctx context.Context, a ack) error {
+func (w *write) answered(ctx context.Context, a *ack) error {
 	if a.round != w.round.Load() {
 		return nil
 	}
-	delete(w.sent, a.from)
-	if w.silent == nil {
-		w.silent = map[member]bool{}
-	}
-	if w.silent[a.from] = ais.NounOf(a.err) == ais.NounNode; !w.silent[a.from] {
+	d := w.at(a.from)
+	if d.sent, d.silent = false, ais.NounOf(a.err) == ais.NounNode; !d.silent {
 		w.t.answers.note(a.from.node, time.Now())
 	}
 	if a.err == nil {
-		w.held[a.from] = true
+		d.held = true
 		return nil
 	}
 	if ais.IsKind(a.err, ais.Precondition) && ais.NounOf(a.err) == ais.NounPayload {
@@ -466,15 +469,11 @@ func (w *write) answered(ctx context.Context, a ack) error {
 			a.err = err
 		}
 	}
-	if w.again == nil {
-		w.again, w.wait = map[member]time.Time{}, map[member]time.Duration{}
-	}
-	w.wait[a.from] = min(max(2*w.wait[a.from], resendFirst), resendLongest)
-	w.again[a.from] = time.Now().Add(w.wait[a.from])
+	d.wait = min(max(2*d.wait, resendFirst), resendLongest)
+	d.again = time.Now().Add(d.wait)
 	if ais.IsKind(a.err, ais.Exhausted) {
-		stuck := slices.Contains(w.short, a.from)
-		if w.t.full.Refused(a.from.node, stuck); !stuck {
-			w.short = append(w.short, a.from)
+		if w.t.full.Refused(a.from.node, d.short); !d.short {
+			d.short = true
 		} else if !w.full.Swap(true) {
 			return a.err
 		}
@@ -485,8 +484,8 @@ func (w *write) answered(ctx context.Context, a ack) error {
 // nextTry is how long it is until a copy that failed is tried again.
 func (w *write) nextTry() (d time.Duration, ok bool) {
 	now := time.Now()
-	for _, at := range w.again {
-		if left := max(at.Sub(now), time.Millisecond); at.After(now) && (!ok || left < d) {
+	for _, x := range w.deliveries {
+		if left := max(x.again.Sub(now), time.Millisecond); x.again.After(now) && (!ok || left < d) {
 			d, ok = left, true
 		}
 	}

@@ -47,7 +47,7 @@ func (t *Target) givePayload(ctx context.Context, slot ais.Slot, tn *tenure, to 
 
 // drivePatiently is drive for a waiting client. The time starts again when it was spent on sending a payload.
 func (w *write) drivePatiently(ctx context.Context) (done bool, err error) {
-	if len(w.sent) == 0 && w.follow() && w.complete(w.send()) { // a sole replica waits for nobody, and needs no timers
+	if len(w.deliveries) == 0 && w.follow() && w.complete(w.send()) { // a sole replica waits for nobody, and needs no timers
 		return true, w.release()
 	}
 	for range ais.CopiesMax {

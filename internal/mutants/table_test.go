@@ -7,7 +7,7 @@ func table() []mutation {
 	return append(slices.Concat(archiveTable(), holdingTable(), leaseTable(), recodeTable(), shardsTable(), spaceTable(), remoteTable(), sitesTable()), []mutation{
 		// Acknowledgement and visibility.
 		{"an acknowledged write is on every replica", "target", "TestAckWaitsForEveryReplica",
-			"target/group.go", edits{"return !w.held[m]": "return false"}},
+			"target/group.go", edits{"return !w.at(m).held": "return false"}},
 		{"an acknowledgement waits until no former replica serves", "target", "TestAckWaitsForFormerReplica",
 			"target/group.go", edits{"w.tn.open = w.tn.open || w.t.mayTakeOver(w.tn.standing())": "w.tn.open = true"}},
 		{"a confirmation from an earlier epoch does not count", "target", "TestAckFromEarlierEpochIsDiscarded",
