@@ -97,7 +97,6 @@ func TestPlannedChangesFailNoUpload(t *testing.T) {
 	wantCLI(t, n, "", "cluster", "maintenance", "stop", other)
 	f.awaitSettled(hangMax)
 	uploadAcross(t, n, "stop", func() {
-		compatCall("PUT /moving/later", "x").must(t, newRaw(n)) // the last upload reaches its home meanwhile
 		if err := f.nodes[1].cmd.Process.Signal(syscall.SIGTERM); err != nil {
 			t.Fatal(err)
 		}
@@ -146,5 +145,41 @@ func TestDownloadSurvivesItsSource(t *testing.T) {
 		victim.start()
 		f.agree(hangMax)
 		f.awaitSettled(hangMax)
+	}
+}
+
+// TestDeleteSurvivesItsHome kills the home of some keys of a versioned bucket. No request is retried.
+func TestDeleteSurvivesItsHome(t *testing.T) {
+	const keys = 24
+	f := startFleet(t, 1, "--roles", "proxy")
+	victim := f.add("--roles", "target")
+	f.add("--roles", "target")
+	f.smallBucket("marked", "copies=2")
+	c := newRaw(f.nodes[0])
+	compatCall("PUT /marked?versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>").must(t, c)
+	for i := range keys {
+		compatCall(fmt.Sprint("PUT /marked/", i), "x").must(t, c)
+	}
+	if err := victim.cmd.Process.Signal(syscall.SIGSTOP); err != nil {
+		t.Fatal(err)
+	}
+	var done sync.WaitGroup
+	for i := range keys {
+		done.Go(func() {
+			var got reply
+			resp, err := c.send(t.Context(), call{method: http.MethodDelete, path: fmt.Sprint("/marked/", i)})
+			if err == nil {
+				got, err = readReply(resp)
+			}
+			if err != nil || got.status != http.StatusNoContent {
+				t.Errorf("key %d: got %v, %v", i, got, err)
+			}
+		})
+		compatCall("HEAD /marked", "").must(t, c) // the delete gets under way meanwhile
+	}
+	victim.kill()
+	done.Wait()
+	if got := bytes.Count(compatCall("GET /marked?versions", "").must(t, c).body, []byte("<DeleteMarker>")); got != keys {
+		t.Errorf("got %d delete markers, want %d", got, keys)
 	}
 }

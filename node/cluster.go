@@ -146,7 +146,7 @@ func (n *node) routes() *transport.Mux {
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		n.courier.Serve(m, n.local.Receiver())
 		n.emptiness.Serve(m)
-		n.handover.Serve(m)
+		n.handover.Serve(m, n.forwarded.Admit)
 		local.Uploads{Store: n.local}.Serve(m)
 		n.state.Handle(m, n.feeds.Routes()...)
 		n.state.Handle(m, n.standing.Restores.Routes()...)
@@ -170,6 +170,9 @@ const leaveMax = 2 * time.Second
 // drainMax is how long a node that ends keeps its lease for what it serves for other nodes. New writes to its slots wait meanwhile.
 const drainMax = 2 * time.Second
 
+// commitMax is the last part of drainMax, in which running commits end and uploads begin none.
+const commitMax = time.Second
+
 // leave waits for the end, ends what it serves for other nodes, and says goodbye. Uploads and copies that are still
 // running then have the rest of the drain timeout, and the new homes commit them.
 func (n *node) leave(ctx context.Context) error {
@@ -178,6 +181,10 @@ func (n *node) leave(ctx context.Context) error {
 	defer end()
 	<-ctx.Done()
 	last, done := context.WithTimeout(context.WithoutCancel(ctx), drainMax)
+	first, hold := context.WithTimeout(last, drainMax-commitMax)
+	n.forwarded.Drain(first)
+	hold()
+	release := n.local.Commits.Hold()
 	n.forwarded.Drain(last)
 	done()
 	bye, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaveMax)
@@ -185,6 +192,7 @@ func (n *node) leave(ctx context.Context) error {
 	if err := n.replica.Leave(bye); err != nil {
 		n.log.Info("left without confirmation from the primary", "err", err)
 	}
+	release()
 	if self, ok := n.state.Map().Node(n.state.Self()); ok && self.State != cmap.Alive {
 		n.forwarded.Drain(rest)
 	}

@@ -46,6 +46,9 @@ type Config struct {
 	// Receives, if set, reports whether this node can take a body of that size in place of the home, and send it to
 	// the replicas or shards itself.
 	Receives func(bucket, name string, size int64) bool
+	// Deletes, if set, reports whether this node's S3 handler serves DeleteObject for any key of a bucket, unless
+	// the request has a version id or If-Match.
+	Deletes func(bucket string) bool
 	// Deprecated: Behind is never called. A newer map arrives by itself.
 	Behind func()
 

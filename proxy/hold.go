@@ -61,7 +61,22 @@ func (p *passage) try() bool {
 	if home.Node == p.g.config.Self {
 		return p.ready() && p.here()
 	}
-	return p.redirect(home) || p.passOn(home)
+	return p.redirect(home) || p.addsMarker() && p.here() || p.passOn(home)
+}
+
+// addsMarker reports whether the request is a DeleteObject that this node should serve itself. If the home of a
+// forwarded one died, the client would have to repeat it, and might add a second delete marker.
+func (p *passage) addsMarker() bool {
+	if p.door != doorS3 || !p.ctx.IsDelete() || p.g.config.Deletes == nil || len(p.ctx.Request.Header.Peek("If-Match")) > 0 {
+		return false
+	}
+	_, query := front.Target(p.ctx)
+	for name := range parameters(query) {
+		if name == "versionId" || name == "uploadId" || name == "tagging" {
+			return false
+		}
+	}
+	return p.g.config.Deletes(p.subject.bucket)
 }
 
 // receives reports whether the request is an upload that this node should take itself, which saves its body one hop.

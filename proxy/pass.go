@@ -56,8 +56,10 @@ func (p *passage) passOn(home Home) (answered bool) {
 		req.SetBodyRaw(body)
 	} else if p.client.body.Size() != 0 {
 		req.SetBodyStream(&p.client, int(p.client.body.Size()))
-		if !p.client.body.Arrived() {
-			req.Header.Set("Expect", "100-continue") // the home decides whether the client is asked for the body
+		// The home decides whether the client is asked for the body. It may also have begun to stop since it was asked,
+		// so a body that cannot be sent twice waits until the home reads it.
+		if !p.client.body.Arrived() || !p.keeps || p.client.body.Size() > int64(p.g.config.Limits.KeepBytes) {
+			req.Header.Set("Expect", "100-continue")
 		}
 	}
 	err := p.g.do(a.ctx, home, req, resp)

@@ -39,9 +39,13 @@ func (r *request) deleteObject() error {
 	markRetry(r, request)
 	result, err := r.deletedAlready(request)
 	if result == nil && err == nil {
-		var done ais.DeleteResult
-		done, err = r.caller.Delete(request)
-		result = &done
+		var done ais.DeleteOutcome
+		if servedAnywhere(request) {
+			done = r.caller.DeleteAll([]*ais.DeleteRequest{request})[0]
+		} else {
+			done.Result, done.Err = r.caller.Delete(request)
+		}
+		result, err = &done.Result, done.Err
 	}
 	if v != nil && ais.IsKind(err, ais.NotFound) && ais.NounOf(err) != ais.NounBucket && !needsObject(&c) {
 		result, err = &ais.DeleteResult{Version: *v}, nil
@@ -57,6 +61,12 @@ func (r *request) deleteObject() error {
 	}
 	r.noContent()
 	return nil
+}
+
+// servedAnywhere reports whether each repeat of a delete would add a marker. Gateways do not forward such a request
+// (proxy.Config.Deletes), because a batch of one key outlasts the death of its home.
+func servedAnywhere(d *ais.DeleteRequest) bool {
+	return d.Version == nil && d.Bucket.Versioning == ais.VersioningEnabled && !needsObject(&d.Condition)
 }
 
 // isMissingVersion reports whether a version id is one of another store.
@@ -88,7 +98,7 @@ func (r *request) deletedAlready(d *ais.DeleteRequest) (*ais.DeleteResult, error
 	if d.Condition.IsZero() || d.Version != nil {
 		return nil, nil
 	}
-	err := r.caller.Probe(d, d.Name != r.address.key)
+	err := r.caller.Probe(d, d.Name != r.address.key || servedAnywhere(d))
 	switch noun := ais.NounOf(err); {
 	case err == nil || !ais.IsKind(err, ais.NotFound):
 		return nil, err

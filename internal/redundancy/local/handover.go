@@ -49,9 +49,14 @@ func (s *Handover) Forward(ctx context.Context, to ais.NodeID, r *target.Receive
 	return commitCall.Call(ctx, s.network, to, *r)
 }
 
-// Serve adds the route that other targets call.
-func (s *Handover) Serve(m *transport.Mux) {
-	nodenet.Serve(m, nodenet.Anyone, commitCall.HandlePeer(s.commit))
+// Serve adds the route that other targets call. admit runs a commit, unless the node is about to return its lease.
+func (s *Handover) Serve(m *transport.Mux, admit func(work func()) bool) {
+	nodenet.Serve(m, nodenet.Anyone, commitCall.HandlePeer(func(ctx context.Context, from rpc.Peer, r target.Received) (done target.Committed, err error) {
+		if !admit(func() { done, err = s.commit(ctx, from, r) }) {
+			err = ais.Errorf(ais.StaleMap, "node %s is stopping", s.state.Self())
+		}
+		return done, err
+	}))
 }
 
 func (s *Handover) commit(ctx context.Context, from rpc.Peer, r target.Received) (none target.Committed, _ error) {

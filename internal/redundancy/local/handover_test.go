@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/gob"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 
@@ -23,7 +24,14 @@ func TestForward(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := nodetest.New(t, 2)
 		home := c.Nodes[1]
-		NewHandover(home.State, nil, echoTarget{}).Serve(home.Mux)
+		var stopping atomic.Bool
+		NewHandover(home.State, nil, echoTarget{}).Serve(home.Mux, func(work func()) bool {
+			if stopping.Load() {
+				return false
+			}
+			work()
+			return true
+		})
 		c.Start()
 		s := NewHandover(c.Nodes[0].State, c.Nodes[0].Network.ByID(), nil)
 
@@ -36,6 +44,11 @@ func TestForward(t *testing.T) {
 		if done, err := s.Forward(t.Context(), 2, r); err != nil || done.Object.Name != "photos/cat" || done.Object.Attributes.ContentType != r.Attributes.ContentType {
 			t.Errorf("got %+v, %v", done.Object, err)
 		}
+		stopping.Store(true)
+		if _, err := s.Forward(t.Context(), 2, r); !ais.IsKind(err, ais.StaleMap) || ais.NounOf(err) == ais.NounNode {
+			t.Errorf("to a home that is stopping: got %v, want a StaleMap that is retried", err)
+		}
+		stopping.Store(false)
 		if _, err := s.Forward(t.Context(), 9, r); !ais.IsKind(err, ais.StaleMap) || ais.NounOf(err) != ais.NounNode {
 			t.Errorf("to a node that is not on the map: got %v, want StaleMap about the node", err)
 		}

@@ -57,6 +57,8 @@ type Store struct {
 	state  *nodestate.State
 	roles  ais.Roles
 	opened atomic.Pointer[attached]
+
+	Commits CommitGate
 }
 
 type attached struct {
@@ -157,6 +159,7 @@ func (s *Store) PutWithoutEvent(ctx context.Context, r *ais.PutRequest) (*ais.Ob
 	if r.Reuse != nil && s.state.View().Level() < reuseLevel {
 		r.Reuse = nil
 	}
+	s.Commits.guardPut(r)
 	o, err := t.Put(ctx, r)
 	if r.Forwarded { // committed under the new home's lease
 		return o, err
@@ -294,6 +297,7 @@ func (s *Store) PutPart(ctx context.Context, r *ais.PartRequest) (ais.PartInfo, 
 	if err != nil {
 		return ais.PartInfo{}, err
 	}
+	s.Commits.guardPart(r)
 	p, err := t.PutPart(ctx, r)
 	if r.Forwarded {
 		return p, err

@@ -263,3 +263,23 @@ func TestOnlyWritesWaitForARenewal(t *testing.T) {
 		}
 	})
 }
+
+func TestHeldUploadsAreNotSealed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t)
+		put := &ais.PutRequest{Size: 1 << 20, Seal: func() (a ais.Attributes, _ error) { return a, nil }}
+		part := &ais.PartRequest{Seal: func() (e ais.ETag, c ais.Checksum, _ error) { return e, c, nil }}
+		_, _ = r.Put(t.Context(), put)
+		_, _ = r.PutPart(t.Context(), part)
+		release, sealed := r.Commits.Hold(), make(chan error, 2)
+		go func() { _, err := put.Seal(); sealed <- err }()
+		go func() { _, _, err := part.Seal(); sealed <- err }()
+		if synctest.Wait(); len(sealed) != 0 {
+			t.Error("an upload passed the closed gate")
+		}
+		release()
+		if synctest.Wait(); len(sealed) != 2 {
+			t.Error("an upload still waits")
+		}
+	})
+}

@@ -34,5 +34,15 @@ func (f *Forwarded) Serve(ctx *fasthttp.RequestCtx, from transport.Peer) {
 	f.receive(ctx)
 }
 
+// Admit counts other work for a gateway as a request in flight. It reports false, without calling work, once Drain has begun.
+func (f *Forwarded) Admit(work func()) bool {
+	if !f.inFlight.enter() {
+		return false
+	}
+	defer f.inFlight.leave()
+	work()
+	return true
+}
+
 // Drain refuses further requests, and waits until those in flight have ended or ctx does. It may be called again.
 func (f *Forwarded) Drain(ctx context.Context) { f.inFlight.drain(ctx) }
