@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"runtime"
 	"syscall"
 	"time"
 
@@ -66,8 +67,9 @@ type smallLane struct {
 	queue   chan *op
 	current *file
 	wake    chan struct{} // current may be ending
+	hurried int           // groups for which it does not give way to others
 	iov     [][]byte
-	groups  gatherer
+	group   []*op
 }
 
 var zeros [largeAlign]byte
@@ -78,7 +80,20 @@ func (s *Store) runSmallLane(ctx context.Context, l *smallLane) {
 	for {
 		select {
 		case o := <-l.queue:
-			s.writeGroup(l, l.groups.gather(o, l.queue, l.class == format.ClassSmall))
+			l.group = append(l.group[:0], o)
+			bytes := o.chainSize()
+			l.letOthersCome()
+		more:
+			for len(l.group) < groupOps && bytes < groupBytes {
+				select {
+				case o = <-l.queue:
+					l.group = append(l.group, o)
+					bytes += o.chainSize()
+				default:
+					break more
+				}
+			}
+			s.writeGroup(l, l.group)
 		case <-l.wake:
 			l.current = s.sealer.unlessEnding(l.current)
 		case <-ctx.Done():
@@ -125,6 +140,34 @@ func (o *op) chainSize() (n int64) {
 	return n
 }
 
+// yieldMax is how long a lane may give way; after a longer time it does not for so many groups.
+const (
+	yieldMax   = 5 * time.Millisecond
+	yieldPause = 100
+)
+
+// letOthersCome gives way to the requests that are ready to run, as long as they bring records: on a busy machine a sync is
+// then shared by all of them, on an idle one this takes no time. Who gives way comes behind everybody, though: beside a few
+// that only compute, as a compaction does, that took a hundred milliseconds.
+func (l *smallLane) letOthersCome() {
+	if l.hurried > 0 {
+		l.hurried--
+		return
+	}
+	began := time.Now()
+	for range 4 {
+		n := len(l.queue)
+		runtime.Gosched()
+		if l.class == format.ClassSmall && time.Since(began) > yieldMax { // nobody waits for what fills a copy
+			l.hurried = yieldPause
+			return
+		}
+		if len(l.queue) == n {
+			return
+		}
+	}
+}
+
 func errStopped() error { return ais.Errorf(ais.Unavailable, "the store is stopping") }
 
 // finish ends an op and its companion.
@@ -142,10 +185,7 @@ func (o *op) finish(err error) {
 
 // writeGroup appends a group, syncs it, and hands it to the committer.
 func (s *Store) writeGroup(l *smallLane, group []*op) {
-	began := time.Now()
-	err := s.appendGroup(l, group)
-	l.groups.written(time.Since(began), len(l.queue))
-	if err != nil {
+	if err := s.appendGroup(l, group); err != nil {
 		for _, o := range group {
 			s.abandon(o)
 			o.finish(err)
