@@ -18,7 +18,7 @@ const fullName = ({ device, snapshot }: Props) => `${device.name}@${snapshot.nam
 export const Snapshots = ({ device }: { device: Device }) => (
   <Card
     title="Snapshots"
-    about="Read-only states of the device. To restore one, clone it."
+    about="Read-only states of the device. To restore one, clone it or run 'ais block rollback'."
     actions={
       device.state === "ready" && (
         <Button icon={Camera} aria-label="Take a snapshot" onClick={() => openDialog(<TakeSnapshot device={device} />)}>
