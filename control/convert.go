@@ -15,7 +15,7 @@ const (
 	erasMax      = 64 // bounds the changes of a bucket's copy count between two settled maps
 )
 
-// ConvertStep is a step of a policy change. docs/guides/redundancy.md explains the order.
+// ConvertStep is a step of a policy change. docs/internals/redundancy.md explains the order.
 type ConvertStep string
 
 // The steps, in order. A change that keeps the copy count has only the last one.

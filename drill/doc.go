@@ -8,6 +8,6 @@
 //	    ▲                           │ beats
 //	    └──── Scheduler.Next ◄──────┘            what each owner has done ──► the rules
 //
-// Every choice comes from the seed: the same options give the same run, line by line. docs/jobs.md says what the rules are, and
+// Every choice comes from the seed: the same options give the same run, line by line. docs/internals/jobs.md says what the rules are, and
 // how to give faults of one's own.
 package drill

@@ -11,5 +11,5 @@
 // the newest token. In a Partitioned job every target works on its own part, and the scheduler ends the job when all parts
 // have ended. A Fleet job follows the cluster map or a target's disks.
 //
-// The scheduler is pure: it uses no clock, disk, network or goroutine. docs/jobs.md has the rules and their reasons.
+// The scheduler is pure: it uses no clock, disk, network or goroutine. docs/internals/jobs.md has the rules and their reasons.
 package xact

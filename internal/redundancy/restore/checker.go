@@ -65,7 +65,7 @@ type Checker struct {
 
 	mu     sync.Mutex
 	starts []start
-	doubts []Doubt // not recorded yet
+	doubts []Doubt // not recorded yet; only comparisons add to it, so Run reads it between them without mu
 }
 
 // NewChecker returns a Checker that tells its peers that the target is still opening.
