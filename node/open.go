@@ -24,6 +24,7 @@ const firstLease = time.Second
 // open opens the parts from the bottom up: who this node is, the control state, the other nodes, objects,
 // doors. It returns when all that the last life had acknowledged can be served.
 func (n *node) open(g *group) error {
+	n.group = g
 	if err := n.cfg.checkIndexDir(); err != nil {
 		return err
 	}

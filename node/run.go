@@ -115,7 +115,6 @@ func runOnce(ctx context.Context, cfg Config, s Surroundings) (err error) {
 	// The public one is opened when there is something to serve: until then clients are refused at
 	// once, and may go to another node.
 	g := newGroup(ctx)
-	n.group = g
 	adminServer := admin.New(admin.Options{Connections: budget.Process().Network(0).Admin,
 		Metrics: n.metrics, Health: n.health.Report, Gate: n.doors.AdmitRoot, MetricsToken: cfg.MetricsToken, Log: n.log})
 	g.start("admin port", lastPhase, func(ctx context.Context) error { return adminServer.Run(ctx, adminPort) })
