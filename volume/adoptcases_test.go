@@ -2,7 +2,9 @@ package volume
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
+	"runtime"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -161,6 +163,37 @@ func TestAdoptAfterDrop(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.bring(src, false, src.writes[0]...)
+	b.settled()
+	b.want("x", data)
+}
+
+// TestAdoptBesideTheReaper brings an extent again while the batch that removes it is being committed.
+func TestAdoptBesideTheReaper(t *testing.T) {
+	src, b := newSource(t), newCopy(t)
+	defer b.end()
+	data := noise(1, ais.ExtentMax+5)
+	src.put("x", data, false)
+	x := src.extents[0]
+	b.adoptExtents(false, src.extents...)
+	b.s.pins.add(x.write) // keeps the store's own reaper away
+	b.s.DropWrite(x.write)
+	adopted := make(chan error, 1)
+	err := b.s.commitFunc(func(batch *batch) error {
+		go func() { adopted <- b.s.AdoptExtent(t.Context(), x.write, x.record, false) }()
+		for len(b.s.commits) == 0 { // until it waits to revive the write
+			runtime.Gosched()
+		}
+		b.s.pins.drop(x.write)
+		_, err := batch.reapWrite(x.write, x.write)
+		return err
+	})
+	if err = cmp.Or(err, <-adopted); err != nil {
+		t.Fatal(err)
+	}
+	b.adoptExtents(false, src.extents[1:]...)
+	if err := adopt(b.s, false, src.writes[0]...); err != nil {
+		t.Fatal(err)
+	}
 	b.settled()
 	b.want("x", data)
 }

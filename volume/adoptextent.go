@@ -85,12 +85,12 @@ func (s *Store) AdoptExtent(ctx context.Context, write ais.WriteID, record []byt
 			return nil
 		}
 	}
-	here, err := s.extentHere(write, rec.Sequence)
-	if err != nil {
+	// The reaper can remove an extent until its write is revived, so the lookup comes second.
+	if err := s.revive(write); err != nil {
 		return err
 	}
-	if here {
-		return s.revive(write)
+	if here, err := s.extentHere(write, rec.Sequence); err != nil || here {
+		return err
 	}
 	room, err := s.space.admit(AdoptOptions{Cold: cold, Priority: space.PriorityOf(ctx)}.priority(), int64(rec.Stored))
 	if err != nil {
