@@ -1,8 +1,11 @@
 package target
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"log/slog"
+	"path"
 	"testing"
 
 	"github.com/ais/ais"
@@ -98,4 +101,39 @@ func TestLostLastRecordsComeBackAfterTheClaimWasCopied(t *testing.T) {
 		s.settleMap()
 		s.wantConverged("new", 3, 2)
 	})
+}
+
+// loseLastCopy cuts a node's power, and takes the record of a value and the index that covers it from its disks.
+func (s *script) loseLastCopy(id ais.NodeID, value string) {
+	s.t.Helper()
+	node := s.nodes[id]
+	node.crash(disk.KeepAll)
+	for _, file := range (&wrecker{teller: s.teller}).volumes(node) {
+		all, err := node.mem.ReadFile(file)
+		if i := bytes.Index(all, []byte(value)); i >= 0 {
+			index := path.Join(file, "../../index")
+			err = errors.Join(node.mem.Truncate(file, int64(i-i%disk.Alignment)), node.mem.Rename(index, index+".lost"))
+		}
+		if err != nil {
+			s.t.Fatal(err)
+		}
+	}
+}
+
+// Node 3 becomes the home. Its claim is in another volume than the copy, and survives.
+func TestLostLastCopiesOfABackfillComeBack(t *testing.T) {
+	for _, copies := range []int{1, 2} {
+		runScript(t, 2, copies, func(s *script) {
+			s.wantAcknowledged(s.startPut(2, "a precious value"))
+			s.advanceWatermark()
+			s.addNode()
+			s.awaitBackfill(3)
+			s.loseLastCopy(3, "a precious value")
+			s.nodes[3].start()
+			s.checkAgainst(3, 1, 2)
+			s.step()
+			s.settleMap()
+			s.wantValue("a precious value", 3)
+		})
+	}
 }

@@ -357,3 +357,14 @@ func TestRecordsOfAReleasedPeer(t *testing.T) {
 		}
 	})
 }
+
+// The slot has no write after the backfill, so the peer's watermark does not move.
+func TestLostCopyOfABackfillIsNoticedAfterTheMapHasSettled(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.setState(r.b, cmap.Out)
+		r.settle()
+		r.next.restore(content{})
+		r.next.start()
+		r.wantNoticed(r.next)
+	})
+}

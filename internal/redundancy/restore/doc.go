@@ -7,7 +7,8 @@
 //   - The objects (checker.go). Before a target serves, it compares its disks with what each peer saw it confirm.
 //   - The last writes (tails.go). A peer that is not in sync cannot tell which of its records were acknowledged. If the
 //     target lacks one, it stops claiming that record's map in that slot, and so do the nodes that may have backfilled
-//     from it (doubts.go). This also happens after an ordinary crash.
+//     from it (doubts.go). This also happens after an ordinary crash. Until the map settles, the last records that a
+//     backfill has copied are compared with their originals in the same way (copies.go).
 //   - The ticks (ticks.go). While a disk is written, a number on it rises, which the node, its other disks and a few peers
 //     remember. A disk that starts with a lower one has gone back, also if no peer had its writes.
 //

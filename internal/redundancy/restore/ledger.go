@@ -32,6 +32,7 @@ type ledger struct {
 	peers   map[ais.NodeID]map[slotKey]confirmation
 	seen    map[slotKey]ais.Stamp // the highest watermark that was added
 	settled ais.MapVersion
+	cut     ais.MapVersion
 	unsaved bool
 }
 
@@ -94,6 +95,10 @@ func (l *ledger) add(s sample) {
 	if s.under.Settled() != l.settled {
 		l.settled = s.under.Settled()
 		l.prune(s.under)
+	}
+	if s.under.Cut() != l.cut { // the members that have backfilled now have the older records too
+		l.cut = s.under.Cut()
+		clear(l.seen)
 	}
 	if len(s.under.Targets()) < 2 {
 		return

@@ -113,6 +113,12 @@ func (c claim) mayHaveLost(theirs record, peer ais.NodeID, peerInSync bool) bool
 	return i >= 0 && c.witness[i] && !without(c.sets[i]) && (!peerInSync || slices.ContainsFunc(c.sets, without))
 }
 
+// copiedFrom reports whether a replica claims a replica set through a backfill, and a peer was in that set.
+func (c claim) copiedFrom(set int, self, peer ais.NodeID) bool {
+	nodes := c.sets[set].Nodes
+	return c.witness[set] && c.sets[set].Version != 0 && !slices.Contains(nodes, self) && slices.Contains(nodes, peer)
+}
+
 // lacks reports whether a record is missing from those that a target has of the same name.
 func lacks(mine []record, theirs record) bool {
 	upload := theirs.Key

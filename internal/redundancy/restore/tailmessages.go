@@ -16,6 +16,8 @@ import (
 type tailsRequest struct {
 	Map       ais.MapVersion `msg:"map"`
 	Positions []position     `msg:"positions"`
+	// Digests, one for each position, ask instead for the records of the replica sets that the caller was not in.
+	Digests [][2]uint64 `msg:"digests"`
 }
 
 type tailsReply struct {

@@ -361,9 +361,9 @@ func (z *tailsReply) Msgsize() (s int) {
 // MarshalMsg implements msgp.Marshaler
 func (z *tailsRequest) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 2
+	// map header, size 3
 	// string "map"
-	o = append(o, 0x82, 0xa3, 0x6d, 0x61, 0x70)
+	o = append(o, 0x83, 0xa3, 0x6d, 0x61, 0x70)
 	o = msgp.AppendUint64(o, uint64(z.Map))
 	// string "positions"
 	o = append(o, 0xa9, 0x70, 0x6f, 0x73, 0x69, 0x74, 0x69, 0x6f, 0x6e, 0x73)
@@ -373,6 +373,15 @@ func (z *tailsRequest) MarshalMsg(b []byte) (o []byte, err error) {
 		if err != nil {
 			err = msgp.WrapError(err, "Positions", za0001)
 			return
+		}
+	}
+	// string "digests"
+	o = append(o, 0xa7, 0x64, 0x69, 0x67, 0x65, 0x73, 0x74, 0x73)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Digests)))
+	for za0002 := range z.Digests {
+		o = msgp.AppendArrayHeader(o, uint32(2))
+		for za0003 := range z.Digests[za0002] {
+			o = msgp.AppendUint64(o, z.Digests[za0002][za0003])
 		}
 	}
 	return
@@ -425,6 +434,37 @@ func (z *tailsRequest) UnmarshalMsg(bts []byte) (o []byte, err error) {
 					return
 				}
 			}
+		case "digests":
+			var zb0004 uint32
+			zb0004, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Digests")
+				return
+			}
+			if cap(z.Digests) >= int(zb0004) {
+				z.Digests = (z.Digests)[:zb0004]
+			} else {
+				z.Digests = make([][2]uint64, zb0004)
+			}
+			for za0002 := range z.Digests {
+				var zb0005 uint32
+				zb0005, bts, err = msgp.ReadArrayHeaderBytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Digests", za0002)
+					return
+				}
+				if zb0005 != uint32(2) {
+					err = msgp.ArrayError{Wanted: uint32(2), Got: zb0005}
+					return
+				}
+				for za0003 := range z.Digests[za0002] {
+					z.Digests[za0002][za0003], bts, err = msgp.ReadUint64Bytes(bts)
+					if err != nil {
+						err = msgp.WrapError(err, "Digests", za0002, za0003)
+						return
+					}
+				}
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -443,5 +483,6 @@ func (z *tailsRequest) Msgsize() (s int) {
 	for za0001 := range z.Positions {
 		s += z.Positions[za0001].Msgsize()
 	}
+	s += 8 + msgp.ArrayHeaderSize + (len(z.Digests) * (2 * (msgp.Uint64Size)))
 	return
 }

@@ -16,12 +16,20 @@ func (c *Checker) serveTails(_ context.Context, from ais.NodeID, q tailsRequest)
 	if l == nil {
 		return reply, errOpening()
 	}
+	if len(q.Digests) > 0 && len(q.Digests) != len(q.Positions) {
+		return reply, ais.Errorf(ais.Invalid, "request has %d digests for %d slots", len(q.Digests), len(q.Positions))
+	}
 	current, left := l.disks.Map().Version() >= q.Map, tailRecords
-	for _, at := range q.Positions {
+	for i, at := range q.Positions {
 		if at.Key.Copies == 0 || at.Key.Copies > ais.CopiesMax {
 			return reply, ais.Errorf(ais.Invalid, "request has invalid copy count %d", at.Key.Copies)
 		}
-		t, err := l.disks.tail(from, at, current)
+		var t tail
+		if len(q.Digests) > 0 {
+			t, err = l.disks.originals(from, at, q.Digests[i])
+		} else {
+			t, err = l.disks.tail(from, at, current)
+		}
 		if err != nil {
 			return reply, err
 		}
@@ -50,22 +58,24 @@ func (d *Disks) tail(peer ais.NodeID, at position, current bool) (tail, error) {
 			continue
 		}
 		after := slices.MaxFunc([]ais.Stamp{at.Watermark, ais.MakeStamp(uint16(mine.generation), uint64(set.Version), 0, 0)}, ais.Stamp.Compare)
-		items, more, err := lead.Log(k.Slot, k.Copies, after, pageRecords)
-		if more && err == nil && after.Less(at.Frontier) { // the peer may have all of that page
-			first := slices.DeleteFunc(items, func(it volume.Item) bool { return at.Frontier.Less(it.Modified) })
-			items, _, err = lead.Log(k.Slot, k.Copies, at.Frontier, pageRecords)
-			items = append(first, items...)
-		}
+		records, err := d.lastRecords(lead, at, after, func(r record) bool { return mine.setOf(r.Stamp) == i })
 		if err != nil {
 			return t, err
 		}
-		for _, r := range recordsOf(items) {
-			if mine.setOf(r.Stamp) == i && d.kept(r) { // one is not enough: the peer may have replaced it since
-				t.Records = append(t.Records, r)
-			}
-		}
+		t.Records = append(t.Records, records...)
 	}
 	return t, nil
+}
+
+// lastRecords lists a page of the records after a stamp. One is not enough: the peer may have replaced it since.
+func (d *Disks) lastRecords(lead Store, at position, after ais.Stamp, wanted func(record) bool) ([]record, error) {
+	items, more, err := lead.Log(at.Key.Slot, at.Key.Copies, after, pageRecords)
+	if more && err == nil && after.Less(at.Frontier) { // the peer may have all of that page
+		first := slices.DeleteFunc(items, func(it volume.Item) bool { return at.Frontier.Less(it.Modified) })
+		items, _, err = lead.Log(at.Key.Slot, at.Key.Copies, at.Frontier, pageRecords)
+		items = append(first, items...)
+	}
+	return slices.DeleteFunc(recordsOf(items), func(r record) bool { return !wanted(r) || !d.kept(r) }), err
 }
 
 // shared returns the target's positions in the slots whose history has a replica set with it and the peer. A replica
@@ -88,10 +98,20 @@ func (c comparison) shared() (all []position) {
 	return all
 }
 
-// findDoubts notes the records that only a peer has which is not in sync. Nobody knows whether they were acknowledged.
+// findDoubts notes the records that only a peer has which is not in sync: nobody knows whether they were acknowledged.
+// It also notes those that a backfill has copied, and that are missing.
 func (c comparison) findDoubts(ctx context.Context) error {
-	for left := c.shared(); len(left) > 0; {
-		reply, err := call(ctx, tailsCall, c.Network, c.peer, tailsRequest{c.disks.Map().Version(), left[:min(len(left), summarySlots)]}, compareTimeout)
+	if err := c.askTails(ctx, c.shared(), nil, c.compareTail); err != nil {
+		return err
+	}
+	positions, digests := c.copies()
+	return c.askTails(ctx, positions, digests, c.compareOriginals)
+}
+
+func (c comparison) askTails(ctx context.Context, left []position, digests [][2]uint64, compare func(tail) error) error {
+	for len(left) > 0 {
+		q := tailsRequest{c.disks.Map().Version(), left[:min(len(left), summarySlots)], digests[:min(len(digests), summarySlots)]}
+		reply, err := call(ctx, tailsCall, c.Network, c.peer, q, compareTimeout)
 		if err == nil && len(reply.Tails) > 0 {
 			err = c.catchUp(ctx, reply.Index)
 		}
@@ -104,11 +124,11 @@ func (c comparison) findDoubts(ctx context.Context) error {
 			return ais.Errorf(ais.Internal, "node %s answered for %d of %d slots", c.peer, reply.Answered, len(left))
 		}
 		for _, t := range reply.Tails {
-			if err := c.compareTail(t); err != nil {
+			if err := compare(t); err != nil {
 				return err
 			}
 		}
-		left = left[reply.Answered:]
+		left, digests = left[reply.Answered:], digests[min(len(digests), reply.Answered):]
 	}
 	return nil
 }
@@ -119,15 +139,18 @@ func (c comparison) compareTail(t tail) error {
 		if c.Serving() && ais.MapVersion(r.Stamp.MapVersion()) >= c.servingSince || !mine.mayHaveLost(r, c.peer, t.InSync) || !c.disks.kept(r) {
 			continue
 		}
-		missing, err := c.disks.missing(mine, lead, r)
-		if err != nil {
+		if _, err := c.doubtIfMissing(mine, lead, r, Doubt{t.Key.Slot, int(t.Key.Copies), momentOf(r.Stamp)}); err != nil {
 			return err
-		}
-		if missing {
-			c.mu.Lock()
-			c.doubts = append(c.doubts, Doubt{t.Key.Slot, int(t.Key.Copies), momentOf(r.Stamp)})
-			c.mu.Unlock()
 		}
 	}
 	return nil
+}
+
+func (c comparison) doubtIfMissing(mine claim, lead Store, r record, doubt Doubt) (missing bool, err error) {
+	if missing, err = c.disks.missing(mine, lead, r); missing {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.doubts = append(c.doubts, doubt)
+	}
+	return missing, err
 }
