@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -409,5 +410,25 @@ func TestAFreedSetIsNotReportedAsLost(t *testing.T) {
 		if err := n.nodes[1].Tend(t.Context()); err != nil {
 			t.Errorf("freed %t: a node without a shard reports %v", freed, err)
 		}
+	}
+}
+
+func TestRemainsOfAFreedSetAreNoLossWhileATargetIsSilent(t *testing.T) {
+	n := newTown(t, 4, 1)
+	set := n.encode(1, 2, 1, bodies(1, 2, shard.Align))
+	holders := n.cluster.Load().Holders(set)
+	last, other := n.nodes[holders[0]], 1+2+3+4-holders[0]-holders[1]-holders[2]
+	if err := errors.Join(n.nodes[holders[1]].remove(set), n.nodes[holders[2]].remove(set)); err != nil {
+		t.Fatal(err)
+	}
+	n.nodes[1].home.need(set, false)
+	n.nodes[other].stop()
+	if err := last.Tend(t.Context()); err == nil || !strings.Contains(err.Error(), "may be unused") || last.Vacant() {
+		t.Errorf("with a silent target: got %v, and the last shard removed: %t", err, last.Vacant())
+	}
+	n.start(other)
+	n.nodes[1].home.need(set, true)
+	if err := last.Tend(t.Context()); err == nil || !strings.Contains(err.Error(), "1 of its 3 shards are left") {
+		t.Errorf("with all targets: got %v, want a loss", err)
 	}
 }
