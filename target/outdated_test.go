@@ -625,3 +625,25 @@ func TestVerifyReadsEveryExtent(t *testing.T) {
 		}
 	})
 }
+
+func TestReadRepairsAnExtentThatTheIndexLacks(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		value := extents("first extent", "second extent")
+		if _, err := s.nodes[2].target.Put(s.ctx, putRequest(s.b, s.key, []byte(value))); err != nil {
+			t.Fatal(err)
+		}
+		on := orderOf(s.nodes[2].target, s.slot(s.key))[0]
+		s.nodes[2].crash(disk.KeepAll)
+		s.rotAligned(2, on, "second extent", disk.Alignment)
+		s.revive(2)
+		s.settleMap()
+		r, err := s.nodes[2].target.Open(s.ctx, s.b, s.key, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got bytes.Buffer
+		if err := errors.Join(r.WriteRange(s.ctx, &got, 0, int64(len(value))), r.Close()); err != nil || got.String() != value {
+			t.Errorf("read %d of %d bytes: %v", got.Len(), len(value), err)
+		}
+	})
+}

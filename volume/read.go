@@ -89,7 +89,10 @@ func (s *Store) openCounted(bucket ais.BucketID, name string, v *ais.VersionID) 
 		if err == nil {
 			return rd, nil
 		}
-		if !errors.Is(err, errMoved) || tries > movesMax {
+		if errors.Is(err, errMoved) && tries > movesMax { // nothing moves so often: the index has no place for some of it
+			err = ais.Errorf(ais.Corrupt, "the data of %q is not in the index", name)
+		}
+		if !errors.Is(err, errMoved) {
 			return nil, s.corruptRead(&r, bucket, name, err)
 		}
 	}
