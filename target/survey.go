@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais/internal/redundancy/tolerance"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/volume"
 )
 
 type slotSurvey struct {
@@ -27,6 +28,9 @@ func (t *Target) Holdings() *tolerance.Report {
 	r := &tolerance.Report{Node: t.opt.Self, Map: m.Version(), Cut: m.Cut(), Replicas: replicas,
 		Sets: map[ais.BucketID][]ais.SetID{}, Lost: map[ais.BucketID]int{}}
 	for _, st := range t.disks.Stores() {
+		if slices.ContainsFunc(st.Inspections(), func(v volume.Inspection) bool { return v.Lacking }) {
+			r.Damaged++
+		}
 		for _, ref := range st.ShardRefs() {
 			set, _ := ref.Volume.Shard()
 			r.Sets[ref.Bucket] = append(r.Sets[ref.Bucket], set)

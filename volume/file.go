@@ -45,7 +45,9 @@ type file struct {
 	missing atomic.Bool
 	// doubted is set by DoubtShard.
 	doubted atomic.Bool
-	idle    chan struct{} // closed when gone and the last reader has left
+	// mended: an inspection of this process has repaired what it could of the known damage.
+	mended atomic.Bool
+	idle   chan struct{} // closed when gone and the last reader has left
 
 	reading atomic.Pointer[handle]
 

@@ -30,6 +30,9 @@ func (f *file) isBad(p place) bool {
 func (s *Store) hurt(f *file, at span) {
 	s.damageMu.Lock()
 	defer s.damageMu.Unlock()
+	if !f.isBad(place{Off: at.From}) {
+		f.mended.Store(false)
+	}
 	var all []span
 	if l := f.bad.Load(); l != nil {
 		all = slices.Clone(*l)

@@ -35,6 +35,9 @@ type Inspection struct {
 	Records int64 // that the index points at
 	Hurt    bool  // damage is known in it
 	Open    bool  // it is being written to
+	// Pending: no inspection has ended since the damage was found. Lacking: and the volume is missing or in quarantine,
+	// with records that are in use.
+	Pending, Lacking bool
 }
 
 // Inspections gives all volumes, that first which was not inspected for longest.
@@ -45,8 +48,10 @@ func (s *Store) Inspections() []Inspection {
 		if f.gone.Load() || row.State == StateUnlinking {
 			continue
 		}
+		out := row.State == StateQuarantined || row.State == StateMissing
+		hurt, mended := out || f.bad.Load() != nil, f.mended.Load()
 		all = append(all, Inspection{Volume: f.id, Checked: row.Checked, Since: max(row.Checked, row.LastUnix), Bytes: row.End, Records: row.Count, Open: row.State == StateOpen,
-			Hurt: row.State == StateQuarantined || row.State == StateMissing || f.bad.Load() != nil})
+			Hurt: hurt, Pending: hurt && !mended, Lacking: out && !mended && row.Count > 0})
 	}
 	slices.SortStableFunc(all, func(a, b Inspection) int { return cmp.Compare(a.Since, b.Since) })
 	return all
@@ -57,6 +62,7 @@ func (s *Store) SetChecked(id ais.VolumeID) error {
 	return s.commitFunc(func(b *batch) error {
 		if f := s.file(id); f != nil && f.row.State != StateUnlinking {
 			f.row.Checked = s.opt.Now()
+			f.mended.Store(f.row.State == StateQuarantined || f.row.State == StateMissing || f.bad.Load() != nil)
 			b.touch(f)
 		}
 		return nil

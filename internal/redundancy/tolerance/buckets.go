@@ -79,6 +79,16 @@ func (a *Assessor) ofSlots(s Survey, copies int) Result {
 	return p.result
 }
 
+// less counts each disk with unrepaired damage as one that has failed, because the damage may be in any slot.
+func (f Failures) less(reports []*Report) Failures {
+	for _, r := range reports {
+		if r.Damaged > 0 {
+			f = Failures{f.Nodes - 1, f.Disks - r.Damaged, f.Zones - 1}
+		}
+	}
+	return f
+}
+
 // Assess returns a function that gives the tolerance of a bucket of which so many replicas hold every entry. Nodes in
 // maintenance may be switched off at any time, so they add no tolerance.
 func (a *Assessor) Assess(s Survey) func(id ais.BucketID, policy ais.Policy, copies int) Bucket {
@@ -97,6 +107,7 @@ func (a *Assessor) Assess(s Survey) func(id ais.BucketID, policy ais.Policy, cop
 			if entries = a.ofSlots(staying, copies); entries.Unreadable > 0 {
 				unreadable[copies] = a.ofSlots(s, copies).Unreadable
 			}
+			entries.Failures = entries.less(staying.Reports)
 			slots[copies] = entries
 		}
 		sets := SetsOf(s.Reports, id)

@@ -25,6 +25,7 @@ type Report struct {
 	Sets     map[ais.BucketID][]ais.SetID // that its entries point into
 	Shards   [][]ais.VolumeID             // the undamaged ones, for each disk in service
 	Lost     map[ais.BucketID]int         // damaged objects that no replica could repair
+	Damaged  int                          // disks with known damage that awaits its repair
 }
 
 // Answer is a Report on the wire, where maps have only strings as keys.
@@ -36,6 +37,7 @@ type Answer struct {
 	Sets     []bucketSets     `msg:"sets"`
 	Shards   [][]ais.VolumeID `msg:"shards"`
 	Lost     []bucketLoss     `msg:"lost"`
+	Damaged  int              `msg:"damaged"`
 }
 
 type bucketSets struct {
@@ -59,7 +61,7 @@ type Replicas struct {
 
 // Answer returns the report in its wire form.
 func (r *Report) Answer() Answer {
-	a := Answer{Node: r.Node, Map: r.Map, Cut: r.Cut, Replicas: r.Replicas, Shards: r.Shards}
+	a := Answer{Node: r.Node, Map: r.Map, Cut: r.Cut, Replicas: r.Replicas, Shards: r.Shards, Damaged: r.Damaged}
 	for bucket, sets := range r.Sets {
 		a.Sets = append(a.Sets, bucketSets{bucket, sets})
 	}
@@ -71,7 +73,7 @@ func (r *Report) Answer() Answer {
 
 // Report returns the report that was sent.
 func (a *Answer) Report() *Report {
-	r := &Report{Node: a.Node, Map: a.Map, Cut: a.Cut, Replicas: a.Replicas, Shards: a.Shards,
+	r := &Report{Node: a.Node, Map: a.Map, Cut: a.Cut, Replicas: a.Replicas, Shards: a.Shards, Damaged: a.Damaged,
 		Sets: map[ais.BucketID][]ais.SetID{}, Lost: map[ais.BucketID]int{}}
 	for _, x := range a.Sets {
 		r.Sets[x.Bucket] = x.Sets

@@ -10,9 +10,9 @@ import (
 // MarshalMsg implements msgp.Marshaler
 func (z *Answer) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 7
+	// map header, size 8
 	// string "node"
-	o = append(o, 0x87, 0xa4, 0x6e, 0x6f, 0x64, 0x65)
+	o = append(o, 0x88, 0xa4, 0x6e, 0x6f, 0x64, 0x65)
 	o = msgp.AppendUint64(o, uint64(z.Node))
 	// string "map"
 	o = append(o, 0xa3, 0x6d, 0x61, 0x70)
@@ -71,6 +71,9 @@ func (z *Answer) MarshalMsg(b []byte) (o []byte, err error) {
 		o = append(o, 0xa7, 0x6f, 0x62, 0x6a, 0x65, 0x63, 0x74, 0x73)
 		o = msgp.AppendInt(o, z.Lost[za0006].Objects)
 	}
+	// string "damaged"
+	o = append(o, 0xa7, 0x64, 0x61, 0x6d, 0x61, 0x67, 0x65, 0x64)
+	o = msgp.AppendInt(o, z.Damaged)
 	return
 }
 
@@ -333,6 +336,12 @@ func (z *Answer) UnmarshalMsg(bts []byte) (o []byte, err error) {
 					}
 				}
 			}
+		case "damaged":
+			z.Damaged, bts, err = msgp.ReadIntBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Damaged")
+				return
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -359,7 +368,7 @@ func (z *Answer) Msgsize() (s int) {
 	for za0004 := range z.Shards {
 		s += msgp.ArrayHeaderSize + (len(z.Shards[za0004]) * (msgp.Uint64Size))
 	}
-	s += 5 + msgp.ArrayHeaderSize + (len(z.Lost) * (16 + msgp.Uint64Size + msgp.IntSize))
+	s += 5 + msgp.ArrayHeaderSize + (len(z.Lost) * (16 + msgp.Uint64Size + msgp.IntSize)) + 8 + msgp.IntSize
 	return
 }
 

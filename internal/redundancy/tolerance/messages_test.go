@@ -9,7 +9,7 @@ import (
 
 func TestReportSurvivesTheWire(t *testing.T) {
 	sent := &Report{Node: 1 << 63, Map: 7, Cut: 5, Replicas: []Replicas{{Copies: 2, Disks: []byte{1, 2}, Slots: []byte{3}}},
-		Sets: map[ais.BucketID][]ais.SetID{4: {1 << 63, 9}}, Shards: [][]ais.VolumeID{{8}, {1<<63 + 1}}, Lost: map[ais.BucketID]int{4: 3}}
+		Sets: map[ais.BucketID][]ais.SetID{4: {1 << 63, 9}}, Shards: [][]ais.VolumeID{{8}, {1<<63 + 1}}, Lost: map[ais.BucketID]int{4: 3}, Damaged: 2}
 	answer := sent.Answer()
 	b, err := answer.MarshalMsg(nil)
 	if err != nil {

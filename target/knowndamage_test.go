@@ -1,0 +1,68 @@
+package target
+
+import (
+	"bytes"
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/redundancy/tolerance"
+)
+
+type noProgress struct{}
+
+func (noProgress) Expect(int64, int64) {}
+func (noProgress) Done(int64, int64)   {}
+func (noProgress) Lose(LostObject)     {}
+
+// The volume was inspected just before it went missing.
+func TestMissingVolumeIsDueForRepairAndLowersTolerance(t *testing.T) {
+	runScript(t, 1, 2, func(s *script) {
+		node := s.nodes[1]
+		restart := func(between func()) {
+			node.cancel()
+			node.life.Wait()
+			node.crash(disk.KeepAll)
+			between()
+			s.revive(1)
+			s.settleMap()
+		}
+		inspect := func() {
+			if err := node.target.Inspect(s.ctx, InspectRequest{Since: 1 << 62, All: true, Bandwidth: func() int64 { return 0 }}, noProgress{}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		disks := func() int {
+			r := node.target.Holdings()
+			var all ais.SlotSet
+			for slot := range ais.Slots { // the other slots of the script count as equal to its own
+				all.Add(ais.Slot(slot))
+			}
+			r.Replicas[0].Slots = all.AppendTo(nil)
+			return new(tolerance.Assessor).Assess(tolerance.Survey{Map: s.Newest(), Reports: []*tolerance.Report{r}})(s.b.ID, ais.Policy{Copies: 2}, 2).Now.Disks
+		}
+		s.wantAcknowledged(s.startPut(1, "a precious value"))
+		restart(func() {})
+		inspect()
+		restart(func() {
+			for _, file := range (&wrecker{teller: s.teller}).volumes(node) {
+				if all, _ := node.mem.ReadFile(file); bytes.Contains(all, []byte("a precious value")) && node.mem.Remove(file) == nil {
+					return
+				}
+			}
+			t.Fatal("no volume has the value")
+		})
+		hurt := 0
+		for _, x := range node.target.Inspections(0) {
+			if hurt += x.Hurt; x.HurtSince != 0 {
+				t.Errorf("the damage counts as inspected at %d", x.HurtSince)
+			}
+		}
+		if got := disks(); got != 0 || hurt != 1 {
+			t.Errorf("with %d damaged volumes the node tolerates %d disk failures, want 1 and 0", hurt, got)
+		}
+		if inspect(); disks() != 1 {
+			t.Errorf("after the repair the node tolerates %d disk failures, want 1", disks())
+		}
+	})
+}
