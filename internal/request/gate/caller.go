@@ -87,6 +87,8 @@ type session struct {
 
 	on     Resource        // of the current or last decision
 	wanted *ais.Attributes // the tags and lock that the operation sets; nil until they are known
+	// deleting is the condition of the delete that is being decided. In a batch, each key has its own.
+	deleting *ais.Condition
 	// granted is the first action that was allowed without a condition or an object taking part. It is not decided again.
 	granted   string
 	grantedOn Resource

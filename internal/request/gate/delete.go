@@ -56,6 +56,8 @@ func (c *Caller) Probe(r *ais.DeleteRequest, remote bool) error {
 
 func (c *Caller) allowDelete(r *ais.DeleteRequest, remote bool) error {
 	on := resourceOf(r, remote)
+	c.deleting = &r.Condition
+	defer func() { c.deleting = nil }()
 	if err := c.Allow(DeleteObject, on); err != nil {
 		return err
 	}

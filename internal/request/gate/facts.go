@@ -72,6 +72,11 @@ func (c *Caller) value(key string) []string {
 			return nil
 		}
 		return One(c.on.Version.String())
+	case "s3:if-match":
+		if header := c.facts.Fact(key); len(header) > 0 || c.deleting == nil {
+			return header
+		}
+		return matchValue(c.deleting)
 	case "s3:locationconstraint":
 		c.usedContent = true
 	case "s3:x-amz-server-side-encryption", "s3:x-amz-server-side-encryption-aws-kms-key-id":
@@ -87,6 +92,18 @@ func (c *Caller) value(key string) []string {
 		return f.Value(key)
 	}
 	return c.facts.Fact(key)
+}
+
+// matchValue returns the If-Match header that would express a condition.
+func matchValue(k *ais.Condition) []string {
+	if k.IfMatchAny {
+		return One("*")
+	}
+	tags := make([]string, len(k.IfMatch))
+	for i, tag := range k.IfMatch {
+		tags[i] = `"` + tag.String() + `"`
+	}
+	return One(strings.Join(tags, ","))
 }
 
 // contentValue answers for the tags and the lock that an operation sets. A part has those of its upload.
