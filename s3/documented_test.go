@@ -167,7 +167,8 @@ func TestMinIOCallsNameTheCommand(t *testing.T) {
 		var ctx fasthttp.RequestCtx
 		ctx.Request.SetRequestURI("/minio/admin/v3/add-user")
 		ctx.Request.Header.SetUserAgent(agent)
-		return h.ServeProbe(&ctx) && ctx.Response.StatusCode() == 501 && strings.Contains(string(ctx.Response.Body()), "'ais user'")
+		return h.ServeProbe(&ctx) && ctx.Response.StatusCode() == 501 && strings.Contains(string(ctx.Response.Body()), "'ais user'") &&
+			strings.Contains(string(ctx.Response.Header.StatusMessage()), "'ais user'")
 	}
 	if !refused("curl") {
 		t.Error("the call is taken for a key")

@@ -83,6 +83,7 @@ func (h *Handler) refuseMinIO(ctx *fasthttp.RequestCtx, call string) bool {
 	}
 	front.SetOperation(ctx, "MinIOAdmin")
 	ctx.SetStatusCode(fasthttp.StatusNotImplemented)
+	ctx.Response.Header.SetStatusMessage([]byte(minioRefusal + use)) // for metrics, mc displays only the status line
 	ctx.SetContentType("application/json")
 	_ = json.NewEncoder(ctx).Encode(map[string]string{"Code": "NotImplemented", "RequestId": string(front.RequestID(ctx)), // strings into memory
 		"Message": minioRefusal + use})
