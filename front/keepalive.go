@@ -16,6 +16,8 @@ type KeepAlive struct {
 	Prolog string        // what every body begins with; white space may follow it
 	// PadHeader pads a header line instead of the body, so that the handler's headers still reach the client.
 	PadHeader bool
+	// Trailers sends the handler's headers after a padded body, for a client that takes trailers for headers.
+	Trailers bool
 	// ErrorInBody says that the client recognizes an error document under status 200. Otherwise a failure cuts the reply.
 	ErrorInBody bool
 }
@@ -78,16 +80,26 @@ func (e *earlyReply) finish(reply *fasthttp.Response) {
 
 func (e *earlyReply) rest(header *fasthttp.ResponseHeader, body []byte) (b []byte) {
 	if e.PadHeader {
-		for name, value := range header.All() {
-			if !isName(name, "content-length") && !isName(name, "transfer-encoding") && !isName(name, "connection") && !isName(name, "date") {
-				b = fmt.Appendf(b, "\r\n%s: %s", name, value)
-			}
-		}
-		b = append(b, "\r\n\r\n"...)
+		b = append(appendFields([]byte("\r\n"), header, nil), "\r\n"...)
 	} else {
 		body = bytes.TrimPrefix(body, []byte(e.Prolog))
 	}
-	return append(appendChunk(b, body), "0\r\n\r\n"...)
+	b = append(appendChunk(b, body), "0\r\n"...)
+	if e.Trailers {
+		b = appendFields(b, header, e.Header)
+	}
+	return append(b, "\r\n"...)
+}
+
+// appendFields appends the lines of a header, except those that pad writes and those that are in sent.
+func appendFields(b []byte, header *fasthttp.ResponseHeader, sent []byte) []byte {
+	sent = bytes.ToLower(fmt.Appendf(nil, "\ncontent-length:\ntransfer-encoding:\nconnection:\ndate:\n%s", sent))
+	for name, value := range header.All() {
+		if !bytes.Contains(sent, bytes.ToLower(fmt.Appendf(nil, "\n%s:", name))) {
+			b = fmt.Appendf(b, "%s: %s\r\n", name, value)
+		}
+	}
+	return b
 }
 
 func appendChunk(b, chunk []byte) []byte {

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"io"
 	"net/http"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -27,12 +28,15 @@ func TestASlowReplyIsKeptAlive(t *testing.T) {
 		takes         time.Duration
 		status, want  int // want 0: the reply is cut
 		version, body string
+		trailer       http.Header
 	}{
 		"fast":                   {status: 404, want: 404, version: "7"},
 		"padded body":            {takes: time.Minute, status: 200, want: 200},
 		"after a slow body":      {body: "<Parts/>", takes: time.Minute, status: 200, want: 200},
 		"fast after a slow body": {body: "<Parts/>", status: 404, want: 404, version: "7"},
 		"padded header":          {keep: front.KeepAlive{PadHeader: true}, takes: time.Minute, status: 200, want: 200, version: "7"},
+		"trailers": {keep: front.KeepAlive{Trailers: true, Header: []byte("Content-Type: text/xml\r\n")}, takes: time.Minute, status: 200, want: 200,
+			trailer: http.Header{"Version": {"7"}}},
 		"error in the body":      {keep: front.KeepAlive{ErrorInBody: true}, takes: time.Minute, status: 503, want: 200},
 		"error for other client": {takes: time.Minute, status: 503},
 		"error in padded header": {keep: front.KeepAlive{PadHeader: true}, takes: time.Minute, status: 503},
@@ -47,6 +51,7 @@ func TestASlowReplyIsKeptAlive(t *testing.T) {
 				}
 				<-time.After(test.takes)
 				ctx.SetStatusCode(test.status)
+				ctx.SetContentType("text/xml")
 				ctx.Response.Header.Set("Version", "7")
 				ctx.SetBodyString("<?xml?><Result/>")
 			})
@@ -70,6 +75,9 @@ func TestASlowReplyIsKeptAlive(t *testing.T) {
 			}
 			if err == nil && (r.StatusCode != test.want || r.Header.Get("Version") != test.version || strings.ReplaceAll(string(body), " ", "") != "<?xml?><Result/>") {
 				t.Errorf("%s: got %d %v %q", name, r.StatusCode, r.Header, body)
+			}
+			if err == nil && !reflect.DeepEqual(r.Trailer, test.trailer) {
+				t.Errorf("%s: got the trailers %v, want %v", name, r.Trailer, test.trailer)
 			}
 			if test.takes > 0 {
 				c.wantClosed()

@@ -38,6 +38,7 @@ func (p *passage) run() {
 	defer p.release()
 	p.keepBody()
 	for {
+		p.takeCompletion()
 		changed := p.g.config.Places.Changed() // before the look, so that no change is missed
 		if p.try() {
 			return

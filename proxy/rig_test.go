@@ -188,6 +188,12 @@ func start(t testing.TB, id ais.NodeID, b *board, change ...func(*Config)) *node
 	}
 	limits := front.Default()
 	limits.Domains, limits.DrainTimeout = []string{"s3.test"}, 100*time.Millisecond
+	limits.KeepAlive = func(ctx *fasthttp.RequestCtx) *front.KeepAlive {
+		if len(ctx.Request.Header.Peek("Keep-Me-Alive")) == 0 {
+			return nil
+		}
+		return &front.KeepAlive{After: time.Millisecond}
+	}
 	server := front.New(limits, front.Handlers{S3: n.gateway.S3, API: n.gateway.API}, config.Log)
 	ln := listen(t, "127.0.0.1:0")
 	n.public = ln.Addr().String()

@@ -33,12 +33,32 @@ func (g *Gateway) do(ctx context.Context, to Home, req *fasthttp.Request, resp *
 // smallBody reads the whole body into a buffer from bufpool, so that the request can share a connection with others. It
 // returns nil, with the body rewound, if the body is large or slow, or if the client waits for 100 Continue.
 func (p *passage) smallBody() []byte {
+	if !p.g.isShort(&p.ctx.Request.Header) {
+		return nil
+	}
+	return p.readSmall()
+}
+
+// takeCompletion keeps the body of a CompleteMultipartUpload before any home asks for it. The client is kept alive
+// only from the end of its body (front.KeepAlive), and it needs that most while there is no home.
+func (p *passage) takeCompletion() {
+	if !p.subject.atHome || !p.ctx.IsPost() {
+		return
+	}
+	if buf := p.readSmall(); buf != nil {
+		bufpool.Put(buf)
+		p.client.body.Replay()
+	}
+}
+
+// readSmall is smallBody for any method.
+func (p *passage) readSmall() []byte {
 	body := p.client.body
 	size := body.Size()
 	if !p.keeps || size <= 0 || size > int64(min(transport.ShortBytesMax, p.g.config.Limits.KeepBytes)) {
 		return nil
 	}
-	if !p.g.isShort(&p.ctx.Request.Header) || !body.Arrived() && len(p.ctx.Request.Header.Peek("Expect")) > 0 {
+	if !body.Arrived() && len(p.ctx.Request.Header.Peek("Expect")) > 0 {
 		return nil
 	}
 	resume := make(chan func(), 1)

@@ -67,3 +67,24 @@ func TestGatewayServesDeletesThatAddMarkers(t *testing.T) {
 		}
 	}
 }
+
+func TestACompletionIsKeptAliveWhileItHasNoHome(t *testing.T) {
+	b := newBoard()
+	gateway, home := start(t, 1, b), start(t, 2, b)
+	b.set("", Home{Node: 1})
+	gateway.ready.Store(false)
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+gateway.public+"/photos/cat?uploadId=1", strings.NewReader("<Parts/>"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	request.Header.Set("Keep-Me-Alive", "1")
+	resp, err := http.DefaultClient.Do(request)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = resp.Body.Close() }()
+	b.set("", home.home())
+	if body, err := io.ReadAll(resp.Body); err != nil || resp.StatusCode != http.StatusOK || !strings.Contains(string(body), "<Parts/>") {
+		t.Errorf("got %d %q, %v; want 200 and the echo of the body", resp.StatusCode, body, err)
+	}
+}

@@ -58,6 +58,27 @@ func TestOnlyOneDeleteWithIfMatchSucceeds(t *testing.T) {
 	w.expect(204, "", "DELETE", "/plain/k", "", "X-Amz-If-Match-Size", "1")
 }
 
+func TestAPolicySeesTheETagOfEachKeyInABatch(t *testing.T) {
+	w := newTown(t)
+	w.as("alice", "PUT", "/shared", "")
+	w.as("alice", "PUT", "/shared?policy", `{"Statement": [
+		{"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::shared/*"},
+		{"Effect": "Allow", "Principal": "*", "Action": "s3:DeleteObject", "Resource": "arn:aws:s3:::shared/*", "Condition": {"Null": {"s3:if-match": "false"}}},
+		{"Effect": "Deny", "Principal": "*", "Action": "s3:DeleteObject", "Resource": "arn:aws:s3:::shared/*", "Condition": {"StringEquals": {"s3:if-match": "*"}}}]}`)
+	var tag string
+	for _, key := range []string{"tag", "none", "any"} {
+		tag = w.as("alice", "PUT", "/shared/"+key, "x").header.Get("ETag")
+	}
+	body := "<Delete><Object><Key>tag</Key><ETag>" + tag + "</ETag></Object><Object><Key>none</Key></Object><Object><Key>any</Key><ETag>*</ETag></Object></Delete>"
+	sum := md5.Sum([]byte(body))
+	got := w.as("bob", "POST", "/shared?delete", body, "Content-MD5", base64.StdEncoding.EncodeToString(sum[:]))
+	for key, want := range map[string]int{"tag": 404, "none": 200, "any": 200} {
+		if status := w.as("alice", "HEAD", "/shared/"+key, "").status; status != want {
+			t.Errorf("%s: got %d, want %d, after %s", key, status, want, got.body)
+		}
+	}
+}
+
 func TestHowCopiesAreKeptAlive(t *testing.T) {
 	var config Config
 	w := newWorld(t, func(c *Config) { config = *c })
@@ -70,7 +91,8 @@ func TestHowCopiesAreKeptAlive(t *testing.T) {
 	for _, test := range []struct {
 		to, agent              string
 		padHeader, errorInBody bool
-	}{{"plain", "aws-sdk-cpp/1.11", false, true}, {"versioned", "aws-sdk-go/1.44", true, true}, {"plain", "minio-go/v7", false, false}} {
+	}{{"plain", "aws-sdk-cpp/1.11", false, true}, {"versioned", "aws-sdk-cpp/1.11", false, true},
+		{"versioned", "aws-sdk-go/1.44", true, true}, {"plain", "minio-go/v7", false, false}} {
 		var ctx fasthttp.RequestCtx
 		ctx.Request.SetRequestURI("/" + test.to + "/k")
 		if h.KeepAlive(&ctx) != nil {
@@ -78,7 +100,7 @@ func TestHowCopiesAreKeptAlive(t *testing.T) {
 		}
 		ctx.Request.Header.SetUserAgent(test.agent)
 		ctx.Request.Header.Set(headerCopySource, "plain/source")
-		if k := h.KeepAlive(&ctx); k.PadHeader != test.padHeader || k.ErrorInBody != test.errorInBody {
+		if k := h.KeepAlive(&ctx); k.PadHeader != test.padHeader || k.ErrorInBody != test.errorInBody || k.Trailers != strings.Contains(test.agent, "cpp") {
 			t.Errorf("%+v: got %+v", test, k)
 		}
 		ctx.Request.Header.Del(headerCopySource)

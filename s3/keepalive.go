@@ -50,6 +50,9 @@ func (h *Handler) KeepAlive(ctx *fasthttp.RequestCtx) *front.KeepAlive {
 	if agent := header.UserAgent(); len(header.Peek("Amz-Sdk-Invocation-Id")) > 0 || bytes.Contains(agent, []byte("aws-sdk-")) {
 		k.After, k.ErrorInBody = keepAliveSDK, true
 	}
+	if bytes.Contains(header.UserAgent(), []byte("aws-sdk-cpp")) { // its timeout counts only the bytes of a body
+		k.PadHeader, k.Trailers = false, true
+	}
 	return k
 }
 
