@@ -78,7 +78,8 @@ func TestACompletionIsKeptAliveWhileItHasNoHome(t *testing.T) {
 		t.Fatal(err)
 	}
 	request.Header.Set("Keep-Me-Alive", "1")
-	resp, err := http.DefaultClient.Do(request)
+	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: patience}
+	resp, err := client.Do(request)
 	if err != nil {
 		t.Fatal(err)
 	}
