@@ -23,6 +23,7 @@ type Certificate struct {
 	mu   sync.Mutex // guards what follows; held while the files are read
 	seen [2]os.FileInfo
 	pair *tls.Certificate
+	told string // the error that was logged last, since the last good pair
 }
 
 // OpenCertificate reads a certificate. The error, of kind Invalid, says what is wrong with the files.
@@ -64,10 +65,12 @@ func (c *Certificate) newest(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.changed() {
-		if err := c.load(); err != nil {
-			c.log.Error("cannot load the new certificate of the public port", "err", err)
-		} else {
+		if err := c.load(); err == nil {
+			c.told = ""
 			c.log.Info("loaded a new certificate for the public port", "file", c.files[0], "until", c.pair.Leaf.NotAfter)
+		} else if err.Error() != c.told {
+			c.told = err.Error()
+			c.log.Error("cannot load the new certificate of the public port", "err", err)
 		}
 	}
 	return c.pair, nil
@@ -93,18 +96,21 @@ func (c *Certificate) changed() (changed bool) {
 }
 
 // load reads both files. What they were is noted before, so that a change meanwhile is seen the next time.
+// Files that cannot be read are not noted, because repairing their permissions does not make them look changed.
 func (c *Certificate) load() error {
 	var text [2][]byte
+	var seen [2]os.FileInfo
 	for i, name := range c.files {
 		info, err := os.Stat(name)
 		if err == nil {
-			c.seen[i] = info
+			seen[i] = info
 			text[i], err = typed.ReadFile(name)
 		}
 		if err != nil {
 			return ais.NounErrorf(ais.Invalid, ais.NounConfig, "certificate: %w", err)
 		}
 	}
+	c.seen = seen
 	pair, err := tls.X509KeyPair(text[0], text[1])
 	if err != nil {
 		return ais.NounErrorf(ais.Invalid, ais.NounConfig, "certificate %s with key %s: %w", c.files[0], c.files[1], err)

@@ -109,6 +109,7 @@ func (n *node) openCluster(g *group) error {
 	if err := n.member.Enter(g.ctx, func(id *authority.Identity) error { return n.startEndpoint(g, id) }); err != nil {
 		return err
 	}
+	warnOfIgnoredRootKey(&n.cfg, n.replica.View(), n.keys, n.log)
 	n.release.gossip()
 	n.release.gossipUDP()
 	talk, err := n.member.NewGossip(n.cfg.Gossip, n.cfg.gossipContacts())
