@@ -44,7 +44,7 @@ func (e *devEnv) variables() []struct {
 // environment gives root keys), and writes the file with the endpoint of this run and the certificate
 // that it shows.
 func readOrMakeEnv(path, endpoint, certificate string, getenv func(string) string) (devEnv, error) {
-	e := devEnv{AccessKey: getenv("AIS_ROOT_ACCESS_KEY"), SecretKey: getenv("AIS_ROOT_SECRET_KEY"),
+	e := devEnv{AccessKey: typed.Variable(getenv("AIS_ROOT_ACCESS_KEY")), SecretKey: typed.Variable(getenv("AIS_ROOT_SECRET_KEY")),
 		ClusterSecret: getenv("AIS_CLUSTER_SECRET")}
 	if b, err := os.ReadFile(path); err == nil {
 		e = parseEnv(string(typed.Text(b)))

@@ -6,6 +6,8 @@ import (
 	"io"
 
 	"github.com/spf13/pflag"
+
+	"github.com/ais/ais/internal/program/typed"
 )
 
 // globals is what every command takes.
@@ -28,7 +30,8 @@ const (
 )
 
 func newGlobals(s Surroundings, f *pflag.FlagSet) *globals {
-	g := &globals{units: unitsIEC, warnings: escapingWriter{s.Stderr, escapeMessage}, flags: f, getenv: s.Getenv}
+	g := &globals{units: unitsIEC, warnings: escapingWriter{s.Stderr, escapeMessage}, flags: f,
+		getenv: func(name string) string { return typed.Variable(s.Getenv(name)) }}
 	f.BoolVar(&g.json, "json", false, "print JSON")
 	f.BoolVar(&g.noHeaders, "no-headers", false, "print tables without headers")
 	f.Var(&g.units, "units", "how sizes are printed: iec (MiB), si (MB) or raw (bytes)")

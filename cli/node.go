@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ais/ais/internal/program/budget"
+	"github.com/ais/ais/internal/program/typed"
 	"github.com/ais/ais/node"
 )
 
@@ -77,7 +78,7 @@ func nodeFlags(c *cobra.Command) {
 
 // readNodeConfig gathers the sources of a node's configuration.
 func readNodeConfig(c *cobra.Command, s Surroundings) (node.Config, error) {
-	src := node.Sources{Flags: map[string][]string{}, Getenv: s.Getenv, File: s.Getenv("AIS_CONFIG")}
+	src := node.Sources{Flags: map[string][]string{}, Getenv: s.Getenv, File: typed.Variable(s.Getenv("AIS_CONFIG"))}
 	c.Flags().Visit(func(f *pflag.Flag) { // those that were given, the global ones too
 		if v, ok := f.Value.(pflag.SliceValue); ok {
 			src.Flags[f.Name] = v.GetSlice()

@@ -17,6 +17,7 @@ type Setting struct {
 	Repeated bool // may have several values: the flag several times, the key an array, the variable a list with commas
 	Switch   bool // true or false; the flag alone means true
 	Secret   bool // not on the command line, which every user of the machine can read
+	commas   bool // one value that is a list with commas; the key may be an array
 	apply    func(*Config, []string) error
 	fileOf   string // the secret setting whose value this one reads from a file
 }
@@ -100,7 +101,7 @@ func fromFile(secret Setting) Setting {
 func directSettings() []Setting {
 	return []Setting{
 		{Name: "dir", Usage: "directory for the node's identity and control state; created if it does not exist (required)", apply: text(func(c *Config) *string { return &c.Dir })},
-		{Name: "roles", Usage: "comma-separated roles out of proxy, target and worker (default: proxy,target)", apply: one(func(c *Config, v string) (err error) {
+		{Name: "roles", Usage: "comma-separated roles out of proxy, target and worker (default: proxy,target)", commas: true, apply: one(func(c *Config, v string) (err error) {
 			c.Roles, err = ais.ParseRoles(keyword(v))
 			return err
 		})},
@@ -183,11 +184,8 @@ func ReadConfig(src Sources) (Config, error) {
 	given := map[string]string{} // where each setting came from
 	for _, s := range Settings() {
 		values, from := src.Flags[s.Name], "--"+s.Name
-		if v := src.Getenv(s.Variable()); values == nil && v != "" {
-			from = s.Variable()
-			if values = []string{v}; s.Repeated {
-				values = strings.Split(v, ",")
-			}
+		if values == nil {
+			values, from = variable(&s, src.Getenv(s.Variable())), s.Variable()
 		}
 		if v, ok := file[s.Name]; ok && values == nil {
 			values, from = v, where(s.Name)+": "+s.Name
@@ -209,27 +207,39 @@ func ReadConfig(src Sources) (Config, error) {
 	return c, c.Validate()
 }
 
-// texts gives a TOML value as the texts of a setting.
-func texts(v any, repeated bool) ([]string, error) {
+// variable gives the value of an environment variable as the texts of a setting; nil if it is empty.
+func variable(s *Setting, v string) []string {
+	switch {
+	case typed.Variable(v) == "":
+		return nil
+	case s.Repeated:
+		return typed.List(v)
+	case s.Name == "cluster-secret": // its exact spelling may have wrapped a key; see keyring.Secret
+		return []string{v}
+	}
+	return []string{typed.Variable(v)}
+}
+
+// texts gives a TOML value as the texts of a setting. An empty array of a repeated setting is nil, like a missing key.
+func texts(v any, s *Setting) (all []string, err error) {
 	switch v := v.(type) {
 	case string:
 		return []string{v}, nil
 	case int64, bool:
 		return []string{fmt.Sprint(v)}, nil
 	case []any:
-		all := make([]string, 0, len(v))
 		for _, e := range v {
-			s, ok := e.(string)
-			if !ok || !repeated {
-				break
+			if text, ok := e.(string); ok {
+				all = append(all, text)
 			}
-			all = append(all, s)
 		}
-		if len(all) == len(v) && len(v) > 0 {
+		if len(all) == len(v) && s.Repeated {
 			return all, nil
+		} else if len(all) == len(v) && s.commas {
+			return []string{strings.Join(all, ",")}, nil
 		}
 	}
-	if repeated {
+	if s.Repeated || s.commas {
 		return nil, ais.Errorf(ais.Invalid, "want a string or an array of strings")
 	}
 	return nil, ais.Errorf(ais.Invalid, "want a string")

@@ -44,7 +44,7 @@ func readFile(path string) (file map[string][]string, where func(key string) str
 		if i < 0 {
 			return nil, nil, ais.Errorf(ais.Invalid, "%s: unknown key %q%s", where(key), key, suggestKey(key, keys[key], known))
 		}
-		if file[key], err = texts(keys[key], known[i].Repeated); err != nil {
+		if file[key], err = texts(keys[key], &known[i]); err != nil {
 			return nil, nil, ais.Errorf(ais.Invalid, "%s: %s: %w", where(key), key, err)
 		}
 	}
