@@ -37,18 +37,28 @@ func TestAckWaitsForFormerReplica(t *testing.T) {
 // Node 3 confirms a write, is marked out, discards the slot and returns, all while the write waits for
 // node 2. Backfill skips pending writes, so the home must send the record again.
 func TestAckFromEarlierEpochIsDiscarded(t *testing.T) {
-	runScript(t, 4, 3, func(s *script) {
-		lost := s.links.drop(writeMessages, 4, 2)
-		put := s.startPut(4, "new")
-		s.kill(3)
-		s.setState(cmap.Out, 3)
-		s.settleMap()
-		s.revive(3)
-		s.settleMap()
-		lost.lift()
-		s.wantAcknowledged(put)
-		s.wantConverged("new", 4, 3, 2)
-	})
+	for _, restart := range []bool{false, true} { // without a restart, only the replica sets show that it was away
+		runScript(t, 4, 3, func(s *script) {
+			lost := s.links.drop(writeMessages, 4, 2)
+			put := s.startPut(4, "new")
+			if restart {
+				s.kill(3)
+			} else {
+				s.setState(cmap.Down, 3)
+			}
+			s.setState(cmap.Out, 3)
+			s.settleMap()
+			if restart {
+				s.revive(3)
+			} else {
+				s.setState(cmap.Alive, 3)
+			}
+			s.settleMap()
+			lost.lift()
+			s.wantAcknowledged(put)
+			s.wantConverged("new", 4, 3, 2)
+		})
+	}
 }
 
 // Node 1 confirms a write and then loses the disk with the record. The replica set does not change.
