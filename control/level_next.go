@@ -10,9 +10,9 @@ import (
 
 // Level is the command level after the one in level.go. An ais built with the tag ais_next stands for
 // the next version in tests that run two versions in one cluster.
-const Level = 10
+const Level = 11
 
-// KindClusterNote is the one kind that level 10 adds.
+// KindClusterNote is the one kind that level 11 adds.
 const KindClusterNote Kind = "cluster.note"
 
 // noteMax is the limit of a note, in bytes.
