@@ -1,9 +1,11 @@
 package console
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"embed"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/valyala/fasthttp"
@@ -50,6 +52,22 @@ func newAsset(contentType, content string) *asset {
 	sum := sha256.Sum256(plain)
 	return &asset{contentType: contentType, etag: fmt.Sprintf(`W/"%x"`, sum[:12]),
 		plain: plain, gzipped: fasthttp.AppendGzipBytesLevel(nil, plain, fasthttp.CompressBestCompression)}
+}
+
+// keySlot is the place of the login's key in the page.
+const keySlot = `<meta name="key" content="`
+
+// sendPage replies with the page, and puts the key into it if there is one. No cache may keep either form: stored pages
+// can read the cache, and Back would show a cached page without the key. A reply with a secret is not compressed.
+func (a *asset) sendPage(ctx *fasthttp.RequestCtx, key []byte) {
+	if key == nil {
+		a.send(ctx)
+	} else {
+		before, after, _ := bytes.Cut(a.plain, []byte(keySlot))
+		ctx.SetContentType(a.contentType)
+		ctx.Response.SetBodyRaw(slices.Concat(before, []byte(keySlot), key, after))
+	}
+	ctx.Response.Header.Set("Cache-Control", "no-store, no-transform")
 }
 
 // send replies with the file. Browsers revalidate it on every load, so an upgrade takes effect at once.

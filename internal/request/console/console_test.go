@@ -114,6 +114,43 @@ func TestEveryReplyIsProtected(t *testing.T) {
 	}
 }
 
+func TestTheKeyReturnsOnlyInAnIsolatedPage(t *testing.T) {
+	h, key := newHandler(), strings.Repeat("5a", keyBytes)
+	set := string(ask(h, "PUT node:8080/_console/key", "", keyHeader+": "+key, "Origin: https://node:8080").Header.PeekCookie("ais-console-8080"))
+	if want := "ais-console-8080=" + key + "; path=/_console/; HttpOnly; secure; SameSite=Lax"; set != want {
+		t.Errorf("got the cookie %q, want %q", set, want)
+	}
+	cookie := "Cookie: ais-console-8080=" + key
+	for _, c := range []struct {
+		request string
+		headers []string
+		want    bool
+	}{
+		{"GET node:8080/_console/", []string{browser, "Sec-Fetch-Mode: navigate", "Sec-Fetch-Dest: document"}, true},
+		{"GET node:8080/_console/", []string{browser}, true}, // stored pages are sandboxed
+		{"GET node:8080/_console/", []string{browser, "Sec-Fetch-Mode: cors", "Sec-Fetch-Dest: empty"}, false},
+		{"GET node:8080/_console/", []string{browser, "Sec-Fetch-Mode: navigate", "Sec-Fetch-Dest: iframe"}, false},
+		{"GET node:8080/_console/", []string{"User-Agent: unknown"}, false},
+		{"GET node:8090/_console/", []string{browser}, false},
+		{"GET node:8080/_console/key", []string{browser}, false},
+	} {
+		reply := ask(h, c.request, "", append(c.headers, cookie)...)
+		if got := strings.Contains(reply.String(), key); got != c.want {
+			t.Errorf("%s %q: has the key %t, want %t", c.request, c.headers, got, c.want)
+		}
+		if caching := reply.Header.Peek("Cache-Control"); c.want && !bytes.HasPrefix(caching, []byte("no-store")) {
+			t.Errorf("%s %q: got Cache-Control %q", c.request, c.headers, caching)
+		}
+	}
+	markup := "<b>" + key[3:]
+	if got := ask(h, "PUT node/_console/key", "", keyHeader+": "+markup).StatusCode(); got != 400 {
+		t.Errorf("a malformed key: got status %d, want 400", got)
+	}
+	if bytes.Contains(ask(h, "GET node/_console/", "", browser, "Cookie: ais-console="+markup).Body(), []byte(markup)) {
+		t.Error("a malformed cookie is in the page")
+	}
+}
+
 func TestAllFilesAreUnder300KiBCompressed(t *testing.T) {
 	h, total := newHandler(), 0
 	for name := range h.site().files {

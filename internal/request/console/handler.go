@@ -56,11 +56,15 @@ func (h *Handler) Wrap(next fasthttp.RequestHandler) fasthttp.RequestHandler {
 func (h *Handler) serve(ctx *fasthttp.RequestCtx, name string) {
 	front.SetOperation(ctx, "Console")
 	switch file := h.site().files[name]; {
+	case name == keyFile:
+		changeKey(ctx)
 	case !ctx.IsGet() && !ctx.IsHead():
 		ctx.Error("The console accepts only GET and HEAD.\n", fasthttp.StatusMethodNotAllowed)
 		ctx.Response.Header.Set("Allow", "GET, HEAD")
 	case file == nil:
 		ctx.Error("Not found. The console is at "+Path+".\n", fasthttp.StatusNotFound)
+	case name == "":
+		file.sendPage(ctx, keyFor(&ctx.Request.Header))
 	default:
 		file.send(ctx)
 	}

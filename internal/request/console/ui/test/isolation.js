@@ -45,6 +45,9 @@ for (const origin of [endpoint, insecureEndpoint]) {
       const page = await popup;
       await signIn(page);
       await see(page, "Full access");
+      await page.reload();
+      await see(page, "Full access");
+      const [{ value: loginKey }] = await page.context().cookies();
 
       const handle = await attempt(stored, () => window.victim.document.documentElement.textContent);
       assert.doesNotMatch(handle, /Full access/);
@@ -53,10 +56,15 @@ for (const origin of [endpoint, insecureEndpoint]) {
         await attempt(stored, async () => (await fetch("/v1/users", { cache: "only-if-cached", mode: "same-origin" })).status),
         200,
       );
-      assert.match(
-        await attempt(stored, () => document.cookie + Object.values(localStorage) + Object.values(sessionStorage)),
-        /^(blocked)?$/,
-      );
+      for (const read of [
+        () => document.cookie + Object.values(localStorage) + Object.values(sessionStorage),
+        async () => (await fetch("/_console/", { cache: "only-if-cached", mode: "same-origin" })).text(),
+        async () => (await fetch("/_console/", { credentials: "include", headers: { accept: "text/html" } })).text(),
+        () => (history.replaceState(null, "", "/_console/"), document.cookie),
+      ]) {
+        const text = await attempt(stored, read);
+        assert.ok(!text.includes(loginKey) && !text.includes('"secretKey":"'), String(read));
+      }
 
       const framed = async () => {
         const frame = Object.assign(document.createElementNS("http://www.w3.org/1999/xhtml", "iframe"), { src: "/_console/" });

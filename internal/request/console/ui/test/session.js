@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { button, goTo, newPage, open, region, see, signIn, submit } from "./browser.js";
 import { createBucket, endpoint, eventually, nodes, put, rest, root, s3 } from "./cluster.js";
 
-test("a browser is led to the console, and the secret key is neither sent nor stored", async (t) => {
+test("a browser is led to the console, stays signed in, and neither sends nor stores the secret key", async (t) => {
   const page = await newPage(t);
   const requests = [];
   page.on("request", (request) => requests.push(request.url() + JSON.stringify(request.headers()) + request.postData()));
@@ -17,9 +17,18 @@ test("a browser is led to the console, and the secret key is neither sent nor st
   await see(region(page, "Throughput"), "requests per second");
 
   assert.ok(!requests.some((request) => request.includes(root.secret)));
-  assert.deepEqual(await page.context().storageState({ indexedDB: true }), { cookies: [], origins: [] });
+  assert.ok(!JSON.stringify(await page.context().storageState()).includes(root.secret));
+
+  await page.reload();
+  await region(page, "Throughput").waitFor();
+  const tab = await page.context().newPage();
+  await tab.goto(`${endpoint}/_console/#/access`);
+  await see(tab, "Full access");
+
   await button(page, "Sign out").click();
   await page.getByLabel("Access key").waitFor();
+  await tab.getByLabel("Access key").waitFor();
+  assert.deepEqual(await page.context().storageState({ indexedDB: true }), { cookies: [], origins: [] });
   assert.equal((await fetch(endpoint)).status, 403);
 });
 
@@ -37,6 +46,8 @@ test("sign-in works with a wrong clock and another region", async (t) => {
   await page.clock.setSystemTime(Date.now() + 3 * 3600_000);
   await page.goto(`${endpoint}/_console/#/access`);
   await signIn(page);
+  await see(page, "Full access");
+  await page.reload();
   await see(page, "Full access");
 });
 

@@ -1,24 +1,38 @@
-// The login. It exists only in this module's memory, because stored pages can read the origin's cookies and storage.
+// The login: temporary credentials, which the vault keeps for reloads and other tabs.
 import { Store } from "../lib/store";
 import { ApiError } from "./errors";
 import type { Credentials } from "./sigv4";
-import { now, send, type Reply, type Request } from "./transport";
+import { clockOffset, now, send, type Reply, type Request } from "./transport";
+import { discardSaved, loadSaved, onSavedElsewhere, save } from "./vault";
 import { parseXML, textOf } from "./xml";
 
 export interface Session {
   user: string;
   root: boolean;
-  /** The access key that signed in. Its secret is not kept. */
-  accessKey: string;
+  /** The access key that signed in. Its secret is not kept. A user of an identity provider has none. */
+  accessKey?: string;
   temporary: Credentials;
   expires: number;
   /** The temporary credentials no longer work, and requests wait for the next sign-in. */
   ended: boolean;
 }
 
-const lifeSeconds = 3600;
+/** The longest life that the cluster grants. */
+const lifeSeconds = 12 * 3600;
 
-export const session = new Store<Session | null>(null);
+type Saved = { session: Session; clockOffsetMs: number };
+
+function resume(): Session | null {
+  const saved = loadSaved<Saved>();
+  if (!saved) return null;
+  clockOffset.set(saved.clockOffsetMs);
+  return now() < saved.session.expires ? saved.session : null;
+}
+
+export const session = new Store(resume());
+
+// Signing out applies to all tabs, and signing in to those that show the sign-in page.
+onSavedElsewhere((exists) => exists !== (session.value !== null) && location.reload());
 
 export const isRoot = () => session.value?.root === true;
 
@@ -27,10 +41,14 @@ async function sts(form: string, credentials: Credentials) {
   return parseXML((await send({ method: "POST", path: "/", headers, body: `${form}&Version=2011-06-15` }, credentials)).text);
 }
 
-/** Checks an access key, and returns it with the cluster's region. */
-export async function verify(accessKey: string, secretKey: string): Promise<{ credentials: Credentials; arn: string }> {
+/** Checks credentials, and returns them with the cluster's region. */
+export async function verify(
+  accessKey: string,
+  secretKey: string,
+  token?: string,
+): Promise<{ credentials: Credentials; arn: string }> {
   if (/[^\x21-\x7e]|[/,]/.test(accessKey)) throw new Error("The access key or the secret key is wrong.");
-  const credentials = { accessKey, secretKey, region: "us-east-1" };
+  const credentials = { accessKey, secretKey, token, region: "us-east-1" };
   for (let attempt = 1; ; attempt++) {
     try {
       return { credentials, arn: textOf(await sts("Action=GetCallerIdentity", credentials), "Arn") };
@@ -46,26 +64,30 @@ export async function verify(accessKey: string, secretKey: string): Promise<{ cr
 
 /** Exchanges an access key for temporary credentials with the same rights. */
 export async function signIn(accessKey: string, secretKey: string) {
-  const { credentials, arn } = await verify(accessKey, secretKey);
-  const reply = await sts(`Action=GetSessionToken&DurationSeconds=${lifeSeconds}`, credentials);
-  const root = /^arn:aws:iam::\d+:root$/.test(arn);
-  session.set({
-    user: root ? "root" : arn.slice(arn.indexOf("/") + 1),
-    root,
-    accessKey,
-    temporary: {
-      accessKey: textOf(reply, "AccessKeyId"),
-      secretKey: textOf(reply, "SecretAccessKey"),
-      token: textOf(reply, "SessionToken"),
-      region: credentials.region,
-    },
-    expires: Date.parse(textOf(reply, "Expiration")),
-    ended: false,
-  });
+  const { credentials } = await verify(accessKey, secretKey);
+  await startSession(await sts(`Action=GetSessionToken&DurationSeconds=${lifeSeconds}`, credentials), accessKey);
 }
 
-/** Reloads the page, which discards the login together with everything that it has loaded. */
-export function signOut() {
+/** Signs in with the temporary credentials in the reply to any STS action. accessKey is the key that asked, if one did. */
+export async function startSession(reply: Element, accessKey?: string) {
+  const field = (name: string) => textOf(reply, name);
+  const { credentials, arn } = await verify(field("AccessKeyId"), field("SecretAccessKey"), field("SessionToken"));
+  const user = arn.split("/")[1] ?? "root"; // assumed-role/USER/SESSION
+  const started: Session = {
+    user,
+    root: user === "root",
+    accessKey,
+    temporary: credentials,
+    expires: Date.parse(field("Expiration")),
+    ended: false,
+  };
+  await save({ session: started, clockOffsetMs: clockOffset.value } satisfies Saved);
+  session.set(started);
+}
+
+/** Discards the login in all tabs, together with everything that they have loaded. */
+export async function signOut() {
+  await discardSaved();
   history.replaceState(null, "", location.pathname);
   location.reload();
 }

@@ -20,10 +20,12 @@ export interface Reply {
 export const connected = new Store(true);
 
 const readTimeoutMs = 30_000;
-let clockOffsetMs = 0;
+
+/** How many milliseconds the cluster's clock is ahead of the browser's. */
+export const clockOffset = new Store(0);
 
 /** The cluster's time. Signatures must use it, and the browser's clock may be wrong. */
-export const now = () => Date.now() + clockOffsetMs;
+export const now = () => Date.now() + clockOffset.value;
 
 export async function send(request: Request, credentials: Credentials): Promise<Reply> {
   const { body, signal } = request;
@@ -40,7 +42,7 @@ export async function send(request: Request, credentials: Credentials): Promise<
   }
   connected.set(true);
   const offset = Date.parse(reply.headers.get("date") ?? "") - Date.now();
-  if (!Number.isNaN(offset)) clockOffsetMs = Math.abs(offset) > 5000 ? offset : 0;
+  if (!Number.isNaN(offset)) clockOffset.set(Math.abs(offset) > 5000 ? offset : 0);
   if (reply.status >= 300) throw errorOf(reply.status, reply.text);
   return reply;
 }

@@ -1,4 +1,5 @@
 import { signIn, signOut } from "../api/session";
+import { discardSaved } from "../api/vault";
 import { Button } from "../ui/Button";
 import { Modal } from "../ui/Dialog";
 import { Field, SecretField } from "../ui/Field";
@@ -22,14 +23,20 @@ export function SignIn() {
         </Form>
       </div>
       <p class="muted small">
-        The secret key is not sent or stored. A session lasts one hour, and ends when you reload or close the tab.
+        The secret key is not sent or stored. A session lasts 12 hours, or until you sign out or close the browser.
       </p>
     </main>
   );
 }
 
 /** Covers the page, so that forms and uploads continue after the sign-in. */
-export function SessionEnded({ accessKey }: { accessKey: string }) {
+export function SessionEnded({ accessKey }: { accessKey?: string }) {
+  if (!accessKey)
+    return (
+      <Modal title="Your session has ended">
+        <Form submit="Sign in again" onSubmit={() => discardSaved().then(() => location.reload())} />
+      </Modal>
+    );
   return (
     <Modal title="Your session has ended">
       <Form

@@ -10,20 +10,27 @@ import { Modal, useClose } from "../../ui/Dialog";
 import { SecretField, Select } from "../../ui/Field";
 import { Form, type Values } from "../../ui/Form";
 
-const day = 86_400;
+const lifetimes: [seconds: number, label: string][] = [
+  [3600, "1 hour"],
+  [86_400, "1 day"],
+  [7 * 86_400, "7 days"],
+];
 
 export function Share({ object }: { object: ObjectRef }) {
-  const [seconds, setSeconds] = useState(0); // 0: until the session's credentials expire
+  const { accessKey, expires } = session.value!;
+  const [left] = useState(Math.floor((expires - now()) / 1000));
+  // Without an access key, a link cannot outlast the session.
+  const choices = lifetimes.filter(([life]) => accessKey || life < left);
+  choices.push([left, `Until ${dateTime(expires)}`]);
+  choices.sort(([a], [b]) => a - b);
+  const [seconds, setSeconds] = useState(choices[0]![0]);
   const [link, setLink] = useState<{ url: string; until: number }>();
 
   async function create(form: Values) {
-    const { accessKey, temporary, expires } = await liveSession();
-    const credentials = seconds ? (await verify(accessKey, form.raw("secret"))).credentials : temporary;
-    const life = seconds || Math.ceil((expires - now()) / 1000);
-    setLink({
-      url: presignedURL(objectPath(object.bucket, object.key), {}, life, credentials, now()),
-      until: now() + life * 1000,
-    });
+    const { temporary } = await liveSession();
+    const credentials = seconds > left ? (await verify(accessKey!, form.raw("secret"))).credentials : temporary;
+    const until = Math.min(now() + seconds * 1000, seconds > left ? Infinity : expires);
+    setLink({ url: presignedURL(objectPath(object.bucket, object.key), {}, seconds, credentials, now()), until });
   }
 
   return (
@@ -43,14 +50,9 @@ export function Share({ object }: { object: ObjectRef }) {
           <Select
             label="Valid for"
             onChoose={(value) => setSeconds(Number(value))}
-            options={[
-              ["0", `Until ${dateTime(session.value?.expires ?? 0)}`],
-              ["3600", "1 hour"],
-              [String(day), "1 day"],
-              [String(7 * day), "7 days"],
-            ]}
+            options={choices.map(([life, label]) => [String(life), label])}
           />
-          {seconds > 0 && (
+          {seconds > left && (
             <SecretField help="A link with this lifetime is signed with your secret key. The link does not contain it." />
           )}
         </Form>
