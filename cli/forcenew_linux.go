@@ -23,7 +23,7 @@ func forceNewOffline(c *cobra.Command, s Surroundings, snapshot string, confirm 
 		return err
 	}
 	log := slog.New(slog.NewTextHandler(s.Stderr, &slog.HandlerOptions{Level: max(cfg.LogLevel, slog.LevelWarn)}))
-	if err := node.ForceNew(c.Context(), cfg, node.Surroundings{Log: log, Announce: s.Stdout, Version: thisBuild().Version}, snapshot); err != nil {
+	if err := node.ForceNew(c.Context(), cfg, node.Surroundings{Log: log, Announce: s.Stdout, Version: thisBuild().Version, AsOwner: true}, snapshot); err != nil {
 		return err
 	}
 	notice(s.Stdout, "a new generation has begun; start the node as before")

@@ -38,7 +38,7 @@ func offline(s Surroundings, use, short string, rebuild bool, run func(ctx conte
 			limitMemory(s, &cfg)
 			o := offlineRun{each: func(ctx context.Context, use func(context.Context, string, *volume.Store) error) error {
 				return node.Offline(ctx, cfg, node.Surroundings{Log: slog.New(slog.NewTextHandler(s.Stderr,
-					&slog.HandlerOptions{Level: max(cfg.LogLevel, slog.LevelWarn)})), Announce: s.Stdout}, rebuild, use)
+					&slog.HandlerOptions{Level: max(cfg.LogLevel, slog.LevelWarn)})), Announce: s.Stdout, AsOwner: true}, rebuild, use)
 			}}
 			return run(c.Context(), o)
 		},

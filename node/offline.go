@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/cluster/nodedir"
 	"github.com/ais/ais/volume"
 )
 
@@ -25,6 +26,11 @@ func Offline(ctx context.Context, cfg Config, s Surroundings, rebuild bool, use 
 	state := filepath.Join(cfg.Dir, "control")
 	if _, err := disk.OS().Stat(state); err != nil {
 		return ais.Errorf(ais.NotFound, "no node has run on %s: %w", cfg.Dir, err)
+	}
+	if s.AsOwner {
+		if err := nodedir.BecomeOwner(cfg.Dir, cfg.Mountpaths); err != nil {
+			return err
+		}
 	}
 	if err := cfg.checkIndexDir(); err != nil {
 		return err

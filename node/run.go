@@ -56,6 +56,8 @@ type Surroundings struct {
 	Announce io.Writer // gets what a person must see once: a root key that was made
 	Version  string    // of the program, for metrics and the log
 	Heap     Heap      // may be nil
+	// AsOwner lets ForceNew and Offline switch a process of root, for good, to the user who owns the node's files.
+	AsOwner bool
 }
 
 // Heap is the memory of the process. What a node needs of it grows with the number of its mountpaths.
@@ -95,7 +97,7 @@ func Run(ctx context.Context, cfg Config, s Surroundings) error {
 //
 // It waits a full lease first: until then a target that the lost majority had served may still serve.
 func ForceNew(ctx context.Context, cfg Config, s Surroundings, snapshot string) error {
-	return nodedir.ForceNew(ctx, cfg.dir(s.Log), snapshot)
+	return nodedir.ForceNew(ctx, cfg.dir(s.Log), snapshot, s.AsOwner)
 }
 
 // runOnce runs a node until it stops, for whatever reason.

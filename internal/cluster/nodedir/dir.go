@@ -61,9 +61,10 @@ func Lock(c Config) (*Dir, error) {
 	if err := os.MkdirAll(c.Path, 0o700); err != nil {
 		return nil, ais.Errorf(ais.Unavailable, "dir: %w", err)
 	}
-	lock, err := mountpath.LockFile(filepath.Join(c.Path, "lock"))
+	name := filepath.Join(c.Path, "lock")
+	lock, err := mountpath.LockFile(name)
 	if err != nil {
-		return nil, ais.Errorf(ais.KindOf(err), "another node is running on %s: %w", c.Path, err)
+		return nil, lockError(c.Path, name, err)
 	}
 	return &Dir{Config: c, FS: disk.OS(), lock: lock}, nil
 }

@@ -26,17 +26,9 @@ const (
 )
 
 // ForceNew implements node.ForceNew.
-func ForceNew(ctx context.Context, c Config, snapshot string) (err error) {
+func ForceNew(ctx context.Context, c Config, snapshot string, asOwner bool) (err error) {
 	if !c.Roles.Has(ais.RoleProxy) {
 		return ais.Errorf(ais.Precondition, "only a proxy can be primary: add the role proxy to this node (it has %s)", c.Roles)
-	}
-	d, err := Lock(c)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, d.Close()) }()
-	if d.Record, err = ReadRecord(d.Path); err != nil {
-		return err
 	}
 	var saved *raftlog.Snapshot
 	if snapshot != "" {
@@ -45,6 +37,19 @@ func ForceNew(ctx context.Context, c Config, snapshot string) (err error) {
 			return err
 		}
 		saved = &file
+	}
+	if asOwner { // only now, because the owner may be unable to read the snapshot
+		if err := BecomeOwner(c.Path, c.Mountpaths); err != nil {
+			return err
+		}
+	}
+	d, err := Lock(c)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, d.Close()) }()
+	if d.Record, err = ReadRecord(d.Path); err != nil {
+		return err
 	}
 	view, term, err := d.lastState(ctx, saved)
 	if err != nil {
