@@ -146,7 +146,7 @@ func newForget(s Surroundings, g *globals) *cobra.Command {
 		Short: "Permanently remove a lost node or disk",
 		Long: `Permanently remove a node that is out or decommissioned from the cluster map. If the node may hold the only
 copy of some objects, the command shows what is at risk and needs --force. That data then counts as lost; if
-the node returns, it is only reported as orphaned.
+the node is started again, it exits with an error.
 
 With MOUNTPATH, forget one lost or disabled disk and keep the node.`,
 		Args: cobra.RangeArgs(1, 2),

@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -25,11 +26,13 @@ func newShowCluster(s Surroundings, g *globals) *cobra.Command {
 	return &cobra.Command{
 		Use:   "cluster",
 		Short: "Show the nodes, failure tolerance and warnings",
-		Long: `Show the state of the cluster, its warnings, and tables of nodes, job runners and buckets.
+		Long: `Show the state of the cluster, its warnings, and tables of nodes, job runners and buckets. The output
+fits 100 columns: a wider table continues in a second one. --no-headers prints only the nodes, one line each.
 
 Nodes:
   VOTE     the node's part in electing the primary
   EPOCH    boot epoch: a counter that rises at each start of the node
+  VERSION  moves to a line above the table if space is short and all nodes have the same
 
 Job runners:
   RUNNER   a node that runs background jobs, such as erasure coding
@@ -38,7 +41,7 @@ Job runners:
   MEMORY   memory that its jobs may use
   SEEN     time of its last heartbeat
   NEAR     number of targets whose data is local to it or that it prefers (jobs.preferred_targets)
-  KINDS    kinds of jobs that it runs, with their speed in objects per second
+  KINDS    kinds of jobs that it runs (--json lists all); measured speeds follow in objects per second
 
 Buckets:
   NODE TOLERANCE, DISK TOLERANCE  failures that the bucket survives now / by its policy
@@ -58,33 +61,30 @@ Buckets:
 }
 
 func printCluster(s Surroundings, g *globals, cluster *api.Cluster) error {
-	if !g.noHeaders {
-		notice(s.Stdout, "cluster  %s is %s", cluster.ID, cluster.State)
-		notice(s.Stdout, "primary  %s", describePrimary(cluster))
-		notice(s.Stdout, "map      %s", describeMap(cluster.Map))
-		if r := cluster.Rebalance; r != nil && r.State != "completed" {
-			notice(s.Stdout, "job      rebalance %s is %s: %d%%, %d slots lacking", r.ID, r.State, r.Percent, r.Lacking)
-		}
-		for _, note := range cluster.Notes {
-			notice(s.Stdout, "note     %s", printable(note))
-		}
-		for _, n := range cluster.Nodes {
-			if n.Why != "" {
-				notice(s.Stdout, "note     node %s is %s: %s", n.ID, n.State, printable(n.Why))
-			} else if n.State == "down" { // a new primary does not know the reason
-				notice(s.Stdout, "note     node %s is down", n.ID)
-			}
-		}
-		notice(s.Stdout, "")
-	}
 	t := table{headers: []string{"NODE", "ROLES", "STATE", "VOTE", "ZONE", "EPOCH", "ADDRESS", "CAPACITY", "USED", "VERSION"}}
 	for _, n := range cluster.Nodes {
 		capacity, used := fill(g, n.Mountpaths)
 		t.add(n.ID, strings.Join(n.Roles, ","), n.State, vote(cluster, &n), orDash(n.Zone), strconv.FormatInt(n.Epoch, 10),
 			n.Addresses.Public, capacity, used, orDash(n.Version))
 	}
-	if err := t.print(s.Stdout, !g.noHeaders); err != nil || g.noHeaders {
-		return err // scripts read one table
+	if g.noHeaders {
+		return t.print(s.Stdout, false) // scripts read one table
+	}
+	printLabelled(s.Stdout, "cluster", cluster.ID+" is "+cluster.State)
+	printLabelled(s.Stdout, "primary", describePrimary(cluster))
+	printLabelled(s.Stdout, "map", describeMap(cluster.Map))
+	_, width := t.columnWidths()
+	if n := cluster.Nodes; width > pageWidth && !slices.ContainsFunc(n, func(other api.Node) bool { return other.Version != n[0].Version }) {
+		printLabelled(s.Stdout, "version", printable(orDash(n[0].Version)))
+		t.headers = t.headers[:len(t.headers)-1]
+		for i := range t.rows {
+			t.rows[i] = t.rows[i][:len(t.headers)]
+		}
+	}
+	printNotes(s, cluster)
+	notice(s.Stdout, "")
+	if err := t.printFitted(s.Stdout); err != nil {
+		return err
 	}
 	if err := printRunners(s, g, cluster.Nodes); err != nil {
 		return err
@@ -92,29 +92,56 @@ func printCluster(s Surroundings, g *globals, cluster *api.Cluster) error {
 	return printTolerances(s, cluster.Buckets)
 }
 
+func printNotes(s Surroundings, cluster *api.Cluster) {
+	if r := cluster.Rebalance; r != nil && r.State != "completed" {
+		printLabelled(s.Stdout, "job", fmt.Sprintf("rebalance %s is %s: %d%%, %d slots lacking", r.ID, r.State, r.Percent, r.Lacking))
+	}
+	for _, note := range cluster.Notes {
+		printLabelled(s.Stdout, "note", printable(note))
+	}
+	for _, n := range cluster.Nodes {
+		if n.Why != "" {
+			printLabelled(s.Stdout, "note", fmt.Sprintf("node %s is %s: %s", n.ID, n.State, printable(n.Why)))
+		} else if n.State == "down" { // a new primary does not know the reason
+			printLabelled(s.Stdout, "note", "node "+n.ID+" is down")
+		}
+	}
+}
+
 // printRunners says who does jobs, and how.
 func printRunners(s Surroundings, g *globals, nodes []api.Node) error {
-	t, any := table{headers: []string{"RUNNER", "JOBS", "LOAD", "MEMORY", "SEEN", "NEAR", "KINDS"}}, false
+	t := table{headers: []string{"RUNNER", "JOBS", "LOAD", "MEMORY", "SEEN", "NEAR", "KINDS"}}
+	var speeds []string
 	for i := range nodes {
 		r := nodes[i].Runner
 		if r == nil {
 			continue
 		}
-		any = true
-		kinds := make([]string, len(r.Kinds))
-		for k, kind := range r.Kinds {
-			if kinds[k] = kind; r.Speeds[kind].ObjectsPerSecond > 0 {
-				kinds[k] += fmt.Sprintf(" %d/s", r.Speeds[kind].ObjectsPerSecond)
+		var measured []string
+		for _, kind := range r.Kinds {
+			if speed := r.Speeds[kind].ObjectsPerSecond; speed > 0 {
+				measured = append(measured, fmt.Sprintf("%s %d/s", kind, speed))
 			}
 		}
+		if len(measured) > 0 {
+			speeds = append(speeds, nodes[i].ID+": "+strings.Join(measured, ", "))
+		}
+		kinds := strings.Join(r.Kinds, ", ")
+		if len(r.Kinds) > 2 {
+			kinds = count(int64(len(r.Kinds)), "kind")
+		}
 		t.add(nodes[i].ID, fmt.Sprintf("%d of %d", r.Jobs, r.Tasks), strconv.FormatFloat(r.Load, 'f', 1, 64), g.units.size(r.Memory), shortMoment(&r.Seen),
-			count(int64(len(r.Near)), "target"), strings.Join(kinds, ", "))
+			count(int64(len(r.Near)), "target"), kinds)
 	}
-	if !any {
+	if len(t.rows) == 0 {
 		return nil
 	}
 	notice(s.Stdout, "")
-	return t.print(s.Stdout, true)
+	err := t.printFitted(s.Stdout)
+	for _, line := range speeds {
+		printLabelled(s.Stdout, "speed", printable(line))
+	}
+	return err
 }
 
 func describePrimary(cluster *api.Cluster) string {

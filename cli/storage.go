@@ -15,7 +15,7 @@ import (
 func newStorage(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{Use: "storage", Short: "Manage the disks of the nodes", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
-	m := &cobra.Command{Use: "mountpath", Short: "Attach, detach, disable and enable the disks of running nodes", Args: cobra.NoArgs,
+	m := &cobra.Command{Use: "mountpath", Short: "Attach, detach, replace, disable and enable the disks of running nodes", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	m.AddCommand(
 		mountpathVerb(s, g, api.AttachMountpath, "Add a disk to a node", `Add a disk to a node. PATH is a directory on NODE, preferably on a filesystem of its own. A share of the
@@ -29,6 +29,7 @@ from the node's list.`),
 		mountpathVerb(s, g, api.DisableMountpath, "Drain a disk and take it out of service", `Move all data to the node's other disks, and then take the disk out of service until it is enabled again.`),
 		mountpathVerb(s, g, api.EnableMountpath, "Return a disabled or lost disk to service", `Return a disk to service after it was disabled, or was lost and works again. If it is now mounted at another
 path, give that path with --at.`))
+	m.AddCommand(newMountpathReplace(s, g))
 	c.AddCommand(m)
 	return c
 }

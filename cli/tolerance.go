@@ -63,5 +63,5 @@ func printTolerances(s Surroundings, rows []api.BucketTolerance) error {
 	}
 	addZoneTolerance(&t, all)
 	notice(s.Stdout, "")
-	return t.print(s.Stdout, true)
+	return t.printFitted(s.Stdout)
 }

@@ -231,7 +231,7 @@ func (m minioArchive) faults(t *testing.T) {
 	importOK(t, m.cold.Client.RemoveObject(t.Context(), "cold", copies[1], minio.RemoveObjectOptions{}))
 	m.job("the archived copy on remote", "archive-inspect", bucket, "--all")
 	m.await(bucket, "failed", 2)
-	if status := m.ais("show", "cluster"); !strings.Contains(status, "missing or damaged (2)") {
+	if status := m.ais("show", "cluster"); !strings.Contains(strings.Join(strings.Fields(status), " "), "missing or damaged (2)") {
 		t.Errorf("the status does not report the damage:\n%s", status)
 	}
 	eventually(t, jobWait, "the metric counts the damage", func() error {

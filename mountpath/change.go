@@ -86,6 +86,9 @@ func (s *Set) Attach(ctx context.Context, dir string) (*Path, error) {
 	s.changing.Lock()
 	defer s.changing.Unlock()
 	for _, r := range s.id.Mountpaths {
+		if r.Path == dir && r.State == Lost {
+			return nil, ais.Errorf(ais.Exists, "mountpath %s is a failed disk: use 'ais storage mountpath replace' for a new disk at this path, or 'enable' if the old one works again", dir)
+		}
 		if r.Path == dir {
 			return nil, ais.Errorf(ais.Exists, "mountpath %s is already attached: it is %s", dir, r.State)
 		}
