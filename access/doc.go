@@ -7,7 +7,7 @@
 //	user's policies ── Deny ────┘
 //	       │ Allow of either, or: the bucket is the user's own, or an ACL grants it
 //	       ▼
-//	session policy, if the credentials are temporary ── no Allow ──▶ refused
+//	session policy or policy of the key, if any ── no Allow ──▶ refused
 //	       │
 //	     allowed
 //

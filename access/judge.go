@@ -102,6 +102,13 @@ func (j *Judge) judge(r *Request, rules *Rules) error {
 		}
 		allowed = r.Session.Evaluate(&q) == policy.Allow
 	}
+	if r.User != nil && r.User.Limit.Policy != nil && allowed {
+		decision := r.User.Limit.Policy.Evaluate(&q)
+		if decision == policy.Deny {
+			return denied(r, &q, "key")
+		}
+		allowed = decision == policy.Allow
+	}
 	if !allowed {
 		return ais.Errorf(ais.Denied, "Access Denied")
 	}

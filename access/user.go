@@ -25,6 +25,8 @@ type User struct {
 	Root        bool
 	Policies    []*policy.Policy // its own, and those of its groups
 	AccessKeys  []string
+	KeyLimits   map[string]KeyLimit // of the access keys that have one
+	Limit       KeyLimit            // of the access key in use; see Using
 }
 
 // Users finds users by name, canonical id, access key or email address. It is asked on requests, and answers from memory.

@@ -1,6 +1,9 @@
 package api
 
 import (
+	"bytes"
+	"cmp"
+	"encoding/json"
 	"net/http"
 	"time"
 
@@ -9,14 +12,28 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/request/gate"
 )
 
-func showKey(k *control.Key) AccessKey {
-	user := k.User
+func keyUser(k *control.Key) string {
 	if k.Root {
-		user = access.RootName
+		return access.RootName
 	}
-	return AccessKey{AccessKey: k.AccessKey, User: user, Disabled: k.Disabled, Created: time.UnixMilli(k.CreatedUnix).UTC()}
+	return k.User
+}
+
+func keyExpired(k *control.Key, now time.Time) bool {
+	return k.ExpiryUnix != 0 && now.UnixMilli() >= k.ExpiryUnix
+}
+
+func showKey(k *control.Key, now time.Time) AccessKey {
+	out := AccessKey{AccessKey: k.AccessKey, User: keyUser(k), Disabled: k.Disabled, Created: time.UnixMilli(k.CreatedUnix).UTC(),
+		Expires: instant(k.ExpiryUnix), Expired: keyExpired(k, now)}
+	if k.Policy != "" {
+		out.Policy = new(json.RawMessage(k.Policy))
+	}
+	return out
 }
 
 func (h *Handler) listKeys(w http.ResponseWriter, r *http.Request) error {
@@ -24,63 +41,210 @@ func (h *Handler) listKeys(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	user := query.Get("user")
+	if refusal := askedOf(r).caller.May(gate.ViewUsers); refusal != nil {
+		rights, err := keyRightsOf(h, r)
+		if err != nil {
+			return err
+		}
+		if user = cmp.Or(user, rights.owner); user != rights.owner {
+			return refusal
+		}
+	}
 	out := AccessKeyList{Keys: []AccessKey{}}
 	for _, k := range h.config.State.View().Keys() {
-		if one := showKey(k); query.Get("user") == "" || query.Get("user") == one.User {
-			out.Keys = append(out.Keys, one)
+		if user == "" || user == keyUser(k) {
+			out.Keys = append(out.Keys, showKey(k, askedOf(r).at))
 		}
 	}
 	return answer(w, http.StatusOK, out)
 }
 
 func (h *Handler) createKey(w http.ResponseWriter, r *http.Request) error {
+	rights, err := keyRightsOf(h, r)
+	if err != nil {
+		return err
+	}
 	var in AccessKeyCreate
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
+	if u := storedUser(rights.view, rights.identity.User); in.User == "" && u != nil && u.Name != access.RootName {
+		in.User = u.Name
+	}
 	if in.User == "" {
 		return ais.NounErrorf(ais.Invalid, ais.NounUser, "the field user is required: name the owner of the key")
+	}
+	if err := rights.allowUser(in.User); err != nil {
+		return err
+	}
+	if rights.owner != "" && (in.AccessKey != "" || in.SecretKey != "") { // a bucket policy may name another user by that text
+		return ais.NounErrorf(ais.Denied, ais.NounKey, "only an administrator may choose an access key or a secret key")
 	}
 	if _, err := h.userNamed(in.User); err != nil {
 		return err
 	}
-	key, err := h.newKey(r, in.User, in.AccessKey, in.SecretKey)
+	key, err := makeKey(h, r, in.User, in.AccessKey, in.SecretKey)
 	if err != nil {
 		return err
 	}
-	if in.User == access.RootName {
-		key.sealed.User, key.sealed.Root = "", true
-	}
-	if _, _, err := h.config.State.Propose(r.Context(), control.KeyPut{Key: key.sealed}); err != nil {
+	if err := rights.setExpiry(&key.sealed, in.Expires); err != nil {
 		return err
 	}
-	out := showKey(&key.sealed)
+	if in.Policy != nil {
+		if key.sealed.Policy, err = keyPolicy(h, w, rights, *in.Policy); err != nil {
+			return err
+		}
+	}
+	var c control.Command = control.KeyPut{Key: key.sealed} // a cluster at any level takes it
+	if rights.owner != "" {
+		c = rights.swap(nil, key.sealed)
+	}
+	return issueKey(h, w, r, rights, key, c)
+}
+
+// makeKey is newKey for any user, also root.
+func makeKey(h *Handler, r *http.Request, user, accessKey, secret string) (madeKey, error) {
+	key, err := h.newKey(r, user, accessKey, secret)
+	if user == access.RootName {
+		key.sealed.User, key.sealed.Root = "", true
+	}
+	return key, err
+}
+
+func keyPolicy(h *Handler, w http.ResponseWriter, rights keyRights, document []byte) (string, error) {
+	if err := h.checkDocument(w, document); err != nil {
+		return "", err
+	}
+	var compact bytes.Buffer
+	if err := json.Compact(&compact, document); err != nil {
+		return "", ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy: %w", err)
+	}
+	if rights.owner != "" && compact.Len() > ownPolicyBytesMax {
+		return "", ais.NounErrorf(ais.Invalid, ais.NounPolicy, "policy of %d bytes: at most %d", compact.Len(), ownPolicyBytesMax)
+	}
+	return compact.String(), nil
+}
+
+// issueKey proposes a command that adds a key, and answers with the key and its secret.
+func issueKey(h *Handler, w http.ResponseWriter, r *http.Request, rights keyRights, key madeKey, c control.Command) error {
+	if err := rights.allowIssue(&key.sealed); err != nil {
+		return err
+	}
+	if err := h.propose(r, c); err != nil {
+		return err
+	}
+	out := showKey(&key.sealed, rights.at)
 	out.SecretKey = key.secret
 	return answer(w, http.StatusCreated, out)
 }
 
+// rotateKey replaces a key by a new one with the same limits.
+func rotateKey(h *Handler, w http.ResponseWriter, r *http.Request) error {
+	rights, err := keyRightsOf(h, r)
+	if err != nil {
+		return err
+	}
+	var in AccessKeyRotation
+	if _, err = readQuery(r); err == nil && r.ContentLength > 0 {
+		err = readBody(r, &in)
+	}
+	if err != nil {
+		return err
+	}
+	grace, err := typed.Duration(cmp.Or(in.Grace, "0s"))
+	if err != nil || grace < 0 {
+		return ais.Errorf(ais.Invalid, "grace %.40q: want a duration such as 1h", in.Grace)
+	}
+	old, err := rights.find(chi.URLParam(r, "key"))
+	switch {
+	case err != nil:
+		return err
+	case old.Disabled:
+		return ais.NounErrorf(ais.Precondition, ais.NounKey, "access key %q is disabled: create a new key instead", old.AccessKey)
+	case keyExpired(old, rights.at) && in.Expires == nil:
+		return ais.NounErrorf(ais.Invalid, ais.NounKey, "access key %q has expired: give an expiry for the new key", old.AccessKey)
+	case old.Root && grace > 0:
+		return ais.NounErrorf(ais.Invalid, ais.NounKey, "a root key cannot expire: create another one, and remove this one later")
+	}
+	if err := rights.checkUnnamed(old); err != nil {
+		return err
+	}
+	key, err := makeKey(h, r, keyUser(old), "", "")
+	if err != nil {
+		return err
+	}
+	key.sealed.Policy, key.sealed.ExpiryUnix = old.Policy, old.ExpiryUnix
+	if err := rights.setExpiry(&key.sealed, in.Expires); err != nil {
+		return err
+	}
+	replacements := []control.Key{key.sealed}
+	if kept, end := *old, rights.at.Add(grace); grace > 0 {
+		if !keyExpired(old, end) {
+			kept.ExpiryUnix = end.UnixMilli()
+		}
+		replacements = append(replacements, kept)
+	}
+	return issueKey(h, w, r, rights, key, rights.swap(old, replacements...))
+}
+
 func (h *Handler) changeKey(w http.ResponseWriter, r *http.Request) error {
+	rights, err := keyRightsOf(h, r)
+	if err != nil {
+		return err
+	}
 	var in struct { // AccessKeyChange, in which an absent field would enable the key
 		Disabled *bool `json:"disabled"`
 	}
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
-	old, ok := h.config.State.View().Key(chi.URLParam(r, "key"))
-	if !ok {
-		return ais.NounErrorf(ais.NotFound, ais.NounUser, "access key %q does not exist", chi.URLParam(r, "key"))
-	}
-	if in.Disabled == nil {
-		return answer(w, http.StatusOK, showKey(old))
-	}
-	k := *old
-	k.Disabled = *in.Disabled
-	if _, _, err := h.config.State.Propose(r.Context(), control.KeyPut{Key: k}); err != nil {
+	old, err := rights.find(chi.URLParam(r, "key"))
+	if err != nil {
 		return err
 	}
-	return answer(w, http.StatusOK, showKey(&k))
+	if in.Disabled == nil || rights.owner != "" && *in.Disabled == old.Disabled {
+		return answer(w, http.StatusOK, showKey(old, rights.at))
+	}
+	k := *old
+	k.Disabled, k.DisabledByOwner = *in.Disabled, *in.Disabled && rights.owner != ""
+	var c control.Command = rights.swap(old, k)
+	switch {
+	case rights.owner == "":
+		c = control.KeyPut{Key: k}
+	case k.Disabled:
+		err = rights.checkUnnamed(old)
+	case !old.DisabledByOwner:
+		err = ais.NounErrorf(ais.Denied, ais.NounKey, "access key %q was disabled by an administrator", k.AccessKey)
+	default:
+		err = rights.allowIssue(&k)
+	}
+	if err != nil {
+		return err
+	}
+	if err := h.propose(r, c); err != nil {
+		return err
+	}
+	return answer(w, http.StatusOK, showKey(&k, rights.at))
 }
 
 func (h *Handler) deleteKey(w http.ResponseWriter, r *http.Request) error {
-	return h.drop(w, r, control.KeyDelete{AccessKey: chi.URLParam(r, "key")})
+	rights, err := keyRightsOf(h, r)
+	if err != nil {
+		return err
+	}
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
+	old, err := rights.find(chi.URLParam(r, "key"))
+	if err != nil {
+		return err
+	}
+	if rights.owner == "" {
+		return h.drop(w, r, control.KeyDelete{AccessKey: old.AccessKey})
+	}
+	if err := rights.checkUnnamed(old); err != nil {
+		return err
+	}
+	return h.drop(w, r, rights.swap(old))
 }

@@ -90,8 +90,8 @@ func (h *Handler) probeArchive(r *http.Request, old, b *ais.Bucket, force bool) 
 	if b.Archive() == old.Archive() || b.Archive() == ais.ArchiveExternal || force {
 		return nil
 	}
-	if err := askedOf(r).caller.Admin(); err != nil { // before the remote is asked
-		return ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key may change the archive of a bucket")
+	if err := askedOf(r).caller.AllowAsRoot(old); err != nil { // before the remote is asked
+		return ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key or the policy admin may change the archive of a bucket")
 	}
 	at, err := remote.ParseLocation(b.Archive() + "/")
 	if err != nil {

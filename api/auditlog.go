@@ -22,7 +22,7 @@ var (
 	auditedQuery  = [...]string{"dry_run", "force", "mountpath", "version", "prefix", "step", "locator"}
 	auditedFields = [...]string{"access_key", "archive", "at", "bucket", "confirm", "disabled", "display_name", "dry_run", "email", "feed", "force", "groups", "id",
 		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "parameters", "path", "policies", "policy", "quota_bytes", "quota_objects", "statement", "user",
-		"overwrite", "region", "replicate", "url",
+		"expires", "grace", "overwrite", "region", "replicate", "url",
 		"accept_loss", "chap_user", "chunk_size", "copies", "initiators", "size", "source",
 		"current", "founder", "locks", "losses", "paired", "peer", "site", "versioned",
 		"version", "versioning", "weigh"}

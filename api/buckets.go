@@ -48,7 +48,7 @@ func (h *Handler) listBuckets(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	list := askedOf(r).caller.Buckets
+	list := askedOf(r).caller.DescribedBuckets
 	if mine {
 		list = askedOf(r).caller.OwnBuckets
 	}
@@ -65,7 +65,7 @@ func (h *Handler) listBuckets(w http.ResponseWriter, r *http.Request) error {
 			page.Next = listed[limit-1].Name
 			break
 		}
-		if listed = append(listed, b); askedOf(r).caller.Allow(gate.ListBucket, gate.Resource{Bucket: b}) == nil {
+		if listed = append(listed, b); askedOf(r).caller.AllowDescribe(b) == nil {
 			measured = append(measured, b)
 		}
 	}
@@ -123,7 +123,7 @@ func (h *Handler) getBucket(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if err := askedOf(r).caller.Allow(gate.ListBucket, gate.Resource{Bucket: b}); err != nil {
+	if err := askedOf(r).caller.AllowDescribe(b); err != nil {
 		return err
 	}
 	shown := h.show(b)

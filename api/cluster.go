@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/sitesettings"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // Asking the nodes.
@@ -36,8 +38,9 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 		keys = h.keyFindings(ctx)
 	})
 	caller := askedOf(r).caller
+	monitors := caller.May(gate.ViewCluster) == nil
 	var overQuota, archives []string
-	if caller.Admin() == nil {
+	if monitors {
 		asking.Go(func() { overQuota = h.quotaNotes(r.Context(), view) })
 		asking.Go(func() { archives = archiveNotes(r.Context(), view, h.config.Archives) })
 	}
@@ -45,12 +48,14 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	asking.Wait()
 	out.addKeyFindings(keys)
 	out.Notes = append(append(out.Notes, archives...), overQuota...)
-	out.addTolerances(view, tolerances, caller.Admin() == nil)
-	if caller.Admin() == nil {
+	out.addTolerances(view, tolerances, monitors)
+	if monitors {
 		out.Notes = append(out.Notes, h.doubts.notes(view)...)
 		out.Notes = append(out.Notes, replicationNotes(view)...)
 		out.Notes = append(out.Notes, sitesettings.Notes(view)...)
 		out.Notes = append(out.Notes, deviceNotes(view)...)
+	} else {
+		out.Notes = slices.DeleteFunc(out.Notes, func(note string) bool { return strings.HasPrefix(note, diskNote) })
 	}
 	for i := range out.Nodes {
 		out.Nodes[i].Mountpaths = showDisksTo(caller, out.Nodes[i].Mountpaths)
@@ -164,6 +169,9 @@ func (s *survey) show(n *surveyed) Node {
 	return out
 }
 
+// diskNote begins the notes that name the path of a disk.
+const diskNote = "mountpath "
+
 // notes is what the operator should know, the most pressing first.
 func (s *survey) notes(view *control.View) []string {
 	m, notes := view.Map(), []string{}
@@ -190,7 +198,7 @@ func (s *survey) notes(view *control.View) []string {
 		}
 		for _, p := range n.report.Mountpaths {
 			if text := p.note(); text != "" {
-				note("mountpath %s of node %s is %s: %s", p.Path, n.ID, p.State, text)
+				note(diskNote+"%s of node %s is %s: %s", p.Path, n.ID, p.State, text)
 			}
 		}
 		if s := n.report.Shards; s != nil && s.Due != nil {

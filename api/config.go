@@ -69,6 +69,9 @@ func (h *Handler) setConfig(w http.ResponseWriter, r *http.Request, node string)
 	set := map[string]string{}
 	var unset []string
 	for _, name := range slices.Sorted(maps.Keys(in)) {
+		if err := allowSetting(askedOf(r).caller, name); err != nil {
+			return err
+		}
 		if string(in[name]) == "null" {
 			if err := control.CheckSettingName(name); err != nil {
 				return err

@@ -43,6 +43,9 @@ func (h *Handler) startLeased(w http.ResponseWriter, r *http.Request, in *Xactio
 	if err != nil {
 		return err
 	}
+	if err := allowJob(askedOf(r).caller, h.config.State.View(), x); err != nil {
+		return err
+	}
 	recordStarter(askedOf(r).caller, h.config.State.View(), x)
 	if err := admitRemoval(askedOf(r).caller, h.config.State.View(), x); err != nil {
 		return err

@@ -124,7 +124,7 @@ paths:
       tags: [buckets]
       operationId: getReplication
       summary: Read the state of a bucket's replication to a remote
-      description: Requires `s3:ListBucket`. The texts of errors are shown to root only. A bucket that is not replicated answers 404.
+      description: Requires `s3:ListBucket`. The texts of errors are shown only with `ais-admin:ViewCluster`. A bucket that is not replicated answers 404.
       parameters:
         - {$ref: "#/components/parameters/bucket"}
       responses:
@@ -477,7 +477,7 @@ paths:
       description: |
         Compares the contents of every target with one version of the cluster map, and restarts if the map changes. It
         checks that the newest map is settled, that each slot is identical on all targets of its replica set and
-        absent elsewhere, that released data has been removed, and that every mountpath is in service. Root keys only.
+        absent elsewhere, that released data has been removed, and that every mountpath is in service. Requires `ais-admin:ManageJobs`.
       parameters:
         - name: deep
           in: query
@@ -509,7 +509,7 @@ paths:
       operationId: getPerformance
       summary: Read the request counters of all nodes
       description: |
-        Root only. The counters run since each node started; rates are the differences between two replies. A request
+        Requires `ais-admin:ViewCluster`. The counters run since each node started; rates are the differences between two replies. A request
         counts when it has finished, on the node that the client connected to. Health checks, redirects, event streams,
         the console's files and requests for the cluster status, the job list, counters or logs are left out.
       responses:
@@ -542,7 +542,7 @@ paths:
       summary: Rotate the root encryption key
       description: |
         New SSE-S3 and SSE-KMS objects use a new root encryption key. Existing objects keep their key and stay
-        readable. Root keys only.
+        readable. Requires `ais-admin:Administer`.
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         "403": {$ref: "#/components/responses/Error"}
@@ -557,7 +557,7 @@ paths:
       description: |
         The node's lease is no longer renewed and other targets serve its slots. Its data is not moved. Refused (412)
         for the last live target and, without `force`, if readable data would become unreadable while the node is
-        offline. Root keys only.
+        offline. Requires `ais-admin:ManageNodes`.
       parameters:
         - name: force
           in: query
@@ -578,7 +578,7 @@ paths:
       operationId: activateNode
       summary: End maintenance or cancel a decommission
       description: |
-        The node serves again as soon as it renews its lease. Root keys only.
+        The node serves again as soon as it renews its lease. Requires `ais-admin:ManageNodes`.
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         "403": {$ref: "#/components/responses/Error"}
@@ -595,7 +595,7 @@ paths:
       description: |
         The node's slots are reassigned. Its data stays readable while it moves to other targets, and then the node
         leaves the map. Refused (412) for the last live target and, without `force`, if a bucket would have more
-        replicas than there are targets or the data would not fit on the remaining targets. Root keys only.
+        replicas than there are targets or the data would not fit on the remaining targets. Requires `ais-admin:ManageNodes`.
       parameters:
         - name: force
           in: query
@@ -616,7 +616,7 @@ paths:
       operationId: makePrimary
       summary: Make a node the primary
       description: |
-        Transfers leadership to this node, which must be a live proxy and a voter. Root keys only.
+        Transfers leadership to this node, which must be a live proxy and a voter. Requires `ais-admin:ManageNodes`.
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         "403": {$ref: "#/components/responses/Error"}
@@ -632,7 +632,7 @@ paths:
       summary: Permanently remove a node from the map
       description: |
         The node must be out or decommissioned. Without `force`, the request is refused (412) if the node may hold the
-        only copy of some objects. Root keys only.
+        only copy of some objects. Requires `ais-admin:ManageNodes`.
       parameters:
         - name: force
           in: query
@@ -697,7 +697,7 @@ paths:
       tags: [cluster]
       operationId: changeConfig
       summary: Set configuration keys
-      description: The values are set atomically. null resets a key to its default. Root keys only.
+      description: The values are set atomically. null resets a key to its default. Requires `ais-admin:ChangeConfig`.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/SettingsChange"}}}
@@ -714,7 +714,7 @@ paths:
       tags: [cluster]
       operationId: getLog
       summary: Read a log of a node
-      description: Root only. To follow a log, pass the cursor of each reply to the next request.
+      description: Requires `ais-admin:ViewLogs`. To follow a log, pass the cursor of each reply to the next request.
       parameters:
         - name: log
           in: query
@@ -753,7 +753,7 @@ paths:
       summary: Set configuration keys of a node
       description: |
         The values are set atomically. null resets a key to the cluster's value. Keys of scope `cluster` are refused.
-        Root keys only.
+        Requires `ais-admin:ChangeConfig`.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/SettingsChange"}}}
@@ -786,7 +786,7 @@ paths:
         `attach` adds a new directory. `detach` and `disable` first move all data off the disk, in the background;
         poll the disk's state to see when they are done. Both are refused (412) for the last disk in service. Without
         `force`, `detach` is also refused if a bucket would then survive no disk failure. `enable` returns a disabled
-        or lost disk to service. Any node accepts the request. Root keys only.
+        or lost disk to service. Any node accepts the request. Requires `ais-admin:ManageDisks`.
       parameters:
         - {$ref: "#/components/parameters/node"}
         - name: verb
@@ -842,7 +842,7 @@ paths:
         `/v1/xactions/kinds` lists the kinds and their parameters. `rebalance` creates a map version with unchanged
         placement, so that every target rechecks its slots and backfills missing replicas. It replaces a running
         rebalance, and runs even if `rebalance.enabled` is false. A job that is identical to an unfinished job, or to
-        one that ended a few seconds ago, becomes its `duplicate`. Root keys only.
+        one that ended a few seconds ago, becomes its `duplicate`. Requires `ais-admin:ManageJobs`.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/XactionStart"}}}
@@ -889,7 +889,7 @@ paths:
       summary: Stop a job
       description: |
         After a rebalance is stopped, data that it has not moved is read from its old location, and the next rebalance
-        continues the work. Stopping a stopped job succeeds. Root keys only.
+        continues the work. Stopping a stopped job succeeds. Requires `ais-admin:ManageJobs`.
       parameters:
         - name: id
           in: path
@@ -961,12 +961,22 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Token"}}}
         "403": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
+  /v1/whoami:
+    get:
+      tags: [users]
+      operationId: whoAmI
+      summary: Show the caller, and what it may administer
+      responses:
+        "200":
+          description: The caller.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Caller"}}}
+        default: {$ref: "#/components/responses/Error"}
   /v1/users:
     get:
       tags: [users]
       operationId: listUsers
       summary: List users by name
-      description: All routes for users, groups, keys and policies need a root key.
+      description: Reading users, groups and policies requires `ais-admin:ViewUsers`, and changing them `ais-admin:Administer`.
       responses:
         "200":
           description: All users.
@@ -1057,6 +1067,7 @@ paths:
       tags: [users]
       operationId: listKeys
       summary: List access keys
+      description: Without `ais-admin:ViewUsers`, only the caller's own keys.
       parameters:
         - {name: user, in: query, description: Only the keys of this user., schema: {type: string}}
       responses:
@@ -1068,6 +1079,10 @@ paths:
       tags: [users]
       operationId: createKey
       summary: Create an access key for a user
+      description: |
+        Users manage their own keys, unless their credentials have a key policy or a session policy. Such a new key is
+        generated, and must not outlive the credentials that sign the request. Other users' keys require
+        `ais-admin:Administer`, and root's keys a root key.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/AccessKeyCreate"}}}
@@ -1098,6 +1113,21 @@ paths:
       summary: Remove an access key
       responses:
         "204": {description: Deleted.}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/keys/{key}/rotate:
+    parameters:
+      - {name: key, in: path, required: true, schema: {type: string}}
+    post:
+      tags: [users]
+      operationId: rotateKey
+      summary: Replace an access key by a new one with the same policy
+      requestBody:
+        required: false
+        content: {application/json: {schema: {$ref: "#/components/schemas/AccessKeyRotation"}}}
+      responses:
+        "201":
+          description: The new key. The secret key is returned only in this response.
+          content: {application/json: {schema: {$ref: "#/components/schemas/AccessKey"}}}
         default: {$ref: "#/components/responses/Error"}
   /v1/policies:
     get:
@@ -1491,6 +1521,9 @@ components:
         inline: {type: object, additionalProperties: {type: object}, description: Inline policies by name.}
         keys: {type: array, items: {type: string}, description: The user's access keys.}
         created: {type: string, format: date-time}
+        quota_bytes: {type: integer, format: int64, minimum: 0, description: Limits the sum of the buckets that the user owns; 0 is no limit.}
+        quota_objects: {type: integer, format: int64, minimum: 0}
+        usage: {$ref: "#/components/schemas/UserUsage"}
     UserCreate:
       type: object
       additionalProperties: false
@@ -1504,6 +1537,8 @@ components:
         groups: {type: array, items: {type: string}}
         access_key: {type: string, description: "Generated, together with the secret key, if omitted."}
         secret_key: {type: string}
+        quota_bytes: {type: integer, format: int64, minimum: 0, description: Limits the sum of the buckets that the user owns; 0 is no limit.}
+        quota_objects: {type: integer, format: int64, minimum: 0}
     UserCreated:
       type: object
       additionalProperties: false
@@ -1521,6 +1556,9 @@ components:
         created: {type: string, format: date-time}
         access_key: {type: string}
         secret_key: {type: string}
+        quota_bytes: {type: integer, format: int64, minimum: 0, description: Limits the sum of the buckets that the user owns; 0 is no limit.}
+        quota_objects: {type: integer, format: int64, minimum: 0}
+        usage: {$ref: "#/components/schemas/UserUsage"}
     UserChange:
       type: object
       additionalProperties: false
@@ -1531,6 +1569,34 @@ components:
         groups: {type: array, items: {type: string}}
         policies: {type: array, items: {type: string}}
         inline: {type: object, additionalProperties: {type: object, nullable: true}, description: Inline policies to set; null removes one.}
+        quota_bytes: {type: integer, format: int64, minimum: 0, description: Limits the sum of the buckets that the user owns; 0 is no limit.}
+        quota_objects: {type: integer, format: int64, minimum: 0}
+    UserUsage:
+      type: object
+      description: The sum of the buckets that a user with a quota owns.
+      additionalProperties: false
+      required: [bytes, objects, approximate, over_quota]
+      properties:
+        bytes: {type: integer, format: int64, description: Of all versions and open uploads.}
+        objects: {type: integer, format: int64}
+        approximate: {type: boolean}
+        over_quota: {type: boolean}
+    Caller:
+      type: object
+      additionalProperties: false
+      required: [user, id, arn, access_key, root, actions, own_keys]
+      properties:
+        user: {type: string}
+        id: {type: string}
+        arn: {type: string}
+        access_key: {type: string}
+        root: {type: boolean}
+        actions: {type: array, items: {type: string}, description: "The caller's actions of administration, such as `ais-admin:ViewCluster`."}
+        own_keys: {type: boolean, description: The caller may manage the access keys of its user.}
+        expires: {type: string, format: date-time, description: When the credentials stop working.}
+        quota_bytes: {type: integer, format: int64, minimum: 0, description: Limits the sum of the buckets that the user owns; 0 is no limit.}
+        quota_objects: {type: integer, format: int64, minimum: 0}
+        usage: {$ref: "#/components/schemas/UserUsage"}
     UserList:
       type: object
       additionalProperties: false
@@ -1566,14 +1632,24 @@ components:
         user: {type: string}
         disabled: {type: boolean}
         created: {type: string, format: date-time}
+        expires: {type: string, format: date-time, description: When the key stops working.}
+        policy: {type: object, description: "An AWS IAM policy document. The key may do what both it and the user's permissions allow."}
+        expired: {type: boolean}
+    AccessKeyRotation:
+      type: object
+      additionalProperties: false
+      properties:
+        grace: {type: string, description: "How long the old key keeps working, such as `1h`. Without it, the old key is removed at once."}
+        expires: {type: string, format: date-time, description: The expiry of the new key. Defaults to that of the old key.}
     AccessKeyCreate:
       type: object
       additionalProperties: false
-      required: [user]
       properties:
-        user: {type: string}
+        user: {type: string, description: Defaults to the caller. Root must name a user.}
         access_key: {type: string, description: "Generated, together with the secret key, if omitted."}
         secret_key: {type: string}
+        expires: {type: string, format: date-time, description: When the key stops working.}
+        policy: {type: object, description: "An AWS IAM policy document. The key may do what both it and the user's permissions allow."}
     AccessKeyChange:
       type: object
       additionalProperties: false
@@ -1893,11 +1969,11 @@ components:
         versioning: {type: string, enum: [enabled, suspended], description: The server also accepts other letter case and `true` for `enabled`.}
         object_lock: {type: string, description: "`enabled`, or a mode and a period, such as `governance 30 days` or `compliance 2 years`. Requires versioning. Object Lock cannot be turned off again."}
         feed: {type: boolean, description: Turns the change feed on or off. Turning it off expires all cursors.}
-        replicate: {type: string, description: "Replicates the bucket to `REMOTE/BUCKET[/PREFIX]` and turns its feed on; the empty string ends that. Requires a root key."}
+        replicate: {type: string, description: "Replicates the bucket to `REMOTE/BUCKET[/PREFIX]` and turns its feed on; the empty string ends that. Requires `ais-admin:Administer`."}
         force: {type: boolean, description: "Allows a policy without redundancy, and a destination or archive that cannot be listed now."}
-        quota_bytes: {type: integer, format: int64, minimum: 0, description: Limits all versions and open uploads; 0 removes the limit. Requires a root key.}
-        quota_objects: {type: integer, format: int64, minimum: 0, description: Limits the number of objects; 0 removes the limit. Requires a root key.}
-        archive: {type: string, description: "`REMOTE/BUCKET[/PREFIX]`, `external` or `off`. Requires a root key."}
+        quota_bytes: {type: integer, format: int64, minimum: 0, description: "Limits all versions and open uploads; 0 removes the limit. Requires `ais-admin:Administer`."}
+        quota_objects: {type: integer, format: int64, minimum: 0, description: "Limits the number of objects; 0 removes the limit. Requires `ais-admin:Administer`."}
+        archive: {type: string, description: "`REMOTE/BUCKET[/PREFIX]`, `external` or `off`. Requires `ais-admin:Administer`."}
     Change:
       type: object
       additionalProperties: false
@@ -1981,7 +2057,7 @@ components:
             estimated_end: {type: string, format: date-time}
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
         notes: {type: array, items: {type: string}, description: Warnings for the operator.}
-        buckets: {type: array, items: {$ref: "#/components/schemas/BucketTolerance"}, description: Shown to root keys only.}
+        buckets: {type: array, items: {$ref: "#/components/schemas/BucketTolerance"}, description: "Requires `ais-admin:ViewCluster`."}
     MapSummary:
       type: object
       additionalProperties: false
@@ -2305,7 +2381,7 @@ components:
         volumes: {type: integer, format: int64}
         records: {type: integer, format: int64, description: Records read and verified.}
         bytes: {type: integer, format: int64, description: Total size of these records.}
-        buckets: {type: array, items: {$ref: "#/components/schemas/BucketTolerance"}, description: Shown to root keys only.}
+        buckets: {type: array, items: {$ref: "#/components/schemas/BucketTolerance"}, description: "Requires `ais-admin:ViewCluster`."}
     Mountpath:
       type: object
       additionalProperties: false

@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"maps"
 	"net/http"
@@ -36,6 +37,7 @@ func takeStores(c *Config) *gate.Gate {
 	}
 	guarded := gate.Config{Objects: c.Objects, Uploads: c.Uploads, Buckets: c.Buckets, Feed: c.Feed, Encrypt: c.Encryption.Encrypt, Judge: judge, Users: c.Users,
 		Region: c.State.View().Config().Get(control.S3Region).Text()}
+	guarded.DefaultQuota = func() ais.Quota { return c.State.View().Config().DefaultQuota() }
 	if c.Source != nil {
 		guarded.Source = c.Source.Open
 	}
@@ -54,7 +56,8 @@ func takeStores(c *Config) *gate.Gate {
 	return gate.New(guarded)
 }
 
-// userRoutes are the control routes that need no root key. A route that is not listed is for root only.
+// userRoutes are the control routes that any caller may use, or whose handlers decide. A route that is in none of
+// these tables needs gate.Administer.
 var userRoutes = map[string]bool{
 	"GET /v1/buckets": true, "POST /v1/buckets": true,
 	"GET /v1/buckets/{bucket}": true, "PATCH /v1/buckets/{bucket}": true, "DELETE /v1/buckets/{bucket}": true,
@@ -65,14 +68,50 @@ var userRoutes = map[string]bool{
 	"GET /v1/cluster/nodes/{node}/moves": true, "GET /v1/cluster/nodes/{node}/losses": true,
 	"GET /v1/config": true, "GET /v1/nodes/{node}/config": true, "GET /v1/nodes/{node}/mountpaths": true,
 	"GET /v1/xactions": true, "GET /v1/xactions/kinds": true, "GET /v1/xactions/{id}": true,
-	"POST /v1/tokens": true,
+	"POST /v1/tokens": true, "GET /v1/whoami": true,
+	"GET /v1/keys": true, "POST /v1/keys": true, "PATCH /v1/keys/{key}": true, "DELETE /v1/keys/{key}": true, "POST /v1/keys/{key}/rotate": true,
+}
+
+// routeActions are the routes that a role below admin can have.
+var routeActions = map[string]string{
+	"GET /v1/cluster/performance": gate.ViewCluster, "GET /v1/remotes": gate.ViewCluster, "GET /v1/remotes/{remote}/settings": gate.ViewCluster,
+	"GET /v1/devices": gate.ViewCluster, "GET /v1/devices/{device}": gate.ViewCluster,
+
+	"GET /v1/nodes/{node}/log": gate.ViewLogs,
+
+	"GET /v1/users": gate.ViewUsers, "GET /v1/users/{user}": gate.ViewUsers, "GET /v1/groups": gate.ViewUsers,
+	"GET /v1/policies": gate.ViewUsers, "GET /v1/policies/{policy}": gate.ViewUsers,
+
+	"POST /v1/cluster/nodes/{node}/maintenance": gate.ManageNodes, "POST /v1/cluster/nodes/{node}/activate": gate.ManageNodes,
+	"POST /v1/cluster/nodes/{node}/decommission": gate.ManageNodes, "POST /v1/cluster/nodes/{node}/primary": gate.ManageNodes,
+	"POST /v1/cluster/nodes/{node}/forget": gate.ManageNodes,
+
+	"POST /v1/nodes/{node}/mountpaths/{verb}": gate.ManageDisks,
+
+	"POST /v1/xactions": gate.ManageJobs, "POST /v1/xactions/{id}/stop": gate.ManageJobs, "GET /v1/cluster/audit": gate.ManageJobs,
+
+	"PATCH /v1/config": gate.ChangeConfig, "PATCH /v1/nodes/{node}/config": gate.ChangeConfig,
+}
+
+// rootRoutes reveal secret keys, or can bring back revoked ones. No policy allows them.
+var rootRoutes = map[string]bool{
+	"GET /v1/cluster/export": true, "POST /v1/cluster/force-new": true, "GET /v1/site-settings": true, "POST /v1/site-settings": true,
+	"PUT /v1/remotes/{remote}/settings": true, "DELETE /v1/remotes/{remote}/settings": true,
+}
+
+func allowRoute(c *gate.Caller, name string) error {
+	switch {
+	case userRoutes[name]:
+		return nil
+	case rootRoutes[name]:
+		return c.Root()
+	}
+	return c.May(cmp.Or(routeActions[name], gate.Administer))
 }
 
 func (rt *route) serve(h *Handler, w http.ResponseWriter, r *http.Request) error {
-	if !userRoutes[rt.method+" "+rt.pattern] {
-		if err := askedOf(r).caller.Admin(); err != nil {
-			return err
-		}
+	if err := allowRoute(askedOf(r).caller, rt.method+" "+rt.pattern); err != nil {
+		return err
 	}
 	if rt.bodiless() {
 		if err := checkNoBody(r); err != nil {
@@ -100,7 +139,7 @@ func (a *asked) Fact(key string) []string {
 
 // mayList reports whether a caller may learn of a bucket from the cluster's status.
 func (h *Handler) mayList(c *gate.Caller, bucket string) bool {
-	if bucket == "" || c.Admin() == nil {
+	if bucket == "" || c.May(gate.ViewCluster) == nil {
 		return true
 	}
 	b, err := h.gate.Bucket(bucket)
@@ -109,10 +148,14 @@ func (h *Handler) mayList(c *gate.Caller, bucket string) bool {
 
 // showJobTo reports whether a caller may see a job, and removes what may name keys or other buckets.
 func (h *Handler) showJobTo(c *gate.Caller, x *Xaction) bool {
-	if c.Admin() == nil {
+	if c.May(gate.ViewCluster) == nil {
 		return true
 	}
-	const withheld = "the reason is shown to root only"
+	b, err := h.gate.Bucket(x.Bucket)
+	if err != nil || h.ofRemovedBucket(x) || !c.OwnsJob(b, x.Parameters) {
+		return false
+	}
+	const withheld = "the reason is shown to administrators only"
 	withhold := func(text *string) {
 		if *text != "" {
 			*text = withheld
@@ -124,16 +167,20 @@ func (h *Handler) showJobTo(c *gate.Caller, x *Xaction) bool {
 	for i := range x.Parts {
 		withhold(&x.Parts[i].Error)
 	}
-	return !h.ofRemovedBucket(x) && h.mayList(c, x.Bucket)
+	return true
 }
 
-// showDisksTo returns a copy of disks. Only root learns the keys of damaged objects.
+// showDisksTo returns a copy of disks. Paths, the texts that may quote them, and the keys of damaged objects need ViewCluster.
 func showDisksTo(c *gate.Caller, disks []Mountpath) []Mountpath {
 	shown := append([]Mountpath{}, disks...)
+	if c.May(gate.ViewCluster) == nil {
+		return shown
+	}
 	for i := range shown {
-		if p := &shown[i]; p.Inspection != nil && c.Admin() != nil {
+		p := &shown[i]
+		if p.Path, p.Error, p.Shortage = "", "", ""; p.Inspection != nil {
 			p.Inspection = new(*p.Inspection)
-			p.Inspection.Objects = nil
+			p.Inspection.Objects, p.Inspection.Warning = nil, ""
 		}
 	}
 	return shown

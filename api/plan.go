@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/audit"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // plan says what a rebalance to the map next would move, by what the targets hold now.
@@ -47,7 +48,7 @@ func (h *Handler) getMoves(w http.ResponseWriter, r *http.Request) error {
 		if err := checkSpared(now, n); err != nil {
 			return err
 		}
-		if askedOf(r).caller.Admin() == nil {
+		if askedOf(r).caller.May(gate.ViewCluster) == nil {
 			warnings, refusal := h.decommissionCost(r, n, false)
 			if refusal != nil {
 				warn(w, "decommission needs --force: "+refusal.Error())

@@ -5,6 +5,7 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"net/url"
 	"slices"
 
 	"github.com/go-chi/chi/v5"
@@ -23,7 +24,14 @@ func (h *Handler) listPolicies(w http.ResponseWriter, r *http.Request) error {
 	for _, name := range slices.Sorted(maps.Keys(access.Canned)) {
 		out.Policies = append(out.Policies, PolicyDocument{name, json.RawMessage(access.Canned[name]), true})
 	}
-	for _, p := range h.config.State.View().PolicyDocuments() {
+	view := h.config.State.View()
+	for _, name := range slices.Sorted(maps.Keys(access.Roles)) {
+		if !view.IsRole(name) {
+			name = access.RolePrefix + name
+		}
+		out.Policies = append(out.Policies, PolicyDocument{name, json.RawMessage(access.Role(name)), true})
+	}
+	for _, p := range view.PolicyDocuments() {
 		out.Policies = append(out.Policies, PolicyDocument{p.Name, json.RawMessage(p.Document), false})
 	}
 	return answer(w, http.StatusOK, out)
@@ -33,8 +41,11 @@ func (h *Handler) getPolicy(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
-	name := chi.URLParam(r, "policy")
-	if document, ok := access.Canned[name]; ok {
+	name, err := url.PathUnescape(chi.URLParam(r, "policy"))
+	if err != nil {
+		return ais.Errorf(ais.Invalid, "policy name: %w", err)
+	}
+	if document := builtInPolicy(h.config.State.View(), name); document != "" {
 		return answer(w, http.StatusOK, PolicyDocument{name, json.RawMessage(document), true})
 	}
 	p, ok := h.config.State.View().PolicyDocument(name)
@@ -44,13 +55,20 @@ func (h *Handler) getPolicy(w http.ResponseWriter, r *http.Request) error {
 	return answer(w, http.StatusOK, PolicyDocument{name, json.RawMessage(p.Document), false})
 }
 
+func builtInPolicy(v *control.View, name string) string {
+	if v.IsRole(name) {
+		return access.Role(name)
+	}
+	return access.Canned[name]
+}
+
 // putPolicy makes or replaces a policy: the body is the document.
 func (h *Handler) putPolicy(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
 	name := chi.URLParam(r, "policy")
-	if access.Canned[name] != "" {
+	if builtInPolicy(h.config.State.View(), name) != "" {
 		return ais.NounErrorf(ais.Exists, ais.NounUser, "policy %q is built in and cannot be changed: choose another name", name)
 	}
 	document, err := io.ReadAll(r.Body)
@@ -72,5 +90,9 @@ func (h *Handler) putPolicy(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) deletePolicy(w http.ResponseWriter, r *http.Request) error {
-	return h.drop(w, r, control.PolicyDelete{Name: chi.URLParam(r, "policy")})
+	name := chi.URLParam(r, "policy")
+	if builtInPolicy(h.config.State.View(), name) != "" {
+		return ais.NounErrorf(ais.NotFound, ais.NounUser, "policy %q is built in and cannot be removed", name)
+	}
+	return h.drop(w, r, control.PolicyDelete{Name: name})
 }

@@ -55,6 +55,9 @@ func (h *Handler) createRemote(w http.ResponseWriter, r *http.Request) error {
 	} else if err == nil {
 		remote.Revision, remote.CreatedUnix, remote.Abandoned = old.Revision, old.CreatedUnix, old.Abandoned
 	}
+	if _, linked := view.SiteLink(in.Name); linked && askedOf(r).caller.Root() != nil {
+		return ais.NounErrorf(ais.Denied, ais.NounKey, "remote %q receives the secret keys of users, so replacing it requires a root key", in.Name)
+	}
 	remote, err := h.config.Remotes.Define(r.Context(), remote, in.AccessKey, in.SecretKey)
 	if err != nil {
 		return err

@@ -41,14 +41,14 @@ func (h *Handler) getReplication(w http.ResponseWriter, r *http.Request) error {
 	}
 	caller := askedOf(r).caller
 	askedOf(r).facts.listing = &ais.ListRequest{Bucket: b, Limit: ais.ListLimitMax} // the status names keys under any prefix
-	if err := caller.Allow(gate.ListBucket, gate.Resource{Bucket: b}); err != nil {
+	if err := caller.AllowDescribe(b); err != nil {
 		return err
 	}
 	s, err := replicate.StatusOf(h.config.State.View(), b, time.Now())
 	if err != nil {
 		return err
 	}
-	out := showReplication(b, s, caller.Admin() == nil)
+	out := showReplication(b, s, caller.May(gate.ViewCluster) == nil)
 	if h.config.Replication != nil {
 		ctx, cancel := context.WithTimeout(r.Context(), pendingMax)
 		defer cancel()
@@ -72,7 +72,7 @@ func showReplication(b *ais.Bucket, s *replicate.Status, root bool) ReplicationS
 		Failed: []ReplicationKey{}, FailedMore: s.FailedMore, Skipped: []ReplicationKey{}, SkippedMore: s.SkippedMore,
 		LastError: s.LastError, LastErrorTime: s.LastErrorTime, PruneNeeded: s.PruneNeeded, DataLost: s.DataLost,
 		Mode: s.Mode, ModeReason: s.ModeReason, TwoWay: s.TwoWay}
-	const withheld = "the reason is shown to root only" // it can name the address of the remote
+	const withheld = "the reason is shown to administrators only" // it can name the address of the remote
 	for _, k := range s.Failed {
 		if !root {
 			k.Reason = withheld
@@ -91,8 +91,8 @@ func showReplication(b *ais.Bucket, s *replicate.Status, root bool) ReplicationS
 // setReplication sets or removes the destination of a bucket, and keeps the change feed on while it has one.
 func (h *Handler) setReplication(r *http.Request, c *BucketChange, view *control.View, b *ais.Bucket) error {
 	if c.Replicate != nil {
-		if err := askedOf(r).caller.Admin(); err != nil { // before the remote is asked
-			return ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key may change the replication of a bucket")
+		if err := askedOf(r).caller.AllowAsRoot(b); err != nil { // before the remote is asked
+			return ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key or the policy admin may change the replication of a bucket")
 		}
 		to, err := h.destination(r.Context(), view, b, strings.TrimSpace(*c.Replicate), c.Force)
 		if err != nil {

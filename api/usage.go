@@ -15,7 +15,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/redundancy/tolerance"
-	"github.com/ais/ais/internal/request/gate"
 )
 
 // Meter measures buckets.
@@ -32,7 +31,7 @@ func (h *Handler) getUsage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if err := askedOf(r).caller.Allow(gate.ListBucket, gate.Resource{Bucket: b}); err != nil {
+	if err := askedOf(r).caller.AllowDescribe(b); err != nil {
 		return err
 	}
 	if h.config.Meter == nil {
@@ -81,9 +80,9 @@ func (h *Handler) figures(ctx context.Context, buckets []*ais.Bucket) (tolerance
 	return tolerances, usages
 }
 
-// quotaNotes names the buckets that are at or above a quota.
+// quotaNotes names the buckets and users that are at or above a quota.
 func (h *Handler) quotaNotes(ctx context.Context, view *control.View) (notes []string) {
-	limited := slices.DeleteFunc(slices.Clone(view.Buckets()), func(b *ais.Bucket) bool { return b.Quota() == ais.Quota{} })
+	limited := slices.DeleteFunc(slices.Clone(view.Buckets()), func(b *ais.Bucket) bool { return b.Quota() == ais.Quota{} && view.LimitedOwner(b) == nil })
 	usages := h.usages(ctx, limited)
 	for _, b := range limited {
 		u := usages[b.Name]
@@ -96,7 +95,37 @@ func (h *Handler) quotaNotes(ctx context.Context, view *control.View) (notes []s
 		}
 		notes = append(notes, fmt.Sprintf("bucket %s is over quota, with %s: writes that add to it are refused; see 'ais du %s'", b.Name, used, b.Name))
 	}
+	for _, user := range view.Users() {
+		if user.Quota() == (ais.Quota{}) {
+			continue
+		}
+		if u := sumUsage(user, control.BucketsOf(view, user), usages); u != nil && u.OverQuota {
+			notes = append(notes, fmt.Sprintf("user %s is over quota: writes that add to its buckets are refused; see 'ais user show %s'", user.Name, user.Name))
+		}
+	}
 	return bounded(notes)
+}
+
+// userUsage returns nil for a user without a quota, or if the usage cannot be had in time.
+func userUsage(ctx context.Context, h *Handler, u *control.User) *UserUsage {
+	if u.Quota() == (ais.Quota{}) {
+		return nil
+	}
+	owned := control.BucketsOf(h.config.State.View(), u)
+	return sumUsage(u, owned, h.usages(ctx, owned))
+}
+
+func sumUsage(user *control.User, owned []*ais.Bucket, usages map[string]*Usage) *UserUsage {
+	var sum UserUsage
+	for _, b := range owned {
+		u := usages[b.Name]
+		if u == nil {
+			return nil
+		}
+		sum.Bytes, sum.Objects, sum.Approximate = sum.Bytes+u.Bytes+u.UploadBytes, sum.Objects+u.Objects, sum.Approximate || u.Approximate
+	}
+	sum.OverQuota = user.Quota().Reached(ais.Usage{Bytes: sum.Bytes, Objects: sum.Objects})
+	return &sum
 }
 
 // quotas applies the limits that the change names.

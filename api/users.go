@@ -26,7 +26,7 @@ type Secrets interface {
 // showUser gives the wire form of a user.
 func (h *Handler) showUser(u *control.User) User {
 	out := User{Name: u.Name, ID: u.ID, DisplayName: u.DisplayName, Email: u.Email, ARN: (&access.User{Name: u.Name, Root: u.Name == access.RootName}).ARN(),
-		Groups: append([]string{}, u.Groups...), Policies: append([]string{}, u.Policies...), Keys: []string{}}
+		Groups: append([]string{}, u.Groups...), Policies: append([]string{}, u.Policies...), Keys: []string{}, QuotaBytes: u.QuotaBytes, QuotaObjects: u.QuotaObjects}
 	for name, document := range u.Inline {
 		if out.Inline == nil {
 			out.Inline = map[string]json.RawMessage{}
@@ -88,7 +88,9 @@ func (h *Handler) getUser(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return answer(w, http.StatusOK, h.showUser(u))
+	out := h.showUser(u)
+	out.Usage = userUsage(r.Context(), h, u)
+	return answer(w, http.StatusOK, out)
 }
 
 // checkNames holds groups and policies of a user to those that there are.
@@ -100,7 +102,12 @@ func (h *Handler) checkNames(groups, policies []string) error {
 		}
 	}
 	for _, name := range policies {
-		if _, ok := v.PolicyDocument(name); !ok && access.Canned[name] == "" {
+		if v.IsRole(name) {
+			if err := control.RequireRoles(v, "the policy " + name); err != nil {
+				return err
+			}
+		}
+		if v.NamedPolicy(name) == "" {
 			return ais.NounErrorf(ais.Invalid, ais.NounUser, "policy %q does not exist", name)
 		}
 	}
@@ -113,7 +120,7 @@ func (h *Handler) createUser(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	u := control.User{Name: in.Name, ID: in.ID, DisplayName: in.DisplayName, Email: in.Email, Groups: in.Groups,
-		Policies: []string{access.OwnBuckets}, CreatedUnix: askedOf(r).at.UnixMilli()}
+		Policies: []string{access.OwnBuckets}, CreatedUnix: askedOf(r).at.UnixMilli(), QuotaBytes: in.QuotaBytes, QuotaObjects: in.QuotaObjects}
 	if in.Name == access.RootName {
 		return ais.NounErrorf(ais.Exists, ais.NounUser, "user %q exists", in.Name)
 	}
@@ -134,6 +141,9 @@ func (h *Handler) createUser(w http.ResponseWriter, r *http.Request) error {
 		return ais.NounErrorf(ais.Exists, ais.NounUser, "this is the canonical id of root")
 	}
 	if err := h.checkNames(u.Groups, u.Policies); err != nil {
+		return err
+	}
+	if err := allowNames(askedOf(r).caller, h.config.Users, u.Name, u.ID, u.Email); err != nil {
 		return err
 	}
 	key, err := h.newKey(r, u.Name, in.AccessKey, in.SecretKey)
@@ -181,6 +191,9 @@ func (h *Handler) newKey(r *http.Request, user, accessKey, secret string) (madeK
 	if _, ok := h.config.State.View().Key(key.AccessKey); ok {
 		return madeKey{}, ais.NounErrorf(ais.Exists, ais.NounKey, "access key %q exists", key.AccessKey)
 	}
+	if err := allowNames(askedOf(r).caller, h.config.Users, key.AccessKey); err != nil {
+		return madeKey{}, err
+	}
 	made := madeKey{sealed: *key, secret: key.Secret}
 	made.sealed.User, made.sealed.Secret = user, ""
 	made.sealed.Sealed, err = h.config.Secrets.SealSecret(r.Context(), key.AccessKey, key.Secret)
@@ -215,6 +228,9 @@ func (h *Handler) changeUser(w http.ResponseWriter, r *http.Request) error {
 		if err := h.checkNames(u.Groups, u.Policies); err != nil {
 			return err
 		}
+		if err := allowNames(askedOf(r).caller, h.config.Users, u.Name, u.Email); err != nil {
+			return err
+		}
 		_, _, err = h.config.State.Propose(r.Context(), control.UserPut{User: u})
 		if err == nil {
 			break
@@ -242,6 +258,12 @@ func (c *UserChange) apply(u *control.User) error {
 			*f.to = *f.from
 		}
 	}
+	if c.QuotaBytes != nil {
+		u.QuotaBytes = *c.QuotaBytes
+	}
+	if c.QuotaObjects != nil {
+		u.QuotaObjects = *c.QuotaObjects
+	}
 	if c.Groups != nil {
 		u.Groups = *c.Groups
 	}
@@ -265,6 +287,9 @@ func (c *UserChange) apply(u *control.User) error {
 }
 
 func (h *Handler) deleteUser(w http.ResponseWriter, r *http.Request) error {
+	if err := allowNames(askedOf(r).caller, h.config.Users, chi.URLParam(r, "user")); err != nil {
+		return err
+	}
 	return h.drop(w, r, control.UserDelete{Name: chi.URLParam(r, "user")})
 }
 

@@ -5,10 +5,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/api/client"
 	"github.com/ais/ais/control"
 )
 
@@ -91,6 +93,21 @@ func visitUsers(t *testing.T, s *service, c *api.Client) {
 	if _, err := second.Cluster(ctx); !ais.IsKind(err, ais.Denied) {
 		t.Errorf("by a key that is switched off: %v", err)
 	}
+	end := time.Now().Add(time.Hour).Truncate(time.Second)
+	limited, err := c.CreateAccessKey(ctx, api.AccessKeyCreate{User: "alice", Expires: &end, Policy: &look})
+	if err != nil {
+		t.Fatalf("a key with limits: %v", err)
+	}
+	if k, err := c.RotateAccessKey(ctx, limited.AccessKey, client.AccessKeyRotation{}); err != nil || k.AccessKey == limited.AccessKey ||
+		k.Policy == nil || k.Expires == nil || !k.Expires.Equal(end) {
+		t.Errorf("rotated: %+v, %v, want another key with the same limits", k, err)
+	}
+	if u, err := c.ChangeUser(ctx, "alice", api.UserChange{QuotaBytes: new(int64(7))}); err != nil || u.QuotaBytes != 7 || u.Usage == nil {
+		t.Errorf("a quota: %+v, %v", u, err)
+	}
+	if who, err := c.WhoAmI(ctx); err != nil || !who.Root || !slices.Contains(who.Actions, "ais-admin:Administer") {
+		t.Errorf("root asks who it is: %+v, %v", who, err)
+	}
 	if err := c.DeleteAccessKey(ctx, key.AccessKey); err != nil {
 		t.Errorf("key removed: %v", err)
 	}
@@ -115,7 +132,7 @@ func visitUsers(t *testing.T, s *service, c *api.Client) {
 	if u, err := c.User(ctx, "root"); err != nil || u.ID != id {
 		t.Errorf("root: %+v, %v", u, err)
 	}
-	if policies, err := c.Policies(ctx); err != nil || len(policies) != len(access.Canned) {
+	if policies, err := c.Policies(ctx); err != nil || len(policies) != len(access.Canned)+len(access.Roles) {
 		t.Errorf("policies: %d, %v", len(policies), err)
 	}
 }

@@ -18,6 +18,10 @@ type User struct {
 	Inline  map[string]json.RawMessage `json:"inline,omitempty"`
 	Keys    []string                   `json:"keys"`
 	Created *time.Time                 `json:"created,omitempty"`
+	// A quota limits the sum of the buckets that the user owns; 0 is no limit. Usage is set when one user with a quota is read.
+	QuotaBytes   int64      `json:"quota_bytes,omitempty"`
+	QuotaObjects int64      `json:"quota_objects,omitempty"`
+	Usage        *UserUsage `json:"usage,omitempty"`
 }
 
 // UserCreate asks for a new user, with a first access key.
@@ -31,6 +35,9 @@ type UserCreate struct {
 	Groups    []string  `json:"groups,omitempty"`
 	AccessKey string    `json:"access_key,omitempty"` // "": drawn, with its secret
 	SecretKey string    `json:"secret_key,omitempty"`
+
+	QuotaBytes   int64 `json:"quota_bytes,omitempty"`
+	QuotaObjects int64 `json:"quota_objects,omitempty"`
 }
 
 // UserCreated is a new user with its first access key, which is shown once.
@@ -49,6 +56,9 @@ type UserChange struct {
 	Policies    *[]string `json:"policies,omitempty"`
 	// Inline replaces policies of its own; null removes one.
 	Inline map[string]json.RawMessage `json:"inline,omitempty"`
+	// A quota of 0 removes the limit.
+	QuotaBytes   *int64 `json:"quota_bytes,omitempty"`
+	QuotaObjects *int64 `json:"quota_objects,omitempty"`
 }
 
 // UserList is all users by name.
@@ -80,13 +90,26 @@ type AccessKey struct {
 	User      string    `json:"user"`
 	Disabled  bool      `json:"disabled"`
 	Created   time.Time `json:"created"`
+
+	Expires *time.Time       `json:"expires,omitempty"`
+	Expired bool             `json:"expired,omitempty"`
+	Policy  *json.RawMessage `json:"policy,omitempty"` // the most that the key allows
 }
 
 // AccessKeyCreate asks for another access key of a user.
 type AccessKeyCreate struct {
-	User      string `json:"user"`
+	User      string `json:"user"`                 // "": the caller
 	AccessKey string `json:"access_key,omitempty"` // "": drawn, with its secret
 	SecretKey string `json:"secret_key,omitempty"`
+
+	Expires *time.Time       `json:"expires,omitempty"` // nil: never
+	Policy  *json.RawMessage `json:"policy,omitempty"`  // the key may do what both this policy and its user's permissions allow
+}
+
+// AccessKeyRotation asks for a new key in place of an old one, with the same policy.
+type AccessKeyRotation struct {
+	Grace   string     `json:"grace,omitempty"`   // how long the old key keeps working, such as "1h"; "": it is removed at once
+	Expires *time.Time `json:"expires,omitempty"` // of the new key; nil: that of the old one
 }
 
 // AccessKeyChange switches a key off or on.

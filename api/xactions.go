@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/xact"
 	"github.com/ais/ais/xact/job"
 )
@@ -66,11 +67,10 @@ func (h *Handler) getXactions(w http.ResponseWriter, r *http.Request) error {
 			out.Xactions = append(out.Xactions, x)
 		}
 	}
-	if candidates {
+	if candidates && askedOf(r).caller.May(gate.ViewCluster) == nil {
 		if out.Candidates, err = h.candidates(r.Context(), view); err != nil {
 			return err
 		}
-		out.Candidates = slices.DeleteFunc(out.Candidates, func(c Candidate) bool { return !h.mayList(askedOf(r).caller, c.Bucket) })
 	}
 	return answer(w, http.StatusOK, out)
 }
@@ -176,6 +176,9 @@ func (h *Handler) stopXaction(w http.ResponseWriter, r *http.Request) error {
 		out, err := h.xactionNamed(r.Context(), id, time.Now())
 		if err != nil {
 			return err
+		}
+		if !h.showJobTo(askedOf(r).caller, out) {
+			out = &Xaction{ID: out.ID, Kind: out.Kind, State: out.State, Created: out.Created}
 		}
 		return answer(w, http.StatusOK, out)
 	}

@@ -117,7 +117,7 @@ func (v *Verifier) credential(accessKey string, token []byte, cached *signingKey
 	if token == nil {
 		cred, ok := v.keys.Secret(accessKey)
 		if !ok {
-			return cred, nil, refuseWith(UnknownAccessKey, []string{"AWSAccessKeyId", accessKey}, "access key %.128q does not exist or is disabled", accessKey)
+			return cred, nil, refuseWith(UnknownAccessKey, []string{"AWSAccessKeyId", accessKey}, "access key %.128q does not exist or is disabled or expired", accessKey)
 		}
 		return cred, nil, nil
 	}

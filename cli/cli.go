@@ -77,7 +77,7 @@ func newRoot(s Surroundings) (*cobra.Command, *globals) {
 		newStat(s, g), newCat(s, g), newMove(s, g), newFind(s, g), newDiskUsage(s, g), newChanges(s, g), newPresign(s, g), newSync(s, g),
 		newShow(s, g), newConfig(s, g), newCluster(s, g), newStorage(s, g), newVolume(s, g),
 		newStart(s, g), newStop(s, g), newWait(s, g), newAudit(s, g), newAdvanced(s, g),
-		newUser(s, g), newKey(s, g), newPolicy(s, g),
+		newUser(s, g), newKey(s, g), newPolicy(s, g), newWhoAmI(s, g),
 		newBench(s, g), newSim(s), newThrash(s, g), newVersion(s, g),
 	)
 	root.AddCommand(newManual())

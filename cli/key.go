@@ -1,55 +1,126 @@
 package cli
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 func newKey(s Surroundings, g *globals) *cobra.Command {
-	c := &cobra.Command{Use: "key", Short: "Create, list, enable, disable and remove access keys", Args: cobra.NoArgs,
+	c := &cobra.Command{Use: "key", Short: "Create, list, rotate, enable, disable and remove access keys", Args: cobra.NoArgs,
+		Long: "Manage access keys. Users manage their own keys; other users' keys need a root key or the policy admin.",
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	remove := &cobra.Command{Use: "rm KEY…", Short: "Remove access keys", Args: cobra.MinimumNArgs(1),
 		RunE: removeEach(s, g, func(ctx context.Context, r *remote, name string) error { return r.DeleteAccessKey(ctx, name) })}
 	remove.ValidArgsFunction = completeArgs(g, completeAccessKey)
-	c.AddCommand(newKeyCreate(s, g), newKeyList(s, g), newKeySwitch(s, g, "enable", "Enable access keys", false),
+	c.AddCommand(newKeyCreate(s, g), newKeyList(s, g), newKeyRotate(s, g), newKeySwitch(s, g, "enable", "Enable access keys", false),
 		newKeySwitch(s, g, "disable", "Disable access keys", true), remove)
 	return c
 }
 
 func newKeyCreate(s Surroundings, g *globals) *cobra.Command {
 	var create api.AccessKeyCreate
+	var expires, policyFile string
 	c := &cobra.Command{
-		Use:     "create USER",
-		Short:   "Create an access key for a user; the secret key is shown only once",
-		Example: "  ais key create alice\n  ais key create root",
-		Args:    cobra.ExactArgs(1),
-		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
-			create.User = args[0]
+		Use:     "create [USER]",
+		Short:   "Create an access key for yourself or a user; the secret key is shown only once",
+		Example: "  ais key create\n  ais key create --expires 30d --policy uploads.json\n  ais key create alice\n  ais key create root",
+		Args:    cobra.MaximumNArgs(1),
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) (err error) {
+			if len(args) > 0 {
+				create.User = args[0]
+			}
+			if create.Expires, err = parseKeyExpiry(c, expires); err != nil {
+				return err
+			}
+			if c.Flags().Changed("policy") {
+				document, err := readPolicyFile(s, policyFile)
+				if err != nil {
+					return err
+				}
+				if string(bytes.TrimSpace(document)) == "null" { // it would mean no policy
+					return usagef("--policy %s: not a policy document", policyFile)
+				}
+				create.Policy = new(json.RawMessage(document))
+			}
 			k, err := r.CreateAccessKey(c.Context(), create)
 			if err != nil {
 				return err
 			}
-			if g.json {
-				return printJSON(s.Stdout, k)
-			}
-			t := table{headers: []string{"ACCESS KEY", "SECRET KEY"}}
-			t.add(k.AccessKey, k.SecretKey)
-			return t.print(s.Stdout, !g.noHeaders)
+			return printNewKey(s, g, k)
 		}),
 	}
 	c.Flags().StringVar(&create.AccessKey, "access-key", "", "access key (default: generated, with its secret key)")
 	c.Flags().StringVar(&create.SecretKey, "secret-key", "", "secret key that belongs to --access-key")
+	c.Flags().StringVar(&expires, "expires", "", "when the key stops working: a duration, a date or an RFC 3339 time (default: never)")
+	c.Flags().StringVar(&policyFile, "policy", "", "file with a policy that narrows the key's permissions; - reads standard input")
 	c.ValidArgsFunction = completeArgs(g, completeUser)
+	return c
+}
+
+// parseKeyExpiry reads the flag --expires. A date stands for its start in UTC.
+func parseKeyExpiry(c *cobra.Command, text string) (*time.Time, error) {
+	if !c.Flags().Changed("expires") {
+		return nil, nil
+	}
+	for _, layout := range [...]string{time.RFC3339, time.DateOnly} {
+		if at, err := time.Parse(layout, text); err == nil {
+			return &at, nil
+		}
+	}
+	life, err := typed.Duration(text)
+	if err != nil || life <= 0 {
+		return nil, usagef("--expires %q: want a duration such as 30d, a date such as 2030-01-31, or an RFC 3339 time", text)
+	}
+	return new(time.Now().Add(life)), nil
+}
+
+func printNewKey(s Surroundings, g *globals, k *api.AccessKey) error {
+	if g.json {
+		return printJSON(s.Stdout, k)
+	}
+	t := table{headers: []string{"ACCESS KEY", "SECRET KEY"}}
+	t.add(k.AccessKey, k.SecretKey)
+	return t.print(s.Stdout, !g.noHeaders)
+}
+
+func newKeyRotate(s Surroundings, g *globals) *cobra.Command {
+	var rotation api.AccessKeyRotation
+	var expires string
+	c := &cobra.Command{
+		Use:   "rotate KEY",
+		Short: "Replace an access key by a new one with the same policy and expiry",
+		Long: `Replace an access key by a new one with the same policy and expiry. The new secret key is shown only once.
+The old key stops working at once, with its tokens and temporary credentials, unless you give --grace.`,
+		Example: "  ais key rotate AK4T… --grace 1h\n  ais key rotate AK4T… --expires 90d",
+		Args:    cobra.ExactArgs(1),
+		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) (err error) {
+			if rotation.Expires, err = parseKeyExpiry(c, expires); err != nil {
+				return err
+			}
+			k, err := r.RotateAccessKey(c.Context(), args[0], rotation)
+			if err != nil {
+				return err
+			}
+			return printNewKey(s, g, k)
+		}),
+	}
+	c.Flags().StringVar(&rotation.Grace, "grace", "", "how long the old key keeps working")
+	c.Flags().StringVar(&expires, "expires", "", "expiry of the new key: a duration, a date or an RFC 3339 time (default: that of the old key)")
+	c.ValidArgsFunction = completeArgs(g, completeAccessKey)
 	return c
 }
 
 func newKeyList(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "ls [USER]",
-		Short: "List the access keys of all users or of one user",
+		Short: "List the access keys that you may see, or those of one user",
 		Args:  cobra.MaximumNArgs(1),
 		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			user := ""
@@ -63,13 +134,21 @@ func newKeyList(s Surroundings, g *globals) *cobra.Command {
 			if g.json {
 				return printJSON(s.Stdout, keys)
 			}
-			t := table{headers: []string{"ACCESS KEY", "USER", "STATE", "CREATED"}}
+			t := table{headers: []string{"ACCESS KEY", "USER", "STATE", "CREATED", "EXPIRES", "POLICY"}}
 			for _, k := range keys {
-				state := "on"
+				state, expires, policy := "on", "-", "-"
 				if k.Disabled {
 					state = "off"
+				} else if k.Expired {
+					state = "expired"
 				}
-				t.add(k.AccessKey, k.User, state, moment(k.Created))
+				if k.Expires != nil {
+					expires = k.Expires.Format(time.RFC3339)
+				}
+				if k.Policy != nil {
+					policy = "own"
+				}
+				t.add(k.AccessKey, k.User, state, moment(k.Created), expires, policy)
 			}
 			return t.print(s.Stdout, !g.noHeaders)
 		}),

@@ -29,7 +29,7 @@ func newShowLog(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "log [NODE]",
 		Short: "Show recent log messages or the audit log",
-		Long: `Show the most recent log entries of one node, or of all nodes merged by time. This needs a root key.
+		Long: `Show the most recent log entries of one node, or of all nodes merged by time. This needs the policy monitor.
 
 By default the entries are the server's messages, of which each node keeps the last 2000 in memory. In the audit log
 and the request log, a refused request has severity warn and a server failure has severity error.

@@ -21,7 +21,7 @@ func newShowPerformance(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "performance [NODE]",
 		Short: "Show request rates, throughput, latency and errors",
-		Long: `Measure the client requests of each node over an interval. This needs a root key.
+		Long: `Measure the client requests of each node over an interval. This needs the policy monitor.
 
 A request counts when it finishes, on the node that the client connected to. IN/S and OUT/S are bytes from and to
 clients. Latency includes the transfer of the body; P50 and P99 are estimates. 4XX and 5XX count the failed requests

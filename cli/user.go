@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"strings"
@@ -25,7 +26,8 @@ func newUserCreate(s Surroundings, g *globals) *cobra.Command {
 		Use:   "create NAME",
 		Short: "Create a user with one access key",
 		Long: `Create a user with one access key. The secret key is shown only once. Without --policy, the user gets the
-policy ownbuckets: it can create buckets and has full access to them.
+policy ownbuckets: it can create buckets and has full access to them. The policies admin, operator and monitor
+grant administration.
 
 Other users of this machine can read the value of --secret-key while the command runs.`,
 		Example: "  ais user create alice\n  ais user create backup --policy readonly\n" +
@@ -36,6 +38,11 @@ Other users of this machine can read the value of --secret-key while the command
 			if c.Flags().Changed("policy") {
 				create.Policies = &policies
 			}
+			bytes, objects, err := userQuotaFlags(c)
+			if err != nil {
+				return err
+			}
+			create.QuotaBytes, create.QuotaObjects = *cmp.Or(bytes, new(int64)), *cmp.Or(objects, new(int64))
 			u, err := r.CreateUser(c.Context(), create)
 			if err != nil {
 				return err
@@ -57,6 +64,7 @@ Other users of this machine can read the value of --secret-key while the command
 	f.StringVar(&create.ID, "id", "", "canonical ID (default: generated)")
 	f.StringSliceVar(&policies, "policy", nil, "policies, separated by commas; '' for none (default: ownbuckets)")
 	f.StringSliceVar(&create.Groups, "group", nil, "groups of the user, separated by commas")
+	addUserQuotaFlags(c)
 	c.ValidArgsFunction = completeNothing
 	return c
 }
@@ -119,6 +127,7 @@ func showUser(s Surroundings, g *globals, u *api.User) error {
 	}
 	t := userTable(u)
 	t.add("keys", orDash(strings.Join(u.Keys, ",")))
+	addUserQuota(&t, g, u.QuotaBytes, u.QuotaObjects, u.Usage)
 	return t.print(s.Stdout, !g.noHeaders)
 }
 
@@ -161,6 +170,9 @@ func newUserSet(s Surroundings, g *globals) *cobra.Command {
 				}
 				change.Inline = map[string]json.RawMessage{name: document}
 			}
+			if change.QuotaBytes, change.QuotaObjects, err = userQuotaFlags(c); err != nil {
+				return err
+			}
 			u, err := r.ChangeUser(c.Context(), args[0], change)
 			if err != nil {
 				return err
@@ -175,6 +187,7 @@ func newUserSet(s Surroundings, g *globals) *cobra.Command {
 	f.StringSliceVar(&policies, "policy", nil, "replace the user's policies with this comma-separated list")
 	f.StringSliceVar(&groups, "group", nil, "replace the user's groups with this comma-separated list")
 	f.StringVar(&inline, "inline", "", "set an inline policy as NAME=FILE, or remove it with NAME=")
+	addUserQuotaFlags(c)
 	c.ValidArgsFunction = completeArgs(g, completeUser)
 	return c
 }

@@ -278,7 +278,7 @@ func (m *iamImport) putKey(ctx context.Context, user string, key minioiam.Key, o
 			return err
 		}
 	}
-	_, err := m.remote.CreateAccessKey(ctx, api.AccessKeyCreate{User: user, AccessKey: key.Access, SecretKey: key.Secret})
+	_, err := m.remote.CreateAccessKey(ctx, api.AccessKeyCreate{User: user, AccessKey: key.Access, SecretKey: key.Secret, Expires: key.Expires, Policy: key.Policy})
 	return err
 }
 

@@ -276,6 +276,9 @@ func (c KeyPut) check() error {
 			return ais.NounErrorf(ais.Invalid, ais.NounKey, "access key %q: may have only letters, digits and any of -_.@+", k.AccessKey)
 		}
 	}
+	if err := k.checkLimits(); err != nil {
+		return err
+	}
 	if k.Sealed != nil {
 		if k.Secret != "" || len(k.Sealed) > sealBytesMax {
 			return ais.NounErrorf(ais.Invalid, ais.NounKey, "access key %q: give its secret either in plain text or encrypted, in at most %d bytes", k.AccessKey, sealBytesMax)

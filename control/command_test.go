@@ -77,6 +77,9 @@ var goldenCommands = []string{
 	`{"v":1,"kind":"device.rollback","body":{"id":4,"token":5,"base":1}}`,
 	`{"v":1,"kind":"device.unsnapshot","body":{"id":4,"name":"s"}}`,
 	`{"v":1,"kind":"block.announce","body":{"endpoint":{"node":"00000000000000a1","epoch":2,"portal":"h:4","access":"h:5"}}}`,
+	`{"v":3,"kind":"key.put","body":{"key":{"access_key":"k","secret":"","created":1,"user":"u","sealed":"cw==","disabled":true,"disabled_by_owner":true,"expires":2,"policy":"{}"}}}`,
+	`{"v":2,"kind":"user.put","body":{"user":{"name":"u","id":"u1","created":0,"quota_bytes":1,"quota_objects":2}}}`,
+	`{"v":1,"kind":"key.swap","body":{"by":"k","old":[{"access_key":"k","secret":"","created":1}],"new":[{"access_key":"l","secret":"","created":2}],"max":3}}`,
 	`{"v":1,"kind":"root.rewrap","body":{"number":1,"old":"b2xk","wrapped":"bmV3"}}`,
 	`{"v":1,"kind":"node.capacity","body":{"id":"00000000000000a1","capacity":900}}`,
 }
@@ -87,6 +90,9 @@ func TestCommandGolden(t *testing.T) {
 	remote := Remote{Name: "old", URL: "https://host", Region: "eu", CA: "PEM", Sealed: []byte("sealed"), CreatedUnix: 8000}
 	for _, c := range append(append(everyScript(), deviceCommands()...), RemotePut{remote}, RemoteDelete{"old"}, ReplicationUpdate{4, Replication{5, 6, true, "p"}, "j", 7}, BucketConvert{ID: 4, Change: 9, Step: ConvertSwitch},
 		SiteLinkPut{SiteLink{"old", "p", 3}, true}, SiteChange{0xc2, 3, 4, 5, SiteItem{"group/g", "d"}, []byte(`{"v":1,"kind":"group.delete","body":{"name":"g"}}`)},
+		KeyPut{Key{AccessKey: "k", CreatedUnix: 1, User: "u", Sealed: []byte("s"), Disabled: true, DisabledByOwner: true, ExpiryUnix: 2, Policy: "{}"}},
+		UserPut{User{Name: "u", ID: "u1", QuotaBytes: 1, QuotaObjects: 2}},
+		KeySwap{"k", []Key{{AccessKey: "k", CreatedUnix: 1}}, []Key{{AccessKey: "l", CreatedUnix: 2}}, 3},
 		RootRewrap{1, []byte("old"), []byte("new")}, NodeCapacity{0xa1, 900}) {
 		kinds[c.Kind()] = true
 		b, err := Encode(c)

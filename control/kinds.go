@@ -23,7 +23,7 @@ var knownKinds = [...]kindRow{
 	{KindBucketDelete, 1, 2, true, decodeAs[BucketDelete]},
 	{KindBucketDeleted, 1, 1, true, decodeAs[BucketDeleted]},
 	{KindBucketUndelete, 1, 1, true, decodeAs[BucketUndelete]},
-	{KindKeyPut, 1, 2, true, decodeAs[KeyPut]},
+	{KindKeyPut, 1, 3, true, decodeAs[KeyPut]},
 	{KindKeyDelete, 1, 1, true, decodeAs[KeyDelete]},
 	{KindConfigSet, 1, 1, false, decodeAs[ConfigSet]},
 	{KindConfigUnset, 1, 1, false, decodeAs[ConfigUnset]},
@@ -44,7 +44,7 @@ var knownKinds = [...]kindRow{
 	{KindNodeForget, 1, 1, true, decodeAs[NodeForget]},
 	{KindNodeUnlease, 1, 1, true, decodeAs[NodeUnlease]},
 	{KindMapTouch, 1, 1, true, decodeAs[MapTouch]},
-	{KindUserPut, 2, 1, true, decodeAs[UserPut]},
+	{KindUserPut, 2, 2, true, decodeAs[UserPut]},
 	{KindUserDelete, 2, 1, true, decodeAs[UserDelete]},
 	{KindGroupPut, 2, 1, true, decodeAs[GroupPut]},
 	{KindGroupDelete, 2, 1, true, decodeAs[GroupDelete]},
@@ -68,6 +68,7 @@ var knownKinds = [...]kindRow{
 	{KindSiteLink, sitesLevel, 1, false, decodeAs[SiteLinkPut]},
 	{KindSiteChange, sitesLevel, 1, true, decodeAs[SiteChange]},
 	{KindDeviceRollback, RollbackLevel, 1, true, decodeAs[DeviceRollback]},
+	{KindKeySwap, RolesLevel, 1, true, decodeAs[KeySwap]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {
@@ -107,9 +108,20 @@ func (c BucketDelete) version() int {
 	return 1
 }
 
-// version is 2 for a key that belongs to a user, is sealed or switched off.
+// version is 2 for a key that belongs to a user, is sealed or switched off, and 3 for one with limits.
 func (c KeyPut) version() int {
+	if c.Key.limited() {
+		return 3
+	}
 	if c.Key.User != "" || c.Key.Sealed != nil || c.Key.Disabled {
+		return 2
+	}
+	return 1
+}
+
+// version is 2 for a user with a quota.
+func (c UserPut) version() int {
+	if c.User.Quota() != (ais.Quota{}) {
 		return 2
 	}
 	return 1
@@ -119,7 +131,19 @@ func (c KeyPut) version() int {
 func levelOf(row *kindRow, c Command) uint32 {
 	second := false // whether it says what level 2 brought
 	switch c := c.(type) {
+	case UserPut:
+		if c.version() == 2 {
+			return RolesLevel
+		}
+	case SiteChange:
+		if inner, _ := c.inner(); inner != nil { // Check reports the error
+			innerRow, _ := findKind(inner.Kind())
+			return max(row.level, levelOf(&innerRow, inner))
+		}
 	case KeyPut:
+		if c.version() == 3 {
+			return RolesLevel
+		}
 		if isMailKey(c.Key.AccessKey) {
 			return DataServicesLevel
 		}

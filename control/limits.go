@@ -80,7 +80,7 @@ func encodedSize(item any) int {
 // the commands that are proposed and not yet applied; if the command fits only without them, the kind is Unavailable.
 func CheckLimits(v *View, c Command, pendingBytes int) error {
 	switch c := c.(type) {
-	case BucketCreate, BucketUpdate, UserPut, GroupPut, PolicyPut, XactionCreate:
+	case BucketCreate, BucketUpdate, UserPut, GroupPut, PolicyPut, KeySwap, XactionCreate:
 	case SiteChange:
 		inner, _ := c.inner() // Check reports the error
 		return CheckLimits(v, inner, pendingBytes)

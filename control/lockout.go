@@ -47,6 +47,11 @@ const listsLevel = 8
 
 // checkUnderstood refuses values that an older node would drop, or would not keep secret.
 func (v *View) checkUnderstood(c ConfigSet) error {
+	for _, name := range [...]Name{BucketQuotaBytes, BucketQuotaObjects} {
+		if _, set := c.Values[string(name)]; set && v.level < RolesLevel {
+			return ais.NounErrorf(ais.Precondition, ais.NounConfig, "%s cannot be set until every node has been upgraded", name)
+		}
+	}
 	for name, most := range map[Name]int{S3Domain: 1, S3WebsiteDomain: 1, NotifyWebhookTokens: 0} {
 		if v.level < listsLevel && len(strings.Fields(c.Values[string(name)])) > most {
 			return ais.NounErrorf(ais.Precondition, ais.NounConfig, "%s: this value cannot be set until every node has been upgraded", name)

@@ -105,7 +105,14 @@ func drawCommand(t *rapid.T, v *View) Command {
 		if old, ok := v.User(u.Name); ok && rapid.Bool().Draw(t, "seen") {
 			u.Revision = old.Revision
 		}
+		u.QuotaBytes = int64(small("quota"))
 		return UserPut{u}
+	case KindKeySwap:
+		swap := KeySwap{New: []Key{{AccessKey: fmt.Sprint("key-", small("key")), Secret: "a-secret", ExpiryUnix: int64(small("expiry"))}}}
+		if old, ok := v.Key(fmt.Sprint("key-", small("old"))); ok {
+			swap.Old = []Key{*old}
+		}
+		return swap
 	case KindUserDelete:
 		return UserDelete{Name: fmt.Sprint("user-", small("user"))}
 	case KindGroupPut:

@@ -20,6 +20,8 @@ const (
 	AuditLogSize            Name = "audit_log.size"
 	BlockPortal             Name = "block.portal"
 	BucketPolicy            Name = "bucket.policy"
+	BucketQuotaBytes        Name = "bucket.quota_bytes"
+	BucketQuotaObjects      Name = "bucket.quota_objects"
 	ChecksumVerifyGet       Name = "checksum.verify_get"
 	ClusterBrake            Name = "cluster.brake"
 	ClusterLease            Name = "cluster.lease"
@@ -120,6 +122,10 @@ var settings = [...]Setting{
 		Help: "HOST:PORT of the balancer or virtual IP in front of the iSCSI portals, for discovery and device URLs. If empty, they name one proxy."},
 	{Name: BucketPolicy, Type: TypePolicy, Default: "copies=2", Scope: ScopeCluster,
 		Help: "Redundancy policy of buckets that are created without one: copies=N or ec=K+M. A cluster with one mountpath stores one copy."},
+	{Name: BucketQuotaBytes, Type: TypeSize, Default: "0", Scope: ScopeCluster,
+		Help: "Quota on the bytes of each new bucket; 0 means no limit. Existing buckets keep their quotas."},
+	{Name: BucketQuotaObjects, Type: TypeInt, Default: "0", Scope: ScopeCluster, min: "0",
+		Help: "Quota on the number of objects of each new bucket; 0 means no limit. Existing buckets keep their quotas."},
 	{Name: ChecksumVerifyGet, Type: TypeBool, Default: "true", Scope: ScopeNode,
 		Help: "Verify the checksum of every block before sending it. If false, objects are sent with sendfile and clients must verify them."},
 	{Name: ClusterBrake, Type: TypePercent, Default: "33%", Scope: ScopeCluster,

@@ -21,6 +21,9 @@ type User struct {
 	Inline      map[string]string `json:"inline,omitempty"`   // policies of its own: documents by name
 	CreatedUnix int64             `json:"created"`            // milliseconds
 	Revision    ais.ControlIndex  `json:"revision,omitempty"` // index of the last command that changed it
+	// A quota limits the sum of the buckets that the user owns; 0 is no limit.
+	QuotaBytes   int64 `json:"quota_bytes,omitempty"`
+	QuotaObjects int64 `json:"quota_objects,omitempty"`
 }
 
 // Group gives its policies to its members.
@@ -215,6 +218,9 @@ func (c UserPut) check() error {
 	if len(u.Groups) > attachedMax || len(u.Policies) > attachedMax {
 		return ais.NounErrorf(ais.Invalid, ais.NounUser, "user %q: at most %d groups and policies", u.Name, attachedMax)
 	}
+	if err := u.checkQuota(); err != nil {
+		return err
+	}
 	return checkInline(u.Inline)
 }
 
@@ -233,7 +239,7 @@ func (c UserPut) apply(next *View, at ais.ControlIndex) (Result, error) {
 		}
 	}
 	u.Revision = at
-	next.users = placed(next.users, &u, userName)
+	setUsers(next, placed(next.users, &u, userName))
 	return Result{}, nil
 }
 
@@ -243,7 +249,7 @@ func (c UserDelete) apply(next *View, _ ais.ControlIndex) (Result, error) {
 	if _, ok := next.User(c.Name); !ok {
 		return Result{}, notThere("user", c.Name)
 	}
-	next.users = without(next.users, func(u *User) bool { return u.Name == c.Name })
+	setUsers(next, without(next.users, func(u *User) bool { return u.Name == c.Name }))
 	next.keys = without(next.keys, func(k *Key) bool { return k.User == c.Name && !k.Root })
 	return Result{}, nil
 }
@@ -359,6 +365,7 @@ func (s *snapshot) people(v *View) error {
 	if !ordered(v.users, userName) || !ordered(v.groups, groupName) || !ordered(v.policies, policyName) {
 		return s.corrupt("holds an invalid, duplicate or out-of-order user, group or policy")
 	}
+	setUsers(v, s.Users)
 	return nil
 }
 

@@ -27,6 +27,7 @@ type View struct {
 	keys   []*Key        // by access key
 
 	users    []*User           // by name
+	limited  map[string]*User  // the users that have a quota, by canonical id
 	groups   []*Group          // by name
 	policies []*PolicyDocument // by name
 	seal     *Seal             // nil before there was one
@@ -75,6 +76,10 @@ type Key struct {
 	User        string `json:"user,omitempty"`     // whom it belongs to; root keys belong to root
 	Sealed      []byte `json:"sealed,omitempty"`   // the secret, sealed by the key of the cluster
 	Disabled    bool   `json:"disabled,omitempty"` // switched off: it counts for nothing
+	// DisabledByOwner lets the key's user enable it again.
+	DisabledByOwner bool   `json:"disabled_by_owner,omitempty"`
+	ExpiryUnix      int64  `json:"expires,omitempty"` // milliseconds; 0 is never
+	Policy          string `json:"policy,omitempty"`  // the most that the key allows, as a document; "" is all that its user may do
 }
 
 // Deletion says who runs the delete of a bucket.

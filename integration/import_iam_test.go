@@ -224,7 +224,7 @@ func TestImportedUsersHaveTheirRightsOrANote(t *testing.T) {
 		t.Error("a dry run has changed the users")
 	}
 	report := r.ais("user", "import", file)
-	for _, want := range []string{"minio-readonly", "minio-off", "has a policy of its own", "s3:CreateBucket", "another user of this name", "ann lee"} {
+	for _, want := range []string{"minio-readonly", "minio-off", "s3:CreateBucket", "another user of this name", "ann lee"} {
 		if !strings.Contains(report, want) || strings.Contains(report, "-secret") {
 			t.Errorf("the report lacks %q, or shows a secret:\n%s", want, report)
 		}
@@ -256,6 +256,9 @@ func TestImportedUsersHaveTheirRightsOrANote(t *testing.T) {
 			case had && !has && (!named || slices.Contains([]string{"objects", "member", "slash", "ann+s3@example.com"}, key)):
 				t.Errorf("%s has lost %.60s", key, line)
 			}
+		}
+		if key == "limited" && len(here) == 0 {
+			t.Error("a service account with a policy of its own may do nothing")
 		}
 		if key == "member" && len(here) != strings.Count(iamRequests, "\n")+1 {
 			t.Errorf("a user with every right may only %q", here)

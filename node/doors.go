@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/auth"
@@ -41,18 +42,20 @@ func (n *node) openDoors(c *control.Config) error {
 	if err != nil {
 		return err
 	}
+	defaultQuota := func() ais.Quota { return n.state.View().Config().DefaultQuota() }
 	s3Handler, err := s3.New(s3.Config{Objects: objects, Uploads: objects, DeleteAll: n.everywhere.DeleteAll, Source: n.everywhere.Open, Buckets: n.catchup, Verifier: verifier,
 		Judge: judge, Users: n.people, Sessions: func(r auth.SessionRequest) (auth.SessionCredential, error) {
 			return auth.NewSession(signatures.ClusterKey, rand.Reader, r)
 		},
-		Replication: (&replicate.ObjectStatus{View: n.state.View}).Of,
-		Region:      signatures.Region, Domains: domains(c, control.S3Domain), SiteDomains: domains(c, control.S3WebsiteDomain), Host: n.id(), Log: n.log,
+		Replication: (&replicate.ObjectStatus{View: n.state.View}).Of, DefaultQuota: defaultQuota,
+		Region: signatures.Region, Domains: domains(c, control.S3Domain), SiteDomains: domains(c, control.S3WebsiteDomain), Host: n.id(), Log: n.log,
 		AnyRegion: signatures.AnyRegion, Watch: n.journals, Ready: n.health.Serving, NodeReady: func() bool { return n.health.Report().Ready }, Policy: n.people.Policy,
 		Roots: n.keys, KeyIDs: strings.Fields(c.Get(control.S3KMSKeys).Text()), CustomerKeys: customerKeys(c), Accessed: n.events.Accessed, Webhooks: events.Webhooks(c, n.log)})
 	if err != nil {
 		return err
 	}
-	jobGate := gate.New(gate.Config{Objects: objects, Source: n.everywhere.Open, Encrypt: s3Handler.Encrypt, Judge: judge, Users: n.people, Region: signatures.Region})
+	jobGate := gate.New(gate.Config{Objects: objects, Source: n.everywhere.Open, Encrypt: s3Handler.Encrypt, Judge: judge, Users: n.people, Region: signatures.Region,
+		DefaultQuota: defaultQuota})
 	rest, err := api.New(api.Config{Objects: objects, Uploads: objects, Feed: n.feeds, Buckets: n.catchup, State: n.catchup.State(), Scheduled: n.state,
 		Peers: &n.reports, Jobs: jobs{n}, Redundancy: n.redundancy, Meter: n.meter, Operator: operator{&n.primary, &n.disks, n.keys}, Joiner: n.member, Verifier: verifier, Credentials: n.people,
 		Archives: n.everywhere,

@@ -139,7 +139,7 @@ func (n *node) openObjects(g *group) (err error) {
 	if err := n.standing.CheckRestore(g.ctx, n.feeds.Restored); err != nil {
 		g.fail(err) // the target still runs for a moment, to close its stores
 	} else if t != nil {
-		quotas := &quota.Quotas{Measure: n.meter.Usage, Targets: func() int { return len(n.state.Map().Members()) }}
+		quotas := &quota.Quotas{Measure: n.meter.Usage, View: n.state.View, Targets: func() int { return len(n.state.Map().Members()) }}
 		g.start("restore check", leavePhase, func(ctx context.Context) error {
 			return n.standing.Restores.Run(ctx, func() { n.local.Attach(quotas.Enforce(t), n.events) })
 		})

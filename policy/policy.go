@@ -91,7 +91,7 @@ func (p *Policy) Evaluate(r *Request) Decision {
 }
 
 func (s *statement) match(r *Request) bool {
-	if !s.actions.match(lower(r.Action), r) || !s.resources.match(r.Resource, r) || !s.principals.match(r) {
+	if !s.matchAction(lower(r.Action), r) || !s.resources.match(r.Resource, r) || !s.principals.match(r) {
 		return false
 	}
 	for i := range s.conditions {

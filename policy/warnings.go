@@ -15,6 +15,9 @@ func (p *Policy) Warnings() (warnings []string) {
 				warnings = append(warnings, fmt.Sprintf("the condition key %.80q is unknown, so no request has it", c.key))
 			}
 		}
+		if slices.ContainsFunc(s.actions.globs, unknownAdminAction) {
+			warnings = append(warnings, "an action that begins with "+AdminPrefix+" is unknown, so naming it has no effect")
+		}
 		if s.deny == s.actions.not {
 			continue // an unknown action can only narrow access here
 		}

@@ -72,6 +72,8 @@ type Config struct {
 	NodeReady func() bool
 	// Policy returns a named policy for PolicyArns, or "". Nil: only the built-in ones exist.
 	Policy func(name string) string
+	// DefaultQuota returns the quota of a new bucket. Nil: it has none.
+	DefaultQuota func() ais.Quota
 	// Region is the region that buckets are in, "us-east-1" if empty.
 	Region string
 	// AnyRegion lets a new bucket name any region.
@@ -136,7 +138,7 @@ func New(c Config) (*Handler, error) {
 	}
 	h := &Handler{envelopes: newEnvelopeCache(), config: c, router: newRouter(), changes: make(chan struct{}, 1)}
 	h.fields = newFields()
-	h.gate = gate.New(gate.Config{Objects: c.Objects, Uploads: c.Uploads, Parts: c.Uploads, Buckets: c.Buckets, Amend: c.Objects.Amend,
+	h.gate = gate.New(gate.Config{DefaultQuota: c.DefaultQuota, Objects: c.Objects, Uploads: c.Uploads, Parts: c.Uploads, Buckets: c.Buckets, Amend: c.Objects.Amend,
 		Source: c.Source, DeleteAll: c.DeleteAll, Encrypt: h.Encrypt, Judge: c.Judge, Users: c.Users, Region: c.Region})
 	h.config.Objects, h.config.Uploads, h.config.Buckets, h.config.Source, h.config.DeleteAll = nil, nil, nil, nil, nil
 	h.id2 = []byte(base64.StdEncoding.EncodeToString([]byte(c.Host)))

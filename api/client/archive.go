@@ -20,7 +20,7 @@ func (v ObjectVersion) call(method string, query url.Values) *call {
 		query: query, read: true, header: http.Header{}}
 }
 
-func (c *Client) archived(ctx context.Context, k *call) (*ArchivedObject, error) {
+func archived(ctx context.Context, c *Client, k *call) (*ArchivedObject, error) {
 	resp, err := c.do(ctx, k)
 	if err != nil {
 		return nil, err
@@ -41,7 +41,7 @@ func (c *Client) ListArchive(ctx context.Context, bucket, state string, q ListQu
 
 // ArchiveState returns the archive state of a version.
 func (c *Client) ArchiveState(ctx context.Context, v ObjectVersion) (*ArchivedObject, error) {
-	return c.archived(ctx, v.call(http.MethodGet, url.Values{}))
+	return archived(ctx, c, v.call(http.MethodGet, url.Values{}))
 }
 
 // RequestArchive queues a version for the archive. An empty class is GLACIER.
@@ -50,17 +50,17 @@ func (c *Client) RequestArchive(ctx context.Context, v ObjectVersion, class stri
 	if class != "" {
 		query.Set("class", class)
 	}
-	return c.archived(ctx, v.call(http.MethodPut, query))
+	return archived(ctx, c, v.call(http.MethodPut, query))
 }
 
 // Restore queues an archived version for staging, or extends its restore.
 func (c *Client) Restore(ctx context.Context, v ObjectVersion, days int) (*ArchivedObject, error) {
-	return c.archived(ctx, v.call(http.MethodPut, url.Values{"step": {"restore"}, "days": {strconv.Itoa(days)}}))
+	return archived(ctx, c, v.call(http.MethodPut, url.Values{"step": {"restore"}, "days": {strconv.Itoa(days)}}))
 }
 
 // CancelRestore withdraws a restore that has not finished. The version stays archived.
 func (c *Client) CancelRestore(ctx context.Context, v ObjectVersion) (*ArchivedObject, error) {
-	return c.archived(ctx, v.call(http.MethodPut, url.Values{"step": {"cancel"}}))
+	return archived(ctx, c, v.call(http.MethodPut, url.Values{"step": {"cancel"}}))
 }
 
 // ReadStored opens the bytes that an agent archives. An encrypted object stays encrypted. The caller closes the reader.
@@ -74,12 +74,12 @@ func (c *Client) ReadStored(ctx context.Context, v ObjectVersion) (io.ReadCloser
 
 // ConfirmCopy records an agent's copy. sha256 is the hash of the copy as the agent read it back, in hexadecimal.
 func (c *Client) ConfirmCopy(ctx context.Context, v ObjectVersion, locator, sha256 string) (*ArchivedObject, error) {
-	return c.archived(ctx, v.call(http.MethodPut, url.Values{"step": {"copied"}, "locator": {locator}, "sha256": {sha256}}))
+	return archived(ctx, c, v.call(http.MethodPut, url.Values{"step": {"copied"}, "locator": {locator}, "sha256": {sha256}}))
 }
 
 // Release drops the content of a version whose confirmed copy has this locator.
 func (c *Client) Release(ctx context.Context, v ObjectVersion, locator string) (*ArchivedObject, error) {
-	return c.archived(ctx, v.call(http.MethodPut, url.Values{"step": {"release"}, "locator": {locator}}))
+	return archived(ctx, c, v.call(http.MethodPut, url.Values{"step": {"release"}, "locator": {locator}}))
 }
 
 // Stage gives a released version the bytes back that ReadStored returned. It does not close content.
@@ -89,10 +89,10 @@ func (c *Client) Stage(ctx context.Context, v ObjectVersion, content io.Reader, 
 		k.query.Set("redirect", "false") // the body cannot be sent twice
 	}
 	k.body, k.size = content, size
-	return c.archived(ctx, k)
+	return archived(ctx, c, k)
 }
 
 // FailRestore records that an agent cannot read the copy with this locator.
 func (c *Client) FailRestore(ctx context.Context, v ObjectVersion, locator, reason string) (*ArchivedObject, error) {
-	return c.archived(ctx, v.call(http.MethodPut, url.Values{"step": {"fail"}, "locator": {locator}, "reason": {reason}}))
+	return archived(ctx, c, v.call(http.MethodPut, url.Values{"step": {"fail"}, "locator": {locator}, "reason": {reason}}))
 }

@@ -61,7 +61,7 @@ func (c *Client) Describe(ctx context.Context, bucket, name, version string) (*D
 		}
 	}
 	if err != nil {
-		return nil, c.headFailure(ctx, k, err)
+		return nil, headFailure(ctx, c, k, err)
 	}
 	d := detailsOf(name, resp)
 	if d.Parts > 0 {
@@ -78,7 +78,7 @@ func (c *Client) Describe(ctx context.Context, bucket, name, version string) (*D
 }
 
 // headFailure finds out why a HEAD was refused. Its reply has no body, so the request is repeated as a GET.
-func (c *Client) headFailure(ctx context.Context, head *call, err error) error {
+func headFailure(ctx context.Context, c *Client, head *call, err error) error {
 	kind := ais.KindOf(err)
 	if kind != ais.NotFound && kind != ais.Denied && kind != ais.Invalid {
 		return err

@@ -108,7 +108,7 @@ func s3Error(resp *http.Response, body []byte) error {
 	case "InvalidObjectState":
 		e.Kind, e.Noun = ais.Precondition, ais.NounArchived
 	case "InvalidAccessKeyId":
-		e.Message = "the access key does not exist or is disabled"
+		e.Message = "the access key does not exist or is disabled or expired"
 	}
 	return e
 }

@@ -12,6 +12,12 @@ func keyPath(name string) string    { return "/v1/keys/" + url.PathEscape(name) 
 func policyPath(name string) string { return "/v1/policies/" + url.PathEscape(name) }
 func groupPath(name string) string  { return "/v1/groups/" + url.PathEscape(name) }
 
+// WhoAmI returns the client's user, and what it may administer.
+func (c *Client) WhoAmI(ctx context.Context) (*Caller, error) {
+	who := new(Caller)
+	return who, c.json(ctx, http.MethodGet, "/v1/whoami", nil, nil, who)
+}
+
 // Users gives all users by name.
 func (c *Client) Users(ctx context.Context) ([]User, error) {
 	var out UserList
@@ -58,7 +64,7 @@ func (c *Client) DeleteGroup(ctx context.Context, name string) error {
 	return c.json(ctx, http.MethodDelete, groupPath(name), nil, nil, nil)
 }
 
-// AccessKeys gives the access keys of a user, or all if it is "".
+// AccessKeys gives the access keys of a user, or if it is "" all that the caller may see.
 func (c *Client) AccessKeys(ctx context.Context, user string) ([]AccessKey, error) {
 	var out AccessKeyList
 	var query url.Values
@@ -72,6 +78,12 @@ func (c *Client) AccessKeys(ctx context.Context, user string) ([]AccessKey, erro
 func (c *Client) CreateAccessKey(ctx context.Context, create AccessKeyCreate) (*AccessKey, error) {
 	k := new(AccessKey)
 	return k, c.json(ctx, http.MethodPost, "/v1/keys", nil, create, k)
+}
+
+// RotateAccessKey replaces a key by a new one with the same policy, and returns that with its secret.
+func (c *Client) RotateAccessKey(ctx context.Context, name string, rotation AccessKeyRotation) (*AccessKey, error) {
+	k := new(AccessKey)
+	return k, c.json(ctx, http.MethodPost, keyPath(name)+"/rotate", nil, rotation, k)
 }
 
 // SwitchAccessKey switches a key off or on.

@@ -62,7 +62,7 @@ func sample(dir string) fstest.MapFS {
 		"groups":   `{"off":{"status":"disabled","members":["alice"]}}`,
 		"svcaccts": `{"A":{"parent":"alice","secretKey":"a","status":"on","claims":{"sa-policy":"inherited-policy"},"expiration":"1970-01-01T00:00:00Z"},
 			"B":{"parent":"bob","secretKey":"b","status":"on","claims":{"sa-policy":"inherited-policy"}},
-			"EXPIRES":{"parent":"alice","secretKey":"c","status":"on","claims":{"sa-policy":"inherited-policy"},"expiration":"2030-01-01T00:00:00Z"},
+			"EXPIRES":{"parent":"alice","secretKey":"c","status":"on","claims":{"sa-policy":"inherited-policy"},"expiration":"2020-01-01T00:00:00Z"},
 			"ROOT":{"parent":"minioadmin","secretKey":"d","status":"on","claims":{"sa-policy":"inherited-policy"}}}`,
 		"user_mappings":  `{"alice":{"policy":"odd, absent"},"uid=x":{"policy":"odd"}}`,
 		"group_mappings": `{"off":{"policy":"odd"}}`,
@@ -83,7 +83,8 @@ func TestPlan(t *testing.T) {
 		for _, n := range p.Notes {
 			got += " " + n.Name
 		}
-		const want = "[{alice [odd] [off] [{alice alice-secret false} {A a false}]} {bob [] [] [{bob bob-secret true} {B b true}]}] [{off []}] 1 true" +
+		const want = "[{alice [odd] [off] [{alice alice-secret false <nil> <nil>} {A a false <nil> <nil>}]} " +
+			"{bob [] [] [{bob bob-secret true <nil> <nil>} {B b true <nil> <nil>}]}] [{off []}] 1 true" +
 			" off EXPIRES ROOT alice uid=x odd"
 		if got != want {
 			t.Errorf("got  %s\nwant %s", got, want)

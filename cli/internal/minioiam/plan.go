@@ -1,12 +1,12 @@
 package minioiam
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Plan is what to create in ais. All lists are in name order.
@@ -42,6 +42,8 @@ type User struct {
 type Key struct {
 	Access, Secret string
 	Disabled       bool
+	Expires        *time.Time       // nil: never
+	Policy         *json.RawMessage // translated; nil: the key has all permissions of its user
 }
 
 // Note names something that is not carried over, or only in part.
@@ -116,30 +118,6 @@ func (e *Export) Plan() *Plan {
 		p.Policies = append(p.Policies, Policy{name, document, err != nil})
 	}
 	return p
-}
-
-// serviceKeys returns the keys of the service accounts that have exactly the permissions of their user, by user.
-func (e *Export) serviceKeys(p *Plan) map[string][]Key {
-	keys := map[string][]Key{}
-	for _, name := range names(e.accounts) {
-		a := e.accounts[name]
-		_, isUser := e.users[a.Parent]
-		_, expires := a.Claims["exp"]
-		limited := cmp.Or(string(a.SessionPolicy), "null") != "null" || a.Claims["sessionPolicy"] != nil || a.Claims["sa-policy"] != "inherited-policy"
-		switch {
-		case !isUser:
-			p.Note("key", name, "not imported: it belongs to %s, which is MinIO's root or an external identity", a.Parent)
-		case limited:
-			p.Note("key", name, "not imported: it has a policy of its own, and in ais it would have all permissions of %s", a.Parent)
-		case expires || a.Expiration != nil && a.Expiration.Unix() > 0:
-			p.Note("key", name, "not imported: it expires, and keys of ais do not")
-		case a.SecretKey == "":
-			p.Note("key", name, "not imported: the export has no secret key for it")
-		default:
-			keys[a.Parent] = append(keys[a.Parent], Key{name, a.SecretKey, a.Status != "on" && a.Status != "enabled"})
-		}
-	}
-	return keys
 }
 
 func (e *Export) noteExternal(p *Plan) {

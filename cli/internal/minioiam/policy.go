@@ -101,7 +101,7 @@ func translate(document []byte) (translated json.RawMessage, losses []string, er
 func (t *translation) add(s statement) {
 	foreign := func(action string) bool { return action != "*" && !strings.HasPrefix(strings.ToLower(action), "s3:") }
 	if i := slices.IndexFunc(s.Action, foreign); i >= 0 {
-		t.lose("%s and other actions outside s3: have no equivalent; only root keys administer ais", s.Action[i])
+		t.lose("%s and other actions outside s3: are left out; to grant administration, attach admin, operator or monitor", s.Action[i])
 		if s.Action = slices.DeleteFunc(s.Action, foreign); len(s.Action) == 0 {
 			return
 		}

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ais/ais"
@@ -63,19 +64,23 @@ func split(item string) (kind, name, part string) {
 // value is the content of an item. Digests of its JSON are stored, so a new field must be omitted when it is empty.
 // It has no secret, which a digest would expose to guessing: a key keeps its secret, and is told from its successor by Created.
 type value struct {
-	Document    string            `json:"document,omitempty"`
-	ID          string            `json:"id,omitempty"`
-	DisplayName string            `json:"display_name,omitempty"`
-	Email       string            `json:"email,omitempty"`
-	Groups      []string          `json:"groups,omitempty"`
-	Policies    []string          `json:"policies,omitempty"`
-	Inline      map[string]string `json:"inline,omitempty"`
-	Created     int64             `json:"created,omitempty"`
-	User        string            `json:"user,omitempty"`
-	Disabled    bool              `json:"disabled,omitempty"`
-	Owner       string            `json:"owner,omitempty"` // "" is root
-	Versioning  ais.Versioning    `json:"versioning,omitempty"`
-	Properties  map[string]string `json:"properties,omitempty"`
+	Document     string            `json:"document,omitempty"`
+	ID           string            `json:"id,omitempty"`
+	DisplayName  string            `json:"display_name,omitempty"`
+	Email        string            `json:"email,omitempty"`
+	Groups       []string          `json:"groups,omitempty"`
+	Policies     []string          `json:"policies,omitempty"`
+	Inline       map[string]string `json:"inline,omitempty"`
+	Created      int64             `json:"created,omitempty"`
+	User         string            `json:"user,omitempty"`
+	Disabled     bool              `json:"disabled,omitempty"`
+	Owner        string            `json:"owner,omitempty"` // "" is root
+	Versioning   ais.Versioning    `json:"versioning,omitempty"`
+	Properties   map[string]string `json:"properties,omitempty"`
+	KeyPolicy    string            `json:"key_policy,omitempty"`
+	Expires      int64             `json:"expires,omitempty"`
+	QuotaBytes   int64             `json:"quota_bytes,omitempty"`
+	QuotaObjects int64             `json:"quota_objects,omitempty"`
 }
 
 // digest is "" for nil, an item that does not exist.
@@ -148,15 +153,16 @@ func valueOf(v *control.View, item string) *value {
 		}
 	case kindGroup:
 		if g, ok := v.Group(name); ok {
-			return &value{Policies: g.Policies, Inline: g.Inline}
+			return &value{Policies: qualified(v, g.Policies), Inline: g.Inline}
 		}
 	case kindUser:
 		if u, ok := v.User(name); ok && name != access.RootName {
-			return &value{ID: u.ID, DisplayName: u.DisplayName, Email: u.Email, Groups: u.Groups, Policies: u.Policies, Inline: u.Inline, Created: u.CreatedUnix}
+			return &value{ID: u.ID, DisplayName: u.DisplayName, Email: u.Email, Groups: u.Groups, Policies: qualified(v, u.Policies), Inline: u.Inline,
+				Created: u.CreatedUnix, QuotaBytes: u.QuotaBytes, QuotaObjects: u.QuotaObjects}
 		}
 	case kindKey:
 		if k, ok := v.Key(name); ok && !ofRoot(k) {
-			return &value{User: k.User, Disabled: k.Disabled, Created: k.CreatedUnix}
+			return &value{User: k.User, Disabled: k.Disabled, Created: k.CreatedUnix, KeyPolicy: k.Policy, Expires: k.ExpiryUnix}
 		}
 	case kindBucket:
 		if b, ok := v.Bucket(name); ok {
@@ -164,6 +170,17 @@ func valueOf(v *control.View, item string) *value {
 		}
 	}
 	return nil
+}
+
+// qualified names roles unambiguously, because the other cluster may have a stored policy of the same name.
+func qualified(v *control.View, policies []string) []string {
+	policies = slices.Clone(policies)
+	for i, name := range policies {
+		if v.IsRole(name) && !strings.HasPrefix(name, access.RolePrefix) {
+			policies[i] = access.RolePrefix + name
+		}
+	}
+	return policies
 }
 
 func settingOf(v *control.View, b *ais.Bucket, part string) *value {

@@ -103,6 +103,9 @@ func refuse(format string, args ...any) error { return ais.Errorf(ais.Preconditi
 
 func (r Receiver) command(ctx context.Context, v *control.View, c *change) (control.Command, error) {
 	kind, name, part := split(c.Item)
+	if err := checkRoles(v, kind, name, c.Value); err != nil {
+		return nil, err
+	}
 	switch to := c.Value; {
 	case kind == kindBucket:
 		return bucketCommand(v, name, part, to)
@@ -125,6 +128,23 @@ func (r Receiver) command(ctx context.Context, v *control.View, c *change) (cont
 	return nil, refuse("this release does not know the item")
 }
 
+// checkRoles keeps a stored policy of the sender and a role of the same name apart.
+func checkRoles(v *control.View, kind, name string, to *value) error {
+	if to == nil {
+		return nil
+	}
+	for _, policy := range to.Policies {
+		if access.Roles[policy] != "" && v.IsRole(policy) {
+			return refuse("its policy %q is missing at the remote, where that name is a built-in role", policy)
+		}
+	}
+	if kind == kindPolicy && v.IsRole(name) && (slices.ContainsFunc(v.Users(), func(u *control.User) bool { return slices.Contains(u.Policies, name) }) ||
+		slices.ContainsFunc(v.Groups(), func(g *control.Group) bool { return slices.Contains(g.Policies, name) })) {
+		return refuse("the remote uses the built-in role of this name: attach that as %s%s there", access.RolePrefix, name)
+	}
+	return nil
+}
+
 func orZero[T any](p *T) *T { return cmp.Or(p, new(T)) }
 
 func (r Receiver) keyCommand(ctx context.Context, v *control.View, name string, c *change) (control.Command, error) {
@@ -142,7 +162,8 @@ func (r Receiver) keyCommand(ctx context.Context, v *control.View, name string, 
 		return nil, err
 	}
 	sealed, err := r.SealSecret(ctx, name, c.Secret)
-	return control.KeyPut{Key: control.Key{AccessKey: name, User: to.User, Disabled: to.Disabled, CreatedUnix: to.Created, Sealed: sealed}}, err
+	return control.KeyPut{Key: control.Key{AccessKey: name, User: to.User, Disabled: to.Disabled, CreatedUnix: to.Created, Sealed: sealed,
+		Policy: to.KeyPolicy, ExpiryUnix: to.Expires}}, err
 }
 
 func userCommand(v *control.View, name string, c *change) (control.Command, error) {
@@ -162,7 +183,7 @@ func userCommand(v *control.View, name string, c *change) (control.Command, erro
 		return control.UserDelete{Name: name}, nil
 	}
 	return control.UserPut{User: control.User{Name: name, ID: to.ID, DisplayName: to.DisplayName, Email: to.Email, Groups: to.Groups,
-		Policies: to.Policies, Inline: to.Inline, CreatedUnix: to.Created, Revision: orZero(old).Revision}}, nil
+		Policies: to.Policies, Inline: to.Inline, CreatedUnix: to.Created, QuotaBytes: to.QuotaBytes, QuotaObjects: to.QuotaObjects, Revision: orZero(old).Revision}}, nil
 }
 
 func bucketCommand(v *control.View, name, part string, to *value) (control.Command, error) {

@@ -21,7 +21,7 @@ func (k *Buckets) State() State { return State{k.config.State, k} }
 func (s State) Propose(ctx context.Context, c control.Command) (ais.ControlIndex, control.Result, error) {
 	at, result, err := s.Proposer.Propose(ctx, c)
 	switch c.Kind() {
-	case control.KindKeyPut, control.KindKeyDelete, control.KindUserPut, control.KindUserDelete,
+	case control.KindKeyPut, control.KindKeyDelete, control.KindKeySwap, control.KindUserPut, control.KindUserDelete,
 		control.KindGroupPut, control.KindGroupDelete, control.KindPolicyPut, control.KindPolicyDelete, control.KindSiteChange,
 		control.KindDeviceCreate, control.KindDeviceUpdate, control.KindDeviceStep, control.KindDeviceRollback, control.KindSnapshotCreate, control.KindSnapshotDelete:
 		if err == nil {

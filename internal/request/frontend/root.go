@@ -1,14 +1,17 @@
 package frontend
 
 import (
+	"net"
 	"net/http"
+	"strconv"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
+	"github.com/ais/ais/internal/request/gate"
 )
 
-// AdmitRoot lets a request from another machine pass if it is signed with a root key.
+// AdmitRoot lets a request from another machine pass if it is signed with a root key. For /metrics, ViewCluster is enough.
 func (s *Server) AdmitRoot(r *http.Request) error {
 	d := s.Load()
 	if d == nil {
@@ -20,6 +23,11 @@ func (s *Server) AdmitRoot(r *http.Request) error {
 	switch {
 	case err != nil:
 		return err
+	case id.User != nil && !id.Root && path == "/metrics":
+		host, _, _ := net.SplitHostPort(r.RemoteAddr)
+		c := d.Jobs.NewCaller()
+		c.Reset(r.Context(), id, gate.Recorded{"aws:sourceip": host, "aws:securetransport": strconv.FormatBool(r.TLS != nil)}, time.Now())
+		return c.May(gate.ViewCluster)
 	case !id.Root:
 		return ais.Errorf(ais.Denied, "access key %q is not a root key", id.AccessKey)
 	}

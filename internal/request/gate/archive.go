@@ -68,7 +68,7 @@ func (c *Caller) ReleaseContent(on Resource, locator string) (*ais.Object, error
 		if err := c.confirm(action, on, o); err != nil {
 			return nil, err
 		}
-		if o.Attributes.CheckDelete(c.now.Unix(), false) != nil && c.Admin() != nil {
+		if o.Attributes.CheckDelete(c.now.Unix(), false) != nil && c.Root() != nil {
 			return nil, ais.NounErrorf(ais.Denied, ais.NounLock, "only a root key may release a version that is under an object lock")
 		}
 		return archive.Release(on.Bucket, locator)(o, a)

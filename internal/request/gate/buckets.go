@@ -53,7 +53,7 @@ func (c *Caller) Buckets() (visible []*ais.Bucket, err error) {
 // exact names. The caller knows those names, so it needs no permission unless listing buckets is explicitly denied.
 func (c *Caller) OwnBuckets() (own []*ais.Bucket, err error) {
 	u := c.identity.User
-	if u == nil || c.identity.Session != nil && c.identity.Session.Policy != nil { // the holder may not be the user
+	if u == nil || len(c.narrowing()) > 0 { // the holder may not be the user
 		return nil, denied()
 	}
 	if err := c.NotDenied("s3:ListAllMyBuckets", Resource{}); err != nil {
@@ -87,6 +87,9 @@ func (c *Caller) CreateBucket(b ais.Bucket) (*ais.Bucket, error) {
 	if err := c.allowAll(blank, changeActions(blank, &b)); err != nil {
 		return nil, err
 	}
+	if b.Name != notify.Bucket {
+		b.Properties = withQuota(b.Properties, c.gate.defaultQuota())
+	}
 	return c.gate.config.Buckets.CreateBucket(c.ctx, b)
 }
 
@@ -107,14 +110,14 @@ func (c *Caller) UpdateBucket(old *ais.Bucket, b ais.Bucket, named ...string) (*
 	if err := c.allowAll(old, actions); err != nil {
 		return nil, err
 	}
-	if b.Quota() != old.Quota() && !c.identity.Root { // else an owner could lift the limits set for it
-		return nil, ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key may change the quota of a bucket")
+	if b.Quota() != old.Quota() && c.Admin() != nil { // else an owner could lift the limits set for it
+		return nil, ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key or the policy admin may change the quota of a bucket")
 	}
-	if b.ReplicatesTo() != old.ReplicatesTo() && !c.identity.Root { // the keys of a remote are root's
-		return nil, ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key may change the replication of a bucket")
+	if b.ReplicatesTo() != old.ReplicatesTo() && c.AllowAsRoot(old) != nil { // the keys of a remote are root's
+		return nil, ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key or the policy admin may change the replication of a bucket")
 	}
-	if (b.Archive() != old.Archive() || b.ArchiveClosing() != old.ArchiveClosing()) && !c.identity.Root { // it uses the keys of a remote
-		return nil, ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key may change the archive of a bucket")
+	if (b.Archive() != old.Archive() || b.ArchiveClosing() != old.ArchiveClosing()) && c.AllowAsRoot(old) != nil { // it uses the keys of a remote
+		return nil, ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key or the policy admin may change the archive of a bucket")
 	}
 	if b.Name != old.Name {
 		if err := c.allowRename(old, b.Name); err != nil {
@@ -166,8 +169,11 @@ func (c *Caller) allowRename(old *ais.Bucket, name string) error {
 	if name == notify.Bucket {
 		return nameReserved()
 	}
-	escapes := func(p *policy.Policy) bool { return p != nil && p.EscapedByRename(old.Name, name) }
-	if escapes(c.request.Session) || slices.ContainsFunc(c.identity.User.Policies, escapes) {
+	if err := c.allowVacate(old); err != nil {
+		return err
+	}
+	escapes := func(p *policy.Policy) bool { return p.EscapedByRename(old.Name, name) }
+	if slices.ContainsFunc(c.narrowing(), escapes) || slices.ContainsFunc(c.identity.User.Policies, escapes) {
 		return ais.NounErrorf(ais.Denied, ais.NounPolicy, "one of your policies has a Deny for bucket %q that would not apply to %q", old.Name, name)
 	}
 	if text, ok := old.Properties[access.PolicyProperty]; ok {

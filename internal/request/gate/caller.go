@@ -129,24 +129,16 @@ func (c *Caller) Renew(now time.Time) error {
 	}
 	if id.User != nil {
 		u, ok := c.gate.config.Users.User(id.User.ID)
-		if !ok || !slices.Contains(u.AccessKeys, key) {
+		if !ok || !slices.Contains(u.AccessKeys, key) || u.KeyLimits[key].Expired(now) {
 			return denied()
 		}
-		id.User = u
+		id.User = u.Using(key)
 	}
 	c.Reset(c.ctx, id, c.facts, now)
 	return nil
 }
 
 func denied() error { return ais.Errorf(ais.Denied, "Access Denied") }
-
-// Admin allows changes to the cluster and access to its secrets: root keys only, without a session policy.
-func (c *Caller) Admin() error {
-	if !c.identity.Root {
-		return ais.NounErrorf(ais.Denied, ais.NounKey, "this operation requires a root key")
-	}
-	return nil
-}
 
 // Allow returns nil if the caller may perform an action.
 func (c *Caller) Allow(action string, on Resource) error {

@@ -68,6 +68,8 @@ type Config struct {
 	Judge   Judge
 	Users   access.Users
 	Region  string
+	// DefaultQuota returns the quota of a new bucket. It may be nil.
+	DefaultQuota func() ais.Quota
 }
 
 // Gate guards a store.

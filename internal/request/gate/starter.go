@@ -30,7 +30,7 @@ func (c *Caller) RecordStarter(b *ais.Bucket) (Recorded, error) {
 	}
 	r := c.Record()
 	// These differ between requests, and would keep a repeated request from joining the job of the first.
-	policies := append(slices.Clip(id.User.Policies), rules.Policy, c.request.Session)
+	policies := append(slices.Clip(id.User.Policies), rules.Policy, c.request.Session, id.User.Limit.Policy)
 	for _, key := range [...]string{"s3:signatureage", "s3:x-amz-content-sha256", "s3:if-match", "s3:if-none-match"} {
 		asks := func(p *policy.Policy) bool { return p != nil && p.Asks(key) }
 		if v := c.facts.Fact(key); len(v) > 0 && slices.ContainsFunc(policies, asks) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/program/flow"
 )
 
@@ -20,15 +21,18 @@ const (
 	contendedPause = 100 * time.Millisecond
 )
 
-// Quotas decides whether the writes that this node is the home of fit into the quotas of their buckets.
+// Quotas decides whether the writes that this node is the home of fit into the quotas of their buckets and of the
+// users who own those.
 type Quotas struct {
 	// Measure is Meter.Usage.
 	Measure func(context.Context, []*ais.Bucket) ([]ais.BucketUsage, error)
 	// Targets returns the number of targets that admit writes.
 	Targets func() int
+	// View returns the control state.
+	View func() *control.View
 
 	mu       sync.Mutex
-	accounts map[ais.BucketID]*account
+	accounts map[accountID]*account
 	pruneAt  int // the number of accounts at which idle ones are dropped
 }
 
@@ -48,7 +52,7 @@ func (g growth) fits(q ais.Quota, used growth) bool {
 	return !bytes && !objects
 }
 
-// account is what this node knows of one bucket. Quotas.mu guards it.
+// account is what this node knows of one bucket, or of all buckets of one user. Quotas.mu guards it.
 type account struct {
 	measuring chan struct{} // a lock of capacity 1
 	started   int           // measurements
@@ -90,16 +94,15 @@ func (r *reservation) end(stored bool) {
 }
 
 // admit reserves room for a write that adds at most most. Near a limit it calls replaced for what the write removes.
-func (q *Quotas) admit(ctx context.Context, b *ais.Bucket, most growth, replaced func() (growth, error)) (*reservation, error) {
-	quota := b.Quota()
-	r := &reservation{quotas: q, account: q.open(b.ID)}
-	if r.takeFromShare(quota, most) {
+func (q *Quotas) admit(ctx context.Context, l limit, most growth, replaced func() (growth, error)) (*reservation, error) {
+	r := &reservation{quotas: q, account: q.open(l.id())}
+	if r.takeFromShare(l.Quota, most) {
 		return r, nil
 	}
 	gone, err := replaced()
 	if err == nil {
 		g := most.minus(gone)
-		err = r.takeMeasured(ctx, b, growth{max(g.bytes, 0), max(g.objects, 0)})
+		err = r.takeMeasured(ctx, l, growth{max(g.bytes, 0), max(g.objects, 0)})
 	}
 	if err != nil {
 		r.end(false)
@@ -108,16 +111,16 @@ func (q *Quotas) admit(ctx context.Context, b *ais.Bucket, most growth, replaced
 	return r, nil
 }
 
-func (q *Quotas) open(id ais.BucketID) *account {
+func (q *Quotas) open(id accountID) *account {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	a := q.accounts[id]
 	if a == nil {
 		if q.accounts == nil {
-			q.accounts = map[ais.BucketID]*account{}
+			q.accounts = map[accountID]*account{}
 		}
 		if len(q.accounts) >= q.pruneAt {
-			maps.DeleteFunc(q.accounts, func(_ ais.BucketID, a *account) bool { return a.users == 0 && !a.recent() })
+			maps.DeleteFunc(q.accounts, func(_ accountID, a *account) bool { return a.users == 0 && !a.recent() })
 			q.pruneAt = 2*len(q.accounts) + 64
 		}
 		a = &account{measuring: make(chan struct{}, 1)}
@@ -143,13 +146,13 @@ func (r *reservation) takeFromShare(quota ais.Quota, g growth) bool {
 }
 
 // takeMeasured reserves g if it fits by a new measurement.
-func (r *reservation) takeMeasured(ctx context.Context, b *ais.Bucket, g growth) error {
-	quota, a := b.Quota(), r.account
+func (r *reservation) takeMeasured(ctx context.Context, l limit, g growth) error {
+	quota, a := l.Quota, r.account
 	if g.fits(quota, growth{quota.Bytes, quota.Objects}) {
 		return nil // it adds nothing that is limited
 	}
 	for try := 1; ; try++ {
-		if err := r.quotas.measure(ctx, b, a); err != nil {
+		if err := r.quotas.measure(ctx, l, a); err != nil {
 			return err
 		}
 		r.quotas.mu.Lock()
@@ -163,9 +166,9 @@ func (r *reservation) takeMeasured(ctx context.Context, b *ais.Bucket, g growth)
 		case fits:
 			return nil
 		case !g.fits(quota, measured):
-			return exceeded(b, measured, g)
+			return l.exceeded(measured, g)
 		case try == contendedTries:
-			return exceeded(b, used, g)
+			return l.exceeded(used, g)
 		}
 		// The other writes may fail, or be in the measurement already.
 		if flow.Sleep(ctx, contendedPause) != nil {
@@ -176,7 +179,7 @@ func (r *reservation) takeMeasured(ctx context.Context, b *ais.Bucket, g growth)
 
 // measure returns once a.last is a measurement that began after the call. Concurrent callers share one. An approximate
 // measurement is expensive, and another would be no better, so a recent one is kept.
-func (q *Quotas) measure(ctx context.Context, b *ais.Bucket, a *account) error {
+func (q *Quotas) measure(ctx context.Context, l limit, a *account) error {
 	q.mu.Lock()
 	before := a.started
 	q.mu.Unlock()
@@ -194,11 +197,10 @@ func (q *Quotas) measure(ctx context.Context, b *ais.Bucket, a *account) error {
 	a.started++
 	next := measurement{number: a.started, stored: a.stored}
 	q.mu.Unlock()
-	all, err := q.Measure(ctx, []*ais.Bucket{b})
+	u, err := q.usage(ctx, l)
 	if err != nil {
 		return err
 	}
-	u := all[0]
 	next.at, next.approximate, next.used = time.Now(), u.Approximate, growth{u.Bytes + u.UploadBytes, u.Objects}
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -211,15 +213,4 @@ func (q *Quotas) measure(ctx context.Context, b *ais.Bucket, a *account) error {
 
 func canceled(ctx context.Context) error {
 	return ais.Errorf(ais.Canceled, "check the bucket's quota: %w", context.Cause(ctx))
-}
-
-func exceeded(b *ais.Bucket, used, g growth) error {
-	const advice = "delete objects, or have the quota raised"
-	quota := b.Quota()
-	if bytes, _ := g.exceeds(quota, used); bytes {
-		return ais.NounErrorf(ais.Exhausted, ais.NounQuota, "the write would exceed the quota of bucket %q, which uses %d of %d bytes: %s",
-			b.Name, used.bytes, quota.Bytes, advice)
-	}
-	return ais.NounErrorf(ais.Exhausted, ais.NounQuota, "the write would exceed the quota of bucket %q, which has %d of %d objects: %s",
-		b.Name, used.objects, quota.Objects, advice)
 }

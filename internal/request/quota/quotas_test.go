@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/redundancy/local"
 )
 
@@ -32,7 +33,7 @@ func newCluster(bytes, objects int) *fakeCluster {
 }
 
 func (c *fakeCluster) node(targets int) local.Target {
-	return (&Quotas{Measure: c.measure, Targets: func() int { return targets }}).Enforce(c)
+	return (&Quotas{Measure: c.measure, View: control.NewView, Targets: func() int { return targets }}).Enforce(c)
 }
 
 func (c *fakeCluster) measure(context.Context, []*ais.Bucket) ([]ais.BucketUsage, error) {

@@ -3,6 +3,7 @@ package quota
 import (
 	"context"
 	"io"
+	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/local"
@@ -18,10 +19,11 @@ type limited struct {
 
 // Put implements local.Target.
 func (l *limited) Put(ctx context.Context, r *ais.PutRequest) (o *ais.Object, err error) {
-	if r.Bucket.Quota() == (ais.Quota{}) {
+	limits := l.quotas.limitsOf(r.Bucket)
+	if len(limits) == 0 {
 		return l.Target.Put(ctx, r)
 	}
-	w := &write{ctx: ctx, quotas: l.quotas, bucket: r.Bucket, objects: 1, replaced: l.current(ctx, r.Bucket, r.Name)}
+	w := &write{ctx: ctx, quotas: l.quotas, limits: limits, objects: 1, replaced: l.current(ctx, r.Bucket, r.Name)}
 	err = w.run(r.Size, &r.Body, func() (err error) {
 		o, err = l.Target.Put(ctx, r)
 		return err
@@ -31,8 +33,8 @@ func (l *limited) Put(ctx context.Context, r *ais.PutRequest) (o *ais.Object, er
 
 // CreateUpload implements local.Target. It refuses an upload that could not be completed, before any part is sent.
 func (l *limited) CreateUpload(ctx context.Context, b *ais.Bucket, key string, a ais.Attributes) (*ais.Upload, error) {
-	if b.Quota() != (ais.Quota{}) {
-		r, err := l.quotas.admit(ctx, b, growth{bytes: 1, objects: 1}, func() (growth, error) {
+	if limits := l.quotas.limitsOf(b); len(limits) > 0 {
+		r, err := l.quotas.admitAll(ctx, limits, growth{bytes: 1, objects: 1}, func() (growth, error) {
 			gone, err := l.current(ctx, b, key)()
 			return growth{objects: gone.objects}, err // the parts need room beside the object that they replace
 		})
@@ -46,10 +48,11 @@ func (l *limited) CreateUpload(ctx context.Context, b *ais.Bucket, key string, a
 
 // PutPart implements local.Target.
 func (l *limited) PutPart(ctx context.Context, r *ais.PartRequest) (part ais.PartInfo, err error) {
-	if r.Bucket.Quota().Bytes == 0 {
+	limits := slices.DeleteFunc(l.quotas.limitsOf(r.Bucket), func(l limit) bool { return l.Bytes == 0 })
+	if len(limits) == 0 {
 		return l.Target.PutPart(ctx, r)
 	}
-	w := &write{ctx: ctx, quotas: l.quotas, bucket: r.Bucket, replaced: func() (growth, error) {
+	w := &write{ctx: ctx, quotas: l.quotas, limits: limits, replaced: func() (growth, error) {
 		page, err := l.ListParts(ctx, r.Bucket, r.Name, r.Upload, max(r.Number-1, 0), 1)
 		if err != nil || len(page.Parts) == 0 || page.Parts[0].Number != r.Number {
 			return growth{}, err
@@ -65,10 +68,11 @@ func (l *limited) PutPart(ctx context.Context, r *ais.PartRequest) (part ais.Par
 
 // Complete implements local.Target. The bytes were counted as parts.
 func (l *limited) Complete(ctx context.Context, r *ais.CompleteRequest) (*ais.Object, error) {
-	if r.Bucket.Quota().Objects == 0 {
+	limits := slices.DeleteFunc(l.quotas.limitsOf(r.Bucket), func(l limit) bool { return l.Objects == 0 })
+	if len(limits) == 0 {
 		return l.Target.Complete(ctx, r)
 	}
-	room, err := l.quotas.admit(ctx, r.Bucket, growth{objects: 1}, l.current(ctx, r.Bucket, r.Name))
+	room, err := l.quotas.admitAll(ctx, limits, growth{objects: 1}, l.current(ctx, r.Bucket, r.Name))
 	if err != nil {
 		return nil, err
 	}
@@ -111,11 +115,11 @@ const recheckBytes = 8 << 20
 type write struct {
 	ctx      context.Context
 	quotas   *Quotas
-	bucket   *ais.Bucket
+	limits   []limit
 	objects  int64
 	replaced func() (growth, error)
 
-	room          *reservation
+	room          reservations
 	body          io.Reader
 	read, checked int64 // bytes
 	refused       error
@@ -138,10 +142,8 @@ func (w *write) run(size int64, body *io.Reader, store func() error) error {
 }
 
 func (w *write) reserve(bytes int64) (err error) {
-	if w.room != nil {
-		w.room.end(false)
-	}
-	w.room, err = w.quotas.admit(w.ctx, w.bucket, growth{min(bytes, ais.ObjectMax), w.objects}, w.replaced)
+	w.room.end(false)
+	w.room, err = w.quotas.admitAll(w.ctx, w.limits, growth{min(bytes, ais.ObjectMax), w.objects}, w.replaced)
 	w.checked = bytes
 	return err
 }

@@ -3,6 +3,7 @@ package users
 import (
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/auth"
@@ -31,6 +32,7 @@ type roster struct {
 	groups   []*control.Group
 	policies []*control.PolicyDocument
 	master   *seal.Key
+	level    uint32
 
 	credentials map[string]auth.Credential
 	byName      map[string]*access.User // by name, canonical id, access key and email address
@@ -42,7 +44,7 @@ func same[T any](a, b []T) bool { return len(a) == len(b) && (len(a) == 0 || &a[
 func (d *Directory) roster() *roster {
 	v, master := d.state.View(), d.sealing.Opened()
 	r := d.current.Load()
-	if r != nil && r.master == master && same(r.keys, v.Keys()) && same(r.users, v.Users()) && same(r.groups, v.Groups()) && same(r.policies, v.PolicyDocuments()) {
+	if r != nil && r.master == master && r.level == v.Level() && same(r.keys, v.Keys()) && same(r.users, v.Users()) && same(r.groups, v.Groups()) && same(r.policies, v.PolicyDocuments()) {
 		return r
 	}
 	r = newRoster(v, master)
@@ -53,6 +55,9 @@ func (d *Directory) roster() *roster {
 // Secret implements auth.Keys.
 func (d *Directory) Secret(accessKey string) (auth.Credential, bool) {
 	c, ok := d.roster().credentials[accessKey]
+	if ok && !c.User.Limit.Expiry.IsZero() && c.User.Limit.Expired(time.Now()) {
+		return auth.Credential{}, false
+	}
 	return c, ok
 }
 
@@ -63,7 +68,7 @@ func (d *Directory) User(name string) (*access.User, bool) {
 }
 
 func newRoster(v *control.View, master *seal.Key) *roster {
-	r := &roster{keys: v.Keys(), users: v.Users(), groups: v.Groups(), policies: v.PolicyDocuments(), master: master,
+	r := &roster{keys: v.Keys(), users: v.Users(), groups: v.Groups(), policies: v.PolicyDocuments(), master: master, level: v.Level(),
 		credentials: map[string]auth.Credential{}, byName: map[string]*access.User{}}
 	parsed := map[string]*policy.Policy{}
 	parse := func(document string) *policy.Policy {
@@ -77,10 +82,8 @@ func newRoster(v *control.View, master *seal.Key) *roster {
 	}
 	named := func(names []string) (list []*policy.Policy) {
 		for _, name := range names {
-			if document, ok := access.Canned[name]; ok {
+			if document := v.NamedPolicy(name); document != "" {
 				list = append(list, parse(document))
-			} else if d, ok := v.PolicyDocument(name); ok {
-				list = append(list, parse(d.Document))
 			}
 		}
 		return list
@@ -118,11 +121,29 @@ func newRoster(v *control.View, master *seal.Key) *roster {
 		if k.Sealed != nil {
 			secret, ok = keyring.OpenSecret(master, k)
 		}
+		var limit access.KeyLimit
+		if k.Policy != "" {
+			limit.Policy = parse(k.Policy)
+			ok = ok && limit.Policy != nil
+		}
+		if k.ExpiryUnix != 0 {
+			limit.Expiry = time.UnixMilli(k.ExpiryUnix)
+		}
 		if u == nil || k.Disabled || !ok {
 			continue
 		}
+		if limit != (access.KeyLimit{}) {
+			if u.KeyLimits == nil {
+				u.KeyLimits = map[string]access.KeyLimit{}
+			}
+			u.KeyLimits[k.AccessKey] = limit
+		}
 		u.AccessKeys = append(u.AccessKeys, k.AccessKey)
 		r.credentials[k.AccessKey] = auth.Credential{AccessKey: k.AccessKey, Secret: secret, Root: k.Root, User: u}
+	}
+	for key, c := range r.credentials { // the users are complete only now
+		c.User = c.User.Using(key)
+		r.credentials[key] = c
 	}
 	// A name counts before an access key, should one user's be another's.
 	for _, u := range users {
@@ -145,9 +166,4 @@ func newRoster(v *control.View, master *seal.Key) *roster {
 }
 
 // Policy returns a named policy, or "".
-func (d *Directory) Policy(name string) string {
-	if p, ok := d.state.View().PolicyDocument(name); ok {
-		return p.Document
-	}
-	return ""
-}
+func (d *Directory) Policy(name string) string { return d.state.View().NamedPolicy(name) }
