@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"crypto/md5"
 	"encoding/base64"
-	"hash"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/request/md5lanes"
 )
 
 // pieceMax is how much of a body is read at once, in bytes: it is hashed while it is in the cache.
@@ -19,15 +19,11 @@ const pieceMax = 64 << 10
 // they expect.
 type body struct {
 	source auth.Body
-	md5    hash.Hash
+	md5    *md5lanes.Digest
 	want   []byte // Content-MD5; nil: not given
 }
 
 func (b *body) begin(r *objectRequest, raw *front.Body) error {
-	if b.md5 == nil {
-		b.md5 = md5.New()
-	}
-	b.md5.Reset()
 	b.want = nil
 	if given := r.ctx.Request.Header.Peek("Content-Md5"); len(given) > 0 {
 		sum, err := base64.StdEncoding.DecodeString(string(given))
@@ -43,7 +39,7 @@ func (b *body) begin(r *objectRequest, raw *front.Body) error {
 // Read gives the bytes that are to be stored.
 func (b *body) Read(p []byte) (int, error) {
 	n, err := b.source.Read(p[:min(len(p), pieceMax)])
-	b.md5.Write(p[:n])
+	b.md5.Add(p[:n])
 	return n, err
 }
 
@@ -52,7 +48,7 @@ func (b *body) finish() (tag ais.ETag, err error) {
 	if err := b.source.Finish(); err != nil {
 		return tag, err
 	}
-	b.md5.Sum(tag.Sum[:0])
+	tag.Sum = b.md5.Sum()
 	if b.want != nil && !bytes.Equal(b.want, tag.Sum[:]) {
 		return tag, ais.NounErrorf(ais.Invalid, ais.NounBody, "the body has MD5 %x, but Content-MD5 is %x", tag.Sum, b.want)
 	}
@@ -61,6 +57,7 @@ func (b *body) finish() (tag ais.ETag, err error) {
 
 // release forgets the request.
 func (b *body) release() {
+	b.md5.Reset()
 	b.source.Release()
 	b.want = nil
 }

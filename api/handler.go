@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/jobs/sitelink"
 	"github.com/ais/ais/internal/request/gate"
+	"github.com/ais/ais/internal/request/md5lanes"
 	"github.com/ais/ais/xact/archive"
 	"github.com/ais/ais/xact/job"
 )
@@ -70,7 +71,8 @@ func New(c Config) (*Handler, error) {
 	}
 	h := &Handler{config: c, control: chi.NewRouter()}
 	h.gate = takeStores(&h.config)
-	h.bodies.New = func() any { return new(body) }
+	uploads := md5lanes.NewGroup()
+	h.bodies.New = func() any { return &body{md5: uploads.New()} }
 	h.control.NotFound(func(w http.ResponseWriter, r *http.Request) { h.fail(w, r, noRoute(r.Method, r.URL.Path)) })
 	h.control.MethodNotAllowed(func(w http.ResponseWriter, r *http.Request) { h.fail(w, r, wrongMethod(r.Method)) })
 	for _, route := range routes {

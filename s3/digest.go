@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/checksum"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/request/md5lanes"
 )
 
 // pieceMax is how much of a body is read at once, in bytes: what was read is hashed at once, while it
@@ -26,8 +27,8 @@ const pieceMax = 64 << 10
 type body struct {
 	source  auth.Body
 	other   io.Reader // read in place of source: of a copy, the file of a form
-	md5     hash.Hash // made once, nil before the first body
-	skipMD5 bool      // the tag is known
+	md5     *md5lanes.Digest
+	skipMD5 bool // the tag is known
 	sums    [ais.ChecksumLast + 1]hash.Hash
 	sum     hash.Hash // one of sums, nil if no checksum is due
 	also    hash.Hash // a second checksum, which a part keeps beside the one that the client sends; mostly nil
@@ -69,9 +70,6 @@ func (b *body) beginCopy(source io.Reader, compute ais.ChecksumAlgorithm, skipMD
 }
 
 func (b *body) reset(want digests) {
-	if b.md5 == nil {
-		b.md5 = md5.New()
-	}
 	b.md5.Reset()
 	b.want, b.sum, b.also, b.value, b.other, b.skipMD5 = want, nil, nil, nil, nil, false
 	if a := want.algorithm; a != ais.ChecksumNone {
@@ -85,10 +83,9 @@ func (b *body) reset(want digests) {
 
 // release forgets the request.
 func (b *body) release() {
-	if b.md5 != nil {
-		b.source.Release()
-		b.other, b.also, b.want, b.value = nil, nil, digests{}, nil
-	}
+	b.md5.Reset()
+	b.source.Release()
+	b.other, b.also, b.want, b.value = nil, nil, digests{}, nil
 }
 
 // Read gives the bytes that are to be stored.
@@ -102,7 +99,7 @@ func (b *body) Read(p []byte) (n int, err error) {
 		n, err = b.source.Read(p)
 	}
 	if !b.skipMD5 {
-		b.md5.Write(p[:n])
+		b.md5.Add(p[:n])
 	}
 	if b.sum != nil {
 		b.sum.Write(p[:n])
@@ -121,7 +118,7 @@ func (b *body) finish() error {
 			return err
 		}
 	}
-	b.md5.Sum(b.etag[:0])
+	b.etag = b.md5.Sum()
 	if b.want.md5 != nil && !bytes.Equal(b.want.md5, b.etag[:]) {
 		return &failure{code: codeBadDigest, detail: []ais.Pair{
 			{Name: "ExpectedDigest", Value: hex.EncodeToString(b.want.md5)}, // in two forms, as AWS has them

@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/request/gate"
+	"github.com/ais/ais/internal/request/md5lanes"
 	"github.com/ais/ais/internal/request/watch"
 	"github.com/ais/ais/notify"
 )
@@ -142,8 +143,9 @@ func New(c Config) (*Handler, error) {
 		Source: c.Source, DeleteAll: c.DeleteAll, Encrypt: h.Encrypt, Judge: c.Judge, Users: c.Users, Region: c.Region})
 	h.config.Objects, h.config.Uploads, h.config.Buckets, h.config.Source, h.config.DeleteAll = nil, nil, nil, nil, nil
 	h.id2 = []byte(base64.StdEncoding.EncodeToString([]byte(c.Host)))
+	uploads := md5lanes.NewGroup()
 	h.requests.New = func() any {
-		return &request{h: h, caller: h.gate.NewCaller()}
+		return &request{h: h, caller: h.gate.NewCaller(), body: body{md5: uploads.New()}}
 	}
 	h.pages.New = func() any { return new(page) }
 	return h, nil
