@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/redundancy/compress"
 	"github.com/ais/ais/transport"
 )
@@ -18,24 +19,34 @@ func (s *Sets) ReadShardRaw(ctx context.Context, v ais.VolumeID, p []byte, off i
 	return s.readShard(ctx, v, p, off, true)
 }
 
-// intoCaller is a network that reads a reply into the caller's buffer. *transport.Endpoint is one.
+// intoCaller is a network that reads a reply into the caller's buffers. *transport.Endpoint is one.
 type intoCaller interface {
 	CallInto(ctx context.Context, to transport.Address, route string, request, room []byte) ([]byte, error)
+	CallScattered(ctx context.Context, to transport.Address, route string, request []byte, rooms [][]byte) error
 }
 
 // rawSpan asks another node for a range that need not be verified. An older release verifies it anyway. The result
-// may be room.
-func (s *Sets) rawSpan(ctx context.Context, to ais.NodeID, q span, room []byte) ([]byte, error) {
+// is nil if the range was read into the room.
+func (s *Sets) rawSpan(ctx context.Context, to ais.NodeID, q span, into room) ([]byte, error) {
 	address, err := s.address(to)
 	if err != nil {
 		return nil, err
 	}
 	request := shardRead{q, true}.append(nil)
 	var reply []byte
-	if network, ok := s.opt.Network.(intoCaller); ok {
-		reply, err = network.CallInto(ctx, address, readCall.Path, request, room)
-	} else {
+	switch network, ok := s.opt.Network.(intoCaller); {
+	case !ok:
 		reply, err = s.opt.Network.Call(ctx, address, readCall.Path, request)
+	case len(into) == 1:
+		if reply, err = network.CallInto(ctx, address, readCall.Path, request, into[0]); err == nil && len(reply) == q.size && &reply[0] == &into[0][0] {
+			return nil, nil
+		}
+	case q.size <= transport.ShortBytesMax: // sharing a connection saves more than the copy costs
+		reply, err = network.CallInto(ctx, address, readCall.Path, request, bufpool.Get(q.size))
+	default:
+		if err = network.CallScattered(ctx, address, readCall.Path, request, into); err == nil {
+			return nil, nil
+		}
 	}
 	switch {
 	case compress.Unsupported(err):

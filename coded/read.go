@@ -24,34 +24,42 @@ func (s *Sets) readShard(ctx context.Context, v ais.VolumeID, p []byte, off int6
 	if stripe.Is(v) {
 		return readStripe(ctx, s, v, p, off, raw)
 	}
+	return readPieces(ctx, s, v, room{p}, off, raw)
+}
+
+// readPieces reads a range of a shard that is no stripe.
+func readPieces(ctx context.Context, s *Sets, v ais.VolumeID, into room, off int64, raw bool) (err error) {
+	size := into.size()
 	s.counts.reads.Add(1)
-	s.counts.readBytes.Add(int64(len(p)))
-	err := s.readHere(v, p, off, raw)
+	s.counts.readBytes.Add(int64(size))
+	for i, at := 0, off; i < len(into) && err == nil; i++ {
+		err = s.readHere(v, into[i], at, raw)
+		at += int64(len(into[i]))
+	}
 	if err == nil {
 		s.counts.readsHere.Add(1)
 	}
 	if err == nil || ais.IsKind(err, ais.Invalid) {
 		return err
 	}
-	for len(p) > 0 {
-		n := min(len(p), spanMost)
-		if err := s.readThere(ctx, span{v, off, n}, p[:n], raw); err != nil {
+	for at := 0; at < size; at += spanMost {
+		n := min(size-at, spanMost)
+		if err := s.readThere(ctx, span{v, off + int64(at), n}, into.slice(at, at+n), raw); err != nil {
 			return err
 		}
-		p, off = p[n:], off+int64(n)
 	}
 	return nil
 }
 
 // readThere asks the holder, and computes the range from other shards if that fails or takes long.
-func (s *Sets) readThere(ctx context.Context, q span, p []byte, raw bool) error {
+func (s *Sets) readThere(ctx context.Context, q span, into room, raw bool) error {
 	set, i := q.volume.Shard()
 	if _, _, err := shapeOf(set); err != nil {
 		return err
 	}
-	var rawInto []byte
+	var rawInto room
 	if raw {
-		rawInto = p // the other way has buffers of its own, and First returns only when both have ended
+		rawInto = into // the other way has buffers of its own, and First returns only when both have ended
 	}
 	try := func(ctx context.Context, way int) ([]byte, error) {
 		if way == 0 {
@@ -82,10 +90,10 @@ func (s *Sets) readThere(ctx context.Context, q span, p []byte, raw bool) error 
 			s.counts.late.Add(1)
 		}
 	}
-	if &a.Value[0] == &p[0] {
+	if a.Value == nil {
 		return nil
 	}
-	copy(p, a.Value)
+	into.fill(a.Value)
 	if a.From == 0 {
 		bufpool.Put(a.Value)
 	}
@@ -93,8 +101,8 @@ func (s *Sets) readThere(ctx context.Context, q span, p []byte, raw bool) error 
 }
 
 // fetch asks for a range of a shard where it is thought to lie; if it is not there, where it lies. If rawInto is not nil,
-// the range need not be verified, and may be read there.
-func (s *Sets) fetch(ctx context.Context, q span, rawInto []byte) ([]byte, error) {
+// the range need not be verified, and may be read there: the result is then nil.
+func (s *Sets) fetch(ctx context.Context, q span, rawInto room) ([]byte, error) {
 	set, i := q.volume.Shard()
 	w, began := s.whereOf(set), time.Now()
 	if w.lacks(i) {
@@ -115,7 +123,7 @@ func (s *Sets) fetch(ctx context.Context, q span, rawInto []byte) ([]byte, error
 	return s.fetchFrom(ctx, now.nodes[i], q, rawInto)
 }
 
-func (s *Sets) fetchFrom(ctx context.Context, at ais.NodeID, q span, rawInto []byte) ([]byte, error) {
+func (s *Sets) fetchFrom(ctx context.Context, at ais.NodeID, q span, rawInto room) ([]byte, error) {
 	if n, ok := s.opt.Map().Node(at); at != s.opt.Self && (!ok || n.Still() && n.State != cmap.Decommission) {
 		return nil, ais.NounErrorf(ais.Unavailable, ais.NounNode, "node %v, which holds shard %s, is unavailable", at, q.volume)
 	}

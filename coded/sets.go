@@ -145,7 +145,7 @@ func (s *Sets) code(k, m int) (reedsolomon.Encoder, error) {
 	if c := s.codes[[2]int{k, m}]; c != nil {
 		return c, nil
 	}
-	c, err := reedsolomon.New(k, m)
+	c, err := reedsolomon.New(k, m, reedsolomon.WithMaxGoroutines(1)) // a piece takes less time than waking a thread
 	if err != nil {
 		return nil, ais.Errorf(ais.Internal, "code of %d+%d: %w", k, m, err)
 	}

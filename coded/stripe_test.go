@@ -74,6 +74,30 @@ func TestStripeOfAPartKeepsToItsRatio(t *testing.T) {
 	}
 }
 
+// Ranges begin and end in every shard, on and beside the edges of blocks. Each node has another shard at hand.
+func TestEveryNodeReadsRangesOfAStripe(t *testing.T) {
+	const block = shard.BlockSize
+	data := bodies(1, 1, 14*block)[0]
+	synctest.Test(t, func(t *testing.T) {
+		n := newTown(t, 5, 1)
+		w, err := n.stripe(3, 2, data, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, from := range []int{0, 1, block, 2*block - 1, 2*block + 500} {
+			for _, to := range []int{7 * block, 9*block + 499, 10*block + 500, 12*block - 1, len(data)} {
+				for id := ais.NodeID(1); id <= 5; id++ {
+					got := make([]byte, len(data))
+					err := n.nodes[id].ReadShardRaw(t.Context(), w.Volume(), got[from:to], int64(shard.HeaderSize+from))
+					if err != nil || !bytes.Equal(got, slices.Concat(make([]byte, from), data[from:to], make([]byte, len(data)-to))) {
+						t.Fatalf("node %v reads other bytes from %d to %d: %v", id, from, to, err)
+					}
+				}
+			}
+		}
+	})
+}
+
 func TestStripeStaysUntilItIsClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, data := newTown(t, 3, 1), bodies(1, 1, 1<<19)[0]

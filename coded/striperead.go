@@ -16,7 +16,7 @@ func readStripe(ctx context.Context, s *Sets, v ais.VolumeID, p []byte, off int6
 		return ais.Errorf(ais.Invalid, "stripe %s has no header", v)
 	}
 	set, _ := v.Shard()
-	data, parity, _ := set.Shape()
+	data, _, _ := set.Shape()
 	width, end := stripe.Width(data), off+int64(len(p))
 	first := int(off / stripe.Block)
 	if blocks := int((end+stripe.Block-1)/stripe.Block) - first; blocks <= data { // each in another shard
@@ -28,32 +28,60 @@ func readStripe(ctx context.Context, s *Sets, v ais.VolumeID, p []byte, off int6
 			return err
 		})
 	}
-	from, to := width.Before(data-1, off), width.Before(0, end) // of all shards together
-	shards, sources := make([][]byte, data+parity), sources(s, set, raw && len(p) > bulkFrom)
-	computed := slices.Max(sources) >= data
-	for i := range shards {
-		if i < data || slices.Contains(sources, i) {
-			shards[i] = bufpool.Get(int(to - from))[:0]
-			defer bufpool.Put(shards[i])
-		}
+	sources := sources(s, set, raw && len(p) > bulkFrom)
+	if slices.Max(sources) >= data {
+		return computeStripe(ctx, s, set, sources, p, off, raw)
 	}
-	err := atOnce(data, func(turn int) error {
-		i, start, stop := sources[turn], from, to
-		if shards[i] = shards[i][:to-from]; !computed {
-			start, stop = width.Before(i, off), width.Before(i, end)
-		}
-		return s.readShard(ctx, set.Volume(i), shards[i][start-from:stop-from], shard.HeaderSize+start, raw)
+	return atOnce(data, func(i int) error {
+		return readPieces(ctx, s, set.Volume(i), slices.Collect(width.Pieces(i, p, off)), shard.HeaderSize+width.Before(i, off), raw)
 	})
-	if err == nil && computed {
-		err = computeData(s, shards, data)
+}
+
+// computeStripe reads a range of a stripe from shards of which some are parity.
+func computeStripe(ctx context.Context, s *Sets, set ais.SetID, sources []int, p []byte, off int64, raw bool) error {
+	data, parity, _ := set.Shape()
+	code, err := s.code(data, parity)
+	if err != nil {
+		return err
 	}
-	for i := 0; i < data && err == nil; i++ {
-		rest := shards[i][width.Before(i, off)-from:]
-		for piece := range width.Pieces(i, p, off) {
-			rest = rest[copy(piece, rest):]
+	width, end := stripe.Width(data), off+int64(len(p))
+	from, to := width.Before(data-1, off), width.Before(0, end) // of all shards together
+	cuts, shards := width.Cuts(off, end), make([][][]byte, data+parity)
+	for i := range shards {
+		if i >= data && !slices.Contains(sources, i) {
+			continue
+		}
+		spare := bufpool.Get(int(to - from)) // for what is not part of p
+		defer bufpool.Put(spare)
+		for k, at := range cuts[:len(cuts)-1] {
+			piece := spare[at-from : cuts[k+1]-from]
+			if in := width.Offset(i, at) - off; i < data && in >= 0 && in < int64(len(p)) {
+				piece = p[in:][:len(piece)]
+			}
+			shards[i] = append(shards[i], piece)
 		}
 	}
-	return err
+	err = atOnce(data, func(turn int) error {
+		i := sources[turn]
+		return readPieces(ctx, s, set.Volume(i), shards[i], shard.HeaderSize+from, raw)
+	})
+	if err != nil {
+		return err
+	}
+	row := make([][]byte, len(shards))
+	for k := range len(cuts) - 1 {
+		for i, pieces := range shards {
+			if slices.Contains(sources, i) {
+				row[i] = pieces[k]
+			} else if i < data {
+				row[i] = pieces[k][:0] // it is computed in place
+			}
+		}
+		if err := code.ReconstructData(row); err != nil {
+			return ais.Errorf(ais.Internal, "reconstruct a stripe: %w", err)
+		}
+	}
+	return nil
 }
 
 // sources returns the data shards of a set. With near, parity shards on this node replace those on others: computing
@@ -73,16 +101,4 @@ func sources(s *Sets, set ais.SetID, near bool) []int {
 		}
 	}
 	return append(local, remote...)[:data]
-}
-
-// computeData fills the data shards that are empty.
-func computeData(s *Sets, shards [][]byte, data int) error {
-	code, err := s.code(data, len(shards)-data)
-	if err != nil {
-		return err
-	}
-	if err := code.ReconstructData(shards); err != nil {
-		return ais.Errorf(ais.Internal, "reconstruct a stripe: %w", err)
-	}
-	return nil
 }

@@ -19,6 +19,12 @@ func Relay(ctx *fasthttp.RequestCtx, r io.ReadCloser, size int) {
 	ctx.Response.SetBodyStream(&relayed{ReadCloser: r, conn: c, size: size}, size)
 }
 
+// Pusher is an optional extension of Relay's reader, for bytes that it holds in buffers of its own.
+type Pusher interface {
+	// Push writes as much of the body as it can without a copy. The rest is read. The error is that of w.
+	Push(w io.Writer) (int64, error)
+}
+
 type relayed struct {
 	io.ReadCloser
 	conn *conn // nil if the request did not come through a Server
@@ -32,9 +38,14 @@ func (r *relayed) WriteTo(w io.Writer) (sent int64, err error) {
 	if header, ok := w.(*bufio.Writer); ok && r.conn != nil && r.size > header.Available() {
 		w = &socketWriter{conn: r.conn, header: header}
 	}
+	if p, ok := r.ReadCloser.(Pusher); ok {
+		if sent, err = p.Push(w); err != nil {
+			return sent, err
+		}
+	}
 	buf := bufpool.Get(min(r.size, relayBytes))
 	defer bufpool.Put(buf)
-	for left := r.size; left > 0 && err == nil; {
+	for left := r.size - int(sent); left > 0 && err == nil; {
 		var n int
 		if n, err = io.ReadFull(r.ReadCloser, buf[:min(left, len(buf))]); n == 0 {
 			break

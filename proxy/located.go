@@ -45,6 +45,36 @@ func (p *passage) followLocation(r *reply) bool {
 		return false
 	}
 	r.resp.SetBodyStream(body, int(size)) // closes the previous stream
+	r.located, _ = body.(io.WriterTo)
 	p.g.metrics.located.Inc()
 	return true
 }
+
+// Push implements front.Pusher for bytes from shards. If those fail, the next Read continues from another node.
+func (d *download) Push(w io.Writer) (int64, error) {
+	r := d.source
+	if r.located == nil {
+		return 0, nil
+	}
+	client := watchedWriter{Writer: w}
+	n, err := r.located.WriteTo(&client)
+	if r.left -= int(n); err != nil && client.err == nil {
+		r.resp.SetBodyStream(failedReader{err}, r.resp.Header.ContentLength()) // closes the previous stream
+	}
+	return n, client.err
+}
+
+// watchedWriter remembers whether it has failed.
+type watchedWriter struct {
+	io.Writer
+	err error
+}
+
+func (w *watchedWriter) Write(p []byte) (n int, err error) {
+	n, w.err = w.Writer.Write(p)
+	return n, w.err
+}
+
+type failedReader struct{ err error }
+
+func (r failedReader) Read([]byte) (int, error) { return 0, r.err }

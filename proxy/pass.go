@@ -266,7 +266,8 @@ type reply struct {
 	resp    *fasthttp.Response
 	cancel  func()
 	metrics *metrics
-	left    int // bytes to come; -1: only the end will tell
+	left    int         // bytes to come; -1: only the end will tell
+	located io.WriterTo // the body, if this node reads it from shards
 }
 
 // give makes the answer of the home the reply.

@@ -13,11 +13,56 @@ import (
 )
 
 func (e *Endpoint) Call(ctx context.Context, to Address, route string, request []byte) ([]byte, error) {
-	return e.call(ctx, to, route, request, nil)
+	return e.call(ctx, to, route, request, readInto(nil))
 }
 
-// call is Call on a pooled connection. A reply that fits into room is read there.
-func (e *Endpoint) call(ctx context.Context, to Address, route string, request, room []byte) ([]byte, error) {
+// CallScattered is Call for a long reply that fills the rooms exactly, one after another. A failed call may overwrite
+// them too.
+func (e *Endpoint) CallScattered(ctx context.Context, to Address, route string, request []byte, rooms [][]byte) error {
+	_, err := e.call(ctx, to, route, request, func(r io.Reader, size int) ([]byte, error) {
+		want := 0
+		for _, room := range rooms {
+			want += len(room)
+		}
+		if size != want {
+			return nil, ais.Errorf(ais.Unavailable, "%s: a reply of %d bytes: want %d", to, size, want)
+		}
+		for _, room := range rooms {
+			if _, err := io.ReadFull(r, room); err != nil {
+				return nil, err
+			}
+		}
+		return nil, nil
+	})
+	return err
+}
+
+// bodyReader reads the body of a reply.
+type bodyReader func(r io.Reader, size int) ([]byte, error)
+
+// unbuffered reads what the connection's buffer holds, and then past it, which saves a copy.
+type unbuffered struct{ *dialed }
+
+func (u unbuffered) Read(p []byte) (int, error) {
+	if u.reader.Buffered() > 0 {
+		return u.reader.Read(p)
+	}
+	return u.Conn.Read(p)
+}
+
+// readInto reads a body into room if it fits, and otherwise into a new buffer.
+func readInto(room []byte) bodyReader {
+	return func(r io.Reader, size int) ([]byte, error) {
+		if room == nil || size > len(room) {
+			room = newPayload(size)
+		}
+		_, err := io.ReadFull(r, room[:size])
+		return room[:size], err
+	}
+}
+
+// call is Call on a pooled connection.
+func (e *Endpoint) call(ctx context.Context, to Address, route string, request []byte, read bodyReader) ([]byte, error) {
 	if err := checkPath([]byte(route)); err != nil {
 		return nil, err
 	}
@@ -25,7 +70,7 @@ func (e *Endpoint) call(ctx context.Context, to Address, route string, request, 
 	if err != nil {
 		return nil, err
 	}
-	reply, good, err := l.call(ctx, route, request, room)
+	reply, good, err := l.call(ctx, route, request, read)
 	l.giveBack(good)
 	if err != nil {
 		return nil, networkError(ctx, to, err)
@@ -34,19 +79,19 @@ func (e *Endpoint) call(ctx context.Context, to Address, route string, request, 
 }
 
 // call sends a request and reads the reply; good says that the connection can be used again.
-func (l *lease) call(ctx context.Context, route string, request, room []byte) (reply []byte, good bool, err error) {
+func (l *lease) call(ctx context.Context, route string, request []byte, read bodyReader) (reply []byte, good bool, err error) {
 	w := l.writer
 	_, _ = w.Write(appendCallHeader(ctx, w.AvailableBuffer(), route, len(request)))
 	_, _ = w.Write(request)
 	if err := w.Flush(); err != nil { // of everything above
 		// The peer may have answered before it had read all: that it refuses, and why.
 		_ = l.SetReadDeadline(time.Now().Add(lingerTime))
-		if _, _, refusal := l.readReply(nil); isRefusal(refusal) {
+		if _, _, refusal := l.readReply(readInto(nil)); isRefusal(refusal) {
 			return nil, false, refusal
 		}
 		return nil, false, err
 	}
-	return l.readReply(room)
+	return l.readReply(read)
 }
 
 func appendCallHeader(ctx context.Context, b []byte, route string, size int) []byte {
@@ -65,7 +110,7 @@ func isRefusal(err error) bool {
 	return ok
 }
 
-func (l *lease) readReply(room []byte) (reply []byte, good bool, err error) {
+func (l *lease) readReply(read bodyReader) (reply []byte, good bool, err error) {
 	var h fasthttp.ResponseHeader
 	if err := readHeader(l.reader, &h); err != nil {
 		return nil, false, err
@@ -77,12 +122,10 @@ func (l *lease) readReply(room []byte) (reply []byte, good bool, err error) {
 	case size > l.e.config.ReplyBytes:
 		return nil, false, ais.Errorf(ais.Exhausted, "%s: a reply of %d bytes: at most %d", l.what.to, size, l.e.config.ReplyBytes)
 	}
-	if room != nil && size <= len(room) && len(h.Peek(headerError)) == 0 {
-		reply = room[:size]
-	} else {
-		reply = newPayload(size)
+	if len(h.Peek(headerError)) > 0 {
+		read = readInto(nil)
 	}
-	if _, err := io.ReadFull(l.reader, reply); err != nil {
+	if reply, err = read(unbuffered{l.dialed}, size); err != nil {
 		return nil, false, unexpected(err)
 	}
 	good = !h.ConnectionClose()

@@ -22,12 +22,12 @@ func (e *Endpoint) CallInto(ctx context.Context, to Address, route string, reque
 		t = e.trunkTo(ctx, to)
 	}
 	if t == nil || ctx.Err() != nil || checkPath([]byte(route)) != nil {
-		return e.call(ctx, to, route, request, room)
+		return e.call(ctx, to, route, request, readInto(room))
 	}
 	var header [192]byte
 	reply, err := t.exchange(ctx, appendCallHeader(ctx, header[:0], route, len(request)), request)
 	if errors.Is(err, errNotTaken) {
-		return e.call(ctx, to, route, request, room)
+		return e.call(ctx, to, route, request, readInto(room))
 	}
 	if err != nil {
 		return nil, networkError(ctx, to, err)

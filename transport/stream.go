@@ -334,7 +334,8 @@ func (s *stream) readPayload(size int) ([]byte, error) {
 		if err := s.extend(); err != nil {
 			return nil, err
 		}
-		n, err := io.ReadFull(s.reader, p[at:min(size, at+payloadChunk)])
+		// The reader is offered all of the rest, because it copies shorter reads through its buffer.
+		n, err := io.ReadAtLeast(s.reader, p[at:], min(size-at, payloadChunk))
 		if err != nil {
 			return nil, err
 		}

@@ -234,3 +234,21 @@ func TestShortAndLongCallsOverTLS(t *testing.T) {
 	}
 	all.Wait()
 }
+
+func TestScatteredReplyFillsItsRoomsExactly(t *testing.T) {
+	n := newTLSNetwork(t)
+	_, host, _ := n.start(t, peer(2, bothRoles), options(echoMux()))
+	client, _, _ := n.start(t, peer(1, bothRoles), options(nil))
+	to, body := transport.Address{Host: host}, bytes.Repeat([]byte("0123456"), 30_000)
+	want, err := client.Call(t.Context(), to, "/echo", body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, extra := range []int{-1, 1, 0} {
+		rooms := [][]byte{make([]byte, 5), make([]byte, 70_000), make([]byte, len(want)-70_005+extra)}
+		err := client.CallScattered(t.Context(), to, "/echo", body, rooms)
+		if (err == nil) != (extra == 0) || err == nil && !bytes.Equal(bytes.Join(rooms, nil), want) {
+			t.Errorf("with %d bytes of room to spare: %v", extra, err)
+		}
+	}
+}

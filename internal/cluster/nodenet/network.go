@@ -68,6 +68,15 @@ func (n *Network) CallInto(ctx context.Context, to transport.Address, route stri
 	return e.CallInto(ctx, to, route, request, room)
 }
 
+// CallScattered is transport.Endpoint.CallScattered.
+func (n *Network) CallScattered(ctx context.Context, to transport.Address, route string, request []byte, rooms [][]byte) error {
+	e, err := n.Endpoint()
+	if err != nil {
+		return err
+	}
+	return e.CallScattered(ctx, to, route, request, rooms)
+}
+
 // DoShort is transport.Endpoint.DoShort.
 func (n *Network) DoShort(ctx context.Context, to transport.Address, req *fasthttp.Request, resp *fasthttp.Response) error {
 	e, err := n.Endpoint()

@@ -2,6 +2,7 @@ package stripe
 
 import (
 	"iter"
+	"slices"
 
 	"github.com/ais/ais"
 )
@@ -63,4 +64,21 @@ func (w Width) Pieces(shard int, p []byte, off int64) iter.Seq[[]byte] {
 			}
 		}
 	}
+}
+
+// Offset returns the offset in the stripe of a byte of a data shard.
+func (w Width) Offset(shard int, at int64) int64 {
+	return (at/Block*int64(w)+int64(shard))*Block + at%Block
+}
+
+// Cuts divides the part of the shards that holds a range of the stripe, and returns the offsets in ascending order.
+// Between two of them, the bytes of a shard are adjacent in the stripe, and all inside or all outside the range.
+func (w Width) Cuts(off, end int64) []int64 {
+	from, to, row := w.Before(int(w)-1, off), w.Before(0, end), int64(w)*Block
+	cuts := []int64{from, to, off/row*Block + off%Block, end/row*Block + end%Block}
+	for at := from/Block*Block + Block; at < to; at += Block {
+		cuts = append(cuts, at)
+	}
+	slices.Sort(cuts)
+	return slices.DeleteFunc(slices.Compact(cuts), func(at int64) bool { return at < from || at > to })
 }
