@@ -120,6 +120,8 @@ func TestDocument(t *testing.T) {
 		t.Errorf("configuration: got %d settings, %v", len(settings), err)
 	}
 	visitObserver(t, c)
+	visitHistory(t, s)
+	visitZip(t, s)
 	visitCluster(t, s, c)
 	visitUsers(t, s, c)
 	visitUsage(t, s, c)

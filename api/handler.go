@@ -43,6 +43,7 @@ type Config struct {
 	Feed        gate.Feed      // optional; without it there are no change feeds
 	Scheduled   job.State      // optional; State, if nodes run its jobs. Without it a request empties a bucket itself
 	Observer    Observer       // optional; without it there are no counters and logs
+	History     History        // optional; without it there is no history of request rates
 	Remotes     Remotes        // optional; without it no remote can be added
 	Replication Replication    // optional; without it destinations are not probed, and pending changes not counted
 	Archives    archive.Lister // optional; without it the status says nothing about archives
@@ -146,6 +147,9 @@ func (h *Handler) route(ctx *fasthttp.RequestCtx, path, query []byte) error {
 	}
 	if bucket, ok := listedBucket(ctx, path); ok {
 		return h.list(ctx, &who, bucket, query)
+	}
+	if bucket, _, ok := matchPattern(zipPattern, string(path)); ok && ctx.IsGet() {
+		return serveZip(h, &who, bucket, query)
 	}
 	if id, ok := eventsOf(string(path)); ok && ctx.IsGet() {
 		return h.events(ctx, &who, id, query)

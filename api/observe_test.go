@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -24,6 +25,20 @@ func (echoObserver) Counters(_ context.Context, id ais.NodeID) (api.NodeCounters
 func (echoObserver) Log(_ context.Context, _ ais.NodeID, q api.LogQuery) (api.LogPage, error) {
 	return api.LogPage{Cursor: fmt.Sprint(q), More: true, Missed: true,
 		Entries: []api.LogEntry{{Message: "m", Fields: map[string]string{"a": "b"}}, {Record: json.RawMessage(`{"status":200}`)}}}, nil
+}
+
+// History returns the span as the interval.
+func (echoObserver) History(_ context.Context, _ []ais.NodeID, span time.Duration) api.PerformanceHistory {
+	return api.PerformanceHistory{IntervalSeconds: int(span.Seconds()), Samples: []api.PerformanceSample{{Time: time.Now(), Requests: 1}}}
+}
+
+func visitHistory(t *testing.T, s *service) {
+	for query, want := range map[string]string{"": `"interval_seconds":3600`, "?seconds=60": `"interval_seconds":60`,
+		"?seconds=0": "use 1 to 3600", "?seconds=3601": "use 1 to 3600", "?seconds=1h": "use 1 to 3600"} {
+		if _, _, body := s.raw(t, "GET", "/v1/cluster/performance/history"+query, "", nil); !strings.Contains(body, want) {
+			t.Errorf("history%s: got %s, want %s", query, body, want)
+		}
+	}
 }
 
 // visitObserver goes through the routes of counters and logs, for TestDocument.

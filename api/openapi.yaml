@@ -229,6 +229,41 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/ObjectPage"}}}
         "404": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
+  /v1/buckets/{bucket}/zip:
+    get:
+      tags: [objects]
+      operationId: getZip
+      summary: Download the objects below a prefix as a zip file
+      description: |
+        Requires `s3:ListBucket` for the prefix and `s3:GetObject` for every object. The request is refused if an object
+        is denied or archived, or if there are more than 100,000 objects or 16 MiB of keys. If an object cannot be read
+        later, the connection is cut and the file lacks its central directory. Names begin with the last folder of the
+        prefix. Backslashes and the segments `.`, `..` and the empty one are percent-encoded.
+      parameters:
+        - {$ref: "#/components/parameters/bucket"}
+        - name: prefix
+          in: query
+          description: Include only keys with this prefix.
+          schema: {type: string}
+        - name: dry_run
+          in: query
+          description: Only check the objects, and return their number and size.
+          schema: {type: boolean, default: false}
+      responses:
+        "200":
+          description: The uncompressed zip file, or the result of a dry run.
+          content:
+            application/zip: {schema: {type: string, format: binary}}
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [objects, bytes]
+                properties:
+                  objects: {type: integer}
+                  bytes: {type: integer, format: int64}
+        "404": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
   /v1/buckets/{bucket}/changes:
     get:
       tags: [objects]
@@ -516,6 +551,24 @@ paths:
         "200":
           description: One entry per node.
           content: {application/json: {schema: {$ref: "#/components/schemas/Performance"}}}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/cluster/performance/history:
+    get:
+      tags: [cluster]
+      operationId: getPerformanceHistory
+      summary: Read the request rates of the last hour
+      description: |
+        Needs the same permission as `/v1/cluster/performance`, and counts the same requests. Each node keeps its share
+        in memory, so a node that restarts loses it.
+      parameters:
+        - name: seconds
+          in: query
+          description: How far to go back.
+          schema: {type: integer, minimum: 1, maximum: 3600, default: 3600}
+      responses:
+        "200":
+          description: The sums over all nodes that answered.
+          content: {application/json: {schema: {$ref: "#/components/schemas/PerformanceHistory"}}}
         default: {$ref: "#/components/responses/Error"}
   /v1/cluster/force-new:
     post:
@@ -1462,6 +1515,27 @@ components:
       required: [nodes]
       properties:
         nodes: {type: array, items: {$ref: "#/components/schemas/NodeCounters"}}
+    PerformanceHistory:
+      type: object
+      additionalProperties: false
+      required: [interval_seconds, samples, missing]
+      properties:
+        interval_seconds: {type: integer}
+        samples: {type: array, description: Oldest first., items: {$ref: "#/components/schemas/PerformanceSample"}}
+        missing: {type: array, description: The nodes that gave no history., items: {type: string}}
+    PerformanceSample:
+      type: object
+      description: Rates per second during one interval.
+      additionalProperties: false
+      required: [time, requests, server_errors, received_bytes, sent_bytes]
+      properties:
+        time: {type: string, format: date-time, description: The end of the interval.}
+        requests: {type: number}
+        server_errors: {type: number}
+        received_bytes: {type: number}
+        sent_bytes: {type: number}
+        median_seconds: {type: number, description: Absent if no request finished.}
+        p99_seconds: {type: number}
     NodeCounters:
       type: object
       additionalProperties: false

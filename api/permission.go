@@ -77,6 +77,8 @@ var routeActions = map[string]string{
 	"GET /v1/cluster/performance": gate.ViewCluster, "GET /v1/remotes": gate.ViewCluster, "GET /v1/remotes/{remote}/settings": gate.ViewCluster,
 	"GET /v1/devices": gate.ViewCluster, "GET /v1/devices/{device}": gate.ViewCluster,
 
+	"GET /v1/cluster/performance/history": gate.ViewCluster,
+
 	"GET /v1/nodes/{node}/log": gate.ViewLogs,
 
 	"GET /v1/users": gate.ViewUsers, "GET /v1/users/{user}": gate.ViewUsers, "GET /v1/groups": gate.ViewUsers,

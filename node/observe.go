@@ -32,6 +32,7 @@ func (n *node) openObserver(g *group) error {
 	}
 	n.observer.Self, n.observer.Network = n.dir.Record.Node, n.network.ByID()
 	n.observer.Audit, n.observer.Requests = open(api.LogAudit), open(api.LogRequests)
+	g.start("request history", lastPhase, n.observer.Record)
 	n.metrics.MustRegister(n.observer.Metrics())
 	return nil
 }

@@ -41,6 +41,7 @@ var Floors = []Package{
 	{Path: "notify", Floor: 1, Says: "Tells webhooks what became of objects, at least once."},
 	{Path: "internal/request/syntax", Floor: 1, Says: "Reads the text forms of requests."},
 	{Path: "internal/request/md5lanes", Floor: 1, Says: "Computes the MD5 of concurrent uploads together."},
+	{Path: "internal/request/folderzip", Floor: 1, Says: "Streams the objects below a prefix as one zip file."},
 	{Path: "hedge", Floor: 1, Says: "Asks several for one answer, the next where one is slow."},
 	{Path: "internal/program/listen", Floor: 1, Says: "Keeps the ports of a node available to it."},
 	{Path: "internal/program/auditlog", Floor: 1, Says: "Stores who did what, as JSON lines in files of bounded size."},

@@ -27,6 +27,8 @@ type Service struct {
 	Messages        *Ring
 	Audit, Requests *auditlog.Log
 	Front           atomic.Pointer[front.Server] // nil while the node starts
+
+	recent recorder
 }
 
 // Routes returns what other nodes call.
@@ -34,6 +36,7 @@ func (s *Service) Routes() []rpc.Route {
 	return []rpc.Route{
 		countersMethod.Handle(func(context.Context, ais.NodeID, rpc.None) (counters, error) { return s.counters() }),
 		logMethod.Handle(func(_ context.Context, _ ais.NodeID, q logQuery) (logPage, error) { return s.log(q) }),
+		historyMethod.Handle(func(_ context.Context, _ ais.NodeID, q historyQuery) (history, error) { return s.recent.read(q), nil }),
 	}
 }
 
@@ -86,7 +89,7 @@ func (s *Service) counters() (counters, error) {
 func isClientWork(operation string) bool {
 	switch operation {
 	case "Health", "Console", "GET /v1/cluster", "GET /v1/xactions", "GET /v1/cluster/performance", "GET /v1/nodes/{node}/log", "redirect",
-		"ListenNotification", "ListenBucketNotification", "GET /v1/xactions/{id}/events":
+		"ListenNotification", "ListenBucketNotification", "GET /v1/xactions/{id}/events", "GET /v1/cluster/performance/history":
 		return false
 	}
 	return true

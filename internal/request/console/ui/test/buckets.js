@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { button, fill, open, region, see, submit, topDialog } from "./browser.js";
-import { createBucket, endpoint, eventually, put, read, rest, root, s3 } from "./cluster.js";
+import { button, fill, goTo, open, region, see, submit, topDialog } from "./browser.js";
+import { createBucket, endpoint, eventually, nodes, put, read, rest, root, s3 } from "./cluster.js";
 
 test("a bucket is created, configured and deleted", async (t) => {
   const page = await open(t, "buckets");
@@ -84,4 +84,45 @@ test("a bucket is replicated to a new remote", async (t) => {
   await button(page, "Stop replicating").click();
   await submit(page, {}, "origin");
   assert.equal((await rest("GET", "/buckets/origin")).replicate, undefined);
+});
+
+test("encryption, CORS and notifications are edited, and the changes are in the logs", async (t) => {
+  await createBucket("site");
+  await rest("PATCH", "/config", { "notify.webhooks": `orders=${endpoint}/_readyz` });
+  t.after(() => rest("PATCH", "/config", { "notify.webhooks": null }));
+  const page = await open(t, "buckets/site");
+
+  await button(page, "Edit Encryption").click();
+  await submit(page, { "Default encryption": "AES256", "Refuse keys of clients (SSE-C)": true });
+  await see(region(page, "Encryption"), "SSE-S3");
+  assert.match(await s3("GET", "/site?encryption="), /AES256.*SSE-C/s);
+
+  await button(page, "Add a CORS rule").click();
+  await submit(page, { Origins: "https://a.example", PUT: true });
+  await button(page, "Add a CORS rule").click();
+  await submit(page, { Origins: "https://b.example" });
+  await button(page, "Remove https://b.example").click();
+  await submit(page);
+  const preflight = async (origin) =>
+    (await fetch(`${endpoint}/site/x`, { method: "OPTIONS", headers: { origin, "access-control-request-method": "GET" } })).status;
+  assert.deepEqual([await preflight("https://a.example"), await preflight("https://b.example")], [200, 403]);
+
+  await button(page, "Add a notification").click();
+  await see(topDialog(page), "notify.webhooks: orders.");
+  await submit(page, { Webhook: "orders", "Key prefix": "in/" });
+  await button(page, "Edit orders").click();
+  await submit(page, { "Key suffix": ".jpg", "s3:ObjectRemoved:*": false });
+  await see(region(page, "Notifications"), "s3:ObjectCreated:* for in/….jpg");
+  assert.match(await s3("GET", "/site?notification="), /:orders:webhook.*in\/.*\.jpg/s);
+  await button(page, "Remove orders").click();
+  await submit(page);
+  await see(region(page, "Notifications"), "No events are sent.");
+
+  await goTo(page, "Logs");
+  await page.getByLabel("Search the entries").fill("changed notify.webhooks");
+  for (const { ports } of nodes) await see(page.getByRole("table"), `127.0.0.1:${ports.public}`);
+  await page.getByRole("link", { name: "Audit log" }).click();
+  await page.getByLabel("Search the entries").fill("site encryption");
+  await button(page, "PutBucketEncryption").click();
+  await see(topDialog(page), '"user": "root"');
 });

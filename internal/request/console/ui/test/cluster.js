@@ -28,7 +28,7 @@ export async function ais(args, input = "") {
 let token;
 
 /** Sends a request as root with curl, which signs it. */
-export async function s3(method, path, body, origin = endpoint) {
+export async function s3(method, path, body, origin = endpoint, headers = {}) {
   const args = [
     "-fsS",
     "--retry",
@@ -43,6 +43,7 @@ export async function s3(method, path, body, origin = endpoint) {
     `${root.access}:${root.secret}`,
   ];
   args.push("-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "-X", method, ...(body ? ["--data-binary", body] : []));
+  args.push(...Object.entries(headers).flatMap(([name, value]) => ["-H", `${name}: ${value}`]));
   return (await promisify(execFile)("curl", [...args, origin + path])).stdout;
 }
 

@@ -3,6 +3,7 @@ import "./session.js";
 import "./isolation.js";
 import "./buckets.js";
 import "./objects.js";
+import "./folders.js";
 import "./archive.js";
 import "./devices.js";
 import "./admin.js";

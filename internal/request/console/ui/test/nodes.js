@@ -79,11 +79,18 @@ test("the page follows the death of another node, and then of its own", async (t
   const page = await open(t, "overview");
   await see(page, "Your data is safe");
   await see(region(page, "Data safety"), "1 node or 1 disk");
+  await see(region(page, "Throughput"), "requests per second");
+  const { samples, missing } = await rest("GET", "/cluster/performance/history");
+  assert.deepEqual(missing, []);
+  assert.ok(samples.some((sample) => sample.received_bytes > 10_000 && sample.p99_seconds > 0), "the history lacks the uploads of the earlier tests");
 
   process.kill(nodes[2].pid, "SIGKILL");
   await see(page, "Redundancy is reduced");
   await see(page, "2 of 3");
-  await see(region(page, "Warnings"), "is down and does not answer");
+  const warning = region(page, "Warnings").locator(".notice", { hasText: `node 127.0.0.1:${nodes[2].ports.public} has been down since` });
+  await see(warning, /^\d+ buckets.* no redundancy left, because node/);
+  await see(warning, "Unless the node returns, its data is copied");
+  assert.equal(await region(page, "Warnings").locator(".notice", { hasText: "survives the loss of" }).count(), 1);
   await see(region(page, "Warnings"), "Next step: Start the node");
   await goTo(page, "Nodes and disks");
   await cardOf(page, nodes[2]).getByText("Down", { exact: true }).waitFor();

@@ -58,7 +58,13 @@ test("an object is shared, tagged, deleted and restored", async (t) => {
   await put("docs", "report.txt", "second");
   const page = await open(t, "objects/docs");
   await button(page, "report.txt").click();
+  await page.reload();
   await see(page.getByLabel("Preview"), "second");
+  for (const { version } of (await rest("GET", "/buckets/docs/objects?versions=true")).objects)
+    await see(region(page, "Versions"), new RegExp(`\\d:\\d\\d:\\d\\d.*${version}`));
+  await page.goBack();
+  await page.getByRole("dialog").waitFor({ state: "detached" });
+  await page.goForward();
 
   for (const fields of [{}, { "Valid for": "7 days", "Secret key": root.secret }]) {
     await button(page, "Share").click();
@@ -126,7 +132,7 @@ test("an upload replaces an unversioned object only after a confirmation", async
   assert.equal(await read("plain", "b.txt"), "another writer");
 });
 
-test("a large folder is loaded one page at a time", async (t) => {
+test("a large folder is loaded one page at a time, and pages and searches have URLs", async (t) => {
   await createBucket("many");
   await Promise.all(Array.from({ length: 130 }, (_, i) => put("many", `logs/${1000 + i}`, "x")));
   await put("many", "logs-kept", "x");
@@ -135,9 +141,17 @@ test("a large folder is loaded one page at a time", async (t) => {
   assert.equal(await page.locator("tbody tr").count(), 100);
   await button(page, "Next").click();
   await button(page, "1129").waitFor();
-  await page.getByLabel("Name starts with").fill("105");
+  await page.getByLabel("Name starts with").pressSequentially("105");
+  await button(page, "1060").waitFor({ state: "detached" });
   await button(page, "1050").waitFor();
   assert.equal(await page.locator("tbody tr").count(), 10);
+  assert.match(page.url(), /#\/objects\/many\?prefix=logs%2F&search=105$/);
+  await page.goBack();
+  await page.reload();
+  await see(page, "Page 2");
+  await button(page, "1129").waitFor();
+  await button(page, "Previous").click();
+  await button(page, "1000").waitFor();
 
   await page.getByRole("link", { name: "many" }).click();
   await page.getByLabel("Select logs/").check();

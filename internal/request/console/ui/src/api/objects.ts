@@ -1,7 +1,6 @@
-// Reading, tagging, restoring and deleting objects.
+// Reading, tagging and deleting objects.
 import { inParallel } from "../lib/pool";
 import { ApiError, hasStatus, isTemporary } from "./errors";
-import { multipart, partSize } from "./multipart";
 import { get, v1 } from "./rest";
 import { bucketPath, getXML, objectPath, resultOf, sendDocument } from "./s3";
 import { call, liveSession } from "./session";
@@ -25,6 +24,18 @@ export const baseName = (key: string) => key.slice(key.lastIndexOf("/") + 1) || 
 
 export const listObjects = (bucket: string, query: Parameters, signal?: AbortSignal) =>
   get<Schema["ObjectPage"]>(v1`/buckets/${bucket}/objects`, signal, query);
+
+/** Lists all keys below a prefix. */
+export async function listKeys(bucket: string, prefix: string, signal: AbortSignal): Promise<string[]> {
+  const keys: string[] = [];
+  let after: string | undefined;
+  do {
+    const page = await listObjects(bucket, { prefix, after }, signal);
+    keys.push(...page.objects.map(({ name }) => name));
+    after = page.next;
+  } while (after);
+  return keys;
+}
 
 export const headObject = async (ref: ObjectRef, signal?: AbortSignal) =>
   (await call({ method: "HEAD", path: pathOf(ref), query: { versionId: ref.version }, signal })).headers;
@@ -71,30 +82,6 @@ export const isAbsent = (error: unknown) => hasStatus(error, 404, 405);
 export async function hasGrants(ref: ObjectRef, signal: AbortSignal): Promise<boolean> {
   const acl = await getXML(pathOf(ref), { acl: "", versionId: ref.version }, signal);
   return [...acl.querySelectorAll("Grantee")].some((grantee) => textOf(grantee, "ID") !== textOf(acl, "Owner > ID"));
-}
-
-const copyBytesMax = 5 * 1024 ** 3;
-const attribute = /^(content-(type|encoding|language|disposition)|expires|cache-control|x-amz-meta-.*)$/;
-const encryption = /^x-amz-server-side-encryption(-aws-kms-key-id)?$/;
-
-/** Copies a version onto its own key, which makes it the current one. The copy has a private ACL. */
-export async function restoreVersion(ref: Required<ObjectRef>, size: number, signal: AbortSignal) {
-  const path = pathOf(ref);
-  const source = { "x-amz-copy-source": `${path}?versionId=${encode(ref.version)}` };
-  const stored = [...(await headObject(ref, signal))];
-  const matching = (pattern: RegExp) => Object.fromEntries(stored.filter(([name]) => pattern.test(name)));
-  if (size <= copyBytesMax) {
-    resultOf(await call({ method: "PUT", path, headers: { ...source, ...matching(encryption) }, signal }));
-    return;
-  }
-  const headers = { ...matching(attribute), ...matching(encryption) };
-  if (stored.some(([name]) => name === "x-amz-tagging-count")) {
-    headers["x-amz-tagging"] = (await getTags(ref, signal)).map((tag) => tag.map(encode).join("=")).join("&");
-  }
-  await multipart(path, headers, size, partSize(size, 1024 ** 3), signal, async (query, start, end) => {
-    const range = { "x-amz-copy-source-range": `bytes=${start}-${end - 1}` };
-    return textOf(resultOf(await call({ method: "PUT", path, query, headers: { ...source, ...range }, signal })), "ETag");
-  });
 }
 
 export const deleteObject = (ref: ObjectRef, signal?: AbortSignal) =>

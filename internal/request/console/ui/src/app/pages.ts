@@ -5,6 +5,7 @@ import {
   Gauge,
   KeyRound,
   ListChecks,
+  ScrollText,
   Server,
   SlidersHorizontal,
   type LucideIcon,
@@ -14,6 +15,7 @@ import { Access } from "../pages/access/Access";
 import { Buckets } from "../pages/buckets/Buckets";
 import { Devices } from "../pages/devices/Devices";
 import { Jobs } from "../pages/jobs/Jobs";
+import { Logs } from "../pages/logs/Logs";
 import { Nodes } from "../pages/nodes/Nodes";
 import { Objects } from "../pages/objects/Objects";
 import { Overview } from "../pages/overview/Overview";
@@ -38,6 +40,7 @@ export const pages: Page[] = [
   { path: "objects", title: "Objects", icon: FolderOpen, view: Objects },
   { path: "devices", title: "Block devices", icon: Cylinder, view: Devices, admin: true },
   { path: "jobs", title: "Jobs", icon: ListChecks, view: Jobs },
+  { path: "logs", title: "Logs", icon: ScrollText, view: Logs, admin: true },
   { path: "access", title: "Access", icon: KeyRound, view: Access, admin: true },
   { path: "settings", title: "Settings", icon: SlidersHorizontal, view: Settings, admin: true },
 ];

@@ -39,6 +39,23 @@ export function duration(seconds: number): string {
   return plural(Math.floor(s / 86400), "day");
 }
 
+const unitMs: Record<string, number> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** Reads a duration of the configuration, such as "1h30m", in milliseconds. */
+export const parseDuration = (text: string) =>
+  sum([...text.matchAll(/([\d.]+)(ms|[smhd])/g)], ([, number, unit]) => Number(number) * unitMs[unit!]!);
+
 const dates = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "short" });
 
 export const dateTime = (time: string | number) => dates.format(new Date(time));
+
+const instants = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "medium" });
+
+/** A date and time with seconds. */
+export const instant = (time: string | number) => instants.format(new Date(time));
+
+/** A time of day, with the date unless that is today. */
+export const clock = (time: string | number) =>
+  new Date(time).toDateString() === new Date().toDateString()
+    ? new Date(time).toLocaleTimeString(undefined, { timeStyle: "short" })
+    : dateTime(time);

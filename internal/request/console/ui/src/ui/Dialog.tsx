@@ -58,7 +58,7 @@ export function Modal({ title, kind, onClose, children }: ModalProps) {
       ref={dialog}
       class={kind}
       aria-labelledby={id}
-      onClose={({ currentTarget }) => (onClose ? onClose() : currentTarget.isConnected && currentTarget.showModal())}
+      onClose={({ currentTarget }) => currentTarget.isConnected && (onClose ? onClose() : currentTarget.showModal())}
       onMouseDown={(event) => kind === "drawer" && event.target === event.currentTarget && onClose?.()}
     >
       <div class="dialog-body">

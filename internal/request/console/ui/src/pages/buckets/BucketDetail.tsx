@@ -11,7 +11,10 @@ import { FormDialog } from "../../ui/FormDialog";
 import { PageHeader, Stat } from "../../ui/Layout";
 import { Loaded } from "../../ui/States";
 import { AccessPolicy } from "./AccessPolicy";
+import { Cors } from "./Cors";
+import { Encryption } from "./Encryption";
 import { Lifecycle } from "./Lifecycle";
+import { Notifications } from "./Notifications";
 import { ObjectLock } from "./ObjectLock";
 import { Quota } from "./Quota";
 import { Redundancy } from "./Redundancy";
@@ -62,6 +65,9 @@ export function BucketDetail({ name }: { name: string }) {
             <div class="columns">
               <AccessPolicy bucket={name} />
               <Replication bucket={bucket} />
+              <Encryption bucket={name} />
+              <Cors bucket={name} />
+              <Notifications bucket={name} />
             </div>
           </>
         )}

@@ -1,9 +1,8 @@
 import { Database, FolderOpen, Plus } from "lucide-preact";
-import { useState } from "preact/hooks";
 import { listBuckets } from "../../api/rest";
 import { isRoot } from "../../api/session";
 import type { Bucket } from "../../api/types";
-import { href, navigate, type Route } from "../../app/router";
+import { href, navigate, useSearch, type Route } from "../../app/router";
 import { bytes, count } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { Button } from "../../ui/Button";
@@ -23,7 +22,7 @@ export const Buckets = ({ route }: { route: Route }) => (route.name ? <BucketDet
 
 function BucketList() {
   const query = useQuery("buckets", listBuckets, 10_000);
-  const [filter, setFilter] = useState("");
+  const [filter, setFilter] = useSearch();
   return (
     <>
       <PageHeader title="Buckets" about="Usage, redundancy and settings of each bucket.">

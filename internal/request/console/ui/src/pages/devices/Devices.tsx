@@ -1,8 +1,7 @@
 import { Cylinder, Plus } from "lucide-preact";
-import { useState } from "preact/hooks";
 import { listDevices } from "../../api/devices";
 import type { Device } from "../../api/types";
-import { href, type Route } from "../../app/router";
+import { href, useSearch, type Route } from "../../app/router";
 import { bytes, plural } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { Button } from "../../ui/Button";
@@ -20,7 +19,7 @@ export const Devices = ({ route }: { route: Route }) => (route.name ? <DeviceDet
 
 function DeviceList() {
   const query = useQuery("devices", listDevices, 3000);
-  const [filter, setFilter] = useState("");
+  const [filter, setFilter] = useSearch();
   return (
     <>
       <PageHeader title="Block devices" about="Virtual disks that hosts reach over iSCSI.">

@@ -1,9 +1,8 @@
 import { ListChecks, Play } from "lucide-preact";
-import { useState } from "preact/hooks";
 import { get, v1 } from "../../api/rest";
 import { isRoot } from "../../api/session";
 import type { Job, Schema } from "../../api/types";
-import { href, type Route } from "../../app/router";
+import { href, useSearch, type Route } from "../../app/router";
 import { dateTime, sentence } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { Button } from "../../ui/Button";
@@ -25,7 +24,7 @@ function JobList() {
     (signal) => get<Schema["Xactions"]>(v1`/xactions`, signal, { state: "pending", candidates: true }),
     10_000,
   );
-  const [filter, setFilter] = useState("");
+  const [filter, setFilter] = useSearch();
   const candidates = detected.data?.candidates ?? [];
   const matches = (job: Job) =>
     [job.id, job.kind, job.bucket, job.state].join(" ").toLowerCase().includes(filter.trim().toLowerCase());

@@ -3,7 +3,7 @@ import { get, v1 } from "../../api/rest";
 import { isRoot } from "../../api/session";
 import { now } from "../../api/transport";
 import type { Cluster, ClusterNode } from "../../api/types";
-import { duration, plural, sentence } from "../../lib/format";
+import { clock, duration, plural, sentence } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { Button } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
@@ -87,7 +87,14 @@ function NodeCard({ node, primary }: { node: ClusterNode; primary: boolean }) {
         {node.started && `Up ${duration((now() - Date.parse(node.started)) / 1000)} · `}Version {node.version}
         {!!node.lacking && ` · ${plural(node.lacking, "slot")} to backfill`}
       </p>
-      {node.why && node.state !== "alive" && <p>{sentence(node.why)}</p>}
+      {node.state === "down" || node.state === "out" ? (
+        <p title={node.why}>
+          {node.why?.includes("released its lease") ? "Stopped" : "Down"}
+          {node.seen && ` since ${clock(node.seen)}`}.{node.state === "out" && " Its data is assigned to the other nodes."}
+        </p>
+      ) : (
+        node.why && node.state !== "alive" && <p>{sentence(node.why)}</p>
+      )}
       <div class="disks grow">
         {node.mountpaths.map((disk) => (
           <DiskRow key={disk.id} node={node} disk={disk} />

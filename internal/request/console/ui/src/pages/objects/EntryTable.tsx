@@ -1,4 +1,4 @@
-import { Download, File, FileImage, FileMusic, FilePlay, FileText, Folder } from "lucide-preact";
+import { Copy, Download, File, FileImage, FileMusic, FilePlay, FileText, Folder, Pencil } from "lucide-preact";
 import type { StoredObject } from "../../api/types";
 import { href } from "../../app/router";
 import { bytes, dateTime } from "../../lib/format";
@@ -6,10 +6,11 @@ import { IconButton } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
 import { Badge } from "../../ui/Status";
 import { Table } from "../../ui/Table";
+import { showObject } from "./address";
 import type { Place } from "./Folder";
-import { download } from "./links";
+import { download, downloadFolder } from "./links";
 import { mediaOf } from "./media";
-import { ObjectDetail } from "./ObjectDetail";
+import { Transfer } from "./Transfer";
 
 /** An object, or a folder if it has none. */
 export interface Entry {
@@ -43,7 +44,7 @@ export function EntryTable({
     }
     const Icon = icons[mediaOf(key).kind];
     return (
-      <button class="item row" onClick={() => openDialog(<ObjectDetail bucket={bucket} name={key} />)}>
+      <button class="item row" onClick={() => showObject(key)}>
         <Icon size={17} class="muted" />
         <span class="name">{nameOf(key)}</span>
         {object.deleted && <Badge>Deleted</Badge>}
@@ -90,9 +91,24 @@ export function EntryTable({
           kind: "narrow",
           optional: true,
           cell: ({ key, object }) =>
-            object &&
-            !object.deleted && (
-              <IconButton icon={Download} label={`Download ${nameOf(key)}`} onClick={() => download({ bucket, key })} />
+            !object?.deleted && (
+              <>
+                <IconButton
+                  icon={Download}
+                  label={`Download ${nameOf(key)}`}
+                  onClick={() => (object ? download({ bucket, key }) : downloadFolder(bucket, key))}
+                />
+                <IconButton
+                  icon={Copy}
+                  label={`Copy ${nameOf(key)}`}
+                  onClick={() => openDialog(<Transfer source={{ bucket, key }} />)}
+                />
+                <IconButton
+                  icon={Pencil}
+                  label={`Rename ${nameOf(key)}`}
+                  onClick={() => openDialog(<Transfer source={{ bucket, key }} rename />)}
+                />
+              </>
             ),
         },
       ]}

@@ -1,4 +1,4 @@
-import { ChevronRight, FolderPlus, FolderUp, Settings2, Upload } from "lucide-preact";
+import { ChevronRight, FolderDown, FolderPlus, FolderUp, Settings2, Upload } from "lucide-preact";
 import { Fragment } from "preact";
 import { useRef } from "preact/hooks";
 import { get, v1 } from "../../api/rest";
@@ -14,6 +14,7 @@ import { Field } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { PageHeader } from "../../ui/Layout";
 import { DropZone } from "./DropZone";
+import { downloadFolder } from "./links";
 import { Listing } from "./Listing";
 import { enqueue } from "./uploads";
 
@@ -48,6 +49,9 @@ export function Folder({ bucket, prefix }: Place) {
             <Settings2 size={16} /> Bucket settings
           </a>
         )}
+        <Button icon={FolderDown} onClick={() => downloadFolder(bucket, prefix)}>
+          Download as zip
+        </Button>
         <Button icon={FolderPlus} onClick={() => openDialog(<NewFolder bucket={bucket} prefix={prefix} />)}>
           New folder
         </Button>

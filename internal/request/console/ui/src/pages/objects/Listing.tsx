@@ -3,8 +3,10 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { hasStatus } from "../../api/errors";
 import { listObjects } from "../../api/objects";
+import { route, setParameters, useSearch } from "../../app/router";
 import { count } from "../../lib/format";
 import { refresh, useQuery } from "../../lib/query";
+import { useStore } from "../../lib/store";
 import { Button, IconButton } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
 import { Check, SearchBox } from "../../ui/Field";
@@ -20,15 +22,15 @@ interface View {
   /** The start of the names, within the folder. */
   search: string;
   deleted: boolean;
-  /** The cursors that led to this page. */
-  cursors: string[];
+  /** The key after which the page starts. */
+  after?: string;
 }
 
 async function loadPage({ bucket, prefix }: Place, view: View, signal: AbortSignal) {
   const query = {
     prefix: prefix + view.search,
     delimiter: "/",
-    after: view.cursors.at(-1),
+    after: view.after,
     limit: pageSize,
     versions: view.deleted || undefined,
   };
@@ -41,17 +43,23 @@ async function loadPage({ bucket, prefix }: Place, view: View, signal: AbortSign
 
 /** One page of a folder. Only that page is loaded, so the size of the folder does not matter. */
 export function Listing({ versioned, heading, ...place }: Place & { versioned: boolean; heading: ComponentChildren }) {
-  const [view, setView] = useState<View>({ search: "", deleted: false, cursors: [] });
-  const [selected, setSelected] = useState<string[]>([]);
-  const query = useQuery(JSON.stringify(view), (signal) => loadPage(place, view, signal));
-  const { cursors } = view;
+  const parameters = useStore(route).query;
+  const [search, setSearch] = useSearch({ after: undefined, page: undefined });
+  const view: View = { search, deleted: parameters.has("deleted"), after: parameters.get("after") ?? undefined };
+  const viewKey = JSON.stringify(view);
+  const query = useQuery(viewKey, (signal) => loadPage(place, view, signal));
   const next = query.data?.next;
-  const chosen = selected.filter((key) => query.data?.entries.some((entry) => entry.key === key));
+  const [selection, setSelection] = useState({ viewKey, keys: [] as string[] });
+  const chosen = selection.keys.filter(
+    (key) => selection.viewKey === viewKey && query.data?.entries.some((entry) => entry.key === key),
+  );
+  const setSelected = (keys: string[]) => setSelection({ viewKey, keys });
 
-  function show(changes: Partial<View>) {
-    setView({ ...view, cursors: [], ...changes });
-    setSelected([]);
-  }
+  // A listing has no way backwards, so the history entry keeps the cursors of the earlier pages. A shared link lacks them.
+  const earlier: string[] = history.state?.earlier ?? [];
+  const page = view.after ? Number(parameters.get("page")) || 2 : 1;
+  const turn = (after: string | undefined, number: number, cursors: string[]) =>
+    setParameters({ after, page: after && String(number) }, { state: { earlier: cursors } });
 
   return (
     <>
@@ -62,14 +70,20 @@ export function Listing({ versioned, heading, ...place }: Place & { versioned: b
             Delete {count(chosen.length)} selected
           </Button>
         )}
-        {versioned && <Check label="Show deleted" checked={view.deleted} onChange={() => show({ deleted: !view.deleted })} />}
-        <SearchBox label="Name starts with" value={view.search} onInput={(search) => show({ search })} />
+        {versioned && (
+          <Check
+            label="Show deleted"
+            checked={view.deleted}
+            onChange={() => setParameters({ deleted: view.deleted ? "" : "true", after: "", page: "" })}
+          />
+        )}
+        <SearchBox label="Name starts with" value={view.search} onInput={setSearch} />
         <IconButton icon={RefreshCw} label="Refresh" onClick={refresh} />
       </div>
       <Loaded query={query}>
         {({ entries }) => {
           if (entries.length > 0) return <EntryTable {...place} entries={entries} selected={chosen} onSelect={setSelected} />;
-          if (view.search || next || cursors.length > 0)
+          if (view.search || next || view.after)
             return (
               <Empty icon={SearchX} title="No matching names">
                 The search is case-sensitive, and matches the start of a name.
@@ -87,19 +101,23 @@ export function Listing({ versioned, heading, ...place }: Place & { versioned: b
           Open a folder by name
         </button>
       )}
-      {(next || cursors.length > 0) && (
+      {(next || view.after) && (
         <div class="row pager">
           <span class="muted grow" role="status">
-            Page {count(cursors.length + 1)}
+            Page {count(page)}
           </span>
           <Button
             icon={ChevronLeft}
-            aria-disabled={cursors.length === 0}
-            onClick={() => cursors.length > 0 && show({ cursors: cursors.slice(0, -1) })}
+            aria-disabled={!view.after}
+            onClick={() => turn(earlier.at(-1), page - 1, earlier.slice(0, -1))}
           >
-            Previous
+            {page > 2 && earlier.length === 0 ? "First page" : "Previous"}
           </Button>
-          <Button icon={ChevronRight} aria-disabled={!next} onClick={() => next && show({ cursors: [...cursors, next] })}>
+          <Button
+            icon={ChevronRight}
+            aria-disabled={!next}
+            onClick={() => next && turn(next, page + 1, [...earlier, view.after ?? ""])}
+          >
             Next
           </Button>
         </div>

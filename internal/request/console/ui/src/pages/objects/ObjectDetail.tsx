@@ -1,25 +1,27 @@
-import { Download, Link, Trash2 } from "lucide-preact";
+import { Copy, Download, Link, Pencil, Trash2 } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { stubOf } from "../../api/archive";
 import { hasStatus } from "../../api/errors";
 import { baseName, headObject } from "../../api/objects";
-import { bytes, count, dateTime } from "../../lib/format";
+import { bytes, count, dateTime, instant } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { Button } from "../../ui/Button";
-import { Modal, openDialog, useClose } from "../../ui/Dialog";
+import { Modal, openDialog } from "../../ui/Dialog";
 import { Facts } from "../../ui/Layout";
 import { Notice } from "../../ui/Notice";
 import { Loaded } from "../../ui/States";
+import { folderOf, showObject } from "./address";
 import { Archived } from "./Archived";
 import { DeleteEntries } from "./DeleteEntries";
 import { download } from "./links";
 import { Preview } from "./Preview";
 import { Share } from "./Share";
 import { Tags } from "./Tags";
+import { Transfer } from "./Transfer";
 import { Versions } from "./Versions";
 
 export function ObjectDetail({ bucket, name: key }: { bucket: string; name: string }) {
-  const close = useClose();
+  const close = () => showObject();
   const object = { bucket, key };
   const [restoring, setRestoring] = useState(false);
   async function load(signal: AbortSignal) {
@@ -29,11 +31,11 @@ export function ObjectDetail({ bucket, name: key }: { bucket: string; name: stri
     return { headers, stub };
   }
   const query = useQuery(key, load, restoring ? 3000 : undefined);
-  const remove = <DeleteEntries bucket={bucket} prefix={key.slice(0, key.lastIndexOf("/") + 1)} keys={[key]} onDone={close} />;
+  const remove = <DeleteEntries bucket={bucket} prefix={folderOf(key)} keys={[key]} onDone={close} />;
   return (
     <Modal title={baseName(key)} kind="drawer" onClose={close}>
       {hasStatus(query.error, 404) ? (
-        <Notice tone="plain">This object is deleted.</Notice>
+        <Notice tone="plain">This object is deleted, or never existed.</Notice>
       ) : (
         <Loaded query={query}>
           {({ headers, stub }) => (
@@ -44,6 +46,16 @@ export function ObjectDetail({ bucket, name: key }: { bucket: string; name: stri
                 </Button>
                 <Button icon={Link} onClick={() => openDialog(<Share object={object} />)}>
                   Share
+                </Button>
+                <Button icon={Copy} disabled={!!stub} onClick={() => openDialog(<Transfer source={object} />)}>
+                  Copy
+                </Button>
+                <Button
+                  icon={Pencil}
+                  disabled={!!stub}
+                  onClick={() => openDialog(<Transfer source={object} rename onDone={showObject} />)}
+                >
+                  Rename
                 </Button>
                 <Button icon={Trash2} onClick={() => openDialog(remove)}>
                   Delete
@@ -74,7 +86,8 @@ function factsOf(headers: Headers): [string, string | null][] {
   return [
     ["Size", size < 1024 ? bytes(size) : `${bytes(size)} (${count(size)} bytes)`],
     ["Type", headers.get("content-type")],
-    ["Modified", modified && dateTime(modified)],
+    ["Modified", modified && instant(modified)],
+    ["Version", headers.get("x-amz-version-id")],
     ["ETag", headers.get("etag")?.replaceAll('"', "") ?? null],
     ["Storage class", headers.get("x-amz-storage-class")],
     ["Restored until", restored ? dateTime(restored) : null],

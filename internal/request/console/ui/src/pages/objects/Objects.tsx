@@ -11,11 +11,19 @@ import { PageHeader } from "../../ui/Layout";
 import { Loaded } from "../../ui/States";
 import { NoBuckets } from "../buckets/Buckets";
 import { Folder } from "./Folder";
+import { ObjectDetail } from "./ObjectDetail";
 import { OpenLocation } from "./OpenLocation";
 
 export function Objects({ route }: { route: Route }) {
+  if (!route.name) return <BucketChoice />;
   const prefix = route.query.get("prefix") ?? "";
-  return route.name ? <Folder key={`${route.name}/${prefix}`} bucket={route.name} prefix={prefix} /> : <BucketChoice />;
+  const key = route.query.get("object");
+  return (
+    <>
+      <Folder key={`${route.name}/${prefix}`} bucket={route.name} prefix={prefix} />
+      {key && <ObjectDetail key={`${route.name}?${key}`} bucket={route.name} name={key} />}
+    </>
+  );
 }
 
 function BucketChoice() {

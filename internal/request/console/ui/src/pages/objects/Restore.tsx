@@ -1,15 +1,7 @@
-import {
-  baseName,
-  hasGrants,
-  headObject,
-  isAbsent,
-  restoreVersion,
-  unlessRefused,
-  versioningOf,
-  type ObjectRef,
-} from "../../api/objects";
+import { restoreVersion } from "../../api/copy";
+import { baseName, hasGrants, headObject, isAbsent, unlessRefused, versioningOf, type ObjectRef } from "../../api/objects";
 import type { StoredObject } from "../../api/types";
-import { dateTime } from "../../lib/format";
+import { instant } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { FormDialog } from "../../ui/FormDialog";
 import { Notice } from "../../ui/Notice";
@@ -26,7 +18,7 @@ async function lossOf(source: Source, signal: AbortSignal): Promise<string | und
   try {
     const modified = (await headObject({ ...source, version: "null" }, signal)).get("last-modified");
     return versioning && modified
-      ? `Versioning is suspended, so the copy destroys the version of ${dateTime(modified)}. To keep it, enable versioning first.`
+      ? `Versioning is suspended, so the copy destroys the version of ${instant(modified)}. To keep it, enable versioning first.`
       : unknown;
   } catch (error) {
     return isAbsent(error) ? undefined : (unlessRefused(error) ?? unknown);
@@ -49,7 +41,7 @@ export function Restore({ source, version }: { source: Source; version: StoredOb
     const loss = await lossOf(source, signal);
     if (loss && loss !== query.data?.loss)
       throw new Error("The object or its bucket has changed. Read the warning, and try again.");
-    await restoreVersion(source, version.size, signal);
+    await restoreVersion(source, signal);
   }
 
   return (
@@ -61,7 +53,7 @@ export function Restore({ source, version }: { source: Source; version: StoredOb
       confirm={query.data?.loss && baseName(source.key)}
       onSubmit={(_, signal) => restore(signal)}
     >
-      <p>A copy of the version of {dateTime(version.modified)} becomes the current one.</p>
+      <p>A copy of the version of {instant(version.modified)} becomes the current one.</p>
       <Loaded query={query}>
         {({ loss, grants }) => (
           <>

@@ -2,7 +2,7 @@ import { Download, History, Trash2 } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { baseName, deleteObject, listObjects, type ObjectRef } from "../../api/objects";
 import type { StoredObject } from "../../api/types";
-import { bytes, dateTime } from "../../lib/format";
+import { bytes, instant } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { Button, IconButton } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
@@ -47,12 +47,13 @@ export function Versions({ object }: { object: ObjectRef }) {
               id={(version) => version.version ?? ""}
               columns={[
                 {
-                  title: "Modified",
+                  title: "Modified and version id",
                   kind: "main",
                   cell: (v) => (
-                    <span title={v.version}>
-                      {dateTime(v.modified)} {v.latest && <Badge tone="info">Current</Badge>}
-                    </span>
+                    <>
+                      {instant(v.modified)} {v.latest && <Badge tone="info">Current</Badge>}
+                      <span class="block muted mono name">{v.version}</span>
+                    </>
                   ),
                 },
                 { title: "Size", kind: "number", cell: (v) => (v.deleted ? "Delete marker" : bytes(v.size)) },
@@ -97,7 +98,7 @@ const Delete = (props: Props) => (
     onSubmit={async () => void (await deleteObject(refOf(props)))}
   >
     <p>
-      The {props.version.deleted ? "delete marker" : "version"} of {dateTime(props.version.modified)} is removed. This cannot be
+      The {props.version.deleted ? "delete marker" : "version"} of {instant(props.version.modified)} is removed. This cannot be
       undone.
     </p>
   </FormDialog>

@@ -1,7 +1,12 @@
 // Hands an object to the browser, which streams it without the console.
 import { stubOf } from "../../api/archive";
 import { baseName, headObject, privateLink, type ObjectRef } from "../../api/objects";
-import { toastError } from "../../ui/Toasts";
+import { get, v1 } from "../../api/rest";
+import { liveSession } from "../../api/session";
+import { presignedURL } from "../../api/sigv4";
+import { now } from "../../api/transport";
+import { bytes, plural } from "../../lib/format";
+import { toast, toastError } from "../../ui/Toasts";
 
 function follow(link: Promise<string>, attributes: Partial<HTMLAnchorElement>) {
   link.then(
@@ -20,6 +25,16 @@ async function downloadLink(ref: ObjectRef) {
 }
 
 export const download = (ref: ObjectRef) => follow(downloadLink(ref), { download: "" });
+
+/** A dry run comes first, because a browser does not say why a download failed. */
+async function folderLink(bucket: string, prefix: string) {
+  const path = v1`/buckets/${bucket}/zip`;
+  const size = await get<{ objects: number; bytes: number }>(path, undefined, { prefix, dry_run: true });
+  toast(`Downloading ${plural(size.objects, "object")}, ${bytes(size.bytes)}.`);
+  return presignedURL(path, { prefix }, 60, (await liveSession()).temporary, now());
+}
+
+export const downloadFolder = (bucket: string, prefix: string) => follow(folderLink(bucket, prefix), { download: "" });
 
 /** The type is forced, so that a page with a misleading name is not run. */
 export const openPDF = (ref: ObjectRef) =>

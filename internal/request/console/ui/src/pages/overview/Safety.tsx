@@ -60,7 +60,7 @@ function describe(buckets: string[], devices: string[]): string {
 }
 
 /** Names rows of the cluster's status, which has a hidden bucket for each device. */
-function named(rows: { bucket: string }[]): string {
+export function named(rows: { bucket: string }[]): string {
   const names = rows.map(({ bucket }) => bucket);
   return describe(
     names.filter((name) => !deviceOf(name)),

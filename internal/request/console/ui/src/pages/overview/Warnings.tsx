@@ -1,50 +1,52 @@
-import type { Cluster, Device } from "../../api/types";
+import { get, v1 } from "../../api/rest";
+import type { Cluster, Device, Schema } from "../../api/types";
 import { href } from "../../app/router";
-import { sentence } from "../../lib/format";
+import { parseDuration, sentence } from "../../lib/format";
+import { useQuery } from "../../lib/query";
 import { Card } from "../../ui/Layout";
 import { Notice } from "../../ui/Notice";
-import { adviceFor, type Advice } from "./advice";
+import { warningsOf } from "./causes";
 
-const order = ["bad", "warn", "info"];
-
-/** The cluster's notes, most urgent first. Notes with the same next step and page are shown together. */
+/** One entry for each cause, with its consequence and the next step. */
 export function Warnings({ cluster, offline }: { cluster: Cluster; offline: Device[] }) {
-  const absent = cluster.nodes
-    .filter((node) => node.state === "down" || node.state === "out")
-    .map((node) => `node ${node.id} (${node.addresses.public}) is ${node.state} and does not answer`);
-  const devices = offline.map((device) => `device ${device.name} is offline: ${device.offline}`);
-  const groups = new Map<string, Advice & { notes: string[] }>();
-  for (const note of [...devices, ...absent, ...cluster.notes]) {
-    const advice = adviceFor(note);
-    const key = advice.step + advice.page;
-    groups.set(key, { ...advice, notes: [...(groups.get(key)?.notes ?? []), note] });
-  }
-  if (groups.size === 0) return null;
+  const config = useQuery("config", (signal) => get<Schema["Settings"]>(v1`/config`, signal), 60_000);
+  const outAfter = config.data?.settings.find(({ name }) => name === "cluster.out_after")?.value;
+  const warnings = warningsOf(cluster, offline, parseDuration(outAfter ?? ""));
+  if (warnings.length === 0) return null;
   return (
     <Card title="Warnings">
       <div class="warnings">
-        {[...groups.values()]
-          .sort((a, b) => order.indexOf(a.tone) - order.indexOf(b.tone))
-          .map(({ tone, step, page, notes }) => (
-            <Notice
-              key={step + page}
-              tone={tone}
-              action={
-                page && (
-                  <a class="button" href={href(page)}>
-                    Open {page}
-                  </a>
-                )
-              }
-            >
-              {notes.map((note) => (
-                <p key={note}>{sentence(note)}</p>
-              ))}
-              <p class="muted">
-                <span class="strong">Next step:</span> {step}
-              </p>
-            </Notice>
-          ))}
+        {warnings.map(({ tone, cause, outlook, step, page, notes }) => (
+          <Notice
+            key={cause + page}
+            tone={tone}
+            title={sentence(cause)}
+            action={
+              page && (
+                <a class="button" href={href(page)}>
+                  Open {page}
+                </a>
+              )
+            }
+          >
+            {outlook && <p>{outlook}</p>}
+            {notes.length === 1 ? (
+              <p>{sentence(notes[0]!)}</p>
+            ) : (
+              notes.length > 1 && (
+                <details>
+                  <summary class="muted">{notes.length} details</summary>
+                  {notes.map((note) => (
+                    <p key={note}>{sentence(note)}</p>
+                  ))}
+                </details>
+              )
+            )}
+            <p class="muted">
+              <span class="strong">Next step:</span> {step}
+            </p>
+          </Notice>
+        ))}
       </div>
     </Card>
   );

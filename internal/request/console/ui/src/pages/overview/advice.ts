@@ -2,6 +2,8 @@ import type { Tone } from "../../ui/Status";
 
 export interface Advice {
   tone: Tone;
+  /** What is wrong, in plain words. */
+  cause: string;
   step: string;
   /** The page on which to take the step. */
   page?: string;
@@ -9,90 +11,183 @@ export interface Advice {
 
 // The phrases are those of the status notes in docs/guides/recover.md. A test checks that none is missing.
 // The first row with a phrase that the note contains applies.
-const rows: [phrases: string[], tone: Tone, step: string, page?: string][] = [
-  [[" is offline: "], "bad", "Run “ais block accept-loss”, and then check the device's file system.", "devices"],
+const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: string][] = [
+  [
+    [" is offline: "],
+    "bad",
+    "A block device is offline, and may have lost data",
+    "Run “ais block accept-loss”, and then check the device's file system.",
+    "devices",
+  ],
   [
     ["no primary answers"],
     "bad",
+    "The cluster has no primary, so it accepts no changes",
     "An election takes a few seconds. If this stays, start enough proxies to form a majority.",
     "nodes",
   ],
   [
     ["is partly unreadable"],
     "bad",
+    "Some data cannot be read",
     "Bring the missing nodes or disks back. If they are gone for good, run “ais cluster forget”.",
     "nodes",
   ],
-  [["no intact copy is left"], "bad", "Upload these objects again from a backup, or delete them.", "nodes"],
-  [["is lost"], "bad", "Enable the disk if it works again. Otherwise attach a replacement.", "nodes"],
-  [["it is full"], "bad", "Attach a disk, add a node, or delete data and start a vacuum job.", "nodes"],
-  [["waiting for space"], "warn", "Delete data or attach a disk. The work then continues by itself.", "nodes"],
+  [
+    ["no intact copy is left"],
+    "bad",
+    "Some objects are damaged on all their disks",
+    "Upload these objects again from a backup, or delete them.",
+    "nodes",
+  ],
+  [["is lost"], "bad", "A disk has failed", "Enable the disk if it works again. Otherwise attach a replacement.", "nodes"],
+  [
+    ["it is full"],
+    "bad",
+    "A disk is full, and refuses writes",
+    "Attach a disk, add a node, or delete data and start a vacuum job.",
+    "nodes",
+  ],
+  [
+    ["waiting for space"],
+    "warn",
+    "Background work is waiting for disk space",
+    "Delete data or attach a disk. The work then continues by itself.",
+    "nodes",
+  ],
   [
     ["no target is marked out"],
     "bad",
+    "Many nodes failed together, so their data is not copied elsewhere",
     "Check the network. Bring the targets back, or decommission those that are gone.",
     "nodes",
   ],
-  [["marked down one lease period later"], "warn", "Check the node's log and the disk of its control state.", "nodes"],
-  [["failed too often"], "warn", "Find the cause of the failures in the node's log.", "nodes"],
-  [["stays down while other nodes report"], "warn", "Check the network between the targets.", "nodes"],
+  [
+    ["marked down one lease period later"],
+    "warn",
+    "A node answers, but seems to hang",
+    "Check the node's log and the disk of its control state.",
+    "nodes",
+  ],
+  [
+    ["failed too often"],
+    "warn",
+    "A node keeps failing, so its return is delayed",
+    "Find the cause of the failures in the node's log.",
+    "nodes",
+  ],
+  [
+    ["stays down while other nodes report"],
+    "warn",
+    "Some nodes cannot reach each other",
+    "Check the network between the targets.",
+    "nodes",
+  ],
   [
     ["and does not answer", "its lease expired", "released its lease", "down for"],
     "warn",
+    "A node does not answer",
     "Start the node or check its network. If it is gone for good, replace it.",
     "nodes",
   ],
-  [["has map version"], "info", "The node normally catches up within seconds. If it does not, check its disk and cluster port."],
+  [
+    ["has map version"],
+    "info",
+    "A node has not yet learned of the last change",
+    "The node normally catches up within seconds. If it does not, check its disk and cluster port.",
+  ],
   [
     ["leases from an earlier primary", "failure detection is paused"],
     "info",
+    "Failure detection is paused for a moment",
     "No action is needed. A new primary waits before it marks nodes down.",
   ],
-  [["is the only voter"], "warn", "Run at least three proxies."],
-  [["different versions of ais"], "info", "Finish upgrading the remaining nodes.", "nodes"],
-  [["could not be moved"], "warn", "Read the cause in the resilver job.", "jobs"],
-  [["not yet in sync on another disk"], "warn", "Wait for the backfill, or bring the disk back.", "nodes"],
+  [["is the only voter"], "warn", "The cluster stops if one particular node fails", "Run at least three proxies."],
+  [
+    ["different versions of ais"],
+    "info",
+    "An upgrade is unfinished, so new features are off",
+    "Finish upgrading the remaining nodes.",
+    "nodes",
+  ],
+  [["could not be moved"], "warn", "Some data could not be moved to another disk", "Read the cause in the resilver job.", "jobs"],
+  [
+    ["not yet in sync on another disk"],
+    "warn",
+    "The data of a missing disk is not yet restored",
+    "Wait for the backfill, or bring the disk back.",
+    "nodes",
+  ],
   [
     ["still to move", "waiting for a backfill", "is running", "missing or misplaced shards"],
     "info",
+    "Data is being moved or repaired",
     "No action is needed. Keep the nodes running until the data has moved.",
     "nodes",
   ],
-  [["was stopped"], "warn", "Start a rebalance job to resume it.", "jobs"],
-  [["rebalance.enabled is false"], "warn", "Set rebalance.enabled to true, or start a rebalance job.", "settings"],
+  [["was stopped"], "warn", "The rebalance was stopped before all data had moved", "Start a rebalance job to resume it.", "jobs"],
+  [
+    ["rebalance.enabled is false"],
+    "warn",
+    "Automatic rebalancing is off, so redundancy is not restored",
+    "Set rebalance.enabled to true, or start a rebalance job.",
+    "settings",
+  ],
   [
     ["the map settles once", "only new objects get further copies", "new objects cannot get all copies"],
     "warn",
+    "Some copies are on nodes that are away",
     "Bring the absent targets back, or end their maintenance.",
     "nodes",
   ],
   [
     ["no map has settled yet in generation"],
     "warn",
+    "The cluster is still recovering from force-new",
     "Bring the other targets back or forget them, and wait for the rebalance.",
     "nodes",
   ],
-  [["in all, so an object has", "several disks of one node"], "warn", "Add nodes or disks.", "nodes"],
+  [
+    ["in all, so an object has", "several disks of one node"],
+    "warn",
+    "The cluster has too few nodes or disks for the configured copies",
+    "Add nodes or disks.",
+    "nodes",
+  ],
   [
     ["survives the loss of"],
     "warn",
+    "Some data has less redundancy than configured",
     "Bring back what is missing and let running jobs finish. If the cluster is too small, add nodes or change the policy.",
     "buckets",
   ],
   [
     ["the replication of bucket"],
     "warn",
+    "Replication to another site is failing",
     "Read the cause in the bucket's settings. Once it is removed, replication catches up.",
     "buckets",
   ],
-  [["is over quota"], "warn", "Delete objects or old versions, or raise the quota.", "buckets"],
-  [["is doubtful"], "warn", "Replace the policy or rule with a corrected one."],
-  [["more like these", "more doubtful rule"], "info", "Deal with the warnings above to see the rest.", "buckets"],
+  [
+    ["is over quota"],
+    "warn",
+    "A quota is reached, so writes are refused",
+    "Delete objects or old versions, or raise the quota.",
+    "buckets",
+  ],
+  [["is doubtful"], "warn", "A policy or lifecycle rule is partly invalid", "Replace the policy or rule with a corrected one."],
+  [
+    ["more like these", "more doubtful rule"],
+    "info",
+    "There are more warnings than this page shows",
+    "Deal with the warnings above to see the rest.",
+    "buckets",
+  ],
 ];
 
 export function adviceFor(note: string): Advice {
   const row = rows.find(([phrases]) => phrases.some((phrase) => note.includes(phrase)));
-  if (!row)
-    return { tone: "info", step: "Check the nodes and running jobs. “ais show cluster” gives the details.", page: "nodes" };
-  return { tone: row[1], step: row[2], page: row[3] === "buckets" && note.startsWith("bucket block:") ? "devices" : row[3] };
+  if (!row) return { tone: "info", cause: "Other notes", step: "Check the nodes and running jobs.", page: "nodes" };
+  const [, tone, cause, step, page] = row;
+  return { tone, cause, step, page: page === "buckets" && note.startsWith("bucket block:") ? "devices" : page };
 }

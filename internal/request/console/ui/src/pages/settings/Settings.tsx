@@ -1,19 +1,20 @@
 import { SearchX } from "lucide-preact";
-import { useState } from "preact/hooks";
 import { get, v1 } from "../../api/rest";
 import type { Schema } from "../../api/types";
+import { useParameter, useSearch } from "../../app/router";
 import { useQuery } from "../../lib/query";
 import { Check, SearchBox } from "../../ui/Field";
 import { Card, PageHeader } from "../../ui/Layout";
 import { Empty, Loaded } from "../../ui/States";
+import { NodeChoice } from "../nodes/NodeChoice";
 import { SettingRow, type Setting } from "./SettingRow";
 
 const sectionOf = (setting: Setting) => setting.name.split(".")[0]!;
 
 export function Settings() {
-  const [node, setNode] = useState("");
-  const [search, setSearch] = useState("");
-  const [onlyChanged, setOnlyChanged] = useState(false);
+  const [node, setNode] = useParameter("node");
+  const [search, setSearch] = useSearch();
+  const [onlyChanged, setOnlyChanged] = useParameter("changed");
   const path = node ? v1`/nodes/${node}/config` : v1`/config`;
   const query = useQuery(path, (signal) => get<Schema["Settings"]>(path, signal));
   const map = useQuery("map", (signal) => get<Schema["Map"]>(v1`/cluster/map`, signal));
@@ -29,15 +30,8 @@ export function Settings() {
       />
       <div class="row wrap toolbar">
         <SearchBox label="Search settings" value={search} onInput={setSearch} />
-        <select aria-label="Applies to" onChange={(event) => setNode(event.currentTarget.value)}>
-          <option value="">The whole cluster</option>
-          {map.data?.nodes.map(({ id, addresses }) => (
-            <option key={id} value={id}>
-              Node {addresses.public}
-            </option>
-          ))}
-        </select>
-        <Check label="Only changed" checked={onlyChanged} onChange={() => setOnlyChanged(!onlyChanged)} />
+        <NodeChoice label="Applies to" all="The whole cluster" nodes={map.data?.nodes} value={node} onChoose={setNode} />
+        <Check label="Only changed" checked={!!onlyChanged} onChange={() => setOnlyChanged(onlyChanged ? "" : "true")} />
       </div>
       <Loaded query={query}>
         {({ settings }) => {
