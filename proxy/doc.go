@@ -53,6 +53,7 @@
 // thinks, or a request is held, nobody watches the client's connection: Config.Answer and Config.Hold bound it.
 //
 // Goroutines: a request is served by that of its connection; a read that several nodes may answer has one for
-// each that is asked, which have ended when the answer is given. Locks: doubts.mu guards the nodes in doubt and is held
+// each that is asked, which have ended when the answer is given; a slow write has one that probes its home.
+// Locks: doubts.mu guards the nodes in doubt and is held
 // for nothing else. Nothing here survives a crash, and nothing needs to.
 package proxy

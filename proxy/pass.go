@@ -62,7 +62,7 @@ func (p *passage) passOn(home Home) (answered bool) {
 			req.Header.Set("Expect", "100-continue")
 		}
 	}
-	err := p.g.do(a.ctx, home, req, resp)
+	err := p.doWatched(a, home, req, resp)
 	a.answered()
 	fasthttp.ReleaseRequest(req)
 	if err != nil {
@@ -128,7 +128,7 @@ func (p *passage) ask(home Home) (good bool, err error) {
 	req.Header.SetContentLength(0)
 	resp.StreamBody = true
 	p.g.metrics.asked.Inc()
-	if err := p.g.do(a.ctx, home, req, resp); err != nil {
+	if err := p.doWatched(a, home, req, resp); err != nil {
 		p.g.noteError(home.Node, err)
 		return false, err
 	}

@@ -1,0 +1,51 @@
+package proxy
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais"
+)
+
+func TestAReplacedHomeIsAbandonedOnlyIfItIsSilent(t *testing.T) {
+	t.Parallel()
+	for frozen, want := range map[bool]int{true: http.StatusServiceUnavailable, false: http.StatusOK} {
+		b := newBoard()
+		b.set("", Home{Node: 2})
+		probes := make(chan struct{})
+		gateway := start(t, 1, b, func(c *Config) {
+			c.Limits.Doubt, c.DoShort = time.Millisecond, nil
+			c.Do = func(ctx context.Context, _ Home, req *fasthttp.Request, resp *fasthttp.Response) error {
+				if len(req.Header.Peek(headerPassed)) == 0 {
+					if frozen {
+						<-ctx.Done()
+						return ctx.Err()
+					}
+					select {
+					case probes <- struct{}{}:
+					default:
+					}
+					return nil
+				}
+				b.set("", Home{Node: 3})
+				for range 3 { // a stopping node finishes after some probes
+					select {
+					case <-probes:
+					case <-ctx.Done():
+						return ais.Errorf(ais.Canceled, "%w", ctx.Err())
+					}
+				}
+				resp.SetBodyStream(strings.NewReader("done"), 4)
+				return nil
+			}
+		})
+		if got := gateway.do("POST", "/bbb/n?uploads", ""); got.status != want {
+			t.Errorf("frozen %t: got %d, %v; want %d", frozen, got.status, got.err, want)
+		}
+	}
+}
