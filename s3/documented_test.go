@@ -177,4 +177,12 @@ func TestMinIOCallsNameTheCommand(t *testing.T) {
 		t.Error("with a bucket named minio, only the admin library must be refused")
 	}
 	w.expect(501, "NotImplemented", "GET", "/minio?replication-metrics=2", "")
+	for agent, want := range map[string]int{"madmin-go/3.0.70": 200, "madmin-go/0.0.1": 501} {
+		var ctx fasthttp.RequestCtx
+		ctx.Request.SetRequestURI("/minio/admin/v3/trace?s3=true")
+		ctx.Request.Header.SetUserAgent(agent)
+		if !h.ServeProbe(&ctx) || ctx.Response.StatusCode() != want || !strings.Contains(string(ctx.Response.Body()), "'ais show log --requests") {
+			t.Errorf("trace by %s: got %s, want %d and the command", agent, &ctx.Response, want)
+		}
+	}
 }

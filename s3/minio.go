@@ -51,7 +51,7 @@ var minioCalls = [...]struct{ words, use string }{
 	{"heal/ scanner", "'ais start inspect'"},
 	{"rebalance", "'ais show rebalance'"},
 	{"pools", "'ais cluster decommission'"},
-	{"trace", "'ais audit'"},
+	{"trace", "'ais show log --requests --follow'"},
 	{"log", "'ais show log'"},
 	{"metrics", "'ais show performance', or /metrics on the admin port"},
 	{"speedtest", "'ais bench'"},
@@ -82,10 +82,24 @@ func (h *Handler) refuseMinIO(ctx *fasthttp.RequestCtx, call string) bool {
 		}
 	}
 	front.SetOperation(ctx, "MinIOAdmin")
-	ctx.SetStatusCode(fasthttp.StatusNotImplemented)
-	ctx.Response.Header.SetStatusMessage([]byte(minioRefusal + use)) // for metrics, mc displays only the status line
 	ctx.SetContentType("application/json")
+	if strings.HasSuffix(call, "/trace") && dropsTraceErrors(ctx.UserAgent()) {
+		_ = json.NewEncoder(ctx).Encode(map[string]any{"type": traceTypeOS, "time": time.Now(), "nodename": serverName, // into memory
+			"funcname": "NotImplemented", "path": minioRefusal + use})
+		return true
+	}
+	ctx.SetStatusCode(fasthttp.StatusNotImplemented)
+	ctx.Response.Header.SetStatusMessage([]byte(minioRefusal + use))                                                       // for metrics, mc displays only the status line
 	_ = json.NewEncoder(ctx).Encode(map[string]string{"Code": "NotImplemented", "RequestId": string(front.RequestID(ctx)), // strings into memory
 		"Message": minioRefusal + use})
 	return true
+}
+
+// traceTypeOS is a type of trace record that mc displays without HTTP details.
+const traceTypeOS = 1
+
+// dropsTraceErrors reports whether the client discards the error document of a trace call, as MinIO's admin library does
+// after version 0. It gets the refusal as the only record of a trace, and fails when that ends.
+func dropsTraceErrors(agent []byte) bool {
+	return bytes.Contains(agent, []byte("madmin-go/")) && !bytes.Contains(agent, []byte("madmin-go/0."))
 }
