@@ -26,7 +26,7 @@ type Config struct {
 	// Share is called for every admitted request, with the number of open connections, and may wait. An error means 503.
 	// It and the Turn may be nil.
 	Share func(ctx *fasthttp.RequestCtx, api bool, connections int) (Turn, error)
-	// KeepAlive is called for every S3 POST and every PUT without a body, and returns nil unless the request may take long. May be nil.
+	// KeepAlive is called for every S3 POST and every S3 request without a body, and returns nil unless the request may take long. May be nil.
 	KeepAlive func(*fasthttp.RequestCtx) *KeepAlive
 
 	Connections   int           // open connections; one more gets 503 and is closed

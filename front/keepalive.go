@@ -20,6 +20,8 @@ type KeepAlive struct {
 	Trailers bool
 	// ErrorInBody says that the client recognizes an error document under status 200. Otherwise a failure cuts the reply.
 	ErrorInBody bool
+	// NoContent is the document that stands for status 204. Without one, that status counts as a failure.
+	NoContent string
 }
 
 // earlyReply sends a reply as a KeepAlive describes it. Its goroutine owns the connection's writing side until finish.
@@ -71,7 +73,12 @@ func (e *earlyReply) finish(reply *fasthttp.Response) {
 	close(e.stop)
 	<-e.ended
 	var body bytes.Buffer
-	if reply.BodyWriteTo(&body) == nil && (reply.StatusCode() == fasthttp.StatusOK || e.ErrorInBody) {
+	succeeded := reply.StatusCode() == fasthttp.StatusOK
+	if reply.StatusCode() == fasthttp.StatusNoContent && e.NoContent != "" {
+		succeeded = true
+		body.WriteString(e.NoContent)
+	}
+	if reply.BodyWriteTo(&body) == nil && (succeeded || e.ErrorInBody) {
 		_, _ = e.conn.Write(e.rest(&reply.Header, body.Bytes())) // the connection ends either way
 	}
 	reply.SetConnectionClose()

@@ -38,6 +38,8 @@ func TestASlowReplyIsKeptAlive(t *testing.T) {
 		"trailers": {keep: front.KeepAlive{Trailers: true, Header: []byte("Content-Type: text/xml\r\n")}, takes: time.Minute, status: 200, want: 200,
 			trailer: http.Header{"Version": {"7"}}},
 		"error in the body":      {keep: front.KeepAlive{ErrorInBody: true}, takes: time.Minute, status: 503, want: 200},
+		"no content":             {keep: front.KeepAlive{NoContent: "<Result/>"}, takes: time.Minute, status: 204, want: 200},
+		"unexpected no content":  {takes: time.Minute, status: 204},
 		"error for other client": {takes: time.Minute, status: 503},
 		"error in padded header": {keep: front.KeepAlive{PadHeader: true}, takes: time.Minute, status: 503},
 	} {
@@ -53,7 +55,9 @@ func TestASlowReplyIsKeptAlive(t *testing.T) {
 				ctx.SetStatusCode(test.status)
 				ctx.SetContentType("text/xml")
 				ctx.Response.Header.Set("Version", "7")
-				ctx.SetBodyString("<?xml?><Result/>")
+				if test.status != http.StatusNoContent {
+					ctx.SetBodyString("<?xml?><Result/>")
+				}
 			})
 			_ = c.SetDeadline(time.Now().Add(time.Minute))
 			if test.body == "" {

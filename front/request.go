@@ -93,7 +93,7 @@ func (s *Server) serve(ctx *fasthttp.RequestCtx) {
 	case r.door == doorAPI:
 		s.handlers.API(ctx)
 	default:
-		if (f.size == 0 && ctx.IsPut() || ctx.IsPost()) && !f.http10 && s.config.KeepAlive != nil {
+		if (f.size == 0 || ctx.IsPost()) && !f.http10 && s.config.KeepAlive != nil {
 			if k := s.config.KeepAlive(ctx); k != nil {
 				r.early = &earlyReply{KeepAlive: k, conn: c}
 				r.early.arm()

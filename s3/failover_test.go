@@ -95,6 +95,7 @@ func TestHowCopiesAreKeptAlive(t *testing.T) {
 		{"versioned", "aws-sdk-go/1.44", true, true}, {"plain", "minio-go/v7", false, false}} {
 		var ctx fasthttp.RequestCtx
 		ctx.Request.SetRequestURI("/" + test.to + "/k")
+		ctx.Request.Header.SetMethod("PUT")
 		if h.KeepAlive(&ctx) != nil {
 			t.Error("an empty upload gets an early reply")
 		}
@@ -105,11 +106,39 @@ func TestHowCopiesAreKeptAlive(t *testing.T) {
 		}
 		ctx.Request.Header.Del(headerCopySource)
 		ctx.Request.Header.SetMethod("POST")
-		for query, completes := range map[string]bool{"uploadId=1": true, "x-id=CompleteMultipartUpload&uploadId=1": true, "uploads": false, "delete": false} {
+		for query, completes := range map[string]bool{"uploadId=1": true, "x-id=CompleteMultipartUpload&uploadId=1": true, "restore": false} {
 			ctx.Request.SetRequestURI("/" + test.to + "/k?" + query)
 			if k := h.KeepAlive(&ctx); (k != nil) != completes || completes && k.PadHeader != test.padHeader {
 				t.Errorf("%+v, POST ?%s: got %+v", test, query, k)
 			}
+		}
+	}
+}
+
+func TestTheCppSDKIsKeptAliveDuringAFailover(t *testing.T) {
+	t.Parallel()
+	var config Config
+	newWorld(t, func(c *Config) { config = *c })
+	h, err := New(config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for request, want := range map[string]bool{
+		"GET /bucket": true, "GET /bucket/?list-type=2&prefix=a": true, "GET /bucket?versions": true, "GET /bucket?uploads": true,
+		"DELETE /bucket": true, "POST /bucket?delete": true, "POST /bucket/k?uploads": true,
+		"GET /bucket/k": false, "HEAD /bucket": false, "GET /bucket?policy": false, "DELETE /bucket?policy": false, "PUT /bucket/k": false,
+	} {
+		var ctx fasthttp.RequestCtx
+		method, target, _ := strings.Cut(request, " ")
+		ctx.Request.Header.SetMethod(method)
+		ctx.Request.SetRequestURI(target)
+		ctx.Request.Header.SetUserAgent("aws-sdk-go/1.44")
+		if h.KeepAlive(&ctx) != nil {
+			t.Errorf("%s: another SDK gets an early reply", request)
+		}
+		ctx.Request.Header.SetUserAgent("aws-sdk-cpp/1.11")
+		if k := h.KeepAlive(&ctx); (k != nil) != want || want && (k.ErrorInBody || k.PadHeader || k.NoContent == "") {
+			t.Errorf("%s: got %+v, want a padded body that a failure cuts: %t", request, k, want)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package s3
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/valyala/fasthttp"
@@ -17,9 +18,49 @@ const (
 	keepAliveOther = 12 * time.Second        // longer than a request waits for a home, so that a failover still ends in 503
 )
 
-// KeepAlive implements front.Config.KeepAlive for CopyObject, UploadPartCopy and CompleteMultipartUpload. A completion
-// moves no data, but may wait for a failover, or for a new replica to receive the parts.
+// KeepAlive implements front.Config.KeepAlive.
 func (h *Handler) KeepAlive(ctx *fasthttp.RequestCtx) *front.KeepAlive {
+	if ctx.IsPut() || ctx.IsPost() {
+		if k := keepCopyAlive(h, ctx); k != nil {
+			return k
+		}
+	}
+	if !isCppSDK(ctx) || !waitsForFailover(h, ctx) {
+		return nil
+	}
+	// A failure cuts the reply: an SDK that overlooked an error document would see an empty listing.
+	return &front.KeepAlive{After: keepAliveSDK, Header: earlyHeader(h, ctx), Prolog: xmlHeader, Trailers: true, NoContent: "<Result/>"}
+}
+
+// isCppSDK reports whether the client is the AWS SDK for C++, whose timeout counts only the bytes of a body.
+func isCppSDK(ctx *fasthttp.RequestCtx) bool {
+	return bytes.Contains(ctx.UserAgent(), []byte("aws-sdk-cpp"))
+}
+
+// waitsForFailover reports whether a silent node holds up the request for longer than the SDK for C++ retries.
+// Other clients wait long enough, and keep the real status.
+func waitsForFailover(h *Handler, ctx *fasthttp.RequestCtx) bool {
+	path, query := front.Target(ctx)
+	host := ctx.Request.Header.Host()
+	to, err := parseAddress(host, path, h.config.Domains)
+	if err != nil || bucketOfHost(host, h.config.SiteDomains) != "" {
+		return false
+	}
+	var args fasthttp.Args
+	args.ParseBytes(query)
+	op, err := h.router.find(ctx.Method(), to.resource(), &args, "")
+	return err == nil && slices.Contains([]Operation{"ListObjects", "ListObjectVersions", "ListMultipartUploads",
+		"DeleteObjects", "DeleteBucket", "CreateMultipartUpload"}, op.name)
+}
+
+func earlyHeader(h *Handler, ctx *fasthttp.RequestCtx) []byte {
+	return fmt.Appendf(nil, "Server: %s\r\nContent-Type: %s\r\n%s: %s\r\n%s: %s\r\n",
+		serverName, contentTypeXML, headerRequestID, front.RequestID(ctx), headerID2, h.id2)
+}
+
+// keepCopyAlive answers for CopyObject, UploadPartCopy and CompleteMultipartUpload. A completion moves no data, but may
+// wait for a failover, or for a new replica to receive the parts.
+func keepCopyAlive(h *Handler, ctx *fasthttp.RequestCtx) *front.KeepAlive {
 	header := &ctx.Request.Header
 	path, query := front.Target(ctx)
 	describesSource := false
@@ -42,15 +83,14 @@ func (h *Handler) KeepAlive(ctx *fasthttp.RequestCtx) *front.KeepAlive {
 		return nil
 	}
 	k := &front.KeepAlive{After: keepAliveOther, Prolog: xmlHeader, PadHeader: describesSource || h.describesObjects(to.bucket)}
-	k.Header = fmt.Appendf(nil, "Server: %s\r\nContent-Type: %s\r\n%s: %s\r\n%s: %s\r\n",
-		serverName, contentTypeXML, headerRequestID, front.RequestID(ctx), headerID2, h.id2)
+	k.Header = earlyHeader(h, ctx)
 	for name := range header.All() {
 		k.PadHeader = k.PadHeader || string(name) == headerOrigin || bytes.HasPrefix(name, []byte("X-Amz-Server-Side-Encryption"))
 	}
 	if agent := header.UserAgent(); len(header.Peek("Amz-Sdk-Invocation-Id")) > 0 || bytes.Contains(agent, []byte("aws-sdk-")) {
 		k.After, k.ErrorInBody = keepAliveSDK, true
 	}
-	if bytes.Contains(header.UserAgent(), []byte("aws-sdk-cpp")) { // its timeout counts only the bytes of a body
+	if isCppSDK(ctx) {
 		k.PadHeader, k.Trailers = false, true
 	}
 	return k
