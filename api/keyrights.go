@@ -87,6 +87,9 @@ func (k keyRights) allowIssue(key *control.Key) error {
 
 // checkUnnamed refuses to retire a key by which a bucket policy names its user: a Deny would stop applying.
 func (k keyRights) checkUnnamed(key *control.Key) error {
+	if key.AccessKey == key.User { // as for the users of MinIO; the name stays
+		return nil
+	}
 	for _, b := range k.view.Buckets() {
 		if strings.Contains(b.Properties[access.PolicyProperty], strconv.Quote(key.AccessKey)) {
 			return ais.NounErrorf(ais.Precondition, ais.NounKey, "a bucket policy names access key %q: an administrator must remove the key, or have the policy name the user", key.AccessKey)

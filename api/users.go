@@ -103,7 +103,7 @@ func (h *Handler) checkNames(groups, policies []string) error {
 	}
 	for _, name := range policies {
 		if v.IsRole(name) {
-			if err := control.RequireRoles(v, "the policy " + name); err != nil {
+			if err := control.RequireRoles(v, "the policy "+name); err != nil {
 				return err
 			}
 		}

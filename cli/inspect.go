@@ -58,14 +58,14 @@ func printInspections(s Surroundings, g *globals, nodes []api.Node) error {
 		for _, m := range n.Mountpaths {
 			i := m.Inspection
 			if i == nil {
-				t.add(n.ID, m.Path, "-", "-", "-", "-", "-", "-", "-")
+				t.add(n.ID, orDash(m.Path), "-", "-", "-", "-", "-", "-", "-")
 				continue
 			}
 			oldest := "-"
 			if !i.Oldest.IsZero() {
 				oldest = moment(i.Oldest)
 			}
-			t.add(n.ID, m.Path, strconv.FormatInt(i.Volumes, 10), strconv.FormatInt(i.Checked, 10), g.units.size(i.Bytes), oldest,
+			t.add(n.ID, orDash(m.Path), strconv.FormatInt(i.Volumes, 10), strconv.FormatInt(i.Checked, 10), g.units.size(i.Bytes), oldest,
 				strconv.FormatInt(i.Found, 10), strconv.FormatInt(i.Repaired, 10), strconv.FormatInt(i.Unrepairable, 10))
 			for _, o := range i.Objects {
 				any = true

@@ -241,7 +241,7 @@ func printStorage(s Surroundings, g *globals, nodes []api.Node) error {
 	t := table{headers: []string{"NODE", "MOUNTPATH", "STATE", "USED", "RESERVED", "FREE", "TOTAL", "LEAVING", "MISSED", "ERROR"}}
 	for _, n := range nodes {
 		for _, m := range n.Mountpaths {
-			t.add(n.ID, m.Path, m.State, g.units.size(m.Used), g.units.size(m.Reserved), g.units.size(m.Free), g.units.size(m.Total),
+			t.add(n.ID, orDash(m.Path), m.State, g.units.size(m.Used), g.units.size(m.Reserved), g.units.size(m.Free), g.units.size(m.Total),
 				describeLeaving(&m), strconv.FormatInt(m.Missed, 10), orDash(m.Error))
 		}
 	}

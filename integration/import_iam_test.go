@@ -87,7 +87,7 @@ func exportFromMinIO(t *testing.T, source *miniotest.Server) (file string, keys 
 		"groups":         {"staff": object{"status": "enabled", "members": []string{"member"}}, "off": object{"status": "enabled", "members": []string{"dormant"}}},
 		"group_mappings": {"staff": object{"policy": "readwrite"}, "off": object{"policy": "readwrite"}},
 		"svcaccts": {"service": object{"parent": "reader", "accessKey": "service", "secretKey": "service-secret", "status": "on"},
-			"limited": object{"parent": "member", "accessKey": "limited", "secretKey": "limited-secret", "status": "on", "sessionPolicy": policies["home"]}},
+			"limited": object{"parent": "member", "accessKey": "limited", "secretKey": "limited-secret", "status": "on", "sessionPolicy": policies["objects"]}},
 	} {
 		w, err := archive.Create("iam-assets/" + name + ".json")
 		importOK(t, err)
@@ -258,7 +258,7 @@ func TestImportedUsersHaveTheirRightsOrANote(t *testing.T) {
 			}
 		}
 		if key == "limited" && len(here) == 0 {
-			t.Error("a service account with a policy of its own may do nothing")
+			t.Errorf("a service account with a policy of its own may do nothing; in MinIO %q; notes: %s", there, notes)
 		}
 		if key == "member" && len(here) != strings.Count(iamRequests, "\n")+1 {
 			t.Errorf("a user with every right may only %q", here)

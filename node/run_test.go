@@ -20,6 +20,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/auth"
+	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/testport"
 )
 
@@ -314,8 +315,9 @@ func TestOnlyRootKeysPassTheAdminGate(t *testing.T) {
 			t.Error(err)
 		}
 	}()
+	target := "http://node:8083/metrics?x=1"
 	request := func(key, secret string) *http.Request {
-		r := httptest.NewRequest("GET", "http://node:8083/metrics?x=1", nil)
+		r := httptest.NewRequest("GET", target, nil)
 		if key != "" {
 			signer := auth.NewSigner(auth.Credential{AccessKey: key, Secret: secret}, "us-east-1")
 			if err := signer.SignHTTP(r, auth.EmptySHA256, time.Now()); err != nil {
@@ -347,5 +349,26 @@ func TestOnlyRootKeysPassTheAdminGate(t *testing.T) {
 		if err := n.doors.AdmitRoot(request(bad[0], bad[1])); !ais.IsKind(err, ais.Denied) {
 			t.Errorf("key %q: got %v, want kind Denied", bad[0], err)
 		}
+	}
+
+	for _, c := range []control.Command{
+		control.UserPut{User: control.User{Name: "mona", ID: "m1", Policies: []string{"monitor"}}},
+		control.UserPut{User: control.User{Name: "alice", ID: "a1", Policies: []string{"readwrite"}}},
+		control.KeyPut{Key: control.Key{AccessKey: "MONA", User: "mona", Secret: testSecret}},
+		control.KeyPut{Key: control.Key{AccessKey: "ALICE", User: "alice", Secret: testSecret}},
+	} {
+		if _, _, err := n.state.Propose(t.Context(), c); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := n.doors.AdmitRoot(request("MONA", testSecret)); err != nil {
+		t.Errorf("metrics for monitor: %v", err)
+	}
+	if err := n.doors.AdmitRoot(request("ALICE", testSecret)); !ais.IsKind(err, ais.Denied) {
+		t.Errorf("metrics for an ordinary user: got %v, want kind Denied", err)
+	}
+	target = "http://node:8083/debug/pprof/heap"
+	if err := n.doors.AdmitRoot(request("MONA", testSecret)); !ais.IsKind(err, ais.Denied) {
+		t.Errorf("a profile for monitor: got %v, want kind Denied", err)
 	}
 }
