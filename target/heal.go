@@ -163,9 +163,10 @@ func (t *Target) holders(slot ais.Slot, lost []volume.Item) (nodes []ais.NodeID)
 	for i := range lost {
 		copies = max(copies, int(lost[i].Copies))
 	}
-	for _, g := range slices.Backward(t.standingOf(t.cluster.Load(), slot, copies).Chain) {
+	m := t.cluster.Load()
+	for _, g := range slices.Backward(t.standingOf(m, slot, copies).Chain) {
 		for _, id := range g.Nodes {
-			if id != t.opt.Self && !slices.Contains(nodes, id) {
+			if _, member := m.Node(id); member && id != t.opt.Self && !slices.Contains(nodes, id) {
 				nodes = append(nodes, id)
 			}
 		}

@@ -1,0 +1,24 @@
+package standing
+
+import (
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/target"
+)
+
+// holdings is what a target knows about its own replicas.
+type holdings interface {
+	Settleable() ais.MapVersion
+	Inspections(fresh int64) []target.InspectionStatus
+}
+
+// settleable returns the map version that the primary may settle, or 0. A former replica may have the only intact copy
+// of a damaged record, so the map waits until an inspection has asked all of them.
+func settleable(t holdings) ais.MapVersion {
+	v := t.Settleable()
+	if v != 0 && slices.ContainsFunc(t.Inspections(0), func(disk target.InspectionStatus) bool { return disk.Hurt > 0 && disk.HurtSince == 0 }) {
+		return 0
+	}
+	return v
+}

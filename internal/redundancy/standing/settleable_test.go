@@ -1,0 +1,28 @@
+package standing
+
+import (
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/target"
+)
+
+type inSyncWith []target.InspectionStatus
+
+func (inSyncWith) Settleable() ais.MapVersion                    { return 7 }
+func (d inSyncWith) Inspections(int64) []target.InspectionStatus { return d }
+
+func TestMapDoesNotSettleBeforeKnownDamageIsRepaired(t *testing.T) {
+	for name, c := range map[string]struct {
+		disks inSyncWith
+		want  ais.MapVersion
+	}{
+		"no damage":             {inSyncWith{{}, {}}, 7},
+		"damage awaits repair":  {inSyncWith{{}, {Hurt: 1}}, 0},
+		"no replica could help": {inSyncWith{{}, {Hurt: 1, HurtSince: 1000}}, 7},
+	} {
+		if got := settleable(c.disks); got != c.want {
+			t.Errorf("%s: reports map %d, want %d", name, got, c.want)
+		}
+	}
+}
