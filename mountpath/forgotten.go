@@ -34,7 +34,8 @@ func (a *Arrangement) MissedOf(id ais.MountpathID) *Missed {
 	return nil
 }
 
-// forget keeps what a mountpath that is being removed held.
+// forget keeps what a mountpath that is being removed held. Those that went out of service before it may have the last
+// records of its slots, so the slots wait for them. Their records are outdated, which an unknown Since says.
 func (id *identity) forget(r *memberRecord) {
 	if len(r.Held) == 0 {
 		return
@@ -44,6 +45,12 @@ func (id *identity) forget(r *memberRecord) {
 		since = ^ais.MapVersion(0)
 	}
 	id.Forgotten = append(slices.Clip(id.Forgotten), forgottenRecord{Slots: r.Held, Since: since})
+	held, _ := ais.ReadSlotSet(r.Held) // check has read it
+	for i := range id.Mountpaths {
+		if earlier := &id.Mountpaths[i]; earlier != r && !earlier.State.Readable() && earlier.Since < since {
+			earlier.hold(held, 0)
+		}
+	}
 }
 
 func (s *Set) update(f func(*identity)) error {

@@ -79,6 +79,39 @@ func TestOutdatedDiskIsKeptAsTheLastCopy(t *testing.T) {
 	})
 }
 
+func TestSlotsOfAForgottenDiskWaitForOneThatWasLostEarlier(t *testing.T) {
+	for _, returns := range []bool{true, false} {
+		runScript(t, 1, 2, func(s *script) {
+			s.mounts = []string{"/mnt/a", "/mnt/b", "/mnt/c", "/mnt/d"}
+			s.addNode()
+			s.setState(cmap.Out, 1)
+			s.settleMap()
+			node, earlier := s.nodes[2].target, s.loseFirstDisk(2)
+			s.settleMap()
+			pair := slices.Clone(orderOf(node, s.slot(s.key))[:2])
+			for _, d := range pair {
+				node.Fail(d.Path.ID, errors.New("the test fails it"))
+			}
+			s.sleep(townLife)
+			for _, d := range pair {
+				if err := node.Forget(s.ctx, d.Path.ID); err != nil {
+					t.Fatal(err)
+				}
+			}
+			s.sleep(2 * townLife)
+			s.wantReadRefused(2)
+			want := "old"
+			if returns {
+				s.enable(2, earlier)
+			} else if want = absent; node.Forget(s.ctx, earlier) != nil {
+				t.Fatal("the earlier disk cannot be forgotten")
+			}
+			s.settleMap()
+			s.wantValue(want, 2)
+		})
+	}
+}
+
 func TestOutdatedDiskRevivesNothingOnceTheOtherIsBack(t *testing.T) {
 	runScript(t, 1, 2, func(s *script) {
 		s.enable(1, s.strandOutdatedDisk())

@@ -90,6 +90,8 @@ func table() []mutation {
 			"target/internal/diskset/copy.go", edits{"&& x == y": "&& (x == y || true)"}},
 		{"restored disks are not in sync", "target", "TestRestoredDisksAreNotTrusted",
 			"mountpath/forgotten.go", edits{"r.Returning = r.State.Readable()": "r.Returning = false"}},
+		{"the slots of a forgotten disk wait for one that was lost earlier", "target", "TestSlotsOfAForgottenDiskWaitForOneThatWasLostEarlier",
+			"mountpath/forgotten.go", edits{"earlier.hold(held, 0)": "_ = held"}},
 
 		// Detection of restores.
 		{"restore: a known incarnation is a restore", "internal/redundancy/restore", "TestJudge",
