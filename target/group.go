@@ -474,7 +474,7 @@ func (w *write) answered(ctx context.Context, a *ack) error {
 	if ais.IsKind(a.err, ais.Exhausted) {
 		if w.t.full.Refused(a.from.node, d.short); !d.short {
 			d.short = true
-		} else if !w.full.Swap(true) {
+		} else if !w.full.Swap(true) && w.pending.Priority() != space.System { // a delete needs little room, and waits for it
 			return a.err
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/volume"
 )
 
@@ -382,6 +383,15 @@ func (t *Target) Ready(b *ais.Bucket, name string, write bool) error {
 
 // Delete deletes the current version or a named one, as the bucket's versioning says.
 func (t *Target) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteResult, error) {
+	before := t.clock.Peek()
+	done, err := tryDelete(ctx, t, r)
+	if ais.IsKind(err, ais.Unavailable) && disk.IsFull(err) {
+		return repeatDelete(ctx, t, *r, before, err)
+	}
+	return done, err
+}
+
+func tryDelete(ctx context.Context, t *Target, r *ais.DeleteRequest) (ais.DeleteResult, error) {
 	var none ais.DeleteResult
 	if err := ais.CheckName(r.Name); err != nil {
 		return none, err
@@ -432,7 +442,7 @@ func (t *Target) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteRe
 	}
 	modified := p.Modified()
 	if err := t.commit(ctx, o, o.lead, p, func() {}); err != nil {
-		return none, err
+		return none, blameFullDisk(o.lead, err)
 	}
 	if r.Version == nil {
 		return ais.DeleteResult{Existed: existed != nil || always, Modified: modified}, nil

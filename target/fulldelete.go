@@ -1,0 +1,49 @@
+package target
+
+import (
+	"context"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/volume"
+)
+
+// A store on a full disk may stop and open again to make room. A delete that it interrupts may already be on the other
+// replicas, so the home repeats it instead of reporting a failure.
+
+// reopenPatience is how long an interrupted delete waits for its store.
+const reopenPatience = 10 * time.Second
+
+// blameFullDisk names the lack of space as the cause of an unknown outcome, if the store has stopped for it.
+func blameFullDisk(st *volume.Store, err error) error {
+	if stopped := st.Err(); disk.IsFull(stopped) && ais.IsKind(err, ais.Unavailable) {
+		return ais.Errorf(ais.Unavailable, "write outcome unknown: %w", stopped)
+	}
+	return err
+}
+
+// repeatDelete repeats a delete that has ended with the error unknown, and returns that unless a repeat succeeds. It
+// spares what was written after the stamp before. Delete markers are left to the gateway, which repeats them.
+func repeatDelete(ctx context.Context, t *Target, r ais.DeleteRequest, before ais.Stamp, unknown error) (ais.DeleteResult, error) {
+	r.Ordered = true // the first tombstone may be missing on a replica
+	if r.Condition.IfNotAfter.IsZero() && (r.Version == nil || r.Version.IsNull()) {
+		r.Condition.IfNotAfter = before
+	}
+	slot := t.slotOf(r.Bucket.ID, r.Name)
+	for end := time.Now().Add(reopenPatience); time.Now().Before(end) && flow.Sleep(ctx, askAgain) == nil; {
+		home, _ := t.cluster.Load().Home(slot)
+		if home != t.opt.Self || r.Version == nil && t.newest(r.Bucket).Versioning != ais.VersioningOff {
+			break
+		}
+		done, err := tryDelete(ctx, t, &r)
+		if err == nil {
+			return done, nil
+		}
+		if !ais.IsKind(err, ais.Unavailable) && !ais.IsKind(err, ais.StaleMap) {
+			break
+		}
+	}
+	return ais.DeleteResult{}, unknown
+}
