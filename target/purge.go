@@ -19,6 +19,9 @@ const purgeEvery = 60 * time.Second
 // idleMost is how long payload of which no record has come is kept. It is far longer than any write waits for copies.
 const idleMost = 24 * time.Hour
 
+// abandonedAfter takes its place if the writer has ended.
+const abandonedAfter = 2 * time.Minute
+
 // runPurge lets tombstones go. They are needed by nobody once every copy is whole and has them, and nobody else
 // holds anything of the slot: see purgeable.
 func (t *Target) runPurge(ctx context.Context) {
@@ -28,6 +31,7 @@ func (t *Target) runPurge(ctx context.Context) {
 	for flow.Wait(ctx, tick.C) {
 		for _, st := range t.disks.Stores() {
 			st.DropIdleWrites(idleMost.Milliseconds())
+			volume.NewSweep(st).With(writers{t}).DropAbandoned(abandonedAfter)
 		}
 		for _, set := range t.packs.Abandoned(t.opt.Now()) {
 			t.DropPack(set)

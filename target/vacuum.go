@@ -2,8 +2,10 @@ package target
 
 import (
 	"context"
+	"encoding/binary"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/volume"
 )
 
@@ -19,7 +21,15 @@ func (t *Target) Garbage() map[ais.MountpathID][]volume.Garbage {
 // SweepOf returns the sweep of a mountpath in service.
 func SweepOf(t *Target, at ais.MountpathID) (volume.Sweep, error) {
 	st, err := t.disks.Store(at)
-	return volume.NewSweep(st), err
+	return volume.NewSweep(st).With(writers{t}), err
+}
+
+// writers implements volume.Writers by the cluster map. A wrong answer costs only the sending of a payload again.
+type writers struct{ t *Target }
+
+func (x writers) Ended(w ais.WriteID) bool {
+	n, ok := x.t.cluster.Load().Node(ais.NodeID(binary.BigEndian.Uint64(w[:])))
+	return !ok || n.State != cmap.Alive || n.Epoch > w.Epoch()
 }
 
 // Vacuum empties a volume, as volume.Store.Vacuum says. One whose mountpath is gone needs none.

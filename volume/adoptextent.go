@@ -304,8 +304,13 @@ func (s *Store) DropWrite(write ais.WriteID) {
 // DropIdleWrites gives up adopted extents that no record refers to and to which nothing was added for some
 // milliseconds.
 func (s *Store) DropIdleWrites(olderThan int64) {
+	dropIdle(s, olderThan, func(ais.WriteID) bool { return true })
+}
+
+// dropIdle is DropIdleWrites for the writes that match. It reports whether it has left any of them.
+func dropIdle(s *Store, olderThan int64, match func(ais.WriteID) bool) (left bool) {
 	if s.enter() != nil {
-		return
+		return false
 	}
 	defer s.leave()
 	now := s.opt.Now()
@@ -316,11 +321,17 @@ func (s *Store) DropIdleWrites(olderThan int64) {
 	})
 	if err != nil {
 		_ = s.readError(err) // it stops the store
-		return
+		return false
 	}
 	slices.SortFunc(staged, func(x, y ais.WriteID) int { return bytes.Compare(x[:], y[:]) })
-	staged = slices.DeleteFunc(slices.Compact(staged), func(w ais.WriteID) bool { return !s.writes.idle(w, now-olderThan, now) })
-	for _, w := range staged {
-		s.DropWrite(w)
+	for _, w := range slices.Compact(staged) {
+		switch {
+		case !match(w):
+		case s.writes.idle(w, now-olderThan, now):
+			s.DropWrite(w)
+		default:
+			left = true
+		}
 	}
+	return left
 }

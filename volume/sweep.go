@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/storage/space"
 )
 
@@ -16,20 +17,44 @@ const (
 	sweepGarbage = 0.10
 	// sweepSealPatience is how long a sweep waits for writes that are under way in a volume that it closes.
 	sweepSealPatience = 10 * time.Second
+	// sweepIdle is how long a sweep waits to tell an abandoned body from one that is being copied.
+	sweepIdle = 5 * time.Second
 	// Tombstones and the index are worth a wait or a compaction above minorBytes and 1/minorShare of the live bytes.
 	minorBytes = 2 << 20
 	minorShare = 32
 )
 
 // Sweep is the part of a requested vacuum that goes beyond the automatic rules.
-type Sweep struct{ s *Store }
+type Sweep struct {
+	s       *Store
+	writers Writers // may be nil
+}
+
+// Writers knows the processes that send extents to a store.
+type Writers interface {
+	// Ended reports whether the process that began a write has ended, or is down.
+	Ended(ais.WriteID) bool
+}
 
 // NewSweep returns the sweep of a store.
-func NewSweep(s *Store) Sweep { return Sweep{s} }
+func NewSweep(s *Store) Sweep { return Sweep{s: s} }
+
+// With returns a sweep that also frees the unfinished bodies of writers that have ended.
+func (w Sweep) With(writers Writers) Sweep { return Sweep{w.s, writers} }
+
+// DropAbandoned gives up the extents that no record names, whose writer has ended, and that have been idle for some
+// time. A backfill may be sending such a write; it has to begin again if it pauses for longer. DropAbandoned reports
+// whether it has left any that are not idle.
+func (w Sweep) DropAbandoned(idle time.Duration) (left bool) {
+	return w.writers != nil && dropIdle(w.s, idle.Milliseconds(), w.writers.Ended)
+}
 
 // Garbage finishes the removal of dropped slots and dead extents, closes the open volumes that hold garbage, and returns
 // what Store.Vacuum should empty. It ignores Config.VacuumMinAge. alive is called while it waits.
 func (w Sweep) Garbage(ctx context.Context, alive func()) ([]Garbage, error) {
+	if w.DropAbandoned(sweepIdle) && flow.Sleep(ctx, sweepIdle) == nil {
+		w.DropAbandoned(sweepIdle)
+	}
 	s := w.s
 	if err := s.enter(); err != nil {
 		return nil, err
