@@ -3,7 +3,10 @@ package target
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -97,10 +100,12 @@ func TestReturnedNodeLeavesFreedSetsBeforeTheMapSettles(t *testing.T) {
 				defer c.end()
 				c.storeCoded()
 				equip := c.equip
+				var losses atomic.Int64
 				c.locked(func() {
 					c.waits = true
 					c.equip = func(node *citizen, o *Options, mux *transport.Mux, end *transport.Endpoint) {
 						equip(node, o, mux, end)
+						o.Logger = slog.New(lossCounter{o.Logger.Handler(), &losses})
 						o.SetGone = func(ctx context.Context, set ais.SetID) bool { // slower than the backfill
 							return flow.Sleep(ctx, 3*time.Second) == nil && how.gone && c.coder(3).Short(ctx, set)
 						}
@@ -128,6 +133,9 @@ func TestReturnedNodeLeavesFreedSetsBeforeTheMapSettles(t *testing.T) {
 				if how.rebuild && !withdrawn {
 					t.Error("node 3 has discarded location lists, and kept its claims")
 				}
+				if n := losses.Load(); n > 0 {
+					t.Errorf("node 3 has logged %d lost sets, and nothing is lost", n)
+				}
 				c.verify("after the return")
 				for key := range c.stored {
 					if stores, _ := ReplicasOf(c.nodes[3].target, c.Newest().Version(), c.slot(key), 2); slices.Contains(c.Newest().Group(c.slot(key), 2), 3) {
@@ -139,6 +147,22 @@ func TestReturnedNodeLeavesFreedSetsBeforeTheMapSettles(t *testing.T) {
 			})
 		})
 	}
+}
+
+// lossCounter counts the errors about lost sets.
+type lossCounter struct {
+	slog.Handler
+	n *atomic.Int64
+}
+
+func (lossCounter) Enabled(_ context.Context, l slog.Level) bool { return l >= slog.LevelError }
+func (h lossCounter) WithAttrs([]slog.Attr) slog.Handler         { return h }
+
+func (h lossCounter) Handle(_ context.Context, r slog.Record) error {
+	if strings.Contains(r.Message, "lost coded set") {
+		h.n.Add(1)
+	}
+	return nil
 }
 
 // freeAllSets has the running nodes copy their records out of all sets, and removes their shards.

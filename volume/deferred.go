@@ -122,7 +122,7 @@ func (s *Store) ReplayDeferred(ctx context.Context, gone func(context.Context, a
 			b.key = append(b.key[:0], deferredKey(y, lsn)...)
 			b.del()
 			if readErr != nil {
-				s.opt.Logger.Error("discarding the keys of a lost coded set", "shard", y.Volume, "bucket", y.Bucket, "records", len(y.Places))
+				s.opt.Logger.Debug("discarding a location list", "shard", y.Volume, "bucket", y.Bucket, "records", len(y.Places))
 				return b.dropSystem(systemKey(nil, y, lsn))
 			}
 			return b.takeLate(all)

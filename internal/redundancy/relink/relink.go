@@ -75,11 +75,21 @@ func (h Host[Disk]) replay(ctx context.Context) (complete bool) {
 		complete = false
 		recorded := false
 		err := st.ReplayDeferred(ctx, func(ctx context.Context, set ais.SetID) bool {
-			if gone := h.Gone(ctx, set); !gone || !h.Map().Returned(h.Self) {
-				return gone
+			m := h.Map()
+			// A target's map can lag behind its lease, and does not show a return then.
+			if n, ok := m.Node(h.Self); !ok || n.State != cmap.Alive || !h.Gone(ctx, set) || h.Map() != m {
+				return false
+			}
+			if !m.Returned(h.Self) {
+				h.Log.Error("discarding the keys of a lost coded set", "set", set)
+				return true
 			}
 			// The keys may live on in another set, so the store must stop claiming to have all keys.
-			recorded = recorded || volume.LoseKeys(st, set) == nil
+			if !recorded {
+				if recorded = volume.LoseKeys(st, set) == nil; recorded {
+					h.Log.Info("coded sets were removed while this node was out: it copies their keys from the other replicas", "set", set)
+				}
+			}
 			return recorded
 		})
 		if err != nil && ctx.Err() == nil {
