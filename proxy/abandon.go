@@ -11,8 +11,12 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 )
 
-// probePatience multiplies Limits.Doubt for the time in which a former home must answer a probe.
-const probePatience = 3
+const (
+	// probePatience multiplies Limits.Doubt for the time in which a former home must answer a probe.
+	probePatience = 3
+	// probesMissedMax is how many probes in a row it may miss. An overloaded node misses some.
+	probesMissedMax = 4
+)
 
 // doWatched is Gateway.do, but gives up on a node that the map has replaced and that is silent. A frozen machine keeps
 // its connections open, and a client that is kept alive has no timeout of its own. The map alone does not tell:
@@ -20,10 +24,15 @@ const probePatience = 3
 func (p *passage) doWatched(a *attempt, home Home, req *fasthttp.Request, resp *fasthttp.Response) error {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(a.ctx))
 	ended := make(chan struct{})
-	timer := time.AfterFunc(p.g.config.Limits.Doubt, func() {
+	timer := time.AfterFunc(probePatience*p.g.config.Limits.Doubt, func() {
 		defer close(ended)
-		for !p.replaced(home) || !p.g.silent(ctx, home) {
-			if flow.Sleep(ctx, p.g.config.Limits.Doubt) != nil {
+		for missed := 0; missed < probesMissedMax; {
+			if p.replaced(home) && p.g.silent(ctx, home) {
+				missed++
+				continue
+			}
+			missed = 0
+			if flow.Sleep(ctx, probePatience*p.g.config.Limits.Doubt) != nil {
 				return
 			}
 		}

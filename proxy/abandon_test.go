@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -18,11 +19,12 @@ func TestAReplacedHomeIsAbandonedOnlyIfItIsSilent(t *testing.T) {
 		b := newBoard()
 		b.set("", Home{Node: 2})
 		probes := make(chan struct{})
+		var sent atomic.Int32
 		gateway := start(t, 1, b, func(c *Config) {
 			c.Limits.Doubt, c.DoShort = time.Millisecond, nil
 			c.Do = func(ctx context.Context, _ Home, req *fasthttp.Request, resp *fasthttp.Response) error {
 				if len(req.Header.Peek(headerPassed)) == 0 {
-					if frozen {
+					if frozen || sent.Add(1)%probesMissedMax != 0 { // the live node is overloaded
 						<-ctx.Done()
 						return ctx.Err()
 					}
