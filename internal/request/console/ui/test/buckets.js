@@ -104,7 +104,8 @@ test("encryption, CORS and notifications are edited, and the changes are in the 
   await button(page, "Remove https://b.example").click();
   await submit(page);
   const preflight = async (origin) =>
-    (await fetch(`${endpoint}/site/x`, { method: "OPTIONS", headers: { origin, "access-control-request-method": "GET" } })).status;
+    (await fetch(`${endpoint}/site/x`, { method: "OPTIONS", headers: { origin, "access-control-request-method": "GET" } }))
+      .status;
   assert.deepEqual([await preflight("https://a.example"), await preflight("https://b.example")], [200, 403]);
 
   await button(page, "Add a notification").click();

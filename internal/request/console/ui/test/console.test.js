@@ -7,4 +7,5 @@ import "./folders.js";
 import "./archive.js";
 import "./devices.js";
 import "./admin.js";
+import "./roles.js";
 import "./nodes.js";

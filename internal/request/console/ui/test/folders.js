@@ -10,7 +10,7 @@ function unzip(file) {
   const end = file.length - 22;
   assert.equal(file.readUInt32LE(end), 0x06054b50);
   const members = {};
-  for (let at = file.readUInt32LE(end + 16); at < end; ) {
+  for (let at = file.readUInt32LE(end + 16); at < end;) {
     const [size, local] = [file.readUInt32LE(at + 24), file.readUInt32LE(at + 42)];
     const [name, extra] = [file.readUInt16LE(at + 28), file.readUInt16LE(at + 30)];
     const start = local + 30 + name + file.readUInt16LE(local + 28);
@@ -31,7 +31,12 @@ test("a folder is downloaded as a zip, and only if every object may be read", as
   await put("album", "2026/work/a", "a");
   await put("album", "2026/work/secret", "secret");
   const Statement = [
-    { Effect: "Allow", Action: "s3:ListBucket", Resource: "arn:aws:s3:::album", Condition: { StringLike: { "s3:prefix": "2026/*" } } },
+    {
+      Effect: "Allow",
+      Action: "s3:ListBucket",
+      Resource: "arn:aws:s3:::album",
+      Condition: { StringLike: { "s3:prefix": "2026/*" } },
+    },
     { Effect: "Allow", Action: "s3:GetObject", Resource: "arn:aws:s3:::album/*" },
     { Effect: "Deny", Action: "s3:GetObject", Resource: "arn:aws:s3:::album/*/secret" },
   ];

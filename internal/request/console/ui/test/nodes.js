@@ -82,12 +82,17 @@ test("the page follows the death of another node, and then of its own", async (t
   await see(region(page, "Throughput"), "requests per second");
   const { samples, missing } = await rest("GET", "/cluster/performance/history");
   assert.deepEqual(missing, []);
-  assert.ok(samples.some((sample) => sample.received_bytes > 10_000 && sample.p99_seconds > 0), "the history lacks the uploads of the earlier tests");
+  assert.ok(
+    samples.some((sample) => sample.received_bytes > 10_000 && sample.p99_seconds > 0),
+    "the history lacks the uploads of the earlier tests",
+  );
 
   process.kill(nodes[2].pid, "SIGKILL");
   await see(page, "Redundancy is reduced");
   await see(page, "2 of 3");
-  const warning = region(page, "Warnings").locator(".notice", { hasText: `node 127.0.0.1:${nodes[2].ports.public} has been down since` });
+  const warning = region(page, "Warnings").locator(".notice", {
+    hasText: `node 127.0.0.1:${nodes[2].ports.public} has been down since`,
+  });
   await see(warning, /^\d+ buckets.* no redundancy left, because node/);
   await see(warning, "Unless the node returns, its data is copied");
   assert.equal(await region(page, "Warnings").locator(".notice", { hasText: "survives the loss of" }).count(), 1);

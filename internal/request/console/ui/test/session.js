@@ -64,6 +64,7 @@ test("a user with one bucket lands in it, is denied the rest, and is asked again
     "Buckets",
     "Objects",
     "Jobs",
+    "My keys",
   ]);
   for (const route of ["objects/private", "access", "devices"]) {
     await page.goto(`${endpoint}/_console/#/${route}`);
@@ -101,7 +102,17 @@ test("the console works by keyboard, in the dark, and at phone width", async (t)
   await page.emulateMedia({ colorScheme: "light" });
   await page.waitForFunction((old) => getComputedStyle(document.body).backgroundColor !== old, dark);
 
-  for (const title of ["Overview", "Nodes and disks", "Buckets", "Objects", "Block devices", "Jobs", "Logs", "Access", "Settings"]) {
+  for (const title of [
+    "Overview",
+    "Nodes and disks",
+    "Buckets",
+    "Objects",
+    "Block devices",
+    "Jobs",
+    "Logs",
+    "Access",
+    "Settings",
+  ]) {
     await button(page, "Menu").click();
     await goTo(page, title);
     await page.getByRole("heading", { name: title, level: 1 }).waitFor();

@@ -1,6 +1,6 @@
 // The REST API under /v1.
 import { hasStatus } from "./errors";
-import { call, isRoot } from "./session";
+import { call } from "./session";
 import { encode, type Parameters } from "./sigv4";
 import type { Bucket, Schema } from "./types";
 
@@ -42,7 +42,7 @@ export async function listBuckets(signal?: AbortSignal, mine?: true): Promise<Bu
       after = page.next;
     } while (after);
   } catch (error) {
-    if (mine || isRoot() || !hasStatus(error, 403)) throw error;
+    if (mine || !hasStatus(error, 403)) throw error;
     return listBuckets(signal, true);
   }
   return buckets;

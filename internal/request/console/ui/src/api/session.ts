@@ -8,7 +8,6 @@ import { parseXML, textOf } from "./xml";
 
 export interface Session {
   user: string;
-  root: boolean;
   /** The access key that signed in. Its secret is not kept. A user of an identity provider has none. */
   accessKey?: string;
   temporary: Credentials;
@@ -33,8 +32,6 @@ export const session = new Store(resume());
 
 // Signing out applies to all tabs, and signing in to those that show the sign-in page.
 onSavedElsewhere((exists) => exists !== (session.value !== null) && location.reload());
-
-export const isRoot = () => session.value?.root === true;
 
 async function sts(form: string, credentials: Credentials) {
   const headers = { "content-type": "application/x-www-form-urlencoded" };
@@ -75,7 +72,6 @@ export async function startSession(reply: Element, accessKey?: string) {
   const user = arn.split("/")[1] ?? "root"; // assumed-role/USER/SESSION
   const started: Session = {
     user,
-    root: user === "root",
     accessKey,
     temporary: credentials,
     expires: Date.parse(field("Expiration")),

@@ -1,5 +1,6 @@
 import { LogOut, Menu, Moon, SearchX, Sun } from "lucide-preact";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { may } from "../api/caller";
 import { signOut, type Session } from "../api/session";
 import { useStore } from "../lib/store";
 import { UploadTray } from "../pages/objects/UploadTray";
@@ -21,7 +22,7 @@ export function Shell({ session }: { session: Session }) {
   const main = useRef<HTMLElement>(null);
   const corner = useRef<HTMLDivElement>(null);
   const [covered, setCovered] = useState(0);
-  const page = pages.find(({ path }) => path === (current.page || (session.root ? "overview" : "objects")));
+  const page = pages.find(({ path }) => path === (current.page || (may("ViewCluster") ? "overview" : "objects")));
 
   useEffect(() => {
     document.title = `${page?.title ?? "Not found"} · ais`;
@@ -49,7 +50,7 @@ export function Shell({ session }: { session: Session }) {
         </div>
         <nav aria-label="Pages">
           {pages
-            .filter(({ admin }) => session.root || !admin)
+            .filter(({ shown }) => shown?.() ?? true)
             .map((item) => (
               <a
                 key={item.path}

@@ -8,10 +8,13 @@ import {
   ScrollText,
   Server,
   SlidersHorizontal,
+  Users,
   type LucideIcon,
 } from "lucide-preact";
 import type { ComponentType } from "preact";
+import { hasOwnKeys, may } from "../api/caller";
 import { Access } from "../pages/access/Access";
+import { OwnKeys } from "../pages/access/OwnKeys";
 import { Buckets } from "../pages/buckets/Buckets";
 import { Devices } from "../pages/devices/Devices";
 import { Jobs } from "../pages/jobs/Jobs";
@@ -28,19 +31,20 @@ export interface Page {
   title: string;
   icon: LucideIcon;
   view: ComponentType<{ route: Route }>;
-  /** Only root sees it in the menu. The cluster, not this flag, enforces permissions. */
-  admin?: boolean;
+  /** Whether the user has it in the menu. The cluster, not this, enforces permissions. */
+  shown?: () => boolean;
 }
 
 /** The pages in menu order. To add a page, write its view under src/pages and add a row here. */
 export const pages: Page[] = [
-  { path: "overview", title: "Overview", icon: Gauge, view: Overview, admin: true },
-  { path: "nodes", title: "Nodes and disks", icon: Server, view: Nodes, admin: true },
+  { path: "overview", title: "Overview", icon: Gauge, view: Overview, shown: () => may("ViewCluster") },
+  { path: "nodes", title: "Nodes and disks", icon: Server, view: Nodes, shown: () => may("ViewCluster") },
   { path: "buckets", title: "Buckets", icon: Database, view: Buckets },
   { path: "objects", title: "Objects", icon: FolderOpen, view: Objects },
-  { path: "devices", title: "Block devices", icon: Cylinder, view: Devices, admin: true },
+  { path: "devices", title: "Block devices", icon: Cylinder, view: Devices, shown: () => may("ViewCluster") },
   { path: "jobs", title: "Jobs", icon: ListChecks, view: Jobs },
-  { path: "logs", title: "Logs", icon: ScrollText, view: Logs, admin: true },
-  { path: "access", title: "Access", icon: KeyRound, view: Access, admin: true },
-  { path: "settings", title: "Settings", icon: SlidersHorizontal, view: Settings, admin: true },
+  { path: "logs", title: "Logs", icon: ScrollText, view: Logs, shown: () => may("ViewLogs") },
+  { path: "access", title: "Access", icon: Users, view: Access, shown: () => may("ViewUsers") },
+  { path: "keys", title: "My keys", icon: KeyRound, view: OwnKeys, shown: hasOwnKeys },
+  { path: "settings", title: "Settings", icon: SlidersHorizontal, view: Settings, shown: () => may("ViewCluster") },
 ];

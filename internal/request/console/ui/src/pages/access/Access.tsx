@@ -1,4 +1,5 @@
 import { Plus } from "lucide-preact";
+import { may } from "../../api/caller";
 import { href, type Route } from "../../app/router";
 import { useQuery } from "../../lib/query";
 import { Button } from "../../ui/Button";
@@ -25,7 +26,7 @@ export function Access({ route }: { route: Route }) {
   return (
     <>
       <PageHeader title="Access" about="Who may use the cluster, and what they may do.">
-        {current && (
+        {current && may("Administer") && (
           <Button kind="primary" icon={Plus} onClick={() => openDialog(<Editor directory={current} />)}>
             {add}
           </Button>

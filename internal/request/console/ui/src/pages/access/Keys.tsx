@@ -1,4 +1,5 @@
-import { Ban, CirclePlay } from "lucide-preact";
+import { Ban, CirclePlay, RefreshCw } from "lucide-preact";
+import { may } from "../../api/caller";
 import { change, v1 } from "../../api/rest";
 import { session } from "../../api/session";
 import type { Schema } from "../../api/types";
@@ -13,6 +14,7 @@ import { Notice } from "../../ui/Notice";
 import { Badge } from "../../ui/Status";
 import { Table } from "../../ui/Table";
 import type { Directory } from "./directory";
+import { changeKeys, Proof } from "./Proof";
 import { RemoveButton } from "./Rows";
 
 type Key = Schema["AccessKey"];
@@ -22,10 +24,13 @@ const isOwn = (key: Key) => key.access_key === session.value?.accessKey;
 const effect = (key: Key) =>
   `Clients, sessions and shared links that use this key of ${key.user} stop working at once.${isOwn(key) ? " You are signed in with it." : ""}`;
 
-export const Keys = ({ directory }: { directory: Directory }) => (
+export const Keys = ({ directory }: { directory: Directory }) => <KeyTable keys={directory.keys} />;
+
+/** With own, the keys are those of the signed-in user. */
+export const KeyTable = ({ keys, own }: { keys: Key[]; own?: boolean }) => (
   <Table
     label="Access keys"
-    rows={directory.keys}
+    rows={keys}
     id={(key) => key.access_key}
     columns={[
       {
@@ -33,30 +38,49 @@ export const Keys = ({ directory }: { directory: Directory }) => (
         kind: "main",
         cell: (key) => (
           <>
-            <span class="mono">{key.access_key}</span> {isOwn(key) && <Badge tone="info">This session</Badge>}
+            <span class="mono">{key.access_key}</span> {isOwn(key) && <Badge tone="info">This session</Badge>}{" "}
+            {key.policy && (
+              <button class="link" onClick={() => openDialog(<KeyPolicy accessKey={key} />)}>
+                Limited by a policy
+              </button>
+            )}
           </>
         ),
       },
       { title: "User", cell: (key) => key.user },
       { title: "Created", optional: true, cell: (key) => <span class="muted">{dateTime(key.created)}</span> },
       {
+        title: "Expires",
+        optional: true,
+        cell: (key) => <span class="muted">{key.expires ? dateTime(key.expires) : "Never"}</span>,
+      },
+      {
         title: "State",
         optional: true,
-        cell: (key) => (key.disabled ? <Badge>Disabled</Badge> : <Badge tone="good">Active</Badge>),
+        cell: (key) =>
+          key.disabled || key.expired ? <Badge>{key.expired ? "Expired" : "Disabled"}</Badge> : <Badge tone="good">Active</Badge>,
       },
       {
         title: "Actions",
         kind: "narrow",
-        cell: (key) => (
-          <>
-            <IconButton
-              icon={key.disabled ? CirclePlay : Ban}
-              label={`${key.disabled ? "Enable" : "Disable"} ${key.access_key}`}
-              onClick={() => openDialog(<Toggle accessKey={key} />)}
-            />
-            <RemoveButton name={key.access_key} path={() => v1`/keys/${key.access_key}`} effect={effect(key)} />
-          </>
-        ),
+        cell: (key) =>
+          (own || may("Administer")) && (
+            <>
+              {!key.disabled && !key.expired && (
+                <IconButton
+                  icon={RefreshCw}
+                  label={`Rotate ${key.access_key}`}
+                  onClick={() => openDialog(<Rotate accessKey={key} />)}
+                />
+              )}
+              <IconButton
+                icon={key.disabled ? CirclePlay : Ban}
+                label={`${key.disabled ? "Enable" : "Disable"} ${key.access_key}`}
+                onClick={() => openDialog(<Toggle accessKey={key} />)}
+              />
+              <RemoveButton name={key.access_key} path={() => v1`/keys/${key.access_key}`} effect={effect(key)} own={own} />
+            </>
+          ),
       },
     ]}
   />
@@ -70,12 +94,49 @@ function Toggle({ accessKey: key }: { accessKey: Key }) {
       submit={verb}
       done={`The key is ${verb.toLowerCase()}d.`}
       confirm={isOwn(key) ? key.access_key : undefined}
-      onSubmit={async () => change("PATCH", v1`/keys/${key.access_key}`, { disabled: !key.disabled })}
+      onSubmit={async (form) => void (await changeKeys(form, "PATCH", v1`/keys/${key.access_key}`, { disabled: !key.disabled }))}
     >
       <p>{key.disabled ? "The key works again at once." : `${effect(key)} It can be enabled again.`}</p>
+      {key.disabled && <Proof />}
     </FormDialog>
   );
 }
+
+function Rotate({ accessKey: key }: { accessKey: Key }) {
+  async function rotate(form: Values) {
+    openDialog(
+      <NewSecret
+        {...await changeKeys(form, "POST", v1`/keys/${key.access_key}/rotate`, { grace: form.raw("grace") || undefined })}
+      />,
+    );
+  }
+  const graces: [string, string][] = [
+    ["1h", "In 1 hour"],
+    ["24h", "In 1 day"],
+    ["168h", "In 7 days"],
+  ];
+  // A root key cannot expire. Without a grace period, the key of this session would end it before the new secret is copied.
+  const options = [...(key.user === "root" ? [] : graces), ...(isOwn(key) ? [] : [["", "At once"] as [string, string]])];
+  return (
+    <FormDialog title={`Rotate ${key.access_key}`} submit="Rotate" disabled={options.length === 0} onSubmit={rotate}>
+      {options.length === 0 ? (
+        <p>You are signed in with this root key. Create another one, sign in with that, and remove this one.</p>
+      ) : (
+        <>
+          <p>A new key with the same policy and expiry replaces this one.</p>
+          <Select label="The old key stops working" name="grace" options={options} />
+          <Proof />
+        </>
+      )}
+    </FormDialog>
+  );
+}
+
+const KeyPolicy = ({ accessKey: key }: { accessKey: Key }) => (
+  <Modal title={`Policy of ${key.access_key}`} kind="wide" onClose={useClose()}>
+    <pre tabIndex={0}>{JSON.stringify(key.policy, null, 2)}</pre>
+  </Modal>
+);
 
 export function CreateKey({ directory }: { directory: Directory }) {
   async function create(form: Values) {

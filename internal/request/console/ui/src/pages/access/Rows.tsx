@@ -1,6 +1,7 @@
 // What the rows of users, keys, groups and policies share.
 import { Pencil, Trash2 } from "lucide-preact";
 import type { VNode } from "preact";
+import { may } from "../../api/caller";
 import { change } from "../../api/rest";
 import { IconButton } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
@@ -18,11 +19,10 @@ export const Names = ({ names }: { names: string[] }) =>
     </div>
   );
 
-export const EditButton = ({ name, editor }: { name: string; editor: VNode }) => (
-  <IconButton icon={Pencil} label={`Edit ${name}`} onClick={() => openDialog(editor)} />
-);
+export const EditButton = ({ name, editor }: { name: string; editor: VNode }) =>
+  may("Administer") && <IconButton icon={Pencil} label={`Edit ${name}`} onClick={() => openDialog(editor)} />;
 
-export function RemoveButton({ name, path, effect }: { name: string; path: () => string; effect: string }) {
+export function RemoveButton({ name, path, effect, own }: { name: string; path: () => string; effect: string; own?: boolean }) {
   const dialog = (
     <FormDialog
       title={`Remove ${name}`}
@@ -34,5 +34,5 @@ export function RemoveButton({ name, path, effect }: { name: string; path: () =>
       <p>{effect}</p>
     </FormDialog>
   );
-  return <IconButton icon={Trash2} label={`Remove ${name}`} onClick={() => openDialog(dialog)} />;
+  return (own || may("Administer")) && <IconButton icon={Trash2} label={`Remove ${name}`} onClick={() => openDialog(dialog)} />;
 }

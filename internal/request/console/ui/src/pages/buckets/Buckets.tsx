@@ -1,6 +1,6 @@
 import { Database, FolderOpen, Plus } from "lucide-preact";
+import { may } from "../../api/caller";
 import { listBuckets } from "../../api/rest";
-import { isRoot } from "../../api/session";
 import type { Bucket } from "../../api/types";
 import { href, navigate, useSearch, type Route } from "../../app/router";
 import { bytes, count } from "../../lib/format";
@@ -53,7 +53,7 @@ export const NoBuckets = () => (
         <Button kind="primary" icon={Plus} onClick={() => openDialog(<CreateBucket />)}>
           Create your first bucket
         </Button>
-        {!isRoot() && <Button onClick={() => openDialog(<OpenLocation />)}>Open a bucket by name</Button>}
+        {!may("Administer") && <Button onClick={() => openDialog(<OpenLocation />)}>Open a bucket by name</Button>}
       </div>
     }
   >

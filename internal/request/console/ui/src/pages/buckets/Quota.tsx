@@ -1,4 +1,4 @@
-import { isRoot } from "../../api/session";
+import { may } from "../../api/caller";
 import { bytes, count, exactBytes, parseBytes } from "../../lib/format";
 import { Field } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
@@ -9,7 +9,11 @@ import { changeBucket, Property, type BucketProps } from "./Property";
 export function Quota({ bucket }: BucketProps) {
   const { usage } = bucket;
   return (
-    <Property title="Quota" about="Writes are refused above these limits." editor={isRoot() && <Editor bucket={bucket} />}>
+    <Property
+      title="Quota"
+      about="Writes are refused above these limits."
+      editor={may("Administer") && <Editor bucket={bucket} />}
+    >
       <Facts
         rows={[
           ["Size", <Limit used={(usage?.bytes ?? 0) + (usage?.upload_bytes ?? 0)} limit={bucket.quota_bytes} format={bytes} />],

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
+import { may } from "../../api/caller";
 import { change, get, v1 } from "../../api/rest";
-import { isRoot } from "../../api/session";
 import type { Schema } from "../../api/types";
 import { count, duration, sentence } from "../../lib/format";
 import { useQuery } from "../../lib/query";
@@ -18,10 +18,10 @@ export const Replication = ({ bucket }: BucketProps) => (
   <Property
     title="Replication"
     about="Keeps a copy in another ais cluster or S3 store."
-    editor={isRoot() && <Editor bucket={bucket} />}
+    editor={may("Administer") && <Editor bucket={bucket} />}
   >
     {bucket.replicate ? <Status bucket={bucket} /> : <Facts rows={[["State", <Badge>Off</Badge>]]} />}
-    {bucket.replicate && isRoot() && (
+    {bucket.replicate && may("Administer") && (
       <button class="link" onClick={() => openDialog(<Stop bucket={bucket} />)}>
         Stop replicating
       </button>

@@ -1,4 +1,5 @@
 import { Maximize2, Trash2 } from "lucide-preact";
+import { may } from "../../api/caller";
 import { getDevice } from "../../api/devices";
 import { change, v1 } from "../../api/rest";
 import type { Device } from "../../api/types";
@@ -31,12 +32,12 @@ export function DeviceDetail({ name }: { name: string }) {
         about={current && `Created ${dateTime(current.created)}`}
         back={["Block devices", href("devices")]}
       >
-        {current && current.state !== "removing" && (
+        {current && may("Administer") && current.state !== "removing" && (
           <Button icon={Trash2} onClick={() => openDialog(<RemoveDevice device={current} />)}>
             Remove device
           </Button>
         )}
-        {current?.state === "ready" && (
+        {current?.state === "ready" && may("Administer") && (
           <Button icon={Maximize2} onClick={() => openDialog(<Resize device={current} />)}>
             Resize
           </Button>

@@ -1,4 +1,5 @@
 import { Cylinder, Plus } from "lucide-preact";
+import { may } from "../../api/caller";
 import { listDevices } from "../../api/devices";
 import type { Device } from "../../api/types";
 import { href, useSearch, type Route } from "../../app/router";
@@ -24,9 +25,11 @@ function DeviceList() {
     <>
       <PageHeader title="Block devices" about="Virtual disks that hosts reach over iSCSI.">
         <SearchBox label="Filter devices" value={filter} onInput={setFilter} />
-        <Button kind="primary" icon={Plus} onClick={() => openDialog(<CreateDevice />)}>
-          Create a device
-        </Button>
+        {may("Administer") && (
+          <Button kind="primary" icon={Plus} onClick={() => openDialog(<CreateDevice />)}>
+            Create a device
+          </Button>
+        )}
       </PageHeader>
       <div class="card">
         <Loaded query={query}>
@@ -46,9 +49,11 @@ const NoDevices = () => (
     icon={Cylinder}
     title="No devices yet"
     action={
-      <Button kind="primary" icon={Plus} onClick={() => openDialog(<CreateDevice />)}>
-        Create your first device
-      </Button>
+      may("Administer") && (
+        <Button kind="primary" icon={Plus} onClick={() => openDialog(<CreateDevice />)}>
+          Create your first device
+        </Button>
+      )
     }
   >
     A device takes space only where it is written. <HowToServe />

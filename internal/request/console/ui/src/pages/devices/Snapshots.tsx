@@ -1,4 +1,5 @@
 import { Camera, CopyPlus, Link, Trash2 } from "lucide-preact";
+import { may } from "../../api/caller";
 import { change, v1 } from "../../api/rest";
 import type { Device, Schema } from "../../api/types";
 import { bytes, dateTime } from "../../lib/format";
@@ -20,6 +21,7 @@ export const Snapshots = ({ device }: { device: Device }) => (
     title="Snapshots"
     about="Read-only states of the device. To restore one, clone it or run 'ais block rollback'."
     actions={
+      may("Administer") &&
       device.state === "ready" && (
         <Button icon={Camera} aria-label="Take a snapshot" onClick={() => openDialog(<TakeSnapshot device={device} />)}>
           <span class="optional">Take a snapshot</span>
@@ -58,14 +60,16 @@ function Actions(props: Props) {
   return (
     <>
       {url && <IconButton icon={Link} label={`Show the URL of ${name}`} onClick={() => openDialog(<Address {...props} />)} />}
-      {props.device.state === "ready" && (
+      {may("Administer") && props.device.state === "ready" && (
         <IconButton
           icon={CopyPlus}
           label={`Clone ${name}`}
           onClick={() => openDialog(<CloneDevice source={fullName(props)} />)}
         />
       )}
-      <IconButton icon={Trash2} label={`Remove ${name}`} onClick={() => openDialog(<RemoveSnapshot {...props} />)} />
+      {may("Administer") && (
+        <IconButton icon={Trash2} label={`Remove ${name}`} onClick={() => openDialog(<RemoveSnapshot {...props} />)} />
+      )}
     </>
   );
 }

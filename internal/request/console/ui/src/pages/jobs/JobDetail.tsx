@@ -1,7 +1,7 @@
 import { Square } from "lucide-preact";
+import { may } from "../../api/caller";
 import { deviceOf } from "../../api/devices";
 import { change, get, v1 } from "../../api/rest";
-import { isRoot } from "../../api/session";
 import type { Job } from "../../api/types";
 import { href } from "../../app/router";
 import { count, dateTime, sentence } from "../../lib/format";
@@ -22,7 +22,7 @@ export function JobDetail({ id }: { id: string }) {
   return (
     <>
       <PageHeader title={current?.kind ?? "Job"} about={id} back={["Jobs", href("jobs")]}>
-        {current && isRoot() && !isFinished(current) && (
+        {current && may("ManageJobs") && !isFinished(current) && (
           <Button icon={Square} onClick={() => openDialog(<StopJob job={current} />)}>
             Stop
           </Button>

@@ -1,6 +1,6 @@
 import { ListChecks, Play } from "lucide-preact";
+import { may } from "../../api/caller";
 import { get, v1 } from "../../api/rest";
-import { isRoot } from "../../api/session";
 import type { Job, Schema } from "../../api/types";
 import { href, useSearch, type Route } from "../../app/router";
 import { dateTime, sentence } from "../../lib/format";
@@ -32,7 +32,7 @@ function JobList() {
     <>
       <PageHeader title="Jobs" about="Long-running work. It continues when you close the console.">
         <SearchBox label="Filter jobs" value={filter} onInput={setFilter} />
-        {isRoot() && (
+        {may("ManageJobs") && (
           <Button kind="primary" icon={Play} onClick={() => openDialog(<StartJob />)}>
             Start a job
           </Button>

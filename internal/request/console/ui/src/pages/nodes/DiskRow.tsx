@@ -1,5 +1,5 @@
 import { CirclePlay, HardDrive, Unplug } from "lucide-preact";
-import { isRoot } from "../../api/session";
+import { may } from "../../api/caller";
 import type { ClusterNode, Disk } from "../../api/types";
 import { bytes, plural, sentence } from "../../lib/format";
 import { IconButton } from "../../ui/Button";
@@ -19,10 +19,10 @@ export function DiskRow({ node, disk }: { node: ClusterNode; disk: Disk }) {
         </span>
         {disk.state !== "enabled" && <Badge tone={disk.state === "lost" ? "bad" : "warn"}>{disk.state}</Badge>}
         {disk.full && <Badge tone="bad">full</Badge>}
-        {isRoot() && (disk.state === "lost" || disk.state === "disabled") && (
+        {may("ManageDisks") && (disk.state === "lost" || disk.state === "disabled") && (
           <IconButton icon={CirclePlay} label="Enable" onClick={() => openDialog(<EnableDisk node={node} disk={disk} />)} />
         )}
-        {isRoot() && disk.state !== "detaching" && (
+        {may("ManageDisks") && disk.state !== "detaching" && (
           <IconButton icon={Unplug} label="Detach" onClick={() => openDialog(<DetachDisk node={node} disk={disk} />)} />
         )}
       </div>

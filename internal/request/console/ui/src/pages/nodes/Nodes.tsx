@@ -1,6 +1,6 @@
 import { Crown, MapPin, Plus } from "lucide-preact";
+import { may } from "../../api/caller";
 import { get, v1 } from "../../api/rest";
-import { isRoot } from "../../api/session";
 import { now } from "../../api/transport";
 import type { Cluster, ClusterNode } from "../../api/types";
 import { clock, duration, plural, sentence } from "../../lib/format";
@@ -104,13 +104,13 @@ function NodeCard({ node, primary }: { node: ClusterNode; primary: boolean }) {
             {target ? "The node's disks are unknown while it does not answer." : "This node stores no objects."}
           </p>
         )}
-        {isRoot() && target && node.started && (
+        {may("ManageDisks") && target && node.started && (
           <button class="link row" onClick={() => openDialog(<AttachDisk node={node} />)}>
             <Plus size={14} /> Attach a disk
           </button>
         )}
       </div>
-      {isRoot() && (
+      {may("ManageNodes") && (
         <div class="row wrap">
           {(node.state === "alive" || node.state === "down") && (
             <Button onClick={() => openDialog(<Maintenance node={node} />)}>Start maintenance</Button>

@@ -1,8 +1,8 @@
 import { ChevronRight, FolderDown, FolderPlus, FolderUp, Settings2, Upload } from "lucide-preact";
 import { Fragment } from "preact";
 import { useRef } from "preact/hooks";
+import { may } from "../../api/caller";
 import { get, v1 } from "../../api/rest";
-import { isRoot } from "../../api/session";
 import type { Bucket } from "../../api/types";
 import { uploadSafely } from "../../api/upload";
 import { href } from "../../app/router";
@@ -38,7 +38,7 @@ export function Folder({ bucket, prefix }: Place) {
     <>
       <PageHeader
         title={bucket}
-        back={isRoot() ? ["Buckets", href("buckets")] : undefined}
+        back={may("Administer") ? ["Buckets", href("buckets")] : undefined}
         about={
           usage &&
           `${plural(usage.objects, "object")} · ${bytes(usage.bytes)}${usage.quota_bytes ? ` of ${bytes(usage.quota_bytes)}` : ""}`

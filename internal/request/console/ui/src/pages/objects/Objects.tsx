@@ -1,7 +1,7 @@
 import { Database } from "lucide-preact";
 import { useEffect } from "preact/hooks";
+import { may } from "../../api/caller";
 import { listBuckets } from "../../api/rest";
-import { isRoot } from "../../api/session";
 import { href, type Route } from "../../app/router";
 import { bytes, plural } from "../../lib/format";
 import { useQuery } from "../../lib/query";
@@ -33,7 +33,7 @@ function BucketChoice() {
   return (
     <>
       <PageHeader title="Objects" about="Choose a bucket.">
-        {!isRoot() && <Button onClick={() => openDialog(<OpenLocation />)}>Open by name</Button>}
+        {!may("Administer") && <Button onClick={() => openDialog(<OpenLocation />)}>Open by name</Button>}
       </PageHeader>
       <Loaded query={query}>
         {(buckets) =>

@@ -68,12 +68,12 @@ export function named(rows: { bucket: string }[]): string {
   );
 }
 
-/** Explains a degraded state that no bucket's figures account for. Only root gets those figures. */
+/** Explains a degraded state that no bucket's figures account for. An ordinary user does not get those figures. */
 function causeOf({ nodes, buckets }: Cluster): string {
   if (!nodes.every(isServing)) return "A node is out of service.";
   if (nodes.some((node) => node.mountpaths.some((disk) => disk.state !== "enabled"))) return "A disk is out of service.";
   if (buckets?.length) return "All nodes are serving. The warnings below give the cause.";
-  return "All nodes are serving, but a bucket or device has less redundancy than its policy promises, or a disk is full. Root can see which.";
+  return "All nodes are serving, but a bucket or device has less redundancy than its policy promises, or a disk is full. An administrator can see which.";
 }
 
 function verdict({ cluster, stale, empty, offline }: Props): [Tone, string, string] {
@@ -107,6 +107,6 @@ function verdict({ cluster, stale, empty, offline }: Props): [Tone, string, stri
   if (cluster.state !== "ok") return ["warn", "The cluster needs attention", causeOf(cluster)];
   if (empty) return ["good", "The cluster is ready", "Create a bucket to start storing data."];
   if (rows.length === 0)
-    return ["info", "The cluster is serving", "Failure tolerance is shown to root, once all nodes can report it."];
+    return ["info", "The cluster is serving", "Failure tolerance is shown to administrators, once all nodes can report it."];
   return ["good", "Your data is safe", "Every bucket has the full redundancy of its policy."];
 }

@@ -1,7 +1,7 @@
 import { Undo2 } from "lucide-preact";
 import { useId, useState } from "preact/hooks";
+import { may } from "../../api/caller";
 import { change } from "../../api/rest";
-import { isRoot } from "../../api/session";
 import type { Schema } from "../../api/types";
 import { sentence } from "../../lib/format";
 import { refresh } from "../../lib/query";
@@ -40,7 +40,7 @@ export function SettingRow({ setting, path, ofNode }: { setting: Setting; path: 
   const control = {
     id,
     value: draft ?? setting.value,
-    disabled: !isRoot(),
+    disabled: !may("ChangeConfig"),
     "aria-describedby": id + "-help",
     "aria-invalid": !!error,
   };
@@ -86,7 +86,7 @@ export function SettingRow({ setting, path, ofNode }: { setting: Setting; path: 
               Save
             </Button>
           )}
-          {!edited && setting.set && isRoot() && (
+          {!edited && setting.set && may("ChangeConfig") && (
             <IconButton
               icon={Undo2}
               label={ofNode ? "Use the cluster's value" : "Reset to the default"}

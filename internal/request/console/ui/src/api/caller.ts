@@ -1,0 +1,22 @@
+// What the signed-in user may administer. It decides only what is shown; the cluster enforces the permissions.
+import { unlessMissing } from "./errors";
+import { call, session } from "./session";
+import type { Schema } from "./types";
+
+export type Action =
+  "ViewCluster" | "ViewLogs" | "ViewUsers" | "ManageNodes" | "ManageDisks" | "ManageJobs" | "ChangeConfig" | "Administer";
+
+type Caller = Pick<Schema["Caller"], "root" | "actions" | "own_keys">;
+
+let caller: Caller = { root: false, actions: [], own_keys: false };
+
+export async function loadCaller(signal: AbortSignal): Promise<Caller> {
+  const reply = await call({ method: "GET", path: "/v1/whoami", signal }).catch(unlessMissing);
+  // A node of an earlier release, behind the same load balancer, has no roles.
+  caller = reply ? JSON.parse(reply.text) : { root: session.value?.user === "root", actions: [], own_keys: false };
+  return caller;
+}
+
+export const may = (action: Action) => caller.root || caller.actions.includes(`ais-admin:${action}`);
+
+export const hasOwnKeys = () => caller.own_keys;
