@@ -2,6 +2,7 @@ package access
 
 import (
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -18,6 +19,9 @@ type Facts struct {
 
 // Value gives the values of a condition key in lower case; nil where the request has none.
 func (f *Facts) Value(key string) []string {
+	if name, ok := strings.CutPrefix(key, "aws:principaltag/"); ok && f.User != nil {
+		return f.User.Tags[name]
+	}
 	s := f.text(key)
 	if s == "" {
 		return nil

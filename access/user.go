@@ -22,6 +22,7 @@ type User struct {
 	Name        string
 	DisplayName string
 	Email       string
+	Tags        map[string][]string // values of aws:PrincipalTag/NAME, by lower-case name
 	Root        bool
 	Policies    []*policy.Policy // its own, and those of its groups
 	AccessKeys  []string

@@ -126,6 +126,7 @@ func TestDocument(t *testing.T) {
 	visitUsers(t, s, c)
 	visitUsage(t, s, c)
 	visitRemotes(t, s)
+	visitIdentity(t, s)
 	visitReplication(t, s, c)
 	visitArchive(t, s, c)
 	visitDevices(t, s)

@@ -19,11 +19,13 @@ import (
 // auditedQuery and auditedFields are the query parameters and the body fields whose values the audit log copies.
 // Configuration keys that hold no secret count as such fields. A field that is not listed is redacted.
 var (
-	auditedQuery  = [...]string{"dry_run", "force", "mountpath", "version", "prefix", "step", "locator"}
+	auditedQuery  = [...]string{"dry_run", "force", "mountpath", "version", "prefix", "step", "locator", "user"}
 	auditedFields = [...]string{"access_key", "archive", "at", "bucket", "confirm", "disabled", "display_name", "dry_run", "email", "feed", "force", "groups", "id",
 		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "parameters", "path", "policies", "policy", "quota_bytes", "quota_objects", "statement", "user",
 		"expires", "grace", "overwrite", "region", "replicate", "url",
 		"accept_loss", "chap_user", "chunk_size", "copies", "initiators", "size", "source",
+		"provider", "redirect_uri", "rules", "variables", "session_max", "client_id", "audiences", "scopes", "name_claim",
+		"bind_dn", "user_base", "user_attribute", "user_filter", "group_base", "group_filter", "recheck",
 		"current", "founder", "locks", "losses", "paired", "peer", "site", "versioned",
 		"version", "versioning", "weigh"}
 )
@@ -85,6 +87,11 @@ func auditExchange(ctx *fasthttp.RequestCtx, body []byte, w *buffered) {
 	if record.Operation == "POST /v1/remotes" { // both keys of a remote are secret, and a mistaken URL may contain them
 		maps.DeleteFunc(record.Body, func(name string, value json.RawMessage) bool {
 			return strings.EqualFold(name, "access_key") || bytes.ContainsAny(value, `@?\`)
+		})
+	}
+	if record.Operation == "POST /v1/identity" { // as may that of an identity provider
+		maps.DeleteFunc(record.Body, func(name string, value json.RawMessage) bool {
+			return strings.EqualFold(name, "url") && bytes.ContainsAny(value, `@?\`)
 		})
 	}
 	if record.Operation == "POST /v1/buckets" {

@@ -17,7 +17,8 @@ func TestEveryBodyFieldIsAuditedOrSecret(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	secrets := []string{"secret_key", "chap_secret", "sealed", "ca"} // a CA file may come with its private key
+	secrets := []string{"secret_key", "chap_secret", "sealed", "ca"}                               // a CA file may come with its private key
+	secrets = append(secrets, "secret", "code", "verifier", "device_code", "password", "username") // a name may be a misplaced password
 	for path, item := range doc.Paths.Map() {
 		for method, op := range item.Operations() {
 			if op.RequestBody == nil || op.RequestBody.Value.Content[contentJSON] == nil || strings.HasPrefix(path, objectsPrefix) {

@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/jobs/sitelink"
 	"github.com/ais/ais/internal/request/gate"
+	"github.com/ais/ais/internal/request/identity"
 	"github.com/ais/ais/internal/request/md5lanes"
 	"github.com/ais/ais/xact/archive"
 	"github.com/ais/ais/xact/job"
@@ -50,6 +51,7 @@ type Config struct {
 	Devices     Devices        // optional; without it there are no block devices
 	Log         *slog.Logger
 
+	Identity *identity.Service  // optional; without it there are no identity providers
 	Arrivals *sitelink.Receiver // optional; without it no other site can send versions
 }
 
@@ -107,7 +109,7 @@ func (h *Handler) Serve(ctx *fasthttp.RequestCtx) {
 }
 
 // route lets a request in and hands it on. Nothing is done for a request that is not verified, but to
-// tell it what the API is, and to take the messages by which a node joins: they prove themselves.
+// tell it what the API is, and to take sign-ins and the messages by which a node joins: they prove themselves.
 func (h *Handler) route(ctx *fasthttp.RequestCtx, path, query []byte) error {
 	if string(path) == documentPath && ctx.IsGet() {
 		front.SetOperation(ctx, "GET "+documentPath)
@@ -118,6 +120,10 @@ func (h *Handler) route(ctx *fasthttp.RequestCtx, path, query []byte) error {
 		return h.join(ctx)
 	}
 	who := asked{ctx: ctx}
+	if isLoginPath(string(path)) {
+		who.payload.DecodedLength = -1
+		return h.adapt(ctx, &who, path, query)
+	}
 	var err error
 	who.identity, who.payload, err = h.config.Verifier.Authenticate(&auth.Request{
 		Method:        ctx.Method(),

@@ -6,7 +6,7 @@ import (
 	"github.com/ais/ais/front"
 )
 
-// joinPath is the one route beside the document that takes requests without an access key.
+// joinPath takes, like the document and the sign-in, requests without an access key.
 const joinPath = "/v1/join"
 
 // joinMax bounds a message of the handshake, in bytes.

@@ -24,6 +24,7 @@ tags:
   - {name: cluster}
   - {name: jobs}
   - {name: users}
+  - {name: identity}
   - {name: remotes}
   - {name: devices}
 paths:
@@ -1224,6 +1225,89 @@ paths:
       responses:
         "204": {description: Deleted.}
         default: {$ref: "#/components/responses/Error"}
+  /v1/identity:
+    get:
+      tags: [identity]
+      operationId: listIdentityProviders
+      summary: List identity providers, without their secrets
+      responses:
+        "200":
+          description: All identity providers.
+          content: {application/json: {schema: {$ref: "#/components/schemas/IdentityProviderList"}}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [identity]
+      operationId: createIdentityProvider
+      summary: Define an identity provider
+      description: The node first contacts the provider. If that fails, the status is 400.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/IdentityProviderCreate"}}}
+      responses:
+        "201":
+          description: The provider.
+          content: {application/json: {schema: {$ref: "#/components/schemas/IdentityProvider"}}}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/identity/{provider}:
+    parameters:
+      - {name: provider, in: path, required: true, schema: {type: string}}
+    delete:
+      tags: [identity]
+      operationId: deleteIdentityProvider
+      summary: Remove an identity provider, and end the credentials of its users
+      responses:
+        "204": {description: Deleted.}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/identity/{provider}/logins:
+    parameters:
+      - {name: provider, in: path, required: true, schema: {type: string}}
+    delete:
+      tags: [identity]
+      operationId: revokeLogins
+      summary: End the temporary credentials of a provider's users
+      parameters:
+        - {name: user, in: query, schema: {type: string}, description: "Only those of this user, named without the provider."}
+      responses:
+        "204": {description: Revoked.}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/login:
+    get:
+      tags: [identity]
+      operationId: listLoginChoices
+      summary: List the providers at which people can sign in
+      security: []
+      responses:
+        "200":
+          description: The providers.
+          content: {application/json: {schema: {$ref: "#/components/schemas/LoginChoices"}}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [identity]
+      operationId: completeLogin
+      summary: Exchange a code, a device code or a password for temporary credentials
+      security: []
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/LoginProof"}}}
+      responses:
+        "200":
+          description: The credentials, or a request to poll again.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Login"}}}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/login/begin:
+    post:
+      tags: [identity]
+      operationId: beginLogin
+      summary: Start a sign-in at an OpenID Connect provider
+      security: []
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/LoginBegin"}}}
+      responses:
+        "200":
+          description: Where the person signs in, and what the client must keep.
+          content: {application/json: {schema: {$ref: "#/components/schemas/LoginStart"}}}
+        default: {$ref: "#/components/responses/Error"}
   /v1/remotes:
     get:
       tags: [remotes]
@@ -1754,6 +1838,127 @@ components:
         ca: {type: string, description: PEM certificates.}
         created: {type: string, format: date-time}
         used_by: {type: array, items: {type: string}, description: "The buckets, unfinished jobs and site settings that refer to it."}
+    IdentityRule:
+      type: object
+      additionalProperties: false
+      required: [match]
+      properties:
+        match: {type: object, additionalProperties: {type: string}, description: "Each claim needs a value that matches its pattern, in which * is any text."}
+        groups: {type: array, items: {type: string}}
+        policies: {type: array, items: {type: string}}
+    IdentityProviderCreate:
+      type: object
+      additionalProperties: false
+      required: [name, kind, url]
+      properties:
+        name: {type: string}
+        kind: {type: string, enum: [oidc, ldap]}
+        url: {type: string, description: "The issuer; or ldaps://HOST, or ldap://HOST for StartTLS."}
+        ca: {type: string, description: "PEM certificates to trust instead of the system's."}
+        rules: {type: array, items: {$ref: "#/components/schemas/IdentityRule"}}
+        variables: {type: object, additionalProperties: {type: string}, description: "The claim of each policy variable aws:PrincipalTag/NAME."}
+        session_max: {type: string, description: "The longest life of credentials, 15m to 12h. Default 12h."}
+        client_id: {type: string, description: "OpenID Connect. Without it, only the tokens of workloads are accepted."}
+        audiences: {type: array, items: {type: string}, description: "OpenID Connect. Accepted beside the client id."}
+        scopes: {type: array, items: {type: string}, description: "OpenID Connect. Default openid, profile and email."}
+        name_claim: {type: string, description: "OpenID Connect. Default sub."}
+        bind_dn: {type: string, description: "LDAP. The account that searches. Default anonymous."}
+        user_base: {type: string, description: "LDAP. Required."}
+        user_attribute: {type: string, description: "LDAP. Default uid."}
+        user_filter: {type: string, description: "LDAP. What a user's entry must also match."}
+        group_base: {type: string, description: "LDAP. Needed for the claim groups."}
+        group_filter: {type: string, description: "LDAP. With {dn} or {name}."}
+        recheck: {type: string, description: "LDAP. How often signed-in users are looked up, 1s to 1h. Default 1m."}
+        secret: {type: string, description: "The client secret or bind password. If omitted, a replaced provider keeps its secret unless the URL or account changes."}
+        force: {type: boolean, description: Replace a provider of this name.}
+    IdentityProvider:
+      type: object
+      additionalProperties: false
+      required: [name, kind, url, has_secret, signed_in, created]
+      properties:
+        name: {type: string}
+        kind: {type: string, enum: [oidc, ldap]}
+        url: {type: string}
+        ca: {type: string}
+        rules: {type: array, items: {$ref: "#/components/schemas/IdentityRule"}}
+        variables: {type: object, additionalProperties: {type: string}}
+        session_max: {type: string}
+        client_id: {type: string}
+        audiences: {type: array, items: {type: string}}
+        scopes: {type: array, items: {type: string}}
+        name_claim: {type: string}
+        bind_dn: {type: string}
+        user_base: {type: string}
+        user_attribute: {type: string}
+        user_filter: {type: string}
+        group_base: {type: string}
+        group_filter: {type: string}
+        recheck: {type: string}
+        has_secret: {type: boolean}
+        signed_in: {type: integer, description: Users whose credentials may still be valid.}
+        created: {type: string, format: date-time}
+    IdentityProviderList:
+      type: object
+      additionalProperties: false
+      required: [providers]
+      properties:
+        providers: {type: array, items: {$ref: "#/components/schemas/IdentityProvider"}}
+    LoginChoice:
+      type: object
+      additionalProperties: false
+      required: [name, kind]
+      properties:
+        name: {type: string}
+        kind: {type: string, enum: [oidc, ldap]}
+    LoginChoices:
+      type: object
+      additionalProperties: false
+      required: [providers]
+      properties:
+        providers: {type: array, items: {$ref: "#/components/schemas/LoginChoice"}}
+    LoginBegin:
+      type: object
+      additionalProperties: false
+      required: [provider]
+      properties:
+        provider: {type: string}
+        redirect_uri: {type: string, description: "With it the code flow starts, without it the device flow."}
+    LoginStart:
+      type: object
+      additionalProperties: false
+      required: [url]
+      properties:
+        url: {type: string}
+        state: {type: string, description: "The client must check that it comes back with the code."}
+        verifier: {type: string}
+        user_code: {type: string}
+        device_code: {type: string}
+        interval_seconds: {type: integer}
+        expires_seconds: {type: integer}
+    LoginProof:
+      type: object
+      additionalProperties: false
+      required: [provider]
+      properties:
+        provider: {type: string}
+        code: {type: string}
+        verifier: {type: string}
+        redirect_uri: {type: string}
+        device_code: {type: string}
+        username: {type: string}
+        password: {type: string}
+    Login:
+      type: object
+      additionalProperties: false
+      required: [state]
+      properties:
+        state: {type: string, enum: [done, pending, slow_down], description: "After slow_down, wait five seconds longer between polls."}
+        user: {type: string}
+        display_name: {type: string}
+        access_key: {type: string}
+        secret_key: {type: string}
+        session_token: {type: string}
+        expires: {type: string, format: date-time}
     RemoteCreate:
       type: object
       additionalProperties: false

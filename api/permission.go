@@ -81,7 +81,7 @@ var routeActions = map[string]string{
 
 	"GET /v1/nodes/{node}/log": gate.ViewLogs,
 
-	"GET /v1/users": gate.ViewUsers, "GET /v1/users/{user}": gate.ViewUsers, "GET /v1/groups": gate.ViewUsers,
+	"GET /v1/identity": gate.ViewUsers, "GET /v1/users": gate.ViewUsers, "GET /v1/users/{user}": gate.ViewUsers, "GET /v1/groups": gate.ViewUsers,
 	"GET /v1/policies": gate.ViewUsers, "GET /v1/policies/{policy}": gate.ViewUsers,
 
 	"POST /v1/cluster/nodes/{node}/maintenance": gate.ManageNodes, "POST /v1/cluster/nodes/{node}/activate": gate.ManageNodes,
@@ -112,8 +112,10 @@ func allowRoute(c *gate.Caller, name string) error {
 }
 
 func (rt *route) serve(h *Handler, w http.ResponseWriter, r *http.Request) error {
-	if err := allowRoute(askedOf(r).caller, rt.method+" "+rt.pattern); err != nil {
-		return err
+	if !isLoginPath(rt.pattern) { // a sign-in has no caller
+		if err := allowRoute(askedOf(r).caller, rt.method+" "+rt.pattern); err != nil {
+			return err
+		}
 	}
 	if rt.bodiless() {
 		if err := checkNoBody(r); err != nil {

@@ -6,6 +6,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/ais/ais/access"
 	"github.com/ais/ais/policy"
 	"github.com/ais/ais/seal"
 )
@@ -27,6 +28,12 @@ type SessionRequest struct {
 // SessionCredential is temporary credentials: a request is signed by key and secret, and carries the token.
 type SessionCredential struct {
 	AccessKey, Secret, Token string
+}
+
+// Logins is the optional part of Keys that knows the users of identity providers. The parent of their temporary
+// credentials is the key of a login, which has no secret and can sign nothing.
+type Logins interface {
+	Login(key string) (*access.User, bool)
 }
 
 // claims is what a session token holds, sealed by the key that all nodes share: any of them reads it, and none keeps a
@@ -134,6 +141,11 @@ func (v *Verifier) credential(accessKey string, token []byte, cached *signingKey
 		return Credential{}, nil, refuse(ExpiredToken, "the session token has expired")
 	}
 	parent, ok := v.keys.Secret(s.Parent)
+	if logins, known := v.keys.(Logins); known && access.IsLogin(s.Parent) {
+		if parent.User, ok = logins.Login(s.Parent); !ok {
+			return Credential{}, nil, refuse(InvalidToken, "the session token has been revoked: sign in again")
+		}
+	}
 	if !ok {
 		return Credential{}, nil, refuse(InvalidToken, "the access key of the session token no longer exists")
 	}

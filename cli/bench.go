@@ -100,6 +100,9 @@ func completePlan(p *bench.Plan, g *globals, pids string) error {
 	if err := g.resolve(); err != nil {
 		return err
 	}
+	if g.sessionToken != "" {
+		return usagef("the benchmark needs an access key, not temporary credentials")
+	}
 	p.Endpoint, p.AccessKey, p.SecretKey = g.endpoint, g.accessKey, g.secretKey
 	if pids != "" && runtime.GOOS != "linux" {
 		return usagef("--pids needs Linux: it reads the server's processes from /proc")

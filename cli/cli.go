@@ -83,6 +83,7 @@ func newRoot(s Surroundings) (*cobra.Command, *globals) {
 	root.AddCommand(newManual())
 	root.AddCommand(newProfile(s, g))
 	root.AddCommand(newRemotes(s, g))
+	root.AddCommand(newIdentity(s, g), newLogin(s, g))
 	root.AddCommand(newArchive(s, g))
 	root.AddCommand(newBlock(s, g))
 	completeProfileFlag(root, g)

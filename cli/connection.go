@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"runtime"
 	"strings"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/typed"
@@ -17,6 +18,7 @@ type connection struct {
 	endpoint             string
 	caCert               string // file; "": the system's CAs
 	accessKey, secretKey string // never from the command line, which other users can read
+	sessionToken         string // of temporary credentials
 
 	// Where the values came from, for error messages. Both are empty until resolve has succeeded.
 	endpointFrom, keysFrom string
@@ -72,6 +74,9 @@ func (g *globals) useEnvironment() (err error) {
 	if c.accessKey, c.secretKey, err = g.environmentKeys(); err != nil {
 		return err
 	}
+	if c.sessionToken, err = g.secretVariable("AIS_SESSION_TOKEN"); err != nil {
+		return err
+	}
 	g.connection = c
 	return nil
 }
@@ -79,7 +84,10 @@ func (g *globals) useEnvironment() (err error) {
 func (g *globals) useProfile(name string, p profile) error {
 	from := fmt.Sprintf("profile %q", name)
 	c := connection{endpoint: endpointURL(p.Endpoint, p.CACert != ""), caCert: p.CACert, accessKey: p.AccessKey, secretKey: p.SecretKey,
-		endpointFrom: from, keysFrom: from}
+		sessionToken: p.SessionToken, endpointFrom: from, keysFrom: from}
+	if end, err := time.Parse(time.RFC3339, p.Expires); err == nil && time.Now().After(end) {
+		return ais.NounErrorf(ais.Denied, ais.NounUser, "the sign-in of %s has expired: run 'ais login --profile %s'", from, name)
+	}
 	if g.flags.Changed("ca-cert") {
 		c.caCert = g.caCertFlag
 	}

@@ -23,6 +23,7 @@ A command takes its keys from the first of these that is present:
   1. --profile NAME. The environment's endpoint, keys and CA file are ignored.
   2. AIS_PROFILE, or AIS_ACCESS_KEY and AIS_SECRET_KEY. Setting both is an error.
      AIS_ACCESS_KEY_FILE and AIS_SECRET_KEY_FILE name files that hold the keys.
+     Temporary credentials also need AIS_SESSION_TOKEN.
   3. The default profile, which 'ais profile use' selects.
 
 The keys of a profile are used with another endpoint than its own only if --profile and
@@ -144,6 +145,9 @@ func gatherProfile(s Surroundings, g *globals, args []string) (p profile, err er
 		return p, err
 	}
 	if p.AccessKey, p.SecretKey, err = g.environmentKeys(); err != nil {
+		return p, err
+	}
+	if p.SessionToken, err = g.secretVariable("AIS_SESSION_TOKEN"); err != nil {
 		return p, err
 	}
 	if own := g.getenv("AIS_ENDPOINT"); own != "" && p.SecretKey != "" && !strings.EqualFold(endpointURL(own, p.CACert != ""), p.Endpoint) {

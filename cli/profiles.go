@@ -26,6 +26,11 @@ type profile struct {
 	AccessKey string `toml:"access-key"`
 	SecretKey string `toml:"secret-key"`
 	CACert    string `toml:"ca-cert,omitempty"` // a relative path starts at the directory of the profile file
+
+	// Set by 'ais login'.
+	SessionToken string `toml:"session-token,omitempty"`
+	Expires      string `toml:"expires,omitempty"` // RFC 3339
+	Provider     string `toml:"provider,omitempty"`
 }
 
 // profileFile is the content of profiles.toml.

@@ -64,6 +64,10 @@ var goldenCommands = []string{
 	`{"v":1,"kind":"policy.delete","body":{"name":"idle"}}`,
 	`{"v":1,"kind":"root.put","body":{"root":{"number":1,"wrapped":"d3JhcHBlZA==","created":7000}}}`,
 	`{"v":1,"kind":"remote.put","body":{"remote":{"name":"old","url":"https://host","region":"eu","ca":"PEM","sealed":"c2VhbGVk","created":8000}}}`,
+	`{"v":1,"kind":"provider.put","body":{"provider":{"name":"p","kind":"oidc","url":"https://host","rules":[{"match":{"sub":"*"},"policies":["readonly"]}],"client_id":"c","sealed":"cw==","created":1}}}`,
+	`{"v":1,"kind":"provider.delete","body":{"name":"p"}}`,
+	`{"v":1,"kind":"login.put","body":{"login":{"key":"login/A","provider":"p","name":"n","display_name":"N","claims":{"sub":["n"]},"expires":3},"revision":4,"now":2,"extend":true}}`,
+	`{"v":1,"kind":"login.update","body":{"provider":"p","name":"n","claims":{"sub":["n"]}}}`,
 	`{"v":1,"kind":"remote.delete","body":{"name":"old"}}`,
 	`{"v":1,"kind":"site.link","body":{"link":{"remote":"old","progress":"p","revision":3},"remove":true}}`,
 	`{"v":1,"kind":"site.change","body":{"cluster":"00000000000000c2","seen":3,"sent":4,"received":5,"item":{"name":"group/g","digest":"d"},"command":{"v":1,"kind":"group.delete","body":{"name":"g"}}}}`,
@@ -89,6 +93,9 @@ func TestCommandGolden(t *testing.T) {
 	kinds := map[Kind]bool{}
 	remote := Remote{Name: "old", URL: "https://host", Region: "eu", CA: "PEM", Sealed: []byte("sealed"), CreatedUnix: 8000}
 	for _, c := range append(append(everyScript(), deviceCommands()...), RemotePut{remote}, RemoteDelete{"old"}, ReplicationUpdate{4, Replication{5, 6, true, "p"}, "j", 7}, BucketConvert{ID: 4, Change: 9, Step: ConvertSwitch},
+		ProviderPut{Provider{Name: "p", Sealed: []byte("s"), CreatedUnix: 1, ProviderSettings: ProviderSettings{Kind: "oidc", URL: "https://host", ClientID: "c",
+			Rules: []ProviderRule{{Match: map[string]string{"sub": "*"}, Policies: []string{"readonly"}}}}}}, ProviderDelete{"p"},
+		LoginPut{Login{"login/A", "p", "n", "N", Claims{"sub": {"n"}}, 3}, 4, 2, true}, LoginUpdate{"p", "n", Claims{"sub": {"n"}}},
 		SiteLinkPut{SiteLink{"old", "p", 3}, true}, SiteChange{0xc2, 3, 4, 5, SiteItem{"group/g", "d"}, []byte(`{"v":1,"kind":"group.delete","body":{"name":"g"}}`)},
 		KeyPut{Key{AccessKey: "k", CreatedUnix: 1, User: "u", Sealed: []byte("s"), Disabled: true, DisabledByOwner: true, ExpiryUnix: 2, Policy: "{}"}},
 		UserPut{User{Name: "u", ID: "u1", QuotaBytes: 1, QuotaObjects: 2}},

@@ -69,6 +69,10 @@ var knownKinds = [...]kindRow{
 	{KindSiteChange, sitesLevel, 1, true, decodeAs[SiteChange]},
 	{KindDeviceRollback, RollbackLevel, 1, true, decodeAs[DeviceRollback]},
 	{KindKeySwap, RolesLevel, 1, true, decodeAs[KeySwap]},
+	{KindProviderPut, IdentityLevel, 1, true, decodeAs[ProviderPut]},
+	{KindProviderDelete, IdentityLevel, 1, true, decodeAs[ProviderDelete]},
+	{KindLoginPut, IdentityLevel, 1, true, decodeAs[LoginPut]},
+	{KindLoginUpdate, IdentityLevel, 1, true, decodeAs[LoginUpdate]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {

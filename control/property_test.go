@@ -127,6 +127,18 @@ func drawCommand(t *rapid.T, v *View) Command {
 		return BucketConvert{ID: ais.BucketID(small("bucket")), Change: ais.ControlIndex(1 + small("change")), Step: ConvertSwitch}
 	case KindRemotePut:
 		return RemotePut{Remote{Name: fmt.Sprint("remote-", small("remote")), URL: "http://host", Sealed: []byte{1}}}
+	case KindProviderPut:
+		return ProviderPut{Provider{Name: fmt.Sprint("provider-", small("provider")), ProviderSettings: ProviderSettings{Kind: ProviderLDAP}}}
+	case KindProviderDelete:
+		return ProviderDelete{Name: fmt.Sprint("provider-", small("provider"))}
+	case KindLoginPut:
+		c := LoginPut{Login: Login{Key: fmt.Sprint("login/", small("login")), Provider: "none", Name: "n", ExpiryUnix: 9}}
+		for _, p := range v.providers {
+			c.Login.Provider, c.Revision = p.Name, p.Revision
+		}
+		return c
+	case KindLoginUpdate:
+		return LoginUpdate{Provider: fmt.Sprint("provider-", small("provider"))}
 	case KindRemoteDelete:
 		return RemoteDelete{Name: fmt.Sprint("remote-", small("remote"))}
 	case KindSiteLink:

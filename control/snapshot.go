@@ -45,6 +45,9 @@ type snapshot struct {
 
 	Replications map[ais.BucketID]*Replication `json:"replications,omitempty"`
 
+	Providers []*Provider `json:"identity_providers,omitempty"` // by name
+	Logins    []*Login    `json:"logins,omitempty"`             // by key
+
 	Links []*SiteLink `json:"site_links,omitempty"` // by remote
 	Sites []*Site     `json:"sites,omitempty"`      // by cluster
 
@@ -98,6 +101,7 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 		nextState:  v.next,
 	}
 	s.Replications = v.replications
+	s.Providers, s.Logins = v.providers, v.logins
 	if s.Config == nil {
 		s.Config = map[string]values{}
 	}
@@ -166,7 +170,7 @@ func (s *snapshot) view() (*View, error) {
 		gone:       s.Removed,
 		next:       s.nextState,
 	}
-	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.siteList, s.replicationList, s.blockDevices, s.register, s.proposals} {
+	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.identities, s.siteList, s.replicationList, s.blockDevices, s.register, s.proposals} {
 		if err := fill(v); err != nil {
 			return nil, err
 		}

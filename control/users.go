@@ -289,6 +289,9 @@ func (c GroupDelete) apply(next *View, _ ais.ControlIndex) (Result, error) {
 			return Result{}, ais.NounErrorf(ais.Precondition, ais.NounUser, "group %q: user %q is in it", c.Name, u.Name)
 		}
 	}
+	if err := checkUnmapped(next, "group", c.Name, func(r ProviderRule) []string { return r.Groups }); err != nil {
+		return Result{}, err
+	}
 	next.groups = without(next.groups, func(g *Group) bool { return g.Name == c.Name })
 	return Result{}, nil
 }
@@ -330,6 +333,9 @@ func (c PolicyDelete) apply(next *View, _ ais.ControlIndex) (Result, error) {
 		if slices.Contains(g.Policies, c.Name) {
 			return Result{}, ais.NounErrorf(ais.Precondition, ais.NounUser, "policy %q: group %q has it", c.Name, g.Name)
 		}
+	}
+	if err := checkUnmapped(next, "policy", c.Name, func(r ProviderRule) []string { return r.Policies }); err != nil {
+		return Result{}, err
 	}
 	next.policies = without(next.policies, func(p *PolicyDocument) bool { return p.Name == c.Name })
 	return Result{}, nil

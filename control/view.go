@@ -36,6 +36,9 @@ type View struct {
 	links    []*SiteLink       // by remote
 	sites    []*Site           // by cluster
 
+	providers []*Provider // by name
+	logins    []*Login    // by key; each has its provider
+
 	devices   []*Device       // by id; each has the bucket of that id
 	endpoints []BlockEndpoint // by node
 

@@ -162,7 +162,7 @@ func testParity(t *testing.T, people map[string]person) {
 func testAdministration(t *testing.T, people map[string]person) {
 	session := people["session"]
 	for _, route := range api.Routes() {
-		if !regexp.MustCompile(`^(GET|HEAD)|/buckets|/objects|/archive|/replicas|/join`).MatchString(route) {
+		if !regexp.MustCompile(`^(GET|HEAD)|/buckets|/objects|/archive|/replicas|/join|/login($|/)`).MatchString(route) {
 			session.want(t, 403, "", route+" {}", session.headers...)
 		}
 	}

@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"encoding/json"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -29,10 +30,16 @@ func TestConsole(t *testing.T) {
 		prereq.Missing(t, "the console's npm packages")
 	}
 
+	directory := startSlapd(t)
+	ldap, err := json.Marshal(map[string]any{"args": append(directory.flags(), directory.ldaps), "password": ldapPassword})
+	if err != nil {
+		t.Fatal(err)
+	}
+
 	cmd := exec.CommandContext(t.Context(), nodejs, "--test-reporter=spec", "test/console.test.js")
 	cmd.Dir = sources
 	cmd.Env = append(environment(), "HOME="+t.TempDir(), "PATH=/usr/bin:/bin:"+os.Getenv("PATH"),
-		"CHROMIUM="+chromium, "AIS_BIN="+program, "AIS_DEV_DIR="+startDevCluster(t, "--iscsi"))
+		"AIS_SLAPD="+string(ldap), "CHROMIUM="+chromium, "AIS_BIN="+program, "AIS_DEV_DIR="+startDevCluster(t, "--iscsi"))
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	output, err := cmd.CombinedOutput()
 	t.Logf("%s", output)

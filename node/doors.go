@@ -47,6 +47,7 @@ func (n *node) openDoors(c *control.Config) error {
 		Judge: judge, Users: n.people, Sessions: func(r auth.SessionRequest) (auth.SessionCredential, error) {
 			return auth.NewSession(signatures.ClusterKey, rand.Reader, r)
 		},
+		Identity:    n.providers,
 		Replication: (&replicate.ObjectStatus{View: n.state.View}).Of, DefaultQuota: defaultQuota,
 		Region: signatures.Region, Domains: domains(c, control.S3Domain), SiteDomains: domains(c, control.S3WebsiteDomain), Host: n.id(), Log: n.log,
 		AnyRegion: signatures.AnyRegion, Watch: n.journals, Ready: n.health.Serving, NodeReady: func() bool { return n.health.Report().Ready }, Policy: n.people.Policy,
@@ -60,6 +61,7 @@ func (n *node) openDoors(c *control.Config) error {
 		Peers: &n.reports, Jobs: jobs{n}, Redundancy: n.redundancy, Meter: n.meter, Operator: operator{&n.primary, &n.disks, n.keys}, Joiner: n.member, Verifier: verifier, Credentials: n.people,
 		Archives: n.everywhere,
 		History:  &n.observer,
+		Identity: n.providers,
 		Arrivals: &sitelink.Receiver{View: n.state.View, UpdateBucket: n.catchup.UpdateBucket, Peer: replicate.PeerOf, Objects: n.everywhere, Store: n.local, Envelopes: s3Handler},
 		Judge:    judge, Users: n.people, Secrets: n.keys, Keys: n.keys, Encryption: s3Handler, Source: n.everywhere, Devices: n.block, Observer: &n.observer, Remotes: n.remotes, Replication: n.dispatch.replication, Log: n.log})
 	if err != nil {

@@ -21,6 +21,7 @@ import (
 	"github.com/ais/ais/internal/redundancy/survey"
 	"github.com/ais/ais/internal/request/buckets"
 	"github.com/ais/ais/internal/request/events"
+	"github.com/ais/ais/internal/request/identity"
 	"github.com/ais/ais/internal/request/quota"
 	"github.com/ais/ais/internal/request/routing"
 	"github.com/ais/ais/internal/request/watch"
@@ -52,6 +53,9 @@ func (n *node) openGateway(g *group) (err error) {
 	n.openEvents()
 	n.remotes = remote.NewPool(n.state.View, n.keys.Key)
 	g.start("remotes", controlPhase, n.remotes.Run)
+	n.providers = identity.New(identity.Config{State: n.catchup.State(), Key: n.keys.Key, Now: time.Now, Log: n.log,
+		Primary: func() bool { return n.state.View().Primary().Node == n.state.Self() }})
+	g.start("identity providers", storePhase, n.providers.Run)
 	n.metrics.MustRegister(sitesettings.Metrics(n.state.View))
 	n.feeds = &feedservice.Service{State: n.state, Network: n.network.ByID(), Target: n.holds, Update: n.buckets.UpdateBucket, Log: n.log}
 	n.openBlock(g)

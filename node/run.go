@@ -39,6 +39,7 @@ import (
 	"github.com/ais/ais/internal/request/buckets"
 	"github.com/ais/ais/internal/request/events"
 	"github.com/ais/ais/internal/request/frontend"
+	"github.com/ais/ais/internal/request/identity"
 	"github.com/ais/ais/internal/request/quota"
 	"github.com/ais/ais/internal/request/routing"
 	"github.com/ais/ais/internal/request/share"
@@ -211,9 +212,10 @@ type node struct {
 	meter      *quota.Meter
 	block      *block.Service
 
-	guard    *xact.Guard // says which runners of jobs may change what lies here
-	dispatch *jobSystem
-	remotes  *remote.Pool
+	guard     *xact.Guard // says which runners of jobs may change what lies here
+	dispatch  *jobSystem
+	remotes   *remote.Pool
+	providers *identity.Service
 }
 
 // close lets go of everything, the last opened first.

@@ -122,7 +122,7 @@ func (r *request) auditDeletes(targets []deleteTarget, done []ais.DeleteOutcome)
 
 // auditAction names the STS action in the audit record of a POST /, if it has one.
 func (r *request) auditAction(action string) {
-	if record := auditlog.From(r.ctx); record != nil && (action == "GetSessionToken" || action == "GetCallerIdentity") {
+	if record := auditlog.From(r.ctx); record != nil && (action == "GetSessionToken" || action == "GetCallerIdentity" || action == assumeWithToken || action == assumeWithPassword) {
 		record.Operation, record.Administrative = action, action != "GetCallerIdentity"
 	}
 }

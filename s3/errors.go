@@ -98,6 +98,9 @@ const (
 	codeUnresolvableGrant
 	codeExpiredToken
 	codeContentSHA256Mismatch
+	codeInvalidIdentityToken
+	codeExpiredIdentityToken
+	codeProviderUnavailable
 	codeCount // number of codes
 )
 
@@ -193,6 +196,9 @@ var answers = [codeCount]answer{
 	codeSignatureDoesNotMatch:             {403, "SignatureDoesNotMatch", "The request signature we calculated does not match the signature you provided. Check your key and signing method."},
 	codeSlowDown:                          {503, "SlowDown", "Please reduce your request rate."},
 	codeInvalidToken:                      {400, "InvalidToken", "The provided token is malformed or otherwise invalid."},
+	codeInvalidIdentityToken:              {400, "InvalidIdentityToken", "The web identity token could not be validated."},
+	codeExpiredIdentityToken:              {400, "ExpiredTokenException", "The web identity token has expired."},
+	codeProviderUnavailable:               {400, "IDPCommunicationError", "The identity provider could not be reached."},
 	codeContentSHA256Mismatch:             {400, "XAmzContentSHA256Mismatch", "The provided 'x-amz-content-sha256' header does not match what was computed."},
 }
 

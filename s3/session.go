@@ -43,20 +43,25 @@ func (r *request) readForm() error {
 	return nil
 }
 
-// tokenService answers POST /: AssumeRole, GetSessionToken and GetCallerIdentity.
+// tokenService answers POST /: AssumeRole, GetSessionToken, GetCallerIdentity, and the actions of federation.go.
 func (r *request) tokenService() error {
-	if r.identity.User == nil {
+	form, err := url.ParseQuery(string(r.form))
+	action := form.Get("Action")
+	federated := (action == assumeWithToken || action == assumeWithPassword) && r.h.config.Identity != nil
+	if r.identity.User == nil && !federated {
 		return fail(codeAccessDenied)
 	}
 	if sum := sha256.Sum256(r.form); r.payload.Mode == auth.PayloadHashed && subtle.ConstantTimeCompare(sum[:], r.payload.SHA256[:]) != 1 {
 		return fail(codeContentSHA256Mismatch)
 	}
-	form, err := url.ParseQuery(string(r.form))
 	if err != nil {
 		return failWith(codeInvalidRequest, "The request body is not a valid form.")
 	}
-	r.auditAction(form.Get("Action"))
-	switch action := form.Get("Action"); action {
+	r.auditAction(action)
+	if federated {
+		return assumeFederated(r, action, form)
+	}
+	switch action {
 	case "AssumeRole":
 		return r.assumeRole(form)
 	case "GetSessionToken":
@@ -70,7 +75,7 @@ func (r *request) tokenService() error {
 		r.sendResult(b, action)
 		return nil
 	default:
-		return failWith(codeInvalidRequest, "Could not find operation "+strconv.QuoteToASCII(action)+": the supported operations are AssumeRole, GetSessionToken and GetCallerIdentity.")
+		return failWith(codeInvalidRequest, "Could not find operation "+strconv.QuoteToASCII(action)+": the supported operations are AssumeRole, AssumeRoleWithWebIdentity, AssumeRoleWithLDAPIdentity, GetSessionToken and GetCallerIdentity.")
 	}
 }
 
@@ -110,12 +115,9 @@ func (r *request) newSession(action, name, document string, form url.Values) err
 	if err := r.caller.NotDenied("sts:"+action, gate.Resource{}); err != nil {
 		return err
 	}
-	life := sessionLife
-	if text := form.Get("DurationSeconds"); text != "" {
-		n, err := strconv.ParseUint(text, 10, 31)
-		if life = time.Duration(n) * time.Second; err != nil || life < sessionLifeMin || life > sessionLifeMax {
-			return failArgument("DurationSeconds must be 900 to 43200", "DurationSeconds", text)
-		}
+	life, err := sessionLifeOf(form)
+	if err != nil {
+		return err
 	}
 	expiry := r.now().Add(life).Truncate(time.Second)
 	made, err := r.h.config.Sessions(auth.SessionRequest{Parent: r.identity.AccessKey, Name: name, Policy: document, Expiry: expiry})
@@ -123,23 +125,47 @@ func (r *request) newSession(action, name, document string, form url.Values) err
 		return err
 	}
 	if len(made.Token) > sessionTokenMax {
-		return failWith(codeInvalidRequest, "The session policies are too large for a token: the limit is about 4 KiB.")
+		return tokenTooLarge()
 	}
 	b := r.openResult(action)
 	if action == "AssumeRole" {
-		b = appendOpen(b, "AssumedRoleUser")
-		b = appendElement(b, "Arn", sessionARN(r.identity.User, name))
-		b = appendElement(b, "AssumedRoleId", r.identity.User.ID+":"+name)
-		b = appendClose(b, "AssumedRoleUser")
+		b = appendAssumedUser(b, r.identity.User, name)
 	}
+	r.sendResult(appendCredentials(b, made, expiry), action)
+	return nil
+}
+
+func sessionLifeOf(form url.Values) (time.Duration, error) {
+	text := form.Get("DurationSeconds")
+	if text == "" {
+		return sessionLife, nil
+	}
+	n, err := strconv.ParseUint(text, 10, 31)
+	life := time.Duration(n) * time.Second
+	if err != nil || life < sessionLifeMin || life > sessionLifeMax {
+		return 0, failArgument("DurationSeconds must be 900 to 43200", "DurationSeconds", text)
+	}
+	return life, nil
+}
+
+func tokenTooLarge() error {
+	return failWith(codeInvalidRequest, "The session policies are too large for a token: the limit is about 4 KiB.")
+}
+
+func appendAssumedUser(b []byte, u *access.User, session string) []byte {
+	b = appendOpen(b, "AssumedRoleUser")
+	b = appendElement(b, "Arn", sessionARN(u, session))
+	b = appendElement(b, "AssumedRoleId", u.ID+":"+session)
+	return appendClose(b, "AssumedRoleUser")
+}
+
+func appendCredentials(b []byte, made auth.SessionCredential, expiry time.Time) []byte {
 	b = appendOpen(b, "Credentials")
 	b = appendElement(b, "AccessKeyId", made.AccessKey)
 	b = appendElement(b, "SecretAccessKey", made.Secret)
 	b = appendElement(b, "SessionToken", made.Token)
 	b = appendElement(b, "Expiration", expiry.UTC().Format(time.RFC3339))
-	b = appendClose(b, "Credentials")
-	r.sendResult(b, action)
-	return nil
+	return appendClose(b, "Credentials")
 }
 
 func (r *request) openResult(action string) []byte {

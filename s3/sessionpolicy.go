@@ -17,12 +17,15 @@ var policyARNParameter = regexp.MustCompile(`^PolicyArns\.member\.\d+\.arn$`)
 
 // checkSessionForm refuses STS parameters that would be ignored, because any of them may be meant as a restriction.
 func checkSessionForm(form url.Values) error {
+	action := form.Get("Action")
 	for name, values := range form {
 		switch {
 		case len(values) > 1:
 			return twoValues(name)
 		case name == "Action", name == "Version", name == "DurationSeconds", values[0] == "":
-		case form.Get("Action") != "AssumeRole":
+		case action == assumeWithToken && name == "WebIdentityToken":
+		case action == assumeWithPassword && (name == "LDAPUsername" || name == "LDAPPassword"):
+		case !strings.HasPrefix(action, "AssumeRole"):
 			return notImplemented("parameter", name)
 		case name == "Policy", policyARNParameter.MatchString(name):
 		case name == "RoleArn", name == "RoleSessionName", name == "ExternalId": // these matter to roles, and there are none

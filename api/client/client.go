@@ -32,6 +32,7 @@ type Client struct {
 	now      func() time.Time
 	warnings io.Writer
 	s3       s3Signing
+	token    string // of temporary credentials
 }
 
 // Options is what a Client needs.
@@ -45,6 +46,8 @@ type Options struct {
 	Warnings  io.Writer         // gets a line for each HeaderWarning of a response; nil discards them
 	// DialTimeout limits each attempt to connect; 0 leaves that to the system. It does not apply to a custom Transport.
 	DialTimeout time.Duration
+	// SessionToken accompanies the access key and secret of temporary credentials.
+	SessionToken string
 }
 
 // New makes a client; it connects to nothing yet.
@@ -72,7 +75,7 @@ func New(o Options) (*Client, error) {
 	if o.Region == "" {
 		o.Region = "us-east-1"
 	}
-	return &Client{warnings: o.Warnings,
+	return &Client{warnings: o.Warnings, token: o.SessionToken,
 		endpoint: u,
 		http: &http.Client{Transport: o.Transport,
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}, // see follow
@@ -99,6 +102,9 @@ type call struct {
 
 	s3 *auth.Signer // set for a request to the S3 API
 }
+
+// securityToken is the header or query parameter that carries a session token.
+const securityToken = "X-Amz-Security-Token"
 
 // triesMax is how often a request that the server put off is sent.
 const triesMax = 4
@@ -177,8 +183,13 @@ func (c *Client) send(ctx context.Context, k *call) (*http.Response, *sentBody, 
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := cmp.Or(k.s3, c.signer).SignHTTP(r, auth.UnsignedPayload, c.now()); err != nil {
-		return nil, nil, err
+	if c.token != "" {
+		r.Header.Set(securityToken, c.token)
+	}
+	if signer := cmp.Or(k.s3, c.signer); signer != nil { // a SignIn has none
+		if err := signer.SignHTTP(r, auth.UnsignedPayload, c.now()); err != nil {
+			return nil, nil, err
+		}
 	}
 	resp, err := c.exchange(r, k, sent)
 	return resp, sent, err

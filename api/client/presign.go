@@ -34,6 +34,9 @@ func (c *Client) Presign(ctx context.Context, bucket, name string, o PresignOpti
 	if err != nil {
 		return "", err
 	}
+	if c.token != "" {
+		k.query.Set(securityToken, c.token)
+	}
 	r, _, err := c.request(ctx, k)
 	if err != nil {
 		return "", err

@@ -107,7 +107,7 @@ func (p *Pool) Define(ctx context.Context, r control.Remote, accessKey, secretKe
 	case r.CA != "" && address.Scheme != "https":
 		return r, invalid("a CA certificate needs an https URL")
 	}
-	if r.CA, err = certificates(r.CA); err != nil {
+	if r.CA, err = Certificates(r.CA); err != nil {
 		return r, err
 	}
 	key, err := p.key(ctx)
@@ -127,8 +127,8 @@ func validRegion(region string) bool {
 	return !strings.ContainsFunc(region, func(c rune) bool { return c <= ' ' || c > '~' || c == '/' })
 }
 
-// certificates returns only the certificates of a PEM file, so that a private key in it is never stored.
-func certificates(text string) (string, error) {
+// Certificates returns only the certificates of a PEM file, so that a private key in it is never stored.
+func Certificates(text string) (string, error) {
 	var kept []byte
 	for block, rest := pem.Decode([]byte(text)); block != nil; block, rest = pem.Decode(rest) {
 		if block.Type != "CERTIFICATE" {

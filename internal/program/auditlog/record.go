@@ -17,8 +17,9 @@ type Record struct {
 	Node      string    `json:"node,omitempty"`
 	RequestID string    `json:"request_id,omitempty"`
 
-	Auth      string `json:"auth,omitempty"` // an auth.Kind, or AuthFailed
+	Auth      string `json:"auth,omitempty"` // an auth.Kind, AuthProvider or AuthFailed
 	User      string `json:"user,omitempty"`
+	Person    string `json:"person,omitempty"`     // the name that an identity provider shows for User
 	AccessKey string `json:"access_key,omitempty"` // with temporary credentials, the key that they were issued to
 	Session   string `json:"session,omitempty"`
 	SourceIP  string `json:"source_ip,omitempty"`
@@ -57,6 +58,8 @@ type Record struct {
 const (
 	// AuthFailed is Record.Auth for credentials that did not verify.
 	AuthFailed = "failed"
+	// AuthProvider is Record.Auth for a sign-in that an identity provider has confirmed.
+	AuthProvider = "provider"
 	// OperationUnknown names a request that matches no operation.
 	OperationUnknown = "Unknown"
 	// OperationGap names a record that stands for dropped lines.

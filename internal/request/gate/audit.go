@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"github.com/ais/ais/access"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/internal/program/auditlog"
 )
@@ -26,5 +27,8 @@ func Identify(r *auditlog.Record, id auth.Identity, err error) {
 	}
 	if id.Session != nil {
 		r.AccessKey, r.Session = id.Session.Parent, id.Session.Name
+	}
+	if access.IsLogin(r.AccessKey) {
+		r.Person = id.User.DisplayName
 	}
 }

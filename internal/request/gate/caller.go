@@ -128,7 +128,11 @@ func (c *Caller) Renew(now time.Time) error {
 		}
 	}
 	if id.User != nil {
-		u, ok := c.gate.config.Users.User(id.User.ID)
+		name := id.User.ID
+		if access.IsLogin(key) {
+			name = key // each login of a user has its own policies
+		}
+		u, ok := c.gate.config.Users.User(name)
 		if !ok || !slices.Contains(u.AccessKeys, key) || u.KeyLimits[key].Expired(now) {
 			return denied()
 		}

@@ -18,6 +18,7 @@ type Directory struct {
 	state   control.Proposer
 	sealing *keyring.Ring
 	current atomic.Pointer[roster]
+	logins  atomic.Pointer[signedIn]
 }
 
 // New returns the directory of a control state.
@@ -63,8 +64,10 @@ func (d *Directory) Secret(accessKey string) (auth.Credential, bool) {
 
 // User implements access.Users.
 func (d *Directory) User(name string) (*access.User, bool) {
-	u, ok := d.roster().byName[name]
-	return u, ok
+	if u, ok := d.roster().byName[name]; ok {
+		return u, true
+	}
+	return d.external(name)
 }
 
 func newRoster(v *control.View, master *seal.Key) *roster {

@@ -1,6 +1,7 @@
 // The tests share one browser and one cluster, so they run in this order. The last ones kill nodes.
 import "./session.js";
 import "./isolation.js";
+import "./identity.js";
 import "./buckets.js";
 import "./objects.js";
 import "./folders.js";

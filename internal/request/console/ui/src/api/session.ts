@@ -62,19 +62,20 @@ export async function verify(
 /** Exchanges an access key for temporary credentials with the same rights. */
 export async function signIn(accessKey: string, secretKey: string) {
   const { credentials } = await verify(accessKey, secretKey);
-  await startSession(await sts(`Action=GetSessionToken&DurationSeconds=${lifeSeconds}`, credentials), accessKey);
+  const reply = await sts(`Action=GetSessionToken&DurationSeconds=${lifeSeconds}`, credentials);
+  const field = (name: string) => textOf(reply, name);
+  await startSession(field("AccessKeyId"), field("SecretAccessKey"), field("SessionToken"), field("Expiration"), accessKey);
 }
 
-/** Signs in with the temporary credentials in the reply to any STS action. accessKey is the key that asked, if one did. */
-export async function startSession(reply: Element, accessKey?: string) {
-  const field = (name: string) => textOf(reply, name);
-  const { credentials, arn } = await verify(field("AccessKeyId"), field("SecretAccessKey"), field("SessionToken"));
+/** Signs in with temporary credentials. accessKey is the key that asked for them, if one did. */
+export async function startSession(key: string, secret: string, token: string, expiry: string, accessKey?: string) {
+  const { credentials, arn } = await verify(key, secret, token);
   const user = arn.split("/")[1] ?? "root"; // assumed-role/USER/SESSION
   const started: Session = {
     user,
     accessKey,
     temporary: credentials,
-    expires: Date.parse(field("Expiration")),
+    expires: Date.parse(expiry),
     ended: false,
   };
   await save({ session: started, clockOffsetMs: clockOffset.value } satisfies Saved);

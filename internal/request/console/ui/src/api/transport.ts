@@ -27,10 +27,10 @@ export const clockOffset = new Store(0);
 /** The cluster's time. Signatures must use it, and the browser's clock may be wrong. */
 export const now = () => Date.now() + clockOffset.value;
 
-export async function send(request: Request, credentials: Credentials): Promise<Reply> {
+export async function send(request: Request, credentials?: Credentials): Promise<Reply> {
   const { body, signal } = request;
   const headers = new Headers(
-    signedHeaders(request, body instanceof Blob ? unsignedPayload : hash(body ?? ""), credentials, now()),
+    credentials && signedHeaders(request, body instanceof Blob ? unsignedPayload : hash(body ?? ""), credentials, now()),
   );
   let reply: Reply;
   try {

@@ -8,4 +8,7 @@ export type ClusterNode = Schema["Node"];
 export type Device = Schema["Device"];
 export type Disk = Schema["Mountpath"];
 export type Job = Schema["Xaction"];
+export type Login = Schema["Login"];
+export type LoginChoice = Schema["LoginChoice"];
+export type LoginStart = Schema["LoginStart"];
 export type StoredObject = Schema["Object"];

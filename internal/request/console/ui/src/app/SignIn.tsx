@@ -6,6 +6,7 @@ import { Field, SecretField } from "../ui/Field";
 import { Form } from "../ui/Form";
 import { Notice } from "../ui/Notice";
 import { Brand } from "./Brand";
+import { Providers } from "./Providers";
 
 export function SignIn() {
   return (
@@ -13,6 +14,7 @@ export function SignIn() {
       <div class="card">
         <Brand />
         <h1>Sign in</h1>
+        <Providers />
         <p class="muted">Use an access key of this cluster.</p>
         <Form submit="Sign in" onSubmit={(form) => signIn(form.text("access"), form.raw("secret"))}>
           <Field label="Access key" name="access" required autofocus />

@@ -1,0 +1,105 @@
+package api
+
+import (
+	"net/http"
+	"time"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/control"
+)
+
+func showProvider(v *control.View, p *control.Provider, now time.Time) IdentityProvider {
+	names := map[string]bool{}
+	for _, l := range v.Logins() {
+		if l.Provider == p.Name && l.ExpiryUnix > now.UnixMilli() {
+			names[l.Name] = true
+		}
+	}
+	return IdentityProvider{Name: p.Name, IdentitySettings: convert[IdentitySettings](p.ProviderSettings), HasSecret: p.Sealed != nil,
+		SignedIn: len(names), Created: time.UnixMilli(p.CreatedUnix).UTC()}
+}
+
+func listProviders(h *Handler, w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
+	view, out := h.config.State.View(), IdentityProviderList{Providers: []IdentityProvider{}}
+	for _, p := range view.Providers() {
+		out.Providers = append(out.Providers, showProvider(view, p, askedOf(r).at))
+	}
+	return answer(w, http.StatusOK, out)
+}
+
+func createProvider(h *Handler, w http.ResponseWriter, r *http.Request) error {
+	var in IdentityProviderCreate
+	if err := readInto(r, &in); err != nil {
+		return err
+	}
+	if h.config.Identity == nil {
+		return noRoute(r.Method, r.URL.Path)
+	}
+	view := h.config.State.View()
+	if err := control.CheckLevel(view, control.ProviderPut{}); err != nil {
+		return err
+	}
+	p := control.Provider{Name: in.Name, ProviderSettings: convert[control.ProviderSettings](in.IdentitySettings), CreatedUnix: askedOf(r).at.UnixMilli()}
+	if old, err := view.Provider(in.Name); err == nil && !in.Force {
+		return ais.NounErrorf(ais.Exists, ais.NounUser, "identity provider %q exists: use --force to replace it", in.Name)
+	} else if err == nil {
+		p.Revision, p.CreatedUnix = old.Revision, old.CreatedUnix
+	}
+	for _, rule := range p.Rules {
+		if err := h.checkNames(rule.Groups, rule.Policies); err != nil {
+			return err
+		}
+	}
+	p, err := h.config.Identity.Define(r.Context(), p, in.Secret)
+	if err != nil {
+		return err
+	}
+	if _, _, err := h.config.State.Propose(r.Context(), control.ProviderPut{Provider: p}); err != nil {
+		return err
+	}
+	if len(p.Rules) == 0 {
+		warn(w, "the provider has no rules, so nobody can sign in")
+	}
+	return answer(w, http.StatusCreated, showProvider(h.config.State.View(), &p, askedOf(r).at))
+}
+
+func deleteProvider(h *Handler, w http.ResponseWriter, r *http.Request) error {
+	if _, err := readQuery(r); err != nil {
+		return err
+	}
+	p, err := h.config.State.View().Provider(chi.URLParam(r, "provider")) // before a command that an older cluster refuses
+	if err != nil {
+		return err
+	}
+	return h.drop(w, r, control.ProviderDelete{Name: p.Name})
+}
+
+// revokeLogins ends the temporary credentials of one user of a provider, or of all.
+func revokeLogins(h *Handler, w http.ResponseWriter, r *http.Request) error {
+	query, err := readQuery(r, "user")
+	if err != nil {
+		return err
+	}
+	view, user := h.config.State.View(), query.Get("user")
+	p, err := view.Provider(chi.URLParam(r, "provider"))
+	if err != nil {
+		return err
+	}
+	found := !query.Has("user")
+	for _, l := range view.Logins() {
+		found = found || l.Provider == p.Name && l.Name == user
+	}
+	if !found {
+		return ais.NounErrorf(ais.NotFound, ais.NounUser, "user %.200q of identity provider %q is not signed in", user, p.Name)
+	}
+	if _, _, err := h.config.State.Propose(r.Context(), control.LoginUpdate{Provider: p.Name, Name: user}); err != nil {
+		return err
+	}
+	w.WriteHeader(http.StatusNoContent)
+	return nil
+}
