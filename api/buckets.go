@@ -177,6 +177,10 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err := in.versions(&b); err != nil {
 			return err
 		}
+		owner, err := in.newOwner(askedOf(r).caller, view, old)
+		if err != nil {
+			return err
+		}
 		if err := in.setFeed(view, &b); err != nil {
 			return err
 		}
@@ -203,6 +207,9 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		}
 		warnings = slices.Concat(warnings, notes, limits)
 		changed, err := askedOf(r).caller.UpdateBucket(old, b, in.actions()...)
+		if err == nil && owner != "" {
+			changed, err = giveBucket(r.Context(), &h.config, *changed, owner)
+		}
 		if err == nil {
 			warn(w, warnings...)
 			return answer(w, http.StatusOK, h.show(changed))

@@ -2253,6 +2253,7 @@ components:
         quota_bytes: {type: integer, format: int64, minimum: 0, description: "Limits all versions and open uploads; 0 removes the limit. Requires `ais-admin:Administer`."}
         quota_objects: {type: integer, format: int64, minimum: 0, description: "Limits the number of objects; 0 removes the limit. Requires `ais-admin:Administer`."}
         archive: {type: string, description: "`REMOTE/BUCKET[/PREFIX]`, `external` or `off`. Requires `ais-admin:Administer`."}
+        owner: {type: string, description: "The name of the user who is to own the bucket. Requires `ais-admin:Administer`."}
     Change:
       type: object
       additionalProperties: false

@@ -94,6 +94,7 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
 		Long: `Show the properties of a bucket, or change these:
 
   name           the name of the bucket
+  owner          the name of the user who owns it
   policy         copies=N or ec=K+M; empty selects the cluster's default
   min_copies     replicas that must be available for a write
   versioning     enabled or suspended
@@ -150,6 +151,8 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 		switch key {
 		case "name":
 			change.Name = &value
+		case "owner":
+			change.Owner = &value
 		case "policy":
 			change.Policy = &value
 		case "min_copies":
@@ -184,7 +187,7 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 				return change, err
 			}
 		default:
-			known := []string{"name", "policy", "min_copies", "versioning", "object_lock", "quota_bytes", "quota_objects", "feed", "replicate", "archive"}
+			known := []string{"name", "policy", "min_copies", "versioning", "object_lock", "quota_bytes", "quota_objects", "feed", "replicate", "archive", "owner"}
 			if key == "copies" || key == "ec" {
 				return change, usagef("unknown bucket property %q: did you mean policy=%s?", key, arg)
 			}

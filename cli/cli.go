@@ -86,6 +86,7 @@ func newRoot(s Surroundings) (*cobra.Command, *globals) {
 	root.AddCommand(newIdentity(s, g), newLogin(s, g))
 	root.AddCommand(newArchive(s, g))
 	root.AddCommand(newBlock(s, g))
+	root.AddCommand(newApply(s, g), newExportManifest(s, g))
 	completeProfileFlag(root, g)
 	// cobra's own completion command, which writes to where root does.
 	root.InitDefaultCompletionCmd()

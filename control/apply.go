@@ -155,6 +155,9 @@ func (c BucketUpdate) apply(next *View, at ais.ControlIndex) (Result, error) {
 	}
 	b := *old
 	b.Policy, b.Versioning, b.MinCopies, b.Properties = c.Bucket.Policy, c.Bucket.Versioning, c.Bucket.MinCopies, c.Bucket.Properties
+	if c.Owner != "" {
+		b.Owner = c.Owner
+	}
 	if b.Versioning == ais.VersioningOff && old.Versioning != ais.VersioningOff {
 		return Result{}, ais.NounErrorf(ais.Invalid, ais.NounBucket, "bucket %q: versioning can be suspended, not switched off", old.Name)
 	}

@@ -102,6 +102,7 @@ type (
 	BucketUpdate struct {
 		Bucket ais.Bucket `json:"bucket"`
 		Rename string     `json:"rename,omitempty"`
+		Owner  string     `json:"owner,omitempty"` // the canonical id of a new owner; version 3
 	}
 
 	// BucketDelete is the first step of a delete: the bucket refuses writes from here on, while the

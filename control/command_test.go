@@ -83,6 +83,7 @@ var goldenCommands = []string{
 	`{"v":1,"kind":"block.announce","body":{"endpoint":{"node":"00000000000000a1","epoch":2,"portal":"h:4","access":"h:5"}}}`,
 	`{"v":3,"kind":"key.put","body":{"key":{"access_key":"k","secret":"","created":1,"user":"u","sealed":"cw==","disabled":true,"disabled_by_owner":true,"expires":2,"policy":"{}"}}}`,
 	`{"v":2,"kind":"user.put","body":{"user":{"name":"u","id":"u1","created":0,"quota_bytes":1,"quota_objects":2}}}`,
+	`{"v":3,"kind":"bucket.update","body":{"bucket":{"id":3,"name":"photos","created":0,"owner":"","policy":"","versioning":0,"revision":3},"owner":"u1"}}`,
 	`{"v":1,"kind":"key.swap","body":{"by":"k","old":[{"access_key":"k","secret":"","created":1}],"new":[{"access_key":"l","secret":"","created":2}],"max":3}}`,
 	`{"v":1,"kind":"root.rewrap","body":{"number":1,"old":"b2xk","wrapped":"bmV3"}}`,
 	`{"v":1,"kind":"node.capacity","body":{"id":"00000000000000a1","capacity":900}}`,
@@ -99,6 +100,7 @@ func TestCommandGolden(t *testing.T) {
 		SiteLinkPut{SiteLink{"old", "p", 3}, true}, SiteChange{0xc2, 3, 4, 5, SiteItem{"group/g", "d"}, []byte(`{"v":1,"kind":"group.delete","body":{"name":"g"}}`)},
 		KeyPut{Key{AccessKey: "k", CreatedUnix: 1, User: "u", Sealed: []byte("s"), Disabled: true, DisabledByOwner: true, ExpiryUnix: 2, Policy: "{}"}},
 		UserPut{User{Name: "u", ID: "u1", QuotaBytes: 1, QuotaObjects: 2}},
+		BucketUpdate{Bucket: ais.Bucket{ID: 3, Name: "photos", Revision: 3}, Owner: "u1"},
 		KeySwap{"k", []Key{{AccessKey: "k", CreatedUnix: 1}}, []Key{{AccessKey: "l", CreatedUnix: 2}}, 3},
 		RootRewrap{1, []byte("old"), []byte("new")}, NodeCapacity{0xa1, 900}) {
 		kinds[c.Kind()] = true

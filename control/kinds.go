@@ -19,7 +19,7 @@ type kindRow struct {
 var knownKinds = [...]kindRow{
 	{KindClusterInit, 1, 1, false, decodeAs[ClusterInit]},
 	{KindBucketCreate, 1, 1, true, decodeAs[BucketCreate]},
-	{KindBucketUpdate, 1, 2, true, decodeAs[BucketUpdate]},
+	{KindBucketUpdate, 1, 3, true, decodeAs[BucketUpdate]},
 	{KindBucketDelete, 1, 2, true, decodeAs[BucketDelete]},
 	{KindBucketDeleted, 1, 1, true, decodeAs[BucketDeleted]},
 	{KindBucketUndelete, 1, 1, true, decodeAs[BucketUndelete]},
@@ -98,6 +98,9 @@ func versionOf(c Command) int {
 
 // version is 2 for a change that gives another name.
 func (c BucketUpdate) version() int {
+	if c.Owner != "" {
+		return 3
+	}
 	if c.Rename != "" {
 		return 2
 	}
@@ -159,6 +162,9 @@ func levelOf(row *kindRow, c Command) uint32 {
 	case BucketCreate:
 		second = namesCopies(c.Bucket.Policy)
 	case BucketUpdate:
+		if c.version() == 3 {
+			return RolesLevel
+		}
 		second = c.version() == 2 || namesCopies(c.Bucket.Policy)
 	case ConfigSet:
 		second = namesCopies(c.Values[string(BucketPolicy)])

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -17,15 +18,18 @@ type composeProject struct {
 		Environment         map[string]string
 		Ports               []struct{ Target int }
 		Volumes, Secrets    []struct{ Source, Target string }
+		Configs             []struct{ Source, Target string }
 	}
-	Secrets map[string]struct{ File string }
+	Secrets, Configs map[string]struct{ File string }
 }
 
 func TestDeployCompose(t *testing.T) {
 	t.Parallel()
 	var project composeProject
-	rendered := stdoutOf(t, requireProgram(t, "docker-compose"), "-f", "../deploy/compose/compose.yaml", "config", "--format", "json")
+	rendered := stdoutOf(t, requireProgram(t, "docker-compose"), "-f", "../deploy/compose/compose.yaml", "--profile", "apply", "config", "--format", "json")
 	succeed(t, json.Unmarshal([]byte(rendered), &project))
+	apply := project.Services["apply"]
+	delete(project.Services, "apply")
 	names := slices.Sorted(maps.Keys(project.Services))
 	l, im := newLAN(t, len(names)+1), readImage(t)
 	secrets := map[string]string{"cluster-secret": deployedSecret, "root-access-key": rootKey, "root-secret-key": rootSecret}
@@ -77,4 +81,17 @@ func TestDeployCompose(t *testing.T) {
 	}
 	client.storeObjects()
 	client.checkObjects(endpoints[1])
+
+	job := im.newContainer(t, l, len(names), "apply")
+	for key, value := range apply.Environment {
+		job.env = append(job.env, key+"="+value)
+	}
+	for _, s := range apply.Secrets {
+		job.writeFile(s.Target, secrets[filepath.Base(project.Secrets[s.Source].File)]+"\n", 0o644, 0)
+	}
+	job.writeFile(apply.Configs[0].Target, sourceText(t, project.Configs[apply.Configs[0].Source].File), 0o644, 0)
+	job.writeFile("/etc/hosts", hosts, 0o644, 0)
+	if out, err := job.exec(apply.Entrypoint...); err != nil || !strings.Contains(out, "+ bucket data") {
+		t.Errorf("the service apply: %v\n%s", err, out)
+	}
 }

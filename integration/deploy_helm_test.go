@@ -171,7 +171,7 @@ func TestDeployHelm(t *testing.T) {
 	objects := renderChart(t, "--set=tls.existingSecret=cert,metrics.existingSecret=token,persistence.data.count=2",
 		"--set=extraEnv[0].name=AIS_ALLOW_SHARED_FILESYSTEM", "--set-string=extraEnv[0].value=true",
 		"--set-literal=auth.clusterSecret="+deployedSecret, "--set-literal=auth.rootAccessKey="+rootKey,
-		"--set-literal=auth.rootSecretKey="+rootSecret)
+		"--set-literal=auth.rootSecretKey="+rootSecret, "--set-file=apply.file=../deploy/compose/cluster.yaml")
 	set := objects["StatefulSet/store-ais"]
 	headless := objects["Service/"+set.Spec.ServiceName].Spec
 	if headless.ClusterIP != "None" || !headless.PublishNotReady || set.Spec.PodManagementPolicy != "Parallel" {
@@ -181,12 +181,14 @@ func TestDeployHelm(t *testing.T) {
 	certificate, key := selfSigned(t, service, "*."+domain)
 	const token = "a-token-for-prometheus"
 	secrets := map[string]map[string]string{
-		"cert": {"tls.crt": certificate, "tls.key": key}, "token": {"metrics-token": token}, "store-ais": {},
+		"cert": {"tls.crt": certificate, "tls.key": key}, "token": {"metrics-token": token}, "store-ais": {}, "store-ais-apply": {},
 	}
-	for name, encoded := range objects["Secret/store-ais"].Data {
-		content, err := base64.StdEncoding.DecodeString(encoded)
-		succeed(t, err)
-		secrets["store-ais"][name] = string(content)
+	for secret := range secrets {
+		for name, encoded := range objects["Secret/"+secret].Data {
+			content, err := base64.StdEncoding.DecodeString(encoded)
+			succeed(t, err)
+			secrets[secret][name] = string(content)
+		}
 	}
 
 	l, im, spec := newLAN(t, set.Spec.Replicas+1), readImage(t), set.Spec.Template.Spec
@@ -217,6 +219,11 @@ func TestDeployHelm(t *testing.T) {
 	startPods()
 	id := client.awaitCluster(endpoint)
 	client.storeObjects()
+	job := im.newPod(t, l, objects["Job/store-ais-apply"], len(pods), secrets)
+	job.writeFile("/etc/hosts", l.address(0)+" "+service+"\n", 0o644, 0)
+	if out, err := job.exec(job.command...); err != nil || !strings.Contains(out, "+ bucket data") {
+		t.Errorf("the job that applies the file: %v\n%s", err, out)
+	}
 	var metrics httpProbe
 	metrics.Get.Path, metrics.Get.Port = "/metrics", "admin"
 	succeed(t, spec.probe(pods[0], metrics, token))

@@ -56,6 +56,8 @@ type BucketChange struct {
 	Replicate *string `json:"replicate,omitempty"`
 	// Archive is REMOTE/BUCKET[/PREFIX], "external" or "off". Only root may change it.
 	Archive *string `json:"archive,omitempty"`
+	// Owner is the name of a user. Only an administrator may change it.
+	Owner *string `json:"owner,omitempty"`
 }
 
 // BucketPage is buckets in name order. Next is set where there are more: ask again with after=Next.

@@ -36,6 +36,28 @@ services:
     ports: ["127.0.0.1:8100:8080"]
     volumes: ["ais3:/var/lib/ais"]
 
+  # docker compose run --rm apply [--dry-run] [--prune]
+  apply:
+    image: ais
+    pull_policy: never
+    profiles: [apply]
+    read_only: true
+    cap_drop: [ALL]
+    security_opt: ["no-new-privileges:true"]
+    depends_on: [ais1, ais2, ais3]
+    healthcheck: {disable: true}
+    entrypoint: [/usr/bin/ais, apply, --file=/etc/ais/cluster.yaml, --wait=5m]
+    configs: [{source: cluster, target: /etc/ais/cluster.yaml}]
+    secrets: [root-access-key, root-secret-key]
+    env_file: [{path: ./secrets/apply.env, required: false}] # the variables that the file names as {env: NAME}
+    environment:
+      AIS_ENDPOINT: http://ais1:8080
+      AIS_ACCESS_KEY_FILE: /run/secrets/root-access-key
+      AIS_SECRET_KEY_FILE: /run/secrets/root-secret-key
+
+configs:
+  cluster: {file: "${AIS_APPLY_FILE:-./cluster.yaml}"}
+
 volumes:
   ais1:
   ais2:

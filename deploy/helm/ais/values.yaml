@@ -30,6 +30,15 @@ iscsi:
   # resolve the pods' names and reach their addresses.
   enabled: false
 
+# Buckets, users and settings that a Job applies after each installation and upgrade. See docs/guides/apply.md.
+apply:
+  # The file for 'ais apply': --set-file apply.file=cluster.yaml, or its text here.
+  file: ""
+  # A Secret whose keys become the variables that the file names as {env: NAME}.
+  existingSecret: ""
+  prune: false
+  resendSecrets: false
+
 # Kubernetes does not allow changes to these values after installation.
 persistence:
   # Node identity and Raft log. An empty storageClass selects the default class.

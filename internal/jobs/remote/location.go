@@ -41,6 +41,15 @@ func (l Location) String() string {
 	return l.Remote + "/" + l.Bucket + "/" + l.Prefix
 }
 
+// NormalizeURL returns the address of a remote as it is stored.
+func NormalizeURL(text string) (string, error) {
+	u, err := parseURL(text)
+	if err != nil {
+		return "", err
+	}
+	return u.String(), nil
+}
+
 // parseURL reads the address of a remote. Its errors do not quote the text, which may contain keys.
 func parseURL(text string) (*url.URL, error) {
 	u, err := url.Parse(strings.TrimSpace(text))

@@ -8,6 +8,10 @@
 {{ include "ais.name" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end -}}
 
+{{- define "ais.image" -}}
+{{ printf "%s:%s" .Values.image.repository .Values.image.tag | quote }}
+{{- end -}}
+
 {{- define "ais.selector" -}}
 app.kubernetes.io/name: ais
 app.kubernetes.io/instance: {{ .Release.Name | quote }}

@@ -59,7 +59,7 @@ spec:
           {{- end }}
       containers:
         - name: ais
-          image: {{ printf "%s:%s" .Values.image.repository .Values.image.tag | quote }}
+          image: {{ include "ais.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args:
             - node

@@ -1,0 +1,246 @@
+package manifest
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"strings"
+
+	"github.com/ais/ais"
+	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/notify"
+)
+
+const (
+	archiveOff      = "off"
+	archiveExternal = "external"
+	bucketReaders   = 8 // buckets whose documents are read at once
+)
+
+func bucketKind() *kind {
+	k := &kind{section: sectionBuckets, noun: "bucket", checkName: checkBucketName, read: readBuckets, check: checkBucket, write: writeBucket, keep: keepBucket,
+		remove: func(ctx context.Context, c *api.Client, name string) error { return c.DeleteBucket(ctx, name, false) },
+		fields: append([]field{
+			{name: "owner", parse: scalar(verbatim), zero: rootName, names: sectionUsers},
+			{name: "policy", parse: scalar(parseRedundancy), zero: ""},
+			{name: "min_copies", parse: scalar(parseMinCopies), zero: 0, prune: true},
+			{name: "versioning", parse: scalar(parseVersioning), zero: "off"},
+			{name: "object_lock", parse: scalar(parseObjectLock), zero: ""},
+			{name: "feed", parse: scalar(typed.Bool), zero: false, prune: true},
+			{name: "replicate", parse: scalar(parseLocation), zero: "", prune: true, names: sectionRemotes},
+			{name: "archive", parse: scalar(parseArchive), zero: archiveOff, names: sectionRemotes},
+		}, quotaFields()...)}
+	for _, d := range documents() {
+		k.fields = append(k.fields, d.field)
+	}
+	return k
+}
+
+func checkBucketName(name string) error {
+	if name == notify.Bucket {
+		return fmt.Errorf("the bucket name %s is reserved for undelivered events", name)
+	}
+	return ais.CheckBucketName(name)
+}
+
+// parseRedundancy completes an erasure-coding policy as the cluster does.
+func parseRedundancy(text string) (string, error) {
+	p, err := ais.ParsePolicy(control.NormalizePolicy(text))
+	p.Copies = max(p.Copies, p.Parity+1)
+	return p.String(), err
+}
+
+func parseMinCopies(text string) (int, error) {
+	n, err := typed.Int(text)
+	if err == nil && (n < 0 || n > ais.CopiesMax) {
+		err = fmt.Errorf("want 0 to %d", ais.CopiesMax)
+	}
+	return int(n), err
+}
+
+func parseVersioning(text string) (string, error) {
+	if text = strings.ToLower(text); text == "enabled" || text == "suspended" {
+		return text, nil
+	}
+	on, err := typed.Bool(text)
+	if err != nil {
+		return "", fmt.Errorf("%q: want true, false, enabled or suspended", text)
+	} else if on {
+		return "enabled", nil
+	}
+	return "off", nil
+}
+
+func parseObjectLock(text string) (string, error) {
+	if saysNone(text) {
+		return "", nil
+	}
+	if on, _ := typed.Bool(text); on {
+		text = "enabled"
+	}
+	lock, err := ais.ParseObjectLock(strings.ToLower(text))
+	return lock.String(), err
+}
+
+func parseLocation(text string) (string, error) {
+	if saysNone(text) {
+		return "", nil
+	}
+	at, err := remote.ParseLocation(strings.TrimSuffix(text, "/"))
+	if err == nil && path.Clean(at.String()) != at.String() {
+		err = errors.New("the prefix may have no empty, . or .. segment")
+	}
+	return at.String(), err
+}
+
+func parseArchive(text string) (string, error) {
+	if text == archiveExternal {
+		return text, nil
+	}
+	at, err := parseLocation(text)
+	return cmp.Or(at, archiveOff), err
+}
+
+func readBuckets(ctx context.Context, c *api.Client, detail func(string) bool) (all []*resource, _ error) {
+	buckets, err := c.Buckets(ctx)
+	if err != nil {
+		return nil, err
+	}
+	users, err := c.Users(ctx)
+	if err != nil && !ais.IsKind(err, ais.Denied) { // others see owners by their ids
+		return nil, err
+	}
+	owners := map[string]string{}
+	for _, u := range users {
+		owners[u.ID] = u.Name
+	}
+	for _, b := range buckets {
+		if checkBucketName(b.Name) != nil {
+			continue // of a block device, or of events
+		}
+		archive := b.Archive
+		if archive != archiveExternal {
+			archive = path.Dir(archive) // without the directory that the cluster has chosen
+		}
+		r := &resource{name: b.Name, values: map[string]any{"policy": b.Policy, "min_copies": b.MinCopies, "versioning": b.Versioning,
+			"object_lock": b.ObjectLock, "feed": b.Feed, "replicate": strings.TrimSuffix(b.Replicate, "/"), "archive": archive, "archive_directory": b.Archive,
+			"quota_bytes": size(b.QuotaBytes), "quota_objects": b.QuotaObjects}}
+		if b.Archive == "" || b.ArchiveState == "closing" {
+			r.values["archive"] = archiveOff
+		}
+		if owner, ok := owners[b.Owner]; ok {
+			r.values["owner"] = owner
+		}
+		all = append(all, r)
+	}
+	return all, flow.Each(ctx, bucketReaders, all, func(ctx context.Context, r *resource) error {
+		if !detail(r.name) {
+			return nil
+		}
+		return readDocuments(ctx, c, r)
+	})
+}
+
+func checkBucket(ctx context.Context, p *planner, want, have *resource) bool {
+	old := cmp.Or(have, &resource{values: map[string]any{"versioning": "off"}})
+	if want.text("versioning") == "off" && old.text("versioning") != "off" {
+		want.values["versioning"] = "suspended" // it cannot be turned off again
+	}
+	if old.text("object_lock") != "" && want.has("object_lock") && want.text("object_lock") == "" {
+		p.refuse("object_lock", "Object Lock cannot be turned off")
+	}
+	if cmp.Or(want.text("object_lock"), old.text("object_lock")) != "" {
+		if cmp.Or(want.text("versioning"), "enabled") != "enabled" {
+			p.refuse("versioning", "Object Lock needs versioning")
+		}
+		want.values["versioning"] = "enabled"
+	}
+	if have != nil && want.text("policy") == "copies=1" && old.text("policy") != "copies=1" {
+		p.refuse("policy", "with copies=1 it would lose data when any one disk fails; to accept that, run 'ais bucket props %s policy=copies=1 --force'", want.name)
+	}
+	if want.text("replicate") != "" || !want.has("replicate") && !p.Prune && old.text("replicate") != "" {
+		if want.values["feed"] == false {
+			p.refuse("feed", "replication needs the change feed")
+		}
+		want.values["feed"] = true
+	}
+	if directory, archive := old.text("archive_directory"), want.text("archive"); directory != "" && archive != "" && archive != archiveOff {
+		if archive == directory && archive != archiveExternal {
+			want.values["archive"] = path.Dir(directory)
+		} else if archive != directory && archive != path.Dir(directory) {
+			p.refuse("archive", "it has the archive %s: set archive to off, and wait until its objects are back", directory)
+		}
+	}
+	for _, f := range quotaFields() {
+		if p.Prune && have != nil && !want.has(f.name) {
+			want.values[f.name] = p.defaultQuota(ctx, f)
+		}
+	}
+	checkDocuments(ctx, p, want, old)
+	return true
+}
+
+// defaultQuota returns the quota that a new bucket would get.
+func (p *planner) defaultQuota(ctx context.Context, f field) any {
+	config := p.sections[sectionConfig]
+	if config == nil {
+		config = p.live(ctx, sectionConfig)
+	}
+	for _, r := range config {
+		if text, ok := r.values["bucket."+f.name].(setting); ok {
+			if quota, err := f.parse(p.File, node(string(text))); err == nil {
+				return quota
+			}
+		}
+	}
+	return f.zero
+}
+
+func writeBucket(ctx context.Context, c *api.Client, s *step) error {
+	name, changed := s.want.name, maps.Clone(s.changed)
+	if s.have == nil {
+		create := api.BucketCreate{Name: name}
+		if err := toWire(changed, &create); err != nil {
+			return err
+		}
+		if _, err := c.CreateBucket(ctx, create); err != nil {
+			return err
+		}
+		maps.DeleteFunc(changed, func(field string, value any) bool {
+			quota := strings.HasPrefix(field, "quota_") // the cluster may have given it a default
+			return field == "policy" || field == "min_copies" || !quota && show(value) == show(s.kind.field(field).zero)
+		})
+	}
+	var change api.BucketChange
+	if err := toWire(changed, &change); err != nil {
+		return err
+	}
+	if change != (api.BucketChange{}) {
+		if _, err := c.ChangeBucket(ctx, name, change); err != nil {
+			return err
+		}
+	}
+	return writeDocuments(ctx, c, s)
+}
+
+// keepBucket spares a bucket with data. The cluster checks that again when it removes one.
+func keepBucket(ctx context.Context, p *planner, have *resource) string {
+	page, err := p.client.List(ctx, have.name, api.ListQuery{Versions: true, Limit: 1})
+	if err != nil {
+		p.readErr = errors.Join(p.readErr, err)
+		return ""
+	}
+	uploads, err := (api.BucketDocument{Client: p.client, Bucket: have.name, Subresource: "uploads"}).Get(ctx)
+	p.readErr = errors.Join(p.readErr, err)
+	if len(page.Objects) > 0 || strings.Contains(string(uploads), "<Upload>") {
+		return "it is not empty"
+	}
+	return ""
+}

@@ -1,0 +1,168 @@
+package manifest
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/notify"
+)
+
+// configKind is the cluster's configuration: one resource without a name, with a field for each key.
+func configKind() *kind {
+	k := &kind{section: sectionConfig, noun: "config", read: readConfig, check: checkConfig, write: writeConfig}
+	for _, s := range control.Settings() {
+		k.fields = append(k.fields, field{name: string(s.Name), parse: settingParser(s), zero: unset{}, prune: true})
+	}
+	return k
+}
+
+// unset is the value of a configuration key that follows its default.
+type unset struct{}
+
+// MarshalYAML implements yaml.Marshaler.
+func (unset) MarshalYAML() (any, error) { return "(default)", nil }
+
+// setting is the value of a configuration key. It prints without the quotes that would mark it as text.
+type setting string
+
+// MarshalYAML implements yaml.Marshaler.
+func (s setting) MarshalYAML() (any, error) {
+	if slices.Contains([]string{"", "~", "null"}, strings.ToLower(string(s))) {
+		return string(s), nil
+	}
+	return &yaml.Node{Kind: yaml.ScalarNode, Value: string(s)}, nil
+}
+
+// parseConfig takes keys with dots, nested keys, or both.
+func (f *File) parseConfig(k *kind, section entry) {
+	if section.value.Kind != yaml.MappingNode {
+		f.fail(section.line, "config: want keys with values, such as 'cluster.out_after: 30m'")
+	}
+	r := &resource{line: section.line, values: map[string]any{}, lines: map[string]int{}}
+	var walk func(prefix string, n *yaml.Node)
+	walk = func(prefix string, n *yaml.Node) {
+		for _, e := range entries(n) {
+			switch e.key = prefix + e.key; {
+			case r.has(e.key):
+				f.fail(e.line, "config: %s is already set in line %d", e.key, r.lines[e.key])
+			case k.field(e.key) == nil && e.value.Kind == yaml.MappingNode && !isReference(e.value):
+				walk(e.key+".", e.value)
+			default:
+				f.parseField(k, r, e)
+			}
+		}
+	}
+	walk("", section.value)
+	f.sections[sectionConfig] = []*resource{r}
+}
+
+func settingParser(s control.Setting) parser {
+	return func(f *File, n *yaml.Node) (any, error) {
+		if n.Kind == yaml.SequenceNode {
+			return nil, errors.New("want a single value, as for 'ais config cluster'")
+		}
+		given, err := f.readSecret(n)
+		if err != nil || given.missing != "" {
+			return given, err
+		}
+		text, err := control.NormalizeSetting(string(s.Name), given.value)
+		if err != nil {
+			return nil, err
+		}
+		if redact(s.Name, text) != text {
+			return secret{value: text}, nil
+		}
+		value, err := control.ParseValue(s.Type, text)
+		return setting(value.String()), err
+	}
+}
+
+// redact returns a value as the cluster shows it.
+func redact(name control.Name, text string) string {
+	if name == control.NotifyWebhooks || name == control.NotifyWebhookTokens {
+		if shown := notify.Redact(text, name == control.NotifyWebhookTokens); strings.Contains(shown, "REDACTED") {
+			return shown
+		}
+	}
+	return text
+}
+
+// shownSuffix marks the entry that holds the redacted form of a secret key. It is no field.
+const shownSuffix = " as shown"
+
+func readConfig(ctx context.Context, c *api.Client, _ func(string) bool) ([]*resource, error) {
+	all, err := c.Config(ctx)
+	r := &resource{values: map[string]any{}}
+	for _, s := range all {
+		switch {
+		case !s.Set:
+		case strings.HasPrefix(s.Name, "notify.") && strings.Contains(s.Value, "REDACTED"):
+			r.values[s.Name], r.values[s.Name+shownSuffix] = secret{}, s.Value
+		default:
+			r.values[s.Name] = setting(s.Value)
+		}
+	}
+	return []*resource{r}, err
+}
+
+func checkConfig(_ context.Context, p *planner, want, have *resource) bool {
+	for _, name := range []control.Name{control.NotifyWebhooks, control.NotifyWebhookTokens} {
+		key := string(name)
+		shown := have.text(key + shownSuffix)
+		if s := want.secret(key); s.value != "" && shown != "" && redact(name, s.value) != shown {
+			have.values[key] = secret{value: shown} // the visible part differs
+		}
+	}
+	for _, f := range p.kind.fields {
+		if why := want.secret(f.name).missing; why != "" && !have.has(f.name) {
+			p.note("config: %s is not set: %s", f.name, why)
+		}
+	}
+	return true
+}
+
+func writeConfig(ctx context.Context, c *api.Client, s *step) error {
+	change := api.SettingsChange{}
+	for name, value := range s.changed {
+		switch v := value.(type) {
+		case setting:
+			change[name] = new(string(v))
+		case secret:
+			change[name] = &v.value
+		default:
+			change[name] = nil
+		}
+	}
+	_, err := c.ChangeConfig(ctx, change)
+	return err
+}
+
+// webhooks returns those that the cluster will have.
+func (p *planner) webhooks(ctx context.Context) []notify.Webhook {
+	const key = string(control.NotifyWebhooks)
+	text := ""
+	for _, r := range slices.Concat(p.live(ctx, sectionConfig), p.sections[sectionConfig]) {
+		switch v := r.values[key].(type) {
+		case setting:
+			text = string(v)
+		case unset:
+			text = ""
+		case secret:
+			if v.missing == "" {
+				text = v.value + " " + r.text(key+shownSuffix)
+			}
+		}
+	}
+	var hooks []notify.Webhook
+	for hook := range strings.FieldsSeq(text) {
+		name, _, _ := strings.Cut(hook, "=")
+		hooks = append(hooks, notify.Webhook{Name: name})
+	}
+	return hooks
+}

@@ -1,0 +1,141 @@
+package manifest
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/policy"
+)
+
+const (
+	keyUser   = "user"
+	keySecret = "secret_key"
+)
+
+func keyKind() *kind {
+	return &kind{section: sectionKeys, noun: "key", read: readKeys, check: checkKey, write: writeKey,
+		checkName: func(name string) error {
+			return control.Check(control.KeyPut{Key: control.Key{AccessKey: name, Sealed: []byte{0}}})
+		},
+		fields: []field{
+			{name: keyUser, zero: ""},
+			{name: keySecret, parse: parseSecret},
+			// Pruning resets none of these, so that it gives no key more access.
+			{name: "disabled", parse: scalar(typed.Bool), zero: false},
+			{name: "expires", parse: orNone(scalar(parseExpiry))},
+			{name: "policy", parse: orNone(parsePolicy(policy.Parse))},
+		},
+		keep: func(_ context.Context, p *planner, have *resource) string {
+			if have.name == p.AccessKey {
+				return "this command uses it"
+			}
+			return ""
+		},
+		remove: func(ctx context.Context, c *api.Client, name string) error { return c.DeleteAccessKey(ctx, name) },
+	}
+}
+
+// listsKeysOf reports whether the file says which keys a user has.
+func (p *planner) listsKeysOf(user string) bool {
+	u := find(p.sections[sectionUsers], user)
+	return u != nil && u.lines[sectionKeys] != 0
+}
+
+func readKeys(ctx context.Context, c *api.Client, _ func(string) bool) (all []*resource, _ error) {
+	keys, err := c.AccessKeys(ctx, "")
+	for _, k := range keys {
+		r := &resource{name: k.AccessKey, fixed: k.User == rootName,
+			values: map[string]any{keyUser: k.User, keySecret: secret{}, "disabled": k.Disabled}}
+		if k.Expires != nil {
+			r.values["expires"] = k.Expires.UTC().Truncate(time.Second)
+		}
+		if k.Policy != nil && err == nil {
+			r.values["policy"], err = fromJSON(*k.Policy)
+		}
+		all = append(all, r)
+	}
+	return all, err
+}
+
+func parseExpiry(text string) (time.Time, error) {
+	t, err := time.Parse(time.RFC3339, text)
+	if err != nil {
+		t, err = time.Parse(time.DateOnly, text)
+	}
+	if err != nil {
+		return t, fmt.Errorf("%q: want a date in UTC, such as 2030-01-31, or a time, such as 2030-01-31T12:00:00Z", text)
+	}
+	return t.UTC().Truncate(time.Second), nil
+}
+
+func checkKey(ctx context.Context, p *planner, want, have *resource) bool {
+	s := want.secret(keySecret)
+	if s.value != "" {
+		if err := control.CheckSecret(want.name, s.value); err != nil {
+			p.refuse(keySecret, "%v", err)
+		}
+	}
+	expires, limited := want.values["expires"].(time.Time)
+	if !want.has("expires") && have != nil {
+		expires, limited = have.values["expires"].(time.Time)
+	}
+	replaced := have != nil && slices.ContainsFunc([]string{"expires", "policy"}, func(name string) bool {
+		return want.has(name) && p.differs(p.kind.field(name), want, have)
+	})
+	switch {
+	case limited && expires.Before(time.Now()) && replaced:
+		p.refuse("expires", "its expiry is in the past: set a later one, or disable or remove the key")
+	case limited && expires.Before(time.Now()):
+		p.note("key %s of user %s is skipped: it has expired", want.name, want.text(keyUser))
+		return false
+	case replaced && s.value == "":
+		p.refuse("", "changing expires or policy replaces the key, which needs its secret_key")
+	case have == nil && s.missing != "":
+		p.note("key %s of user %s is not created: %s", want.name, want.text(keyUser), s.missing)
+		return false
+	case have == nil && s.value == "":
+		p.refuse("", "a new key needs secret_key, such as {env: VARIABLE} or {file: PATH}")
+	case have == nil:
+	case have.text(keyUser) != want.text(keyUser):
+		p.refuse("", "it belongs to user %s: choose another access key, or remove that one first", have.text(keyUser))
+	case s.value != "" && have.values["disabled"] == false:
+		switch known, same, err := api.TrySecret(ctx, p.client, want.name, s.value); {
+		case err != nil:
+			p.readErr = err
+		case same:
+			have.values[keySecret] = s
+		case known:
+			have.values[keySecret] = secret{value: "not " + s.value}
+		}
+	}
+	if have != nil && want.name == p.AccessKey && (replaced || want.values["disabled"] == true || s.value != "" && have.secret(keySecret).value != s.value) {
+		p.refuse("", "this command uses it: change it with another key")
+	}
+	return true
+}
+
+// writeKey replaces a key to change anything but its state.
+func writeKey(ctx context.Context, c *api.Client, s *step) error {
+	values := s.merged()
+	if s.have == nil || len(s.changed) > 1 || !s.changes("disabled") {
+		create := api.AccessKeyCreate{AccessKey: s.want.name}
+		if err := toWire(values, &create); err != nil {
+			return err
+		}
+		if s.have != nil {
+			if err := c.DeleteAccessKey(ctx, s.want.name); err != nil {
+				return err
+			}
+		}
+		if _, err := c.CreateAccessKey(ctx, create); err != nil || values["disabled"] != true {
+			return err
+		}
+	}
+	_, err := c.SwitchAccessKey(ctx, s.want.name, values["disabled"] == true)
+	return err
+}

@@ -1,0 +1,181 @@
+package manifest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/ais/ais/access"
+	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/program/typed"
+)
+
+// Options say how far a plan goes.
+type Options struct {
+	Prune         bool   // remove what the sections of the file do not list
+	ResendSecrets bool   // count a secret that cannot be compared as changed
+	AccessKey     string // of the caller; neither it nor its user is pruned
+}
+
+// planner compares a file with a cluster. It reads a section only if the file needs it.
+type planner struct {
+	*File
+	Options
+	client *api.Client
+	kinds  []*kind
+	plan   *Plan
+
+	cluster map[string][]*resource // by section
+	pruned  map[*resource]bool
+	readErr error
+
+	kind *kind // that is being planned, with its resource
+	want *resource
+}
+
+// NewPlan checks a file against the cluster and returns what would change. The problems of the file are an *Error.
+func NewPlan(ctx context.Context, c *api.Client, f *File, o Options) (*Plan, error) {
+	p := &planner{File: f, Options: o, client: c, kinds: kinds(), plan: &Plan{client: c, file: f.Name},
+		cluster: map[string][]*resource{}, pruned: map[*resource]bool{}}
+	for _, p.kind = range p.kinds {
+		for _, p.want = range f.sections[p.kind.section] {
+			p.planWrite(ctx)
+		}
+	}
+	for _, p.kind = range slices.Backward(p.kinds) {
+		if _, listed := f.sections[p.kind.section]; listed && o.Prune && p.kind.remove != nil {
+			p.planRemovals(ctx)
+		}
+	}
+	return p.plan, cmp.Or(p.readErr, f.err())
+}
+
+// live returns the cluster's resources of a section. After an error it returns none, and the plan fails.
+func (p *planner) live(ctx context.Context, section string) []*resource {
+	all, ok := p.cluster[section]
+	if ok || p.readErr != nil {
+		return all
+	}
+	k := p.kinds[slices.IndexFunc(p.kinds, func(k *kind) bool { return k.section == section })]
+	all, err := k.read(ctx, p.client, func(name string) bool { return find(p.sections[section], name) != nil })
+	if err != nil {
+		p.readErr = fmt.Errorf("read the %s: %w", section, err)
+	}
+	p.cluster[section] = all
+	return all
+}
+
+// refuse reports a problem with a field of the current resource.
+func (p *planner) refuse(field, format string, args ...any) {
+	p.fail(cmp.Or(p.want.lines[field], p.want.line), "%s: %s", title(p.kind, p.want.name), fmt.Sprintf(format, args...))
+}
+
+func (p *planner) note(format string, args ...any) {
+	p.plan.Notes = append(p.plan.Notes, fmt.Sprintf(format, args...))
+}
+
+func (p *planner) planWrite(ctx context.Context) {
+	k, want := p.kind, p.want
+	have := find(p.live(ctx, k.section), want.name)
+	if p.readErr != nil || k.check != nil && !k.check(ctx, p, want, have) {
+		return
+	}
+	s := &step{kind: k, want: want, have: have, changed: map[string]any{}}
+	for i := range k.fields {
+		f := &k.fields[i]
+		if !want.has(f.name) && p.Prune && f.prune && have != nil {
+			want.values[f.name] = f.zero
+		}
+		if !want.has(f.name) {
+			continue
+		}
+		p.checkReferences(ctx, f, want.values[f.name])
+		if p.differs(f, want, have) {
+			s.changed[f.name] = want.values[f.name]
+		}
+	}
+	if have == nil || len(s.changed) > 0 {
+		p.plan.steps = append(p.plan.steps, s)
+	}
+}
+
+func (p *planner) differs(f *field, want, have *resource) bool {
+	wanted, hidden := want.values[f.name].(secret)
+	if !hidden {
+		return have == nil || show(want.values[f.name]) != show(have.value(f))
+	}
+	if wanted.missing != "" {
+		return false
+	}
+	held, unknown := have.value(f).(secret)
+	switch {
+	case !unknown:
+		return true
+	case held.value != "": // the kind's check has found it out
+		return held.value != wanted.value
+	case !p.ResendSecrets:
+		p.note("%s: %s cannot be read back, so it is not compared; if it has changed, use --resend-secrets", title(p.kind, want.name), f.name)
+	}
+	return p.ResendSecrets
+}
+
+func (p *planner) checkReferences(ctx context.Context, f *field, value any) {
+	if f.names != "" {
+		p.checkExist(ctx, f.name, f.names, refersTo(value))
+	}
+}
+
+// checkExist refuses a field that names something which neither the file nor the cluster has.
+func (p *planner) checkExist(ctx context.Context, field, section string, names []string) {
+	for _, name := range names {
+		role := section == sectionPolicies && access.Role(name) != "" // it has two names, and only one is listed
+		if role || find(p.sections[section], name) != nil || find(p.live(ctx, section), name) != nil {
+			continue
+		}
+		var known []string
+		for _, r := range slices.Concat(p.sections[section], p.live(ctx, section)) {
+			known = append(known, r.name)
+		}
+		p.refuse(field, "%s: %q does not exist%s", field, name, typed.Suggest(name, known, "add it under "+section))
+	}
+}
+
+func (p *planner) planRemovals(ctx context.Context) {
+	k := p.kind
+	for _, have := range p.live(ctx, k.section) {
+		if have.fixed || find(p.sections[k.section], have.name) != nil || k.section == sectionKeys && !p.listsKeysOf(have.text(keyUser)) {
+			continue
+		}
+		why := p.usedBy(ctx, k.section, have.name)
+		if why == "" && k.keep != nil {
+			why = k.keep(ctx, p, have)
+		}
+		if why != "" {
+			p.note("%s is not in the file, but is kept: %s", title(k, have.name), why)
+			continue
+		}
+		p.pruned[have] = true
+		p.plan.steps = append(p.plan.steps, &step{kind: k, have: have})
+	}
+}
+
+// usedBy returns what will still refer to a resource after the plan, or "".
+func (p *planner) usedBy(ctx context.Context, section, name string) string {
+	for _, k := range p.kinds {
+		for _, f := range k.fields {
+			if f.names != section {
+				continue
+			}
+			for _, r := range slices.Concat(p.sections[k.section], p.live(ctx, k.section)) {
+				if listed := find(p.sections[k.section], r.name); listed != nil && listed.has(f.name) {
+					r = listed
+				}
+				if !p.pruned[r] && slices.Contains(refersTo(r.values[f.name]), name) {
+					return fmt.Sprintf("%s has it under %s", title(k, r.name), f.name)
+				}
+			}
+		}
+	}
+	return ""
+}

@@ -1,0 +1,4 @@
+# What 'docker compose run --rm apply' sets up. docs/guides/apply.md describes the keys.
+buckets:
+  - name: data
+    versioning: true
