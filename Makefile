@@ -31,7 +31,7 @@ NEMESES ?= all
 BENCH ?=
 # COMPARE is what `make compare` hands to `ais bench compare`.
 COMPARE ?=
-# PLATFORMS are those that `make dist` builds for. Its VERSION, such as v1.2.3, comes from git by default.
+# PLATFORMS are those that `make dist` builds for. Its VERSION, such as v1.2.3, comes from cli/VERSION by default.
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 .PHONY: help
@@ -91,7 +91,7 @@ console-check: ## type-check and lint the web console, and check that its commit
 	.ci/console check
 
 .PHONY: lint
-lint: ## run golangci-lint on the files added after the first release
+lint: ## run golangci-lint on the files added after release 0.1.0
 	.ci/lint
 
 .PHONY: check

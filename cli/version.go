@@ -1,10 +1,14 @@
 package cli
 
 import (
+	"cmp"
+	_ "embed"
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"runtime"
 	"runtime/debug"
+	"strings"
 
 	"github.com/spf13/cobra"
 )
@@ -17,22 +21,41 @@ type build struct {
 	System  string `json:"system"`
 }
 
-// release is set by the linker when packages and images are built. It replaces the module version.
+// release is set by the linker when packages and images are built. It replaces the result of versionOf.
 var release = ""
+
+//go:generate sh -c "v=$(cat VERSION); sed -i \"s/^version: .*/version: ${DOLLAR}v/; s/^appVersion: .*/appVersion: v${DOLLAR}v/\" ../deploy/helm/ais/Chart.yaml"
+
+// nextRelease is the number of the release that this tree is, or will become.
+//
+//go:embed VERSION
+var nextRelease string
+
+// versionOf returns the tag of a release, or else marks the build as one on the way to the next.
+func versionOf(info *debug.BuildInfo) string {
+	next, module := "v"+strings.TrimSpace(nextRelease), info.Main.Version
+	pseudo := regexp.MustCompile(`\d{14}-([0-9a-f]{12})`).FindStringSubmatch(module)
+	if pseudo != nil {
+		return next + "-dev+g" + pseudo[1]
+	}
+	if (module == next || strings.HasPrefix(module, next+"-")) && !strings.Contains(module, "+") {
+		return module
+	}
+	for _, s := range info.Settings {
+		if s.Key == "vcs.revision" {
+			return fmt.Sprintf("%s-dev+g%.12s", next, s.Value)
+		}
+	}
+	return next + "-dev"
+}
 
 // thisBuild reads what the Go tool stamped into the binary.
 func thisBuild() build {
-	b := build{Version: "devel", Commit: "unknown", Go: runtime.Version(), System: runtime.GOOS + "/" + runtime.GOARCH}
-	if release != "" {
-		b.Version = release
-	}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
-		return b
+		info = new(debug.BuildInfo)
 	}
-	if v := info.Main.Version; release == "" && v != "" && v != "(devel)" {
-		b.Version = v
-	}
+	b := build{Version: cmp.Or(release, versionOf(info)), Commit: "unknown", Go: runtime.Version(), System: runtime.GOOS + "/" + runtime.GOARCH}
 	for _, s := range info.Settings {
 		switch {
 		case s.Key == "vcs.revision":

@@ -264,7 +264,7 @@ func TestDeployHelmValues(t *testing.T) {
 		"auth.clusterSecret=short":                      "clusterSecret",
 		"auth.existingSecret=mine,replica=5":            "replica",
 		"auth.existingSecret=mine,replicas=0":           "replicas",
-		"auth.existingSecret=mine,image.tag=":           "tag",
+		"auth.existingSecret=mine,image.repository=":    "repository",
 	} {
 		out, err := exec.CommandContext(t.Context(), requireProgram(t, "helm"), "template", chart, chartImage, "--set="+values).CombinedOutput()
 		if err == nil || !strings.Contains(string(out), want) {

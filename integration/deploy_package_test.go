@@ -81,3 +81,14 @@ func TestDeployDistRejectsBadArguments(t *testing.T) {
 		}
 	}
 }
+
+func TestDeployWorkflow(t *testing.T) {
+	t.Parallel()
+	actionlint := "../bin/_tools/actionlint/bin/actionlint"
+	if _, err := exec.LookPath(actionlint); err != nil {
+		actionlint = requireProgram(t, "actionlint")
+	}
+	if out, err := exec.CommandContext(t.Context(), actionlint, "../.github/workflows/release.yml").CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}

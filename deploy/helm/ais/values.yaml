@@ -1,4 +1,5 @@
-# Required. Build the image from deploy/Dockerfile and push it to your registry.
+# The repository is required: build the image from deploy/Dockerfile and push it to your registry.
+# An empty tag is the chart's appVersion.
 image:
   repository: ""
   tag: ""

@@ -9,7 +9,7 @@
 {{- end -}}
 
 {{- define "ais.image" -}}
-{{ printf "%s:%s" .Values.image.repository .Values.image.tag | quote }}
+{{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
 {{- end -}}
 
 {{- define "ais.selector" -}}
