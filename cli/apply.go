@@ -25,8 +25,8 @@ func newApply(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "apply -f FILE",
 		Short: "Bring buckets, users, policies and configuration to what a YAML file says",
-		Long: `Bring the cluster to what a YAML file says. Its top-level keys are config, policies, groups, users, remotes
-and buckets. 'ais export' writes such a file.
+		Long: `Bring the cluster to what a YAML file says. Its top-level keys are config, policies, groups, users, identity,
+remotes and buckets. 'ais export' writes such a file.
 
 The whole file is checked before anything changes. What the file leaves out stays as it is, unless you give
 --prune. A secret is written as {env: VARIABLE} or {file: PATH}, and is never printed.`,

@@ -47,7 +47,7 @@ func TestScripts(t *testing.T) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"await": await, "await-command": awaitCommand, "load-env": loadEnv, "make-tree": makeTree, "same-tree": sameTree, "kill-node": killNode, "await-ready": awaitReady,
-			"s3": scriptS3, "capture": scriptCapture, "fill": scriptFill, "await-problem": awaitProblem, "give-away": giveAway, "same-owner": sameOwner, "expand": expandFiles,
+			"s3": scriptS3, "capture": scriptCapture, "fill": scriptFill, "await-problem": awaitProblem, "give-away": giveAway, "same-owner": sameOwner, "expand": expandFiles, "serve-issuer": serveIssuer,
 		},
 	})
 }

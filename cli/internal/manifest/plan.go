@@ -177,5 +177,8 @@ func (p *planner) usedBy(ctx context.Context, section, name string) string {
 			}
 		}
 	}
+	if section == sectionGroups || section == sectionPolicies {
+		return p.providerGiving(ctx, section, name)
+	}
 	return ""
 }

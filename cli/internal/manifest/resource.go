@@ -21,11 +21,12 @@ const (
 	sectionKeys     = "keys"
 	sectionRemotes  = "remotes"
 	sectionBuckets  = "buckets"
+	sectionIdentity = "identity"
 )
 
 // kinds returns all kinds. Each follows those that it refers to.
 func kinds() []*kind {
-	return []*kind{configKind(), policyKind(), groupKind(), userKind(), keyKind(), remoteKind(), bucketKind()}
+	return []*kind{configKind(), policyKind(), groupKind(), userKind(), keyKind(), identityKind(), remoteKind(), bucketKind()}
 }
 
 // kind describes one type of resource. check, keep and remove may be nil.

@@ -1,0 +1,137 @@
+package manifest
+
+import (
+	"cmp"
+	"context"
+	"net/url"
+	"slices"
+	"strings"
+
+	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/typed"
+)
+
+// rule is api.IdentityRule as a file has it.
+type rule struct {
+	Match    map[string]string `yaml:"match,flow" json:"match"`
+	Groups   []string          `yaml:"groups,flow,omitempty" json:"groups,omitempty"`
+	Policies []string          `yaml:"policies,flow,omitempty" json:"policies,omitempty"`
+}
+
+// namesInRules returns the groups or the policies that rules give.
+func namesInRules(section string, value any) (names []string) {
+	rules, _ := value.([]rule)
+	for _, r := range rules {
+		names = append(names, map[string][]string{sectionGroups: r.Groups, sectionPolicies: r.Policies}[section]...)
+	}
+	return names
+}
+
+func identityKind() *kind {
+	text := func(name string) field { return field{name: name, parse: scalar(verbatim), zero: "", prune: true} }
+	return &kind{section: sectionIdentity, noun: "provider", read: readProviders, check: checkProvider,
+		checkName: func(name string) error {
+			return control.Check(control.ProviderPut{Provider: control.Provider{Name: name, ProviderSettings: control.ProviderSettings{Kind: control.ProviderOIDC}}})
+		},
+		fields: []field{
+			{name: "kind", parse: scalar(verbatim), zero: ""},
+			{name: "url", parse: scalar(verbatim), zero: ""},
+			{name: "ca", parse: parseCertificates, zero: "", prune: true},
+			text("client_id"), text("name_claim"),
+			{name: "audiences", parse: parseNames, zero: []string{}, prune: true},
+			{name: "scopes", parse: parseNames, zero: []string{}, prune: true},
+			text("bind_dn"), text("user_base"), text("user_attribute"), text("user_filter"), text("group_base"), text("group_filter"),
+			{name: "recheck", parse: scalar(parsePeriod), zero: "", prune: true},
+			{name: "session_max", parse: scalar(parsePeriod), zero: "", prune: true},
+			{name: "secret", parse: parseSecret},
+			{name: "variables", parse: structured[map[string]string](), zero: map[string]string{}, prune: true},
+			{name: "rules", parse: structured[[]rule](), zero: []rule{}, prune: true},
+		},
+		write: func(ctx context.Context, c *api.Client, s *step) error {
+			create := api.IdentityProviderCreate{Name: s.want.name, Force: s.have != nil}
+			if err := toWire(s.merged(), &create); err != nil {
+				return err
+			}
+			_, err := api.Identity{Client: c}.Create(ctx, create)
+			return err
+		},
+		remove: func(ctx context.Context, c *api.Client, name string) error {
+			return api.Identity{Client: c}.Delete(ctx, name)
+		},
+	}
+}
+
+func parsePeriod(text string) (string, error) {
+	if text == "" {
+		return "", nil
+	}
+	d, err := typed.Duration(text)
+	return control.FormatDuration(d), err
+}
+
+func readProviders(ctx context.Context, c *api.Client, _ func(string) bool) (all []*resource, _ error) {
+	providers, err := api.Identity{Client: c}.Providers(ctx)
+	for _, p := range providers {
+		rules := []rule{}
+		for _, r := range p.Rules {
+			rules = append(rules, rule(r))
+		}
+		recheck, _ := parsePeriod(p.Recheck) // the cluster has checked both
+		sessionMax, _ := parsePeriod(p.SessionMax)
+		r := &resource{name: p.Name, values: map[string]any{"kind": p.Kind, "url": p.URL, "ca": p.CA, "client_id": p.ClientID,
+			"name_claim": p.NameClaim, "audiences": nameSet(p.Audiences), "scopes": nameSet(p.Scopes), "bind_dn": p.BindDN,
+			"user_base": p.UserBase, "user_attribute": p.UserAttribute, "user_filter": p.UserFilter, "group_base": p.GroupBase,
+			"group_filter": p.GroupFilter, "recheck": recheck, "session_max": sessionMax, "variables": p.Variables, "rules": rules}}
+		if p.HasSecret {
+			r.values["secret"] = secret{}
+		}
+		all = append(all, r)
+	}
+	return all, err
+}
+
+func checkProvider(ctx context.Context, p *planner, want, have *resource) bool {
+	for _, f := range p.kind.fields {
+		if p.Prune && f.prune && have != nil && !want.has(f.name) {
+			want.values[f.name] = f.zero
+		}
+	}
+	final := control.Provider{Name: want.name}
+	err := toWire((&step{want: want, have: have}).merged(), &final.ProviderSettings)
+	if err = cmp.Or(err, control.Check(control.ProviderPut{Provider: final})); err != nil {
+		p.refuse("", "%v", err)
+		return true
+	}
+	schemes := map[string][]string{control.ProviderOIDC: {"https", "http"}, control.ProviderLDAP: {"ldaps", "ldap"}}[final.Kind]
+	// The cluster keeps a stored secret only for the same server and account.
+	same := have != nil && have.text("url") == final.URL && have.text("client_id") == final.ClientID && have.text("bind_dn") == final.BindDN
+	s := want.secret("secret")
+	switch address, err := url.Parse(final.URL); {
+	case err != nil || address.Hostname() == "" || !slices.Contains(schemes, address.Scheme):
+		p.refuse("url", "url: want %s://HOST", strings.Join(schemes, ":// or "))
+	case final.Kind == control.ProviderLDAP && final.UserBase == "":
+		p.refuse("", "an ldap provider needs user_base")
+	case final.Kind == control.ProviderOIDC && final.ClientID == "" && len(final.Audiences) == 0:
+		p.refuse("", "an oidc provider needs client_id or audiences")
+	case s.value == "" && !same && (s.missing != "" || final.BindDN != ""):
+		p.refuse("secret", "it needs its secret: %s", cmp.Or(s.missing, "add the key secret"))
+	}
+	for _, section := range []string{sectionGroups, sectionPolicies} {
+		p.checkExist(ctx, "rules", section, namesInRules(section, want.values["rules"]))
+	}
+	return true
+}
+
+// providerGiving returns a provider that will still give a group or policy after the plan, or "".
+func (p *planner) providerGiving(ctx context.Context, section, name string) string {
+	for _, r := range slices.Concat(p.sections[sectionIdentity], p.live(ctx, sectionIdentity)) {
+		if listed := find(p.sections[sectionIdentity], r.name); listed != nil {
+			r = listed // pruning has completed it
+		}
+		if !p.pruned[r] && slices.Contains(namesInRules(section, r.values["rules"]), name) {
+			return "provider " + r.name + " has it under rules"
+		}
+	}
+	return ""
+}
