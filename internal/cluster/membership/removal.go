@@ -14,7 +14,7 @@ import (
 
 // listedMethod asks a peer whether the caller is in its map. A removed node gets no control state, so it cannot find
 // that out by itself. Earlier releases lack the route, which counts as no answer.
-var listedMethod = rpc.Method[rpc.None, listing]{Path: "/cluster/listed", Codec: rpc.JSON}
+var listedMethod = rpc.Method[rpc.None, listing]{Path: "/cluster/listed"}
 
 const (
 	removalTick   = 250 * time.Millisecond
@@ -22,14 +22,6 @@ const (
 	removalAskMax = time.Second
 	removalPeers  = 5 // asked at a time
 )
-
-// listing is a peer's answer to listedMethod.
-type listing struct {
-	Listed     bool             `json:"listed"`
-	Leased     bool             `json:"leased"` // the peer is in contact with the primary
-	Generation ais.Generation   `json:"generation"`
-	Index      ais.ControlIndex `json:"index"`
-}
 
 // provesRemoval reports whether the caller was removed, given its own state. A peer that is behind may not know of its join yet.
 func (l listing) provesRemoval(g ais.Generation, index ais.ControlIndex) bool {
