@@ -143,5 +143,5 @@ test("a person signs in with the password of an LDAP directory", async (t) => {
   await see(page, "The user name or the password is wrong.");
   await page.getByLabel("Password").fill("alice-password");
   await button(page, "Sign in with staff").click();
-  await see(page, "alice Example");
+  await see(page, "staff:alice");
 });
