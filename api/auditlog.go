@@ -21,7 +21,7 @@ import (
 var (
 	auditedQuery  = [...]string{"dry_run", "force", "mountpath", "version", "prefix", "step", "locator", "user"}
 	auditedFields = [...]string{"access_key", "archive", "at", "bucket", "confirm", "disabled", "display_name", "dry_run", "email", "feed", "force", "groups", "id",
-		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "parameters", "path", "policies", "policy", "quota_bytes", "quota_objects", "statement", "user",
+		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "owner", "parameters", "path", "policies", "policy", "quota_bytes", "quota_objects", "statement", "user",
 		"expires", "grace", "overwrite", "region", "replicate", "url",
 		"accept_loss", "chap_user", "chunk_size", "copies", "initiators", "size", "source",
 		"provider", "redirect_uri", "rules", "variables", "session_max", "client_id", "audiences", "scopes", "name_claim",

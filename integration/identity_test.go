@@ -116,7 +116,7 @@ func askSTS(t *testing.T, n *node, name, password string) (status int, body stri
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer reply.Body.Close()
+	defer func() { _ = reply.Body.Close() }()
 	text, err := io.ReadAll(reply.Body)
 	if err != nil {
 		t.Fatal(err)

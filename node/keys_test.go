@@ -39,9 +39,11 @@ func keyEffects(n *keyNode) map[control.Name]keyEffect {
 		control.AuditLogRequests: {test: "node/observe_test.go:TestAuditLogSettings"},
 		control.AuditLogSize:     {test: "node/observe_test.go:TestAuditLogSettings"},
 
-		control.BlockPortal:       {test: "api/devices_test.go:TestDeviceURLsNameThePortalSetting"},
-		control.BucketPolicy:      when("copies=1", func() bool { return n.newBucket().Policy == "copies=1" }),
-		control.ChecksumVerifyGet: when("false", func() bool { return !stores().VerifyGet }),
+		control.BlockPortal:        {test: "api/devices_test.go:TestDeviceURLsNameThePortalSetting"},
+		control.BucketPolicy:       when("copies=1", func() bool { return n.newBucket().Policy == "copies=1" }),
+		control.BucketQuotaBytes:   when("7MiB", func() bool { return n.newBucket().QuotaBytes == 7<<20 }),
+		control.BucketQuotaObjects: when("7", func() bool { return n.newBucket().QuotaObjects == 7 }),
+		control.ChecksumVerifyGet:  when("false", func() bool { return !stores().VerifyGet }),
 
 		control.ClusterBrake:    {test: "consensus/settings_test.go:TestOutAfterAndBrakeApplyAtOnce"},
 		control.ClusterLease:    when("1m", func() bool { return n.leaseLeft() > 6*time.Second }),

@@ -146,7 +146,9 @@ func (f *File) parseList(k *kind, list *yaml.Node, user *resource) {
 		f.fail(list.Line, "%s: want a list, whose entries begin with '- %s:'", k.section, nameKey)
 		return
 	}
-	f.sections[k.section] = f.sections[k.section]
+	if _, listed := f.sections[k.section]; !listed {
+		f.sections[k.section] = nil // an empty section still counts for --prune
+	}
 	for _, item := range list.Content {
 		r := &resource{line: item.Line, values: map[string]any{}, lines: map[string]int{}}
 		fields := entries(resolve(item))

@@ -108,7 +108,7 @@ func (a *Archive) add(ctx context.Context, out *zip.Writer, m member) error {
 	if err != nil {
 		return err
 	}
-	defer r.Close()
+	defer func() { _ = r.Close() }()
 	o := r.Object()
 	w, err := out.CreateHeader(&zip.FileHeader{Name: m.name, Method: zip.Store, Modified: time.UnixMilli(o.ModifiedUnix).UTC()})
 	if err != nil || o.Size == 0 {
