@@ -122,7 +122,6 @@ func (n *node) openCluster(g *group) error {
 	g.start("other nodes", controlPhase, n.member.FollowPeers)
 	g.start("incarnation", controlPhase, n.standing.FollowIncarnation)
 	g.start("generation", controlPhase, n.member.FollowGeneration)
-	g.start("removal", controlPhase, n.member.FollowRemoval)
 	g.start("deletes of buckets", leavePhase, n.deletes().Own)
 	g.start("keys", controlPhase, n.keys.Run)
 	return nil

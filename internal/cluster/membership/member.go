@@ -71,7 +71,7 @@ func New(c Config) *Member {
 
 // Routes returns what other nodes call. They need a certificate, but no place in the map.
 func (m *Member) Routes() []rpc.Route {
-	return []rpc.Route{joinMethod.HandlePeer(m.serveJoin), generationMethod.Handle(m.serveGeneration), listedMethod.Handle(m.serveListed)}
+	return []rpc.Route{joinMethod.HandlePeer(m.serveJoin), generationMethod.Handle(m.serveGeneration)}
 }
 
 // CatchUp waits until the replica has applied its own log up to the committed index, which needs no other node.
@@ -160,21 +160,13 @@ func (m *Member) begin(ctx context.Context) error {
 	if !m.Dir.Record.Forming && m.Replica.View().Secrets() != nil && placed {
 		return nil
 	}
-	absent := !known && !m.Dir.Record.Forming && len(m.Replica.View().Map().Nodes()) > 0
-	if absent {
-		if err := m.checkRemoval(ctx, 0); err != nil {
-			return err
-		}
-	}
 	key, err := control.Begin(ctx, m.Replica, control.FirstStart{AccessKey: m.RootAccessKey, Secret: m.RootSecretKey,
 		Cluster: m.Dir.Record.Cluster, NowUnix: time.Now().UnixMilli(), Random: rand.Reader, Secrets: newSecrets})
 	if err != nil {
 		return err
 	}
 	if !placed {
-		if _, _, err := m.Replica.Propose(ctx, m.joinCommand(m.self())); err != nil && absent {
-			return ais.Errorf(ais.KindOf(err), "this node is not in the last cluster map that it has seen; if it was decommissioned, disable its service: %w", err)
-		} else if err != nil {
+		if _, _, err := m.Replica.Propose(ctx, m.joinCommand(m.self())); err != nil {
 			return err
 		}
 	}
