@@ -142,7 +142,8 @@ func TestReturningDiskDoesNotVouchForAForgottenStandIn(t *testing.T) {
 		s.fill(false)
 		home, first := s.nodes[3].target, s.loseFirstDisk(3)
 		s.wantAcknowledged(s.startPut(3, "new"))
-		if err := errors.Join(home.Forget(s.ctx, s.loseFirstDisk(3)), home.Enable(s.ctx, first, "")); err != nil {
+		standIn := s.loseFirstDisk(3)
+		if err := errors.Join(home.Enable(s.ctx, first, ""), home.Forget(s.ctx, standIn)); err != nil {
 			t.Fatal(err)
 		}
 		s.sleep(2 * fillLater)
