@@ -414,11 +414,13 @@ func TestAThrottledCopyMovesSteadily(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 1)
 		c.propose(control.ConfigSet{Values: map[string]string{string(control.JobsBandwidth): "3"}}) // one object a second
-		id := c.ask(xact.Request{Kind: xact.CopyBucket, Bucket: "one", Parameters: map[string]string{"to": "two"}})
-		c.await(id, control.XactionRunning)
-		pause(t.Context(), 5500*time.Millisecond)
+		c.ask(xact.Request{Kind: xact.CopyBucket, Bucket: "one", Parameters: map[string]string{"to": "two"}})
+		for i := 0; i < 1000 && len(c.left("two")) == 0; i++ { // the job's state may be reported later than it starts
+			pause(t.Context(), 50*time.Millisecond)
+		}
+		pause(t.Context(), 4500*time.Millisecond)
 		if got := len(c.left("two")); got != 5 {
-			t.Errorf("%d objects were copied in 5.5 s, want 5", got)
+			t.Errorf("%d objects were copied 4.5 s after the first, want 5", got)
 		}
 	})
 }
