@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"log/slog"
 	"net/http"
 	"sync"
@@ -17,6 +18,7 @@ import (
 	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/internal/request/identity"
 	"github.com/ais/ais/internal/request/md5lanes"
+	"github.com/ais/ais/internal/request/member"
 	"github.com/ais/ais/xact/archive"
 	"github.com/ais/ais/xact/job"
 )
@@ -53,6 +55,7 @@ type Config struct {
 
 	Identity *identity.Service  // optional; without it there are no identity providers
 	Arrivals *sitelink.Receiver // optional; without it no other site can send versions
+	Shards   *member.Tables     // optional; without it the handler has a cache of its own
 }
 
 // Handler answers REST requests. It is safe for any number of goroutines. It starts none, but for the
@@ -60,6 +63,7 @@ type Config struct {
 type Handler struct {
 	config  Config // without the stores, which are behind gate
 	gate    *gate.Gate
+	members member.Reader
 	doubts  doubts
 	control chi.Router
 	bodies  sync.Pool // *body
@@ -74,6 +78,7 @@ func New(c Config) (*Handler, error) {
 	}
 	h := &Handler{config: c, control: chi.NewRouter()}
 	h.gate = takeStores(&h.config)
+	h.members = member.Reader{Tables: cmp.Or(c.Shards, member.NewTables(defaultTableBytes)), Decrypt: c.Encryption.Decrypt}
 	uploads := md5lanes.NewGroup()
 	h.bodies.New = func() any { return &body{md5: uploads.New()} }
 	h.control.NotFound(func(w http.ResponseWriter, r *http.Request) { h.fail(w, r, noRoute(r.Method, r.URL.Path)) })

@@ -45,7 +45,11 @@ func (h *Handler) object(ctx *fasthttp.RequestCtx, who *asked, rest, query []byt
 	}
 	if len(query) > 0 {
 		// redirect is for clusters: a node that has the object answers itself, whatever it says.
-		args, err := parseQuery(string(query), "redirect", "version")
+		known := []string{"redirect", "version", "member", "members"}
+		if ctx.IsPut() || ctx.IsDelete() {
+			known = known[:2]
+		}
+		args, err := parseQuery(string(query), known...)
 		if err != nil {
 			return err
 		}
@@ -55,6 +59,9 @@ func (h *Handler) object(ctx *fasthttp.RequestCtx, who *asked, rest, query []byt
 				return err
 			}
 			r.version = &id
+		}
+		if served, err := serveMembers(h.members, &r, args); served {
+			return err
 		}
 	}
 	if ctx.IsPut() || ctx.IsDelete() {

@@ -307,8 +307,22 @@ paths:
       tags: [objects]
       operationId: getObject
       summary: Read an object
+      description: |
+        If the object is a tar, tar.gz or zip archive, `member` reads one of its files and `members` lists them. Both
+        need only the permission to read the object. A member has the ETag, time and version of its archive, and
+        `Range` applies to the member. A missing member gets 404, and a malformed or oversized archive gets 400.
       parameters:
         - {$ref: "#/components/parameters/version"}
+        - &member
+          name: member
+          in: query
+          description: The name of a regular file inside the archive. `a` also finds `./a`.
+          schema: {type: string, minLength: 1, maxLength: 4096}
+        - &members
+          name: members
+          in: query
+          description: Return the regular files inside the archive as a MemberList.
+          schema: {type: boolean, default: false}
         - name: Range
           in: header
           description: One byte range, such as `bytes=0-99`. Any other value returns the whole object.
@@ -319,19 +333,21 @@ paths:
         - {$ref: "#/components/parameters/ifUnmodifiedSince"}
       responses:
         "200":
-          description: The object.
+          description: The object, a member, or the list of members.
           headers: &objectHeaders
             ETag: {description: The quoted MD5 of the content. A multipart object has an S3 multipart ETag., schema: {type: string}}
             Last-Modified: {description: When the object was stored., schema: {type: string}}
             X-Ais-Version: {description: Version id; absent for the only version of an unversioned object., schema: {type: string}}
-          content: &anyBytes
+          content:
             "*/*": {schema: {type: string, format: binary}}
+            application/json: {schema: {anyOf: [{$ref: "#/components/schemas/MemberList"}, {description: An object that was stored with this type.}]}}
         "206":
           description: The range.
           headers:
             <<: *objectHeaders
             Content-Range: {description: The returned byte range., required: true, schema: {type: string}}
-          content: *anyBytes
+          content: &anyBytes
+            "*/*": {schema: {type: string, format: binary}}
         "304": {description: Not modified.}
         "404": {$ref: "#/components/responses/Error"}
         "409": {$ref: "#/components/responses/Error"}
@@ -344,6 +360,8 @@ paths:
       summary: Read the metadata of an object
       parameters:
         - {$ref: "#/components/parameters/version"}
+        - *member
+        - *members
         - {$ref: "#/components/parameters/ifMatch"}
         - {$ref: "#/components/parameters/ifNoneMatch"}
         - {$ref: "#/components/parameters/ifModifiedSince"}
@@ -2275,6 +2293,21 @@ components:
         changes: {type: array, items: {$ref: "#/components/schemas/Change"}}
         cursor: {type: string, description: Continues the feed after this page.}
         more: {type: boolean, description: "If false, all changes that were acknowledged before the request have been reported."}
+    MemberList:
+      type: object
+      additionalProperties: false
+      required: [members]
+      properties:
+        members:
+          type: array
+          description: In the order of the archive. Of several files with one name, only the first is listed.
+          items:
+            type: object
+            additionalProperties: false
+            required: [name, size]
+            properties:
+              name: {type: string}
+              size: {type: integer, format: int64, description: Uncompressed.}
     BucketPage:
       type: object
       additionalProperties: false

@@ -99,20 +99,23 @@ func (s *sendStream) failed(out *socketWriter, bw *bufio.Writer, err error) erro
 		return out.err
 	}
 	kind := ais.KindOf(err)
-	if kind != ais.Canceled && !isNetError(err) {
+	refused := kind == ais.Invalid && out.header != nil // content that cannot be decoded, such as a member of a zip
+	if kind != ais.Canceled && !isNetError(err) && !refused {
 		c.server.log.Error("send object", slog.String("request", string(c.request.id[:])),
 			slog.String("name", s.object.Object().Name), slog.String("kind", kind.String()), slog.Any("error", err))
 	}
 	if out.header == nil {
 		return err
 	}
-	status := fasthttp.StatusInternalServerError
+	status, message := fasthttp.StatusInternalServerError, "the object could not be read"
 	if kind == ais.Unavailable {
 		status = fasthttp.StatusServiceUnavailable
+	} else if refused {
+		status, message = fasthttp.StatusBadRequest, err.Error()
 	}
 	bw.Reset(c) // the header of the good reply was still in there
 	var reply fasthttp.Response
-	c.server.errorReply(&reply, c, status, "the object could not be read")
+	c.server.errorReply(&reply, c, status, message)
 	reply.SetConnectionClose()
 	if werr := reply.Write(bw); werr == nil {
 		_ = bw.Flush()

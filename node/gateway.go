@@ -22,6 +22,7 @@ import (
 	"github.com/ais/ais/internal/request/buckets"
 	"github.com/ais/ais/internal/request/events"
 	"github.com/ais/ais/internal/request/identity"
+	"github.com/ais/ais/internal/request/member"
 	"github.com/ais/ais/internal/request/quota"
 	"github.com/ais/ais/internal/request/routing"
 	"github.com/ais/ais/internal/request/watch"
@@ -51,6 +52,7 @@ func (n *node) openGateway(g *group) (err error) {
 	n.disks.Sets = n.shards.Sets
 	n.openBuckets(g)
 	n.openEvents()
+	n.members = member.NewTables(n.shares().ShardTables())
 	n.remotes = remote.NewPool(n.state.View, n.keys.Key)
 	g.start("remotes", controlPhase, n.remotes.Run)
 	n.providers = identity.New(identity.Config{State: n.catchup.State(), Key: n.keys.Key, Now: time.Now, Log: n.log,

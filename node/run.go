@@ -40,6 +40,7 @@ import (
 	"github.com/ais/ais/internal/request/events"
 	"github.com/ais/ais/internal/request/frontend"
 	"github.com/ais/ais/internal/request/identity"
+	"github.com/ais/ais/internal/request/member"
 	"github.com/ais/ais/internal/request/quota"
 	"github.com/ais/ais/internal/request/routing"
 	"github.com/ais/ais/internal/request/share"
@@ -202,6 +203,7 @@ type node struct {
 	gateway    *proxy.Gateway
 	forwarded  *routing.Forwarded
 	everywhere *everywhere.Store
+	members    *member.Tables
 	people     *users.Directory
 	buckets    *control.Buckets
 	emptiness  *buckets.Emptiness

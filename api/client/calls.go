@@ -140,6 +140,8 @@ type GetOptions struct {
 	Offset  int64
 	Size    int64 // 0: to the end
 	IfMatch string
+	// Member selects a file inside a tar, tar.gz or zip object. Offset and Size then apply to that file.
+	Member string
 }
 
 // Get opens an object for reading. The reader gives io.ErrUnexpectedEOF where the connection ends
@@ -148,6 +150,9 @@ func (c *Client) Get(ctx context.Context, bucket, name string, o *GetOptions) (*
 	k := &call{method: http.MethodGet, path: objectPath(bucket, name), read: true, header: http.Header{}}
 	if o != nil {
 		k.query = versionQuery(o.Version)
+		if o.Member != "" {
+			k.query = url.Values{"member": {o.Member}, "version": k.query["version"]}
+		}
 		if o.Offset > 0 || o.Size > 0 {
 			k.header.Set("Range", byteRange(o.Offset, o.Size))
 		}

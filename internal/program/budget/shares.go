@@ -42,6 +42,9 @@ func Divide(total int64) Shares {
 		Jobs: max(jobsMin, total/8), Rebalance: total / 8, Stream: max(4<<20, total/128)}
 }
 
+// ShardTables returns the size of the cache that locates the files inside tar and zip objects.
+func (s Shares) ShardTables() int64 { return min(s.Total/16, 1<<30) }
+
 // JobBytes limits the setting jobs.memory. The zero Shares limit nothing.
 func (s Shares) JobBytes(setting int64) int64 { return min(setting, cmp.Or(s.Jobs, setting)) }
 

@@ -1,0 +1,176 @@
+package member
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io"
+
+	"github.com/klauspost/compress/flate"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/bufpool"
+)
+
+// copyBytes is how much of a decompressed member is written at once.
+const copyBytes = 128 << 10
+
+var errChecksum = errors.New("its content does not match its CRC-32")
+
+// file is an open member. It implements ais.ObjectReader.
+type file struct {
+	shard  ais.ObjectReader
+	table  *Table
+	entry  *entry
+	object ais.Object
+
+	zip       *source // nil for other formats
+	contentAt int64   // in a zip
+}
+
+// open returns a member of a shard. Closing it closes the shard.
+func (ts *Tables) open(ctx context.Context, shard ais.ObjectReader, name string) (*file, error) {
+	t, err := ts.of(ctx, shard)
+	if err != nil {
+		return nil, err
+	}
+	f := &file{shard: shard, table: t, entry: t.find(name), object: *shard.Object()}
+	if f.entry == nil {
+		return nil, ais.NounErrorf(ais.NotFound, Noun, "no member %q in %q", name, f.object.Name)
+	}
+	f.object.Size, f.object.PartCount = f.entry.size, 0
+	f.object.Attributes = ais.Attributes{ETag: f.object.Attributes.ETag, ContentType: "application/octet-stream"}
+	switch {
+	case f.entry.flags&sparse != 0 && explodes(f.entry.size, shard.Object().Size):
+		return nil, f.malformed(errExpansion)
+	case t.format == formatZip:
+		f.zip = newSource(ctx, shard)
+		if err := f.openZip(); err != nil {
+			f.zip.release()
+			return nil, cmp.Or(f.zip.err, f.malformed(err))
+		}
+	}
+	return f, nil
+}
+
+func (f *file) openZip() (err error) {
+	switch e := f.entry; {
+	case e.flags&encrypted != 0:
+		return errors.New("it is protected by a password")
+	case e.method != zipStore && e.method != zipDeflate:
+		return fmt.Errorf("it uses compression method %d, and only store and deflate are supported", e.method)
+	case e.method == zipStore && e.size != e.stored:
+		return errors.New("its two sizes differ although it is not compressed")
+	case explodes(e.size, e.stored):
+		return errExpansion
+	}
+	f.contentAt, err = zipContentAt(f.zip, f.entry)
+	return err
+}
+
+func (f *file) malformed(err error) error {
+	return ais.Errorf(ais.Invalid, "cannot read member %q of %q: %w", f.table.name(f.entry), f.object.Name, explain(err))
+}
+
+func (f *file) Object() *ais.Object { return &f.object }
+
+func (f *file) Part(n int) (offset, size int64, ok bool) { return 0, f.object.Size, n == 1 }
+
+func (f *file) Inline() []byte { return nil }
+
+func (f *file) WriteRange(ctx context.Context, w io.Writer, offset, size int64) error {
+	e := f.entry
+	switch {
+	case offset < 0 || size < 0 || size > e.size-offset:
+		return ais.Errorf(ais.Invalid, "range %d+%d of a member of %d bytes", offset, size, e.size)
+	case size == 0:
+		return nil
+	case f.zip != nil:
+		return f.writeZip(ctx, w, offset, size)
+	case f.table.format == formatTarGzip:
+		z := f.table.parked.take(ctx, f.shard, e.offset)
+		if err := f.writeTar(w, z.source, z, offset, size); err != nil {
+			z.source.release()
+			return err
+		}
+		f.table.parked.park(z)
+		return nil
+	case e.flags&sparse != 0:
+		s := newSource(ctx, f.shard)
+		defer s.release()
+		s.at = e.offset
+		return f.writeTar(w, s, s, offset, size)
+	}
+	return f.shard.WriteRange(ctx, w, e.offset+offset, size)
+}
+
+// writeTar writes a range from a stream that stands at or before the entry's offset.
+func (f *file) writeTar(w io.Writer, s *source, stream tarStream, offset, size int64) error {
+	content := io.Reader(stream)
+	_, err := io.CopyN(io.Discard, stream, f.entry.offset-stream.position())
+	if err == nil && f.entry.flags&sparse != 0 {
+		content, err = sparseContent(stream, string(f.table.name(f.entry)))
+	}
+	if err != nil {
+		return cmp.Or(s.err, f.malformed(err))
+	}
+	return f.copy(w, s, content, offset, size)
+}
+
+func (f *file) writeZip(ctx context.Context, w io.Writer, offset, size int64) error {
+	e, s := f.entry, f.zip
+	if e.method == zipStore && size < e.size {
+		return f.shard.WriteRange(ctx, w, f.contentAt+offset, size)
+	}
+	s.ctx, s.at, s.end = ctx, f.contentAt, f.contentAt+e.stored
+	content := io.LimitReader(s, e.stored)
+	if e.method == zipDeflate {
+		content = flate.NewReader(content)
+	}
+	return f.copy(w, s, &checked{r: content, left: e.size, want: e.crc}, offset, size)
+}
+
+// copy writes a range of content, which is read from s.
+func (f *file) copy(w io.Writer, s *source, content io.Reader, offset, size int64) error {
+	if _, err := io.CopyN(io.Discard, content, offset); err != nil {
+		return cmp.Or(s.err, f.malformed(err))
+	}
+	buffer := bufpool.Get(int(min(size, copyBytes)))
+	defer bufpool.Put(buffer)
+	for size > 0 {
+		piece := buffer[:min(size, copyBytes)]
+		if _, err := io.ReadFull(content, piece); err != nil {
+			return cmp.Or(s.err, f.malformed(err))
+		}
+		if _, err := w.Write(piece); err != nil {
+			return err
+		}
+		size -= int64(len(piece))
+	}
+	return nil
+}
+
+func (f *file) Close() error {
+	if f.zip != nil {
+		f.zip.release()
+	}
+	return f.shard.Close()
+}
+
+// checked withholds the last bytes of a zip member if its checksum is wrong.
+type checked struct {
+	r         io.Reader
+	left      int64
+	sum, want uint32
+}
+
+func (c *checked) Read(p []byte) (int, error) {
+	n, err := c.r.Read(p)
+	c.sum = crc32.Update(c.sum, crc32.IEEETable, p[:n])
+	if c.left -= int64(n); c.left == 0 && c.sum != c.want {
+		return 0, errChecksum
+	}
+	return n, err
+}

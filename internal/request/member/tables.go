@@ -1,0 +1,153 @@
+package member
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"sync"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/lru"
+)
+
+// At most largeScansMax scans at a time build a table of more than smallTableBytes. The others wait at that size.
+const (
+	smallTableBytes = 2 << 20
+	largeScansMax   = 2
+)
+
+// Tables caches the tables of recently used shards. It is safe for concurrent use.
+type Tables struct {
+	cache      *lru.Cache[version, *Table]
+	largeScans chan struct{}
+
+	mu       sync.Mutex
+	scanning map[version]chan struct{} // closed when the scan has ended
+}
+
+// version identifies the content of a shard. An object that passes through from a remote has no stamp, but an ETag.
+type version struct {
+	bucket   ais.BucketID
+	key      string
+	created  ais.Stamp
+	etag     ais.ETag
+	size     int64
+	modified int64
+}
+
+// NewTables returns an empty cache of at most bytesMax bytes.
+func NewTables(bytesMax int64) *Tables {
+	return &Tables{cache: lru.New[version, *Table](bytesMax), largeScans: make(chan struct{}, largeScansMax), scanning: map[version]chan struct{}{}}
+}
+
+// of returns the table of a shard. Concurrent callers share one scan. A refusal is cached like a table.
+func (ts *Tables) of(ctx context.Context, shard ais.ObjectReader) (*Table, error) {
+	o := shard.Object()
+	v := version{o.Bucket, o.Name, o.Created, o.Attributes.ETag, o.Size, o.ModifiedUnix}
+	for {
+		if t, ok := ts.cache.Get(v); ok {
+			return t, t.refusal
+		}
+		ts.mu.Lock()
+		ended, busy := ts.scanning[v]
+		if !busy {
+			ts.scanning[v] = make(chan struct{})
+		}
+		ts.mu.Unlock()
+		if !busy {
+			return ts.build(ctx, v, shard)
+		}
+		select {
+		case <-ended:
+		case <-ctx.Done():
+			return nil, ais.Errorf(ais.Canceled, "wait for the members of %q: %w", o.Name, ctx.Err())
+		}
+	}
+}
+
+func (ts *Tables) build(ctx context.Context, v version, shard ais.ObjectReader) (*Table, error) {
+	s := &scan{source: newSource(ctx, shard), table: &Table{}, largeScans: ts.largeScans}
+	defer func() {
+		s.release()
+		ts.mu.Lock()
+		defer ts.mu.Unlock()
+		close(ts.scanning[v])
+		delete(ts.scanning, v)
+	}()
+	err := s.run()
+	t := s.table
+	switch {
+	case s.source.err != nil:
+		return nil, s.source.err
+	case errors.Is(err, errNoArchive):
+		t = &Table{refusal: ais.Errorf(ais.Invalid, "%q is not a tar, tar.gz or zip archive", v.key)}
+	case err != nil:
+		t = &Table{refusal: ais.Errorf(ais.Invalid, "cannot read the %s archive %q: %w", t.format, v.key, explain(err))}
+	default:
+		t.index()
+	}
+	ts.cache.Add(v, t, t.bytes()+int64(len(v.key)))
+	return t, t.refusal
+}
+
+var (
+	errNoArchive = errors.New("not an archive")
+	errTruncated = errors.New("it is truncated")
+)
+
+func explain(err error) error {
+	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+		return errTruncated
+	}
+	return err
+}
+
+// scan builds one table.
+type scan struct {
+	source     *source
+	table      *Table
+	seen       int // entries of any type
+	largeScans chan struct{}
+	large      bool // it holds a place in largeScans
+}
+
+func (s *scan) run() error {
+	var block [tarBlock]byte
+	n, _ := io.ReadFull(s.source, block[:]) // the source keeps an error of the store
+	s.source.at = 0
+	switch head := block[:n]; {
+	case n == tarBlock && bytes.HasPrefix(head[tarMagicAt:], []byte("ustar")): // whatever its first name begins with
+	case bytes.HasPrefix(head, []byte(gzipMagic)):
+		s.table.format = formatTarGzip
+		return s.tarGzip()
+	case bytes.HasPrefix(head, []byte(zipLocalMagic)), bytes.HasPrefix(head, []byte(zipEndMagic)), bytes.HasPrefix(head, []byte(zip64EndMagic)):
+		s.table.format = formatZip
+		return s.zip()
+	}
+	return s.tar(s.source)
+}
+
+// count is called for every entry of the archive, and may wait.
+func (s *scan) count() error {
+	if s.seen++; s.seen > entriesMax {
+		return errTooMany
+	}
+	if s.large || s.table.bytes() <= smallTableBytes {
+		return nil
+	}
+	select {
+	case s.largeScans <- struct{}{}:
+		s.large = true
+	case <-s.source.ctx.Done():
+		s.source.err = ais.Errorf(ais.Canceled, "wait for other scans of large shards: %w", s.source.ctx.Err())
+	}
+	return s.source.err
+}
+
+func (s *scan) release() {
+	s.source.release()
+	if s.large {
+		<-s.largeScans
+	}
+}
