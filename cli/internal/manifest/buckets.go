@@ -165,6 +165,7 @@ func checkBucket(ctx context.Context, p *planner, want, have *resource) bool {
 	if have != nil && want.text("policy") == "copies=1" && old.text("policy") != "copies=1" {
 		p.refuse("policy", "with copies=1 it would lose data when any one disk fails; to accept that, run 'ais bucket props %s policy=copies=1 --force'", want.name)
 	}
+	checkMinCopies(ctx, p, want, old)
 	if want.text("replicate") != "" || !want.has("replicate") && !p.Prune && old.text("replicate") != "" {
 		if want.values["feed"] == false {
 			p.refuse("feed", "replication needs the change feed")
@@ -187,18 +188,27 @@ func checkBucket(ctx context.Context, p *planner, want, have *resource) bool {
 	return true
 }
 
+func checkMinCopies(ctx context.Context, p *planner, want, old *resource) {
+	least, given := want.values["min_copies"].(int)
+	if !given && !p.Prune {
+		least, _ = old.values["min_copies"].(int)
+	}
+	if least <= 1 {
+		return
+	}
+	text := cmp.Or(want.text("policy"), old.text("policy"))
+	if text == "" {
+		text, _ = parseRedundancy(p.finalSetting(ctx, string(control.BucketPolicy)))
+	}
+	if final, err := ais.ParsePolicy(text); err == nil && least > final.Copies {
+		p.refuse("min_copies", "min_copies is %d, but %s keeps only %d", least, text, final.Copies)
+	}
+}
+
 // defaultQuota returns the quota that a new bucket would get.
 func (p *planner) defaultQuota(ctx context.Context, f field) any {
-	config := p.sections[sectionConfig]
-	if config == nil {
-		config = p.live(ctx, sectionConfig)
-	}
-	for _, r := range config {
-		if text, ok := r.values["bucket."+f.name].(setting); ok {
-			if quota, err := f.parse(p.File, node(string(text))); err == nil {
-				return quota
-			}
-		}
+	if quota, err := f.parse(p.File, node(p.finalSetting(ctx, "bucket."+f.name))); err == nil {
+		return quota
 	}
 	return f.zero
 }

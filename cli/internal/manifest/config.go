@@ -143,6 +143,18 @@ func writeConfig(ctx context.Context, c *api.Client, s *step) error {
 	return err
 }
 
+// finalSetting returns the value that a configuration key will have after the plan.
+func (p *planner) finalSetting(ctx context.Context, name string) string {
+	for _, r := range slices.Concat(p.sections[sectionConfig], p.live(ctx, sectionConfig)) {
+		if text, ok := r.values[name].(setting); ok {
+			return string(text)
+		} else if r.has(name) { // pruning resets it
+			break
+		}
+	}
+	return control.NewView().Config().Get(control.Name(name)).String()
+}
+
 // webhooks returns those that the cluster will have.
 func (p *planner) webhooks(ctx context.Context) []notify.Webhook {
 	const key = string(control.NotifyWebhooks)

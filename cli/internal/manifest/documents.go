@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais/access"
 	api "github.com/ais/ais/api/client"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/policy"
 )
 
@@ -72,8 +73,12 @@ func xmlDocument[T any, P interface {
 		}}
 }
 
-func readDocuments(ctx context.Context, c *api.Client, r *resource) error {
+// readDocuments reads the named documents, or all.
+func readDocuments(ctx context.Context, c *api.Client, r *resource, only ...string) error {
 	for _, d := range documents() {
+		if len(only) > 0 && !slices.Contains(only, d.name) {
+			continue
+		}
 		text, err := (api.BucketDocument{Client: c, Bucket: r.name, Subresource: d.subresource}).Get(ctx)
 		if r.values[d.name] = nil; err == nil && text != nil {
 			r.values[d.name], err = d.decode(text)
@@ -137,6 +142,34 @@ func (f finalUsers) User(nameOrID string) (*access.User, bool) {
 func (p *planner) knowsPrincipal(ctx context.Context, principal string) bool {
 	users, err := readUsers(ctx, p.client, nil)
 	return err != nil || access.Known(finalUsers{all: slices.Concat(p.sections[sectionUsers], users)}, principal)
+}
+
+// bucketNaming returns a bucket whose policy or ACL will still name a user after the plan, or "".
+func (p *planner) bucketNaming(ctx context.Context, user *resource) string {
+	unread := slices.DeleteFunc(slices.Clone(p.live(ctx, sectionBuckets)), func(b *resource) bool { return p.pruned[b] || b.has("acl") })
+	p.readErr = cmp.Or(p.readErr, flow.Each(ctx, bucketReaders, unread, func(ctx context.Context, b *resource) error {
+		return readDocuments(ctx, p.client, b, "bucket_policy", "acl")
+	}))
+	for _, b := range slices.Concat(p.sections[sectionBuckets], p.live(ctx, sectionBuckets)) {
+		if p.pruned[b] || b.line == 0 && find(p.sections[sectionBuckets], b.name) != nil { // pruning has completed the listed one
+			continue
+		}
+		grants, _ := b.values["acl"].([]grant)
+		if slices.ContainsFunc(grants, func(g grant) bool { return g.ID == user.text("id") }) {
+			return fmt.Sprintf("bucket %s has it under acl", b.name)
+		}
+		if document := b.values["bucket_policy"]; document != nil {
+			named := false
+			_, _ = policy.ParseBucket(toJSON(document), b.name, func(principal string) bool { // only the principals matter here
+				named = named || access.Known(finalUsers{all: []*resource{user}}, principal) && !access.Known(finalUsers{}, principal)
+				return true
+			})
+			if named {
+				return fmt.Sprintf("bucket %s has it under bucket_policy", b.name)
+			}
+		}
+	}
+	return ""
 }
 
 // writeDocuments removes before it sets, and changes an existing public access block first, because these settings

@@ -3,13 +3,12 @@ package manifest
 import (
 	"cmp"
 	"context"
-	"net/url"
 	"slices"
-	"strings"
 
 	api "github.com/ais/ais/api/client"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/request/identity"
 )
 
 // rule is api.IdentityRule as a file has it.
@@ -103,19 +102,17 @@ func checkProvider(ctx context.Context, p *planner, want, have *resource) bool {
 		p.refuse("", "%v", err)
 		return true
 	}
-	schemes := map[string][]string{control.ProviderOIDC: {"https", "http"}, control.ProviderLDAP: {"ldaps", "ldap"}}[final.Kind]
 	// The cluster keeps a stored secret only for the same server and account.
+	stored := have != nil && have.has("secret")
 	same := have != nil && have.text("url") == final.URL && have.text("client_id") == final.ClientID && have.text("bind_dn") == final.BindDN
 	s := want.secret("secret")
-	switch address, err := url.Parse(final.URL); {
-	case err != nil || address.Hostname() == "" || !slices.Contains(schemes, address.Scheme):
-		p.refuse("url", "url: want %s://HOST", strings.Join(schemes, ":// or "))
-	case final.Kind == control.ProviderLDAP && final.UserBase == "":
-		p.refuse("", "an ldap provider needs user_base")
-	case final.Kind == control.ProviderOIDC && final.ClientID == "" && len(final.Audiences) == 0:
-		p.refuse("", "an oidc provider needs client_id or audiences")
-	case s.value == "" && !same && (s.missing != "" || final.BindDN != ""):
+	if s.value == "" && stored && same {
+		s.value = "stored"
+	}
+	if s.value == "" && !same && (s.missing != "" || final.BindDN != "" || stored && !want.has("secret")) {
 		p.refuse("secret", "it needs its secret: %s", cmp.Or(s.missing, "add the key secret"))
+	} else if err := identity.CheckSettings(&final, s.value); err != nil {
+		p.refuse("", "%v", err)
 	}
 	for _, section := range []string{sectionGroups, sectionPolicies} {
 		p.checkExist(ctx, "rules", section, namesInRules(section, want.values["rules"]))

@@ -55,6 +55,9 @@ func parseTags(f *File, n *yaml.Node) (any, error) {
 		return !unicode.In(r, unicode.L, unicode.N, unicode.Z) && !strings.ContainsRune("_.:/=+-@", r)
 	}
 	for _, key := range slices.Sorted(maps.Keys(tags)) {
+		if strings.HasPrefix(key, "aws:") {
+			return nil, fmt.Errorf("%q: the prefix aws: is reserved", key)
+		}
 		if key == "" || utf8.RuneCountInString(key) > 128 || utf8.RuneCountInString(tags[key]) > 256 || strings.ContainsFunc(key+tags[key], foreign) {
 			return nil, fmt.Errorf("%q: a name may have 128 and a value 256 letters, digits, spaces and _.:/=+-@", key)
 		}

@@ -122,7 +122,7 @@ func (p *planner) differs(f *field, want, have *resource) bool {
 
 func (p *planner) checkReferences(ctx context.Context, f *field, value any) {
 	if f.names != "" {
-		p.checkExist(ctx, f.name, f.names, refersTo(value))
+		p.checkExist(ctx, f.name, f.names, f.refersTo(value))
 	}
 }
 
@@ -171,7 +171,7 @@ func (p *planner) usedBy(ctx context.Context, section, name string) string {
 				if listed := find(p.sections[k.section], r.name); listed != nil && listed.has(f.name) {
 					r = listed
 				}
-				if !p.pruned[r] && slices.Contains(refersTo(r.values[f.name]), name) {
+				if !p.pruned[r] && slices.Contains(f.refersTo(r.values[f.name]), name) {
 					return fmt.Sprintf("%s has it under %s", title(k, r.name), f.name)
 				}
 			}

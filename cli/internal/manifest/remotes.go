@@ -30,15 +30,24 @@ func remoteKind() *kind {
 			_, err := c.CreateRemote(ctx, create)
 			return err
 		},
-		keep: func(_ context.Context, _ *planner, have *resource) string {
-			users, _ := have.values["used_by"].([]string)
-			if i := slices.IndexFunc(users, func(u string) bool { return !strings.HasPrefix(u, "bucket ") }); i >= 0 {
-				return "it is used by " + users[i]
-			}
-			return ""
-		},
+		keep:   keepRemote,
 		remove: func(ctx context.Context, c *api.Client, name string) error { return c.DeleteRemote(ctx, name) },
 	}
+}
+
+// keepRemote covers the uses that no field of the file shows.
+func keepRemote(ctx context.Context, p *planner, have *resource) string {
+	for _, user := range nameList(have.values["used_by"]) {
+		if !strings.HasPrefix(user, "bucket ") {
+			return "it is used by " + user
+		}
+	}
+	for _, b := range p.live(ctx, sectionBuckets) {
+		if !p.pruned[b] && strings.HasPrefix(b.text("archive_directory"), have.name+"/") {
+			return "bucket " + b.name + " needs it until its archived objects are back"
+		}
+	}
+	return ""
 }
 
 func parseCertificates(f *File, n *yaml.Node) (any, error) {

@@ -88,17 +88,23 @@ func (r *resource) value(f *field) any {
 	return r.values[f.name]
 }
 
-// refersTo returns the names of other resources in a value. A location such as REMOTE/BUCKET names its remote.
-func refersTo(value any) []string {
-	switch v := value.(type) {
-	case []string:
-		return v
-	case string:
-		if name, _, _ := strings.Cut(v, "/"); v != "" && v != archiveOff && v != archiveExternal {
-			return []string{name}
-		}
+// refersTo returns the names of other resources in a value of the field. A location such as REMOTE/BUCKET names its remote.
+func (f *field) refersTo(value any) []string {
+	name, single := value.(string)
+	if !single {
+		return nameList(value)
 	}
-	return nil
+	if remote, _, located := strings.Cut(name, "/"); f.names == sectionRemotes && located {
+		return []string{remote}
+	} else if f.names == sectionRemotes || name == "" {
+		return nil
+	}
+	return []string{name}
+}
+
+func nameList(value any) []string {
+	names, _ := value.([]string)
+	return names
 }
 
 // show prints a value on one line.

@@ -5,6 +5,7 @@ import (
 	"encoding/xml"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -151,19 +152,45 @@ type website struct {
 	ErrorDocument *struct {
 		Key string `yaml:"Key"`
 	} `yaml:"ErrorDocument,omitempty"`
-	Rules *[]struct {
-		Condition *struct {
-			Prefix *string `yaml:"KeyPrefixEquals,omitempty" xml:"KeyPrefixEquals"`
-			Status *int    `yaml:"HttpErrorCodeReturnedEquals,omitempty" xml:"HttpErrorCodeReturnedEquals"`
-		} `yaml:"Condition,omitempty"`
-		Redirect *struct {
-			HostName      *string `yaml:"HostName,omitempty"`
-			Protocol      *string `yaml:"Protocol,omitempty"`
-			ReplacePrefix *string `yaml:"ReplaceKeyPrefixWith,omitempty" xml:"ReplaceKeyPrefixWith"`
-			ReplaceKey    *string `yaml:"ReplaceKeyWith,omitempty" xml:"ReplaceKeyWith"`
-			Status        *int    `yaml:"HttpRedirectCode,omitempty" xml:"HttpRedirectCode"`
-		} `yaml:"Redirect,omitempty"`
-	} `yaml:"RoutingRules,omitempty" xml:"RoutingRules>RoutingRule"`
+	Rules *[]routingRule `yaml:"RoutingRules,omitempty" xml:"RoutingRules>RoutingRule"`
+}
+
+type routingRule struct {
+	Condition *struct {
+		Prefix *string `yaml:"KeyPrefixEquals,omitempty" xml:"KeyPrefixEquals"`
+		Status *int    `yaml:"HttpErrorCodeReturnedEquals,omitempty" xml:"HttpErrorCodeReturnedEquals"`
+	} `yaml:"Condition,omitempty"`
+	Redirect *struct {
+		HostName      *string `yaml:"HostName,omitempty"`
+		Protocol      *string `yaml:"Protocol,omitempty"`
+		ReplacePrefix *string `yaml:"ReplaceKeyPrefixWith,omitempty" xml:"ReplaceKeyPrefixWith"`
+		ReplaceKey    *string `yaml:"ReplaceKeyWith,omitempty" xml:"ReplaceKeyWith"`
+		Status        *int    `yaml:"HttpRedirectCode,omitempty" xml:"HttpRedirectCode"`
+	} `yaml:"Redirect,omitempty"`
+}
+
+func (r *routingRule) check() error {
+	when, to := r.Condition, r.Redirect
+	switch {
+	case to == nil || reflect.ValueOf(*to).IsZero() || when != nil && reflect.ValueOf(*when).IsZero():
+		return errors.New("it needs a Redirect, and neither Redirect nor Condition may be empty")
+	case when != nil && when.Status != nil && (*when.Status < 400 || *when.Status > 417) && (*when.Status < 500 || *when.Status > 505):
+		return errors.New("HttpErrorCodeReturnedEquals: want 400 to 417, or 500 to 505")
+	case to.ReplaceKey != nil && to.ReplacePrefix != nil:
+		return errors.New("give ReplaceKeyWith or ReplaceKeyPrefixWith, not both")
+	case to.Status != nil && (*to.Status < 301 || *to.Status > 308 || *to.Status == 306):
+		return errors.New("HttpRedirectCode: want 301 to 305, 307 or 308")
+	case to.Protocol != nil:
+		return checkProtocol(*to.Protocol)
+	}
+	return nil
+}
+
+func checkProtocol(protocol string) error {
+	if !slices.Contains([]string{"", "http", "https"}, protocol) {
+		return fmt.Errorf("the Protocol is http or https, not %q", protocol)
+	}
+	return nil
 }
 
 func (w *website) normalize() error {
@@ -175,6 +202,19 @@ func (w *website) normalize() error {
 		return errors.New("RedirectAllRequestsTo needs a HostName, and allows no other key beside it")
 	case w.RedirectAll == nil && (w.IndexDocument == nil || w.IndexDocument.Suffix == "" || strings.Contains(w.IndexDocument.Suffix, "/")):
 		return errors.New("want IndexDocument with a Suffix, such as index.html")
+	case w.RedirectAll != nil:
+		return checkProtocol(w.RedirectAll.Protocol)
+	case w.ErrorDocument != nil && w.ErrorDocument.Key == "":
+		return errors.New("ErrorDocument needs a Key")
+	case w.Rules == nil:
+		return nil
+	case len(*w.Rules) > 50:
+		return errors.New("want at most 50 RoutingRules")
+	}
+	for i, r := range *w.Rules {
+		if err := r.check(); err != nil {
+			return fmt.Errorf("rule %d: %w", i+1, err)
+		}
 	}
 	return nil
 }

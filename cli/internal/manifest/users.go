@@ -63,7 +63,7 @@ func groupKind() *kind {
 			return all, err
 		},
 		write: func(ctx context.Context, c *api.Client, s *step) error {
-			_, err := c.PutGroup(ctx, s.want.name, nameSet(refersTo(s.want.values["policies"])))
+			_, err := c.PutGroup(ctx, s.want.name, nameSet(nameList(s.want.values["policies"])))
 			return err
 		},
 		remove: func(ctx context.Context, c *api.Client, name string) error { return c.DeleteGroup(ctx, name) },
@@ -90,7 +90,7 @@ func userKind() *kind {
 			if key := find(p.live(ctx, sectionKeys), p.AccessKey); key != nil && key.text(keyUser) == have.name {
 				return "this command uses its key"
 			}
-			return ""
+			return p.bucketNaming(ctx, have)
 		},
 		remove: func(ctx context.Context, c *api.Client, name string) error { return c.DeleteUser(ctx, name) },
 	}
@@ -130,7 +130,7 @@ func readUsers(ctx context.Context, c *api.Client, _ func(string) bool) (all []*
 func checkUser(ctx context.Context, p *planner, want, have *resource) bool {
 	id, email := want.text("id"), want.text("email")
 	if err := control.Check(control.UserPut{User: control.User{Name: want.name, ID: cmp.Or(id, "id"), DisplayName: want.text("display_name"), Email: email,
-		Groups: refersTo(want.values["groups"]), Policies: refersTo(want.values["policies"])}}); err != nil {
+		Groups: nameList(want.values["groups"]), Policies: nameList(want.values["policies"])}}); err != nil {
 		p.refuse("", "%v", err)
 	}
 	for _, other := range slices.Concat(p.sections[sectionUsers], p.live(ctx, sectionUsers)) {

@@ -22,16 +22,12 @@ func (s *Service) Define(ctx context.Context, p control.Provider, secret string)
 			return p, err
 		}
 	}
-	address, err := url.Parse(p.URL)
-	if err != nil || address.Hostname() == "" || address.User != nil || address.RawQuery != "" || address.Fragment != "" {
-		return p, invalid("the URL of an identity provider needs a scheme and a host, and takes no credentials or query")
-	}
-	check, try := checkOIDCSettings, (*link).tryOIDC
-	if p.Kind == control.ProviderLDAP {
-		check, try = checkLDAPSettings, (*link).tryLDAP
-	}
-	if err := check(&p, address, secret); err != nil {
+	if err := CheckSettings(&p, secret); err != nil {
 		return p, err
+	}
+	try := (*link).tryOIDC
+	if p.Kind == control.ProviderLDAP {
+		try = (*link).tryLDAP
 	}
 	if p.CA, err = remote.Certificates(p.CA); err != nil {
 		return p, err
@@ -50,6 +46,18 @@ func (s *Service) Define(ctx context.Context, p control.Provider, secret string)
 	}
 	p.Sealed, err = key.Seal(rand.Reader, purpose(&p), []byte(secret))
 	return p, err
+}
+
+// CheckSettings makes the checks of Define that follow control.Check and need no contact with the provider.
+func CheckSettings(p *control.Provider, secret string) error {
+	address, err := url.Parse(p.URL)
+	if err != nil || address.Hostname() == "" || address.User != nil || address.RawQuery != "" || address.Fragment != "" {
+		return invalid("the URL of an identity provider needs a scheme and a host, and takes no credentials or query")
+	}
+	if p.Kind == control.ProviderLDAP {
+		return checkLDAPSettings(p, address, secret)
+	}
+	return checkOIDCSettings(p, address, secret)
 }
 
 func purpose(p *control.Provider) string { return "identity provider " + p.Name + " " + p.URL }
