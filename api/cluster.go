@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/sitesettings"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/request/gate"
 )
 
@@ -30,7 +31,7 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	view := h.config.State.View()
 	var out *Cluster
 	var asking sync.WaitGroup
-	asking.Go(func() { out = h.survey(r.Context(), view.Map()).cluster(r.Context(), view) })
+	asking.Go(func() { out = h.steadySurvey(r.Context(), view.Map()).cluster(r.Context(), view) })
 	var keys []audit.Finding
 	asking.Go(func() {
 		ctx, cancel := context.WithTimeout(r.Context(), askMax)
@@ -106,6 +107,25 @@ func (h *Handler) survey(ctx context.Context, m *cmap.Map) *survey {
 	return s
 }
 
+// steadySurvey repeats a survey for up to a second if unready nodes are its only fault. Every new map makes the targets
+// take over their slots, which is no news unless it lasts.
+func (h *Handler) steadySurvey(ctx context.Context, m *cmap.Map) *survey {
+	s := h.survey(ctx, m)
+	for _, pause := range []time.Duration{50 * time.Millisecond, 250 * time.Millisecond, 700 * time.Millisecond} {
+		silent := s.primary == nil || slices.ContainsFunc(s.nodes, func(n surveyed) bool { return n.err != nil })
+		if silent || !slices.ContainsFunc(s.nodes, surveyed.unready) || flow.Sleep(ctx, pause) != nil {
+			break
+		}
+		s = h.survey(ctx, m)
+	}
+	return s
+}
+
+// unready reports whether a node that is alive in the map does not serve.
+func (n surveyed) unready() bool {
+	return n.State == cmap.Alive && n.report != nil && n.report.Unready != ""
+}
+
 // cluster puts together what the control state has and what the nodes have said.
 func (s *survey) cluster(ctx context.Context, view *control.View) *Cluster {
 	s.summary, s.waiting = s.rebalance(ctx, view, time.Now())
@@ -118,7 +138,7 @@ func (s *survey) cluster(ctx context.Context, view *control.View) *Cluster {
 	healthy := s.primary != nil
 	for i := range s.nodes {
 		n := &s.nodes[i]
-		healthy = healthy && n.err == nil && (n.State == cmap.Alive || n.State == cmap.Out)
+		healthy = healthy && n.err == nil && !n.unready() && (n.State == cmap.Alive || n.State == cmap.Out)
 		if n.ID == s.self {
 			out.Version = n.Versions.Program
 		}
@@ -186,6 +206,9 @@ func (s *survey) notes(view *control.View) []string {
 		n := &s.nodes[i]
 		if n.err != nil {
 			note("node %s is %s and does not answer: %v", n.ID, n.State, n.err)
+		}
+		if n.unready() && s.primary != nil {
+			note("node %s does not serve objects yet: %s", n.ID, n.report.Unready)
 		}
 		if n.State == cmap.Alive {
 			programs[n.Versions.Program] = true

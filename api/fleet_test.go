@@ -33,6 +33,7 @@ type fleet struct {
 	leaderless error                // why no primary answers
 	behind     map[ais.NodeID]*cmap.Map
 	disabled   bool // the mountpath of nodeB
+	unready    int  // the number of further reports in which nodeB does not serve
 	spare      bool // nodeB has a second mountpath
 	primary    ais.NodeID
 	forced     int
@@ -107,6 +108,9 @@ func (f *fleet) Node(_ context.Context, id ais.NodeID) (*api.NodeReport, error) 
 	}
 	view := f.state.View()
 	r := &api.NodeReport{Started: time.Unix(1700000000, 0), Map: view.Map().Version(), Control: view.Index()}
+	if id == nodeB && f.unready > 0 {
+		f.unready, r.Unready = f.unready-1, "slots are being taken over"
+	}
 	if m := f.behind[id]; m != nil {
 		r.Map = m.Version()
 	}

@@ -80,13 +80,26 @@ func (n *node) openGateway(g *group) (err error) {
 	return nil
 }
 
+// serving fails while this node would hold a request for an object.
+func (n *node) serving() error {
+	switch stores := n.cfg.Roles.Has(ais.RoleTarget); {
+	case !n.doors.Started(), stores && !n.standing.Restores.Serving():
+		return ais.Errorf(ais.Unavailable, "it is starting")
+	case !n.state.Granted():
+		return ais.Errorf(ais.Unavailable, "it has no lease")
+	case stores:
+		return n.local.Ready("", "", false)
+	}
+	return nil
+}
+
 // auditsBase is the directory of the audit job's results, in the node's own directory.
 const auditsBase = "audits"
 
 // openReports builds the parts that tell how the cluster fares.
 func (n *node) openReports() {
 	n.reports = report.Reporter{State: n.state, Replica: n.replica, Network: n.network, Target: n.holds, Disks: &n.disks, Shards: n.shards,
-		Jobs: n.dispatch, Started: n.observer.Started}
+		Serving: n.serving, Jobs: n.dispatch, Started: n.observer.Started}
 	n.redundancy = survey.New(survey.Config{State: n.state, Network: n.network.ByID(), Disks: n.dir.Disks, Target: n.holds, Sets: n.shards.Sets,
 		Reach: n.catchup.Reach, Node: n.reports.Node})
 	n.auditor = &auditor.Auditor{Self: n.dir.Record.Node, State: n.state, Network: n.network.ByID(), Jobs: n.dispatch, Remote: n.courier,

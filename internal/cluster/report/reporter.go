@@ -30,6 +30,7 @@ type Reporter struct {
 	Replica *consensus.Replica
 	Network *nodenet.Network
 	Target  func() (*target.Target, error) // fails until the stores are open
+	Serving func() error                   // fails while the node would hold a request for an object; it does not wait
 	Disks   *diskservice.Service
 	Shards  *shardservice.Service
 	Jobs    Jobs
@@ -99,6 +100,9 @@ func ask[R any](ctx context.Context, via *nodenet.Network, id ais.NodeID, m rpc.
 func (r *Reporter) nodeReport(ctx context.Context) *api.NodeReport {
 	view := r.Replica.View()
 	out := &api.NodeReport{Started: r.Started.UTC(), Map: view.Map().Version(), Control: view.Index(), Mountpaths: []api.Mountpath{}}
+	if err := r.Serving(); err != nil {
+		out.Unready = err.Error()
+	}
 	t, _ := r.Target()
 	if t == nil {
 		return out
