@@ -3,6 +3,7 @@
 package cli
 
 import (
+	"errors"
 	"io"
 	"log/slog"
 	"runtime/debug"
@@ -10,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/ais/ais/internal/cluster/membership"
 	"github.com/ais/ais/internal/program/budget"
 	"github.com/ais/ais/internal/program/typed"
 	"github.com/ais/ais/node"
@@ -52,8 +54,12 @@ the runtime's limit, and lowers a budget that is above it.`,
 				return usageError{err}
 			}
 			limitMemory(s, &cfg)
-			return node.Run(c.Context(), cfg, node.Surroundings{
+			err = node.Run(c.Context(), cfg, node.Surroundings{
 				Log: newLogger(s.Stderr, cfg), Announce: s.Stdout, Version: thisBuild().Version})
+			if removed, ok := errors.AsType[membership.RemovedError](err); ok {
+				return usageError{removed} // the service is not restarted after this exit status
+			}
+			return err
 		},
 	}
 	nodeFlags(c)

@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/report"
 	"github.com/ais/ais/internal/cluster/statecopy"
+	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/internal/redundancy/standing"
 	"github.com/ais/ais/internal/request/quota"
 	"github.com/ais/ais/internal/request/users"
@@ -65,7 +66,7 @@ func (n *node) openDir(g *group) error {
 	n.member = membership.New(membership.Config{Dir: n.dir, Network: n.network, Zone: c.Zone, Version: n.surroundings.Version,
 		Addresses: cmap.Addresses{Public: c.advertised(c.Listen), Cluster: c.advertised(c.Cluster), Gossip: c.advertised(c.Gossip)},
 		TLS:       c.TLSCert != "", Size: n.disks.Weigher.Size, RootAccessKey: c.RootAccessKey, RootSecretKey: c.RootSecretKey,
-		Announce: n.surroundings.Announce, Log: n.log})
+		Probe: restore.Probe, Announce: n.surroundings.Announce, Log: n.log})
 	if err := n.member.Admit(g.ctx, n.listenEarly, n.health.SetWaiting); err != nil {
 		return err
 	}
@@ -122,6 +123,7 @@ func (n *node) openCluster(g *group) error {
 	g.start("other nodes", controlPhase, n.member.FollowPeers)
 	g.start("incarnation", controlPhase, n.standing.FollowIncarnation)
 	g.start("generation", controlPhase, n.member.FollowGeneration)
+	g.start("removal", controlPhase, n.member.FollowRemoval)
 	g.start("deletes of buckets", leavePhase, n.deletes().Own)
 	g.start("keys", controlPhase, n.keys.Run)
 	return nil

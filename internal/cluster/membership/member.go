@@ -36,6 +36,8 @@ type Config struct {
 	TLS       bool   // whether the public ports speak it
 	// Size is that of a target; shared tells whether some of its mountpaths are on one filesystem.
 	Size func() (weight, capacityMiB uint32, shared bool)
+	// Probe makes a call that changes nothing, and that a peer answers only for the nodes in its map.
+	Probe func(context.Context, rpc.Caller) error
 
 	RootAccessKey, RootSecretKey string
 	Announce                     io.Writer // gets a generated root key
@@ -160,13 +162,21 @@ func (m *Member) begin(ctx context.Context) error {
 	if !m.Dir.Record.Forming && m.Replica.View().Secrets() != nil && placed {
 		return nil
 	}
+	absent := !known && !m.Dir.Record.Forming && len(m.Replica.View().Map().Nodes()) > 0
+	if absent {
+		if err := m.checkRemoval(ctx, m.ClusterHosts(), int(m.Dir.Epoch())); err != nil {
+			return err
+		}
+	}
 	key, err := control.Begin(ctx, m.Replica, control.FirstStart{AccessKey: m.RootAccessKey, Secret: m.RootSecretKey,
 		Cluster: m.Dir.Record.Cluster, NowUnix: time.Now().UnixMilli(), Random: rand.Reader, Secrets: newSecrets})
 	if err != nil {
 		return err
 	}
 	if !placed {
-		if _, _, err := m.Replica.Propose(ctx, m.joinCommand(m.self())); err != nil {
+		if _, _, err := m.Replica.Propose(ctx, m.joinCommand(m.self())); err != nil && absent {
+			return ais.Errorf(ais.KindOf(err), "this node is not in the last cluster map that it has seen; if it was decommissioned, disable its service: %w", err)
+		} else if err != nil {
 			return err
 		}
 	}

@@ -93,13 +93,12 @@ func (s *State) Slot(b ais.BucketID, key string) ais.Slot {
 // CheckMember refuses a peer that is not on the map, or whose certificate lacks a role that it has there. A node
 // that has no map yet accepts any peer of its cluster.
 func (s *State) CheckMember(from transport.Peer) error {
-	m := s.Map()
-	known, ok := m.Node(from.Node)
-	switch {
+	view := s.View()
+	switch known, ok := view.Map().Node(from.Node); {
+	case !ok && len(view.Map().Nodes()) > 0:
+		return s.refuseUnlisted(view, from.Node)
 	case ok && known.Roles&^from.Roles != 0:
 		return ais.Errorf(ais.Denied, "node %s presented a certificate for the roles %s, but has the roles %s", from.Node, from.Roles, known.Roles)
-	case !ok && len(m.Nodes()) > 0:
-		return ais.Errorf(ais.Denied, "node %s is not in this cluster's map", from.Node)
 	}
 	return nil
 }

@@ -103,6 +103,12 @@ func Recall(ctx context.Context, hosts []string, at func(host string) rpc.Caller
 	return all
 }
 
+// Probe asks a peer as Recall does, and returns only the error.
+func Probe(ctx context.Context, peer rpc.Caller) error {
+	_, err := recallCall.Call(ctx, peer, 0, []byte(compares))
+	return err
+}
+
 // Start is a node that has sent no message but Recall yet.
 type Start struct {
 	Generation ais.Generation
