@@ -243,7 +243,7 @@ func TestErrors(t *testing.T) {
 		"bad value on a node":      {"PATCH", "/v1/nodes/00000000000000aa/config", `{"volume.size":"huge"}`, nil, 400, "Invalid"},
 		"missing xaction":          {"GET", "/v1/xactions/g1", "", nil, 404, "NotFound"},
 		"bad life":                 {"POST", "/v1/tokens", `{"life":"forever"}`, nil, 400, "Invalid"},
-		"long life":                {"POST", "/v1/tokens", `{"life":"1000h"}`, nil, 400, "Invalid"},
+		"long life":                {"POST", "/v1/tokens", `{"life":"366d"}`, nil, 400, "Invalid"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			status, header, body := s.raw(t, test.method, test.target, test.body, test.change)

@@ -2791,7 +2791,7 @@ components:
       type: object
       additionalProperties: false
       properties:
-        life: {type: string, description: "The lifetime of the token, such as `90s`, `1h` or `7d`; at most 7 days.", default: 1h}
+        life: {type: string, description: "The lifetime of the token, such as `90s`, `1h` or `7d`; at most 365 days.", default: 1h}
     Token:
       type: object
       additionalProperties: false

@@ -63,7 +63,7 @@ type Credentials interface {
 // tokenLife is that of a token whose asker named none; tokenLifeMax the longest.
 const (
 	tokenLife    = time.Hour
-	tokenLifeMax = 7 * 24 * time.Hour
+	tokenLifeMax = 365 * 24 * time.Hour // a training job cannot renew its token
 )
 
 // Encryption keeps objects unreadable where they lie.

@@ -100,8 +100,8 @@ func completePlan(p *bench.Plan, g *globals, pids string) error {
 	if err := g.resolve(); err != nil {
 		return err
 	}
-	if g.sessionToken != "" {
-		return usagef("the benchmark needs an access key, not temporary credentials")
+	if g.sessionToken != "" || g.bearerToken != "" {
+		return usagef("the benchmark needs an access key, not temporary credentials or a token")
 	}
 	p.Endpoint, p.AccessKey, p.SecretKey = g.endpoint, g.accessKey, g.secretKey
 	if pids != "" && runtime.GOOS != "linux" {

@@ -19,18 +19,23 @@ type connection struct {
 	caCert               string // file; "": the system's CAs
 	accessKey, secretKey string // never from the command line, which other users can read
 	sessionToken         string // of temporary credentials
+	bearerToken          string // replaces the keys
 
 	// Where the values came from, for error messages. Both are empty until resolve has succeeded.
 	endpointFrom, keysFrom string
 }
 
-const environmentKeysName = "AIS_ACCESS_KEY and AIS_SECRET_KEY"
+const (
+	environmentKeysName = "AIS_ACCESS_KEY and AIS_SECRET_KEY"
+	tokenVariable       = "AIS_AUTHN_TOKEN" // the name that AIStore's clients read
+)
 
 // resolve fills g.connection from the flags, the environment and the profiles. The first that applies is used:
 //
 //  1. the profile named by --profile
 //  2. the profile named by AIS_PROFILE, or the keys in the environment; to have both is an error
-//  3. the default profile
+//  3. the bearer token in the environment
+//  4. the default profile
 //
 // The keys of a profile go to another endpoint than its own only if both --profile and --endpoint are given.
 func (g *globals) resolve() error {
@@ -50,6 +55,8 @@ func (g *globals) resolve() error {
 		return usagef("both AIS_PROFILE and %s are set: unset one of them, or choose the profile with --profile", keys)
 	case keys != "":
 		return g.useEnvironment()
+	case name == "" && g.getenv(tokenVariable)+g.getenv(tokenVariable+"_FILE") != "":
+		return g.useToken()
 	}
 	file, err := g.profiles()
 	if err != nil {
@@ -65,12 +72,32 @@ func (g *globals) resolve() error {
 	return g.useProfile(name, p)
 }
 
-func (g *globals) useEnvironment() (err error) {
-	c := connection{caCert: g.givenCACert(), keysFrom: environmentKeysName}
+// environmentEndpoint returns a connection without credentials.
+func (g *globals) environmentEndpoint(keysFrom string) connection {
+	c := connection{caCert: g.givenCACert(), keysFrom: keysFrom}
 	if c.endpoint, c.endpointFrom = g.givenEndpoint(); c.endpoint == "" {
 		c.endpoint, c.endpointFrom = defaultEndpoint, "the built-in default"
 	}
 	c.endpoint = endpointURL(c.endpoint, c.caCert != "")
+	return c
+}
+
+func (g *globals) useToken() error {
+	token, err := g.secretVariable(tokenVariable)
+	if err != nil {
+		return err
+	}
+	token = strings.TrimSpace(token)
+	if token == "" || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }) {
+		return usagef("%s does not hold a token: create one with 'ais key token'", tokenVariable)
+	}
+	g.connection = g.environmentEndpoint(tokenVariable)
+	g.bearerToken = token
+	return nil
+}
+
+func (g *globals) useEnvironment() (err error) {
+	c := g.environmentEndpoint(environmentKeysName)
 	if c.accessKey, c.secretKey, err = g.environmentKeys(); err != nil {
 		return err
 	}
@@ -172,6 +199,8 @@ func (g *globals) secretVariable(name string) (string, error) {
 func (c *connection) checkKeys() error {
 	message := ""
 	switch {
+	case c.bearerToken != "":
+		return nil
 	case c.accessKey == "" && c.secretKey == "":
 		message = "no access key: set AIS_ACCESS_KEY and AIS_SECRET_KEY ('ais dev' writes them to DIR/env: source it), " +
 			"or use a profile (see 'ais profile --help')"

@@ -50,6 +50,9 @@ func (c *connection) diagnose(err error) string {
 	if request, ok := errors.AsType[*url.Error](err); ok && ais.IsKind(err, ais.Unavailable) {
 		return fmt.Sprintf("the connection to %s failed: %v; check that the node is running and that this is its public port", where, request.Err)
 	}
+	if c.bearerToken != "" && ais.IsKind(err, ais.Denied) && ais.NounOf(err) == "" && strings.Contains(err.Error(), "bearer token") {
+		return fmt.Sprintf("%v; check that %s holds a current token for %s", err, tokenVariable, c.endpoint)
+	}
 	// The REST API has one error kind for bad keys and for missing permissions. Errors with a noun are the command's own.
 	if text := err.Error(); ais.IsKind(err, ais.Denied) && ais.NounOf(err) == "" &&
 		(strings.Contains(text, "access key") || strings.Contains(text, "signature")) {
@@ -78,7 +81,7 @@ func (c *connection) diagnoseCertificate(err error) string {
 	if c.caCert != "" {
 		return fmt.Sprintf("%s; check that %s holds the CA of this cluster", cause, c.caCert)
 	}
-	if c.keysFrom != environmentKeysName {
+	if c.keysFrom != environmentKeysName && c.keysFrom != tokenVariable {
 		return cause + "; pass the cluster's CA with --ca-cert FILE, or save it with 'ais profile add --force --ca-cert FILE'"
 	}
 	return cause + "; pass the cluster's CA with --ca-cert FILE or AIS_CA_CERT"

@@ -19,7 +19,7 @@ func newKey(s Surroundings, g *globals) *cobra.Command {
 	remove := &cobra.Command{Use: "rm KEY…", Short: "Remove access keys", Args: cobra.MinimumNArgs(1),
 		RunE: removeEach(s, g, func(ctx context.Context, r *remote, name string) error { return r.DeleteAccessKey(ctx, name) })}
 	remove.ValidArgsFunction = completeArgs(g, completeAccessKey)
-	c.AddCommand(newKeyCreate(s, g), newKeyList(s, g), newKeyRotate(s, g), newKeySwitch(s, g, "enable", "Enable access keys", false),
+	c.AddCommand(newKeyCreate(s, g), newKeyList(s, g), newKeyRotate(s, g), newKeyToken(s, g), newKeySwitch(s, g, "enable", "Enable access keys", false),
 		newKeySwitch(s, g, "disable", "Disable access keys", true), remove)
 	return c
 }

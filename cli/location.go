@@ -29,7 +29,7 @@ func (l location) within(name string) location {
 
 // parseLocation splits at the first slash; s3:// and ais:// in front are taken for what they mean.
 func parseLocation(s string) (location, error) {
-	s, _ = cutScheme(s)
+	s = cutProvider(s)
 	bucket, name, _ := strings.Cut(s, "/")
 	if err := ais.CheckBucketName(bucket); err != nil {
 		return location{}, usageError{err}
@@ -59,4 +59,16 @@ func parseBucket(s string) (string, error) {
 		return "", usagef("%q names an object: write only BUCKET", s)
 	}
 	return l.bucket, nil
+}
+
+// cutProvider is cutScheme that also removes the schemes by which AIStore's clients name cached buckets. Commands that
+// copy between buckets refuse those, because there they would suggest another store.
+func cutProvider(s string) string {
+	for _, scheme := range [...]string{"aws://", "gs://", "gcp://"} {
+		if rest, ok := strings.CutPrefix(s, scheme); ok {
+			return rest
+		}
+	}
+	s, _ = cutScheme(s)
+	return s
 }

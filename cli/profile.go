@@ -24,7 +24,8 @@ A command takes its keys from the first of these that is present:
   2. AIS_PROFILE, or AIS_ACCESS_KEY and AIS_SECRET_KEY. Setting both is an error.
      AIS_ACCESS_KEY_FILE and AIS_SECRET_KEY_FILE name files that hold the keys.
      Temporary credentials also need AIS_SESSION_TOKEN.
-  3. The default profile, which 'ais profile use' selects.
+  3. AIS_AUTHN_TOKEN or AIS_AUTHN_TOKEN_FILE, with a token from 'ais key token'.
+  4. The default profile, which 'ais profile use' selects.
 
 The keys of a profile are used with another endpoint than its own only if --profile and
 --endpoint are both on the command line. Keys from the environment are used with --endpoint,

@@ -49,7 +49,7 @@ func (c *connection) client(warnings io.Writer) (*remote, error) {
 		return nil, usageError{err}
 	}
 	client, err := api.New(api.Options{Endpoint: c.endpoint, AccessKey: c.accessKey, Secret: c.secretKey, Trust: trust, Warnings: warnings,
-		DialTimeout: dialTimeout, SessionToken: c.sessionToken})
+		DialTimeout: dialTimeout, SessionToken: c.sessionToken, BearerToken: c.bearerToken})
 	if err != nil {
 		return nil, usagef("endpoint %q: want HOST:PORT, http://HOST:PORT or https://HOST:PORT, without a path", c.endpoint)
 	}

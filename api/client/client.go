@@ -33,6 +33,7 @@ type Client struct {
 	warnings io.Writer
 	s3       s3Signing
 	token    string // of temporary credentials
+	bearer   string // replaces the signer
 }
 
 // Options is what a Client needs.
@@ -48,6 +49,8 @@ type Options struct {
 	DialTimeout time.Duration
 	// SessionToken accompanies the access key and secret of temporary credentials.
 	SessionToken string
+	// BearerToken replaces the keys. The calls that use the S3 API (Copy, Describe and Presign) refuse it.
+	BearerToken string
 }
 
 // New makes a client; it connects to nothing yet.
@@ -56,7 +59,10 @@ func New(o Options) (*Client, error) {
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" || u.Path != "" && u.Path != "/" || u.RawQuery != "" {
 		return nil, ais.Errorf(ais.Invalid, "endpoint %q: want http://host:port", o.Endpoint)
 	}
-	if o.AccessKey == "" || o.Secret == "" {
+	if o.BearerToken != "" && o.AccessKey+o.Secret+o.SessionToken != "" {
+		return nil, ais.NounErrorf(ais.Invalid, ais.NounKey, "give a bearer token or an access key, not both")
+	}
+	if o.BearerToken == "" && (o.AccessKey == "" || o.Secret == "") {
 		return nil, ais.NounErrorf(ais.Invalid, ais.NounKey, "an access key and its secret are needed")
 	}
 	u.Path = ""
@@ -75,7 +81,7 @@ func New(o Options) (*Client, error) {
 	if o.Region == "" {
 		o.Region = "us-east-1"
 	}
-	return &Client{warnings: o.Warnings, token: o.SessionToken,
+	return &Client{warnings: o.Warnings, token: o.SessionToken, bearer: o.BearerToken,
 		endpoint: u,
 		http: &http.Client{Transport: o.Transport,
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}, // see follow
@@ -186,7 +192,9 @@ func (c *Client) send(ctx context.Context, k *call) (*http.Response, *sentBody, 
 	if c.token != "" {
 		r.Header.Set(securityToken, c.token)
 	}
-	if signer := cmp.Or(k.s3, c.signer); signer != nil { // a SignIn has none
+	if c.bearer != "" {
+		r.Header.Set("Authorization", "Bearer "+c.bearer)
+	} else if signer := cmp.Or(k.s3, c.signer); signer != nil { // a SignIn has none
 		if err := signer.SignHTTP(r, auth.UnsignedPayload, c.now()); err != nil {
 			return nil, nil, err
 		}

@@ -45,7 +45,7 @@ type SignIn struct{ client *Client }
 
 // NewSignIn ignores the keys in o.
 func NewSignIn(o Options) (*SignIn, error) {
-	o.AccessKey, o.Secret, o.SessionToken = "unused", "unused", ""
+	o.AccessKey, o.Secret, o.SessionToken, o.BearerToken = "unused", "unused", "", ""
 	c, err := New(o)
 	if err != nil {
 		return nil, err

@@ -26,6 +26,9 @@ type s3Signing struct {
 
 // s3Signer returns a signer for the cluster's region. The first call learns the region from one request.
 func (c *Client) s3Signer(ctx context.Context) (*auth.Signer, error) {
+	if c.bearer != "" {
+		return nil, ais.NounErrorf(ais.Denied, ais.NounKey, "this operation uses the S3 API, which needs an access key instead of a bearer token")
+	}
 	c.s3.mu.Lock()
 	defer c.s3.mu.Unlock()
 	if c.s3.signer != nil {

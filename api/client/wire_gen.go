@@ -292,7 +292,7 @@ type Xactions struct {
 
 // TokenRequest asks for a bearer token of the access key that signed the request.
 type TokenRequest struct {
-	Life string `json:"life,omitempty"` // "1h", which is the default; at most "168h"
+	Life string `json:"life,omitempty"` // "1h", which is the default; at most "365d"
 }
 
 // Token is a bearer token.
