@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/jobs/sitelink"
+	"github.com/ais/ais/internal/request/aistore"
 	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/internal/request/identity"
 	"github.com/ais/ais/internal/request/md5lanes"
@@ -56,6 +57,7 @@ type Config struct {
 	Identity *identity.Service  // optional; without it there are no identity providers
 	Arrivals *sitelink.Receiver // optional; without it no other site can send versions
 	Shards   *member.Tables     // optional; without it the handler has a cache of its own
+	Scratch  *aistore.Scratch   // optional; without it AIStore's clients cannot append, and must stream batches
 }
 
 // Handler answers REST requests. It is safe for any number of goroutines. It starts none, but for the
@@ -66,6 +68,7 @@ type Handler struct {
 	members member.Reader
 	doubts  doubts
 	control chi.Router
+	aistore *aistore.Handler
 	bodies  sync.Pool // *body
 }
 
@@ -79,6 +82,7 @@ func New(c Config) (*Handler, error) {
 	h := &Handler{config: c, control: chi.NewRouter()}
 	h.gate = takeStores(&h.config)
 	h.members = member.Reader{Tables: cmp.Or(c.Shards, member.NewTables(defaultTableBytes)), Decrypt: c.Encryption.Decrypt}
+	h.aistore = newAIStore(h)
 	uploads := md5lanes.NewGroup()
 	h.bodies.New = func() any { return &body{md5: uploads.New()} }
 	h.control.NotFound(func(w http.ResponseWriter, r *http.Request) { h.fail(w, r, noRoute(r.Method, r.URL.Path)) })
@@ -106,6 +110,10 @@ type asked struct {
 
 // Serve answers one request.
 func (h *Handler) Serve(ctx *fasthttp.RequestCtx) {
+	if aistore.Claims(ctx) {
+		h.aistore.Serve(ctx)
+		return
+	}
 	path, query := front.Target(ctx)
 	if err := h.route(ctx, path, query); err != nil {
 		front.SetFailure(ctx, err)

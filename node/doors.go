@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/internal/cluster/primary"
 	"github.com/ais/ais/internal/cluster/statecopy"
 	"github.com/ais/ais/internal/jobs/sitelink"
+	"github.com/ais/ais/internal/request/aistore"
 	"github.com/ais/ais/internal/request/console"
 	"github.com/ais/ais/internal/request/events"
 	"github.com/ais/ais/internal/request/frontend"
@@ -62,6 +63,7 @@ func (n *node) openDoors(c *control.Config) error {
 		Archives: n.everywhere,
 		History:  &n.observer,
 		Shards:   n.members,
+		Scratch:  n.scratch,
 		Identity: n.providers,
 		Arrivals: &sitelink.Receiver{View: n.state.View, UpdateBucket: n.catchup.UpdateBucket, Peer: replicate.PeerOf, Objects: n.everywhere, Store: n.local, Envelopes: s3Handler},
 		Judge:    judge, Users: n.people, Secrets: n.keys, Keys: n.keys, Encryption: s3Handler, Source: n.everywhere, Devices: n.block, Observer: &n.observer, Remotes: n.remotes, Replication: n.dispatch.replication, Log: n.log})
@@ -108,7 +110,7 @@ func domains(c *control.Config, name control.Name) []string {
 func (n *node) openFront(g *group) *front.Server {
 	h := n.doors.Front()
 	web := console.New(n.bucketDomains)
-	h.S3, h.API = web.Wrap(n.gateway.S3), web.Wrap(n.gateway.API)
+	h.S3, h.API = web.Wrap(n.gateway.S3), web.Wrap(aistore.RedirectUploads(n.gateway.API))
 	config := n.frontConfig()
 	config.Observe = (&frontend.Auditor{Node: n.id(), Server: &n.doors, Administrative: n.observer.Audit, Requests: n.observer.Requests}).Observe
 	config.Admit = n.openAdmission().Admit

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/internal/cluster/statecopy"
 	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/internal/redundancy/standing"
+	"github.com/ais/ais/internal/request/aistore"
 	"github.com/ais/ais/internal/request/quota"
 	"github.com/ais/ais/internal/request/users"
 	"github.com/ais/ais/target"
@@ -44,6 +45,8 @@ func (n *node) open(g *group) error {
 	t, _ := n.holds()
 	n.health.Attach(report.Parts{State: n.state, Stopping: g.ctx, Target: t, Redundancy: n.redundancy,
 		Local: func() error { return n.local.Ready("", "", true) }, Reachable: func() bool { return len(n.journals.Journals()) > 0 }})
+	n.scratch = aistore.NewScratch(n.cfg.Dir)
+	g.start("unflushed appends", storePhase, n.scratch.Run)
 	return n.openDoors(n.configured())
 }
 

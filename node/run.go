@@ -36,6 +36,7 @@ import (
 	"github.com/ais/ais/internal/redundancy/shardservice"
 	"github.com/ais/ais/internal/redundancy/standing"
 	"github.com/ais/ais/internal/redundancy/survey"
+	"github.com/ais/ais/internal/request/aistore"
 	"github.com/ais/ais/internal/request/buckets"
 	"github.com/ais/ais/internal/request/events"
 	"github.com/ais/ais/internal/request/frontend"
@@ -199,6 +200,7 @@ type node struct {
 	auditor    *auditor.Auditor
 
 	doors      frontend.Server
+	scratch    *aistore.Scratch
 	sharer     share.Sharer
 	gateway    *proxy.Gateway
 	forwarded  *routing.Forwarded

@@ -63,6 +63,9 @@ func (p *passage) followsRedirect() bool {
 		if name == auth.TicketParameter {
 			return false // it has followed a redirect
 		}
+		if name == "provider" {
+			return false // an AIStore client may repeat its token beside the ticket, and two credentials are refused
+		}
 		if name != "redirect" {
 			continue
 		}

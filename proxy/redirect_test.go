@@ -69,6 +69,7 @@ func TestWhatIsNotRedirectedIsPassedOn(t *testing.T) {
 			"curl":           sign(t, gateway.request("PUT", "/v1/objects/bbb/n", "hello", "User-Agent", "curl/8.5.0")),
 			"redirect=False": sign(t, gateway.request("GET", "/v1/objects/bbb/n?redirect=False", "")),
 			"behind a proxy": sign(t, gateway.request("GET", "/v1/objects/bbb/n?redirect=true", "", "X-Forwarded-For", "192.0.2.1")),
+			"AIStore":        sign(t, gateway.request("GET", "/v1/objects/bbb/n?provider=ais", "")),
 			"signed chunks":  streaming,
 		}
 	}

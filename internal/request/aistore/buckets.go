@@ -1,0 +1,133 @@
+package aistore
+
+import (
+	"encoding/json"
+	"net/http"
+	"strconv"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/auditlog"
+)
+
+// action is the body of a request about buckets.
+type action struct {
+	Name  string          `json:"action"`
+	Value json.RawMessage `json:"value"`
+}
+
+// bucketActions are the actions on an existing bucket, by method and name.
+var bucketActions = map[[2]string]func(r *request, b *ais.Bucket, value []byte) error{
+	{http.MethodGet, "list"}:           (*request).listObjects,
+	{http.MethodDelete, "destroy-bck"}: (*request).destroyBucket,
+	{http.MethodDelete, kindDelete}:    (*request).deleteMany,
+}
+
+// bucketName is a bucket in replies.
+type bucketName struct {
+	Name     string `json:"name"`
+	Provider string `json:"provider"`
+}
+
+func (r *request) serveBucket(name string) error {
+	if record := auditlog.From(r.ctx); record != nil {
+		record.Bucket = auditlog.Clip(name, ais.BucketMax)
+	}
+	var a action
+	if err := r.readMessage(&a); err != nil {
+		return err
+	}
+	serve := bucketActions[[2]string{string(r.ctx.Method()), a.Name}]
+	switch {
+	case name == "" && r.ctx.IsGet() && (a.Name == "list" || a.Name == ""):
+		return r.listBuckets()
+	case r.ctx.IsPost() && a.Name == "create-bck":
+		return r.createBucket(name, a.Value)
+	case r.ctx.IsHead():
+		serve, a.Name = (*request).describeBucket, "head-bck"
+	case serve == nil:
+		return unsupported("the action %.64q with %.16s", a.Name, r.ctx.Method())
+	}
+	r.name(a.Name)
+	// A cached bucket outlives its eviction, as keep_bck_md asks.
+	if err := r.acceptParameters("keep_bck_md"); err != nil {
+		return err
+	}
+	b, err := r.bucket(r.query.Get("provider"), name)
+	if err != nil {
+		return err
+	}
+	return serve(r, b, a.Value)
+}
+
+func (r *request) listBuckets() error {
+	r.name("list-buckets")
+	provider := r.query.Get("provider")
+	remote, err := isRemote(provider)
+	if err != nil {
+		return err
+	}
+	if err := r.acceptParameters("presence"); err != nil { // every bucket is present
+		return err
+	}
+	buckets, err := r.caller.Buckets()
+	if ais.IsKind(err, ais.Denied) {
+		buckets, err = r.caller.OwnBuckets()
+	}
+	if err != nil {
+		return err
+	}
+	names := []bucketName{}
+	for _, b := range buckets {
+		if provider == "" {
+			names = append(names, bucketName{b.Name, providerOf(b)})
+		} else if remote == isCached(b) {
+			names = append(names, bucketName{b.Name, provider})
+		}
+	}
+	r.sendJSON(names)
+	return nil
+}
+
+func (r *request) createBucket(name string, value []byte) error {
+	r.name("create-bck")
+	var properties map[string]json.RawMessage
+	if err := decode(value, &properties); err != nil {
+		return err
+	}
+	remote, err := isRemote(r.query.Get("provider"))
+	if err != nil {
+		return err
+	}
+	if remote || len(properties) > 0 {
+		return unsupported("a remote provider or properties in the action create-bck")
+	}
+	if err := r.acceptParameters(); err != nil {
+		return err
+	}
+	if err := ais.CheckBucketName(name); err != nil {
+		return err
+	}
+	r.subject = bucketURL(providerOwn, name)
+	_, err = r.caller.CreateBucket(ais.Bucket{Name: name})
+	return err
+}
+
+func (r *request) describeBucket(b *ais.Bucket, _ []byte) error {
+	if err := r.caller.AllowDescribe(b); err != nil {
+		return err
+	}
+	r.ctx.Response.Header.SetBytesV("Ais-Bucket-Props", mustJSON(map[string]any{
+		"provider":   providerOf(b),
+		"created":    strconv.FormatInt(b.CreatedUnix*1e6, 10),
+		"checksum":   map[string]any{"type": "md5"},
+		"versioning": map[string]any{"enabled": b.Versioning == ais.VersioningEnabled},
+	}))
+	return nil
+}
+
+func (r *request) destroyBucket(b *ais.Bucket, _ []byte) error {
+	if err := r.needUser(); err != nil {
+		return err
+	}
+	return r.Cluster.RemoveBucket(r.context(), r.caller, b)
+}

@@ -1,0 +1,183 @@
+package aistore
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"io"
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/auth"
+	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/program/auditlog"
+	"github.com/ais/ais/internal/request/gate"
+)
+
+// messageBytesMax is the limit of a JSON body. It leaves room for a batch of 10,000 long keys.
+const messageBytesMax = 16 << 20
+
+// request is one request of an AIStore client.
+type request struct {
+	*Config
+	ctx      *fasthttp.RequestCtx
+	query    url.Values
+	identity auth.Identity // anonymous also if the credentials are wrong
+	payload  auth.Payload
+	caller   *gate.Caller
+
+	subject string           // ais://BUCKET or ais://BUCKET/KEY, for errors
+	listing *ais.ListRequest // for policies
+}
+
+func (r *request) context() context.Context { return front.Context(r.ctx) }
+
+// name sets the operation for the metrics and the audit log. It must be one of a fixed set.
+func (r *request) name(operation string) {
+	operation = "AIStore " + operation
+	front.SetOperation(r.ctx, operation)
+	if record := auditlog.From(r.ctx); record != nil && record.Key == "" { // requests for objects are logged as REST's, on any node
+		record.Operation = operation
+	}
+}
+
+func (r *request) authenticate() error {
+	path, query := front.Target(r.ctx)
+	id, payload, err := r.Authenticate(&auth.Request{Method: r.ctx.Method(), RawPath: path, RawQuery: query, Host: r.ctx.Request.Header.Host(),
+		ContentLength: front.RequestBody(r.ctx).Size(), Headers: &r.ctx.Request.Header, Now: front.Began(r.ctx)})
+	if err != nil {
+		return err
+	}
+	if id.Version2 {
+		return ais.Errorf(ais.Denied, "only the S3 API accepts Signature Version 2")
+	}
+	r.identity, r.payload, r.caller = id, payload, r.Gate.NewCaller()
+	r.caller.Reset(r.context(), id, r, front.Began(r.ctx))
+	return nil
+}
+
+// needUser refuses anonymous requests for what no bucket policy covers.
+func (r *request) needUser() error {
+	if r.identity.Kind == auth.Anonymous {
+		return ais.Errorf(ais.Denied, "this request needs credentials")
+	}
+	return nil
+}
+
+// list shows policies the listing's prefix during that decision only. It must not allow the reads or deletes that follow.
+func (r *request) list(q *ais.ListRequest) (*ais.ListPage, error) {
+	r.listing = q
+	defer func() { r.listing = nil }()
+	return r.caller.List(q)
+}
+
+// Fact implements gate.Facts.
+func (r *request) Fact(key string) []string {
+	switch {
+	case r.listing == nil:
+	case key == "s3:prefix":
+		return []string{r.listing.Prefix}
+	case key == "s3:delimiter":
+		return gate.One(r.listing.Delimiter)
+	case key == "s3:max-keys":
+		return gate.One(strconv.Itoa(r.listing.Limit))
+	}
+	return gate.HTTPFact(r.ctx, &r.identity, front.Began(r.ctx), key)
+}
+
+// acceptParameters refuses any query parameter that has a value, and is neither listed nor common to all requests.
+func (r *request) acceptParameters(names ...string) error {
+	for _, name := range slices.Sorted(maps.Keys(r.query)) {
+		switch value := r.query.Get(name); {
+		case slices.ContainsFunc(r.query[name], func(other string) bool { return other != value }): // after a redirect, the Python SDK adds its parameters again
+			return ais.Errorf(ais.Invalid, "query parameter %.64q: more than one value", name)
+		case value == "", name == "provider", name == redirectedParameter, slices.Contains(names, name):
+		case name == "namespace" && value == "@#": // the global namespace
+		case r.identity.Kind == auth.Presigned && strings.HasPrefix(name, "X-Amz-"):
+		default:
+			return unsupported("the query parameter %.64q", name)
+		}
+	}
+	return nil
+}
+
+// The providers in replies: that of an ordinary bucket, and that of a cached one.
+const (
+	providerOwn    = "ais"
+	providerCached = "aws"
+)
+
+// isRemote reports whether a provider is a cloud, for which only a cached bucket can stand.
+func isRemote(provider string) (bool, error) {
+	switch provider {
+	case "", providerOwn:
+		return false, nil
+	case providerCached, "s3", "gcp", "gs", "azure", "az", "oci":
+		return true, nil
+	}
+	return false, ais.Errorf(ais.Invalid, "unknown provider %.32q: want ais or aws", provider)
+}
+
+func providerOf(b *ais.Bucket) string {
+	if isCached(b) {
+		return providerCached
+	}
+	return providerOwn
+}
+
+func isCached(b *ais.Bucket) bool { return b.Properties["backend"] != "" }
+
+func bucketURL(provider, bucket string) string { return cmp.Or(provider, providerOwn) + "://" + bucket }
+
+// bucket finds a bucket, and makes it the subject of errors.
+func (r *request) bucket(provider, name string) (*ais.Bucket, error) {
+	remote, err := isRemote(provider)
+	if err != nil {
+		return nil, err
+	}
+	r.subject = bucketURL(provider, auditlog.Clip(name, ais.BucketMax))
+	b, err := r.Gate.Bucket(name)
+	if err == nil && remote && !isCached(b) {
+		return nil, ais.NounErrorf(ais.NotFound, ais.NounBucket, "the bucket has no backend, so its provider is ais")
+	}
+	return b, err
+}
+
+// readMessage decodes the JSON body. It ignores unknown fields, of which AIStore's messages have many for tuning.
+func (r *request) readMessage(v any) error {
+	raw := front.RequestBody(r.ctx)
+	tooLarge := ais.NounErrorf(ais.Invalid, ais.NounSize, "the request body exceeds the limit of %d bytes", messageBytesMax)
+	if raw.Size() > messageBytesMax {
+		return tooLarge
+	}
+	var body auth.Body
+	body.Reset(raw, raw.Size(), &r.payload)
+	text, err := io.ReadAll(io.LimitReader(&body, messageBytesMax+1))
+	if err != nil {
+		return err
+	}
+	if len(text) > messageBytesMax {
+		return tooLarge
+	}
+	if err := body.Finish(); err != nil {
+		return err
+	}
+	return decode(text, v)
+}
+
+// decode leaves v unchanged if text is empty.
+func decode(text []byte, v any) error {
+	if len(text) == 0 {
+		return nil
+	}
+	if err := json.Unmarshal(text, v); err != nil {
+		return ais.Errorf(ais.Invalid, "request body: %w", err)
+	}
+	return nil
+}
