@@ -94,7 +94,7 @@ func (t *Target) Inspections(fresh int64) (all []InspectionStatus) {
 			if v.Pending {
 				v.Checked = 0 // that inspection did not see this damage
 			}
-			if v.Hurt && !v.Open {
+			if v.Hurt {
 				if s.Hurt++; s.Hurt == 1 || v.Checked < s.HurtSince {
 					s.HurtSince = v.Checked
 				}
@@ -139,7 +139,7 @@ func (t *Target) Inspect(ctx context.Context, q InspectRequest, p InspectProgres
 			return err
 		}
 		for _, v := range st.Inspections() {
-			if v.Since < q.Since || v.Hurt && !v.Open || q.All && v.Checked < q.Since {
+			if v.Since < q.Since || v.Hurt || q.All && v.Checked < q.Since {
 				due[m], records, bytes = append(due[m], v), records+v.Records, bytes+v.Bytes
 			}
 		}

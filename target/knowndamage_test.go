@@ -66,3 +66,25 @@ func TestMissingVolumeIsDueForRepairAndLowersTolerance(t *testing.T) {
 		}
 	})
 }
+
+func TestDamageInAnOpenVolumeIsDueForRepair(t *testing.T) {
+	runScript(t, 1, 2, func(s *script) {
+		node := s.nodes[1].target
+		due := func() (volumes int) {
+			for _, x := range node.Inspections(0) {
+				if x.HurtSince == 0 {
+					volumes += x.Hurt
+				}
+			}
+			return volumes
+		}
+		s.wantAcknowledged(s.startPut(1, "a precious value"))
+		s.rotOn(1, orderOf(node, s.slot(s.key))[0], "a precious value")
+		if s.wantValue("a precious value", 1); due() != 1 {
+			t.Fatalf("after a read met damage, %d volumes are due for repair, want 1", due())
+		}
+		if err := node.Inspect(s.ctx, InspectRequest{Bandwidth: func() int64 { return 0 }}, noProgress{}); err != nil || due() != 0 {
+			t.Errorf("after the inspection %d volumes are due for repair (%v), want none", due(), err)
+		}
+	})
+}
