@@ -126,9 +126,6 @@ func (s *Set) step(ctx context.Context, st *state, slots []ais.Slot, o holding.O
 		alike[v] = append(alike[v], slot)
 	}
 	e, inUse := s.edit(st), s.opt.Buckets.InUse()
-	if inUse == 0 && st.arrangement.Epoch == 1 { // no earlier process, and no bucket, has a write under this map
-		o.Next = min(o.Next, st.next()-1)
-	}
 	for v, slots := range alike {
 		verify := false
 		// An earlier release may have reported this node as in sync.

@@ -83,6 +83,7 @@ type Set struct {
 
 	views
 	life     atomic.Uint32             // the incarnation that the last loss began
+	begun    atomic.Bool               // Start has written the claims
 	untidy   atomic.Bool               // some slot may need a Step that no event will bring
 	Revived  atomic.Bool               // records have come back into use, and may point into coded sets that were freed meanwhile
 	standIns atomic.Bool               // a disk that stands in for an absent node may lack records
@@ -139,6 +140,7 @@ func (s *Set) Start(ctx context.Context) (stop func()) {
 	s.untidy.Store(true)
 	s.standIns.Store(true)
 	s.complain(ctx, s.tidyUp(ctx))
+	s.begun.Store(true)
 	s.complain(ctx, s.lose(ctx))
 	s.takeBack(ctx, away)
 	return func() {

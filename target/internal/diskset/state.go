@@ -21,6 +21,7 @@ type state struct {
 	m       *cmap.Map
 	memo    *cmap.Memo
 	most    int
+	unused  bool // the target's first process has yet to start
 	buckets Buckets
 	stores  []*volume.Store // of each live disk; nil if it does not serve
 	common  []holding.Disk  // the facts of each live disk that are the same for all slots
@@ -46,6 +47,7 @@ type views struct {
 func (s *Set) draft(m *cmap.Map, l *layout) *state {
 	inUse := cmp.Or(s.opt.Buckets.InUse(), 1<<2) // a second disk must claim the slots before the first bucket has writes
 	st := &state{layout: l, buckets: s.opt.Buckets, m: m, memo: s.opt.Placement(m), most: bits.Len32(uint32(inUse)) - 1, shared: map[string]*View{}}
+	st.unused = l.arrangement.Epoch == 1 && !s.begun.Load()
 	for _, d := range l.live {
 		store, facts := d.Store(), holding.Disk{}
 		if facts.Readable = store != nil; store != nil && m.Settled() > 0 {
@@ -165,7 +167,7 @@ func (st *state) read(i int, slot ais.Slot) stored {
 	}
 	if x.Claim == "" {
 		mark, _ := store.Mark(slot)
-		x.marked = holding.Marked{Returned: x.returning, Lost: lost, Restored: restored,
+		x.marked = holding.Marked{Unused: st.unused, Returned: x.returning, Lost: lost, Restored: restored,
 			Copy: replica.Copy{Whole: replica.Moment(mark.Version), Above: mark.Above, Doubt: mark.Doubt, Since: replica.Moment(store.Since(slot))}}
 	}
 	return x

@@ -5,6 +5,7 @@ import "github.com/ais/ais/replica"
 // Marked is what a store without a claim knows about a slot: one that an earlier release wrote, or a new one.
 type Marked struct {
 	replica.Copy
+	Unused   bool           // the node has never accepted a write
 	Returned bool           // the disk was lost, so its position then is unknown
 	Lost     replica.Moment // the last map under which the node lost a disk with records of the slot
 	Restored replica.Moment // the last map whose writes a restore has undone
@@ -22,10 +23,10 @@ func Migrate(f *Facts, d *Disk, m Marked) Claim {
 		return Claim{}
 	case m.Returned:
 		c.Current = All
-	case d.Position == 0:
+	case d.Position == 0 || m.Unused:
 		from := max(m.Since, m.Lost) + 1
-		if c = c.with(Span{Counts: All, From: from, To: Forever}); from == 1 && first.Version != 0 {
-			c = c.with(Span{Counts: Above(first.Place), Complete: true, To: f.moment(first.Version) - 1})
+		if c = c.with(Span{Counts: writes, From: from, To: Forever}); from == 1 && first.Version != 0 {
+			c = c.with(Span{Counts: writes & Above(first.Place), Complete: true, To: f.moment(first.Version) - 1})
 		}
 	default: // the mark of a further disk ended with any change of the replica set
 		counts &= replicas
