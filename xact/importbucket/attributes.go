@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/jobs/remote"
 )
 
 // details are the attributes of a version that can change without a new modification time.
@@ -104,17 +105,9 @@ func (o *object) details(ctx context.Context, h http.Header) (details, error) {
 
 // attributes returns all that is stored with the version, except its digests and encryption.
 func (o *object) attributes(ctx context.Context, h http.Header) (ais.Attributes, error) {
-	a := ais.Attributes{ContentType: h.Get("Content-Type"), CacheControl: h.Get("Cache-Control"), ContentDisposition: h.Get("Content-Disposition"),
-		ContentEncoding: h.Get("Content-Encoding"), ContentLanguage: h.Get("Content-Language"), Expires: h.Get("Expires"),
-		WebsiteRedirect: h.Get("X-Amz-Website-Redirect-Location"), Imported: newMark(o.at, o.key, o.version)}
-	for _, name := range slices.Sorted(maps.Keys(h)) {
-		if user, ok := strings.CutPrefix(strings.ToLower(name), "x-amz-meta-"); ok && user != "" {
-			a.User = append(a.User, ais.Pair{Name: user, Value: strings.Join(h[name], ",")})
-		}
-	}
+	a := remote.Attributes(h)
+	a.Imported = newMark(o.at, o.key, o.version)
 	d, err := o.details(ctx, h)
 	d.apply(&a)
 	return a, err
 }
-
-func encrypted(h http.Header) bool { return h.Get("X-Amz-Server-Side-Encryption") != "" }

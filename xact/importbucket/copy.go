@@ -8,7 +8,6 @@ import (
 	"hash"
 	"io"
 	"net/http"
-	"strings"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/checksum"
@@ -51,11 +50,11 @@ func (h *home) copyWhole(ctx context.Context) (*ais.Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	if a.Encryption, err = h.Rules.NewEnvelope(ctx, h.bucket, false, encrypted(r.Header)); err != nil {
+	if a.Encryption, err = h.Rules.NewEnvelope(ctx, h.bucket, false, remote.Encrypted(r.Header)); err != nil {
 		return nil, err
 	}
 	d := h.download(ctx, r, h.Size)
-	if a.Checksum = wholeChecksum(r.Header); a.Checksum.Algorithm != ais.ChecksumNone {
+	if a.Checksum = remote.WholeChecksum(r.Header); a.Checksum.Algorithm != ais.ChecksumNone {
 		d.checksum = checksum.New(a.Checksum.Algorithm)
 	}
 	put := &ais.PutRequest{Bucket: h.bucket, Name: h.key, Size: h.Size, Body: d, Condition: h.onTop(), Origin: ais.OriginCopy, ModifiedUnix: h.Modified,
@@ -89,17 +88,6 @@ func (h *home) admit(ctx context.Context, header http.Header) (ais.Attributes, e
 	return a, h.Rules.AllowImport(ctx, h.job, h.bucket, h.key, nil, &a)
 }
 
-// wholeChecksum returns the checksum of all bytes that a reply carries, if any. That of a multipart object may be one
-// of the parts' checksums even without a suffix, so it is not used.
-func wholeChecksum(h http.Header) ais.Checksum {
-	for _, algorithm := range checksum.All() {
-		if value, err := checksum.Decode(algorithm, h.Get(checksum.Header(algorithm))); err == nil && !strings.Contains(h.Get("ETag"), "-") {
-			return ais.Checksum{Algorithm: algorithm, Value: value}
-		}
-	}
-	return ais.Checksum{}
-}
-
 // verifyWhole checks a finished download, and returns the ETag to store. Clients take an ETag without a part count for
 // the MD5, so one that is not is replaced.
 func (h *home) verifyWhole(ctx context.Context, d *download, header http.Header, sum ais.Checksum) (ais.ETag, error) {
@@ -110,7 +98,7 @@ func (h *home) verifyWhole(ctx context.Context, d *download, header http.Header,
 		return got, mismatch("its " + checksum.Name(sum.Algorithm) + " checksum")
 	case got == listed, d.checksum != nil:
 		return got, nil
-	case parsed && listed.Parts == 0 && !encrypted(header):
+	case parsed && listed.Parts == 0 && !remote.Encrypted(header):
 		return got, mismatch("its ETag")
 	}
 	err := h.readAgain(ctx, h.pinned(), h.Size, got)

@@ -44,7 +44,7 @@ func (h *home) copyParts(ctx context.Context, tag ais.ETag) (*ais.Object, error)
 		return nil, err
 	}
 	u := &upload{home: h, parts: make([]ais.PartInfo, tag.Parts)}
-	if err := u.open(ctx, a, encrypted(first.Header)); err != nil {
+	if err := u.open(ctx, a, remote.Encrypted(first.Header)); err != nil {
 		return nil, err
 	}
 	if u.envelope != nil {
@@ -56,7 +56,7 @@ func (h *home) copyParts(ctx context.Context, tag ais.ETag) (*ais.Object, error)
 	var added *ais.Object
 	if err = u.fill(ctx, first); err == nil {
 		// MinIO without strict S3 compatibility gives every object a random ETag with one part.
-		err = u.verify(ctx, tag, encrypted(first.Header) || tag.Parts == 1)
+		err = u.verify(ctx, tag, remote.Encrypted(first.Header) || tag.Parts == 1)
 	}
 	if err == nil {
 		a.ETag, a.Encryption = tag, u.envelope

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/md5"
 	"crypto/rand"
-	"slices"
 	"strings"
 
 	"github.com/ais/ais"
@@ -14,20 +13,12 @@ import (
 // nounForeignKey marks a key under which the destination cannot hold a copy.
 const nounForeignKey ais.Noun = "foreign-key"
 
-// ambiguous reports whether a store that keeps objects in files may take a key for another one. MinIO drops leading
-// slashes, and stores the key DIR/ as DIR__XLDIR__.
-func ambiguous(key string) bool {
-	return strings.HasSuffix(key, "__XLDIR__") || slices.ContainsFunc(strings.Split(strings.TrimSuffix(key, "/"), "/"), func(segment string) bool {
-		return segment == "" || segment == "." || segment == ".."
-	})
-}
-
 // refused reports whether the store has answered that this one request is invalid.
 func refused(err error) bool { return ais.NounOf(err) == remote.NounRefused }
 
 // checkKey fails if a request for a key could reach the copy of another.
 func (d destination) checkKey(name string) error {
-	if !ambiguous(d.key(name)) {
+	if !remote.Ambiguous(d.key(name)) {
 		return nil
 	}
 	if literal, err := d.literal(); err != nil || literal {

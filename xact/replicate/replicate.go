@@ -126,7 +126,7 @@ func Destination(v *control.View, b *ais.Bucket, text string) (remote.Location, 
 	if len(at.Prefix) > prefixMax {
 		return at, ais.Errorf(ais.Invalid, "the prefix of the destination has %d bytes: at most %d", len(at.Prefix), prefixMax)
 	}
-	if at.Prefix != "" && ambiguous(at.Prefix) {
+	if at.Prefix != "" && remote.Ambiguous(at.Prefix) {
 		return at, ais.Errorf(ais.Invalid, "the prefix of the destination may have no empty, . or .. segment")
 	}
 	if _, err := v.Remote(at.Remote); err != nil {

@@ -78,10 +78,17 @@ func (c *Client) signFor(region string) {
 type Bucket struct {
 	Name   string
 	client *Client
+	agent  string
 }
 
 // Bucket returns a bucket without asking whether it exists.
-func (c *Client) Bucket(name string) Bucket { return Bucket{name, c} }
+func (c *Client) Bucket(name string) Bucket { return Bucket{Name: name, client: c} }
+
+// As returns the bucket for requests with another User-Agent.
+func (b Bucket) As(agent string) Bucket {
+	b.agent = agent
+	return b
+}
 
 // Remote returns the name of the remote.
 func (b Bucket) Remote() string { return b.client.Name }

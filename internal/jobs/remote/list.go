@@ -29,6 +29,8 @@ type Entry struct {
 	Size               int64
 	Modified           time.Time
 	Marker             bool
+	IsPrefix           bool // only Page returns common prefixes
+	StorageClass       string
 
 	// Only MinIO lists these. Header is nil otherwise.
 	Header http.Header
@@ -52,6 +54,8 @@ type page struct {
 type item struct {
 	XMLName      xml.Name
 	Key, ETag    string
+	Prefix       string // of CommonPrefixes
+	StorageClass string
 	Version      string `xml:"VersionId"`
 	Upload       string `xml:"UploadId"`
 	Size         int64
@@ -107,7 +111,8 @@ func (b Bucket) List(ctx context.Context, q Query) iter.Seq2[Entry, error] {
 }
 
 func (b Bucket) entryOf(it *item) Entry {
-	e := Entry{Key: it.Key, Version: it.Version, ETag: unquote(it.ETag), Size: it.Size, Modified: it.LastModified, Marker: it.XMLName.Local == "DeleteMarker"}
+	e := Entry{Key: it.Key, Version: it.Version, ETag: unquote(it.ETag), Size: it.Size, Modified: it.LastModified, StorageClass: it.StorageClass,
+		Marker: it.XMLName.Local == "DeleteMarker"}
 	tags, err := url.ParseQuery(it.UserTags)
 	if len(it.UserMetadata.Fields) == 0 || err != nil {
 		return e
@@ -188,7 +193,9 @@ func (p *page) accept(root string) acceptor {
 		}
 		p.NextKeyMarker, err = url.QueryUnescape(p.NextKeyMarker)
 		for i := 0; i < len(p.Items) && err == nil; i++ {
-			p.Items[i].Key, err = url.QueryUnescape(p.Items[i].Key)
+			if p.Items[i].Key, err = url.QueryUnescape(p.Items[i].Key); err == nil {
+				p.Items[i].Prefix, err = url.QueryUnescape(p.Items[i].Prefix)
+			}
 		}
 		return err
 	}

@@ -41,6 +41,7 @@ type request struct {
 	Content Content
 
 	bucket string
+	agent  string
 	needs  string // the permissions for a request about the bucket
 }
 
@@ -50,6 +51,29 @@ type Content struct {
 	Body io.ReadSeeker // nil if there is none
 	Size int64
 	MD5  [md5.Size]byte // the remote refuses other bytes
+}
+
+// Stream returns a content that is read once. Its request has no Content-MD5, and is repeated only if nothing was read.
+func Stream(body io.Reader, size int64) Content {
+	return Content{Body: &stream{Reader: body}, Size: size}
+}
+
+type stream struct {
+	io.Reader
+	begun bool
+}
+
+func (s *stream) Read(p []byte) (int, error) {
+	s.begun = true
+	return s.Reader.Read(p)
+}
+
+// Seek is called only before the first Read.
+func (s *stream) Seek(int64, int) (int64, error) { return 0, nil }
+
+func (c Content) spent() bool {
+	s, ok := c.Body.(*stream)
+	return ok && s.begun
 }
 
 // document returns v as XML.
@@ -69,7 +93,7 @@ type acceptor func(*http.Response) error
 // call repeats a request until it succeeds, or its failure has a verdict.
 func (b Bucket) call(ctx context.Context, r request, accept acceptor) error {
 	c := b.client
-	r.bucket = b.Name
+	r.bucket, r.agent = b.Name, b.agent
 	answered, moved := false, false // the bucket has answered since the last try; the region was changed
 	for try := 1; ; try++ {
 		f, err := c.send(ctx, &r, accept)
@@ -78,6 +102,11 @@ func (b Bucket) call(ctx context.Context, r request, accept acceptor) error {
 			return err
 		case ctx.Err() != nil && !errors.Is(ctx.Err(), context.DeadlineExceeded):
 			return c.canceled(ctx)
+		case r.Content.spent():
+			if c.region == "" && f.wrongRegion() && f.Region != "" && validRegion(f.Region) {
+				c.signFor(f.Region) // for the client's next try
+			}
+			return c.errorOf(judge(&r, f).finding, f)
 		case r.Method == http.MethodHead && f.Code == "" && f.status >= http.StatusBadRequest: // only the reply to a GET has an error document
 			r.Method = http.MethodGet
 			continue
@@ -175,12 +204,14 @@ func (c *Client) build(ctx context.Context, r *request) (*http.Request, error) {
 	}
 	address.RawPath = string(auth.AppendPath(nil, address.Path))
 	address.RawQuery = strings.ReplaceAll(r.Query.Encode(), "+", "%20")
-	header := http.Header{"User-Agent": {"ais"}}
+	header := http.Header{"User-Agent": {cmp.Or(r.agent, "ais")}}
 	maps.Copy(header, r.Header)
 	o := auth.Outgoing{Method: r.Method, RawPath: address.RawPath, RawQuery: address.RawQuery, Host: address.Host, Payload: emptySHA256, Now: time.Now()}
 	if r.Content.Body != nil {
 		o.Payload = auth.UnsignedPayload // the signed Content-MD5 covers it
-		header.Set("Content-Md5", base64.StdEncoding.EncodeToString(r.Content.MD5[:]))
+		if _, streamed := r.Content.Body.(*stream); !streamed {
+			header.Set("Content-Md5", base64.StdEncoding.EncodeToString(r.Content.MD5[:]))
+		}
 	}
 	for name, values := range header {
 		if slices.ContainsFunc(values, hasControl) {

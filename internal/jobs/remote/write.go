@@ -3,15 +3,34 @@ package remote
 import (
 	"context"
 	"encoding/xml"
+	"maps"
 	"net/http"
 	"net/url"
 	"strconv"
+	"time"
 )
 
 // Put stores an object, and returns its ETag.
 func (b Bucket) Put(ctx context.Context, key string, h http.Header, c Content) (etag string, err error) {
-	err = b.call(ctx, request{Method: http.MethodPut, Key: key, Header: h, Content: c}, acknowledged(&etag))
-	return etag, err
+	receipt, err := b.Send(ctx, key, h, c)
+	return receipt.ETag, err
+}
+
+// Receipt is the answer to an upload.
+type Receipt struct {
+	ETag      string
+	Encrypted bool // so the ETag need not be the MD5
+}
+
+func (r *Receipt) accept(reply *http.Response) error {
+	r.Encrypted = Encrypted(reply.Header)
+	return acknowledged(&r.ETag)(reply)
+}
+
+// Send is Put with the whole answer.
+func (b Bucket) Send(ctx context.Context, key string, h http.Header, c Content) (receipt Receipt, err error) {
+	err = b.call(ctx, request{Method: http.MethodPut, Key: key, Header: h, Content: c}, receipt.accept)
+	return receipt, err
 }
 
 // Delete deletes the current object of a key, if there is one.
@@ -48,13 +67,36 @@ func (b Bucket) CreateUpload(ctx context.Context, key string, h http.Header) (st
 
 // PutPart stores a part, and returns its ETag. Parts are numbered from 1.
 func (b Bucket) PutPart(ctx context.Context, key, upload string, number int, c Content) (etag string, err error) {
+	receipt, err := b.SendPart(ctx, key, upload, number, c)
+	return receipt.ETag, err
+}
+
+// SendPart is PutPart with the whole answer.
+func (b Bucket) SendPart(ctx context.Context, key, upload string, number int, c Content) (receipt Receipt, err error) {
 	query := url.Values{"uploadId": {upload}, "partNumber": {strconv.Itoa(number)}}
-	err = b.call(ctx, request{Method: http.MethodPut, Key: key, Query: query, Content: c}, acknowledged(&etag))
-	return etag, err
+	err = b.call(ctx, request{Method: http.MethodPut, Key: key, Query: query, Content: c}, receipt.accept)
+	return receipt, err
+}
+
+// Part is a part of a multipart upload.
+type Part struct {
+	Number   int `xml:"PartNumber"`
+	ETag     string
+	Size     int64
+	Modified time.Time `xml:"LastModified"`
 }
 
 // Complete makes an object of the parts with these ETags, and returns its ETag.
 func (b Bucket) Complete(ctx context.Context, key, upload string, etags []string) (string, error) {
+	parts := make([]Part, len(etags))
+	for i, etag := range etags {
+		parts[i] = Part{Number: i + 1, ETag: etag}
+	}
+	return b.Join(ctx, key, upload, parts, nil)
+}
+
+// Join is Complete for parts with any numbers, under the conditions in a header.
+func (b Bucket) Join(ctx context.Context, key, upload string, chosen []Part, conditions http.Header) (string, error) {
 	type part struct {
 		PartNumber int
 		ETag       string
@@ -63,12 +105,14 @@ func (b Bucket) Complete(ctx context.Context, key, upload string, etags []string
 		XMLName xml.Name `xml:"http://s3.amazonaws.com/doc/2006-03-01/ CompleteMultipartUpload"`
 		Part    []part
 	}
-	for i, etag := range etags {
-		parts.Part = append(parts.Part, part{i + 1, `"` + etag + `"`})
+	for _, p := range chosen {
+		parts.Part = append(parts.Part, part{p.Number, `"` + p.ETag + `"`})
 	}
+	header := http.Header{"Content-Type": {"application/xml"}}
+	maps.Copy(header, conditions)
 	var result struct{ ETag string }
 	err := b.call(ctx, request{Method: http.MethodPost, Key: key, Query: url.Values{"uploadId": {upload}}, Content: document(parts),
-		Header: http.Header{"Content-Type": {"application/xml"}}}, decode("Result", &result))
+		Header: header}, decode("Result", &result))
 	return unquote(result.ETag), err
 }
 
