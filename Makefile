@@ -205,6 +205,10 @@ bench-block: tools ## measure a block device beside tgt (as root, with Debian's 
 bench-sites: tools ## measure the replication lag between two sites at half the PUT rate (two minutes)
 	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkReplicationLag' -benchtime 1x ./integration
 
+.PHONY: bench-cache
+bench-cache: tools ## measure warm reads of a cached bucket beside an ordinary one, and cold reads beside MinIO itself
+	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkCache' -benchtime 6x ./integration
+
 .PHONY: bench-vacuum
 bench-vacuum: tools ## measure disk use under sustained overwrites of a device and of objects
 	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkSustainedOverwrites' -benchtime 1x ./integration

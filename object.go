@@ -104,7 +104,7 @@ type Attributes struct {
 	Owner      string   // access key id of the writer, or ""
 	Encryption []byte   // how the bytes are encrypted: package sse. Of an opened object it is whole, and good for a copy of the bytes
 	ACL        []byte   // opaque
-	Imported   []byte   // opaque; says which version of which remote an import copied
+	Imported   []byte   // opaque; says which version of which remote an import or a cache copied
 	Lineage    string   // opaque; says which site a version came from, and when its attributes changed
 	Archive    *Archive // nil unless the version is archived or waits for that
 	Unknown    []byte   // encoded attributes that this version does not know; carried verbatim
@@ -232,6 +232,8 @@ type PutRequest struct {
 	Forwarded bool
 	// Reuse is optional. A store that makes use of it calls neither Body nor Seal.
 	Reuse *Reuse
+	// Declared is what is known of the attributes before the body is read. A cached bucket needs it.
+	Declared *Attributes
 }
 
 // Reuse says that a version of the same key already holds the content of a PutRequest. The new version may then refer to
@@ -282,6 +284,8 @@ type DeleteRequest struct {
 	// RepeatAfter is not zero if an earlier attempt may have been applied. It is a stamp of the home from before that attempt.
 	// The delete then adds no marker on top of another, and fails with kind Precondition if the object was written later.
 	RepeatAfter Stamp
+	// CopyOnly, in a cached bucket, leaves the backend as it is and records no event.
+	CopyOnly bool
 }
 
 // DeleteResult says what a delete did. Deleting what is not there is no error.
@@ -313,6 +317,8 @@ type ListRequest struct {
 	Limit        int // entries and common prefixes together; 0 gives an empty page
 	// Tags, if set, selects current versions by their tags. It excludes Delimiter and, unless it is an ArchiveFilter, Versions.
 	Tags *TagFilter
+	// CopiesOnly lists what the cluster stores of a cached bucket, in place of its backend.
+	CopiesOnly bool
 }
 
 // ListEntry is a name or a common prefix.

@@ -22,7 +22,7 @@ var (
 	auditedQuery  = [...]string{"dry_run", "force", "mountpath", "version", "prefix", "step", "locator", "user"}
 	auditedFields = [...]string{"access_key", "archive", "at", "bucket", "confirm", "disabled", "display_name", "dry_run", "email", "feed", "force", "groups", "id",
 		"inline", "key", "kind", "life", "min_copies", "name", "object_lock", "owner", "parameters", "path", "policies", "policy", "quota_bytes", "quota_objects", "statement", "user",
-		"expires", "grace", "overwrite", "region", "replicate", "url",
+		"expires", "grace", "overwrite", "region", "replicate", "url", "backend", "backend_size", "backend_max_age",
 		"accept_loss", "chap_user", "chunk_size", "copies", "initiators", "size", "source",
 		"provider", "redirect_uri", "rules", "variables", "session_max", "client_id", "audiences", "scopes", "name_claim",
 		"bind_dn", "user_base", "user_attribute", "user_filter", "group_base", "group_filter", "recheck",

@@ -28,7 +28,8 @@ func (h *Handler) show(b *ais.Bucket) Bucket {
 		ID: strconv.FormatUint(uint64(b.ID), 10), Name: b.Name, Created: time.UnixMilli(b.CreatedUnix).UTC(),
 		Owner: b.Owner, Policy: policy, Versioning: versioningNames[b.Versioning], MinCopies: b.MinCopies,
 		ObjectLock: b.Properties[ais.PropertyObjectLock], Region: b.Region, Feed: b.HasFeed(), Converting: h.config.State.View().Converting(b),
-		QuotaBytes: b.Quota().Bytes, QuotaObjects: b.Quota().Objects, Replicate: b.ReplicatesTo()}
+		QuotaBytes: b.Quota().Bytes, QuotaObjects: b.Quota().Objects, Replicate: b.ReplicatesTo(),
+		Backend: b.Backend(), BackendSize: b.BackendSize(), BackendMaxAge: showMaxAge(b)}
 }
 
 // versioningNames are the states of versioning.
@@ -129,6 +130,7 @@ func (h *Handler) getBucket(w http.ResponseWriter, r *http.Request) error {
 	shown := h.show(b)
 	tolerances, usages := h.figures(r.Context(), []*ais.Bucket{b})
 	shown.Tolerance, shown.Usage = showTolerance(tolerances, b.ID), usages[b.Name]
+	shown.Cache = cacheFigures(r.Context(), h.config.Caches, b)
 	return answer(w, http.StatusOK, shown)
 }
 
@@ -187,6 +189,9 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err := in.quotas(view, &b); err != nil {
 			return err
 		}
+		if err := in.setBackend(r, view, &b); err != nil {
+			return err
+		}
 		if err := h.setReplication(r, &in, view, &b); err != nil {
 			return err
 		}
@@ -196,6 +201,9 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		}
 		notes, err := in.setArchive(view, &b)
 		if err != nil {
+			return err
+		}
+		if err := checkBackend(r, h, old, &b, in.Force); err != nil {
 			return err
 		}
 		if err := h.probeArchive(r, old, &b, in.Force); err != nil {

@@ -52,6 +52,7 @@ type Config struct {
 	Replication Replication    // optional; without it destinations are not probed, and pending changes not counted
 	Archives    archive.Lister // optional; without it the status says nothing about archives
 	Devices     Devices        // optional; without it there are no block devices
+	Caches      Caches         // optional; without it cached buckets report no figures
 	Log         *slog.Logger
 
 	Identity *identity.Service  // optional; without it there are no identity providers

@@ -17,7 +17,7 @@ import (
 // large listing costs.
 func (h *Handler) list(ctx *fasthttp.RequestCtx, who *asked, bucket string, query []byte) error {
 	front.SetOperation(ctx, "GET /v1/buckets/{bucket}/objects")
-	args, err := parseQuery(string(query), "prefix", "delimiter", "after", "limit", "versions", "after_version", "tag")
+	args, err := parseQuery(string(query), "prefix", "delimiter", "after", "limit", "versions", "after_version", "tag", "cached")
 	if err != nil {
 		return err
 	}
@@ -31,6 +31,9 @@ func (h *Handler) list(ctx *fasthttp.RequestCtx, who *asked, bucket string, quer
 	}
 	q := &ais.ListRequest{Bucket: b, Prefix: args.Get("prefix"), Delimiter: args.Get("delimiter"), After: args.Get("after"), Limit: limit}
 	if err := readVersions(q, args); err != nil {
+		return err
+	}
+	if q.CopiesOnly, err = readBool(args, "cached"); err != nil {
 		return err
 	}
 	if err := h.readTags(q, args["tag"]); err != nil {

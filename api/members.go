@@ -17,7 +17,7 @@ const defaultTableBytes = 64 << 20
 // serveMembers answers a request with the parameter member or members. It reports false if that is members=false.
 func serveMembers(members member.Reader, r *objectRequest, args url.Values) (served bool, err error) {
 	list, err := readBool(args, "members")
-	shard := gate.Resource{Bucket: r.bucket, Key: r.name, Version: r.version}
+	shard := gate.Resource{Bucket: r.bucket, Key: r.name, Version: r.version, Latest: r.latest}
 	switch one := args.Has("member"); {
 	case err != nil:
 		return true, err

@@ -21,6 +21,7 @@ type objectRequest struct {
 	bucket  *ais.Bucket
 	name    string
 	version *ais.VersionID // nil: the current one
+	latest  bool
 }
 
 // object answers a request under /v1/objects/; rest is the path behind that, as sent.
@@ -45,12 +46,15 @@ func (h *Handler) object(ctx *fasthttp.RequestCtx, who *asked, rest, query []byt
 	}
 	if len(query) > 0 {
 		// redirect is for clusters: a node that has the object answers itself, whatever it says.
-		known := []string{"redirect", "version", "member", "members"}
+		known := []string{"redirect", "version", "member", "members", "latest"}
 		if ctx.IsPut() || ctx.IsDelete() {
 			known = known[:2]
 		}
 		args, err := parseQuery(string(query), known...)
 		if err != nil {
+			return err
+		}
+		if r.latest, err = readBool(args, "latest"); err != nil {
 			return err
 		}
 		if v := args.Get("version"); v != "" || ctx.IsDelete() && args.Has("version") {
@@ -89,7 +93,7 @@ func (h *Handler) locate(r *objectRequest, prefix string, rest []byte) (err erro
 }
 
 func (h *Handler) getObject(r *objectRequest) error {
-	reader, err := r.who.caller.Open(gate.GetObject, gate.Resource{Bucket: r.bucket, Key: r.name, Version: r.version})
+	reader, err := r.who.caller.Open(gate.GetObject, gate.Resource{Bucket: r.bucket, Key: r.name, Version: r.version, Latest: r.latest})
 	if err != nil {
 		return err
 	}
@@ -112,7 +116,7 @@ func (h *Handler) getObject(r *objectRequest) error {
 }
 
 func (h *Handler) headObject(r *objectRequest) error {
-	o, err := r.who.caller.Stat(gate.GetObject, gate.Resource{Bucket: r.bucket, Key: r.name, Version: r.version})
+	o, err := r.who.caller.Stat(gate.GetObject, gate.Resource{Bucket: r.bucket, Key: r.name, Version: r.version, Latest: r.latest})
 	if err != nil {
 		return err
 	}

@@ -215,6 +215,7 @@ paths:
           in: query
           description: With `versions` and `after`, continue after this version of that key.
           schema: {type: string}
+        - {name: cached, in: query, description: "In a cached bucket, lists only the objects that have a copy, and does not ask the backend.", schema: {type: boolean}}
         - name: tag
           in: query
           description: |
@@ -323,6 +324,7 @@ paths:
           in: query
           description: Return the regular files inside the archive as a MemberList.
           schema: {type: boolean, default: false}
+        - {$ref: "#/components/parameters/latest"}
         - name: Range
           in: header
           description: One byte range, such as `bytes=0-99`. Any other value returns the whole object.
@@ -362,6 +364,7 @@ paths:
         - {$ref: "#/components/parameters/version"}
         - *member
         - *members
+        - {$ref: "#/components/parameters/latest"}
         - {$ref: "#/components/parameters/ifMatch"}
         - {$ref: "#/components/parameters/ifNoneMatch"}
         - {$ref: "#/components/parameters/ifModifiedSince"}
@@ -1546,6 +1549,7 @@ components:
       type: http
       scheme: bearer
   parameters:
+    latest: {name: latest, in: query, description: A cached bucket compares its copy with the backend first., schema: {type: boolean}}
     node:
       name: node
       in: path
@@ -2131,6 +2135,10 @@ components:
         usage: {$ref: "#/components/schemas/Usage"}
         archive: {type: string, description: "`REMOTE/BUCKET/DIRECTORY` or `external`. Absent if the bucket has no archive."}
         archive_state: {type: string, enum: [active, closing, cleanup_suspended]}
+        backend: {type: string, description: "The `REMOTE/BUCKET[/PREFIX]` that the bucket caches."}
+        backend_size: {type: integer, format: int64, description: The bytes of copies above which the oldest are evicted. Absent if there is no limit.}
+        backend_max_age: {type: string, description: How long a copy is served without asking the backend. Absent if copies do not expire.}
+        cache: {$ref: "#/components/schemas/CacheFigures"}
     ArchivedObject:
       type: object
       additionalProperties: false
@@ -2163,6 +2171,20 @@ components:
         objects: {type: array, items: {$ref: "#/components/schemas/ArchiveEntry"}}
         next: {type: string}
         next_version: {type: string}
+    CacheFigures:
+      type: object
+      additionalProperties: false
+      description: The work of a cached bucket, on the nodes that answer and since each of them started. Only the reply to a GET of one bucket has it.
+      required: [hits, misses, hit_bytes, miss_bytes, fetched_bytes, written_bytes, evicted_bytes, errors]
+      properties:
+        hits: {type: integer, format: int64, description: Reads that a copy has served.}
+        misses: {type: integer, format: int64, description: Reads that the backend has served.}
+        hit_bytes: {type: integer, format: int64}
+        miss_bytes: {type: integer, format: int64}
+        fetched_bytes: {type: integer, format: int64, description: Downloaded from the backend.}
+        written_bytes: {type: integer, format: int64, description: Written to the backend.}
+        evicted_bytes: {type: integer, format: int64}
+        errors: {type: integer, format: int64, description: Requests that failed because of the backend.}
     Usage:
       description: What a bucket holds. Sizes are those that clients sent, before replication and erasure coding.
       type: object
@@ -2267,11 +2289,14 @@ components:
         object_lock: {type: string, description: "`enabled`, or a mode and a period, such as `governance 30 days` or `compliance 2 years`. Requires versioning. Object Lock cannot be turned off again."}
         feed: {type: boolean, description: Turns the change feed on or off. Turning it off expires all cursors.}
         replicate: {type: string, description: "Replicates the bucket to `REMOTE/BUCKET[/PREFIX]` and turns its feed on; the empty string ends that. Requires `ais-admin:Administer`."}
-        force: {type: boolean, description: "Allows a policy without redundancy, and a destination or archive that cannot be listed now."}
+        force: {type: boolean, description: "Allows a policy without redundancy, and a destination, archive or backend that cannot be listed now."}
         quota_bytes: {type: integer, format: int64, minimum: 0, description: "Limits all versions and open uploads; 0 removes the limit. Requires `ais-admin:Administer`."}
         quota_objects: {type: integer, format: int64, minimum: 0, description: "Limits the number of objects; 0 removes the limit. Requires `ais-admin:Administer`."}
         archive: {type: string, description: "`REMOTE/BUCKET[/PREFIX]`, `external` or `off`. Requires `ais-admin:Administer`."}
         owner: {type: string, description: "The name of the user who is to own the bucket. Requires `ais-admin:Administer`."}
+        backend: {type: string, description: "Makes an empty bucket a cache of `REMOTE/BUCKET[/PREFIX]`; the empty string ends that once it has no copies. Requires `ais-admin:Administer`."}
+        backend_size: {type: integer, format: int64, minimum: 0, description: "The bytes of copies above which the oldest are evicted; 0 removes the limit. Requires `ais-admin:Administer`."}
+        backend_max_age: {type: string, description: "How long a copy is served without asking the backend, such as `10m`. `0s` asks on every read, and the empty string never. Requires `ais-admin:Administer`."}
     Change:
       type: object
       additionalProperties: false

@@ -64,7 +64,7 @@ func allowSetting(c *gate.Caller, name string) error {
 
 // maintenanceJobs are the kinds that ManageJobs covers: they do what the cluster would do by itself. Any other kind
 // acts on objects as root.
-var maintenanceJobs = [...]string{"archive-inspect", "audit", "convert", "ec", "expire", "inspect", "rebalance", "rebuild", "resilver", "vacuum"}
+var maintenanceJobs = [...]string{"archive-inspect", "audit", "convert", "ec", "evict", "expire", "inspect", "prefetch", "rebalance", "rebuild", "resilver", "vacuum"}
 
 func allowJob(c *gate.Caller, view *control.View, x *control.Xaction) error {
 	if slices.Contains(maintenanceJobs[:], x.Kind) {

@@ -29,6 +29,24 @@ type Bucket struct {
 	// Archive is REMOTE/BUCKET/DIRECTORY or "external". ArchiveState is "active", "closing" or "cleanup_suspended".
 	Archive      string `json:"archive,omitempty"`
 	ArchiveState string `json:"archive_state,omitempty"`
+	// Backend is the REMOTE/BUCKET[/PREFIX] of a cached bucket. Without BackendMaxAge its copies do not expire. Cache is
+	// set when one bucket is read.
+	Backend       string        `json:"backend,omitempty"`
+	BackendSize   int64         `json:"backend_size,omitempty"`
+	BackendMaxAge string        `json:"backend_max_age,omitempty"`
+	Cache         *CacheFigures `json:"cache,omitempty"`
+}
+
+// CacheFigures count the work of a cached bucket, on the nodes that answer and since each of them started.
+type CacheFigures struct {
+	Hits         int64 `json:"hits"`
+	Misses       int64 `json:"misses"`
+	HitBytes     int64 `json:"hit_bytes"`
+	MissBytes    int64 `json:"miss_bytes"`
+	FetchedBytes int64 `json:"fetched_bytes"` // from the backend
+	WrittenBytes int64 `json:"written_bytes"` // to the backend
+	EvictedBytes int64 `json:"evicted_bytes"`
+	Errors       int64 `json:"errors"` // of the backend
 }
 
 // BucketCreate asks for a new bucket.
@@ -56,6 +74,11 @@ type BucketChange struct {
 	Archive *string `json:"archive,omitempty"`
 	// Owner is the name of a user. Only an administrator may change it.
 	Owner *string `json:"owner,omitempty"`
+	// Backend makes an empty bucket a cache, or with "" an ordinary bucket again. A BackendSize of 0 and a BackendMaxAge of ""
+	// remove the limit. Only an administrator may change them. Force skips the check that the backend can be listed.
+	Backend       *string `json:"backend,omitempty"`
+	BackendSize   *int64  `json:"backend_size,omitempty"`
+	BackendMaxAge *string `json:"backend_max_age,omitempty"`
 }
 
 // BucketPage is buckets in name order. Next is set where there are more: ask again with after=Next.

@@ -104,6 +104,9 @@ func newBucketProps(s Surroundings, g *globals) *cobra.Command {
   feed           true or false: the change feed, which 'ais changes' reads
   replicate      REMOTE/BUCKET[/PREFIX] to keep a copy there, or none; see 'ais show replication'
   archive        REMOTE/BUCKET[/PREFIX] or external: where lifecycle transitions move objects; off brings them back
+  backend        REMOTE/BUCKET[/PREFIX] to make an empty bucket a cache of it, or none
+  backend_size   bytes of copies above which the oldest are evicted, such as 2Ti; 0 or none sets no limit
+  backend_max_age  how long a copy is served without asking the backend, such as 10m; none is forever
 
 Object Lock cannot be turned off again. A convert job applies a new policy to the stored objects: see
 'ais show job convert'.`,
@@ -137,7 +140,7 @@ Object Lock cannot be turned off again. A convert job applies a new policy to th
 			return printBucket(s, g, b)
 		},
 	}
-	c.Flags().BoolVar(&force, "force", false, "allow a policy without redundancy (copies=1), or a destination or archive that cannot be listed now")
+	c.Flags().BoolVar(&force, "force", false, "allow a policy without redundancy (copies=1), or a destination, archive or backend that cannot be listed now")
 	c.ValidArgsFunction = completeArgs(g, completeBucket)
 	return c
 }
@@ -168,10 +171,15 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 			}
 			change.Feed = &on
 		case "replicate":
-			if slices.Contains([]string{"none", "off", "false"}, strings.ToLower(strings.TrimSpace(value))) {
-				value = ""
+			change.Replicate = unlessNone(value)
+		case "backend":
+			change.Backend = unlessNone(value)
+		case "backend_max_age":
+			change.BackendMaxAge = unlessNone(value)
+		case "backend_size":
+			if change.BackendSize, err = parseQuota(key, value, typed.Size); err != nil {
+				return change, err
 			}
-			change.Replicate = &value
 		case "archive":
 			change.Archive = &value
 		case "versioning":
@@ -187,7 +195,8 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 				return change, err
 			}
 		default:
-			known := []string{"name", "policy", "min_copies", "versioning", "object_lock", "quota_bytes", "quota_objects", "feed", "replicate", "archive", "owner"}
+			known := []string{"name", "policy", "min_copies", "versioning", "object_lock", "quota_bytes", "quota_objects", "feed", "replicate", "archive", "owner",
+				"backend", "backend_size", "backend_max_age"}
 			if key == "copies" || key == "ec" {
 				return change, usagef("unknown bucket property %q: did you mean policy=%s?", key, arg)
 			}
@@ -195,6 +204,30 @@ func parseBucketChange(args []string) (change api.BucketChange, err error) {
 		}
 	}
 	return change, nil
+}
+
+// unlessNone returns the value of a property, which is empty if it turns the property off.
+func unlessNone(value string) *string {
+	if slices.Contains([]string{"none", "off", "false"}, strings.ToLower(strings.TrimSpace(value))) {
+		value = ""
+	}
+	return &value
+}
+
+func addBackend(t *table, g *globals, b *api.Bucket) {
+	t.add("backend", b.Backend)
+	if b.BackendSize > 0 {
+		t.add("backend_size", g.units.size(b.BackendSize))
+	}
+	if b.BackendMaxAge != "" {
+		t.add("backend_max_age", b.BackendMaxAge)
+	}
+	if c := b.Cache; c != nil {
+		t.add("cache_hits", fmt.Sprintf("%d (%s)", c.Hits, g.units.size(c.HitBytes)))
+		t.add("cache_misses", fmt.Sprintf("%d (%s)", c.Misses, g.units.size(c.MissBytes)))
+		t.add("cache_fetched", g.units.size(c.FetchedBytes))
+		t.add("cache_evicted", g.units.size(c.EvictedBytes))
+	}
 }
 
 func printBucket(s Surroundings, g *globals, b *api.Bucket) error {
@@ -221,6 +254,9 @@ func printBucket(s Surroundings, g *globals, b *api.Bucket) error {
 	if b.Archive != "" {
 		t.add("archive", b.Archive)
 		t.add("archive_state", b.ArchiveState)
+	}
+	if b.Backend != "" {
+		addBackend(&t, g, b)
 	}
 	if b.Converting {
 		t.add("converting", "yes; see 'ais show job convert'")

@@ -45,6 +45,7 @@ A key that contains control characters is printed in quotes, with escapes.`,
 	}
 	c.Flags().BoolVarP(&directories, "directories", "d", false, "show folders instead of the objects in them")
 	c.Flags().BoolVar(&l.query.Versions, "versions", false, "list all versions and delete markers, newest first")
+	c.Flags().BoolVar(&l.query.Cached, "cached", false, "in a cached bucket, list only the objects that have a copy in the cluster")
 	c.Flags().StringVar(&l.query.After, "after", "", "start after this key")
 	c.Flags().Int64Var(&l.limit, "limit", 0, "list at most this many entries; 0 or less lists all (default: all)")
 	c.ValidArgsFunction = completeArgs(g, completeObject)

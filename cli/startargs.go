@@ -4,6 +4,7 @@ import (
 	"context"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -48,7 +49,7 @@ func argumentsOf(k *job.Kind) (all []argument) {
 	for _, p := range k.Parameters {
 		a := argument{word: strings.ToUpper(p.Name), says: p.Says, parameter: p.Name, required: p.Required, complete: completeNone}
 		switch {
-		case p.Name == xact.ParameterPrefix, p.Flag:
+		case p.Name == xact.ParameterPrefix, p.Flag, p.Option != "":
 			continue
 		case p.Leading != "":
 			if a.word = p.Leading; p.Name == control.RemoteParameter {
@@ -82,6 +83,8 @@ func usageOf(k *job.Kind) string {
 	for _, p := range k.Parameters {
 		if p.Flag {
 			usage += " [--" + p.Name + "]"
+		} else if p.Option != "" {
+			usage += " [--" + p.Name + " " + p.Option + "]"
 		}
 	}
 	return usage
@@ -89,28 +92,51 @@ func usageOf(k *job.Kind) string {
 
 // kindFlags declares the options of all kinds as flags. The returned function copies those that are set to a request.
 func kindFlags(flags *pflag.FlagSet) func(*job.Kind, *api.XactionStart) error {
-	set := map[string]*bool{}
+	values, said := map[string]func() string{}, map[string]string{}
 	for _, k := range xact.All() {
 		for _, p := range k.Parameters {
-			if says := "for " + k.Name + ": " + p.Says; p.Flag && set[p.Name] != nil {
+			switch says := "for " + k.Name + ": " + p.Says; {
+			case !p.Flag && p.Option == "":
+			case said[p.Name] == p.Says:
+				flag := flags.Lookup(p.Name)
+				flag.Usage = strings.Replace(flag.Usage, ": "+p.Says, " and "+k.Name+": "+p.Says, 1)
+			case values[p.Name] != nil:
 				flags.Lookup(p.Name).Usage += "; " + says
-			} else if p.Flag {
-				set[p.Name] = flags.Bool(p.Name, false, says)
+			default:
+				values[p.Name], said[p.Name] = declareFlag(flags, p, says), p.Says
 			}
 		}
 	}
 	return func(k *job.Kind, start *api.XactionStart) error {
-		for name, on := range set {
-			if !*on {
-				continue
-			}
-			if !slices.ContainsFunc(k.Parameters, func(p job.Parameter) bool { return p.Flag && p.Name == name }) {
+		for name, get := range values {
+			switch value := get(); {
+			case !flags.Changed(name), value == "false" && flags.Lookup(name).NoOptDefVal != "":
+			case !slices.ContainsFunc(k.Parameters, func(p job.Parameter) bool { return (p.Flag || p.Option != "") && p.Name == name }):
 				return usagef("--%s does not apply here; usage: ais start %s", name, usageOf(k))
+			case value == "": // it would select the whole bucket
+				return usagef("--%s is empty", name)
+			case start.Parameters[name] != "":
+				return usagef("the %s is given twice", name)
+			default:
+				start.Parameters[name] = value
 			}
-			start.Parameters[name] = "true"
 		}
 		return nil
 	}
+}
+
+// declareFlag returns the function that gives the flag's value as a parameter.
+func declareFlag(flags *pflag.FlagSet, p job.Parameter, says string) func() string {
+	switch {
+	case p.Flag:
+		on := flags.Bool(p.Name, false, says)
+		return func() string { return strconv.FormatBool(*on) }
+	case p.List:
+		items := flags.StringSlice(p.Name, nil, says)
+		return func() string { return strings.Join(*items, "\n") }
+	}
+	text := flags.String(p.Name, "", says)
+	return func() string { return *text }
 }
 
 func kindNames() (names []string) {

@@ -70,6 +70,9 @@ func CheckState(v *View, c Command) error {
 	if !ok {
 		return nil // the state will say so
 	}
+	if err := CheckBackend(v, &update.Bucket); err != nil {
+		return err
+	}
 	if _, locks := old.ObjectLock(); locks {
 		if _, still := update.Bucket.ObjectLock(); !still || update.Bucket.Versioning != ais.VersioningEnabled {
 			return ais.NounErrorf(ais.Invalid, ais.NounLock, "bucket %q has object lock: neither object lock nor versioning can be switched off", old.Name)

@@ -18,6 +18,7 @@ const (
 	deleteSize        = 8
 	deleteBypass      = 16
 	deleteRepeat      = 32
+	deleteCopyOnly    = 64 // from command level 11, as cached buckets are
 	outcomeMarker     = 1
 	outcomeExisted    = 2
 	objectLatest      = 1
@@ -196,7 +197,8 @@ func appendDeletes(b []byte, requests []*ais.DeleteRequest) []byte {
 		c := &r.Condition
 		b = appendBlob(b, r.Name)
 		b = append(b, bitIf(r.Version != nil, deleteVersion)|bitIf(c.IfMatchAny, deleteMatchAny)|bitIf(c.IfNoneMatchAny, deleteNoneAny)|
-			bitIf(c.IfSize != nil, deleteSize)|bitIf(r.Bypass, deleteBypass)|bitIf(!r.RepeatAfter.IsZero(), deleteRepeat))
+			bitIf(c.IfSize != nil, deleteSize)|bitIf(r.Bypass, deleteBypass)|bitIf(!r.RepeatAfter.IsZero(), deleteRepeat)|
+			bitIf(r.CopyOnly && r.Bucket.Cached(), deleteCopyOnly))
 		if r.Version != nil {
 			b = append(b, r.Version[:]...)
 		}
@@ -222,8 +224,8 @@ func decodeDeletes(b []byte) (bucketRef, []*ais.DeleteRequest, error) {
 	requests := make([]*ais.DeleteRequest, d.count(deleteLeast))
 	for i := range requests {
 		r := &ais.DeleteRequest{Name: d.name()}
-		f := d.flags(deleteVersion | deleteMatchAny | deleteNoneAny | deleteSize | deleteBypass | deleteRepeat)
-		r.Bypass = f&deleteBypass != 0
+		f := d.flags(deleteVersion | deleteMatchAny | deleteNoneAny | deleteSize | deleteBypass | deleteRepeat | deleteCopyOnly)
+		r.Bypass, r.CopyOnly = f&deleteBypass != 0, f&deleteCopyOnly != 0
 		if f&deleteVersion != 0 {
 			v := ais.VersionID(d.id())
 			r.Version = &v

@@ -29,6 +29,9 @@ func undone(err error) bool {
 
 // passing reports whether a question may get an answer later. A node that stops cancels what it serves.
 func passing(err error) bool {
+	if ais.NounOf(err) == ais.NounBackend {
+		return false
+	}
 	return ais.IsKind(err, ais.StaleMap) || ais.IsKind(err, ais.Unavailable) || ais.IsKind(err, ais.Canceled)
 }
 

@@ -28,6 +28,9 @@ func (s *Store) List(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, er
 	if r.Limit <= 0 {
 		return &ais.ListPage{}, nil
 	}
+	if r.Bucket.Cached() && !r.CopiesOnly && s.config.ListBackend != nil {
+		return s.config.ListBackend(ctx, r)
+	}
 	return ask(ctx, s, func(ctx context.Context, m *cmap.Map) (*ais.ListPage, error) {
 		ids, err := homes(m)
 		if err != nil {

@@ -59,6 +59,8 @@ type Config struct {
 	Admit func(context.Context, *ais.PutRequest, *ais.Attributes) error
 	// Stamp returns a stamp that precedes all later writes of a home. Without it no delete of unknown outcome is repeated.
 	Stamp func(ctx context.Context, home ais.NodeID, under ais.MapVersion) (ais.Stamp, error)
+	// ListBackend, if set, lists the backend of a cached bucket.
+	ListBackend func(context.Context, *ais.ListRequest) (*ais.ListPage, error)
 }
 
 // Limits bound what waits.

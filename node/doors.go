@@ -37,7 +37,7 @@ func (n *node) openDoors(c *control.Config) error {
 	signatures.AnyRegion, signatures.Domains = !c.IsSet(control.S3Region), domains(c, control.S3Domain)
 	signatures.Version2 = c.Get(control.S3SignatureV2).Bool()
 	signatures.NoVersion2Forms = !signatures.Version2
-	objects := frontend.NewObjects(n.local, n.everywhere, n.network.ByID())
+	objects := frontend.NewObjects(n.local, n.everywhere, n.cache, n.network.ByID())
 	judge := access.NewJudge(access.Ownership(c.Get(control.S3Ownership).Text()))
 	verifier, err := auth.NewVerifier(signatures, n.people)
 	if err != nil {
@@ -61,6 +61,7 @@ func (n *node) openDoors(c *control.Config) error {
 	rest, err := api.New(api.Config{Objects: objects, Uploads: objects, Feed: n.feeds, Buckets: n.catchup, State: n.catchup.State(), Scheduled: n.state,
 		Peers: &n.reports, Jobs: jobs{n}, Redundancy: n.redundancy, Meter: n.meter, Operator: operator{&n.primary, &n.disks, n.keys}, Joiner: n.member, Verifier: verifier, Credentials: n.people,
 		Archives: n.everywhere,
+		Caches:   n.cache,
 		History:  &n.observer,
 		Shards:   n.members,
 		Scratch:  n.scratch,

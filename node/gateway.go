@@ -20,6 +20,7 @@ import (
 	"github.com/ais/ais/internal/redundancy/shardservice"
 	"github.com/ais/ais/internal/redundancy/survey"
 	"github.com/ais/ais/internal/request/buckets"
+	"github.com/ais/ais/internal/request/cache"
 	"github.com/ais/ais/internal/request/events"
 	"github.com/ais/ais/internal/request/identity"
 	"github.com/ais/ais/internal/request/member"
@@ -41,6 +42,7 @@ func (n *node) openGateway(g *group) (err error) {
 	n.local = local.New(n.state, n.cfg.Roles)
 	n.handover = local.NewHandover(n.state, n.network.ByID(), n.local.Receiver())
 	others := &routing.Peers{Self: n.dir.Record.Node, Network: n.network, Local: n.local.Receiver(), Remote: n.courier, Report: n.replica.Accuse}
+	n.openRemotes(g)
 	if err := n.openEverywhere(others); err != nil {
 		return err
 	}
@@ -53,8 +55,6 @@ func (n *node) openGateway(g *group) (err error) {
 	n.openBuckets(g)
 	n.openEvents()
 	n.members = member.NewTables(n.shares().ShardTables())
-	n.remotes = remote.NewPool(n.state.View, n.keys.Key)
-	g.start("remotes", controlPhase, n.remotes.Run)
 	n.providers = identity.New(identity.Config{State: n.catchup.State(), Key: n.keys.Key, Now: time.Now, Log: n.log,
 		Primary: func() bool { return n.state.View().Primary().Node == n.state.Self() }})
 	g.start("identity providers", storePhase, n.providers.Run)
@@ -125,9 +125,19 @@ func (n *node) registerMetrics(ctx context.Context) {
 	n.metrics.MustRegister(n.shards.Metrics()...)
 }
 
+// openRemotes builds the clients of the remotes, and the cached buckets in front of them.
+func (n *node) openRemotes(g *group) {
+	n.remotes = remote.NewPool(n.state.View, n.keys.Key)
+	g.start("remotes", controlPhase, n.remotes.Run)
+	n.cache = cache.New(g.ctx, cache.Config{State: n.state, Network: n.network.ByID(), Remote: n.remotes.Client, Envelopes: n.jobAccess(),
+		WindowBytes: min(n.shares().Total/16, 512<<20), Log: n.log})
+	g.start("cache fills", leavePhase, n.cache.Run)
+	n.metrics.MustRegister(n.cache.Metrics())
+}
+
 func (n *node) openEverywhere(lists everywhere.Lists) (err error) {
 	c := everywhere.Config{Self: n.dir.Record.Node, Guard: n.guard, Lists: lists, Cluster: n.state, Network: n.network,
-		Find: n.network.Find, Admit: n.jobAccess().AdmitCopy, Limits: everywhere.DefaultLimits()}
+		Find: n.network.Find, Admit: n.jobAccess().AdmitCopy, ListBackend: n.cache.List, Limits: everywhere.DefaultLimits()}
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		c.Own = local.Unrouted{Store: n.local}
 	}

@@ -36,6 +36,7 @@ var metricSections = [...][2]string{
 	{"Client requests", "front gateway"},
 	{"Audit log and events", "audit events"},
 	{"Redundancy", "bucket inspect rebalance replication resilver takeover"},
+	{"Cached buckets", "cache"},
 	{"Memory", "memory"},
 	{"Disks", "mountpath"},
 	{"Storage", "store"},

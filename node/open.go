@@ -145,7 +145,7 @@ func (n *node) openObjects(g *group) (err error) {
 	} else if t != nil {
 		quotas := &quota.Quotas{Measure: n.meter.Usage, View: n.state.View, Targets: func() int { return len(n.state.Map().Members()) }}
 		g.start("restore check", leavePhase, func(ctx context.Context) error {
-			return n.standing.Restores.Run(ctx, func() { n.local.Attach(quotas.Enforce(t), n.events) })
+			return n.standing.Restores.Run(ctx, func() { n.local.Attach(n.cache.Wrap(quotas.Enforce(t), t), n.events) })
 		})
 	}
 	if t != nil {

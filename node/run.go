@@ -38,6 +38,7 @@ import (
 	"github.com/ais/ais/internal/redundancy/survey"
 	"github.com/ais/ais/internal/request/aistore"
 	"github.com/ais/ais/internal/request/buckets"
+	"github.com/ais/ais/internal/request/cache"
 	"github.com/ais/ais/internal/request/events"
 	"github.com/ais/ais/internal/request/frontend"
 	"github.com/ais/ais/internal/request/identity"
@@ -214,6 +215,7 @@ type node struct {
 	journals   *watch.Targets
 	sender     *notify.Sender
 	meter      *quota.Meter
+	cache      *cache.Cache
 	block      *block.Service
 
 	guard     *xact.Guard // says which runners of jobs may change what lies here

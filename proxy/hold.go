@@ -109,7 +109,7 @@ func (p *passage) here() bool {
 // reads, whenever it was refused for now. Where only an operator can help the client is told at once.
 func unserved(ctx *fasthttp.RequestCtx) bool {
 	err := front.Failure(ctx)
-	if err == nil || ais.NounOf(err) == ais.NounLost {
+	if err == nil || ais.NounOf(err) == ais.NounLost || ais.NounOf(err) == ais.NounBackend {
 		return false
 	}
 	kind := ais.KindOf(err)

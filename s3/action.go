@@ -73,7 +73,7 @@ var actionOf = map[Operation]Action{
 
 // on is the object of the request, or one version of it.
 func (r *request) on(v *ais.VersionID) gate.Resource {
-	return gate.Resource{Bucket: r.bucket, Key: r.address.key, Version: v}
+	return gate.Resource{Bucket: r.bucket, Key: r.address.key, Version: v, Latest: r.args.GetBool("latest")}
 }
 
 // maySee reports whether the reply to a read of o may include what an action would return.

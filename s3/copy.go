@@ -218,7 +218,7 @@ func copiedAttributes(source *ais.Attributes, own ais.Attributes, replace, retag
 // tagKnown reports whether the MD5 of o's bytes is known already: by its tag, unless it is multipart, or has a tag that does
 // not tell it.
 func tagKnown(o *ais.Object) bool {
-	return o.PartCount == 0 && o.Attributes.ETag.Parts == 0 && sse.TellsMD5(o.Attributes.Encryption)
+	return o.PartCount == 0 && o.Attributes.ETag.Parts == 0 && sse.TellsMD5(o.Attributes.Encryption) && len(o.Attributes.Imported) == 0
 }
 
 // sumKnown reports whether a checksum of all of o's bytes is known already.

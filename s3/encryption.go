@@ -134,7 +134,7 @@ func (h *Handler) checkKeyID(id string) error {
 // beginEncryption makes what encrypts the object that the request writes, as it or its bucket wants; nil: nothing does.
 func (r *request) beginEncryption(inPieces bool) (*encryption, error) {
 	w, err := r.readWish()
-	if err != nil || w.Method == sse.None {
+	if err != nil || w.Method == sse.None || !w.named && r.bucket.Cached() { // a cache applies the default to its copies itself
 		return nil, err
 	}
 	w.InPieces = inPieces

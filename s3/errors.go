@@ -311,7 +311,7 @@ func failureOf(err error) *failure {
 				f.message = e.Message
 			}
 		case ais.Unavailable, ais.StaleMap:
-			if noun == ais.NounLost {
+			if noun == ais.NounLost || noun == ais.NounBackend {
 				f.message = e.Message
 			}
 		case ais.Precondition:

@@ -13,6 +13,7 @@ type listedArchives map[*ais.ListEntry]*ais.Archive
 
 // listPage returns a page of objects or versions, and sets r.archives.
 func listPage(r *request, q *ais.ListRequest) (*ais.ListPage, error) {
+	q.CopiesOnly = r.args.GetBool("cached")
 	if !r.hasHeader(headerOptionalAttributes) {
 		return r.caller.List(q)
 	}

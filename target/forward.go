@@ -101,8 +101,9 @@ func (t *Target) store(ctx context.Context, o *operation, r Received, p *payload
 		return done, false, err
 	}
 	defer t.leave(o.bucket.ID)
-	if t.opt.Forward == nil || p.relay == nil || !o.guest && p.relay.current(o) {
-		if done, err = t.commitHere(ctx, o, &r, p); t.opt.Forward == nil || p.named || !ais.IsKind(err, ais.StaleMap) {
+	stays := t.opt.Forward == nil || o.bucket.Cached() // another home may have changed the backend since this copy was fetched
+	if stays || p.relay == nil || !o.guest && p.relay.current(o) {
+		if done, err = t.commitHere(ctx, o, &r, p); stays || p.named || !ais.IsKind(err, ais.StaleMap) {
 			return done, false, err
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/internal/program/typed"
 	"github.com/ais/ais/xact/archive"
 	"github.com/ais/ais/xact/audit"
+	"github.com/ais/ais/xact/cached"
 	"github.com/ais/ais/xact/convert"
 	"github.com/ais/ais/xact/copybucket"
 	"github.com/ais/ais/xact/deleteprefix"
@@ -65,6 +66,9 @@ type Parts struct {
 	Disks     func(ctx context.Context, target ais.NodeID) ([]ais.MountpathID, error)
 	CaughtUp  func(ctx context.Context, m *cmap.Map) bool
 	NewID     func() string
+	Copies    cached.Copies
+	Space     cached.Disks
+	Usage     func(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error)
 }
 
 // Bind registers every kind, in the order of their names, and gives each what it needs.
@@ -72,6 +76,7 @@ func Bind(p Parts) []job.Kind {
 	archives := archive.Needs{Store: p.Local, Index: p.Target, Remote: p.Remote}
 	coder := pack.Coder{Sets: p.Sets, Home: p.Target, Compactor: p.Compactor, Disks: p.Disks}
 	converts, devices := convert.Needs{Coder: coder, Recoder: p.Target}, device.Needs{Chunks: p.Chunks}
+	caches := cached.Needs{Copies: p.Copies, Disks: p.Space, Usage: p.Usage, NewID: p.NewID}
 	return []job.Kind{
 		archive.New(archives),
 		archive.NewClean(archives),
@@ -84,9 +89,11 @@ func Bind(p Parts) []job.Kind {
 		device.NewRemove(devices),
 		device.NewTrim(devices),
 		ec.New(ec.Needs{Convert: converts, Volumes: p.Target}),
+		cached.NewEvict(caches),
 		expire.New(expire.Needs{Store: p.Local}),
 		importbucket.New(importbucket.Needs{Store: p.Local, Rules: p.Gate, Remote: p.Remote}),
 		inspect.New(inspect.Needs{Volumes: p.Target, Shards: p.Sets}),
+		cached.NewPrefetch(caches),
 		rebalance.New(rebalance.Needs{Mover: p.Target, CaughtUp: p.CaughtUp}),
 		rebuild.New(rebuild.Needs{Sets: p.Sets}),
 		removebucket.New(removebucket.Needs{Removal: p.Removal}),

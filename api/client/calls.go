@@ -68,6 +68,7 @@ type ListQuery struct {
 	// the name After.
 	Versions     bool
 	AfterVersion string
+	Cached       bool // of a cached bucket, only the objects that have a copy
 }
 
 // List gives one page of names in byte order.
@@ -87,6 +88,9 @@ func (q ListQuery) values() url.Values {
 	}
 	if q.Versions {
 		query.Set("versions", "true")
+	}
+	if q.Cached {
+		query.Set("cached", "true")
 	}
 	return query
 }
@@ -142,6 +146,7 @@ type GetOptions struct {
 	IfMatch string
 	// Member selects a file inside a tar, tar.gz or zip object. Offset and Size then apply to that file.
 	Member string
+	Latest bool // a cached bucket compares its copy with the backend first
 }
 
 // Get opens an object for reading. The reader gives io.ErrUnexpectedEOF where the connection ends
@@ -152,6 +157,9 @@ func (c *Client) Get(ctx context.Context, bucket, name string, o *GetOptions) (*
 		k.query = versionQuery(o.Version)
 		if o.Member != "" {
 			k.query = url.Values{"member": {o.Member}, "version": k.query["version"]}
+		}
+		if o.Latest {
+			k.query = url.Values{"latest": {"true"}, "member": k.query["member"], "version": k.query["version"]}
 		}
 		if o.Offset > 0 || o.Size > 0 {
 			k.header.Set("Range", byteRange(o.Offset, o.Size))

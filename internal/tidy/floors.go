@@ -132,6 +132,7 @@ var Floors = []Package{
 	{Path: "internal/redundancy/feedservice", Floor: 5, Siblings: []string{"target"}, Says: "Connects the change feed to a node."},
 	{Path: "internal/request/frontend", Floor: 5, Siblings: []string{"everywhere", "proxy", "internal/redundancy/local"}, Says: "Serves client requests under the node's lease."},
 	{Path: "internal/redundancy/local", Floor: 5, Siblings: []string{"courier", "target"}, Says: "This node's target as requests reach it."},
+	{Path: "internal/request/cache", Floor: 5, Siblings: []string{"internal/redundancy/local"}, Says: "Serves the buckets that have a backend."},
 	{Path: "internal/request/quota", Floor: 5, Siblings: []string{"internal/redundancy/local", "target"}, Says: "Holds buckets to their quotas by what the targets count."},
 	{Path: "internal/program/observe", Floor: 5, Siblings: []string{"api"}, Says: "Lets any node read what another has recorded about itself."},
 	{Path: "internal/request/routing", Floor: 5, Siblings: []string{"everywhere", "proxy"}, Says: "Connects the gateway to the cluster."},

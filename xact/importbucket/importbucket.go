@@ -69,6 +69,8 @@ func check(s job.Start) error {
 // mayRun checks a job against the state of its bucket. Other jobs may change that state while the job waits.
 func mayRun(x *control.Xaction, b *ais.Bucket, at remote.Location) error {
 	switch from := b.Properties[ais.PropertyImport]; {
+	case b.Cached():
+		return job.Refuse(ais.Precondition, "bucket %q cannot have both a backend and an import: use prefetch to fill a cached bucket", b.Name)
 	case from != "" && from != at.String():
 		return job.Refuse(ais.Precondition, "bucket %q is being imported from %s: end that import with --final or --release", b.Name, from)
 	case from == "" && option(x, ParameterRelease):

@@ -56,6 +56,8 @@ type Parameter struct {
 	Bucket   bool   // the value names a bucket that must exist; the job also records its id
 	Flag     bool   // an option with the value "true"; the CLI takes it as --NAME
 	Leading  string // if set, the CLI takes the parameter before the bucket, and shows this word for it
+	Option   string // if set, the CLI takes the parameter as --NAME, and shows this word for its value
+	List     bool   // the value of an Option has one item on each line; the CLI takes them separated by commas
 }
 
 // Parameters with a fixed meaning.

@@ -63,7 +63,7 @@ func EachBucket(ctx context.Context, env *Env, t *Task, want func(*ais.Bucket) b
 // The versions of a key may continue on the next page unless last is set. visit returns the last key that it has
 // finished, or "", which becomes the checkpoint. Prefixes must be scanned in ascending order.
 func (s *Scan) Versions(ctx context.Context, prefix string, visit func(page []ais.ListEntry, last bool) (done string, err error)) error {
-	list := ais.ListRequest{Bucket: s.Bucket, Prefix: prefix, After: s.After, Versions: true, Limit: ais.ListLimitMax}
+	list := ais.ListRequest{Bucket: s.Bucket, Prefix: prefix, After: s.After, Versions: true, CopiesOnly: true, Limit: ais.ListLimitMax}
 	for more := true; more; {
 		err := s.env.Compute(ctx, s.task, func() error {
 			page, err := s.list(ctx, &list)

@@ -163,7 +163,7 @@ func (r *removal) nextVersions(ctx context.Context, visit visitor[ais.ListEntry]
 	if err != nil {
 		return false, err
 	}
-	page, err := r.env.Objects.List(ctx, &ais.ListRequest{Bucket: b, Versions: true, After: r.at.Key, AfterVersion: r.at.Version, Limit: ais.ListLimitMax})
+	page, err := r.env.Objects.List(ctx, &ais.ListRequest{Bucket: b, Versions: true, CopiesOnly: true, After: r.at.Key, AfterVersion: r.at.Version, Limit: ais.ListLimitMax})
 	if err != nil {
 		return false, err
 	}
@@ -200,7 +200,7 @@ func (r *removal) delete(ctx context.Context, b *ais.Bucket, page []ais.ListEntr
 	}
 	requests := make([]*ais.DeleteRequest, len(page))
 	for i := range page {
-		requests[i] = &ais.DeleteRequest{Bucket: b, Name: page[i].Name, Version: &page[i].Version}
+		requests[i] = &ais.DeleteRequest{Bucket: b, Name: page[i].Name, Version: &page[i].Version, CopyOnly: true}
 	}
 	for i, o := range r.env.Objects.DeleteFor(ctx, r.task.Pass(), requests) {
 		if failed = cmp.Or(failed, o.Err); o.Err == nil {

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"path"
 	"strings"
+	"time"
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
@@ -36,6 +37,9 @@ func bucketKind() *kind {
 			{name: "feed", parse: scalar(typed.Bool), zero: false, prune: true},
 			{name: "replicate", parse: scalar(parseLocation), zero: "", prune: true, names: sectionRemotes},
 			{name: "archive", parse: scalar(parseArchive), zero: archiveOff, names: sectionRemotes},
+			{name: "backend", parse: scalar(parseLocation), zero: "", names: sectionRemotes},
+			{name: "backend_size", parse: limit[size](typed.Size), zero: size(0), prune: true},
+			{name: "backend_max_age", parse: scalar(parseMaxAge), zero: "", prune: true},
 		}, quotaFields()...)}
 	for _, d := range documents() {
 		k.fields = append(k.fields, d.field)
@@ -100,6 +104,14 @@ func parseLocation(text string) (string, error) {
 	return at.String(), err
 }
 
+func parseMaxAge(text string) (string, error) {
+	if saysNone(text) {
+		return "", nil
+	}
+	age, err := typed.Duration(text)
+	return control.FormatDuration(age.Truncate(time.Millisecond)), err
+}
+
 func parseArchive(text string) (string, error) {
 	if text == archiveExternal {
 		return text, nil
@@ -131,7 +143,8 @@ func readBuckets(ctx context.Context, c *api.Client, detail func(string) bool) (
 		}
 		r := &resource{name: b.Name, values: map[string]any{"policy": b.Policy, "min_copies": b.MinCopies, "versioning": b.Versioning,
 			"object_lock": b.ObjectLock, "feed": b.Feed, "replicate": strings.TrimSuffix(b.Replicate, "/"), "archive": archive, "archive_directory": b.Archive,
-			"quota_bytes": size(b.QuotaBytes), "quota_objects": b.QuotaObjects}}
+			"quota_bytes": size(b.QuotaBytes), "quota_objects": b.QuotaObjects,
+			"backend": b.Backend, "backend_size": size(b.BackendSize), "backend_max_age": b.BackendMaxAge}}
 		if b.Archive == "" || b.ArchiveState == "closing" {
 			r.values["archive"] = archiveOff
 		}
@@ -242,7 +255,7 @@ func writeBucket(ctx context.Context, c *api.Client, s *step) error {
 
 // keepBucket spares a bucket with data. The cluster checks that again when it removes one.
 func keepBucket(ctx context.Context, p *planner, have *resource) string {
-	page, err := p.client.List(ctx, have.name, api.ListQuery{Versions: true, Limit: 1})
+	page, err := p.client.List(ctx, have.name, api.ListQuery{Versions: true, Cached: have.text("backend") != "", Limit: 1})
 	if err != nil {
 		p.readErr = errors.Join(p.readErr, err)
 		return ""

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais/coded"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target"
+	"github.com/ais/ais/xact/cached"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -46,6 +47,18 @@ func (s Target) Free() map[ais.MountpathID]int64 {
 		}
 	}
 	return free
+}
+
+// Space implements cached.Disks.
+func (s Target) Space() (disks []cached.Space) {
+	if t, err := s.Open(); err == nil {
+		for _, disk := range t.Status() {
+			if x := &disk.Stats; disk.Err == nil {
+				disks = append(disks, cached.Space{Total: x.Total, Free: x.Free, Reserve: x.Reserve, Live: x.Live + x.PackedBytes, Dead: x.Dead})
+			}
+		}
+	}
+	return disks
 }
 
 func (s Target) Garbage() (all []job.Garbage) {

@@ -228,6 +228,10 @@ func (s *Store) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteRes
 	if err != nil {
 		return ais.DeleteResult{}, err
 	}
+	if r.CopyOnly && r.Bucket.Cached() {
+		done, err := t.Delete(ctx, r)
+		return leased(s, done, err)
+	}
 	if unknown, err := deletesUnknown(ctx, t, r); unknown || err != nil {
 		return leased(s, ais.DeleteResult{Version: *r.Version}, err)
 	}

@@ -60,7 +60,7 @@ func (s *Service) Receives(bucket, key string, size int64) bool {
 	view := s.State.View()
 	b, ok := view.Bucket(bucket)
 	self, known := view.Map().Node(s.State.Self())
-	if !ok || !known || self.State != cmap.Alive || view.Level() < stripeLevel || b.Quota() != (ais.Quota{}) || view.LimitedOwner(b) != nil {
+	if !ok || !known || self.State != cmap.Alive || view.Level() < stripeLevel || b.Quota() != (ais.Quota{}) || view.LimitedOwner(b) != nil || b.Cached() {
 		return false
 	}
 	slot := cmap.SlotOf(uint64(view.Cluster().HashSeed), b.ID, key)

@@ -86,7 +86,7 @@ func (c *Emptiness) askAll(ctx context.Context, b *ais.Bucket) (bool, error) {
 }
 
 func (c *Emptiness) listsNothing(ctx context.Context, b *ais.Bucket) (bool, error) {
-	page, err := c.objects.List(ctx, &ais.ListRequest{Bucket: b, Versions: true, Limit: 1})
+	page, err := c.objects.List(ctx, &ais.ListRequest{Bucket: b, Versions: true, CopiesOnly: true, Limit: 1})
 	if err != nil || len(page.Entries) > 0 {
 		return false, err
 	}

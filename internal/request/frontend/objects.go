@@ -7,19 +7,21 @@ import (
 	"github.com/ais/ais/everywhere"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/redundancy/local"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // Objects is the store of the handlers. Operations that the gateway routes by key go straight to the local store.
 // The others may concern any target: emptying a bucket, for example, deletes keys of all homes.
 type Objects struct {
 	*local.Store
+	gate.Cache
 	cluster *everywhere.Store
 	uploads local.Uploads
 }
 
 // NewObjects joins the local store with that of the cluster.
-func NewObjects(own *local.Store, cluster *everywhere.Store, network rpc.Caller) *Objects {
-	return &Objects{own, cluster, local.Uploads{Store: own, Network: network}}
+func NewObjects(own *local.Store, cluster *everywhere.Store, cache gate.Cache, network rpc.Caller) *Objects {
+	return &Objects{own, cache, cluster, local.Uploads{Store: own, Network: network}}
 }
 
 // ListParts returns a page of an upload's parts. A page without parts may come from another node.

@@ -119,6 +119,9 @@ func (c *Caller) UpdateBucket(old *ais.Bucket, b ais.Bucket, named ...string) (*
 	if (b.Archive() != old.Archive() || b.ArchiveClosing() != old.ArchiveClosing()) && c.AllowAsRoot(old) != nil { // it uses the keys of a remote
 		return nil, ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key or the policy admin may change the archive of a bucket")
 	}
+	if backendChanges(old, &b) && c.AllowAsRoot(old) != nil { // it uses the keys of a remote
+		return nil, ais.NounErrorf(ais.Denied, ais.NounKey, "only a root key or the policy admin may change the backend of a bucket")
+	}
 	if b.Name != old.Name {
 		if err := c.allowRename(old, b.Name); err != nil {
 			return nil, err

@@ -57,6 +57,8 @@ type Resource struct {
 	Remote bool
 	// New is set for the tags, lock and ACL of an object that the same request creates.
 	New bool
+	// Latest makes Open and Stat compare the copy in a cached bucket with its backend first.
+	Latest bool
 }
 
 func (r Resource) equal(other Resource) bool {
@@ -195,7 +197,7 @@ func (c *Caller) decide(action string, on Resource) error {
 		}
 	}
 	if err == nil {
-		err = c.checkImport(action, on.Bucket)
+		err = cmp.Or(c.checkImport(action, on.Bucket), c.checkChain(on.Bucket))
 	}
 	if err == nil && !c.conditional && c.granted == "" {
 		c.granted, c.grantedOn = action, on

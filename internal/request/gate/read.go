@@ -12,6 +12,9 @@ func (c *Caller) Open(action string, on Resource) (r ais.ObjectReader, err error
 	if err := c.Allow(action, on); err != nil {
 		return nil, err
 	}
+	if err := c.refresh(on); err != nil {
+		return nil, err
+	}
 	if on.Remote {
 		r, err = c.gate.config.Source(c.ctx, on.Bucket, on.Key, on.Version)
 	} else {
@@ -33,6 +36,15 @@ func (c *Caller) Open(action string, on Resource) (r ais.ObjectReader, err error
 func (c *Caller) Stat(action string, on Resource) (*ais.Object, error) {
 	if err := c.Allow(action, on); err != nil {
 		return nil, err
+	}
+	if on.Latest && on.Bucket.Cached() {
+		if err := c.refresh(on); err != nil {
+			return nil, err
+		}
+		c.object = lookup{}
+		if err := c.Allow(action, on); err != nil { // for the object as it is now
+			return nil, err
+		}
 	}
 	if seen := c.object; c.usedObject {
 		return seen.found, c.missing(on.Bucket, seen.err)

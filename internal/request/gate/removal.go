@@ -94,7 +94,7 @@ func (c *Caller) deleteVersions(b *ais.Bucket) error {
 		}
 		requests := make([]*ais.DeleteRequest, len(page))
 		for i := range page {
-			requests[i] = &ais.DeleteRequest{Bucket: b, Name: page[i].Name, Version: &page[i].Version}
+			requests[i] = &ais.DeleteRequest{Bucket: b, Name: page[i].Name, Version: &page[i].Version, CopyOnly: true}
 		}
 		for _, o := range c.gate.config.DeleteAll(ctx, requests) {
 			if o.Err != nil {
@@ -146,7 +146,7 @@ func (c *Caller) abortAll(b *ais.Bucket, page []ais.Upload) error {
 }
 
 func (c *Caller) eachVersionPage(b *ais.Bucket, limit int, do func([]ais.ListEntry) error) error {
-	next := ais.ListRequest{Bucket: b, Versions: true, Limit: limit}
+	next := ais.ListRequest{Bucket: b, Versions: true, CopiesOnly: true, Limit: limit}
 	for {
 		page, err := c.gate.config.Objects.List(c.ctx, &next)
 		if err == nil && len(page.Entries) > 0 {

@@ -33,6 +33,9 @@ func (c *Caller) AllowNew(b *ais.Bucket, key string, a *ais.Attributes) error {
 	if err != nil {
 		return err
 	}
+	if shares && b.Cached() {
+		return ais.Errorf(ais.Invalid, "bucket %q is cached, and keeps no object ACLs: use a bucket policy", b.Name)
+	}
 	for _, extra := range [...]struct {
 		asked  bool
 		action string
@@ -83,7 +86,8 @@ func (c *Caller) allowCompare(on Resource, k *ais.Condition) error {
 
 // Admit applies the bucket's rules to a write that is already authorized. See Put for a.
 func (c *Caller) Admit(r *ais.PutRequest, a *ais.Attributes) error {
-	if err := c.inherit(r.Bucket, a); err != nil || len(a.Encryption) > 0 {
+	r.Declared = a
+	if err := c.inherit(r.Bucket, a); err != nil || len(a.Encryption) > 0 || r.Bucket.Cached() { // a cache encrypts its copies itself
 		return err
 	}
 	body, finish, err := c.gate.config.Encrypt(c.ctx, r.Bucket, r.Body)

@@ -1,0 +1,245 @@
+package integration
+
+import (
+	"bytes"
+	"crypto/rand"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/minio/minio-go/v7"
+
+	"github.com/ais/ais/internal/testing/miniotest"
+)
+
+// cacheRig is a cluster whose bucket cached has the backend minio/source/data.
+type cacheRig struct {
+	*importRig
+	source *miniotest.Server
+	http   *http.Client
+}
+
+func newCacheRig(t testing.TB, f *fleet) *cacheRig {
+	r := &cacheRig{newImportRig(t, f, f.nodes[0]), miniotest.Start(t), &http.Client{Transport: &http.Transport{}}}
+	t.Cleanup(r.http.CloseIdleConnections)
+	f.awaitSettled(agreeMax)
+	r.source.Bucket("source", false)
+	r.addRemote("minio", r.source.URL, r.source.AccessKey, r.source.SecretKey)
+	r.ais("bucket", "create", "cached")
+	eventually(t, hangMax, "the backend is set", func() error {
+		_, err := r.try("", "bucket", "props", "cached", "backend=minio/source/data")
+		return err
+	})
+	return r
+}
+
+func (r *cacheRig) seed(key string, size int) []byte {
+	r.t.Helper()
+	content := make([]byte, size)
+	_, _ = rand.Read(content) // it never fails
+	importPut(r.t, r.source.Client, "source", "data/"+key, string(content), minio.PutObjectOptions{DisableMultipart: true})
+	return content
+}
+
+// open sends one GET, without retries.
+func (r *cacheRig) open(c *minio.Client, bucket, key string) *http.Response {
+	r.t.Helper()
+	address, err := c.PresignedGetObject(r.t.Context(), bucket, key, time.Hour, nil)
+	importOK(r.t, err)
+	reply, err := r.http.Get(address.String())
+	importOK(r.t, err)
+	return reply
+}
+
+func (r *cacheRig) read(c *minio.Client, bucket, key string, into io.Writer) (status int, err error) {
+	reply := r.open(c, bucket, key)
+	defer func() { _ = reply.Body.Close() }() // it was only read
+	_, err = io.Copy(into, reply.Body)
+	return reply.StatusCode, err
+}
+
+// wantObject repeats a read after a 503 or a broken connection, as clients do.
+func (r *cacheRig) wantObject(c *minio.Client, bucket, key string, want []byte) {
+	r.t.Helper()
+	eventually(r.t, hangMax, "reading "+key, func() error {
+		var got bytes.Buffer
+		status, err := r.read(c, bucket, key, &got)
+		if err != nil || status == http.StatusServiceUnavailable {
+			return fmt.Errorf("status %d: %v", status, err)
+		}
+		if status != http.StatusOK || !bytes.Equal(got.Bytes(), want) {
+			r.t.Fatalf("%s: got %d and %d bytes %.200q, want %d others", key, status, got.Len(), got.Bytes(), len(want))
+		}
+		return nil
+	})
+}
+
+func (r *cacheRig) sum(metric string) (sum float64) {
+	for _, n := range r.nodes {
+		sum += n.counter(metric)
+	}
+	return sum
+}
+
+func TestCacheOfMinIO(t *testing.T) {
+	if os.Getuid() != 0 {
+		inNamespace(t)
+		return
+	}
+	disk := func() []string {
+		dir := t.TempDir()
+		mountTmpfs(t, dir, 256<<20)
+		return []string{"--mountpath", filepath.Join(dir, "m")}
+	}
+	f := startFleet(t, 1, disk()...)
+	f.add(disk()...)
+	f.add(disk()...)
+	f.agree(agreeMax)
+	r := newCacheRig(t, f)
+
+	t.Log("writes, listings and jobs")
+	importPutParts(t, r.local, "cached", "dir/parts", minio.PutObjectOptions{UserTags: map[string]string{"a": "b c"}}, 1, 3)
+	importPut(t, r.local, "cached", "dir/a b+é", strings.Repeat("x", 1<<20), minio.PutObjectOptions{UserMetadata: map[string]string{"Color": "red"}})
+	want := importHistory(t, r.source.Client, "source")
+	for i := range want {
+		want[i] = strings.Replace(want[i], "data/", "", 1)
+	}
+	r.wantHistory("cached", want)
+	shards := [][]byte{r.seed("shard-0.tar", 1<<20), r.seed("shard-1.tar", 1<<20), r.seed("shard-2.tar", 24<<20)}
+	if got := strings.Fields(r.ais("ls", "-d", "--no-headers", "cached")); len(got) != 14 || got[1] != "dir/" {
+		t.Errorf("the listing is %q", got)
+	}
+	r.ais("start", "prefetch", "cached", "--template", "shard-{0..1}.tar", "--progress")
+	r.ais("start", "evict", "cached", "--names", "shard-1.tar,dir/parts", "--progress")
+	if got := r.ais("ls", "--cached", "--no-headers", "cached"); strings.Count(got, "\n") != 2 || !strings.Contains(got, "shard-0.tar") {
+		t.Errorf("the copies are\n%s", got)
+	}
+
+	t.Log("MinIO is killed during a read")
+	reply := r.open(r.local, "cached", "shard-2.tar")
+	r.source.Kill()
+	if got, err := io.ReadAll(reply.Body); err == nil && !bytes.Equal(got, shards[2]) {
+		t.Errorf("the read ended well with %d wrong bytes", len(got))
+	}
+	importOK(t, reply.Body.Close())
+	r.wantObject(r.local, "cached", "shard-0.tar", shards[0])
+	for _, key := range []string{"shard-1.tar", "absent"} {
+		if status, err := r.read(r.local, "cached", key, io.Discard); status != http.StatusServiceUnavailable {
+			t.Errorf("%s without MinIO: got %d, %v, want 503", key, status, err)
+		}
+	}
+	r.ais("start", "prefetch", "cached", "--prefix", "shard-")
+	r.source.Restart()
+	r.ais("wait", "prefetch")
+	r.wantObject(r.local, "cached", "shard-2.tar", shards[2])
+
+	t.Log("a node is killed during fills")
+	r.ais("start", "evict", "cached", "--progress")
+	var large [][]byte
+	for i := range 6 {
+		large = append(large, r.seed(fmt.Sprint("large-", i), 8<<20))
+	}
+	r.ais("start", "prefetch", "cached/large-")
+	reply = r.open(r.local, "cached", "large-5")
+	f.nodes[1].kill()
+	importOK(t, reply.Body.Close())
+	for i := range large {
+		r.wantObject(r.local, "cached", fmt.Sprint("large-", i), large[i])
+		large[i] = large[i][:100]
+	}
+	r.ais("wait", "prefetch")
+	for i := range large { // the dead node has the old copies
+		importPut(t, r.local, "cached", fmt.Sprint("large-", i), string(large[i]), minio.PutObjectOptions{})
+	}
+	f.nodes[1].start()
+	returned := importClient(t, f.nodes[1].address(), rootKey, rootSecret)
+	for i := range large {
+		r.wantObject(returned, "cached", fmt.Sprint("large-", i), large[i])
+	}
+	f.awaitSettled(agreeMax)
+
+	t.Log("the data is larger than the disks")
+	content, before := r.seed("full", 8<<20), r.sum("ais_cache_evicted_bytes_total")
+	for i := range 56 {
+		key := fmt.Sprint("full-", i)
+		_, err := r.source.Client.CopyObject(t.Context(), minio.CopyDestOptions{Bucket: "source", Object: "data/" + key}, minio.CopySrcOptions{Bucket: "source", Object: "data/full"})
+		importOK(t, err)
+		r.wantObject(r.local, "cached", key, content)
+	}
+	importPut(t, r.local, "cached", "written", string(content), minio.PutObjectOptions{})
+	r.wantObject(r.source.Client, "source", "data/written", content)
+	eventually(t, hangMax, "copies are evicted, and new ones fit", func() error {
+		r.wantObject(r.local, "cached", "full", content)
+		if got := r.ais("ls", "--cached", "cached/full"); r.sum("ais_cache_evicted_bytes_total") == before || !strings.Contains(got, " full\n") {
+			return fmt.Errorf("the copies are\n%s", got)
+		}
+		return nil
+	})
+	r.ais("bucket", "rm", "--force", "cached")
+	r.wantObject(r.source.Client, "source", "data/full", content)
+}
+
+// BenchmarkCacheWarm compares the CPU time of three nodes for reads of copies and of ordinary objects. The goal is 1.1.
+func BenchmarkCacheWarm(b *testing.B) {
+	f := startFleet(b, 3)
+	r := newCacheRig(b, f)
+	r.ais("bucket", "create", "ordinary")
+	var pids []int
+	for _, n := range f.nodes {
+		pids = append(pids, n.cmd.Process.Pid)
+	}
+	for _, c := range []struct {
+		name        string
+		size, reads int
+	}{{"4KiB", 4 << 10, 5000}, {"1MiB", 1 << 20, 1000}} {
+		const keys = 100
+		for i := range keys {
+			key := fmt.Sprint(c.name, "/", i)
+			importPut(b, r.local, "ordinary", key, string(r.seed(key, c.size)), minio.PutObjectOptions{})
+		}
+		r.ais("start", "prefetch", "cached", "--progress")
+		b.Run(c.name, func(b *testing.B) {
+			var cpu [2]time.Duration
+			for round := 0; b.Loop(); round++ {
+				for _, which := range [2]int{round % 2, 1 - round%2} {
+					before := importCPU(b, pids...)
+					for i := range c.reads {
+						if status, err := r.read(r.local, [2]string{"cached", "ordinary"}[which], fmt.Sprint(c.name, "/", i%keys), io.Discard); status != http.StatusOK || err != nil {
+							b.Fatalf("got %d, %v", status, err)
+						}
+					}
+					cpu[which] += importCPU(b, pids...) - before
+				}
+			}
+			b.ReportMetric(float64(cpu[1].Microseconds())/float64(b.N*c.reads), "ordinary-cpu-us")
+			b.ReportMetric(float64(cpu[0])/float64(cpu[1]), "cached/ordinary")
+		})
+	}
+}
+
+// BenchmarkCacheCold compares the time of a miss of 64 MiB on three nodes with a read from MinIO itself. The goal is 1.3.
+func BenchmarkCacheCold(b *testing.B) {
+	r := newCacheRig(b, startFleet(b, 3))
+	var took [2]time.Duration
+	for round := 0; b.Loop(); round++ {
+		key := fmt.Sprint("shard-", round)
+		r.seed(key, 64<<20)
+		for _, which := range [2]int{round % 2, 1 - round%2} {
+			began := time.Now()
+			status, err := r.read([2]*minio.Client{r.local, r.source.Client}[which], [2]string{"cached", "source"}[which], [2]string{key, "data/" + key}[which], io.Discard)
+			if took[which] += time.Since(began); status != http.StatusOK || err != nil {
+				b.Fatalf("got %d, %v", status, err)
+			}
+			if which == 0 { // so that the copy is stored before the next measurement
+				r.ais("start", "prefetch", "cached", "--names", key, "--progress")
+			}
+		}
+	}
+	b.ReportMetric(float64(took[1].Milliseconds())/float64(b.N), "direct-ms")
+	b.ReportMetric(float64(took[0])/float64(took[1]), "cold/direct")
+}

@@ -1,0 +1,213 @@
+package cache
+
+import (
+	"bytes"
+	"context"
+	"crypto/md5"
+	"errors"
+	"hash"
+	"io"
+	"net/http"
+	"sync"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/checksum"
+	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/program/flow"
+)
+
+var (
+	// errAgain sends a reader back to the local store.
+	errAgain = errors.New("the key has changed")
+	errBusy  = ais.Errorf(ais.Unavailable, "the key is being written, or the node has too many fills")
+)
+
+// fill is one download of an object, which its readers share and which is stored if it can be.
+type fill struct {
+	home    *home
+	at      *backend
+	key     string
+	window  window
+	cancel  context.CancelFunc // ends the download
+	abandon context.CancelFunc // ends only the storing
+
+	opened  chan struct{} // the next three fields are set
+	object  *ais.Object
+	etag    string
+	openErr error
+
+	settled  chan struct{} // the storing has ended, storeErr is set and the key is free
+	storeErr error
+}
+
+// join returns the running fill of a key or a new one, once the remote has answered. The caller calls leave. replace is
+// set if there is a local object that cannot be served.
+func (h *home) join(ctx context.Context, b *ais.Bucket, key string, replace bool) (*fill, error) {
+	if err := h.cache.checkHome(b, key); err != nil {
+		return nil, err
+	}
+	at, err := h.cache.connect(ctx, b, key)
+	if err != nil {
+		return nil, err
+	}
+	f := &fill{home: h, at: at, key: key, opened: make(chan struct{}), settled: make(chan struct{})}
+	f.window.spare, f.window.readers, f.window.storing = &h.cache.spare, 1, true
+	downloading, cancel := context.WithCancel(h.cache.life)
+	storing, abandon := context.WithCancel(downloading)
+	f.cancel, f.abandon = cancel, abandon
+	running, unlock := h.keys.claim(keyID{b.ID, key}, f)
+	switch {
+	case running != nil:
+		cancel()
+		if f = running; !f.enter() {
+			flow.Wait(ctx, f.settled)
+			return nil, errAgain
+		}
+	case !h.cache.start(func() { f.run(downloading, storing, unlock, replace) }):
+		cancel()
+		f.fail(unlock, ais.Errorf(ais.StaleMap, "the node is stopping"))
+	}
+	if !flow.Wait(ctx, f.opened) {
+		err = canceled(ctx)
+	} else {
+		err = f.openErr
+	}
+	if err != nil {
+		f.leave()
+		return nil, err
+	}
+	return f, nil
+}
+
+func (f *fill) enter() (ok bool) {
+	w := &f.window
+	w.change(func() {
+		if ok = !w.closed; ok {
+			w.readers++
+		}
+	})
+	return ok
+}
+
+// leave ends a download that serves nobody any more. A large one is not finished for a reader that wanted only its metadata.
+func (f *fill) leave() {
+	w := &f.window
+	w.change(func() {
+		if w.readers--; w.readers == 0 && (!w.storing || !w.wanted && w.size > settleBytes) {
+			w.closed = true
+			f.cancel()
+		}
+	})
+}
+
+// run downloads and stores. unlock is nil if the fill does not have the key.
+func (f *fill) run(ctx, storing context.Context, unlock func(), replace bool) {
+	defer f.window.change(func() { f.window.ended = true })
+	defer f.cancel()
+	if unlock != nil && !replace {
+		if _, err := f.home.Target.Stat(ctx, f.at.bucket, f.key, nil); err == nil { // stored since the reader's miss
+			f.fail(unlock, errAgain)
+			return
+		}
+	}
+	reply, end, err := f.at.get(ctx, f.key, remote.Read{Checksum: true})
+	if err != nil {
+		f.fail(unlock, err)
+		return
+	}
+	defer end()
+	defer func() { _ = reply.Body.Close() }() // it was only read
+	describing, cancel := context.WithTimeout(ctx, answerMax)
+	defer cancel()
+	if f.object, err = f.at.describe(describing, f.key, reply); err != nil {
+		f.fail(unlock, err)
+		return
+	}
+	f.etag = reply.ETag
+	f.window.change(func() { f.window.size = f.object.Size })
+	close(f.opened)
+	var store sync.WaitGroup
+	store.Go(func() { f.settle(unlock, f.store(storing, unlock != nil, reply.Header)) })
+	err = f.download(ctx, reply)
+	f.window.change(func() { f.window.verified, f.window.err = err == nil, err })
+	store.Wait()
+}
+
+func (f *fill) fail(unlock func(), err error) {
+	f.openErr = err
+	f.settle(unlock, err)
+	close(f.opened)
+}
+
+func (f *fill) settle(unlock func(), err error) {
+	if f.storeErr = err; unlock != nil {
+		unlock()
+	}
+	close(f.settled)
+	w := &f.window
+	w.change(func() {
+		if w.storing = false; err == nil {
+			w.trim(ownChunks) // readers continue from the copy
+		}
+		if w.readers == 0 {
+			w.closed = true
+			f.cancel()
+		}
+	})
+}
+
+func (f *fill) store(ctx context.Context, hasKey bool, h http.Header) error {
+	if !hasKey {
+		return errBusy
+	}
+	body := io.LimitReader(&windowBody{ctx: ctx, window: &f.window}, f.object.Size)
+	_, err := f.home.store(ctx, f.at, f.key, f.object.Size, body, usesKMS(h), func() (*ais.Object, error) { return f.object, nil })
+	if err != nil && ctx.Err() != nil {
+		return ais.Errorf(ais.Unavailable, "the fill was abandoned")
+	}
+	return err
+}
+
+func (f *fill) download(ctx context.Context, reply *remote.Object) error {
+	sum, want := digestOf(f.object, reply.Header)
+	for left := f.object.Size; left > 0; {
+		chunk, err := f.window.grow(ctx)
+		if err != nil {
+			return err
+		}
+		for len(chunk) > 0 {
+			n, err := reply.Body.Read(chunk)
+			f.window.change(func() { f.window.head += int64(n) })
+			if f.at.count.fetchedBytes.Add(int64(n)); sum != nil {
+				sum.Write(chunk[:n])
+			}
+			if chunk, left = chunk[n:], left-int64(n); err != nil && left > 0 {
+				return f.at.interrupted(f.key, err)
+			}
+		}
+	}
+	if sum != nil && f.object.Size > 0 && !bytes.Equal(sum.Sum(nil), want) {
+		return f.at.damaged(f.key, "does not match its checksum or ETag")
+	}
+	return nil
+}
+
+// interrupted is the error of a download that cannot be continued. The object existed, so that is never NotFound.
+func (at *backend) interrupted(key string, err error) error {
+	if explained := at.explain(err); ais.IsKind(explained, ais.Unavailable) || ais.IsKind(explained, ais.Canceled) {
+		return explained
+	}
+	return at.damaged(key, "breaks off: "+err.Error())
+}
+
+// digestOf returns the cheapest digest that the remote has for all of an object, or nil. The ETag of an encrypted or a
+// multipart object is none.
+func digestOf(o *ais.Object, h http.Header) (sum hash.Hash, want []byte) {
+	switch a := &o.Attributes; {
+	case a.Checksum.Algorithm != ais.ChecksumNone:
+		return checksum.New(a.Checksum.Algorithm), a.Checksum.Value
+	case a.ETag.Parts == 0 && !remote.Encrypted(h):
+		return md5.New(), a.ETag.Sum[:]
+	}
+	return nil, nil
+}

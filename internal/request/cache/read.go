@@ -1,0 +1,191 @@
+package cache
+
+import (
+	"context"
+	"errors"
+	"io"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/program/flow"
+)
+
+// triesMax is how often a read starts again because the key has changed under it.
+const triesMax = 8
+
+func backed(b *ais.Bucket, v *ais.VersionID) bool { return b.Cached() && (v == nil || v.IsNull()) }
+
+// missing reports whether the backend has to answer after an error of the local store.
+func missing(err error) bool {
+	return ais.IsKind(err, ais.NotFound) && ais.NounOf(err) != ais.NounBucket || ais.IsKind(err, ais.Corrupt) || ais.NounOf(err) == ais.NounLost
+}
+
+// Open implements local.Target.
+func (h *home) Open(ctx context.Context, b *ais.Bucket, key string, v *ais.VersionID) (ais.ObjectReader, error) {
+	if !backed(b, v) {
+		return h.Target.Open(ctx, b, key, v)
+	}
+	r, f, err := h.find(ctx, b, key)
+	count := h.cache.countersOf(b)
+	switch {
+	case err != nil:
+		return nil, err
+	case f != nil:
+		if count.misses.Add(1); f.object.Size == 0 {
+			flow.Pause(ctx, settleMax, f.settled)
+		}
+		return &reader{fill: f}, nil
+	}
+	if count.hits.Add(1); r.Inline() == nil {
+		return &counted{r, count}, nil
+	}
+	count.hitBytes.Add(r.Object().Size)
+	return r, nil
+}
+
+// find returns either a copy that may be served, or a fill.
+func (h *home) find(ctx context.Context, b *ais.Bucket, key string) (ais.ObjectReader, *fill, error) {
+	for range triesMax {
+		r, err := h.Target.Open(ctx, b, key, nil)
+		if err == nil {
+			if fresh(h.cache.config.State.View(), b, r.Object()) {
+				return r, nil, nil
+			}
+			var now *ais.Object
+			if now, err = h.revalidate(ctx, b, r.Object()); same(now, r.Object()) {
+				return r, nil, nil
+			}
+			if _ = r.Close(); err != nil { // nothing was read
+				return nil, nil, err
+			}
+		} else if !missing(err) {
+			return nil, nil, err
+		}
+		if f, err := h.join(ctx, b, key, !ais.IsKind(err, ais.NotFound)); !errors.Is(err, errAgain) {
+			return nil, f, err
+		}
+	}
+	return nil, nil, ais.Errorf(ais.Unavailable, "the key keeps changing")
+}
+
+// Stat implements local.Target. A miss stores nothing.
+func (h *home) Stat(ctx context.Context, b *ais.Bucket, key string, v *ais.VersionID) (*ais.Object, error) {
+	o, err := h.Target.Stat(ctx, b, key, v)
+	switch {
+	case !backed(b, v), err != nil && !missing(err), err == nil && fresh(h.cache.config.State.View(), b, o):
+		return o, err
+	case err == nil:
+		now, err := h.revalidate(ctx, b, o)
+		if same(now, o) {
+			return o, nil
+		}
+		return now, err
+	}
+	if err := h.cache.checkHome(b, key); err != nil {
+		return nil, err
+	}
+	at, err := h.cache.connect(ctx, b, key)
+	if err == nil {
+		o, _, err = at.stat(ctx, key)
+	}
+	return o, err
+}
+
+// revalidate returns what the remote has in place of an expired copy. It renews the copy or drops it; if that fails, the
+// copy stays expired.
+func (h *home) revalidate(ctx context.Context, b *ais.Bucket, old *ais.Object) (*ais.Object, error) {
+	if err := h.cache.checkHome(b, old.Name); err != nil {
+		return nil, err
+	}
+	at, err := h.cache.connect(ctx, b, old.Name)
+	if err != nil {
+		return nil, err
+	}
+	now, _, err := at.stat(ctx, old.Name)
+	switch age, expires := b.BackendMaxAge(); {
+	case err != nil && !ais.IsKind(err, ais.NotFound):
+	case !same(now, old):
+		_ = h.discard(ctx, b, old)
+	case age > 0 || !expires:
+		_ = h.renew(ctx, at, old, now)
+	}
+	return now, err
+}
+
+// renew records that the remote has confirmed a copy, so that all replicas serve it again.
+func (h *home) renew(ctx context.Context, at *backend, old, now *ais.Object) error {
+	_, err := h.Target.Amend(ctx, &ais.AmendRequest{Bucket: at.bucket, Name: old.Name, Change: func(o *ais.Object) (ais.Attributes, error) {
+		a := o.Attributes
+		m, ok := markOf(o)
+		if !ok || o.Modified != old.Modified {
+			return a, ais.Errorf(ais.Precondition, "the copy has changed")
+		}
+		m.source, m.checked = at.mark.source, at.mark.checked
+		a.Imported, a.Tags = m.encode(), now.Attributes.Tags
+		return a, nil
+	}})
+	return err
+}
+
+// refresh drops the copy or the fill of a key, unless the remote still has that object.
+func (h *home) refresh(ctx context.Context, b *ais.Bucket, key string) error {
+	id := keyID{b.ID, key}
+	for range triesMax {
+		var held *ais.Object
+		f := h.keys.filling(id) // before the copy, which it may become
+		if f != nil {
+			if !flow.Wait(ctx, f.opened) {
+				return canceled(ctx)
+			}
+			held = f.object
+		}
+		if held == nil {
+			var err error
+			if held, _, err = h.cache.copyOf(ctx, b, key); held == nil {
+				if missing(err) {
+					return nil
+				}
+				return err
+			}
+		}
+		at, err := h.cache.connect(ctx, b, key)
+		if err != nil {
+			return err
+		}
+		now, _, err := at.current(ctx, key)
+		switch {
+		case err != nil || same(now, held):
+			return err
+		case f != nil && f.object != nil:
+			if f.abandon(); !flow.Wait(ctx, f.settled) { // it may have stored its copy
+				return canceled(ctx)
+			}
+		default:
+			if err := h.discard(ctx, b, held); !ais.IsKind(err, ais.Precondition) {
+				return err
+			}
+		}
+	}
+	return ais.Errorf(ais.Unavailable, "the key keeps changing")
+}
+
+// counted is a copy that counts the bytes that are read from it.
+type counted struct {
+	ais.ObjectReader
+	count *counters
+}
+
+func (c *counted) WriteRange(ctx context.Context, w io.Writer, offset, size int64) error {
+	c.count.hitBytes.Add(size)
+	return c.ObjectReader.WriteRange(ctx, w, offset, size)
+}
+
+// Locate implements front.Locator.
+func (c *counted) Locate(offset, size int64) (located []byte) {
+	if l, ok := c.ObjectReader.(front.Locator); ok {
+		if located = l.Locate(offset, size); located != nil {
+			c.count.hitBytes.Add(size)
+		}
+	}
+	return located
+}

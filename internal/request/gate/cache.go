@@ -1,0 +1,76 @@
+package gate
+
+import (
+	"context"
+
+	"github.com/ais/ais"
+)
+
+// Cache is what a store can add to Objects for cached buckets. Both methods reach keys on any node.
+type Cache interface {
+	// Refresh drops the copy of a key unless the backend still has that object.
+	Refresh(ctx context.Context, b *ais.Bucket, key string) error
+	Present(ctx context.Context, b *ais.Bucket, key string) (bool, error)
+}
+
+// Present reports whether the cluster itself stores an object. It never asks the backend of a cached bucket, unless a
+// policy depends on the object's tags.
+func (c *Caller) Present(on Resource) (present bool, err error) {
+	if err := c.Allow(GetObject, on); err != nil {
+		return false, err
+	}
+	if cache, ok := c.gate.config.Objects.(Cache); ok && on.Bucket.Cached() {
+		present, err = cache.Present(c.ctx, on.Bucket, on.Key)
+	} else if _, err = c.stat(on); err == nil {
+		present = true
+	} else if ais.IsKind(err, ais.NotFound) && ais.NounOf(err) != ais.NounBucket {
+		err = nil
+	}
+	if err == nil && !present {
+		err = c.conceal(on.Bucket, nil)
+	}
+	return present, err
+}
+
+// refresh prepares an authorized read with Resource.Latest.
+func (c *Caller) refresh(on Resource) error {
+	if !on.Latest || !on.Bucket.Cached() {
+		return nil
+	}
+	cache, ok := c.gate.config.Objects.(Cache)
+	if !ok {
+		return nil
+	}
+	return cache.Refresh(c.ctx, on.Bucket, on.Key)
+}
+
+// checkChain refuses the requests of a cache to a cached bucket. Backends could otherwise form a loop.
+func (c *Caller) checkChain(b *ais.Bucket) error {
+	if b != nil && b.Cached() && c.fact("aws:useragent") == ais.CacheAgent {
+		return ais.Errorf(ais.Invalid, "bucket %q is cached, so it cannot be the backend of a cached bucket", b.Name)
+	}
+	return nil
+}
+
+// backendChanges reports whether two states of a bucket differ in what only an administrator may set for a cache.
+func backendChanges(old, b *ais.Bucket) bool {
+	for _, name := range [...]string{ais.PropertyBackend, ais.PropertyBackendSize, ais.PropertyBackendMaxAge} {
+		if old.Properties[name] != b.Properties[name] {
+			return true
+		}
+	}
+	return false
+}
+
+// HoldsNothing tells an administrator whether the cluster stores no version and no upload of a bucket.
+func (c *Caller) HoldsNothing(b *ais.Bucket) (bool, error) {
+	if err := c.AllowAsRoot(b); err != nil {
+		return false, err
+	}
+	page, err := c.gate.config.Objects.List(c.ctx, &ais.ListRequest{Bucket: b, Versions: true, CopiesOnly: true, Limit: 1})
+	if err != nil || len(page.Entries) > 0 {
+		return false, err
+	}
+	uploads, err := c.gate.config.Uploads.ListUploads(c.ctx, &ais.UploadListRequest{Bucket: b, Limit: 1})
+	return err == nil && len(uploads.Uploads) == 0, err
+}

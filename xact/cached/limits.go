@@ -1,0 +1,107 @@
+package cached
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/xact/job"
+)
+
+const (
+	measureEvery = time.Second
+	sampleMax    = 10 * time.Minute
+	// After an automatic job was stopped or has failed, the bucket gets no other for so long.
+	restAfter = 10 * time.Minute
+	// A bucket whose excess cannot be evicted is sampled again after so long.
+	retryAfter = 10 * time.Second
+)
+
+// marks returns the bytes above which a bucket evicts, and those that it keeps. A quota refuses copies before it is exceeded,
+// so eviction has to begin below it.
+func marks(b *ais.Bucket) (high, low int64) {
+	if high = b.CopyLimit(); high == b.Quota().Bytes {
+		high -= high / 10
+	}
+	return high, high - high/10
+}
+
+// watchLimits runs on the primary, and starts a job for each bucket that exceeds its limit.
+func (e *evictor) watchLimits(ctx context.Context, env *job.Env) {
+	retries := map[ais.BucketID]time.Time{}
+	for flow.Sleep(ctx, measureEvery) == nil {
+		view, now := env.State.View(), time.Now()
+		var limited []*ais.Bucket
+		for _, b := range view.Buckets() {
+			if b.Cached() && b.CopyLimit() > 0 && !b.Deleting && now.After(retries[b.ID]) && !evicting(view, b, now) {
+				delete(retries, b.ID)
+				limited = append(limited, b)
+			}
+		}
+		if len(limited) == 0 {
+			continue
+		}
+		usage, err := e.Usage(ctx, limited)
+		for i := 0; err == nil && i < len(limited); i++ {
+			if high, _ := marks(limited[i]); usage[i].Bytes > high && !e.startEviction(ctx, env, limited[i]) {
+				retries[limited[i].ID] = now.Add(retryAfter)
+			}
+		}
+	}
+}
+
+// evicting reports whether a bucket has an automatic job, or rests from one.
+func evicting(v *control.View, b *ais.Bucket, now time.Time) bool {
+	return slices.ContainsFunc(v.Xactions(), func(x *control.Xaction) bool {
+		if x.Kind != Evict || x.Scope.Bucket != b.ID || !job.Automatic(x) || x.State == control.XactionCompleted || x.State == control.XactionDuplicate {
+			return false
+		}
+		return !x.State.Finished() || now.Sub(time.UnixMilli(x.Ended)) < restAfter
+	})
+}
+
+func (e *evictor) startEviction(ctx context.Context, env *job.Env, b *ais.Bucket) bool {
+	ctx, cancel := context.WithTimeout(ctx, sampleMax)
+	defer cancel()
+	homes := slices.DeleteFunc(env.State.View().Map().Members(), func(n *cmap.Node) bool { return n.State != cmap.Alive })
+	all := flow.Map(len(homes), flow.Unlimited, func(i int) (a ages) {
+		_ = env.WhileUp(ctx, nil, []ais.NodeID{homes[i].ID}, func(ctx context.Context) (err error) {
+			a, err = agesCall.Call(ctx, env.Peers, homes[i].ID, agesQuery{uint64(b.ID)})
+			return err
+		}) // without a target's copies the job evicts less, and the next makes up for it
+		return a
+	})
+	var samples []sample
+	for _, a := range all {
+		samples = append(samples, a.Samples...)
+	}
+	high, low := marks(b)
+	until := excess(samples, high, low)
+	if until == 0 {
+		return false
+	}
+	err := env.Propose(ctx, control.XactionCreate{Xaction: control.Xaction{ID: e.NewID(), Kind: Evict, Scope: control.XactionScope{Bucket: b.ID},
+		Created: time.Now().UnixMilli(), Parameters: map[string]string{job.ParameterAutomatic: "true", parameterUntil: strconv.FormatInt(until, 10)}}})
+	if err != nil && ctx.Err() == nil {
+		env.Log.Warn("cannot start an eviction", "bucket", b.Name, "error", err)
+	}
+	return err == nil
+}
+
+// excess returns the time up to which copies must go, or 0. The newest copy stays if it fits by itself.
+func excess(samples []sample, high, low int64) int64 {
+	bytes := total(samples, sampleBytes)
+	if bytes <= high {
+		return 0
+	}
+	if newest := slices.MaxFunc(samples, func(a, b sample) int { return cmp.Compare(a.Filled, b.Filled) }); newest.Bytes <= high {
+		low = max(low, newest.Bytes)
+	}
+	return oldest(samples, bytes-low)
+}
