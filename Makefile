@@ -209,6 +209,10 @@ bench-sites: tools ## measure the replication lag between two sites at half the 
 bench-cache: tools ## measure warm reads of a cached bucket beside an ordinary one, and cold reads beside MinIO itself
 	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkCache' -benchtime 6x ./integration
 
+.PHONY: bench-batch
+bench-batch: tools ## measure batches and members of shards against single GETs (two minutes, 3 GB of disk)
+	go test -timeout 1h -run '^$$' -bench '^BenchmarkBatch' -benchtime 1x ./integration
+
 .PHONY: bench-vacuum
 bench-vacuum: tools ## measure disk use under sustained overwrites of a device and of objects
 	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkSustainedOverwrites' -benchtime 1x ./integration

@@ -86,18 +86,22 @@ func operationOf(method, pattern string) string {
 
 // readControl reads the body of a control request and checks it against the signature.
 func readControl(ctx *fasthttp.RequestCtx, who *asked) ([]byte, error) {
+	return readLimited(ctx, who, controlMax)
+}
+
+func readLimited(ctx *fasthttp.RequestCtx, who *asked, limit int64) ([]byte, error) {
 	raw := front.RequestBody(ctx)
-	tooLarge := ais.NounErrorf(ais.Invalid, ais.NounSize, "the request body exceeds the limit of %d bytes", controlMax)
-	if raw.Size() > controlMax {
+	tooLarge := ais.NounErrorf(ais.Invalid, ais.NounSize, "the request body exceeds the limit of %d bytes", limit)
+	if raw.Size() > limit {
 		return nil, tooLarge
 	}
 	var b auth.Body
 	b.Reset(raw, raw.Size(), &who.payload)
-	content, err := io.ReadAll(io.LimitReader(&b, controlMax+1))
+	content, err := io.ReadAll(io.LimitReader(&b, limit+1))
 	if err != nil {
 		return nil, err
 	}
-	if len(content) > controlMax {
+	if int64(len(content)) > limit {
 		return nil, tooLarge
 	}
 	return content, b.Finish()

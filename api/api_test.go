@@ -122,6 +122,7 @@ func TestDocument(t *testing.T) {
 	visitObserver(t, c)
 	visitHistory(t, s)
 	visitZip(t, s)
+	visitBatch(t, s)
 	visitCluster(t, s, c)
 	visitUsers(t, s, c)
 	visitUsage(t, s, c)

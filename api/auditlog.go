@@ -26,7 +26,7 @@ var (
 		"accept_loss", "chap_user", "chunk_size", "copies", "initiators", "size", "source",
 		"provider", "redirect_uri", "rules", "variables", "session_max", "client_id", "audiences", "scopes", "name_claim",
 		"bind_dn", "user_base", "user_attribute", "user_filter", "group_base", "group_filter", "recheck",
-		"current", "founder", "locks", "losses", "paired", "peer", "site", "versioned",
+		"allow_missing", "entries", "current", "founder", "locks", "losses", "paired", "peer", "site", "versioned",
 		"version", "versioning", "weigh"}
 )
 
@@ -35,7 +35,7 @@ var (
 func (h *Handler) Audit(ctx *fasthttp.RequestCtx, all bool) *auditlog.Record {
 	path, query := front.Target(ctx)
 	ofObject := bytes.HasPrefix(path, []byte(objectsPrefix)) || bytes.HasPrefix(path, []byte(archivePrefix)) || bytes.HasPrefix(path, []byte(replicasPrefix))
-	administrative := !ctx.IsGet() && !ctx.IsHead() && !ofObject || string(path) == "/v1/cluster/export"
+	administrative := !ctx.IsGet() && !ctx.IsHead() && !ofObject && string(path) != batchPath || string(path) == "/v1/cluster/export"
 	if !administrative && !all {
 		return nil
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/jobs/sitelink"
 	"github.com/ais/ais/internal/request/aistore"
+	"github.com/ais/ais/internal/request/batch"
 	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/internal/request/identity"
 	"github.com/ais/ais/internal/request/md5lanes"
@@ -59,6 +60,7 @@ type Config struct {
 	Arrivals *sitelink.Receiver // optional; without it no other site can send versions
 	Shards   *member.Tables     // optional; without it the handler has a cache of its own
 	Scratch  *aistore.Scratch   // optional; without it AIStore's clients cannot append, and must stream batches
+	Batches  *batch.Service     // optional; without it the entries of a batch are read one by one
 }
 
 // Handler answers REST requests. It is safe for any number of goroutines. It starts none, but for the
@@ -164,6 +166,9 @@ func (h *Handler) route(ctx *fasthttp.RequestCtx, path, query []byte) error {
 	}
 	if rest, ok := bytes.CutPrefix(path, []byte(replicasPrefix)); ok {
 		return serveReplica(h, ctx, &who, rest, query)
+	}
+	if string(path) == batchPath {
+		return serveBatch(h, &who, query)
 	}
 	if bucket, ok := listedBucket(ctx, path); ok {
 		return h.list(ctx, &who, bucket, query)

@@ -218,7 +218,7 @@ func (h *held) RoundTrip(r *http.Request) (*http.Response, error) {
 	raw := strings.HasPrefix(route.Path, "/v1/objects/") || strings.HasSuffix(route.Path, "/events") || strings.HasSuffix(route.Path, ".yaml") ||
 		route.Path == "/v1/join" || strings.HasSuffix(route.Path, "/export")
 	in := &openapi3filter.RequestValidationInput{Request: again, PathParams: params, Route: route, Options: &openapi3filter.Options{
-		ExcludeRequestBody: raw, ExcludeResponseBody: raw && resp.StatusCode < 300, IncludeResponseStatus: true,
+		ExcludeRequestBody: raw, ExcludeResponseBody: (raw || route.Path == "/v1/batch") && resp.StatusCode < 300, IncludeResponseStatus: true,
 		AuthenticationFunc: openapi3filter.NoopAuthenticationFunc, SkipSettingDefaults: true}}
 	if resp.StatusCode < 400 {
 		if err := openapi3filter.ValidateRequest(r.Context(), in); err != nil {

@@ -290,6 +290,32 @@ paths:
         "404": {$ref: "#/components/responses/Error"}
         "410": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
+  /v1/batch:
+    post:
+      tags: [objects]
+      operationId: getBatch
+      summary: Read many objects, members or ranges as one tar stream
+      description: |
+        The stream has one regular file for each entry, in the order of the request, named `BUCKET/KEY` or
+        `BUCKET/KEY/MEMBER`. Each entry needs `s3:GetObject`, and is as consistent as a GET. The batch is not a snapshot.
+
+        A failure within the first MiB of the stream gets an error status, whose message names the entry. After a later
+        one, the connection is closed without the final chunk, and the tar ends inside a file. Between two entries that
+        is a file named `__error__`, which holds the error's kind and message.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/BatchRequest"}}}
+      responses:
+        "200":
+          description: The tar stream.
+          content:
+            application/x-tar: {schema: {type: string, format: binary}}
+        "400": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "409": {$ref: "#/components/responses/Error"}
+        "413": {$ref: "#/components/responses/Error"}
+        "416": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
   /v1/objects/{bucket}/{name}:
     parameters:
       - {$ref: "#/components/parameters/bucket"}
@@ -2318,6 +2344,29 @@ components:
         changes: {type: array, items: {$ref: "#/components/schemas/Change"}}
         cursor: {type: string, description: Continues the feed after this page.}
         more: {type: boolean, description: "If false, all changes that were acknowledged before the request have been reported."}
+    BatchRequest:
+      type: object
+      additionalProperties: false
+      required: [entries]
+      properties:
+        entries:
+          type: array
+          minItems: 1
+          maxItems: 10000
+          items:
+            type: object
+            additionalProperties: false
+            required: [bucket, key]
+            properties:
+              bucket: {type: string}
+              key: {type: string}
+              member: {type: string, description: "A file inside the object, which is a tar, tar.gz or zip archive."}
+              offset: {type: integer, format: int64, minimum: 0, description: "The first byte. Unless it is 0, it must exist."}
+              length: {type: integer, format: int64, minimum: 0, description: "0, or more than there is, reads to the end."}
+        allow_missing:
+          type: boolean
+          default: false
+          description: Turns a missing object or member into an empty file whose name begins with `__404__/`.
     MemberList:
       type: object
       additionalProperties: false

@@ -42,6 +42,7 @@ var routes = [...]route{
 	{http.MethodHead, "/v1/objects/{bucket}/{name}", nil},
 	{http.MethodPut, "/v1/objects/{bucket}/{name}", nil},
 	{http.MethodDelete, "/v1/objects/{bucket}/{name}", nil},
+	{http.MethodPost, batchPath, nil},
 	{http.MethodGet, "/v1/buckets/{bucket}/archive", (*Handler).listArchive},
 	{http.MethodGet, "/v1/archive/{bucket}/{name}", nil},
 	{http.MethodPut, "/v1/archive/{bucket}/{name}", nil},

@@ -9,6 +9,7 @@ import (
 func newGet(s Surroundings, g *globals) *cobra.Command {
 	gt := &copier{s: s, g: g, verb: "fetch", verbPast: "fetched"}
 	var prefix, recursive bool
+	var chosen selection
 	c := &cobra.Command{
 		Use:   "get BUCKET[/KEY] FILE|DIR|-",
 		Short: "Download an object, a folder or a bucket",
@@ -17,10 +18,12 @@ func newGet(s Surroundings, g *globals) *cobra.Command {
 If the source is a bucket or ends in a slash, or with -r or --prefix, all objects under it are downloaded
 into DIR. Folder markers become directories. Nothing is written outside DIR: a key that cannot be a path
 there, such as ../x, a//b, or a/b beside a file a, is reported. The other objects are downloaded, and
-the exit status is 1.`,
+the exit status is 1.` + selectionHelp,
 		Example: `  ais get docs/2026/report.pdf .
   ais get s3://pictures/holiday/ photos
-  ais get --version VERSION docs/2026/report.pdf old.pdf`,
+  ais get --version VERSION docs/2026/report.pdf old.pdf
+  ais get --member 0001.jpg data/shard-000.tar .
+  ais get --template 'img-{0000..9999}.jpg' data/train/ - | tar t`,
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			at, err := parseLocation(args[0])
@@ -35,6 +38,8 @@ the exit status is 1.`,
 				return err
 			}
 			switch from := (place{location: at}); {
+			case chosen.used(c.Flags()):
+				return chosen.get(c.Context(), gt, c.Flags(), at, to)
 			case prefix && recursive:
 				return prefixAndRecursive()
 			case recursive:
@@ -47,6 +52,7 @@ the exit status is 1.`,
 		},
 	}
 	gt.parallelFlag(c.Flags())
+	chosen.flags(c.Flags())
 	c.Flags().BoolVarP(&recursive, "recursive", "r", false, "download all objects in the folder KEY")
 	c.Flags().BoolVar(&prefix, "prefix", false, "download all objects whose key begins with KEY")
 	c.Flags().StringVar(&gt.version, "version", "", versionHelp)

@@ -11,7 +11,7 @@ import (
 
 func newList(s Surroundings, g *globals) *cobra.Command {
 	var l listing
-	var directories bool
+	var directories, members bool
 	c := &cobra.Command{
 		Use:   "ls [BUCKET[/PREFIX]]",
 		Short: "List objects, or buckets if no argument is given",
@@ -33,6 +33,12 @@ A key that contains control characters is printed in quotes, with escapes.`,
 			if err != nil {
 				return err
 			}
+			if members {
+				if directories || l.query.Versions || l.query.Cached || l.query.After != "" || l.limit > 0 {
+					return usagef("--members lists a whole shard, and takes no other flag of ls")
+				}
+				return listMembers(c.Context(), s.Stdout, g, r, at)
+			}
 			if len(args) == 0 {
 				return listBuckets(c.Context(), s, g, r)
 			}
@@ -46,6 +52,7 @@ A key that contains control characters is printed in quotes, with escapes.`,
 	c.Flags().BoolVarP(&directories, "directories", "d", false, "show folders instead of the objects in them")
 	c.Flags().BoolVar(&l.query.Versions, "versions", false, "list all versions and delete markers, newest first")
 	c.Flags().BoolVar(&l.query.Cached, "cached", false, "in a cached bucket, list only the objects that have a copy in the cluster")
+	c.Flags().BoolVar(&members, "members", false, "list the files inside the tar, tar.gz or zip object BUCKET/KEY")
 	c.Flags().StringVar(&l.query.After, "after", "", "start after this key")
 	c.Flags().Int64Var(&l.limit, "limit", 0, "list at most this many entries; 0 or less lists all (default: all)")
 	c.ValidArgsFunction = completeArgs(g, completeObject)

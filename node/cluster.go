@@ -152,6 +152,7 @@ func (n *node) routes() *transport.Mux {
 		n.state.Handle(m, n.standing.Restores.Routes()...)
 		n.state.Handle(m, n.meter.Route())
 		n.state.Handle(m, n.cache.Routes()...)
+		n.state.Handle(m, n.batches.Route())
 		n.state.Handle(m, n.journals.Route())
 		n.state.Handle(m, n.redundancy.Route())
 	}

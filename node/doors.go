@@ -21,6 +21,7 @@ import (
 	"github.com/ais/ais/internal/request/events"
 	"github.com/ais/ais/internal/request/frontend"
 	"github.com/ais/ais/internal/request/gate"
+	"github.com/ais/ais/internal/request/member"
 	"github.com/ais/ais/internal/storage/diskservice"
 	"github.com/ais/ais/s3"
 	"github.com/ais/ais/xact/replicate"
@@ -65,12 +66,14 @@ func (n *node) openDoors(c *control.Config) error {
 		History:  &n.observer,
 		Shards:   n.members,
 		Scratch:  n.scratch,
+		Batches:  n.batches,
 		Identity: n.providers,
 		Arrivals: &sitelink.Receiver{View: n.state.View, UpdateBucket: n.catchup.UpdateBucket, Peer: replicate.PeerOf, Objects: n.everywhere, Store: n.local, Envelopes: s3Handler},
 		Judge:    judge, Users: n.people, Secrets: n.keys, Keys: n.keys, Encryption: s3Handler, Source: n.everywhere, Devices: n.block, Observer: &n.observer, Remotes: n.remotes, Replication: n.dispatch.replication, Log: n.log})
 	if err != nil {
 		return err
 	}
+	n.batches.SetMembers(member.Reader{Tables: n.members, Decrypt: s3Handler.Decrypt})
 	n.sharer.Configure(c, verifier)
 	n.doors.Store(&frontend.Handlers{S3: s3Handler, API: rest, Verifier: verifier, Jobs: jobGate, Envelopes: s3Handler, KeepAlive: s3Handler.KeepAlive,
 		Audit:   frontend.Auditing{S3: s3Handler.Audit, API: rest.Audit, Form: s3Handler.AuditForm, Requests: c.Get(control.AuditLogRequests).Bool()},

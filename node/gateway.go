@@ -19,6 +19,7 @@ import (
 	"github.com/ais/ais/internal/redundancy/local"
 	"github.com/ais/ais/internal/redundancy/shardservice"
 	"github.com/ais/ais/internal/redundancy/survey"
+	"github.com/ais/ais/internal/request/batch"
 	"github.com/ais/ais/internal/request/buckets"
 	"github.com/ais/ais/internal/request/cache"
 	"github.com/ais/ais/internal/request/events"
@@ -55,6 +56,8 @@ func (n *node) openGateway(g *group) (err error) {
 	n.openBuckets(g)
 	n.openEvents()
 	n.members = member.NewTables(n.shares().ShardTables())
+	n.batches = batch.NewService(n.state, local.Unrouted{Store: n.local}, n.network.ByID())
+	n.metrics.MustRegister(n.batches.Metrics())
 	n.providers = identity.New(identity.Config{State: n.catchup.State(), Key: n.keys.Key, Now: time.Now, Log: n.log,
 		Primary: func() bool { return n.state.View().Primary().Node == n.state.Self() }})
 	g.start("identity providers", storePhase, n.providers.Run)

@@ -37,6 +37,7 @@ import (
 	"github.com/ais/ais/internal/redundancy/standing"
 	"github.com/ais/ais/internal/redundancy/survey"
 	"github.com/ais/ais/internal/request/aistore"
+	"github.com/ais/ais/internal/request/batch"
 	"github.com/ais/ais/internal/request/buckets"
 	"github.com/ais/ais/internal/request/cache"
 	"github.com/ais/ais/internal/request/events"
@@ -206,6 +207,7 @@ type node struct {
 	gateway    *proxy.Gateway
 	forwarded  *routing.Forwarded
 	everywhere *everywhere.Store
+	batches    *batch.Service
 	members    *member.Tables
 	people     *users.Directory
 	buckets    *control.Buckets

@@ -82,6 +82,7 @@ var Floors = []Package{
 	{Path: "auth", Floor: 4, Only: []int{1, 2}, Says: "Who asks: signatures, tokens, tickets."},
 	{Path: "internal/request/gate", Floor: 4, Siblings: []string{"auth", "front"}, Says: "The store as one identity may use it."},
 	{Path: "internal/request/member", Floor: 4, Siblings: []string{"internal/request/gate"}, Says: "Reads the files inside tar or zip objects."},
+	{Path: "internal/request/batch", Floor: 4, Siblings: []string{"internal/cluster/nodestate", "internal/request/gate", "internal/request/member"}, Says: "Reads many objects as one tar stream."},
 	{Path: "control", Floor: 4, Says: "The control state: buckets, keys, configuration, as versioned commands."},
 	{Path: "internal/jobs/remote", Floor: 4, Siblings: []string{"auth", "control"}, Says: "Connects to the S3 endpoints that an administrator has defined."},
 	{Path: "internal/jobs/sitelink", Floor: 4, Siblings: []string{"auth", "control", "internal/jobs/remote"}, Says: "Carries the versions of a paired bucket to another cluster."},

@@ -1,0 +1,92 @@
+package batch
+
+import (
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/request/gate"
+	"github.com/ais/ais/volume/format"
+)
+
+// renewEvery is how long a batch goes on with the credentials and policies that it last loaded.
+const renewEvery = 5 * time.Second
+
+// permit is the result of authorizing an entry in advance. It does not change, so lanes may read it.
+type permit struct {
+	bucket    *ais.Bucket
+	undecided bool // the decision depends on the object
+}
+
+// permits authorizes the entries of a batch.
+type permits struct {
+	caller  *gate.Caller
+	permits []permit
+	buckets map[string]*ais.Bucket // as last loaded
+	loaded  time.Time
+	renewed bool // the permits may be outdated
+}
+
+func newPermits(c *gate.Caller, count int) *permits {
+	return &permits{caller: c, permits: make([]permit, 0, count), buckets: map[string]*ais.Bucket{}, loaded: time.Now()}
+}
+
+// add checks and authorizes the next entry.
+func (p *permits) add(e *Entry) (err error) {
+	if err := e.check(); err != nil {
+		return err
+	}
+	b := p.buckets[e.Bucket]
+	if b == nil {
+		if err := ais.CheckBucketName(e.Bucket); err != nil {
+			return err
+		}
+		if b, err = p.caller.FindBucket(e.Bucket); err != nil {
+			return err
+		}
+		p.buckets[e.Bucket] = b
+	}
+	undecided, err := p.caller.AllowAhead(gate.Resource{Bucket: b, Key: e.Key, Remote: true})
+	p.permits = append(p.permits, permit{b, undecided})
+	return err
+}
+
+func (p *permits) resource(i int, key string) gate.Resource {
+	return gate.Resource{Bucket: p.buckets[p.permits[i].bucket.Name], Key: key, Remote: true}
+}
+
+// renew reloads the user and the buckets when that is due, so that a revocation ends a long batch.
+func (p *permits) renew(now time.Time) error {
+	if now.Sub(p.loaded) < renewEvery {
+		return nil
+	}
+	p.loaded, p.renewed = now, true
+	for name, old := range p.buckets {
+		b, err := p.caller.FindBucket(name)
+		if err != nil {
+			return err
+		}
+		if b.ID != old.ID {
+			return ais.NounErrorf(ais.NotFound, ais.NounBucket, "bucket %q has been deleted", name)
+		}
+		p.buckets[name] = b
+	}
+	return p.caller.Renew(now)
+}
+
+// confirm authorizes showing what a lane has found. It reports false if that takes metadata which the lane did not ask for.
+func (p *permits) confirm(i int, key string, it *item) (decided bool, err error) {
+	switch {
+	case it.Status == statusNoObject:
+		return true, p.caller.AllowMissing(p.resource(i, key))
+	case p.permits[i].undecided:
+		meta, err := format.DecodeMeta(it.Meta)
+		if err != nil {
+			return false, nil
+		}
+		return true, p.caller.AllowFound(p.resource(i, key), &ais.Object{Name: key, Attributes: meta.Attributes})
+	case p.renewed:
+		undecided, err := p.caller.AllowAhead(p.resource(i, key))
+		return !undecided, err
+	}
+	return true, nil
+}
