@@ -42,7 +42,7 @@ func (r *request) fail(f *failure) {
 		return
 	}
 	body := r.h.appendError(make([]byte, 0, 512), f, string(r.path), string(front.RequestID(r.ctx)))
-	if len(r.form) > 0 { // clients of STS look for errors one level deeper
+	if r.form != nil { // clients of STS look for errors one level deeper
 		body = append(append([]byte("<ErrorResponse>"), body[len(xmlHeader):]...), "</ErrorResponse>"...)
 	}
 	r.ctx.Response.SetBody(body)

@@ -6,6 +6,7 @@ import (
 	"crypto/subtle"
 	"io"
 	"net/url"
+	"slices"
 	"strconv"
 	"time"
 
@@ -36,16 +37,35 @@ func (r *request) readForm() error {
 	if len(body) > smallBodyMax {
 		return fail(codeEntityTooLarge)
 	}
-	if !bytes.Contains(body, []byte("Action=")) {
+	if !bytes.Contains(body, []byte("Action=")) && !r.args.Has("Action") {
 		return r.h.router.notAllowed(r.op.method, r.op.on, "") // it is not for STS
 	}
 	r.form = body
 	return nil
 }
 
+// formInQuery reports whether the query has the parameters of a request to STS. MinIO's Python client and
+// Rust's object_store put them there.
+func formInQuery(r *request) bool { return r.form != nil && r.args.Has("Action") }
+
+// parseForm returns the parameters of a request to STS. Some clients send each of them in both places.
+func parseForm(r *request) (url.Values, error) {
+	form, err := url.ParseQuery(string(r.form))
+	if err != nil || !formInQuery(r) {
+		return form, err
+	}
+	query, err := url.ParseQuery(string(r.query))
+	for name, values := range query {
+		if !slices.Equal(form[name], values) {
+			form[name] = append(form[name], values...)
+		}
+	}
+	return form, err
+}
+
 // tokenService answers POST /: AssumeRole, GetSessionToken, GetCallerIdentity, and the actions of federation.go.
 func (r *request) tokenService() error {
-	form, err := url.ParseQuery(string(r.form))
+	form, err := parseForm(r)
 	action := form.Get("Action")
 	federated := (action == assumeWithToken || action == assumeWithPassword) && r.h.config.Identity != nil
 	if r.identity.User == nil && !federated {

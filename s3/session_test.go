@@ -24,6 +24,12 @@ func TestAssumeRole(t *testing.T) {
 		alice POST / <<Action=AssumeRole = 400 InvalidArgument
 		alice POST / <<Action=AssumeRole&RoleSessionName=job&DurationSeconds=1 = 400 InvalidArgument
 		alice POST / <<Action=AssumeRole&RoleSessionName=job&Policy=x = 400 MalformedPolicy
+		alice POST /?Action=AssumeRole&RoleSessionName=job = 200
+		alice POST /?Action=AssumeRole&RoleSessionName=job <<Action=AssumeRole&RoleSessionName=job = 200
+		alice POST /?Action=AssumeRole&RoleSessionName=job <<Action=AssumeRole&RoleSessionName=other = 400 InvalidArgument
+		alice POST /?Action=AssumeRole&RoleSessionName=job&Policy=x = 400 MalformedPolicy
+		alice POST /?Action=AssumeRole&RoleSessionName=job&SerialNumber=1 = 501 NotImplemented
+		nobody POST /?Action=GetCallerIdentity = 403 AccessDenied
 	`)
 	form := url.Values{"Action": {"AssumeRole"}, "RoleSessionName": {"job"}, "RoleArn": {"arn:aws:iam::000000000000:role/any"},
 		"Policy": {`{"Statement":{"Effect":"Allow","Action":"s3:GetObject","Resource":"*"}}`}}
