@@ -43,3 +43,14 @@ func TestStoredPolicyDoesNotBecomeARole(t *testing.T) {
 	second.has(true, "user/alice")
 	second.has(false, "policy/admin", "user/carol")
 }
+
+func TestStoredPolicyDoesNotReplaceTheRoleOfAProvider(t *testing.T) {
+	t.Parallel()
+	first, second := upgradedPair(t)
+	first.policy("monitor", "*")
+	second.do(control.ProviderPut{Provider: control.Provider{Name: "corp", ProviderSettings: control.ProviderSettings{Kind: control.ProviderOIDC,
+		Rules: []control.ProviderRule{{Match: map[string]string{"sub": "*"}, Policies: []string{"monitor"}}}}}})
+	first.pass(second.receiver())
+	second.has(true, "user/alice")
+	second.has(false, "policy/monitor")
+}
