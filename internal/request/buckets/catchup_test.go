@@ -77,3 +77,18 @@ func TestANewKeyIsKnownOnOtherNodes(t *testing.T) {
 		}
 	})
 }
+
+type olderPrimary struct{ control.Proposer }
+
+func (olderPrimary) View() *control.View { return control.NewView() }
+
+func (olderPrimary) Propose(context.Context, control.Command) (ais.ControlIndex, control.Result, error) {
+	return 0, control.Result{}, ais.Errorf(ais.Invalid, "command of unknown kind")
+}
+
+func TestANewCommandIsNotSentToAnOlderPrimary(t *testing.T) {
+	t.Parallel()
+	if _, _, err := (State{Proposer: olderPrimary{}}).Propose(t.Context(), control.KeySwap{}); !ais.IsKind(err, ais.Unavailable) {
+		t.Errorf("got %v, want Unavailable", err)
+	}
+}
