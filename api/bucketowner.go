@@ -21,6 +21,8 @@ func (c *BucketChange) newOwner(caller *gate.Caller, view *control.View, b *ais.
 	u, ok := view.User(*c.Owner)
 	if *c.Owner == access.RootName {
 		u, ok = rootRecord(view), true
+	} else if !ok {
+		u, ok = control.ExternalUser(view, *c.Owner)
 	}
 	switch {
 	case !ok:

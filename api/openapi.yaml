@@ -1906,6 +1906,8 @@ components:
         rules: {type: array, items: {$ref: "#/components/schemas/IdentityRule"}}
         variables: {type: object, additionalProperties: {type: string}, description: "The claim of each policy variable aws:PrincipalTag/NAME."}
         session_max: {type: string, description: "The longest life of credentials, 15m to 12h. Default 12h."}
+        quota_bytes: {type: integer, format: int64, minimum: 0, description: "For each user, the limit on the sum of the buckets that the user owns; 0 is no limit."}
+        quota_objects: {type: integer, format: int64, minimum: 0}
         client_id: {type: string, description: "OpenID Connect. Without it, only the tokens of workloads are accepted."}
         audiences: {type: array, items: {type: string}, description: "OpenID Connect. Accepted beside the client id."}
         scopes: {type: array, items: {type: string}, description: "OpenID Connect. Default openid, profile and email."}
@@ -1931,6 +1933,8 @@ components:
         rules: {type: array, items: {$ref: "#/components/schemas/IdentityRule"}}
         variables: {type: object, additionalProperties: {type: string}}
         session_max: {type: string}
+        quota_bytes: {type: integer, format: int64, minimum: 0}
+        quota_objects: {type: integer, format: int64, minimum: 0}
         client_id: {type: string}
         audiences: {type: array, items: {type: string}}
         scopes: {type: array, items: {type: string}}
@@ -2319,7 +2323,7 @@ components:
         quota_bytes: {type: integer, format: int64, minimum: 0, description: "Limits all versions and open uploads; 0 removes the limit. Requires `ais-admin:Administer`."}
         quota_objects: {type: integer, format: int64, minimum: 0, description: "Limits the number of objects; 0 removes the limit. Requires `ais-admin:Administer`."}
         archive: {type: string, description: "`REMOTE/BUCKET[/PREFIX]`, `external` or `off`. Requires `ais-admin:Administer`."}
-        owner: {type: string, description: "The name of the user who is to own the bucket. Requires `ais-admin:Administer`."}
+        owner: {type: string, description: "The name of the user who is to own the bucket, or PROVIDER:NAME. Requires `ais-admin:Administer`."}
         backend: {type: string, description: "Makes an empty bucket a cache of `REMOTE/BUCKET[/PREFIX]`; the empty string ends that once it has no copies. Requires `ais-admin:Administer`."}
         backend_size: {type: integer, format: int64, minimum: 0, description: "The bytes of copies above which the oldest are evicted; 0 removes the limit. Requires `ais-admin:Administer`."}
         backend_max_age: {type: string, description: "How long a copy is served without asking the backend, such as `10m`. `0s` asks on every read, and the empty string never. Requires `ais-admin:Administer`."}

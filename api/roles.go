@@ -25,8 +25,13 @@ func whoAmI(h *Handler, w http.ResponseWriter, r *http.Request) error {
 	if end := who.caller.Expiry(); !end.IsZero() {
 		out.Expires = new(end.UTC())
 	}
-	if u := storedUser(view, who.identity.User); u != nil {
+	u := storedUser(view, who.identity.User)
+	if u != nil {
 		out.OwnKeys = who.identity.Root || u.Name != access.RootName && who.caller.AllowOwnKeys() == nil
+	} else {
+		u, _ = control.ExternalUser(view, out.ID)
+	}
+	if u != nil {
 		out.QuotaBytes, out.QuotaObjects, out.Usage = u.QuotaBytes, u.QuotaObjects, userUsage(r.Context(), h, u)
 	}
 	return answer(w, http.StatusOK, out)

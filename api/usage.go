@@ -95,10 +95,13 @@ func (h *Handler) quotaNotes(ctx context.Context, view *control.View) (notes []s
 		}
 		notes = append(notes, fmt.Sprintf("bucket %s is over quota, with %s: writes that add to it are refused; see 'ais du %s'", b.Name, used, b.Name))
 	}
-	for _, user := range view.Users() {
-		if user.Quota() == (ais.Quota{}) {
+	seen := map[string]bool{}
+	for _, b := range limited {
+		user := view.LimitedOwner(b)
+		if user == nil || seen[user.ID] {
 			continue
 		}
+		seen[user.ID] = true
 		if u := sumUsage(user, control.BucketsOf(view, user), usages); u != nil && u.OverQuota {
 			notes = append(notes, fmt.Sprintf("user %s is over quota: writes that add to its buckets are refused; see 'ais user show %s'", user.Name, user.Name))
 		}

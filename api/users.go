@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"maps"
 	"net/http"
+	"net/url"
 	"reflect"
 	"slices"
 	"time"
@@ -84,8 +85,11 @@ func (h *Handler) getUser(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
+	name, _ := url.PathUnescape(chi.URLParam(r, "user")) // the path has been parsed
 	u, err := h.userNamed(chi.URLParam(r, "user"))
-	if err != nil {
+	if external, ok := control.ExternalUser(h.config.State.View(), name); ok {
+		u = external
+	} else if err != nil {
 		return err
 	}
 	out := h.showUser(u)

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"os"
@@ -89,6 +90,8 @@ func withProviderAdd(s Surroundings, g *globals, c *cobra.Command, create *api.I
 	f.StringArrayVar(&rules, "map", nil, "give policies and groups to the users that a `RULE` matches; repeatable")
 	f.StringToStringVar(&create.Variables, "variable", nil, "`NAME=CLAIM` makes a claim the policy variable ${aws:PrincipalTag/NAME}; repeatable")
 	f.StringVar(&create.SessionMax, "session-max", "", "longest `LIFE` of a sign-in, 15m to 12h (default 12h)")
+	f.String("quota-bytes", "", "limit on the `SIZE` of all buckets that one user owns, such as 1Ti")
+	f.String("quota-objects", "", "limit on the `NUMBER` of objects in all buckets that one user owns")
 	f.StringVar(&caFile, "ca-file", "", "PEM `FILE` with the CA certificates of the provider (default: those of each node's system)")
 	f.BoolVar(&create.Force, "force", false, "replace a provider of this name")
 	c.Args, c.ValidArgsFunction = cobra.ExactArgs(2), completeNothing
@@ -101,6 +104,11 @@ func withProviderAdd(s Surroundings, g *globals, c *cobra.Command, create *api.I
 			}
 			create.Rules = append(create.Rules, rule)
 		}
+		bytes, objects, err := userQuotaFlags(c)
+		if err != nil {
+			return err
+		}
+		create.QuotaBytes, create.QuotaObjects = *cmp.Or(bytes, new(int64)), *cmp.Or(objects, new(int64))
 		if f.Changed("ca-file") {
 			text, err := os.ReadFile(caFile)
 			if err != nil {

@@ -90,6 +90,7 @@ func (c BucketCreate) apply(next *View, at ais.ControlIndex) (Result, error) {
 	}
 	b := c.Bucket
 	b.ID, b.Revision, b.Deleting = ais.BucketID(at), at, false
+	inheritQuota(next, &b)
 	next.byName = slices.Insert(slices.Clone(next.byName), i, &b)
 	next.byID = append(slices.Clone(next.byID), &b) // ids only grow
 	return Result{Bucket: &b}, nil
@@ -171,6 +172,7 @@ func (c BucketUpdate) apply(next *View, at ais.ControlIndex) (Result, error) {
 			return Result{}, existsError(next.byName[i])
 		}
 		b.Name = c.Rename
+		inheritQuota(next, &b)
 		next.byName = slices.Insert(slices.Clone(next.byName), i, &b)
 		next.byName = slices.DeleteFunc(next.byName, func(x *ais.Bucket) bool { return x == old })
 	}

@@ -85,6 +85,8 @@ var goldenCommands = []string{
 	`{"v":2,"kind":"user.put","body":{"user":{"name":"u","id":"u1","created":0,"quota_bytes":1,"quota_objects":2}}}`,
 	`{"v":3,"kind":"bucket.update","body":{"bucket":{"id":3,"name":"photos","created":0,"owner":"","policy":"","versioning":0,"revision":3},"owner":"u1"}}`,
 	`{"v":1,"kind":"key.swap","body":{"by":"k","old":[{"access_key":"k","secret":"","created":1}],"new":[{"access_key":"l","secret":"","created":2}],"max":3}}`,
+	`{"v":1,"kind":"quota.keep","body":{"bucket":"photos","bytes":1,"objects":2}}`,
+	`{"v":2,"kind":"provider.put","body":{"provider":{"name":"p","kind":"ldap","url":"","quota_bytes":1,"quota_objects":2,"created":0}}}`,
 	`{"v":1,"kind":"root.rewrap","body":{"number":1,"old":"b2xk","wrapped":"bmV3"}}`,
 	`{"v":1,"kind":"node.capacity","body":{"id":"00000000000000a1","capacity":900}}`,
 }
@@ -102,6 +104,7 @@ func TestCommandGolden(t *testing.T) {
 		UserPut{User{Name: "u", ID: "u1", QuotaBytes: 1, QuotaObjects: 2}},
 		BucketUpdate{Bucket: ais.Bucket{ID: 3, Name: "photos", Revision: 3}, Owner: "u1"},
 		KeySwap{"k", []Key{{AccessKey: "k", CreatedUnix: 1}}, []Key{{AccessKey: "l", CreatedUnix: 2}}, 3},
+		QuotaKeep{"photos", 1, 2}, ProviderPut{Provider{Name: "p", ProviderSettings: ProviderSettings{Kind: "ldap", QuotaBytes: 1, QuotaObjects: 2}}},
 		RootRewrap{1, []byte("old"), []byte("new")}, NodeCapacity{0xa1, 900}) {
 		kinds[c.Kind()] = true
 		b, err := Encode(c)

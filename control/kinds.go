@@ -69,10 +69,11 @@ var knownKinds = [...]kindRow{
 	{KindSiteChange, sitesLevel, 1, true, decodeAs[SiteChange]},
 	{KindDeviceRollback, RollbackLevel, 1, true, decodeAs[DeviceRollback]},
 	{KindKeySwap, RolesLevel, 1, true, decodeAs[KeySwap]},
-	{KindProviderPut, IdentityLevel, 1, true, decodeAs[ProviderPut]},
+	{KindProviderPut, IdentityLevel, 2, true, decodeAs[ProviderPut]},
 	{KindProviderDelete, IdentityLevel, 1, true, decodeAs[ProviderDelete]},
 	{KindLoginPut, IdentityLevel, 1, true, decodeAs[LoginPut]},
 	{KindLoginUpdate, IdentityLevel, 1, true, decodeAs[LoginUpdate]},
+	{KindQuotaKeep, QuotaKeepLevel, 1, false, decodeAs[QuotaKeep]},
 }
 
 func findKind(kind Kind) (kindRow, bool) {
@@ -134,6 +135,14 @@ func (c UserPut) version() int {
 	return 1
 }
 
+// version is 2 for a provider whose users have a quota.
+func (c ProviderPut) version() int {
+	if c.Provider.QuotaBytes != 0 || c.Provider.QuotaObjects != 0 {
+		return 2
+	}
+	return 1
+}
+
 // levelOf is the command level that a command needs: that of its kind, or of the newest thing that it says.
 func levelOf(row *kindRow, c Command) uint32 {
 	second := false // whether it says what level 2 brought
@@ -141,6 +150,10 @@ func levelOf(row *kindRow, c Command) uint32 {
 	case UserPut:
 		if c.version() == 2 {
 			return RolesLevel
+		}
+	case ProviderPut:
+		if c.version() == 2 {
+			return QuotaKeepLevel
 		}
 	case SiteChange:
 		if inner, _ := c.inner(); inner != nil { // Check reports the error

@@ -137,6 +137,8 @@ func drawCommand(t *rapid.T, v *View) Command {
 			c.Login.Provider, c.Revision = p.Name, p.Revision
 		}
 		return c
+	case KindQuotaKeep:
+		return QuotaKeep{Bucket: name(), Bytes: int64(small("quota"))}
 	case KindLoginUpdate:
 		return LoginUpdate{Provider: fmt.Sprint("provider-", small("provider"))}
 	case KindRemoteDelete:

@@ -49,6 +49,9 @@ type ProviderSettings struct {
 	Variables  map[string]string `json:"variables,omitempty"`
 	SessionMax string            `json:"session_max,omitempty"`
 
+	QuotaBytes   int64 `json:"quota_bytes,omitempty"`
+	QuotaObjects int64 `json:"quota_objects,omitempty"`
+
 	ClientID  string   `json:"client_id,omitempty"`
 	Audiences []string `json:"audiences,omitempty"`
 	Scopes    []string `json:"scopes,omitempty"`
@@ -96,6 +99,16 @@ func (v *View) Provider(name string) (*Provider, error) {
 		return nil, ais.NounErrorf(ais.NotFound, ais.NounUser, "identity provider %.100q does not exist", name)
 	}
 	return p, nil
+}
+
+// ExternalUser returns a record for a name of the form PROVIDER:NAME, whether or not that user has ever signed in.
+func ExternalUser(v *View, name string) (*User, bool) {
+	provider, own, _ := strings.Cut(name, ":")
+	p, ok := find(v.providers, provider, providerName)
+	if !ok || own == "" {
+		return nil, false
+	}
+	return &User{Name: name, ID: name, DisplayName: own, QuotaBytes: p.QuotaBytes, QuotaObjects: p.QuotaObjects}, true
 }
 
 func providerName(p *Provider) string { return p.Name }
@@ -182,6 +195,8 @@ func (c ProviderPut) check() error {
 		return invalid("kind %.100q: want oidc or ldap", p.Kind)
 	case encodedSize(p) > providerBytesMax:
 		return invalid("its settings exceed %s", FormatSize(providerBytesMax))
+	case p.QuotaBytes < 0 || p.QuotaObjects < 0:
+		return invalid("a quota must be positive, or 0 for none")
 	case !within(p.SessionMax, 15*time.Minute, sessionMax):
 		return invalid("session_max %.100q: want 15m to 12h", p.SessionMax)
 	case !within(p.Recheck, time.Second, time.Hour):

@@ -19,7 +19,15 @@ func (u *User) checkQuota() error {
 }
 
 // LimitedOwner returns the owner of a bucket if that user has a quota, or else nil.
-func (v *View) LimitedOwner(b *ais.Bucket) *User { return v.limited[b.Owner] }
+func (v *View) LimitedOwner(b *ais.Bucket) *User {
+	if u := v.limited[b.Owner]; u != nil || len(v.providers) == 0 {
+		return u
+	}
+	if u, ok := ExternalUser(v, b.Owner); ok && u.Quota() != (ais.Quota{}) {
+		return u
+	}
+	return nil
+}
 
 // BucketsOf returns the buckets that a user owns, in name order.
 func BucketsOf(v *View, u *User) []*ais.Bucket {

@@ -43,6 +43,8 @@ type snapshot struct {
 
 	Removed []ais.BucketID `json:"removed_buckets,omitempty"`
 
+	KeptQuotas []QuotaKeep `json:"kept_quotas,omitempty"` // oldest first
+
 	Replications map[ais.BucketID]*Replication `json:"replications,omitempty"`
 
 	Providers []*Provider `json:"identity_providers,omitempty"` // by name
@@ -96,6 +98,7 @@ func EncodeSnapshot(v *View) ([]byte, error) {
 		Recent:     append([]*outcome{}, v.recent...),
 		Histories:  v.histories,
 		Removed:    v.gone,
+		KeptQuotas: v.keptQuotas,
 		Devices:    v.devices,
 		Endpoints:  v.endpoints,
 		nextState:  v.next,
@@ -168,6 +171,7 @@ func (s *snapshot) view() (*View, error) {
 		set:        s.Config,
 		config:     newConfig(s.Config[""]),
 		gone:       s.Removed,
+		keptQuotas: s.KeptQuotas,
 		next:       s.nextState,
 	}
 	for _, fill := range [...]func(*View) error{s.buckets, s.deletes, s.copyHistories, s.accessKeys, s.people, s.rootKeys, s.remoteList, s.identities, s.siteList, s.replicationList, s.blockDevices, s.register, s.proposals} {

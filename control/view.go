@@ -44,6 +44,8 @@ type View struct {
 
 	deletions []Deletion // by bucket: of those that are being deleted, which node asked
 
+	keptQuotas []QuotaKeep // oldest first; each name once
+
 	gone []ais.BucketID // removed buckets, oldest first; at most removedMax
 
 	histories map[ais.BucketID]*ais.CopyHistory // of buckets whose policy has changed

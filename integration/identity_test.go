@@ -45,7 +45,7 @@ func TestIdentityProviders(t *testing.T) {
 	admin(t, "", "bucket", "create", "shared")
 	admin(t, "", "policy", "set", "team", config(t, teamPolicy))
 	admin(t, "", "user", "group", "set", "teams", "team")
-	addStaff := slices.Concat([]string{"identity", "add", "ldap", "staff", directory.ldaps, "--map", "groups=Analysts -> group:teams", "--variable", "team=ou", "--recheck", "1s"}, directory.flags())
+	addStaff := slices.Concat([]string{"identity", "add", "ldap", "staff", directory.ldaps, "--map", "groups=Analysts -> group:teams", "--variable", "team=ou", "--recheck", "1s", "--quota-objects", "2"}, directory.flags())
 	if _, err := runAIS(t.Context(), gateway, strings.NewReader("wrong"), addStaff...); err == nil || !strings.Contains(err.Error(), "Invalid Credentials") {
 		t.Errorf("a wrong bind password: got %v", err)
 	}
@@ -68,6 +68,7 @@ func TestIdentityProviders(t *testing.T) {
 		}
 	})
 	f.run(t, "ais login", func(t *testing.T) { testLoginCommand(t, gateway) })
+	f.run(t, "the quota of a user", func(t *testing.T) { testProviderQuota(t, gateway, admin) })
 	f.run(t, "boto3", func(t *testing.T) { testWebIdentity(t, gateway, admin) })
 	f.run(t, "changes in the directory", func(t *testing.T) {
 		alice, bob, carol := signInAs(t, gateway, "alice"), signInAs(t, gateway, "bob"), signInAs(t, gateway, "carol")
@@ -136,6 +137,28 @@ func testPasswords(t *testing.T, n *node) {
 		}
 	}
 	signInAs(t, n, "o(d*d)")
+	reply, err := plain.Post(n.url()+"/?Action=AssumeRoleWithLDAPIdentity&LDAPUsername=alice&LDAPPassword=alice-password", "", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := readReply(reply); err != nil || !strings.Contains(string(got.body), "<SessionToken>") {
+		t.Errorf("parameters in the query: got %v, %v", got, err)
+	}
+}
+
+// testProviderQuota gives two buckets to a user who is not signed in, through a file.
+func testProviderQuota(t *testing.T, n *node, admin func(*testing.T, string, ...string) string) {
+	admin(t, "", "apply", "-f", config(t, "buckets: [{name: first, owner: 'staff:dave'}, {name: second, owner: 'staff:dave'}]"))
+	admin(t, "x", "put", "-", "first/a")
+	admin(t, "x", "put", "-", "second/a")
+	if _, err := runAIS(t.Context(), n, strings.NewReader("x"), "put", "-", "second/b"); err == nil || !strings.Contains(err.Error(), `quota of user "staff:dave"`) {
+		t.Errorf("a third object: got %v", err)
+	}
+	for command, want := range map[string]string{"export": "owner: staff:dave", "user show staff:dave": "2 objects", "show cluster": "user staff:dave is over quota"} {
+		if got := admin(t, "", strings.Fields(command)...); !strings.Contains(got, want) {
+			t.Errorf("ais %s: got %s, want %q", command, got, want)
+		}
+	}
 }
 
 // signInAs uses MinIO's client library.

@@ -13,6 +13,10 @@ type IdentitySettings struct {
 	Variables  map[string]string `json:"variables,omitempty"`   // the claim of each ${aws:PrincipalTag/NAME}
 	SessionMax string            `json:"session_max,omitempty"` // the longest life of credentials: 15m to 12h, the default
 
+	// A quota applies to each user, and limits the sum of the buckets that the user owns; 0 is no limit.
+	QuotaBytes   int64 `json:"quota_bytes,omitempty"`
+	QuotaObjects int64 `json:"quota_objects,omitempty"`
+
 	ClientID  string   `json:"client_id,omitempty"`  // without it, only the tokens of workloads are accepted
 	Audiences []string `json:"audiences,omitempty"`  // accepted beside the client id
 	Scopes    []string `json:"scopes,omitempty"`     // default: openid, profile and email

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -133,7 +134,14 @@ func readBuckets(ctx context.Context, c *api.Client, detail func(string) bool) (
 	for _, u := range users {
 		owners[u.ID] = u.Name
 	}
+	providers, err := api.Identity{Client: c}.Providers(ctx)
+	if err != nil && !ais.IsKind(err, ais.Denied) && !ais.IsKind(err, ais.NotFound) { // an earlier release has no such route
+		return nil, err
+	}
 	for _, b := range buckets {
+		if slices.ContainsFunc(providers, func(p api.IdentityProvider) bool { return strings.HasPrefix(b.Owner, p.Name+":") }) {
+			owners[b.Owner] = cmp.Or(owners[b.Owner], b.Owner)
+		}
 		if checkBucketName(b.Name) != nil {
 			continue // of a block device, or of events
 		}

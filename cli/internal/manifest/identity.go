@@ -33,7 +33,7 @@ func identityKind() *kind {
 		checkName: func(name string) error {
 			return control.Check(control.ProviderPut{Provider: control.Provider{Name: name, ProviderSettings: control.ProviderSettings{Kind: control.ProviderOIDC}}})
 		},
-		fields: []field{
+		fields: append([]field{
 			{name: "kind", parse: scalar(verbatim), zero: ""},
 			{name: "url", parse: scalar(verbatim), zero: ""},
 			{name: "ca", parse: parseCertificates, zero: "", prune: true},
@@ -46,7 +46,7 @@ func identityKind() *kind {
 			{name: "secret", parse: parseSecret},
 			{name: "variables", parse: structured[map[string]string](), zero: map[string]string{}, prune: true},
 			{name: "rules", parse: structured[[]rule](), zero: []rule{}, prune: true},
-		},
+		}, quotaFields()...),
 		write: func(ctx context.Context, c *api.Client, s *step) error {
 			create := api.IdentityProviderCreate{Name: s.want.name, Force: s.have != nil}
 			if err := toWire(s.merged(), &create); err != nil {
@@ -81,7 +81,8 @@ func readProviders(ctx context.Context, c *api.Client, _ func(string) bool) (all
 		r := &resource{name: p.Name, values: map[string]any{"kind": p.Kind, "url": p.URL, "ca": p.CA, "client_id": p.ClientID,
 			"name_claim": p.NameClaim, "audiences": nameSet(p.Audiences), "scopes": nameSet(p.Scopes), "bind_dn": p.BindDN,
 			"user_base": p.UserBase, "user_attribute": p.UserAttribute, "user_filter": p.UserFilter, "group_base": p.GroupBase,
-			"group_filter": p.GroupFilter, "recheck": recheck, "session_max": sessionMax, "variables": p.Variables, "rules": rules}}
+			"group_filter": p.GroupFilter, "recheck": recheck, "session_max": sessionMax, "variables": p.Variables, "rules": rules,
+			"quota_bytes": size(p.QuotaBytes), "quota_objects": p.QuotaObjects}}
 		if p.HasSecret {
 			r.values["secret"] = secret{}
 		}

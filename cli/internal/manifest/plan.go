@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/ais/ais/access"
 	api "github.com/ais/ais/api/client"
@@ -129,6 +130,10 @@ func (p *planner) checkReferences(ctx context.Context, f *field, value any) {
 // checkExist refuses a field that names something which neither the file nor the cluster has.
 func (p *planner) checkExist(ctx context.Context, field, section string, names []string) {
 	for _, name := range names {
+		section := section
+		if provider, _, external := strings.Cut(name, ":"); external && section == sectionUsers {
+			section, name = sectionIdentity, provider
+		}
 		role := section == sectionPolicies && access.Role(name) != "" // it has two names, and only one is listed
 		if role || find(p.sections[section], name) != nil || find(p.live(ctx, section), name) != nil {
 			continue

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/program/flow"
@@ -101,6 +102,17 @@ func (k *Buckets) UpdateBucket(ctx context.Context, bucket ais.Bucket) (*ais.Buc
 		k.config.Updated(ctx, b)
 	}
 	return b, err
+}
+
+var _ gate.QuotaKeeper = (*Buckets)(nil)
+
+// KeepQuota implements gate.QuotaKeeper. It does nothing until all nodes are upgraded.
+func (k *Buckets) KeepQuota(ctx context.Context, name string, q ais.Quota) error {
+	if v := k.config.State.View(); v.Level() < control.QuotaKeepLevel || control.KeptQuota(v, name) == q {
+		return nil
+	}
+	_, _, err := k.config.State.Propose(ctx, control.QuotaKeep{Bucket: name, Bytes: q.Bytes, Objects: q.Objects})
+	return err
 }
 
 // spread waits until each other node has applied an index or has failed to answer.

@@ -124,27 +124,40 @@ func TestLongRequestKeepsTheLimitsOfItsKey(t *testing.T) {
 	}
 }
 
+type bucketTable = Buckets
+
+type keptQuotas struct {
+	bucketTable
+	kept map[string]ais.Quota
+}
+
+func (k keptQuotas) DeleteBucket(context.Context, string) error { return nil }
+
+func (k keptQuotas) KeepQuota(_ context.Context, name string, q ais.Quota) error {
+	k.kept[name] = q
+	return nil
+}
+
 func TestOwnerCannotShedAQuota(t *testing.T) {
 	t.Parallel()
-	const creates = `"Effect": "Allow", "Action": "s3:CreateBucket", "Resource": "*"`
 	for _, c := range []struct {
-		policy     string
+		role       string
 		has, fresh ais.Quota
-		allowed    bool
+		kept       bool
 	}{
-		{creates, ais.Quota{}, ais.Quota{Bytes: 5}, true},
-		{creates, ais.Quota{Bytes: 5}, ais.Quota{}, false},
-		{creates, ais.Quota{Bytes: 5}, ais.Quota{Bytes: 5}, true},
-		{creates, ais.Quota{Bytes: 5}, ais.Quota{Bytes: 6}, false},
-		{creates, ais.Quota{Bytes: 9, Objects: 1}, ais.Quota{Bytes: 5}, false},
-		{creates + `, "Condition": {"IpAddress": {"aws:SourceIp": "192.168.0.0/16"}}`, ais.Quota{Bytes: 5}, ais.Quota{}, false},
-		{"monitor", ais.Quota{Bytes: 5}, ais.Quota{}, true},
-		{"admin", ais.Quota{Bytes: 5}, ais.Quota{}, true},
+		{"operator", ais.Quota{}, ais.Quota{Bytes: 5}, false},
+		{"operator", ais.Quota{Bytes: 5}, ais.Quota{}, true},
+		{"operator", ais.Quota{Bytes: 5}, ais.Quota{Bytes: 5}, false},
+		{"operator", ais.Quota{Bytes: 5}, ais.Quota{Bytes: 6}, true},
+		{"operator", ais.Quota{Bytes: 9, Objects: 1}, ais.Quota{Bytes: 5}, true},
+		{"admin", ais.Quota{Bytes: 5}, ais.Quota{}, false},
 	} {
-		caller := callerOf(t, auth.Identity{User: &access.User{ID: "alice", Policies: []*policy.Policy{parsed(t, c.policy)}}}, userTable{}, c.fresh)
-		err := caller.AllowRemoval(&ais.Bucket{ID: 1, Name: "own", Owner: "alice", Properties: withQuota(nil, c.has)}, nil, nil)
-		if (err == nil) != c.allowed {
-			t.Errorf("%+v: got %v", c, err)
+		caller := callerOf(t, auth.Identity{User: &access.User{ID: "alice", Policies: []*policy.Policy{parsed(t, c.role)}}}, userTable{}, c.fresh)
+		table := keptQuotas{kept: map[string]ais.Quota{"own": {Objects: 77}}}
+		caller.gate.config.Buckets = table
+		err := caller.DeleteBucket(&ais.Bucket{ID: 1, Name: "own", Owner: "alice", Properties: withQuota(nil, c.has)}, IfEmpty)
+		if want := map[bool]ais.Quota{true: c.has}[c.kept]; err != nil || table.kept["own"] != want {
+			t.Errorf("%+v: got %v, and the name keeps %+v", c, err, table.kept["own"])
 		}
 	}
 }

@@ -126,6 +126,9 @@ func (c *Caller) UpdateBucket(old *ais.Bucket, b ais.Bucket, named ...string) (*
 		if err := c.allowRename(old, b.Name); err != nil {
 			return nil, err
 		}
+		if err := c.vacate(old); err != nil {
+			return nil, err
+		}
 	}
 	return c.gate.config.Buckets.UpdateBucket(c.ctx, b)
 }
@@ -171,9 +174,6 @@ func (c *Caller) allowRename(old *ais.Bucket, name string) error {
 	}
 	if name == notify.Bucket {
 		return nameReserved()
-	}
-	if err := c.allowVacate(old); err != nil {
-		return err
 	}
 	escapes := func(p *policy.Policy) bool { return p.EscapedByRename(old.Name, name) }
 	if slices.ContainsFunc(c.narrowing(), escapes) || slices.ContainsFunc(c.identity.User.Policies, escapes) {

@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"context"
 	"maps"
 	"strconv"
 
@@ -29,15 +30,23 @@ func withQuota(properties map[string]string, q ais.Quota) map[string]string {
 	return all
 }
 
-// allowVacate refuses to free a bucket's name if the caller could then create it again with a higher quota.
-func (c *Caller) allowVacate(b *ais.Bucket) error {
+// QuotaKeeper is the optional part of Buckets that lets a quota outlast its bucket.
+type QuotaKeeper interface {
+	// KeepQuota limits the buckets that get a name from now on. The zero quota frees the name.
+	KeepQuota(ctx context.Context, name string, q ais.Quota) error
+}
+
+// vacate is called before a bucket loses its name. If its quota is lower than that of a new bucket, the name keeps it,
+// unless the caller could have lifted it.
+func (c *Caller) vacate(b *ais.Bucket) error {
+	keeper, ok := c.gate.config.Buckets.(QuotaKeeper)
+	if !ok {
+		return nil
+	}
 	has, fresh := b.Quota(), c.gate.defaultQuota()
 	tighter := func(has, fresh int64) bool { return has > 0 && (fresh == 0 || has < fresh) }
 	if !tighter(has.Bytes, fresh.Bytes) && !tighter(has.Objects, fresh.Objects) || c.Admin() == nil {
-		return nil
+		has = ais.Quota{}
 	}
-	if c.decide(createBucket, Resource{Bucket: &ais.Bucket{Name: b.Name}}) != nil && !c.conditional {
-		return nil
-	}
-	return ais.NounErrorf(ais.Denied, ais.NounPolicy, "bucket %q has a lower quota than a new bucket gets, so only an administrator may delete or rename it", b.Name)
+	return keeper.KeepQuota(c.ctx, b.Name, has)
 }

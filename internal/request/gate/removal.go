@@ -28,9 +28,6 @@ func (c *Caller) AllowRemoval(b *ais.Bucket, versions []ais.ListEntry, uploads [
 	if err := c.allowAll(b, []string{deleteBucket, emptyBucket}); err != nil {
 		return err
 	}
-	if err := c.allowVacate(b); err != nil {
-		return err
-	}
 	if err := c.allowPurge(b, versions); err != nil {
 		return err
 	}
@@ -46,7 +43,7 @@ func (c *Caller) DeleteBucket(b *ais.Bucket, with Removal) error {
 	if err := c.allowAll(b, actions); err != nil {
 		return err
 	}
-	if err := c.allowVacate(b); err != nil {
+	if err := c.vacate(b); err != nil {
 		return err
 	}
 	for try := 1; ; try++ {

@@ -1,7 +1,6 @@
 package users
 
 import (
-	"strings"
 	"sync"
 
 	"github.com/ais/ais/access"
@@ -79,12 +78,9 @@ func (d *Directory) external(name string) (*access.User, bool) {
 	if access.IsLogin(name) {
 		return d.Login(name)
 	}
-	provider, own, _ := strings.Cut(name, ":")
-	if own == "" {
+	u, ok := control.ExternalUser(d.state.View(), name)
+	if !ok {
 		return nil, false
 	}
-	if _, err := d.state.View().Provider(provider); err != nil {
-		return nil, false
-	}
-	return &access.User{ID: name, Name: name, DisplayName: own}, true
+	return &access.User{ID: u.ID, Name: u.Name, DisplayName: u.DisplayName}, true
 }
