@@ -41,10 +41,10 @@ func createProvider(h *Handler, w http.ResponseWriter, r *http.Request) error {
 		return noRoute(r.Method, r.URL.Path)
 	}
 	view := h.config.State.View()
-	if err := control.CheckLevel(view, control.ProviderPut{}); err != nil {
+	p := control.Provider{Name: in.Name, ProviderSettings: convert[control.ProviderSettings](in.IdentitySettings), CreatedUnix: askedOf(r).at.UnixMilli()}
+	if err := control.CheckLevel(view, control.ProviderPut{Provider: p}); err != nil {
 		return err
 	}
-	p := control.Provider{Name: in.Name, ProviderSettings: convert[control.ProviderSettings](in.IdentitySettings), CreatedUnix: askedOf(r).at.UnixMilli()}
 	if old, err := view.Provider(in.Name); err == nil && !in.Force {
 		return ais.NounErrorf(ais.Exists, ais.NounUser, "identity provider %q exists: use --force to replace it", in.Name)
 	} else if err == nil {
@@ -64,6 +64,9 @@ func createProvider(h *Handler, w http.ResponseWriter, r *http.Request) error {
 	}
 	if len(p.Rules) == 0 {
 		warn(w, "the provider has no rules, so nobody can sign in")
+	}
+	if !control.SandboxesPages(view) && p.ClientID != "" {
+		warn(w, "to protect the sign-in, stored pages that are opened in path style now run in a sandbox, without cookies or browser storage; a bucket's own host name is not affected")
 	}
 	return answer(w, http.StatusCreated, showProvider(h.config.State.View(), &p, askedOf(r).at))
 }

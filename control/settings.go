@@ -26,6 +26,7 @@ const (
 	ClusterBrake            Name = "cluster.brake"
 	ClusterLease            Name = "cluster.lease"
 	ClusterOutAfter         Name = "cluster.out_after"
+	ConsoleSandbox          Name = "console.sandbox"
 	ECArrivalSize           Name = "ec.arrival_size"
 	ECIdle                  Name = "ec.idle"
 	ECSetSize               Name = "ec.set_size"
@@ -134,6 +135,8 @@ var settings = [...]Setting{
 		Help: "Duration of a target's lease. A target that does not renew it in time is marked down, and other targets serve its slots."},
 	{Name: ClusterOutAfter, Type: TypeDuration, Default: "10m", Scope: ScopeCluster, min: "1s",
 		Help: "How long a node can be down before it is marked out and its data is restored on other targets."},
+	{Name: ConsoleSandbox, Type: TypeBool, Default: "false", Scope: ScopeCluster,
+		Help: "Keep every stored page that is opened in path style out of the console's origin. If false, that is done only over plain HTTP, and while people can sign in through OpenID Connect."},
 	{Name: ECArrivalSize, Type: TypeSize, Default: "4MiB", Scope: ScopeNode,
 		Help: "Objects and parts of at least this size are erasure-coded as they arrive. Smaller ones are replicated first. 0 replicates all of them first."},
 	{Name: ECIdle, Type: TypeDuration, Default: "1h", Scope: ScopeNode, min: "1s", max: "8760h",

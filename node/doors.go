@@ -113,7 +113,7 @@ func domains(c *control.Config, name control.Name) []string {
 // openFront returns what serves the public port: the console, the gateway, and behind it the handlers.
 func (n *node) openFront(g *group) *front.Server {
 	h := n.doors.Front()
-	web := console.New(n.bucketDomains)
+	web := console.New(n.bucketDomains, func() bool { return control.SandboxesPages(n.state.View()) })
 	h.S3, h.API = web.Wrap(n.gateway.S3), web.Wrap(aistore.RedirectUploads(n.gateway.API))
 	config := n.frontConfig()
 	config.Observe = (&frontend.Auditor{Node: n.id(), Server: &n.doors, Administrative: n.observer.Audit, Requests: n.observer.Requests}).Observe

@@ -98,6 +98,7 @@ func (n *keyNode) set(s control.Setting, value string) {
 type s3Reply struct {
 	status int
 	body   string
+	header http.Header
 }
 
 func (r s3Reply) says(text string) bool { return strings.Contains(r.body, text) }
@@ -123,7 +124,7 @@ func (n *keyNode) s3(line string, headers ...string) s3Reply {
 	body, err := io.ReadAll(reply.Body)
 	mustSucceed(n.t, err)
 	mustSucceed(n.t, reply.Body.Close())
-	return s3Reply{reply.StatusCode, string(body)}
+	return s3Reply{reply.StatusCode, string(body), reply.Header}
 }
 
 func (n *keyNode) newBucket() *api.Bucket {

@@ -36,7 +36,9 @@ func ask(h *Handler, request, contentType string, headers ...string) *fasthttp.R
 	return &ctx.Response
 }
 
-func newHandler() *Handler { return New(func() []string { return []string{"S3.example.org."} }) }
+func newHandler() *Handler {
+	return New(func() []string { return []string{"S3.example.org."} }, func() bool { return false })
+}
 
 func TestRouting(t *testing.T) {
 	h := newHandler()
@@ -73,7 +75,7 @@ func TestRouting(t *testing.T) {
 	}
 }
 
-func TestStoredPagesAreSandboxedOnlyWithoutOpenerIsolation(t *testing.T) {
+func TestWhichStoredPagesAreSandboxed(t *testing.T) {
 	h := newHandler()
 	sandboxed := func(host, contentType string, headers ...string) bool {
 		return string(ask(h, "GET "+host+"/photos/page", contentType, headers...).Header.Peek("Content-Security-Policy")) == storedPagePolicy
@@ -95,6 +97,14 @@ func TestStoredPagesAreSandboxedOnlyWithoutOpenerIsolation(t *testing.T) {
 	}
 	if sandboxed("photos.s3.example.org", "text/html", browser) {
 		t.Error("a bucket's own host got the sandbox")
+	}
+
+	h.sandbox = func() bool { return true }
+	if !sandboxed("node", "text/html", browser, "Sec-Fetch-Mode: navigate") || !sandboxed("node", "text/html", "User-Agent: fills a cache") {
+		t.Error("a page escaped the sandbox for all pages")
+	}
+	if sandboxed("photos.s3.example.org", "text/html", browser) || sandboxed("node", "application/pdf", browser) {
+		t.Error("the sandbox for all pages covers a bucket's own host or a PDF")
 	}
 }
 

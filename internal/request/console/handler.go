@@ -17,13 +17,14 @@ const Path = "/_console/"
 // Handler serves the console in front of the S3 and REST handlers. It is safe for any number of goroutines.
 type Handler struct {
 	domains func() []string
+	sandbox func() bool
 	site    func() *site // compressed at the first request
 }
 
 // New returns a handler. domains returns the names under which buckets and their websites have hosts of their own.
-// Requests to such a host are never changed.
-func New(domains func() []string) *Handler {
-	return &Handler{domains: domains, site: sync.OnceValue(loadSite)}
+// Requests to such a host are never changed. While sandbox returns true, no other stored page gets the console's origin.
+func New(domains func() []string, sandbox func() bool) *Handler {
+	return &Handler{domains: domains, sandbox: sandbox, site: sync.OnceValue(loadSite)}
 }
 
 // Wrap returns a handler that serves the console and passes all other requests to next.
@@ -42,7 +43,7 @@ func (h *Handler) Wrap(next fasthttp.RequestHandler) fasthttp.RequestHandler {
 			ctx.SetStatusCode(fasthttp.StatusFound)
 			ctx.Response.Header.Set("Location", Path)
 			ctx.Response.Header.Set("Cache-Control", "no-store")
-		case ignoresOpenerPolicy(&ctx.Request.Header) && !h.isBucketHost(ctx):
+		case (h.sandbox() || ignoresOpenerPolicy(&ctx.Request.Header)) && !h.isBucketHost(ctx):
 			next(ctx)
 			if mayRunScript(&ctx.Response) {
 				ctx.Response.Header.Set("Content-Security-Policy", storedPagePolicy)

@@ -104,6 +104,12 @@ test("OpenID Connect", async (t) => {
     await see(page, "did not start in this tab");
   });
 
+  await t.test("a stored page is not in the origin to which the provider sends codes", async (t) => {
+    const stored = await newPage(t);
+    await stored.goto(`${endpoint}/public/page.html`); // from isolation.js
+    assert.deepEqual(await stored.evaluate(() => [window.ran, window.origin]), [true, "null"]);
+  });
+
   await t.test("ais login waits for the approval in a browser", async (t) => {
     const options = { env: { XDG_CONFIG_HOME: join(dir, "alice") }, signal: t.signal };
     const run = (...args) => promisify(execFile)(process.env.AIS_BIN, args, options);
@@ -133,7 +139,7 @@ test("OpenID Connect", async (t) => {
 
 test("a person signs in with the password of an LDAP directory", async (t) => {
   const { args, password } = JSON.parse(process.env.AIS_SLAPD);
-  await ais(["identity", "add", "ldap", "staff", ...args, "--map", "groups=analysts -> policy:readonly"], password);
+  await ais(["identity", "add", "ldap", "staff", ...args, "--map", "groups=analysts -> policy:monitor"], password);
   t.after(() => ais(["identity", "rm", "staff"]));
   const page = await newPage(t);
   await page.goto(`${endpoint}/_console/#/buckets`);
@@ -143,5 +149,7 @@ test("a person signs in with the password of an LDAP directory", async (t) => {
   await see(page, "The user name or the password is wrong.");
   await page.getByLabel("Password").fill("alice-password");
   await button(page, "Sign in with staff").click();
-  await see(page, "staff:alice");
+  await see(page.getByTitle("staff:alice"), "alice Example");
+  await page.goto(`${endpoint}/_console/#/logs/audit`);
+  await see(page.getByRole("row").filter({ hasText: "staff:alice" }), "alice Example");
 });

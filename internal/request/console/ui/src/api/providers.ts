@@ -17,7 +17,8 @@ export const listProviders = async () => (await ask<{ providers: LoginChoice[] }
 
 async function complete(proof: object) {
   const login = await ask<Login>("/v1/login", proof);
-  await startSession(login.access_key!, login.secret_key!, login.session_token!, login.expires!);
+  const holder = { user: login.user!, person: login.display_name };
+  await startSession(login.access_key!, login.secret_key!, login.session_token!, login.expires!, holder);
 }
 
 export const signInWithPassword = (provider: string, username: string, password: string) =>

@@ -8,6 +8,8 @@ import { parseXML, textOf } from "./xml";
 
 export interface Session {
   user: string;
+  /** What an identity provider calls the user, whose name may be a mere id. */
+  person?: string;
   /** The access key that signed in. Its secret is not kept. A user of an identity provider has none. */
   accessKey?: string;
   temporary: Credentials;
@@ -64,16 +66,18 @@ export async function signIn(accessKey: string, secretKey: string) {
   const { credentials } = await verify(accessKey, secretKey);
   const reply = await sts(`Action=GetSessionToken&DurationSeconds=${lifeSeconds}`, credentials);
   const field = (name: string) => textOf(reply, name);
-  await startSession(field("AccessKeyId"), field("SecretAccessKey"), field("SessionToken"), field("Expiration"), accessKey);
+  await startSession(field("AccessKeyId"), field("SecretAccessKey"), field("SessionToken"), field("Expiration"), { accessKey });
 }
 
-/** Signs in with temporary credentials. accessKey is the key that asked for them, if one did. */
-export async function startSession(key: string, secret: string, token: string, expiry: string, accessKey?: string) {
+type Holder = Partial<Pick<Session, "accessKey" | "user" | "person">>;
+
+/** Signs in with temporary credentials. */
+export async function startSession(key: string, secret: string, token: string, expiry: string, holder: Holder) {
   const { credentials, arn } = await verify(key, secret, token);
   const user = arn.split("/")[1] ?? "root"; // assumed-role/USER/SESSION
   const started: Session = {
     user,
-    accessKey,
+    ...holder,
     temporary: credentials,
     expires: Date.parse(expiry),
     ended: false,

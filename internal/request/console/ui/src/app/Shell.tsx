@@ -65,9 +65,11 @@ export function Shell({ session }: { session: Session }) {
         </nav>
         <div class="account">
           <span class="avatar" aria-hidden="true">
-            {session.user.charAt(0)}
+            {(session.person ?? session.user).charAt(0)}
           </span>
-          <span class="grow truncate strong">{session.user}</span>
+          <span class="grow truncate strong" title={session.user}>
+            {session.person ?? session.user}
+          </span>
           <IconButton
             icon={isDark ? Sun : Moon}
             label={isDark ? "Use the light theme" : "Use the dark theme"}

@@ -37,9 +37,17 @@ export const Messages = ({ entries }: { entries: Entry[] }) => (
 );
 
 /** The fields of a line of the audit log that the table shows. */
-type Line = Partial<Record<"user" | "auth" | "operation" | "path" | "source_ip" | "error", string> & { status: number }>;
+type Line = Partial<Record<"user" | "person" | "auth" | "operation" | "path" | "source_ip" | "error", string> & { status: number }>;
 
 const lineOf = (entry: Entry) => (entry.record ?? {}) as Line;
+
+/** People may choose their own names at a provider, so the user is always shown too. */
+const Who = ({ user, person, auth }: Line) => (
+  <>
+    {person && <p>{person}</p>}
+    <p class={person && "muted name"}>{user ?? (auth === "failed" ? "Not verified" : "–")}</p>
+  </>
+);
 
 export const Records = ({ entries }: { entries: Entry[] }) => (
   <Table
@@ -48,7 +56,7 @@ export const Records = ({ entries }: { entries: Entry[] }) => (
     id={({ id }) => String(id)}
     columns={[
       time,
-      { title: "User", cell: (entry) => lineOf(entry).user ?? (lineOf(entry).auth === "failed" ? "Not verified" : "–") },
+      { title: "User", cell: (entry) => <Who {...lineOf(entry)} /> },
       {
         title: "Operation",
         kind: "main",
