@@ -63,7 +63,8 @@ func (f *File) err() error {
 // Parse checks all that needs no cluster, and reads the secrets. The error is an *Error.
 func Parse(s Source) (*File, error) {
 	f := &File{Source: s, sections: map[string][]*resource{}}
-	root := f.document(typed.Text(s.Text))
+	text := typed.Text(s.Text)
+	root := f.document(text)
 	if root == nil {
 		return nil, f.err()
 	}
@@ -83,6 +84,9 @@ func Parse(s Source) (*File, error) {
 		default:
 			f.parseList(all[i], e.value, nil)
 		}
+	}
+	if at := bytes.Index(text, []byte(":\u00a0")); at >= 0 && len(f.problems) > 0 { // such a line is valid YAML, but no key
+		f.failSpace(text, at)
 	}
 	return f, f.err()
 }
@@ -127,13 +131,17 @@ func (f *File) failSyntax(err error, text []byte) {
 	if several, ok := errors.AsType[*yaml.TypeError](err); ok {
 		messages = several.Errors
 	} else if at := regexp.MustCompile(`(?m)^ *(\t|\x{a0})|:\x{a0}`).FindIndex(text); at != nil {
-		f.fail(1+bytes.Count(text[:at[0]], []byte("\n")), "a tab or a no-break space: YAML needs plain spaces to indent, and after a key")
+		f.failSpace(text, at[0])
 	}
 	for _, message := range messages {
 		m := yamlLine.FindStringSubmatch(message)
 		line, _ := strconv.Atoi(m[1])
 		f.fail(max(line, 1), "invalid YAML: %s", message[len(m[0]):])
 	}
+}
+
+func (f *File) failSpace(text []byte, at int) {
+	f.fail(1+bytes.Count(text[:at], []byte("\n")), "a tab or a no-break space: YAML needs plain spaces to indent, and after a key")
 }
 
 // parseList reads the resources of a section. user is set for the access keys of a user.
