@@ -125,11 +125,11 @@ towns: ## simulate replication with crashing disks and other faults, for the see
 	AIS_TOWN_SEEDS=$(TOWNS) go test -count=1 -timeout 4h -run '^TestTown(OfPolicies|OfDisks|InSlowMotion)?$$' ./target
 
 .PHONY: small-clusters
-small-clusters: ## every sequence of up to three faults on 1 to 4 nodes; SAMPLE (k/n) runs every n-th from the k-th
+small-clusters: ## simulate every sequence of up to three faults on 1 to 4 nodes; SAMPLE (k/n) runs every n-th from the k-th
 	AIS_SAMPLE=$(or $(SAMPLE),0/1) go test -count=1 -timeout 6h -run '^TestSmallClusters$$' ./target
 
 .PHONY: enumerate
-enumerate: ## enumerate what disks claim and drop with FAULTS (1) more faults in each trace than make test
+enumerate: ## check the rules for disk failures exhaustively, with FAULTS (1) more faults in each trace than make test
 	AIS_FAULTS=$(or $(FAULTS),1) go test -count=1 -timeout 6h -v ./target/internal/holding
 
 .PHONY: mutants
