@@ -81,6 +81,7 @@ func bucketRule(effect, actions, condition string) string {
 
 // TestAccess sends everything through a node that holds no data.
 func TestAccess(t *testing.T) {
+	t.Parallel()
 	f := startFleet(t, 1)
 	home, gateway := f.nodes[0], f.add("--roles", "proxy")
 	f.agree(agreeMax)

@@ -397,6 +397,7 @@ func aisFolders(n *node) folderClient {
 
 // TestClientRestic backs a tree up, checks the repository, and restores it.
 func TestClientRestic(t *testing.T) {
+	t.Parallel()
 	requireProgram(t, "restic")
 	n := startNode(t)
 	newRaw(n).makeBucket(t, "restic")

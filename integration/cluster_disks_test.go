@@ -20,6 +20,7 @@ import (
 // TestClusterSyncsTreeWhileDisksFail runs aws s3 sync against three nodes of two disks while disks leave, rot and
 // return, and wants the same tree back. One node is harmed at a time, which two copies must survive.
 func TestClusterSyncsTreeWhileDisksFail(t *testing.T) {
+	t.Parallel()
 	requireProgram(t, "aws")
 	const bucket, files, batch = "tree", 800, 100
 	f := startTwoDiskFleet(t, 3)

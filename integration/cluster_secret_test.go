@@ -128,6 +128,7 @@ func (v *vault) restoreFromExport(n *node) {
 }
 
 func TestClusterChangesItsSecretNodeByNode(t *testing.T) {
+	t.Parallel()
 	v := newVault(startFleet(t, 3))
 	a, b, c := v.nodes[0], v.nodes[1], v.nodes[2]
 	v.awaitVoters(hangMax, a, 3)
@@ -161,6 +162,7 @@ func TestClusterChangesItsSecretNodeByNode(t *testing.T) {
 }
 
 func TestClusterIsRestoredFromAnExportAndTheCurrentSecret(t *testing.T) {
+	t.Parallel()
 	v := newVault(startFleet(t, 1))
 	n := v.nodes[0]
 	n.crashInto(secondSecret)
@@ -171,6 +173,7 @@ func TestClusterIsRestoredFromAnExportAndTheCurrentSecret(t *testing.T) {
 
 // A release leaves each root key under the secret of its time, and a node that joins later cannot open them.
 func TestCompatSecretChangedByARelease(t *testing.T) {
+	t.Parallel()
 	forEachRelease(t, func(t *testing.T, source string) {
 		v := newVault(startFleetOf(t, buildSource(t, source), 1))
 		old := v.nodes[0]

@@ -23,6 +23,7 @@ type publicInterface struct {
 
 // TestCompatInterface checks that every name of every release still exists.
 func TestCompatInterface(t *testing.T) {
+	t.Parallel()
 	var current *publicInterface
 	forEachRelease(t, func(t *testing.T, source string) {
 		released := readInterface(t, source)
@@ -43,6 +44,7 @@ func TestCompatInterface(t *testing.T) {
 
 // TestCompatDetectsRemovals edits the source of the first release and checks that each lost name is reported.
 func TestCompatDetectsRemovals(t *testing.T) {
+	t.Parallel()
 	edits := []struct {
 		category, fact string
 		file, from, to string

@@ -50,6 +50,7 @@ func TestCompatRollingUpgrade(t *testing.T) {
 // TestCompatOfflineUpgrade kills a released cluster and starts the current build on its disks.
 // In a rolling upgrade, repair from the other replicas could hide that a node cannot read its old files.
 func TestCompatOfflineUpgrade(t *testing.T) {
+	t.Parallel()
 	forEachRelease(t, func(t *testing.T, source string) {
 		d := storeReleaseData(t, source)
 		f := d.fleet

@@ -16,6 +16,7 @@ import (
 )
 
 func TestClientFeatures(t *testing.T) {
+	t.Parallel()
 	n := startNode(t)
 	features(t, n, n)
 }

@@ -20,6 +20,7 @@ func (f *fleet) addTarget() (gateway *node) {
 
 // TestThroughGateway repeats the S3 tests through a node that holds no data.
 func TestThroughGateway(t *testing.T) {
+	t.Parallel()
 	n := startPatientFleet(t, "--roles", "proxy").addTarget()
 	t.Run("bad input", func(t *testing.T) { badInput(t, n) })
 	t.Run("chunked uploads", func(t *testing.T) { chunkedUploads(t, n) })

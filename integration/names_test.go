@@ -87,7 +87,10 @@ func anyName(string) string { return "" }
 
 // TestNames sends every hostile name through every client that can send it, and wants it back: by
 // name, and in listings in the order of bytes.
-func TestNames(t *testing.T) { carryNames(t, startNode(t)) }
+func TestNames(t *testing.T) {
+	t.Parallel()
+	carryNames(t, startNode(t))
+}
 
 func carryNames(t *testing.T, n *node, without ...string) {
 	all := hostileNames()
@@ -379,6 +382,7 @@ func cliNames(t *testing.T, n *node) nameClient {
 
 // TestNamesAsFiles sends names that a file can have through the clients that copy folders.
 func TestNamesAsFiles(t *testing.T) {
+	t.Parallel()
 	n := startNode(t)
 	c := newRaw(n)
 	for client, via := range folderClients(t, n) {

@@ -10,6 +10,7 @@ import (
 
 // TestRebalanceByHand moves data with rebalance.enabled=false, and holds the dry run and the record to what moved.
 func TestRebalanceByHand(t *testing.T) {
+	t.Parallel()
 	f, n := startTargets(t, 1)
 	all := f.smallBucket("moved", "copies=2")
 	f.set(map[string]string{"rebalance.enabled": "false"})

@@ -99,6 +99,7 @@ func awaitValues(t testing.TB, n *node, bucket string, all []value) {
 
 // TestPolicyChangesKeepObjects takes versions, locks, encrypted objects and open uploads through every kind of change.
 func TestPolicyChangesKeepObjects(t *testing.T) {
+	t.Parallel()
 	d := storeDataset(t, program, false)
 	f, n := d.fleet, d.fleet.nodes[0]
 	var page api.BucketPage
@@ -140,6 +141,7 @@ func TestPolicyChangesKeepObjects(t *testing.T) {
 
 // TestCompatConvertedBucket upgrades a bucket that a release changed to erasure coding without adding entry replicas.
 func TestCompatConvertedBucket(t *testing.T) {
+	t.Parallel()
 	forEachRelease(t, func(t *testing.T, source string) {
 		f := startFleetOf(t, buildSource(t, source), 3)
 		n := f.nodes[0]
@@ -160,6 +162,7 @@ func TestCompatConvertedBucket(t *testing.T) {
 }
 
 func TestWorkGoesOnWithANodeAway(t *testing.T) {
+	t.Parallel()
 	f, n := startTargets(t, 4)
 	old := f.smallBucket("old", "copies=2")
 	wantCLI(t, n, "only voter: losing it stops all service", "show", "cluster")
@@ -192,6 +195,7 @@ func TestWorkGoesOnWithANodeAway(t *testing.T) {
 
 // TestUnreadableCodedSets restarts a node without its index while the other shards of its sets are unreachable.
 func TestUnreadableCodedSets(t *testing.T) {
+	t.Parallel()
 	f, n := startTargets(t, 3)
 	plain, coded := f.smallBucket("plain", "copies=3"), f.smallBucket("coded", "ec=2+1")
 	for i := range 6 {
@@ -223,6 +227,7 @@ func TestUnreadableCodedSets(t *testing.T) {
 }
 
 func TestRestoredNodeRejoins(t *testing.T) {
+	t.Parallel()
 	f := startFleet(t, 3)
 	f.awaitVoters(hangMax, f.nodes[0], 3)
 	values := f.smallBucket("plain", "copies=2")
@@ -266,6 +271,7 @@ func TestRestoredNodeRejoins(t *testing.T) {
 
 // TestOfflineRebuildKeepsCopyCounts fails if the rebuilt index files records under another copy count than the peers'.
 func TestOfflineRebuildKeepsCopyCounts(t *testing.T) {
+	t.Parallel()
 	f, n := startTargets(t, 2)
 	f.smallBucket("plain", "copies=2")
 	other := f.nodes[1]

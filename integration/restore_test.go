@@ -130,6 +130,7 @@ func (r *restoreRig) wantNoticed() {
 }
 
 func TestRestoredDiskIsNoticed(t *testing.T) {
+	t.Parallel()
 	r := startRestoreRig(t)
 	f, victim := r.fleet, r.victim
 	verify := func() {
@@ -199,6 +200,7 @@ func TestRestoredDiskIsNoticed(t *testing.T) {
 }
 
 func TestRestoredDiskIsNoticedWithoutAnotherReplica(t *testing.T) {
+	t.Parallel()
 	disk := filepath.Join(t.TempDir(), "disk")
 	f := startFleet(t, 1, "--mountpath", disk)
 	n := f.nodes[0]
@@ -220,6 +222,7 @@ func TestRestoredDiskIsNoticedWithoutAnotherReplica(t *testing.T) {
 // TestCrashIsNoRestore kills nodes while writes are in flight. Some of those are then committed without the node, under
 // the version that they got while it was a replica.
 func TestCrashIsNoRestore(t *testing.T) {
+	t.Parallel()
 	r := startRestoreRig(t)
 	var writers sync.WaitGroup
 	done := make(chan struct{})
@@ -262,6 +265,7 @@ func TestCrashIsNoRestore(t *testing.T) {
 
 // TestCompatRestoreInAMixedCluster restarts and restores a node whose peers run another version.
 func TestCompatRestoreInAMixedCluster(t *testing.T) {
+	t.Parallel()
 	forEachRelease(t, func(t *testing.T, source string) {
 		released := buildSource(t, source)
 		start := func(t *testing.T, upgraded ...int) *restoreRig {

@@ -10,6 +10,7 @@ import (
 
 // A voter whose control log has gone back starts only beside a node that has the newer state.
 func TestRestoredVotersKeepTheNewerControlState(t *testing.T) {
+	t.Parallel()
 	f := startFleet(t, 3)
 	f.awaitVoters(hangMax, f.nodes[0], 3)
 	restored := f.nodes[2]

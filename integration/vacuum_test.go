@@ -9,6 +9,7 @@ import (
 )
 
 func TestRequestedVacuumFreesOpenAndYoungVolumes(t *testing.T) {
+	t.Parallel()
 	const objects, size = 24, 1 << 20
 	f := startFleet(t, 1)
 	f.set(map[string]string{"vacuum.min_age": "1h"})
@@ -29,6 +30,7 @@ func TestRequestedVacuumFreesOpenAndYoungVolumes(t *testing.T) {
 }
 
 func TestVacuumFreesABucketThatWasRemovedWhileTheNodeWasAway(t *testing.T) {
+	t.Parallel()
 	const objects, size = 12, 1 << 20
 	f := startFleet(t, 3)
 	n, away := f.nodes[0], f.nodes[2]
