@@ -87,12 +87,30 @@ func userKind() *kind {
 			if have.name == rootName {
 				return "it is built in"
 			}
-			if key := find(p.live(ctx, sectionKeys), p.AccessKey); key != nil && key.text(keyUser) == have.name {
+			if p.isCaller(ctx, have.name) {
 				return "this command uses its key"
 			}
 			return p.bucketNaming(ctx, have)
 		},
 		remove: func(ctx context.Context, c *api.Client, name string) error { return c.DeleteUser(ctx, name) },
+	}
+}
+
+func (p *planner) isCaller(ctx context.Context, user string) bool {
+	key := find(p.live(ctx, sectionKeys), p.AccessKey)
+	return key != nil && key.text(keyUser) == user
+}
+
+// keepRights stops pruning from taking the caller's permissions away before the plan has ended.
+func keepRights(p *planner, want, have *resource) {
+	for _, name := range []string{"groups", "policies", "inline"} {
+		if want.has(name) {
+			continue
+		}
+		want.values[name] = have.values[name]
+		if held := show(have.values[name]); held != show(p.kind.field(name).zero) && held != show([]string{access.OwnBuckets}) {
+			p.note("user %s: %s is not in the file, but is kept: this command uses its key", want.name, name)
+		}
 	}
 }
 
@@ -155,6 +173,9 @@ func checkUser(ctx context.Context, p *planner, want, have *resource) bool {
 	}
 	if have != nil && want.has("id") && id != have.text("id") {
 		p.refuse("id", "its id is %s, and cannot be changed", have.text("id"))
+	}
+	if p.Prune && have != nil && p.isCaller(ctx, want.name) {
+		keepRights(p, want, have)
 	}
 	if !want.has("policies") && (have == nil || p.Prune) {
 		want.values["policies"] = []string{access.OwnBuckets} // as 'ais user create' does
