@@ -127,3 +127,18 @@ test("encryption, CORS and notifications are edited, and the changes are in the 
   await button(page, "PutBucketEncryption").click();
   await see(topDialog(page), '"user": "root"');
 });
+
+test("a bucket gets a backend, and shows its hits and misses", async (t) => {
+  await createBucket("dataset");
+  await createBucket("nearby");
+  await put("dataset", "a.txt", "cached");
+  await rest("POST", "/remotes", { name: "store", url: endpoint, access_key: root.access, secret_key: root.secret });
+  const page = await open(t, "buckets/nearby");
+  await button(page, "Edit Backend").click();
+  await submit(page, { Location: "store/dataset", "Size limit": "2 GiB", "Maximum age": "10m" });
+  await see(region(page, "Backend"), "After 10m");
+  for (let i = 0; i < 2; i++) assert.equal(await read("nearby", "a.txt"), "cached");
+  await see(page, "6 B, 50% of reads");
+  await rest("DELETE", "/buckets/nearby?force=true");
+  await rest("DELETE", "/remotes/store");
+});

@@ -11,6 +11,7 @@ import { FormDialog } from "../../ui/FormDialog";
 import { PageHeader, Stat } from "../../ui/Layout";
 import { Loaded } from "../../ui/States";
 import { AccessPolicy } from "./AccessPolicy";
+import { Backend, CacheStats } from "./Backend";
 import { Cors } from "./Cors";
 import { Encryption } from "./Encryption";
 import { Lifecycle } from "./Lifecycle";
@@ -39,7 +40,8 @@ export function BucketDetail({ name }: { name: string }) {
       <Loaded query={query}>
         {(bucket) => (
           <>
-            {bucket.usage && (
+            {bucket.cache && <CacheStats usage={bucket.usage} cache={bucket.cache} />}
+            {bucket.usage && !bucket.backend && (
               <div class="stats">
                 <Stat label="Size" value={bytes(bucket.usage.bytes)}>
                   {bucket.usage.approximate ? "approximate at the moment" : "of all versions, before redundancy"}
@@ -58,16 +60,23 @@ export function BucketDetail({ name }: { name: string }) {
             <div class="columns">
               <Redundancy bucket={bucket} />
               <Quota bucket={bucket} />
-              <Versioning bucket={bucket} />
-              <ObjectLock bucket={bucket} />
+              {bucket.backend ? (
+                <Backend bucket={bucket} />
+              ) : (
+                <>
+                  <Versioning bucket={bucket} />
+                  <ObjectLock bucket={bucket} />
+                </>
+              )}
             </div>
-            <Lifecycle bucket={name} />
+            {!bucket.backend && <Lifecycle bucket={name} />}
             <div class="columns">
               <AccessPolicy bucket={name} />
-              <Replication bucket={bucket} />
+              {!bucket.backend && <Replication bucket={bucket} />}
               <Encryption bucket={name} />
               <Cors bucket={name} />
               <Notifications bucket={name} />
+              {!bucket.backend && <Backend bucket={bucket} />}
             </div>
           </>
         )}
@@ -76,7 +85,7 @@ export function BucketDetail({ name }: { name: string }) {
   );
 }
 
-const DeleteBucket = ({ bucket: { name, usage } }: { bucket: Bucket }) => (
+const DeleteBucket = ({ bucket: { name, usage, backend } }: { bucket: Bucket }) => (
   <FormDialog
     title={`Delete ${name}`}
     submit="Delete"
@@ -88,6 +97,7 @@ const DeleteBucket = ({ bucket: { name, usage } }: { bucket: Bucket }) => (
     }}
   >
     <p>The bucket and its settings are removed. This cannot be undone.</p>
+    {backend && <p>Only copies are deleted. The backend keeps its objects.</p>}
     <Check
       name="force"
       label="Also delete everything in it"

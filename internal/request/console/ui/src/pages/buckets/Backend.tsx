@@ -1,0 +1,87 @@
+import { may } from "../../api/caller";
+import type { Schema } from "../../api/types";
+import { bytes, count, exactBytes, parseBytes, plural } from "../../lib/format";
+import { Field } from "../../ui/Field";
+import { FormDialog } from "../../ui/FormDialog";
+import { Facts, Stat } from "../../ui/Layout";
+import { Badge } from "../../ui/Status";
+import { changeBucket, Property, type BucketProps } from "./Property";
+
+export function CacheStats({ usage, cache }: { usage?: Schema["Usage"]; cache: Schema["CacheFigures"] }) {
+  const reads = cache.hits + cache.misses;
+  return (
+    <div class="stats">
+      <Stat label="Copies" value={usage ? bytes(usage.bytes) : "Unknown"}>
+        {usage && `${plural(usage.objects, "object")}, before redundancy`}
+      </Stat>
+      <Stat label="Hits" value={count(cache.hits)}>
+        {bytes(cache.hit_bytes)}
+        {reads > 0 && `, ${Math.floor((100 * cache.hits) / reads)}% of reads`}
+      </Stat>
+      <Stat label="Misses" value={count(cache.misses)}>
+        {bytes(cache.miss_bytes)}
+      </Stat>
+      <Stat label="Fetched" value={bytes(cache.fetched_bytes)}>
+        since the nodes started
+      </Stat>
+    </div>
+  );
+}
+
+export const Backend = ({ bucket }: BucketProps) => (
+  <Property
+    title="Backend"
+    about="Makes the bucket a cache in front of another S3 store."
+    editor={may("Administer") && <Editor bucket={bucket} />}
+  >
+    <Facts
+      rows={
+        bucket.backend
+          ? [
+              ["Location", bucket.backend],
+              ["Size limit", bucket.backend_size ? bytes(bucket.backend_size) : "No limit"],
+              ["Copies expire", bucket.backend_max_age ? `After ${bucket.backend_max_age}` : "Never"],
+              ["Written through", bucket.cache && bytes(bucket.cache.written_bytes)],
+              ["Evicted", bucket.cache && bytes(bucket.cache.evicted_bytes)],
+              ["Backend errors", bucket.cache && count(bucket.cache.errors)],
+            ]
+          : [["State", <Badge>Off</Badge>]]
+      }
+    />
+  </Property>
+);
+
+const Editor = ({ bucket }: BucketProps) => (
+  <FormDialog
+    title="Edit the backend"
+    submit="Save"
+    done="The backend was changed."
+    onSubmit={async (form) => {
+      const backend = form.text("backend");
+      const limits = { backend_size: parseBytes(form.text("size") || "0"), backend_max_age: form.text("age") };
+      return changeBucket(bucket, backend ? { backend, ...limits } : { backend });
+    }}
+  >
+    <Field
+      label="Location"
+      name="backend"
+      placeholder="REMOTE/BUCKET[/PREFIX]"
+      defaultValue={bucket.backend ?? ""}
+      help="It can change only while the bucket stores nothing. Writes and deletes go to the backend."
+    />
+    <Field
+      label="Size limit"
+      name="size"
+      placeholder="No limit"
+      defaultValue={bucket.backend_size ? exactBytes(bucket.backend_size) : ""}
+      help="Such as 500 GiB. Above it, the oldest copies are evicted."
+    />
+    <Field
+      label="Maximum age"
+      name="age"
+      placeholder="No limit"
+      defaultValue={bucket.backend_max_age ?? ""}
+      help="Such as 10m. An older copy is compared with the backend when it is read."
+    />
+  </FormDialog>
+);
