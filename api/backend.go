@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/internal/program/typed"
+	"github.com/ais/ais/internal/request/gate"
 )
 
 // Caches answers what the control state does not hold about cached buckets.
@@ -104,7 +105,7 @@ func checkBackend(r *http.Request, h *Handler, old, b *ais.Bucket, force bool) e
 	if err := control.CheckBackend(h.config.State.View(), b); err != nil || b.Backend() == old.Backend() {
 		return err
 	}
-	switch empty, err := askedOf(r).caller.HoldsNothing(old); {
+	switch empty, err := gate.HoldsNothing(askedOf(r).caller, old); {
 	case err != nil:
 		return err
 	case !empty && old.Cached():

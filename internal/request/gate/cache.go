@@ -33,7 +33,7 @@ func (c *Caller) Present(on Resource) (present bool, err error) {
 }
 
 // refresh prepares an authorized read with Resource.Latest.
-func (c *Caller) refresh(on Resource) error {
+func refresh(c *Caller, on Resource) error {
 	if !on.Latest || !on.Bucket.Cached() {
 		return nil
 	}
@@ -45,7 +45,7 @@ func (c *Caller) refresh(on Resource) error {
 }
 
 // checkChain refuses the requests of a cache to a cached bucket. Backends could otherwise form a loop.
-func (c *Caller) checkChain(b *ais.Bucket) error {
+func checkChain(c *Caller, b *ais.Bucket) error {
 	if b != nil && b.Cached() && c.fact("aws:useragent") == ais.CacheAgent {
 		return ais.Errorf(ais.Invalid, "bucket %q is cached, so it cannot be the backend of a cached bucket", b.Name)
 	}
@@ -63,7 +63,7 @@ func backendChanges(old, b *ais.Bucket) bool {
 }
 
 // HoldsNothing tells an administrator whether the cluster stores no version and no upload of a bucket.
-func (c *Caller) HoldsNothing(b *ais.Bucket) (bool, error) {
+func HoldsNothing(c *Caller, b *ais.Bucket) (bool, error) {
 	if err := c.AllowAsRoot(b); err != nil {
 		return false, err
 	}
