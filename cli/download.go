@@ -17,7 +17,7 @@ import (
 
 // read hands an object and its content to use.
 func (r *remote) read(ctx context.Context, from location, version string, use func(*client.Object, io.Reader) error) error {
-	o, body, err := r.Get(ctx, from.bucket, from.name, &client.GetOptions{Version: version})
+	o, body, err := r.Get(ctx, from.bucket, from.name, &client.GetOptions{Version: version, Latest: r.latest})
 	if err != nil {
 		return r.failed(ctx, reading(from, version), err)
 	}

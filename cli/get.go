@@ -68,6 +68,7 @@ func prefixAndRecursive() error {
 
 func newCat(s Surroundings, g *globals) *cobra.Command {
 	var version string
+	var latest bool
 	c := &cobra.Command{
 		Use:   "cat BUCKET/KEY...",
 		Short: "Write objects to standard output",
@@ -84,6 +85,7 @@ func newCat(s Surroundings, g *globals) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			r.latest = latest
 			for _, at := range objects {
 				if err := r.stream(c.Context(), at, version, s.Stdout); err != nil {
 					return err
@@ -93,6 +95,7 @@ func newCat(s Surroundings, g *globals) *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&version, "version", "", versionHelp)
+	c.Flags().BoolVar(&latest, "latest", false, "in a cached bucket, compare the copy with the backend first")
 	c.ValidArgsFunction = completeEach(g, completeObject)
 	return c
 }

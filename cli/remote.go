@@ -15,7 +15,10 @@ import (
 )
 
 // remote is the cluster as the object verbs see it.
-type remote struct{ *api.Client }
+type remote struct {
+	*api.Client
+	latest bool // downloads have a cached bucket check its backend
+}
 
 // connect makes a client of the endpoint and keys that the user gave. It talks to nobody yet.
 func (g *globals) connect() (*remote, error) {
@@ -53,7 +56,7 @@ func (c *connection) client(warnings io.Writer) (*remote, error) {
 	if err != nil {
 		return nil, usagef("endpoint %q: want HOST:PORT, http://HOST:PORT or https://HOST:PORT, without a path", c.endpoint)
 	}
-	return &remote{client}, nil
+	return &remote{Client: client}, nil
 }
 
 // trusted is the authorities of --ca-cert; nil where there is none.

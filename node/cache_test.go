@@ -3,12 +3,14 @@ package node
 import (
 	"archive/tar"
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -20,17 +22,76 @@ import (
 func TestCachedBuckets(t *testing.T) {
 	t.Parallel()
 	rig := startCacheRig(t)
+	t.Run("moves", func(t *testing.T) { cacheHomeMoves(rig.newBucket(t, "moves", api.BucketChange{})) }) // alone: it changes the map
 	for name, run := range map[string]func(*cachedBucket){
 		"reads": cacheReads, "shared-fill": cacheSharesAFill, "ranges": cacheRanges, "damage": cacheDamage, "outage": cacheOutage,
 		"writes": cacheWrites, "write-during-fill": cacheWriteDuringFill, "uploads": cacheUploads, "encrypted": cacheEncrypted,
 		"freshness": cacheFreshness, "listings": cacheListings, "jobs": cacheJobs, "limit": cacheLimit, "quota": cacheQuota,
-		"settings": cacheSettings, "removal": cacheRemoval, "events": cacheEvents, "members": cacheMembers,
+		"settings": cacheSettings, "removal": cacheRemoval, "events": cacheEvents, "members": cacheMembers, "coded": cacheCoded,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			run(rig.newBucket(t, name, api.BucketChange{}))
 		})
 	}
+}
+
+// cacheHomeMoves has new homes fill the old objects while the old home still sends new ones.
+func cacheHomeMoves(b *cachedBucket) {
+	const keys = 24
+	arrived, released := make(chan struct{}, 10*keys), make(chan struct{})
+	release := sync.OnceFunc(func() { close(released) })
+	b.set(func() { b.put = func() { arrived <- struct{}{}; <-released } })
+	var writers sync.WaitGroup
+	defer writers.Wait()
+	defer release()
+	var old [keys][]byte
+	for i := range keys {
+		old[i] = b.seed(fmt.Sprint(i), 100)
+		writers.Go(func() { b.s3("PUT", fmt.Sprint(i), []byte("new")) })
+		<-arrived
+	}
+	c, err := b.root.Cluster(b.t.Context())
+	mustSucceed(b.t, err)
+	leaving := c.Nodes[slices.IndexFunc(c.Nodes, func(n api.Node) bool { return n.ID != c.Primary && slices.Contains(n.Roles, "target") })].ID
+	_, err = b.root.ForceMaintenance(b.t.Context(), leaving)
+	mustSucceed(b.t, err)
+	cacheEventually(b.t, "a new home has a copy", func() error {
+		for i := range keys {
+			b.wantBody(old[i], b.s3("GET", fmt.Sprint(i), nil))
+		}
+		if b.keys(api.ListQuery{Cached: true}) == "" {
+			return errors.New("there is none")
+		}
+		return nil
+	})
+	release()
+	writers.Wait()
+	for i := range keys {
+		b.wantBody([]byte("new"), b.s3("GET", fmt.Sprint(i), nil))
+	}
+	_, err = b.root.ChangeNode(b.t.Context(), leaving, "activate")
+	mustSucceed(b.t, err)
+	b.awaitSettled(b.t)
+}
+
+func cacheCoded(b *cachedBucket) {
+	mustSucceed(b.t, b.change(api.BucketChange{Policy: new("ec=2+1"), BackendMaxAge: new("1ms")}))
+	objects := map[string][]byte{"read": b.seed("read", 17<<20), "written": randomContent(17 << 20)}
+	b.wantBody(objects["read"], b.s3("GET", "read", nil))
+	b.want(200, b.s3("PUT", "written", objects["written"]))
+	b.awaitCopies("read written")
+	if x := b.job("ec"); x.State == "failed" {
+		b.t.Fatal(x.Error)
+	}
+	for key, content := range objects {
+		for _, n := range b.nodes[:3] {
+			b.wantBody(content, b.send(n, "GET", "/coded/"+key, nil))
+		}
+	}
+	b.wantRequests("GET read", 1)
+	b.wantRequests("GET written", 0)
+	b.completes(2, b.job("evict"))
 }
 
 func cacheReads(b *cachedBucket) {
@@ -304,6 +365,11 @@ func cacheEncrypted(b *cachedBucket) {
 			b.t.Errorf("the copy of %s is not encrypted", key)
 		}
 	}
+	content = b.seed("slow", 24<<20) // its reader continues from the copy
+	slow := b.open(b.nodes[3], "GET", "/encrypted/slow", nil)
+	b.awaitCopies("asked copied filled parts rest s3 slow")
+	b.wantBody(content, finishReply(slow))
+	b.wantRequests("RANGE slow", 0)
 	secret := bytes.Repeat([]byte{7}, 32)
 	b.want(400, b.s3("PUT", "customer", []byte("x"), header+"-Customer-Algorithm", "AES256", header+"-Customer-Key", base64Of(secret),
 		header+"-Customer-Key-Md5", contentMD5(secret)))

@@ -11,6 +11,7 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -40,7 +41,10 @@ func startCacheRig(t *testing.T) *cacheRig {
 	r.link = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
 		name, key, _ := strings.Cut(q.URL.Path[1:], "/")
 		if b, ok := r.tests.Load(name); ok {
-			w = b.(*cachedBucket).intercept(w, q, key)
+			var before func()
+			if w, before = b.(*cachedBucket).intercept(w, q, key); before != nil {
+				before()
+			}
 		}
 		forward.ServeHTTP(w, q)
 	}))
@@ -57,25 +61,38 @@ func startCacheRig(t *testing.T) *cacheRig {
 		t.Cleanup(r.nodes[i].stop)
 	}
 	r.root = r.clientOf(t, testKey, testSecret)
+	for _, n := range []*running{r.source, r.nodes[0]} { // a lease that lapses on a busy machine repeats requests, which the tests count
+		_, err := r.clientAt(t, n, testKey, testSecret).ChangeConfig(t.Context(), api.SettingsChange{"cluster.lease": new("20s")})
+		mustSucceed(t, err)
+	}
 	r.source.awaitTakeover()
-	cacheEventually(t, "a settled cluster with a remote", func() error {
+	cacheEventually(t, "a remote", func() error {
+		_, err := r.root.CreateRemote(t.Context(), api.RemoteCreate{Name: "far", URL: r.link.URL, AccessKey: testKey, SecretKey: testSecret, Force: true})
+		return err
+	})
+	r.awaitSettled(t)
+	return r
+}
+
+func (r *cacheRig) awaitSettled(t *testing.T) {
+	cacheEventually(t, "a settled cluster", func() error {
 		c, err := r.root.Cluster(t.Context())
-		if err == nil && (len(c.Nodes) != 4 || c.Map.Settled != c.Map.Version) {
+		if err == nil && (len(c.Nodes) != 4 || c.Map.Settled != c.Map.Version || slices.ContainsFunc(c.Nodes, func(n api.Node) bool { return n.State != "alive" })) {
 			err = fmt.Errorf("the map is %+v", c.Map)
-		}
-		if err == nil {
-			_, err = r.root.CreateRemote(t.Context(), api.RemoteCreate{Name: "far", URL: r.link.URL, AccessKey: testKey, SecretKey: testSecret, Force: true})
 		}
 		return err
 	})
 	for _, n := range r.nodes[:3] {
 		n.awaitTakeover()
 	}
-	return r
 }
 
 func (r *cacheRig) clientOf(t *testing.T, key, secret string) *api.Client {
-	c, err := api.New(api.Options{Endpoint: "http://" + r.nodes[3].cfg.Listen, AccessKey: key, Secret: secret})
+	return r.clientAt(t, r.nodes[3], key, secret)
+}
+
+func (r *cacheRig) clientAt(t *testing.T, n *running, key, secret string) *api.Client {
+	c, err := api.New(api.Options{Endpoint: "http://" + n.cfg.Listen, AccessKey: key, Secret: secret})
 	mustSucceed(t, err)
 	t.Cleanup(c.Close)
 	return c
@@ -108,6 +125,7 @@ type cachedBucket struct {
 	requests map[string]int // that reached the link, by method and key
 	down     bool
 	body     func(sent int, p []byte) // is shown the bytes of downloads before they are passed on
+	put      func()                   // is called before a PUT is passed on
 }
 
 func (r *cacheRig) newBucket(t *testing.T, name string, change api.BucketChange) *cachedBucket {
@@ -133,7 +151,7 @@ func (b *cachedBucket) set(change func()) {
 	change()
 }
 
-func (b *cachedBucket) intercept(w http.ResponseWriter, q *http.Request, key string) http.ResponseWriter {
+func (b *cachedBucket) intercept(w http.ResponseWriter, q *http.Request, key string) (_ http.ResponseWriter, before func()) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	method := q.Method
@@ -144,9 +162,12 @@ func (b *cachedBucket) intercept(w http.ResponseWriter, q *http.Request, key str
 		panic(http.ErrAbortHandler)
 	}
 	if b.body != nil && method == "GET" {
-		return &watchedBody{ResponseWriter: w, show: b.body}
+		return &watchedBody{ResponseWriter: w, show: b.body}, nil
 	}
-	return w
+	if method == "PUT" {
+		return w, b.put
+	}
+	return w, nil
 }
 
 type watchedBody struct {
