@@ -145,6 +145,7 @@ func (s *Store) flushIndex() error {
 		s.unflushed.Add(n)
 		return s.brokenIndex(s.indexError(err))
 	}
+	s.space.flushed.Add(n)
 	s.space.indexBytes.Store(int64(s.db.Metrics().DiskSpaceUsage()))
 	if seen := s.opt.watch.flushed; seen != nil {
 		seen(s)

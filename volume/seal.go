@@ -29,7 +29,9 @@ func (s *Store) runKeeper(ctx context.Context) {
 		s.opt.Logger.Error("cannot finish recovery", "mountpath", s.opt.Mountpath, "err", err)
 	}
 	last, trimmed := time.Now(), time.Now()
+	var marks watermarks
 	for {
+		_ = marks.save(s) // an error means that the store has stopped
 		if time.Since(trimmed) >= trimEvery {
 			trimmed = time.Now()
 			s.buffers.trim()
@@ -83,7 +85,7 @@ func (s *Store) keep(last *time.Time) error {
 		}
 	}
 	c := s.config.Load()
-	if n := s.unflushed.Load(); n >= c.FlushBytes || s.space.Due() || n > 0 && time.Since(*last) >= c.FlushInterval {
+	if n := s.unflushed.Load(); n >= min(c.FlushBytes, s.space.exposedMost()) || s.space.Due() || n > 0 && time.Since(*last) >= c.FlushInterval {
 		*last = time.Now()
 		return s.flushIndex()
 	}

@@ -38,6 +38,7 @@ type slotTable struct {
 	counts   atomic.Uint32           // bit c: digests has, or had, something for c copies; read without mu
 	// Closed uploads have rows in the slot logs, but no part in the digests.
 	closedBefore bool // the index had some when it was opened
+	raised       bool // takeCommitted may find a slot
 }
 
 type slotState struct {
@@ -50,6 +51,7 @@ type slotState struct {
 	exact   bool      // newest is the stamp of the last row of the slot's log
 	dirty   bool      // the committer is about to write the digest
 	moved   bool      // Stable has moved since the digest was written
+	covered bool      // the written Stable is not below any entry
 }
 
 func newSlotTable() *slotTable {
@@ -111,12 +113,13 @@ func (t *slotTable) raise(st *slotState, to ais.Stamp) {
 	if st.Stable.Less(to) {
 		st.Stable = to
 		st.moved = true
+		t.raised = t.raised || !st.covered
 	}
 }
 
 // SetStable takes from the home of a slot that every entry of it stamped up to v is on the whole group. An
-// older stamp than is known changes nothing. It is kept in memory, goes to disk with the slot's next digest
-// or at a clean end, and may be older after a crash.
+// older stamp than is known changes nothing. It is kept in memory, goes to the index within seconds
+// and to disk with its next flush, and may be older after a crash.
 func (s *Store) SetStable(slot ais.Slot, copies uint8, v ais.Stamp) {
 	t := s.slots
 	t.mu.Lock()
@@ -198,7 +201,7 @@ func (t *slotTable) settle(k slotKey) Digest {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	st := t.state(k)
-	st.dirty, st.moved = false, false
+	st.dirty, st.moved, st.covered = false, false, !st.Stable.Less(st.newest)
 	return st.Digest
 }
 

@@ -13,8 +13,9 @@ type storeSpace struct {
 	*space.Account
 	s           *Store
 	indexBytes  atomic.Int64 // at the last look
+	flushed     atomic.Int64 // bytes of records that flushes have covered since watermarks.save
 	compactions compactions
-	stalled     int // consecutive ticks of run with next to no room for space.Reclaim
+	stalled     int          // consecutive ticks of run with next to no room for space.Reclaim
 }
 
 // Space returns the account from which every writer of the store's disk reserves.
