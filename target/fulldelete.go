@@ -24,15 +24,15 @@ func blameFullDisk(st *volume.Store, err error) error {
 	return err
 }
 
-// repeatDelete repeats a delete that has ended with the error unknown, and returns that unless a repeat succeeds. It
+// repeatDelete repeats a delete that has ended with the error failed, and returns an error unless a repeat succeeds. It
 // spares what was written after the stamp before. Delete markers are left to the gateway, which repeats them.
-func repeatDelete(ctx context.Context, t *Target, r ais.DeleteRequest, before ais.Stamp, unknown error) (ais.DeleteResult, error) {
+func repeatDelete(ctx context.Context, t *Target, r ais.DeleteRequest, before ais.Stamp, failed error) (ais.DeleteResult, error) {
 	r.Ordered = true // the first tombstone may be missing on a replica
 	if r.Condition.IfNotAfter.IsZero() && (r.Version == nil || r.Version.IsNull()) {
 		r.Condition.IfNotAfter = before
 	}
 	slot := t.slotOf(r.Bucket.ID, r.Name)
-	for end := time.Now().Add(reopenPatience); time.Now().Before(end) && flow.Sleep(ctx, askAgain) == nil; {
+	for end := time.Now().Add(reopenPatience); time.Now().Before(end) && ctx.Err() == nil; _ = flow.Sleep(ctx, askAgain) {
 		home, _ := t.cluster.Load().Home(slot)
 		if home != t.opt.Self || r.Version == nil && t.newest(r.Bucket).Versioning != ais.VersioningOff {
 			break
@@ -41,9 +41,11 @@ func repeatDelete(ctx context.Context, t *Target, r ais.DeleteRequest, before ai
 		if err == nil {
 			return done, nil
 		}
-		if !ais.IsKind(err, ais.Unavailable) && !ais.IsKind(err, ais.StaleMap) {
+		if ais.IsKind(err, ais.Unavailable) {
+			failed = err // this attempt may take effect
+		} else if !ais.IsKind(err, ais.StaleMap) && !ais.IsKind(err, ais.Exhausted) {
 			break
 		}
 	}
-	return ais.DeleteResult{}, unknown
+	return ais.DeleteResult{}, failed
 }

@@ -2,6 +2,7 @@ package target
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -62,5 +63,79 @@ func TestRepeatedDeleteSparesALaterWrite(t *testing.T) {
 			t.Errorf("got %v, want the unknown outcome", err)
 		}
 		s.wantValue("later", 2)
+	})
+}
+
+// takeLastBlock fills the disk of a node, so that its volumes cannot grow until undo is called.
+func (s *script) takeLastBlock(id ais.NodeID) (undo func()) {
+	node := s.nodes[id]
+	for _, st := range node.target.disks.Stores() {
+		if err := volume.NewSweep(st).Finish(s.ctx); err != nil { // frees what is preallocated
+			s.t.Fatal(err)
+		}
+		for st.Space().Relieve() {
+		}
+	}
+	u, _ := node.mem.Usage("/")
+	hog, err := node.mem.OpenFile("/hog", disk.Create)
+	if err == nil {
+		err = errors.Join(hog.Preallocate(0, u.Free-1<<20), hog.Close())
+	}
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	s.sleep(townLife)
+	node.mem.SetHook(func(op disk.Op) error {
+		if op.Kind == disk.OpPreallocate && strings.HasSuffix(op.Name, ".vol") {
+			return syscall.ENOSPC
+		}
+		return nil
+	})
+	return func() {
+		node.mem.SetHook(nil)
+		if err := node.mem.Remove("/hog"); err != nil {
+			s.t.Fatal(err)
+		}
+		s.sleep(4 * townLife)
+	}
+}
+
+func TestWhatAHomeHasNoBlockForHasNoEffect(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		home := s.nodes[2].target
+		upload, err := home.CreateUpload(s.ctx, s.b, s.sibling, ais.Attributes{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		undo := s.takeLastBlock(2)
+		del := s.startPut(2, absent)
+		<-del.done
+		if err := home.Abort(s.ctx, s.b, s.sibling, upload.ID); !ais.IsKind(err, ais.Exhausted) || !ais.IsKind(del.err, ais.Exhausted) {
+			t.Errorf("got %v for the abort and %v for the delete, want kind Exhausted", err, del.err)
+		}
+		s.wantValue("old", 2)
+		undo()
+		s.wantConverged("old", 1, 2)
+		if err := home.Abort(s.ctx, s.b, s.sibling, upload.ID); err != nil {
+			t.Errorf("the upload should still be open: %v", err)
+		}
+	})
+}
+
+func TestDeleteBehindOneThatAReplicaHasNoBlockForHasNoEffect(t *testing.T) {
+	runScript(t, 2, 2, func(s *script) {
+		undo := s.takeLastBlock(1)
+		waiting := s.start(func() (string, error) {
+			_, err := s.nodes[2].target.Delete(s.ctx, &ais.DeleteRequest{Bucket: s.b, Name: s.sibling, Ordered: true})
+			return "", err
+		})
+		del := s.startPut(2, absent)
+		if <-del.done; !ais.IsKind(del.err, ais.Exhausted) {
+			t.Errorf("got %v, want kind Exhausted", del.err)
+		}
+		undo()
+		<-waiting.done
+		s.wantConverged("old", 1, 2)
+		s.wantAcknowledged(s.startPut(2, absent))
 	})
 }

@@ -176,9 +176,17 @@ func (t *Target) commit(ctx context.Context, o *operation, lead *volume.Store, p
 		t.drop(o)
 		return err
 	}
-	taken()
-	w.send()
-	if err := p.Write(); err != nil {
+	if lead.Space().Room(space.Client) > 0 { // a full disk may refuse the entry, and then no replica must have it
+		w.send()
+	}
+	err := p.Write()
+	if len(w.deliveries) == 0 && volume.IsUnwritten(err) {
+		w.s.mu.Lock()
+		defer w.s.mu.Unlock()
+		w.forget()
+		return err
+	}
+	if taken(); err != nil {
 		// Whether it will come to light here is not known; copies may have it.
 		t.abandon(w)
 		return outcomeUnknown(err)
@@ -236,9 +244,9 @@ func (w *write) enlist(ctx context.Context) error {
 	return nil
 }
 
-// checkRoom asks the replicas that were full lately, unless the write is a delete.
+// checkRoom asks the replicas that were full lately.
 func (w *write) checkRoom(ctx context.Context) (err error) {
-	if w.t.full.Trusted() || w.pending.Priority() == space.System {
+	if w.t.full.Trusted() {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(space.Raise(ctx, w.pending.Priority()), accuseAfter)
@@ -247,7 +255,7 @@ func (w *write) checkRoom(ctx context.Context) (err error) {
 	all := w.members()
 	w.s.mu.Unlock()
 	for _, to := range all {
-		err = cmp.Or(err, w.t.full.Check(to.node, func() error {
+		err = cmp.Or(err, w.t.full.Check(to.node, w.pending.Priority(), func() error {
 			return w.t.giveExtent(ctx, w.s.slot, w.tn, to, &replica.Extent{Write: w.t.clock.Write(), Last: true})
 		}))
 	}
@@ -472,7 +480,7 @@ func (w *write) answered(ctx context.Context, a *ack) error {
 	d.wait = min(max(2*d.wait, resendFirst), resendLongest)
 	d.again = time.Now().Add(d.wait)
 	if ais.IsKind(a.err, ais.Exhausted) {
-		if w.t.full.Refused(a.from.node, d.short); !d.short {
+		if w.t.full.Refused(a.from.node, w.pending.Priority(), d.short); !d.short {
 			d.short = true
 		} else if !w.full.Swap(true) && w.pending.Priority() != space.System { // a delete needs little room, and waits for it
 			return a.err

@@ -385,7 +385,7 @@ func (t *Target) Ready(b *ais.Bucket, name string, write bool) error {
 func (t *Target) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteResult, error) {
 	before := t.clock.Peek()
 	done, err := tryDelete(ctx, t, r)
-	if ais.IsKind(err, ais.Unavailable) && disk.IsFull(err) {
+	if disk.IsFull(err) || ais.NounOf(err) == ais.NounSpace {
 		return repeatDelete(ctx, t, *r, before, err)
 	}
 	return done, err

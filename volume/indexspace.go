@@ -115,14 +115,20 @@ const (
 	stalledIndexMax = 64 << 20
 )
 
+// closingTicks bounds the wait for writes, which may be waiting for a replica that is about to reopen too.
+const closingTicks = 5
+
 // seekRefuge stops a store that has stalled or used up its ballast, if the next Open would move its index away. Nothing else could
 // make room, because vacuum needs a flush of the index. The owner opens a store again that ran out of space.
-// It waits for large downloads, during which the store could not close.
+// It waits for large downloads, during which the store could not close, and for writes, whose outcome would be unknown.
 func (a *storeSpace) seekRefuge() {
 	if a.stalled++; a.Room(space.Reclaim) >= refugeGain || a.indexBytes.Load() > stalledIndexMax {
 		a.stalled = 0
 	}
-	if s := a.s; (a.Drained() || a.stalled >= stalledTicks) && !s.place.separate && s.pins.empty() && s.place.size() >= refugeGain && s.opt.needsRefuge() {
+	s := a.s
+	if due := (a.Drained() || a.stalled >= stalledTicks) && !s.place.separate && s.pins.empty() && s.place.size() >= refugeGain && s.opt.needsRefuge(); !due {
+		a.closing.Store(0)
+	} else if a.closing.Add(1) > closingTicks || s.slots.idle() {
 		s.fail(s.diskError(fmt.Errorf("reopening it to move its index: %w", syscall.ENOSPC)))
 	}
 }

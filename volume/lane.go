@@ -237,6 +237,9 @@ func (s *Store) appendGroup(l *smallLane, group []*op) error {
 	}
 	if l.current == nil {
 		f, err := s.createFile(l.class, false)
+		if disk.IsFull(err) {
+			return s.diskError(errors.Join(errNoRoom, err))
+		}
 		if err != nil {
 			return err
 		}
@@ -267,6 +270,9 @@ func (s *Store) laneFailed(l *smallLane, cause error) error {
 
 // errNoRoom marks a failure to preallocate: nothing was written, and nothing is poisoned.
 var errNoRoom = errors.New("no space left on the disk")
+
+// IsUnwritten reports whether an error of Pending.Write means that the disk was full before any byte was written.
+func IsUnwritten(err error) bool { return errors.Is(err, errNoRoom) }
 
 // room reports whether a volume takes need bytes more: it is full at size, or when it has passed sealAt
 // bytes. The first record always has room.

@@ -65,8 +65,8 @@ func (p *Pending) Modified() ais.Stamp {
 	return m
 }
 
-// Write makes the records durable here; they stay pending. After an error the outcome is unknown, and
-// the Pending is done with.
+// Write makes the records durable here; they stay pending. After an error the outcome is unknown, unless
+// IsUnwritten says otherwise, and the Pending is done with.
 func (p *Pending) Write() error {
 	p.o.hold, p.ended = true, true
 	if err := p.s.submit(p.o); err != nil {

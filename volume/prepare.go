@@ -53,6 +53,10 @@ func (t *Tx) form(o *op, p space.Priority) (err error) {
 	}
 	s.stamp(o)
 	o.stamped = true
+	if s.space.closing.Load() > 0 { // after the stamp, so that seekRefuge sees the write or the write sees this
+		s.abandon(o)
+		return ais.Errorf(ais.StaleMap, "mountpath %s is full, and is about to be reopened", s.opt.Mountpath)
+	}
 	o.rec.LSN = s.opt.Clock.LSN()
 	o.seal()
 	return nil

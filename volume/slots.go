@@ -97,6 +97,13 @@ func (t *slotTable) landed(k slotKey, s ais.Stamp) {
 	}
 }
 
+// idle reports whether no stamp is on its way.
+func (t *slotTable) idle() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.inflight) == 0
+}
+
 // before is the greatest stamp that is older than s.
 func before(s ais.Stamp) ais.Stamp {
 	for i := len(s) - 1; i >= 0; i-- {

@@ -16,6 +16,7 @@ type storeSpace struct {
 	flushed     atomic.Int64 // bytes of records that flushes have covered since watermarks.save
 	compactions compactions
 	stalled     int          // consecutive ticks of run with next to no room for space.Reclaim
+	closing     atomic.Int32 // consecutive ticks in which seekRefuge has waited for writes; no new one begins
 }
 
 // Space returns the account from which every writer of the store's disk reserves.

@@ -477,3 +477,35 @@ func TestStoreWithoutRoomToReclaimMovesItsIndex(t *testing.T) {
 	b.must(b.s.Space().Refuses(space.Reclaim, "an event"))
 	b.end()
 }
+
+func TestReopeningWaitsForWrites(t *testing.T) {
+	b := newFullBench(t)
+	withRefuge := b.oldData()
+	b.unhog()
+	b.startWith(withRefuge)
+	prepare := func(name string) (*Pending, error) {
+		tx, err := b.s.Begin(t.Context(), testBucket, name)
+		b.must(err)
+		defer tx.End()
+		p, _, err := tx.PrepareRankedDelete(ais.NullVersion, true, 1, ais.Stamp{})
+		return p, err
+	}
+	p, err := prepare("kept")
+	b.must(err)
+	b.must(p.Write())
+	settled(t, "the store is about to stop", func() bool {
+		b.s.Space().Yield(1 << 20)
+		b.hog(0)
+		return b.s.space.closing.Load() > 0 || b.s.Err() != nil
+	})
+	if _, err := prepare("next"); !ais.IsKind(err, ais.StaleMap) {
+		t.Errorf("a new write: got %v, want kind StaleMap, which says that nothing was done", err)
+	}
+	if err := p.Release(); err != nil {
+		t.Errorf("the write that was under way: %v", err)
+	}
+	settled(t, "the store stops", func() bool { return b.s.Err() != nil })
+	if err := b.stop(); !disk.IsFull(err) {
+		t.Fatalf("got %v, want a lack of space", err)
+	}
+}

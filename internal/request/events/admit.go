@@ -59,7 +59,7 @@ func (e *Emitter) admit(ctx context.Context, b *ais.Bucket, event, key string, f
 			return nil
 		case ais.NounOf(err) != ais.NounSpace:
 			return err
-		case frees != nil && e.overdrawn.Load() < overdraftMax && frees() >= gainfulBytes:
+		case frees != nil && e.overdrawn.Load() < overdraftMax && e.waiting.Load() == 0 && frees() >= gainfulBytes:
 			return nil
 		case time.Since(*e.overdrawnAt.Load()) >= roomPatience || flow.Sleep(ctx, probePause) != nil:
 			return ais.NounErrorf(ais.Exhausted, ais.NounSpace,

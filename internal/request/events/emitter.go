@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/nodestate"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/request/watch"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/notify"
@@ -38,6 +40,7 @@ type Emitter struct {
 
 	overdrawn   atomic.Int64              // events that took the space kept for deletes since the outbox last had room
 	overdrawnAt atomic.Pointer[time.Time] // of the last; set before overdrawn
+	waiting     atomic.Int64              // events of finished changes that could not be stored yet
 }
 
 // NewEmitter returns an emitter that stores events as objects.
@@ -91,16 +94,34 @@ func (e *Emitter) Accessed(ctx context.Context, b *ais.Bucket, event notify.Even
 	return e.outbox.Keep(ctx, b, e.attributed(ctx, event))
 }
 
-// emit records an admitted change. An event that does not fit takes the space kept for deletes.
+// emit records an admitted change. An event that does not fit takes the space kept for deletes. The change has taken
+// effect, so while this node is its home the event waits for a mountpath that is being reopened or has no block.
 func (e *Emitter) emit(ctx context.Context, b *ais.Bucket, event notify.Event) error {
 	e.journal.Add(b, event, time.Now())
 	event = e.attributed(ctx, event)
-	if err := e.outbox.Keep(space.Raise(ctx, space.Reclaim), b, event); ais.NounOf(err) != ais.NounSpace {
+	overdraw := sync.OnceFunc(func() {
+		e.overdrawnAt.Store(new(time.Now()))
+		e.overdrawn.Add(1)
+	})
+	keep := func() error {
+		if err := e.outbox.Keep(space.Raise(ctx, space.Reclaim), b, event); ais.NounOf(err) != ais.NounSpace {
+			return err
+		}
+		overdraw()
+		return e.outbox.Keep(space.Raise(ctx, space.System), b, event)
+	}
+	err := keep()
+	if !ais.IsKind(err, ais.Unavailable) {
 		return err
 	}
-	e.overdrawnAt.Store(new(time.Now()))
-	e.overdrawn.Add(1)
-	return e.outbox.Keep(space.Raise(ctx, space.System), b, event)
+	e.waiting.Add(1)
+	defer e.waiting.Add(-1)
+	for end := time.Now().Add(roomPatience); err != nil && time.Now().Before(end); err = keep() {
+		if e.state.Lease() != nil || !e.isHome(b, event.Object) || flow.Sleep(ctx, probePause) != nil {
+			break
+		}
+	}
+	return err
 }
 
 // attributed returns the event with the client that caused it.

@@ -201,3 +201,33 @@ func deleteOnAFullDisk(t *testing.T) {
 		}
 	}
 }
+
+func TestEventOutlastsAnUnavailableDisk(t *testing.T) {
+	for name, refusal := range map[string]error{
+		"reopening": ais.Errorf(ais.Unavailable, "mountpath is being opened"),
+		"no block":  ais.NounErrorf(ais.Exhausted, ais.NounSpace, "mountpath is full"),
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				r := newRig(t)
+				q := &ais.DeleteRequest{Bucket: r.cluster.CreateBucket("photos", map[string]string{notify.Property: rules})}
+				for !r.isHome(q.Bucket, q.Name) {
+					q.Name += "x"
+				}
+				put, back := r.put, time.Now().Add(roomPatience/2)
+				r.put = func(ctx context.Context, p *ais.PutRequest) (*ais.Object, error) {
+					if time.Now().Before(back) {
+						return nil, refusal
+					}
+					return put(ctx, p)
+				}
+				if err := r.Deleted(t.Context(), q, ais.DeleteResult{}); err != nil || len(r.stored) != 1 {
+					t.Errorf("a delete that took effect: got %v and %d events, want its event", err, len(r.stored))
+				}
+				if got := r.overdrawn.Load(); got > 1 {
+					t.Errorf("one event counts as %d overdrafts", got)
+				}
+			})
+		})
+	}
+}

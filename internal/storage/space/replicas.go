@@ -25,17 +25,21 @@ type Replicas struct {
 }
 
 type doubt struct {
-	grants  int
-	stuckAt time.Time
+	grants    int
+	stuckAt   time.Time
+	blockedAt time.Time // like stuckAt, for a write of the priority System
 }
 
 // Refused notes that a node had no room for a write. stuck says that the write still waits for it.
-func (r *Replicas) Refused(id ais.NodeID, stuck bool) {
+func (r *Replicas) Refused(id ais.NodeID, p Priority, stuck bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	d := doubt{stuckAt: r.nodes[id].stuckAt}
-	if stuck {
+	d := r.nodes[id]
+	if d.grants = 0; stuck {
 		d.stuckAt = time.Now()
+	}
+	if stuck && p == System {
+		d.blockedAt = d.stuckAt
 	}
 	if r.nodes == nil {
 		r.nodes = map[ais.NodeID]doubt{}
@@ -49,19 +53,21 @@ func (r *Replicas) Trusted() bool { return r.doubted.Load() == 0 }
 
 // Check returns an error of kind Exhausted if a node has no room for a new write. It calls ask if the node has refused
 // one lately. Other errors of ask are ignored, because the write will meet them too.
-func (r *Replicas) Check(id ais.NodeID, ask func() error) error {
+//
+// Deletes make room, so the priority System is refused only while another such write is waiting for the node.
+func (r *Replicas) Check(id ais.NodeID, p Priority, ask func() error) error {
 	r.mu.Lock()
 	d, doubted := r.nodes[id]
 	r.mu.Unlock()
-	if !doubted {
+	if !doubted || p == System && time.Since(d.blockedAt) > stuckFor {
 		return nil
 	}
-	if time.Since(d.stuckAt) <= stuckFor {
+	if p != System && time.Since(d.stuckAt) <= stuckFor {
 		return ais.NounErrorf(ais.Exhausted, ais.NounSpace, "a replica is full, and an earlier write is waiting for it")
 	}
 	err := ask()
 	if ais.IsKind(err, ais.Exhausted) {
-		r.Refused(id, false)
+		r.Refused(id, p, false)
 		return err
 	}
 	r.mu.Lock()
