@@ -183,6 +183,26 @@ func TestBatch(t *testing.T) {
 		user.want(t, 403, "plain", "GET /v1/objects/@/s.tar?member=empty")
 	})
 
+	f.run(t, "cold objects and shards", func(t *testing.T) {
+		r := newCacheRig(t, f)
+		source := &raw{url: r.source.URL, key: r.source.AccessKey, secret: r.source.SecretKey, region: region, now: root.now, client: r.http}
+		items := storeSamples(t, source, "source/data")
+		for i := range items {
+			items[i].Bucket = "cached"
+		}
+		huge := r.seed("huge", 9<<20) // its fill is abandoned if nobody reads
+		wantBatch(t, root, append(items, batchItem{client.BatchEntry{Bucket: "cached", Key: "huge"}, huge}), nil)
+		wantBatch(t, newRaw(targets[0]), items, nil)
+
+		files := []value{{key: "first", size: 6 << 20}, {key: "last", size: 100}}
+		var shard bytes.Buffer
+		if err := writeShard(&shard, files); err != nil {
+			t.Fatal(err)
+		}
+		source.put(t, "source/data", "cold.tar", shard.Bytes())
+		wantMembers(t, root, []batchItem{{client.BatchEntry{Bucket: "cached", Key: "cold.tar", Member: "last"}, files[1].bytes()}})
+	})
+
 	f.run(t, "a late failure", func(t *testing.T) {
 		items := append(slices.Clone(datasets["plain"][:3]), batchItem{client.BatchEntry{Bucket: "plain", Key: "absent"}, []byte{}})
 		read := 0
