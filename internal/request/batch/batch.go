@@ -118,7 +118,7 @@ func (r Reader) Start(ctx context.Context, c *gate.Caller, entries []Entry, o Op
 		_ = b.Close() // the error that counts is err
 		return nil, err
 	}
-	c.Detach()
+	b.access.gate.Detach()
 	return b, nil
 }
 
@@ -206,7 +206,7 @@ func (b *Batch) open(i int, c *content) error {
 
 func (b *Batch) openSingly(i int, c *content) error {
 	e := &b.entries[i]
-	r, err := b.access.caller.Open(gate.GetObject, b.access.resource(i, e.Key))
+	r, err := b.access.gate.Caller.Open(gate.GetObject, b.access.resource(i, e.Key))
 	if err == nil {
 		r, err = b.members.Extract(b.ctx, r, e.Member)
 	}

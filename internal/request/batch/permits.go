@@ -19,7 +19,7 @@ type permit struct {
 
 // permits authorizes the entries of a batch.
 type permits struct {
-	caller  *gate.Caller
+	gate    gate.Ahead
 	permits []permit
 	buckets map[string]*ais.Bucket // as last loaded
 	loaded  time.Time
@@ -27,7 +27,7 @@ type permits struct {
 }
 
 func newPermits(c *gate.Caller, count int) *permits {
-	return &permits{caller: c, permits: make([]permit, 0, count), buckets: map[string]*ais.Bucket{}, loaded: time.Now()}
+	return &permits{gate: gate.Ahead{Caller: c}, permits: make([]permit, 0, count), buckets: map[string]*ais.Bucket{}, loaded: time.Now()}
 }
 
 // add checks and authorizes the next entry.
@@ -40,12 +40,12 @@ func (p *permits) add(e *Entry) (err error) {
 		if err := ais.CheckBucketName(e.Bucket); err != nil {
 			return err
 		}
-		if b, err = p.caller.FindBucket(e.Bucket); err != nil {
+		if b, err = p.gate.Bucket(e.Bucket); err != nil {
 			return err
 		}
 		p.buckets[e.Bucket] = b
 	}
-	undecided, err := p.caller.AllowAhead(gate.Resource{Bucket: b, Key: e.Key, Remote: true})
+	undecided, err := p.gate.Allow(gate.Resource{Bucket: b, Key: e.Key, Remote: true})
 	p.permits = append(p.permits, permit{b, undecided})
 	return err
 }
@@ -61,7 +61,7 @@ func (p *permits) renew(now time.Time) error {
 	}
 	p.loaded, p.renewed = now, true
 	for name, old := range p.buckets {
-		b, err := p.caller.FindBucket(name)
+		b, err := p.gate.Bucket(name)
 		if err != nil {
 			return err
 		}
@@ -70,22 +70,22 @@ func (p *permits) renew(now time.Time) error {
 		}
 		p.buckets[name] = b
 	}
-	return p.caller.Renew(now)
+	return p.gate.Caller.Renew(now)
 }
 
 // confirm authorizes showing what a lane has found. It reports false if that takes metadata which the lane did not ask for.
 func (p *permits) confirm(i int, key string, it *item) (decided bool, err error) {
 	switch {
 	case it.Status == statusNoObject:
-		return true, p.caller.AllowMissing(p.resource(i, key))
+		return true, p.gate.AllowMissing(p.resource(i, key))
 	case p.permits[i].undecided:
 		meta, err := format.DecodeMeta(it.Meta)
 		if err != nil {
 			return false, nil
 		}
-		return true, p.caller.AllowFound(p.resource(i, key), &ais.Object{Name: key, Attributes: meta.Attributes})
+		return true, p.gate.AllowFound(p.resource(i, key), &ais.Object{Name: key, Attributes: meta.Attributes})
 	case p.renewed:
-		undecided, err := p.caller.AllowAhead(p.resource(i, key))
+		undecided, err := p.gate.Allow(p.resource(i, key))
 		return !undecided, err
 	}
 	return true, nil
