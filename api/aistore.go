@@ -20,7 +20,7 @@ import (
 // newAIStore returns the handler for AIStore's clients, which shares the gate and the job routes of h.
 func newAIStore(h *Handler) *aistore.Handler {
 	return aistore.New(aistore.Config{Gate: h.gate, Cluster: aistoreCluster{h}, Scratch: h.config.Scratch,
-		Authenticate: h.config.Verifier.Authenticate, Members: h.members,
+		Authenticate: h.config.Verifier.Authenticate, Members: h.members, Batches: h.config.Batches, Log: h.config.Log,
 		Explain: func(ctx *fasthttp.RequestCtx, err error) (int, string) {
 			path, _ := front.Target(ctx)
 			status, reply := h.word(err, string(ctx.Method()), string(path), string(front.RequestID(ctx)))

@@ -26,8 +26,8 @@ func newAIStoreClient(t *testing.T, c *raw) aistoreClient {
 	return aistoreClient{c.url, out.Token, c.client}
 }
 
-// want sends "METHOD TARGET [BODY]", with a target below /v1/, and checks the status.
-func (c aistoreClient) want(t *testing.T, status int, line string, headers ...string) reply {
+// send sends "METHOD TARGET [BODY]", with a target below /v1/.
+func (c aistoreClient) send(t *testing.T, line string, headers ...string) (reply, error) {
 	t.Helper()
 	words := append(strings.SplitN(line, " ", 3), "")
 	r, err := http.NewRequestWithContext(t.Context(), words[0], c.url+"/v1/"+words[1], strings.NewReader(words[2]))
@@ -43,9 +43,14 @@ func (c aistoreClient) want(t *testing.T, status int, line string, headers ...st
 	}
 	response, err := c.client.Do(r)
 	if err != nil {
-		t.Fatalf("%.200s: %v", line, err)
+		return reply{}, err
 	}
-	got, err := readReply(response)
+	return readReply(response)
+}
+
+func (c aistoreClient) want(t *testing.T, status int, line string, headers ...string) reply {
+	t.Helper()
+	got, err := c.send(t, line, headers...)
 	if err != nil || got.status != status {
 		t.Fatalf("%.200s: got %v, %v; want %d", line, got, err, status)
 	}

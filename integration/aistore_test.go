@@ -3,14 +3,22 @@ package integration
 import (
 	"archive/tar"
 	"bufio"
+	"bytes"
+	"compress/gzip"
 	"crypto/tls"
 	"fmt"
+	"io"
+	"mime"
+	"mime/multipart"
 	"net/http"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/minio/minio-go/v7"
+
 	"github.com/ais/ais/auth"
+	"github.com/ais/ais/internal/testing/miniotest"
 )
 
 // TestAIStore checks the table in docs/reference/aistore.md, through a node that holds no data.
@@ -20,16 +28,16 @@ func TestAIStore(t *testing.T) {
 	home, gateway := f.nodes[0], f.add("--roles", "proxy")
 	f.agree(agreeMax)
 	s3 := newRaw(gateway)
-	root := newAIStoreClient(t, s3)
+	root, reader := newAIStoreClient(t, s3), newAIStoreClient(t, newPerson(t, s3, home, "reader", `"readonly"`).raw)
 	f.run(t, "buckets", func(t *testing.T) { aistoreBuckets(t, root) })
 	f.run(t, "objects", func(t *testing.T) { aistoreObjects(t, root, s3) })
 	f.run(t, "append", func(t *testing.T) { aistoreAppend(t, root, s3) })
 	f.run(t, "many keys", func(t *testing.T) { aistoreManyKeys(t, root) })
 	f.run(t, "members", func(t *testing.T) { aistoreMembers(t, root) })
+	f.run(t, "batches", func(t *testing.T) { aistoreBatches(t, root) })
 	f.run(t, "unsupported", func(t *testing.T) { aistoreUnsupported(t, root) })
-	f.run(t, "access", func(t *testing.T) {
-		aistoreAccess(t, root, newAIStoreClient(t, newPerson(t, s3, home, "reader", `"readonly"`).raw), s3)
-	})
+	f.run(t, "access", func(t *testing.T) { aistoreAccess(t, root, reader, s3) })
+	f.run(t, "cached", func(t *testing.T) { aistoreCached(t, root, reader, s3) })
 	f.run(t, "map", func(t *testing.T) {
 		type node struct {
 			ID  string `json:"daemon_id"`
@@ -172,6 +180,75 @@ func aistoreMembers(t *testing.T, c aistoreClient) {
 	}
 }
 
+// tarText returns "NAME=CONTENT " for each file.
+func tarText(t *testing.T, archive io.Reader) (text string) {
+	t.Helper()
+	for r := tar.NewReader(archive); ; {
+		h, err := r.Next()
+		if err == io.EOF {
+			return text
+		}
+		content, readErr := io.ReadAll(r)
+		if err != nil || readErr != nil {
+			t.Fatalf("after %q: %v, %v", text, err, readErr)
+		}
+		text += h.Name + "=" + string(content) + " "
+	}
+}
+
+func aistoreBatches(t *testing.T, c aistoreClient) {
+	const (
+		request = `GET ml/moss/shards?provider=ais {"in":[{"objname":"c.tar","archpath":"d/2.jpg","start":2,"length":-1,"opaque":"-_8="},` +
+			`{"objname":"gone"},{"objname":"z","bucket":"many","provider":"ais"},{"objname":"b.txt","length":1}],`
+		want = "shards/c.tar/d/2.jpg=2.jpg __404__/shards/gone= many/z=x shards/b.txt=1 "
+	)
+	check := func(archive io.Reader, want string) {
+		t.Helper()
+		if got := tarText(t, archive); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+	got := c.want(t, 200, request+`"coer":true,"strm":true,"mime":".tar"}`)
+	if check(bytes.NewReader(got.body), want); got.header.Get("Content-Type") != "application/x-tar" {
+		t.Errorf("got the content type %q", got.header.Get("Content-Type"))
+	}
+	unzipped, err := gzip.NewReader(bytes.NewReader(c.want(t, 200, request+`"coer":true,"strm":true,"onob":true,"mime":".tgz"}`).body))
+	if err != nil {
+		t.Fatal(err)
+	}
+	check(unzipped, "c.tar/d/2.jpg=2.jpg __404__/gone= z=x b.txt=1 ")
+
+	got = c.want(t, 200, request+`"coer":true}`)
+	_, parameters, _ := mime.ParseMediaType(got.header.Get("Content-Type"))
+	form, err := multipart.NewReader(bytes.NewReader(got.body), parameters["boundary"]).ReadForm(1 << 20)
+	if err != nil || len(form.Value["metadata"]) != 1 || len(form.Value["archive"]) != 1 {
+		t.Fatalf("got %v, %v, want the parts metadata and archive", got, err)
+	}
+	check(strings.NewReader(form.Value["archive"][0]), want)
+	const described = `{"out":[{"objname":"c.tar","bucket":"shards","provider":"ais","archpath":"d/2.jpg","opaque":"-_8=","size":5},` +
+		`{"objname":"gone","bucket":"shards","provider":"ais","size":0,"err_msg":"ais://shards/gone does not exist"},`
+	if got := form.Value["metadata"][0]; !strings.HasPrefix(got, described) {
+		t.Errorf("got %s, want it to start with %s", got, described)
+	}
+
+	c.wantError(t, 404, request+`"strm":true}`, "ais://shards/gone")
+	c.wantError(t, 404, `GET ml/moss {"in":[{"objname":"z","bucket":"many","provider":"aws"}],"coer":true}`, "aws://many")
+	c.want(t, 501, request+`"mime":".zip"}`)
+	for _, entries := range []string{``, `{"objname":"z"}`, `{"objname":"z","bucket":"many","start":-1}`, strings.Repeat(`{"objname":"z","bucket":"many"},`, 10000) + "{}"} {
+		c.want(t, 400, `GET ml/moss {"in":[`+entries+`]}`)
+	}
+
+	// This failure comes after the first MiB: an error without streaming, and with it a cut connection.
+	c.want(t, 200, "PUT objects/shards/large?provider=ais "+strings.Repeat("x", 2<<20))
+	const late = `{"in":[{"objname":"large"},{"objname":"gone"}]`
+	c.wantError(t, 404, "GET ml/moss/shards "+late+"}", "ais://shards/gone")
+	for _, format := range []string{".tar", ".tgz"} {
+		if got, err := c.send(t, "GET ml/moss/shards "+late+`,"strm":true,"mime":"`+format+`"}`); err == nil {
+			t.Errorf("%s: got the complete reply %d", format, got.status)
+		}
+	}
+}
+
 func aistoreUnsupported(t *testing.T, c aistoreClient) {
 	const object = "objects/files/kept?provider=ais"
 	c.want(t, 200, "PUT "+object+" kept")
@@ -203,7 +280,8 @@ func aistoreAccess(t *testing.T, root, reader aistoreClient, s3 *raw) {
 		anonymous.want(t, 401, line)
 	}
 	reader.wantBody(t, 200, "GET "+object, "x")
-	for _, line := range []string{"GET " + object, "HEAD buckets/guarded?provider=ais", `GET buckets/guarded {"action":"list"}`, "GET buckets?provider=ais", "GET daemon?what=smap"} {
+	for _, line := range []string{"GET " + object, "HEAD buckets/guarded?provider=ais", `GET buckets/guarded {"action":"list"}`, "GET buckets?provider=ais", "GET daemon?what=smap",
+		`GET ml/moss/guarded {"in":[{"objname":"open/k"}],"coer":true,"strm":true}`} {
 		anonymous.want(t, 401, line)
 		forged.want(t, 401, line)
 	}
@@ -223,6 +301,66 @@ func aistoreAccess(t *testing.T, root, reader aistoreClient, s3 *raw) {
 	anonymous.want(t, 401, `GET buckets/guarded {"action":"list"}`)
 	anonymous.want(t, 401, `DELETE buckets/guarded {"action":"delete-listrange","value":{"template":"open/"}}`) // a delete has no s3:prefix
 	anonymous.want(t, 401, "GET objects/guarded/open/k")                                                        // the REST API has no anonymous access
+}
+
+func aistoreCached(t *testing.T, c, reader aistoreClient, s3 *raw) {
+	const bucket, object, copies = "cached?provider=aws", "objects/cached/s-1?provider=aws", `"flags":"1"`
+	backend := miniotest.Start(t)
+	backend.Bucket("source", false)
+	write := func(key, text string) {
+		if _, err := backend.Client.PutObject(t.Context(), "source", key, strings.NewReader(text), int64(len(text)), minio.PutObjectOptions{}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, key := range []string{"s-1", "s-2", "s-3"} {
+		write(key, "x")
+	}
+	s3.makeBucket(t, "cached")
+	s3.want(t, 201, "", fmt.Sprintf(`POST /v1/remotes {"name":"store","url":%q,"access_key":%q,"secret_key":%q}`, backend.URL, backend.AccessKey, backend.SecretKey))
+	s3.want(t, 200, "", `PATCH /v1/buckets/cached {"backend":"store/source"}`)
+	c.wantBody(t, 200, `GET buckets?provider=aws {"action":"list"}`, `[{"name":"cached","provider":"aws"}]`)
+	run := func(method, kind, value string) {
+		t.Helper()
+		if failure := c.runJob(t, method, bucket, kind, value); failure != "" {
+			t.Errorf("%s %.80s: %s", kind, value, failure)
+		}
+	}
+	wantPresent := func(want string) {
+		t.Helper()
+		if got := c.want(t, 200, "HEAD "+object).header.Get("Ais-Present"); got != want {
+			t.Errorf("got Ais-Present %q, want %s", got, want)
+		}
+	}
+
+	run("POST", "prefetch-listrange", `{"objnames":["s-2"],"coer":false,"latest-ver":false}`)
+	wantPresent("false")
+	c.wantList(t, bucket, `"flags":"0"`, 2, "s-1:1:0 s-2:1:64 s-3:1:0")
+	c.wantList(t, bucket, copies, 0, "s-2:1:64")
+	run("POST", "prefetch-listrange", `{"template":"s-{1..2}"}`)
+	wantPresent("true")
+	write("s-1", "new")
+	write("s-2", "new")
+	reader.wantBody(t, 200, "GET "+object, "x")
+	reader.wantBody(t, 200, "GET "+object+"&latest-ver=true", "new")
+	run("POST", "prefetch-listrange", `{"template":"s-","latest-ver":true}`)
+	c.wantList(t, bucket, copies, 0, "s-1:3:64 s-2:3:64 s-3:1:64")
+	if failure := c.runJob(t, "POST", bucket, "prefetch-listrange", `{"objnames":["gone"]}`); !strings.Contains(failure, "gone") {
+		t.Errorf("a missing key: got the failure %q", failure)
+	}
+
+	run("DELETE", "evict-listrange", `{"objnames":["s-1",`+strings.Repeat(`"`+strings.Repeat("k", 1000)+`",`, 10)+`"s-3"]}`) // two jobs
+	reader.want(t, 403, "DELETE buckets/"+bucket+` {"action":"evict-remote-bck"}`)
+	reader.want(t, 403, "POST buckets/"+bucket+` {"action":"prefetch-listrange","value":{"template":""}}`)
+	c.wantList(t, bucket, copies, 0, "s-2:3:64")
+	c.want(t, 200, "DELETE buckets/"+bucket+`&keep_bck_md=False {"action":"evict-remote-bck"}`)
+	c.wantList(t, bucket, copies, 0, "")
+
+	c.want(t, 200, "PUT "+object+"&append_type=flush er") // to an object without a copy
+	c.wantBody(t, 200, "GET "+object+"&latest-ver=true", "newer")
+	c.want(t, 200, `DELETE buckets/cached {"action":"destroy-bck"}`)
+	if o, err := backend.Client.StatObject(t.Context(), "source", "s-1", minio.StatObjectOptions{}); err != nil || o.Size != 5 {
+		t.Errorf("in the backend of a destroyed bucket: got %d bytes, %v, want 5", o.Size, err)
+	}
 }
 
 // TestAIStoreUploadOverHTTPS sends an upload as the SDK does: first its header alone, and then all of it to the Location.

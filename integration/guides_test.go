@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais/internal/testing/miniotest"
+	"github.com/ais/ais/internal/testing/prereq"
 	"github.com/ais/ais/internal/testport"
 )
 
@@ -47,6 +48,9 @@ func TestGuides(t *testing.T) {
 				symlink(t, miniotest.Program(t, "mc"), filepath.Join(shell.bin, "mc"))
 				shell.env = []string{"MINIO_URL=" + old.URL, "MINIO_ROOT_USER=" + old.AccessKey, "MINIO_ROOT_PASSWORD=" + old.SecretKey}
 			}
+			if strings.Contains(script, "import webdataset") {
+				shell.env = append(shell.env, webDatasetPath(t))
+			}
 			if strings.Contains(script, "$WEST_URL") {
 				shell.env = append(shell.env, "WEST_URL="+startNode(t).url(), "WEST_ACCESS_KEY="+rootKey, "WEST_SECRET_KEY="+rootSecret)
 			}
@@ -55,6 +59,21 @@ func TestGuides(t *testing.T) {
 			}
 		})
 	}
+}
+
+// webDatasetPath returns the PYTHONPATH under which python3 finds what .ci/tools installs of WebDataset.
+func webDatasetPath(t *testing.T) string {
+	dir, err := filepath.Abs("../bin/_tools/webdataset")
+	if err != nil {
+		t.Fatal(err)
+	}
+	python := requireProgram(t, "python3")
+	check := exec.CommandContext(t.Context(), python, "-c", "import webdataset")
+	check.Env = append(programEnvironment(python), "PYTHONPATH="+dir)
+	if check.Run() != nil {
+		prereq.Missing(t, "the Python package webdataset")
+	}
+	return "PYTHONPATH=" + dir
 }
 
 // TestGuideQuotesRealNotes keeps the troubleshooting tables searchable when a note of `ais show cluster` is reworded.

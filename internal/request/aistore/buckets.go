@@ -17,9 +17,12 @@ type action struct {
 
 // bucketActions are the actions on an existing bucket, by method and name.
 var bucketActions = map[[2]string]func(r *request, b *ais.Bucket, value []byte) error{
-	{http.MethodGet, "list"}:           (*request).listObjects,
-	{http.MethodDelete, "destroy-bck"}: (*request).destroyBucket,
-	{http.MethodDelete, kindDelete}:    (*request).deleteMany,
+	{http.MethodGet, "list"}:                (*request).listObjects,
+	{http.MethodDelete, "destroy-bck"}:      (*request).destroyBucket,
+	{http.MethodDelete, kindDelete}:         (*request).deleteMany,
+	{http.MethodPost, kindPrefetch}:         (*request).prefetchMany,
+	{http.MethodDelete, kindEvict}:          (*request).evictMany,
+	{http.MethodDelete, "evict-remote-bck"}: (*request).evictBucket,
 }
 
 // bucketName is a bucket in replies.
@@ -33,7 +36,7 @@ func (r *request) serveBucket(name string) error {
 		record.Bucket = auditlog.Clip(name, ais.BucketMax)
 	}
 	var a action
-	if err := r.readMessage(&a); err != nil {
+	if err := r.readMessage(&a, messageBytesMax); err != nil {
 		return err
 	}
 	serve := bucketActions[[2]string{string(r.ctx.Method()), a.Name}]
@@ -80,7 +83,7 @@ func (r *request) listBuckets() error {
 	for _, b := range buckets {
 		if provider == "" {
 			names = append(names, bucketName{b.Name, providerOf(b)})
-		} else if remote == isCached(b) {
+		} else if remote == b.Cached() {
 			names = append(names, bucketName{b.Name, provider})
 		}
 	}

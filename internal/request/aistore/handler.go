@@ -3,6 +3,7 @@ package aistore
 import (
 	"context"
 	"encoding/json"
+	"log/slog"
 	"net/http"
 	"net/url"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/request/batch"
 	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/internal/request/member"
 )
@@ -33,6 +35,8 @@ type Config struct {
 	Cluster      Cluster
 	Scratch      *Scratch // optional; without it, what needs it gets 501
 	Authenticate func(*auth.Request) (auth.Identity, auth.Payload, error)
+	Batches      *batch.Service // optional
+	Log          *slog.Logger
 	Members      member.Reader
 	// Explain returns the status of an error and the message that a client may see.
 	Explain func(ctx *fasthttp.RequestCtx, err error) (status int, message string)
@@ -67,6 +71,9 @@ func (r *request) serve() (err error) {
 		return r.serveObject(string(rest))
 	case string(resource) == "buckets" && !strings.Contains(string(rest), "/"):
 		return r.serveBucket(string(rest))
+	case get && strings.HasPrefix(string(path)+"/", "/v1/ml/moss/"):
+		_, bucket, _ := strings.Cut(string(rest), "/")
+		return r.serveBatch(bucket)
 	case get && string(path) == "/v1/health":
 		r.name("health")
 		return nil // the node has its lease, or the request would not have come here

@@ -4,12 +4,17 @@ import (
 	"cmp"
 	"fmt"
 	"strconv"
+	"strings"
 	"time"
+
+	"github.com/ais/ais/xact/cached"
 )
 
 // AIStore's names for actions on many objects, and for their jobs.
 const (
-	kindDelete = "delete-listrange"
+	kindDelete   = "delete-listrange"
+	kindPrefetch = "prefetch-listrange"
+	kindEvict    = "evict-listrange"
 )
 
 // Job is the state of a job.
@@ -44,7 +49,7 @@ func (r *request) serveClusterQuery() error {
 		return unsupported("the query what=%.32s", what)
 	}
 	var m struct{ ID string }
-	if err := r.readMessage(&m); err != nil {
+	if err := r.readMessage(&m, messageBytesMax); err != nil {
 		return err
 	}
 	j, err := r.job(m.ID)
@@ -70,7 +75,33 @@ func (r *request) job(id string) (*Job, error) {
 	if err := r.needUser(); err != nil {
 		return nil, err
 	}
-	return r.Cluster.Job(r.context(), r.caller, id)
+	ids := strings.SplitN(id, idSeparator, jobsMax)
+	all, running := &Job{ID: id}, false
+	for _, id := range ids {
+		j, err := r.Cluster.Job(r.context(), r.caller, id)
+		if err != nil {
+			return nil, err
+		}
+		all.add(j)
+		running = running || j.Ended.IsZero()
+	}
+	if running {
+		all.Ended, all.Aborted, all.Failure = time.Time{}, false, ""
+	}
+	if all.Kind == cached.Prefetch || all.Kind == cached.Evict {
+		all.Kind += "-listrange"
+	}
+	return all, nil
+}
+
+// add counts one of the jobs that a request has started, in their order.
+func (j *Job) add(part *Job) {
+	j.Kind, j.Node, j.Started = part.Kind, part.Node, cmp.Or(j.Started, part.Started)
+	j.Objects, j.Bytes = j.Objects+part.Objects, j.Bytes+part.Bytes
+	j.Aborted, j.Failure = j.Aborted || part.Aborted, cmp.Or(j.Failure, part.Failure)
+	if part.Ended.After(j.Ended) {
+		j.Ended = part.Ended
+	}
 }
 
 func (j *Job) status() map[string]any {

@@ -104,7 +104,7 @@ func (r *request) listObjects(b *ais.Bucket, value []byte) error {
 	if other := flags &^ (listCached | listMembers | listNoRecursion | listNoDirectories | listHints); other != 0 {
 		return unsupported("the list flags %#x", other)
 	}
-	q := ais.ListRequest{Bucket: b, Prefix: m.Prefix}
+	q := ais.ListRequest{Bucket: b, Prefix: m.Prefix, CopiesOnly: flags&listCached != 0}
 	if flags&listNoRecursion != 0 {
 		q.Delimiter = "/"
 	}
@@ -129,26 +129,33 @@ func (r *request) listObjects(b *ais.Bucket, value []byte) error {
 func (r *request) extend(p *page) error {
 	p.query.After, p.query.Limit = p.at.key, min(p.limit-p.count, ais.ListLimitMax)
 	found, err := r.list(&p.query)
-	if err == nil {
-		err = r.addMembers(p)
-	}
 	if err != nil {
+		return err
+	}
+	absent, err := r.withoutCopies(p.query, found.Entries)
+	if err != nil {
+		return err
+	}
+	if err := r.addMembers(p); err != nil {
 		return err
 	}
 	for i := range found.Entries {
 		if p.count == p.limit {
 			return nil
 		}
-		e := &found.Entries[i]
+		e, present := &found.Entries[i], uint16(entryCached)
+		if absent[e.Name] {
+			present = 0
+		}
 		switch p.at = (position{key: e.Name}); {
 		case e.IsPrefix && p.flags&listNoDirectories != 0:
 		case e.IsPrefix:
 			p.add(e, entryDirectory)
 		case p.flags&listMembers != 0 && isShard(e.Name):
-			p.add(e, entryCached|entryShard)
+			p.add(e, present|entryShard)
 			p.at.inside = true
 		default:
-			p.add(e, entryCached)
+			p.add(e, present)
 		}
 		if err := r.addMembers(p); err != nil {
 			return err
@@ -158,6 +165,30 @@ func (r *request) extend(p *page) error {
 		p.at.key = found.Next
 	}
 	return nil
+}
+
+// withoutCopies returns those keys of a backend's page that have no copy in the cluster. q has listed the page.
+func (r *request) withoutCopies(q ais.ListRequest, entries []ais.ListEntry) (map[string]bool, error) {
+	if !q.Bucket.Cached() || q.CopiesOnly || len(entries) == 0 {
+		return nil, nil
+	}
+	absent := map[string]bool{}
+	for i := range entries {
+		absent[entries[i].Name] = true
+	}
+	for q.CopiesOnly = true; q.After < entries[len(entries)-1].Name; {
+		copies, err := r.list(&q)
+		if err != nil {
+			return nil, err
+		}
+		for i := range copies.Entries {
+			delete(absent, copies.Entries[i].Name)
+		}
+		if q.After = copies.Next; !copies.Truncated {
+			break
+		}
+	}
+	return absent, nil
 }
 
 // isShard goes by the name, so that a listing does not read every object.

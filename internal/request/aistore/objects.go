@@ -15,6 +15,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/program/typed"
 	"github.com/ais/ais/internal/request/gate"
 )
 
@@ -25,10 +26,10 @@ func (r *request) serveObject(path string) error {
 	switch method := string(r.ctx.Method()); {
 	case method == http.MethodGet:
 		r.name("get")
-		serve, parameters = r.getObject, []string{"archpath"}
+		serve, parameters = r.getObject, []string{"archpath", "latest-ver"}
 	case method == http.MethodHead:
 		r.name("head")
-		serve, parameters = r.headObject, []string{"props"}
+		serve, parameters = r.headObject, []string{"props", "latest-ver"}
 	case method == http.MethodPut && r.query.Get("append_type") != "":
 		r.name("append")
 		serve, parameters = r.appendToObject, []string{"append_type", "append_handle"}
@@ -57,7 +58,11 @@ func (r *request) serveObject(path string) error {
 		return err
 	}
 	r.subject += "/" + key
-	return serve(gate.Resource{Bucket: b, Key: key})
+	latest, err := typed.Bool(cmp.Or(r.query.Get("latest-ver"), "false"))
+	if err != nil {
+		return ais.Errorf(ais.Invalid, "latest-ver: %w", err)
+	}
+	return serve(gate.Resource{Bucket: b, Key: key, Latest: latest})
 }
 
 // refuseConditions refuses the headers that would limit a write in S3 or REST, and that this protocol does not have.
@@ -120,6 +125,13 @@ func (r *request) headObject(on gate.Resource) error {
 		return err
 	}
 	r.describe(on, o, true)
+	if on.Bucket.Cached() {
+		present, err := r.caller.Present(on)
+		if err != nil {
+			return err
+		}
+		r.ctx.Response.Header.Set("Ais-Present", strconv.FormatBool(present))
+	}
 	r.ctx.Response.Header.SetContentLength(int(o.Size))
 	return nil
 }

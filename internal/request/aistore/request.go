@@ -20,8 +20,11 @@ import (
 	"github.com/ais/ais/internal/request/gate"
 )
 
-// messageBytesMax is the limit of a JSON body. It leaves room for a batch of 10,000 long keys.
-const messageBytesMax = 16 << 20
+// The limits of a JSON body.
+const (
+	messageBytesMax = 2 << 20  // also that of an anonymous batch
+	batchBytesMax   = 16 << 20 // room for 10,000 long keys
+)
 
 // request is one request of an AIStore client.
 type request struct {
@@ -125,13 +128,11 @@ func isRemote(provider string) (bool, error) {
 }
 
 func providerOf(b *ais.Bucket) string {
-	if isCached(b) {
+	if b.Cached() {
 		return providerCached
 	}
 	return providerOwn
 }
-
-func isCached(b *ais.Bucket) bool { return b.Properties["backend"] != "" }
 
 func bucketURL(provider, bucket string) string { return cmp.Or(provider, providerOwn) + "://" + bucket }
 
@@ -143,26 +144,29 @@ func (r *request) bucket(provider, name string) (*ais.Bucket, error) {
 	}
 	r.subject = bucketURL(provider, auditlog.Clip(name, ais.BucketMax))
 	b, err := r.Gate.Bucket(name)
-	if err == nil && remote && !isCached(b) {
+	if err == nil && remote && !b.Cached() {
 		return nil, ais.NounErrorf(ais.NotFound, ais.NounBucket, "the bucket has no backend, so its provider is ais")
 	}
 	return b, err
 }
 
 // readMessage decodes the JSON body. It ignores unknown fields, of which AIStore's messages have many for tuning.
-func (r *request) readMessage(v any) error {
+func (r *request) readMessage(v any, limit int64) error {
+	if r.identity.Kind == auth.Anonymous {
+		limit = min(limit, messageBytesMax)
+	}
 	raw := front.RequestBody(r.ctx)
-	tooLarge := ais.NounErrorf(ais.Invalid, ais.NounSize, "the request body exceeds the limit of %d bytes", messageBytesMax)
-	if raw.Size() > messageBytesMax {
+	tooLarge := ais.NounErrorf(ais.Invalid, ais.NounSize, "the request body exceeds the limit of %d bytes", limit)
+	if raw.Size() > limit {
 		return tooLarge
 	}
 	var body auth.Body
 	body.Reset(raw, raw.Size(), &r.payload)
-	text, err := io.ReadAll(io.LimitReader(&body, messageBytesMax+1))
+	text, err := io.ReadAll(io.LimitReader(&body, limit+1))
 	if err != nil {
 		return err
 	}
-	if len(text) > messageBytesMax {
+	if len(text) > int(limit) {
 		return tooLarge
 	}
 	if err := body.Finish(); err != nil {

@@ -173,8 +173,17 @@ func (b *Batch) run() error {
 	return nil
 }
 
+// EntryError says which entry has made a batch fail.
+type EntryError struct {
+	Entry int
+	error
+}
+
+// Unwrap returns the error with its kind.
+func (e *EntryError) Unwrap() error { return e.error }
+
 func (b *Batch) failure(i int, err error) error {
-	return ais.Errorf(ais.KindOf(err), "entry %d, %.1200q: %w", i, b.entries[i].Name(), err)
+	return &EntryError{i, ais.Errorf(ais.KindOf(err), "entry %d, %.1200q: %w", i, b.entries[i].Name(), err)}
 }
 
 func (b *Batch) open(i int, c *content) error {
