@@ -37,7 +37,9 @@ export const Messages = ({ entries }: { entries: Entry[] }) => (
 );
 
 /** The fields of a line of the audit log that the table shows. */
-type Line = Partial<Record<"user" | "person" | "auth" | "operation" | "path" | "source_ip" | "error", string> & { status: number }>;
+type Line = Partial<
+  Record<"user" | "person" | "auth" | "operation" | "path" | "source_ip" | "error", string> & { status: number }
+>;
 
 const lineOf = (entry: Entry) => (entry.record ?? {}) as Line;
 
