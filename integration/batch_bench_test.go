@@ -161,9 +161,6 @@ func BenchmarkBatchMemory(b *testing.B) {
 	}
 	peak := func(size int64, count int) (mib float64) {
 		for _, n := range r.nodes {
-			if _, err := n.askAdmin(b.Context(), "/debug/pprof/heap?gc=1"); err != nil {
-				b.Fatal(err)
-			}
 			if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", n.cmd.Process.Pid), []byte("5"), 0); err != nil { // resets the peak
 				b.Fatal(err)
 			}
