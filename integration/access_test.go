@@ -163,10 +163,13 @@ func testParity(t *testing.T, people map[string]person) {
 func testAdministration(t *testing.T, people map[string]person) {
 	session := people["session"]
 	for _, route := range api.Routes() {
-		if !regexp.MustCompile(`^(GET|HEAD)|/buckets|/objects|/archive|/replicas|/join|/login($|/)`).MatchString(route) {
+		if !regexp.MustCompile(`^(GET|HEAD|POST /v1/batch$)|/buckets|/objects|/archive|/replicas|/join|/login($|/)`).MatchString(route) {
 			session.want(t, 403, "", route+" {}", session.headers...)
 		}
 	}
+	const batch = `POST /v1/batch {"entries":[{"bucket":"@","key":"plain"}]}` // a read, although a POST
+	session.want(t, 200, "parity-0", batch, session.headers...)
+	people["stranger"].want(t, 403, "parity-0", batch)
 	people["stranger"].want(t, 403, "parity-0", "PUT /v1/replicas/@/key?redirect=false x")
 	people["stranger"].want(t, 403, "parity-0", `PUT /v1/buckets/@/pairing {"site":"1"}`)
 	root := people["root"]

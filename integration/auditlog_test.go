@@ -32,7 +32,7 @@ func everyOperation(t *testing.T, node string) (calls []auditedCall) {
 	fill := strings.NewReplacer("{bucket}", "@", "{name}", "a/key", "{node}", node, "{verb}", "attach")
 	for _, route := range api.Routes() {
 		request := regexp.MustCompile(`\{\w+\}`).ReplaceAllString(fill.Replace(route), "none")
-		read := strings.HasPrefix(route, "GET") || strings.HasPrefix(route, "HEAD")
+		read := strings.HasPrefix(route, "GET") || strings.HasPrefix(route, "HEAD") || route == "POST /v1/batch"
 		calls = append(calls, auditedCall{operation: route, request: request,
 			administrative: !read && !strings.HasSuffix(route, "/{bucket}/{name}") || route == "GET /v1/cluster/export"})
 	}

@@ -251,7 +251,8 @@ func FuzzDecode(f *testing.F) {
 
 // TestSamplesAreFull: every field of every message is set in some sample, so that one without bytes shows.
 func TestSamplesAreFull(t *testing.T) {
-	set := map[string]bool{"Bucket.Properties": true, "ScannedSlots.Release": true} // they are left out
+	// These are left out. A target always lists what it stores, so CopiesOnly does not travel.
+	set := map[string]bool{"Bucket.Properties": true, "ScannedSlots.Release": true, "ListRequest.CopiesOnly": true}
 	for _, c := range codecs() {
 		fill(set, reflect.ValueOf(c.sample))
 	}
