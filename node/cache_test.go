@@ -149,6 +149,8 @@ func (b *cachedBucket) pause(after int) (resume func()) {
 
 func cacheSharesAFill(b *cachedBucket) {
 	content, resume := b.seed("shard", 6<<20), b.pause(2<<20)
+	etag := b.far("HEAD", "shard", nil).Header.Get("Etag")
+	b.want(304, b.s3("GET", "shard", nil, "If-None-Match", etag)) // closes its reader unread, as a gateway may before it asks again
 	var replies []*http.Response
 	for i := range 8 {
 		reply := b.open(b.nodes[i%4], "GET", "/shared-fill/shard", nil)
@@ -156,7 +158,7 @@ func cacheSharesAFill(b *cachedBucket) {
 		mustSucceed(b.t, err)
 		replies = append(replies, reply)
 	}
-	mustSucceed(b.t, replies[0].Body.Close()) // the reader that began the fill
+	mustSucceed(b.t, replies[0].Body.Close())
 	resume()
 	for _, reply := range replies[1:] {
 		b.wantBody(content[1<<20:], finishReply(reply))

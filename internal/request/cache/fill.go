@@ -89,11 +89,12 @@ func (f *fill) enter() (ok bool) {
 	return ok
 }
 
-// leave ends a download that serves nobody any more. A large one is not finished for a reader that wanted only its metadata.
+// leave ends a download that is neither read nor stored any more. A copy is finished even if nobody has read a byte: a
+// gateway may close a reply unread and ask again (transport.Endpoint.DoShort).
 func (f *fill) leave() {
 	w := &f.window
 	w.change(func() {
-		if w.readers--; w.readers == 0 && (!w.storing || !w.wanted && w.size > settleBytes) {
+		if w.readers--; w.readers == 0 && !w.storing {
 			w.closed = true
 			f.cancel()
 		}

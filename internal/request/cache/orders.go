@@ -134,7 +134,7 @@ func (h *home) fetch(ctx context.Context, b *ais.Bucket, key string) (int64, err
 		return 0, r.Close()
 	case f != nil:
 		defer f.leave()
-		if f.window.change(func() { f.window.wanted = true }); !flow.Wait(ctx, f.settled) {
+		if !flow.Wait(ctx, f.settled) {
 			return 0, canceled(ctx)
 		}
 		if err = f.storeErr; err == nil {

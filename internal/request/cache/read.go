@@ -31,14 +31,15 @@ func (h *home) Open(ctx context.Context, b *ais.Bucket, key string, v *ais.Versi
 	case err != nil:
 		return nil, err
 	case f != nil:
-		if count.misses.Add(1); f.object.Size == 0 {
+		if f.object.Size == 0 {
+			count.misses.Add(1)
 			flow.Pause(ctx, settleMax, f.settled)
 		}
 		return &reader{fill: f}, nil
+	case r.Inline() == nil && r.Object().Size > 0:
+		return &counted{ObjectReader: r, count: count}, nil
 	}
-	if count.hits.Add(1); r.Inline() == nil {
-		return &counted{r, count}, nil
-	}
+	count.hits.Add(1)
 	count.hitBytes.Add(r.Object().Size)
 	return r, nil
 }
@@ -169,14 +170,22 @@ func (h *home) refresh(ctx context.Context, b *ais.Bucket, key string) error {
 	return ais.Errorf(ais.Unavailable, "the key keeps changing")
 }
 
-// counted is a copy that counts the bytes that are read from it.
+// counted is a copy that counts as a hit once it is read.
 type counted struct {
 	ais.ObjectReader
 	count *counters
+	begun bool
+}
+
+func (c *counted) add(size int64) {
+	if c.count.hitBytes.Add(size); !c.begun {
+		c.begun = true
+		c.count.hits.Add(1)
+	}
 }
 
 func (c *counted) WriteRange(ctx context.Context, w io.Writer, offset, size int64) error {
-	c.count.hitBytes.Add(size)
+	c.add(size)
 	return c.ObjectReader.WriteRange(ctx, w, offset, size)
 }
 
@@ -184,7 +193,7 @@ func (c *counted) WriteRange(ctx context.Context, w io.Writer, offset, size int6
 func (c *counted) Locate(offset, size int64) (located []byte) {
 	if l, ok := c.ObjectReader.(front.Locator); ok {
 		if located = l.Locate(offset, size); located != nil {
-			c.count.hitBytes.Add(size)
+			c.add(size)
 		}
 	}
 	return located

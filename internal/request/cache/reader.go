@@ -28,6 +28,7 @@ const (
 type reader struct {
 	fill   *fill
 	next   int64 // where the last read ended
+	begun  bool  // it has been counted as a miss
 	waited bool  // for the copy
 	looked bool  // for the copy
 	copy   ais.ObjectReader
@@ -57,7 +58,10 @@ func (r *reader) WriteRange(ctx context.Context, w io.Writer, offset, size int64
 	continues := offset == r.next && offset > 0
 	inOrder := continues || offset == 0 && size >= peekBytes
 	r.next = end
-	f.at.count.missBytes.Add(size)
+	if f.at.count.missBytes.Add(size); !r.begun && size > 0 {
+		r.begun = true
+		f.at.count.misses.Add(1)
+	}
 	for offset < end {
 		if r.copy != nil {
 			return r.copy.WriteRange(ctx, w, offset, end-offset)

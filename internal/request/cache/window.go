@@ -44,7 +44,6 @@ type window struct {
 	storing        bool
 	stored, demand int64 // the offsets that the store and the fastest reader have asked for
 	readers        int
-	wanted         bool // somebody has asked for bytes or for the copy
 	closed         bool // the download is not needed any more
 	ended          bool // the fill has ended
 }
@@ -141,7 +140,7 @@ func (w *window) borrow() bool {
 func (w *window) read(ctx context.Context, offset int64, forStore bool) ([]byte, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	switch w.wanted = w.wanted || !forStore; {
+	switch {
 	case forStore:
 		w.stored = offset
 	case offset > w.head+nearBytes && w.err == nil:
