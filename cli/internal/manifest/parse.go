@@ -8,6 +8,7 @@ import (
 	"io"
 	"regexp"
 	"slices"
+	"sort"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -102,12 +103,7 @@ func (f *File) document(text []byte) (root *yaml.Node) {
 		}
 	}
 	for d := yaml.NewDecoder(bytes.NewReader(text)); len(f.problems) == 0; {
-		var doc yaml.Node
-		err := d.Decode(&doc)
-		if err == nil {
-			err = doc.Decode(new(any)) // finds repeated keys and circular aliases
-		}
-		switch {
+		switch doc, err := nextDocument(d); {
 		case errors.Is(err, io.EOF) && root != nil:
 			return root
 		case errors.Is(err, io.EOF):
@@ -127,17 +123,40 @@ func (f *File) document(text []byte) (root *yaml.Node) {
 }
 
 func (f *File) failSyntax(err error, text []byte) {
-	messages := []string{err.Error()}
 	if several, ok := errors.AsType[*yaml.TypeError](err); ok {
-		messages = several.Errors
-	} else if at := regexp.MustCompile(`(?m)^ *(\t|\x{a0})|:\x{a0}`).FindIndex(text); at != nil {
+		for _, message := range several.Errors {
+			m := yamlLine.FindStringSubmatch(message)
+			line, _ := strconv.Atoi(m[1])
+			f.fail(max(line, 1), "invalid YAML: %s", message[len(m[0]):])
+		}
+		return
+	}
+	if at := regexp.MustCompile(`(?m)^ *(\t|\x{a0})|:\x{a0}`).FindIndex(text); at != nil {
 		f.failSpace(text, at[0])
 	}
-	for _, message := range messages {
-		m := yamlLine.FindStringSubmatch(message)
-		line, _ := strconv.Atoi(m[1])
-		f.fail(max(line, 1), "invalid YAML: %s", message[len(m[0]):])
+	f.fail(failingLine(err, text), "invalid YAML: %s", yamlLine.ReplaceAllString(err.Error(), ""))
+}
+
+// failingLine returns the fewest lines of text that fail with err. The parser itself names the line before the
+// enclosing list or mapping, which can be far away, or no line at all.
+func failingLine(err error, text []byte) int {
+	lines := bytes.SplitAfter(text, []byte("\n"))
+	return 1 + sort.Search(len(lines)-1, func(last int) bool {
+		d := yaml.NewDecoder(bytes.NewReader(slices.Concat(lines[:last+1]...)))
+		for {
+			if _, got := nextDocument(d); got != nil {
+				return got.Error() == err.Error()
+			}
+		}
+	})
+}
+
+func nextDocument(d *yaml.Decoder) (*yaml.Node, error) {
+	var doc yaml.Node
+	if err := d.Decode(&doc); err != nil {
+		return nil, err
 	}
+	return &doc, doc.Decode(new(any)) // finds repeated keys and circular aliases
 }
 
 func (f *File) failSpace(text []byte, at int) {

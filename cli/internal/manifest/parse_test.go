@@ -43,6 +43,18 @@ func TestErrorsNameTheirLine(t *testing.T) {
 	}
 }
 
+func TestSyntaxErrorsNameTheirOwnLine(t *testing.T) {
+	t.Parallel()
+	const before = "users: [\n  {name: a},\n]\nbuckets:\n  - name: abc\n    feed: true\n"
+	for _, line := range []string{"   tags: {}", "     tags: {}", "\ttags: {}", "    tags: {a: b", "    tags: *absent", "    tags: 'a", "    tags", " users: []"} {
+		for _, after := range []string{"", "\n", "\n  - name: def\n    feed: true\n"} {
+			if _, err := parse(before + line + after); err == nil || !strings.Contains(err.Error(), "f:7: invalid YAML") {
+				t.Errorf("%q: got %v, want line 7", line+after, err)
+			}
+		}
+	}
+}
+
 func TestValuesHaveOneSpelling(t *testing.T) {
 	t.Parallel()
 	f, err := parse("\ufeff---\r\nx-common: &common {versioning: Yes, policy: 'EC = 4+2', feed: true}\r\n" +
