@@ -60,6 +60,14 @@ for (const origin of [endpoint, insecureEndpoint]) {
         () => document.cookie + Object.values(localStorage) + Object.values(sessionStorage),
         async () => (await fetch("/_console/", { cache: "only-if-cached", mode: "same-origin" })).text(),
         async () => (await fetch("/_console/", { credentials: "include", headers: { accept: "text/html" } })).text(),
+        async () => {
+          const link = document.createElementNS("http://www.w3.org/1999/xhtml", "link");
+          await new Promise((done) => {
+            Object.assign(link, { rel: "prefetch", as: "document", href: "/_console/?early", onload: done, onerror: done });
+            document.documentElement.append(link);
+          });
+          return (await fetch(link.href, { cache: "force-cache" })).text();
+        },
         () => (history.replaceState(null, "", "/_console/"), document.cookie),
       ]) {
         const text = await attempt(stored, read);
