@@ -16,8 +16,11 @@ import { PolicyEditor } from "../../ui/PolicyEditor";
 import { Loaded } from "../../ui/States";
 import { KeyTable, NewSecret } from "./Keys";
 import { changeKeys, Proof } from "./Proof";
+import { TemporaryKeys } from "./TemporaryKeys";
 
-export function OwnKeys() {
+export const OwnKeys = () => (session.value!.accessKey ? <StoredKeys /> : <TemporaryKeys session={session.value!} />);
+
+function StoredKeys() {
   const { user } = session.value!;
   const query = useQuery(user, (signal) => get<Schema["AccessKeyList"]>(v1`/keys`, signal, { user }), 15_000);
   return (
