@@ -38,7 +38,7 @@ func keyRightsOf(h *Handler, r *http.Request) (keyRights, error) {
 	u := storedUser(k.view, k.identity.User)
 	switch {
 	case u == nil: // a key would outlast the identity's removal from its provider
-		return k, ais.NounErrorf(ais.Denied, ais.NounKey, "only the users that this cluster stores have access keys of their own")
+		return k, ais.NounErrorf(ais.Denied, ais.NounKey, "users of an identity provider have no access keys: for temporary credentials, run 'ais login --json' or open My keys in the console")
 	case u.Name == access.RootName:
 		return k, refusal
 	}

@@ -8,11 +8,15 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 
 	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 )
+
+// wrongKeys matches a refusal of the caller's credentials, but not a refusal to manage a key.
+var wrongKeys = regexp.MustCompile(`signature|another access key|access key.* (does not exist|no longer exists)`)
 
 // diagnose explains a failure to reach the endpoint or to authenticate there, and says what to do. It returns "" for
 // other errors. It tests error types, not error numbers, which differ on Windows.
@@ -54,8 +58,7 @@ func (c *connection) diagnose(err error) string {
 		return fmt.Sprintf("%v; check that %s holds a current token for %s", err, tokenVariable, c.endpoint)
 	}
 	// The REST API has one error kind for bad keys and for missing permissions. Errors with a noun are the command's own.
-	if text := err.Error(); ais.IsKind(err, ais.Denied) && ais.NounOf(err) == "" &&
-		(strings.Contains(text, "access key") || strings.Contains(text, "signature")) {
+	if text := err.Error(); ais.IsKind(err, ais.Denied) && ais.NounOf(err) == "" && wrongKeys.MatchString(text) {
 		return fmt.Sprintf("%s; check that the keys from %s are those for %s", text, c.keysFrom, c.endpoint)
 	}
 	return ""

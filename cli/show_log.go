@@ -251,6 +251,9 @@ func summarizeRecord(r *auditlog.Record) (message string, fields map[string]stri
 		message = r.Method + " " + r.Path
 	}
 	fields = map[string]string{"user": cmp.Or(r.User, "("+r.Auth+")"), "from": r.SourceIP, "status": strconv.Itoa(r.Status), "request": r.RequestID}
+	if r.Person != "" {
+		fields["person"] = r.Person
+	}
 	if r.Error != "" {
 		fields["error"] = r.Error
 	}

@@ -66,6 +66,9 @@ func TestIdentityProviders(t *testing.T) {
 		if last := len(records) - 1; last < 0 || records[last].Operation != "AssumeRoleWithLDAPIdentity" || records[last].Person != "alice Example" {
 			t.Errorf("got the audit records %+v", records)
 		}
+		if got := admin(t, "", "show", "log", "--audit"); !strings.Contains(got, "person=") {
+			t.Errorf("ais show log does not name the person: %s", got)
+		}
 	})
 	f.run(t, "ais login", func(t *testing.T) { testLoginCommand(t, gateway) })
 	f.run(t, "the quota of a user", func(t *testing.T) { testProviderQuota(t, gateway, admin) })
@@ -209,7 +212,9 @@ func testLoginCommand(t *testing.T, n *node) {
 	run("", "alices", "bucket", "create", "alices")
 	run("mine", "", "put", "-", "alices/a")
 	run("", "requires a root key", "identity", "ls")
-	run("", "ais: ", "key", "create")
+	if got := run("", "ais login --json", "key", "create"); strings.Contains(got, "check that the keys") {
+		t.Errorf("valid credentials are blamed: %s", got)
+	}
 	run("", "staff:alice", "whoami")
 	link := run("", "X-Amz-Security-Token", "presign", "alices/a")
 	reply, err := plain.Get(link)
