@@ -118,8 +118,11 @@ func TestCodingOnArrival(t *testing.T) {
 		f.awaitSettled(jobWait)
 		wantShards(t, shards)
 	})
-	f.step(t, "a crash of all nodes loses nothing and leaves nothing", func(t testing.TB) {
+	f.step(t, "a crash of all nodes and the offline commands lose nothing and leave nothing", func(t testing.TB) {
 		f.putAround(t, bucket, some("lost"), f.killAll)
+		for i, verb := range []string{"check", "rebuild"} {
+			wantCLI(t, f.nodes[i], "", "volume", verb, "--dir", filepath.Join(f.nodes[i].dir, "data"))
+		}
 		f.begin(f.nodes...)
 		f.awaitSettled(jobWait)
 		for _, v := range values {

@@ -75,7 +75,7 @@ func (n *node) useStore(ctx context.Context, i int, view *control.View, clock *v
 		Slot:     func(b ais.BucketID, name string) ais.Slot { return cmap.SlotOf(seed, b, name) },
 		Copies:   func(b ais.BucketID) uint8 { return uint8(view.CopiesAt(b, view.Map().Version())) },
 		CopiesAt: func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(view.CopiesAt(b, v)) },
-		Config:   volumeConfig(view.ConfigOf(n.dir.Record.Node.String())), Logger: n.log, Rebuild: rebuild,
+		Config:   volumeConfig(view.ConfigOf(n.dir.Record.Node.String())), Logger: n.log, Rebuild: rebuild, DeferShards: true,
 		Memory: memory, Index: volume.IndexDevice{FS: disk.OS(), Dir: n.cfg.IndexDir, Stay: true},
 		Now: func() int64 { return time.Now().UnixMilli() },
 	})

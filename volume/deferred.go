@@ -16,8 +16,9 @@ import (
 
 // deferredLists mirrors spaceDeferred in memory.
 type deferredLists struct {
-	mu    sync.RWMutex
-	lists map[ais.LSN]*format.System
+	mu     sync.RWMutex
+	lists  map[ais.LSN]*format.System
+	shards map[ais.VolumeID]int // the number of lists of each
 }
 
 func (d *deferredLists) any(match func(*format.System) bool) bool {
@@ -32,7 +33,9 @@ func (d *deferredLists) any(match func(*format.System) bool) bool {
 }
 
 func (d *deferredLists) hasShard(v ais.VolumeID) bool {
-	return d.any(func(y *format.System) bool { return y.Volume == v })
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	return d.shards[v] > 0
 }
 
 func deferredKey(y *format.System, lsn ais.LSN) []byte {
@@ -48,10 +51,11 @@ func (s *Store) noteDeferred(y *format.System, lsn ais.LSN) {
 	s.deferred.mu.Lock()
 	defer s.deferred.mu.Unlock()
 	if s.deferred.lists == nil {
-		s.deferred.lists = map[ais.LSN]*format.System{}
+		s.deferred.lists, s.deferred.shards = map[ais.LSN]*format.System{}, map[ais.VolumeID]int{}
 	}
 	if s.deferred.lists[lsn] == nil {
 		s.deferred.lists[lsn] = y
+		s.deferred.shards[y.Volume]++
 		s.taking.Add(1)
 	}
 }
@@ -89,7 +93,10 @@ func (b *batch) replayPlaces(y *format.System, lsn ais.LSN) error {
 			}
 			return err
 		}
-		b.s.opt.Logger.Warn("opening without the keys in an unreadable shard", "mountpath", b.s.opt.Mountpath, "shard", y.Volume, "err", err)
+		if !b.s.Incomplete(func(ais.BucketID) bool { return true }) { // a stopped node can read none of its shards
+			b.s.opt.Logger.Warn("opening without the keys in unreadable shards; the node adds them when it can read the shards",
+				"mountpath", b.s.opt.Mountpath, "first", y.Volume, "err", err)
+		}
 	}
 	b.key, b.val = append(b.key[:0], deferredKey(y, lsn)...), b.val[:0]
 	b.set()
@@ -132,6 +139,9 @@ func (s *Store) ReplayDeferred(ctx context.Context, gone func(context.Context, a
 		}
 		s.deferred.mu.Lock()
 		delete(s.deferred.lists, lsn)
+		if s.deferred.shards[y.Volume]--; s.deferred.shards[y.Volume] == 0 {
+			delete(s.deferred.shards, y.Volume)
+		}
 		s.deferred.mu.Unlock()
 		s.taking.Add(-1)
 	}
