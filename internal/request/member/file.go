@@ -19,15 +19,16 @@ const copyBytes = 128 << 10
 
 var errChecksum = errors.New("its content does not match its CRC-32")
 
-// file is an open member. It implements ais.ObjectReader.
+// file is an open member. It implements ais.ObjectReader. It does not refer to its table, whose memory only the cache may hold.
 type file struct {
 	shard  ais.ObjectReader
-	table  *Table
-	entry  *entry
+	name   string
+	entry  entry
 	object ais.Object
 
-	zip       *source // nil for other formats
-	contentAt int64   // in a zip
+	parked    *parkedInflaters // of a tar.gz
+	zip       *source          // nil for other formats
+	contentAt int64            // in a zip
 }
 
 // open returns a member of a shard. Closing it closes the shard.
@@ -36,10 +37,11 @@ func (ts *Tables) open(ctx context.Context, shard ais.ObjectReader, name string)
 	if err != nil {
 		return nil, err
 	}
-	f := &file{shard: shard, table: t, entry: t.find(name), object: *shard.Object()}
-	if f.entry == nil {
-		return nil, ais.NounErrorf(ais.NotFound, Noun, "no member %q in %q", name, f.object.Name)
+	e := t.find(name)
+	if e == nil {
+		return nil, ais.NounErrorf(ais.NotFound, Noun, "no member %q in %q", name, shard.Object().Name)
 	}
+	f := &file{shard: shard, name: string(t.name(e)), entry: *e, object: *shard.Object(), parked: t.parked}
 	f.object.Size, f.object.PartCount = f.entry.size, 0
 	f.object.Attributes = ais.Attributes{ETag: f.object.Attributes.ETag, ContentType: "application/octet-stream"}
 	switch {
@@ -66,12 +68,12 @@ func (f *file) openZip() (err error) {
 	case explodes(e.size, e.stored):
 		return errExpansion
 	}
-	f.contentAt, err = zipContentAt(f.zip, f.entry)
+	f.contentAt, err = zipContentAt(f.zip, &f.entry)
 	return err
 }
 
 func (f *file) malformed(err error) error {
-	return ais.Errorf(ais.Invalid, "cannot read member %q of %q: %w", f.table.name(f.entry), f.object.Name, explain(err))
+	return ais.Errorf(ais.Invalid, "cannot read member %q of %q: %w", f.name, f.object.Name, explain(err))
 }
 
 func (f *file) Object() *ais.Object { return &f.object }
@@ -89,13 +91,13 @@ func (f *file) WriteRange(ctx context.Context, w io.Writer, offset, size int64) 
 		return nil
 	case f.zip != nil:
 		return f.writeZip(ctx, w, offset, size)
-	case f.table.format == formatTarGzip:
-		z := f.table.parked.take(ctx, f.shard, e.offset)
-		if err := f.writeTar(w, z.source, z, offset, size); err != nil {
+	case f.parked != nil:
+		z := f.parked.take(ctx, f.shard, e.offset)
+		if err := f.writeTar(w, z.source, z, offset, size); err != nil || z.source.err != nil { // it decodes ahead, and reports a failure later
 			z.source.release()
 			return err
 		}
-		f.table.parked.park(z)
+		f.parked.park(z)
 		return nil
 	case e.flags&sparse != 0:
 		s := newSource(ctx, f.shard)
@@ -111,7 +113,7 @@ func (f *file) writeTar(w io.Writer, s *source, stream tarStream, offset, size i
 	content := io.Reader(stream)
 	_, err := io.CopyN(io.Discard, stream, f.entry.offset-stream.position())
 	if err == nil && f.entry.flags&sparse != 0 {
-		content, err = sparseContent(stream, string(f.table.name(f.entry)))
+		content, err = sparseContent(stream, f.name)
 	}
 	if err != nil {
 		return cmp.Or(s.err, f.malformed(err))

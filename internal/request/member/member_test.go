@@ -11,11 +11,13 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"weak"
 
 	"github.com/ais/ais"
 )
@@ -27,6 +29,7 @@ type object struct {
 	data   []byte
 	read   atomic.Int64
 	fail   error
+	sound  int64 // bytes before the failure
 	closed atomic.Int64
 }
 
@@ -38,7 +41,7 @@ func (o *object) Object() *ais.Object { return &o.entry }
 func (o *object) Close() error        { o.closed.Add(1); return nil }
 
 func (o *object) WriteRange(_ context.Context, w io.Writer, offset, size int64) error {
-	if o.fail != nil {
+	if o.fail != nil && offset+size > o.sound {
 		return o.fail
 	}
 	o.read.Add(size)
@@ -193,6 +196,35 @@ func TestFailureOfTheStoreIsNotCached(t *testing.T) {
 			must(read(t.Context(), r, o, "a", 0, -1))
 		}
 	}
+}
+
+// A read can succeed although the decompressor has failed to read ahead. That failure must not reach the next reader.
+func TestFailureAheadIsNotParked(t *testing.T) {
+	t.Parallel()
+	a, b := sample{"a", noise(ais.BlockSize - 2*tarBlock)}, sample{"b", noise(200_000)}
+	r, o := newReader(), newObject(gzipOf(tarOf(a, b)))
+	must(r.Tables.of(t.Context(), o))
+	o.fail, o.sound = ais.Errorf(ais.Canceled, "the first client went away"), ais.BlockSize
+	must(read(t.Context(), r, o, "a", 0, -1))
+	o.fail = nil
+	wantMembers(t, r, o, []sample{b})
+}
+
+func TestLargeTableExistsOnce(t *testing.T) {
+	t.Parallel()
+	r, o, other := Reader{Tables: NewTables(100)}, newObject(tarOf(sample{"a", noise(1)})), newObject(tarOf())
+	open := must(r.Extract(t.Context(), o, "a"))
+	o.read.Store(0)
+	table := weak.Make(must(r.Tables.of(t.Context(), o)))
+	if o.read.Load() > 0 {
+		t.Error("a table that is larger than the cache was built again")
+	}
+	other.entry.Name = "other"
+	must(r.Tables.of(t.Context(), other))
+	if runtime.GC(); table.Value() != nil {
+		t.Error("an open member holds a table that the cache has dropped")
+	}
+	must(0, open.Close())
 }
 
 func changed(data []byte, at int, to ...byte) []byte {

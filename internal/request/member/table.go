@@ -69,7 +69,7 @@ type Table struct {
 	sorted  []uint32 // indexes of the entries that are not shadowed, by name
 	refusal error    // why the shard cannot be read; the table is then empty
 
-	parked parkedInflaters
+	parked *parkedInflaters // of a tar.gz
 }
 
 // Info describes a member.
@@ -138,7 +138,7 @@ func (t *Table) index() {
 // bytes estimates the memory that the table holds.
 func (t *Table) bytes() int64 {
 	n := int64(512 + cap(t.entries)*entryBytes + cap(t.names))
-	if t.format == formatTarGzip {
+	if t.parked != nil {
 		n += parkedMax * inflaterBytes
 	}
 	return n

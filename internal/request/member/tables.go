@@ -20,6 +20,7 @@ const (
 // Tables caches the tables of recently used shards. It is safe for concurrent use.
 type Tables struct {
 	cache      *lru.Cache[version, *Table]
+	bytesMax   int64
 	largeScans chan struct{}
 
 	mu       sync.Mutex
@@ -36,9 +37,10 @@ type version struct {
 	modified int64
 }
 
-// NewTables returns an empty cache of at most bytesMax bytes.
+// NewTables returns an empty cache of at most bytesMax bytes, or of one larger table.
 func NewTables(bytesMax int64) *Tables {
-	return &Tables{cache: lru.New[version, *Table](bytesMax), largeScans: make(chan struct{}, largeScansMax), scanning: map[version]chan struct{}{}}
+	return &Tables{cache: lru.New[version, *Table](bytesMax), bytesMax: bytesMax, largeScans: make(chan struct{}, largeScansMax),
+		scanning: map[version]chan struct{}{}}
 }
 
 // of returns the table of a shard. Concurrent callers share one scan. A refusal is cached like a table.
@@ -87,7 +89,7 @@ func (ts *Tables) build(ctx context.Context, v version, shard ais.ObjectReader) 
 	default:
 		t.index()
 	}
-	ts.cache.Add(v, t, t.bytes()+int64(len(v.key)))
+	ts.cache.Add(v, t, min(t.bytes()+int64(len(v.key)), ts.bytesMax)) // otherwise each reader would build its own
 	return t, t.refusal
 }
 
@@ -119,7 +121,7 @@ func (s *scan) run() error {
 	switch head := block[:n]; {
 	case n == tarBlock && bytes.HasPrefix(head[tarMagicAt:], []byte("ustar")): // whatever its first name begins with
 	case bytes.HasPrefix(head, []byte(gzipMagic)):
-		s.table.format = formatTarGzip
+		s.table.format, s.table.parked = formatTarGzip, new(parkedInflaters)
 		return s.tarGzip()
 	case bytes.HasPrefix(head, []byte(zipLocalMagic)), bytes.HasPrefix(head, []byte(zipEndMagic)), bytes.HasPrefix(head, []byte(zip64EndMagic)):
 		s.table.format = formatZip
