@@ -38,7 +38,7 @@ func identify(v *auth.Verifier, ctx *fasthttp.RequestCtx, api bool) string {
 		ContentLength: int64(ctx.Request.Header.ContentLength()), Headers: &ctx.Request.Header, Now: time.Now()})
 	switch {
 	case err == nil && id.Root:
-		if api && !bytes.Contains(path, []byte("/objects")) {
+		if api && !movesData(path) {
 			return ""
 		}
 		return access.RootName
@@ -50,4 +50,9 @@ func identify(v *auth.Verifier, ctx *fasthttp.RequestCtx, api bool) string {
 		return ""
 	}
 	return anonymous
+}
+
+// movesData reports whether a path under /v1 is that of objects, their listing, or a batch of either API.
+func movesData(path []byte) bool {
+	return bytes.Contains(path, []byte("/objects")) || string(path) == "/v1/batch" || bytes.HasPrefix(path, []byte("/v1/ml/"))
 }

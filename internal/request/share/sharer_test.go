@@ -80,6 +80,20 @@ func TestRequestLimits(t *testing.T) {
 	})
 }
 
+func TestRootsBatchesAreNotAdministration(t *testing.T) {
+	v, err := auth.NewVerifier(auth.Default(), everybody{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var ctx fasthttp.RequestCtx
+	ctx.Request.Header.Set("Authorization", "Bearer "+auth.NewToken(auth.Credential{AccessKey: access.RootName, Secret: "secret"}, time.Now().Add(time.Hour)))
+	for path, want := range map[string]string{"/v1/cluster": "", "/v1/objects/b/k": access.RootName, "/v1/batch": access.RootName, "/v1/ml/moss/b": access.RootName} {
+		if ctx.Request.SetRequestURI(path); identify(v, &ctx, true) != want {
+			t.Errorf("%s: got %q, want %q", path, identify(v, &ctx, true), want)
+		}
+	}
+}
+
 func TestBandwidthLimits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, began := newSharer(t, control.LimitsUserBandwidth, "alice=1MiB"), time.Now()
