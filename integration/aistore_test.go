@@ -10,6 +10,7 @@ import (
 	"io"
 	"mime"
 	"mime/multipart"
+	"net"
 	"net/http"
 	"strings"
 	"testing"
@@ -31,7 +32,7 @@ func TestAIStore(t *testing.T) {
 	root, reader := newAIStoreClient(t, s3), newAIStoreClient(t, newPerson(t, s3, home, "reader", `"readonly"`).raw)
 	f.run(t, "buckets", func(t *testing.T) { aistoreBuckets(t, root) })
 	f.run(t, "objects", func(t *testing.T) { aistoreObjects(t, root, s3) })
-	f.run(t, "append", func(t *testing.T) { aistoreAppend(t, root, s3) })
+	f.run(t, "append", func(t *testing.T) { aistoreAppend(t, root, newAIStoreClient(t, newRaw(home)), s3) })
 	f.run(t, "many keys", func(t *testing.T) { aistoreManyKeys(t, root) })
 	f.run(t, "members", func(t *testing.T) { aistoreMembers(t, root) })
 	f.run(t, "batches", func(t *testing.T) { aistoreBatches(t, root) })
@@ -54,6 +55,18 @@ func TestAIStore(t *testing.T) {
 			t.Errorf("got %+v, want the target %s, the proxy %s and a primary", m, home.url(), gateway.url())
 		}
 	})
+}
+
+// breakOff sends a PUT whose body ends early, and waits until the node has given it up.
+func (c aistoreClient) breakOff(t *testing.T, target string) {
+	t.Helper()
+	conn, err := net.Dial("tcp", strings.TrimPrefix(c.url, "http://"))
+	importOK(t, err)
+	defer func() { _ = conn.Close() }() // the request has ended
+	_, err = fmt.Fprintf(conn, "PUT /v1/%s HTTP/1.1\r\nHost: ais\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n\r\n%s", target, c.token, 2<<20, make([]byte, 1<<20))
+	importOK(t, err)
+	importOK(t, conn.(*net.TCPConn).CloseWrite())
+	_, _ = io.Copy(io.Discard, conn) // the node may reset the connection
 }
 
 func aistoreBuckets(t *testing.T, c aistoreClient) {
@@ -103,7 +116,7 @@ func aistoreObjects(t *testing.T, c aistoreClient, s3 *raw) {
 	c.want(t, 404, "HEAD "+object)
 }
 
-func aistoreAppend(t *testing.T, c aistoreClient, s3 *raw) {
+func aistoreAppend(t *testing.T, c, home aistoreClient, s3 *raw) {
 	const object = "objects/logs/day?provider=ais"
 	piece := func(status int, step, handle, text string) string {
 		t.Helper()
@@ -128,7 +141,19 @@ func aistoreAppend(t *testing.T, c aistoreClient, s3 *raw) {
 		t.Errorf("a flush returned the handle %q", handle)
 	}
 	piece(400, "flush", second, "c")
-	c.wantBody(t, 200, "GET "+object, large+"abc")
+	piece(400, "flush", "", "c")
+
+	// After a piece has failed, a flush needs its repetition.
+	for _, repeat := range []bool{false, true} {
+		handle, status := piece(200, "append", "", "d"), 400
+		home.breakOff(t, object+"&append_type=append&append_handle="+handle)
+		if repeat {
+			handle, status = piece(200, "append", handle, "e"), 200
+			c.want(t, 400, "PUT "+object+"&append_type=flush&append_handle="+handle, "Ais-Checksum-Type", "crc7", "Ais-Checksum-Value", "0") // keeps the pieces
+		}
+		piece(status, "flush", handle, "")
+	}
+	c.wantBody(t, 200, "GET "+object, large+"abcde")
 	if got := s3.want(t, 200, "logs", "HEAD /@/day").header.Get("X-Amz-Server-Side-Encryption"); got != "AES256" {
 		t.Errorf("got the encryption %q, want the bucket's default", got)
 	}
@@ -172,6 +197,9 @@ func aistoreMembers(t *testing.T, c aistoreClient) {
 	}
 	if got := c.wantBody(t, 200, "GET objects/shards/a.tar?provider=ais&archregx=&archpath=d%2F2.jpg", "d/2.jpg"); got.header.Get("Ais-Checksum-Value") != "" {
 		t.Errorf("a member has the checksum of its shard: %v", got.header)
+	}
+	if got := c.want(t, 200, "HEAD objects/shards/a.tar?provider=ais&archpath=1.jpg").header; got.Get("Content-Length") != "5" || got.Get("Ais-Checksum-Value") != "" {
+		t.Errorf("HEAD of a member: got %v", got)
 	}
 	c.wantError(t, 404, "GET objects/shards/a.tar?provider=ais&archpath=3.jpg", "ais://shards/a.tar")
 	for pageSize := range 5 {
@@ -355,7 +383,15 @@ func aistoreCached(t *testing.T, c, reader aistoreClient, s3 *raw) {
 	c.want(t, 200, "DELETE buckets/"+bucket+`&keep_bck_md=False {"action":"evict-remote-bck"}`)
 	c.wantList(t, bucket, copies, 0, "")
 
-	c.want(t, 200, "PUT "+object+"&append_type=flush er") // to an object without a copy
+	appendText := func(text string) {
+		t.Helper()
+		handle := c.want(t, 200, "PUT "+object+"&append_type=append "+text).header.Get("Ais-Append-Handle")
+		c.want(t, 200, "PUT "+object+"&append_type=flush&append_handle="+handle)
+	}
+	write("s-1", strings.Repeat("x", 40<<20)) // without a copy, and more than the buffers on its way hold
+	appendText("x")
+	write("s-1", "new") // the copy is outdated
+	appendText("er")
 	c.wantBody(t, 200, "GET "+object+"&latest-ver=true", "newer")
 	c.want(t, 200, `DELETE buckets/cached {"action":"destroy-bck"}`)
 	if o, err := backend.Client.StatObject(t.Context(), "source", "s-1", minio.StatObjectOptions{}); err != nil || o.Size != 5 {

@@ -29,7 +29,7 @@ func (r *request) serveObject(path string) error {
 		serve, parameters = r.getObject, []string{"archpath", "latest-ver"}
 	case method == http.MethodHead:
 		r.name("head")
-		serve, parameters = r.headObject, []string{"props", "latest-ver"}
+		serve, parameters = r.headObject, []string{"archpath", "latest-ver", "props"}
 	case method == http.MethodPut && r.query.Get("append_type") != "":
 		r.name("append")
 		serve, parameters = r.appendToObject, []string{"append_type", "append_handle"}
@@ -87,6 +87,19 @@ func (r *request) open(on gate.Resource, name string) (ais.ObjectReader, error) 
 	return r.Members.Extract(r.context(), stored, "")
 }
 
+// stat is open without the content.
+func (r *request) stat(on gate.Resource, name string) (*ais.Object, error) {
+	if name == "" {
+		return r.caller.Stat(gate.GetObject, on)
+	}
+	content, err := r.open(on, name)
+	if err != nil {
+		return nil, err
+	}
+	o := *content.Object()
+	return &o, content.Close()
+}
+
 func (r *request) getObject(on gate.Resource) error {
 	name := r.query.Get("archpath")
 	content, err := r.open(on, name)
@@ -120,11 +133,12 @@ func (r *request) selectRange(total int64) (offset, size int64, err error) {
 }
 
 func (r *request) headObject(on gate.Resource) error {
-	o, err := r.caller.Stat(gate.GetObject, on)
+	name := r.query.Get("archpath")
+	o, err := r.stat(on, name)
 	if err != nil {
 		return err
 	}
-	r.describe(on, o, true)
+	r.describe(on, o, name == "")
 	if on.Bucket.Cached() {
 		present, err := r.caller.Present(on)
 		if err != nil {

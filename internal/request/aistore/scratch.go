@@ -99,7 +99,7 @@ type scratchFile struct {
 	scratch  *Scratch
 	file     *os.File
 	block    cipher.Block
-	size     int64 // lowering it truncates the content
+	size     int64
 	reserved int64
 	buffer   []byte
 }
@@ -118,6 +118,18 @@ func (f *scratchFile) Write(p []byte) (int, error) {
 	n, err := f.file.WriteAt(f.buffer, f.size)
 	f.size += int64(n)
 	return n, err
+}
+
+// truncate drops the content from an offset on, and frees its space.
+func (f *scratchFile) truncate(size int64) error {
+	f.size = size
+	if err := f.file.Truncate(size); err != nil {
+		return fmt.Errorf("truncate a temporary file: %w", err)
+	}
+	f.scratch.mu.Lock()
+	defer f.scratch.mu.Unlock()
+	f.scratch.bytes, f.reserved = f.scratch.bytes-f.reserved+size, size
+	return nil
 }
 
 // keystream returns the AES-CTR stream from an offset on. The key belongs to this file alone, so the counter starts at zero.

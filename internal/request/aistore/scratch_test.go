@@ -36,6 +36,9 @@ func TestScratchKeepsWholePiecesWithinItsLimit(t *testing.T) {
 	if err := add(bytes.NewReader(make([]byte, s.bytesMax))); !ais.IsKind(err, ais.Exhausted) {
 		t.Errorf("past the limit: got %v, want kind Exhausted", err)
 	}
+	if !p.incomplete || s.bytes != int64(len(first)) {
+		t.Errorf("after failed pieces: incomplete is %v, and %d bytes are reserved", p.incomplete, s.bytes)
+	}
 	if err := add(strings.NewReader(second)); err != nil {
 		t.Fatal(err)
 	}
