@@ -8,7 +8,7 @@ import (
 
 func newGet(s Surroundings, g *globals) *cobra.Command {
 	gt := &copier{s: s, g: g, verb: "fetch", verbPast: "fetched"}
-	var prefix, recursive bool
+	var prefix, recursive, latest bool
 	var chosen selection
 	c := &cobra.Command{
 		Use:   "get BUCKET[/KEY] FILE|DIR|-",
@@ -37,6 +37,7 @@ the exit status is 1.` + selectionHelp,
 			if err := gt.connect(); err != nil {
 				return err
 			}
+			gt.remote.latest = latest
 			switch from := (place{location: at}); {
 			case chosen.used(c.Flags()):
 				return chosen.get(c.Context(), gt, c.Flags(), at, to)
@@ -56,11 +57,15 @@ the exit status is 1.` + selectionHelp,
 	c.Flags().BoolVarP(&recursive, "recursive", "r", false, "download all objects in the folder KEY")
 	c.Flags().BoolVar(&prefix, "prefix", false, "download all objects whose key begins with KEY")
 	c.Flags().StringVar(&gt.version, "version", "", versionHelp)
+	c.Flags().BoolVar(&latest, "latest", false, latestHelp)
 	c.ValidArgsFunction = completeArgs(g, completeObject, completeFiles)
 	return c
 }
 
-const versionHelp = "use this version of the object, as 'ais ls --versions' lists it"
+const (
+	versionHelp = "use this version of the object, as 'ais ls --versions' lists it"
+	latestHelp  = "in a cached bucket, compare the copy with the backend first"
+)
 
 func prefixAndRecursive() error {
 	return usagef("choose -r for a folder, or --prefix for all keys that begin with the argument, but not both")
@@ -95,7 +100,7 @@ func newCat(s Surroundings, g *globals) *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&version, "version", "", versionHelp)
-	c.Flags().BoolVar(&latest, "latest", false, "in a cached bucket, compare the copy with the backend first")
+	c.Flags().BoolVar(&latest, "latest", false, latestHelp)
 	c.ValidArgsFunction = completeEach(g, completeObject)
 	return c
 }

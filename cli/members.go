@@ -39,7 +39,7 @@ func downloadMember(ctx context.Context, c *copier, shard location, name string,
 		}
 		to = to.join(path.Base(name))
 	}
-	o, body, err := c.remote.Get(ctx, shard.bucket, shard.name, &client.GetOptions{Version: c.version, Member: name})
+	o, body, err := c.remote.Get(ctx, shard.bucket, shard.name, &client.GetOptions{Version: c.version, Member: name, Latest: c.remote.latest})
 	if ais.IsKind(err, ais.NotFound) {
 		if _, absent := c.remote.Stat(ctx, shard.bucket, shard.name, c.version); absent == nil {
 			return ais.Errorf(ais.NotFound, "%[1]s has no member %[2]q; 'ais ls --members %[1]s' lists them", printable(shard.String()), name)

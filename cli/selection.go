@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"bufio"
 	"context"
 	"fmt"
 	"io"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/ais/ais/api/client"
 	"github.com/ais/ais/internal/program/template"
+	"github.com/ais/ais/internal/program/typed"
 )
 
 // selection holds the flags of get that name objects and members one by one.
@@ -59,6 +59,8 @@ func (s *selection) get(ctx context.Context, c *copier, f *pflag.FlagSet, from l
 		return downloadMember(ctx, c, from, s.members[0], to)
 	case c.version != "":
 		return usagef("--version selects a version of one object; batches read the current versions")
+	case c.remote.latest:
+		return usagef("--latest does not apply to batches: refresh the copies first with 'ais start prefetch --latest'")
 	}
 	lines, err := s.lines(c.s.Stdin)
 	if err != nil {
@@ -98,17 +100,17 @@ func (s *selection) lines(stdin io.Reader) (iter.Seq[selected], error) {
 }
 
 func readSelection(r io.Reader) (iter.Seq[selected], error) {
-	var all []selected
-	lines := bufio.NewScanner(r)
-	for lines.Scan() {
-		if name, member, _ := strings.Cut(lines.Text(), "\t"); lines.Text() != "" {
-			all = append(all, selected{name, member})
-		}
-	}
-	if err := lines.Err(); err != nil {
+	text, err := io.ReadAll(r)
+	if err != nil {
 		return nil, fmt.Errorf("read the list: %w", err)
 	}
-	return slices.Values(all), nil
+	return func(yield func(selected) bool) {
+		for line := range strings.SplitSeq(string(typed.Text(text)), "\n") {
+			if name, member, _ := strings.Cut(line, "\t"); line != "" && !yield(selected{name, member}) {
+				return
+			}
+		}
+	}, nil
 }
 
 // entries combines each line that names no member with each --member.
