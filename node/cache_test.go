@@ -28,6 +28,7 @@ func TestCachedBuckets(t *testing.T) {
 		"writes": cacheWrites, "write-during-fill": cacheWriteDuringFill, "uploads": cacheUploads, "encrypted": cacheEncrypted,
 		"freshness": cacheFreshness, "listings": cacheListings, "jobs": cacheJobs, "limit": cacheLimit, "quota": cacheQuota,
 		"settings": cacheSettings, "removal": cacheRemoval, "events": cacheEvents, "members": cacheMembers, "coded": cacheCoded,
+		"copying": cacheCopiesTheLatest,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -421,6 +422,18 @@ func cacheFreshness(b *cachedBucket) {
 	b.wantRequests("HEAD kept", 1)
 	b.wantRequests("GET kept", 0)
 	wantRefusal(b.t, b.root.DeleteRemote(b.t.Context(), "moving"), "in use by bucket freshness")
+}
+
+// cacheCopiesTheLatest copies objects that have changed in the backend since they were cached.
+func cacheCopiesTheLatest(b *cachedBucket) {
+	b.seed("key", 100)
+	b.want(200, b.s3("GET", "key", nil))
+	for _, to := range []string{"key", "other"} {
+		b.awaitCopies("key")
+		latest := b.seed("key", 200)
+		b.want(200, b.s3("PUT", to, nil, "X-Amz-Copy-Source", "/copying/key", "X-Amz-Metadata-Directive", "REPLACE"))
+		b.wantBody(latest, b.far("GET", to, nil))
+	}
 }
 
 func cacheListings(b *cachedBucket) {

@@ -65,7 +65,8 @@ func (r *request) openSource(withTags bool) (copySource, ais.ObjectReader, error
 	if !r.h.ownedAsExpected(bucket, r.peek(headerExpectedSource)) {
 		return src, nil, fail(codeAccessDenied)
 	}
-	on := gate.Resource{Bucket: bucket, Key: src.key, Version: src.version, Remote: true}
+	// A backend must not get an outdated copy: it could replace the newer object, or the client could delete that next.
+	on := gate.Resource{Bucket: bucket, Key: src.key, Version: src.version, Remote: true, Latest: r.bucket.Cached()}
 	reader, err := r.caller.Open(gate.GetObject, on)
 	if err != nil {
 		return src, nil, sourceMissing(err, &src)
