@@ -2,7 +2,6 @@ package batch
 
 import (
 	"context"
-	"io"
 	"time"
 
 	"github.com/ais/ais"
@@ -30,7 +29,6 @@ const (
 type opened struct {
 	item
 	content ais.ObjectReader
-	cached  bool // the bucket has a backend
 }
 
 // serve reads entries in order until the reply is full.
@@ -80,7 +78,6 @@ func (s *Service) open(ctx context.Context, members *member.Reader, w *wanted) (
 	var stored ais.ObjectReader
 	if err == nil {
 		stored, err = s.own.Open(ctx, b, w.Key, nil)
-		o.cached = b.Cached()
 	}
 	if ais.IsKind(err, ais.StaleMap) {
 		o.Status = statusAway
@@ -109,9 +106,7 @@ func (r *pooledReply) add(ctx context.Context, o *opened, w *wanted, limit int) 
 		switch size, err := rangeSize(w.Offset, w.Length, o.content.Object().Size); {
 		case err != nil:
 		case size > int64(limit):
-			if o.Status = statusLarge; o.cached && w.Member == "" {
-				_ = o.content.WriteRange(ctx, io.Discard, 0, 1) // a fill goes on only if somebody has read from it
-			}
+			o.Status = statusLarge
 		case size > int64(limit-start):
 			return false
 		case size > 0 && o.content.WriteRange(ctx, r, w.Offset, size) != nil, int64(len(r.Data)-start) != size:
