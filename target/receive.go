@@ -53,8 +53,19 @@ func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 		s.mu.Unlock()
 		done(first)
 	}
+	apply := func(m *mount) { adoptAt(m, w.Records, volume.AdoptOptions{Copies: w.Copies, Overdraw: true}, end) }
 	for _, m := range mounts {
-		adoptAt(m, w.Records, volume.AdoptOptions{Copies: w.Copies, Overdraw: true}, end)
+		if !w.Optional {
+			apply(m)
+			continue
+		}
+		go func() { // Excuse may wait for the disk
+			if excused, err := t.disks.Excuse(t.life, m, tn.standing().Map, w.Slot, tn.copies(), plain(w.Records)); excused || err != nil {
+				end(err)
+			} else {
+				apply(m)
+			}
+		}()
 	}
 }
 
