@@ -188,11 +188,11 @@ func TestClusterInTrouble(t *testing.T) {
 			api.StateDegraded, "mountpath /data of node " + nodeB.String() + " is lost: input/output error"},
 		"too few places": {func(t *testing.T, s *service) {
 			s.fleet.propose(t, control.ConfigSet{Values: map[string]string{"bucket.policy": "copies=3"}})
-		}, api.StateOK, "2 mountpaths in all, so an object has 2 copies, whatever the policy (copies=3) says"},
+		}, api.StateOK, "2 mountpaths in all, so an object has 2 copies, fewer than the policy (copies=3) requires"},
 		"one target left": {func(t *testing.T, s *service) {
 			s.fleet.silent[nodeB] = errors.New("must not be asked")
 			s.fleet.propose(t, control.NodeState{Changes: []cmap.StateChange{{ID: nodeB, State: cmap.Out}}})
-		}, api.StateOK, "1 mountpath in all, so an object has 1 copy, whatever the policy (copies=2) says"},
+		}, api.StateOK, "1 mountpath in all, so an object has 1 copy, fewer than the policy (copies=2) requires"},
 		"the other disks are on a node that is down": {func(t *testing.T, s *service) {
 			s.fleet.silent[nodeB] = errors.New("must not be asked")
 			s.fleet.propose(t, control.NodeState{Changes: []cmap.StateChange{{ID: nodeB, State: cmap.Down}}})

@@ -106,13 +106,13 @@ func (s *survey) copies(view *control.View) (notes []string) {
 		notes = append(notes, fmt.Sprintf("%d of %d targets alive, with %s in service: new objects cannot get all copies of the policy%s (%s)",
 			alive, len(m.Members()), plural(mountpaths, "mountpath"), who, policy))
 	case asked && mountpaths < wanted:
-		notes = append(notes, fmt.Sprintf("%s in all, so an object has %s, whatever the policy%s (%s) says",
+		notes = append(notes, fmt.Sprintf("%s in all, so an object has %s, fewer than the policy%s (%s) requires. Add disks or nodes",
 			plural(mountpaths, "mountpath"), plural(mountpaths, "copy"), who, policy))
 	case alive < len(m.Members()):
-		notes = append(notes, fmt.Sprintf("%s alive, so only new objects get further copies on other disks of a node, whatever the policy%s (%s) says",
-			isAre(alive, "target"), who, policy))
+		notes = append(notes, fmt.Sprintf("%s alive, too few for the policy%s (%s). Existing objects lack copies until the other targets return. "+
+			"New objects get an extra copy on another disk. Start the missing nodes", isAre(alive, "target"), who, policy))
 	default:
-		notes = append(notes, fmt.Sprintf("%s alive, so copies of an object are stored on several disks of one node, whatever the policy%s (%s) says",
+		notes = append(notes, fmt.Sprintf("%s alive, too few for the policy%s (%s). Copies are stored on several disks of one node. Add a node",
 			isAre(alive, "target"), who, policy))
 	}
 	return notes

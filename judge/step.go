@@ -151,7 +151,7 @@ func (j *Judge) judgeAlive(now ais.Instant, n *node, l Leases) (cmap.State, stri
 		j.hold("node %s will be marked down one lease period later: it does not renew its lease, but answers the primary", n.id)
 		return cmap.Alive, ""
 	}
-	return cmap.Down, "silent: its lease expired a full lease period ago"
+	return cmap.Down, "not responding, and its lease expired"
 }
 
 // renews reports whether a node that gets no lease asks for one, and did so since it was put where it is.

@@ -134,7 +134,7 @@ const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: 
     "settings",
   ],
   [
-    ["the map settles once", "only new objects get further copies", "new objects cannot get all copies"],
+    ["the map settles once", "objects lack copies until", "new objects cannot get all copies"],
     "warn",
     "Some copies are on nodes that are away",
     "Bring the absent targets back, or end their maintenance.",

@@ -16,7 +16,7 @@ export interface Warning extends Advice {
 const ofAbsentNode = /and does not answer|its lease expired|released its lease|down for/;
 const ofLostDisk = /is lost/;
 const consequence =
-  /survives the loss of|is partly unreadable: (no reachable|too few)|the map settles once|only new objects get further|new objects cannot get all|in all, so an object has|missing or misplaced shards/;
+  /survives the loss of|is partly unreadable: (no reachable|too few)|the map settles once|objects lack copies until|new objects cannot get all|in all, so an object has|missing or misplaced shards/;
 
 const order = ["bad", "warn", "info"];
 
