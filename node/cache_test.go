@@ -434,6 +434,12 @@ func cacheCopiesTheLatest(b *cachedBucket) {
 		b.want(200, b.s3("PUT", to, nil, "X-Amz-Copy-Source", "/copying/key", "X-Amz-Metadata-Directive", "REPLACE"))
 		b.wantBody(latest, b.far("GET", to, nil))
 	}
+	b.awaitCopies("key other")
+	b.seed("key", 300)
+	_, upload, _ := b.upload("parts")
+	for _, status := range []int{412, 200} { // the first range may have been meant as the whole object
+		b.want(status, b.s3("PUT", upload+"&partNumber=1", nil, "X-Amz-Copy-Source", "/copying/key", "X-Amz-Copy-Source-Range", "bytes=0-199"))
+	}
 }
 
 func cacheListings(b *cachedBucket) {

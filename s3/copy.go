@@ -65,9 +65,8 @@ func (r *request) openSource(withTags bool) (copySource, ais.ObjectReader, error
 	if !r.h.ownedAsExpected(bucket, r.peek(headerExpectedSource)) {
 		return src, nil, fail(codeAccessDenied)
 	}
-	// A backend must not get an outdated copy: it could replace the newer object, or the client could delete that next.
-	on := gate.Resource{Bucket: bucket, Key: src.key, Version: src.version, Remote: true, Latest: r.bucket.Cached()}
-	reader, err := r.caller.Open(gate.GetObject, on)
+	on := gate.Resource{Bucket: bucket, Key: src.key, Version: src.version, Remote: true}
+	reader, err := r.openLatest(on)
 	if err != nil {
 		return src, nil, sourceMissing(err, &src)
 	}
@@ -93,6 +92,25 @@ func (r *request) openSource(withTags bool) (copySource, ais.ObjectReader, error
 		r.set(headerCopyVersion, o.Version.String())
 	}
 	return src, reader, nil
+}
+
+// openLatest opens the source of a copy. A backend must not get an outdated copy of it, which could replace the newer object.
+// A range of a source that turns out to be outdated fails, because the client may have chosen it by the outdated size.
+func (r *request) openLatest(on gate.Resource) (_ ais.ObjectReader, err error) {
+	var known *ais.Object
+	latest := on.Bucket.Cached() && r.bucket.Cached()
+	if latest && r.hasHeader(headerCopyRange) {
+		if known, err = r.caller.Stat(gate.GetObject, on); err != nil {
+			return nil, err
+		}
+	}
+	on.Latest = latest
+	reader, err := r.caller.Open(gate.GetObject, on)
+	if err == nil && known != nil && known.Attributes.ETag != reader.Object().Attributes.ETag {
+		_ = reader.Close() // nothing was read
+		return nil, failWith(codePreconditionFailed, "The source has changed in its backend. Start the copy again.")
+	}
+	return reader, err
 }
 
 // sourceMissing is request.reading for the source of a copy.
