@@ -206,7 +206,7 @@ bench-sites: tools ## measure the replication lag between two sites at half the 
 	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkReplicationLag' -benchtime 1x ./integration
 
 .PHONY: bench-cache
-bench-cache: tools ## measure warm reads of a cached bucket beside an ordinary one, and cold reads beside MinIO itself
+bench-cache: tools ## measure warm reads of a cached bucket beside an ordinary one, and cold reads beside MinIO itself, also at 1 Gbit/s
 	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkCache' -benchtime 6x ./integration
 
 .PHONY: bench-batch

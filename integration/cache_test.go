@@ -2,10 +2,14 @@ package integration
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"crypto/rand"
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,6 +18,7 @@ import (
 
 	"github.com/minio/minio-go/v7"
 
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/testing/miniotest"
 )
 
@@ -225,18 +230,54 @@ func BenchmarkCacheWarm(b *testing.B) {
 // BenchmarkCacheCold compares the time of a miss of 64 MiB on three nodes with a read from MinIO itself. The goal is 1.3.
 func BenchmarkCacheCold(b *testing.B) {
 	r := newCacheRig(b, startFleet(b, 3))
+	b.Run("loopback", func(b *testing.B) { r.measureCold(b, "cached", r.source.Client) })
+
+	link := httptest.NewServer(&httputil.ReverseProxy{Transport: r.http.Transport,
+		Rewrite: func(p *httputil.ProxyRequest) {
+			p.Out.URL.Scheme, p.Out.URL.Host = "http", r.source.Client.EndpointURL().Host
+		},
+		ModifyResponse: func(reply *http.Response) error {
+			reply.Body = &gigabitBody{ReadCloser: reply.Body, ctx: b.Context()}
+			return nil
+		}})
+	defer link.Close()
+	r.addRemote("distant", link.URL, r.source.AccessKey, r.source.SecretKey)
+	r.ais("bucket", "create", "distant")
+	r.ais("bucket", "props", "distant", "backend=distant/source/data")
+	direct := importClient(b, link.Listener.Addr().String(), r.source.AccessKey, r.source.SecretKey)
+	b.Run("1Gbit", func(b *testing.B) { r.measureCold(b, "distant", direct) })
+}
+
+// gigabitBody is read at 1 Gbit/s at most.
+type gigabitBody struct {
+	io.ReadCloser
+	ctx context.Context
+	due time.Time
+}
+
+func (g *gigabitBody) Read(p []byte) (int, error) {
+	const perByte, buffered = 8 * time.Nanosecond, 10 * time.Millisecond
+	n, err := g.ReadCloser.Read(p)
+	if earliest := time.Now().Add(-buffered); g.due.Before(earliest) {
+		g.due = earliest
+	}
+	g.due = g.due.Add(time.Duration(n) * perByte)
+	return n, cmp.Or(err, flow.Sleep(g.ctx, time.Until(g.due)))
+}
+
+func (r *cacheRig) measureCold(b *testing.B, bucket string, direct *minio.Client) {
 	var took [2]time.Duration
 	for round := 0; b.Loop(); round++ {
-		key := fmt.Sprint("shard-", round)
+		key := fmt.Sprint(bucket, "-", round)
 		r.seed(key, 64<<20)
 		for _, which := range [2]int{round % 2, 1 - round%2} {
 			began := time.Now()
-			status, err := r.read([2]*minio.Client{r.local, r.source.Client}[which], [2]string{"cached", "source"}[which], [2]string{key, "data/" + key}[which], io.Discard)
+			status, err := r.read([2]*minio.Client{r.local, direct}[which], [2]string{bucket, "source"}[which], [2]string{key, "data/" + key}[which], io.Discard)
 			if took[which] += time.Since(began); status != http.StatusOK || err != nil {
 				b.Fatalf("got %d, %v", status, err)
 			}
 			if which == 0 { // so that the copy is stored before the next measurement
-				r.ais("start", "prefetch", "cached", "--names", key, "--progress")
+				r.ais("start", "prefetch", bucket, "--names", key, "--progress")
 			}
 		}
 	}
