@@ -40,10 +40,5 @@ func (t *Target) Vacuum(ctx context.Context, at ais.MountpathID, id ais.VolumeID
 	} else if err != nil {
 		return err
 	}
-	err = st.Vacuum(ctx, id, walked)
-	if set, _ := id.Shard(); err != nil && id.Coded() && t.opt.SetGone != nil && t.opt.SetGone(ctx, set) {
-		st.ShardLost(id) // it can still be released if none of it is live
-		return st.Vacuum(ctx, id, walked)
-	}
-	return err
+	return st.Vacuum(ctx, id, walked)
 }

@@ -314,18 +314,23 @@ func emptyShard(ctx context.Context, s *Store, f *file) error {
 	if err != nil {
 		return s.readError(err)
 	}
+	// Dead records are read only to take their shadows off the tombstones, and extents cast none. If they are
+	// unreadable, those tombstones stay: that costs less than keeping the set, or the remains of a freed one.
+	skipDead := f.bad.Load() != nil || stripe.Is(f.id)
 	for _, key := range lists {
 		if err := ctx.Err(); err != nil {
 			return ais.Errorf(ais.Canceled, "copy objects out of shard %s: %w", f.id, err)
 		}
 		var err error
-		// The shard is lost and all of it was replaced, or it has only extents, which cast no shadows.
-		if row, _ := f.known(); row.Count == 0 && (f.bad.Load() != nil || stripe.Is(f.id)) {
-			err = s.commitFunc(func(b *batch) error { return b.dropSystem(key) })
-		} else {
+		row, _ := f.known()
+		if row.Count > 0 || !skipDead {
 			err = s.unpackList(ctx, f, key)
 			left, _ := f.known()
 			room.Written(row.Live - left.Live)
+			skipDead = skipDead || ais.IsKind(err, ais.Unavailable)
+		}
+		if row.Count == 0 && skipDead {
+			err = s.commitFunc(func(b *batch) error { return b.dropSystem(key) })
 		}
 		if err != nil {
 			return fmt.Errorf("shard %s: %w", f.id, err)

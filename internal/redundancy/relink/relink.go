@@ -51,7 +51,7 @@ func (r *Relinker[Disk]) Step(ctx context.Context, h Host[Disk], revived bool) {
 	if r.revived = r.revived || revived; !due && (!r.revived || !inSync || m.Settled() != m.Version()) {
 		return
 	}
-	final, err := h.repair(ctx, due)
+	final, err := h.repair(ctx)
 	switch {
 	case !due:
 		r.revived = err != nil
@@ -100,20 +100,21 @@ func (h Host[Disk]) replay(ctx context.Context) (complete bool) {
 	return complete
 }
 
-// repair replaces the records in sets that are gone and, with doubt, in those that cannot be confirmed. final says that
-// any that are left are marked as damaged, and that no replica has supplied them.
-func (h Host[Disk]) repair(ctx context.Context, doubt bool) (final bool, failed error) {
+// repair replaces the records in sets that cannot be confirmed. It does not wait until a set is known to be gone: that
+// is never known while a node or a disk is away. final says that any records that are left are marked as damaged, and
+// that no replica has supplied them.
+func (h Host[Disk]) repair(ctx context.Context) (final bool, failed error) {
 	type finding struct{ gone, doubted bool }
 	found, hurt, again := map[ais.SetID]finding{}, map[*volume.Store]Disk{}, false
 	for disk, st := range h.Stores { // all marks come first, because reads repair marked records by themselves
-		if doubt && st.LossesAfter(0, &ais.SlotSet{}) != 0 { // a backfill brings no extents for the entries that are here
+		if st.LossesAfter(0, &ais.SlotSet{}) != 0 { // a backfill brings no extents for the entries that are here
 			hurt[st] = disk
 		}
 		for _, ref := range st.ShardRefs() {
 			set, _ := ref.Volume.Shard()
 			f, known := found[set]
 			if !known && h.Shards.Hold(ctx, set) != nil {
-				f = finding{h.Gone(ctx, set), doubt}
+				f = finding{h.Gone(ctx, set), true}
 			}
 			switch found[set] = f; {
 			case f.gone:
