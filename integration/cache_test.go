@@ -149,6 +149,13 @@ func TestCacheOfMinIO(t *testing.T) {
 	for i := range 6 {
 		large = append(large, r.seed(fmt.Sprint("large-", i), 8<<20))
 	}
+	r.ais("bucket", "create", "single")
+	r.ais("bucket", "props", "single", "backend=minio/source/data", "policy=copies=1", "--force")
+	var small [20][]byte
+	for i := range small {
+		small[i] = r.seed(fmt.Sprint("small-", i), 100)
+		r.wantObject(r.local, "single", fmt.Sprint("small-", i), small[i])
+	}
 	r.ais("start", "prefetch", "cached/large-")
 	reply = r.open(r.local, "cached", "large-5")
 	f.nodes[1].kill()
@@ -156,6 +163,13 @@ func TestCacheOfMinIO(t *testing.T) {
 	for i := range large {
 		r.wantObject(r.local, "cached", fmt.Sprint("large-", i), large[i])
 		large[i] = large[i][:100]
+	}
+	for i := range small { // the dead node has the only copy of some
+		eventually(t, hangMax, "a HEAD", func() error {
+			_, err := r.local.StatObject(t.Context(), "single", fmt.Sprint("small-", i), minio.StatObjectOptions{})
+			return err
+		})
+		r.wantObject(r.local, "single", fmt.Sprint("small-", i), small[i])
 	}
 	r.ais("wait", "prefetch")
 	for i := range large { // the dead node has the old copies

@@ -20,6 +20,21 @@ func missing(err error) bool {
 	return ais.IsKind(err, ais.NotFound) && ais.NounOf(err) != ais.NounBucket || ais.IsKind(err, ais.Corrupt) || ais.NounOf(err) == ais.NounLost
 }
 
+// bypasses reports whether the backend answers a read after an error of the local store. It also does if the copy is on a node
+// that is down. That takes the lease, because the fill of a former home may be older than a write.
+func (h *home) bypasses(err error) bool {
+	return missing(err) || ais.IsKind(err, ais.Unavailable) && h.cache.config.State.Lease() == nil
+}
+
+// blame returns the error of a read that has gone to the backend after a local error. If both are unavailable it is the local one,
+// for which a gateway tries again.
+func blame(local, err error) error {
+	if ais.IsKind(err, ais.Unavailable) && !missing(local) && local != nil {
+		return local
+	}
+	return err
+}
+
 // Open implements local.Target.
 func (h *home) Open(ctx context.Context, b *ais.Bucket, key string, v *ais.VersionID) (ais.ObjectReader, error) {
 	if !backed(b, v) {
@@ -59,11 +74,11 @@ func (h *home) find(ctx context.Context, b *ais.Bucket, key string) (ais.ObjectR
 			if _ = r.Close(); err != nil { // nothing was read
 				return nil, nil, err
 			}
-		} else if !missing(err) {
+		} else if !h.bypasses(err) {
 			return nil, nil, err
 		}
-		if f, err := h.join(ctx, b, key, !ais.IsKind(err, ais.NotFound)); !errors.Is(err, errAgain) {
-			return nil, f, err
+		if f, failed := h.join(ctx, b, key, !ais.IsKind(err, ais.NotFound)); !errors.Is(failed, errAgain) {
+			return nil, f, blame(err, failed)
 		}
 	}
 	return nil, nil, ais.Errorf(ais.Unavailable, "the key keeps changing")
@@ -73,7 +88,7 @@ func (h *home) find(ctx context.Context, b *ais.Bucket, key string) (ais.ObjectR
 func (h *home) Stat(ctx context.Context, b *ais.Bucket, key string, v *ais.VersionID) (*ais.Object, error) {
 	o, err := h.Target.Stat(ctx, b, key, v)
 	switch {
-	case !backed(b, v), err != nil && !missing(err), err == nil && fresh(h.cache.config.State.View(), b, o):
+	case !backed(b, v), err != nil && !h.bypasses(err), err == nil && fresh(h.cache.config.State.View(), b, o):
 		return o, err
 	case err == nil:
 		now, err := h.revalidate(ctx, b, o)
@@ -85,11 +100,11 @@ func (h *home) Stat(ctx context.Context, b *ais.Bucket, key string, v *ais.Versi
 	if err := h.cache.checkHome(b, key); err != nil {
 		return nil, err
 	}
-	at, err := h.cache.connect(ctx, b, key)
-	if err == nil {
-		o, _, err = at.stat(ctx, key)
+	at, failed := h.cache.connect(ctx, b, key)
+	if failed == nil {
+		o, _, failed = at.stat(ctx, key)
 	}
-	return o, err
+	return o, blame(err, failed)
 }
 
 // revalidate returns what the remote has in place of an expired copy. It renews the copy or drops it; if that fails, the
