@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/volume"
 )
 
 // useUpReserve leaves the disks of a node room for deletes only.
@@ -19,6 +20,9 @@ func (s *script) useUpReserve(id ais.NodeID) {
 	s.fillDisk(id)
 	mem := s.nodes[id].mem
 	for _, st := range s.nodes[id].target.disks.Stores() {
+		if err := volume.NewSweep(st).Finish(s.ctx); err != nil { // or preallocated space comes back later
+			s.t.Fatal(err)
+		}
 		for st.Space().Relieve() {
 		}
 	}
@@ -137,4 +141,17 @@ func TestTakeoverReachesAStandInOfAnOlderRelease(t *testing.T) {
 		s.interruptWrite(3, 2, 3*ais.InlineMax, true, func() {})
 		s.wantServed(3)
 	})
+}
+
+// Node 1 has no room for a backfill, but has its reserve. An excuse would leave the value on node 3 alone.
+func TestStandInUsesItsReserveBeforeItIsExcused(t *testing.T) {
+	for _, size := range []int{ais.InlineMax / 2, 3 * ais.InlineMax} {
+		runScript(t, 3, 2, func(s *script) {
+			s.interruptWrite(3, 2, size, true, func() { s.fillDisk(1) })
+			s.wantValue("new", 3)
+			s.kill(3)
+			s.revive(2)
+			s.wantValue("new", 2)
+		})
+	}
 }

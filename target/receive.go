@@ -31,7 +31,7 @@ func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 	tn.ops++
 	r := &receipt{from: from, incarnation: w.Incarnation, ended: make(chan struct{})}
 	s.received = append(s.received, r)
-	mounts := t.disks.Writers(w.Slot, int(w.Copies))
+	mounts, under := t.disks.Writers(w.Slot, int(w.Copies)), s.m
 	s.mu.Unlock()
 	if !w.HandedOn {
 		t.disks.View(w.Slot, int(w.Copies)).SetWatermark(w.Slot, int(w.Copies), w.Stable)
@@ -60,7 +60,7 @@ func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 			continue
 		}
 		go func() { // Excuse may wait for the disk
-			if excused, err := t.disks.Excuse(t.life, m, tn.standing().Map, w.Slot, tn.copies(), plain(w.Records)); excused || err != nil {
+			if excused, err := t.disks.Excuse(t.life, m, under, w.Slot, tn.copies(), plain(w.Records)); excused || err != nil {
 				end(err)
 			} else {
 				apply(m)

@@ -485,11 +485,12 @@ func (t *Target) spread(ctx context.Context, slot ais.Slot, tn *tenure, mounts [
 	}
 	msg := &replica.Write{Slot: slot, Copies: uint8(tn.copies()), Epoch: t.epochFor(tn.standing(), it.Bucket), Incarnation: t.clock.Epoch(), Records: records,
 		Optional: t.disks.InSync(slot, tn.copies())}
+	under := tn.standing().Map
 	for _, m := range t.disks.Writers(slot, tn.copies()) {
 		st, err := m.Serving()
 		done := st == from
 		if err == nil && !done && msg.Optional {
-			done, err = t.disks.Excuse(ctx, m, tn.standing().Map, slot, tn.copies(), plain(records))
+			done, err = t.disks.Excuse(ctx, m, under, slot, tn.copies(), plain(records))
 		}
 		if err == nil && !done {
 			err = copyAcross(ctx, from, st, records)

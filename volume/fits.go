@@ -5,8 +5,8 @@ import (
 	"github.com/ais/ais/internal/storage/space"
 )
 
-// Fits reports whether a backfill would have room for what a store lacks of records in wire form, their extents
-// included. Small records without extents always fit, as they do in Adopt.
+// Fits reports whether a store has room for what it lacks of records in wire form, their extents included, if it uses its
+// reserve as for AdoptOptions.Overdraw. Small records without extents always fit, as they do in Adopt.
 func Fits(s *Store, records [][]byte) (bool, error) {
 	if err := s.enter(); err != nil {
 		return false, err
@@ -40,7 +40,7 @@ func Fits(s *Store, records [][]byte) (bool, error) {
 		return true, nil
 	}
 	err := s.space.look()
-	return need <= s.space.Room(space.Restore), err
+	return need <= s.space.Room(space.Reclaim), err
 }
 
 // Decline gives up the extents that have arrived for records that the store will not adopt. It returns the records'

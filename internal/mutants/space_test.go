@@ -38,6 +38,8 @@ func spaceTable() []mutation {
 			"target/internal/diskset/excuse.go", "holding.All &^ holding.Above(copies)", "holding.Counts(0)"),
 		rule("an excused disk lets the slot serve", "target", "TestSlotServesWithoutAFullStandIn",
 			"target/takeover.go", "Optional: t.disks.InSync(slot, tn.copies())", "Optional: false"),
+		rule("a disk with a reserve is not excused", "target", "TestStandInUsesItsReserveBeforeItIsExcused",
+			"volume/fits.go", "Room(space.Reclaim)", "Room(space.Restore)"),
 		rule("an older release is not offered to be excused", "target", "TestTakeoverReachesAStandInOfAnOlderRelease",
 			"target/group.go", "w.Optional && ais.IsKind(err, ais.Invalid)", "false"),
 		rule("a stamped write is not refused for space", "target", "TestWriteThatMayStandIsNotRefusedForSpace",

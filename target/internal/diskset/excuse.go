@@ -16,7 +16,7 @@ const excusePatience = time.Second
 
 // Excuse reports whether a disk may go without uncommitted records of an in-sync home. It may if it is not in sync and
 // has no room for them. It then durably stops claiming their maps and m, under which they were offered, as if it had lost
-// them. So it is never the witness that says that they do not exist.
+// them. So it is never the witness that says that they do not exist. All disks must get the same m: their claims add up.
 func (s *Set) Excuse(ctx context.Context, d *Disk, m *cmap.Map, slot ais.Slot, copies int, records [][]byte) (bool, error) {
 	lags := func(v *View) bool {
 		i := v.index(d)
