@@ -20,6 +20,7 @@ type write struct {
 	key        string
 	unlock     func()
 	conditions http.Header      // by which the remote repeats the check
+	outdated   bool             // there is no condition, and the remote has other content than the copy had
 	dropped    ais.DeleteResult // its stamp orders the event of the change
 }
 
@@ -47,10 +48,12 @@ func (h *home) beginWrite(ctx context.Context, b *ais.Bucket, key string, k ais.
 	drop.Condition.IfNotAfter, k.IfNotAfter = k.IfNotAfter, ais.Stamp{} // only local objects have stamps
 	if !k.IsZero() {
 		err = w.check(ctx, &k)
-	} else if _, absent := h.Target.Stat(ctx, b, key, nil); absent == nil { // the copy must outlast a write while the remote is down
-		if _, _, down := w.current(ctx, key); ais.IsKind(down, ais.Unavailable) {
+	} else if cached, absent := h.Target.Stat(ctx, b, key, nil); absent == nil { // the copy must outlast a write while the remote is down
+		now, _, down := w.current(ctx, key)
+		if ais.IsKind(down, ais.Unavailable) {
 			err = down
 		}
+		w.outdated = now != nil && (now.Attributes.ETag != cached.Attributes.ETag || now.Size != cached.Size)
 	}
 	if err == nil {
 		w.dropped, err = h.Target.Delete(ctx, drop)
@@ -195,6 +198,12 @@ func (h *home) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteResu
 	w, err := h.beginWrite(ctx, r.Bucket, r.Name, r.Condition)
 	if err != nil {
 		return ais.DeleteResult{}, err
+	}
+	// A client that moves the object has read the copy, and would destroy content that it has never seen.
+	if age, expires := r.Bucket.BackendMaxAge(); w.outdated && (age > 0 || !expires) {
+		w.unlock()
+		return ais.DeleteResult{}, ais.Errorf(ais.Invalid,
+			"the object was not deleted: it has changed in the backend since it was cached; the outdated copy is gone now, so repeat the delete or the move")
 	}
 	return ais.DeleteResult{Existed: true, Modified: w.dropped.Modified}, w.end(ctx, w.remote.Delete(ctx, w.prefix+r.Name))
 }
