@@ -35,6 +35,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		PlainCounts: n.state.PlainCopyCounts,
 		Forward:     n.handover.Forward,
 		SetGone:     n.shards.Rules.Gone,
+		SetFreed:    n.shards.Rules.Freed,
 		Peers:       n.courier,
 		Lease:       n.state.Lease,
 		LeaseMost:   n.state.LeaseMost,

@@ -29,7 +29,7 @@ func (t *Target) incomplete(mounts []*mount, copies int) bool {
 func (t *Target) runLostShards(ctx context.Context) {
 	restored := slices.ContainsFunc(t.opt.Disks.Arrangement().Forgotten, func(x mountpath.Missed) bool { return x.Restored })
 	host := relink.Host[*mount]{Self: t.opt.Self, Map: t.Map, InSync: t.WholeUnder, Stores: t.disks.Serving(), Shards: t.opt.Shards,
-		Gone: t.opt.SetGone, Heal: t.healRead, Changed: t.disks.CountsChanged, Log: t.opt.Logger}
+		Gone: t.opt.SetGone, Freed: t.opt.SetFreed, Heal: t.healRead, Changed: t.disks.CountsChanged, Log: t.opt.Logger}
 	for ; t.opt.SetGone != nil && ctx.Err() == nil; restored = false {
 		t.relinker.Step(ctx, host, t.disks.Revived.Swap(false) || restored)
 		_ = flow.Sleep(ctx, shardsAgain)

@@ -151,39 +151,60 @@ func TestReturnedNodeLeavesFreedSetsBeforeTheMapSettles(t *testing.T) {
 
 // No set is ever known to be gone here, as in a cluster from which another node or a disk is missing.
 func TestRestoredNodeLeavesFreedSets(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c := newSpaceCycle(t, "ec=2+1")
-		defer c.end()
-		c.storeCoded()
-		node := c.nodes[3]
-		snapshot := node.mem.Clone()
-		var sets []ais.SetID
-		for _, v := range slices.Concat(c.coder(3).Intact()...) {
-			set, _ := v.Shard()
-			sets = append(sets, set)
-		}
-		if !slices.Contains(node.target.Refers(sets), true) {
-			t.Fatal("node 3 refers to no set")
-		}
-		c.remove(3)
-		c.freeAllSets()
-		node.crash(disk.LoseAll)
-		node.mem, node.restored = snapshot.Crash(node.rng, disk.LoseAll), true
-		c.revive(3)
-		c.settled()
-		c.sleep(townLife)
-		for _, st := range node.target.Stores() {
-			if refs := st.ShardRefs(); len(refs) > 0 {
-				t.Errorf("node 3 points into %v", refs)
+	for name, rebuild := range map[string]bool{"with its index": false, "without its index": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) { restoreAfterFreeing(t, rebuild) })
+		})
+	}
+}
+
+func restoreAfterFreeing(t *testing.T, rebuild bool) {
+	c := newSpaceCycle(t, "ec=2+1")
+	defer c.end()
+	c.storeCoded()
+	equip := c.equip
+	c.locked(func() {
+		c.equip = func(node *citizen, o *Options, mux *transport.Mux, end *transport.Endpoint) {
+			equip(node, o, mux, end)
+			o.SetFreed = func(ctx context.Context, set ais.SetID) bool {
+				return c.coder(3).Short(ctx, set) && c.coder(3).Abandoned(ctx, set)
 			}
 		}
-		c.policy = ais.Policy{Copies: 2}
-		c.reclaim()
-		if slices.Contains(node.target.Refers(sets), true) {
-			t.Error("node 3 keeps the remains of a freed set after a vacuum")
-		}
-		c.verify("after the restore")
 	})
+	node := c.nodes[3]
+	snapshot, disks := node.mem.Clone(), node.target.disks.Disks()
+	var sets []ais.SetID
+	for _, v := range slices.Concat(c.coder(3).Intact()...) {
+		set, _ := v.Shard()
+		sets = append(sets, set)
+		if c.coder(3).Abandoned(c.ctx, set) {
+			t.Errorf("set %s counts as abandoned while other nodes need it", set)
+		}
+	}
+	if !slices.Contains(node.target.Refers(sets), true) {
+		t.Fatal("node 3 refers to no set")
+	}
+	c.remove(3)
+	c.freeAllSets()
+	node.crash(disk.LoseAll)
+	node.mem, node.restored = snapshot.Crash(node.rng, disk.LoseAll), true
+	for i := 0; rebuild && i < len(disks); i++ {
+		c.must(disk.PebbleFS(node.mem).RemoveAll(disks[i].Path.Data() + "/index"))
+	}
+	c.revive(3)
+	c.settled()
+	c.sleep(townLife)
+	for _, st := range node.target.Stores() {
+		if refs := st.ShardRefs(); len(refs) > 0 {
+			t.Errorf("node 3 points into %v", refs)
+		}
+	}
+	c.policy = ais.Policy{Copies: 2}
+	c.reclaim()
+	if slices.Contains(node.target.Refers(sets), true) {
+		t.Error("node 3 keeps the remains of a freed set after a vacuum")
+	}
+	c.verify("after the restore")
 }
 
 // lossCounter counts the errors about lost sets.

@@ -44,7 +44,8 @@ type Options struct {
 	// Forward calls Commit on another target. If it is nil, an upload fails when its slot moves.
 	Forward func(context.Context, ais.NodeID, *Received) (Committed, error)
 	// SetGone reports whether a coded set can never be read again. If it is nil, unreadable shards delay Open.
-	SetGone func(context.Context, ais.SetID) bool
+	// SetFreed, which is optional, reports whether the other targets have removed a set because they needed it no more.
+	SetGone, SetFreed func(context.Context, ais.SetID) bool
 	// Lease is nil while this target may answer; asked when an answer is ready. LeaseMost is the longest that
 	// any lease of the cluster may last.
 	Lease     func() error

@@ -34,6 +34,7 @@ type Rules struct {
 // Sets is the part of coded.Sets that the rules ask.
 type Sets interface {
 	Short(ctx context.Context, set ais.SetID) bool
+	Abandoned(ctx context.Context, set ais.SetID) bool
 	Confirm(ctx context.Context, set ais.SetID, least int) error
 }
 
@@ -108,15 +109,29 @@ func mayHaveEntry(m *cmap.Map, id ais.NodeID, slot ais.Slot, stamp ais.Stamp, co
 // Gone implements target.Options.SetGone: too few shards exist, and no node or disk could bring more back.
 func (r *Rules) Gone(ctx context.Context, set ais.SetID) bool {
 	m := r.View().Map()
+	return r.goneFrom(ctx, m, m.Targets(), set)
+}
+
+// Freed implements target.Options.SetFreed: too few shards exist because the cluster has removed them. Unlike Gone it
+// does not wait for targets that were out when the map settled. Each entry had a replica on a second target then, which
+// would still need the set if those targets had only taken its shards with them.
+func (r *Rules) Freed(ctx context.Context, set ais.SetID) bool {
+	m := r.View().Map()
+	present := slices.DeleteFunc(m.Targets(), func(t *cmap.Node) bool { return t.State == cmap.Out })
+	return len(m.Groups(0, 2)[0].Nodes) == 2 && r.goneFrom(ctx, m, present, set) && r.Sets.Abandoned(ctx, set) && r.View().Map() == m
+}
+
+// goneFrom reports whether too few shards of a set exist, and no disk of some targets could bring more back.
+func (r *Rules) goneFrom(ctx context.Context, m *cmap.Map, targets []*cmap.Node, set ais.SetID) bool {
 	if r.Lease() != nil || !r.Sets.Short(ctx, set) {
 		return false
 	}
-	return allDisksServe(m, r.Reports(ctx, m)) && r.Sets.Short(ctx, set) // a disk may have returned in between
+	return allDisksServe(targets, r.Reports(ctx, m)) && r.Sets.Short(ctx, set) // a disk may have returned in between
 }
 
 // allDisksServe reports whether every target has answered, has opened its disks, and has all of them enabled.
-func allDisksServe(m *cmap.Map, reports map[ais.NodeID]*api.NodeReport) bool {
-	for _, t := range m.Targets() {
+func allDisksServe(targets []*cmap.Node, reports map[ais.NodeID]*api.NodeReport) bool {
+	for _, t := range targets {
 		report := reports[t.ID]
 		if report == nil {
 			return false

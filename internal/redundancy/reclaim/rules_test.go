@@ -20,6 +20,7 @@ type rig struct {
 	set       ais.SetID
 	bucket    ais.BucketID // of the records
 	short     []bool       // the next answers of Short
+	needed    bool         // by another target
 	confirmed int          // the count that Confirm was asked for
 	reports   map[ais.NodeID]*api.NodeReport
 	records   [2][]record // by data shard
@@ -47,6 +48,8 @@ func (r *rig) Short(context.Context, ais.SetID) (short bool) {
 	short, r.short = r.short[0], r.short[1:]
 	return short
 }
+
+func (r *rig) Abandoned(context.Context, ais.SetID) bool { return !r.needed }
 
 func (r *rig) Confirm(_ context.Context, _ ais.SetID, least int) error {
 	r.confirmed = least
@@ -145,6 +148,32 @@ func TestSetIsGoneOnlyIfNoShardCanReturn(t *testing.T) {
 		change(r)
 		if got, want := r.Gone(t.Context(), r.set), name == ""; got != want {
 			t.Errorf("case %q: gone is %t, want %t", name, got, want)
+		}
+	}
+}
+
+func TestSetIsFreedAlthoughATargetIsOut(t *testing.T) {
+	putOut := func(r *rig, ids ...ais.NodeID) {
+		for _, id := range ids {
+			r.Apply(control.NodeState{Changes: []cmap.StateChange{{ID: id, State: cmap.Out}}})
+			delete(r.reports, id)
+		}
+		r.Apply(control.MapSettle{Version: r.View().Map().Version()})
+	}
+	for name, change := range map[string]func(*rig){
+		"":                         func(*rig) {},
+		"another target needs it":  func(r *rig) { r.needed = true },
+		"it has enough shards":     func(r *rig) { r.short = []bool{false, false} },
+		"a target does not answer": func(r *rig) { delete(r.reports, 4) },
+		"a disk is lost":           func(r *rig) { r.reports[4].Mountpaths[1].State = api.StateLost },
+		"no second replica":        func(r *rig) { putOut(r, 2, 3, 4) },
+	} {
+		r := newRig(t)
+		r.short = []bool{true, true}
+		putOut(r, 5)
+		change(r)
+		if got, want := r.Freed(t.Context(), r.set), name == ""; got != want {
+			t.Errorf("case %q: freed is %t, want %t", name, got, want)
 		}
 	}
 }

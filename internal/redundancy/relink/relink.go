@@ -21,6 +21,8 @@ type Host[Disk any] struct {
 	Shards volume.Shards
 	// Gone reports whether a set can never be read again.
 	Gone func(context.Context, ais.SetID) bool
+	// Freed reports whether the other targets have removed a set. It may be nil.
+	Freed func(context.Context, ais.SetID) bool
 	// Heal fetches the lost records of a slot from other replicas, and returns how many it got.
 	Heal func(context.Context, Disk, ais.Slot) (int, error)
 	// Changed is called when a store may have become complete, or Due false.
@@ -76,18 +78,19 @@ func (h Host[Disk]) replay(ctx context.Context) (complete bool) {
 		recorded := false
 		err := st.ReplayDeferred(ctx, func(ctx context.Context, set ais.SetID) bool {
 			m := h.Map()
+			freed := h.Freed != nil && h.Freed(ctx, set)
 			// A target's map can lag behind its lease, and does not show a return then.
-			if n, ok := m.Node(h.Self); !ok || n.State != cmap.Alive || !h.Gone(ctx, set) || h.Map() != m {
+			if n, ok := m.Node(h.Self); !ok || n.State != cmap.Alive || !freed && !h.Gone(ctx, set) || h.Map() != m {
 				return false
 			}
-			if !m.Returned(h.Self) {
+			if !freed && !m.Returned(h.Self) {
 				h.Log.Error("discarding the keys of a lost coded set", "set", set)
 				return true
 			}
 			// The keys may live on in another set, so the store must stop claiming to have all keys.
 			if !recorded {
 				if recorded = volume.LoseKeys(st, set) == nil; recorded {
-					h.Log.Info("coded sets were removed while this node was out: it copies their keys from the other replicas", "set", set)
+					h.Log.Info("the other nodes have removed coded sets that this node refers to: it copies their keys from the other replicas", "set", set)
 				}
 			}
 			return recorded
