@@ -204,7 +204,6 @@ func list[T any](d *decoder, least int, read func() T) []T {
 
 const (
 	writeHandedOn = 1
-	writeOptional = 2
 
 	extentLast = 1
 	extentDrop = 2
@@ -213,7 +212,7 @@ const (
 // AppendTo appends the bytes of w.
 func (w *Write) AppendTo(b []byte) []byte {
 	b = appendU16(append(b, codecVersion), uint16(w.Slot))
-	b = append(b, w.Copies, bit(w.HandedOn, writeHandedOn)|bit(w.Optional, writeOptional))
+	b = append(b, w.Copies, bit(w.HandedOn, writeHandedOn))
 	b = appendU32(appendU64(b, uint64(w.Epoch)), uint32(w.Incarnation))
 	b = append(b, w.Stable[:]...)
 	return appendRecords(b, w.Records)
@@ -223,8 +222,7 @@ func (w *Write) AppendTo(b []byte) []byte {
 func DecodeWrite(b []byte) (*Write, error) {
 	d := decode(b)
 	w := &Write{Slot: ais.Slot(d.u16()), Copies: d.u8()}
-	f := d.flags(writeHandedOn | writeOptional)
-	w.HandedOn, w.Optional = f&writeHandedOn != 0, f&writeOptional != 0
+	w.HandedOn = d.flags(writeHandedOn) != 0
 	w.Epoch, w.Incarnation = ais.MapVersion(d.u64()), ais.Epoch(d.u32())
 	w.Stable = d.id16()
 	w.Records = d.records()

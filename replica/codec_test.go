@@ -85,7 +85,6 @@ func codecs() []codec {
 		of("ScannedSlots", &ScannedSlots{Busy: true, Pages: []Scanned{
 			{Word: sampleWord(), Items: []Item{sampleItem(ItemMarker)}, More: true, Records: [][]Record{{Record("put")}}}, {Word: sampleWord()}}},
 			drawScannedSlots, (*ScannedSlots).AppendTo, DecodeScannedSlots),
-		of("Write that is optional", &Write{Slot: 0x1234, Copies: 3, Epoch: 7, Optional: true, Records: []Record{Record("put")}}, drawWrite, (*Write).AppendTo, DecodeWrite),
 	}
 }
 

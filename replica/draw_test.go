@@ -65,7 +65,7 @@ func drawWord(t *rapid.T) Word {
 func drawWrite(t *rapid.T) *Write {
 	return &Write{
 		Slot: number[ais.Slot](t), Copies: number[uint8](t), Epoch: number[ais.MapVersion](t),
-		Incarnation: number[ais.Epoch](t), Stable: id16(t), HandedOn: toss(t), Optional: toss(t), Records: drawRecords(t),
+		Incarnation: number[ais.Epoch](t), Stable: id16(t), HandedOn: toss(t), Records: drawRecords(t),
 	}
 }
 

@@ -18,9 +18,6 @@ type Write struct {
 	// HandedOn: the sender was the home when it stamped the records, and is so no more. A home that serves
 	// already refuses them.
 	HandedOn bool
-	// Optional: the home is in sync, and no client waits for these records. A disk that is not in sync and has no room
-	// for them may confirm without them, once it has stopped claiming their time. Releases 0.1.0 and 0.2.0 answer Invalid.
-	Optional bool
 	Records  []Record // applied in this order, all or none
 }
 

@@ -9,8 +9,8 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/storage/intake"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/pace"
 )
 
@@ -230,7 +230,7 @@ func (b *bulkFill) fetch(ctx context.Context, source ais.NodeID, slots []ais.Slo
 		b.throttle.SourceBusy(time.Now())
 	}
 	first = firstPages{source, make(map[replica.SlotCopies]*replica.Scanned, len(reply.Pages)), make(map[replica.SlotCopies][]*mount, len(reply.Pages))}
-	began, in := time.Now(), &intake.Batch{Cold: true}
+	began, in := time.Now(), &diskset.Intake{Cold: true}
 	for i := range reply.Pages {
 		page, of := &reply.Pages[i], q.Slots[i]
 		if page.Word.Map == b.m.Version() && page.Word.Cut == b.m.Cut() && len(page.Records) <= len(page.Items) {

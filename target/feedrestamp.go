@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/storage/intake"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/volume"
 )
 
@@ -54,7 +54,7 @@ func (t *Target) repairWithNewStamp(ctx context.Context, s *slotState, tn *tenur
 	if len(records) == 0 {
 		return nil // a later write has replaced it
 	}
-	if err := intake.BringPayload(space.Raise(ctx, space.Restore), lead, plain(records), false, t.extentsOf(ctx, from, s.slot)); err != nil {
+	if err := diskset.BringPayload(space.Raise(ctx, space.Restore), lead, plain(records), false, t.extentsOf(ctx, from, s.slot)); err != nil {
 		return err
 	}
 	return t.writeAnewFrom(ctx, s, tn, mounts, it, false, func() (*volume.Store, []replica.Record, error) { return lead, records, nil })

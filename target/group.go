@@ -318,7 +318,8 @@ func (w *write) send() (all []member) {
 		w.s.mu.Unlock()
 		return all
 	}
-	msg := w.message(w.t.stableAtHome(w.lead, w.s.slot, w.tn.copies()))
+	msg := replica.Write{Slot: w.s.slot, Copies: uint8(w.tn.copies()), Epoch: w.t.epochFor(w.tn.standing(), w.keys.bucket), Incarnation: w.t.clock.Epoch(),
+		Stable: w.t.stableAtHome(w.lead, w.s.slot, w.tn.copies())}
 	w.s.mu.Unlock()
 	msg.Records = w.wire()
 	if w.acks == nil {
@@ -344,11 +345,6 @@ func (w *write) send() (all []member) {
 		w.t.opt.Peers.Write(to.node, &msg, done)
 	}
 	return all
-}
-
-// message is what the write is sent in, without its records.
-func (w *write) message(stable ais.Stamp) replica.Write {
-	return replica.Write{Slot: w.s.slot, Copies: uint8(w.tn.copies()), Epoch: w.t.epochFor(w.tn.standing(), w.keys.bucket), Incarnation: w.t.clock.Epoch(), Stable: stable}
 }
 
 // drive goes on until the write is on the whole group (done, nil), is out of this target's hands (done, an
@@ -486,30 +482,11 @@ func (w *write) answered(ctx context.Context, a *ack) error {
 	if ais.IsKind(a.err, ais.Exhausted) {
 		if w.t.full.Refused(a.from.node, w.pending.Priority(), d.short); !d.short {
 			d.short = true
-		} else if answered := w.full.Swap(true); w.pending.Priority() == space.System { // a delete needs little room, and waits for it
-			return nil
-		} else if !answered {
+		} else if !w.full.Swap(true) && w.pending.Priority() != space.System { // a delete needs little room, and waits for it
 			return a.err
-		} else if w.excuses(ctx, a.from) { // the takeover finishes the write: a backfill must find it in the index first
-			w.s.mu.Lock()
-			defer w.s.mu.Unlock()
-			w.t.unready(w.s)
 		}
 	}
 	return nil
-}
-
-// excuses reports whether a takeover could go on without a full member.
-func (w *write) excuses(ctx context.Context, to member) bool {
-	msg := w.message(ais.Stamp{})
-	if msg.Records, msg.Optional = w.records, true; !w.t.disks.InSync(w.s.slot, w.tn.copies()) {
-		return false
-	}
-	if to.at == nil {
-		return w.t.deliver(ctx, to.node, &msg) == nil
-	}
-	excused, err := w.t.disks.Excuse(ctx, to.at, w.tn.standing().Map, w.s.slot, w.tn.copies(), plain(w.records))
-	return excused && err == nil
 }
 
 // nextTry is how long it is until a copy that failed is tried again.
@@ -530,11 +507,6 @@ func (t *Target) deliver(ctx context.Context, to ais.NodeID, w *replica.Write) e
 		t.opt.Peers.Write(to, w, func(err error) { done <- err })
 		select {
 		case err := <-done:
-			if w.Optional && ais.IsKind(err, ais.Invalid) { // an older release
-				older := *w
-				older.Optional = false
-				return t.deliver(ctx, to, &older)
-			}
 			if again || !ais.IsKind(err, ais.Exhausted) {
 				return err
 			}

@@ -32,7 +32,6 @@ type links struct {
 	fetchDelay atomic.Int64 // the time.Duration that each fetch takes
 
 	singleScans atomic.Bool // sources do not know ScanSlots, as in the first release
-	noOptional  atomic.Bool // replicas do not know Write.Optional, as in releases 0.1.0 and 0.2.0
 	editBulk    atomic.Pointer[func(*replica.ScannedSlots)]
 
 	mu      sync.Mutex
@@ -119,10 +118,6 @@ type linkedPeers struct {
 }
 
 func (p linkedPeers) Write(to ais.NodeID, w *replica.Write, done func(error)) {
-	if w.Optional && p.town.links.noOptional.Load() {
-		p.town.all.Go(func() { done(ais.Errorf(ais.Invalid, "write: unknown flags")) })
-		return
-	}
 	var kept replica.Write
 	b := p.town.links.intercept(link{writeMessages, p.self, to}, func() any {
 		kept, kept.Records = *w, nil

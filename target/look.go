@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/storage/intake"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
@@ -405,7 +404,7 @@ func (t *Target) dropName(ctx context.Context, from ais.NodeID, slot ais.Slot, m
 		if err != nil {
 			return err
 		}
-		if err := intake.BringWrites(space.Raise(ctx, space.Reclaim), st, lacking, false, t.extentsOf(ctx, from, slot)); err != nil {
+		if err := diskset.BringWrites(space.Raise(ctx, space.Reclaim), st, lacking, false, t.extentsOf(ctx, from, slot)); err != nil {
 			return err
 		}
 		if err := drop(st, records); err != nil {

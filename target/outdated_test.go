@@ -14,8 +14,8 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/redundancy/tolerance"
-	"github.com/ais/ais/internal/storage/intake"
 	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/volume"
 )
@@ -619,7 +619,7 @@ func TestInterruptedCopyLetsItsVolumeClose(t *testing.T) {
 			}
 			records, err := from.ReadItem(s.ctx, s.stored(1)[0], true)
 			if err == nil {
-				err = intake.BringPayload(s.ctx, to, records, true, func(w ais.WriteID, sequence uint32) ([]byte, error) {
+				err = diskset.BringPayload(s.ctx, to, records, true, func(w ais.WriteID, sequence uint32) ([]byte, error) {
 					if sequence > 0 {
 						return nil, gone
 					}

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/storage/intake"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/pace"
@@ -23,7 +22,7 @@ const (
 // pull fetches items from another target and adopts them here, on all of the mounts: records, and first what they
 // refer to. Those that are there no more are passed over: something newer took their place, which the caller
 // gets otherwise. cold: it is a fill.
-func (t *Target) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, to []*mount, cold bool) (g intake.Gain, err error) {
+func (t *Target) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, to []*mount, cold bool) (g diskset.Gain, err error) {
 	var refused error
 	for len(items) > 0 {
 		if err := t.pace(ctx); err != nil {
@@ -56,14 +55,14 @@ func goesOn(err error, to []*mount) bool {
 }
 
 // take adopts fetched records.
-func (t *Target) take(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, records [][]replica.Record, to []*mount, cold bool) (intake.Gain, error) {
-	in := &intake.Batch{Cold: cold}
+func (t *Target) take(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, records [][]replica.Record, to []*mount, cold bool) (diskset.Gain, error) {
+	in := &diskset.Intake{Cold: cold}
 	adopt(ctx, in, items, records, to, t.extentsOf(ctx, from, slot))
 	return in.Gained, in.Wait(ctx)
 }
 
 // adopt begins to store the records of the first items on all mounts.
-func adopt(ctx context.Context, in *intake.Batch, items []replica.Item, records [][]replica.Record, to []*mount, read intake.Extents) {
+func adopt(ctx context.Context, in *diskset.Intake, items []replica.Item, records [][]replica.Record, to []*mount, read diskset.Extents) {
 	for i := range records {
 		it, rs := volumeItem(&items[i]), plain(records[i])
 		for _, m := range to {
@@ -77,7 +76,7 @@ func adopt(ctx context.Context, in *intake.Batch, items []replica.Item, records 
 }
 
 // extentsOf fetches extents from another target.
-func (t *Target) extentsOf(ctx context.Context, from ais.NodeID, slot ais.Slot) intake.Extents {
+func (t *Target) extentsOf(ctx context.Context, from ais.NodeID, slot ais.Slot) diskset.Extents {
 	return func(w ais.WriteID, seq uint32) ([]byte, error) {
 		if err := t.pace(ctx); err != nil {
 			return nil, err

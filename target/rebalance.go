@@ -9,7 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/storage/intake"
+	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/pace"
 )
 
@@ -136,7 +136,7 @@ func (f *filling) setWhole(v ais.MapVersion) bool { return f.wholeAt.Swap(uint64
 
 func (f *filling) whole() ais.MapVersion { return ais.MapVersion(f.wholeAt.Load()) }
 
-func (f *filling) received(g intake.Gain, took time.Duration) {
+func (f *filling) received(g diskset.Gain, took time.Duration) {
 	f.lastBatch.Store(int64(took))
 	f.mu.Lock()
 	defer f.mu.Unlock()

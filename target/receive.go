@@ -31,7 +31,7 @@ func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 	tn.ops++
 	r := &receipt{from: from, incarnation: w.Incarnation, ended: make(chan struct{})}
 	s.received = append(s.received, r)
-	mounts, under := t.disks.Writers(w.Slot, int(w.Copies)), s.m
+	mounts := t.disks.Writers(w.Slot, int(w.Copies))
 	s.mu.Unlock()
 	if !w.HandedOn {
 		t.disks.View(w.Slot, int(w.Copies)).SetWatermark(w.Slot, int(w.Copies), w.Stable)
@@ -53,19 +53,8 @@ func (t *Target) Write(from ais.NodeID, w *replica.Write, done func(error)) {
 		s.mu.Unlock()
 		done(first)
 	}
-	apply := func(m *mount) { adoptAt(m, w.Records, volume.AdoptOptions{Copies: w.Copies, Overdraw: true}, end) }
 	for _, m := range mounts {
-		if !w.Optional {
-			apply(m)
-			continue
-		}
-		go func() { // Excuse may wait for the disk
-			if excused, err := t.disks.Excuse(t.life, m, under, w.Slot, tn.copies(), plain(w.Records)); excused || err != nil {
-				end(err)
-			} else {
-				apply(m)
-			}
-		}()
+		adoptAt(m, w.Records, volume.AdoptOptions{Copies: w.Copies, Overdraw: true}, end)
 	}
 }
 

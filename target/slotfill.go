@@ -9,8 +9,8 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/storage/intake"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
@@ -90,7 +90,7 @@ func (f *slotFill) scan(ctx context.Context, from ais.NodeID) error {
 		given := min(len(reply.Records), len(lack))
 		g, err := f.t.take(ctx, from, f.s.slot, lack[:given], reply.Records[:given], f.mounts, true)
 		if refused = cmp.Or(refused, err); goesOn(err, f.mounts) {
-			var more intake.Gain
+			var more diskset.Gain
 			more, err = f.t.pull(ctx, from, f.s.slot, lack[given:], f.mounts, true)
 			g.Objects, g.Bytes = g.Objects+more.Objects, g.Bytes+more.Bytes
 		}

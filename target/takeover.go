@@ -12,7 +12,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/storage/intake"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
@@ -471,8 +470,7 @@ func (t *Target) scanAll(ctx context.Context, from ais.NodeID, m *cmap.Map, slot
 	}
 }
 
-// spread puts an item that is held here on every other copy of the group. If this home is in sync, a full disk that is
-// not may be excused.
+// spread puts an item that is held here on every other copy of the group.
 func (t *Target) spread(ctx context.Context, slot ais.Slot, tn *tenure, mounts []*mount, it *replica.Item) error {
 	from, records, err := readRecords(ctx, mounts, it, false)
 	if err != nil || len(records) == 0 {
@@ -483,19 +481,16 @@ func (t *Target) spread(ctx context.Context, slot ais.Slot, tn *tenure, mounts [
 			return err
 		}
 	}
-	msg := &replica.Write{Slot: slot, Copies: uint8(tn.copies()), Epoch: t.epochFor(tn.standing(), it.Bucket), Incarnation: t.clock.Epoch(), Records: records,
-		Optional: t.disks.InSync(slot, tn.copies())}
-	under := tn.standing().Map
+	msg := &replica.Write{Slot: slot, Copies: uint8(tn.copies()), Epoch: t.epochFor(tn.standing(), it.Bucket), Incarnation: t.clock.Epoch(), Records: records}
 	for _, m := range t.disks.Writers(slot, tn.copies()) {
 		st, err := m.Serving()
-		done := st == from
-		if err == nil && !done && msg.Optional {
-			done, err = t.disks.Excuse(ctx, m, under, slot, tn.copies(), plain(records))
-		}
-		if err == nil && !done {
-			err = copyAcross(ctx, from, st, records)
-		}
 		if err != nil {
+			return err
+		}
+		if st == from {
+			continue
+		}
+		if err := copyAcross(ctx, from, st, records); err != nil {
 			return err
 		}
 	}
@@ -532,7 +527,7 @@ func logAfter(st *volume.Store, slot ais.Slot, class int, after ais.Stamp, into 
 // that, so it may use the space reserve.
 func copyAcross(ctx context.Context, from, to *volume.Store, records []replica.Record) error {
 	ctx = space.Raise(ctx, space.Reclaim)
-	in := intake.Batch{Cold: true}
+	in := diskset.Intake{Cold: true}
 	in.Add(ctx, to, 0, plain(records), func(w ais.WriteID, seq uint32) ([]byte, error) { return from.ReadExtent(ctx, w, seq, true) })
 	return in.Wait(ctx)
 }

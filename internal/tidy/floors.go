@@ -74,7 +74,6 @@ var Floors = []Package{
 	{Path: "internal/redundancy/packing", Floor: 3, Says: "What a home remembers while an ec job runs."},
 	{Path: "internal/redundancy/restore", Floor: 3, Says: "Detects that a node or one of its disks has gone back in time."},
 
-	{Path: "internal/storage/intake", Floor: 3, Says: "Copies records into a store from another disk or node."},
 	{Path: "target/internal/holding", Floor: 3, Says: "Decides what a disk may claim of a slot."},
 	{Path: "target/internal/pace", Floor: 3, Says: "Makes the movement of data yield to clients."},
 	{Path: "mountpath", Floor: 3, Says: "The disks of a target: identity, health, capacity, which disk a slot lies on."},

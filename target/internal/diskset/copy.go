@@ -7,7 +7,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/storage/intake"
 	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
@@ -77,7 +76,7 @@ func sameDigest(a, b *volume.Store, slot ais.Slot, copies int) bool {
 type pair struct{ from, to *volume.Store }
 
 // copySlot copies the records after a stamp that the destination lacks.
-func (p pair) copySlot(ctx context.Context, slot ais.Slot, copies int, after ais.Stamp) (gained intake.Gain, err error) {
+func (p pair) copySlot(ctx context.Context, slot ais.Slot, copies int, after ais.Stamp) (gained Gain, err error) {
 	if Alike(p.from, p.to, slot, copies) {
 		return gained, nil
 	}
@@ -85,7 +84,7 @@ func (p pair) copySlot(ctx context.Context, slot ais.Slot, copies int, after ais
 	if err != nil {
 		return gained, err
 	}
-	have, in, w := newest(there), intake.Batch{Cold: true, New: after.IsZero() && len(there) == 0}, pace.Of(ctx)
+	have, in, w := newest(there), Intake{Cold: true, New: after.IsZero() && len(there) == 0}, pace.Of(ctx)
 	err = eachPage(p.from, slot, copies, after, func(items []volume.Item) (err error) {
 		items = slices.DeleteFunc(items, func(it volume.Item) bool { return !have[keyOf(&it)].Less(it.Modified) })
 		for len(items) > 0 && err == nil {
@@ -104,7 +103,7 @@ func (p pair) copySlot(ctx context.Context, slot ais.Slot, copies int, after ais
 	return in.Gained, err
 }
 
-func (p pair) add(ctx context.Context, in *intake.Batch, it *volume.Item, records [][]byte) bool {
+func (p pair) add(ctx context.Context, in *Intake, it *volume.Item, records [][]byte) bool {
 	in.Count(it, records)
 	return in.Add(ctx, p.to, it.Copies, records, func(w ais.WriteID, seq uint32) ([]byte, error) {
 		if err := pace.Of(ctx).Next(ctx); err != nil {

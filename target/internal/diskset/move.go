@@ -12,7 +12,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/bufpool"
-	"github.com/ais/ais/internal/storage/intake"
 	"github.com/ais/ais/target/internal/holding"
 	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
@@ -251,7 +250,7 @@ func (r *resilver) copySmall(ctx context.Context, small map[pair][]volume.Item) 
 	defer bufpool.Put(buffer)
 	for p, items := range small {
 		all, _ := p.from.ReadItems(ctx, items, buffer)
-		in := intake.Batch{Cold: true, New: true}
+		in := Intake{Cold: true, New: true}
 		for i := 0; i < len(all) && p.add(ctx, &in, &items[i], all[i]); i++ {
 		}
 		if in.Wait(ctx) == nil {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/storage/intake"
 	"github.com/ais/ais/mountpath"
 )
 
@@ -96,7 +95,7 @@ func (r *resilver) due(a *mountpath.Arrangement) *ais.SlotSet {
 	return &slots
 }
 
-func (r *resilver) gained(g intake.Gain) {
+func (r *resilver) gained(g Gain) {
 	r.locked(func() { r.status.Objects, r.status.Bytes = r.status.Objects+g.Objects, r.status.Bytes+g.Bytes })
 }
 

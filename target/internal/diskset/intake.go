@@ -1,4 +1,4 @@
-package intake
+package diskset
 
 import (
 	"cmp"
@@ -16,8 +16,8 @@ type Gain struct{ Objects, Bytes int64 }
 // Extents reads an extent from where records come from.
 type Extents func(w ais.WriteID, sequence uint32) ([]byte, error)
 
-// Batch stores the records of other disks or nodes, so that they share their syncs. Wait must follow Add.
-type Batch struct {
+// Intake stores the records of other disks or nodes, so that they share their syncs. Wait must follow Add.
+type Intake struct {
 	Cold, New bool // as in volume.AdoptOptions, for the next call of Add
 	Gained    Gain
 
@@ -28,14 +28,14 @@ type Batch struct {
 }
 
 // Count adds an item to Gained, unless it has no records because something newer has replaced it.
-func (in *Batch) Count(it *volume.Item, records [][]byte) {
+func (in *Intake) Count(it *volume.Item, records [][]byte) {
 	if len(records) > 0 && (it.Kind == volume.ItemEntry || it.Kind == volume.ItemPart) {
 		in.Gained.Objects, in.Gained.Bytes = in.Gained.Objects+1, in.Gained.Bytes+it.Size
 	}
 }
 
 // Add begins to store the records of an item, after the extents that they refer to. After false, Wait returns an error.
-func (in *Batch) Add(ctx context.Context, to *volume.Store, copies uint8, records [][]byte, read Extents) bool {
+func (in *Intake) Add(ctx context.Context, to *volume.Store, copies uint8, records [][]byte, read Extents) bool {
 	switch {
 	case len(records) == 0:
 	case volume.IsReference(records[0]):
@@ -55,14 +55,14 @@ func (in *Batch) Add(ctx context.Context, to *volume.Store, copies uint8, record
 }
 
 // Fail makes Wait return an error, unless it is nil.
-func (in *Batch) Fail(err error) {
+func (in *Intake) Fail(err error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.failed = cmp.Or(in.failed, err)
 }
 
 // Wait returns when all records are durable, or have failed.
-func (in *Batch) Wait(ctx context.Context) error {
+func (in *Intake) Wait(ctx context.Context) error {
 	in.Fail(in.packed.take(ctx))
 	in.open.Wait()
 	return in.failed
