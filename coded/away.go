@@ -33,21 +33,6 @@ func (s *Sets) OutMayNeed(ctx context.Context, set ais.SetID) bool {
 	return s.awayMayNeed(ctx, m, m.OutUnsettled(), set)
 }
 
-// Abandoned reports whether no other target needs a set. All must say so, except those that were out when the map settled.
-func (s *Sets) Abandoned(ctx context.Context, set ais.SetID) bool {
-	m := s.opt.Map()
-	return len(m.OutUnsettled()) == 0 && len(eachTarget(m, func(id ais.NodeID) error {
-		if id == s.opt.Self {
-			return nil
-		}
-		reply, err := ask(ctx, s, id, refersCall, []ais.SetID{set})
-		if err == nil && (len(reply) != 1 || reply[0] != 0) {
-			return ais.Errorf(ais.Exists, "node %v needs coded set %s", id, set)
-		}
-		return err
-	})) == 0
-}
-
 // Short reports whether a set has too few shards to be read, even if the targets that do not answer have theirs.
 func (s *Sets) Short(ctx context.Context, set ais.SetID) bool {
 	m := s.opt.Map()

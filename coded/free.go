@@ -5,7 +5,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"sync"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -20,13 +19,13 @@ func (s *Sets) free(ctx context.Context, m *cmap.Map, sets []ais.SetID) (needed 
 		return sets, nil
 	}
 	// First without marks: nearly all sets are needed, and their stores are not to be disturbed.
-	idle := s.idle(ctx, m, sets)
+	idle := Referrers{s}.idle(ctx, m, sets)
 	if len(idle) == 0 {
 		return sets, nil
 	}
 	s.mark(idle, true)
 	defer s.mark(idle, false)
-	idle = s.idle(ctx, m, idle)
+	idle = Referrers{s}.idle(ctx, m, idle)
 	if !s.newest(m) {
 		return sets, nil
 	}
@@ -85,38 +84,6 @@ func (s *Sets) tellHurt(ctx context.Context, by map[ais.NodeID][]ais.SetID) (fai
 // newest reports whether a map is the newest of the cluster.
 func (s *Sets) newest(m *cmap.Map) bool {
 	return s.opt.Lease() == nil && s.opt.Map().Version() == m.Version() && s.opt.Map().Settled() == m.Settled() // Lease may wait
-}
-
-// idle are those of some sets that no target needs.
-func (s *Sets) idle(ctx context.Context, m *cmap.Map, sets []ais.SetID) []ais.SetID {
-	if len(sets) == 0 {
-		return nil
-	}
-	var mu sync.Mutex
-	needed := make([]bool, len(sets))
-	silent := eachTarget(m, func(id ais.NodeID) error {
-		reply, err := ask(ctx, s, id, refersCall, sets)
-		if err == nil && len(reply) != len(sets) {
-			err = ais.Errorf(ais.Unavailable, "node %v reported on %d coded sets, expected %d", id, len(reply), len(sets))
-		}
-		if err != nil {
-			return err
-		}
-		mu.Lock()
-		defer mu.Unlock()
-		for i, b := range reply {
-			needed[i] = needed[i] || b != 0
-		}
-		return nil
-	})
-	silent = append(silent, m.OutUnsettled()...)
-	var idle []ais.SetID
-	for i, set := range sets {
-		if !needed[i] && !s.awayMayNeed(ctx, m, silent, set) {
-			idle = append(idle, set)
-		}
-	}
-	return idle
 }
 
 // mark notes that all shards of some sets may go in a moment, or that they stay.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/coded"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/storage/space"
@@ -167,7 +168,7 @@ func restoreAfterFreeing(t *testing.T, rebuild bool) {
 		c.equip = func(node *citizen, o *Options, mux *transport.Mux, end *transport.Endpoint) {
 			equip(node, o, mux, end)
 			o.SetFreed = func(ctx context.Context, set ais.SetID) bool {
-				return c.coder(3).Short(ctx, set) && c.coder(3).Abandoned(ctx, set)
+				return c.coder(3).Short(ctx, set) && (coded.Referrers{Sets: c.coder(3).Sets}).Abandoned(ctx, set)
 			}
 		}
 	})
@@ -177,7 +178,7 @@ func restoreAfterFreeing(t *testing.T, rebuild bool) {
 	for _, v := range slices.Concat(c.coder(3).Intact()...) {
 		set, _ := v.Shard()
 		sets = append(sets, set)
-		if c.coder(3).Abandoned(c.ctx, set) {
+		if (coded.Referrers{Sets: c.coder(3).Sets}).Abandoned(c.ctx, set) {
 			t.Errorf("set %s counts as abandoned while other nodes need it", set)
 		}
 	}

@@ -18,7 +18,7 @@ var largestTypes = map[string]int{
 	"target.Target": 247,
 	"s3.request":    212,
 	"api.Handler":   141,
-	"coded.Sets":    100,
+	"coded.Sets":    99,
 }
 
 // CheckFolders: a package in internal/ lies in one of the listed folders.

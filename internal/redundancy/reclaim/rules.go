@@ -17,6 +17,8 @@ type Rules struct {
 	// Lease returns nil while the node has one, so that View is current.
 	Lease func() error
 	Sets  Sets
+	// Abandoned reports whether all other targets whose records count have said that they do not need a set.
+	Abandoned func(context.Context, ais.SetID) bool
 	// Reports asks the targets of a map about their disks. One that does not answer has no report.
 	Reports func(context.Context, *cmap.Map) map[ais.NodeID]*api.NodeReport
 	// Walk calls visit for each record of a data shard whose body has that size, until visit returns false.
@@ -34,7 +36,6 @@ type Rules struct {
 // Sets is the part of coded.Sets that the rules ask.
 type Sets interface {
 	Short(ctx context.Context, set ais.SetID) bool
-	Abandoned(ctx context.Context, set ais.SetID) bool
 	Confirm(ctx context.Context, set ais.SetID, least int) error
 }
 
@@ -118,7 +119,7 @@ func (r *Rules) Gone(ctx context.Context, set ais.SetID) bool {
 func (r *Rules) Freed(ctx context.Context, set ais.SetID) bool {
 	m := r.View().Map()
 	present := slices.DeleteFunc(m.Targets(), func(t *cmap.Node) bool { return t.State == cmap.Out })
-	return len(m.Groups(0, 2)[0].Nodes) == 2 && r.goneFrom(ctx, m, present, set) && r.Sets.Abandoned(ctx, set) && r.View().Map() == m
+	return len(m.Groups(0, 2)[0].Nodes) == 2 && r.goneFrom(ctx, m, present, set) && r.Abandoned(ctx, set) && r.View().Map() == m
 }
 
 // goneFrom reports whether too few shards of a set exist, and no disk of some targets could bring more back.

@@ -40,7 +40,8 @@ func newRig(t *testing.T) *rig {
 		r.reports[n.Peer.Node] = &api.NodeReport{Mountpaths: []api.Mountpath{{State: api.StateEnabled}, {State: api.StateEnabled}}}
 	}
 	r.Rules = &Rules{View: r.Nodes[0].View, Lease: r.Nodes[0].State.Lease, Sets: r, Walk: r.walk, References: r.references, Merging: func(set ais.SetID) bool { return set == merged },
-		Reports: func(context.Context, *cmap.Map) map[ais.NodeID]*api.NodeReport { return r.reports }}
+		Abandoned: func(context.Context, ais.SetID) bool { return !r.needed },
+		Reports:   func(context.Context, *cmap.Map) map[ais.NodeID]*api.NodeReport { return r.reports }}
 	return r
 }
 
@@ -48,8 +49,6 @@ func (r *rig) Short(context.Context, ais.SetID) (short bool) {
 	short, r.short = r.short[0], r.short[1:]
 	return short
 }
-
-func (r *rig) Abandoned(context.Context, ais.SetID) bool { return !r.needed }
 
 func (r *rig) Confirm(_ context.Context, _ ais.SetID, least int) error {
 	r.confirmed = least
