@@ -18,7 +18,7 @@ var largestTypes = map[string]int{
 	"target.Target": 247,
 	"s3.request":    212,
 	"api.Handler":   141,
-	"coded.Sets":    99,
+	"control.View":  100,
 }
 
 // CheckFolders: a package in internal/ lies in one of the listed folders.
