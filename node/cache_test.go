@@ -504,6 +504,7 @@ func cacheJobs(b *cachedBucket) {
 	_, err := b.root.StartXaction(b.t.Context(), api.XactionStart{Kind: "evict", Bucket: "jobs-ordinary"})
 	wantRefusal(b.t, err, "has no backend")
 	b.completes(7, b.job("copy-bucket", "to", "jobs-ordinary"))
+	b.seed("s-08.tar", 20) // its copy is outdated
 	b.completes(4, b.job("delete-prefix", "prefix", "s-"))
 	if got := b.keys(api.ListQuery{}); got != "t/a t/b u" {
 		b.t.Errorf("the backend has %q", got)

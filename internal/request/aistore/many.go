@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/internal/program/auditlog"
 	"github.com/ais/ais/internal/program/template"
 )
@@ -110,7 +111,7 @@ func (r *request) deleteKeys(b *ais.Bucket, keys []string) error {
 			}
 			requests[i] = &ais.DeleteRequest{Bucket: b, Name: key}
 		}
-		for i, outcome := range r.caller.DeleteAll(requests) {
+		for i, outcome := range remote.DeleteUnread(requests, r.caller.DeleteAll) {
 			if outcome.Err != nil {
 				r.subject += "/" + group[i]
 				return outcome.Err

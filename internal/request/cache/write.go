@@ -202,7 +202,7 @@ func (h *home) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteResu
 	// A client that moves the object has read the copy, and would destroy content that it has never seen.
 	if age, expires := r.Bucket.BackendMaxAge(); w.outdated && (age > 0 || !expires) {
 		w.unlock()
-		return ais.DeleteResult{}, ais.Errorf(ais.Invalid,
+		return ais.DeleteResult{}, ais.NounErrorf(ais.Invalid, ais.NounOutdated,
 			"the object was not deleted: it has changed in the backend since it was cached; the outdated copy is gone now, so repeat the delete or the move")
 	}
 	return ais.DeleteResult{Existed: true, Modified: w.dropped.Modified}, w.end(ctx, w.remote.Delete(ctx, w.prefix+r.Name))
