@@ -48,10 +48,11 @@ func (ts *Tables) of(ctx context.Context, shard ais.ObjectReader) (*Table, error
 	o := shard.Object()
 	v := version{o.Bucket, o.Name, o.Created, o.Attributes.ETag, o.Size, o.ModifiedUnix}
 	for {
+		ts.mu.Lock() // a scan must not end between the two lookups
 		if t, ok := ts.cache.Get(v); ok {
+			ts.mu.Unlock()
 			return t, t.refusal
 		}
-		ts.mu.Lock()
 		ended, busy := ts.scanning[v]
 		if !busy {
 			ts.scanning[v] = make(chan struct{})
