@@ -84,7 +84,7 @@ const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: 
     "nodes",
   ],
   [
-    ["and does not answer", "its lease expired", "released its lease", "down for"],
+    ["and does not answer", "its process has ended", "its lease expired", "released its lease", "down for"],
     "warn",
     "A node does not answer",
     "Start the node or check its network. If it is gone for good, replace it.",
