@@ -50,13 +50,12 @@ const (
 	NounMarker   Noun = "delete-marker"
 	NounKey      Noun = "access-key"
 	NounConfig   Noun = "config-key"
-	NounPayload  Noun = "payload"  // bytes that a record refers to are not here
-	NounNode     Noun = "node"     // a node that does not answer
-	NounUser     Noun = "user"     // a user, or a group of users
-	NounPolicy   Noun = "policy"   // a document that says who may do what
-	NounLock     Noun = "lock"     // a version under retention or legal hold
-	NounOutdated Noun = "outdated" // a cached copy that its backend has replaced
-	NounLost     Noun = "lost"     // only what is lost would know: to wait helps nobody, an operator can
+	NounPayload  Noun = "payload" // bytes that a record refers to are not here
+	NounNode     Noun = "node"    // a node that does not answer
+	NounUser     Noun = "user"    // a user, or a group of users
+	NounPolicy   Noun = "policy"  // a document that says who may do what
+	NounLock     Noun = "lock"    // a version under retention or legal hold
+	NounLost     Noun = "lost"    // only what is lost would know: to wait helps nobody, an operator can
 )
 
 // Error is the one error shape. Message is for people; Kind and Noun are for programs.

@@ -28,7 +28,8 @@ func TestCachedBuckets(t *testing.T) {
 		"writes": cacheWrites, "write-during-fill": cacheWriteDuringFill, "uploads": cacheUploads, "encrypted": cacheEncrypted,
 		"freshness": cacheFreshness, "listings": cacheListings, "jobs": cacheJobs, "limit": cacheLimit, "quota": cacheQuota,
 		"settings": cacheSettings, "removal": cacheRemoval, "events": cacheEvents, "members": cacheMembers, "coded": cacheCoded,
-		"copying": cacheCopiesTheLatest, "deleting": cacheKeepsUnseenContent,
+		"copying": cacheCopiesTheLatest, "deleting": cacheKeepsUnseenContent, "moving": cacheMovesTheLatest,
+		"moving-fill": cacheListingEndsAnOutdatedFill, "looking": cacheLooksCheaply,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -440,22 +441,6 @@ func cacheCopiesTheLatest(b *cachedBucket) {
 	for _, status := range []int{412, 200} { // the first range may have been meant as the whole object
 		b.want(status, b.s3("PUT", upload+"&partNumber=1", nil, "X-Amz-Copy-Source", "/copying/key", "X-Amz-Copy-Source-Range", "bytes=0-199"))
 	}
-}
-
-// cacheKeepsUnseenContent moves an object out as S3 clients do: a GET, and a DELETE without a condition.
-func cacheKeepsUnseenContent(b *cachedBucket) {
-	old := b.seed("key", 100)
-	b.want(200, b.s3("GET", "key", nil))
-	b.awaitCopies("key")
-	latest := b.seed("key", 200)
-	b.wantBody(old, b.s3("GET", "key", nil))
-	b.want(400, b.s3("DELETE", "key", nil))
-	b.wantBody(latest, b.s3("GET", "key", nil))
-	b.awaitCopies("key")
-	b.want(204, b.s3("DELETE", "key", nil))
-	b.want(404, b.far("GET", "key", nil))
-	b.want(200, b.s3("PUT", "key", old))
-	b.want(204, b.s3("DELETE", "key", nil))
 }
 
 func cacheListings(b *cachedBucket) {

@@ -104,7 +104,11 @@ func openLatest(r *request, on gate.Resource) (_ ais.ObjectReader, err error) {
 			return nil, err
 		}
 	}
-	on.Latest = latest
+	if on.Latest = latest; !r.hasHeader(headerCopyRange) {
+		if err := gate.BeforeMove(r.caller, on); err != nil {
+			return nil, err
+		}
+	}
 	reader, err := r.caller.Open(gate.GetObject, on)
 	if err == nil && known != nil && known.Attributes.ETag != reader.Object().Attributes.ETag {
 		_ = reader.Close() // nothing was read

@@ -4,7 +4,6 @@ import (
 	"encoding/xml"
 	"errors"
 	"math"
-	"slices"
 	"strings"
 
 	"github.com/ais/ais"
@@ -161,11 +160,9 @@ func (r *request) deleteObjects() error {
 	}
 	done := r.deleteAll(d.Objects)
 	r.auditDeletes(d.Objects, done)
-	// A retry would hide the refusal for an outdated copy, and delete the newer object.
-	mayRetry := !slices.ContainsFunc(done, func(o ais.DeleteOutcome) bool { return ais.NounOf(o.Err) == ais.NounOutdated })
 	for _, o := range done {
 		// Clients retry a 503, but not an error inside a 200. The kind must not be StaleMap: other keys are deleted.
-		if mayRetry && o.Err != nil && failureOf(o.Err).code == codeServiceUnavailable && ais.NounOf(o.Err) != ais.NounLost {
+		if o.Err != nil && failureOf(o.Err).code == codeServiceUnavailable && ais.NounOf(o.Err) != ais.NounLost {
 			return ais.Errorf(ais.Unavailable, "%w", o.Err)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/notify"
 	"github.com/valyala/fasthttp"
 )
@@ -121,6 +122,9 @@ func (r *request) getObject() error {
 func (r *request) headObject() error {
 	v, err := r.readWhich()
 	if err != nil {
+		return err
+	}
+	if err := gate.BeforeMove(r.caller, r.on(v)); err != nil {
 		return err
 	}
 	var o *ais.Object

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/xact/job"
 )
 
@@ -32,8 +31,7 @@ func work(ctx context.Context, env *job.Env, t *job.Task) error {
 		for i := range entries {
 			requests[i] = &ais.DeleteRequest{Bucket: b, Name: entries[i].Name}
 		}
-		deleteAll := func(l []*ais.DeleteRequest) []ais.DeleteOutcome { return env.Objects.DeleteFor(ctx, t.Pass(), l) }
-		for i, o := range remote.DeleteUnread(requests, deleteAll) {
+		for i, o := range env.Objects.DeleteFor(ctx, t.Pass(), requests) {
 			if results = append(results, o.Err); o.Err == nil {
 				t.Done(1, entries[i].Size)
 			}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/internal/program/auditlog"
 	"github.com/ais/ais/internal/program/template"
 )
@@ -111,7 +110,7 @@ func (r *request) deleteKeys(b *ais.Bucket, keys []string) error {
 			}
 			requests[i] = &ais.DeleteRequest{Bucket: b, Name: key}
 		}
-		for i, outcome := range remote.DeleteUnread(requests, r.caller.DeleteAll) {
+		for i, outcome := range r.caller.DeleteAll(requests) {
 			if outcome.Err != nil {
 				r.subject += "/" + group[i]
 				return outcome.Err

@@ -21,7 +21,7 @@ func (c *Cache) List(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, er
 	if remote.Ambiguous(r.Prefix + "x") { // no key that can be read starts so
 		return page, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, answerMax)
+	listing, cancel := context.WithTimeout(ctx, answerMax)
 	defer cancel()
 	q := remote.PageQuery{Prefix: at.prefix + r.Prefix, Delimiter: r.Delimiter, Limit: r.Limit}
 	if strings.HasPrefix(r.After, r.Prefix) && r.After != "" {
@@ -30,7 +30,7 @@ func (c *Cache) List(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, er
 		return page, nil
 	}
 	for {
-		entries, more, err := at.remote.Page(ctx, q)
+		entries, more, err := at.remote.Page(listing, q)
 		if err != nil {
 			return nil, at.explain(err)
 		}
@@ -44,7 +44,7 @@ func (c *Cache) List(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, er
 			page.Truncated, page.Next = true, page.Entries[n-1].Name
 		}
 		if len(page.Entries) > 0 || !more {
-			return page, nil
+			return page, c.reviewPage(ctx, r.Bucket, page.Entries)
 		}
 		q.After = entries[len(entries)-1].Key
 	}

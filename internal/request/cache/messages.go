@@ -4,17 +4,28 @@ package cache
 
 // The actions of an order.
 const (
-	actionPresent = "present"
-	actionRefresh = "refresh"
-	actionFetch   = "fetch"
+	actionPresent      = "present"
+	actionRefresh      = "refresh"
+	actionFetch        = "fetch"
+	actionReview       = "review"
+	actionReviewListed = "review-listed"
 )
 
 // order asks the home of a key for one action.
 type order struct {
-	Action   string `msg:"action"`
-	Bucket   uint64 `msg:"bucket"`
-	Revision uint64 `msg:"revision"`
+	Action   string   `msg:"action"`
+	Bucket   uint64   `msg:"bucket"`
+	Revision uint64   `msg:"revision"`
+	Key      string   `msg:"key"`
+	Listed   []listed `msg:"listed,omitempty"` // Key is the first of them
+}
+
+// listed is an object as a listing of the remote has it.
+type listed struct {
 	Key      string `msg:"key"`
+	ETag     string `msg:"etag"`
+	Size     int64  `msg:"size"`
+	Modified int64  `msg:"modified"` // in Unix seconds, as a HEAD has it
 }
 
 type result struct {

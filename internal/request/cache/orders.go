@@ -45,15 +45,27 @@ func (c *Cache) Fetch(ctx context.Context, b *ais.Bucket, key string) (int64, er
 	return done.Bytes, err
 }
 
-func (c *Cache) ask(ctx context.Context, action string, b *ais.Bucket, key string) (result, error) {
-	q := order{Action: action, Bucket: uint64(b.ID), Revision: uint64(b.Revision), Key: key}
+func newOrder(action string, b *ais.Bucket, key string) order {
+	return order{Action: action, Bucket: uint64(b.ID), Revision: uint64(b.Revision), Key: key}
+}
+
+func (c *Cache) ask(ctx context.Context, action string, b *ais.Bucket, key string) (done result, err error) {
+	err = untilTaken(ctx, func() (err error) {
+		done, err = c.askOnce(ctx, b, newOrder(action, b, key))
+		return err
+	})
+	return done, err
+}
+
+// untilTaken repeats orders that no home has taken.
+func untilTaken(ctx context.Context, send func() error) error {
 	for began := time.Now(); ; {
-		done, err := c.askOnce(ctx, b, q)
+		err := send()
 		switch kind := ais.KindOf(err); {
 		case err == nil, ais.NounOf(err) == ais.NounBackend, kind != ais.StaleMap && kind != ais.Unavailable && kind != ais.Canceled:
-			return done, err
+			return err
 		case time.Since(began) > retryTime || flow.Sleep(ctx, retryPause) != nil:
-			return done, ais.Errorf(ais.Unavailable, "no node is serving this key at the moment: %w", err)
+			return ais.Errorf(ais.Unavailable, "no node is serving this key at the moment: %w", err)
 		}
 	}
 }
@@ -103,6 +115,10 @@ func (c *Cache) serveOrder(ctx context.Context, _ ais.NodeID, q order) (done res
 		err = h.refresh(ctx, b, q.Key)
 	case actionFetch:
 		done.Bytes, err = h.fetch(ctx, b, q.Key)
+	case actionReview:
+		h.review(ctx, b, q.Key)
+	case actionReviewListed:
+		err = h.reviewListed(ctx, b, q.Listed)
 	default:
 		err = ais.Errorf(ais.Invalid, "unknown cache order %.40q", q.Action)
 	}

@@ -118,11 +118,11 @@ func (h *home) revalidate(ctx context.Context, b *ais.Bucket, old *ais.Object) (
 		return nil, err
 	}
 	now, _, err := at.stat(ctx, old.Name)
-	switch age, expires := b.BackendMaxAge(); {
+	switch {
 	case err != nil && !ais.IsKind(err, ais.NotFound):
 	case !same(now, old):
 		_ = h.discard(ctx, b, old)
-	case age > 0 || !expires:
+	case trustsCopies(b):
 		_ = h.renew(ctx, at, old, now)
 	}
 	return now, err
@@ -143,26 +143,29 @@ func (h *home) renew(ctx context.Context, at *backend, old, now *ais.Object) err
 	return err
 }
 
+// held returns the object of a key's fill and that fill, or else its copy. It returns nil if there is neither.
+func (h *home) held(ctx context.Context, b *ais.Bucket, key string) (*ais.Object, *fill, error) {
+	if f := h.keys.filling(keyID{b.ID, key}); f != nil { // before the copy, which it may become
+		if !flow.Wait(ctx, f.opened) {
+			return nil, nil, canceled(ctx)
+		}
+		if f.object != nil {
+			return f.object, f, nil
+		}
+	}
+	o, _, err := h.cache.copyOf(ctx, b, key)
+	if missing(err) {
+		err = nil
+	}
+	return o, nil, err
+}
+
 // refresh drops the copy or the fill of a key, unless the remote still has that object.
 func (h *home) refresh(ctx context.Context, b *ais.Bucket, key string) error {
-	id := keyID{b.ID, key}
 	for range triesMax {
-		var held *ais.Object
-		f := h.keys.filling(id) // before the copy, which it may become
-		if f != nil {
-			if !flow.Wait(ctx, f.opened) {
-				return canceled(ctx)
-			}
-			held = f.object
-		}
+		held, f, err := h.held(ctx, b, key)
 		if held == nil {
-			var err error
-			if held, _, err = h.cache.copyOf(ctx, b, key); held == nil {
-				if missing(err) {
-					return nil
-				}
-				return err
-			}
+			return err
 		}
 		at, err := h.cache.connect(ctx, b, key)
 		if err != nil {
@@ -172,7 +175,7 @@ func (h *home) refresh(ctx context.Context, b *ais.Bucket, key string) error {
 		switch {
 		case err != nil || same(now, held):
 			return err
-		case f != nil && f.object != nil:
+		case f != nil:
 			if f.abandon(); !flow.Wait(ctx, f.settled) { // it may have stored its copy
 				return canceled(ctx)
 			}

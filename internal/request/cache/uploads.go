@@ -180,7 +180,7 @@ func (h *home) complete(ctx context.Context, u *upload, r *ais.CompleteRequest) 
 	if a, err = r.Seal(a, infos); err != nil {
 		return nil, err
 	}
-	w, err := h.beginWrite(ctx, r.Bucket, r.Name, r.Condition)
+	w, err := h.beginWrite(ctx, r.Bucket, r.Name, r.Condition, false)
 	if err != nil {
 		return nil, err
 	}
@@ -209,7 +209,7 @@ func (h *home) completedBefore(ctx context.Context, r *ais.CompleteRequest, gone
 	if o == nil || o.Attributes.ETag != (ais.ETag{Sum: md5.Sum(sums), Parts: uint32(len(r.Parts))}) {
 		return nil, gone
 	}
-	w, err := h.beginWrite(ctx, r.Bucket, r.Name, ais.Condition{}) // the earlier one may have ended before it reached a new home
+	w, err := h.beginWrite(ctx, r.Bucket, r.Name, ais.Condition{}, false) // the earlier one may have ended before it reached a new home
 	if err != nil {
 		return nil, err
 	}

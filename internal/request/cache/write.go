@@ -1,6 +1,7 @@
 package cache
 
 import (
+	"cmp"
 	"context"
 	"crypto/md5"
 	"io"
@@ -20,12 +21,11 @@ type write struct {
 	key        string
 	unlock     func()
 	conditions http.Header      // by which the remote repeats the check
-	outdated   bool             // there is no condition, and the remote has other content than the copy had
 	dropped    ais.DeleteResult // its stamp orders the event of the change
 }
 
-// beginWrite takes a key, checks a condition against the remote, and drops the copy.
-func (h *home) beginWrite(ctx context.Context, b *ais.Bucket, key string, k ais.Condition) (_ *write, err error) {
+// beginWrite takes a key, checks a condition against the remote, and drops the copy. deletes is set for a delete.
+func (h *home) beginWrite(ctx context.Context, b *ais.Bucket, key string, k ais.Condition, deletes bool) (_ *write, err error) {
 	if err := ais.CheckName(key); err != nil {
 		return nil, err
 	}
@@ -49,11 +49,9 @@ func (h *home) beginWrite(ctx context.Context, b *ais.Bucket, key string, k ais.
 	if !k.IsZero() {
 		err = w.check(ctx, &k)
 	} else if cached, absent := h.Target.Stat(ctx, b, key, nil); absent == nil { // the copy must outlast a write while the remote is down
-		now, _, down := w.current(ctx, key)
-		if ais.IsKind(down, ais.Unavailable) {
-			err = down
+		if now, _, failed := w.current(ctx, key); deletes || ais.IsKind(failed, ais.Unavailable) {
+			err = cmp.Or(failed, checkSeen(b, cached, now))
 		}
-		w.outdated = now != nil && (now.Attributes.ETag != cached.Attributes.ETag || now.Size != cached.Size)
 	}
 	if err == nil {
 		w.dropped, err = h.Target.Delete(ctx, drop)
@@ -119,7 +117,7 @@ func (h *home) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error) 
 		return nil, err
 	}
 	defer func() { _ = plain.Close() }() // it only forgets a key
-	w, err := h.beginWrite(ctx, r.Bucket, r.Name, r.Condition)
+	w, err := h.beginWrite(ctx, r.Bucket, r.Name, r.Condition, false)
 	if err != nil {
 		return nil, err
 	}
@@ -195,15 +193,9 @@ func (h *home) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteResu
 	if !backed(r.Bucket, r.Version) || r.CopyOnly {
 		return h.Target.Delete(ctx, r)
 	}
-	w, err := h.beginWrite(ctx, r.Bucket, r.Name, r.Condition)
+	w, err := h.beginWrite(ctx, r.Bucket, r.Name, r.Condition, true)
 	if err != nil {
 		return ais.DeleteResult{}, err
-	}
-	// A client that moves the object has read the copy, and would destroy content that it has never seen.
-	if age, expires := r.Bucket.BackendMaxAge(); w.outdated && (age > 0 || !expires) {
-		w.unlock()
-		return ais.DeleteResult{}, ais.NounErrorf(ais.Invalid, ais.NounOutdated,
-			"the object was not deleted: it has changed in the backend since it was cached; the outdated copy is gone now, so repeat the delete or the move")
 	}
 	return ais.DeleteResult{Existed: true, Modified: w.dropped.Modified}, w.end(ctx, w.remote.Delete(ctx, w.prefix+r.Name))
 }
@@ -231,7 +223,7 @@ func (h *home) Amend(ctx context.Context, r *ais.AmendRequest) (*ais.Object, err
 	if o.Attributes.Tags = a.Tags; !reflect.DeepEqual(a, o.Attributes) {
 		return nil, ais.Errorf(ais.Invalid, "bucket %q is cached: of an object's settings, only its tags can be changed", r.Bucket.Name)
 	}
-	w, err := h.beginWrite(ctx, r.Bucket, r.Name, ais.Condition{})
+	w, err := h.beginWrite(ctx, r.Bucket, r.Name, ais.Condition{}, false)
 	if err != nil {
 		return nil, err
 	}

@@ -6,10 +6,12 @@ import (
 	"github.com/ais/ais"
 )
 
-// Cache is what a store can add to Objects for cached buckets. Both methods reach keys on any node.
+// Cache is what a store can add to Objects for cached buckets. Its methods reach keys on any node.
 type Cache interface {
 	// Refresh drops the copy of a key unless the backend still has that object.
 	Refresh(ctx context.Context, b *ais.Bucket, key string) error
+	// Review is Refresh that keeps the copy while the backend is down.
+	Review(ctx context.Context, b *ais.Bucket, key string) error
 	Present(ctx context.Context, b *ais.Bucket, key string) (bool, error)
 }
 
@@ -42,6 +44,18 @@ func refresh(c *Caller, on Resource) error {
 		return nil
 	}
 	return cache.Refresh(c.ctx, on.Bucket, on.Key)
+}
+
+// BeforeMove prepares a read that may be the first step of a move. A caller that may delete an object of a cached bucket
+// is not given an outdated copy of it.
+func BeforeMove(c *Caller, on Resource) error {
+	cache, ok := c.gate.config.Objects.(Cache)
+	if !ok || !on.Bucket.Cached() || on.Latest || c.decide(DeleteObject, Resource{Bucket: on.Bucket, Key: on.Key, Remote: on.Remote}) != nil {
+		return nil
+	}
+	err := cache.Review(c.ctx, on.Bucket, on.Key)
+	c.object = lookup{} // the policies may have seen the outdated copy
+	return err
 }
 
 // checkChain refuses the requests of a cache to a cached bucket. Backends could otherwise form a loop.

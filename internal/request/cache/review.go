@@ -1,0 +1,91 @@
+package cache
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
+)
+
+// A client moves an object by looking at it, reading it and deleting it. The look is a listing or a HEAD. It drops an outdated
+// copy, so that the read returns what the delete removes.
+
+const (
+	reviewMax     = 2 * time.Second // how long Review waits for the remote
+	reviewWorkers = 16              // requests of one home to the remote, for one page
+)
+
+// trustsCopies reports whether a bucket serves copies without asking the remote.
+func trustsCopies(b *ais.Bucket) bool {
+	age, expires := b.BackendMaxAge()
+	return age > 0 || !expires
+}
+
+// Review is Refresh for a read that has to outlast the remote. It keeps the copy if the remote does not answer promptly.
+func (c *Cache) Review(ctx context.Context, b *ais.Bucket, key string) error {
+	if !trustsCopies(b) {
+		return nil
+	}
+	_, err := c.ask(ctx, actionReview, b, key)
+	return err
+}
+
+func (h *home) review(ctx context.Context, b *ais.Bucket, key string) {
+	ctx, cancel := context.WithTimeout(ctx, reviewMax)
+	defer cancel()
+	_ = h.refresh(ctx, b, key) // a copy that stays outdated makes the delete fail
+}
+
+// reviewPage drops the copies that a listing of the remote shows to be outdated.
+func (c *Cache) reviewPage(ctx context.Context, b *ais.Bucket, entries []ais.ListEntry) error {
+	if !trustsCopies(b) {
+		return nil
+	}
+	return untilTaken(ctx, func() error {
+		shares := map[ais.NodeID][]listed{}
+		for i := range entries {
+			if e := &entries[i]; !e.IsPrefix {
+				id := c.homeOf(b, e.Name)
+				shares[id] = append(shares[id], listed{e.Name, e.ETag.String(), e.Size, e.ModifiedUnix / 1000})
+			}
+		}
+		return flow.Each(ctx, len(shares), slices.Collect(maps.Values(shares)), func(ctx context.Context, share []listed) error {
+			q := newOrder(actionReviewListed, b, share[0].Key)
+			q.Listed = share
+			_, err := c.askOnce(ctx, b, q)
+			return err
+		})
+	})
+}
+
+// reviewListed asks the remote only about copies that differ from their entries, which may be older than a write.
+func (h *home) reviewListed(ctx context.Context, b *ais.Bucket, entries []listed) error {
+	return flow.Each(ctx, reviewWorkers, entries, func(ctx context.Context, e listed) error {
+		if err := h.cache.checkHome(b, e.Key); err != nil {
+			return err
+		}
+		o, _, err := h.held(ctx, b, e.Key)
+		if o != nil && e != (listed{e.Key, o.Attributes.ETag.String(), o.Size, o.ModifiedUnix / 1000}) {
+			err = h.refresh(ctx, b, e.Key)
+		} else if h.bypasses(err) {
+			return nil
+		}
+		if _, alone := errors.AsType[objectFailure](err); alone || ais.IsKind(err, ais.Denied) || ais.IsKind(err, ais.Invalid) {
+			return nil // one object must not fail the listing, and its delete fails as well
+		}
+		return err
+	})
+}
+
+// checkSeen refuses to delete an object of the remote while the cluster serves other content for its key.
+func checkSeen(b *ais.Bucket, cached, now *ais.Object) error {
+	if now == nil || !trustsCopies(b) || now.Attributes.ETag == cached.Attributes.ETag && now.Size == cached.Size {
+		return nil
+	}
+	return ais.Errorf(ais.Invalid, "the object was not deleted: the backend has newer content than the cached copy; "+
+		"list the key or read it with latest=true, and then repeat the delete or the move")
+}
