@@ -353,10 +353,14 @@ func aistoreCached(t *testing.T, c, reader aistoreClient, s3 *raw) {
 			t.Errorf("%s %.80s: %s", kind, value, failure)
 		}
 	}
+	s3.want(t, 204, "", `PUT /cached?policy {"Statement":[{"Effect":"Allow","Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::cached/*"}]}`)
+	anonymous := aistoreClient{url: c.url, client: c.client} // may read, but not list
 	wantPresent := func(want string) {
 		t.Helper()
-		if got := c.want(t, 200, "HEAD "+object).header.Get("Ais-Present"); got != want {
-			t.Errorf("got Ais-Present %q, want %s", got, want)
+		for _, c := range []aistoreClient{c, anonymous} {
+			if got := c.want(t, 200, "HEAD "+object).header.Get("Ais-Present"); got != want {
+				t.Errorf("got Ais-Present %q, want %s", got, want)
+			}
 		}
 	}
 

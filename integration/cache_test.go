@@ -164,7 +164,16 @@ func TestCacheOfMinIO(t *testing.T) {
 		r.wantObject(r.local, "cached", fmt.Sprint("large-", i), large[i])
 		large[i] = large[i][:100]
 	}
+	sdk := newAIStoreClient(t, newRaw(f.nodes[0]))
 	for i := range small { // the dead node has the only copy of some
+		eventually(t, hangMax, "an AIStore client's HEAD and listing", func() error {
+			for _, line := range []string{fmt.Sprint("HEAD objects/single/small-", i, "?provider=aws"), `GET buckets/single {"action":"list"}`} {
+				if got, err := sdk.send(t, line); err != nil || got.status != http.StatusOK {
+					return fmt.Errorf("%s: got %v, %w, want 200", line, got, err)
+				}
+			}
+			return nil
+		})
 		eventually(t, hangMax, "a HEAD", func() error {
 			_, err := r.local.StatObject(t.Context(), "single", fmt.Sprint("small-", i), minio.StatObjectOptions{})
 			return err

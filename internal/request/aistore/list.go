@@ -167,30 +167,6 @@ func (r *request) extend(p *page) error {
 	return nil
 }
 
-// withoutCopies returns those keys of a backend's page that have no copy in the cluster. q has listed the page.
-func (r *request) withoutCopies(q ais.ListRequest, entries []ais.ListEntry) (map[string]bool, error) {
-	if !q.Bucket.Cached() || q.CopiesOnly || len(entries) == 0 {
-		return nil, nil
-	}
-	absent := map[string]bool{}
-	for i := range entries {
-		absent[entries[i].Name] = true
-	}
-	for q.CopiesOnly = true; q.After < entries[len(entries)-1].Name; {
-		copies, err := r.list(&q)
-		if err != nil {
-			return nil, err
-		}
-		for i := range copies.Entries {
-			delete(absent, copies.Entries[i].Name)
-		}
-		if q.After = copies.Next; !copies.Truncated {
-			break
-		}
-	}
-	return absent, nil
-}
-
 // isShard goes by the name, so that a listing does not read every object.
 func isShard(key string) bool {
 	return slices.ContainsFunc([]string{".tar", ".tar.gz", ".tgz", ".zip"}, func(suffix string) bool { return strings.HasSuffix(key, suffix) })

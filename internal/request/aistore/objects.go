@@ -140,7 +140,7 @@ func (r *request) headObject(on gate.Resource) error {
 	}
 	r.describe(on, o, name == "")
 	if on.Bucket.Cached() {
-		present, err := r.caller.Present(on)
+		present, err := r.hasCopy(on)
 		if err != nil {
 			return err
 		}
