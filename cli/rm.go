@@ -24,7 +24,9 @@ logs/app. With --prefix, delete every key that begins with KEY. Both accept a wh
 empty but do not remove.
 
 In a versioned bucket, rm adds a delete marker and keeps the versions. --version and --all-versions
-delete permanently. Deleting the version of a delete marker restores the object.`,
+delete permanently. Deleting the version of a delete marker restores the object.
+
+In a cached bucket, rm also deletes the objects in the backend. 'ais start evict' deletes only the copies.`,
 		Example: `  ais rm docs/draft.pdf
   ais rm -r --dry-run s3://logs/2025
   ais rm --version VERSION docs/report.pdf
