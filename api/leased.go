@@ -203,7 +203,7 @@ func (h *Handler) getKinds(w http.ResponseWriter, r *http.Request) error {
 		shown := XactionKind{Name: k.Name, Says: k.Says, Way: k.Way.String(), Scope: k.Scope.String(), Startable: k.Startable,
 			BucketOptional: k.BucketOptional, Parameters: []XactionParameter{}}
 		for _, p := range k.Parameters {
-			shown.Parameters = append(shown.Parameters, XactionParameter{Name: p.Name, Says: p.Says, Required: p.Required, Flag: p.Flag})
+			shown.Parameters = append(shown.Parameters, XactionParameter{Name: p.Name, Says: p.Says, Required: p.Required, Flag: p.Flag, List: p.List})
 		}
 		out.Kinds = append(out.Kinds, shown)
 	}

@@ -2680,6 +2680,7 @@ components:
                     says: {type: string}
                     required: {type: boolean}
                     flag: {type: boolean, description: "The parameter is an option, whose only value is `true`."}
+                    list: {type: boolean, description: The value has one item on each line.}
     Runner:
       type: object
       description: The job capacity and job statistics of a node.

@@ -59,6 +59,7 @@ type XactionParameter struct {
 	Says     string `json:"says"`
 	Required bool   `json:"required"`
 	Flag     bool   `json:"flag,omitempty"` // an option, whose only value is "true"
+	List     bool   `json:"list,omitempty"` // the value has one item on each line
 }
 
 // Candidate is work that was found, and that no job does yet.

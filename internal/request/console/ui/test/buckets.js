@@ -128,7 +128,7 @@ test("encryption, CORS and notifications are edited, and the changes are in the 
   await see(topDialog(page), '"user": "root"');
 });
 
-test("a bucket gets a backend, and shows its hits and misses", async (t) => {
+test("a bucket gets a backend, shows its hits and misses, and warns that deletes reach the backend", async (t) => {
   await createBucket("dataset");
   await createBucket("nearby");
   await put("dataset", "a.txt", "cached");
@@ -139,6 +139,21 @@ test("a bucket gets a backend, and shows its hits and misses", async (t) => {
   await see(region(page, "Backend"), "After 10m");
   for (let i = 0; i < 2; i++) assert.equal(await read("nearby", "a.txt"), "cached");
   await see(page, "6 B, 50% of reads");
+
+  const warning = "Objects are also deleted in the backend, store/dataset.";
+  await page.getByRole("link", { name: "Browse objects" }).click();
+  await see(page, "1 cached object · 6 B");
+  await page.getByRole("row", { name: "a.txt" }).getByRole("checkbox").check();
+  await button(page, "Delete 1 selected").click();
+  await see(topDialog(page), warning);
+  await button(topDialog(page), "Cancel").click();
+
+  await goTo(page, "Jobs");
+  await button(page, "Start a job").first().click();
+  await fill(page, { Kind: "delete-prefix", Bucket: "nearby" });
+  await see(topDialog(page), warning);
+  await submit(page, { Kind: "evict", Bucket: "nearby", Names: "other.txt\na.txt" });
+  await eventually(async () => assert.equal((await rest("GET", "/buckets/nearby/objects?cached=true")).objects.length, 0));
   await rest("DELETE", "/buckets/nearby?force=true");
   await rest("DELETE", "/remotes/store");
 });

@@ -4,8 +4,21 @@ import { bytes, count, exactBytes, parseBytes, plural } from "../../lib/format";
 import { Field } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { Facts, Stat } from "../../ui/Layout";
+import { Notice } from "../../ui/Notice";
 import { Badge } from "../../ui/Status";
 import { changeBucket, Property, type BucketProps } from "./Property";
+
+/** Says what a bucket stores. A cached bucket counts only its copies, so that it may have many objects and store none. */
+export const describeUsage = (usage: Schema["Usage"], backend?: string) =>
+  `${plural(usage.objects, backend ? "cached object" : "object")} · ${bytes(usage.bytes)}`;
+
+/** Belongs in each dialog that deletes objects. */
+export const DeletesInBackend = ({ bucket }: { bucket?: Schema["Bucket"] }) =>
+  bucket?.backend ? (
+    <Notice tone="warn">
+      Objects are also deleted in the backend, {bucket.backend}. To delete only the cached copies, start the job “evict”.
+    </Notice>
+  ) : null;
 
 export function CacheStats({ usage, cache }: { usage?: Schema["Usage"]; cache: Schema["CacheFigures"] }) {
   const reads = cache.hits + cache.misses;

@@ -78,6 +78,7 @@ const BucketTable = ({ rows }: { rows: Bucket[] }) => (
             </a>
             {b.versioning === "enabled" && <Badge>Versioned</Badge>}
             {b.object_lock && <Badge>Object Lock</Badge>}
+            {b.backend && <Badge>Cached</Badge>}
             {b.replicate && <Badge>Replicated</Badge>}
             {b.usage?.over_quota && <Badge tone="bad">Over quota</Badge>}
           </div>

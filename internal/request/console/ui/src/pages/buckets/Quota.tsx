@@ -11,7 +11,7 @@ export function Quota({ bucket }: BucketProps) {
   return (
     <Property
       title="Quota"
-      about="Writes are refused above these limits."
+      about={bucket.backend ? "Limits the copies, not the backend." : "Writes are refused above these limits."}
       editor={may("Administer") && <Editor bucket={bucket} />}
     >
       <Facts

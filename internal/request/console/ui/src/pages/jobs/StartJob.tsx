@@ -4,10 +4,11 @@ import type { Job, Schema } from "../../api/types";
 import { href, navigate } from "../../app/router";
 import { sentence } from "../../lib/format";
 import { useQuery } from "../../lib/query";
-import { Check, Field, Select } from "../../ui/Field";
+import { Check, Field, Labels, Select } from "../../ui/Field";
 import type { Values } from "../../ui/Form";
 import { FormDialog } from "../../ui/FormDialog";
 import { Loaded } from "../../ui/States";
+import { DeletesInBackend } from "../buckets/Backend";
 
 type Kind = Schema["XactionKinds"]["kinds"][number];
 type Options = [string, string][];
@@ -24,6 +25,7 @@ async function loadChoices(signal: AbortSignal) {
   ]);
   return {
     kinds: kinds.filter((kind) => kind.startable),
+    cached: buckets.filter((bucket) => bucket.backend),
     buckets: buckets.map(({ name }) => [name, name]) as Options,
     targets: map.nodes
       .filter((node) => node.roles.includes("target"))
@@ -51,7 +53,7 @@ export function StartJob() {
   return (
     <FormDialog title="Start a job" submit="Start" disabled={!kind} confirm={destructive ? affected : undefined} onSubmit={start}>
       <Loaded query={query}>
-        {({ kinds, ...options }) => (
+        {({ kinds, cached, ...options }) => (
           <>
             <Select
               label="Kind"
@@ -67,6 +69,7 @@ export function StartJob() {
                 <Arguments kind={kind} {...options} />
               </div>
             )}
+            {name === "delete-prefix" && <DeletesInBackend bucket={cached.find((bucket) => bucket.name === affected)} />}
           </>
         )}
       </Loaded>
@@ -86,9 +89,15 @@ function Arguments({ kind, buckets, targets }: { kind: Kind; buckets: Options; t
           options={[["", optional ? "All buckets" : "Choose…"], ...buckets]}
         />
       )}
-      {kind.parameters.map(({ name, says, required, flag }) => {
+      {kind.parameters.map(({ name, says, required, flag, list }) => {
         const field = { name: "p-" + name, label: name.charAt(0).toUpperCase() + name.slice(1), help: sentence(says) };
         if (flag) return <Check key={name} {...field} value="true" />;
+        if (list)
+          return (
+            <Labels key={name} label={field.label} help={`${field.help} One on each line.`}>
+              {(ids) => <textarea {...ids} name={field.name} required={required} rows={4} spellcheck={false} />}
+            </Labels>
+          );
         if (name === "to") return <Select key={name} {...field} required={required} options={[["", "Choose…"], ...buckets]} />;
         if (name === "target")
           return <Select key={name} {...field} help={undefined} options={[["", "All targets"], ...targets]} />;

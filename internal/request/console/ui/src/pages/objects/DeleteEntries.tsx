@@ -5,6 +5,7 @@ import type { Bucket } from "../../api/types";
 import { plural } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { FormDialog } from "../../ui/FormDialog";
+import { DeletesInBackend } from "../buckets/Backend";
 import type { Place } from "./Folder";
 
 /** Deletes objects, and for a key that ends with a slash, everything below it. */
@@ -47,6 +48,7 @@ export function DeleteEntries({ bucket, prefix, keys, onDone }: Place & { keys: 
           ? "The versions are kept, and can be restored under “Show deleted”."
           : "It cannot be undone."}
       </p>
+      <DeletesInBackend bucket={details.data} />
       {deleted > 0 && (
         <p class="muted" role="status">
           {plural(deleted, "object")} deleted so far. Cancel stops the rest.

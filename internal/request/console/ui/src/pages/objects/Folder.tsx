@@ -6,13 +6,14 @@ import { get, v1 } from "../../api/rest";
 import type { Bucket } from "../../api/types";
 import { uploadSafely } from "../../api/upload";
 import { href } from "../../app/router";
-import { bytes, plural } from "../../lib/format";
+import { bytes } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { Button } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
 import { Field } from "../../ui/Field";
 import { FormDialog } from "../../ui/FormDialog";
 import { PageHeader } from "../../ui/Layout";
+import { describeUsage } from "../buckets/Backend";
 import { DropZone } from "./DropZone";
 import { downloadFolder } from "./links";
 import { Listing } from "./Listing";
@@ -39,10 +40,7 @@ export function Folder({ bucket, prefix }: Place) {
       <PageHeader
         title={bucket}
         back={may("Administer") ? ["Buckets", href("buckets")] : undefined}
-        about={
-          usage &&
-          `${plural(usage.objects, "object")} · ${bytes(usage.bytes)}${usage.quota_bytes ? ` of ${bytes(usage.quota_bytes)}` : ""}`
-        }
+        about={usage && `${describeUsage(usage, details.backend)}${usage.quota_bytes ? ` of ${bytes(usage.quota_bytes)}` : ""}`}
       >
         {details && (
           <a class="button" href={href("buckets", bucket)}>

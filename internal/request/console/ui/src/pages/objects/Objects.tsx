@@ -3,12 +3,12 @@ import { useEffect } from "preact/hooks";
 import { may } from "../../api/caller";
 import { listBuckets } from "../../api/rest";
 import { href, type Route } from "../../app/router";
-import { bytes, plural } from "../../lib/format";
 import { useQuery } from "../../lib/query";
 import { Button } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
 import { PageHeader } from "../../ui/Layout";
 import { Loaded } from "../../ui/States";
+import { describeUsage } from "../buckets/Backend";
 import { NoBuckets } from "../buckets/Buckets";
 import { Folder } from "./Folder";
 import { ObjectDetail } from "./ObjectDetail";
@@ -43,18 +43,14 @@ function BucketChoice() {
             </div>
           ) : (
             <div class="tiles">
-              {buckets.map(({ name, usage }) => (
+              {buckets.map(({ name, usage, backend }) => (
                 <a key={name} class="card choice" href={href("objects", name)}>
                   <span class="empty-icon accent">
                     <Database size={20} />
                   </span>
                   <span class="grow">
                     <span class="strong block name">{name}</span>
-                    {usage && (
-                      <span class="muted small">
-                        {plural(usage.objects, "object")} · {bytes(usage.bytes)}
-                      </span>
-                    )}
+                    {usage && <span class="muted small">{describeUsage(usage, backend)}</span>}
                   </span>
                 </a>
               ))}
