@@ -51,3 +51,28 @@ func TestAReplacedHomeIsAbandonedOnlyIfItIsSilent(t *testing.T) {
 		}
 	}
 }
+
+func TestAReadLeavesAFrozenHomeThatNoReplicaStandsInFor(t *testing.T) {
+	t.Parallel()
+	b := newBoard()
+	b.set("", Home{Node: 2})
+	b.setCopies("", Home{Node: 3})
+	gateway := start(t, 1, b, func(c *Config) {
+		c.Limits.Doubt, c.Limits.Patience, c.Limits.Answer, c.DoShort = time.Millisecond, time.Millisecond, time.Hour, nil
+		c.Do = func(ctx context.Context, to Home, _ *fasthttp.Request, resp *fasthttp.Response) error {
+			switch to.Node {
+			case 2:
+				<-ctx.Done()
+				return ctx.Err()
+			case 3:
+				b.set("", Home{Node: 4})
+				resp.Header.Set(headerNotServed, "only the home knows")
+			}
+			resp.SetBodyStream(strings.NewReader("done"), 4)
+			return nil
+		}
+	})
+	if got := gateway.do("GET", "/bbb/n", ""); got.status != http.StatusOK {
+		t.Errorf("got %d, %v; want the answer of the new home", got.status, got.err)
+	}
+}

@@ -88,7 +88,9 @@ func (p *passage) passOne(ctx context.Context, to Home, whole *fasthttp.Request)
 	req, resp := fasthttp.AcquireRequest(), acquireAnswer()
 	defer fasthttp.ReleaseRequest(req)
 	whole.Header.CopyTo(&req.Header)
-	if err := p.g.do(ctx, to, req, resp); err != nil {
+	a := &attempt{}
+	a.ctx, a.cancel = context.WithCancel(ctx)
+	if err := p.doWatched(a, to, req, resp); err != nil {
 		fasthttp.ReleaseResponse(resp)
 		if ctx.Err() == nil { // else another has answered
 			p.g.noteError(to.Node, err)
