@@ -319,6 +319,8 @@ type ListRequest struct {
 	Tags *TagFilter
 	// CopiesOnly lists what the cluster stores of a cached bucket, in place of its backend.
 	CopiesOnly bool
+	// Partial accepts a page without the copies that no reachable node has. It is only for cached buckets.
+	Partial bool
 }
 
 // ListEntry is a name or a common prefix.
@@ -344,6 +346,8 @@ type ListPage struct {
 	Truncated   bool
 	Next        string
 	NextVersion VersionID
+	// Partial is set if a target has used ListRequest.Partial. It is not sent between nodes.
+	Partial bool
 }
 
 // Upload is an open multipart upload.

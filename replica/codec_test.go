@@ -74,6 +74,8 @@ func codecs() []codec {
 			drawListRaw, (*ListRaw).AppendTo, DecodeListRaw),
 		of("ListHomed by tags", &ListHomed{Map: 7, Request: ais.ListRequest{Limit: 1000, Tags: &ais.TagFilter{{Name: "k", Value: "v"}, {Name: "empty"}}}},
 			drawListHomed, (*ListHomed).AppendTo, DecodeListHomed),
+		of("ListHomed of reachable copies", &ListHomed{Map: 7, Request: ais.ListRequest{Limit: 1000, Partial: true}},
+			drawListHomed, (*ListHomed).AppendTo, DecodeListHomed),
 		of("ListHomed of uploads", &ListHomed{Map: 7, Uploads: &ais.UploadListRequest{
 			Bucket: sampleBucket(), Prefix: "pre", Delimiter: "/", AfterName: "pref", AfterUpload: ais.WriteID{1, 15: 2}, Limit: 1000}},
 			drawListUploads, (*ListHomed).AppendTo, DecodeListHomed),
@@ -252,7 +254,7 @@ func FuzzDecode(f *testing.F) {
 // TestSamplesAreFull: every field of every message is set in some sample, so that one without bytes shows.
 func TestSamplesAreFull(t *testing.T) {
 	// These are left out. A target always lists what it stores, so CopiesOnly does not travel.
-	set := map[string]bool{"Bucket.Properties": true, "ScannedSlots.Release": true, "ListRequest.CopiesOnly": true}
+	set := map[string]bool{"Bucket.Properties": true, "ScannedSlots.Release": true, "ListRequest.CopiesOnly": true, "ListPage.Partial": true}
 	for _, c := range codecs() {
 		fill(set, reflect.ValueOf(c.sample))
 	}

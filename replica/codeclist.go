@@ -18,6 +18,7 @@ const (
 	requestVersions     = 1
 	requestAfterVersion = 2
 	requestTags         = 4
+	requestPartial      = 8
 )
 
 // AppendTo appends the bytes of l.
@@ -85,7 +86,7 @@ func (l *ListHomed) AppendTo(b []byte) []byte {
 	r := &l.Request
 	b = appendBucket(b, r.Bucket)
 	b = appendBlob(appendBlob(appendBlob(b, r.Prefix), r.Delimiter), r.After)
-	b = append(b, bit(r.Versions, requestVersions)|bit(r.AfterVersion != nil, requestAfterVersion)|bit(r.Tags != nil, requestTags))
+	b = append(b, bit(r.Versions, requestVersions)|bit(r.AfterVersion != nil, requestAfterVersion)|bit(r.Tags != nil, requestTags)|bit(r.Partial, requestPartial))
 	if r.AfterVersion != nil {
 		b = append(b, r.AfterVersion[:]...)
 	}
@@ -108,8 +109,8 @@ func DecodeListHomed(b []byte) (*ListHomed, error) {
 
 func (d *decoder) request() ais.ListRequest {
 	r := ais.ListRequest{Bucket: d.bucket(), Prefix: d.text(), Delimiter: d.text(), After: d.text()}
-	f := d.flags(requestVersions | requestAfterVersion | requestTags)
-	r.Versions = f&requestVersions != 0
+	f := d.flags(requestVersions | requestAfterVersion | requestTags | requestPartial)
+	r.Versions, r.Partial = f&requestVersions != 0, f&requestPartial != 0
 	if f&requestAfterVersion != 0 {
 		v := ais.VersionID(d.id16())
 		r.AfterVersion = &v

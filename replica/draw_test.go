@@ -204,7 +204,7 @@ func drawBucket(t *rapid.T) *ais.Bucket {
 
 func drawListHomed(t *rapid.T) *ListHomed {
 	l := &ListHomed{Map: number[ais.MapVersion](t), Request: ais.ListRequest{
-		Bucket: drawBucket(t), Prefix: text(t), Delimiter: text(t), After: text(t), Versions: toss(t), Limit: number[int](t),
+		Bucket: drawBucket(t), Prefix: text(t), Delimiter: text(t), After: text(t), Versions: toss(t), Partial: toss(t), Limit: number[int](t),
 	}}
 	if toss(t) {
 		v := ais.VersionID(id16(t))

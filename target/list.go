@@ -111,7 +111,7 @@ func (t *Target) current(h *homed) error {
 }
 
 // List gives one page of the names of a bucket in the slots that this target is the home of, under one map. It is
-// complete, or an error.
+// complete, or an error, unless the request accepts a partial one.
 func (t *Target) List(ctx context.Context, _ ais.NodeID, q *replica.ListHomed) (*ais.ListPage, error) {
 	page, err := t.list(ctx, q.Map, &q.Request)
 	if err == nil {
@@ -126,13 +126,15 @@ func (t *Target) list(ctx context.Context, version ais.MapVersion, r *ais.ListRe
 		return nil, err
 	}
 	var elsewhere *ais.ListPage
-	bound, inside := listBound{}, ""
+	bound, inside, partial := listBound{}, "", false
 	if r.Versions && r.AfterVersion != nil {
 		inside = r.After
 	}
 	if lacks := h.lacking(t, t.opt.Copies(r.Bucket.ID)); lacks.Count() > 0 {
 		if elsewhere, err = t.bringNames(ctx, h, lacks, r.Bucket, &replica.ListRaw{Prefix: r.Prefix, After: behind(r.After, r.Prefix, r.Delimiter), Versions: r.Versions, Limit: r.Limit, Tags: r.Tags}, r, inside, &bound); err != nil {
-			return nil, err
+			if partial = r.Partial && ais.IsKind(err, ais.Unavailable); !partial {
+				return nil, err
+			}
 		}
 	}
 	page, err := t.page(ctx, h, r)
@@ -153,6 +155,7 @@ func (t *Target) list(ctx context.Context, version ais.MapVersion, r *ais.ListRe
 		page = merge.Pages([]*ais.ListPage{page, elsewhere}, r.Limit)
 	}
 	bound.cut(page)
+	page.Partial = partial
 	return page, t.current(h)
 }
 

@@ -421,7 +421,7 @@ func tryDelete(ctx context.Context, t *Target, r *ais.DeleteRequest) (ais.Delete
 		return none, err
 	}
 	defer tx.End()
-	o.tx = tx
+	o.tx, o.newest = tx, r.CopyOnly && r.Version == nil // a stand-in may drop the copies that it has made
 	rank, err := o.order(ctx, t, r.Condition.Arrival, true)
 	if err == nil && r.Condition.Arrival == nil {
 		err = t.checkDelete(ctx, o, tx, r)

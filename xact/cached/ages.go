@@ -29,7 +29,7 @@ func (e *evictor) routes(env *job.Env) []rpc.Route {
 // sample lists this target's keys, and reads the time of only some. t may be nil.
 func (e *evictor) sample(ctx context.Context, env *job.Env, t *job.Task, b *ais.Bucket) (samples []sample, err error) {
 	var chosen sampler
-	for list, more := (ais.ListRequest{Bucket: b, Limit: ais.ListLimitMax}), true; more; {
+	for list, more := (ais.ListRequest{Bucket: b, Partial: true, Limit: ais.ListLimitMax}), true; more; {
 		page, err := env.Home.List(ctx, env.State.View().Map().Version(), &list)
 		if err != nil {
 			return nil, err

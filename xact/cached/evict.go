@@ -2,6 +2,7 @@ package cached
 
 import (
 	"context"
+	"errors"
 	"math"
 	"strconv"
 	"sync/atomic"
@@ -56,12 +57,14 @@ func (e *evictor) work(ctx context.Context, env *job.Env, t *job.Task) error {
 		}
 	}
 	return job.EachBucket(ctx, env, t, (*ais.Bucket).Cached, func(scan *job.Scan) error {
-		return scan.Versions(ctx, keys.prefix, func(page []ais.ListEntry, _ bool) (done string, err error) {
+		scan.Partial = true // a job that waits for an absent node would hold up all eviction
+		err := scan.Versions(ctx, keys.prefix, func(page []ais.ListEntry, _ bool) (done string, err error) {
 			err = flow.Each(ctx, evictsAtOnce, page, func(ctx context.Context, entry ais.ListEntry) error {
 				if !keys.has(entry.Name) {
 					return nil
 				}
 				switch evicted, err := e.Copies.Evict(ctx, scan.Bucket, entry.Name, until); {
+				case scan.Omitted && ais.IsKind(err, ais.Unavailable): // only the absent node can tell
 				case err != nil && job.General(err):
 					return err
 				case err != nil:
@@ -76,5 +79,9 @@ func (e *evictor) work(ctx context.Context, env *job.Env, t *job.Task) error {
 			}
 			return page[len(page)-1].Name, nil
 		})
+		if err == nil && scan.Omitted && !job.Automatic(t.Job) {
+			t.Leave(scan.Bucket.Name, errors.New("a node or a disk is unavailable, and its copies remain; evict again when it is back"))
+		}
+		return err
 	})
 }

@@ -16,6 +16,8 @@ import (
 type Scan struct {
 	Bucket *ais.Bucket
 	After  string // all keys up to this one are done
+	// Partial lets Versions leave out the copies of a cached bucket that no reachable node has. Omitted says that it has.
+	Partial, Omitted bool
 
 	env  *Env
 	task *Task
@@ -63,7 +65,7 @@ func EachBucket(ctx context.Context, env *Env, t *Task, want func(*ais.Bucket) b
 // The versions of a key may continue on the next page unless last is set. visit returns the last key that it has
 // finished, or "", which becomes the checkpoint. Prefixes must be scanned in ascending order.
 func (s *Scan) Versions(ctx context.Context, prefix string, visit func(page []ais.ListEntry, last bool) (done string, err error)) error {
-	list := ais.ListRequest{Bucket: s.Bucket, Prefix: prefix, After: s.After, Versions: true, CopiesOnly: true, Limit: ais.ListLimitMax}
+	list := ais.ListRequest{Bucket: s.Bucket, Prefix: prefix, After: s.After, Versions: true, CopiesOnly: true, Partial: s.Partial, Limit: ais.ListLimitMax}
 	for more := true; more; {
 		err := s.env.Compute(ctx, s.task, func() error {
 			page, err := s.list(ctx, &list)
@@ -71,6 +73,7 @@ func (s *Scan) Versions(ctx context.Context, prefix string, visit func(page []ai
 				return err
 			}
 			more, list.After, list.AfterVersion = page.Truncated, page.Next, &page.NextVersion
+			s.Omitted = s.Omitted || page.Partial
 			s.task.Pulse()
 			done, err := visit(page.Entries, !more)
 			if done != "" {

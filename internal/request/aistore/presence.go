@@ -2,30 +2,11 @@ package aistore
 
 import (
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/request/gate"
 )
 
-// HEADs and listings of a cached bucket say which objects have a copy. That is only a hint, so it must not fail a request
-// that the backend has answered.
-
-// copiesKnown reports whether every copy has a replica on a target that is alive.
-func (r *request) copiesKnown(b *ais.Bucket) bool {
-	view := r.Cluster.View()
-	away := len(view.Map().OutUnsettled())
-	for _, n := range view.Map().Members() {
-		if n.State != cmap.Alive {
-			away++
-		}
-	}
-	return away < view.Copies(b)
-}
-
 // hasCopy reports whether the cluster stores an object that the caller has just inspected.
 func (r *request) hasCopy(on gate.Resource) (bool, error) {
-	if !r.copiesKnown(on.Bucket) {
-		return false, nil
-	}
 	present, err := r.caller.Present(on)
 	if ais.IsKind(err, ais.Denied) { // the gate's answer for "no" to a caller that may not list the whole bucket
 		return false, nil
@@ -41,9 +22,6 @@ func (r *request) withoutCopies(q ais.ListRequest, entries []ais.ListEntry) (map
 	absent := map[string]bool{}
 	for i := range entries {
 		absent[entries[i].Name] = true
-	}
-	if !r.copiesKnown(q.Bucket) {
-		return absent, nil
 	}
 	for q.CopiesOnly = true; q.After < entries[len(entries)-1].Name; {
 		copies, err := r.list(&q)

@@ -63,13 +63,16 @@ func (at *backend) unchanged() error {
 
 // discard deletes a copy. It fails with Precondition if the key was written since.
 func (h *home) discard(ctx context.Context, b *ais.Bucket, o *ais.Object) error {
-	_, err := h.Target.Delete(ctx, &ais.DeleteRequest{Bucket: b, Name: o.Name, Condition: ais.Condition{IfNotAfter: o.Modified}})
+	_, err := h.Target.Delete(ctx, &ais.DeleteRequest{Bucket: b, Name: o.Name, CopyOnly: true, Condition: ais.Condition{IfNotAfter: o.Modified}})
 	return err
 }
 
-// Filled returns when the copy of a key was fetched or written, in Unix nanoseconds, or 0 if there is none. This node must be its home.
+// Filled returns when the copy of a key was fetched or written, in Unix nanoseconds, or 0 if none can be served. This node must be its home.
 func (c *Cache) Filled(ctx context.Context, b *ais.Bucket, key string) (int64, error) {
 	_, m, err := c.copyOf(ctx, b, key)
+	if h := c.home.Load(); h != nil && h.bypasses(err) {
+		return 0, nil
+	}
 	return m.filled, err
 }
 

@@ -80,6 +80,7 @@ func (c *Caller) List(r *ais.ListRequest) (*ais.ListPage, error) {
 	if err := c.Allow(action, Resource{Bucket: r.Bucket}); err != nil {
 		return nil, err
 	}
+	r.Partial = r.CopiesOnly && r.Bucket.Cached() // the others cannot be served
 	if r.Tags != nil && !r.Tags.OfArchive() {
 		return c.listTagged(r)
 	}
