@@ -91,6 +91,26 @@ func (r *cacheRig) sum(metric string) (sum float64) {
 	return sum
 }
 
+// evictsWithoutANode needs a bucket with more than five copies of 100 bytes, whose other copies only a dead node has.
+func (r *cacheRig) evictsWithoutANode(bucket string) {
+	r.t.Helper()
+	copies := func() int { return strings.Count(r.ais("ls", "--cached", "--no-headers", bucket), "\n") }
+	if got := copies(); got <= 5 {
+		r.t.Fatalf("got %d copies, want more than 5", got)
+	}
+	r.ais("bucket", "props", bucket, "backend_size=500")
+	eventually(r.t, hangMax, "the limit is kept", func() error {
+		if got := copies(); got > 5 {
+			return fmt.Errorf("there are %d copies", got)
+		}
+		return nil
+	})
+	r.refuses("evict again when it is back", "start", "evict", bucket, "--progress")
+	if got := copies(); got != 0 {
+		r.t.Errorf("%d copies are left", got)
+	}
+}
+
 func TestCacheOfMinIO(t *testing.T) {
 	if os.Getuid() != 0 {
 		inNamespace(t)
@@ -123,6 +143,15 @@ func TestCacheOfMinIO(t *testing.T) {
 	r.ais("start", "evict", "cached", "--names", "shard-1.tar,dir/parts", "--progress")
 	if got := r.ais("ls", "--cached", "--no-headers", "cached"); strings.Count(got, "\n") != 2 || !strings.Contains(got, "shard-0.tar") {
 		t.Errorf("the copies are\n%s", got)
+	}
+
+	t.Log("an outdated object is moved")
+	r.wantObject(r.local, "cached", "moved", r.seed("moved", 100))
+	latest, file := r.seed("moved", 100), filepath.Join(t.TempDir(), "moved")
+	r.refuses("run the command again", "mv", "cached/moved", file)
+	r.ais("mv", "cached/moved", file)
+	if got, err := os.ReadFile(file); err != nil || !bytes.Equal(got, latest) {
+		t.Errorf("got %x, %v, want %x", got, err, latest)
 	}
 
 	t.Log("MinIO is killed during a read")
@@ -181,6 +210,7 @@ func TestCacheOfMinIO(t *testing.T) {
 		r.wantObject(r.local, "single", fmt.Sprint("small-", i), small[i])
 	}
 	r.ais("wait", "prefetch")
+	r.evictsWithoutANode("single")
 	for i := range large { // the dead node has the old copies
 		importPut(t, r.local, "cached", fmt.Sprint("large-", i), string(large[i]), minio.PutObjectOptions{})
 	}

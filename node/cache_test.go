@@ -29,7 +29,7 @@ func TestCachedBuckets(t *testing.T) {
 		"freshness": cacheFreshness, "listings": cacheListings, "jobs": cacheJobs, "limit": cacheLimit, "quota": cacheQuota,
 		"settings": cacheSettings, "removal": cacheRemoval, "events": cacheEvents, "members": cacheMembers, "coded": cacheCoded,
 		"copying": cacheCopiesTheLatest, "deleting": cacheKeepsUnseenContent, "moving": cacheMovesTheLatest,
-		"moving-fill": cacheListingEndsAnOutdatedFill, "looking": cacheLooksCheaply,
+		"moving-fill": cacheEndsAnOutdatedFill, "looking": cacheLooksCheaply, "conflict": cacheEndsAConflict,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -47,17 +47,24 @@ func cacheMovesTheLatest(b *cachedBucket) {
 	}
 }
 
-func cacheListingEndsAnOutdatedFill(b *cachedBucket) {
-	old, resume := b.seed("key", 6<<20), b.pause(2<<20)
-	reply := b.open(b.nodes[3], "GET", "/moving-fill/key", nil)
+// cacheEndsAnOutdatedFill replaces an object during its download, which a listing or its age then ends.
+func cacheEndsAnOutdatedFill(b *cachedBucket) {
+	overtakeFill(b, "listed", func() { b.want(200, b.s3("GET", "?list-type=2", nil)) })
+	overtakeFill(b, "expired", func() { mustSucceed(b.t, b.change(api.BucketChange{BackendMaxAge: new("0s")})) })
+}
+
+func overtakeFill(b *cachedBucket, key string, overtake func()) {
+	old, resume := b.seed(key, 6<<20), b.pause(2<<20)
+	reply := b.open(b.nodes[3], "GET", "/moving-fill/"+key, nil)
 	defer finishReply(reply)
 	defer resume()
 	_, err := io.CopyN(io.Discard, reply.Body, 1<<20)
 	mustSucceed(b.t, err)
-	latest := b.seed("key", len(old))
-	b.want(200, b.s3("GET", "?list-type=2", nil))
+	latest := b.seed(key, len(old))
+	overtake()
+	second := b.open(b.nodes[3], "GET", "/moving-fill/"+key, nil)
 	resume()
-	b.wantBody(latest, b.s3("GET", "key", nil))
+	b.wantBody(latest, finishReply(second))
 }
 
 // cacheLooksCheaply checks when a listing or a HEAD leaves the copy and the backend alone.
@@ -85,6 +92,15 @@ func cacheLooksCheaply(b *cachedBucket) {
 	b.want(200, b.s3("HEAD", "key", nil))
 	b.wantBody(content, b.s3("GET", "key", nil))
 	b.wantRequests("GET key", 1)
+}
+
+// cacheEndsAConflict repeats a read and a conditional write, as a client does that updates an object.
+func cacheEndsAConflict(b *cachedBucket) {
+	b.outdate("key")
+	for _, status := range []int{412, 200} {
+		etag := b.want(200, b.s3("GET", "key", nil)).Header.Get("Etag")
+		b.want(status, b.s3("PUT", "key", []byte("updated"), "If-Match", etag))
+	}
 }
 
 // cacheKeepsUnseenContent deletes without a look. No repeat of the request gets past the refusal.

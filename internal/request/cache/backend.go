@@ -28,6 +28,8 @@ type backend struct {
 	prefix string
 	count  *counters
 
+	patience time.Duration // of stat
+
 	// The state of the cluster before the first request.
 	mark  mark
 	under ais.MapVersion
@@ -39,7 +41,7 @@ func (c *Cache) connect(ctx context.Context, b *ais.Bucket, key string) (*backen
 		return nil, ais.Errorf(ais.Invalid, "a key of the cached bucket %q may have no empty, . or .. segment", b.Name)
 	}
 	view, now := c.config.State.View(), time.Now().UnixNano()
-	at := &backend{cache: c, bucket: b, count: c.countersOf(b), mark: mark{sourceOf(view, b), now, now}, under: view.Map().Version()}
+	at := &backend{cache: c, bucket: b, count: c.countersOf(b), patience: answerMax, mark: mark{sourceOf(view, b), now, now}, under: view.Map().Version()}
 	location, err := remote.ParseLocation(b.Backend())
 	if err != nil {
 		return nil, err
@@ -56,7 +58,7 @@ func (c *Cache) connect(ctx context.Context, b *ais.Bucket, key string) (*backen
 
 // stat returns the remote's object and its ETag as the remote writes it.
 func (at *backend) stat(ctx context.Context, key string) (o *ais.Object, etag string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, answerMax)
+	ctx, cancel := context.WithTimeout(ctx, at.patience)
 	defer cancel()
 	reply, err := at.remote.Stat(ctx, at.prefix+key, remote.Read{Checksum: true})
 	if err != nil {

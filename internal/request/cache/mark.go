@@ -55,9 +55,10 @@ func sourceOf(v *control.View, b *ais.Bucket) uint64 {
 // fresh reports whether an object may be served without asking the remote.
 func fresh(v *control.View, b *ais.Bucket, o *ais.Object) bool {
 	m, ok := markOf(o)
-	if !ok {
-		return true
-	}
+	return !ok || m.fresh(v, b)
+}
+
+func (m mark) fresh(v *control.View, b *ais.Bucket) bool {
 	age, expires := b.BackendMaxAge()
 	return m.source == sourceOf(v, b) && (!expires || time.Since(time.Unix(0, m.checked)).Abs() < age)
 }

@@ -112,11 +112,11 @@ func (c *Cache) serveOrder(ctx context.Context, _ ais.NodeID, q order) (done res
 	case actionPresent:
 		done.Present, err = h.present(ctx, b, q.Key)
 	case actionRefresh:
-		err = h.refresh(ctx, b, q.Key)
+		err = h.refresh(ctx, b, q.Key, answerMax)
 	case actionFetch:
 		done.Bytes, err = h.fetch(ctx, b, q.Key)
 	case actionReview:
-		h.review(ctx, b, q.Key)
+		err = h.review(ctx, b, q.Key)
 	case actionReviewListed:
 		err = h.reviewListed(ctx, b, q.Listed)
 	default:
@@ -137,7 +137,7 @@ func (h *home) present(ctx context.Context, b *ais.Bucket, key string) (bool, er
 		}
 	}
 	_, err := h.Target.Stat(ctx, b, key, nil)
-	if missing(err) {
+	if h.bypasses(err) {
 		return false, nil
 	}
 	return err == nil, err

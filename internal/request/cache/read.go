@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
@@ -76,6 +77,11 @@ func (h *home) find(ctx context.Context, b *ais.Bucket, key string) (ais.ObjectR
 			}
 		} else if !h.bypasses(err) {
 			return nil, nil, err
+		}
+		if f := h.keys.filling(keyID{b.ID, key}); f != nil && !f.at.mark.fresh(h.cache.config.State.View(), b) { // it ages like a copy
+			if err := h.refresh(ctx, b, key, answerMax); err != nil {
+				return nil, nil, err
+			}
 		}
 		if f, failed := h.join(ctx, b, key, !ais.IsKind(err, ais.NotFound)); !errors.Is(failed, errAgain) {
 			return nil, f, blame(err, failed)
@@ -160,8 +166,8 @@ func (h *home) held(ctx context.Context, b *ais.Bucket, key string) (*ais.Object
 	return o, nil, err
 }
 
-// refresh drops the copy or the fill of a key, unless the remote still has that object.
-func (h *home) refresh(ctx context.Context, b *ais.Bucket, key string) error {
+// refresh drops the copy or the fill of a key, unless the remote still has that object. It waits so long for the remote.
+func (h *home) refresh(ctx context.Context, b *ais.Bucket, key string, patience time.Duration) error {
 	for range triesMax {
 		held, f, err := h.held(ctx, b, key)
 		if held == nil {
@@ -171,6 +177,7 @@ func (h *home) refresh(ctx context.Context, b *ais.Bucket, key string) error {
 		if err != nil {
 			return err
 		}
+		at.patience = patience
 		now, _, err := at.current(ctx, key)
 		switch {
 		case err != nil || same(now, held):

@@ -34,10 +34,29 @@ func (c *Cache) Review(ctx context.Context, b *ais.Bucket, key string) error {
 	return err
 }
 
-func (h *home) review(ctx context.Context, b *ais.Bucket, key string) {
-	ctx, cancel := context.WithTimeout(ctx, reviewMax)
-	defer cancel()
-	_ = h.refresh(ctx, b, key) // a copy that stays outdated makes the delete fail
+func (h *home) review(ctx context.Context, b *ais.Bucket, key string) error {
+	if o, err := h.servable(ctx, b, key); o == nil {
+		return err
+	}
+	if err := h.refresh(ctx, b, key, reviewMax); ais.NounOf(err) != ais.NounBackend && !refused(err) {
+		return err
+	}
+	return nil
+}
+
+// servable returns what a read of a key would get without asking the remote, or nil.
+func (h *home) servable(ctx context.Context, b *ais.Bucket, key string) (*ais.Object, error) {
+	o, _, err := h.held(ctx, b, key)
+	if h.bypasses(err) {
+		err = nil
+	}
+	return o, err
+}
+
+// refused reports whether the remote fails for one object. Its copy stays, and its delete fails in the same way.
+func refused(err error) bool {
+	_, alone := errors.AsType[objectFailure](err)
+	return alone || ais.IsKind(err, ais.Denied) || ais.IsKind(err, ais.Invalid) || ais.NounOf(err) == ais.NounArchived
 }
 
 // reviewPage drops the copies that a listing of the remote shows to be outdated.
@@ -64,20 +83,21 @@ func (c *Cache) reviewPage(ctx context.Context, b *ais.Bucket, entries []ais.Lis
 
 // reviewListed asks the remote only about copies that differ from their entries, which may be older than a write.
 func (h *home) reviewListed(ctx context.Context, b *ais.Bucket, entries []listed) error {
-	return flow.Each(ctx, reviewWorkers, entries, func(ctx context.Context, e listed) error {
+	asking := make(chan struct{}, reviewWorkers)
+	return flow.Each(ctx, flow.Unlimited, entries, func(ctx context.Context, e listed) error { // each lookup may wait for a silent node
 		if err := h.cache.checkHome(b, e.Key); err != nil {
 			return err
 		}
-		o, _, err := h.held(ctx, b, e.Key)
-		if o != nil && e != (listed{e.Key, o.Attributes.ETag.String(), o.Size, o.ModifiedUnix / 1000}) {
-			err = h.refresh(ctx, b, e.Key)
-		} else if h.bypasses(err) {
-			return nil
+		o, err := h.servable(ctx, b, e.Key)
+		if o == nil || e == (listed{e.Key, o.Attributes.ETag.String(), o.Size, o.ModifiedUnix / 1000}) {
+			return err
 		}
-		if _, alone := errors.AsType[objectFailure](err); alone || ais.IsKind(err, ais.Denied) || ais.IsKind(err, ais.Invalid) {
-			return nil // one object must not fail the listing, and its delete fails as well
+		asking <- struct{}{}
+		defer func() { <-asking }()
+		if err := h.refresh(ctx, b, e.Key, answerMax); !refused(err) {
+			return err
 		}
-		return err
+		return nil
 	})
 }
 
@@ -87,5 +107,5 @@ func checkSeen(b *ais.Bucket, cached, now *ais.Object) error {
 		return nil
 	}
 	return ais.Errorf(ais.Invalid, "the object was not deleted: the backend has newer content than the cached copy; "+
-		"list the key or read it with latest=true, and then repeat the delete or the move")
+		"to move the object, download it again with latest=true; to discard it, list the key and repeat the delete")
 }

@@ -47,7 +47,9 @@ func (h *home) beginWrite(ctx context.Context, b *ais.Bucket, key string, k ais.
 	drop := &ais.DeleteRequest{Bucket: b, Name: key, Ordered: b.Properties[notify.Property] != ""}
 	drop.Condition.IfNotAfter, k.IfNotAfter = k.IfNotAfter, ais.Stamp{} // only local objects have stamps
 	if !k.IsZero() {
-		err = w.check(ctx, &k)
+		if err = w.check(ctx, &k); ais.IsKind(err, ais.Precondition) || ais.IsKind(err, ais.NotFound) {
+			_ = h.refresh(ctx, b, key, answerMax) // or the client would read the outdated copy again, and fail again
+		}
 	} else if cached, absent := h.Target.Stat(ctx, b, key, nil); absent == nil { // the copy must outlast a write while the remote is down
 		if now, _, failed := w.current(ctx, key); deletes || ais.IsKind(failed, ais.Unavailable) {
 			err = cmp.Or(failed, checkSeen(b, cached, now))
