@@ -91,6 +91,38 @@ func (r *cacheRig) sum(metric string) (sum float64) {
 	return sum
 }
 
+// outdate caches objects and replaces them in the backend. Its result runs a function for all their keys at once.
+func (r *cacheRig) outdate(bucket string, count int) (each func(func(key string))) {
+	keys := make([]string, count)
+	for i := range keys {
+		keys[i] = fmt.Sprintf("outdated-%s-%03d", bucket, i)
+		importPut(r.t, r.local, bucket, keys[i], "old", minio.PutObjectOptions{})
+		r.seed(keys[i], 100)
+	}
+	return func(do func(string)) { flow.All(count, keys, func(_ int, key string) { do(key) }) }
+}
+
+// wantLatestAfterListing accepts a failure, after which no client would delete the object.
+func (r *cacheRig) wantLatestAfterListing(key string) {
+	var got bytes.Buffer
+	entry := <-r.local.ListObjects(r.t.Context(), "cached", minio.ListObjectsOptions{Prefix: key})
+	if status, _ := r.read(r.local, "cached", key, &got); entry.Err == nil && status == http.StatusOK && got.String() == "old" {
+		r.t.Errorf("%s is outdated after a listing", key)
+	}
+}
+
+// wantDeleteRefused sends one DELETE, without retries.
+func (r *cacheRig) wantDeleteRefused(key string) {
+	address, err := r.local.Presign(r.t.Context(), http.MethodDelete, "single", key, time.Hour, nil)
+	if err != nil {
+		r.t.Error(err)
+	} else if reply, err := r.http.Do(&http.Request{Method: http.MethodDelete, URL: address}); err != nil {
+		r.t.Error(err)
+	} else if _ = reply.Body.Close(); reply.StatusCode != http.StatusBadRequest && reply.StatusCode != http.StatusServiceUnavailable {
+		r.t.Errorf("deleting the outdated %s: got %d, want 400 or 503", key, reply.StatusCode)
+	}
+}
+
 // evictsWithoutANode needs a bucket with more than five copies of 100 bytes, whose other copies only a dead node has.
 func (r *cacheRig) evictsWithoutANode(bucket string) {
 	r.t.Helper()
@@ -180,6 +212,7 @@ func TestCacheOfMinIO(t *testing.T) {
 	}
 	r.ais("bucket", "create", "single")
 	r.ais("bucket", "props", "single", "backend=minio/source/data", "policy=copies=1", "--force")
+	eachReplicated, eachSingle := r.outdate("cached", 48), r.outdate("single", 20)
 	var small [20][]byte
 	for i := range small {
 		small[i] = r.seed(fmt.Sprint("small-", i), 100)
@@ -189,6 +222,8 @@ func TestCacheOfMinIO(t *testing.T) {
 	reply = r.open(r.local, "cached", "large-5")
 	f.nodes[1].kill()
 	importOK(t, reply.Body.Close())
+	eachReplicated(r.wantLatestAfterListing)
+	eachSingle(r.wantDeleteRefused)
 	for i := range large {
 		r.wantObject(r.local, "cached", fmt.Sprint("large-", i), large[i])
 		large[i] = large[i][:100]

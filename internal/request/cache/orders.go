@@ -15,7 +15,7 @@ import (
 
 var orderCall = rpc.Method[order, result]{Path: "/cache/order", Rule: rpc.Rule{InFlight: 1024}}
 
-// An order that no home takes is repeated every retryPause, for at most retryTime.
+// An order that no home takes is repeated every retryPause, for retryTime after its first failure.
 const (
 	retryPause = 100 * time.Millisecond
 	retryTime  = 10 * time.Second
@@ -59,8 +59,8 @@ func (c *Cache) ask(ctx context.Context, action string, b *ais.Bucket, key strin
 
 // untilTaken repeats orders that no home has taken.
 func untilTaken(ctx context.Context, send func() error) error {
-	for began := time.Now(); ; {
-		err := send()
+	err := send() // it may wait for the map to replace a frozen home
+	for began := time.Now(); ; err = send() {
 		switch kind := ais.KindOf(err); {
 		case err == nil, ais.NounOf(err) == ais.NounBackend, kind != ais.StaleMap && kind != ais.Unavailable && kind != ais.Canceled:
 			return err

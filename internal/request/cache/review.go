@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
 )
 
@@ -44,13 +45,25 @@ func (h *home) review(ctx context.Context, b *ais.Bucket, key string) error {
 	return nil
 }
 
-// servable returns what a read of a key would get without asking the remote, or nil.
+// servable returns what a read of a key would get without asking the remote, or nil. A lookup that fails only for a
+// moment, as during a takeover, is an error: the copy would be served right afterwards.
 func (h *home) servable(ctx context.Context, b *ais.Bucket, key string) (*ais.Object, error) {
 	o, _, err := h.held(ctx, b, key)
-	if h.bypasses(err) {
+	if view := h.cache.config.State.View(); h.bypasses(err) && away(view.Map()) >= view.Copies(b) {
 		err = nil
 	}
 	return o, err
+}
+
+// away counts the targets that may have copies and do not serve them.
+func away(m *cmap.Map) int {
+	count := len(m.OutUnsettled())
+	for _, n := range m.Members() {
+		if n.State != cmap.Alive {
+			count++
+		}
+	}
+	return count
 }
 
 // refused reports whether the remote fails for one object. Its copy stays, and its delete fails in the same way.

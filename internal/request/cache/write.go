@@ -54,6 +54,8 @@ func (h *home) beginWrite(ctx context.Context, b *ais.Bucket, key string, k ais.
 		if now, _, failed := w.current(ctx, key); deletes || ais.IsKind(failed, ais.Unavailable) {
 			err = cmp.Or(failed, checkSeen(b, cached, now))
 		}
+	} else if deletes && trustsCopies(b) && !missing(absent) {
+		err = absent // there may be an outdated copy
 	}
 	if err == nil {
 		w.dropped, err = h.Target.Delete(ctx, drop)
