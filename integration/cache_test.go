@@ -356,7 +356,7 @@ func (g *gigabitBody) Read(p []byte) (int, error) {
 func (r *cacheRig) measureCold(b *testing.B, bucket string, direct *minio.Client) {
 	var took [2]time.Duration
 	for round := 0; b.Loop(); round++ {
-		key := fmt.Sprint(bucket, "-", round)
+		key := rand.Text() // a repeated run must not find a copy
 		r.seed(key, 64<<20)
 		for _, which := range [2]int{round % 2, 1 - round%2} {
 			began := time.Now()

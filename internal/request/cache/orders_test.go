@@ -3,9 +3,9 @@ package cache
 import (
 	"testing"
 	"testing/synctest"
-	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 func TestAnOrderReachesTheHomeThatReplacesAFrozenOne(t *testing.T) {
@@ -15,7 +15,7 @@ func TestAnOrderReachesTheHomeThatReplacesAFrozenOne(t *testing.T) {
 			if !frozen {
 				return nil
 			}
-			time.Sleep(2 * retryTime)
+			flow.Pause(t.Context(), 2*retryTime, nil)
 			frozen = false
 			return ais.Errorf(ais.Canceled, "the key has another home")
 		})
