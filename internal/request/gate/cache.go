@@ -47,10 +47,13 @@ func refresh(c *Caller, on Resource) error {
 }
 
 // BeforeMove prepares a read that may be the first step of a move. A caller that may delete an object of a cached bucket
-// is not given an outdated copy of it.
+// is not given an outdated copy of it while the backend answers. Nor is one whose permission cannot be decided now.
 func BeforeMove(c *Caller, on Resource) error {
+	if !on.Bucket.Cached() || on.Latest {
+		return nil
+	}
 	cache, ok := c.gate.config.Objects.(Cache)
-	if !ok || !on.Bucket.Cached() || on.Latest || c.decide(DeleteObject, Resource{Bucket: on.Bucket, Key: on.Key, Remote: on.Remote}) != nil {
+	if !ok || ais.IsKind(c.decide(DeleteObject, Resource{Bucket: on.Bucket, Key: on.Key, Remote: on.Remote}), ais.Denied) {
 		return nil
 	}
 	err := cache.Review(c.ctx, on.Bucket, on.Key)

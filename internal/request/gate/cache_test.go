@@ -1,0 +1,44 @@
+package gate
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/access"
+	"github.com/ais/ais/auth"
+)
+
+// reviewCounter is a cache whose lookups fail.
+type reviewCounter struct {
+	Objects
+	Cache
+	reviews int
+}
+
+func (*reviewCounter) Stat(context.Context, *ais.Bucket, string, *ais.VersionID) (*ais.Object, error) {
+	return nil, ais.Errorf(ais.Unavailable, "the slot is being taken over")
+}
+
+func (r *reviewCounter) Review(context.Context, *ais.Bucket, string) error {
+	r.reviews++
+	return nil
+}
+
+func TestOnlyADenialSkipsTheReviewBeforeAMove(t *testing.T) {
+	for statement, want := range map[string]int{
+		`"Action":"s3:GetObject"`:    0,
+		`"Action":"s3:DeleteObject"`: 1,
+		`"Action":"s3:*","Condition":{"StringEquals":{"s3:ExistingObjectTag/k":"v"}}`: 1,
+	} {
+		cache := &reviewCounter{}
+		c := New(Config{Objects: cache, Judge: access.NewJudge(access.BucketOwnerEnforced)}).NewCaller()
+		c.Reset(t.Context(), auth.Identity{}, Recorded{}, time.Now())
+		b := &ais.Bucket{ID: 1, Name: "b", Properties: map[string]string{ais.PropertyBackend: "remote/b",
+			access.PolicyProperty: `{"Statement":{"Effect":"Allow","Principal":"*","Resource":"arn:aws:s3:::b/*",` + statement + `}}`}}
+		if err := BeforeMove(c, Resource{Bucket: b, Key: "key"}); err != nil || cache.reviews != want {
+			t.Errorf("%s: got %d reviews, %v; want %d", statement, cache.reviews, err, want)
+		}
+	}
+}
