@@ -319,7 +319,8 @@ type ListRequest struct {
 	Tags *TagFilter
 	// CopiesOnly lists what the cluster stores of a cached bucket, in place of its backend.
 	CopiesOnly bool
-	// Partial accepts a page without the copies that no reachable node has. It is only for cached buckets.
+	// Partial accepts a page without the copies that no reachable node has. It must be set only for cached buckets:
+	// nodes that predate them refuse it. A check that a bucket is empty must not set it.
 	Partial bool
 }
 

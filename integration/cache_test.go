@@ -246,6 +246,10 @@ func TestCacheOfMinIO(t *testing.T) {
 	}
 	r.ais("wait", "prefetch")
 	r.evictsWithoutANode("single")
+	unbind := call{method: http.MethodPatch, path: "/v1/buckets/single", body: []byte(`{"backend":"","backend_size":0}`)}
+	if got, err := newRaw(f.nodes[0]).do(t.Context(), unbind); err != nil || got.status != http.StatusServiceUnavailable {
+		t.Errorf("removing the backend: got %v, %v; want 503, because the dead node's copies would return as objects", got, err)
+	}
 	for i := range large { // the dead node has the old copies
 		importPut(t, r.local, "cached", fmt.Sprint("large-", i), string(large[i]), minio.PutObjectOptions{})
 	}

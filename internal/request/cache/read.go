@@ -166,7 +166,7 @@ func (h *home) held(ctx context.Context, b *ais.Bucket, key string) (*ais.Object
 	return o, nil, err
 }
 
-// refresh drops the copy or the fill of a key, unless the remote still has that object. It waits so long for the remote.
+// refresh drops the copy or the fill of a key, unless the remote still has that object. patience bounds the wait for the remote.
 func (h *home) refresh(ctx context.Context, b *ais.Bucket, key string, patience time.Duration) error {
 	for range triesMax {
 		held, f, err := h.held(ctx, b, key)
