@@ -36,7 +36,7 @@ func (b Bucket) Tags(ctx context.Context, key, version string) (map[string]strin
 // SetTags replaces the tags of the current object.
 func (b Bucket) SetTags(ctx context.Context, key string, tags map[string]string) error {
 	if len(tags) == 0 {
-		return b.delete(ctx, key, ofVersion("", "tagging"))
+		return b.delete(ctx, key, ofVersion("", "tagging"), nil)
 	}
 	doc := tagging{XMLName: xml.Name{Space: "http://s3.amazonaws.com/doc/2006-03-01/", Local: "Tagging"}}
 	for _, name := range slices.Sorted(maps.Keys(tags)) {

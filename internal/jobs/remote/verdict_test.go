@@ -196,3 +196,20 @@ func TestAnEmptyPageConfirmsNoDeletion(t *testing.T) {
 		}
 	}
 }
+
+func TestAConditionalDeleteFallsBackOnlyWithoutTheFeature(t *testing.T) {
+	for status, want := range map[int]bool{http.StatusNotImplemented: true, http.StatusPreconditionFailed: false, http.StatusForbidden: false} {
+		var deleted atomic.Bool
+		b := serve(t, healthy, func(w http.ResponseWriter, r *http.Request) {
+			if r.Header.Get("If-Match") == `"tag"` {
+				w.WriteHeader(status)
+				return
+			}
+			deleted.Store(r.Method == http.MethodDelete)
+			w.WriteHeader(http.StatusNoContent)
+		})
+		if err := b.DeleteIf(t.Context(), "key", `"tag"`); (err == nil) != want || deleted.Load() != want {
+			t.Errorf("after %d: got %v and deleted %t, want deleted %t", status, err, deleted.Load(), want)
+		}
+	}
+}

@@ -8,6 +8,8 @@ import (
 	"net/url"
 	"strconv"
 	"time"
+
+	"github.com/ais/ais"
 )
 
 // Put stores an object, and returns its ETag.
@@ -34,14 +36,25 @@ func (b Bucket) Send(ctx context.Context, key string, h http.Header, c Content) 
 }
 
 // Delete deletes the current object of a key, if there is one.
-func (b Bucket) Delete(ctx context.Context, key string) error { return b.delete(ctx, key, nil) }
+func (b Bucket) Delete(ctx context.Context, key string) error { return b.delete(ctx, key, nil, nil) }
 
-func (b Bucket) delete(ctx context.Context, key string, query url.Values) error {
+// DeleteIf is Delete with the value of an If-Match header, or "". It fails with NounChanged if that does not hold. A store
+// without conditional deletes deletes the object, so the caller has to compare the ETag first.
+func (b Bucket) DeleteIf(ctx context.Context, key, match string) error {
+	if match != "" {
+		if err := b.delete(ctx, key, nil, http.Header{"If-Match": {match}}); ais.NounOf(err) != NounUnsupported {
+			return err
+		}
+	}
+	return b.Delete(ctx, key)
+}
+
+func (b Bucket) delete(ctx context.Context, key string, query url.Values, header http.Header) error {
 	if key == "" { // the request would delete the bucket
 		return b.client.errorOf(refusal(), &failure{Code: "InvalidArgument", Message: "The key is empty."})
 	}
 	var status int
-	err := b.call(ctx, request{Method: http.MethodDelete, Key: key, Query: query}, func(reply *http.Response) error {
+	err := b.call(ctx, request{Method: http.MethodDelete, Key: key, Query: query, Header: header}, func(reply *http.Response) error {
 		status = reply.StatusCode
 		return acknowledged(new(string))(reply)
 	})
@@ -118,5 +131,5 @@ func (b Bucket) Join(ctx context.Context, key, upload string, chosen []Part, con
 
 // Abort ends a multipart upload, if it exists.
 func (b Bucket) Abort(ctx context.Context, key, upload string) error {
-	return b.delete(ctx, key, url.Values{"uploadId": {upload}})
+	return b.delete(ctx, key, url.Values{"uploadId": {upload}}, nil)
 }
