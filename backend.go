@@ -18,6 +18,17 @@ const NounBackend Noun = "backend"
 // CacheAgent is the User-Agent of a cached bucket's requests to its remote.
 const CacheAgent = "ais-cache"
 
+// The storage classes of placeholders, the empty objects that a cached bucket keeps in place of some copies.
+const (
+	ClassCacheEvicted  = "CACHE_EVICTED"  // the copy has not been compared with the backend since its eviction
+	ClassCacheConflict = "CACHE_CONFLICT" // the backend had other content than the copy
+)
+
+// IsCachePlaceholder reports whether a storage class is that of a placeholder.
+func IsCachePlaceholder(class string) bool {
+	return class == ClassCacheEvicted || class == ClassCacheConflict
+}
+
 // Backend returns the location that the bucket caches, or "".
 func (b *Bucket) Backend() string { return b.Properties[PropertyBackend] }
 

@@ -28,8 +28,9 @@ func TestCachedBuckets(t *testing.T) {
 		"writes": cacheWrites, "write-during-fill": cacheWriteDuringFill, "uploads": cacheUploads, "encrypted": cacheEncrypted,
 		"freshness": cacheFreshness, "listings": cacheListings, "jobs": cacheJobs, "limit": cacheLimit, "quota": cacheQuota,
 		"settings": cacheSettings, "removal": cacheRemoval, "events": cacheEvents, "members": cacheMembers, "coded": cacheCoded,
-		"copying": cacheCopiesTheLatest, "deleting": cacheKeepsUnseenContent, "moving": cacheMovesTheLatest,
+		"copying": cacheCopiesTheLatest, "deleting": cacheKeepsUnseenContent, "moving": cacheShowsTheLatest,
 		"moving-fill": cacheEndsAnOutdatedFill, "looking": cacheLooksCheaply, "conflict": cacheEndsAConflict,
+		"no-conflict": cacheInventsNoConflict, "placeholders": cacheHidesPlaceholders, "if-match": cacheSendsADeletesCondition,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -71,6 +72,7 @@ func cacheHomeMoves(b *cachedBucket) {
 	writers.Wait()
 	for i := range keys {
 		b.wantBody([]byte("new"), b.s3("GET", fmt.Sprint(i), nil))
+		b.want(204, b.s3("DELETE", fmt.Sprint(i), nil)) // the cluster's own write is no conflict
 	}
 	_, err = b.root.ChangeNode(b.t.Context(), leaving, "activate")
 	mustSucceed(b.t, err)
@@ -399,6 +401,10 @@ func cacheFreshness(b *cachedBucket) {
 	b.set(func() { b.down = true })
 	b.want(503, b.s3("GET", "key", nil))
 	mustSucceed(b.t, b.change(api.BucketChange{BackendMaxAge: new("1h")}))
+	b.want(503, b.s3("GET", "key", nil)) // a copy that was stored at 0s is confirmed once more
+	b.set(func() { b.down = false })
+	b.want(200, b.s3("GET", "key", nil))
+	b.set(func() { b.down = true })
 	b.want(200, b.s3("GET", "key", nil))
 	b.set(func() { b.down = false })
 
@@ -408,7 +414,7 @@ func cacheFreshness(b *cachedBucket) {
 		mustSucceed(b.t, err)
 		mustSucceed(b.t, b.change(api.BucketChange{Backend: new("moving/freshness/p")})) // and all nodes know the address
 	}
-	b.completes(1, b.job("evict"))
+	b.completes(1, b.job("evict", "forget", "true"))
 	define("http://" + b.source.cfg.Listen)
 	kept := b.seed("kept", 100)
 	b.want(200, b.s3("GET", "key", nil))
@@ -429,11 +435,12 @@ func cacheFreshness(b *cachedBucket) {
 func cacheCopiesTheLatest(b *cachedBucket) {
 	b.seed("key", 100)
 	b.want(200, b.s3("GET", "key", nil))
-	for _, to := range []string{"key", "other"} {
+	for i, to := range []string{"key", "other"} { // the first is in conflict
 		b.awaitCopies("key")
 		latest := b.seed("key", 200)
-		b.want(200, b.s3("PUT", to, nil, "X-Amz-Copy-Source", "/copying/key", "X-Amz-Metadata-Directive", "REPLACE"))
+		b.want([]int{400, 200}[i], b.s3("PUT", to, nil, "X-Amz-Copy-Source", "/copying/key", "X-Amz-Metadata-Directive", "REPLACE"))
 		b.wantBody(latest, b.far("GET", to, nil))
+		b.wantBody(latest, b.s3("GET", "key", nil))
 	}
 	b.awaitCopies("key other")
 	b.seed("key", 300)
@@ -490,7 +497,11 @@ func cacheJobs(b *cachedBucket) {
 	wantRefusal(b.t, err, "has no backend")
 	b.completes(7, b.job("copy-bucket", "to", "jobs-ordinary"))
 	b.seed("s-08.tar", 20) // its copy is outdated
-	b.completes(4, b.job("delete-prefix", "prefix", "s-"))
+	if x := b.job("delete-prefix", "prefix", "s-"); x.State != "failed" || x.Objects != 3 || !strings.Contains(x.Error, "newer content") {
+		b.t.Errorf("a delete of a key in conflict is %s with %d objects: %s", x.State, x.Objects, x.Error)
+	}
+	b.completes(0, b.job("evict", "names", "s-08.tar", "forget", "true"))
+	b.completes(1, b.job("delete-prefix", "prefix", "s-"))
 	if got := b.keys(api.ListQuery{}); got != "t/a t/b u" {
 		b.t.Errorf("the backend has %q", got)
 	}

@@ -6,8 +6,6 @@ import (
 	"io"
 	"net/http"
 	"strings"
-
-	api "github.com/ais/ais/api/client"
 )
 
 // outdate caches a key, and replaces it in the backend with other content of the same size.
@@ -21,36 +19,26 @@ func (b *cachedBucket) outdate(key string) (old, latest []byte) {
 	return old, latest
 }
 
-// cacheMovesTheLatest moves outdated objects as S3 clients do, and loses the copy before the delete.
-func cacheMovesTheLatest(b *cachedBucket) {
-	b.want(200, b.send(b.nodes[3], "PUT", "/moving-to", nil))
-	for i, first := range []string{"HEAD key", "GET ?list-type=2", "GET ?prefix=k&delimiter=/", "GET ?versions", "copy"} {
+// cacheShowsTheLatest reads outdated objects as S3 clients do, after a HEAD or a listing.
+func cacheShowsTheLatest(b *cachedBucket) {
+	for i, first := range []string{"HEAD key", "GET ?list-type=2", "GET ?prefix=k&delimiter=/", "GET ?versions"} {
 		_, latest := b.outdate("key")
 		n := b.nodes[i%len(b.nodes)]
-		cacheEventually(b.t, "the move reads the latest content after "+first, func() error { // a HEAD gives up on a slow backend
-			from := "/moving/key"
-			if method, path, ok := strings.Cut(first, " "); ok {
-				b.want(200, b.send(n, method, "/moving/"+path, nil))
-			} else {
-				b.want(200, b.send(n, "PUT", "/moving-to/key", nil, "X-Amz-Copy-Source", from))
-				from = "/moving-to/key"
-			}
-			if !bytes.Equal(b.want(200, b.send(n, "GET", from, nil)).body, latest) {
+		cacheEventually(b.t, "the latest content after "+first, func() error { // a HEAD gives up on a slow backend
+			method, path, _ := strings.Cut(first, " ")
+			b.want(200, b.send(n, method, "/moving/"+path, nil))
+			if !bytes.Equal(b.want(200, b.send(n, "GET", "/moving/key", nil)).body, latest) {
 				return errors.New("it is outdated")
 			}
 			return nil
 		})
-		b.awaitCopies("key")
-		b.completes(1, b.job("evict"))
-		b.want(204, b.s3("DELETE", "key", nil))
-		b.want(404, b.far("GET", "key", nil))
 	}
 }
 
-// cacheEndsAnOutdatedFill replaces an object during its download, which a listing or its age then ends.
+// cacheEndsAnOutdatedFill replaces an object during its download, which a listing or the next reader then ends.
 func cacheEndsAnOutdatedFill(b *cachedBucket) {
 	overtakeFill(b, "listed", func() { b.want(200, b.s3("GET", "?list-type=2", nil)) })
-	overtakeFill(b, "expired", func() { mustSucceed(b.t, b.change(api.BucketChange{BackendMaxAge: new("0s")})) })
+	overtakeFill(b, "joined", func() {})
 }
 
 func overtakeFill(b *cachedBucket, key string, overtake func()) {
@@ -101,23 +89,5 @@ func cacheEndsAConflict(b *cachedBucket) {
 		etag := b.want(200, b.s3("GET", "key", nil)).Header.Get("Etag")
 		b.want(status, b.s3("PUT", "key", []byte("updated"), "If-Match", etag))
 	}
-}
-
-// cacheKeepsUnseenContent deletes without a look. No repeat of the request gets past the refusal.
-func cacheKeepsUnseenContent(b *cachedBucket) {
-	old, latest := b.outdate("key")
-	bulk := []byte("<Delete><Object><Key>key</Key></Object></Delete>")
-	for _, n := range b.nodes {
-		b.want(400, b.send(n, "DELETE", "/deleting/key", nil))
-		b.want(400, b.send(n, "DELETE", "/v1/objects/deleting/key?redirect=false", nil))
-		if r := b.want(200, b.send(n, "POST", "/deleting?delete", bulk, "Content-Md5", contentMD5(bulk))); !bytes.Contains(r.body, []byte("newer content")) {
-			b.t.Errorf("a bulk delete: got %s, want a refusal", r.body)
-		}
-	}
-	b.wantBody(latest, b.far("GET", "key", nil))
-	b.keys(api.ListQuery{Prefix: "key"})
-	b.want(204, b.s3("DELETE", "key", nil))
-	b.want(404, b.far("GET", "key", nil))
-	b.want(200, b.s3("PUT", "key", old))
 	b.want(204, b.s3("DELETE", "key", nil))
 }

@@ -126,6 +126,7 @@ type cachedBucket struct {
 	down     bool
 	body     func(sent int, p []byte) // is shown the bytes of downloads before they are passed on
 	put      func()                   // is called before a PUT is passed on
+	remove   func()                   // and before a DELETE
 }
 
 func (r *cacheRig) newBucket(t *testing.T, name string, change api.BucketChange) *cachedBucket {
@@ -164,10 +165,7 @@ func (b *cachedBucket) intercept(w http.ResponseWriter, q *http.Request, key str
 	if b.body != nil && method == "GET" {
 		return &watchedBody{ResponseWriter: w, show: b.body}, nil
 	}
-	if method == "PUT" {
-		return w, b.put
-	}
-	return w, nil
+	return w, map[string]func(){"PUT": b.put, "DELETE": b.remove}[method]
 }
 
 type watchedBody struct {

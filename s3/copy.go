@@ -104,11 +104,7 @@ func openLatest(r *request, on gate.Resource) (_ ais.ObjectReader, err error) {
 			return nil, err
 		}
 	}
-	if on.Latest = latest; !r.hasHeader(headerCopyRange) {
-		if err := gate.BeforeMove(r.caller, on); err != nil {
-			return nil, err
-		}
-	}
+	on.Latest = latest
 	reader, err := r.caller.Open(gate.GetObject, on)
 	if err == nil && known != nil && known.Attributes.ETag != reader.Object().Attributes.ETag {
 		_ = reader.Close() // nothing was read

@@ -95,6 +95,7 @@ func (t *Target) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error
 	if err := o.admit(t, r.Size); err != nil {
 		return nil, err
 	}
+	o.newest = r.Bucket.Cached() // a stand-in may replace the copies that it has made
 	if r.Reuse != nil {
 		if made, err := o.reuse(ctx, t, r); !errors.Is(err, volume.ErrNotReusable) {
 			return made, err

@@ -1,7 +1,7 @@
 // Package cached has the jobs that fill and empty cached buckets.
 //
-// prefetch is leased. Its runner names the keys, and the home of each downloads it. evict is partitioned, and never contacts
-// the remote. It starts by itself in two ways:
+// prefetch is leased. Its runner names the keys, and the home of each downloads it. evict is partitioned, and also works
+// while the remote is down. It starts by itself in two ways:
 //
 //	a bucket exceeds its limit ─► the primary samples the ages of all copies ─► a job for those up to one time
 //	a disk nears its reserve ───► its target samples its own copies ──────────► it evicts the oldest of them

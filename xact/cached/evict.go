@@ -16,11 +16,14 @@ import (
 // Evict is the name of the kind that deletes copies.
 const Evict = "evict"
 
+// ParameterForget also ends the conflicts of the keys, and sends no request to the backend.
+const ParameterForget = "forget"
+
 // parameterUntil limits an automatic job to the copies that were made at or before a time, in Unix nanoseconds.
 const parameterUntil = "until"
 
-// evictsAtOnce is how many copies are deleted together, so that they share disk syncs.
-const evictsAtOnce = 32
+// evictsAtOnce is how many copies are deleted together, so that they share disk syncs and wait for the backend together.
+const evictsAtOnce = 64
 
 // evictor is the kind on one node.
 type evictor struct {
@@ -34,8 +37,9 @@ func NewEvict(n Needs) job.Kind {
 	return job.Kind{
 		Name: Evict, Says: "Delete copies from a cached bucket; its backend keeps the objects",
 		Way: job.Partitioned, Scope: job.OfBucket, Startable: true, BySlot: true,
-		Parameters: selecting(),
-		Tries:      10, Step: time.Minute, Batch: 4, Memory: 8 << 20, Kept: 200,
+		Parameters: selecting(job.Parameter{Name: ParameterForget, Flag: true,
+			Says: "also end conflicts, so that objects that were replaced in the backend can be deleted or overwritten"}),
+		Tries: 10, Step: time.Minute, Batch: 4, Memory: 8 << 20, Kept: 200,
 		Check: check, Detect: e.detect, Watch: e.watchLimits, Routes: e.routes, Work: e.work,
 	}
 }
@@ -57,20 +61,19 @@ func (e *evictor) work(ctx context.Context, env *job.Env, t *job.Task) error {
 		}
 	}
 	return job.EachBucket(ctx, env, t, (*ais.Bucket).Cached, func(scan *job.Scan) error {
+		pass := eviction{copies: e.Copies, task: t, bucket: scan.Bucket, until: until}
 		scan.Partial = true // a job that waits for an absent node would hold up all eviction
 		err := scan.Versions(ctx, keys.prefix, func(page []ais.ListEntry, _ bool) (done string, err error) {
 			err = flow.Each(ctx, evictsAtOnce, page, func(ctx context.Context, entry ais.ListEntry) error {
 				if !keys.has(entry.Name) {
 					return nil
 				}
-				switch evicted, err := e.Copies.Evict(ctx, scan.Bucket, entry.Name, until); {
+				switch err := pass.evict(ctx, &entry); {
 				case scan.Omitted && ais.IsKind(err, ais.Unavailable): // only the absent node can tell
 				case err != nil && job.General(err):
 					return err
 				case err != nil:
 					t.Leave(entry.Name, err)
-				case evicted:
-					t.Done(1, entry.Size)
 				}
 				return nil
 			})
@@ -84,4 +87,32 @@ func (e *evictor) work(ctx context.Context, env *job.Env, t *job.Task) error {
 		}
 		return err
 	})
+}
+
+// eviction is one pass over this target's keys of a bucket.
+type eviction struct {
+	copies Copies
+	task   *job.Task
+	bucket *ais.Bucket
+	until  int64
+	down   atomic.Bool // the backend has failed, so the placeholders are left to the next job
+}
+
+func (e *eviction) evict(ctx context.Context, entry *ais.ListEntry) error {
+	if entry.StorageClass == ais.ClassCacheConflict && job.Automatic(e.task.Job) { // it would cost a request in every job
+		return nil
+	}
+	evicted, err := e.copies.Evict(ctx, e.bucket, entry.Name, e.until, e.task.Job.Parameters[ParameterForget] == "true")
+	if evicted {
+		e.task.Done(1, entry.Size)
+	}
+	if err != nil || e.down.Load() || !evicted && !ais.IsCachePlaceholder(entry.StorageClass) {
+		return err
+	}
+	defer e.task.Pulse()
+	if err := e.copies.Compare(ctx, e.bucket, entry.Name); ais.NounOf(err) != ais.NounBackend {
+		return err
+	}
+	e.down.Store(true)
+	return nil
 }

@@ -23,8 +23,11 @@ type Copies interface {
 	Refresh(ctx context.Context, b *ais.Bucket, key string) error
 	// Filled returns when the copy of one of this target's keys was made, or 0.
 	Filled(ctx context.Context, b *ais.Bucket, key string) (int64, error)
-	// Evict deletes such a copy if it was made at or before a time, and reports whether it did.
-	Evict(ctx context.Context, b *ais.Bucket, key string, until int64) (bool, error)
+	// Evict replaces such a copy by a placeholder if it was made at or before a time, and reports whether it did. With forget the
+	// key keeps no placeholder.
+	Evict(ctx context.Context, b *ais.Bucket, key string, until int64, forget bool) (bool, error)
+	// Compare deletes the placeholder of one of this target's keys, unless the backend has other content than its copy had.
+	Compare(ctx context.Context, b *ais.Bucket, key string) error
 }
 
 // Disks are this target's disks.

@@ -41,7 +41,7 @@ func (c *Cache) connect(ctx context.Context, b *ais.Bucket, key string) (*backen
 		return nil, ais.Errorf(ais.Invalid, "a key of the cached bucket %q may have no empty, . or .. segment", b.Name)
 	}
 	view, now := c.config.State.View(), time.Now().UnixNano()
-	at := &backend{cache: c, bucket: b, count: c.countersOf(b), patience: answerMax, mark: mark{sourceOf(view, b), now, now}, under: view.Map().Version()}
+	at := &backend{cache: c, bucket: b, count: c.countersOf(b), patience: answerMax, mark: mark{source: sourceOf(view, b), filled: now, checked: now}, under: view.Map().Version()}
 	location, err := remote.ParseLocation(b.Backend())
 	if err != nil {
 		return nil, err
@@ -126,7 +126,7 @@ func etagOf(text string) ais.ETag {
 }
 
 func classOf(text string) string {
-	if strings.EqualFold(text, "STANDARD") {
+	if strings.EqualFold(text, "STANDARD") || ais.IsCachePlaceholder(text) {
 		return ""
 	}
 	return text

@@ -76,6 +76,7 @@ func (c *Cache) start(run func()) bool {
 type home struct {
 	local.Target
 	unlimited local.Target
+	records   records
 	cache     *Cache
 	keys      keys
 	buffers   chan struct{} // one for each upload of unknown size that holds a part in memory
@@ -83,7 +84,7 @@ type home struct {
 
 // Wrap returns the target as requests are to see it. limited is the same target under quotas, which count the copies.
 func (c *Cache) Wrap(limited, unlimited local.Target) local.Target {
-	h := &home{Target: limited, unlimited: unlimited, cache: c, buffers: make(chan struct{}, buffersMax)}
+	h := &home{Target: copiesOnly{limited}, unlimited: unlimited, records: records{unlimited}, cache: c, buffers: make(chan struct{}, buffersMax)}
 	c.home.Store(h)
 	return h
 }

@@ -16,8 +16,8 @@ const encryptionHeader = "X-Amz-Server-Side-Encryption"
 func usesKMS(h http.Header) bool { return strings.HasPrefix(h.Get(encryptionHeader), "aws:kms") }
 
 // store writes a copy, without an event. The caller has the key. describe is called once the body has been read. The copy is
-// encrypted if the bucket says so, or if encrypt is set.
-func (h *home) store(ctx context.Context, at *backend, key string, size int64, body io.Reader, encrypt bool, describe func() (*ais.Object, error)) (*ais.Object, error) {
+// encrypted if the bucket says so, or if encrypt is set. conflict goes into its mark.
+func (h *home) store(ctx context.Context, at *backend, key string, size int64, body io.Reader, encrypt, conflict bool, describe func() (*ais.Object, error)) (*ais.Object, error) {
 	c, b := h.cache, at.bucket
 	switch limit := b.CopyLimit(); {
 	case limit > 0 && size > limit:
@@ -39,6 +39,10 @@ func (h *home) store(ctx context.Context, at *backend, key string, size int64, b
 		encrypted.Name(ais.WriteID{})
 		body = encrypted
 	}
+	m := at.mark
+	if m.conflict = conflict; !trustsCopies(b) {
+		m.source = 0
+	}
 	put := &ais.PutRequest{Bucket: b, Name: key, Size: size, Body: body}
 	put.Seal = func() (a ais.Attributes, err error) {
 		o, err := describe()
@@ -46,7 +50,7 @@ func (h *home) store(ctx context.Context, at *backend, key string, size int64, b
 			return a, err
 		}
 		a, put.ModifiedUnix = o.Attributes, o.ModifiedUnix
-		a.Encryption = envelope
+		a.Encryption, a.Imported = envelope, m.encode()
 		return a, at.unchanged()
 	}
 	return h.Target.Put(ctx, put)
@@ -59,37 +63,6 @@ func (at *backend) unchanged() error {
 		return ais.Errorf(ais.StaleMap, "the cluster map or the backend changed during the transfer")
 	}
 	return nil
-}
-
-// discard deletes a copy. It fails with Precondition if the key was written since.
-func (h *home) discard(ctx context.Context, b *ais.Bucket, o *ais.Object) error {
-	_, err := h.Target.Delete(ctx, &ais.DeleteRequest{Bucket: b, Name: o.Name, CopyOnly: true, Condition: ais.Condition{IfNotAfter: o.Modified}})
-	return err
-}
-
-// Filled returns when the copy of a key was fetched or written, in Unix nanoseconds, or 0 if none can be served. This node must be its home.
-func (c *Cache) Filled(ctx context.Context, b *ais.Bucket, key string) (int64, error) {
-	_, m, err := c.copyOf(ctx, b, key)
-	if h := c.home.Load(); h != nil && h.bypasses(err) {
-		return 0, nil
-	}
-	return m.filled, err
-}
-
-// Evict deletes the copy of a key if it was filled at or before a time, and reports whether it did. This node must be its home.
-func (c *Cache) Evict(ctx context.Context, b *ais.Bucket, key string, until int64) (bool, error) {
-	for {
-		o, m, err := c.copyOf(ctx, b, key)
-		if o == nil || m.filled > until {
-			return false, err
-		}
-		if err = c.home.Load().discard(ctx, b, o); err == nil {
-			c.countersOf(b).evictedBytes.Add(o.Size)
-		}
-		if !ais.IsKind(err, ais.Precondition) {
-			return err == nil, err
-		}
-	}
 }
 
 // copyOf returns nil if a key has no copy.

@@ -30,6 +30,7 @@ type fill struct {
 	window  window
 	cancel  context.CancelFunc // ends the download
 	abandon context.CancelFunc // ends only the storing
+	checks  *sharedCheck       // of the readers that join it
 
 	opened  chan struct{} // the next three fields are set
 	object  *ais.Object
@@ -50,7 +51,7 @@ func (h *home) join(ctx context.Context, b *ais.Bucket, key string, replace bool
 	if err != nil {
 		return nil, err
 	}
-	f := &fill{home: h, at: at, key: key, opened: make(chan struct{}), settled: make(chan struct{})}
+	f := &fill{home: h, at: at, key: key, checks: newSharedCheck(), opened: make(chan struct{}), settled: make(chan struct{})}
 	f.window.spare, f.window.readers, f.window.storing = &h.cache.spare, 1, true
 	downloading, cancel := context.WithCancel(h.cache.life)
 	storing, abandon := context.WithCancel(downloading)
@@ -161,8 +162,13 @@ func (f *fill) store(ctx context.Context, hasKey bool, h http.Header) error {
 	if !hasKey {
 		return errBusy
 	}
+	record, err := f.home.records.lookup(ctx, f.at.bucket, f.key)
+	if err != nil {
+		return ais.Errorf(ais.Unavailable, "a copy would replace an unknown record: %w", err)
+	}
 	body := io.LimitReader(&windowBody{ctx: ctx, window: &f.window}, f.object.Size)
-	_, err := f.home.store(ctx, f.at, f.key, f.object.Size, body, usesKMS(h), func() (*ais.Object, error) { return f.object, nil })
+	_, err = f.home.store(ctx, f.at, f.key, f.object.Size, body, usesKMS(h), conflicts(record, f.object),
+		func() (*ais.Object, error) { return f.object, nil })
 	if err != nil && ctx.Err() != nil {
 		return ais.Errorf(ais.Unavailable, "the fill was abandoned")
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // The first bytes of ais.Attributes.Imported in a cached bucket. An upload continues with the remote's id for it, and a
-// copy with the three numbers of a mark, little-endian.
+// copy with the three numbers of a mark, little-endian, and the byte 1 after a conflict.
 const (
 	copyMagic   = "\x00cached1"
 	uploadMagic = "\x00upload1"
@@ -21,25 +21,30 @@ const (
 
 // mark says where a copy is from. Times are Unix nanoseconds, taken before the request to the remote.
 type mark struct {
-	source  uint64
-	filled  int64
-	checked int64 // when the remote last had the same object
+	source   uint64 // 0 until the copy may be served without asking the remote
+	filled   int64
+	checked  int64 // when the remote last had the same object
+	conflict bool  // an earlier copy had other content
 }
 
 func (m mark) encode() []byte {
 	le := binary.LittleEndian
-	return le.AppendUint64(le.AppendUint64(le.AppendUint64([]byte(copyMagic), m.source), uint64(m.filled)), uint64(m.checked))
+	p := le.AppendUint64(le.AppendUint64(le.AppendUint64([]byte(copyMagic), m.source), uint64(m.filled)), uint64(m.checked))
+	if m.conflict {
+		p = append(p, 1)
+	}
+	return p
 }
 
 // markOf reports false for an object that is no copy. A client can have stored one while the backend was being set. It exists
 // only here, so it is served as it is and never evicted.
 func markOf(o *ais.Object) (mark, bool) {
 	rest, ok := bytes.CutPrefix(o.Attributes.Imported, []byte(copyMagic))
-	if !ok || len(rest) != 24 {
+	if !ok || len(rest) < 24 {
 		return mark{}, false
 	}
 	le := binary.LittleEndian
-	return mark{le.Uint64(rest), int64(le.Uint64(rest[8:])), int64(le.Uint64(rest[16:]))}, true
+	return mark{le.Uint64(rest), int64(le.Uint64(rest[8:])), int64(le.Uint64(rest[16:])), len(rest) > 24}, true
 }
 
 // sourceOf identifies a bucket's backend together with the address of its remote.
@@ -55,10 +60,9 @@ func sourceOf(v *control.View, b *ais.Bucket) uint64 {
 // fresh reports whether an object may be served without asking the remote.
 func fresh(v *control.View, b *ais.Bucket, o *ais.Object) bool {
 	m, ok := markOf(o)
-	return !ok || m.fresh(v, b)
-}
-
-func (m mark) fresh(v *control.View, b *ais.Bucket) bool {
+	if !ok {
+		return true
+	}
 	age, expires := b.BackendMaxAge()
 	return m.source == sourceOf(v, b) && (!expires || time.Since(time.Unix(0, m.checked)).Abs() < age)
 }

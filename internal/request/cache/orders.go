@@ -28,20 +28,20 @@ func (c *Cache) Routes() []rpc.Route {
 
 // Present reports whether a key has a copy. It does not ask the remote.
 func (c *Cache) Present(ctx context.Context, b *ais.Bucket, key string) (bool, error) {
-	done, err := c.ask(ctx, actionPresent, b, key)
+	done, err := c.ask(ctx, b, newOrder(actionPresent, b, key))
 	return done.Present, err
 }
 
 // Refresh drops the copy of a key unless the remote still has that object, so that the next read returns the latest.
 func (c *Cache) Refresh(ctx context.Context, b *ais.Bucket, key string) error {
-	_, err := c.ask(ctx, actionRefresh, b, key)
+	_, err := c.ask(ctx, b, newOrder(actionRefresh, b, key))
 	return err
 }
 
 // Fetch makes sure that a key has a fresh copy, and returns the bytes that it has stored for that. An error that concerns only
 // this object is not of kind Unavailable.
 func (c *Cache) Fetch(ctx context.Context, b *ais.Bucket, key string) (int64, error) {
-	done, err := c.ask(ctx, actionFetch, b, key)
+	done, err := c.ask(ctx, b, newOrder(actionFetch, b, key))
 	return done.Bytes, err
 }
 
@@ -49,9 +49,9 @@ func newOrder(action string, b *ais.Bucket, key string) order {
 	return order{Action: action, Bucket: uint64(b.ID), Revision: uint64(b.Revision), Key: key}
 }
 
-func (c *Cache) ask(ctx context.Context, action string, b *ais.Bucket, key string) (done result, err error) {
+func (c *Cache) ask(ctx context.Context, b *ais.Bucket, q order) (done result, err error) {
 	err = untilTaken(ctx, func() (err error) {
-		done, err = c.askOnce(ctx, b, newOrder(action, b, key))
+		done, err = c.askOnce(ctx, b, q)
 		return err
 	})
 	return done, err
@@ -112,7 +112,9 @@ func (c *Cache) serveOrder(ctx context.Context, _ ais.NodeID, q order) (done res
 	case actionPresent:
 		done.Present, err = h.present(ctx, b, q.Key)
 	case actionRefresh:
-		err = h.refresh(ctx, b, q.Key, answerMax)
+		if err = h.refresh(ctx, b, q.Key, answerMax); err == nil && q.Written != "" {
+			err = h.adoptWrite(ctx, b, q.Key, q.Written)
+		}
 	case actionFetch:
 		done.Bytes, err = h.fetch(ctx, b, q.Key)
 	case actionReview:

@@ -78,8 +78,9 @@ func (h *home) find(ctx context.Context, b *ais.Bucket, key string) (ais.ObjectR
 		} else if !h.bypasses(err) {
 			return nil, nil, err
 		}
-		if f := h.keys.filling(keyID{b.ID, key}); f != nil && !f.at.mark.fresh(h.cache.config.State.View(), b) { // it ages like a copy
-			if err := h.refresh(ctx, b, key, answerMax); err != nil {
+		if f := h.keys.filling(keyID{b.ID, key}); f != nil { // it may leave no record, so it must not be outdated
+			err := f.checks.run(ctx, func() error { return h.refresh(ctx, b, key, answerMax) })
+			if err != nil && h.keys.filling(keyID{b.ID, key}) == f {
 				return nil, nil, err
 			}
 		}
@@ -127,7 +128,7 @@ func (h *home) revalidate(ctx context.Context, b *ais.Bucket, old *ais.Object) (
 	switch {
 	case err != nil && !ais.IsKind(err, ais.NotFound):
 	case !same(now, old):
-		_ = h.discard(ctx, b, old)
+		_, _ = h.records.drop(ctx, at, old, "")
 	case trustsCopies(b):
 		_ = h.renew(ctx, at, old, now)
 	}
@@ -187,7 +188,7 @@ func (h *home) refresh(ctx context.Context, b *ais.Bucket, key string, patience 
 				return canceled(ctx)
 			}
 		default:
-			if err := h.discard(ctx, b, held); !ais.IsKind(err, ais.Precondition) {
+			if _, err := h.records.drop(ctx, at, held, ""); !overtaken(err) {
 				return err
 			}
 		}

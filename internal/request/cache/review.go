@@ -12,8 +12,8 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 )
 
-// A client moves an object by looking at it, reading it and deleting it. The look is a listing or a HEAD. It drops an outdated
-// copy, so that the read returns what the delete removes.
+// Clients plan their transfers by a listing or a HEAD. Both drop an outdated copy, so that a download has the listed size, and so that
+// no upload is skipped because only the copy equals the file.
 
 const (
 	reviewMax     = 2 * time.Second // how long Review waits for the remote
@@ -31,7 +31,7 @@ func (c *Cache) Review(ctx context.Context, b *ais.Bucket, key string) error {
 	if !trustsCopies(b) {
 		return nil
 	}
-	_, err := c.ask(ctx, actionReview, b, key)
+	_, err := c.ask(ctx, b, newOrder(actionReview, b, key))
 	return err
 }
 
@@ -112,13 +112,4 @@ func (h *home) reviewListed(ctx context.Context, b *ais.Bucket, entries []listed
 		}
 		return nil
 	})
-}
-
-// checkSeen refuses to delete an object of the remote while the cluster serves other content for its key.
-func checkSeen(b *ais.Bucket, cached, now *ais.Object) error {
-	if now == nil || !trustsCopies(b) || now.Attributes.ETag == cached.Attributes.ETag && now.Size == cached.Size {
-		return nil
-	}
-	return ais.Errorf(ais.Invalid, "the object was not deleted: the backend has newer content than the cached copy; "+
-		"to move the object, download it again with latest=true; to discard it, list the key and repeat the delete")
 }

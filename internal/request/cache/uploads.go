@@ -180,7 +180,7 @@ func (h *home) complete(ctx context.Context, u *upload, r *ais.CompleteRequest) 
 	if a, err = r.Seal(a, infos); err != nil {
 		return nil, err
 	}
-	w, err := h.beginWrite(ctx, r.Bucket, r.Name, r.Condition, false)
+	w, err := h.beginWrite(ctx, r.Bucket, r.Name, r.Condition, destroys)
 	if err != nil {
 		return nil, err
 	}
@@ -189,6 +189,7 @@ func (h *home) complete(ctx context.Context, u *upload, r *ais.CompleteRequest) 
 		err = u.explain(err)
 	}
 	a.ETag = etagOf(etag)
+	w.written = a.ETag.String()
 	return w.unstored(size, a), w.end(ctx, err)
 }
 
@@ -209,7 +210,7 @@ func (h *home) completedBefore(ctx context.Context, r *ais.CompleteRequest, gone
 	if o == nil || o.Attributes.ETag != (ais.ETag{Sum: md5.Sum(sums), Parts: uint32(len(r.Parts))}) {
 		return nil, gone
 	}
-	w, err := h.beginWrite(ctx, r.Bucket, r.Name, ais.Condition{}, false) // the earlier one may have ended before it reached a new home
+	w, err := h.beginWrite(ctx, r.Bucket, r.Name, ais.Condition{}, keeps) // the earlier one may have ended before it reached a new home
 	if err != nil {
 		return nil, err
 	}

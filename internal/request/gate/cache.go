@@ -2,6 +2,7 @@ package gate
 
 import (
 	"context"
+	"slices"
 
 	"github.com/ais/ais"
 )
@@ -32,6 +33,21 @@ func (c *Caller) Present(on Resource) (present bool, err error) {
 		err = c.conceal(on.Bucket, nil)
 	}
 	return present, err
+}
+
+// listCopies leaves out the placeholders. Only the last page is empty.
+func listCopies(c *Caller, r ais.ListRequest) (*ais.ListPage, error) {
+	for {
+		page, err := c.gate.config.Objects.List(c.ctx, &r)
+		if err != nil {
+			return nil, err
+		}
+		page.Entries = slices.DeleteFunc(page.Entries, func(e ais.ListEntry) bool { return ais.IsCachePlaceholder(e.StorageClass) })
+		if len(page.Entries) > 0 || !page.Truncated || page.Next <= r.After {
+			return page, nil
+		}
+		r.After = page.Next
+	}
 }
 
 // refresh prepares an authorized read with Resource.Latest.

@@ -84,5 +84,8 @@ func (c *Caller) List(r *ais.ListRequest) (*ais.ListPage, error) {
 	if r.Tags != nil && !r.Tags.OfArchive() {
 		return c.listTagged(r)
 	}
+	if r.Partial && !r.Versions {
+		return listCopies(c, *r)
+	}
 	return c.gate.config.Objects.List(c.ctx, r)
 }
