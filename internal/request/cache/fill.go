@@ -2,6 +2,7 @@ package cache
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/md5"
 	"errors"
@@ -70,14 +71,32 @@ func (h *home) join(ctx context.Context, b *ais.Bucket, key string, replace bool
 	}
 	if !flow.Wait(ctx, f.opened) {
 		err = canceled(ctx)
-	} else {
-		err = f.openErr
+	} else if err = f.openErr; err == nil && running != nil {
+		err = f.checks.run(ctx, func() error { return f.confirm(ctx) })
 	}
 	if err != nil {
 		f.leave()
 		return nil, err
 	}
 	return f, nil
+}
+
+// confirm compares a fill with the remote, for a reader that came after its start. An outdated read needs a record, and a fill
+// may leave none. So if the remote fails, that reader can only get the copy.
+func (f *fill) confirm(ctx context.Context) error {
+	switch now, _, err := f.at.current(ctx, f.key); {
+	case same(now, f.object):
+		return nil
+	case err == nil:
+		return cmp.Or(f.home.refresh(ctx, f.at.bucket, f.key, answerMax), errAgain)
+	default:
+		waiting, cancel := context.WithTimeout(ctx, catchUpMax)
+		defer cancel()
+		if flow.Wait(waiting, f.settled) && f.storeErr == nil {
+			return errAgain
+		}
+		return err
+	}
 }
 
 func (f *fill) enter() (ok bool) {

@@ -78,12 +78,6 @@ func (h *home) find(ctx context.Context, b *ais.Bucket, key string) (ais.ObjectR
 		} else if !h.bypasses(err) {
 			return nil, nil, err
 		}
-		if f := h.keys.filling(keyID{b.ID, key}); f != nil { // it may leave no record, so it must not be outdated
-			err := f.checks.run(ctx, func() error { return h.refresh(ctx, b, key, answerMax) })
-			if err != nil && h.keys.filling(keyID{b.ID, key}) == f {
-				return nil, nil, err
-			}
-		}
 		if f, failed := h.join(ctx, b, key, !ais.IsKind(err, ais.NotFound)); !errors.Is(failed, errAgain) {
 			return nil, f, blame(err, failed)
 		}
