@@ -54,6 +54,9 @@ func cacheKeepsUnseenContent(b *cachedBucket) {
 		"tagged":   func(key string) { b.want(200, b.s3("PUT", key+"?tagging", []byte(cacheTags))) },
 		"refilled": refill,
 		"twice":    func(key string) { b.evictInAnOutage(1); refill(key); b.completes(1, b.job("evict")); refill(key) },
+		"self-copy": func(key string) {
+			b.want(200, b.s3("PUT", key, nil, "X-Amz-Copy-Source", "/deleting/"+key, "X-Amz-Metadata-Directive", "REPLACE", "If-Match", b.etag(key)))
+		},
 		"failed-write": func(key string) {
 			b.want(400, b.s3("PUT", key, []byte("x"), "If-Match", b.etag(key), "Content-Md5", contentMD5(nil)))
 		},
@@ -76,7 +79,7 @@ func cacheKeepsUnseenContent(b *cachedBucket) {
 	b.want(400, b.s3("POST", path, completion))
 	b.wantConflict("parts", latest)
 	b.want(200, b.s3("POST", path, completion, "If-Match", b.etag("parts")))
-	b.want(204, b.s3("DELETE", "parts", nil))
+	b.want(400, b.s3("DELETE", "parts", nil))
 
 	_, latest = b.outdate("limit")
 	mustSucceed(b.t, b.change(api.BucketChange{BackendSize: new(int64(10))}))

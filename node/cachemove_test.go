@@ -89,5 +89,5 @@ func cacheEndsAConflict(b *cachedBucket) {
 		etag := b.want(200, b.s3("GET", "key", nil)).Header.Get("Etag")
 		b.want(status, b.s3("PUT", "key", []byte("updated"), "If-Match", etag))
 	}
-	b.want(204, b.s3("DELETE", "key", nil))
+	b.wantConflict("key", []byte("updated"))
 }

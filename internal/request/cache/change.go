@@ -23,10 +23,9 @@ type write struct {
 	*backend
 	home       *home
 	key        string
-	effect     effect
 	unlock     func()
 	conditions http.Header // by which the remote repeats the check
-	conflict   *ais.Object // its placeholder, which stays until the content is destroyed
+	conflict   *ais.Object // its placeholder, which only a delete removes: a new object may include the hidden content
 	stamp      ais.Stamp   // orders the event of the change
 	written    string      // the ETag of the new object, once the remote has it
 }
@@ -39,12 +38,12 @@ func (h *home) beginWrite(ctx context.Context, b *ais.Bucket, key string, k ais.
 	if err := h.Ready(b, key, true); err != nil {
 		return nil, err
 	}
-	w := &write{home: h, key: key, effect: e, conditions: http.Header{}}
+	w := &write{home: h, key: key, conditions: http.Header{}}
 	if w.unlock, err = h.keys.lock(ctx, keyID{b.ID, key}); err != nil {
 		return nil, err
 	}
 	if w.backend, err = h.cache.connect(ctx, b, key); err == nil {
-		err = w.prepare(ctx, k)
+		err = w.prepare(ctx, k, e)
 	}
 	if err != nil {
 		w.unlock()
@@ -52,7 +51,7 @@ func (h *home) beginWrite(ctx context.Context, b *ais.Bucket, key string, k ais.
 	return w, err
 }
 
-func (w *write) prepare(ctx context.Context, k ais.Condition) error {
+func (w *write) prepare(ctx context.Context, k ais.Condition, e effect) error {
 	h, b := w.home, w.bucket
 	record, unknown := h.records.lookup(ctx, b, w.key)
 	if repeat := (ais.Condition{IfNotAfter: k.IfNotAfter}); !repeat.IsZero() { // only local objects have stamps
@@ -62,7 +61,7 @@ func (w *write) prepare(ctx context.Context, k ais.Condition) error {
 			return err
 		}
 	}
-	blind := w.effect == destroys && (len(k.IfMatch) == 0 || k.IfMatchAny)
+	blind := e == destroys && (len(k.IfMatch) == 0 || k.IfMatchAny)
 	if record != nil || unknown != nil || !k.IsZero() { // before the drop: the copy must outlast a write while the remote is down
 		now, etag, err := w.current(ctx, w.key)
 		if err != nil {
@@ -81,7 +80,9 @@ func (w *write) prepare(ctx context.Context, k ais.Condition) error {
 	}
 	if record != nil {
 		err := h.records.change(ctx, b, w.key, func(record *ais.Object) (err error) {
-			w.conflict, err = h.records.drop(ctx, w.backend, record, "")
+			if w.conflict, err = h.records.drop(ctx, w.backend, record, ""); w.conflict == record { // each write needs its own stamp
+				w.conflict, err = h.records.replace(ctx, b, record, content{})
+			}
 			return err
 		})
 		switch {
@@ -113,9 +114,6 @@ func (w *write) check(k *ais.Condition, now *ais.Object, etag string) error {
 // end frees the key, and returns the outcome of the write. If the key has got another home meanwhile, that may have fetched
 // the old object.
 func (w *write) end(ctx context.Context, err error) error {
-	if err == nil && w.conflict != nil && w.effect == destroys {
-		_ = w.home.records.remove(ctx, w.bucket, w.conflict) // the new copy may have replaced it; if it stays, nothing is lost
-	}
 	w.unlock()
 	switch {
 	case ais.NounOf(err) == remote.NounChanged && w.conditions.Get("If-Match") != "":
@@ -128,7 +126,9 @@ func (w *write) end(ctx context.Context, err error) error {
 		return nil
 	}
 	q := newOrder(actionRefresh, w.bucket, w.key)
-	q.Written = w.written
+	if w.conflict == nil {
+		q.Written = w.written
+	}
 	if _, err := w.cache.ask(ctx, w.bucket, q); err != nil {
 		return ais.Errorf(ais.Unavailable, "write outcome unknown: %w", err)
 	}

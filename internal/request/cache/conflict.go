@@ -50,7 +50,7 @@ func conflicts(record, now *ais.Object) bool {
 
 func conflictError(b *ais.Bucket) error {
 	return ais.Errorf(ais.Invalid, "the object was left unchanged: the backend has newer content than a client may have read from the cache; "+
-		"read it again and send its ETag in If-Match, as 'ais mv' does, or allow its loss with 'ais start evict %s --forget --names KEY'", b.Name)
+		"read it again and send its ETag in If-Match, or ask an operator to run 'ais start evict %s --forget' for this key", b.Name)
 }
 
 // records reads and ends the records of this home's keys. A change fails with Precondition if the key was written since its lookup.

@@ -38,7 +38,7 @@ func (h *home) Put(ctx context.Context, r *ais.PutRequest) (*ais.Object, error) 
 	from, to := io.Pipe()
 	sent := make(chan struct{})
 	store.Go(func() {
-		stored, _ = h.store(ctx, w.backend, r.Name, r.Size, from, len(r.Declared.Encryption) > 0, false, func() (*ais.Object, error) {
+		stored, _ = h.store(ctx, w.backend, r.Name, r.Size, from, len(r.Declared.Encryption) > 0, w.conflict != nil, func() (*ais.Object, error) {
 			if <-sent; made == nil {
 				return nil, errAgain
 			}
@@ -109,7 +109,10 @@ func (h *home) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteResu
 	if err != nil {
 		return ais.DeleteResult{}, err
 	}
-	return ais.DeleteResult{Existed: true, Modified: w.stamp}, w.end(ctx, w.remote.DeleteIf(ctx, w.prefix+r.Name, w.conditions.Get("If-Match")))
+	if err = w.remote.DeleteIf(ctx, w.prefix+r.Name, w.conditions.Get("If-Match")); err == nil && w.conflict != nil {
+		_ = h.records.remove(ctx, r.Bucket, w.conflict) // else the next write or evict does
+	}
+	return ais.DeleteResult{Existed: true, Modified: w.stamp}, w.end(ctx, err)
 }
 
 // Amend implements local.Target. Only tags can be changed.
