@@ -514,6 +514,7 @@ func cacheLimit(b *cachedBucket) {
 	b.awaitCopies("a b c d e f")
 	mustSucceed(b.t, b.change(api.BucketChange{BackendSize: new(int64(350_000))}))
 	b.awaitCopies("a b c")
+	b.awaitRecords("a b c")
 	b.wantBody(b.seed("huge", 9<<20), b.s3("GET", "huge", nil))
 	b.wantRequests("RANGE huge", 0)
 	content := randomContent(1 << 20)

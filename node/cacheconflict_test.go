@@ -95,6 +95,11 @@ func (b *cachedBucket) wantRecords(want string) {
 	}
 }
 
+func (b *cachedBucket) awaitRecords(want string) {
+	b.t.Helper()
+	b.awaitKeys(api.ListQuery{Cached: true, Versions: true}, want)
+}
+
 // cacheInventsNoConflict overwrites objects that no copy has hidden.
 func cacheInventsNoConflict(b *cachedBucket) {
 	for key, between := range map[string]func(key string){
@@ -133,8 +138,11 @@ func cacheHidesPlaceholders(b *cachedBucket) {
 	}
 	b.awaitCopies("0 1 2 3")
 	b.seed("1", 100)
-	b.evictInAnOutage(4)
+	b.set(func() { b.down = true })
+	b.completes(4, b.job("evict"))
 	b.wantRecords("0 1 2 3")
+	b.want(503, b.s3("GET", "0", nil))
+	b.set(func() { b.down = false })
 	for _, n := range b.nodes {
 		if got := b.want(200, b.send(n, "HEAD", "/placeholders/0", nil)).ContentLength; got != 3 {
 			b.t.Errorf("got a size of %d, want 3", got)
@@ -145,6 +153,7 @@ func cacheHidesPlaceholders(b *cachedBucket) {
 	if got := b.want(200, b.s3("GET", "?cached=true&max-keys=1", nil)).body; !bytes.Contains(got, []byte("<Key>3<")) {
 		b.t.Errorf("the first page is %s, want the copy", got)
 	}
+	b.awaitRecords("1 3")
 	b.completes(1, b.job("evict"))
 	b.wantRecords("1")
 	wantRefusal(b.t, b.change(api.BucketChange{Backend: new("")}), "--forget")

@@ -281,8 +281,13 @@ func (b *cachedBucket) keys(q api.ListQuery) string {
 
 func (b *cachedBucket) awaitCopies(want string) {
 	b.t.Helper()
+	b.awaitKeys(api.ListQuery{Cached: true}, want)
+}
+
+func (b *cachedBucket) awaitKeys(q api.ListQuery, want string) {
+	b.t.Helper()
 	cacheEventually(b.t, "the copies", func() error {
-		if got := b.keys(api.ListQuery{Cached: true}); got != want {
+		if got := b.keys(q); got != want {
 			return fmt.Errorf("got %q, want %q", got, want)
 		}
 		return nil

@@ -22,8 +22,8 @@ const ParameterForget = "forget"
 // parameterUntil limits an automatic job to the copies that were made at or before a time, in Unix nanoseconds.
 const parameterUntil = "until"
 
-// evictsAtOnce is how many copies are deleted together, so that they share disk syncs and wait for the backend together.
-const evictsAtOnce = 64
+// evictsAtOnce is how many copies are deleted together, so that they share disk syncs.
+const evictsAtOnce = 32
 
 // evictor is the kind on one node.
 type evictor struct {
@@ -60,20 +60,22 @@ func (e *evictor) work(ctx context.Context, env *job.Env, t *job.Task) error {
 			return job.Refuse(ais.Invalid, "malformed time %.40q", text)
 		}
 	}
+	forget := t.Job.Parameters[ParameterForget] != ""
 	return job.EachBucket(ctx, env, t, (*ais.Bucket).Cached, func(scan *job.Scan) error {
-		pass := eviction{copies: e.Copies, task: t, bucket: scan.Bucket, until: until}
 		scan.Partial = true // a job that waits for an absent node would hold up all eviction
 		err := scan.Versions(ctx, keys.prefix, func(page []ais.ListEntry, _ bool) (done string, err error) {
 			err = flow.Each(ctx, evictsAtOnce, page, func(ctx context.Context, entry ais.ListEntry) error {
-				if !keys.has(entry.Name) {
+				if !keys.has(entry.Name) || !forget && ais.IsCachePlaceholder(entry.StorageClass) {
 					return nil
 				}
-				switch err := pass.evict(ctx, &entry); {
+				switch evicted, err := e.Copies.Evict(ctx, scan.Bucket, entry.Name, until, forget); {
 				case scan.Omitted && ais.IsKind(err, ais.Unavailable): // only the absent node can tell
 				case err != nil && job.General(err):
 					return err
 				case err != nil:
 					t.Leave(entry.Name, err)
+				case evicted:
+					t.Done(1, entry.Size)
 				}
 				return nil
 			})
@@ -82,6 +84,9 @@ func (e *evictor) work(ctx context.Context, env *job.Env, t *job.Task) error {
 			}
 			return page[len(page)-1].Name, nil
 		})
+		if !forget {
+			e.compare(ctx, env, t, scan.Bucket, keys)
+		}
 		if err == nil && scan.Omitted && !job.Automatic(t.Job) {
 			t.Leave(scan.Bucket.Name, errors.New("a node or a disk is unavailable, and its copies remain; evict again when it is back"))
 		}
@@ -89,30 +94,10 @@ func (e *evictor) work(ctx context.Context, env *job.Env, t *job.Task) error {
 	})
 }
 
-// eviction is one pass over this target's keys of a bucket.
-type eviction struct {
-	copies Copies
-	task   *job.Task
-	bucket *ais.Bucket
-	until  int64
-	down   atomic.Bool // the backend has failed, so the placeholders are left to the next job
-}
-
-func (e *eviction) evict(ctx context.Context, entry *ais.ListEntry) error {
-	if entry.StorageClass == ais.ClassCacheConflict && job.Automatic(e.task.Job) { // it would cost a request in every job
-		return nil
+// compare clears the placeholders that a job has left. Only a job that somebody has started waits for the backend.
+func (e *evictor) compare(ctx context.Context, env *job.Env, t *job.Task, b *ais.Bucket, keys selection) {
+	now := func(ctx context.Context) error { return e.Copies.Compare(ctx, b, keys.prefix, keys.has) }
+	if job.Automatic(t.Job) || env.WhileUp(ctx, t, nil, now) != nil {
+		e.Copies.CompareLater(b.ID)
 	}
-	evicted, err := e.copies.Evict(ctx, e.bucket, entry.Name, e.until, e.task.Job.Parameters[ParameterForget] == "true")
-	if evicted {
-		e.task.Done(1, entry.Size)
-	}
-	if err != nil || e.down.Load() || !evicted && !ais.IsCachePlaceholder(entry.StorageClass) {
-		return err
-	}
-	defer e.task.Pulse()
-	if err := e.copies.Compare(ctx, e.bucket, entry.Name); ais.NounOf(err) != ais.NounBackend {
-		return err
-	}
-	e.down.Store(true)
-	return nil
 }

@@ -26,8 +26,10 @@ type Copies interface {
 	// Evict replaces such a copy by a placeholder if it was made at or before a time, and reports whether it did. With forget the
 	// key keeps no placeholder.
 	Evict(ctx context.Context, b *ais.Bucket, key string, until int64, forget bool) (bool, error)
-	// Compare deletes the placeholder of one of this target's keys, unless the backend has other content than its copy had.
-	Compare(ctx context.Context, b *ais.Bucket, key string) error
+	// Compare deletes this target's placeholders of the selected keys under a prefix, unless the backend has other content.
+	Compare(ctx context.Context, b *ais.Bucket, prefix string, selected func(key string) bool) error
+	// CompareLater does that for a whole bucket in the background, until it succeeds.
+	CompareLater(id ais.BucketID)
 }
 
 // Disks are this target's disks.

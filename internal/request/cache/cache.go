@@ -35,6 +35,8 @@ type Cache struct {
 	counters sync.Map             // ais.BucketID to *counters
 	spare    atomic.Int64         // what is left of Config.WindowBytes
 
+	comparisons passes
+
 	life context.Context // of fills, which outlast the request that began them
 	stop context.CancelFunc
 	mu   struct {
@@ -45,7 +47,7 @@ type Cache struct {
 
 // New returns a cache that works until Run returns.
 func New(ctx context.Context, config Config) *Cache {
-	c := &Cache{config: config}
+	c := &Cache{config: config, comparisons: passes{wanted: map[ais.BucketID]bool{}}}
 	c.life, c.stop = context.WithCancel(context.WithoutCancel(ctx))
 	c.spare.Store(config.WindowBytes)
 	return c
@@ -61,7 +63,7 @@ func (c *Cache) Run(ctx context.Context) error {
 	return nil
 }
 
-// start runs a fill, unless the node is stopping.
+// start runs a fill or a comparison, unless the node is stopping.
 func (c *Cache) start(run func()) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -2,13 +2,9 @@ package cache
 
 import (
 	"context"
-	"time"
 
 	"github.com/ais/ais"
 )
-
-// compareMax is how long an eviction waits for the remote.
-const compareMax = 5 * time.Second
 
 // This node must be the home of the keys that the methods in this file get. Times are Unix nanoseconds.
 
@@ -50,27 +46,4 @@ func (c *Cache) Evict(ctx context.Context, b *ais.Bucket, key string, until int6
 		return err
 	})
 	return evicted, err
-}
-
-// Compare deletes the placeholder of a key unless the remote has other content, or fails for that object.
-func (c *Cache) Compare(ctx context.Context, b *ais.Bucket, key string) error {
-	h, err := c.own()
-	if err != nil {
-		return err
-	}
-	at, err := c.connect(ctx, b, key)
-	if err != nil {
-		return err
-	}
-	at.patience = compareMax
-	err = h.records.change(ctx, b, key, func(record *ais.Object) (err error) {
-		if isPlaceholder(record) {
-			_, err = h.records.drop(ctx, at, record, "")
-		}
-		return err
-	})
-	if refused(err) {
-		return nil
-	}
-	return err
 }
