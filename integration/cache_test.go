@@ -294,7 +294,7 @@ func BenchmarkCacheWarm(b *testing.B) {
 		name        string
 		size, reads int
 	}{{"4KiB", 4 << 10, 5000}, {"1MiB", 1 << 20, 1000}} {
-		const keys = 100
+		keys := c.reads / 2 // with few keys, the share that the first node has to forward differs between the buckets
 		for i := range keys {
 			key := fmt.Sprint(c.name, "/", i)
 			importPut(b, r.local, "ordinary", key, string(r.seed(key, c.size)), minio.PutObjectOptions{})
