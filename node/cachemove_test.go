@@ -80,6 +80,11 @@ func cacheLooksCheaply(b *cachedBucket) {
 	b.want(200, b.s3("HEAD", "key", nil))
 	b.wantBody(content, b.s3("GET", "key", nil))
 	b.wantRequests("GET key", 1)
+
+	b.want(204, b.far("DELETE", "key", nil))
+	b.want(503, b.s3("HEAD", "key", nil, "User-Agent", "rclone/v1.60.1")) // after a 200 it would delete its source without an upload
+	b.set(func() { b.down = false })
+	b.want(404, b.s3("HEAD", "key", nil, "User-Agent", "rclone/v1.60.1"))
 }
 
 // cacheEndsAConflict repeats a read and a conditional write, as a client does that updates an object.

@@ -124,18 +124,19 @@ func (r *request) headObject() error {
 	if err != nil {
 		return err
 	}
-	if err := gate.BeforeMove(r.caller, r.on(v)); err != nil {
+	on := r.on(v)
+	if err := gate.BeforeMove(r.caller, &on); err != nil {
 		return err
 	}
 	var o *ais.Object
 	var parts ais.ObjectReader
 	if r.args.Has("partNumber") { // where the parts begin is known to the reader only
-		if parts, err = r.caller.Open(string(r.op.action), r.on(v)); err == nil {
+		if parts, err = r.caller.Open(string(r.op.action), on); err == nil {
 			defer parts.Close()
 			o = parts.Object()
 		}
 	} else {
-		o, err = r.caller.Stat(string(r.op.action), r.on(v))
+		o, err = r.caller.Stat(string(r.op.action), on)
 	}
 	if err != nil {
 		return r.reading(err, v)

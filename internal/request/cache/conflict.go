@@ -49,7 +49,7 @@ func conflicts(record, now *ais.Object) bool {
 }
 
 func conflictError(b *ais.Bucket) error {
-	return ais.Errorf(ais.Invalid, "the object was left unchanged: the backend has newer content than a client may have read from the cache; "+
+	return ais.Errorf(ais.Invalid, "the object was left unchanged: the backend may have newer content than a client has read from the cache; "+
 		"read it again and send its ETag in If-Match, or ask an operator to run 'ais start evict %s --forget' for this key", b.Name)
 }
 

@@ -12,8 +12,7 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 )
 
-// Clients plan their transfers by a listing or a HEAD. Both drop an outdated copy, so that a download has the listed size, and so that
-// no upload is skipped because only the copy equals the file.
+// Clients plan their transfers by a listing or a HEAD. Both drop an outdated copy, so that a download has the expected size.
 
 const (
 	reviewMax     = 2 * time.Second // how long Review waits for the remote

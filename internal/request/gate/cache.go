@@ -3,6 +3,7 @@ package gate
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/ais/ais"
 )
@@ -62,14 +63,20 @@ func refresh(c *Caller, on Resource) error {
 	return cache.Refresh(c.ctx, on.Bucket, on.Key)
 }
 
-// BeforeMove prepares a read that may be the first step of a move. A caller that may delete an object of a cached bucket
+// BeforeMove prepares a HEAD that may be the first step of a move. A caller that may change an object of a cached bucket
 // is not given an outdated copy of it while the backend answers. Nor is one whose permission cannot be decided now.
-func BeforeMove(c *Caller, on Resource) error {
-	if !on.Bucket.Cached() || on.Latest {
+//
+// rclone never is. If the HEAD matches the source of a move, it deletes the source and sends no write that could be refused.
+func BeforeMove(c *Caller, on *Resource) error {
+	if !on.Bucket.Cached() {
 		return nil
 	}
+	on.Latest = on.Latest || strings.HasPrefix(c.fact("aws:useragent"), "rclone/")
+	denied := func(action string) bool {
+		return ais.IsKind(c.decide(action, Resource{Bucket: on.Bucket, Key: on.Key}), ais.Denied)
+	}
 	cache, ok := c.gate.config.Objects.(Cache)
-	if !ok || ais.IsKind(c.decide(DeleteObject, Resource{Bucket: on.Bucket, Key: on.Key, Remote: on.Remote}), ais.Denied) {
+	if !ok || on.Latest || denied(DeleteObject) && denied(PutObject) {
 		return nil
 	}
 	err := cache.Review(c.ctx, on.Bucket, on.Key)

@@ -29,6 +29,7 @@ func (r *reviewCounter) Review(context.Context, *ais.Bucket, string) error {
 func TestOnlyADenialSkipsTheReviewBeforeAMove(t *testing.T) {
 	for statement, want := range map[string]int{
 		`"Action":"s3:GetObject"`:    0,
+		`"Action":"s3:PutObject"`:    1,
 		`"Action":"s3:DeleteObject"`: 1,
 		`"Action":"s3:*","Condition":{"StringEquals":{"s3:ExistingObjectTag/k":"v"}}`: 1,
 	} {
@@ -37,7 +38,7 @@ func TestOnlyADenialSkipsTheReviewBeforeAMove(t *testing.T) {
 		c.Reset(t.Context(), auth.Identity{}, Recorded{}, time.Now())
 		b := &ais.Bucket{ID: 1, Name: "b", Properties: map[string]string{ais.PropertyBackend: "remote/b",
 			access.PolicyProperty: `{"Statement":{"Effect":"Allow","Principal":"*","Resource":"arn:aws:s3:::b/*",` + statement + `}}`}}
-		if err := BeforeMove(c, Resource{Bucket: b, Key: "key"}); err != nil || cache.reviews != want {
+		if err := BeforeMove(c, &Resource{Bucket: b, Key: "key"}); err != nil || cache.reviews != want {
 			t.Errorf("%s: got %d reviews, %v; want %d", statement, cache.reviews, err, want)
 		}
 	}
