@@ -90,6 +90,20 @@ func TestASetIsNotReplacedByOneAsLarge(t *testing.T) {
 	})
 }
 
+// No store ever refers to the new set, so none announces its release.
+func TestASetWhoseObjectsAreDeletedWhileItIsMadeIsFreed(t *testing.T) {
+	inBubble(t, 1, func(t *testing.T, r *rig) {
+		r.delete(everyThird)
+		r.encoded = func() { r.delete(func(i int) bool { return !everyThird(i) }) }
+		if r.must(r.compact(thorough())); r.made != 2 {
+			t.Fatalf("%d sets were made, want 2", r.made)
+		}
+		if r.owner.look(t.Context()); r.used() != 0 {
+			t.Errorf("the sets %v are left after a survey", r.Led())
+		}
+	})
+}
+
 func TestWithoutRoomNothingChanges(t *testing.T) {
 	inBubble(t, 2, func(t *testing.T, r *rig) {
 		r.delete(everyThird)

@@ -102,7 +102,7 @@ func (r *Recoder) Due() (reason string, percent int) {
 	return "", 0
 }
 
-// Run keeps Due current until ctx ends.
+// Run keeps Due current, and has unused sets freed, until ctx ends.
 func (r *Recoder) Run(ctx context.Context) {
 	for pause := surveyLeast; ; {
 		if !flow.Pause(ctx, pause, r.wake) {
@@ -137,6 +137,7 @@ func (r *Recoder) look(ctx context.Context) (quiet bool) {
 	if err != nil {
 		return true
 	}
+	r.announceUnused(sets)
 	count, worst := 0, 0.0
 	for _, g := range r.rules(pack.CompactRequest{}).choose(sets) {
 		count, worst = count+len(g.sets), max(worst, waste(g.sets[0], g.goal.copies))
@@ -145,6 +146,19 @@ func (r *Recoder) look(ctx context.Context) (quiet bool) {
 		r.due.Store(&due{fmt.Sprintf("coded sets to compact: %d, up to %.0f%% unused", count, 100*worst), int(100 * worst)})
 	}
 	return len(sets) > 0 && !slices.ContainsFunc(sets, func(s *set) bool { return time.Since(s.changed) < surveyMost })
+}
+
+// announceUnused has the holders check the sets that no target refers to. Stores announce only what they release, and
+// none has referred to a set whose objects were deleted while it was made.
+func (r *Recoder) announceUnused(sets []*set) {
+	if len(r.c.View().Map().OutUnsettled()) > 0 { // each check would read the set; holders check all when the map settles
+		return
+	}
+	for _, s := range sets {
+		if len(s.users) == 0 {
+			r.c.Sets.Released(s.id.Volume(0))
+		}
+	}
 }
 
 func (r *Recoder) rules(q pack.CompactRequest) *rules {

@@ -40,6 +40,7 @@ type rig struct {
 	objects map[string][]byte // nil: deleted
 	tooFew  bool              // the cluster is too small for any set
 	lacking int               // shards of every set
+	encoded func()            // if set, runs before the stores are pointed into a new set
 
 	mu       sync.Mutex
 	sets     map[ais.SetID][][]byte
@@ -282,6 +283,9 @@ func (r *rig) BodySize(set ais.SetID) (int64, error) {
 }
 
 func (r *rig) Encode(_ context.Context, p coded.Plan, _ func(int64)) error {
+	if r.encoded != nil {
+		defer r.encoded()
+	}
 	r.grown = r.grown || p.Grows
 	return r.store(p.Set, p.Size, r.owner.c.Plans.Find(p.Set).ReadAt)
 }
@@ -297,7 +301,10 @@ func (r *rig) Hold(ctx context.Context, set ais.SetID) error {
 	return r.Confirm(ctx, set, shapeOf(set).data)
 }
 
-func (r *rig) Released(ais.VolumeID) {}
+func (r *rig) Released(v ais.VolumeID) {
+	set, _ := v.Shard()
+	r.Free(r.t.Context(), []ais.SetID{set})
+}
 
 func (r *rig) OutMayNeed(context.Context, ais.SetID) bool { return r.outNeeds }
 
