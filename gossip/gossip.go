@@ -106,10 +106,11 @@ func (g *Gossip) runAt(parent context.Context, advertise netip.AddrPort) (err er
 	if err != nil {
 		return err
 	}
-	logs := &logWriter{ctx: context.WithoutCancel(ctx), logger: g.config.Logger, counts: &g.counts, accuse: g.accuse}
+	events := events{ctx, g}
+	logs := &logWriter{ctx: context.WithoutCancel(ctx), logger: g.config.Logger, counts: &g.counts, accuse: events.accuse}
 	settings := g.config.memberlistConfig(g.port, logs)
 	hooks := (*hooks)(g)
-	settings.Delegate, settings.Events, settings.Alive, settings.Ping = hooks, hooks, hooks, hooks
+	settings.Delegate, settings.Events, settings.Alive, settings.Ping = hooks, events, hooks, hooks
 	g.port.listen()
 	defer g.port.wait()
 	g.list, err = memberlist.Create(settings)

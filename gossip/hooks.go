@@ -13,7 +13,6 @@ type hooks Gossip
 
 var (
 	_ memberlist.Delegate      = (*hooks)(nil)
-	_ memberlist.EventDelegate = (*hooks)(nil)
 	_ memberlist.AliveDelegate = (*hooks)(nil)
 	_ memberlist.PingDelegate  = (*hooks)(nil)
 )
@@ -61,23 +60,6 @@ func memberMeta(n *memberlist.Node) (Meta, error) {
 		err = ais.Errorf(ais.Invalid, "gossip: member %q identifies itself as %v", n.Name, m.Node)
 	}
 	return m, err
-}
-
-func (h *hooks) NotifyJoin(n *memberlist.Node)   { h.alive(n) }
-func (h *hooks) NotifyUpdate(n *memberlist.Node) { h.alive(n) }
-
-func (h *hooks) alive(n *memberlist.Node) {
-	if m, err := memberMeta(n); err == nil {
-		address := n.Address()
-		h.gossip().publish(func(r *roster, now time.Time) (Hint, bool) { return r.alive(now, m, address) })
-	}
-}
-
-// NotifyLeave: memberlist holds a node for dead, or heard that it left.
-func (h *hooks) NotifyLeave(n *memberlist.Node) {
-	if id, err := ais.ParseNodeID(n.Name); err == nil {
-		h.gossip().publish(func(r *roster, now time.Time) (Hint, bool) { return r.lost(now, id) })
-	}
 }
 
 // NotifyMsg takes a notice of another node, and passes it on if it is news.

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hashicorp/memberlist"
+
 	"github.com/ais/ais/internal/testport"
 )
 
@@ -32,4 +34,25 @@ func TestAdvertisedNameIsResolvedAgain(t *testing.T) {
 		m, _ := a.member(2)
 		return m.Gossip == b.address() && sees(a, 2)() && sees(b, 1)()
 	})
+}
+
+func TestOnlyTheRunningInstanceReportsFailures(t *testing.T) {
+	g := &Gossip{hints: make(chan Hint, HintsMax)}
+	g.mu.roster = newRoster(1)
+	peer := Meta{Node: 2, Epoch: 1}
+	g.mu.roster.alive(time.Now(), peer, "127.0.0.1:1")
+	report := func(ctx context.Context) Liveness {
+		e := events{ctx, g}
+		e.accuse(peer.Node)
+		e.NotifyLeave(&memberlist.Node{Name: peer.Node.String()})
+		return g.Members()[0].Liveness
+	}
+	ended, end := context.WithCancel(t.Context())
+	end()
+	if got := report(ended); got != Alive {
+		t.Errorf("after the report of an ended instance the peer is %s, want alive", got)
+	}
+	if got := report(t.Context()); got != Dead {
+		t.Errorf("after the report of the running instance the peer is %s, want dead", got)
+	}
 }
