@@ -240,9 +240,13 @@ func (t *Target) homeOn(m *cmap.Map, on *mount, copies int) *ais.SlotSet {
 }
 
 // ReadPlanned reads from a data shard that is planned here, at an offset of the file that it becomes. It is NotFound where the plan
-// is not known any more.
+// is not known any more. An empty read only asks whether the plan exists, and does not delay its expiry.
 func (t *Target) ReadPlanned(set ais.SetID, shard int, p []byte, off int64) error {
-	x := t.packs.Use(set)
+	find := t.packs.Use
+	if len(p) == 0 {
+		find = t.packs.Find
+	}
+	x := find(set)
 	if x == nil {
 		return ais.Errorf(ais.NotFound, "coded set %s is not planned on this node", set)
 	}

@@ -245,7 +245,9 @@ func TestAnAbandonedPlanEnds(t *testing.T) {
 			c.must(flow.Sleep(t.Context(), packing.IdleMost-purgeEvery))
 			c.must(home.ReadPlanned(set, 0, make([]byte, 1), 8192))
 		}
-		c.must(flow.Sleep(t.Context(), packing.IdleMost+2*purgeEvery))
+		c.must(flow.Sleep(t.Context(), packing.IdleMost-purgeEvery))
+		c.must(home.ReadPlanned(set, 0, nil, 8192)) // as a survey does
+		c.must(flow.Sleep(t.Context(), 3*purgeEvery))
 		if home.Refers([]ais.SetID{set})[0] {
 			t.Error("the plan outlives its job")
 		}
