@@ -226,6 +226,9 @@ func (r *Report) Print(w io.Writer) error {
 	for _, n := range r.Notes {
 		fmt.Fprintf(w, "note: %s\n", n)
 	}
+	if len(r.Violations) > 0 {
+		fmt.Fprintf(w, "first violation: %s: %s\n", r.Violations[0].Kind, r.Violations[0].Message)
+	}
 	if r.Dir != "" {
 		fmt.Fprintf(w, "data and logs of the nodes: %s\n", r.Dir)
 	}
