@@ -164,16 +164,6 @@ func (h *Held) Settled() bool {
 // InSync reports whether this home has every acknowledged write of the slot.
 func (h *Held) InSync() bool { return h.t.disks.InSync(h.o.s.slot, h.o.copies) }
 
-// Fresh reports whether this home has stored or deleted a layer since it took over the slot. That record is on all
-// replicas, and newer than any that another node can hold of the layer.
-func (h *Held) Fresh(number uint64) (bool, error) {
-	h.o.s.mu.Lock()
-	l := looking{t: h.t, since: h.o.s.since}
-	h.o.s.mu.Unlock()
-	items, err := h.o.lead.NameItems(h.o.bucket.ID, h.o.name)
-	return slices.ContainsFunc(itemsOf(items), func(it replica.Item) bool { return it.Version == layerVersion(number) && l.ownTenure(&it) }), err
-}
-
 // Top returns the newest layer, and false if the key has none.
 func (h *Held) Top() (Layer, bool, error) {
 	if h.found != nil {

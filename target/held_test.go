@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/cmap"
 )
 
 func readLayer(ctx context.Context, t *Target, b *ais.Bucket, key string, atMost uint64) (got []byte, err error) {
@@ -111,39 +110,6 @@ func TestHoldShowsNoValueThatABackfillReplaces(t *testing.T) {
 			t.Errorf("read %q, and after the backfill %q, %v", first, later, err)
 		}
 	})
-}
-
-// Once neither node is in sync, the write on node 2 cannot be told from an acknowledged one.
-func TestFreshLayerOutlastsAnInterruptedWrite(t *testing.T) {
-	for writeBack, want := range map[bool]string{false: "unacknowledged", true: "old"} {
-		runScript(t, 2, 2, func(s *script) {
-			hold := func(use func(*Held) error) {
-				if err := s.nodes[1].target.Hold(s.ctx, s.b, s.key, use); err != nil {
-					t.Fatal(err)
-				}
-			}
-			s.abandonWrite()
-			if writeBack {
-				hold(func(h *Held) error { return h.Put(s.ctx, 0, content("old", 4096)) })
-			}
-			for layer, want := range []bool{writeBack, false} {
-				hold(func(h *Held) error {
-					fresh, err := h.Fresh(uint64(layer))
-					if fresh != want {
-						t.Errorf("layer %d: got fresh %v, want %v", layer, fresh, want)
-					}
-					return err
-				})
-			}
-			s.setState(cmap.Alive, 2)
-			s.setState(cmap.Maintenance, 1)
-			s.setState(cmap.Alive, 1)
-			s.sleep(townLife)
-			if got, err := s.readHeld(2); got != want {
-				t.Errorf("write-back %v: got %q, %v, want %q", writeBack, got, err, want)
-			}
-		})
-	}
 }
 
 func TestHoldSerializesUpdates(t *testing.T) {

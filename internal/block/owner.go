@@ -8,7 +8,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/block/chunk"
 	"github.com/ais/ais/internal/block/scsi"
 	"github.com/ais/ais/internal/program/flow"
 )
@@ -22,7 +21,6 @@ type export struct {
 	revision  ais.ControlIndex
 	ctx       context.Context // of all its units; once it has ended, only a new claim reopens the device
 	close     context.CancelFunc
-	disk      *chunk.Disk
 	unit      *scsi.Unit
 	snapshots map[uint64]*scsi.Unit // by layer
 }
@@ -73,7 +71,7 @@ func (s *Service) reconcile(ctx context.Context, v *control.View) (changed bool)
 			e.ctx, e.close = context.WithCancel(ctx)
 			disk, before := s.Chunks.Open(d), s.before[d.ID]
 			s.surveys.Go(func() { disk.Survey(e.ctx, before) })
-			e.disk, e.unit, s.exports[d.ID] = disk, scsi.NewUnit(e.ctx, disk), e
+			e.unit, s.exports[d.ID] = scsi.NewUnit(e.ctx, disk), e
 			s.config.Log.Info("block device opened", "device", d.ID, "name", d.Name)
 		}
 		if e != nil && e.revision != d.Revision {
@@ -108,7 +106,7 @@ func (s *Service) reconcileSnapshots(e *export, d *control.Device) {
 	}
 	for i := range d.Snapshots {
 		if snapshot := &d.Snapshots[i]; e.snapshots[snapshot.Layer] == nil {
-			e.snapshots[snapshot.Layer] = scsi.NewUnit(e.ctx, e.disk.OpenSnapshot(d, snapshot))
+			e.snapshots[snapshot.Layer] = scsi.NewUnit(e.ctx, s.Chunks.OpenSnapshot(d, snapshot))
 		}
 	}
 }

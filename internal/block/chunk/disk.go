@@ -22,20 +22,19 @@ type Disk struct {
 	chunkSize int64
 	info      scsi.Info
 	merger    merger
-	history   *history
+	history   history
 }
 
 // Open returns a device that this node owns. Its calls fail with scsi.ErrGone once another claim has been applied.
 // The caller must cancel the contexts of all calls before it claims the device again.
 func (c *Client) Open(d *control.Device) *Disk {
 	return &Disk{client: c, by: &ownership{client: c, id: d.ID, owner: d.Owner}, chunkSize: int64(d.ChunkSize),
-		history: &history{state: c.State, device: d.ID, layer: d.Layer},
-		info:    scsi.Info{Size: d.Size, ChunkSize: d.ChunkSize, Serial: d.Serial}}
+		info: scsi.Info{Size: d.Size, ChunkSize: d.ChunkSize, Serial: d.Serial}}
 }
 
-// OpenSnapshot returns a snapshot of the device.
-func (k *Disk) OpenSnapshot(d *control.Device, s *control.DeviceSnapshot) *Disk {
-	return &Disk{client: k.client, by: fixed{d}, base: request{Frozen: true, Layer: s.Layer}, chunkSize: k.chunkSize, history: k.history,
+// OpenSnapshot returns a snapshot, which any node may read.
+func (c *Client) OpenSnapshot(d *control.Device, s *control.DeviceSnapshot) *Disk {
+	return &Disk{client: c, by: fixed{d}, base: request{Frozen: true, Layer: s.Layer}, chunkSize: int64(d.ChunkSize),
 		info: scsi.Info{Size: s.Size, ChunkSize: d.ChunkSize, Serial: d.Serial + "-" + strconv.FormatUint(s.Layer, 10), ReadOnly: true}}
 }
 
@@ -62,39 +61,24 @@ func (k *Disk) split(offset, length int64) []op {
 	return ops
 }
 
-func (k *Disk) request(v verb, ops []op) request {
+func (k *Disk) run(ctx context.Context, v verb, ops []op) error {
 	r := k.base
 	r.Verb, r.Ops = v, ops
-	return r
+	return k.send(ctx, r)
 }
 
-func (k *Disk) run(ctx context.Context, v verb, ops []op) error {
-	return k.send(ctx, k.request(v, ops))
-}
-
-// change counts the chunks of a write or discard in doubts. They stay there if it fails, or if a snapshot has overtaken
-// it: the last attempt then does not replace the earlier ones.
-func (k *Disk) change(ctx context.Context, doubts *doubts, r request) error {
-	before, err := k.by.current(ctx)
-	if err != nil {
+// write leaves the chunks in doubt unless it succeeds.
+func (k *Disk) write(ctx context.Context, ops []op) error {
+	for i := range ops {
+		k.history.doubts.add(ops[i].Chunk, +1)
+	}
+	if err := k.run(ctx, verbWrite, ops); err != nil {
 		return err
 	}
-	for i := range r.Ops {
-		doubts.add(r.Ops[i].Chunk, +1)
-	}
-	if err := k.send(ctx, r); err != nil {
-		return err
-	}
-	if after, err := k.by.current(ctx); err == nil && after.Layer == before.Layer {
-		for i := range r.Ops {
-			doubts.add(r.Ops[i].Chunk, -1)
-		}
+	for i := range ops {
+		k.history.doubts.add(ops[i].Chunk, -1)
 	}
 	return nil
-}
-
-func (k *Disk) write(ctx context.Context, ops []op) error {
-	return k.change(ctx, &k.history.doubts, k.request(verbWrite, ops))
 }
 
 func (k *Disk) send(ctx context.Context, r request) error {
@@ -114,9 +98,7 @@ func (k *Disk) Read(ctx context.Context, offset int64, p []byte) error {
 	for i := range ops {
 		ops[i].into, p = p[:ops[i].Length], p[ops[i].Length:]
 	}
-	r := k.request(verbRead, ops)
-	r.Suspects = k.history.suspects(ops)
-	return k.send(ctx, r)
+	return k.run(ctx, verbRead, ops)
 }
 
 // Write implements scsi.Device.
@@ -138,15 +120,21 @@ func (k *Disk) Write(ctx context.Context, offset int64, p []byte) error {
 
 // Discard implements scsi.Device.
 func (k *Disk) Discard(ctx context.Context, offset, length int64) error {
+	d, err := k.by.current(ctx)
+	if err != nil {
+		return err
+	}
+	state := k.client.State
+	isCertain := k.history.certain(state.Map(), func(chunk uint32) ais.Slot { return state.Slot(d.ID, keyOf(chunk)) })
 	batches := map[bool][]op{}
 	for _, o := range k.split(offset, length) {
-		certain := k.history.certain(o.Chunk)
+		certain := isCertain(o.Chunk)
 		batches[certain] = append(batches[certain], o)
 	}
 	for certain, ops := range batches {
-		r := k.request(verbDiscard, ops)
-		r.Certain = certain
-		if err := k.change(ctx, &k.history.discards, r); err != nil {
+		r := k.base
+		r.Verb, r.Ops, r.Certain = verbDiscard, ops, certain
+		if err := k.send(ctx, r); err != nil {
 			return err
 		}
 	}

@@ -40,12 +40,11 @@ func TestDiskMatchesModel(t *testing.T) {
 					r.trimAll()
 				default:
 					r.locked(func() { r.unsettled = !r.unsettled })
-					r.takeOver()
 				}
 				what, d := fmt.Sprintf("seed %d, step %d", seed, step), r.device(r.id)
 				r.wantContent(what, k, content)
 				for i := range d.Snapshots {
-					r.wantContent(what+", snapshot "+d.Snapshots[i].Name, r.clients[2].Open(d).OpenSnapshot(d, &d.Snapshots[i]), frozen[d.Snapshots[i].Name])
+					r.wantContent(what+", snapshot "+d.Snapshots[i].Name, r.clients[2].OpenSnapshot(d, &d.Snapshots[i]), frozen[d.Snapshots[i].Name])
 				}
 			}
 			r.locked(func() { r.unsettled = false })

@@ -9,6 +9,6 @@
 // Bytes beyond the end of a layer, and chunks without one, are zeros.
 //
 // The package keeps no state that matters after a crash: without its memory of interrupted writes it only stores more
-// records. docs/internals/block.md has the safety argument.
+// tombstones. docs/internals/block.md has the safety argument.
 // Home.Run owns the worker goroutines.
 package chunk

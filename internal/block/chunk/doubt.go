@@ -10,32 +10,30 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/rpc"
-	"github.com/ais/ais/target"
 )
 
-// An interrupted write or discard can survive on an absent node, and take effect when that node returns. The owner of a
-// device knows which of its own were interrupted, and asks the homes for those of earlier owners. Only those chunks need
-// a record when they are read, or discarded while they are absent.
+// A chunk that its in-sync home lacks can exist on an absent node only as an interrupted write. The owner of a device knows
+// which of its own writes were interrupted, and asks the homes for those of earlier owners. The discard of any other absent
+// chunk needs no tombstone.
 
 var doubtsCall = rpc.Method[doubtsRequest, doubtsReply]{Path: "/block/doubts"}
 
 // The pause before homes that have not answered are asked again doubles within these bounds.
 const surveyFirst, surveyMax = 250 * time.Millisecond, 30 * time.Second
 
-// class is the low bits of a chunk's index. Counting by class bounds the memory, and errs toward a needless record.
+// class is the low bits of a chunk's index. Counting by class bounds the memory, and errs toward a needless tombstone.
 type class = uint16
 
 const classes = 1 << 16
 
-// doubts counts the changes of a device that are running or have failed. The zero value is ready.
+// doubts counts the writes of a device that are running or have failed. The zero value is ready.
 type doubts struct {
 	mu     sync.Mutex
 	counts map[class]int
 }
 
-// add counts a change when it begins, and with -1 when it has succeeded or was refused.
+// add counts a write when it begins, and with -1 when it has succeeded or was refused.
 func (d *doubts) add(chunk uint32, n int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -106,22 +104,16 @@ func (h *Home) serveDoubts(ctx context.Context, _ ais.NodeID, q doubtsRequest) (
 	return doubtsReply{Classes: h.doubtsOf(q.Device).all()}, nil
 }
 
-// history is what an owner knows about interrupted changes.
+// history is what an owner knows about interrupted writes.
 type history struct {
-	state  *nodestate.State
-	device ais.BucketID
-	layer  uint64 // at the claim: earlier owners have changed no later one
-
-	doubts   doubts   // this owner's writes, and what the homes have reported
-	discards doubts   // this owner's discards, which no later discard has to override
-	heard    sync.Map // ais.NodeID: the targets whose part in earlier ownerships is in doubts
+	doubts doubts
+	heard  sync.Map // ais.NodeID: the targets whose part in earlier ownerships is in doubts
 }
 
 // Survey asks each target for the interrupted writes of earlier owners, until ctx ends. before is a map version that is
 // older than the device, or 0.
 func (k *Disk) Survey(ctx context.Context, before ais.MapVersion) {
 	state := k.client.State
-	first := state.Map() // a node that joins later refuses the tokens of earlier owners
 	for pause := surveyFirst; ctx.Err() == nil; pause = min(2*pause, surveyMax) {
 		d, err := k.by.current(ctx)
 		if err != nil {
@@ -129,7 +121,7 @@ func (k *Disk) Survey(ctx context.Context, before ais.MapVersion) {
 		}
 		m := state.Map()
 		for _, n := range m.Targets() {
-			if _, member := first.Node(n.ID); k.history.silent(n.ID) && (!member || n.State != cmap.Alive && n.Since <= before || k.ask(ctx, d, n.ID)) {
+			if _, heard := k.history.heard.Load(n.ID); !heard && (n.State != cmap.Alive && n.Since <= before || k.ask(ctx, d, n.ID)) {
 				k.history.heard.Store(n.ID, true)
 			}
 		}
@@ -156,33 +148,16 @@ func (k *Disk) ask(ctx context.Context, d *control.Device, id ais.NodeID) bool {
 	return err == nil
 }
 
-func (h *history) silent(id ais.NodeID) bool {
-	_, heard := h.heard.Load(id)
-	return !heard
-}
-
-// surveyed reports whether all former homes of a chunk have answered.
-func (h *history) surveyed(chunk uint32) bool {
-	m := h.state.Map()
-	// A trimmed placement history does not tell which nodes were homes.
-	unknown := m.Everyone() != nil || m.Cut() != m.Settled() && slices.ContainsFunc(m.Targets(), func(n *cmap.Node) bool { return h.silent(n.ID) })
-	silentHome := func(g cmap.Group) bool { return len(g.Nodes) > 0 && h.silent(g.Nodes[0]) }
-	return !unknown && !slices.ContainsFunc(m.Groups(h.state.Slot(h.device, keyOf(chunk)), 1), silentHome)
-}
-
-// certain reports whether no node can hold an interrupted write of a chunk.
-func (h *history) certain(chunk uint32) bool { return h.surveyed(chunk) && !h.doubts.has(chunk) }
-
-// suspects returns the chunks of which a node may hold an interrupted change.
-func (h *history) suspects(ops []op) (all []suspect) {
-	for i := range ops {
-		chunk := ops[i].Chunk
-		switch surveyed := h.surveyed(chunk); { // first: an answer is in doubts before its node counts as heard
-		case h.doubts.has(chunk) || h.discards.has(chunk):
-			all = append(all, suspect{chunk, target.TopLayer})
-		case !surveyed:
-			all = append(all, suspect{chunk, h.layer})
-		}
+// certain returns a test of whether no node can hold an interrupted write of a chunk.
+func (h *history) certain(m *cmap.Map, slotOf func(chunk uint32) ais.Slot) func(chunk uint32) bool {
+	heard := func(id ais.NodeID) bool {
+		_, ok := h.heard.Load(id)
+		return ok
 	}
-	return all
+	// A trimmed placement history does not tell which nodes were homes.
+	unknown := m.Everyone() != nil || m.Cut() != m.Settled() && slices.ContainsFunc(m.Targets(), func(n *cmap.Node) bool { return !heard(n.ID) })
+	return func(chunk uint32) bool {
+		silentHome := func(g cmap.Group) bool { return len(g.Nodes) > 0 && !heard(g.Nodes[0]) }
+		return !unknown && !slices.ContainsFunc(m.Groups(slotOf(chunk), 1), silentHome) && !h.doubts.has(chunk)
+	}
 }

@@ -127,7 +127,7 @@ func TestLateWriteDoesNotChangeASnapshot(t *testing.T) {
 		done := r.writeInBackground(k, offset, 1)
 		r.Apply(control.SnapshotCreate{ID: r.id, Name: "s"})
 		d := r.device(r.id)
-		snapshot := r.clients[2].Open(d).OpenSnapshot(d, &d.Snapshots[0])
+		snapshot := r.clients[2].OpenSnapshot(d, &d.Snapshots[0])
 		r.want(snapshot, offset, 0, scsi.BlockSize)
 		close(resume)
 		r.must(<-done)

@@ -36,7 +36,6 @@ const (
 type Key interface {
 	Settled() bool
 	InSync() bool
-	Fresh(number uint64) (bool, error)
 	Top() (target.Layer, bool, error)
 	Layers() ([]target.Layer, error)
 	Read(ctx context.Context, atMost uint64, use func([]byte)) error
@@ -171,7 +170,7 @@ func (h *Home) bucket(ctx context.Context, r *request) (*ais.Bucket, error) {
 // each calls do for every op, on the calling goroutine and on as many idle workers as are of use.
 func (h *Home) each(r *request, do func(*op)) {
 	run := 1
-	if r.Verb == verbRead && len(r.Suspects) == 0 || r.Verb == verbProbe {
+	if r.Verb == verbRead || r.Verb == verbProbe {
 		run = readRun
 	}
 	if len(r.Ops) <= run {
@@ -215,7 +214,7 @@ func (h *Home) one(ctx context.Context, b *ais.Bucket, r *request, o *op) error 
 	if r.Verb == verbDiscard {
 		ctx = space.Raise(ctx, space.Reclaim)
 	}
-	if r.Verb == verbWrite || r.Verb == verbDiscard {
+	if r.Verb == verbWrite {
 		doubts := h.doubtsOf(r.Device)
 		doubts.add(o.Chunk, +1) // before the token is checked
 		defer func() {

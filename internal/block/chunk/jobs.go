@@ -30,7 +30,7 @@ func (c *Client) CopyChunks(ctx context.Context, clone *control.Device, indices 
 	if err != nil {
 		return 0, err
 	}
-	source := c.Open(from).OpenSnapshot(from, &control.DeviceSnapshot{Layer: clone.Source.Layer})
+	source := c.OpenSnapshot(from, &control.DeviceSnapshot{Layer: clone.Source.Layer})
 	var ops []op
 	for _, i := range indices {
 		if length := min(source.chunkSize, clone.Size-int64(i)*source.chunkSize); length > 0 { // the source may have grown
@@ -72,7 +72,7 @@ func (c *Client) Unlisted(ctx context.Context, clone *control.Device) (iter.Seq[
 	if err != nil {
 		return nil, err
 	}
-	source := c.Open(from)
+	source := &Disk{client: c}
 	flow.All(flow.Unlimited, c.State.Map().Targets(), func(_ int, n *cmap.Node) {
 		if !n.Still() {
 			source.ask(ctx, from, n.ID) // what a silent target has begun is not acknowledged, or is listed

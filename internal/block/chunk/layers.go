@@ -18,11 +18,7 @@ func (h *Home) step(ctx context.Context, k Key, d *control.Device, r *request, v
 	}
 	switch v {
 	case verbRead:
-		i := slices.IndexFunc(r.Suspects, func(s suspect) bool { return s.Chunk == o.Chunk })
-		if err := read(ctx, k, d, atMost, o); err != nil || i < 0 || k.Settled() {
-			return 0, err
-		}
-		return writeBack(ctx, k, d, atMost, min(r.Suspects[i].Layer, atMost, d.Layer))
+		return 0, read(ctx, k, d, atMost, o)
 	case verbProbe:
 		l, _, err := visible(k, d, atMost)
 		o.allocated = l.Size > 0
@@ -49,25 +45,6 @@ func read(ctx context.Context, k Key, d *control.Device, atMost uint64, o *op) e
 	clear(o.into[n:])
 	o.allocated = n > 0
 	return err
-}
-
-// writeBack stores what a read sees in a layer, so that no interrupted change up to that layer can replace it.
-// A full disk does not fail the read.
-func writeBack(ctx context.Context, k Key, d *control.Device, atMost, layer uint64) (verb, error) {
-	if seen, _, err := visible(k, d, atMost); err != nil || seen.Number > layer {
-		return 0, err
-	}
-	if fresh, err := k.Fresh(layer); err != nil || fresh {
-		return 0, err
-	}
-	var content []byte
-	if err := readVisible(ctx, k, d, atMost, func(p []byte) { content = bytes.Clone(p) }); err != nil {
-		return 0, err
-	}
-	if err := k.Put(ctx, layer, content); !ais.IsKind(err, ais.Exhausted) { // a tombstone for an absent chunk would use the reserve
-		return verbTrim, err
-	}
-	return 0, nil
 }
 
 // visible returns the layer that the device or snapshot with the newest layer atMost reads, and false if there is none.
@@ -184,7 +161,7 @@ func trim(ctx context.Context, k Key, d *control.Device) (verb, error) {
 	tops := d.Tops()
 	for i, l := range slices.Backward(layers) {
 		unread := !slices.ContainsFunc(tops, func(top uint64) bool { return newestIncluded(layers, d, top) == i })
-		hidesNothing := i == len(layers)-1 && l.Size == 0 && (l.Number == 0 || k.Settled())
+		hidesNothing := i == len(layers)-1 && l.Size == 0 && k.Settled()
 		if d.State == control.DeviceRemoving || unread || hidesNothing {
 			if len(layers) == 1 {
 				return 0, k.Delete(ctx, l.Number)

@@ -25,17 +25,9 @@ type request struct {
 	Ops    []op   `msg:"ops"`
 	// Certain says of a discard that no node holds an interrupted write of its chunks.
 	Certain bool `msg:"certain"`
-	// Suspects are the chunks of a read of which a node may hold an interrupted write or discard.
-	Suspects []suspect `msg:"suspects,omitempty"`
 }
 
-// suspect is a chunk, and the newest layer that an interrupted change of it can be in.
-type suspect struct {
-	Chunk uint32
-	Layer uint64
-}
-
-// doubtsRequest asks a target for the changes of a device that it has begun as a home, and not completed.
+// doubtsRequest asks a target for the writes of a device that it has begun as a home, and not completed.
 type doubtsRequest struct {
 	Device uint64 `msg:"device"`
 	Token  uint64 `msg:"token"`
@@ -47,7 +39,7 @@ type doubtsReply struct {
 
 // op is the work on one chunk.
 //
-//msgp:tuple op patch result suspect
+//msgp:tuple op patch result
 type op struct {
 	Chunk   uint32
 	Offset  uint32 // with Length, the part to read or discard

@@ -346,62 +346,38 @@ func (z *reply) Msgsize() (s int) {
 // MarshalMsg implements msgp.Marshaler
 func (z *request) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// check for omitted fields
-	zb0001Len := uint32(9)
-	var zb0001Mask uint16 /* 9 bits */
-	_ = zb0001Mask
-	if z.Suspects == nil {
-		zb0001Len--
-		zb0001Mask |= 0x100
-	}
-	// variable map header, size zb0001Len
-	o = append(o, 0x80|uint8(zb0001Len))
-
-	// skip if no fields are to be emitted
-	if zb0001Len != 0 {
-		// string "verb"
-		o = append(o, 0xa4, 0x76, 0x65, 0x72, 0x62)
-		o = msgp.AppendUint8(o, uint8(z.Verb))
-		// string "device"
-		o = append(o, 0xa6, 0x64, 0x65, 0x76, 0x69, 0x63, 0x65)
-		o = msgp.AppendUint64(o, z.Device)
-		// string "index"
-		o = append(o, 0xa5, 0x69, 0x6e, 0x64, 0x65, 0x78)
-		o = msgp.AppendUint64(o, z.Index)
-		// string "token"
-		o = append(o, 0xa5, 0x74, 0x6f, 0x6b, 0x65, 0x6e)
-		o = msgp.AppendUint64(o, z.Token)
-		// string "frozen"
-		o = append(o, 0xa6, 0x66, 0x72, 0x6f, 0x7a, 0x65, 0x6e)
-		o = msgp.AppendBool(o, z.Frozen)
-		// string "layer"
-		o = append(o, 0xa5, 0x6c, 0x61, 0x79, 0x65, 0x72)
-		o = msgp.AppendUint64(o, z.Layer)
-		// string "ops"
-		o = append(o, 0xa3, 0x6f, 0x70, 0x73)
-		o = msgp.AppendArrayHeader(o, uint32(len(z.Ops)))
-		for za0001 := range z.Ops {
-			o, err = z.Ops[za0001].MarshalMsg(o)
-			if err != nil {
-				err = msgp.WrapError(err, "Ops", za0001)
-				return
-			}
-		}
-		// string "certain"
-		o = append(o, 0xa7, 0x63, 0x65, 0x72, 0x74, 0x61, 0x69, 0x6e)
-		o = msgp.AppendBool(o, z.Certain)
-		if (zb0001Mask & 0x100) == 0 { // if not omitted
-			// string "suspects"
-			o = append(o, 0xa8, 0x73, 0x75, 0x73, 0x70, 0x65, 0x63, 0x74, 0x73)
-			o = msgp.AppendArrayHeader(o, uint32(len(z.Suspects)))
-			for za0002 := range z.Suspects {
-				// array header, size 2
-				o = append(o, 0x92)
-				o = msgp.AppendUint32(o, z.Suspects[za0002].Chunk)
-				o = msgp.AppendUint64(o, z.Suspects[za0002].Layer)
-			}
+	// map header, size 8
+	// string "verb"
+	o = append(o, 0x88, 0xa4, 0x76, 0x65, 0x72, 0x62)
+	o = msgp.AppendUint8(o, uint8(z.Verb))
+	// string "device"
+	o = append(o, 0xa6, 0x64, 0x65, 0x76, 0x69, 0x63, 0x65)
+	o = msgp.AppendUint64(o, z.Device)
+	// string "index"
+	o = append(o, 0xa5, 0x69, 0x6e, 0x64, 0x65, 0x78)
+	o = msgp.AppendUint64(o, z.Index)
+	// string "token"
+	o = append(o, 0xa5, 0x74, 0x6f, 0x6b, 0x65, 0x6e)
+	o = msgp.AppendUint64(o, z.Token)
+	// string "frozen"
+	o = append(o, 0xa6, 0x66, 0x72, 0x6f, 0x7a, 0x65, 0x6e)
+	o = msgp.AppendBool(o, z.Frozen)
+	// string "layer"
+	o = append(o, 0xa5, 0x6c, 0x61, 0x79, 0x65, 0x72)
+	o = msgp.AppendUint64(o, z.Layer)
+	// string "ops"
+	o = append(o, 0xa3, 0x6f, 0x70, 0x73)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Ops)))
+	for za0001 := range z.Ops {
+		o, err = z.Ops[za0001].MarshalMsg(o)
+		if err != nil {
+			err = msgp.WrapError(err, "Ops", za0001)
+			return
 		}
 	}
+	// string "certain"
+	o = append(o, 0xa7, 0x63, 0x65, 0x72, 0x74, 0x61, 0x69, 0x6e)
+	o = msgp.AppendBool(o, z.Certain)
 	return
 }
 
@@ -488,40 +464,6 @@ func (z *request) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "Certain")
 				return
 			}
-		case "suspects":
-			var zb0004 uint32
-			zb0004, bts, err = msgp.ReadArrayHeaderBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Suspects")
-				return
-			}
-			if cap(z.Suspects) >= int(zb0004) {
-				z.Suspects = (z.Suspects)[:zb0004]
-			} else {
-				z.Suspects = make([]suspect, zb0004)
-			}
-			for za0002 := range z.Suspects {
-				var zb0005 uint32
-				zb0005, bts, err = msgp.ReadArrayHeaderBytes(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Suspects", za0002)
-					return
-				}
-				if zb0005 != 2 {
-					err = msgp.ArrayError{Wanted: 2, Got: zb0005}
-					return
-				}
-				z.Suspects[za0002].Chunk, bts, err = msgp.ReadUint32Bytes(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Suspects", za0002, "Chunk")
-					return
-				}
-				z.Suspects[za0002].Layer, bts, err = msgp.ReadUint64Bytes(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Suspects", za0002, "Layer")
-					return
-				}
-			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -540,7 +482,7 @@ func (z *request) Msgsize() (s int) {
 	for za0001 := range z.Ops {
 		s += z.Ops[za0001].Msgsize()
 	}
-	s += 8 + msgp.BoolSize + 9 + msgp.ArrayHeaderSize + (len(z.Suspects) * (13 + msgp.Uint32Size + msgp.Uint64Size))
+	s += 8 + msgp.BoolSize
 	return
 }
 
@@ -601,48 +543,6 @@ func (z *result) UnmarshalMsg(bts []byte) (o []byte, err error) {
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z *result) Msgsize() (s int) {
 	s = 1 + msgp.BoolSize + msgp.BytesPrefixSize + len(z.Data) + msgp.Uint8Size + msgp.StringPrefixSize + len(z.Noun) + msgp.StringPrefixSize + len(z.Message)
-	return
-}
-
-// MarshalMsg implements msgp.Marshaler
-func (z suspect) MarshalMsg(b []byte) (o []byte, err error) {
-	o = msgp.Require(b, z.Msgsize())
-	// array header, size 2
-	o = append(o, 0x92)
-	o = msgp.AppendUint32(o, z.Chunk)
-	o = msgp.AppendUint64(o, z.Layer)
-	return
-}
-
-// UnmarshalMsg implements msgp.Unmarshaler
-func (z *suspect) UnmarshalMsg(bts []byte) (o []byte, err error) {
-	var zb0001 uint32
-	zb0001, bts, err = msgp.ReadArrayHeaderBytes(bts)
-	if err != nil {
-		err = msgp.WrapError(err)
-		return
-	}
-	if zb0001 != 2 {
-		err = msgp.ArrayError{Wanted: 2, Got: zb0001}
-		return
-	}
-	z.Chunk, bts, err = msgp.ReadUint32Bytes(bts)
-	if err != nil {
-		err = msgp.WrapError(err, "Chunk")
-		return
-	}
-	z.Layer, bts, err = msgp.ReadUint64Bytes(bts)
-	if err != nil {
-		err = msgp.WrapError(err, "Layer")
-		return
-	}
-	o = bts
-	return
-}
-
-// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
-func (z suspect) Msgsize() (s int) {
-	s = 1 + msgp.Uint32Size + msgp.Uint64Size
 	return
 }
 

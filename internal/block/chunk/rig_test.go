@@ -189,7 +189,6 @@ type memoryKey struct {
 	layers  map[uint64][]byte
 	changed bool
 	changes int
-	fresh   []uint64 // the layers that were changed since the last takeover
 	damaged bool
 	full    bool
 	// interrupted makes writes fail, as if they had reached only a node that is now away.
@@ -231,15 +230,12 @@ func (k *memoryKey) Read(_ context.Context, atMost uint64, use func([]byte)) err
 	return nil
 }
 
-func (k *memoryKey) Fresh(number uint64) (bool, error) { return slices.Contains(k.fresh, number), nil }
-
-func (k *memoryKey) change(number uint64) {
+func (k *memoryKey) change() {
 	if k.changed {
 		k.rig.t.Error("a key was changed twice under one lock")
 	}
 	k.changed, k.damaged = true, false
 	k.changes++
-	k.fresh = append(k.fresh, number)
 }
 
 func (k *memoryKey) Put(ctx context.Context, number uint64, content []byte) error {
@@ -249,16 +245,13 @@ func (k *memoryKey) Put(ctx context.Context, number uint64, content []byte) erro
 	if k.full && space.PriorityOf(ctx) < space.Reclaim {
 		return ais.Errorf(ais.Exhausted, "no space")
 	}
-	k.change(number)
+	k.change()
 	k.layers[number] = bytes.Clone(content)
 	return nil
 }
 
 func (k *memoryKey) Delete(_ context.Context, number uint64) error {
-	if k.interrupted {
-		return ais.Errorf(ais.Corrupt, "delete outcome unknown")
-	}
-	k.change(number)
+	k.change()
 	delete(k.layers, number)
 	return nil
 }
