@@ -68,7 +68,7 @@ func storeFigures() []observe.Figure[*volume.Stats] {
 		{Name: "live_bytes", Help: "Bytes of records that are in use.", Value: func(s *volume.Stats) float64 { return float64(s.Live) }},
 		{Name: "dead_bytes", Help: "Bytes of deleted or overwritten records that vacuum can reclaim.", Value: func(s *volume.Stats) float64 { return float64(s.Dead) }},
 		{Name: "records", Help: "Records in all volumes.", Value: func(s *volume.Stats) float64 { return float64(s.Records) }},
-		{Name: "tombstones", Help: "Records that mark a deletion.", Value: func(s *volume.Stats) float64 { return float64(s.Tombs) }},
+		{Name: "tombstones", Help: "Bytes of the records that mark a deletion.", Value: func(s *volume.Stats) float64 { return float64(s.Tombs) }},
 		{Name: "volumes", Help: "Volumes on the disk.", Value: func(s *volume.Stats) float64 { return float64(s.Volumes) }},
 		{Name: "volumes_quarantined", Help: "Volumes quarantined because of damage.", Value: func(s *volume.Stats) float64 { return float64(s.Quarantined) }},
 		{Name: "volumes_missing", Help: "Volumes whose files are missing.", Value: func(s *volume.Stats) float64 { return float64(s.Missing) }},
