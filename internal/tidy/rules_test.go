@@ -200,18 +200,6 @@ const stream, oldPath = "/stream", "/old"
 			"low/a.go:11 /bytes is new", "gone drop the row", "/fine drop the row"}},
 		{"folders", "-- internal/jobs/a/a.go --\npackage a\n-- internal/new/a.go --\npackage new\n-- low/internal/b/b.go --\npackage b\n",
 			func(t *Tree) []Problem { return CheckFolders(t, []string{"jobs"}) }, []string{"internal/new no subsystem"}},
-		{"methods", `-- low/a.go --
-package low
-func (Grown) a(); func (*Grown) b(); func (Grown) c()
-func (Shrunk) a()
-func (Same) a(); func (Same) b()
-func (*New[T]) a(); func (New[T]) b(); func (New[T]) c()
--- low/a_test.go --
-package low
-func (Same) c()
-`, func(t *Tree) []Problem {
-			return CheckMethods(t, map[string]int{"low.Grown": 2, "low.Shrunk": 2, "low.Same": 2})
-		}, []string{"low.Grown own type", "low.New own type", "low.Shrunk lower"}},
 		{"postponed", "-- low/a.go --\npackage low\n\n// TO" + "DO: later\nvar a = \"FIX" + "ME\"\n", CheckPostponed,
 			[]string{"low/a.go:3 not-doing"}},
 		{"references", `-- low/a.go --

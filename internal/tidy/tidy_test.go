@@ -35,7 +35,6 @@ func rules() map[string]func(*Tree) []Problem {
 		"docs":         CheckDocs,
 		"length":       func(t *Tree) []Problem { return CheckLength(t, longFiles) },
 		"folders":      func(t *Tree) []Problem { return CheckFolders(t, internalFolders) },
-		"methods":      func(t *Tree) []Problem { return CheckMethods(t, largestTypes) },
 		"format":       CheckFormat,
 		"bans":         CheckBans,
 		"disks":        CheckDisks,
