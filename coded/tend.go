@@ -192,10 +192,7 @@ func (s *Sets) review(ctx context.Context, sets []ais.SetID, f *findings) error 
 		_, parity, _ := set.Shape()
 		switch t.await(m, plan.Holders); {
 		case t.lost == 0:
-		case !t.enough(set):
-			if err == nil && missed(ctx, s, m, set) {
-				err = tooFew(set, t.gone, len(found.missing) == 0 && m.Settled() == m.Version())
-			}
+		case !t.enough(set): // it may be what is left of a freed set; the tolerance report shows a real loss
 		case t.lost&^plan.Full == 0: // a job could only wait, and would hold up those that make room
 		case t.tell != 0:
 			f.tell[t.tell] = append(f.tell[t.tell], set)
@@ -204,24 +201,6 @@ func (s *Sets) review(ctx context.Context, sets []ais.SetID, f *findings) error 
 		}
 	}
 	return err
-}
-
-// missed reports whether this node is to report that a set has too few shards. The other holders may just have freed
-// it, so it asks again whether the set is needed. Without a shard of its own it leaves the report to them.
-func missed(ctx context.Context, s *Sets, m *cmap.Map, set ais.SetID) bool {
-	_, _ = s.free(ctx, m, []ais.SetID{set}) // a shard that cannot be removed is reported below
-	intact, damaged := s.held(*s.shelves.Load(), set)
-	return slices.Max(append(intact, damaged)) != 0
-}
-
-// tooFew reports a set that cannot be read. That is a loss only in a steady cluster: the remains of a freed set or of an
-// interrupted upload stay while a target is silent, starts or returns.
-func tooFew(set ais.SetID, gone uint32, steady bool) error {
-	k, m, _ := set.Shape()
-	if !steady {
-		return ais.Errorf(ais.Unavailable, "coded set %s is incomplete, and may be unused: that is known once all targets answer and the map has settled", set)
-	}
-	return ais.Errorf(ais.Unavailable, "coded set %s: %d of its %d shards are left, %d are needed", set, k+m-bits.OnesCount32(gone), k+m, k)
 }
 
 // todo is what a node is to do about the shards of a set, a bit for each.

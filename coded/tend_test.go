@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -402,7 +401,11 @@ func TestAFreedSetIsNotReportedAsLost(t *testing.T) {
 				t.Error(err)
 			}
 		}
-		if err := n.nodes[3].Tend(t.Context()); (err == nil) != freed || n.nodes[3].Vacant() != freed {
+		if err := n.nodes[3].Tend(t.Context()); err != nil {
+			t.Errorf("freed %t: got %v", freed, err)
+		}
+		home.asked = nil
+		if err := n.nodes[3].Tend(t.Context()); err != nil || n.nodes[3].Vacant() != freed {
 			t.Errorf("freed %t: got %v, and the last shard removed: %t", freed, err, n.nodes[3].Vacant())
 		}
 		home.need(set, true) // as a disk that returns with outdated rows does
@@ -423,12 +426,15 @@ func TestRemainsOfAFreedSetAreNoLossWhileATargetIsSilent(t *testing.T) {
 	}
 	n.nodes[1].home.need(set, false)
 	n.nodes[other].stop()
-	if err := last.Tend(t.Context()); err == nil || !strings.Contains(err.Error(), "may be unused") || last.Vacant() {
+	if err := last.Tend(t.Context()); err != nil || last.Vacant() {
 		t.Errorf("with a silent target: got %v, and the last shard removed: %t", err, last.Vacant())
 	}
 	n.start(other)
 	n.nodes[1].home.need(set, true)
-	if err := last.Tend(t.Context()); err == nil || !strings.Contains(err.Error(), "1 of its 3 shards are left") {
-		t.Errorf("with all targets: got %v, want a loss", err)
+	if err := last.Tend(t.Context()); err != nil || last.Vacant() {
+		t.Errorf("with a target that returns with outdated rows: got %v, and the last shard removed: %t", err, last.Vacant())
+	}
+	if due, known := last.Due(); due != 1 || !known {
+		t.Errorf("got %d sets due (known: %t), want 1", due, known)
 	}
 }
