@@ -10,9 +10,9 @@ import (
 
 // Level is the command level after the one in level.go. An ais built with the tag ais_next stands for
 // the next version in tests that run two versions in one cluster.
-const Level = 12
+const Level = 13
 
-// KindClusterNote is the one kind that level 12 adds.
+// KindClusterNote is the one kind that level 13 adds.
 const KindClusterNote Kind = "cluster.note"
 
 // noteMax is the limit of a note, in bytes.
