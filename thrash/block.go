@@ -68,7 +68,7 @@ func (r *run) administer(ctx context.Context, do func(context.Context, *rest.Cli
 
 func (r *run) createDevices(ctx context.Context) error {
 	for i := range r.Devices {
-		h := &host{run: r, random: rand.New(rand.NewPCG(r.Seed, 0xb10c+uint64(i))), content: newSectors(r.number+uint32(i), cells*cellSectors)}
+		h := &host{run: r, random: rand.New(rand.NewPCG(r.Seed, 0xb10c+uint64(i))), content: newSectors(r.number+uint32(i), cells*cellSectors, &r.fleet.absences)}
 		// Three copies have failure cases that two do not.
 		create := rest.DeviceCreate{Name: fmt.Sprintf("thrash-%d", i), Size: cells * cellSectors * sectorSize, Copies: 2 + i%2, ChunkSize: chunkSectors * sectorSize}
 		err := r.until(ctx, formMax, "a block device", func(*api.Cluster) error {
@@ -145,21 +145,22 @@ func (h *host) command(load context.Context, conn *initiator.Conn, lane int, ran
 		first, count = cell, cellSectors
 	}
 	p, offset := make([]byte, count*sectorSize), int64(first)*sectorSize
+	began := h.fleet.absences.now()
 	var kind string
 	var err error
 	switch {
 	case choice < 4:
 		if kind, err = "block read", conn.Read(ctx, offset, p); err == nil {
-			h.judge(h.device.Name, h.content.check(p, first))
+			h.judge(h.device.Name, h.content.check(p, first, began))
 		}
 	case choice < 5:
 		kind, err = "block discard", conn.Discard(ctx, offset, int64(len(p)))
-		h.content.wrote(first, count, 0, err == nil)
+		h.content.wrote(first, count, 0, began, err)
 	default:
 		sequence := h.sequence.Add(1)
 		h.content.fill(p, first, sequence)
 		kind, err = "block write", conn.Write(ctx, offset, p)
-		h.content.wrote(first, count, sequence, err == nil)
+		h.content.wrote(first, count, sequence, began, err)
 	}
 	if load.Err() == nil {
 		h.ledger.request(kind, 1, err != nil)
@@ -229,13 +230,14 @@ func (h *host) readAll(ctx context.Context, target string, content *sectors) err
 	p := make([]byte, step*sectorSize)
 	for first := 0; first < cells*cellSectors; first += step {
 		one, cancel := context.WithTimeout(ctx, commandMax)
+		began := h.fleet.absences.now()
 		err := conn.Read(one, int64(first)*sectorSize, p)
 		cancel()
 		if err != nil {
 			h.refused(ctx, err)
 			return err
 		}
-		h.judge(target, content.check(p, first))
+		h.judge(target, content.check(p, first, began))
 	}
 	return nil
 }

@@ -80,6 +80,7 @@ type fleet struct {
 	base    int    // first port
 	subnet  string // "127.64.7": of the addresses that nodes advertise; "" where nothing lies between them
 
+	absences  absences
 	processes sync.WaitGroup
 	mu        struct {
 		sync.Mutex
@@ -147,6 +148,7 @@ func (f *fleet) remove(m *member) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	m.gone = true
+	f.absences.forget(m.index)
 }
 
 // listen is where a node listens.
@@ -289,6 +291,7 @@ func (f *fleet) run(m *member, cmd *exec.Cmd, started chan<- error) {
 	f.mu.Lock()
 	m.pid, m.cmd, m.ended, m.wanted = cmd.Process.Pid, cmd, ended, true
 	f.mu.Unlock()
+	f.absences.endFault(m.index)
 	started <- nil
 	_ = cmd.Wait() // how it ended is in ProcessState
 	f.mu.Lock()
@@ -308,6 +311,7 @@ func (f *fleet) end(ctx context.Context, m *member, s syscall.Signal, most time.
 	if cmd == nil {
 		return
 	}
+	f.absences.beginFault(m.index)
 	_ = cmd.Process.Signal(s) // it may have ended already
 	timer := time.NewTimer(most)
 	defer timer.Stop()

@@ -199,6 +199,7 @@ func (r *run) watch(ctx context.Context) {
 	told := ""
 	for began := time.Now(); flow.Sleep(ctx, restAfter(began)) == nil; {
 		began = time.Now()
+		asked := r.fleet.absences.now()
 		var m *cmap.Map
 		err := r.operate(ctx, func(c *api.Client) error {
 			one, cancel := context.WithTimeout(ctx, clusterMax)
@@ -211,12 +212,23 @@ func (r *run) watch(ctx context.Context) {
 			continue
 		}
 		r.endLateMaintenance(ctx, m)
+		r.observeAbsences(m, asked)
 		if m.Settled() == m.Version() {
 			r.settledAt.Store(r.now())
 		}
 		if now := r.describe(m); now != told {
 			r.ledger.event("%s", now)
 			told = now
+		}
+	}
+}
+
+func (r *run) observeAbsences(m *cmap.Map, asked uint64) {
+	for _, member := range r.fleet.members() {
+		for _, n := range m.Nodes() {
+			if n.ID.String() == r.fleet.idOf(member) {
+				r.fleet.absences.observe(member.index, asked, !n.Still(), m.Settled() == m.Version())
+			}
 		}
 	}
 }

@@ -280,6 +280,8 @@ func (s *scheduler) killAll(c chance) func(load, whole context.Context) {
 
 func (s *scheduler) stop(load, _ context.Context, c chance, m *member) error {
 	s.ledger.event("stop %s for %v", m.name(), round(c.span))
+	s.fleet.absences.beginFault(m.index)
+	defer s.fleet.absences.endFault(m.index)
 	if err := s.fleet.signal(m, syscall.SIGSTOP); err != nil {
 		return err
 	}
@@ -317,6 +319,8 @@ func (s *scheduler) partition(load, _ context.Context, c chance, m *member) erro
 			}
 		}
 	}
+	s.fleet.absences.beginFault(m.index)
+	defer s.fleet.absences.endFault(m.index)
 	set(true)
 	_ = flow.Sleep(load, c.span)
 	set(false)
