@@ -16,6 +16,7 @@
 //
 // A node that is down returns when it renews, later each time if it falls often. Down for long enough it
 // is put out, unless so many fell together that the fault is more likely elsewhere: the brake.
+// It is put out at once when a new node has taken its address.
 // Nobody is judged while it is more likely that the primary is cut off than that the others are.
 //
 // Between a verdict and the map that shows it lies a round of Raft. In that time the node must get no

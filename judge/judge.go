@@ -53,6 +53,8 @@ const (
 
 const reasonAbsent = "its process has ended or cannot be reached"
 
+const reasonReplaced = "replaced by a new node at its address"
+
 // Judge judges nodes, for one term of a primary. All instants are on the primary's clock.
 type Judge struct {
 	cfg     Config
@@ -69,6 +71,7 @@ type node struct {
 	epoch   ais.Epoch  // as in the newest map that was seen
 	state   cmap.State // likewise
 	target  bool
+	address string      // of its cluster port
 	entered ais.Instant // when the judge first saw it in this state
 	since   ais.Instant // when it first saw it in this state as this incarnation
 	fell    ais.Instant // when it first saw it down, the last time; counts in Down, and in Out if judged
@@ -146,6 +149,7 @@ func (j *Judge) follow(now ais.Instant, m *cmap.Map) {
 			j.nodes[in.ID] = n
 		}
 		n.target = in.IsTarget()
+		n.address = in.Addresses.Cluster
 		if n.state != in.State || n.epoch != in.Epoch {
 			n.enter(now, in.State, in.Epoch)
 		}
@@ -170,7 +174,7 @@ func (n *node) enter(now ais.Instant, s cmap.State, e ais.Epoch) {
 				n.countFall(now)
 			}
 		case s == cmap.Out:
-			n.judged = n.verdict == cmap.Out
+			n.judged = n.verdict == cmap.Out && n.reason != reasonReplaced
 		case s == cmap.Alive:
 			n.back, n.judged = now, false
 		}

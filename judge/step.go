@@ -175,6 +175,9 @@ func (j *Judge) judgeDown(now ais.Instant, n *node, nodes []*node, may bool) (cm
 			return cmap.Alive, "renews its lease again"
 		}
 	}
+	if may && !j.renews(now, n) && slices.ContainsFunc(nodes, n.replacedBy) {
+		return cmap.Out, reasonReplaced // no brake: the new node has brought the room for its data
+	}
 	if !may || now-n.fell < ais.Instant(j.cfg.OutAfter) {
 		return cmap.Down, ""
 	}
@@ -190,6 +193,13 @@ func (j *Judge) judgeDown(now ais.Instant, n *node, nodes []*node, may bool) (cm
 		return cmap.Down, ""
 	}
 	return cmap.Out, reason
+}
+
+// replacedBy reports whether another node has started empty at this one's address. A node in a later incarnation
+// does not count, because restarted nodes may have exchanged their addresses.
+func (n *node) replacedBy(other *node) bool {
+	isNew := other.state == cmap.Alive && other.epoch == 1
+	return isNew && n.address != "" && other.address == n.address && other.target == n.target
 }
 
 // fellTogether counts the targets that went down within OutAfter of a node and have not come back, itself
