@@ -15,6 +15,8 @@ func remoteTable() []mutation {
 			"read.go", "ETag: o.ETag, Offset: offset", "Offset: offset"),
 		rule("a download continues where it broke", client, "TestADownloadContinuesOnlyWithTheSameObject",
 			"read.go", "r.ranged() && offset != r.Offset", "false"),
+		rule("a body ends at its expected size", client, "TestABodyMustEndAtItsExpectedSize",
+			"exact.go", "b.err = b.checkEnd()", "b.err = nil"),
 		rule("a web page is no listing", client, "TestAListingEndsOnlyWhenTheStoreSaysSo",
 			"request.go", "found && !strings.Contains(root.Name.Local, word)", "false"),
 		rule("the checkpoint waits for a slow key", importer, "TestASlowKeyDelaysOnlyTheCheckpoint",

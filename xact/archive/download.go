@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
-	"fmt"
 	"io"
 
 	"github.com/ais/ais"
@@ -44,10 +43,9 @@ func (d *download) Read(p []byte) (int, error) {
 	if err := d.connect(); err != nil {
 		return 0, err
 	}
-	n, err := d.body.Read(p[:min(int64(len(p)), d.size-d.offset)])
-	if d.offset += int64(n); errors.Is(err, io.EOF) && d.offset < d.size {
-		return n, d.checkSize(d.offset, d.size)
-	} else if err != nil && !errors.Is(err, io.EOF) {
+	n, err := d.body.Read(p)
+	d.offset += int64(n)
+	if err != nil && d.offset < d.size {
 		return n, d.judge(err)
 	}
 	return n, d.moved(n)
@@ -57,13 +55,9 @@ func (d *download) connect() error {
 	if d.body != nil {
 		return nil
 	}
-	o, err := d.remote.Get(d.ctx, d.path, remote.Read{})
+	o, err := d.remote.GetExactly(d.ctx, d.path, remote.Read{}, d.size)
 	if err != nil {
 		return d.judge(err)
-	}
-	if err := d.checkSize(o.Size, d.size); err != nil {
-		_ = o.Body.Close() // nothing was read
-		return err
 	}
 	d.body = o.Body
 	return nil
@@ -71,7 +65,10 @@ func (d *download) connect() error {
 
 // judge turns the error of a read into errDamaged, if the remote works and the copy does not.
 func (s *store) judge(err error) error {
+	size, wrongSize := errors.AsType[*remote.SizeError](err)
 	switch {
+	case wrongSize:
+		return s.damaged(size.Error())
 	case remote.VerdictOf(err) == remote.Absent:
 		return s.damaged("is missing")
 	case ais.NounOf(err) == remote.NounArchived:
@@ -86,7 +83,7 @@ func (s *store) checkSize(got, want int64) error {
 	if got < 0 || got == want {
 		return nil
 	}
-	return s.damaged(fmt.Sprintf("has %d bytes instead of %d", got, want))
+	return s.judge(&remote.SizeError{Got: got, Want: want})
 }
 
 func (d *download) close() {

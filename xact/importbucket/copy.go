@@ -38,14 +38,11 @@ func (h *home) copy(ctx context.Context) (added *ais.Object, err error) {
 func (h *home) copyWhole(ctx context.Context) (*ais.Object, error) {
 	options := h.pinned()
 	options.Checksum = true
-	r, err := h.get(ctx, options)
+	r, err := h.get(ctx, options, h.Size)
 	if err != nil {
 		return nil, err
 	}
 	defer r.close()
-	if r.Size >= 0 && r.Size != h.Size {
-		return nil, ais.NounErrorf(ais.Precondition, remote.NounChanged, "the source lists %d bytes and returns %d", h.Size, r.Size)
-	}
 	a, err := h.admit(ctx, r.Header)
 	if err != nil {
 		return nil, err
@@ -53,7 +50,7 @@ func (h *home) copyWhole(ctx context.Context) (*ais.Object, error) {
 	if a.Encryption, err = h.Rules.NewEnvelope(ctx, h.bucket, false, remote.Encrypted(r.Header)); err != nil {
 		return nil, err
 	}
-	d := h.download(ctx, r, h.Size)
+	d := h.download(ctx, r)
 	if a.Checksum = remote.WholeChecksum(r.Header); a.Checksum.Algorithm != ais.ChecksumNone {
 		d.checksum = checksum.New(a.Checksum.Algorithm)
 	}
@@ -110,12 +107,12 @@ func (h *home) verifyWhole(ctx context.Context, d *download, header http.Header,
 
 // readAgain verifies bytes for which the source has no usable digest: a second download must give the same MD5.
 func (h *home) readAgain(ctx context.Context, options remote.Read, size int64, first ais.ETag) error {
-	r, err := h.get(ctx, options)
+	r, err := h.get(ctx, options, size)
 	if err != nil {
 		return err
 	}
 	defer r.close()
-	d := h.download(ctx, r, size)
+	d := h.download(ctx, r)
 	if _, err := io.Copy(io.Discard, d); err != nil {
 		return err
 	}
@@ -141,8 +138,8 @@ type download struct {
 	err      error
 }
 
-func (h *home) download(ctx context.Context, r *reply, size int64) *download {
-	return &download{ctx: ctx, home: h, body: r.Body, left: size, md5: md5.New()}
+func (h *home) download(ctx context.Context, r *reply) *download {
+	return &download{ctx: ctx, home: h, body: r.Body, left: r.Size, md5: md5.New()}
 }
 
 func (d *download) Read(p []byte) (int, error) {
@@ -156,8 +153,6 @@ func (d *download) Read(p []byte) (int, error) {
 	}
 	d.left, d.unpaid = d.left-int64(n), d.unpaid+int64(n)
 	switch {
-	case errors.Is(err, io.EOF) && d.left > 0:
-		d.err = mismatch("its size")
 	case err != nil && d.left > 0:
 		d.err = listedError(err)
 	case d.unpaid >= throttleBytes || d.left == 0:

@@ -76,7 +76,7 @@ func (h *home) copyParts(ctx context.Context, tag ais.ETag) (*ais.Object, error)
 func (h *home) getPart(ctx context.Context, number int) (*reply, error) {
 	options := h.pinned()
 	options.Part = number
-	r, err := h.get(ctx, options)
+	r, err := replyOf(h.remote.Get(ctx, h.key, options))
 	if noun := ais.NounOf(err); noun == remote.NounRefused || noun == remote.NounUnsupported {
 		return nil, errNoParts
 	}
@@ -157,7 +157,7 @@ func (u *upload) copyPart(ctx context.Context, number int, r *reply) (err error)
 	if number < len(u.parts) && r.Size < ais.PartMin {
 		return errNoParts
 	}
-	d := u.download(ctx, r, r.Size)
+	d := u.download(ctx, r)
 	put := &ais.PartRequest{Bucket: u.bucket, Name: u.key, Upload: u.id, Number: number, Size: r.Size, Body: d,
 		Seal: func() (ais.ETag, ais.Checksum, error) { return d.etag(), ais.Checksum{}, nil }}
 	if u.cipher != nil {

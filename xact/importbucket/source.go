@@ -90,8 +90,11 @@ func (r *reply) close() { _ = r.Body.Close() } // it was only read
 
 func (o *object) pinned() remote.Read { return remote.Read{Version: o.ID, ETag: o.ETag} }
 
-func (o *object) get(ctx context.Context, read remote.Read) (*reply, error) {
-	got, err := o.remote.Get(ctx, o.key, read)
+func (o *object) get(ctx context.Context, read remote.Read, size int64) (*reply, error) {
+	return replyOf(o.remote.GetExactly(ctx, o.key, read, size))
+}
+
+func replyOf(got *remote.Object, err error) (*reply, error) {
 	if err != nil {
 		return nil, listedError(err)
 	}

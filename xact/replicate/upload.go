@@ -143,7 +143,7 @@ func (u *upload) readBack(ctx context.Context, parts []part) error {
 	case there.encrypted():
 		return nil
 	}
-	reply, err := u.Get(ctx, u.key(u.object.Name), remote.Read{})
+	reply, err := u.GetExactly(ctx, u.key(u.object.Name), remote.Read{}, u.object.Size)
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,6 @@
 package remote
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -12,16 +11,14 @@ import (
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/auth"
 	"github.com/ais/ais/control"
 )
 
 const (
-	tries         = 5 // of a request; jobs retry beyond that
-	connectMax    = 10 * time.Second
-	silenceMax    = 2 * time.Minute // a connection that moves no byte for this long is broken
-	idleConnMax   = 128
-	defaultRegion = "us-east-1"
+	tries       = 5 // of a request; jobs retry beyond that
+	connectMax  = 10 * time.Second
+	silenceMax  = 2 * time.Minute // a connection that moves no byte for this long is broken
+	idleConnMax = 128
 )
 
 // Client is the S3 client of one remote. It is safe for concurrent use.
@@ -29,14 +26,12 @@ type Client struct {
 	Name string
 
 	address   *url.URL
-	keys      Keys
-	region    string // as configured; "" lets the remote name it
+	regions   *regions
 	tries     int
 	revision  ais.ControlIndex
 	transport *http.Transport
 
-	signer atomic.Pointer[auth.Signer]
-	minio  atomic.Bool // a reply has shown that the remote is MinIO
+	minio atomic.Bool // a reply has shown that the remote is MinIO
 }
 
 // Keys are the credentials for a remote. They cannot be printed.
@@ -62,17 +57,11 @@ func NewClient(r *control.Remote, keys Keys, tries int) (*Client, error) {
 		transport.TLSClientConfig.RootCAs = x509.NewCertPool()
 		transport.TLSClientConfig.RootCAs.AppendCertsFromPEM([]byte(r.CA))
 	}
-	c := &Client{Name: r.Name, address: address, keys: keys, region: r.Region, tries: tries, revision: r.Revision, transport: transport}
-	c.signFor(cmp.Or(r.Region, defaultRegion))
-	return c, nil
+	return &Client{Name: r.Name, address: address, regions: newRegions(*address, keys, r.Region), tries: tries, revision: r.Revision, transport: transport}, nil
 }
 
 // Close closes the idle connections.
 func (c *Client) Close() { c.transport.CloseIdleConnections() }
-
-func (c *Client) signFor(region string) {
-	c.signer.Store(auth.NewSigner(auth.Credential{AccessKey: c.keys.Access, Secret: c.keys.Secret}, region))
-}
 
 // Bucket is a bucket of a remote. Every error that the remote causes has a Verdict.
 type Bucket struct {

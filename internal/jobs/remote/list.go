@@ -12,7 +12,12 @@ import (
 	"time"
 )
 
-const rootObjects = "ListBucketResult"
+const (
+	rootObjects = "ListBucketResult"
+	// detailsParameter is an extension of MinIO, and the only sign of a MinIO behind a reverse proxy. Most stores ignore it.
+	// A listing that is refused, as at Cloudflare R2, continues without it.
+	detailsParameter = "metadata"
+)
 
 // Query says what to list.
 type Query struct {
@@ -82,7 +87,7 @@ func (b Bucket) List(ctx context.Context, q Query) iter.Seq2[Entry, error] {
 		r.Query.Set("max-keys", strconv.Itoa(q.PageSize))
 	}
 	if q.Details {
-		r.Query.Set("metadata", "true")
+		r.Query.Set(detailsParameter, "true")
 	}
 	next := func(query url.Values, p *page, last *item) {
 		switch {

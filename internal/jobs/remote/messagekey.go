@@ -19,4 +19,4 @@ func (k Keys) MessageKey() *seal.Key {
 }
 
 // MessageKey is Keys.MessageKey for the credentials of the remote.
-func (c *Client) MessageKey() *seal.Key { return c.keys.MessageKey() }
+func (c *Client) MessageKey() *seal.Key { return c.regions.keys.MessageKey() }

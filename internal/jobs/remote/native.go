@@ -14,7 +14,8 @@ import (
 // Do sends one signed request to the REST API of a remote that is an ais cluster. It returns a reply of any status, whose
 // body the caller closes; only the lack of a reply has a verdict. body may be nil.
 func (c *Client) Do(ctx context.Context, method, escapedPath, rawQuery string, body io.Reader, size int64) (*http.Response, error) {
-	address := *c.address
+	to := c.regions.endpointOf("")
+	address := to.address
 	path, err := url.PathUnescape(escapedPath)
 	if err != nil {
 		return nil, err
@@ -24,7 +25,7 @@ func (c *Client) Do(ctx context.Context, method, escapedPath, rawQuery string, b
 	if body != nil && size != 0 {
 		out.Body, out.ContentLength = io.NopCloser(body), size
 	}
-	if err := c.signer.Load().SignHTTP(out, auth.UnsignedPayload, time.Now()); err != nil {
+	if err := to.signer.SignHTTP(out, auth.UnsignedPayload, time.Now()); err != nil {
 		return nil, err
 	}
 	reply, err := c.transport.RoundTrip(out)

@@ -18,7 +18,7 @@ type Read struct {
 	Version        string
 	ETag           string // an object with another one fails with NounChanged
 	Part           int    // from 1
-	Offset, Length int64  // a Length of 0 reads to the end
+	Offset, Length int64  // within the object; a Length of 0 reads to the end
 	Checksum       bool   // ask for the object's additional checksum
 }
 
@@ -35,7 +35,7 @@ type Object struct {
 func (r Read) ranged() bool { return r.Offset > 0 || r.Length > 0 }
 
 func (r Read) request(method, key string) request {
-	out := request{Method: method, Key: key, Query: ofVersion(r.Version), Header: http.Header{}}
+	out := request{Method: method, Key: key, Query: ofVersion(r.Version), Header: http.Header{}, object: true}
 	if r.Part > 0 {
 		out.Query.Set("partNumber", strconv.Itoa(r.Part))
 	}
@@ -70,7 +70,8 @@ func (r Read) check(reply *http.Response) (o *Object, offset int64, err error) {
 	h := reply.Header
 	o = &Object{Size: reply.ContentLength, ETag: unquote(h.Get("ETag")), Header: h}
 	o.Modified, err = http.ParseTime(h.Get("Last-Modified"))
-	_, _ = fmt.Sscanf(h.Get("Content-Range"), "bytes %d-", &offset) // without a range it stays 0
+	last := o.Size - 1
+	_, _ = fmt.Sscanf(h.Get("Content-Range"), "bytes %d-%d", &offset, &last) // without a range both stay
 	switch {
 	case err != nil:
 		return nil, 0, errNotS3
@@ -80,6 +81,8 @@ func (r Read) check(reply *http.Response) (o *Object, offset int64, err error) {
 		return nil, 0, &failure{status: http.StatusPreconditionFailed}
 	case r.ranged() && offset != r.Offset:
 		return nil, 0, fmt.Errorf("it begins at byte %d instead of %d", offset, r.Offset)
+	case r.Length > 0 && last != r.Offset+r.Length-1:
+		return nil, 0, fmt.Errorf("it is not the range of %d bytes that was asked for", r.Length)
 	}
 	decodeUserMetadata(h)
 	return o, offset, nil

@@ -28,6 +28,7 @@ const (
 	pauseMin    = 100 * time.Millisecond // before the second try; it doubles
 	errorMax    = 64 << 10               // bytes of an error document
 	documentMax = 32 << 20               // of any other
+	movesMax    = 2                      // changes of the region in one call: to that of the endpoint, and to that of the bucket
 
 	emptySHA256 = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
 )
@@ -40,6 +41,7 @@ type request struct {
 	Header  http.Header // sent as it is
 	Content Content
 
+	object bool // it reads the content of an object, or its headers
 	bucket string
 	agent  string
 	needs  string // the permissions for a request about the bucket
@@ -94,7 +96,8 @@ type acceptor func(*http.Response) error
 func (b Bucket) call(ctx context.Context, r request, accept acceptor) error {
 	c := b.client
 	r.bucket, r.agent = b.Name, b.agent
-	answered, moved := false, false // the bucket has answered since the last try; the region was changed
+	answered := false // the bucket has answered since the last try
+	moves := 0
 	for try := 1; ; try++ {
 		f, err := c.send(ctx, &r, accept)
 		switch {
@@ -103,21 +106,22 @@ func (b Bucket) call(ctx context.Context, r request, accept acceptor) error {
 		case ctx.Err() != nil && !errors.Is(ctx.Err(), context.DeadlineExceeded):
 			return c.canceled(ctx)
 		case r.Content.spent():
-			if c.region == "" && f.wrongRegion() && f.Region != "" && validRegion(f.Region) {
-				c.signFor(f.Region) // for the client's next try
-			}
+			c.regions.follow(b.Name, f) // for the client's next try
 			return c.errorOf(judge(&r, f).finding, f)
 		case r.Method == http.MethodHead && f.Code == "" && f.status >= http.StatusBadRequest: // only the reply to a GET has an error document
 			r.Method = http.MethodGet
 			continue
 		case f.wrongSignature() && encodeSpaces(&r.Header):
 			continue
-		case f.wrongRegion() && c.region == "" && f.Region != "" && validRegion(f.Region) && !moved:
-			moved = true
-			c.signFor(f.Region)
+		case moves < movesMax && c.regions.follow(b.Name, f):
+			moves++
 			continue
 		}
 		j := judge(&r, f)
+		if j.kind != ais.Unavailable && r.Query.Has(detailsParameter) {
+			r.Query.Del(detailsParameter) // also for the further pages
+			continue
+		}
 		if j.kind == ais.Unavailable && try < c.tries && !answered && !f.timedOut() {
 			pause := pauseMin << (try - 1)
 			if flow.Sleep(ctx, pause/2+rand.N(pause/2)) == nil || errors.Is(ctx.Err(), context.Canceled) {
@@ -168,15 +172,19 @@ func (c *Client) send(ctx context.Context, r *request, accept acceptor) (*failur
 		}
 		out.Body, out.ContentLength = io.NopCloser(content), r.Content.Size
 	}
-	f := c.exchange(out, accept)
+	f := c.exchange(r, out, accept)
 	if err := content.end(); err != nil {
 		return nil, err
 	}
 	return f, nil
 }
 
-func (c *Client) exchange(out *http.Request, accept acceptor) *failure {
-	reply, err := c.transport.RoundTrip(out) // unlike http.Client it follows no redirect
+func (c *Client) exchange(r *request, out *http.Request, accept acceptor) *failure {
+	roundTrip := c.transport.RoundTrip // unlike http.Client it follows no redirect
+	if r.object {
+		roundTrip = c.fetchStored
+	}
+	reply, err := roundTrip(out)
 	if err != nil {
 		return &failure{cause: err}
 	}
@@ -198,7 +206,8 @@ func (c *Client) exchange(out *http.Request, accept acceptor) *failure {
 
 // build returns the signed request, without its body.
 func (c *Client) build(ctx context.Context, r *request) (*http.Request, error) {
-	address := *c.address
+	to := c.regions.endpointOf(r.bucket)
+	address := to.address
 	if address.Path = "/"; r.bucket != "" {
 		address.Path += r.bucket + "/" + r.Key
 	}
@@ -224,7 +233,7 @@ func (c *Client) build(ctx context.Context, r *request) (*http.Request, error) {
 			}
 		}
 	}
-	signed, err := c.signer.Load().Sign(&o)
+	signed, err := to.signer.Sign(&o)
 	if err != nil {
 		return nil, err
 	}

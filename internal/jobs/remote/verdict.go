@@ -133,6 +133,8 @@ func judge(r *request, f *failure) judgement {
 		return judgement{finding: finding{ais.Exhausted, control.NounRemote, "is full"}}
 	case f.status == http.StatusNotImplemented, f.Code == "NotImplemented":
 		return judgement{finding: finding{ais.Invalid, NounUnsupported, "does not support the request"}}
+	case f.Code == "PermanentRedirect" && f.Region != "":
+		return judgement{finding: misconfigured(ais.Invalid, fmt.Sprintf("has the bucket in the region %.40q", f.Region))}
 	case f.wrongRegion(), f.Code == "PermanentRedirect":
 		return judgement{finding: misconfigured(ais.Invalid, "expects another region or address")}
 	case f.status >= 300 && f.status < 400: // a web server may redirect only the paths that it takes for untidy
