@@ -124,8 +124,8 @@ func addLeased(out *Xaction, x *control.Xaction, reports map[xact.Pass]xact.Repo
 	if out.Left > 0 && out.Why == "" {
 		out.Why = "left as it is: " + c.First
 	}
-	if x.State != control.XactionCompleted && p.ObjectsTotal > 0 {
-		out.Percent = min(p.Objects, p.ObjectsTotal) * 100 / p.ObjectsTotal
+	if x.State != control.XactionCompleted {
+		out.Percent, _ = xact.Estimate(p, 0)
 	}
 	if x.Started == 0 {
 		return
@@ -139,8 +139,9 @@ func addLeased(out *Xaction, x *control.Xaction, reports map[xact.Pass]xact.Repo
 		return
 	}
 	out.ObjectsPerSecond, out.BytesPerSecond = perSecond(p.Objects, spent), perSecond(p.Bytes, spent)
-	if left := p.ObjectsTotal - p.Objects; x.State == control.XactionRunning && p.Objects > 0 && left > 0 {
-		out.EstimatedEnd = new(now.Add(time.Duration(float64(spent) * float64(left) / float64(p.Objects))).UTC().Truncate(time.Second))
+	_, left := xact.Estimate(p, spent)
+	if x.State == control.XactionRunning && left > 0 {
+		out.EstimatedEnd = new(now.Add(left).UTC().Truncate(time.Second))
 	}
 }
 

@@ -2579,7 +2579,7 @@ components:
         started: {type: string, format: date-time}
         ended: {type: string, format: date-time}
         error: {type: string}
-        percent: {type: integer, format: int64, description: Progress by slots or objects; 0 if the total is unknown.}
+        percent: {type: integer, format: int64, description: "Progress by slots or objects, or by bytes if only those have a total; 0 if the total is unknown."}
         objects_per_second: {type: integer, format: int64, description: The average since the job started.}
         bytes_per_second: {type: integer, format: int64, description: The average since the job started.}
         left: {type: integer, format: int64, description: "Objects that could not be processed. If there are any, the job ends as failed."}

@@ -1,8 +1,11 @@
 package cli
 
 import (
+	"io"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	api "github.com/ais/ais/api/client"
 )
@@ -15,5 +18,15 @@ func TestWaitConvertWithoutRunningJob(t *testing.T) {
 		if (code != 0) != converting || !strings.Contains(got+stderr, want) {
 			t.Errorf("got %d %q %q, want %q", code, got, stderr, want)
 		}
+	}
+}
+
+func TestShowJobSaysWhatAConversionHasLeft(t *testing.T) {
+	x := api.Xaction{ID: "job", Kind: "convert", State: "running", Node: "a1", Objects: 7,
+		Bytes: 100 << 20, BytesTotal: 400 << 20, Percent: 25, BytesPerSecond: 2 << 20, EstimatedEnd: new(time.Now())}
+	var stderr strings.Builder
+	err := printJobs(Surroundings{Stdout: io.Discard, Stderr: &stderr}, &globals{}, []api.Xaction{x})
+	if want := `job: 25%, 300\S*MiB of 400\S*MiB left, about 2m31s at 2\S*MiB/s`; err != nil || !regexp.MustCompile(want).MatchString(stderr.String()) {
+		t.Errorf("got %q, %v, want %s", &stderr, err, want)
 	}
 }

@@ -106,6 +106,9 @@ func printJobs(s Surroundings, g *globals, jobs []api.Xaction) error {
 	for i := range jobs {
 		noteSilent(s, &jobs[i])
 		noteWaits(s, &jobs[i])
+		if x := &jobs[i]; goesByBytes(x) && !ended(x) {
+			notice(s.Stderr, "%s: %s", x.ID, bytesLeft(g, x))
+		}
 		if x := &jobs[i]; len(jobs) == 1 {
 			noteJob(s, g, x)
 		}
@@ -131,7 +134,7 @@ func noteWaits(s Surroundings, x *api.Xaction) {
 
 // noteJob says what has no column.
 func noteJob(s Surroundings, g *globals, x *api.Xaction) {
-	if x.ObjectsTotal == 0 && x.Objects > 0 && x.Node != "" && !ended(x) {
+	if x.ObjectsTotal == 0 && x.BytesTotal == 0 && x.Objects > 0 && x.Node != "" && !ended(x) {
 		notice(s.Stderr, "%s, %d per second, %s per second", count(x.Objects, "object"), x.ObjectsPerSecond, g.units.size(x.BytesPerSecond))
 	}
 	if x.ObjectsTotal > 0 && !ended(x) {

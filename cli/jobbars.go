@@ -2,6 +2,8 @@ package cli
 
 import (
 	"fmt"
+	"sync/atomic"
+	"time"
 
 	"github.com/vbauerster/mpb/v8"
 	"github.com/vbauerster/mpb/v8/decor"
@@ -13,7 +15,8 @@ import (
 // yet.
 type jobBars struct {
 	container *mpb.Progress
-	bars      map[string]*mpb.Bar // by node, or by job
+	bars      map[string]*mpb.Bar                     // by node, or by job
+	latest    map[string]*atomic.Pointer[api.Xaction] // by job, for the goroutine that draws
 }
 
 // show brings the bars up to date.
@@ -24,15 +27,10 @@ func (b *jobBars) show(s Surroundings, g *globals, x *api.Xaction) {
 	if b.container == nil {
 		b.container = mpb.New(mpb.WithOutput(s.Stderr), mpb.WithWidth(40), mpb.WithAutoRefresh())
 		b.bars = map[string]*mpb.Bar{}
+		b.latest = map[string]*atomic.Pointer[api.Xaction]{}
 	}
 	if x.Node != "" { // one runner does it
-		bar := b.bars[x.ID]
-		if bar == nil {
-			bar = b.container.AddBar(0, mpb.PrependDecorators(decor.Name(x.Kind+" ")), mpb.AppendDecorators(decor.Any(objectsDone)))
-			b.bars[x.ID] = bar
-		}
-		bar.SetTotal(x.ObjectsTotal, false)
-		bar.SetCurrent(x.Objects)
+		b.showRunner(g, *x)
 	}
 	for _, p := range x.Parts {
 		if p.SlotsTotal == 0 {
@@ -47,6 +45,45 @@ func (b *jobBars) show(s Surroundings, g *globals, x *api.Xaction) {
 		bar.SetTotal(p.SlotsTotal, false)
 		bar.SetCurrent(p.Slots)
 	}
+}
+
+func (b *jobBars) showRunner(g *globals, x api.Xaction) {
+	bar := b.bars[x.ID]
+	if bar == nil {
+		latest := new(atomic.Pointer[api.Xaction])
+		describe := func(s decor.Statistics) string {
+			if x := latest.Load(); x != nil && goesByBytes(x) {
+				return "  " + bytesLeft(g, x)
+			}
+			return objectsDone(s)
+		}
+		bar = b.container.AddBar(0, mpb.PrependDecorators(decor.Name(x.Kind+" ")), mpb.AppendDecorators(decor.Any(describe)))
+		b.bars[x.ID] = bar
+		b.latest[x.ID] = latest
+	}
+	b.latest[x.ID].Store(&x)
+	if goesByBytes(&x) {
+		bar.SetTotal(x.BytesTotal, false)
+		bar.SetCurrent(x.Bytes)
+	} else {
+		bar.SetTotal(x.ObjectsTotal, false)
+		bar.SetCurrent(x.Objects)
+	}
+}
+
+// goesByBytes reports whether a job's percentage and estimated end are those of its bytes.
+func goesByBytes(x *api.Xaction) bool { return x.ObjectsTotal == 0 && x.BytesTotal > 0 }
+
+// bytesLeft describes the progress of a job that goes by bytes.
+func bytesLeft(g *globals, x *api.Xaction) string {
+	left := max(0, x.BytesTotal-x.Bytes)
+	text := fmt.Sprintf("%d%%, %s of %s left", x.Percent, g.units.size(left), g.units.size(x.BytesTotal))
+	if x.EstimatedEnd != nil && x.BytesPerSecond > 0 {
+		const secondsMax = 1 << 32 // fits a Duration
+		rest := time.Duration(min(left/x.BytesPerSecond+1, secondsMax)) * time.Second
+		text += fmt.Sprintf(", about %s at %s/s", rest, g.units.size(x.BytesPerSecond))
+	}
+	return text
 }
 
 // objectsDone is how far a runner is. How much there is to do may not be known yet.

@@ -69,13 +69,15 @@ type Parts struct {
 	Copies    cached.Copies
 	Space     cached.Disks
 	Usage     func(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error)
+	Coded     func(ais.BucketID) (map[ais.SetID]int64, error)
 }
 
 // Bind registers every kind, in the order of their names, and gives each what it needs.
 func Bind(p Parts) []job.Kind {
 	archives := archive.Needs{Store: p.Local, Index: p.Target, Remote: p.Remote}
 	coder := pack.Coder{Sets: p.Sets, Home: p.Target, Compactor: p.Compactor, Disks: p.Disks}
-	converts, devices := convert.Needs{Coder: coder, Recoder: p.Target}, device.Needs{Chunks: p.Chunks}
+	converts := convert.Needs{Coder: coder, Recoder: p.Target, Usage: p.Usage, Coded: p.Coded}
+	devices := device.Needs{Chunks: p.Chunks}
 	caches := cached.Needs{Copies: p.Copies, Disks: p.Space, Usage: p.Usage, NewID: p.NewID}
 	return []job.Kind{
 		archive.New(archives),

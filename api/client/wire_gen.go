@@ -298,7 +298,7 @@ type Xaction struct {
 
 	// Of a job of which every target does its part. They are asked while it runs; the figures of one that has
 	// ended come from its record.
-	Percent      int64         `json:"percent"` // done, by slots or objects
+	Percent      int64         `json:"percent"` // done, by slots, objects or bytes
 	EstimatedEnd *time.Time    `json:"estimated_end,omitempty"`
 	Parts        []XactionPart `json:"parts,omitempty"` // in the order of the map
 }

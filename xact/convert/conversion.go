@@ -36,6 +36,7 @@ type conversion struct {
 	coded  bool             // the new policy has erasure coding
 	recode bool             // the data was erasure-coded, and is to be again
 	silent bool             // it is part of an ec job, whose progress counts other things
+	meter  *meter           // nil if the progress is not measured
 
 	objects, bytes, recoded int64 // done in this run
 	cramped                 bool  // rewriting has run out of space in this run
@@ -87,26 +88,28 @@ func (c *conversion) rewrite(ctx context.Context) error {
 	if err == nil {
 		err = c.record(ctx, control.ConvertSwitch)
 	}
-	var change ais.ControlIndex
-	first := 0
-	if _, e := fmt.Sscanf(c.at, "%d:%d", &change, &first); e != nil || change != c.change {
-		first = 0
-	}
-	for from := first; from < ais.Slots && err == nil; from += checkpointSlots {
+	for from := c.firstSlot(); from < ais.Slots && err == nil; from += checkpointSlots {
 		end := from + checkpointSlots
 		if err = c.rewriteSlots(ctx, from, end); err != nil {
 			break
 		}
 		c.at = fmt.Sprintf("%d:%d", c.change, end)
-		if c.task.Reached(c.at); !c.silent { // keys are spread evenly over the slots
-			c.task.Expect(c.objects*ais.Slots/int64(end-first), c.bytes*ais.Slots/int64(end-first))
-		}
+		c.task.Reached(c.at)
 		err = c.encode(ctx, end, recodeEvery)
 	}
 	if err != nil {
 		return err
 	}
 	return c.record(ctx, control.ConvertRewritten)
+}
+
+// firstSlot returns the slot at which the checkpoint resumes the rewriting.
+func (c *conversion) firstSlot() (slot int) {
+	var change ais.ControlIndex
+	if _, err := fmt.Sscanf(c.at, "%d:%d", &change, &slot); err != nil || change != c.change {
+		return 0
+	}
+	return slot
 }
 
 func (c *conversion) rewriteSlots(ctx context.Context, from, end int) error {
@@ -152,7 +155,8 @@ func (c *conversion) makeRoom(ctx context.Context) error {
 
 func (c *conversion) encodeNow(ctx context.Context, below int) error {
 	c.recoded = c.bytes
-	err := pack.Pass{Coder: c.coder, Bucket: c.bucket, Below: below, Round: fmt.Sprint(c.change, below, c.bytes), Optional: true, At: c.at}.Run(ctx, c.env, c.task)
+	err := pack.Pass{Coder: c.coder, Bucket: c.bucket, Below: below, Round: fmt.Sprint(c.change, below, c.bytes), Optional: true,
+		Uncounted: c.meter != nil, At: c.at}.Run(ctx, c.env, c.task)
 	if ais.IsKind(err, ais.Precondition) {
 		return nil
 	}
@@ -211,11 +215,24 @@ func (c *conversion) round(ctx context.Context, o order) ([]result, error) {
 		return cmp.Or(errs...)
 	})
 	for _, r := range results {
-		if c.objects, c.bytes = c.objects+r.Objects, c.bytes+r.Bytes; !c.silent {
-			c.task.Done(r.Objects, r.Bytes)
-		}
+		c.count(o, r)
 	}
 	return results, err
+}
+
+func (c *conversion) count(o order, r result) {
+	c.objects += r.Objects
+	c.bytes += r.Bytes
+	switch {
+	case c.silent:
+	case c.meter == nil:
+		c.task.Done(r.Objects, r.Bytes)
+	case o.Rewrite != nil:
+		c.task.Done(r.Objects, 0)
+		c.meter.rewritten.Add(r.Bytes)
+	default:
+		c.task.Pulse()
+	}
 }
 
 // err restores the error of a result.

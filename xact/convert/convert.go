@@ -20,6 +20,13 @@ const Name = "convert"
 type Needs struct {
 	Coder   pack.Coder
 	Recoder Recoder
+
+	// Without the following two, a job counts the bytes that it moves, and has no total.
+
+	// Usage measures buckets in the whole cluster.
+	Usage func(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error)
+	// Coded returns the bytes of a bucket that this target's stores point to in each coded set.
+	Coded func(ais.BucketID) (map[ais.SetID]int64, error)
 }
 
 // Recoder changes how this target stores the objects of which it is the home.
@@ -71,10 +78,19 @@ func (n Needs) Apply(ctx context.Context, env *job.Env, t *job.Task, bucket ais.
 		h := view.CopyHistories()[b.ID]
 		coded := view.Policy(b).Data > 0
 		c := conversion{coder: n.Coder, env: env, task: t, at: t.At, bucket: b.ID, change: h.Pending, coded: coded, recode: h.Recode && coded, silent: t.Job.Kind != Name}
-		if err := c.run(ctx, h.Rewriting()); err != nil && (ctx.Err() != nil || c.pending()) {
+		if err := n.run(ctx, &c, b, h.Rewriting()); err != nil && (ctx.Err() != nil || c.pending()) {
 			return err
 		}
 	}
+}
+
+// run does a conversion, and measures its progress if the job shows that.
+func (n Needs) run(ctx context.Context, c *conversion, b *ais.Bucket, rewrite bool) error {
+	if c.silent || n.Usage == nil || n.Coded == nil {
+		return c.run(ctx, rewrite)
+	}
+	c.meter = &meter{needs: n, env: c.env, task: c.task, bucket: b, first: c.firstSlot(), backlog: backlog{recode: c.recode}}
+	return c.meter.during(ctx, func() error { return c.run(ctx, rewrite) })
 }
 
 // AwaitJob waits until the update that returned b has its job in the job table, so that the caller can follow it.

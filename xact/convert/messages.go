@@ -22,3 +22,16 @@ type result struct {
 	Full    bool   `msg:"full,omitempty"`    // the error is a lack of space
 	Blocked bool   `msg:"blocked,omitempty"` // the error is pack.ErrCannotFree
 }
+
+// codedQuery asks a target how much of a bucket is in coded sets. Data and Parity are those of the policy.
+type codedQuery struct {
+	Bucket uint64 `msg:"bucket"`
+	Data   int    `msg:"data"`
+	Parity int    `msg:"parity"`
+}
+
+// codedBytes is the size of the live records in coded sets.
+type codedBytes struct {
+	Current  int64 `msg:"current"`  // in sets that match the policy
+	Outdated int64 `msg:"outdated"` // in the others
+}

@@ -14,10 +14,13 @@ import (
 // replaceTurn is how long a target begins further sets before it reports its progress.
 const replaceTurn = 5 * time.Second
 
-var turn = rpc.Method[order, result]{Path: "/job/convert"}
+var (
+	turn         = rpc.Method[order, result]{Path: "/job/convert"}
+	measureCoded = rpc.Method[codedQuery, codedBytes]{Path: "/job/convert-measure"}
+)
 
 func (n Needs) routes(env *job.Env) []rpc.Route {
-	return []rpc.Route{turn.Handle(func(ctx context.Context, _ ais.NodeID, o order) (r result, err error) {
+	return []rpc.Route{measureCoded.Handle(n.serveCoded), turn.Handle(func(ctx context.Context, _ ais.NodeID, o order) (r result, err error) {
 		if err := env.Reach(ctx, ais.ControlIndex(o.Index)); err != nil {
 			return r, err
 		}
@@ -27,6 +30,22 @@ func (n Needs) routes(env *job.Env) []rpc.Route {
 		})
 		return r, err
 	})}
+}
+
+func (n Needs) serveCoded(_ context.Context, _ ais.NodeID, q codedQuery) (sum codedBytes, err error) {
+	if n.Coded == nil {
+		return sum, ais.Errorf(ais.Unavailable, "this node does not measure coded sets")
+	}
+	sets, err := n.Coded(ais.BucketID(q.Bucket))
+	for set, live := range sets {
+		data, parity, _ := set.Shape()
+		if data == q.Data && parity == q.Parity {
+			sum.Current += live
+		} else {
+			sum.Outdated += live
+		}
+	}
+	return sum, err
 }
 
 func (n Needs) serve(ctx context.Context, env *job.Env, o order) (r result, err error) {

@@ -53,6 +53,27 @@ func (t *Task) ExpectMore(objects, bytes int64) {
 	p.ObjectsTotal, p.BytesTotal = p.ObjectsTotal+objects, p.BytesTotal+bytes
 }
 
+// ExpectRemaining sets the total to the bytes that are done plus those that remain. The job's progress then goes by bytes.
+func (t *Task) ExpectRemaining(bytes int64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	p := &t.told.Progress
+	p.ObjectsTotal = 0
+	p.BytesTotal = p.Bytes + bytes
+}
+
+// Remains sets the bytes that are done from a measurement of those that are not.
+func (t *Task) Remains(bytes int64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	p := &t.told.Progress
+	done := max(t.began.Bytes, p.BytesTotal-bytes)
+	if done > p.Bytes {
+		t.told.Waits = ""
+	}
+	p.Bytes = done
+}
+
 // Expected reports whether this run or an earlier one has set the total.
 func (t *Task) Expected() bool { return t.report().Progress.ObjectsTotal > 0 }
 

@@ -170,6 +170,24 @@ func (s Target) Unpack(ctx context.Context, bucket ais.BucketID, policy ais.Poli
 	return t.Unpack(ctx, bucket, policy)
 }
 
+// Coded returns the bytes of a bucket that the stores point to in each coded set.
+func (s Target) Coded(bucket ais.BucketID) (map[ais.SetID]int64, error) {
+	t, err := s.Open()
+	if err != nil {
+		return nil, err
+	}
+	live := map[ais.SetID]int64{}
+	for _, store := range t.Stores() {
+		for _, ref := range store.ShardRefs() {
+			if ref.Bucket == bucket {
+				set, _ := ref.Volume.Shard()
+				live[set] += ref.Live
+			}
+		}
+	}
+	return live, nil
+}
+
 func (s Target) Disks(ctx context.Context) (disks []job.Disk, err error) {
 	t, err := s.Open()
 	if err != nil {

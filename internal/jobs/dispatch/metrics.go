@@ -1,6 +1,8 @@
 package dispatch
 
 import (
+	"time"
+
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ais/ais/control"
@@ -57,6 +59,9 @@ func (jobMetrics) Describe(ch chan<- *prometheus.Desc) {
 	ch <- inSyncDesc()
 	ch <- completedDesc()
 	ch <- placesDesc()
+	for _, m := range conversionGauges(nil, time.Time{}) {
+		ch <- m.Desc()
+	}
 	for _, m := range jobMetricTable() {
 		ch <- m.describe()
 	}
@@ -86,6 +91,9 @@ func (j jobMetrics) Collect(ch chan<- prometheus.Metric) {
 		}
 		gauge(inSyncDesc(), float64(1-min(1, len(open[k.Name]))), k.Name)
 		gauge(completedDesc(), float64(completed[k.Name])/1000, k.Name)
+	}
+	for _, m := range conversionGauges(j.config.State.View().Xactions(), time.Now()) {
+		ch <- m
 	}
 	r := j.runner
 	if r == nil {

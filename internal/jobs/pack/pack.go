@@ -60,6 +60,8 @@ type Pass struct {
 	Optional bool   // end without an error if too few targets are alive
 	At       string // the job's checkpoint; the pass appends the last finished set to it
 
+	Uncounted bool // the job measures its progress itself
+
 	size int64 // if not 0, a bound on the records of one set
 }
 
@@ -144,7 +146,7 @@ func (p Pass) set(ctx context.Context, env *job.Env, t *job.Task, home, encoder 
 	err = p.encodeOn(ctx, env, t, encoder, home, set, plan.Size, func(bytes int64) {
 		bytes = min(bytes, plan.Bytes-counted) // without the padding of the shards
 		counted += bytes
-		t.Done(0, bytes)
+		p.count(t, 0, bytes)
 	})
 	if err == nil || ais.IsKind(err, ais.Exhausted) { // a commit without shards drops the plan, which keeps volumes from vacuum
 		_, failed := commitSet.Call(ctx, env.Peers, home, o)
@@ -153,9 +155,17 @@ func (p Pass) set(ctx context.Context, env *job.Env, t *job.Task, home, encoder 
 	if err != nil {
 		return plan.Bytes, err
 	}
-	t.Done(int64(plan.Records), plan.Bytes-counted)
+	p.count(t, int64(plan.Records), plan.Bytes-counted)
 	t.Reached(p.At + " " + set.String())
 	return plan.Bytes, nil
+}
+
+func (p Pass) count(t *job.Task, records, bytes int64) {
+	if p.Uncounted {
+		t.Pulse()
+	} else {
+		t.Done(records, bytes)
+	}
 }
 
 // NotCoded is the error for a bucket whose policy has no erasure coding.
