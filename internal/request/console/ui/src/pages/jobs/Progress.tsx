@@ -36,11 +36,13 @@ export function Progress({ job, detailed }: { job: Job; detailed?: boolean }) {
   const figures = [plural(job.objects, "object"), bytes(job.bytes)];
   if (isFinished(job)) return <p class="muted">{figures.join(" · ")}</p>;
   const running = job.state === "running";
+  const total = job.objects_total ? undefined : job.bytes_total; // set if the progress goes by bytes
   const words = [
     job.percent > 0 && `${job.percent}%`,
+    total && `${bytes(Math.max(0, total - job.bytes))} of ${bytes(total)} to go`,
     running && (job.percent > 0 || job.estimated_end) && timeLeft(job),
-    ...(detailed || job.percent === 0 ? figures : []),
-    detailed && job.bytes_per_second && `${bytes(job.bytes_per_second)}/s`,
+    ...(!total && (detailed || job.percent === 0) ? figures : []),
+    (detailed || total) && job.bytes_per_second && `${bytes(job.bytes_per_second)}/s`,
   ];
   return (
     <div class="progress">
