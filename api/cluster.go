@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/sitesettings"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/tolerance"
 	"github.com/ais/ais/internal/request/gate"
 )
 
@@ -45,11 +46,13 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 		asking.Go(func() { overQuota = h.quotaNotes(r.Context(), view) })
 		asking.Go(func() { archives = archiveNotes(r.Context(), view, h.config.Archives) })
 	}
-	tolerances := h.tolerances(r.Context(), 0)
+	impact := h.impact(r.Context(), tolerance.Removal{})
 	asking.Wait()
+	out.Repair = h.showRepair(impact)
+	out.Notes = append(out.Notes, repairNotes(impact.Repair)...)
 	out.addKeyFindings(keys)
 	out.Notes = append(append(out.Notes, archives...), overQuota...)
-	out.addTolerances(view, tolerances, monitors)
+	out.addTolerances(view, impact.Buckets, monitors)
 	if monitors {
 		out.Notes = append(out.Notes, h.doubts.notes(view)...)
 		out.Notes = append(out.Notes, replicationNotes(view)...)
@@ -60,6 +63,7 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	}
 	for i := range out.Nodes {
 		out.Nodes[i].Mountpaths = showDisksTo(caller, out.Nodes[i].Mountpaths)
+		addMissedShards(out.Nodes[i].Mountpaths, impact.Repair)
 	}
 	return answer(w, http.StatusOK, out)
 }
@@ -201,7 +205,7 @@ func (s *survey) notes(view *control.View) []string {
 	} else {
 		notes = append(notes, s.primary.Notes...)
 	}
-	programs, due := map[string]bool{}, int64(0)
+	programs := map[string]bool{}
 	for i := range s.nodes {
 		n := &s.nodes[i]
 		if n.err != nil {
@@ -224,12 +228,6 @@ func (s *survey) notes(view *control.View) []string {
 				note(diskNote+"%s of node %s is %s: %s", p.Path, n.ID, p.State, text)
 			}
 		}
-		if s := n.report.Shards; s != nil && s.Due != nil {
-			due = max(due, *s.Due)
-		}
-	}
-	if due > 0 {
-		note("at least %s with missing or misplaced shards: repair is in progress, or waits for space", plural(int(due), "coded set"))
 	}
 	if len(programs) > 1 {
 		note("the nodes run %d different versions of ais: new features stay off until all are upgraded", len(programs))

@@ -89,10 +89,15 @@ func visitMountpaths(t *testing.T, s *service, c *api.Client) {
 	if err != nil || len(all) != 1 || all[0].Leaving != 7 {
 		t.Errorf("detach: got %+v, %v", all, err)
 	}
+	s.wantReply(t, "GET", "/v1/cluster/ok-to-stop?node="+b, "", http.StatusOK, `"verdict":"unknown"`)
+	_, err = c.ForgetMountpath(ctx, b, "/data", false)
+	wantKind(t, "forget a mountpath in service", err, ais.Precondition)
+	s.fleet.disabled = true
+	defer func() { s.fleet.disabled = false }()
 	if _, err := c.ForgetMountpath(ctx, b, "/data", false); err != nil {
 		t.Errorf("forget a mountpath: %v", err)
 	}
-	if want := []string{b + " detach {Path:/data Force:true At: Weigh:false}", b + " forget {Path:/data Force:false At: Weigh:false}"}; !slices.Equal(s.fleet.disks, want) {
+	if want := []string{b + " detach {Path:/data Force:true At: Weigh:false}", b + " forget {Path:00000000000000b0 Force:false At: Weigh:false}"}; !slices.Equal(s.fleet.disks, want) {
 		t.Errorf("the nodes were told %q, want %q", s.fleet.disks, want)
 	}
 	if _, ok := s.state.View().Map().Node(nodeB); !ok {
@@ -269,7 +274,7 @@ func TestNodeVerbsRefused(t *testing.T) {
 		"activate what is down":      {[]control.Command{down(nodeB)}, nodeB.String(), api.Activate, ais.Precondition, "start it, and it returns"},
 		"activate what is out":       {[]control.Command{one(nodeB, cmap.Out)}, nodeB.String(), api.Activate, ais.Precondition, "start it, and it returns"},
 		"forget the living":          {nil, nodeB.String(), api.Forget, ais.Precondition, "decommission it first"},
-		"forget who may hold data":   {[]control.Command{control.MapSettle{Version: 4}, one(nodeB, cmap.Decommission)}, nodeB.String(), api.Forget, ais.Precondition, "may hold objects that no other node has"},
+		"forget who may hold data":   {[]control.Command{control.MapSettle{Version: 4}, one(nodeB, cmap.Decommission)}, nodeB.String(), api.Forget, ais.Precondition, "run 'ais wait rebalance' first"},
 		"a primary that is no proxy": {[]control.Command{control.NodeJoin{Node: cmap.Node{ID: 0xdd, Seat: 0xd, Roles: ais.RoleWorker, Versions: cmap.Versions{Command: control.Level}}}}, "00000000000000dd", api.MakePrimary, ais.Precondition, "only proxies vote"},
 		"a primary that is down":     {[]control.Command{down(nodeB)}, nodeB.String(), api.MakePrimary, ais.Precondition, "must be alive"},
 	} {

@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/tolerance"
 )
 
 // Devices is this node's service for block devices.
@@ -396,11 +397,11 @@ func (h *Handler) deleteSnapshot(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// prepareLoss runs before a node, or with 0 a failed disk, is forgotten. A lost chunk would read as zeros or as older
+// prepareLoss runs before a node or a failed disk is forgotten. A lost chunk would read as zeros or as older
 // data, so the devices that may lose one go offline first.
-func (h *Handler) prepareLoss(r *http.Request, without ais.NodeID) error {
+func (h *Handler) prepareLoss(r *http.Request, impact tolerance.Impact) error {
 	if devices := h.config.State.View().Devices(); len(devices) > 0 {
-		all := h.tolerances(r.Context(), without)
+		all := impact.Buckets
 		for _, d := range devices {
 			if t, known := all[d.ID]; known && t.Slots == 0 || d.State == control.DeviceRemoving {
 				continue
@@ -410,7 +411,7 @@ func (h *Handler) prepareLoss(r *http.Request, without ais.NodeID) error {
 			}
 		}
 	}
-	return h.expireLossyFeeds(r, without)
+	return h.expireLossyFeeds(r, impact.Buckets)
 }
 
 func readForce(r *http.Request) (bool, error) {

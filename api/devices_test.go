@@ -135,7 +135,8 @@ func TestForgettingDataTakesDevicesOffline(t *testing.T) {
 		{"/v1/nodes/" + nodeB.String() + "/mountpaths/detach", `{"path": "/data", "force": true}`},
 	} {
 		for lost, state := range []string{"ready", "offline"} {
-			s := startSurveyed(t, "copies=2", tolerance.Bucket{Slots: lost}, tolerance.Bucket{Slots: lost})
+			s := startSurveyed(t, "copies=2", tolerance.Bucket{Slots: lost}, losing(lost))
+			s.fleet.disabled = true
 			s.enableDevices(t)
 			s.wantReply(t, "POST", "/v1/devices", `{"name":"vm","size":4096}`, http.StatusCreated, "")
 			s.fleet.propose(t, control.NodeState{Changes: []cmap.StateChange{{ID: nodeB, State: cmap.Down}}})

@@ -9,7 +9,7 @@ import (
 
 func TestDryRunOfANodeChangeStatesTheCostAndChangesNothing(t *testing.T) {
 	one := tolerance.Failures{Nodes: 1, Disks: 1}
-	s := startSurveyed(t, "copies=2", tolerance.Bucket{Now: one, Promised: one}, tolerance.Bucket{Promised: one})
+	s := startSurveyed(t, "copies=2", tolerance.Bucket{Now: one, Promised: one}, outcome{Bucket: tolerance.Bucket{Promised: one}})
 	route, before := "/v1/cluster/nodes/"+nodeB.String(), s.state.View().Map().Version()
 	s.wantReply(t, "POST", route+"/maintenance?dry_run=true", "", http.StatusOK, "survives the loss of 0 more nodes")
 	s.wantReply(t, "POST", route+"/decommission?dry_run=true", "", http.StatusPreconditionFailed, "")

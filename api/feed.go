@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/redundancy/feed"
+	"github.com/ais/ais/internal/redundancy/tolerance"
 )
 
 var changeEvents = map[ais.ChangeKind]string{ais.ChangeWritten: "written", ais.ChangeMarker: "delete_marker", ais.ChangeRemoved: "removed"}
@@ -67,20 +68,16 @@ func (c *BucketChange) setFeed(view *control.View, b *ais.Bucket) error {
 	return nil
 }
 
-// expireLossyFeeds expires the cursors of the buckets that may lose objects when a node, or with 0 a failed disk, is
+// expireLossyFeeds expires the cursors of the buckets that may lose objects when a node or a failed disk is
 // forgotten. Such a loss leaves no record for the feed. The feeds answer no reader until the loss is accepted.
 // It also suspends the cleanup of their archives, which may hold the last copies of those objects.
-func (h *Handler) expireLossyFeeds(r *http.Request, without ais.NodeID) error {
+func (h *Handler) expireLossyFeeds(r *http.Request, all map[ais.BucketID]tolerance.Bucket) error {
 	var feeds []*ais.Bucket
 	for _, b := range h.config.State.View().Buckets() {
 		if (b.HasFeed() || b.Archive() != "") && !b.Deleting {
 			feeds = append(feeds, b)
 		}
 	}
-	if len(feeds) == 0 {
-		return nil
-	}
-	all := h.tolerances(r.Context(), without)
 	for _, b := range feeds {
 		if t, known := all[b.ID]; known && t.Slots == 0 {
 			continue

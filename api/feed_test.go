@@ -74,7 +74,8 @@ func TestForgettingDataExpiresCursors(t *testing.T) {
 		{"/v1/nodes/" + nodeB.String() + "/mountpaths/detach", `{"path": "/data", "force": true}`},
 	} {
 		for _, lost := range []int{0, 3} {
-			s := startSurveyed(t, "copies=2", tolerance.Bucket{Slots: lost}, tolerance.Bucket{Slots: lost})
+			s := startSurveyed(t, "copies=2", tolerance.Bucket{Slots: lost}, losing(lost))
+			s.fleet.disabled = true
 			s.enableFeed(t)
 			n, _ := s.state.View().Map().Node(nodeB)
 			if _, _, err := s.state.Propose(t.Context(), control.NodeState{Changes: []cmap.StateChange{{ID: nodeB, Epoch: n.Epoch, State: cmap.Down}}}); err != nil {
@@ -91,7 +92,7 @@ func TestForgettingDataExpiresCursors(t *testing.T) {
 }
 
 func TestNodeThatGoesDownDuringTheRequestIsNotForgotten(t *testing.T) {
-	r := &surveys{state: make(chan *control.Memory, 1), without: []tolerance.Bucket{{Slots: 3}}}
+	r := &surveys{state: make(chan *control.Memory, 1), without: []outcome{losing(3)}}
 	s := startWith(t, r)
 	r.during = func() {
 		if n, _ := s.state.View().Map().Node(nodeB); n != nil && n.State == cmap.Alive {

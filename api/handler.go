@@ -34,6 +34,7 @@ type Config struct {
 	Peers       Peers
 	Jobs        Jobs
 	Redundancy  Redundancy // optional; without it no tolerance is reported
+	Safety      Safety     // optional; without it nothing is known to be safe to stop
 	Meter       Meter      // optional; without it no usage is reported
 	Operator    Operator
 	Joiner      Joiner

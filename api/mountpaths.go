@@ -11,6 +11,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/tolerance"
 )
 
 func (h *Handler) getMountpaths(w http.ResponseWriter, r *http.Request) error {
@@ -27,7 +28,11 @@ func (h *Handler) getMountpaths(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return answer(w, http.StatusOK, Mountpaths{Mountpaths: showDisksTo(askedOf(r).caller, report.Mountpaths)})
+	disks := showDisksTo(askedOf(r).caller, report.Mountpaths)
+	if slices.ContainsFunc(disks, func(m Mountpath) bool { return m.offline() }) {
+		addMissedShards(disks, h.impact(r.Context(), tolerance.Removal{}).Repair)
+	}
+	return answer(w, http.StatusOK, Mountpaths{Mountpaths: disks})
 }
 
 // changeMountpath has a node do something about one of its disks.
@@ -63,19 +68,17 @@ func (h *Handler) changeMountpath(w http.ResponseWriter, r *http.Request) error 
 	if dryRun {
 		return h.previewMountpath(w, r, id, verb, in)
 	}
-	if verb == DetachMountpath && in.Force { // forgets a disk that has failed
-		if err := h.prepareLoss(r, 0); err != nil {
-			return err
-		}
+	var all []Mountpath
+	retires := verb == DetachMountpath || verb == DisableMountpath
+	if retires {
+		all, err = h.retireDisk(w, r, id, verb, in)
+	} else {
+		all, err = h.config.Operator.ChangeMountpath(r.Context(), id, verb, in)
 	}
-	all, err := h.config.Operator.ChangeMountpath(r.Context(), id, verb, in)
 	if err != nil {
 		return err
 	}
-	if verb == DetachMountpath || verb == DisableMountpath {
-		if in.Force { // nothing was moved
-			warn(w, h.forgetCost(r, 0)...)
-		}
+	if retires {
 		warn(w, diskCost(h.config.State.View(), id, all)...)
 	}
 	return answer(w, http.StatusOK, Mountpaths{Mountpaths: append([]Mountpath{}, all...)})
@@ -100,6 +103,13 @@ func (h *Handler) previewMountpath(w http.ResponseWriter, r *http.Request, id ai
 	case slices.ContainsFunc(report.Mountpaths, enabled) && !slices.ContainsFunc(left, enabled):
 		return ais.Errorf(ais.Precondition, "mountpath %s is the last disk in service on node %s: attach another first", in.Path, id)
 	}
+	disk, err := h.diskNamed(r.Context(), id, in.Path)
+	if err == nil && disk.offline() && verb == DetachMountpath {
+		err = refuseLoss(h.config.State.View(), h.confirmedImpact(r.Context(), disk.removal()), "mountpath "+disk.Path)
+	}
+	if err != nil {
+		return err
+	}
 	warn(w, diskCost(h.config.State.View(), id, left)...)
 	return answer(w, http.StatusOK, Mountpaths{Mountpaths: report.Mountpaths})
 }
@@ -120,7 +130,7 @@ func (m *Mountpath) note() string {
 		says = append(says, fmt.Sprintf("%s not yet in sync on another disk of the node", plural(int(m.Missed), "slot")))
 	}
 	if m.Leaving > 0 && m.State != StateEnabled {
-		says = append(says, plural(int(m.Leaving), "slot")+" still to move")
+		says = append(says, plural(int(m.Leaving-m.LeavingShards), "slot")+" and "+plural(int(m.LeavingShards), "shard")+" still to move")
 	}
 	if m.Waiting > 0 {
 		says = append(says, plural(int(m.Waiting), "slot")+" waiting for a backfill from other nodes")

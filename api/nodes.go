@@ -185,20 +185,17 @@ func (h *Handler) forgetNode(w http.ResponseWriter, r *http.Request) error {
 	}
 	return h.changeNodeAsked(w, r, func(m *cmap.Map, n *cmap.Node) error {
 		if mountpath := query.Get("mountpath"); mountpath != "" { // a disk of it alone
-			warn(w, h.forgetCost(r, 0)...)
-			if force {
-				if err := h.prepareLoss(r, 0); err != nil {
-					return err
-				}
+			disk, err := h.diskNamed(r.Context(), n.ID, mountpath)
+			if err == nil {
+				_, err = h.forgetDisk(w, r, disk, MountpathChange{Force: force})
 			}
-			_, err := h.config.Operator.ChangeMountpath(r.Context(), n.ID, ForgetMountpath, MountpathChange{Path: mountpath, Force: force})
 			return err
 		}
-		losses := h.forgetCost(r, n.ID)
+		impact := h.confirmedImpact(r.Context(), nodeRemoval(n.ID))
+		losses := describeLosses(h.config.State.View(), impact)
 		if err := h.checkUnneeded(r, n, losses); err != nil {
 			return err
 		}
-		warn(w, losses...)
 		switch {
 		case n.ID == h.config.State.View().Primary().Node:
 			return ais.Errorf(ais.Precondition, "node %s is the primary: make another node the primary first", n.ID)
@@ -207,19 +204,20 @@ func (h *Handler) forgetNode(w http.ResponseWriter, r *http.Request) error {
 			if _, err := m.Forget(n.ID); err != nil {
 				return err
 			}
-			if err := h.prepareLoss(r, n.ID); err != nil {
+			if err := h.prepareLoss(r, impact); err != nil {
 				return err
 			}
+			warn(w, losses...)
 			return h.propose(r, control.NodeForget{ID: n.ID})
 		case n.State != cmap.Out && n.State != cmap.Decommission:
 			return ais.Errorf(ais.Precondition, "node %s is %s: decommission it first, and wait until its data has moved", n.ID, n.State)
 		}
-		if n.IsTarget() && len(losses) > 0 {
-			return ais.Errorf(ais.Precondition, "node %s may hold objects that no other node has (use --force to accept their loss)", n.ID)
+		if err := refuseLoss(h.config.State.View(), impact, "node "+n.ID.String()); err != nil {
+			return err
 		}
 		err := h.propose(r, control.NodeRemove{ID: n.ID})
 		if n.IsTarget() && ais.IsKind(err, ais.Precondition) {
-			return ais.Errorf(ais.Precondition, "node %s may hold objects that no other node has: %w", n.ID, err)
+			return ais.Errorf(ais.Precondition, "the map has not settled without node %s yet; run 'ais wait rebalance' first: %w", n.ID, err)
 		}
 		return err
 	})

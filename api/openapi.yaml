@@ -774,14 +774,32 @@ paths:
       operationId: showLosses
       summary: Preview the possible data loss from forgetting a node
       description: |
-        Counts the slots that the node has stored under any map version since the last settled one, and whose other
-        replicas under that version are all on nodes that are not alive.
+        Lists what the node may hold and the other reachable disks cannot restore, like `lost` of `/v1/cluster/ok-to-stop`.
       parameters:
         - {$ref: "#/components/parameters/node"}
       responses:
         "200":
           description: The slots at risk.
           content: {application/json: {schema: {$ref: "#/components/schemas/Losses"}}}
+        "404": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
+  /v1/cluster/ok-to-stop:
+    get:
+      tags: [cluster]
+      operationId: okToStop
+      summary: Check whether nodes or disks can be stopped or destroyed
+      description: |
+        Asks all targets which replicas and shards they hold. The answer is about this moment, and reserves nothing.
+        Requires `ais-admin:ViewCluster`.
+      parameters:
+        - {name: node, in: query, required: true, schema: {type: string}, description: "Node IDs, separated by commas."}
+        - {name: mountpath, in: query, schema: {type: string}, description: "Ask only about this disk of each node, by its directory or ID."}
+        - {name: destroy, in: query, schema: {type: boolean}, description: "Judge whether data would be lost, instead of whether it stays available."}
+      responses:
+        "200":
+          description: The answer, also if it is no.
+          content: {application/json: {schema: {$ref: "#/components/schemas/StopCheck"}}}
+        "403": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
   /v1/config:
@@ -2446,6 +2464,7 @@ components:
             percent: {type: integer, format: int64, description: Percentage of the missing slots that have been backfilled.}
             lacking: {type: integer, format: int64, description: "Slots that are not in sync yet, summed over the responding targets."}
             estimated_end: {type: string, format: date-time}
+        repair: {$ref: "#/components/schemas/Repair"}
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
         notes: {type: array, items: {type: string}, description: Warnings for the operator.}
         buckets: {type: array, items: {$ref: "#/components/schemas/BucketTolerance"}, description: "Requires `ais-admin:ViewCluster`."}
@@ -2734,15 +2753,43 @@ components:
       required: [slots, buckets]
       properties:
         slots: {type: integer, format: int64, description: Slots whose last copies may be on the node.}
-        buckets:
-          type: array
-          items:
-            type: object
-            additionalProperties: false
-            required: [bucket, slots]
-            properties:
-              bucket: {type: string}
-              slots: {type: integer, format: int64}
+        buckets: {type: array, items: {$ref: "#/components/schemas/BucketLoss"}}
+    BucketLoss:
+      type: object
+      additionalProperties: false
+      required: [bucket, slots]
+      properties:
+        bucket: {type: string}
+        slots: {type: integer, format: int64}
+        sets: {type: integer, format: int64, description: Coded sets.}
+        objects: {type: integer, format: int64, description: Objects of which all other copies are damaged.}
+    StopCheck:
+      type: object
+      description: In both lists of buckets, a target that does not answer counts as holding nothing.
+      additionalProperties: false
+      required: [ok, verdict, reasons, unavailable, lost]
+      properties:
+        ok: {type: boolean}
+        verdict: {type: string, enum: [safe, unsafe, unknown], description: Unknown if another target does not answer.}
+        reasons: {type: array, items: {type: string}, description: Why it is not safe.}
+        unavailable: {type: array, items: {$ref: "#/components/schemas/BucketLoss"}, description: What becomes unreadable if they stop.}
+        lost: {type: array, items: {$ref: "#/components/schemas/BucketLoss"}, description: What is lost if they are destroyed.}
+        repair: {$ref: "#/components/schemas/Repair"}
+    Repair:
+      type: object
+      description: The data that the cluster has yet to restore or move, except what waits for a node that is down or in maintenance.
+      additionalProperties: false
+      required: [done, backfill_slots, resilver_slots, missing_shards, moving_shards, bytes]
+      properties:
+        done: {type: boolean}
+        backfill_slots: {type: integer, format: int64, description: Replicas of slots that are not in sync.}
+        resilver_slots: {type: integer, format: int64, description: Slots that have to move between the disks of a node.}
+        missing_shards: {type: integer, format: int64}
+        moving_shards: {type: integer, format: int64}
+        bytes: {type: integer, format: int64}
+        bytes_per_second: {type: integer, format: int64, description: The rate at which the bytes have fallen in the last five minutes. Absent if they have not.}
+        remaining_seconds: {type: integer, format: int64, description: The time that the bytes take at that rate.}
+        silent: {type: array, items: {type: string}, description: Live targets that did not answer. The figures are unreliable then.}
     Audit:
       type: object
       additionalProperties: false
@@ -2791,10 +2838,12 @@ components:
         used: {type: integer, format: int64, description: Bytes used by volumes and the index.}
         sharing: {type: integer, description: "Number of the node's mountpaths on this filesystem, including this one."}
         reserved: {type: integer, format: int64, description: Bytes that client writes cannot use.}
-        leaving: {type: integer, format: int64, description: Slots on this disk that are assigned to another disk.}
+        leaving: {type: integer, format: int64, description: Slots and shards that have to move off this disk.}
+        leaving_shards: {type: integer, format: int64, description: The shards among them.}
         waiting: {type: integer, format: int64, description: Leaving slots that must wait for a backfill from other nodes.}
         failed: {type: integer, format: int64, description: Leaving slots whose move failed and will be retried.}
-        missed: {type: integer, format: int64, description: Slots of a lost disk that are not yet in sync on another disk of the node.}
+        missed: {type: integer, format: int64, description: Slots and shards of a disk that is out of service that are not restored yet.}
+        missed_shards: {type: integer, format: int64, description: The shards among them. A missing shard counts for every disk that is out of service.}
         inspection: {$ref: "#/components/schemas/Inspection"}
         full: {type: boolean, description: Writes are refused for lack of space.}
         shortage: {type: string, description: "The work that waits for space on the disk, with the bytes that it needs."}

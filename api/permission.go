@@ -77,7 +77,7 @@ var routeActions = map[string]string{
 	"GET /v1/cluster/performance": gate.ViewCluster, "GET /v1/remotes": gate.ViewCluster, "GET /v1/remotes/{remote}/settings": gate.ViewCluster,
 	"GET /v1/devices": gate.ViewCluster, "GET /v1/devices/{device}": gate.ViewCluster,
 
-	"GET /v1/cluster/performance/history": gate.ViewCluster,
+	"GET /v1/cluster/performance/history": gate.ViewCluster, "GET /v1/cluster/ok-to-stop": gate.ViewCluster,
 
 	"GET /v1/nodes/{node}/log": gate.ViewLogs,
 

@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais/audit"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/redundancy/tolerance"
 	"github.com/ais/ais/internal/request/gate"
 )
 
@@ -74,17 +75,30 @@ func (h *Handler) getLosses(w http.ResponseWriter, r *http.Request) error {
 	}
 	view := h.config.State.View()
 	out := Losses{Buckets: []BucketLoss{}}
-	slots := map[uint8]int{}
-	for _, l := range audit.Losses(view.Map(), id, CopyCounts(view)) {
-		slots[l.Copies] = l.Slots
-		out.Slots = max(out.Slots, int64(l.Slots))
+	impact := h.confirmedImpact(r.Context(), nodeRemoval(id))
+	if !impact.Assessed {
+		impact.Lost = lossesByMap(view, id)
 	}
-	for _, b := range view.Buckets() {
-		if n := slots[uint8(view.Copies(b))]; n > 0 && h.mayList(askedOf(r).caller, b.Name) {
-			out.Buckets = append(out.Buckets, BucketLoss{Bucket: b.Name, Slots: int64(n)})
+	for _, loss := range showHarm(view, impact.Lost) {
+		out.Slots = max(out.Slots, loss.Slots)
+		if h.mayList(askedOf(r).caller, loss.Bucket) {
+			out.Buckets = append(out.Buckets, loss)
 		}
 	}
 	return answer(w, http.StatusOK, out)
+}
+
+// lossesByMap stands in for the survey, which release 0.1.0 does not answer.
+func lossesByMap(view *control.View, id ais.NodeID) map[ais.BucketID]tolerance.Harm {
+	lost := map[ais.BucketID]tolerance.Harm{}
+	for _, l := range audit.Losses(view.Map(), id, CopyCounts(view)) {
+		for _, b := range view.Buckets() {
+			if view.Copies(b) == int(l.Copies) {
+				lost[b.ID] = tolerance.Harm{Slots: l.Slots}
+			}
+		}
+	}
+	return lost
 }
 
 // CopyCounts is the numbers of copies that the buckets have, each once, in order.
@@ -110,7 +124,7 @@ func (h *Handler) audit(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	view, tolerances := h.config.State.View(), h.tolerances(r.Context(), 0)
+	view, tolerances := h.config.State.View(), h.tolerances(r.Context())
 	auditTolerances(view, tolerances, v)
 	v.Findings = append(v.Findings, h.keyFindings(r.Context())...)
 	p := &v.Proof

@@ -48,6 +48,7 @@ var routes = [...]route{
 	{http.MethodPut, "/v1/archive/{bucket}/{name}", nil},
 	{http.MethodGet, "/v1/cluster", (*Handler).getCluster},
 	{http.MethodGet, "/v1/cluster/map", (*Handler).getMap},
+	{http.MethodGet, "/v1/cluster/ok-to-stop", (*Handler).checkStop},
 	{http.MethodGet, "/v1/cluster/export", (*Handler).export},
 	{http.MethodGet, "/v1/cluster/audit", (*Handler).audit},
 	{http.MethodGet, "/v1/cluster/performance", (*Handler).getPerformance},

@@ -18,6 +18,8 @@ import (
 type Redundancy interface {
 	// Tolerances returns each bucket's tolerance as it would be without a node, or as it is if that is 0. The result
 	// is nil while some target runs a release that cannot report it.
+	//
+	// Deprecated: use Safety.Impact.
 	Tolerances(ctx context.Context, without ais.NodeID) map[ais.BucketID]tolerance.Bucket
 	// RecentTolerances may return a result of Tolerances that is a few seconds old. It returns nil if ctx ends first.
 	RecentTolerances(ctx context.Context) map[ais.BucketID]tolerance.Bucket
@@ -41,11 +43,8 @@ func showTolerance(all map[ais.BucketID]tolerance.Bucket, id ais.BucketID) *Tole
 	return shown
 }
 
-func (h *Handler) tolerances(ctx context.Context, without ais.NodeID) map[ais.BucketID]tolerance.Bucket {
-	if h.config.Redundancy == nil {
-		return nil
-	}
-	return h.config.Redundancy.Tolerances(ctx, without)
+func (h *Handler) tolerances(ctx context.Context) map[ais.BucketID]tolerance.Bucket {
+	return h.impact(ctx, tolerance.Removal{}).Buckets
 }
 
 // recentTolerancesMax is how long a request for buckets waits for their tolerance before it is answered without.

@@ -1,9 +1,7 @@
 package api
 
 import (
-	"context"
 	"fmt"
-	"maps"
 	"net/http"
 	"path/filepath"
 	"slices"
@@ -75,7 +73,12 @@ func (h *Handler) decommissionCost(r *http.Request, n *cmap.Node, force bool) (w
 			return nil, err
 		}
 	}
-	now, targets := h.tolerances(r.Context(), 0), len(view.Map().Members())
+	if n.State == cmap.Down {
+		for _, loss := range describeLosses(view, h.confirmedImpact(r.Context(), nodeRemoval(n.ID))) {
+			warnings = append(warnings, fmt.Sprintf("the decommission waits until node %s runs again; %s", n.ID, loss))
+		}
+	}
+	now, targets := h.tolerances(r.Context()), len(view.Map().Members())
 	for _, b := range view.Buckets() {
 		policy := view.Policy(b)
 		t, known := now[b.ID]
@@ -104,47 +107,28 @@ func (h *Handler) absenceCost(r *http.Request, n *cmap.Node, force bool) (warnin
 	if !n.IsTarget() || n.State != cmap.Alive {
 		return nil, nil
 	}
-	view, without := h.config.State.View(), h.confirmedTolerances(r.Context(), n.ID)
-	now := sync.OnceValue(func() map[ais.BucketID]tolerance.Bucket { return h.confirmedTolerances(r.Context(), 0) })
+	view := h.config.State.View()
+	impact := h.confirmedImpact(r.Context(), nodeRemoval(n.ID))
 	for _, b := range view.Buckets() {
-		switch t := without[b.ID]; {
-		case t.Stranded > 0 && !force && (t.Partial || now()[b.ID].Partial):
+		_, harmed := impact.Unavailable[b.ID]
+		switch t := impact.Buckets[b.ID]; {
+		case (harmed || t.Unreadable()) && !force && len(impact.Repair.Silent) > 0:
 			return nil, ais.Errorf(ais.Unavailable, "cannot tell whether bucket %q stays readable without node %s, because a target does not answer: try again, or use --force", b.Name, n.ID)
-		case t.Stranded > 0 && !force && t.Stranded > now()[b.ID].Stranded:
+		case harmed && !force:
 			return nil, ais.Errorf(ais.Precondition, "while node %s is offline, bucket %q (%s) would be partly unreadable: "+
 				"first make it survive the loss of a node (see 'ais bucket ls'), or use --force", n.ID, b.Name, view.Policy(b))
-		case t.Stranded > 0 || t.Unreadable():
+		case harmed || t.Unreadable():
 			warnings = slices.Insert(warnings, 0, fmt.Sprintf("while node %s is offline, bucket %s is partly unreadable", n.ID, b.Name))
+		case slices.Contains(impact.ReadOnly, b.ID):
+			warnings = slices.Insert(warnings, 0, fmt.Sprintf("while node %s is in maintenance, bucket %s refuses writes", n.ID, b.Name))
 		case t.Degraded():
 			warnings = append(warnings, fmt.Sprintf("while node %s is offline, bucket %s survives the loss of %s", n.ID, b.Name, plural(t.Now.Nodes, "more node")))
 		}
 	}
+	if impact.NoQuorum {
+		warnings = slices.Insert(warnings, 0, fmt.Sprintf("if node %s stops, %s", n.ID, noQuorum))
+	}
 	return warnings, nil
-}
-
-// confirmTries bounds the surveys of confirmedTolerances.
-const confirmTries = 5
-
-// confirmedTolerances repeats a survey in which data may only seem unreachable because a target was slow to answer.
-func (h *Handler) confirmedTolerances(ctx context.Context, without ais.NodeID) (all map[ais.BucketID]tolerance.Bucket) {
-	doubtful := func(t tolerance.Bucket) bool { return t.Partial && t.Stranded > 0 }
-	for range confirmTries {
-		if all = h.tolerances(ctx, without); !slices.ContainsFunc(slices.Collect(maps.Values(all)), doubtful) {
-			break
-		}
-	}
-	return all
-}
-
-// forgetCost names what no reachable disk holds without a node, or as things are if that is 0.
-func (h *Handler) forgetCost(r *http.Request, without ais.NodeID) (losses []string) {
-	all := h.tolerances(r.Context(), without)
-	for _, b := range h.config.State.View().Buckets() {
-		if t := all[b.ID]; t.Slots+t.Sets > 0 {
-			losses = append(losses, fmt.Sprintf("bucket %s: %s; data on other disks is kept", b.Name, unreadable(&t)))
-		}
-	}
-	return losses
 }
 
 // checkUnneeded refuses to forget a node that still answers and has data that no other node has.
@@ -182,7 +166,7 @@ func (h *Handler) checkDiskSpared(r *http.Request, node ais.NodeID, path string)
 	if !enabled || own == 1 { // the node itself refuses to give up its last disk, even with force
 		return nil
 	}
-	now := sync.OnceValue(func() map[ais.BucketID]tolerance.Bucket { return h.tolerances(r.Context(), 0) })
+	now := sync.OnceValue(func() map[ais.BucketID]tolerance.Bucket { return h.tolerances(r.Context()) })
 	for _, b := range view.Buckets() {
 		policy := view.Policy(b)
 		if tolerance.Achievable(policy, disks-1) > 0 {

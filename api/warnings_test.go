@@ -13,31 +13,60 @@ import (
 	"github.com/ais/ais/internal/redundancy/tolerance"
 )
 
-// surveys is an api.Redundancy that reports the same for every bucket.
+// surveys is an api.Redundancy and an api.Safety that reports the same for every bucket.
 type surveys struct {
 	state   chan *control.Memory // holds the state, and serves as the lock of without
 	now     tolerance.Bucket
-	without []tolerance.Bucket // the successive results without a node; the last one repeats
-	during  func()             // runs in every survey, if set
+	repair  tolerance.Repair
+	without []outcome // the successive results of a removal; the last one repeats
+	during  func()    // runs in every survey, if set
 }
 
-func (s *surveys) Tolerances(_ context.Context, without ais.NodeID) map[ais.BucketID]tolerance.Bucket {
+type outcome struct {
+	tolerance.Bucket
+	unavailable, lost tolerance.Harm
+	silent            bool
+}
+
+// losing is the outcome of a removal that has the last copy of some slots.
+func losing(slots int) outcome {
+	return outcome{Bucket: tolerance.Bucket{Slots: slots}, lost: tolerance.Harm{Slots: slots}}
+}
+
+func (s *surveys) Impact(_ context.Context, x tolerance.Removal) tolerance.Impact {
 	state := <-s.state
 	defer func() { s.state <- state }()
 	if s.during != nil {
 		s.during()
 	}
-	t := s.now
-	if without != 0 {
-		if t = s.without[0]; len(s.without) > 1 {
+	o := outcome{Bucket: s.now}
+	if !x.Empty() && len(s.without) > 0 {
+		if o = s.without[0]; len(s.without) > 1 {
 			s.without = s.without[1:]
 		}
 	}
-	all := map[ais.BucketID]tolerance.Bucket{}
-	for _, b := range state.View().Buckets() {
-		all[b.ID] = t
+	impact := tolerance.Impact{Assessed: true, Repair: s.repair, Buckets: map[ais.BucketID]tolerance.Bucket{},
+		Unavailable: map[ais.BucketID]tolerance.Harm{}, Lost: map[ais.BucketID]tolerance.Harm{}}
+	if o.silent {
+		impact.Silent = []ais.NodeID{7}
+		impact.Repair.Silent = impact.Silent
 	}
-	return all
+	for _, b := range state.View().Buckets() {
+		impact.Buckets[b.ID] = o.Bucket
+		if o.unavailable != (tolerance.Harm{}) {
+			impact.Unavailable[b.ID] = o.unavailable
+		}
+		if o.lost != (tolerance.Harm{}) {
+			impact.Lost[b.ID] = o.lost
+		}
+	}
+	return impact
+}
+
+func (s *surveys) RepairRate() int64 { return 100 }
+
+func (s *surveys) Tolerances(context.Context, ais.NodeID) map[ais.BucketID]tolerance.Bucket {
+	panic("the handler asks Impact")
 }
 
 // RecentTolerances stands for targets that never answer.
@@ -49,7 +78,7 @@ func (s *surveys) RecentTolerances(ctx context.Context) map[ais.BucketID]toleran
 func (s *surveys) CaughtUp(context.Context, *cmap.Map) bool { return false }
 
 // startSurveyed starts a service with the bucket "photos". Its two targets have one disk each, /data.
-func startSurveyed(t *testing.T, policy string, now tolerance.Bucket, without ...tolerance.Bucket) *service {
+func startSurveyed(t *testing.T, policy string, now tolerance.Bucket, without ...outcome) *service {
 	t.Helper()
 	r := &surveys{state: make(chan *control.Memory, 1), now: now, without: without}
 	s := startWith(t, r)
@@ -71,24 +100,23 @@ func (s *service) wantReply(t *testing.T, method, target, body string, want int,
 
 func TestMaintenanceNeedsForceToMakeDataUnreadable(t *testing.T) {
 	one := tolerance.Failures{Nodes: 1, Disks: 1}
-	safe, exposed := tolerance.Bucket{Now: one, Promised: one}, tolerance.Bucket{Promised: one}
-	stranded, doubtful := tolerance.Bucket{Stranded: 5}, tolerance.Bucket{Stranded: 5, Partial: true}
+	exposed, unreadable := outcome{Bucket: tolerance.Bucket{Promised: one}}, outcome{Bucket: tolerance.Bucket{Slots: 5}}
+	stranded, doubtful := outcome{unavailable: tolerance.Harm{Slots: 5}}, outcome{unavailable: tolerance.Harm{Slots: 5}, silent: true}
 	for name, c := range map[string]struct {
-		now     tolerance.Bucket
-		without []tolerance.Bucket
+		without []outcome
 		query   string
 		status  int
 		says    string
 	}{
-		"stays readable":     {safe, []tolerance.Bucket{exposed}, "", http.StatusOK, "survives the loss of 0 more nodes"},
-		"becomes unreadable": {exposed, []tolerance.Bucket{stranded}, "", http.StatusPreconditionFailed, "would be partly unreadable"},
-		"forced":             {exposed, []tolerance.Bucket{stranded}, "?force=true", http.StatusOK, "is partly unreadable"},
-		"unreadable already": {stranded, []tolerance.Bucket{stranded}, "", http.StatusOK, "is partly unreadable"},
-		"a target is slow":   {safe, []tolerance.Bucket{doubtful, exposed}, "", http.StatusOK, "0 more nodes"},
-		"a target is silent": {safe, []tolerance.Bucket{doubtful}, "", http.StatusServiceUnavailable, "does not answer"},
+		"stays readable":     {[]outcome{exposed}, "", http.StatusOK, "survives the loss of 0 more nodes"},
+		"becomes unreadable": {[]outcome{stranded}, "", http.StatusPreconditionFailed, "would be partly unreadable"},
+		"forced":             {[]outcome{stranded}, "?force=true", http.StatusOK, "is partly unreadable"},
+		"unreadable already": {[]outcome{unreadable}, "", http.StatusOK, "is partly unreadable"},
+		"a target is slow":   {[]outcome{doubtful, exposed}, "", http.StatusOK, "0 more nodes"},
+		"a target is silent": {[]outcome{doubtful}, "", http.StatusServiceUnavailable, "does not answer"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := startSurveyed(t, "copies=2", c.now, c.without...)
+			s := startSurveyed(t, "copies=2", tolerance.Bucket{}, c.without...)
 			s.wantReply(t, "POST", "/v1/cluster/nodes/"+nodeB.String()+"/maintenance"+c.query, "", c.status, c.says)
 			if n, _ := s.state.View().Map().Node(nodeB); (n.State == cmap.Maintenance) != (c.status == http.StatusOK) {
 				t.Errorf("the node is %s", n.State)
@@ -99,14 +127,14 @@ func TestMaintenanceNeedsForceToMakeDataUnreadable(t *testing.T) {
 
 func TestDetachNeedsForceToLeaveNoTolerance(t *testing.T) {
 	route := "/v1/nodes/" + nodeB.String() + "/mountpaths/"
-	s := startSurveyed(t, "ec=2+1", tolerance.Bucket{Slots: 3, Coded: true})
+	s := startSurveyed(t, "ec=2+1", tolerance.Bucket{Coded: true}, losing(3), outcome{})
 	s.fleet.spare = true
 	s.wantReply(t, "POST", route+"detach", `{"path": "/data/"}`, http.StatusPreconditionFailed, "would lose data when any one disk fails")
 	if len(s.fleet.disks) > 0 {
 		t.Errorf("the node was told %q", s.fleet.disks)
 	}
 	s.wantReply(t, "POST", route+"disable", `{"path": "/data"}`, http.StatusOK, "survives fewer disk failures")
-	s.wantReply(t, "POST", route+"detach", `{"path": "/data", "force": true}`, http.StatusOK, "bucket photos: no reachable disk has all writes of 3")
+	s.wantReply(t, "POST", route+"detach", `{"path": "/data", "force": true}`, http.StatusOK, "bucket photos: the other reachable disks cannot restore 3 slots")
 	s.fleet.disabled = true
 	s.wantReply(t, "POST", route+"detach", `{"path": "/data"}`, http.StatusOK, "detaching")
 

@@ -120,6 +120,9 @@ type Losses struct {
 type BucketLoss struct {
 	Bucket string `json:"bucket"`
 	Slots  int64  `json:"slots"`
+
+	Sets    int64 `json:"sets,omitempty"`    // coded sets
+	Objects int64 `json:"objects,omitempty"` // of which all other copies are damaged
 }
 
 // Audit is what an audit has found.

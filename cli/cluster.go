@@ -17,7 +17,7 @@ import (
 func newCluster(s Surroundings, g *globals) *cobra.Command {
 	c := &cobra.Command{Use: "cluster", Short: "Maintain, remove and recover nodes", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
-	c.AddCommand(newMaintenance(s, g), newDecommission(s, g), newSetPrimary(s, g), newForget(s, g), newExport(s, g), newKeyVerb(s, g), newForceNew(s, g))
+	c.AddCommand(newOKToStop(s, g), newMaintenance(s, g), newDecommission(s, g), newSetPrimary(s, g), newForget(s, g), newExport(s, g), newKeyVerb(s, g), newForceNew(s, g))
 	return c
 }
 
@@ -156,7 +156,10 @@ With MOUNTPATH, forget one lost or disabled disk and keep the node.`,
 				return err
 			}
 			if len(args) == 2 {
-				changed, err := forgetMountpath(c.Context(), s, r, n, args[1], force)
+				if args[1] == "" {
+					return usagef("MOUNTPATH is empty")
+				}
+				changed, err := r.ForgetMountpath(c.Context(), n.ID, args[1], force)
 				if err != nil {
 					return err
 				}
@@ -166,7 +169,7 @@ With MOUNTPATH, forget one lost or disabled disk and keep the node.`,
 				notice(s.Stdout, "mountpath %s of node %s is forgotten (map version %d)", printable(args[1]), n.ID, changed.Map.Version)
 				return nil
 			}
-			changed, err := forget(c.Context(), s, r, n, force)
+			changed, err := forget(c.Context(), r, n, force)
 			if err != nil {
 				return err
 			}
@@ -183,23 +186,10 @@ With MOUNTPATH, forget one lost or disabled disk and keep the node.`,
 	return c
 }
 
-// forget shows what may be lost, and does it where that is nothing, or where the user wants it so.
-func forget(ctx context.Context, s Surroundings, r *remote, n *api.Node, force bool) (*api.Changed, error) {
-	lost, err := r.Losses(ctx, n.ID)
-	if err != nil {
-		return nil, err
-	}
-	if lost.Slots > 0 {
-		notice(s.Stderr, "%d slots may have no replica on another live node:", lost.Slots)
-		for _, b := range lost.Buckets {
-			notice(s.Stderr, "  bucket %s: %d slots", b.Bucket, b.Slots)
-		}
-	}
-	switch {
-	case force:
+// forget leaves it to the cluster to say what would be lost.
+func forget(ctx context.Context, r *remote, n *api.Node, force bool) (*api.Changed, error) {
+	if force {
 		return r.ForceForget(ctx, n.ID)
-	case lost.Slots > 0:
-		return nil, ais.Errorf(ais.Precondition, "node %s may hold objects that no other node has: nothing was done (use --force to accept their loss)", n.ID)
 	}
 	return r.ChangeNode(ctx, n.ID, api.Forget)
 }

@@ -106,13 +106,12 @@ ffee000000000003  0         0           0B       21845      50000        3GiB
 func TestForget(t *testing.T) {
 	const node = "/v1/cluster/nodes/1a2c000000000002"
 	c := &canned{t: t, replies: map[string]any{"GET /v1/cluster": three(),
-		"GET " + node + "/losses": api.Losses{Slots: 32768, Buckets: []api.BucketLoss{{Bucket: "single", Slots: 32768}}}}}
-	const shown = "32768 slots may have no replica on another live node:\n  bucket single: 32768 slots\n"
-	if code, got, stderr := c.run("", "cluster", "forget", "1a2c"); code != 1 || got != "" || !strings.HasPrefix(stderr, shown) || !strings.Contains(stderr, "--force") {
+		"POST " + node + "/forget": fmt.Errorf("bucket single: use --force")}}
+	if code, got, stderr := c.run("", "cluster", "forget", "1a2c"); code != 1 || got != "" || !strings.Contains(stderr, "bucket single: use --force") {
 		t.Errorf("without force: got %d %q %q", code, got, stderr)
 	}
 	c.replies["POST "+node+"/forget?force=true"] = api.Changed{Map: api.MapSummary{Version: 13}}
-	if code, got, stderr := c.run("", "cluster", "forget", "1a2c", "--force"); code != 0 || got != "node 1a2c000000000002 is forgotten (map version 13)\n" || stderr != shown {
+	if code, got, stderr := c.run("", "cluster", "forget", "1a2c", "--force"); code != 0 || got != "node 1a2c000000000002 is forgotten (map version 13)\n" || stderr != "" {
 		t.Errorf("with force: got %d %q %q", code, got, stderr)
 	}
 }
@@ -172,7 +171,7 @@ func TestWaitRebalance(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := &canned{t: t, replies: map[string]any{"GET /v1/xactions?kind=rebalance": test.register, "GET /v1/config": test.settings}}
+			c := &canned{t: t, replies: map[string]any{"GET /v1/xactions?kind=rebalance": test.register, "GET /v1/cluster": three(), "GET /v1/config": test.settings}}
 			code, got, stderr := c.run("", append([]string{"wait", "rebalance"}, strings.Fields(test.args)...)...)
 			if code != test.code || !strings.Contains(got+stderr, test.says) || code == 0 && got != test.says {
 				t.Errorf("got %d %q %q, want %d %q", code, got, stderr, test.code, test.says)
@@ -185,7 +184,7 @@ func TestWaitResilverThatDoesNotCome(t *testing.T) {
 	for enabled, want := range map[string]string{"true": "no resilver is running\n", "false": "resilver.enabled is false: nothing moves"} {
 		t.Run(enabled, func(t *testing.T) {
 			t.Parallel()
-			c := &canned{t: t, replies: map[string]any{"GET /v1/xactions": api.Xactions{},
+			c := &canned{t: t, replies: map[string]any{"GET /v1/xactions": api.Xactions{}, "GET /v1/cluster": three(),
 				"GET /v1/config": api.Settings{Settings: []api.Setting{{Name: "resilver.enabled", Value: enabled}}}}}
 			code, got, stderr := c.run("", "wait", "resilver")
 			if code == 0 != (enabled == "true") || !strings.Contains(got+stderr, want) {
@@ -224,6 +223,8 @@ func TestWaitJob(t *testing.T) {
 						return
 					}
 					fmt.Fprint(w, `{"xactions": [{"id": "g7", "kind": "resilver", "state": "running"}], "map": {}}`)
+				case "/v1/cluster":
+					fmt.Fprint(w, `{"repair": {"done": true}}`)
 				case "/v1/xactions/g7/events":
 					if streams++; streams == 1 {
 						fmt.Fprint(w, ": still there\n\nevent: progress\ndata: {\"id\": \"g7\", \"kind\": \"resilver\", \"state\": \"running\"}\n\n")

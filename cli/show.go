@@ -73,6 +73,9 @@ func printCluster(s Surroundings, g *globals, cluster *api.Cluster) error {
 	printLabelled(s.Stdout, "cluster", cluster.ID+" is "+cluster.State)
 	printLabelled(s.Stdout, "primary", describePrimary(cluster))
 	printLabelled(s.Stdout, "map", describeMap(cluster.Map))
+	for _, text := range describeRepair(g, cluster.Repair) {
+		printLabelled(s.Stdout, "repair", text)
+	}
 	_, width := t.columnWidths()
 	if n := cluster.Nodes; width > pageWidth && !slices.ContainsFunc(n, func(other api.Node) bool { return other.Version != n[0].Version }) {
 		printLabelled(s.Stdout, "version", printable(orDash(n[0].Version)))
@@ -204,8 +207,8 @@ func newShowStorage(s Surroundings, g *globals) *cobra.Command {
 		Use:   "storage [NODE]",
 		Short: "Show the state and free space of the disks",
 		Long: `Show the state and free space of each mountpath. RESERVED is space that client writes cannot use. LEAVING
-counts the slots that must move to another disk; those shown as waiting need a backfill from other nodes first.
-MISSED counts the slots of a lost disk that are not yet in sync on another disk of the node.`,
+counts the slots and shards that must move off the disk; slots shown as waiting need a backfill first.
+MISSED counts the slots and shards of a disk that is out of service that are not restored yet.`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) error {
 			cluster, err := r.Cluster(c.Context())

@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ais/ais"
 	api "github.com/ais/ais/api/client"
 )
 
@@ -20,13 +19,13 @@ func newStorage(s Surroundings, g *globals) *cobra.Command {
 	m.AddCommand(
 		mountpathVerb(s, g, api.AttachMountpath, "Add a disk to a node", `Add a disk to a node. PATH is a directory on NODE, preferably on a filesystem of its own. A share of the
 node's data moves to the new disk.`),
-		mountpathVerb(s, g, api.DetachMountpath, "Drain and permanently remove a disk", `Move all data to the node's other disks, and then remove the disk permanently. 'ais show storage NODE' lists
+		mountpathVerb(s, g, api.DetachMountpath, "Drain and permanently remove a disk", `Move all data to other disks, and then remove the disk permanently. 'ais show storage NODE' lists
 the disk until it is empty, and 'ais wait resilver' waits for that. The command is refused if a bucket would
 then survive no disk failure.
 
 The data of a failed disk is restored from other replicas automatically. Detach the failed disk to remove it
 from the node's list.`),
-		mountpathVerb(s, g, api.DisableMountpath, "Drain a disk and take it out of service", `Move all data to the node's other disks, and then take the disk out of service until it is enabled again.`),
+		mountpathVerb(s, g, api.DisableMountpath, "Drain a disk and take it out of service", `Move all data to other disks, and then take the disk out of service until it is enabled again.`),
 		mountpathVerb(s, g, api.EnableMountpath, "Return a disabled or lost disk to service", `Return a disk to service after it was disabled, or was lost and works again. If it is now mounted at another
 path, give that path with --at.`))
 	m.AddCommand(newMountpathReplace(s, g))
@@ -85,7 +84,8 @@ func describeMountpath(node, path string, all []api.Mountpath) string {
 	}
 	text := "mountpath " + all[i].Path + " of node " + node + " is " + all[i].State
 	if n := all[i].Leaving; n > 0 {
-		text += ": " + strconv.FormatInt(n, 10) + " slots are still to move ('ais wait resilver' waits)"
+		shards := all[i].LeavingShards
+		text += ": " + count(n-shards, "slot") + " and " + count(shards, "shard") + " are still to move ('ais wait resilver' waits)"
 	}
 	if n := all[i].Missed; n > 0 && all[i].State == "enabled" {
 		text += ": it returns the data of " + strconv.FormatInt(n, 10) + " slots ('ais wait resilver' and 'ais wait rebalance' wait)"
@@ -108,26 +108,6 @@ func completeMountpath(ctx context.Context, g *globals, node string) (paths []st
 		return nil
 	})
 	return paths
-}
-
-// forgetMountpath takes a lost disk off the list of a node. What may be lost with it is shown first.
-func forgetMountpath(ctx context.Context, s Surroundings, r *remote, n *api.Node, path string, force bool) (*api.Changed, error) {
-	all, err := r.Mountpaths(ctx, n.ID)
-	if err != nil {
-		return nil, err
-	}
-	i := slices.IndexFunc(all, func(m api.Mountpath) bool { return m.Path == filepath.Clean(path) || m.ID == path })
-	if i < 0 {
-		return nil, ais.Errorf(ais.NotFound, "node %s has no mountpath %q; 'ais show storage %s' lists them", n.ID, path, n.ID)
-	}
-	if m := &all[i]; m.Missed > 0 {
-		notice(s.Stderr, "%d slots of mountpath %s are not yet in sync on another disk of the node", m.Missed, m.Path)
-		if !force {
-			noticeUnreadable(ctx, s, r)
-			return nil, ais.Errorf(ais.Precondition, "mountpath %s may hold the only copy of some objects: nothing was done (use --force to accept their loss)", m.Path)
-		}
-	}
-	return r.ForgetMountpath(ctx, n.ID, all[i].ID, force)
 }
 
 func newAdvanced(s Surroundings, g *globals) *cobra.Command {

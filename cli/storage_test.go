@@ -10,29 +10,23 @@ import (
 func TestStorageVerbs(t *testing.T) {
 	const a = "1a2b000000000001"
 	post := "POST /v1/nodes/" + a + "/mountpaths/"
-	disks := []api.Mountpath{{ID: "00000000000000b1", Path: "/d1", State: "enabled"}, {ID: "00000000000000b2", Path: "/d2", State: "detaching", Leaving: 9},
+	disks := []api.Mountpath{{ID: "00000000000000b1", Path: "/d1", State: "enabled"}, {ID: "00000000000000b2", Path: "/d2", State: "detaching", Leaving: 9, LeavingShards: 2},
 		{ID: "00000000000000b4", Path: "/d4", State: "disabled", Missed: 7}}
-	lost := api.Mountpaths{Mountpaths: []api.Mountpath{{ID: "00000000000000b1", Path: "/d1", State: "lost", Missed: 4}, {ID: "00000000000000b2", Path: "/d2", State: "lost"}}}
 	for _, test := range []struct {
 		args, asks, says string
-		fails            bool
 	}{
-		{"storage mountpath attach 1a2b /d1", post + "attach", "mountpath /d1 of node " + a + " is enabled\n", false},
-		{"storage mountpath detach 1a2b /d2", post + "detach", "mountpath /d2 of node " + a + " is detaching: 9 slots are still to move ('ais wait resilver' waits)\n", false},
-		{"storage mountpath detach 1a2b /d3 --force", post + "detach", "mountpath /d3 of node " + a + " is detached\n", false},
-		{"storage mountpath detach 1a2b /d4 --force", post + "detach", "mountpath /d4 of node " + a + " is disabled: 7 slots have no complete copy on the node's other disks; other nodes may have one\n", false},
-		{"storage mountpath enable 1a2b 00000000000000b1 --at /new", post + "enable", "mountpath /d1 of node " + a + " is enabled\n", false},
-		{"advanced resilver 1a2b", "POST /v1/xactions", "Started resilver \"NGxmOthtE\", use 'ais show job xaction NGxmOthtE' to monitor the progress\n", false},
-		{"advanced resilver", "POST /v1/xactions", "Started resilver \"NGxmOthtE\", use 'ais show job xaction NGxmOthtE' to monitor the progress\n", false},
-		{"cluster forget 1a2b /d2", "POST /v1/cluster/nodes/" + a + "/forget?mountpath=00000000000000b2", "mountpath /d2 of node " + a + " is forgotten (map version 3)\n", false},
-		{"cluster forget 1a2b /d1", "GET /v1/cluster", "", true},
-		{"cluster forget 1a2b /d1 --force", "POST /v1/cluster/nodes/" + a + "/forget?force=true&mountpath=00000000000000b1", "mountpath /d1 of node " + a + " is forgotten (map version 3)\n", false},
+		{"storage mountpath attach 1a2b /d1", post + "attach", "mountpath /d1 of node " + a + " is enabled\n"},
+		{"storage mountpath detach 1a2b /d2", post + "detach", "mountpath /d2 of node " + a + " is detaching: 7 slots and 2 shards are still to move ('ais wait resilver' waits)\n"},
+		{"storage mountpath detach 1a2b /d3 --force", post + "detach", "mountpath /d3 of node " + a + " is detached\n"},
+		{"storage mountpath detach 1a2b /d4 --force", post + "detach", "mountpath /d4 of node " + a + " is disabled: 7 slots have no complete copy on the node's other disks; other nodes may have one\n"},
+		{"storage mountpath enable 1a2b 00000000000000b1 --at /new", post + "enable", "mountpath /d1 of node " + a + " is enabled\n"},
+		{"advanced resilver 1a2b", "POST /v1/xactions", "Started resilver \"NGxmOthtE\", use 'ais show job xaction NGxmOthtE' to monitor the progress\n"},
+		{"advanced resilver", "POST /v1/xactions", "Started resilver \"NGxmOthtE\", use 'ais show job xaction NGxmOthtE' to monitor the progress\n"},
+		{"cluster forget 1a2b /d2", "POST /v1/cluster/nodes/" + a + "/forget?mountpath=%2Fd2", "mountpath /d2 of node " + a + " is forgotten (map version 3)\n"},
+		{"cluster forget 1a2b /d1 --force", "POST /v1/cluster/nodes/" + a + "/forget?force=true&mountpath=%2Fd1", "mountpath /d1 of node " + a + " is forgotten (map version 3)\n"},
 	} {
-		cluster := three()
-		cluster.Buckets = []api.BucketTolerance{{Bucket: "safe"}, {Bucket: "photos", Tolerance: api.Tolerance{UnreadableSlots: 3}}}
-		c := &canned{t: t, replies: map[string]any{"GET /v1/cluster": cluster, "GET /v1/nodes/" + a + "/mountpaths": lost}}
+		c := &canned{t: t, replies: map[string]any{"GET /v1/cluster": three()}}
 		switch {
-		case test.fails:
 		case strings.HasPrefix(test.asks, post):
 			c.replies[test.asks] = api.Mountpaths{Mountpaths: disks}
 		case strings.Contains(test.asks, "/forget"):
@@ -41,11 +35,8 @@ func TestStorageVerbs(t *testing.T) {
 			c.replies[test.asks] = api.Xaction{ID: "NGxmOthtE", Kind: "resilver"}
 		}
 		code, got, stderr := c.run("", strings.Fields(test.args)...)
-		if (code != 0) != test.fails || got != test.says || c.asked[len(c.asked)-1] != test.asks {
+		if code != 0 || got != test.says || c.asked[len(c.asked)-1] != test.asks {
 			t.Errorf("%s: got %d %q %q, asked %q; want %q by %q", test.args, code, got, stderr, c.asked, test.says, test.asks)
-		}
-		if test.fails && (!strings.Contains(stderr, "4 slots of mountpath /d1 are not yet in sync") || !strings.Contains(stderr, "bucket photos: 3 slots") || strings.Contains(stderr, "safe")) {
-			t.Errorf("%s: %q does not say what is missed", test.args, stderr)
 		}
 	}
 }

@@ -29,7 +29,7 @@ If the old disk may hold the only copy of some objects, the command shows what i
 			if err != nil {
 				return err
 			}
-			dir, all, err := replaceMountpath(c.Context(), s, r, n, args[1], force)
+			dir, all, err := replaceMountpath(c.Context(), r, n, args[1], force)
 			if err != nil {
 				return err
 			}
@@ -51,7 +51,7 @@ If the old disk may hold the only copy of some objects, the command shows what i
 }
 
 // replaceMountpath takes a mountpath by its directory or id. It returns the directory, and the node's disks afterwards.
-func replaceMountpath(ctx context.Context, s Surroundings, r *remote, n *api.Node, name string, force bool) (string, []api.Mountpath, error) {
+func replaceMountpath(ctx context.Context, r *remote, n *api.Node, name string, force bool) (string, []api.Mountpath, error) {
 	all, err := r.Mountpaths(ctx, n.ID)
 	if err != nil {
 		return "", nil, err
@@ -65,7 +65,7 @@ func replaceMountpath(ctx context.Context, s Surroundings, r *remote, n *api.Nod
 		return "", nil, ais.Errorf(ais.Precondition, "mountpath %s is %s: only a lost or disabled disk can be replaced; "+
 			"run 'ais storage mountpath disable' and 'ais wait resilver' first", old.Path, old.State)
 	}
-	if _, err := forgetMountpath(ctx, s, r, n, old.ID, force); err != nil {
+	if _, err := r.ForgetMountpath(ctx, n.ID, old.ID, force); err != nil {
 		return "", nil, err
 	}
 	if all, err = r.ChangeMountpath(ctx, n.ID, api.AttachMountpath, api.MountpathChange{Path: old.Path}); err != nil {

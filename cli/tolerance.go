@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"context"
 	"fmt"
 	"slices"
 
@@ -33,21 +32,6 @@ func addZoneTolerance(t *table, all []*api.Tolerance) {
 		}
 		t.rows[i] = append(t.rows[i], cell)
 	}
-}
-
-// noticeUnreadable names the buckets of which something is on no reachable disk, and so would be given up by forget.
-func noticeUnreadable(ctx context.Context, s Surroundings, r *remote) {
-	c, err := r.Cluster(ctx)
-	if err != nil {
-		notice(s.Stderr, "cannot tell which buckets that affects: %v", err)
-		return
-	}
-	for _, b := range c.Buckets {
-		if t := b.Tolerance; t.UnreadableSlots+t.UnreadableSets > 0 {
-			notice(s.Stderr, "  bucket %s: %d slots and %d coded sets are complete on no reachable disk", b.Bucket, t.UnreadableSlots, t.UnreadableSets)
-		}
-	}
-	notice(s.Stderr, "data on other disks is kept in any case")
 }
 
 func printTolerances(s Surroundings, rows []api.BucketTolerance) error {

@@ -80,9 +80,10 @@ func newWait(s Surroundings, g *globals) *cobra.Command {
 		Long: `Wait for a job to end. For a kind, wait for all its unfinished jobs, or report the outcome of the newest.
 Three kinds wait for a state of the cluster:
 
-  rebalance  the newest map is settled, or all available replicas are in sync;
+  rebalance  all available replicas are in sync, and no shard is left to rebuild or move;
              fails if the rebalance was stopped or cannot start
-  resilver   no resilver is running, and none starts within two seconds
+  resilver   each slot and shard is on its disk, and no disk is still being emptied;
+             fails if the resilver was stopped or cannot start
   convert    no bucket is changing its policy`,
 		Args: cobra.ExactArgs(1),
 		RunE: g.connected(func(c *cobra.Command, args []string, r *remote) (err error) {
@@ -179,8 +180,8 @@ const (
 	waitSure    = 4                // looks that must show the same before a run counts as ended early
 )
 
-// waitRebalance waits until the newest map is settled, or as whole as it can be, or its run has ended.
-func waitRebalance(ctx context.Context, s Surroundings, g *globals, r *remote) (newest *api.Xaction, said string, err error) {
+// waitRebalanceJob waits until the newest map is settled, or as whole as it can be, or its run has ended.
+func waitRebalanceJob(ctx context.Context, s Surroundings, g *globals, r *remote) (newest *api.Xaction, said string, err error) {
 	var bars jobBars
 	defer bars.stop()
 	answered, same, version := time.Now(), 0, int64(0)
@@ -225,8 +226,8 @@ func waitRebalance(ctx context.Context, s Surroundings, g *globals, r *remote) (
 // replaced reports whether a newer map has aborted a rebalance. The run of that map may be recorded seconds later.
 func replaced(x *api.Xaction) bool { return strings.HasPrefix(x.Error, "pre-empted by ") }
 
-// waitResilver waits for all resilvers. One that follows what was just done to a disk is a job a moment later.
-func waitResilver(ctx context.Context, s Surroundings, g *globals, r *remote) (*api.Xaction, string, error) {
+// waitResilverJob waits for all resilvers. One that follows what was just done to a disk is a job a moment later.
+func waitResilverJob(ctx context.Context, s Surroundings, g *globals, r *remote) (*api.Xaction, string, error) {
 	for looks := 1; ; looks++ {
 		last, said, err := waitJobs(ctx, s, g, r, resilver)
 		switch {
@@ -256,7 +257,7 @@ func resilverHeld(ctx context.Context, r *remote) error {
 		return err
 	}
 	for _, n := range c.Nodes {
-		if slices.ContainsFunc(n.Mountpaths, func(m api.Mountpath) bool { return m.Leaving > 0 }) {
+		if slices.ContainsFunc(n.Mountpaths, func(m api.Mountpath) bool { return m.Leaving > m.LeavingShards }) {
 			return held
 		}
 	}

@@ -119,13 +119,7 @@ func (a *disksAnswer) had(sets int) ([]had, error) {
 
 // with returns the disk as it is for a set of which it has some shards, whose files have so many bytes.
 func (d *diskState) with(shards uint32, bytes int64) spread.Disk {
-	disk := spread.Disk{Shards: shards, Filesystem: d.Filesystem, Leaving: d.Leaving}
-	if d.Ample >= max(bytes, 1) {
-		disk.Room = spread.Ample
-	} else if d.Room >= max(bytes, 1) {
-		disk.Room = spread.Tight
-	}
-	return disk
+	return spread.Disk{Shards: shards, Filesystem: d.Filesystem, Leaving: d.Leaving, Room: spread.RoomFor(bytes, d.Room, d.Ample)}
 }
 
 // of returns the nodes as they are for one of the sets, whose files have so many bytes.

@@ -30,6 +30,9 @@ type Config struct {
 	// Stands says that events Stands tell how this target stands with its slots. Without it, the target
 	// is whole and sealed under whatever map it has applied.
 	Stands bool
+	// KeepSilent leaves a target in the map that falls silent during its decommission. It may still have shards, of
+	// which the Machine knows nothing, so the caller has to remove it.
+	KeepSilent bool
 
 	// Bootstrap makes a fresh log the first of a new cluster. A node with others to join never does.
 	Bootstrap bool

@@ -112,6 +112,9 @@ func (m *Machine) drained() ais.NodeID {
 		if n.IsTarget() && (now.Settled() < n.Since || !n.Unleased && m.office.stood(n).sealed < now.Version()) {
 			continue
 		}
+		if n.IsTarget() && n.Unleased && m.cfg.KeepSilent {
+			continue
+		}
 		if _, err := now.Remove(n.ID); err == nil {
 			return n.ID
 		}

@@ -33,7 +33,7 @@ func (n *node) startReplica(g *group) (err error) {
 	n.wired = make(chan struct{})
 	n.postman = consensus.NewPostman(n.network, n.network.Find, n.log)
 	n.replica, err = consensus.NewReplica(consensus.Options{
-		Config: consensus.Config{Node: self, Roles: n.cfg.Roles, Epoch: n.epoch(), Start: n.member.Start(),
+		Config: consensus.Config{Node: self, Roles: n.cfg.Roles, Epoch: n.epoch(), Start: n.member.Start(), KeepSilent: true,
 			Bootstrap: n.dir.Record.Forming, Random: randv2.New(randv2.NewPCG(randv2.Uint64(), randv2.Uint64())), Logger: n.log},
 		Boot: n.dir.Boot, Log: n.dir.RaftLog, Sender: n.postman, Forwarder: consensus.NewForwarder(n.network, n.network.Find),
 		Clock: consensus.BootClock, NewID: newProposalID, Fence: n.primary.Fence, Serve: n.servePrimary, Probe: n.primary.Probe,
@@ -154,7 +154,7 @@ func (n *node) routes() *transport.Mux {
 		n.state.Handle(m, n.cache.Routes()...)
 		n.state.Handle(m, n.batches.Route())
 		n.state.Handle(m, n.journals.Route())
-		n.state.Handle(m, n.redundancy.Route())
+		n.state.Handle(m, n.redundancy.Routes()...)
 	}
 	m.HandleHTTP("/", transport.Rule{InFlight: n.networkBudget().Forwarded}, n.forwarded.Serve)
 	return m

@@ -104,7 +104,7 @@ func (n *node) openReports() {
 	n.reports = report.Reporter{State: n.state, Replica: n.replica, Network: n.network, Target: n.holds, Disks: &n.disks, Shards: n.shards,
 		Serving: n.serving, Jobs: n.dispatch, Started: n.observer.Started}
 	n.redundancy = survey.New(survey.Config{State: n.state, Network: n.network.ByID(), Disks: n.dir.Disks, Target: n.holds, Sets: n.shards.Sets,
-		Reach: n.catchup.Reach, Node: n.reports.Node})
+		Reach: n.catchup.Reach, Node: n.reports.Node, Voters: n.reports.Voters})
 	n.auditor = &auditor.Auditor{Self: n.dir.Record.Node, State: n.state, Network: n.network.ByID(), Jobs: n.dispatch, Remote: n.courier,
 		Local: func() (auditor.Target, error) { return n.holds() }}
 	n.meter = &quota.Meter{State: n.state, Network: n.network.ByID(), Own: func(ctx context.Context, q *target.UsageQuery) (*target.UsageShare, error) {
@@ -122,7 +122,7 @@ func (n *node) registerMetrics(ctx context.Context) {
 		return n.health.Started() && slices.Contains(n.replica.Status().VoterSeats, n.dir.Boot.Seat)
 	}
 	n.metrics.MustRegister(n.meter.Metrics(ctx, exports), replicate.Metrics(n.state, exports))
-	n.metrics.MustRegister(n.redundancy.Metrics(ctx, exports), n.dispatch.Metrics(), n.gateway.Metrics())
+	n.metrics.MustRegister(n.redundancy.Metrics(ctx, exports), n.redundancy.RepairMetrics(ctx, exports), n.dispatch.Metrics(), n.gateway.Metrics())
 	n.metrics.MustRegister(n.reports.Metrics(n.postman, n.member)...)
 	n.metrics.MustRegister(archive.Metrics(ctx, n.state, n.everywhere, exports))
 	n.metrics.MustRegister(n.shards.Metrics()...)

@@ -45,6 +45,8 @@ func (n *node) open(g *group) error {
 	t, _ := n.holds()
 	n.health.Attach(report.Parts{State: n.state, Stopping: g.ctx, Target: t, Redundancy: n.redundancy,
 		Local: func() error { return n.local.Ready("", "", true) }, Reachable: func() bool { return len(n.journals.Journals()) > 0 }})
+	g.start("progress of repairs", leavePhase, n.redundancy.Run)
+	g.start("end of decommissions", leavePhase, n.redundancy.Release)
 	n.scratch = aistore.NewScratch(n.cfg.Dir)
 	g.start("unflushed appends", storePhase, n.scratch.Run)
 	return n.openDoors(n.configured())

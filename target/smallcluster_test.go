@@ -345,7 +345,7 @@ func (s *smallCluster) tolerance() tolerance.Failures {
 	}
 	for _, c := range s.running() {
 		r := c.target.Holdings()
-		r.Shards = s.coder(c.id).Intact()
+		s.coder(c.id).Describe(r)
 		reports = append(reports, r)
 	}
 	coded := tolerance.Locate(reports).OfSets(s.Newest(), tolerance.SetsOf(reports, s.b.ID))

@@ -6,27 +6,28 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/redundancy/tolerance"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/volume"
 )
 
 type slotSurvey struct {
-	turn     chan struct{} // holds an item while somebody uses the fields below; a survey pauses, so this is no mutex
-	m        *cmap.Map
-	version  uint64
-	classes  []int
-	replicas []tolerance.Replicas
+	turn    chan struct{} // holds an item while somebody uses the fields below; a survey pauses, so this is no mutex
+	m       *cmap.Map
+	version uint64
+	classes []int
+	listing diskset.Listing
 }
 
 // Holdings reports which slots this target holds, and which coded sets and damaged objects each bucket has here.
 func (t *Target) Holdings() *tolerance.Report {
-	m, replicas := t.surveySlots()
+	m, listing := t.surveySlots()
 	if m != t.cluster.Load() { // a survey pauses for clients, and one of an older map is incomplete
-		m, replicas = t.surveySlots()
+		m, listing = t.surveySlots()
 	}
-	r := &tolerance.Report{Node: t.opt.Self, Map: m.Version(), Cut: m.Cut(), Replicas: replicas,
+	r := &tolerance.Report{Node: t.opt.Self, Map: m.Version(), Cut: m.Cut(), Replicas: listing.Replicas, Backlogs: listing.Backlogs,
 		Sets: map[ais.BucketID][]ais.SetID{}, Lost: map[ais.BucketID]int{}}
+	r.Disks = describeDisks(t.disks.Arrangement(), listing) // afterwards: a disk that has just failed is in one of the two
 	for _, st := range t.disks.Stores() {
 		if slices.ContainsFunc(st.Inspections(), func(v volume.Inspection) bool { return v.Lacking }) {
 			r.Damaged++
@@ -48,50 +49,52 @@ func (t *Target) Holdings() *tolerance.Report {
 	return r
 }
 
-func (t *Target) surveySlots() (*cmap.Map, []tolerance.Replicas) {
+func (t *Target) surveySlots() (*cmap.Map, diskset.Listing) {
 	y := &t.survey
 	y.turn <- struct{}{}
 	defer func() { <-y.turn }()
 	classes := t.opt.countsInUse(func(b ais.BucketID) uint32 { return 1 << t.opt.Copies(b) })
 	m, version := t.cluster.Load(), t.disks.Version()
 	if y.m == m && y.version == version && slices.Equal(y.classes, classes) {
-		return m, y.replicas
+		return m, y.listing
 	}
-	y.m, y.version, y.classes, y.replicas = m, version, classes, nil
+	y.m, y.version, y.classes, y.listing = m, version, classes, diskset.Listing{}
 	type alike struct {
 		view  *diskset.View
 		chain *cmap.Group
 	}
 	for _, class := range classes {
-		byDisks, known := map[string]*ais.SlotSet{}, map[alike]string{}
+		inventory := t.disks.NewInventory(class)
+		known := map[alike][]*ais.SlotSet{}
 		pass := slotPass{t: t}
 		for _, slot := range t.scope {
 			pass.next(t.life)
 			key := alike{t.disks.View(slot, class), &t.placement(m).Groups(slot, class)[0]}
-			disks, ok := known[key]
+			lists, ok := known[key]
 			if !ok {
-				disks = string(redundancyOf(key.view, t.standingOf(m, slot, class), t.opt.Self))
-				known[key] = disks
+				complete := !t.incomplete(t.disks.Replicas(slot, class), class)
+				lists = inventory.Lists(key.view, t.standingOf(m, slot, class), complete)
+				known[key] = lists
 			}
-			if disks != "" && !t.incomplete(t.disks.Replicas(slot, class), class) {
-				addTo(byDisks, disks, slot)
+			for _, list := range lists {
+				list.Add(slot)
 			}
 		}
-		for disks, slots := range byDisks {
-			y.replicas = append(y.replicas, tolerance.Replicas{Copies: class, Disks: []byte(disks), Slots: slots.AppendTo(nil)})
-		}
+		y.listing.Add(inventory)
 	}
-	return m, y.replicas
+	return m, y.listing
 }
 
-// redundancyOf returns tolerance.Replicas.Disks for one slot, or nothing if this target holds none of it.
-func redundancyOf(v *diskset.View, st *replica.Standing, self ais.NodeID) []byte {
-	if !slices.ContainsFunc(st.Chain, func(g cmap.Group) bool { return slices.Contains(g.Nodes, self) }) {
-		return nil
-	}
-	disks := v.Redundancy(st, self)
-	if slices.Min(disks) == slices.Max(disks) {
-		return disks[:1]
+func describeDisks(a *mountpath.Arrangement, listing diskset.Listing) (disks []tolerance.Disk) {
+	for _, p := range a.Paths {
+		state := p.State()
+		d := tolerance.Disk{ID: p.ID, Shares: listing.Shares[p.ID], Offline: !state.Readable() || p.Err() != nil}
+		d.Failed = d.Offline && state != mountpath.Disabled
+		d.Draining = state == mountpath.Disabling || state == mountpath.Detaching
+		if missed := a.MissedOf(p.ID); missed != nil {
+			d.Missed = missed.Slots.AppendTo(nil)
+		}
+		disks = append(disks, d)
 	}
 	return disks
 }

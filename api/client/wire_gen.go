@@ -126,6 +126,8 @@ type Cluster struct {
 	Nodes     []Node            `json:"nodes"`
 	Notes     []string          `json:"notes"` // what the operator should know
 	Buckets   []BucketTolerance `json:"buckets,omitempty"`
+	// Repair is absent while a target runs a release that cannot report it.
+	Repair *Repair `json:"repair,omitempty"`
 }
 
 // Term is the time of one primary.
@@ -214,13 +216,16 @@ type Mountpath struct {
 	Full     bool  `json:"full,omitempty"`     // writes are refused for lack of space
 	// Shortage names the work that waits for space on the disk, with the bytes that it needs.
 	Shortage string `json:"shortage,omitempty"`
-	// Leaving is how many slots lie there and are to lie elsewhere. Of these, Waiting lack something that other nodes may
+	// Leaving is how many slots and shards lie there and are to lie elsewhere. Of these, Waiting lack something that other nodes may
 	// have, and move later; Failed could not be moved.
 	Leaving int64 `json:"leaving,omitempty"`
 	Waiting int64 `json:"waiting,omitempty"`
 	Failed  int64 `json:"failed,omitempty"`
-	// Missed is of how many slots a lost disk held what no other disk of the node has whole.
+	// Missed is of how many slots a lost disk held what no other disk of the node has whole, plus MissedShards.
 	Missed int64 `json:"missed,omitempty"`
+	// The shards among Leaving and Missed. A missing shard counts for every disk that is out of service.
+	LeavingShards int64 `json:"leaving_shards,omitempty"`
+	MissedShards  int64 `json:"missed_shards,omitempty"`
 	// Inspection is nil where the mountpath does not serve.
 	Inspection *Inspection `json:"inspection,omitempty"`
 }

@@ -15,6 +15,17 @@ const (
 	Ample
 )
 
+// RoomFor returns the Room for a shard of so many bytes, on a disk that has some bytes at all and some to spare.
+func RoomFor(bytes, room, ample int64) Room {
+	switch {
+	case ample >= max(bytes, 1):
+		return Ample
+	case room >= max(bytes, 1):
+		return Tight
+	}
+	return Full
+}
+
 // Disk is one mountpath, as far as one set is concerned.
 type Disk struct {
 	Shards     uint32 // the intact shards of the set, a bit for each

@@ -1,3 +1,5 @@
-// Package survey asks the targets what they hold, to tell how many failures each bucket survives now (package tolerance)
-// and whether a node may be stopped. It keeps the last result for a few seconds, in memory.
+// Package survey asks the targets what they hold, and has package tolerance assess the answers. It keeps the last
+// result for a few seconds, in memory.
+//
+// Run follows a repair on the voters, to measure its rate. An idle cluster is surveyed only on request.
 package survey

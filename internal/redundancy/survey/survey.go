@@ -3,10 +3,9 @@ package survey
 import (
 	"context"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
@@ -21,11 +20,10 @@ import (
 	"github.com/ais/ais/target"
 )
 
-var holdingsCall = rpc.Method[tolerance.Question, tolerance.Answer]{Path: "/target/holdings"}
-
 const (
 	holdingsLevel = 3                      // the command level of the first release that has holdingsCall
 	surveyMax     = 2 * time.Second        // the wait for all targets
+	sizesMax      = 700 * time.Millisecond // and for their sizes, on which no decision rests
 	surveyTries   = 3                      // a survey is repeated if the map changes meanwhile
 	surveyAgain   = 100 * time.Millisecond // after this pause
 	surveyReuse   = 5 * time.Second        // see api.Redundancy.RecentTolerances
@@ -40,41 +38,55 @@ type Config struct {
 	Sets    *coded.Sets
 	Reach   func(context.Context, ais.ControlIndex) error
 	Node    func(context.Context, ais.NodeID) (*api.NodeReport, error)
+	Voters  func() []ais.SeatID
 }
 
-// Service implements api.Redundancy.
+// Service implements api.Redundancy and api.Safety.
 type Service struct {
 	Config
+	own      holder
 	assessor tolerance.Assessor
+	progress progress
 
-	surveying chan struct{} // a lock of capacity 1; concurrent callers of RecentTolerances share one survey
+	surveying chan struct{} // a lock of capacity 1; concurrent callers of recent share one survey
 	last      atomic.Pointer[measured]
 }
 
 type measured struct {
 	at      time.Time
 	index   ais.ControlIndex
-	buckets map[ais.BucketID]tolerance.Bucket
+	version ais.MapVersion
+	impact  tolerance.Impact
 }
 
 // New returns a service that has not surveyed yet.
-func New(c Config) *Service { return &Service{Config: c, surveying: make(chan struct{}, 1)} }
-
-// Route returns what other nodes call on a target.
-func (s *Service) Route() rpc.Route { return holdingsCall.Handle(s.serveHoldings) }
+func New(c Config) *Service {
+	s := &Service{Config: c, surveying: make(chan struct{}, 1)}
+	s.own.Config = &s.Config
+	return s
+}
 
 // Reports returns what the targets say of themselves.
 func (s *Service) Reports(ctx context.Context, m *cmap.Map) map[ais.NodeID]*api.NodeReport {
-	return askTargets(ctx, m, s.Node)
+	return askAll(ctx, running(m.Targets()), s.Node)
 }
 
-// askTargets asks all targets that are neither down nor out. Those that do not answer in time have a nil result.
-func askTargets[T any](ctx context.Context, m *cmap.Map, ask func(context.Context, ais.NodeID) (*T, error)) map[ais.NodeID]*T {
+// running returns the nodes that are neither down nor out.
+func running(nodes []*cmap.Node) (ids []ais.NodeID) {
+	for _, n := range nodes {
+		if n.State != cmap.Down && n.State != cmap.Out {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}
+
+// askAll returns the answers that arrive in time.
+func askAll[T any](ctx context.Context, ids []ais.NodeID, ask func(context.Context, ais.NodeID) (*T, error)) map[ais.NodeID]*T {
 	ctx, cancel := context.WithTimeout(ctx, surveyMax)
 	defer cancel()
-	targets := slices.DeleteFunc(slices.Clone(m.Targets()), func(t *cmap.Node) bool { return t.State == cmap.Down || t.State == cmap.Out })
-	results := flow.Map(len(targets), len(targets), func(i int) *T {
-		if answer, err := ask(ctx, targets[i].ID); err == nil {
+	results := flow.Map(len(ids), len(ids), func(i int) *T {
+		if answer, err := ask(ctx, ids[i]); err == nil {
 			return answer
 		}
 		return nil
@@ -82,101 +94,149 @@ func askTargets[T any](ctx context.Context, m *cmap.Map, ask func(context.Contex
 	answers := map[ais.NodeID]*T{}
 	for i, answer := range results {
 		if answer != nil {
-			answers[targets[i].ID] = answer
+			answers[ids[i]] = answer
 		}
 	}
 	return answers
 }
 
-func (s *Service) holdings() (*tolerance.Report, error) {
-	t, err := s.Target()
-	if err != nil {
-		return nil, err
-	}
-	r := t.Holdings()
-	var filesystems []string
-	for _, p := range s.Disks.Paths() {
-		if p.State().Readable() && p.Err() == nil {
-			filesystems = append(filesystems, p.Filesystem())
-		}
-	}
-	r.Replicas, r.Shards = tolerance.OnFilesystems(r.Replicas, filesystems), s.Sets.Intact()
-	return r, nil
-}
-
-func (s *Service) serveHoldings(ctx context.Context, _ ais.NodeID, q tolerance.Question) (tolerance.Answer, error) {
-	if err := s.Reach(ctx, q.Index); err != nil {
-		return tolerance.Answer{}, err
-	}
-	r, err := s.holdings()
-	if err != nil {
-		return tolerance.Answer{}, err
-	}
-	return r.Answer(), nil
-}
-
-// survey collects the reports under a state's map. It returns false if a target has a newer map.
-func (s *Service) survey(ctx context.Context, view *control.View) (found tolerance.Survey, current bool) {
-	found.Map, current = view.Map(), true
-	reports := askTargets(ctx, found.Map, func(ctx context.Context, id ais.NodeID) (*tolerance.Report, error) {
-		if id == s.State.Self() {
-			return s.holdings()
-		}
-		a, err := holdingsCall.Call(ctx, s.Network, id, tolerance.Question{Index: view.Index()})
-		return a.Report(), err
-	})
-	for _, t := range found.Map.Targets() {
-		switch r := reports[t.ID]; {
-		case r == nil:
-			found.Partial = found.Partial || t.State == cmap.Alive
-		case r.Map != found.Map.Version() || r.Cut != found.Map.Cut():
-			current, found.Partial = false, true
-		default:
-			found.Reports = append(found.Reports, r)
-		}
-	}
-	return found, current && s.State.View().Map() == found.Map
-}
-
-// Tolerances implements api.Redundancy.
-func (s *Service) Tolerances(ctx context.Context, without ais.NodeID) map[ais.BucketID]tolerance.Bucket {
+// Impact implements api.Safety.
+func (s *Service) Impact(ctx context.Context, x tolerance.Removal) tolerance.Impact {
 	older := func(n *cmap.Node) bool { return n.State == cmap.Alive && n.Versions.Command < holdingsLevel }
 	for try := 1; ; try++ {
 		view := s.State.View()
-		if len(view.Buckets()) == 0 || slices.ContainsFunc(view.Map().Targets(), older) {
-			return nil
+		if slices.ContainsFunc(view.Map().Targets(), older) {
+			return tolerance.Impact{}
 		}
-		found, current := s.survey(ctx, view)
+		found, current := s.collect(ctx, view, running(view.Map().Targets()))
 		if !current && try < surveyTries && flow.Sleep(ctx, surveyAgain) == nil {
 			continue
 		}
-		assess, all := s.assessor.Assess(found.Without(without)), map[ais.BucketID]tolerance.Bucket{}
-		for _, b := range view.Buckets() {
-			all[b.ID] = assess(b.ID, view.Policy(b), view.Copies(b))
+		impact := s.assessor.Impact(s.complete(ctx, view, found, x), specs(view), x)
+		if ctx.Err() == nil {
+			s.progress.note(time.Now(), impact.Repair)
 		}
-		if without == 0 && ctx.Err() == nil {
-			s.last.Store(&measured{time.Now(), view.Index(), all})
+		if ctx.Err() == nil && x.Empty() {
+			s.last.Store(&measured{time.Now(), view.Index(), view.Map().Version(), impact})
 		}
-		return all
+		return impact
 	}
 }
 
-// RecentTolerances implements api.Redundancy.
-func (s *Service) RecentTolerances(ctx context.Context) map[ais.BucketID]tolerance.Bucket {
+func specs(view *control.View) (all []tolerance.Spec) {
+	for _, b := range view.Buckets() {
+		all = append(all, tolerance.Spec{ID: b.ID, Policy: view.Policy(b), Copies: view.Copies(b), MinCopies: view.MinCopies(b)})
+	}
+	return all
+}
+
+// collect asks targets for their reports under a state's map. It returns false if a node has another map.
+func (s *Service) collect(ctx context.Context, view *control.View, targets []ais.NodeID) (found tolerance.Survey, current bool) {
+	reports := askAll(ctx, targets, func(ctx context.Context, id ais.NodeID) (*tolerance.Report, error) {
+		if id == s.State.Self() {
+			return s.own.holdings()
+		}
+		a, err := holdingsCall.Call(ctx, s.Network, id, tolerance.Question{Index: view.Index(), Disks: true})
+		return a.Report(), err
+	})
+	found.Map = view.Map()
+	for _, id := range targets {
+		if r := reports[id]; r != nil && r.Map == found.Map.Version() && r.Cut == found.Map.Cut() {
+			found.Reports = append(found.Reports, r)
+		}
+	}
+	return found, len(found.Reports) == len(reports) && s.State.Map() == found.Map
+}
+
+// complete asks the further questions that a removal, a repair or a missing shard raises.
+func (s *Service) complete(ctx context.Context, view *control.View, first tolerance.Survey, x tolerance.Removal) tolerance.Survey {
+	var answered []ais.NodeID
+	for _, r := range first.Reports {
+		answered = append(answered, r.Node)
+	}
+	found := first
+	var later tolerance.Survey
+	var asking sync.WaitGroup
+	if !x.Empty() {
+		asking.Go(func() { found.Voters = s.askVoters(ctx, first.Map, answered) })
+	}
+	if repair := first.Repair(); repair.Pending() {
+		asking.Go(func() { found.Sizes = s.askSizes(ctx, answered, repair) })
+	}
+	if first.LacksShards() {
+		later, _ = s.collect(ctx, view, answered)
+	}
+	asking.Wait()
+	if len(later.Reports) < len(answered) {
+		return found
+	}
+	return found.Confirmed(later)
+}
+
+// askVoters returns tolerance.Survey.Voters. The targets have been asked already.
+func (s *Service) askVoters(ctx context.Context, m *cmap.Map, targets []ais.NodeID) map[ais.NodeID]bool {
+	voters := map[ais.NodeID]bool{}
+	var proxies []*cmap.Node
+	for _, seat := range s.Voters() {
+		n, ok := m.BySeat(seat)
+		if !ok {
+			voters[ais.NodeID(seat)] = false // its node has left or has a new seat, but a majority still counts it
+			continue
+		}
+		voters[n.ID] = slices.Contains(targets, n.ID)
+		if !n.IsTarget() {
+			proxies = append(proxies, n)
+		}
+	}
+	for id := range askAll(ctx, running(proxies), s.Node) {
+		voters[id] = true
+	}
+	return voters
+}
+
+// askSizes calls this node over the network too, so that a disk that hangs cannot hold up the survey.
+func (s *Service) askSizes(ctx context.Context, targets []ais.NodeID, repair tolerance.Repair) map[ais.NodeID]*tolerance.Sizes {
+	ctx, cancel := context.WithTimeout(ctx, sizesMax)
+	defer cancel()
+	return s.progress.completeSizes(askAll(ctx, targets, func(ctx context.Context, id ais.NodeID) (*tolerance.Sizes, error) {
+		sizes, err := repairCall.Call(ctx, s.Network, id, tolerance.Reminder{Sets: repair.Due[id]})
+		return &sizes, err
+	}))
+}
+
+// RepairRate implements api.Safety.
+func (s *Service) RepairRate() int64 { return s.progress.rate() }
+
+// recent returns the impact of no removal, which may be a few seconds old. Nothing is known if ctx ends first.
+func (s *Service) recent(ctx context.Context) tolerance.Impact {
 	index := s.State.View().Index()
 	select {
 	case s.surveying <- struct{}{}:
 		defer func() { <-s.surveying }()
 	case <-ctx.Done():
-		return nil
+		return tolerance.Impact{}
 	}
 	if last := s.last.Load(); last != nil && last.index >= index && time.Since(last.at) < surveyReuse {
-		return last.buckets
+		return last.impact
 	}
-	if all := s.Tolerances(ctx, 0); ctx.Err() == nil { // else targets are missing from it
-		return all
+	if impact := s.Impact(ctx, tolerance.Removal{}); ctx.Err() == nil { // else targets are missing from it
+		return impact
 	}
-	return nil
+	return tolerance.Impact{}
+}
+
+// Tolerances implements api.Redundancy.
+func (s *Service) Tolerances(ctx context.Context, without ais.NodeID) map[ais.BucketID]tolerance.Bucket {
+	var x tolerance.Removal
+	if without != 0 {
+		x.Nodes = []ais.NodeID{without}
+	}
+	return s.Impact(ctx, x).Buckets
+}
+
+// RecentTolerances implements api.Redundancy.
+func (s *Service) RecentTolerances(ctx context.Context) map[ais.BucketID]tolerance.Bucket {
+	return s.recent(ctx).Buckets
 }
 
 func someAway(m *cmap.Map) bool {
@@ -202,58 +262,4 @@ func (s *Service) CaughtUp(ctx context.Context, m *cmap.Map) bool {
 		}
 	}
 	return alive
-}
-
-// Metrics exports the tolerances of the buckets while exports returns true. ctx limits the surveys.
-func (s *Service) Metrics(ctx context.Context, exports func() bool) prometheus.Collector {
-	return metrics{s, ctx, exports}
-}
-
-type metrics struct {
-	*Service
-	ctx     context.Context
-	exports func() bool
-}
-
-func toleranceDescs() (now, promised, unreadable *prometheus.Desc) {
-	return prometheus.NewDesc("ais_bucket_tolerance", "Zones, nodes or disks that can fail now without making any part of the bucket unreadable. Only voters report it.", []string{"bucket", "unit"}, nil),
-		prometheus.NewDesc("ais_bucket_tolerance_promised", "Zone, node or disk failures that the bucket's policy is meant to survive. Only voters report it.", []string{"bucket", "unit"}, nil),
-		prometheus.NewDesc("ais_bucket_unreadable", "Slots, coded sets or objects of the bucket that cannot be read. Only voters report it.", []string{"bucket", "unit"}, nil)
-}
-
-// Describe implements prometheus.Collector.
-func (metrics) Describe(ch chan<- *prometheus.Desc) {
-	now, promised, unreadable := toleranceDescs()
-	ch <- now
-	ch <- promised
-	ch <- unreadable
-}
-
-// Collect implements prometheus.Collector.
-func (s metrics) Collect(ch chan<- prometheus.Metric) {
-	if !s.exports() {
-		return
-	}
-	now, promised, unreadable := toleranceDescs()
-	all := s.RecentTolerances(s.ctx)
-	for _, b := range s.State.View().Buckets() {
-		t, ok := all[b.ID]
-		if !ok {
-			continue
-		}
-		gauge := func(d *prometheus.Desc, unit string, value int) {
-			ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, float64(value), b.Name, unit)
-		}
-		gauge(now, "nodes", t.Now.Nodes)
-		gauge(now, "disks", t.Now.Disks)
-		gauge(promised, "nodes", t.Promised.Nodes)
-		gauge(promised, "disks", t.Promised.Disks)
-		if t.Zoned {
-			gauge(now, "zones", t.Now.Zones)
-			gauge(promised, "zones", t.Promised.Zones)
-		}
-		gauge(unreadable, "slots", t.Slots)
-		gauge(unreadable, "sets", t.Sets)
-		gauge(unreadable, "objects", t.Objects)
-	}
 }

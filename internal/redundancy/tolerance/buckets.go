@@ -9,21 +9,12 @@ import (
 	"github.com/ais/ais/cmap"
 )
 
-// Survey is the reports of all targets that answered under one map.
-type Survey struct {
-	Map     *cmap.Map
-	Reports []*Report
-	Partial bool // a target that is alive did not report
-}
-
 // Bucket is the tolerance of one bucket.
 type Bucket struct {
 	Now, Promised Failures // never negative
 	// Slots, Sets and Objects count what is unreadable.
 	Slots, Sets, Objects int
-	Stranded             int  // the slots and sets that are unreadable once the nodes in maintenance are switched off
 	Coded                bool // some of the data is in coded sets
-	Partial              bool // a target that is alive did not report, so the figures may be too low
 	Zoned                bool // the members are in several zones; else the figures for zones are 0
 	// Improvable counts the sets whose shards could be placed better. It is slow, and may be nil.
 	Improvable func() int
@@ -34,12 +25,6 @@ func (b *Bucket) Unreadable() bool { return b.Slots+b.Sets+b.Objects > 0 }
 
 // Degraded reports whether the bucket is less safe than its policy promises.
 func (b *Bucket) Degraded() bool { return b.Unreadable() || b.Now.Min(b.Promised) != b.Promised }
-
-// Without returns the survey as it would be if a node did not answer.
-func (s Survey) Without(id ais.NodeID) Survey {
-	s.Reports = slices.DeleteFunc(slices.Clone(s.Reports), func(r *Report) bool { return r.Node == id })
-	return s
-}
 
 // Assessor assesses surveys. It remembers its last results, because a pass over all slots takes tens of milliseconds
 // and reports rarely change. The zero value is ready for concurrent use.
@@ -92,15 +77,13 @@ func (f Failures) less(reports []*Report) Failures {
 // Assess returns a function that gives the tolerance of a bucket of which so many replicas hold every entry. Nodes in
 // maintenance may be switched off at any time, so they add no tolerance.
 func (a *Assessor) Assess(s Survey) func(id ais.BucketID, policy ais.Policy, copies int) Bucket {
-	staying, disks := s, 0
+	staying, disks := s.staying(), 0
 	for _, r := range s.Reports {
-		if n, ok := s.Map.Node(r.Node); !ok || n.State == cmap.Maintenance {
-			staying = staying.Without(r.Node)
-		}
-		disks += len(r.Shards)
+		disks += len(r.filesystems())
 	}
 	shards, slots, unreadable, alone := Locate(staying.Reports), map[int]Result{}, map[int]int{}, len(s.Map.Targets()) == 1
 	zones := Zones(s.Map)
+	running := sync.OnceValue(func() Shards { return Locate(s.Reports) })
 	return func(id ais.BucketID, policy ais.Policy, copies int) Bucket {
 		entries, known := slots[copies]
 		if !known {
@@ -116,7 +99,10 @@ func (a *Assessor) Assess(s Survey) func(id ais.BucketID, policy ais.Policy, cop
 		b := Bucket{Now: Failures{max(now.Nodes, 0), max(now.Disks, 0), max(now.Zones, 0)},
 			Promised: Failures{Promise(policy), Promise(policy), AchievableZones(policy, zones)}, Zoned: len(zones) > 1,
 			Improvable: func() int { return shards.Improvable(s.Map, staying.Reports, sets) },
-			Slots:      unreadable[copies], Sets: coded.Unreadable, Stranded: entries.Unreadable + coded.Unreadable, Coded: len(sets) > 0, Partial: s.Partial}
+			Slots:      unreadable[copies], Sets: coded.Unreadable, Coded: len(sets) > 0}
+		if b.Sets > 0 { // a node in maintenance serves its shards for as long as it runs
+			b.Sets = running().OfSets(s.Map, sets).Unreadable
+		}
 		if alone { // a single machine promises what its disks can give
 			b.Promised = b.Promised.Min(Failures{Disks: max(disks-1, 0)})
 		}

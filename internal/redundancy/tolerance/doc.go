@@ -1,3 +1,7 @@
-// Package tolerance computes how many zones, nodes and disks may fail before a bucket loses data. It works on the targets'
-// reports of what they hold and does no I/O. docs/internals/redundancy.md defines the figures.
+// Package tolerance answers every question about the safety of the stored data, from one survey of what the targets
+// hold. It does no I/O. docs/internals/redundancy.md defines the figures.
+//
+//	Survey  ─┐                     ┌─► the failures that each bucket survives
+//	buckets ─┼─► Assessor.Impact ──┼─► what is unavailable, or lost, without the Removal
+//	Removal ─┘                     └─► what remains to repair
 package tolerance

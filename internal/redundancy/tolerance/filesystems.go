@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/spread"
 )
 
@@ -28,4 +29,25 @@ func OnFilesystems(replicas []Replicas, filesystems []string) []Replicas {
 		replicas[i].Disks = disks
 	}
 	return replicas
+}
+
+// filesystems returns the values of Disk.Filesystem among the disks in service.
+func (r *Report) filesystems() (all []int) {
+	for _, d := range r.Disks {
+		if !d.Offline && !slices.Contains(all, d.Filesystem) {
+			all = append(all, d.Filesystem)
+		}
+	}
+	return all
+}
+
+func (r *Report) shardsByFilesystem() [][]ais.VolumeID {
+	filesystems := r.filesystems()
+	shards := make([][]ais.VolumeID, len(filesystems))
+	for _, d := range r.Disks {
+		if i := slices.Index(filesystems, d.Filesystem); i >= 0 {
+			shards[i] = append(shards[i], d.Shards...)
+		}
+	}
+	return shards
 }

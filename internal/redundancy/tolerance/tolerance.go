@@ -21,6 +21,8 @@ func (f Failures) Min(o Failures) Failures {
 type Result struct {
 	Failures
 	Unreadable int // slots or sets
+
+	slots *ais.SlotSet // the unreadable ones, in a result of OfSlots
 }
 
 func unlimited() Result { return Result{Failures: Failures{math.MaxInt, math.MaxInt, math.MaxInt}} }
@@ -107,8 +109,13 @@ func OfSlots(m *cmap.Map, reports []*Report, copies int, slots *ais.SlotSet) Res
 		}
 	}
 	result, forgotten, placement := unlimited(), m.HasForgotten(), cmap.NewMemo(m, 0)
+	result.slots = &ais.SlotSet{}
 	for slot := range slots.All() {
-		result.add(ofSlot(placement.Groups(slot, copies), held.lists[held.of[slot]], forgotten))
+		f := ofSlot(placement.Groups(slot, copies), held.lists[held.of[slot]], forgotten)
+		result.add(f)
+		if f.Disks < 0 {
+			result.slots.Add(slot)
+		}
 	}
 	return result
 }
@@ -171,13 +178,32 @@ type Shards map[ais.VolumeID]spread.Location
 func Locate(reports []*Report) Shards {
 	all := Shards{}
 	for _, r := range reports {
-		for disk, shards := range r.Shards {
-			for _, v := range shards {
-				all[v] = spread.Location{Node: r.Node, Filesystem: disk}
-			}
+		for _, d := range r.Disks {
+			all.add(r.Node, d)
 		}
 	}
 	return all
+}
+
+func (s Shards) add(node ais.NodeID, d Disk) {
+	for _, v := range d.Shards {
+		s[v] = spread.Location{Node: node, Filesystem: d.Filesystem}
+	}
+}
+
+func (s Shards) has(v ais.VolumeID) bool {
+	_, ok := s[v]
+	return ok
+}
+
+func (s Shards) readable(set ais.SetID) bool {
+	data, _, _ := set.Shape()
+	return len(s.locations(set)) >= data
+}
+
+func (s Shards) incomplete(set ais.SetID) bool {
+	data, parity, _ := set.Shape()
+	return len(s.locations(set)) < data+parity
 }
 
 // SetsOf returns the coded sets that a bucket's entries point into.
@@ -220,10 +246,11 @@ func (s Shards) Improvable(m *cmap.Map, reports []*Report, sets []ais.SetID) (co
 		}
 		nodes := make([]spread.Node, len(reports))
 		for n, r := range reports {
-			nodes[n] = spread.Empty(r.Node, len(r.Shards))
+			filesystems := r.filesystems()
+			nodes[n] = spread.Empty(r.Node, len(filesystems))
 			for i := range data + parity {
 				if at, ok := s[set.Volume(i)]; ok && at.Node == r.Node {
-					nodes[n].Disks[at.Filesystem].Shards |= 1 << i
+					nodes[n].Disks[slices.Index(filesystems, at.Filesystem)].Shards |= 1 << i
 				}
 			}
 		}

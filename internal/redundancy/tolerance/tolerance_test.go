@@ -35,10 +35,10 @@ func TestSetsCountTheFullestHoldersFirst(t *testing.T) {
 	} {
 		var reports []*Report
 		for node, disks := range c.shards {
-			r := &Report{Node: ais.NodeID(node + 1), Shards: make([][]ais.VolumeID, len(disks))}
+			r := &Report{Node: ais.NodeID(node + 1), Disks: make([]Disk, len(disks))}
 			for disk, shards := range disks {
 				for _, i := range shards {
-					r.Shards[disk] = append(r.Shards[disk], set.Volume(i))
+					r.Disks[disk] = Disk{Filesystem: disk, Shards: append(r.Disks[disk].Shards, set.Volume(i))}
 				}
 			}
 			reports = append(reports, r)
@@ -83,8 +83,9 @@ func TestNodeInMaintenanceCanStrandSlots(t *testing.T) {
 		all.Add(ais.Slot(slot))
 	}
 	report := &Report{Node: 1, Map: m.Version(), Cut: m.Cut(), Replicas: []Replicas{{Copies: 1, Disks: []byte{1}, Slots: all.AppendTo(nil)}}}
-	got := new(Assessor).Assess(Survey{Map: m, Reports: []*Report{report}})(1, ais.Policy{Copies: 1}, 1)
-	if got.Unreadable() || got.Stranded != ais.Slots {
+	s, specs := Survey{Map: m, Reports: []*Report{report}}, []Spec{{ID: 1, Policy: ais.Policy{Copies: 1}, Copies: 1}}
+	now, got := new(Assessor).Impact(s, specs, Removal{}).Buckets[1], new(Assessor).Impact(s, specs, nodes(1))
+	if now.Unreadable() || got.Unavailable[1].Slots != ais.Slots {
 		t.Errorf("got %+v, want all slots readable now and stranded once the node is off", got)
 	}
 }
@@ -107,7 +108,7 @@ func placed(m *cmap.Map, set ais.SetID) (reports []*Report) {
 		reports = append(reports, &Report{Node: n.ID})
 	}
 	for i, id := range m.Holders(set) {
-		reports[id-1].Shards = append(reports[id-1].Shards, []ais.VolumeID{set.Volume(i)})
+		reports[id-1].Disks = append(reports[id-1].Disks, Disk{Filesystem: i, Shards: []ais.VolumeID{set.Volume(i)}})
 	}
 	return reports
 }
@@ -144,10 +145,10 @@ func TestCrowdedSetIsImprovableOnlyWithASpareDisk(t *testing.T) {
 	}
 	want("as placed", 0)
 	first := reports[0]
-	first.Shards = [][]ais.VolumeID{append(first.Shards[0], first.Shards[1]...)}
+	first.Disks = []Disk{{Shards: append(first.Disks[0].Shards, first.Disks[1].Shards...)}}
 	want("with a disk less", 0)
-	reports[1].Shards = append(reports[1].Shards, nil)
+	reports[1].Disks = append(reports[1].Disks, Disk{Filesystem: 9})
 	want("with a spare disk on a node that has its share", 0)
-	first.Shards = append(first.Shards, nil)
+	first.Disks = append(first.Disks, Disk{Filesystem: 9})
 	want("with the disk replaced", 1)
 }

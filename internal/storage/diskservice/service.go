@@ -128,6 +128,10 @@ func (s *Service) Report(ctx context.Context, t *target.Target) []api.Mountpath 
 			Leaving: int64(st.Leaving), Waiting: int64(st.Waiting), Failed: int64(st.Failed), Missed: int64(st.Missed)}
 		if shards := s.Sets.Folder(p.ID); shards != nil {
 			m.Used += shards.Bytes()
+			if p.State() == mountpath.Disabling || p.State() == mountpath.Detaching {
+				m.LeavingShards = int64(shards.Len())
+				m.Leaving += m.LeavingShards
+			}
 		}
 		m.Full = st.Err == nil && m.Total > 0 && (st.Stats.Free < m.Reserved || st.Stats.Refusing && st.Stats.Free < 2*m.Reserved+ais.ExtentMax)
 		m.Shortage = waitingForSpace(p.Space)

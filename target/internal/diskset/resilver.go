@@ -58,8 +58,10 @@ func (s *Set) Resilver() ResilverStatus {
 // Resilvering reports whether slots are moving.
 func (s *Set) Resilvering() bool {
 	status := s.Resilver()
-	return !status.Start.IsZero() && status.End.IsZero()
+	return status.running() && status.SlotsDone < status.SlotsTotal
 }
+
+func (s ResilverStatus) running() bool { return !s.Start.IsZero() && s.End.IsZero() }
 
 func (r *resilver) locked(f func()) {
 	r.mu.Lock()
@@ -99,24 +101,25 @@ func (r *resilver) gained(g Gain) {
 	r.locked(func() { r.status.Objects, r.status.Bytes = r.status.Objects+g.Objects, r.status.Bytes+g.Bytes })
 }
 
-// note records how many slots are to move. With none, the run ends.
-func (r *resilver) note(a *mountpath.Arrangement, slots int) {
-	running := r.set.Resilvering()
+// note records how many slots are to move. The run ends when there are none, and no disk that is to go is occupied.
+func (r *resilver) note(a *mountpath.Arrangement, slots int, occupied bool) {
+	running := r.set.Resilver().running()
+	busy := slots > 0 || occupied
 	r.locked(func() {
 		if r.aim != a.Aim || slots == 0 {
 			r.aim, r.begun = a.Aim, ais.SlotSet{}
 		}
-		if slots > 0 && (!running || r.status.Epoch != a.Epoch) {
+		if busy && (!running || r.status.Epoch != a.Epoch) {
 			r.status = ResilverStatus{Epoch: a.Epoch, Run: r.status.Run + 1, Start: r.set.opt.Now()}
 		}
-		if slots > 0 {
+		if busy {
 			r.status.SlotsTotal = r.status.SlotsDone + slots
 		} else if running {
 			r.status.End, r.status.Err, r.failing = r.set.opt.Now(), "", ais.SlotSet{}
 			r.waiting.Store(nil)
 		}
 	})
-	if running != (slots > 0) {
+	if running != busy {
 		r.set.opt.Notify()
 	}
 }
@@ -151,20 +154,21 @@ func (r *resilver) run(ctx context.Context) {
 		switch swept = swept && astray.Count() == 0; {
 		case s.Unborn(st.m):
 		case astray.Count() > 0 && r.allowed():
-			if r.note(st.arrangement, astray.Count()); r.pass(ctx, st, astray) > 0 {
+			if r.note(st.arrangement, astray.Count(), false); r.pass(ctx, st, astray) > 0 {
 				again = resilverAgain
 				continue
 			}
 			wait, again = again, min(2*again, resilverLongest)
 		case astray.Count() > 0:
-			r.note(st.arrangement, 0) // it was stopped; the next run counts from zero
+			r.note(st.arrangement, 0, false) // it was stopped; the next run counts from zero
 			wait = retryAfter
 		default:
 			retired, occupied := r.finish(ctx, !swept)
 			if swept = true; retired {
 				continue
 			}
-			if r.note(st.arrangement, 0); occupied {
+			r.note(st.arrangement, 0, occupied)
+			if occupied {
 				wait = retryAfter
 			}
 		}

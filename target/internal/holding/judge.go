@@ -148,7 +148,7 @@ func (v *Verdict) Redundancy(st *replica.Standing, self ais.NodeID) []byte {
 		if _, writes := v.assigned(v.Disks[i].Position); !writes.Has(st.Copies) {
 			continue
 		}
-		for k, alone := range v.witness(v.Disks[i].usable(nil), v.Roles[i].InSync, st, self, true) {
+		for k, alone := range v.Alone(i, st, self) {
 			if alone {
 				disks[k]++
 			}

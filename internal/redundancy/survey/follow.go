@@ -1,0 +1,70 @@
+package survey
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/tolerance"
+)
+
+const (
+	followEvery  = 10 * time.Second
+	releaseAgain = 2 * time.Second
+)
+
+// Run repeats the survey after a change of the map, and while work is left, if this node votes.
+func (s *Service) Run(ctx context.Context) error {
+	for rest := followEvery; flow.Sleep(ctx, rest) == nil; {
+		began := time.Now()
+		view := s.State.View()
+		last := s.last.Load()
+		due := last == nil || last.version != view.Map().Version() || !last.impact.Repair.Done()
+		if due && len(view.Buckets()) > 0 && s.votes(view.Map(), s.State.Self()) {
+			s.recent(ctx)
+		}
+		rest = max(followEvery, restFactor*time.Since(began))
+	}
+	return nil
+}
+
+func (s *Service) votes(m *cmap.Map, id ais.NodeID) bool {
+	n, ok := m.Node(id)
+	return ok && slices.Contains(s.Voters(), n.Seat)
+}
+
+// Release removes from the map the targets that have stopped during their decommission, while this node is the primary.
+// A settled map covers only their slots. They stay for as long as a coded set may need their shards.
+func (s *Service) Release(ctx context.Context) error {
+	for ctx.Err() == nil {
+		changed := s.State.Changed()
+		view := s.State.View()
+		waiting := false
+		for _, t := range view.Map().Targets() {
+			if t.State == cmap.Decommission && t.Unleased && view.Primary().Node == s.State.Self() {
+				waiting = true
+				s.release(ctx, view.Map(), t)
+			}
+		}
+		if waiting {
+			flow.Pause(ctx, releaseAgain, changed)
+		} else {
+			flow.Wait(ctx, changed)
+		}
+	}
+	return nil
+}
+
+func (s *Service) release(ctx context.Context, m *cmap.Map, t *cmap.Node) {
+	if _, err := m.Remove(t.ID); err != nil || m.Settled() < t.Since || s.votes(m, t.ID) {
+		return
+	}
+	impact := s.Impact(ctx, tolerance.Removal{Nodes: []ais.NodeID{t.ID}})
+	if impact.Assessed && len(impact.Lost) == 0 && impact.Repair.Rebuild+impact.Repair.Move == 0 {
+		_, _, _ = s.State.Propose(ctx, control.NodeRemove{ID: t.ID}) // Release tries again
+	}
+}

@@ -1,0 +1,94 @@
+package survey
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/redundancy/tolerance"
+)
+
+var (
+	holdingsCall = rpc.Method[tolerance.Question, tolerance.Answer]{Path: "/target/holdings"}
+	// repairCall is made only while work is left. Its reminder covers the sets that were written or changed just after
+	// the target had checked its shards, which would otherwise wait for the hourly check.
+	repairCall = rpc.Method[tolerance.Reminder, tolerance.Sizes]{Path: "/target/repair"}
+)
+
+const (
+	sizesReuse = 2 * time.Second
+	// restFactor limits repeated work to one part in so many of the time.
+	restFactor = 20
+)
+
+// holder is a target's side of a survey.
+type holder struct {
+	*Config
+	measuring sync.Mutex
+	sizes     atomic.Pointer[measuredSizes]
+}
+
+type measuredSizes struct {
+	tolerance.Sizes
+	until time.Time
+}
+
+// Routes returns what other nodes call on a target.
+func (s *Service) Routes() []rpc.Route {
+	return []rpc.Route{holdingsCall.Handle(s.own.serveHoldings), repairCall.Handle(s.own.serveRepair)}
+}
+
+func (h *holder) holdings() (*tolerance.Report, error) {
+	t, err := h.Target()
+	if err != nil {
+		return nil, err
+	}
+	r := t.Holdings()
+	var filesystems []string
+	for _, p := range h.Disks.Paths() {
+		if p.State().Readable() && p.Err() == nil {
+			filesystems = append(filesystems, p.Filesystem())
+		}
+	}
+	r.Replicas = tolerance.OnFilesystems(r.Replicas, filesystems)
+	h.Sets.Describe(r)
+	return r, nil
+}
+
+func (h *holder) serveHoldings(ctx context.Context, _ ais.NodeID, q tolerance.Question) (tolerance.Answer, error) {
+	if err := h.Reach(ctx, q.Index); err != nil {
+		return tolerance.Answer{}, err
+	}
+	r, err := h.holdings()
+	if err != nil {
+		return tolerance.Answer{}, err
+	}
+	return r.Answer(q), nil
+}
+
+// serveRepair finishes a measurement even if its caller gives up, so that the next one finds it.
+func (h *holder) serveRepair(_ context.Context, _ ais.NodeID, reminder tolerance.Reminder) (tolerance.Sizes, error) {
+	t, err := h.Target()
+	if err != nil {
+		return tolerance.Sizes{}, err
+	}
+	h.Sets.Remind(reminder.Sets)
+	began := time.Now()
+	if last := h.sizes.Load(); last != nil && began.Before(last.until) {
+		return last.Sizes, nil
+	}
+	if !h.measuring.TryLock() { // a disk may hang
+		return tolerance.Sizes{}, ais.Errorf(ais.Unavailable, "the disks are being measured")
+	}
+	defer h.measuring.Unlock()
+	slots, err := t.SlotSizes()
+	if err != nil {
+		return tolerance.Sizes{}, err
+	}
+	sizes := tolerance.Sizes{Slots: slots, Shards: h.Sets.ShardSizes()}
+	h.sizes.Store(&measuredSizes{sizes, time.Now().Add(max(sizesReuse, restFactor*time.Since(began)))})
+	return sizes, nil
+}

@@ -1,0 +1,150 @@
+package tolerance
+
+import (
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+)
+
+// exposure finds the data that depends on a Removal.
+type exposure struct {
+	assessor *Assessor
+	removal  Removal
+	// running counts all targets that answered, and staying leaves out the other nodes in maintenance. Data is
+	// unavailable if either loses it. Only running decides on a loss, because a node in maintenance keeps its data.
+	running, staying comparison
+
+	shards  Shards // those on the removal
+	unseen  bool   // a part of the removal is out of service, and may hold any shard
+	failed  bool   // and it was not drained, so it may hold the intact copy of a damaged object
+	byCount map[int]exposedSlots
+}
+
+type exposedSlots struct{ unavailable, lost int }
+
+// comparison is a survey with and without a removal.
+type comparison struct {
+	before, after             Survey
+	shardsBefore, shardsAfter Shards
+}
+
+func newExposure(a *Assessor, s Survey, x Removal) *exposure {
+	e := &exposure{assessor: a, removal: x, shards: Shards{}, byCount: map[int]exposedSlots{}}
+	for _, t := range s.Map.Targets() {
+		if x.hasNode(t.ID) && s.report(t.ID) == nil {
+			e.unseen = true
+			e.failed = e.failed || s.Map.WasMember(t.ID)
+		}
+	}
+	for _, r := range s.Reports {
+		for _, d := range r.Disks {
+			if x.hasDisk(r.Node, d) {
+				e.shards.add(r.Node, d)
+				e.unseen = e.unseen || d.Offline || r.Older
+				e.failed = e.failed || d.Failed
+			}
+		}
+	}
+	e.running = e.compare(s)
+	e.staying = e.compare(s.staying(x.involved()...))
+	return e
+}
+
+func (e *exposure) compare(s Survey) comparison {
+	c := comparison{before: s, after: s.without(e.removal), shardsBefore: Locate(s.Reports)}
+	c.shardsAfter = Locate(c.after.Reports)
+	for v := range e.shards {
+		delete(c.shardsAfter, v) // a second copy is the rest of a move, and may be removed at any moment
+	}
+	return c
+}
+
+// of returns the parts of a bucket that depend on the removal.
+func (e *exposure) of(b Spec) (unavailable, lost Harm) {
+	slots, known := e.byCount[b.Copies]
+	if !known {
+		slots = e.slots(b.Copies)
+		e.byCount[b.Copies] = slots
+	}
+	unavailable.Slots = slots.unavailable
+	lost.Slots = slots.lost
+	for _, set := range SetsOf(e.running.before.Reports, b.ID) {
+		if e.running.breaks(set) || e.staying.breaks(set) {
+			unavailable.Sets++
+		}
+		mayHold := e.unseen || len(e.shards.locations(set)) > 0
+		if mayHold && !e.running.shardsAfter.readable(set) {
+			lost.Sets++
+		}
+	}
+	if e.failed {
+		for _, r := range e.running.after.Reports {
+			lost.Objects = max(lost.Objects, r.Lost[b.ID])
+		}
+	}
+	return unavailable, lost
+}
+
+func (c comparison) breaks(set ais.SetID) bool {
+	return c.shardsBefore.readable(set) && !c.shardsAfter.readable(set)
+}
+
+func (e *exposure) slots(copies int) (exposed exposedSlots) {
+	mayHold := e.mayHold(copies)
+	var unavailable ais.SlotSet
+	for _, c := range []comparison{e.running, e.staying} {
+		already := e.assessor.ofSlots(c.before, copies).slots
+		for slot := range e.assessor.ofSlots(c.after.undamaged(), copies).slots.All() {
+			if !already.Has(slot) && mayHold(slot) {
+				unavailable.Add(slot)
+			}
+		}
+	}
+	exposed.unavailable = unavailable.Count()
+	for slot := range e.assessor.ofSlots(e.running.after.undamaged(), copies).slots.All() {
+		if mayHold(slot) {
+			exposed.lost++
+		}
+	}
+	return exposed
+}
+
+// mayHold returns a function that reports whether the removal may hold any write of a slot.
+func (e *exposure) mayHold(copies int) func(ais.Slot) bool {
+	s := e.running.before
+	onDisks := map[ais.NodeID]*ais.SlotSet{}
+	for _, r := range s.Reports {
+		if len(e.removal.Disks[r.Node]) > 0 {
+			onDisks[r.Node] = r.slotsOn(e.removal.Disks[r.Node], copies)
+		}
+	}
+	placement := cmap.NewMemo(s.Map, 0)
+	return func(slot ais.Slot) bool {
+		for _, set := range placement.Groups(slot, copies) {
+			for _, id := range set.Nodes {
+				if e.removal.hasNode(id) || onDisks[id] != nil && onDisks[id].Has(slot) {
+					return true
+				}
+			}
+		}
+		return false
+	}
+}
+
+// slotsOn returns the slots of which some disks may hold writes.
+func (r *Report) slotsOn(disks []ais.MountpathID, copies int) *ais.SlotSet {
+	slots := &ais.SlotSet{}
+	for _, d := range r.Disks {
+		if !slices.Contains(disks, d.ID) {
+			continue
+		}
+		addSlots(slots, readSlots(d.Missed))
+		for _, share := range d.Shares {
+			if share.Copies == copies {
+				addSlots(slots, readSlots(share.Slots))
+			}
+		}
+	}
+	return slots
+}

@@ -1,0 +1,107 @@
+package tolerance
+
+import (
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+)
+
+// Spec is what the control state says of a bucket.
+type Spec struct {
+	ID        ais.BucketID
+	Policy    ais.Policy
+	Copies    int // replicas that hold every entry
+	MinCopies int // replicas that a write needs
+}
+
+// Impact is what a Removal would cause. A target that did not answer counts as holding nothing, so Unavailable and Lost
+// are the worst case. The zero value says that nothing is known.
+type Impact struct {
+	Assessed bool
+	Buckets  map[ais.BucketID]Bucket // the tolerances without the Removal
+
+	Unavailable map[ais.BucketID]Harm // what can be read now, and not once the Removal has stopped
+	Lost        map[ais.BucketID]Harm // what the Removal may hold, and nothing else holds in full
+	ReadOnly    []ais.BucketID        // buckets with too few replicas left for a write
+	NoQuorum    bool                  // too few voters are left
+
+	Silent []ais.NodeID // targets that did not answer, and are not removed themselves
+	Repair Repair       // as things are, with the Removal in place
+}
+
+// Harm is a part of a bucket.
+type Harm struct {
+	Slots, Sets int
+	Objects     int // of which all reachable copies are damaged
+}
+
+// Known reports whether all targets have answered that are to stay.
+func (i Impact) Known() bool { return i.Assessed && len(i.Silent) == 0 }
+
+// SafeToStop reports whether reads and writes go on without the Removal.
+func (i Impact) SafeToStop() bool {
+	return i.Known() && !i.NoQuorum && len(i.Unavailable) == 0 && len(i.ReadOnly) == 0
+}
+
+// SafeToDestroy reports whether the objects and the control state outlast the Removal.
+func (i Impact) SafeToDestroy() bool { return i.Known() && !i.NoQuorum && len(i.Lost) == 0 }
+
+// Repaired reports whether all targets have answered, and nothing remains to repair or move.
+func (i Impact) Repaired() bool { return i.Known() && i.Repair.Done() }
+
+// Impact answers for a set of nodes and disks. The result depends on the arguments alone.
+func (a *Assessor) Impact(s Survey, buckets []Spec, x Removal) Impact {
+	impact := Impact{Assessed: true, Buckets: map[ais.BucketID]Bucket{}, Repair: s.Repair()}
+	impact.Silent = slices.DeleteFunc(s.silent(), x.hasNode)
+	x = x.widened(s)
+	tolerance := a.Assess(s.without(x))
+	for _, b := range buckets {
+		impact.Buckets[b.ID] = tolerance(b.ID, b.Policy, b.Copies)
+	}
+	if x.Empty() {
+		return impact
+	}
+	impact.NoQuorum = s.losesQuorum(x)
+	impact.Unavailable = map[ais.BucketID]Harm{}
+	impact.Lost = map[ais.BucketID]Harm{}
+	exposed := newExposure(a, s, x)
+	for _, b := range buckets {
+		unavailable, lost := exposed.of(b)
+		if unavailable != (Harm{}) {
+			impact.Unavailable[b.ID] = unavailable
+		}
+		if lost != (Harm{}) {
+			impact.Lost[b.ID] = lost
+		}
+		if s.writable(b, Removal{}) && !s.writable(b, x) {
+			impact.ReadOnly = append(impact.ReadOnly, b.ID)
+		}
+	}
+	return impact
+}
+
+// losesQuorum reports whether a voter is removed, and no majority is left that answers and is not in maintenance.
+func (s Survey) losesQuorum(x Removal) bool {
+	removed, left := 0, 0
+	for id, answered := range s.Voters {
+		if x.hasNode(id) {
+			removed++
+		} else if answered && !s.inState(id, cmap.Maintenance) {
+			left++
+		}
+	}
+	return removed > 0 && 2*left <= len(s.Voters)
+}
+
+// writable reports whether enough members are left for the writes to a bucket. Any of them can stand in for another.
+func (s Survey) writable(b Spec, x Removal) bool {
+	members := s.Map.Members()
+	left := 0
+	for _, n := range members {
+		if n.State == cmap.Alive && !x.hasNode(n.ID) {
+			left++
+		}
+	}
+	return left >= min(b.MinCopies, b.Copies, len(members))
+}

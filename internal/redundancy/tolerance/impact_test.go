@@ -1,0 +1,207 @@
+package tolerance
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+)
+
+// cluster is a settled cluster with one bucket of ec=2+1 and one set. Node n has the disks 10n and 10n+1. Even slots and
+// the shards are on the first, and odd slots on the second.
+type cluster struct {
+	Survey
+	t       *testing.T
+	set     ais.SetID
+	holders []ais.NodeID
+	spec    Spec
+}
+
+func newCluster(t *testing.T, zones string) *cluster {
+	m := zonedMap(t, zones)
+	m, err := m.Settle(m.Version())
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := &cluster{Survey: Survey{Map: m}, t: t, set: ais.MakeSetID(1, 2, 1),
+		spec: Spec{ID: 1, Policy: ais.Policy{Copies: 2, Data: 2, Parity: 1}, Copies: 2, MinCopies: 1}}
+	for _, n := range m.Members() {
+		var all ais.SlotSet
+		var byDisk [2]ais.SlotSet
+		for slot := range ais.Slots {
+			if slices.Contains(m.Group(ais.Slot(slot), 2), n.ID) {
+				all.Add(ais.Slot(slot))
+				byDisk[slot%2].Add(ais.Slot(slot))
+			}
+		}
+		r := &Report{Node: n.ID, Map: m.Version(), Cut: m.Cut(), Sets: map[ais.BucketID][]ais.SetID{1: {c.set}},
+			Replicas: []Replicas{{Copies: 2, Disks: []byte{1}, Slots: all.AppendTo(nil)}}}
+		for i := range byDisk {
+			r.Disks = append(r.Disks, Disk{ID: ais.MountpathID(10*int(n.ID) + i), Filesystem: i, Room: 1 << 30, Ample: 1 << 30,
+				Shares: []Share{{Copies: 2, Parts: []byte{Whole}, Slots: byDisk[i].AppendTo(nil)}}})
+		}
+		c.Reports = append(c.Reports, r)
+	}
+	c.holders = m.Holders(c.set)
+	for i, id := range c.holders {
+		c.report(id).Disks[0].Shards = []ais.VolumeID{c.set.Volume(i)}
+	}
+	return c
+}
+
+func (c *cluster) impact(x Removal) Impact { return new(Assessor).Impact(c.Survey, []Spec{c.spec}, x) }
+
+func (c *cluster) silence(id ais.NodeID) { c.Survey = c.without(nodes(id)) }
+
+// fail takes the first disk of a node out of service.
+func (c *cluster) fail(id ais.NodeID) {
+	old := c.report(id).Disks[0]
+	c.Survey = c.without(disks(old.ID))
+	r := c.report(id)
+	r.Disks = append(r.Disks, Disk{ID: old.ID, Offline: true, Failed: true, Filesystem: 9, Missed: old.Shares[0].Slots})
+}
+
+func (c *cluster) setState(id ais.NodeID, state cmap.State) {
+	m, err := c.Map.SetStates([]cmap.StateChange{{ID: id, State: state}})
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	c.Map = m
+	for _, r := range c.Reports {
+		r.Map = m.Version()
+	}
+}
+
+func nodes(ids ...ais.NodeID) Removal { return Removal{Nodes: ids} }
+
+func disks(ids ...ais.MountpathID) Removal {
+	x := Removal{Disks: map[ais.NodeID][]ais.MountpathID{}}
+	for _, id := range ids {
+		x.Disks[ais.NodeID(id/10)] = append(x.Disks[ais.NodeID(id/10)], id)
+	}
+	return x
+}
+
+func TestImpact(t *testing.T) {
+	dropShard := func(c *cluster) { c.report(3).Disks[0].Shards = nil }
+	for name, test := range map[string]struct {
+		before        func(*cluster)
+		removal       Removal
+		stop, destroy bool
+		slots         bool // some are lost
+		sets          int  // lost
+	}{
+		"one node":                   {nil, nodes(1), true, true, false, 0},
+		"two nodes":                  {nil, nodes(1, 2), false, false, true, 1},
+		"disks with other slots":     {nil, disks(10, 21), true, true, false, 0},
+		"disks with the same slots":  {nil, disks(11, 21), false, false, true, 0},
+		"a shard is not rebuilt":     {dropShard, disks(10), false, false, false, 1},
+		"but not on this disk":       {dropShard, disks(11), true, true, false, 0},
+		"a failed disk":              {func(c *cluster) { c.fail(1) }, disks(10), true, true, false, 0},
+		"its copies":                 {func(c *cluster) { c.fail(1) }, disks(20), false, false, true, 1},
+		"one of two failed disks":    {func(c *cluster) { c.fail(1); c.fail(2) }, disks(10), true, false, true, 1},
+		"a bystander of that loss":   {func(c *cluster) { c.fail(1); c.fail(2) }, disks(31), true, true, false, 0},
+		"a failed disk with a shard": {func(c *cluster) { c.fail(1); dropShard(c) }, disks(10), true, false, false, 1},
+		"a silent node itself":       {func(c *cluster) { c.silence(1) }, nodes(1), true, true, false, 0},
+		"a disk of a silent node":    {func(c *cluster) { c.silence(1) }, disks(10), false, false, false, 0},
+		"beside maintenance":         {func(c *cluster) { c.setState(2, cmap.Maintenance) }, nodes(1), false, true, false, 0},
+		"in maintenance":             {func(c *cluster) { c.setState(2, cmap.Maintenance) }, nodes(2), true, true, false, 0},
+		"the other copy is damaged":  {func(c *cluster) { c.report(2).Damaged = 1 }, nodes(1), false, false, true, 0},
+		"a disk of an older release": {func(c *cluster) { c.report(1).Older = true; dropShard(c) }, disks(11), false, false, false, 1},
+		"the only voter":             {func(c *cluster) { c.Voters = map[ais.NodeID]bool{1: true} }, nodes(1), false, false, false, 0},
+		"all its disks":              {func(c *cluster) { c.Voters = map[ais.NodeID]bool{1: true} }, disks(10, 11), false, false, false, 0},
+		"one of three voters":        {func(c *cluster) { c.Voters = map[ais.NodeID]bool{1: true, 2: true, 9: true} }, nodes(1), true, true, false, 0},
+		"beside a silent voter":      {func(c *cluster) { c.Voters = map[ais.NodeID]bool{1: true, 2: true, 9: false} }, nodes(1), false, false, false, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t, "aaa")
+			if test.before != nil {
+				test.before(c)
+			}
+			got := c.impact(test.removal)
+			lost := got.Lost[1]
+			if got.SafeToStop() != test.stop || got.SafeToDestroy() != test.destroy || lost.Slots > 0 != test.slots || lost.Sets != test.sets {
+				t.Errorf("safe to stop %v, to destroy %v: %+v", got.SafeToStop(), got.SafeToDestroy(), got)
+			}
+		})
+	}
+}
+
+func TestSilenceIsNeverSafe(t *testing.T) {
+	c := newCluster(t, "aaa")
+	c.silence(3)
+	got := new(Assessor).Impact(c.Survey, nil, nodes(1)) // there is not even a bucket to lose
+	if got.Known() || got.SafeToStop() || got.SafeToDestroy() || got.Repair.Done() {
+		t.Errorf("got %+v, want nothing known", got)
+	}
+	if none := (Impact{}); none.SafeToStop() || none.SafeToDestroy() || none.Repaired() {
+		t.Error("no survey counts as safe")
+	}
+}
+
+func TestStopMustLeaveEnoughReplicasForWrites(t *testing.T) {
+	c := newCluster(t, "aa")
+	c.spec.ID, c.spec.MinCopies = 2, 2
+	if got := c.impact(nodes(1)); got.SafeToStop() || len(got.ReadOnly) != 1 || !got.SafeToDestroy() {
+		t.Errorf("got %+v, want a bucket that only refuses writes", got)
+	}
+}
+
+func TestCopyInPartsNeedsEachDisk(t *testing.T) {
+	c := newCluster(t, "aaa")
+	for i := range 2 {
+		c.report(1).Disks[i].Shares = []Share{{Copies: 2, Parts: []byte{Some}, Slots: c.report(1).Replicas[0].Slots}}
+	}
+	if got := c.impact(disks(10, 21)); got.Lost[1].Slots == 0 {
+		t.Errorf("got %+v, want the odd slots of both nodes lost", got)
+	}
+}
+
+func TestRepair(t *testing.T) {
+	var slot ais.SlotSet
+	slot.Add(7)
+	type counts struct{ backfill, resilver, rebuild, move, bytes int }
+	first := func(c *cluster) *Disk { return &c.report(c.holders[0]).Disks[0] }
+	for name, test := range map[string]struct {
+		change func(*cluster)
+		want   counts
+	}{
+		"healthy":          {func(*cluster) {}, counts{}},
+		"a missing shard":  {func(c *cluster) { first(c).Shards = nil }, counts{rebuild: 1, bytes: 1000}},
+		"a draining disk":  {func(c *cluster) { first(c).Draining = true }, counts{move: 1, bytes: 1000}},
+		"its node is down": {func(c *cluster) { c.silence(c.holders[0]); c.setState(c.holders[0], cmap.Down) }, counts{}},
+		"beyond repair":    {func(c *cluster) { first(c).Shards = nil; c.report(c.holders[1]).Disks[0].Shards = nil }, counts{}},
+		"on the wrong node": {func(c *cluster) {
+			c.report(c.holders[1]).Disks[1].Shards, first(c).Shards = first(c).Shards, nil
+		}, counts{move: 1, bytes: 1000}},
+		"a node catches up": {func(c *cluster) { c.report(2).Backlogs = []Backlog{{Copies: 2, Fetch: slot.AppendTo(nil)}} }, counts{backfill: 1, bytes: 20}},
+		"a slot moves":      {func(c *cluster) { c.report(1).Backlogs = []Backlog{{Copies: 2, Move: slot.AppendTo(nil)}} }, counts{resilver: 1, bytes: 50}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t, "aaa")
+			c.Sizes = map[ais.NodeID]*Sizes{1: {Slots: []SlotSize{{2, 7, 50}, {2, 8, 99}}, Shards: []ShardSize{{c.set, 1000}}}, 2: {Slots: []SlotSize{{2, 7, 30}}}}
+			test.change(c)
+			r := c.Repair()
+			if got := (counts{r.Backfill, r.Resilver, r.Rebuild, r.Move, int(r.Bytes)}); got != test.want || r.Done() != (test.want == counts{}) {
+				t.Errorf("got %+v, want %+v", r, test.want)
+			}
+			if reminded := len(r.Due) > 0; reminded != (r.Rebuild+r.Move > 0) {
+				t.Errorf("the reminders are %v", r.Due)
+			}
+		})
+	}
+}
+
+func TestShardIsMissingOnlyIfTwoSurveysNeedAndLackIt(t *testing.T) {
+	first, written, freed := newCluster(t, "aaa"), newCluster(t, "aaa"), newCluster(t, "aaa")
+	first.report(1).Disks[0].Shards = nil
+	for _, r := range freed.Reports {
+		r.Sets, r.Disks[0].Shards = nil, nil
+	}
+	for name, later := range map[string]*cluster{"lost": first, "written": written, "freed": freed} {
+		if got := first.Confirmed(later.Survey).LacksShards(); got != (name == "lost") {
+			t.Errorf("a shard that was %s counts as missing: %v", name, got)
+		}
+	}
+}
