@@ -200,10 +200,11 @@ func (t *Target) inspectVolume(ctx context.Context, m *mount, v volume.Inspectio
 		return err
 	}
 	p.Done(x.Records, 0)
-	lost, silent := t.healVolume(ctx, m, st, &x)
+	healed, lost, silent := t.healVolume(ctx, m, st, &x)
 	if err := ctx.Err(); err != nil {
 		return ais.Errorf(ais.Canceled, "inspection: %w", context.Cause(ctx))
 	}
+	x.Lost = max(x.Lost, int64(healed+len(lost))) // an object that lacks extents has no damaged record
 	t.account(m, &x, lost)
 	for i := range lost {
 		p.Lose(lostObject(&lost[i], x.Volume))
@@ -246,15 +247,16 @@ const healAtOnce = 4
 
 // healVolume heals what was lost with a damaged volume. lost is what nobody has; the error says that somebody who may have it could
 // not be asked.
-func (t *Target) healVolume(ctx context.Context, m *mount, st *volume.Store, x *volume.Inspected) (lost []volume.Item, silent error) {
+func (t *Target) healVolume(ctx context.Context, m *mount, st *volume.Store, x *volume.Inspected) (healed int, lost []volume.Item, silent error) {
 	if !x.Hurt && x.Slots.Count() == 0 {
-		return nil, nil
+		return 0, nil, nil
 	}
 	var mu sync.Mutex
 	_ = flow.Each(ctx, healAtOnce, slices.Collect(x.Slots.All()), func(ctx context.Context, slot ais.Slot) error {
-		_, left, err := t.heal(ctx, m, slot)
+		n, left, err := t.heal(ctx, m, slot)
 		mu.Lock()
 		defer mu.Unlock()
+		healed += n
 		if err != nil {
 			silent = err
 		} else {
@@ -265,7 +267,7 @@ func (t *Target) healVolume(ctx context.Context, m *mount, st *volume.Store, x *
 	if err := st.RestateFacts(); err != nil {
 		silent = errors.Join(silent, err)
 	}
-	return lost, silent
+	return healed, lost, silent
 }
 
 // account notes what was found in a volume, and what became of it.

@@ -246,7 +246,7 @@ func (b *batch) mergeEntry(slot ais.Slot, bucket ais.BucketID, name string, e ro
 	}
 	if at != nowhere {
 		c := e.Modified.Compare(x.Modified)
-		if c < 0 || c == 0 && !b.s.lost(x.Place) {
+		if c < 0 || c == 0 && !b.replaces(e.LSN, x.Place) {
 			if e.Place == x.Place {
 				return nil
 			}
@@ -531,7 +531,7 @@ func (b *batch) applyExtent(r *format.Record, p place) error {
 			if e := done(); err == nil {
 				err = b.s.indexError(e)
 			}
-			if err != nil || !b.s.lost(x.Place) {
+			if err != nil || !b.replaces(r.LSN, x.Place) {
 				return err
 			}
 			b.unlive(x.Place, false)

@@ -32,8 +32,9 @@ type CheckFinding struct {
 // findingsMax bounds a report; a disk that is worse than this needs no longer list.
 const findingsMax = 1000
 
-// Check reads every record that the index points at, verifies head and payload, and holds the account
-// of the volumes to the index. It changes nothing. The store must be running, and serves meanwhile.
+// Check reads every record that the index points at, verifies head and payload, looks for the extents of every object
+// and part, and holds the account of the volumes to the index.
+// It changes nothing. The store must be running, and serves meanwhile.
 func (s *Store) Check(ctx context.Context) (*CheckReport, error) {
 	return s.CheckWithProgress(ctx, func(int64, int64) {})
 }
@@ -45,11 +46,12 @@ func (s *Store) CheckWithProgress(ctx context.Context, progress func(records, by
 	}
 	defer s.leave()
 	r := &CheckReport{}
-	c := &checker{s: s, ctx: ctx, report: r, progress: progress}
+	deferred := s.deferred.buckets() // before the snapshot, which has all lists that are not deferred now
 	snap := s.db.NewSnapshot()
+	c := &checker{s: s, ctx: ctx, snap: snap, deferred: deferred, report: r, progress: progress}
 	defer func() { c.err = errors.Join(c.err, snap.Close()) }()
 	for _, space := range []byte{spaceCurrent, spaceVersion, spaceTomb, spaceExtent, spaceUploadID, spacePart, spaceSystem} {
-		if err := c.space(snap, space); err != nil {
+		if err := c.space(space); err != nil {
 			return nil, err
 		}
 	}
@@ -76,6 +78,8 @@ func (s *Store) CheckWithProgress(ctx context.Context, progress func(records, by
 type checker struct {
 	s        *Store
 	ctx      context.Context
+	snap     *pebble.Snapshot
+	deferred map[ais.BucketID]bool // some of their extents are not indexed yet
 	report   *CheckReport
 	progress func(records, bytes int64)
 	buf      []byte
@@ -89,8 +93,8 @@ func (c *checker) add(p place, object string, err error) {
 }
 
 // space checks what the rows of one key space point at.
-func (c *checker) space(snap *pebble.Snapshot, space byte) error {
-	it, err := snap.NewIter(&pebble.IterOptions{LowerBound: []byte{space}, UpperBound: []byte{space + 1}})
+func (c *checker) space(space byte) error {
+	it, err := c.snap.NewIter(&pebble.IterOptions{LowerBound: []byte{space}, UpperBound: []byte{space + 1}})
 	if err != nil {
 		return c.s.readError(c.s.indexError(err))
 	}
@@ -183,5 +187,17 @@ func (c *checker) record(p place, hash uint64, hasHash bool) error {
 	if hasHash && rec.PayloadHash != hash {
 		return ais.Errorf(ais.Corrupt, "the record does not match its index entry")
 	}
-	return format.VerifyPayload(&rec, b[n:])
+	if err := format.VerifyPayload(&rec, b[n:]); err != nil {
+		return err
+	}
+	return c.complete(&rec, b[n:n+int(rec.Stored)])
+}
+
+// complete verifies that the index has all extents that a record names.
+func (c *checker) complete(rec *format.Record, payload []byte) error {
+	missing, err := c.s.missingExtents(c.snap, rec, payload)
+	if err != nil || missing == 0 || c.s.dead(rec) || c.deferred[rec.Bucket] {
+		return err
+	}
+	return ais.Errorf(ais.Corrupt, "%q is incomplete: it lacks %d of its extents", rec.Key, missing)
 }

@@ -441,6 +441,10 @@ func (s *Store) unpackList(ctx context.Context, f *file, key []byte) error {
 
 // letGo ends it that the store refers to a data shard. The index that needs it no more is durable before anybody hears so.
 func (s *Store) letGo(shards ...*file) error {
+	// The notice voids the lists for good, so no index that a crash can leave may still point into the shards.
+	if err := s.flushIndex(); err != nil {
+		return err
+	}
 	for _, f := range shards {
 		if row, _ := f.known(); row.Live != 0 || row.Count != 0 {
 			return fmt.Errorf("%d bytes in %d records of shard %s are live but unlisted", row.Live, row.Count, f.id)

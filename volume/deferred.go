@@ -38,6 +38,17 @@ func (d *deferredLists) hasShard(v ais.VolumeID) bool {
 	return d.shards[v] > 0
 }
 
+// buckets returns the buckets that have a deferred list.
+func (d *deferredLists) buckets() map[ais.BucketID]bool {
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	buckets := map[ais.BucketID]bool{}
+	for _, y := range d.lists {
+		buckets[y.Bucket] = true
+	}
+	return buckets
+}
+
 func deferredKey(y *format.System, lsn ais.LSN) []byte {
 	return append([]byte{spaceDeferred}, systemKey(nil, y, lsn)...)
 }

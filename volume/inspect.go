@@ -258,10 +258,11 @@ func (v *inspector) record(x *found) error {
 	if live {
 		v.found.Records++
 		v.live += m.from.Size
-		if rec.Type == format.TypeCommit {
-			return v.extents(rec, x.payload)
+		missing, err := s.missingExtents(v.snap, rec, x.payload)
+		if missing > 0 {
+			v.slots.Add(rec.Slot)
 		}
-		return nil
+		return err
 	}
 	if rec.Type != format.TypePut && rec.Type != format.TypeCommit || x.at.From < v.row.VacuumTo || !v.row.covers(x.at) || s.dead(rec) {
 		return nil
@@ -280,27 +281,6 @@ func (v *inspector) record(x *found) error {
 // covers reports whether the index has taken note of a record, alive or dead.
 func (v *volRow) covers(at span) bool {
 	return at.To <= v.IndexedTo || slices.ContainsFunc(v.Above, func(a span) bool { return a.From <= at.From && at.To <= a.To })
-}
-
-// extents looks for what a COMMIT names.
-func (v *inspector) extents(rec *format.Record, payload []byte) error {
-	parts, err := format.DecodeCommit(payload)
-	if err != nil {
-		return err
-	}
-	for _, w := range writesOfParts(parts) {
-		for seq := range w.Extents {
-			_, ok, err := v.s.extentAt(v.snap, w.ID, seq)
-			if err != nil {
-				return v.s.readError(err)
-			}
-			if !ok {
-				v.slots.Add(rec.Slot)
-				return nil
-			}
-		}
-	}
-	return nil
 }
 
 // judge says what follows from what was read.
@@ -419,7 +399,12 @@ func (s *Store) Verify(ctx context.Context, it Item) (bytes int64, err error) {
 				return bytes, s.readError(err)
 			}
 			if !ok {
-				continue // LostItems knows, unless it was overwritten just now
+				_, current, err := s.itemPlace(&it)
+				if err != nil || !current { // it was overwritten just now
+					return bytes, cmp.Or(s.readError(err), damage)
+				}
+				damage = cmp.Or(damage, ais.Errorf(ais.Corrupt, "%q is incomplete: an extent is missing", it.Name))
+				continue
 			}
 			if err := read(e.Place); ais.IsKind(err, ais.Corrupt) {
 				damage = cmp.Or(damage, err)

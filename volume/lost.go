@@ -93,6 +93,33 @@ func (s *Store) isLost(r pebble.Reader, l *logged) (bool, error) {
 	return false, nil
 }
 
+// missingExtents counts the extents that a COMMIT or PART names and the index lacks. Other records name none.
+func (s *Store) missingExtents(r pebble.Reader, rec *format.Record, payload []byte) (missing int, err error) {
+	var writes []writeOf
+	switch rec.Type {
+	case format.TypePart:
+		writes = []writeOf{{rec.Write, extentsOf(int64(rec.Logical))}}
+	case format.TypeCommit:
+		parts, err := format.DecodeCommit(payload)
+		if err != nil {
+			return 0, err
+		}
+		writes = writesOfParts(parts)
+	}
+	for _, w := range writes {
+		for seq := range w.Extents {
+			_, ok, err := s.extentAt(r, w.ID, seq)
+			if err != nil {
+				return 0, s.readError(err)
+			}
+			if !ok {
+				missing++
+			}
+		}
+	}
+	return missing, nil
+}
+
 // Restate writes anew what the index alone tells wholly: a delete marker, the tombstone of a version, or that an upload is closed,
 // whose record is lost and of which no other copy is left. What a completed upload became is not told again: it counts as
 // aborted, and to complete it once more finds no upload. Of anything else it is an error of kind Precondition.

@@ -558,6 +558,7 @@ func (r *replayer) systems(l []found) error {
 			return err
 		}
 	}
+	slices.SortStableFunc(lists, listOrder)
 	for _, x := range lists {
 		if err := r.apply(x.file, x); err != nil {
 			return err
@@ -687,6 +688,9 @@ func (s *Store) endRecovery() error {
 		return err
 	})
 	if err != nil {
+		return err
+	}
+	if err := b.resumeReleases(); err != nil {
 		return err
 	}
 	for _, f := range append(s.fileList(), s.codedList()...) {

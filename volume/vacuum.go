@@ -260,6 +260,10 @@ func (s *Store) retireVolume(f *file) error {
 		s.event(Event{Kind: EventDamage, Volume: f.id, Bytes: row.Live, Err: err})
 		return nil
 	}
+	// From here on the notice and the list of volumes say that the volume is not needed.
+	if err := s.flushIndex(); err != nil {
+		return err
+	}
 	f.leaving.Store(true)
 	s.cold.throttle.lift() // the notice shares a lane with clients
 	if err := s.writeSystem(&format.System{Kind: format.SystemVolumeGone, Volume: f.id}); err != nil {

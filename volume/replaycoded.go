@@ -1,0 +1,65 @@
+package volume
+
+import (
+	"cmp"
+	"encoding/binary"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/ais/ais"
+)
+
+// A store can have one record in several data shards and in its own volumes. Replay must choose the location that came
+// last, as the running store did: the set of an earlier one may have been freed.
+
+// listOrder is the order in which location lists are replayed.
+func listOrder(a, b *found) int {
+	return cmp.Compare(a.rec.LSN, b.rec.LSN)
+}
+
+// replaces reports whether a record in the store's own volumes, with the given LSN, replaces an equal one at old.
+func (b *batch) replaces(lsn ais.LSN, old place) bool {
+	if b.s.lost(old) {
+		return true
+	}
+	if !b.replay || !old.Volume.Coded() {
+		return false
+	}
+	listed, err := b.oldestList(old.Volume)
+	b.failed = cmp.Or(b.failed, err)
+	return lsn >= listed // a record that was copied out of a shard has the LSN of its list
+}
+
+// oldestList returns the LSN of the oldest location list of a shard in the index, or 0 if there is none.
+func (b *batch) oldestList(shard ais.VolumeID) (lsn ais.LSN, err error) {
+	prefix := placesKey(nil, shard)
+	it, err := b.r.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: successor(slices.Clone(prefix))})
+	if err != nil {
+		return 0, b.s.indexError(err)
+	}
+	if it.First() {
+		lsn = ais.LSN(binary.BigEndian.Uint64(it.Key()[len(prefix):]))
+	}
+	return lsn, b.s.indexError(it.Close())
+}
+
+// resumeReleases has vacuum empty the shards that the index uses although a notice has voided their lists. Releases up to
+// 0.3.0 could leave that state after a crash, and an index rebuild would lose those records.
+func (b *batch) resumeReleases() error {
+	for _, f := range b.s.codedList() {
+		released, ok := b.s.system.letGo[f.id]
+		if !ok {
+			continue
+		}
+		listed, err := b.oldestList(f.id)
+		if err != nil {
+			return err
+		}
+		if listed < released {
+			f.row.VacuumTo = max(f.row.VacuumTo, 1)
+			f.leaving.Store(true)
+		}
+	}
+	return nil
+}
