@@ -34,6 +34,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		Histories:   n.state.CopyHistories,
 		PlainCounts: n.state.PlainCopyCounts,
 		Forward:     n.handover.Forward,
+		BareLists:   n.shards.Rules.BareLists,
 		SetGone:     n.shards.Rules.Gone,
 		SetFreed:    n.shards.Rules.Freed,
 		Peers:       n.courier,

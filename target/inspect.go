@@ -151,12 +151,25 @@ func (t *Target) Inspect(ctx context.Context, q InspectRequest, p InspectProgres
 				return err
 			}
 		}
-		return nil
+		return completeLists(ctx, m, &q, p)
 	})
 	if err != nil {
 		return err
 	}
 	return t.compareCopies(ctx, mounts, func() { p.Done(0, 0) })
+}
+
+// completeLists adds the record heads to the location lists of a mountpath that lack them.
+func completeLists(ctx context.Context, m *mount, q *InspectRequest, p InspectProgress) error {
+	st, err := m.Serving()
+	if err != nil {
+		return err
+	}
+	pace := &pacer{limit: q.Bandwidth}
+	return st.CompleteLists(ctx, func(ctx context.Context, n int64) error {
+		p.Done(0, 0)
+		return pace.wait(ctx, n)
+	})
 }
 
 func (t *Target) inspectEach(mounts []*mount, do func(*mount) error) error {

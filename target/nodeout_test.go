@@ -94,11 +94,18 @@ func TestBackfillWithoutRoomBringsLocations(t *testing.T) {
 }
 
 func TestReturnedNodeLeavesFreedSetsBeforeTheMapSettles(t *testing.T) {
-	for name, how := range map[string]struct{ gone, rebuild bool }{"gone": {true, false}, "in doubt": {}, "without its index": {true, true}} {
+	for name, how := range map[string]struct{ gone, rebuild, bare bool }{
+		"gone":                               {gone: true},
+		"in doubt":                           {},
+		"in doubt, without its index":        {rebuild: true},
+		"without its index":                  {gone: true, rebuild: true},
+		"without its index, with bare lists": {gone: true, rebuild: true, bare: true},
+	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := newSpaceCycle(t, "ec=2+1")
 				defer c.end()
+				c.bareLists.Store(how.bare)
 				c.storeCoded()
 				equip := c.equip
 				var losses atomic.Int64
@@ -131,7 +138,7 @@ func TestReturnedNodeLeavesFreedSetsBeforeTheMapSettles(t *testing.T) {
 						t.Errorf("the map has settled while node 3 points into %v", refs)
 					}
 				}
-				if how.rebuild && !withdrawn {
+				if how.bare && !withdrawn {
 					t.Error("node 3 has discarded location lists, and kept its claims")
 				}
 				if n := losses.Load(); n > 0 {
@@ -152,16 +159,17 @@ func TestReturnedNodeLeavesFreedSetsBeforeTheMapSettles(t *testing.T) {
 
 // No set is ever known to be gone here, as in a cluster from which another node or a disk is missing.
 func TestRestoredNodeLeavesFreedSets(t *testing.T) {
-	for name, rebuild := range map[string]bool{"with its index": false, "without its index": true} {
+	for name, how := range map[string]struct{ rebuild, bare bool }{"with its index": {}, "without its index": {true, false}, "with bare lists": {true, true}} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) { restoreAfterFreeing(t, rebuild) })
+			synctest.Test(t, func(t *testing.T) { restoreAfterFreeing(t, how.rebuild, how.bare) })
 		})
 	}
 }
 
-func restoreAfterFreeing(t *testing.T, rebuild bool) {
+func restoreAfterFreeing(t *testing.T, rebuild, bare bool) {
 	c := newSpaceCycle(t, "ec=2+1")
 	defer c.end()
+	c.bareLists.Store(bare)
 	c.storeCoded()
 	equip := c.equip
 	c.locked(func() {

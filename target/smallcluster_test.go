@@ -31,6 +31,7 @@ type smallCluster struct {
 	coders    sync.Map // *townCoder by node
 	snapshots map[ais.NodeID]*disk.Mem
 	complete  atomic.Bool // no node or disk is missing
+	bareLists atomic.Bool // location lists are written as by release 0.3.0
 
 	taken   map[ais.MountpathID]bool // by an event
 	round   int

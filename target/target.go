@@ -43,7 +43,9 @@ type Options struct {
 	Peers       Peers
 	// Forward calls Commit on another target. If it is nil, an upload fails when its slot moves.
 	Forward func(context.Context, ais.NodeID, *Received) (Committed, error)
-	// SetGone reports whether a coded set can never be read again. If it is nil, unreadable shards delay Open.
+	// BareLists is volume.Options.BareLists. May be nil.
+	BareLists func() bool
+	// SetGone reports whether a coded set can never be read again. If it is nil, unreadable shards of bare lists delay Open.
 	// SetFreed, which is optional, reports whether the other targets have removed a set because they needed it no more.
 	SetGone, SetFreed func(context.Context, ais.SetID) bool
 	// Lease is nil while this target may answer; asked when an answer is ready. LeaseMost is the longest that

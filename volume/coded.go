@@ -147,13 +147,24 @@ type taken struct {
 	copies uint8
 }
 
-// takePlaces applies what a list names: as it came with the list, or, in a replay, as it is read off the shard.
-func (b *batch) takePlaces(y *format.System, lsn ais.LSN) error {
-	if b.replay {
-		return b.replayPlaces(y, lsn)
+// takePlaces applies what a list names: as it came with the list, or, in a replay, as it is read from the list at p.
+func (b *batch) takePlaces(y *format.System, lsn ais.LSN, p place) error {
+	if !b.replay {
+		return b.takeAll(b.taken, b.held)
 	}
-	for i := range b.taken {
-		if err := b.take(&b.taken[i], b.held); err != nil {
+	if !y.HasHeads {
+		return b.replayBare(y, lsn)
+	}
+	all, err := b.s.readHeads(p)
+	if err != nil {
+		return fmt.Errorf("volume %s: location list at %d: %w", p.Volume, p.Off, err)
+	}
+	return b.takeAll(all, false)
+}
+
+func (b *batch) takeAll(all []taken, held bool) error {
+	for i := range all {
+		if err := b.take(&all[i], held); err != nil {
 			return err
 		}
 	}
@@ -251,13 +262,13 @@ func (s *Store) readPlaces(y *format.System, lsn ais.LSN, fn func(w *window, x *
 		if err != nil {
 			return err
 		}
-		x := &taken{rec: rec, copies: s.copiesOf(&rec)}
-		x.rec.LSN, x.rec.Key, x.rec.Meta = lsn, slices.Clone(rec.Key), slices.Clone(rec.Meta)
-		if x.meta, err = format.DecodeMeta(x.rec.Meta); err != nil {
+		rec.Key = slices.Clone(rec.Key)
+		rec.Meta = slices.Clone(rec.Meta)
+		x, err := s.listedAt(y.Volume, off, rec, lsn)
+		if err != nil {
 			return err
 		}
-		x.at = place{Volume: y.Volume, Off: off, Size: rec.Size(), HeadLen: rec.HeadLen()}
-		if err := fn(w, x); err != nil {
+		if err := fn(w, &x); err != nil {
 			return err
 		}
 	}

@@ -51,6 +51,7 @@ type life struct {
 	records [][][]byte
 
 	shelf *shelf
+	bare  bool // location lists are written as by release 0.3.0
 	packs int
 	late  [][]byte // references that were not told yet
 }
@@ -87,7 +88,8 @@ func (l *life) options(rebuild bool) Options {
 				l.damage = append(l.damage, e)
 			}
 		},
-		Shards: l.shelf, Now: func() int64 { return atomic.LoadInt64(&l.now) }, Rebuild: rebuild, watch: l.watch}
+		BareLists: func() bool { return l.bare },
+		Shards:    l.shelf, Now: func() int64 { return atomic.LoadInt64(&l.now) }, Rebuild: rebuild, watch: l.watch}
 }
 
 // open opens the store in a new process life; nothing of it runs.

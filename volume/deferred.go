@@ -10,9 +10,9 @@ import (
 	"github.com/ais/ais/volume/format"
 )
 
-// Recovery reads the keys of erasure-coded records from their shard. If the shard is unreadable, recovery defers the
-// list of places that names them, and the store opens without those keys. No tombstone is purged until
-// ReplayDeferred has applied the list, so its records still merge correctly.
+// This file is only for bare location lists, which releases up to 0.3.0 wrote without record heads. Recovery reads
+// their keys from the shard. If that is unreadable, it defers the list, and the store opens without those keys.
+// No tombstone is purged until ReplayDeferred has applied the list, so its records still merge correctly.
 
 // deferredLists mirrors spaceDeferred in memory.
 type deferredLists struct {
@@ -94,14 +94,14 @@ func (s *Store) readList(y *format.System, lsn ais.LSN) (all []taken, err error)
 	return all, err
 }
 
-// replayPlaces applies a list during recovery, or defers it.
-func (b *batch) replayPlaces(y *format.System, lsn ais.LSN) error {
+// replayBare applies a bare list during recovery, or defers it.
+func (b *batch) replayBare(y *format.System, lsn ais.LSN) error {
 	if !b.s.deferred.hasShard(y.Volume) { // an unreadable shard is tried once
 		all, err := b.s.readList(y, lsn)
-		if err == nil || !b.s.opt.DeferShards {
-			for i := 0; err == nil && i < len(all); i++ {
-				err = b.take(&all[i], false)
-			}
+		if err == nil {
+			return b.takeAll(all, false)
+		}
+		if !b.s.opt.DeferShards {
 			return err
 		}
 		if !b.s.Incomplete(func(ais.BucketID) bool { return true }) { // a stopped node can read none of its shards
@@ -200,13 +200,4 @@ func (b *batch) namedWrites(slot ais.Slot) (map[ais.WriteID]bool, error) {
 		}
 		return err
 	})
-}
-
-// Flush makes the index durable, so that the next start need not read shards to replay recent lists.
-func (s *Store) Flush() error {
-	if err := s.enter(); err != nil {
-		return err
-	}
-	defer s.leave()
-	return s.flushIndex()
 }

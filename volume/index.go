@@ -152,3 +152,12 @@ func (s *Store) flushIndex() error {
 	}
 	return nil
 }
+
+// Flush makes the index durable.
+func (s *Store) Flush() error {
+	if err := s.enter(); err != nil {
+		return err
+	}
+	defer s.leave()
+	return s.flushIndex()
+}

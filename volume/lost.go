@@ -180,6 +180,7 @@ func (s *Store) RestateFacts() error {
 		if err != nil {
 			return s.readError(err)
 		}
+		y.HasHeads = false // the index has none: CompleteLists adds them
 		if err := s.submit(s.systemOpAt(&y, lost[i].LSN)); err != nil {
 			return err
 		}

@@ -89,7 +89,9 @@ type Options struct {
 	Copies func(ais.BucketID) uint8
 	// CopiesAt, if set, overrides Copies for records stamped under a map version.
 	CopiesAt func(ais.BucketID, ais.MapVersion) uint8
-	// DeferShards lets Open succeed while shards are unreadable. The caller then uses Incomplete and ReplayDeferred.
+	// BareLists reports whether location lists must omit the record heads, which releases up to 0.3.0 refuse. May be nil.
+	BareLists func() bool
+	// DeferShards lets Open succeed while the shards of such lists are unreadable. The caller then uses Incomplete and ReplayDeferred.
 	DeferShards bool
 	// MapVersion is the newest cluster map that the target has applied.
 	MapVersion ais.MapVersion

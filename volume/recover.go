@@ -481,7 +481,11 @@ func (s *Store) surveyTail(t *tail) (systems []found, err error) {
 		}
 		f.row.End = max(f.row.End, x.at.To)
 		if !done && x.rec.Type == format.TypeSystem {
-			systems = append(systems, found{rec: x.rec, at: x.at, payload: append([]byte(nil), x.payload...)})
+			y, err := format.DecodeSystem(x.payload)
+			if err != nil {
+				return err
+			}
+			systems = append(systems, found{rec: x.rec, at: x.at, payload: slices.Clone(withoutHeads(&y, x.payload))})
 			systems[len(systems)-1].rec.Key, systems[len(systems)-1].rec.Meta = nil, nil
 		}
 		return nil

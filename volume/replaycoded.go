@@ -13,9 +13,10 @@ import (
 // A store can have one record in several data shards and in its own volumes. Replay must choose the location that came
 // last, as the running store did: the set of an earlier one may have been freed.
 
-// listOrder is the order in which location lists are replayed.
+// listOrder is the order in which location lists are replayed. Of two copies of a list, the one with heads is longer, and
+// comes first.
 func listOrder(a, b *found) int {
-	return cmp.Compare(a.rec.LSN, b.rec.LSN)
+	return cmp.Or(cmp.Compare(a.rec.LSN, b.rec.LSN), cmp.Compare(b.rec.Stored, a.rec.Stored))
 }
 
 // replaces reports whether a record in the store's own volumes, with the given LSN, replaces an equal one at old.

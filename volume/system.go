@@ -107,7 +107,7 @@ func (b *batch) applySystem(r *format.Record, payload []byte, p place) error {
 		return err
 	}
 	if ok {
-		if r.LSN < old.LSN || r.LSN == old.LSN && !b.s.lost(old.Place) {
+		if r.LSN < old.LSN || r.LSN == old.LSN && !b.s.lost(old.Place) && !addsHeads(&y, &old) {
 			return nil
 		}
 		b.unlive(old.Place, false)
@@ -122,8 +122,8 @@ func (b *batch) applySystem(r *format.Record, payload []byte, p place) error {
 		b.setSystem(&y, p, r.LSN, payload)
 		b.enlive(p, false, ais.Stamp{})
 	}
-	if keep && y.Kind == format.SystemPlaces {
-		return b.takePlaces(&y, r.LSN)
+	if keep && !ok && y.Kind == format.SystemPlaces { // another copy of a list names nothing new
+		return b.takePlaces(&y, r.LSN, p)
 	}
 	return b.takeEffect(&y, r.LSN)
 }
@@ -156,7 +156,7 @@ func (b *batch) setSystem(y *format.System, p place, lsn ais.LSN, payload []byte
 	b.key = systemKey(b.key[:0], y, lsn)
 	b.val = p.append(b.val[:0])
 	b.val = binary.LittleEndian.AppendUint64(b.val, uint64(lsn))
-	b.val = append(b.val, payload...)
+	b.val = append(b.val, withoutHeads(y, payload)...)
 	b.set()
 }
 

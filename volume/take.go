@@ -160,6 +160,9 @@ func (s *Store) takeOfSet(ctx context.Context, set ais.SetID, all []taken, held 
 		if len(list) == 0 {
 			continue
 		}
+		if s.writesHeads() {
+			y.SetHeads(recordsOfList(list))
+		}
 		o := s.systemOpAt(y, lsn)
 		o.taken, o.held = list, held
 		ops = append(ops, o)

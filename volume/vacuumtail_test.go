@@ -152,13 +152,18 @@ func TestUnreadableEndIsNotCutOff(t *testing.T) {
 
 // The index on the disk still points into the volume.
 func TestEmptiedVolumeStaysIfTheIndexIsNotFlushed(t *testing.T) {
+	t.Run("before its notice", func(t *testing.T) { failFlushOfVacuum(t, false) })
+	t.Run("after its notice", func(t *testing.T) { failFlushOfVacuum(t, true) })
+}
+
+func failFlushOfVacuum(t *testing.T, noticed bool) {
 	c := newScript(t)
 	c.put("k", []byte("x"))
 	f := c.newVolume()
 	c.keep()
 	c.must(c.s.flushIndex())
 	c.mem.SetHook(func(op disk.Op) error {
-		if strings.HasSuffix(op.Name, ".sst") && op.Kind == disk.OpSync {
+		if strings.HasSuffix(op.Name, ".sst") && op.Kind == disk.OpSync && f.leaving.Load() == noticed {
 			return syscall.ENOSPC
 		}
 		return nil
@@ -166,7 +171,7 @@ func TestEmptiedVolumeStaysIfTheIndexIsNotFlushed(t *testing.T) {
 	if err := c.s.vacuum(c.ctx, f); !disk.IsFull(err) {
 		t.Fatalf("vacuum: got %v, want a lack of space", err)
 	}
-	if err := c.s.removeRetired(); !disk.IsFull(err) {
+	if err := c.s.removeRetired(); noticed && !disk.IsFull(err) {
 		t.Errorf("the next round: got %v, want a lack of space", err)
 	}
 	if _, err := c.mem.Stat(f.path); err != nil {

@@ -57,7 +57,7 @@ func appendFact(dst []byte, s *System) []byte {
 		dst = appendSystemHead(dst, s.Kind, false, 0)
 		return le.AppendUint64(dst, uint64(s.Version))
 	case SystemPlaces:
-		dst = appendSystemHead(dst, s.Kind, false, len(s.Places))
+		dst = appendSystemHead(dst, s.Kind, s.HasHeads, len(s.Places))
 		dst = le.AppendUint64(dst, uint64(s.Volume))
 		dst = le.AppendUint64(dst, uint64(s.Bucket))
 		before := uint32(0)
@@ -65,7 +65,12 @@ func appendFact(dst []byte, s *System) []byte {
 			dst = binary.AppendUvarint(dst, uint64(at-before))
 			before = at
 		}
-		return binary.AppendUvarint(dst, uint64(s.End-before))
+		dst = binary.AppendUvarint(dst, uint64(s.End-before))
+		if s.HasHeads {
+			dst = le.AppendUint64(dst, uint64(len(s.Heads)))
+			dst = append(dst, s.Heads...)
+		}
+		return dst
 	}
 	panic(fmt.Sprintf("format: system record of kind %d", s.Kind))
 }
@@ -136,7 +141,7 @@ func decodeFact(b []byte) (System, error) {
 	le := binary.LittleEndian
 	s := System{Kind: SystemKind(le.Uint16(b))}
 	flags, count := le.Uint16(b[2:]), uint64(le.Uint32(b[4:]))
-	if flags > systemFlag || flags != 0 && s.Kind != SystemFloors {
+	if flags > systemFlag || flags != 0 && s.Kind != SystemFloors && s.Kind != SystemPlaces {
 		return System{}, unknownf("system record of kind %d with flags %#x", s.Kind, flags)
 	}
 	r := factReader{b: b[systemHead:]}
@@ -174,6 +179,10 @@ func decodeFact(b []byte) (System, error) {
 		s.Volume, s.Bucket = ais.VolumeID(r.uint64()), ais.BucketID(r.uint64())
 		if l := r.places(count + 1); len(l) > 1 {
 			s.Places, s.End = l[:count], l[count]
+		}
+		if flags == systemFlag {
+			s.HasHeads = true
+			s.Heads = bytes.Clone(r.take(r.uint64()))
 		}
 		r.bad = r.bad || !s.Volume.Coded() || count == 0
 	}

@@ -88,6 +88,7 @@ func sampleSystems() map[string]System {
 		"volume-list":   {Kind: SystemVolumeList, Volumes: []ais.VolumeID{sampleVolume, sampleVolume + 1}},
 		"volume-gone":   {Kind: SystemVolumeGone, Volume: sampleVolume},
 		"places":        {Kind: SystemPlaces, Volume: 0x9234567890abcde3, Bucket: 12, Places: []uint32{64, 68, 1000, 1 << 30}, End: 1<<30 + 70},
+		"places-heads":  {Kind: SystemPlaces, Volume: 0x9234567890abcde3, Bucket: 12, Places: []uint32{64}, End: 70, HasHeads: true, Heads: sampleHeads()},
 		"floors-all":    {Kind: SystemFloors, All: true, LSN: ais.MakeLSN(7, 57), Version: 12, Slots: sampleSlots()},
 		"floors-some":   {Kind: SystemFloors, Buckets: []ais.BucketID{4, 9}, LSN: ais.MakeLSN(7, 58), Version: 12, Slots: sampleSlots()},
 		"purges":        {Kind: SystemPurges, Purges: []Purge{{From: 0, To: 2, UpTo: sampleStamp}, {From: 0x1234, To: 0x1234, UpTo: ais.Stamp{15: 1}}}},

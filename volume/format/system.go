@@ -54,6 +54,10 @@ type System struct {
 	// SystemPlaces: where in Volume the records begin, in growing order, and where the last ends, in units of Align bytes.
 	Places []uint32
 	End    uint32
+	// HasHeads says that the list has the heads of its records, which SetHeads encodes into Heads. The copy of a list in
+	// the index has the flag, and no Heads.
+	HasHeads bool
+	Heads    []byte
 
 	// Slots are those of SystemFloors, SystemMarks and SystemLoss; not nil there. A floor is of All buckets or
 	// of Buckets, below LSN; a loss is with Volume, and voids marks below LSN.
@@ -82,7 +86,7 @@ type Purge struct {
 // systemHead is the length in bytes of what every kind begins with: kind, flags, count.
 const systemHead = 8
 
-// systemFlag is All of a floor.
+// systemFlag is All of a floor, and HasHeads of a location list.
 const systemFlag = 1
 
 // AppendSystem appends the payload of a SYSTEM record. It panics if the kind is unknown.

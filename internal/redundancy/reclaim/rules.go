@@ -110,39 +110,57 @@ func mayHaveEntry(m *cmap.Map, id ais.NodeID, slot ais.Slot, stamp ais.Stamp, co
 // Gone implements target.Options.SetGone: too few shards exist, and no node or disk could bring more back.
 func (r *Rules) Gone(ctx context.Context, set ais.SetID) bool {
 	m := r.View().Map()
-	return r.goneFrom(ctx, m, m.Targets(), set)
+	return r.goneFrom(ctx, m, m.Targets(), set, mayHaveShards)
 }
 
 // Freed implements target.Options.SetFreed: too few shards exist because the cluster has removed them. Unlike Gone it
 // does not wait for targets that were out when the map settled. Each entry had a replica on a second target then, which
-// would still need the set if those targets had only taken its shards with them.
+// would still need the set if those targets had only taken its shards with them. Likewise it does not wait for a disabled
+// disk whose slots are in sync on other disks.
 func (r *Rules) Freed(ctx context.Context, set ais.SetID) bool {
 	m := r.View().Map()
 	present := slices.DeleteFunc(m.Targets(), func(t *cmap.Node) bool { return t.State == cmap.Out })
-	return len(m.Groups(0, 2)[0].Nodes) == 2 && r.goneFrom(ctx, m, present, set) && r.Abandoned(ctx, set) && r.View().Map() == m
+	return len(m.Groups(0, 2)[0].Nodes) == 2 && r.goneFrom(ctx, m, present, set, mayHaveEntries) && r.Abandoned(ctx, set) && r.View().Map() == m
 }
 
-// goneFrom reports whether too few shards of a set exist, and no disk of some targets could bring more back.
-func (r *Rules) goneFrom(ctx context.Context, m *cmap.Map, targets []*cmap.Node, set ais.SetID) bool {
+// goneFrom reports whether too few shards of a set exist, and no disk of some targets must be awaited.
+func (r *Rules) goneFrom(ctx context.Context, m *cmap.Map, targets []*cmap.Node, set ais.SetID, awaited func(api.Mountpath) bool) bool {
 	if r.Lease() != nil || !r.Sets.Short(ctx, set) {
 		return false
 	}
-	return allDisksServe(targets, r.Reports(ctx, m)) && r.Sets.Short(ctx, set) // a disk may have returned in between
+	return allDisksServe(targets, r.Reports(ctx, m), awaited) && r.Sets.Short(ctx, set) // a disk may have returned in between
 }
 
-// allDisksServe reports whether every target has answered, has opened its disks, and has all of them enabled.
-func allDisksServe(targets []*cmap.Node, reports map[ais.NodeID]*api.NodeReport) bool {
+// allDisksServe reports whether every target has answered, has opened its disks, and has none that is awaited.
+func allDisksServe(targets []*cmap.Node, reports map[ais.NodeID]*api.NodeReport, awaited func(api.Mountpath) bool) bool {
 	for _, t := range targets {
 		report := reports[t.ID]
 		if report == nil {
 			return false
 		}
-		if len(report.Mountpaths) == 0 || slices.ContainsFunc(report.Mountpaths, func(p api.Mountpath) bool { return p.State != api.StateEnabled }) {
+		if len(report.Mountpaths) == 0 || slices.ContainsFunc(report.Mountpaths, awaited) {
 			return false
 		}
 	}
 	return true
 }
+
+// mayHaveShards reports whether a disk could bring shards back. A disabled one has some if it was forced out.
+func mayHaveShards(p api.Mountpath) bool { return p.State != api.StateEnabled }
+
+// mayHaveEntries reports whether a disk could bring back entries that its target lacks.
+func mayHaveEntries(p api.Mountpath) bool {
+	if p.State == "disabled" {
+		return p.Missed > 0
+	}
+	return mayHaveShards(p)
+}
+
+// headsLevel is the command level from which no node can go back to a release that refuses heads in location lists.
+const headsLevel = 12
+
+// BareLists implements target.Options.BareLists.
+func (r *Rules) BareLists() bool { return r.View().Level() < headsLevel }
 
 // Hot implements target.Options.Hot: the bucket's policy has no erasure coding, so its records are to leave the set.
 // During a conversion the job decides when, set by set. Without a lease the policy may be outdated, and they stay.

@@ -177,6 +177,20 @@ func TestSetIsFreedAlthoughATargetIsOut(t *testing.T) {
 	}
 }
 
+func TestSetIsFreedAlthoughADiskIsDisabled(t *testing.T) {
+	for missed, want := range map[int64]bool{0: true, 1: false} {
+		r := newRig(t)
+		r.short = []bool{true, true, true, true}
+		r.reports[4].Mountpaths[1] = api.Mountpath{State: "disabled", Missed: missed}
+		if got := r.Freed(t.Context(), r.set); got != want {
+			t.Errorf("with %d missed slots: freed is %t, want %t", missed, got, want)
+		}
+		if r.Gone(t.Context(), r.set) {
+			t.Errorf("with %d missed slots: the set is gone, although the disk may have shards", missed)
+		}
+	}
+}
+
 func TestRecordsLeaveASetOnlyForACurrentPolicy(t *testing.T) {
 	for policy, want := range map[string]bool{"ec=2+1": false, "ec=3+1": false, "copies=2": true} {
 		r := newRig(t)

@@ -1,0 +1,62 @@
+package volume
+
+import (
+	"github.com/ais/ais"
+	"github.com/ais/ais/volume/format"
+)
+
+// A location list has the heads of the records that it names, so recovery reads no shard.
+
+func (s *Store) writesHeads() bool { return s.opt.BareLists == nil || !s.opt.BareLists() }
+
+func recordsOfList(list []taken) []format.Record {
+	records := make([]format.Record, len(list))
+	for i := range list {
+		records[i] = list[i].rec
+	}
+	return records
+}
+
+// withoutHeads returns the payload of a system record as the index keeps it. Heads stay in the volumes: every start reads
+// all system rows, and a rebuild has all system records in memory.
+func withoutHeads(y *format.System, payload []byte) []byte {
+	if len(y.Heads) == 0 {
+		return payload
+	}
+	short := *y
+	short.Heads = nil
+	return format.AppendSystem(nil, &short)
+}
+
+// readHeads returns the records that the location list at p names.
+func (s *Store) readHeads(p place) ([]taken, error) {
+	w := &window{f: s.file(p.Volume), to: p.Off + p.Size, size: int(p.Size), strict: true}
+	list, payload, err := w.record(p.Off, true)
+	if err != nil {
+		return nil, err
+	}
+	y, err := format.DecodeSystem(payload)
+	if err != nil {
+		return nil, err
+	}
+	records, err := y.DecodeHeads()
+	if err != nil {
+		return nil, err
+	}
+	all := make([]taken, len(records))
+	for i, rec := range records {
+		all[i], err = s.listedAt(y.Volume, int64(y.Places[i])*format.Align, rec, list.LSN)
+		if err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// listedAt describes the record at an offset of a data shard, which the list with the given LSN names.
+func (s *Store) listedAt(shard ais.VolumeID, off int64, rec format.Record, list ais.LSN) (taken, error) {
+	rec.LSN = list
+	meta, err := format.DecodeMeta(rec.Meta)
+	at := place{Volume: shard, Off: off, Size: rec.Size(), HeadLen: rec.HeadLen()}
+	return taken{rec: rec, meta: meta, at: at, copies: s.copiesOf(&rec)}, err
+}
