@@ -416,3 +416,34 @@ func TestPresignedFacts(t *testing.T) {
 		t.Errorf("tags that were named twice: %s, want those that the policy was asked about", got.body)
 	}
 }
+
+// grant replaces the policies of a user by one with these statements.
+func (w *town) grant(who string, statements ...string) {
+	w.Helper()
+	p, err := policy.Parse([]byte(`{"Statement":[{` + strings.Join(statements, "},{") + `}]}`))
+	if err != nil {
+		w.Fatal(err)
+	}
+	w.people[who].Policies = []*policy.Policy{p}
+}
+
+func TestMissingKeysShowOnlyWhereTheCallerMayList(t *testing.T) {
+	w := newTown(t)
+	w.grant("bob", `"Effect":"Allow","Action":"s3:*","Resource":"arn:aws:s3:::shared/*"`,
+		`"Effect":"Allow","Action":"s3:ListBucket","Resource":"*","Condition":{"StringLike":{"s3:prefix":"team/*"}}`,
+		`"Effect":"Deny","Action":"s3:ListBucket","Resource":"*","Condition":{"StringLike":{"s3:prefix":"team/pay/*"}}`)
+	w.tell(`alice PUT /shared = 200`)
+	const hidden = "403 AccessDenied"
+	for key, want := range map[string]string{"team/absent": "404 NoSuchKey", "team": hidden, "teams/absent": hidden, "team/pay/absent": hidden} {
+		w.tell(strings.NewReplacer("KEY", key, "WANT", want).Replace(`
+			bob GET /shared/KEY = WANT
+			bob GET /shared/KEY?prefix=team/ = WANT
+			bob HEAD /shared/KEY = WANT
+			bob GET /shared/KEY?tagging = WANT
+			bob DELETE /shared/KEY?tagging = WANT
+			bob GET /shared/KEY?attributes X-Amz-Object-Attributes:ETag = WANT
+			bob PUT /shared/KEY If-Match:"0123456789abcdef0123456789abcdef" <<x = WANT
+			bob PUT /shared/team/copy X-Amz-Copy-Source:shared/KEY = WANT
+		`))
+	}
+}

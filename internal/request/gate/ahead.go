@@ -31,7 +31,7 @@ func (a Ahead) AllowMissing(on Resource) error {
 	if err := a.withoutObject(on, a.Caller.Allow); err != nil {
 		return err
 	}
-	return a.Caller.conceal(on.Bucket, nil)
+	return a.Caller.conceal(on.Bucket, on.Key, nil)
 }
 
 func (a Ahead) withoutObject(on Resource, decide func(string, Resource) error) error {

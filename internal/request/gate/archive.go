@@ -121,5 +121,5 @@ func (c *Caller) step(action string, on Resource, content io.Reader, step archiv
 	if errors.Is(err, archive.ErrUnchanged) {
 		return seen, nil
 	}
-	return o, c.missing(on.Bucket, err)
+	return o, c.missing(on.Bucket, on.Key, err)
 }

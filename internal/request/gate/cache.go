@@ -31,7 +31,7 @@ func (c *Caller) Present(on Resource) (present bool, err error) {
 		err = nil
 	}
 	if err == nil && !present {
-		err = c.conceal(on.Bucket, nil)
+		err = c.conceal(on.Bucket, on.Key, nil)
 	}
 	return present, err
 }

@@ -91,6 +91,8 @@ type session struct {
 	wanted *ais.Attributes // the tags and lock that the operation sets; nil until they are known
 	// deleting is the condition of the delete that is being decided. In a batch, each key has its own.
 	deleting *ais.Condition
+	// impliedPrefix is s3:prefix while conceal decides on a listing that the caller has not sent.
+	impliedPrefix string
 	// granted is the first action that was allowed without a condition or an object taking part. It is not decided again.
 	granted   string
 	grantedOn Resource
@@ -150,7 +152,7 @@ func denied() error { return ais.Errorf(ais.Denied, "Access Denied") }
 func (c *Caller) Allow(action string, on Resource) error {
 	err := c.decide(action, on)
 	if ais.NounOf(err) == ais.NounPolicy && c.usedObject {
-		return c.conceal(on.Bucket, err) // an explicit Deny by tag shows that the key exists
+		return c.conceal(on.Bucket, on.Key, err) // an explicit Deny by tag shows that the key exists
 	}
 	return err
 }
@@ -224,20 +226,31 @@ func (c *Caller) confirm(action string, on Resource, o *ais.Object) error {
 	return c.Allow(action, on)
 }
 
-// conceal replaces an error that shows whether a key exists, unless the caller may list the bucket.
-func (c *Caller) conceal(b *ais.Bucket, err error) error {
-	if c.identity.Root || c.decide(ListBucket, Resource{Bucket: b}) == nil {
+// conceal replaces an error that shows whether a key exists, unless a listing would show the caller the same: one with
+// the key as its prefix, or one of the whole bucket.
+func (c *Caller) conceal(b *ais.Bucket, key string, err error) error {
+	if c.identity.Root {
 		return err
 	}
-	return denied()
+	c.impliedPrefix = key
+	refusal := c.decide(ListBucket, Resource{Bucket: b})
+	c.impliedPrefix = ""
+	explicit := ais.NounOf(refusal) == ais.NounPolicy
+	if refusal != nil && !explicit {
+		refusal = c.decide(ListBucket, Resource{Bucket: b})
+	}
+	if refusal != nil {
+		return denied()
+	}
+	return err
 }
 
 // missing conceals that a key or version does not exist. Other errors pass.
-func (c *Caller) missing(b *ais.Bucket, err error) error {
+func (c *Caller) missing(b *ais.Bucket, key string, err error) error {
 	if err == nil || !ais.IsKind(err, ais.NotFound) || ais.NounOf(err) == ais.NounBucket {
 		return err
 	}
-	return c.conceal(b, err)
+	return c.conceal(b, key, err)
 }
 
 // Release drops all references to the finished request.

@@ -21,7 +21,7 @@ func (c *Caller) Delete(r *ais.DeleteRequest) (ais.DeleteResult, error) {
 	}
 	done, err := c.gate.config.Objects.Delete(c.changeContext(r.Bucket), r)
 	if r.Version == nil {
-		err = c.missing(r.Bucket, err)
+		err = c.missing(r.Bucket, r.Name, err)
 	}
 	return done, err
 }
@@ -38,7 +38,7 @@ func (c *Caller) DeleteAll(requests []*ais.DeleteRequest) []ais.DeleteOutcome {
 	}
 	if len(allowed) > 0 {
 		for k, outcome := range c.gate.config.DeleteAll(c.changeContext(allowed[0].Bucket), allowed) {
-			outcome.Err = c.missing(allowed[k].Bucket, outcome.Err)
+			outcome.Err = c.missing(allowed[k].Bucket, allowed[k].Name, outcome.Err)
 			done[positions[k]] = outcome
 		}
 	}

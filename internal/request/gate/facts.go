@@ -67,6 +67,13 @@ func (c *Caller) value(key string) []string {
 		return c.facts.Fact(key)
 	case "s3:resourceaccount":
 		return One(access.Account)
+	case "s3:prefix", "s3:delimiter", "s3:max-keys":
+		if c.on.Key != "" { // an object in a listing is judged as in a request of its own
+			return nil
+		}
+		if key == "s3:prefix" && c.impliedPrefix != "" {
+			return One(c.impliedPrefix)
+		}
 	case "s3:versionid":
 		if c.on.Version == nil {
 			return nil

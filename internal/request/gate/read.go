@@ -21,7 +21,7 @@ func (c *Caller) Open(action string, on Resource) (r ais.ObjectReader, err error
 		r, err = c.gate.config.Objects.Open(c.ctx, on.Bucket, on.Key, on.Version)
 	}
 	if err != nil {
-		return nil, c.missing(on.Bucket, err)
+		return nil, c.missing(on.Bucket, on.Key, err)
 	}
 	if c.usedObject {
 		if err := c.confirm(action, on, r.Object()); err != nil {
@@ -47,10 +47,10 @@ func (c *Caller) Stat(action string, on Resource) (*ais.Object, error) {
 		}
 	}
 	if seen := c.object; c.usedObject {
-		return seen.found, c.missing(on.Bucket, seen.err)
+		return seen.found, c.missing(on.Bucket, on.Key, seen.err)
 	}
 	o, err := c.stat(on)
-	return o, c.missing(on.Bucket, err)
+	return o, c.missing(on.Bucket, on.Key, err)
 }
 
 // AllowDetail authorizes passing on the tags, retention or legal hold of an object that Open or Stat returned. Each needs

@@ -127,7 +127,7 @@ func (c *Caller) allowPurge(b *ais.Bucket, page []ais.ListEntry) error {
 			err = c.Allow(DeleteObject, on)
 		}
 		if err != nil {
-			return c.conceal(b, err)
+			return c.conceal(b, "", err) // it names a key that the caller has not named
 		}
 	}
 	return nil

@@ -52,7 +52,7 @@ func (c *Caller) Complete(r *ais.CompleteRequest) (*ais.Object, error) {
 	}
 	o, err := c.gate.config.Parts.Complete(c.changeContext(r.Bucket), r)
 	if ais.NounOf(err) == ais.NounObject {
-		err = c.missing(r.Bucket, err)
+		err = c.missing(r.Bucket, r.Name, err)
 	}
 	return o, err
 }

@@ -20,7 +20,7 @@ func (c *Caller) Put(r *ais.PutRequest, a *ais.Attributes) (*ais.Object, error) 
 		return nil, err
 	}
 	o, err := c.gate.config.Objects.Put(c.changeContext(r.Bucket), r)
-	return o, c.missing(r.Bucket, err)
+	return o, c.missing(r.Bucket, r.Name, err)
 }
 
 // AllowNew authorizes a new object together with its tags, lock and ACL.
@@ -180,5 +180,5 @@ func (c *Caller) amend(action string, on Resource, wanted *ais.Attributes, chang
 			}
 			return a, err
 		}})
-	return o, c.missing(on.Bucket, err)
+	return o, c.missing(on.Bucket, on.Key, err)
 }
