@@ -206,7 +206,7 @@ type request struct {
 	unknown    string                  // a header that a write must not ignore
 	constraint string                  // the LocationConstraint of CreateBucket
 	upload     formFile                // the file of a form
-	archives   listedArchives          // of a listing
+	details    listedDetails           // of a listing
 	site       bool                    // it is for people: errors are pages
 }
 
@@ -218,7 +218,8 @@ func (r *request) release() {
 	r.address, r.identity, r.payload = address{}, auth.Identity{}, auth.Payload{}
 	r.caller.Release()
 	r.unknown, r.constraint = "", ""
-	r.upload, r.site, r.archives = formFile{}, false, nil
+	r.upload, r.site = formFile{}, false
+	r.details = listedDetails{}
 	r.body.release()
 }
 

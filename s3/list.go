@@ -156,7 +156,7 @@ func (r *request) list(l *listing, after string) (*ais.ListPage, error) {
 	if l.limit == 0 {
 		return &ais.ListPage{}, nil
 	}
-	return listPage(r, &ais.ListRequest{
+	return r.listPage(&ais.ListRequest{
 		Bucket: r.bucket, Prefix: l.prefix, Delimiter: l.delimiter, After: after, Limit: l.limit})
 }
 
@@ -226,7 +226,7 @@ func (r *request) appendContents(b []byte, e *ais.ListEntry, url, owner bool) []
 		b = r.appendOwner(b, "Owner", e.Owner)
 	}
 	b = appendStorageClass(b, e.StorageClass)
-	b = r.archives.appendRestoreStatus(b, e)
+	b = r.details.appendTo(b, e)
 	return append(b, "</Contents>"...)
 }
 

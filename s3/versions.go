@@ -25,7 +25,7 @@ func (r *request) listVersions() error {
 	}
 	got := &ais.ListPage{}
 	if l.limit > 0 {
-		if got, err = listPage(r, request); err != nil {
+		if got, err = r.listPage(request); err != nil {
 			return err
 		}
 	}
@@ -66,7 +66,7 @@ func (r *request) appendVersion(b []byte, e *ais.ListEntry, url bool) []byte {
 		b = appendChecksumElements(b, e)
 		b = appendIntElement(b, "Size", e.Size)
 		b = appendStorageClass(b, e.StorageClass)
-		b = r.archives.appendRestoreStatus(b, e)
+		b = r.details.appendTo(b, e)
 	}
 	b = r.appendOwner(b, "Owner", e.Owner)
 	return appendClose(b, name)

@@ -49,3 +49,17 @@ func (c *Cache) List(ctx context.Context, r *ais.ListRequest) (*ais.ListPage, er
 		q.After = entries[len(entries)-1].Key
 	}
 }
+
+// StatListed describes a key that List has returned, without storing a copy. A key that the bucket can neither read nor
+// delete has no attributes.
+func (c *Cache) StatListed(ctx context.Context, b *ais.Bucket, key string) (*ais.Object, error) {
+	if remote.Ambiguous(key) {
+		return &ais.Object{Bucket: b.ID, Name: key}, nil
+	}
+	at, err := c.connect(ctx, b, key)
+	if err != nil {
+		return nil, err
+	}
+	o, _, err := at.stat(ctx, key)
+	return o, err
+}

@@ -15,6 +15,8 @@ type Cache interface {
 	// Review is Refresh that keeps the copy while the backend is down.
 	Review(ctx context.Context, b *ais.Bucket, key string) error
 	Present(ctx context.Context, b *ais.Bucket, key string) (bool, error)
+	// StatListed describes an object of the backend without storing a copy.
+	StatListed(ctx context.Context, b *ais.Bucket, key string) (*ais.Object, error)
 }
 
 // Present reports whether the cluster itself stores an object. It never asks the backend of a cached bucket, unless a

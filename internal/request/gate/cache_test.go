@@ -43,3 +43,26 @@ func TestOnlyADenialSkipsTheReviewBeforeAMove(t *testing.T) {
 		}
 	}
 }
+
+// listedBackend is a cache with one tagged object, which cannot be opened.
+type listedBackend struct {
+	Objects
+	Cache
+}
+
+func (listedBackend) List(context.Context, *ais.ListRequest) (*ais.ListPage, error) {
+	return &ais.ListPage{Entries: []ais.ListEntry{{Name: "tagged"}}}, nil
+}
+
+func (listedBackend) StatListed(_ context.Context, _ *ais.Bucket, key string) (*ais.Object, error) {
+	return taggedObject{key: key}.Object(), nil
+}
+
+func TestDetailsOfACachedBucketDownloadNothing(t *testing.T) {
+	c := New(Config{Objects: listedBackend{}, Judge: access.NewJudge(access.BucketOwnerEnforced)}).NewCaller()
+	c.Reset(t.Context(), auth.Identity{Root: true, User: &access.User{Root: true}}, Recorded{}, time.Now())
+	b := &ais.Bucket{ID: 1, Name: "b", Properties: map[string]string{ais.PropertyBackend: "remote/b"}}
+	if _, got, err := c.ListWithDetails(&ais.ListRequest{Bucket: b}); err != nil || len(got) != 1 || len(got[0].Tags) != 1 {
+		t.Errorf("got %+v, %v; want the backend's tag", got, err)
+	}
+}
