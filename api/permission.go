@@ -155,8 +155,7 @@ func (h *Handler) showJobTo(c *gate.Caller, x *Xaction) bool {
 	if c.May(gate.ViewCluster) == nil {
 		return true
 	}
-	b, err := h.gate.Bucket(x.Bucket)
-	if err != nil || h.ofRemovedBucket(x) || !c.OwnsJob(b, x.Parameters) {
+	if x.Bucket == "" || h.ofRemovedBucket(x) || !h.mayList(c, x.Bucket) {
 		return false
 	}
 	const withheld = "the reason is shown to administrators only"

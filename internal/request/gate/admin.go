@@ -120,9 +120,3 @@ func (c *Caller) Expiry() (end time.Time) {
 	}
 	return end
 }
-
-// OwnsJob reports whether the caller started a job, or owns its bucket, and may list that bucket.
-func (c *Caller) OwnsJob(b *ais.Bucket, parameters Recorded) bool {
-	u := c.identity.User
-	return u != nil && (b.Owner == u.ID || parameters[starterUser] == u.ID) && c.Allow(ListBucket, Resource{Bucket: b}) == nil
-}
