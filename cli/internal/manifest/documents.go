@@ -12,7 +12,6 @@ import (
 
 	"github.com/ais/ais/access"
 	api "github.com/ais/ais/api/client"
-	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/policy"
 )
 
@@ -119,6 +118,9 @@ func checkDocuments(ctx context.Context, p *planner, want, have *resource) {
 		p.refuse("ownership", "BucketOwnerEnforced allows no acl: set acl to none")
 	}
 	grants, _ := want.values["acl"].([]grant)
+	if show(grants) == show(have.values["acl"]) { // it may name a removed user
+		return
+	}
 	for _, g := range grants {
 		if g.ID != "" && !p.knowsPrincipal(ctx, g.ID) {
 			p.refuse("acl", "acl: no user has the id %q", g.ID)
@@ -144,15 +146,11 @@ func (p *planner) knowsPrincipal(ctx context.Context, principal string) bool {
 	return err != nil || access.Known(finalUsers{all: slices.Concat(p.sections[sectionUsers], users)}, principal)
 }
 
-// bucketNaming returns a bucket whose policy or ACL will still name a user after the plan, or "".
-func (p *planner) bucketNaming(ctx context.Context, user *resource) string {
-	unread := slices.DeleteFunc(slices.Clone(p.live(ctx, sectionBuckets)), func(b *resource) bool { return p.pruned[b] || b.has("acl") })
-	p.readErr = cmp.Or(p.readErr, flow.Each(ctx, bucketReaders, unread, func(ctx context.Context, b *resource) error {
-		return readDocuments(ctx, p.client, b, "bucket_policy", "acl")
-	}))
-	for _, b := range slices.Concat(p.sections[sectionBuckets], p.live(ctx, sectionBuckets)) {
-		if p.pruned[b] || b.line == 0 && find(p.sections[sectionBuckets], b.name) != nil { // pruning has completed the listed one
-			continue
+// bucketNaming returns a bucket of the file that names a user, or "".
+func (p *planner) bucketNaming(user *resource) string {
+	for _, b := range p.sections[sectionBuckets] {
+		if b.text("owner") == user.name {
+			return fmt.Sprintf("bucket %s has it under owner", b.name)
 		}
 		grants, _ := b.values["acl"].([]grant)
 		if slices.ContainsFunc(grants, func(g grant) bool { return g.ID == user.text("id") }) {

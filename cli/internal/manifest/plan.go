@@ -160,13 +160,20 @@ func (p *planner) planRemovals(ctx context.Context) {
 			p.note("%s is not in the file, but is kept: %s", title(k, have.name), why)
 			continue
 		}
-		p.pruned[have] = true
-		p.plan.steps = append(p.plan.steps, &step{kind: k, have: have})
+		p.planRemoval(k, have)
 	}
+}
+
+func (p *planner) planRemoval(k *kind, have *resource) {
+	p.pruned[have] = true
+	p.plan.steps = append(p.plan.steps, &step{kind: k, have: have})
 }
 
 // usedBy returns what will still refer to a resource after the plan, or "".
 func (p *planner) usedBy(ctx context.Context, section, name string) string {
+	if section == sectionUsers { // root inherits their buckets
+		return ""
+	}
 	for _, k := range p.kinds {
 		for _, f := range k.fields {
 			if f.names != section {

@@ -83,17 +83,29 @@ func userKind() *kind {
 			{name: "policies", parse: parseNames, zero: []string{}, prune: true, names: sectionPolicies},
 			{name: "inline", parse: parseInline, zero: map[string]any{}, prune: true},
 		}, quotaFields()...),
-		keep: func(ctx context.Context, p *planner, have *resource) string {
-			if have.name == rootName {
-				return "it is built in"
-			}
-			if p.isCaller(ctx, have.name) {
-				return "this command uses its key"
-			}
-			return p.bucketNaming(ctx, have)
-		},
+		keep:   keepUser,
 		remove: func(ctx context.Context, c *api.Client, name string) error { return c.DeleteUser(ctx, name) },
 	}
+}
+
+// keepUser spares a user whom the file still names, so that the file stays valid. That user loses its access all the same.
+func keepUser(ctx context.Context, p *planner, have *resource) string {
+	if have.name == rootName {
+		return "it is built in"
+	}
+	if p.isCaller(ctx, have.name) {
+		return "this command uses its key"
+	}
+	why := p.bucketNaming(have)
+	if why == "" {
+		return ""
+	}
+	for _, key := range p.live(ctx, sectionKeys) {
+		if key.text(keyUser) == have.name {
+			p.planRemoval(keyKind(), key)
+		}
+	}
+	return why + "; it keeps no access key"
 }
 
 func (p *planner) isCaller(ctx context.Context, user string) bool {
