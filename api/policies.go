@@ -68,7 +68,7 @@ func (h *Handler) putPolicy(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	name := chi.URLParam(r, "policy")
-	if builtInPolicy(h.config.State.View(), name) != "" {
+	if access.Roles[name] == "" && builtInPolicy(h.config.State.View(), name) != "" {
 		return ais.NounErrorf(ais.Exists, ais.NounUser, "policy %q is built in and cannot be changed: choose another name", name)
 	}
 	document, err := io.ReadAll(r.Body)
@@ -79,12 +79,18 @@ func (h *Handler) putPolicy(w http.ResponseWriter, r *http.Request) error {
 	if err := h.checkDocument(w, document); err != nil {
 		return err
 	}
+	view := h.config.State.View()
 	p := control.PolicyDocument{Name: name, Document: string(document)}
-	if old, ok := h.config.State.View().PolicyDocument(name); ok {
+	if old, ok := view.PolicyDocument(name); ok {
 		p.Revision = old.Revision
 	}
-	if _, _, err := h.config.State.Propose(r.Context(), control.PolicyPut{Policy: p}); err != nil {
-		return err
+	for _, c := range append(view.QualifyRole(name), control.PolicyPut{Policy: p}) {
+		if _, _, err := h.config.State.Propose(r.Context(), c); err != nil {
+			return err
+		}
+	}
+	if view.IsRole(name) {
+		warn(w, "until this policy is removed, the built-in role "+name+" is called "+access.RolePrefix+name+"; whoever has the role keeps it")
 	}
 	return h.getPolicy(w, r)
 }

@@ -62,6 +62,9 @@ func CheckState(v *View, c Command) error {
 	if set, ok := c.(ConfigSet); ok {
 		return cmp.Or(v.checkDomains(set), v.checkUnderstood(set))
 	}
+	if put, ok := c.(PolicyPut); ok && len(v.QualifyRole(put.Policy.Name)) > 0 {
+		return ais.NounErrorf(ais.Precondition, ais.NounUser, "policy %q: another request has just attached the role of this name; try again", put.Policy.Name)
+	}
 	update, ok := c.(BucketUpdate)
 	if !ok {
 		return nil

@@ -82,3 +82,22 @@ func TestUserQuotaSurvivesASnapshot(t *testing.T) {
 		t.Errorf("got %+v, want alice with her quota", u)
 	}
 }
+
+func TestPolicyWaitsUntilTheRoleOfItsNameIsQualified(t *testing.T) {
+	t.Parallel()
+	v := NewView()
+	v.level = RolesLevel
+	v.groups = []*Group{{Name: "staff", Policies: []string{"admin"}, Revision: 1}}
+	put := PolicyPut{Policy: PolicyDocument{Name: "admin"}}
+	if err := CheckState(v, put); !ais.IsKind(err, ais.Precondition) {
+		t.Errorf("while a group has the role under this name: got %v, want Precondition", err)
+	}
+	for _, c := range v.QualifyRole("admin") {
+		if _, err := c.apply(v, 2); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := CheckState(v, put); err != nil || v.groups[0].Policies[0] != "ais:admin" {
+		t.Errorf("afterwards: got %v and %+v", err, v.groups[0])
+	}
+}

@@ -39,6 +39,7 @@ type planner struct {
 func NewPlan(ctx context.Context, c *api.Client, f *File, o Options) (*Plan, error) {
 	p := &planner{File: f, Options: o, client: c, kinds: kinds(), plan: &Plan{client: c, file: f.Name},
 		cluster: map[string][]*resource{}, pruned: map[*resource]bool{}}
+	p.yieldRoleNames(ctx)
 	for _, p.kind = range p.kinds {
 		for _, p.want = range f.sections[p.kind.section] {
 			p.planWrite(ctx)
@@ -82,6 +83,7 @@ func (p *planner) planWrite(ctx context.Context) {
 	if p.readErr != nil || k.check != nil && !k.check(ctx, p, want, have) {
 		return
 	}
+	p.checkRolesKept(ctx, want, have)
 	s := &step{kind: k, want: want, have: have, changed: map[string]any{}}
 	for i := range k.fields {
 		f := &k.fields[i]

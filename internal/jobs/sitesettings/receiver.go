@@ -138,12 +138,7 @@ func checkRoles(v *control.View, kind, name string, to *value) error {
 			return refuse("its policy %q is missing at the remote, where that name is a built-in role", policy)
 		}
 	}
-	gives := func(p *control.Provider) bool {
-		return slices.ContainsFunc(p.Rules, func(r control.ProviderRule) bool { return slices.Contains(r.Policies, name) })
-	}
-	if kind == kindPolicy && v.IsRole(name) && (slices.ContainsFunc(v.Providers(), gives) ||
-		slices.ContainsFunc(v.Users(), func(u *control.User) bool { return slices.Contains(u.Policies, name) }) ||
-		slices.ContainsFunc(v.Groups(), func(g *control.Group) bool { return slices.Contains(g.Policies, name) })) {
+	if kind == kindPolicy && len(v.QualifyRole(name)) > 0 {
 		return refuse("the remote uses the built-in role of this name: attach that as %s%s there", access.RolePrefix, name)
 	}
 	return nil
