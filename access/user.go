@@ -28,6 +28,8 @@ type User struct {
 	AccessKeys  []string
 	KeyLimits   map[string]KeyLimit // of the access keys that have one
 	Limit       KeyLimit            // of the access key in use; see Using
+	// KeyFingerprints tell each access key from other keys that have had its name. They reveal nothing of a secret.
+	KeyFingerprints map[string]string
 }
 
 // Users finds users by name, canonical id, access key or email address. It is asked on requests, and answers from memory.

@@ -65,6 +65,9 @@ func (s *eventStream) Read(p []byte) (int, error) {
 		if s.last != nil && flow.Sleep(s.ctx, eventsEvery) != nil {
 			return 0, io.EOF
 		}
+		if s.last != nil && s.caller.Renew(time.Now()) != nil {
+			return 0, io.EOF // a client that has newer credentials connects again
+		}
 		s.look()
 	}
 	n := copy(p, s.left)

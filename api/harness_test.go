@@ -65,7 +65,7 @@ func (k keys) User(name string) (*access.User, bool) {
 		return nil, false
 	}
 	own, err := policy.Parse([]byte(access.Canned[access.OwnBuckets]))
-	return &access.User{ID: name, Name: name, Root: key.Root, Policies: []*policy.Policy{own}}, err == nil
+	return &access.User{ID: name, Name: name, Root: key.Root, AccessKeys: []string{name}, Policies: []*policy.Policy{own}}, err == nil
 }
 
 // SealSecret implements api.Secrets.

@@ -23,6 +23,8 @@ type SessionRequest struct {
 	Name   string    // shown in the ARN
 	Policy string    // the most that they allow, as a document; "" is all that the parent allows
 	Expiry time.Time // in whole seconds
+	// ParentFingerprint, from access.User.KeyFingerprint, ends them when another key gets the name Parent.
+	ParentFingerprint string
 }
 
 // SessionCredential is temporary credentials: a request is signed by key and secret, and carries the token.
@@ -45,6 +47,8 @@ type claims struct {
 	Expiry    int64  `json:"e"` // Unix seconds
 	Name      string `json:"n,omitempty"`
 	Policy    string `json:"d,omitempty"`
+
+	ParentFingerprint string `json:"f,omitempty"`
 }
 
 // session is a token that was opened.
@@ -71,7 +75,7 @@ func NewSession(clusterKey []byte, random io.Reader, r SessionRequest) (SessionC
 		name = append(name, letters[bits>>(11-at%8)&31])
 	}
 	c := claims{AccessKey: string(name), Secret: base64.RawURLEncoding.EncodeToString(drawn[10:]),
-		Parent: r.Parent, Expiry: r.Expiry.Unix(), Name: r.Name, Policy: r.Policy}
+		Parent: r.Parent, ParentFingerprint: r.ParentFingerprint, Expiry: r.Expiry.Unix(), Name: r.Name, Policy: r.Policy}
 	text, err := json.Marshal(c)
 	if err != nil {
 		return SessionCredential{}, refuse(AccessDenied, "make a session token: %v", err)
@@ -146,7 +150,7 @@ func (v *Verifier) credential(accessKey string, token []byte, cached *signingKey
 			return Credential{}, nil, refuse(InvalidToken, "the session token has been revoked: sign in again")
 		}
 	}
-	if !ok {
+	if !ok || parent.User.KeyReplaced(s.Parent, s.ParentFingerprint) {
 		return Credential{}, nil, refuse(InvalidToken, "the access key of the session token no longer exists")
 	}
 	return Credential{AccessKey: accessKey, Secret: s.Secret, User: parent.User, Root: parent.Root && s.shown.Policy == nil}, s, nil

@@ -140,7 +140,9 @@ func (r *request) newSession(action, name, document string, form url.Values) err
 		return err
 	}
 	expiry := r.now().Add(life).Truncate(time.Second)
-	made, err := r.h.config.Sessions(auth.SessionRequest{Parent: r.identity.AccessKey, Name: name, Policy: document, Expiry: expiry})
+	parent := r.identity.AccessKey
+	made, err := r.h.config.Sessions(auth.SessionRequest{Parent: parent, ParentFingerprint: r.identity.User.KeyFingerprint(parent),
+		Name: name, Policy: document, Expiry: expiry})
 	if err != nil {
 		return err
 	}

@@ -31,6 +31,7 @@ func TestAssumeRole(t *testing.T) {
 		alice POST /?Action=AssumeRole&RoleSessionName=job&SerialNumber=1 = 501 NotImplemented
 		nobody POST /?Action=GetCallerIdentity = 403 AccessDenied
 	`)
+	w.people["alice"].KeyFingerprints = map[string]string{"alice": "first"}
 	form := url.Values{"Action": {"AssumeRole"}, "RoleSessionName": {"job"}, "RoleArn": {"arn:aws:iam::000000000000:role/any"},
 		"Policy": {`{"Statement":{"Effect":"Allow","Action":"s3:GetObject","Resource":"*"}}`}}
 	got := w.as("alice", "POST", "/", form.Encode())
@@ -61,5 +62,13 @@ func TestAssumeRole(t *testing.T) {
 		if got := w.send(r); got.status != c.want {
 			t.Errorf("%s %s in the session: got %d %s, want %d", c.method, c.target, got.status, got.body, c.want)
 		}
+	}
+	w.people["alice"].KeyFingerprints = map[string]string{"alice": "second"}
+	r := w.request("GET", "/alices/cat", "", "X-Amz-Security-Token", made.Token)
+	if err := signer.SignHTTP(r, "", time.Now()); err != nil {
+		t.Fatal(err)
+	}
+	if got := w.send(r); got.code() != "InvalidToken" {
+		t.Errorf("after its key was replaced: got %d %s, want InvalidToken", got.status, got.body)
 	}
 }

@@ -137,7 +137,7 @@ func (c *Caller) Renew(now time.Time) error {
 			name = key // each login of a user has its own policies
 		}
 		u, ok := c.gate.config.Users.User(name)
-		if !ok || !slices.Contains(u.AccessKeys, key) || u.KeyLimits[key].Expired(now) {
+		if !ok || !slices.Contains(u.AccessKeys, key) || u.KeyLimits[key].Expired(now) || u.KeyReplaced(key, id.User.KeyFingerprint(key)) {
 			return denied()
 		}
 		id.User = u.Using(key)

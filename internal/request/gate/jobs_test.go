@@ -100,3 +100,27 @@ func TestJobActsAsItsStarter(t *testing.T) {
 		}
 	}
 }
+
+func TestLongRequestsAndJobsEndWithTheirKey(t *testing.T) {
+	g, users := newJobGate()
+	alice := func(fingerprint string) *access.User {
+		return &access.User{ID: "alice", AccessKeys: []string{"ALICE"}, KeyFingerprints: map[string]string{"ALICE": fingerprint}}
+	}
+	for _, session := range []*auth.Session{nil, {Parent: "ALICE", ExpiryUnix: time.Now().Add(time.Hour).Unix()}} {
+		for current, ends := range map[string]bool{"first": false, "second": true} {
+			request := g.NewCaller()
+			request.Reset(t.Context(), auth.Identity{User: alice("first"), AccessKey: "ALICE", Session: session}, Recorded{}, time.Now())
+			recorded, err := request.RecordStarter(&ais.Bucket{ID: 1, Name: "b"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			users["alice"] = alice(current)
+			if err := request.Renew(time.Now()); (err != nil) != ends {
+				t.Errorf("a request under the %s key: got %v", current, err)
+			}
+			if err := g.Job(t.Context(), recorded).BecomeStarter(recorded); (err != nil) != ends {
+				t.Errorf("a job under the %s key: got %v", current, err)
+			}
+		}
+	}
+}

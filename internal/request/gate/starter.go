@@ -16,6 +16,8 @@ const (
 	starterKey    = "starter_key"    // access key id; for temporary credentials that of their parent
 	starterExpiry = "starter_expiry" // of temporary credentials, in Unix seconds
 	starterPolicy = "starter_policy" // their session policy
+
+	starterFingerprint = "starter_fingerprint" // of starterKey
 )
 
 // RecordStarter saves who the caller is and how it connected, for a job that acts on a bucket with its permissions.
@@ -45,6 +47,9 @@ func (c *Caller) RecordStarter(b *ais.Bucket) (Recorded, error) {
 	} else if !id.Root {
 		r[starterUser], r[starterKey] = id.User.ID, id.AccessKey
 	}
+	if fingerprint := id.User.KeyFingerprint(r[starterKey]); fingerprint != "" {
+		r[starterFingerprint] = fingerprint
+	}
 	return r, nil
 }
 
@@ -57,6 +62,7 @@ func (c *Caller) BecomeStarter(r Recorded) error {
 	}
 	c.Reset(c.ctx, auth.Identity{}, r, c.now) // no failure below may leave the caller as root
 	id := auth.Identity{AccessKey: r[starterKey], User: &access.User{ID: user}}
+	id.User.KeyFingerprints = map[string]string{id.AccessKey: r[starterFingerprint]}
 	if text, temporary := r[starterExpiry]; temporary {
 		expiry, err := strconv.ParseInt(text, 10, 64)
 		if err != nil {

@@ -1,6 +1,10 @@
 package users
 
 import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
+	"fmt"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -33,6 +37,7 @@ type roster struct {
 	groups   []*control.Group
 	policies []*control.PolicyDocument
 	master   *seal.Key
+	secrets  *control.Secrets
 	level    uint32
 
 	credentials map[string]auth.Credential
@@ -45,7 +50,7 @@ func same[T any](a, b []T) bool { return len(a) == len(b) && (len(a) == 0 || &a[
 func (d *Directory) roster() *roster {
 	v, master := d.state.View(), d.sealing.Opened()
 	r := d.current.Load()
-	if r != nil && r.master == master && r.level == v.Level() && same(r.keys, v.Keys()) && same(r.users, v.Users()) && same(r.groups, v.Groups()) && same(r.policies, v.PolicyDocuments()) {
+	if r != nil && r.master == master && r.secrets == v.Secrets() && r.level == v.Level() && same(r.keys, v.Keys()) && same(r.users, v.Users()) && same(r.groups, v.Groups()) && same(r.policies, v.PolicyDocuments()) {
 		return r
 	}
 	r = newRoster(v, master)
@@ -71,7 +76,7 @@ func (d *Directory) User(name string) (*access.User, bool) {
 }
 
 func newRoster(v *control.View, master *seal.Key) *roster {
-	r := &roster{keys: v.Keys(), users: v.Users(), groups: v.Groups(), policies: v.PolicyDocuments(), master: master, level: v.Level(),
+	r := &roster{keys: v.Keys(), users: v.Users(), groups: v.Groups(), policies: v.PolicyDocuments(), master: master, secrets: v.Secrets(), level: v.Level(),
 		credentials: map[string]auth.Credential{}, byName: map[string]*access.User{}}
 	parsed := map[string]*policy.Policy{}
 	parse := func(document string) *policy.Policy {
@@ -141,6 +146,10 @@ func newRoster(v *control.View, master *seal.Key) *roster {
 			}
 			u.KeyLimits[k.AccessKey] = limit
 		}
+		if u.KeyFingerprints == nil {
+			u.KeyFingerprints = map[string]string{}
+		}
+		u.KeyFingerprints[k.AccessKey] = r.fingerprint(k, secret)
 		u.AccessKeys = append(u.AccessKeys, k.AccessKey)
 		r.credentials[k.AccessKey] = auth.Credential{AccessKey: k.AccessKey, Secret: secret, Root: k.Root, User: u}
 	}
@@ -166,6 +175,17 @@ func newRoster(v *control.View, master *seal.Key) *roster {
 		r.byName[u.ID] = u
 	}
 	return r
+}
+
+// fingerprint covers what a key keeps for life. It is keyed, so that whoever sees it in a job cannot test guesses of the secret.
+func (r *roster) fingerprint(k *control.Key, secret string) string {
+	if r.secrets == nil { // the cluster is being founded, and serves nobody
+		return ""
+	}
+	mac := hmac.New(sha256.New, r.secrets.TicketKey)
+	text := fmt.Appendf(nil, "ais key fingerprint, version 1\n%q %q %d %q", k.AccessKey, k.User, k.CreatedUnix, secret)
+	mac.Write(text)
+	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:12])
 }
 
 // Policy returns a named policy, or "".

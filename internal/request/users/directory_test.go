@@ -34,3 +34,29 @@ func TestDirectoryFollowsTheControlState(t *testing.T) {
 		t.Error("a deleted key still works")
 	}
 }
+
+func TestFingerprintTellsAKeyFromItsSuccessors(t *testing.T) {
+	c := nodetest.New(t, 1)
+	d := New(c.Nodes[0], keyring.New(keyring.Config{Self: 1, State: c.Nodes[0], Secret: keyring.Secret{Current: "secret"}}))
+	c.Apply(control.ClusterSecrets{Secrets: control.Secrets{CACert: []byte{1}, CAKey: []byte{1}, GossipKey: make([]byte, 32), TicketKey: make([]byte, 32)}})
+	c.Apply(control.UserPut{User: control.User{Name: "alice", ID: "a1"}})
+	c.Apply(control.UserPut{User: control.User{Name: "bob", ID: "b2"}})
+	fingerprint := func(user, secret string, created int64) string {
+		c.Apply(control.KeyPut{Key: control.Key{AccessKey: "APP", User: user, Secret: secret, CreatedUnix: created}})
+		key, _ := d.Secret("APP")
+		return key.User.KeyFingerprint("APP")
+	}
+	first := fingerprint("alice", "first-secret", 1)
+	for what, got := range map[string]string{
+		"another secret": fingerprint("alice", "second-secret", 1),
+		"another user":   fingerprint("bob", "first-secret", 1),
+		"created again":  fingerprint("alice", "first-secret", 2),
+	} {
+		if got == first {
+			t.Errorf("%s: the fingerprint is still %q", what, got)
+		}
+	}
+	if got := fingerprint("alice", "first-secret", 1); got != first {
+		t.Errorf("the same key: got %q, want %q", got, first)
+	}
+}
