@@ -16,6 +16,8 @@ const (
 	ticketLabel  = "ais redirect ticket, version 1"
 	sealedMax    = 1 << 10 // bytes of a token or ticket
 
+	ticketKeyLabel = "ais ticket key, version 1\n"
+
 	// TicketParameter is the query parameter that carries a ticket.
 	TicketParameter = "x-ais-ticket"
 	// TicketLife is how long a ticket is good for.
@@ -76,6 +78,12 @@ func NewTicket(clusterKey []byte, accessKey string, method, rawPath, rawQuery []
 	return string(sealText(ticketMark, accessKey, now.Add(TicketLife), clusterKey, bound)), nil
 }
 
+// TicketKeyOf returns a key for NewTicket whose tickets end with the access key that has this fingerprint. Releases up to
+// 0.3.0 verify only tickets of the cluster's key itself.
+func TicketKeyOf(clusterKey []byte, fingerprint string) []byte {
+	return sealMAC(clusterKey, []byte(ticketKeyLabel), []byte(fingerprint))
+}
+
 // ticket verifies the ticket in a query.
 func (v *Verifier) ticket(s *scratch, req *Request) (Identity, error) {
 	var value []byte
@@ -98,13 +106,14 @@ func (v *Verifier) ticket(s *scratch, req *Request) (Identity, error) {
 	if err != nil {
 		return Identity{}, err
 	}
-	if !t.verify(v.config.ClusterKey, bound) {
-		return Identity{}, refuse(InvalidTicket, "the ticket is for another request, or its signature is wrong")
+	cred, known := v.keys.Secret(t.accessKey)
+	own := TicketKeyOf(v.config.ClusterKey, cred.User.KeyFingerprint(t.accessKey))
+	if !t.verify(own, bound) && !t.verify(v.config.ClusterKey, bound) {
+		return Identity{}, refuse(InvalidTicket, "the ticket is for another request, its access key has been revoked, or its signature is wrong")
 	}
 	if req.Now.Unix() >= t.expiry {
 		return Identity{}, refuse(ExpiredTicket, "the ticket has expired")
 	}
-	cred, known := v.keys.Secret(t.accessKey)
 	if !known {
 		return Identity{}, refuse(UnknownAccessKey, "the ticket belongs to an access key that does not exist")
 	}

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/ais/ais/access"
 )
 
 func TestToken(t *testing.T) {
@@ -119,6 +121,26 @@ func TestTicket(t *testing.T) {
 		bad[i] ^= 1
 		if id, _, err := v.Authenticate(request("PUT", "/v1/objects/b/a b?redirect=false&x=1&"+string(bad), "h", now)); err == nil {
 			t.Errorf("byte %d of the ticket flipped: taken for %+v", i, id)
+		}
+	}
+}
+
+func TestTicketEndsWithItsKey(t *testing.T) {
+	config := Default()
+	config.ClusterKey = make([]byte, 32)
+	now := exampleTime()
+	ticket, err := NewTicket(TicketKeyOf(config.ClusterKey, "first"), "APP", []byte("GET"), []byte("/x"), nil, now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for current, ends := range map[string]bool{"first": false, "second": true} {
+		v, err := NewVerifier(config, keyring{"APP": {User: &access.User{KeyFingerprints: map[string]string{"APP": current}}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = v.VerifyTicket(&Request{Method: []byte("GET"), RawPath: []byte("/x"), RawQuery: []byte(TicketParameter + "=" + ticket), Now: now})
+		if (err != nil) != ends {
+			t.Errorf("under the %s key: got %v", current, err)
 		}
 	}
 }

@@ -63,6 +63,8 @@ type Config struct {
 	// Verifier and TicketKey are those of the doors. A TicketKey of no bytes: no client is redirected.
 	Verifier  func() Verifier
 	TicketKey func() []byte
+	// BindsTickets reports whether all nodes verify the tickets of auth.TicketKeyOf. It may be nil.
+	BindsTickets func() bool
 
 	Limits Limits
 	Log    *slog.Logger

@@ -66,6 +66,12 @@ func (s *State) Config() *control.Config {
 // TicketKey returns the key that signs redirects.
 func (s *State) TicketKey() []byte { return s.View().Secrets().TicketKey }
 
+// BindsTickets reports whether all nodes verify tickets that end with their access key.
+func (s *State) BindsTickets() bool {
+	const level = 12
+	return s.View().Level() >= level
+}
+
 // Await waits for a view for which ok is true.
 func (s *State) Await(ctx context.Context, ok func(*control.View) bool) error {
 	for view := s.View(); !ok(view); {
