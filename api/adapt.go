@@ -51,7 +51,7 @@ func (h *Handler) adapt(ctx *fasthttp.RequestCtx, who *asked, path, query []byte
 	u.RawQuery = string(query)
 	routing := chi.NewRouteContext()
 	c := context.WithValue(front.Context(ctx), askedKey{},
-		controlAsked{identity: who.identity, requestID: string(front.RequestID(ctx)), at: ctx.Time(), caller: who.caller, facts: who})
+		controlAsked{identity: who.identity, requestID: string(front.RequestID(ctx)), at: front.Began(ctx), caller: who.caller, facts: who})
 	c = context.WithValue(c, chi.RouteCtxKey, routing)
 	r := (&http.Request{Method: string(ctx.Method()), URL: u, Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
 		Header: http.Header{}, Body: io.NopCloser(bytes.NewReader(content)), ContentLength: int64(len(content)),

@@ -156,6 +156,7 @@ func (s *survey) cluster(ctx context.Context, view *control.View) *Cluster {
 	if !healthy {
 		out.State = StateDegraded
 	}
+	out.addClocks(s.nodes)
 	return out
 }
 

@@ -39,7 +39,7 @@ func (h *Handler) startLeased(w http.ResponseWriter, r *http.Request, in *Xactio
 		return disks, err == nil && len(disks) > 0 // a node that is starting has none yet
 	}
 	x, err := xact.New(h.config.State.View(), xact.Request{Kind: in.Kind, Key: in.Key, Bucket: in.Bucket, Parameters: in.Parameters, Disks: disks},
-		NewXactionID(), time.Now().UnixMilli())
+		NewXactionID(), askedOf(r).at.UnixMilli())
 	if err != nil {
 		return err
 	}

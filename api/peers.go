@@ -41,6 +41,9 @@ type NodeReport struct {
 	Writing  bool            `json:"writing,omitempty"` // uploads are in progress there
 	// Unready says why the node would hold a request for an object now. Older releases omit it.
 	Unready string `json:"unready,omitempty"`
+	// ClockSkew is how far the node's clock is ahead of the cluster time, or with ClockTie, of as many other clocks.
+	ClockSkew time.Duration `json:"clock_skew,omitempty"`
+	ClockTie  bool          `json:"clock_tie,omitempty"`
 }
 
 // CaughtUpWith reports whether a target has nothing to backfill under a map version.

@@ -159,7 +159,7 @@ func (h *Handler) stopXaction(w http.ResponseWriter, r *http.Request) error {
 				heard, _ := h.scheduled(r.Context())() // without the primary the stop fails below
 				update.Progress = tally(h.config.State.View(), x, heard).Final(x)
 			}
-			update.Time = time.Now().UnixMilli()
+			update.Time = askedOf(r).at.UnixMilli()
 			if trackerOf(x.Kind) != nil {
 				s := surveyJob(r.Context(), h.config.State.View(), x, h.targets())
 				update.Time = time.Now().UnixMilli()

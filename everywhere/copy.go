@@ -213,7 +213,7 @@ func (s *Store) copyOne(ctx context.Context, c *ais.CopyRequest, name string, mo
 	}
 	a := o.Attributes
 	lock, _ := c.To.ObjectLock()
-	a.Retention, a.LegalHold, a.ACL = lock.Retention(time.Now()), ais.LegalHoldNone, nil // what was copied keeps its own
+	a.Retention, a.LegalHold, a.ACL = lock.Retention(s.config.Time.Latest()), ais.LegalHoldNone, nil // what was copied keeps its own
 	put := &ais.PutRequest{Bucket: c.To, Name: name, Origin: ais.OriginCopy, Size: o.Size, Body: &source{ctx: ctx, from: r, moved: moved},
 		Seal: func() (ais.Attributes, error) { return a, nil }, Condition: ais.Condition{IfUnmodifiedSince: c.Before}}
 	if s.config.Admit != nil {

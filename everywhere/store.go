@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/clustertime"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/xact"
@@ -61,6 +62,8 @@ type Config struct {
 	Stamp func(ctx context.Context, home ais.NodeID, under ais.MapVersion) (ais.Stamp, error)
 	// ListBackend, if set, lists the backend of a cached bucket.
 	ListBackend func(context.Context, *ais.ListRequest) (*ais.ListPage, error)
+	// Time is the cluster time. Nil: the machine's.
+	Time *clustertime.Clock
 }
 
 // Limits bound what waits.

@@ -26,6 +26,8 @@ type Config struct {
 	// Share is called for every admitted request, with the number of open connections, and may wait. An error means 503.
 	// It and the Turn may be nil.
 	Share func(ctx *fasthttp.RequestCtx, api bool, connections int) (Turn, error)
+	// Now gives the time for Began. Nil: the machine's.
+	Now func() time.Time
 	// KeepAlive is called for every S3 POST and every S3 request without a body, and returns nil unless the request may take long. May be nil.
 	KeepAlive func(*fasthttp.RequestCtx) *KeepAlive
 

@@ -78,6 +78,9 @@ func (s *Server) serve(ctx *fasthttp.RequestCtx) {
 	if trusted := s.config.TrustedProxies; trusted != nil {
 		r.origin.resolve(c.Conn, &ctx.Request.Header, trusted())
 	}
+	if s.config.Now != nil {
+		SetBegan(ctx, s.config.Now())
+	}
 	r.door = s.doorOf(f.target, ctx.Request.Header.Host())
 	if s.config.Observe != nil {
 		r.observed = s.config.Observe(ctx, r.door == doorAPI)

@@ -45,6 +45,7 @@ func (n *node) startReplica(g *group) (err error) {
 	n.postman.ReportTo(n.replica.Deliver)
 	n.dir.RaftLog = nil // Run closes it
 	n.state = nodestate.New(self, n.replica, consensus.LeaseClock())
+	n.state.Time = n.newClock()
 	n.network.Map = n.state.Map
 	n.member.Replica, n.member.State = n.replica, n.state
 	weigher.State, weigher.Changed = n.state, n.replica.StandingChanged
@@ -135,6 +136,7 @@ func (n *node) routes() *transport.Mux {
 	n.state.Handle(m, n.reports.Routes()...)
 	n.state.Handle(m, n.auditor.Routes()...)
 	n.state.Handle(m, n.keys.Route())
+	n.state.Handle(m, n.state.Time.Route())
 	n.state.Handle(m, n.observer.Routes()...)
 	n.state.Handle(m, n.disks.Route())
 	n.state.Handle(m, n.primary.Routes()...)

@@ -36,7 +36,7 @@ func (n *node) openDispatch() {
 	access, disks := n.jobAccess(), adapter.Target{Open: n.holds, Sets: n.shards.Sets}
 	parts := xact.Parts{Target: disks, Sets: adapter.Sets{Sets: n.shards.Sets}, Local: n.local, Objects: n.everywhere, Gate: access, Feed: n.feeds, Remote: n.remotes.Client,
 		Removal: adapter.Removal{Access: access, Buckets: n.buckets}, Chunks: deviceChunks{n.block.Chunks, n.emptiness},
-		Audits: runner.CursorDir(filepath.Join(n.cfg.Dir, auditsBase)), NewID: api.NewXactionID, Copies: n.cache, Space: disks, Coded: disks.Coded,
+		Audits: runner.CursorDir(filepath.Join(n.cfg.Dir, auditsBase)), NewID: api.NewXactionID, Copies: n.cache, Space: disks, Time: n.state.Time, Coded: disks.Coded,
 		Usage: func(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error) {
 			return n.meter.Usage(ctx, buckets) // which is built later
 		},

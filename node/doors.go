@@ -58,7 +58,7 @@ func (n *node) openDoors(c *control.Config) error {
 		return err
 	}
 	jobGate := gate.New(gate.Config{Objects: objects, Source: n.everywhere.Open, Encrypt: s3Handler.Encrypt, Judge: judge, Users: n.people, Region: signatures.Region,
-		DefaultQuota: defaultQuota})
+		DefaultQuota: defaultQuota, Time: n.state.Time})
 	rest, err := api.New(api.Config{Objects: objects, Uploads: objects, Feed: n.feeds, Buckets: n.catchup, State: n.catchup.State(), Scheduled: n.state,
 		Peers: &n.reports, Jobs: jobs{n}, Redundancy: n.redundancy, Safety: n.redundancy, Meter: n.meter, Operator: operator{&n.primary, &n.disks, n.keys}, Joiner: n.member, Verifier: verifier, Credentials: n.people,
 		Archives: n.everywhere,
@@ -68,7 +68,7 @@ func (n *node) openDoors(c *control.Config) error {
 		Scratch:  n.scratch,
 		Batches:  n.batches,
 		Identity: n.providers,
-		Arrivals: &sitelink.Receiver{View: n.state.View, UpdateBucket: n.catchup.UpdateBucket, Peer: replicate.PeerOf, Objects: n.everywhere, Store: n.local, Envelopes: s3Handler},
+		Arrivals: &sitelink.Receiver{View: n.state.View, UpdateBucket: n.catchup.UpdateBucket, Peer: replicate.PeerOf, Objects: n.everywhere, Store: n.local, Envelopes: s3Handler, Time: n.state.Time},
 		Judge:    judge, Users: n.people, Secrets: n.keys, Keys: n.keys, Encryption: s3Handler, Source: n.everywhere, Devices: n.block, Observer: &n.observer, Remotes: n.remotes, Replication: n.dispatch.replication, Log: n.log})
 	if err != nil {
 		return err
@@ -119,6 +119,7 @@ func (n *node) openFront(g *group) *front.Server {
 	config.Observe = (&frontend.Auditor{Node: n.id(), Server: &n.doors, Administrative: n.observer.Audit, Requests: n.observer.Requests}).Observe
 	config.Admit = n.openAdmission().Admit
 	config.KeepAlive = n.doors.KeepAlive
+	config.Now = n.state.Time.Now
 	config.Share = n.sharer.Enter
 	g.start("fair share", storePhase, func(ctx context.Context) error { return n.sharer.Run(ctx, config.Requests) })
 	server := front.New(config, h, n.log)

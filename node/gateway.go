@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
@@ -58,7 +57,7 @@ func (n *node) openGateway(g *group) (err error) {
 	n.members = member.NewTables(n.shares().ShardTables())
 	n.batches = batch.NewService(n.state, local.Unrouted{Store: n.local}, n.network.ByID())
 	n.metrics.MustRegister(n.batches.Metrics())
-	n.providers = identity.New(identity.Config{State: n.catchup.State(), Key: n.keys.Key, Now: time.Now, Log: n.log,
+	n.providers = identity.New(identity.Config{State: n.catchup.State(), Key: n.keys.Key, Now: n.state.Time.Now, Earliest: n.state.Time.Earliest, Log: n.log,
 		Primary: func() bool { return n.state.View().Primary().Node == n.state.Self() }})
 	g.start("identity providers", storePhase, n.providers.Run)
 	n.metrics.MustRegister(sitesettings.Metrics(n.state.View))
@@ -141,7 +140,7 @@ func (n *node) openRemotes(g *group) {
 
 func (n *node) openEverywhere(lists everywhere.Lists) (err error) {
 	c := everywhere.Config{Self: n.dir.Record.Node, Guard: n.guard, Lists: lists, Cluster: n.state, Network: n.network,
-		Find: n.network.Find, Admit: n.jobAccess().AdmitCopy, ListBackend: n.cache.List, Limits: everywhere.DefaultLimits()}
+		Find: n.network.Find, Admit: n.jobAccess().AdmitCopy, ListBackend: n.cache.List, Time: n.state.Time, Limits: everywhere.DefaultLimits()}
 	if n.cfg.Roles.Has(ais.RoleTarget) {
 		c.Own = local.Unrouted{Store: n.local}
 	}
@@ -154,7 +153,7 @@ func (n *node) openEverywhere(lists everywhere.Lists) (err error) {
 
 func (n *node) openBuckets(g *group) {
 	n.emptiness = buckets.NewEmptiness(n.state, n.network.ByID(), n.local.Receiver(), n.everywhere)
-	n.buckets = control.NewBuckets(n.replica, n.emptiness, time.Now)
+	n.buckets = control.NewBuckets(n.replica, n.emptiness, n.state.Time.Now)
 	n.buckets.RunAs(n.dir.Record.Node, n.epoch)
 	n.catchup = buckets.New(g.ctx, buckets.Config{Table: n.buckets, State: n.state, Network: n.network.ByID(),
 		SoleVoter: n.replica.SoleVoter,

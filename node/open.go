@@ -115,6 +115,8 @@ func (n *node) openCluster(g *group) error {
 	if err := n.member.Enter(g.ctx, func(id *authority.Identity) error { return n.startEndpoint(g, id) }); err != nil {
 		return err
 	}
+	n.state.Time.Compare(g.ctx) // before the node dates anything
+	g.start("cluster time", controlPhase, n.state.Time.Run)
 	warnOfIgnoredRootKey(&n.cfg, n.replica.View(), n.keys, n.log)
 	n.release.gossip()
 	n.release.gossipUDP()
@@ -123,6 +125,7 @@ func (n *node) openCluster(g *group) error {
 		return err
 	}
 	n.people = users.New(n.replica, n.keys)
+	n.people.Time = n.state.Time
 	g.start("gossip", controlPhase, talk.Run)
 	g.start("gossip hints", controlPhase, n.member.FollowHints)
 	g.start("other nodes", controlPhase, n.member.FollowPeers)

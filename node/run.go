@@ -171,6 +171,7 @@ func (n *node) openAndServe(g *group) error {
 type node struct {
 	cfg          Config
 	surroundings Surroundings
+	wall         func() time.Time // replaces the machine's clock in tests
 	log          *slog.Logger
 	metrics      *prometheus.Registry
 	observer     observe.Service

@@ -41,6 +41,8 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		Lease:       n.state.Lease,
 		LeaseMost:   n.state.LeaseMost,
 		Clock:       consensus.BootClock,
+		Latest:      n.state.Time.Latest,
+		Earliest:    n.state.Time.Earliest,
 		Accuse:      n.replica.Accuse,
 		Reborn:      n.standing.Reborn,
 		Bereft:      n.group.fail,

@@ -188,7 +188,7 @@ func (p *passage) authenticate() (auth.Identity, auth.Payload, error) {
 		Host:          p.ctx.Request.Header.Host(),
 		ContentLength: p.client.body.Size(),
 		Headers:       &p.ctx.Request.Header,
-		Now:           p.ctx.Time(),
+		Now:           front.Began(p.ctx),
 	})
 }
 

@@ -30,7 +30,7 @@ func (p *passage) redirect(home Home) bool {
 		key = auth.TicketKeyOf(key, identity.User.KeyFingerprint(identity.AccessKey))
 	}
 
-	ticket, err := auth.NewTicket(key, identity.AccessKey, p.ctx.Method(), path, query, p.ctx.Time())
+	ticket, err := auth.NewTicket(key, identity.AccessKey, p.ctx.Method(), path, query, front.Began(p.ctx))
 	if err != nil {
 		return false
 	}

@@ -59,7 +59,7 @@ func (d *download) resume() bool {
 	var req fasthttp.Request
 	p.locateFailed = true
 	p.fill(&req, false)
-	req.Header.Set(headerPassed, mark{door: p.door, skip: int64(d.size - d.source.left), began: p.ctx.Time().Unix()}.String())
+	req.Header.Set(headerPassed, mark{door: p.door, skip: int64(d.size - d.source.left), began: front.Began(p.ctx).Unix()}.String())
 	ctx, cancel := context.WithCancel(front.Context(p.ctx))
 	giveUp := time.AfterFunc(p.g.config.Limits.Hold, cancel)
 	defer giveUp.Stop()

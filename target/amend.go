@@ -87,5 +87,5 @@ func (o operation) reuse(ctx context.Context, t *Target, r *ais.PutRequest) (*ai
 		return nil, err
 	}
 	defer t.leave(o.bucket.ID)
-	return t.put(ctx, &o, &r.Condition, volume.Entry{Attributes: a, ModifiedUnix: cmp.Or(r.ModifiedUnix, t.opt.Now().UnixMilli()), Reuse: r.Reuse.Source}, func() {})
+	return t.put(ctx, &o, &r.Condition, volume.Entry{Attributes: a, ModifiedUnix: cmp.Or(r.ModifiedUnix, t.opt.Latest().UnixMilli()), Reuse: r.Reuse.Source}, func() {})
 }

@@ -38,7 +38,8 @@ func (h diskHost) storeOptions(m *mount) volume.Options {
 		MapVersion: madeAt, Shards: t.opt.Shards, Hot: t.opt.Hot, Retains: t.retains, DeferShards: t.opt.SetGone != nil, BareLists: t.opt.BareLists,
 		CopiesAt: func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(t.opt.copiesAt(b, v)) },
 		Logger:   t.opt.Logger, Now: func() int64 { return t.opt.Now().UnixMilli() },
-		Stores: func() int { return len(t.opt.Disks.Paths()) }, Memory: t.opt.Memory, Index: t.opt.Index,
+		ClusterNow: func() int64 { return t.opt.Latest().UnixMilli() },
+		Stores:     func() int { return len(t.opt.Disks.Paths()) }, Memory: t.opt.Memory, Index: t.opt.Index,
 		Events: func(e volume.Event) {
 			if e.Kind == volume.EventCorruptRead && e.Name != "" {
 				select {

@@ -87,7 +87,7 @@ func (t *Target) Commit(ctx context.Context, b *ais.Bucket, r *Received) (Commit
 
 func (t *Target) commitHere(ctx context.Context, o *operation, r *Received, p *payload) (done Committed, err error) {
 	if r.Upload.IsZero() {
-		entry := volume.Entry{Attributes: r.Attributes, ModifiedUnix: cmp.Or(r.ModifiedUnix, t.opt.Now().UnixMilli()), Payload: p.inline, Staged: p.staged}
+		entry := volume.Entry{Attributes: r.Attributes, ModifiedUnix: cmp.Or(r.ModifiedUnix, t.opt.Latest().UnixMilli()), Payload: p.inline, Staged: p.staged}
 		done.Object, err = t.put(ctx, o, &r.Condition, entry, p.taken)
 	} else {
 		done.Part, err = t.putPart(ctx, o, r, p)

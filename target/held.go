@@ -242,13 +242,13 @@ func (h *Held) read(ctx context.Context, v *ais.VersionID, use func([]byte)) err
 // Put stores a layer of at most ais.InlineMax bytes on all replicas. After an error the layer may still be stored, but
 // not after the next Hold of the key has succeeded.
 func (h *Held) Put(ctx context.Context, number uint64, content []byte) error {
-	p, err := h.o.tx.PrepareVersion(layerVersion(number), content, h.t.opt.Now().UnixMilli())
+	p, err := h.o.tx.PrepareVersion(layerVersion(number), content, h.t.opt.Latest().UnixMilli())
 	return h.commit(ctx, p, err)
 }
 
 // Delete stores a tombstone for a layer, even if the key does not have that layer.
 func (h *Held) Delete(ctx context.Context, number uint64) error {
-	p, _, err := h.o.tx.PrepareDelete(layerVersion(number), true, h.t.opt.Now().UnixMilli())
+	p, _, err := h.o.tx.PrepareDelete(layerVersion(number), true, h.t.opt.Latest().UnixMilli())
 	return h.commit(ctx, p, err)
 }
 

@@ -49,7 +49,7 @@ func (o *operation) order(ctx context.Context, t *Target, a *ais.Arrival, delete
 	case a != nil:
 		return a.Created, h.Admit(a)
 	}
-	return h.Next(t.opt.Now(), rand.Uint64()), nil
+	return h.Next(t.opt.Latest(), rand.Uint64()), nil
 }
 
 // checkNewest evaluates ais.Condition.IfNewest. found is the result of get-from-neighbor, or nil.

@@ -405,7 +405,7 @@ func tryDelete(ctx context.Context, t *Target, r *ais.DeleteRequest) (ais.Delete
 	if err != nil {
 		return none, err
 	}
-	now := t.opt.Now().UnixMilli()
+	now := t.opt.Latest().UnixMilli()
 	if r.Version == nil && t.newest(r.Bucket).Versioning != ais.VersioningOff {
 		x, err := t.put(ctx, o, &r.Condition, volume.Entry{ModifiedUnix: cmp.Or(r.ModifiedUnix, now), Marker: true}, func() {})
 		if err != nil {
@@ -478,7 +478,7 @@ func (t *Target) checkDelete(ctx context.Context, o *operation, tx *volume.Tx, r
 		return err
 	}
 	if x != nil && locks {
-		if err := x.Attributes.CheckDelete(t.opt.Now().Unix(), r.Bypass); err != nil {
+		if err := x.Attributes.CheckDelete(t.opt.Earliest().Unix(), r.Bypass); err != nil {
 			return err
 		}
 	}

@@ -85,6 +85,8 @@ type Options struct {
 	Events func(ais.MountpathID, volume.Event)
 	// Now gives the wall clock, for display and for ages. Nil: time.Now.
 	Now func() time.Time
+	// Earliest and Latest bound the cluster time. Retentions end by the first, and writes are dated by the second. Nil: Now.
+	Earliest, Latest func() time.Time
 
 	few []ais.Slot // the only slots there are, in a test of many maps; nil: all
 }
@@ -137,6 +139,12 @@ const shardsAgain = time.Second
 func Open(ctx context.Context, opt Options) (*Target, error) {
 	if opt.Now == nil {
 		opt.Now = time.Now
+	}
+	if opt.Earliest == nil {
+		opt.Earliest = opt.Now
+	}
+	if opt.Latest == nil {
+		opt.Latest = opt.Now
 	}
 	t := &Target{opt: opt, life: context.WithoutCancel(ctx), slots: &slotTable{}, stuck: make(chan *write, stuckMax), hurts: make(chan hurt, hurtsMax),
 		applying: make(chan struct{}, 1),

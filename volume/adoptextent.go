@@ -41,7 +41,7 @@ func (s *Store) isDead(x arrival) bool { return x.lsn != 0 && s.givenUp(x.slot, 
 // lockAdopted gives the state of a write with its lock held; unlock must follow.
 func (s *Store) lockAdopted(w ais.WriteID) *adoptedWrite {
 	for {
-		a := s.writes.adopt(w, s.opt.Now())
+		a := s.writes.adopt(w, s.opt.clusterNow())
 		a.mu.Lock()
 		if s.writes.begin(a) {
 			return a
@@ -313,7 +313,7 @@ func dropIdle(s *Store, olderThan int64, match func(ais.WriteID) bool) (left boo
 		return false
 	}
 	defer s.leave()
-	now := s.opt.Now()
+	now := s.opt.clusterNow()
 	staged := s.writes.adoptedWrites()
 	err := s.forRange([]byte{spaceStaged}, []byte{spaceStaged + 1}, func(k, _ []byte) error {
 		staged = append(staged, ais.WriteID(k[1:17]))

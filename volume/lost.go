@@ -144,7 +144,7 @@ func (s *Store) Restate(ctx context.Context, it Item) error {
 	if it.Kind != ItemClosed && it.Version.IsNull() {
 		r.Flags |= format.FlagNullVersion
 	}
-	m.ModifiedUnix = s.opt.Now()
+	m.ModifiedUnix = s.opt.clusterNow()
 	r.Meta = format.AppendMeta(nil, &m)
 	wire := format.AppendHead(nil, &r)
 	format.Place(wire, 0, 0, 0)

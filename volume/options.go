@@ -113,8 +113,10 @@ type Options struct {
 	Index IndexDevice
 	// Rebuild: throw the index away and make it anew from the volumes.
 	Rebuild bool
-	// Now gives Unix milliseconds, for display and for the age of uploads.
+	// Now gives Unix milliseconds, for display and for the age of volumes.
 	Now func() int64
+	// ClusterNow gives the cluster time in Unix milliseconds, for the dates and ages of uploads. Nil: Now.
+	ClusterNow func() int64
 
 	watch watch
 }
@@ -176,4 +178,11 @@ func (k EventKind) String() string {
 		return "missing"
 	}
 	return "unknown"
+}
+
+func (o *Options) clusterNow() int64 {
+	if o.ClusterNow == nil {
+		return o.Now()
+	}
+	return o.ClusterNow()
 }

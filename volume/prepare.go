@@ -185,7 +185,7 @@ type completion struct {
 // object.
 func (t *Tx) uploadTomb(id ais.WriteID, became *completion) *op {
 	o := t.op(format.TypeTombstone)
-	o.meta = format.Meta{ModifiedUnix: t.s.opt.Now(), Upload: id}
+	o.meta = format.Meta{ModifiedUnix: t.s.opt.clusterNow(), Upload: id}
 	o.rec.Flags = format.FlagUploadAborted
 	if became != nil {
 		o.rec.Flags = format.FlagUploadCompleted
@@ -199,7 +199,7 @@ func (t *Tx) uploadTomb(id ais.WriteID, became *completion) *op {
 // PrepareUpload forms the record that opens a multipart upload.
 func (t *Tx) PrepareUpload(a ais.Attributes) (*Pending, *ais.Upload, error) {
 	s := t.s
-	u := &ais.Upload{ID: s.opt.Clock.Write(), Bucket: t.bucket, Name: t.name, InitiatedUnix: s.opt.Now(), Attributes: a}
+	u := &ais.Upload{ID: s.opt.Clock.Write(), Bucket: t.bucket, Name: t.name, InitiatedUnix: s.opt.clusterNow(), Attributes: a}
 	o := t.op(format.TypeUpload)
 	o.rec.Write = u.ID
 	o.meta = format.Meta{ModifiedUnix: u.InitiatedUnix, Attributes: a}
@@ -236,7 +236,7 @@ func (t *Tx) PreparePart(id ais.WriteID, number int, g *Staged, tag ais.ETag, su
 	if err := g.checkHere(); err != nil {
 		return nil, ais.PartInfo{}, err
 	}
-	info := ais.PartInfo{Number: number, Size: g.size, ETag: tag, Checksum: sum, ModifiedUnix: s.opt.Now()}
+	info := ais.PartInfo{Number: number, Size: g.size, ETag: tag, Checksum: sum, ModifiedUnix: s.opt.clusterNow()}
 	o := t.op(format.TypePart)
 	o.rec.Write, o.rec.Logical = g.write, uint64(g.size)
 	o.writes = writesOfPart(&o.rec)

@@ -207,6 +207,6 @@ func IsLocations(b []byte) bool { return bytes.HasPrefix(b, []byte(locationsMagi
 func TakeLocations(ctx context.Context, s *Store, write ais.WriteID, list []byte) error {
 	each := len(referenceTo(&format.Record{}, place{}))
 	references := slices.Collect(slices.Chunk(bytes.TrimPrefix(list, []byte(locationsMagic)), each))
-	s.writes.expect(write, s.opt.Now())
+	s.writes.expect(write, s.opt.clusterNow())
 	return s.Take(ctx, references, TakeOptions{})
 }

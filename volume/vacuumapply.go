@@ -89,7 +89,7 @@ func (s *Store) mayLeave(r pebble.Reader, m *move, src *file) bool {
 	}
 	if m.isUploadTomb() {
 		u, _, err := s.uploadAt(r, m.meta.Upload)
-		if err != nil || u.Shadows > 0 || s.opt.Now()-u.Unix < uploadKept {
+		if err != nil || u.Shadows > 0 || s.opt.clusterNow()-u.Unix < uploadKept {
 			return false
 		}
 	} else {

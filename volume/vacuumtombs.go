@@ -48,7 +48,7 @@ func (c *vacuumState) census(ctx context.Context, s *Store, age time.Duration) (
 	if err == nil {
 		err = s.forRange([]byte{spaceUploadID}, []byte{spaceUploadID + 1}, func(_, v []byte) error {
 			u, err := decodeUploadRow(v)
-			if err != nil || u.State == uploadOpen || s.opt.Now()-u.Unix < uploadKept {
+			if err != nil || u.State == uploadOpen || s.opt.clusterNow()-u.Unix < uploadKept {
 				return err
 			}
 			return count(u.Slot, u.Modified, u.Place, u.Shadows > 0)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/cluster/clustertime"
 	"github.com/ais/ais/internal/jobs/pack"
 	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/internal/program/typed"
@@ -70,11 +71,13 @@ type Parts struct {
 	Space     cached.Disks
 	Usage     func(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error)
 	Coded     func(ais.BucketID) (map[ais.SetID]int64, error)
+	// Time is the cluster time. Nil: the machine's.
+	Time *clustertime.Clock
 }
 
 // Bind registers every kind, in the order of their names, and gives each what it needs.
 func Bind(p Parts) []job.Kind {
-	archives := archive.Needs{Store: p.Local, Index: p.Target, Remote: p.Remote}
+	archives := archive.Needs{Store: p.Local, Index: p.Target, Remote: p.Remote, Time: p.Time}
 	coder := pack.Coder{Sets: p.Sets, Home: p.Target, Compactor: p.Compactor, Disks: p.Disks}
 	converts := convert.Needs{Coder: coder, Recoder: p.Target, Usage: p.Usage, Coded: p.Coded}
 	devices := device.Needs{Chunks: p.Chunks}
@@ -92,7 +95,7 @@ func Bind(p Parts) []job.Kind {
 		device.NewTrim(devices),
 		ec.New(ec.Needs{Convert: converts, Volumes: p.Target}),
 		cached.NewEvict(caches),
-		expire.New(expire.Needs{Store: p.Local}),
+		expire.New(expire.Needs{Store: p.Local, Time: p.Time}),
 		importbucket.New(importbucket.Needs{Store: p.Local, Rules: p.Gate, Remote: p.Remote}),
 		inspect.New(inspect.Needs{Volumes: p.Target, Shards: p.Sets}),
 		cached.NewPrefetch(caches),

@@ -42,6 +42,14 @@ groups:
           summary: '{{ $value }} nodes of cluster {{ $labels.job }} are down or out'
           description: Find them with `ais show cluster` and start them, or follow "A dead node" in docs/guides/recover.md.
 
+      - alert: AisClockSkew
+        expr: abs(ais_clock_skew_seconds) >= 10
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The clock of {{ $labels.instance }} is off by {{ $value | humanizeDuration }}
+          description: Check the time synchronization of that machine. The node needs no restart.
+
       - alert: AisTooFewVoters
         expr: max by (job) (ais_voters) < 3
         for: 1h

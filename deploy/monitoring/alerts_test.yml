@@ -80,6 +80,18 @@ tests:
           - {labels: '{alertname="AisNodeDown"}', value: 1}
           - {labels: '{alertname="AisRedundancyReduced"}', value: 1}
 
+  - name: a clock is behind
+    interval: 1m
+    input_series:
+      - {series: 'up{job="ais", instance="a"}', values: 1x60}
+      - {series: 'ais_clock_skew_seconds{job="ais", instance="a"}', values: -1200x60}
+      - {series: 'ais_clock_skew_seconds{job="ais", instance="b"}', values: 3x60}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="AisClockSkew"}', value: 1}
+
   - name: the quorum is lost
     interval: 1m
     input_series:

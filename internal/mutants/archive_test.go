@@ -10,7 +10,7 @@ func archiveTable() []mutation {
 		rule("the cleanup deletes only copies", jobs, "TestTheCleanupDeletesOnlyCopiesAndPassesWhatFails",
 			jobs+"/store.go", "!steps.IsCopy(path)", "!steps.IsCopy(path) && false"),
 		rule("a canceled restore is not completed", jobs, "TestARestoreThatIsCanceledAtItsEndStaysCanceled",
-			jobs+"/mover.go", "steps.Step(steps.Awaited).Then(steps.Staged(time.Now))", "steps.Staged(time.Now)"),
+			jobs+"/mover.go", "steps.Step(steps.Awaited).Then(steps.Staged(m.Time.Latest))", "steps.Staged(m.Time.Latest)"),
 		rule("a remote that is away is no damage", jobs, "TestARemoteThatIsAwayIsNoDamage",
 			jobs+"/download.go", "remote.VerdictOf(err) == remote.Absent", "remote.VerdictOf(err) != remote.None"),
 		rule("only a version with local bytes gets a new copy", steps, "TestSteps",

@@ -47,6 +47,7 @@ var Floors = []Package{
 	{Path: "internal/program/listen", Floor: 1, Says: "Keeps the ports of a node available to it."},
 	{Path: "internal/program/auditlog", Floor: 1, Says: "Stores who did what, as JSON lines in files of bounded size."},
 	{Path: "internal/cluster/rpc", Floor: 1, Says: "Typed calls between nodes."},
+	{Path: "internal/cluster/clustertime", Floor: 1, Siblings: []string{"cmap", "internal/cluster/rpc"}, Says: "The time of day that the clocks of the nodes agree on."},
 	{Path: "internal/redundancy/siteorder", Floor: 1, Says: "Decides which write of a key wins between two sites."},
 	{Path: "internal/redundancy/feed", Floor: 1, Siblings: []string{"cmap"}, Says: "One page of a change feed out of the parts of all homes."},
 	{Path: "internal/redundancy/compress", Floor: 1, Siblings: []string{"internal/cluster/rpc"}, Says: "Compresses the data that a rebalance moves between nodes."},

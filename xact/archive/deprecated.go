@@ -11,7 +11,7 @@ func (i index) HoldsArchived(b *ais.Bucket, s ais.ArchiveState) bool {
 	return i.env.HoldsArchived(b, s)
 }
 
-func needsOf(e *job.Env) Needs { return Needs{e.ImportStore, index{e}, e.Remote} }
+func needsOf(e *job.Env) Needs { return Needs{Store: e.ImportStore, Index: index{e}, Remote: e.Remote} }
 
 // Kind takes its needs from the deprecated fields of job.Env.
 //

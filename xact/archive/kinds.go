@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/clustertime"
 	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/xact/job"
 )
@@ -30,6 +31,8 @@ type Needs struct {
 	Index Index
 	// Remote returns the client of a remote. It is called for each batch of work, so that new keys take effect.
 	Remote func(ctx context.Context, name string) (*remote.Client, error)
+	// Time is the cluster time. Nil: the machine's.
+	Time *clustertime.Clock
 }
 
 // Index knows the archive states of the versions on this target.

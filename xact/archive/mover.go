@@ -127,9 +127,9 @@ func (m *mover) stage(ctx context.Context, o *ais.Object) error {
 	defer content.close()
 	err = m.apply(ctx, o, content, func(b *ais.Bucket) steps.Step {
 		if b.ArchiveClosing() {
-			return steps.Staged(time.Now).Then(steps.Recall)
+			return steps.Staged(m.Time.Latest).Then(steps.Recall)
 		}
-		return steps.Step(steps.Awaited).Then(steps.Staged(time.Now))
+		return steps.Step(steps.Awaited).Then(steps.Staged(m.Time.Latest))
 	})
 	if ais.IsKind(err, ais.Invalid) && ais.NounOf(err) == ais.NounPayload {
 		err = s.damaged("has another SHA-256 than the object had")

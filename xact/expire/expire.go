@@ -8,6 +8,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/clustertime"
 	"github.com/ais/ais/lifecycle"
 	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/replicate"
@@ -17,7 +18,11 @@ import (
 const Name = "expire"
 
 // Needs is what the kind needs from its node.
-type Needs struct{ Store Store }
+type Needs struct {
+	Store Store
+	// Time is the cluster time. Nil: the machine's.
+	Time *clustertime.Clock
+}
 
 // Store changes the archive state of the versions of which this target is the home.
 type Store interface {
@@ -116,11 +121,16 @@ func due(v *control.View, now time.Time) []job.Candidate {
 }
 
 func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
+	if err := n.Time.Confirmed(); err != nil {
+		return err
+	}
+	// The job's own time is that of one node, which may run an older release.
+	now := time.UnixMilli(min(t.Job.Created, n.Time.Earliest().UnixMilli()))
 	since := ais.ControlIndex(number(t.Job, parameterSince))
 	want := func(b *ais.Bucket) bool { return b.Revision > since && hasWork(b) }
 	return job.EachBucket(ctx, env, t, want, func(scan *job.Scan) error {
 		if archives(scan.Bucket) {
-			if err := n.endRestores(ctx, env, t, scan.Bucket, time.UnixMilli(t.Job.Created)); err != nil || !hasRules(scan.Bucket) {
+			if err := n.endRestores(ctx, env, t, scan.Bucket, now); err != nil || !hasRules(scan.Bucket) {
 				return err
 			}
 		}
@@ -128,7 +138,7 @@ func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
 		if err != nil {
 			return err
 		}
-		s := sweep{Needs: n, env: env, task: t, scan: scan, rules: rules, now: time.UnixMilli(t.Job.Created)}
+		s := sweep{Needs: n, env: env, task: t, scan: scan, rules: rules, now: now}
 		if peer, current := replicate.PeerOf(env.State.View(), scan.Bucket); !current {
 			s.peer = peer
 		}

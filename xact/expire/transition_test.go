@@ -49,7 +49,7 @@ func TestRestoresExpireWithoutLifecycleRules(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	end := time.Date(2030, 1, 5, 0, 0, 0, 0, time.UTC)
+	end := time.Date(2020, 1, 5, 0, 0, 0, 0, time.UTC)
 	if len(due(state.View(), end)) != 1 {
 		t.Errorf("bucket %s gets no daily job", created.Bucket.Name)
 	}
@@ -58,8 +58,15 @@ func TestRestoresExpireWithoutLifecycleRules(t *testing.T) {
 	env := &job.Env{State: oneBucket{view: state.View()}, Home: home}
 	for i, want := range []ais.ArchiveState{ais.ArchiveRestored, ais.ArchivePending} {
 		run := job.NewRun(&control.Xaction{Kind: Name, Created: end.AddDate(0, 0, i-1).UnixMilli()})
-		if err := (Needs{home}).work(t.Context(), env, run.Task); err != nil || home.object.Attributes.Archive.State != want {
+		if err := (Needs{Store: home}).work(t.Context(), env, run.Task); err != nil || home.object.Attributes.Archive.State != want {
 			t.Errorf("day %d: got %s, %v, want %s", i, home.object.Attributes.Archive.State, err, want)
 		}
+	}
+
+	tomorrow := time.Now().AddDate(0, 0, 1)
+	home.object.Attributes.Archive = &ais.Archive{State: ais.ArchiveRestored, ExpiryUnix: tomorrow.Unix()}
+	run := job.NewRun(&control.Xaction{Kind: Name, Created: tomorrow.AddDate(0, 0, 60).UnixMilli()})
+	if err := (Needs{Store: home}).work(t.Context(), env, run.Task); err != nil || home.object.Attributes.Archive.State != ais.ArchiveRestored {
+		t.Errorf("a job from a primary whose clock is ahead: got %s, %v", home.object.Attributes.Archive.State, err)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/clustertime"
 	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/lease"
@@ -24,6 +25,9 @@ type Replica interface {
 // State is the control state of one node.
 type State struct {
 	Replica
+	// Time is the cluster time. Nil: the machine's.
+	Time *clustertime.Clock
+
 	self     ais.NodeID
 	clock    func() ais.Instant
 	config   atomic.Pointer[viewConfig]

@@ -31,6 +31,10 @@ func (r *Reporter) Metrics(postman *consensus.Postman, member *membership.Member
 				emit(&standing{whole: t.WholeUnder(), waits: t.Unready(), fills: fills})
 			}
 		}},
+		observe.Series("ais_clock_skew_seconds", "How far this node's clock is ahead of the cluster time. It is negative if behind, and 0 within two seconds.", nil, func(emit func(float64, ...string)) {
+			skew, _ := r.State.Time.Skew()
+			emit(skew.Seconds())
+		}),
 		observe.Series("ais_nodes", "Nodes in the cluster map, by state.", []string{"state"}, func(emit func(float64, ...string)) {
 			states := map[cmap.State]int{}
 			for _, n := range r.State.Map().Nodes() {

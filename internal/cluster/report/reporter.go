@@ -100,6 +100,7 @@ func ask[R any](ctx context.Context, via *nodenet.Network, id ais.NodeID, m rpc.
 func (r *Reporter) nodeReport(ctx context.Context) *api.NodeReport {
 	view := r.Replica.View()
 	out := &api.NodeReport{Started: r.Started.UTC(), Map: view.Map().Version(), Control: view.Index(), Mountpaths: []api.Mountpath{}}
+	out.ClockSkew, out.ClockTie = r.State.Time.Skew()
 	if err := r.Serving(); err != nil {
 		out.Unready = err.Error()
 	}

@@ -45,11 +45,11 @@ func (s *Service) Schedule(ctx context.Context) {
 	for ctx.Err() == nil {
 		changed, view, began := state.Changed(), state.View(), time.Now()
 		if view != searched || began.Sub(searchedAt) >= dueEvery {
-			due, searched, searchedAt = xact.Due(view, began), view, began
+			due, searched, searchedAt = xact.Due(view, state.Time.Now()), view, began
 		}
 		p.mu.Lock()
 		scheduler.Found(due)
-		c := scheduler.Next(s.config.Clock(), began.UnixMilli(), view)
+		c := scheduler.Next(s.config.Clock(), state.Time.Now().UnixMilli(), view)
 		p.mu.Unlock()
 		if c != nil {
 			// A refusal means that the job table has changed meanwhile, or is full.

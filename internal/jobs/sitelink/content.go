@@ -4,7 +4,6 @@ import (
 	"context"
 	"io"
 	"strings"
-	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/siteorder"
@@ -19,7 +18,7 @@ func (a *arrival) takeData(ctx context.Context) (Reply, error) {
 		return Reply{}, err
 	}
 	if lock, on := a.bucket.ObjectLock(); on && a.bucket.ReplicatesTo() == "" {
-		attributes = siteorder.Retained(attributes, lock.Retention(time.Now()))
+		attributes = siteorder.Retained(attributes, lock.Retention(a.Time.Latest()))
 	}
 	switch {
 	case a.meta.PartCount > 0:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/clustertime"
 	"github.com/ais/ais/internal/redundancy/siteorder"
 	"github.com/ais/ais/sse"
 	"github.com/ais/ais/volume/format"
@@ -52,6 +53,8 @@ type Receiver struct {
 	Objects      Lister
 	Store        Store
 	Envelopes    Envelopes
+	// Time is the cluster time. Nil: the machine's.
+	Time *clustertime.Clock
 }
 
 // lockSkew is how far the clocks of two sites may differ: a signature is valid for so long.
@@ -99,7 +102,7 @@ func errChanged() error {
 
 // unlocksSoon reports whether the sender's clock may already be past the retention, so that it should try again.
 func (a *arrival) unlocksSoon() bool {
-	return a.object != nil && a.object.Attributes.CheckDelete(time.Now().Add(lockSkew).Unix(), false) == nil
+	return a.object != nil && a.object.Attributes.CheckDelete(a.Time.Latest().Add(lockSkew).Unix(), false) == nil
 }
 
 func (a *arrival) checkBucket() error {
@@ -185,7 +188,7 @@ func (a *arrival) take(ctx context.Context) (Reply, error) {
 func (a *arrival) mayRemove() error {
 	// Only the deletion of this very version shows that the sender has had it, and has lifted its locks.
 	seen := a.Kind == siteorder.Tombstone && (!a.meta.Version.IsNull() || a.meta.Created == a.have.Rank())
-	if err := siteorder.CheckDelete(a.object.Attributes, a.From, time.Now(), seen && a.who.MayBypass(a.bucket, a.key, a.meta.Version)); err != nil {
+	if err := siteorder.CheckDelete(a.object.Attributes, a.From, a.Time.Earliest(), seen && a.who.MayBypass(a.bucket, a.key, a.meta.Version)); err != nil {
 		return err
 	}
 	if lifted := a.object.Attributes; lifted.LegalHold == ais.LegalHoldOn {
@@ -213,7 +216,7 @@ func (a *arrival) merge(ctx context.Context) (result string, err error) {
 	if a.object == nil || a.Kind != siteorder.Data {
 		return Equal, nil
 	}
-	m := siteorder.Merge(&a.object.Attributes, &a.meta.Attributes, a.From, time.Now(), a.Overwrite)
+	m := siteorder.Merge(&a.object.Attributes, &a.meta.Attributes, a.From, a.Time.Earliest(), a.Overwrite)
 	if result = Equal; m.Changed {
 		if err := a.who.AllowChange(a.bucket, a.object, &m.Attributes); err != nil {
 			return "", err

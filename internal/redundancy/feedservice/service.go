@@ -106,14 +106,14 @@ func (s *Service) Expire(ctx context.Context) {
 				continue
 			}
 			state, err := feed.StateOf(b)
-			if err == nil && state.Due(time.Now(), retention) {
+			if err == nil && state.Due(s.State.Time.Earliest(), retention) {
 				err = s.attempt(ctx, view, func(ctx context.Context) error {
 					end, err := feed.Tail(ctx, homes{s}, view.Map(), b)
 					if err != nil {
 						return err
 					}
 					next := *b
-					state.Advance(end, time.Now()).Store(&next)
+					state.Advance(end, s.State.Time.Latest()).Store(&next)
 					_, err = s.Update(ctx, next)
 					return err
 				})

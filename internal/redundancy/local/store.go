@@ -4,7 +4,6 @@ import (
 	"context"
 	"math/rand/v2"
 	"sync/atomic"
-	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/courier"
@@ -213,13 +212,23 @@ func (s *Store) Amend(ctx context.Context, r *ais.AmendRequest) (*ais.Object, er
 	stamped.Change = func(o *ais.Object) (ais.Attributes, error) {
 		old := o.Attributes
 		a, err := r.Change(o)
+		if err == nil {
+			err = s.checkRetention(old.Retention, a.Retention)
+		}
 		if b, ok := s.state.View().BucketByID(r.Bucket.ID); ok && b.Paired() && !r.Arrived {
-			a = siteorder.Amended(&old, a, time.Now(), rand.Uint64())
+			a = siteorder.Amended(&old, a, s.state.Time.Latest(), rand.Uint64())
 		}
 		return a, err
 	}
 	o, err := t.Amend(ctx, &stamped)
 	return leased(s, o, err)
+}
+
+// checkRetention refuses to weaken a retention that has ended only by some of the nodes' clocks. The caller has judged
+// one that holds by all of them, with the rights of its user.
+func (s *Store) checkRetention(old, next ais.Retention) error {
+	judged := old.UntilUnix >= s.state.Time.Latest().Unix()
+	return old.CheckChange(next, s.state.Time.Earliest().Unix(), judged)
 }
 
 // Delete deletes an object or a version, and stores the event.

@@ -71,7 +71,7 @@ type observation struct {
 func (o *observation) identify(ctx *fasthttp.RequestCtx) {
 	path, query := front.Target(ctx)
 	id, _, err := o.handlers.Verifier.Authenticate(&auth.Request{Method: ctx.Method(), RawPath: path, RawQuery: query,
-		Host: ctx.Request.Header.Host(), ContentLength: front.RequestBody(ctx).Size(), Headers: &ctx.Request.Header, Now: o.began})
+		Host: ctx.Request.Header.Host(), ContentLength: front.RequestBody(ctx).Size(), Headers: &ctx.Request.Header, Now: front.Began(ctx)})
 	gate.Identify(o.record, id, err)
 }
 

@@ -80,7 +80,7 @@ func (c *Caller) Stage(on Resource, content io.Reader) (*ais.Object, error) {
 	if err := c.allowAgent(on); err != nil {
 		return nil, err
 	}
-	return c.step(archiveObject, on, content, archive.Staged(time.Now))
+	return c.step(archiveObject, on, content, archive.Staged(func() time.Time { return c.now }))
 }
 
 // FailRestore records that an agent cannot read its copy.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
+	"github.com/ais/ais/internal/cluster/clustertime"
 )
 
 // Opener opens objects.
@@ -70,6 +71,8 @@ type Config struct {
 	Region  string
 	// DefaultQuota returns the quota of a new bucket. It may be nil.
 	DefaultQuota func() ais.Quota
+	// Time is the cluster time, for jobs. Nil: the machine's.
+	Time *clustertime.Clock
 }
 
 // Gate guards a store.

@@ -2,7 +2,6 @@ package gate
 
 import (
 	"context"
-	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/access"
@@ -13,7 +12,7 @@ import (
 func (g *Gate) Job(ctx context.Context, started Recorded) *Caller {
 	root, _ := g.config.Users.User(access.RootName)
 	c := g.NewCaller()
-	c.Reset(ctx, auth.Identity{Root: true, User: root}, started, time.Now())
+	c.Reset(ctx, auth.Identity{Root: true, User: root}, started, g.config.Time.Latest())
 	return c
 }
 

@@ -44,6 +44,8 @@ type Config struct {
 	Primary func() bool                              // reports whether this node is the primary
 	Now     func() time.Time
 	Log     *slog.Logger
+	// Earliest returns a time that has certainly come. Logins that ended before it are removed. Nil: Now.
+	Earliest func() time.Time
 }
 
 // Service defines providers and signs their users in. It is safe for concurrent use.
@@ -164,7 +166,11 @@ func (s *Service) Has(provider string) bool {
 // one subject, such as those of two CI jobs, must not get each other's rights.
 func (s *Service) record(ctx context.Context, p *control.Provider, who person, expiry time.Time) (*control.Login, error) {
 	now := s.config.Now().UnixMilli()
-	put := control.LoginPut{Revision: p.Revision, NowUnix: now, Login: control.Login{Key: access.LoginPrefix + rand.Text(), Provider: p.Name,
+	passed := now
+	if s.config.Earliest != nil {
+		passed = s.config.Earliest().UnixMilli()
+	}
+	put := control.LoginPut{Revision: p.Revision, NowUnix: passed, Login: control.Login{Key: access.LoginPrefix + rand.Text(), Provider: p.Name,
 		Name: who.name, DisplayName: who.displayName, Claims: p.Relevant(who.claims), ExpiryUnix: expiry.Add(loginSlack).UnixMilli()}}
 	view := s.config.State.View()
 	for _, l := range view.Logins() {

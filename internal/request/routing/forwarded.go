@@ -5,6 +5,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/proxy"
 	"github.com/ais/ais/transport"
@@ -31,6 +32,7 @@ func (f *Forwarded) Serve(ctx *fasthttp.RequestCtx, from transport.Peer) {
 		return
 	}
 	defer f.inFlight.leave()
+	front.SetBegan(ctx, f.state.Time.NowAt(from.Node))
 	f.receive(ctx)
 }
 

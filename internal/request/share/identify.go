@@ -3,7 +3,6 @@ package share
 import (
 	"bytes"
 	"hash/crc32"
-	"time"
 
 	"github.com/valyala/fasthttp"
 
@@ -35,7 +34,7 @@ func claimOf(ctx *fasthttp.RequestCtx) uint32 {
 func identify(v *auth.Verifier, ctx *fasthttp.RequestCtx, api bool) string {
 	path, query := front.Target(ctx)
 	id, _, err := v.Authenticate(&auth.Request{Method: ctx.Method(), RawPath: path, RawQuery: query, Host: ctx.Request.Header.Host(),
-		ContentLength: int64(ctx.Request.Header.ContentLength()), Headers: &ctx.Request.Header, Now: time.Now()})
+		ContentLength: int64(ctx.Request.Header.ContentLength()), Headers: &ctx.Request.Header, Now: front.Began(ctx)})
 	switch {
 	case err == nil && id.Root:
 		if api && !movesData(path) {

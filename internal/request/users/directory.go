@@ -12,6 +12,7 @@ import (
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/cluster/clustertime"
 	"github.com/ais/ais/internal/cluster/keyring"
 	"github.com/ais/ais/policy"
 	"github.com/ais/ais/seal"
@@ -23,6 +24,9 @@ type Directory struct {
 	sealing *keyring.Ring
 	current atomic.Pointer[roster]
 	logins  atomic.Pointer[signedIn]
+
+	// Time is the cluster time. Nil: the machine's.
+	Time *clustertime.Clock
 }
 
 // New returns the directory of a control state.
@@ -61,7 +65,7 @@ func (d *Directory) roster() *roster {
 // Secret implements auth.Keys.
 func (d *Directory) Secret(accessKey string) (auth.Credential, bool) {
 	c, ok := d.roster().credentials[accessKey]
-	if ok && !c.User.Limit.Expiry.IsZero() && c.User.Limit.Expired(time.Now()) {
+	if ok && !c.User.Limit.Expiry.IsZero() && c.User.Limit.Expired(d.Time.Now()) {
 		return auth.Credential{}, false
 	}
 	return c, ok
