@@ -99,7 +99,7 @@ func TestPairedBuckets(t *testing.T) {
 		name string
 		run  func(*testing.T)
 	}{{"history", p.history}, {"unseen locks", p.unseenLocks}, {"an early deletion", p.earlyDeletion},
-		{"both directions", p.bothDirections}, {"large objects", p.large}, {"an emptied destination", p.emptied}, {"loops", p.loops}, {"an upgrade", p.upgrade}} {
+		{"both directions", p.bothDirections}, {"crossing expiry", p.crossingExpiry}, {"large objects", p.large}, {"an emptied destination", p.emptied}, {"loops", p.loops}, {"an upgrade", p.upgrade}} {
 		f.run(t, part.name, func(inner *testing.T) {
 			g.in(inner)
 			defer g.in(t)
@@ -267,6 +267,34 @@ func (p pairedSites) bothDirections(t *testing.T) {
 	e.want(404, "plain", "HEAD /@/both")
 	e.want(200, "plain", "HEAD /@/once")
 	w.want(204, "plain", "DELETE /@?lifecycle")
+}
+
+// East expires a version that west has overwritten meanwhile.
+func (p pairedSites) crossingExpiry(t *testing.T) {
+	const bucket = "expiring"
+	e, w := p.east, p.west
+	e.bind(bucket)
+	e.ais("bucket", "props", bucket, "versioning=enabled")
+	e.put(bucket, "old", "rewritten", "untouched")
+	e.flush("", bucket)
+	w.ais("bucket", "props", bucket, "replicate=second/"+bucket)
+	w.flush("", bucket)
+	_, release := w.hold(func(*http.Request) bool { return true })
+	w.put(bucket, "new", "rewritten")
+	e.want(200, bucket, "PUT /@?lifecycle <LifecycleConfiguration><Rule><Status>Enabled</Status><Filter/>"+
+		"<Expiration><Date>2020-01-01T00:00:00Z</Date></Expiration></Rule></LifecycleConfiguration>")
+	eventually(t, hangMax, "the rule is applied", func() error {
+		_, err := e.try("", "start", "expire", bucket, "--progress")
+		return err
+	})
+	e.want(404, bucket, "HEAD /@/rewritten")
+	release()
+	w.flush("", bucket)
+	e.flush("", bucket)
+	e.wantSameVersions(bucket)
+	w.want(200, bucket, "HEAD /@/rewritten")
+	w.want(404, bucket, "HEAD /@/untouched")
+	e.want(204, bucket, "DELETE /@?lifecycle")
 }
 
 func (p pairedSites) large(t *testing.T) {

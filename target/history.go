@@ -27,9 +27,26 @@ func (f *finding) addTo(h *siteorder.History) {
 	}
 }
 
+// ordering is what order makes a stamp for.
+type ordering uint8
+
+const (
+	asWrite  ordering = iota
+	asExpiry          // a delete marker whose condition names the version that it covers
+	asDeletion
+)
+
+// orderingOf tells an expiry by its condition, which nodes of all releases pass on.
+func orderingOf(e *volume.Entry, c *ais.Condition) ordering {
+	if e.Marker && len(c.IfMatch) > 0 && c.IfModifiedTime != 0 {
+		return asExpiry
+	}
+	return asWrite
+}
+
 // order returns the Created stamp for a write of a locked key, or for the deletion of its null version. It is zero
 // unless the bucket is paired.
-func (o *operation) order(ctx context.Context, t *Target, a *ais.Arrival, deletes bool) (created ais.Stamp, err error) {
+func (o *operation) order(ctx context.Context, t *Target, a *ais.Arrival, what ordering) (created ais.Stamp, err error) {
 	if a == nil && !t.newest(o.bucket).Paired() {
 		return created, nil
 	}
@@ -44,10 +61,12 @@ func (o *operation) order(ctx context.Context, t *Target, a *ais.Arrival, delete
 	}
 	h, err := o.tx.Head(v)
 	switch found.addTo(&h); {
-	case err != nil || a == nil && deletes:
+	case err != nil || a == nil && what == asDeletion:
 		return h.Of(v).Rank(), err
 	case a != nil:
 		return a.Created, h.Admit(a)
+	case what == asExpiry:
+		return h.Above(t.newest(o.bucket).Versioning != ais.VersioningEnabled, rand.Uint32()), nil
 	}
 	return h.Next(t.opt.Latest(), rand.Uint64()), nil
 }

@@ -2,8 +2,10 @@ package target
 
 import (
 	"testing"
+	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/siteorder"
 )
 
 // pair makes the bucket a paired one with versioning, and returns the condition for a version from another site.
@@ -43,4 +45,30 @@ func TestPairedReadTrustsNoForeignStamp(t *testing.T) {
 		s.wantAcknowledged(s.startWrite(3, s.key, "ancient", s.pair(ais.MakeStamp(9, 9, s.nodes[3].target.clock.Epoch(), 9))))
 		s.wantValue("current", 3)
 	})
+}
+
+func TestExpiryStaysBelowAnUnseenWrite(t *testing.T) {
+	r := runningRig(t)
+	for _, v := range []ais.Versioning{ais.VersioningEnabled, ais.VersioningSuspended} {
+		b := &ais.Bucket{ID: ais.BucketID(v), Versioning: v, Properties: map[string]string{ais.PropertyPaired: "0"}}
+		old, err := r.Put(t.Context(), putRequest(b, "key", []byte("old")))
+		if err != nil {
+			t.Fatal(err)
+		}
+		there := siteorder.History{Records: []siteorder.Record{siteorder.RecordOf(old)}}
+		unseen := there.Next(time.Unix(0, 0), 1<<40)
+		due := ais.Condition{IfMatch: []ais.ETag{old.Attributes.ETag}, IfModifiedTime: old.ModifiedUnix / 1000}
+		if _, err := r.Delete(t.Context(), &ais.DeleteRequest{Bucket: b, Name: "key", Condition: due}); err != nil {
+			t.Fatal(err)
+		}
+		h, err := r.History(t.Context(), b, "key")
+		marker := h.Newest()
+		if err != nil || marker.Kind != siteorder.Marker || !old.Created.Less(marker.Created) || !marker.Created.Less(unseen) {
+			t.Errorf("versioning %d: got %+v, %v, want a marker between %v and %v", v, marker, err, old.Created, unseen)
+		}
+		due = ais.Condition{IfMatch: []ais.ETag{{}}, IfSize: new(int64(0)), IfModifiedTime: marker.ModifiedUnix / 1000}
+		if _, err := r.Delete(t.Context(), &ais.DeleteRequest{Bucket: b, Name: "key", Version: &marker.Version, Condition: due}); err != nil {
+			t.Errorf("versioning %d: expiry of the marker: %v", v, err)
+		}
+	}
 }

@@ -148,7 +148,7 @@ func (o *operation) prepare(ctx context.Context, t *Target, c *ais.Condition, e 
 	if err := t.check(ctx, o, o.tx, c); err != nil {
 		return nil, err
 	}
-	if e.Created, err = o.order(ctx, t, c.Arrival, false); err != nil {
+	if e.Created, err = o.order(ctx, t, c.Arrival, orderingOf(&e, c)); err != nil {
 		return nil, err
 	}
 	if c.Arrival != nil {
@@ -423,7 +423,7 @@ func tryDelete(ctx context.Context, t *Target, r *ais.DeleteRequest) (ais.Delete
 	}
 	defer tx.End()
 	o.tx, o.newest = tx, r.CopyOnly && r.Version == nil // a stand-in may drop the copies that it has made
-	rank, err := o.order(ctx, t, r.Condition.Arrival, true)
+	rank, err := o.order(ctx, t, r.Condition.Arrival, asDeletion)
 	if err == nil && r.Condition.Arrival == nil {
 		err = t.checkDelete(ctx, o, tx, r)
 	}

@@ -20,6 +20,8 @@ const Name = "expire"
 // Needs is what the kind needs from its node.
 type Needs struct {
 	Store Store
+	// Destination is needed to remove noncurrent versions of a bucket that replicates in both directions. Nil: it is not asked.
+	Destination Destination
 	// Time is the cluster time. Nil: the machine's.
 	Time *clustertime.Clock
 }
@@ -141,6 +143,9 @@ func (n Needs) work(ctx context.Context, env *job.Env, t *job.Task) error {
 		s := sweep{Needs: n, env: env, task: t, scan: scan, rules: rules, now: now}
 		if peer, current := replicate.PeerOf(env.State.View(), scan.Bucket); !current {
 			s.peer = peer
+		}
+		if status, err := replicate.StatusOf(env.State.View(), scan.Bucket, now); err == nil && status.TwoWay && n.Destination != nil {
+			s.other = &otherSite{Destination: n.Destination, view: env.State.View(), bucket: scan.Bucket, task: t}
 		}
 		return s.run(ctx)
 	})

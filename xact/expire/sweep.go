@@ -2,6 +2,7 @@ package expire
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/ais/ais"
@@ -19,13 +20,21 @@ type sweep struct {
 	rules *lifecycle.Configuration
 	now   time.Time
 	peer  siteorder.Site // the paired bucket to which this one replicates, or 0
+	other *otherSite     // nil unless peer replicates to this bucket too
 
 	// A version is judged once the next one is known, because a rule may ask whether it is the only one of its key.
-	held  *ais.ListEntry
-	facts lifecycle.Version // of held
+	held      *ais.ListEntry
+	facts     lifecycle.Version // of held
+	successor ais.VersionID     // the next newer version of held, unless that is current
 	// due is deleted only up to the last finished key, so that the listing never continues from a deleted version.
-	due   []*ais.DeleteRequest
-	sizes []int64
+	due []deletion
+}
+
+// deletion is what a rule wants of one version.
+type deletion struct {
+	request   *ais.DeleteRequest
+	size      int64
+	successor *ais.VersionID // the version that has made it noncurrent, or nil
 }
 
 func (s *sweep) run(ctx context.Context) error {
@@ -75,6 +84,7 @@ func (s *sweep) page(ctx context.Context, entries []ais.ListEntry, last bool) (f
 			if err := s.judge(ctx); err != nil {
 				return "", err
 			}
+			s.successor = s.held.Version
 			if !sameKey {
 				finished, ready = s.held.Name, len(s.due)
 			}
@@ -116,13 +126,20 @@ func (s *sweep) judge(ctx context.Context) error {
 		return s.transition(ctx)
 	case lifecycle.Remove:
 		r.Version = new(e.Version)
-	case lifecycle.Expire: // only if it is still the current version
+	}
+	// Without an id of its own, the version may be replaced after the listing. The condition also has the home order
+	// a delete marker directly above this version.
+	if r.Version == nil || r.Version.IsNull() {
 		r.Condition = ais.Condition{IfMatch: []ais.ETag{e.ETag}, IfSize: new(e.Size), IfModifiedTime: e.ModifiedUnix / 1000}
 	}
 	if theirs, err := s.ofPeer(ctx); err != nil || theirs {
 		return err
 	}
-	s.due, s.sizes = append(s.due, r), append(s.sizes, e.Size)
+	d := deletion{request: r, size: e.Size}
+	if !s.facts.Current {
+		d.successor = new(s.successor)
+	}
+	s.due = append(s.due, d)
 	return nil
 }
 
@@ -144,21 +161,28 @@ func (s *sweep) ofPeer(ctx context.Context) (bool, error) {
 
 // remove deletes the first count of s.due.
 func (s *sweep) remove(ctx context.Context, count int) error {
-	for count > 0 {
-		batch := min(count, ais.ListLimitMax)
-		for i, o := range s.env.Objects.DeleteFor(ctx, s.task.Pass(), s.due[:batch]) {
+	due := s.due[:count]
+	s.due = s.due[count:]
+	if s.other != nil {
+		due = s.other.confirm(ctx, due)
+	}
+	for batch := range slices.Chunk(due, ais.ListLimitMax) {
+		requests := make([]*ais.DeleteRequest, len(batch))
+		for i, d := range batch {
+			requests[i] = d.request
+		}
+		for i, o := range s.env.Objects.DeleteFor(ctx, s.task.Pass(), requests) {
 			switch {
 			case o.Err == nil:
-				s.task.Done(1, s.sizes[i])
+				s.task.Done(1, batch[i].size)
 			case job.General(o.Err):
 				return o.Err
 			case ais.IsKind(o.Err, ais.Precondition), ais.IsKind(o.Err, ais.NotFound), ais.IsKind(o.Err, ais.Denied):
 				// Overwritten, gone or locked: the next pass decides again.
 			default:
-				s.task.Leave(s.due[i].Name, o.Err)
+				s.task.Leave(requests[i].Name, o.Err)
 			}
 		}
-		s.due, s.sizes, count = s.due[batch:], s.sizes[batch:], count-batch
 	}
 	return nil
 }

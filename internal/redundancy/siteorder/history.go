@@ -2,6 +2,7 @@ package siteorder
 
 import (
 	"encoding/binary"
+	"math/bits"
 	"slices"
 	"time"
 
@@ -117,11 +118,29 @@ func (h *History) Covers(r Record) bool {
 // Next returns the Created stamp for a client's write. It follows all that the site has seen of the key, whatever the
 // clock says. h needs only the newest record and that of the null version. salt is random.
 func (h *History) Next(now time.Time, salt uint64) ais.Stamp {
+	return after(h.lastRank(), now, salt)
+}
+
+// Above returns the Created stamp for a delete marker that is meant for the newest version only, as that of an expiry
+// is. It ranks directly above that version, and so below the later writes that the site has not seen. A marker that
+// becomes the null version must pass the last of those too. salt is random, because an id is never used twice.
+func (h *History) Above(null bool, salt uint32) ais.Stamp {
+	s := h.Newest().Rank()
+	if null {
+		s = h.lastRank()
+	}
+	low, carry := bits.Add64(binary.BigEndian.Uint64(s[8:]), uint64(salt), 1)
+	binary.BigEndian.PutUint64(s[8:], low)
+	binary.BigEndian.PutUint64(s[:], binary.BigEndian.Uint64(s[:])+carry)
+	return s
+}
+
+func (h *History) lastRank() ais.Stamp {
 	last := h.Newest().Rank()
 	if null := h.Of(ais.NullVersion).Rank(); last.Less(null) {
 		last = null
 	}
-	return after(last, now, salt)
+	return last
 }
 
 // Admit checks that the version of an arrival is still as Decide saw it.
