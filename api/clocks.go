@@ -36,7 +36,7 @@ func (c *Cluster) addClocks(nodes []surveyed) {
 func skewText(d time.Duration) string {
 	const day = 24 * time.Hour
 	if d >= 2*day {
-		return plural(int(d.Round(day)/day), "day")
+		return fmt.Sprintf("%d days", d.Round(day)/day)
 	}
 	return d.Round(time.Second).String()
 }
