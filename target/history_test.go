@@ -66,7 +66,10 @@ func TestExpiryStaysBelowAnUnseenWrite(t *testing.T) {
 		if err != nil || marker.Kind != siteorder.Marker || !old.Created.Less(marker.Created) || !marker.Created.Less(unseen) {
 			t.Errorf("versioning %d: got %+v, %v, want a marker between %v and %v", v, marker, err, old.Created, unseen)
 		}
-		due = ais.Condition{IfMatch: []ais.ETag{{}}, IfSize: new(int64(0)), IfModifiedTime: marker.ModifiedUnix / 1000}
+		due = ais.Condition{IfSize: new(int64(0)), IfModifiedTime: marker.ModifiedUnix / 1000, IfNewest: &ais.Newest{Version: marker.Version}}
+		_, err = r.Delete(t.Context(), &ais.DeleteRequest{Bucket: b, Name: "key", Version: &marker.Version, Condition: due})
+		wantError(t, "the expiry of an earlier marker", err, ais.Precondition, ais.NounNewest)
+		due.IfNewest.ModifiedUnix = marker.ModifiedUnix
 		if _, err := r.Delete(t.Context(), &ais.DeleteRequest{Bucket: b, Name: "key", Version: &marker.Version, Condition: due}); err != nil {
 			t.Errorf("versioning %d: expiry of the marker: %v", v, err)
 		}

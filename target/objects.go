@@ -465,6 +465,9 @@ func (t *Target) checkDelete(ctx context.Context, o *operation, tx *volume.Tx, r
 	if err != nil {
 		return err
 	}
+	if err := checkNewest(tx, found, r.Condition.IfNewest); err != nil {
+		return err
+	}
 	var x *ais.Object
 	switch {
 	case found != nil:

@@ -130,7 +130,7 @@ func (s *sweep) judge(ctx context.Context) error {
 	// Without an id of its own, the version may be replaced after the listing. The condition also has the home order
 	// a delete marker directly above this version.
 	if r.Version == nil || r.Version.IsNull() {
-		r.Condition = ais.Condition{IfMatch: []ais.ETag{e.ETag}, IfSize: new(e.Size), IfModifiedTime: e.ModifiedUnix / 1000}
+		r.Condition = s.unchanged()
 	}
 	if theirs, err := s.ofPeer(ctx); err != nil || theirs {
 		return err
@@ -141,6 +141,19 @@ func (s *sweep) judge(ctx context.Context) error {
 	}
 	s.due = append(s.due, d)
 	return nil
+}
+
+// unchanged returns the condition that no write has replaced the held version.
+func (s *sweep) unchanged() ais.Condition {
+	e := s.held
+	c := ais.Condition{IfSize: new(e.Size), IfModifiedTime: e.ModifiedUnix / 1000}
+	switch {
+	case !e.DeleteMarker:
+		c.IfMatch = []ais.ETag{e.ETag}
+	case s.facts.Current: // it can be due within the second in which it was made
+		c.IfNewest = &ais.Newest{Version: e.Version, ModifiedUnix: e.ModifiedUnix}
+	}
+	return c
 }
 
 // ofPeer reports whether the held version came from s.peer, whose rules then expire it at both sites. Here it could
