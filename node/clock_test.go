@@ -18,17 +18,15 @@ func TestOneWrongClock(t *testing.T) {
 	const jump = 60 * 24 * time.Hour
 	var off atomic.Int64
 	off.Store(int64(jump))
-	home := openKeyNode(t, func(n *node, g *group) error {
+	home := openKeyNode(t, (*node).openAndServe, func(n *node) {
 		n.cfg.Secret = "a secret of the test"
 		n.wall = func() time.Time { return time.Now().Add(time.Duration(off.Load())) }
-		return n.openAndServe(g)
 	})
-	gateway := openKeyNode(t, func(n *node, g *group) error {
+	gateway := openKeyNode(t, (*node).openAndServe, func(n *node) {
 		n.cfg.Secret = home.cfg.Secret
 		n.cfg.Join = []string{home.cfg.Listen}
 		n.cfg.Roles = ais.RoleProxy
 		n.cfg.Mountpaths = nil
-		return n.openAndServe(g)
 	})
 	send := func(want int, line string, headers ...string) {
 		t.Helper()

@@ -34,9 +34,12 @@ type keyNode struct {
 	finishedJob string
 }
 
-func openKeyNode(t *testing.T, open func(*node, *group) error) *keyNode {
+func openKeyNode(t *testing.T, open func(*node, *group) error, adjust ...func(*node)) *keyNode {
 	s := discarded()
 	n := &node{cfg: testConfig(t, t.TempDir()), surroundings: s, log: s.Log, metrics: newRegistry("test"), group: newGroup(context.Background())}
+	for _, f := range adjust {
+		f(n)
+	}
 	client, err := api.NewClient(api.ClientOptions{Endpoint: "http://" + n.cfg.Listen, AccessKey: testKey, Secret: testSecret})
 	mustSucceed(t, err)
 	t.Cleanup(func() {
