@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/internal/testport"
 )
 
 // TestISCSIThroughABalancer uses libiscsi and QEMU against three nodes behind HAProxy.
@@ -49,6 +50,24 @@ func (c *iscsiCluster) checkAccessRules(t *testing.T) {
 			t.Errorf("discovery as %s: got %q; the device should be listed: %t", initiator, out, want)
 		}
 	}
+}
+
+func TestISCSIDiscoveryNamesTheAdvertisedPortal(t *testing.T) {
+	t.Parallel()
+	c := &iscsiCluster{fleet: &fleet{t: t, whole: t, ids: map[*node]string{}}, portal: "service.test:3260"}
+	port := testport.Take(t, 2)
+	own := fmt.Sprint("127.0.0.1:", port)
+	c.layOut("--iscsi-portal", own, "--iscsi-access", fmt.Sprint("127.0.0.1:", port+1), "--iscsi-advertise", c.portal).start()
+	c.know()
+	d := c.create(api.DeviceCreate{Name: "disk", Size: 1 << 20}) // checks its URL
+	discover := func(want string) {
+		if out := runISCSIProgram(t, "iscsi-ls", "iscsi://"+own); !strings.Contains(out, "Target:"+d.Target+" Portal:"+want+",1") {
+			t.Errorf("got %q, want the portal %s", out, want)
+		}
+	}
+	discover(c.portal)
+	c.set(map[string]string{"block.portal": "balancer.test:3260"})
+	discover("balancer.test:3260")
 }
 
 const ext4ImageSize = 96 << 20

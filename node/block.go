@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"strconv"
+	"strings"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/block"
@@ -45,6 +46,20 @@ func (c *Config) validateISCSI(host string, port int) error {
 			return ais.Errorf(ais.Invalid, "%s %q: give HOST:PORT, such as 0.0.0.0:3260", p.setting, *p.address)
 		}
 	}
+	return c.validateISCSIAdvertise()
+}
+
+func (c *Config) validateISCSIAdvertise() error {
+	if c.ISCSIAdvertise == "" {
+		return nil
+	}
+	if c.ISCSIPortal == "" {
+		return ais.Errorf(ais.Invalid, "iscsi-advertise: this node runs no portal; set iscsi-portal, or remove the setting")
+	}
+	host, port, err := splitAddress(c.ISCSIAdvertise)
+	if err != nil || port == 0 || host == "" || net.ParseIP(host).IsUnspecified() || strings.ContainsAny(host, " /,@=") {
+		return ais.Errorf(ais.Invalid, "iscsi-advertise %q: give HOST:PORT, such as iscsi.example.com:3260", c.ISCSIAdvertise)
+	}
 	return nil
 }
 
@@ -66,7 +81,7 @@ func (n *node) reserveISCSI(ctx context.Context) error {
 
 func (n *node) openBlock(g *group) {
 	n.block = block.New(block.Config{State: n.state, Network: n.network.ByID(), Epoch: n.epoch, Store: chunk.OnTarget(n.holds),
-		Key: n.keys.Key, Report: n.replica.Accuse, Log: n.log,
+		Key: n.keys.Key, Report: n.replica.Accuse, Log: n.log, Portal: n.cfg.ISCSIAdvertise,
 		TookOver: func(v ais.MapVersion) bool {
 			t, err := n.holds()
 			return err == nil && t.Map().Version() == v && t.AllReady()

@@ -13,6 +13,8 @@ func TestISCSIAddresses(t *testing.T) {
 		"iscsi-access=:3261":               " :3261",
 		"iscsi=true roles=target join=h:1": " 127.0.0.1:8085",
 		"iscsi-portal=:3260 roles=target join=h:1": "only a proxy",
+		"iscsi-advertise=service:3260":             "runs no portal",
+		"iscsi=true iscsi-advertise=:3260":         "give HOST:PORT",
 		"iscsi-access=3261":                        "give HOST:PORT",
 		"iscsi=true listen=:65531":                 "set --iscsi-access",
 	} {

@@ -37,6 +37,8 @@ type Config struct {
 	// they are Listen's host with port + 4 (on a proxy) and port + 5.
 	ISCSI                    bool
 	ISCSIPortal, ISCSIAccess string
+	// ISCSIAdvertise is the host:port at which initiators reach the portal, if that is not this node's own address.
+	ISCSIAdvertise string
 
 	// TLSCert and TLSKey are PEM files with the certificate of the public port and its key. Both "": plain HTTP.
 	TLSCert, TLSKey string

@@ -125,6 +125,8 @@ func directSettings() []Setting {
 			apply: trimmed(func(c *Config) *string { return &c.ISCSIPortal })},
 		{Name: "iscsi-access", Usage: "address at which this node serves the devices that it owns (default: none; with --iscsi the port of --listen + 5)",
 			apply: trimmed(func(c *Config) *string { return &c.ISCSIAccess })},
+		{Name: "iscsi-advertise", Usage: "HOST:PORT at which initiators reach this node's portal, such as a Kubernetes Service; block.portal overrides it",
+			apply: trimmed(func(c *Config) *string { return &c.ISCSIAdvertise })},
 		{Name: "zone", Usage: "failure domain of this node, such as a rack; replicas go to different zones",
 			apply: text(func(c *Config) *string { return &c.Zone })},
 		{Name: "cluster-secret", Usage: "secret that all nodes of the cluster share, at least 16 characters (default: the contents of DIR/secret)", Secret: true,

@@ -1,6 +1,7 @@
 package block
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -34,6 +35,8 @@ type Config struct {
 	// Report tells the primary about a target that does not answer. It must not block.
 	Report func(ais.NodeID)
 	Log    *slog.Logger
+	// Portal, if set, replaces the address of this node's portal in discovery and device URLs.
+	Portal string
 }
 
 // Listener is an open port with the address at which initiators reach it. The zero value is none.
@@ -67,7 +70,7 @@ func New(c Config) *Service {
 	s.metrics = newMetrics(s)
 	server := func(serves bool) *iscsi.Server {
 		return iscsi.NewServer(iscsi.Config{Directory: directory{s, serves}, Log: c.Log, Observer: s.metrics,
-			Portal: func() string { return c.State.View().Config().Get(control.BlockPortal).Text() }})
+			Portal: func() string { return cmp.Or(c.State.View().Config().Get(control.BlockPortal).Text(), c.Portal) }})
 	}
 	s.portal, s.access = server(false), server(true)
 	return s
@@ -91,7 +94,7 @@ func (s *Service) Run(ctx context.Context, portal, access Listener) error {
 	if access.Listener != nil {
 		running.Go(func() { errs[1] = s.access.Serve(ctx, access.Listener); stop() })
 	}
-	running.Go(func() { s.propose(ctx, portal.Advertised, access.Advertised) })
+	running.Go(func() { s.propose(ctx, cmp.Or(s.config.Portal, portal.Advertised), access.Advertised) })
 	s.follow(ctx)
 	s.surveys.Wait()
 	running.Wait()

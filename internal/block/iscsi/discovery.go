@@ -53,6 +53,7 @@ func (s *session) answerText(request pdu.Text) (answer pdu.Text) {
 }
 
 // discover lists the targets that the initiator's name may log in to: all of them, or the one that is named.
+// The protocol allows a target without an address, but libiscsi's iscsi-ls would not list it.
 func (s *session) discover(which string) (answer pdu.Text) {
 	config := s.server.config
 	address := s.conn.LocalAddr().String()

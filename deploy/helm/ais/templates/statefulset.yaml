@@ -86,6 +86,7 @@ spec:
             {{- if .Values.iscsi.enabled }}
             - {name: AIS_ISCSI_PORTAL, value: "0.0.0.0:3260"}
             - {name: AIS_ISCSI_ACCESS, value: "0.0.0.0:3261"}
+            - {name: AIS_ISCSI_ADVERTISE, value: "{{ include "ais.service" . }}:3260"}
             {{- end }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
