@@ -144,6 +144,12 @@ cluster: build ## test real clusters with kills, partitions, forged joins and ro
 cluster-long: build ## run the cluster tests with 100 kills of the primary, 50 nodes and a one-minute pause
 	AIS_LONG=1 go test -timeout 3h -count=1 -v -run '^TestCluster' ./integration
 
+.PHONY: kubernetes
+kubernetes: tools ## install, upgrade and drain the Helm chart under Kubernetes' own controllers; needs root, downloads 150 MB
+	command -v kube-apiserver || [ -x bin/_tools/kubernetes/bin/kube-apiserver ] || \
+		micromamba create -q -y -p "$(CURDIR)/bin/_tools/kubernetes" -c conda-forge kubernetes-server=1.34.3 kubernetes-client=1.34.3 etcd=3.4.16
+	PATH="$$PATH:$(CURDIR)/bin/_tools/kubernetes/bin" go test -tags kubernetes -timeout 30m -count=1 -v -run '^TestKubernetes' ./integration
+
 .PHONY: kill9
 kill9: ## kill a real node under load repeatedly, also while slots move between its disks
 	go test -timeout 15m -count=1 -v -run '^TestKill' ./integration

@@ -37,6 +37,8 @@ type Options struct {
 	MetricsToken string
 	// Connections bounds the open connections. 0: no limit.
 	Connections int
+	// Repaired is the further condition of /readyz?repaired. It is asked only while the node is ready. nil: there is none.
+	Repaired func() bool
 }
 
 // Server is the port. New starts nothing.
@@ -142,8 +144,18 @@ func (s *Server) healthz(w http.ResponseWriter, _ *http.Request) {
 	s.writeHealth(w, http.StatusOK, s.opt.Health())
 }
 
-func (s *Server) readyz(w http.ResponseWriter, _ *http.Request) {
+// readiness is the node's health under the conditions that a request for /readyz names.
+func (s *Server) readiness(r *http.Request) Health {
 	h := s.opt.Health()
+	if h.Ready && r.URL.Query().Has("repaired") && s.opt.Repaired != nil && !s.opt.Repaired() {
+		h.Ready = false
+		h.Problems = append(h.Problems, "the cluster has not been fully repaired since this node joined or returned")
+	}
+	return h
+}
+
+func (s *Server) readyz(w http.ResponseWriter, r *http.Request) {
+	h := s.readiness(r)
 	status := http.StatusOK
 	if !h.Ready {
 		w.Header().Set("Retry-After", "1")

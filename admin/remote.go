@@ -22,7 +22,7 @@ func (s *Server) hasMetricsToken(r *http.Request) bool {
 func (s *Server) serveUnauthorized(w http.ResponseWriter, r *http.Request, refusal error) {
 	read := r.Method == http.MethodGet || r.Method == http.MethodHead
 	switch {
-	case read && r.URL.Path == "/readyz" && !s.opt.Health().Ready:
+	case read && r.URL.Path == "/readyz" && !s.readiness(r).Ready:
 		w.Header().Set("Retry-After", "1")
 		http.Error(w, "not ready", http.StatusServiceUnavailable)
 	case read && (r.URL.Path == "/readyz" || r.URL.Path == "/healthz"):

@@ -45,3 +45,17 @@ func TestMetricsTokenOpensOnlyMetrics(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheStricterProbeWaitsForRepair(t *testing.T) {
+	for _, repaired := range []bool{false, true} {
+		s := testServer(Health{Ready: true}, refuse)
+		s.opt.Repaired = func() bool { return repaired }
+		for _, from := range []string{elsewhere, "127.0.0.1:9"} {
+			for path, want := range map[string]bool{"/readyz": true, "/readyz?repaired": repaired} {
+				if w := get(s, path, from, "localhost:8083"); (w.Code == 200) != want {
+					t.Errorf("%s from %s, repaired %t: got %d", path, from, repaired, w.Code)
+				}
+			}
+		}
+	}
+}

@@ -33,10 +33,11 @@ type manifest struct {
 	Metadata struct{ Name, Namespace string }
 	Data     map[string]string
 	Spec     struct {
-		ClusterIP           string `yaml:"clusterIP"`
-		PublishNotReady     bool   `yaml:"publishNotReadyAddresses"`
-		ServiceName         string `yaml:"serviceName"`
-		PodManagementPolicy string `yaml:"podManagementPolicy"`
+		ClusterIP           string                `yaml:"clusterIP"`
+		PublishNotReady     bool                  `yaml:"publishNotReadyAddresses"`
+		ServiceName         string                `yaml:"serviceName"`
+		PodManagementPolicy string                `yaml:"podManagementPolicy"`
+		Strategy            struct{ Type string } `yaml:"updateStrategy"`
 		Replicas            int
 		Template            struct{ Spec podSpec }
 		Claims              []struct{ Metadata struct{ Name string } } `yaml:"volumeClaimTemplates"`
@@ -44,11 +45,13 @@ type manifest struct {
 }
 
 type podSpec struct {
+	Account  string `yaml:"serviceAccountName"`
 	Security struct {
 		User    int `yaml:"runAsUser"`
 		FSGroup int `yaml:"fsGroup"`
 	} `yaml:"securityContext"`
 	Containers []struct {
+		Name, Image   string
 		Command, Args []string
 		Env           []struct {
 			Name, Value string
@@ -271,6 +274,33 @@ func TestDeployHelmValues(t *testing.T) {
 			t.Errorf("%s: got %v, %s; want an error with %q", values, err, out, want)
 		}
 	}
+}
+
+// 'make kubernetes' tests what the controllers make of these objects.
+func TestDeployHelmLeavesRestartsToTheRollout(t *testing.T) {
+	t.Parallel()
+	for strategy, want := range map[string]bool{"RollingUpdate": true, "OnDelete": false} {
+		objects := renderChart(t, "--set=auth.existingSecret=mine,updateStrategy="+strategy)
+		if _, got := objects["Deployment/store-ais-rollout"]; got != want {
+			t.Errorf("%s: the rollout runs: %t, want %t", strategy, got, want)
+		}
+		set := objects["StatefulSet/store-ais"].Spec
+		node := set.Template.Spec.Containers[0]
+		if set.Strategy.Type != "OnDelete" || node.Readiness.Get.Path != "/readyz?repaired" {
+			t.Errorf("%s: with %s and %s, Kubernetes can stop a second pod", strategy, set.Strategy.Type, node.Readiness.Get.Path)
+		}
+	}
+}
+
+func TestDeployHelmAdvertisesItsServiceToInitiators(t *testing.T) {
+	t.Parallel()
+	set := renderChart(t, "--set=auth.existingSecret=mine,iscsi.enabled=true")["StatefulSet/store-ais"]
+	for _, e := range set.Spec.Template.Spec.Containers[0].Env {
+		if e.Name == "AIS_ISCSI_ADVERTISE" && e.Value == "store-ais.storage.svc.cluster.local:3260" {
+			return
+		}
+	}
+	t.Error("discovery would name a pod")
 }
 
 // selfSigned returns a certificate for the names, and its key, in PEM.

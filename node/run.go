@@ -123,7 +123,7 @@ func runOnce(ctx context.Context, cfg Config, s Surroundings) (err error) {
 	// once, and may go to another node.
 	g := newGroup(ctx)
 	adminServer := admin.New(admin.Options{Connections: budget.Process().Network(0).Admin,
-		Metrics: n.metrics, Health: n.health.Report, Gate: n.doors.AdmitRoot, MetricsToken: cfg.MetricsToken, Log: n.log})
+		Metrics: n.metrics, Health: n.health.Report, Repaired: n.health.Repaired, Gate: n.doors.AdmitRoot, MetricsToken: cfg.MetricsToken, Log: n.log})
 	g.start("admin port", lastPhase, func(ctx context.Context) error { return adminServer.Run(ctx, adminPort) })
 	if err := n.openAndServe(g); err != nil {
 		g.fail(err)

@@ -73,9 +73,10 @@ nodeSelector: {}
 tolerations: []
 podAnnotations: {}
 
-# With OnDelete, you restart the pods yourself and can wait for the rebalance after each.
+# With RollingUpdate, a Deployment replaces outdated pods one at a time, each when its node may stop. It needs a Role.
+# With OnDelete, you delete them yourself, each after 'ais cluster ok-to-stop'.
 updateStrategy: RollingUpdate
-# How long a rolling update waits after a pod is ready, so that it can catch up on the writes that it missed.
+# How long a pod must have been ready before a rolling update stops the next.
 minReadySeconds: 60
 # Must exceed limits.drain_timeout (30 s by default) plus the time to close the disks.
 terminationGracePeriodSeconds: 120

@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/admin"
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/internal/cluster/nodestate"
+	"github.com/ais/ais/internal/redundancy/tolerance"
 	"github.com/ais/ais/target"
 )
 
@@ -20,6 +21,7 @@ type Health struct {
 	id, waiting atomic.Value // strings
 	parts       atomic.Pointer[Parts]
 	ready       atomic.Bool
+	catchUp     catchUp
 }
 
 // Parts are what the readiness of a running node depends on.
@@ -29,6 +31,7 @@ type Parts struct {
 	Target     *target.Target // nil on a node that is no target
 	Local      func() error   // fails while the target takes no requests
 	Redundancy api.Redundancy
+	Safety     api.Safety
 	Reachable  func() bool // whether any target is alive
 }
 
@@ -77,6 +80,14 @@ func (h *Health) Report() admin.Health {
 		out.Ready = false
 	}
 	return out
+}
+
+// Repaired implements admin.Options.Repaired. The survey may outlast the probe that began it; the next one gets its result.
+func (h *Health) Repaired() bool {
+	p := h.parts.Load()
+	return h.catchUp.done(p.State.Map(), p.State.Self(), func() bool {
+		return p.Safety.Impact(p.Stopping, tolerance.Removal{}).Repaired()
+	})
 }
 
 // unready says why load balancers should send new requests elsewhere, although the node may still serve.

@@ -11,8 +11,9 @@ spec:
   # No pod is ready without a quorum, so the pods must start together.
   podManagementPolicy: Parallel
   minReadySeconds: {{ .Values.minReadySeconds }}
+  # With Parallel, a RollingUpdate would delete a pod while another is down. See rollout.yaml.
   updateStrategy:
-    type: {{ .Values.updateStrategy }}
+    type: OnDelete
   selector:
     matchLabels: {{- include "ais.selector" . | nindent 6 }}
   template:
@@ -107,8 +108,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          # A pod that has returned uses the disruption budget until its data is restored.
           readinessProbe:
-            httpGet: {path: /readyz, port: admin}
+            httpGet: {path: "/readyz?repaired", port: admin}
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 3

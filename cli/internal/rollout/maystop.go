@@ -1,0 +1,57 @@
+package rollout
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/api/client"
+)
+
+// Cluster is the part of the REST client that MayStop uses.
+type Cluster interface {
+	Cluster(context.Context) (*client.Cluster, error)
+	OKToStop(context.Context, client.StopQuery) (*client.StopCheck, error)
+}
+
+// MayStop returns why the node in a pod must keep running, or nil.
+func MayStop(ctx context.Context, c Cluster, pod string) error {
+	status, err := c.Cluster(ctx)
+	if err != nil {
+		return err
+	}
+	var query client.StopQuery
+	for _, n := range status.Nodes {
+		if strings.HasPrefix(n.Addresses.Cluster, pod+".") {
+			query.Nodes = append(query.Nodes, n.ID)
+		}
+	}
+	if len(query.Nodes) == 0 {
+		return nil // it has not joined, or has left
+	}
+	check, err := c.OKToStop(ctx, query)
+	switch {
+	case ais.IsKind(err, ais.NotFound): // releases up to 0.3.0 lack the route
+		return healthy(status)
+	case err != nil:
+		return err
+	case check.OK:
+		return nil
+	case check.Verdict == client.VerdictUnsafe && check.Repair != nil && check.Repair.Done:
+		// If a healthy cluster cannot spare the node, as with one copy or one voter, waiting does not help.
+		return healthy(status)
+	}
+	return errors.New(strings.Join(check.Reasons, "; "))
+}
+
+func healthy(status *client.Cluster) error {
+	if status.State != "ok" {
+		return fmt.Errorf("the cluster is %s: %s", status.State, strings.Join(status.Notes, "; "))
+	}
+	if status.Map.Settled != status.Map.Version {
+		return errors.New("a rebalance has not finished")
+	}
+	return nil
+}
