@@ -171,7 +171,7 @@ func TestClusterIsRestoredFromAnExportAndTheCurrentSecret(t *testing.T) {
 	v.awaitReadable(n)
 }
 
-// A release leaves each root key under the secret of its time, and a node that joins later cannot open them.
+// A release before 0.3.0 leaves each root key under the secret of its time, and a node that joins later cannot open them.
 func TestCompatSecretChangedByARelease(t *testing.T) {
 	t.Parallel()
 	forEachRelease(t, func(t *testing.T, source string) {
@@ -191,7 +191,9 @@ func TestCompatSecretChangedByARelease(t *testing.T) {
 		joined.stop()
 		joined.bin = program
 		joined.start()
-		v.awaitKeys(joined, api.StateDegraded, "node "+v.id(joined)+" cannot open encryption root key 1, encryption root key 2")
+		if commandLevel(t, source) < levelOfRelease3 {
+			v.awaitKeys(joined, api.StateDegraded, "node "+v.id(joined)+" cannot open encryption root key 1, encryption root key 2")
+		}
 
 		old.stop()
 		old.bin = program

@@ -50,7 +50,17 @@ func (d *releaseData) storeDevices() *compatDevices {
 	b.content[clone] = slices.Clone(b.content[b.ready("vm").Snapshots[0].Target])
 	b.write(n, clone, 512, 4096)
 	d.snapshot("GET /v1/devices/clone", compatInitiator)
+	if d.level >= levelOfRelease3 {
+		b.rollBack(n)
+	}
 	return b
+}
+
+// rollBack returns the device to its first snapshot, and overwrites a part of a chunk that has changed since.
+func (b *compatDevices) rollBack(n *node) {
+	b.configure("POST /v1/devices/vm/snapshots/snapshot-0/rollback?force=true", "")
+	b.content[b.device] = slices.Clone(b.content[b.ready("vm").Snapshots[0].Target])
+	b.write(n, b.device, 60<<10, 512)
 }
 
 func (b *compatDevices) ready(name string) (device api.Device) {

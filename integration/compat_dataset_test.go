@@ -27,25 +27,28 @@ type releaseData struct {
 	checks      []compatCheck
 	packed      []compatCheck // reads of the erasure-coded objects
 	packedBytes int64
+	striped     []compatCheck   // reads of the objects that were erasure-coded on arrival
 	uploads     []*compatUpload // left open by the release
 
+	level    int                  // the features up to this command level are stored
 	oldIndex bool                 // the release wrote an older index format
 	usage    map[string]api.Usage // by bucket, the figures that its listings do not show
 	portals  map[*node]string
-	features []compatFeature // none for a release below featureLevel
+	features []compatFeature // none for release 0.1.0
 }
 
 // storeReleaseData builds a release, starts three nodes of it and fills them.
 func storeReleaseData(t *testing.T, source string) *releaseData {
 	index := func(source string) int { return sourceConstant(t, source, "volume/index.go", "indexVersion") }
-	d := storeDataset(t, buildSource(t, source), sourceConstant(t, source, "control/level.go", "Level") >= featureLevel)
+	d := storeDataset(t, buildSource(t, source), commandLevel(t, source))
 	d.oldIndex = index(source) < index(workingTree)
 	return d
 }
 
 // storeDataset starts three nodes of a program and fills them. The checks of the features expect unchanged policies.
-func storeDataset(t *testing.T, bin string, hasFeatures bool) *releaseData {
-	d := &releaseData{t: t, usage: map[string]api.Usage{}, portals: map[*node]string{}}
+func storeDataset(t *testing.T, bin string, level int) *releaseData {
+	hasFeatures := level >= levelOfRelease2
+	d := &releaseData{t: t, level: level, usage: map[string]api.Usage{}, portals: map[*node]string{}}
 	d.fleet = startFleetOf(t, bin, 3, func(n *node) {
 		if hasFeatures {
 			d.serveISCSI(n)
@@ -98,7 +101,7 @@ func (d *releaseData) put(path string, size int64, headers ...string) (value, re
 func (d *releaseData) putVersion(path string, headers ...string) (value, string) {
 	d.t.Helper()
 	v, r := d.put(path, 30_000, headers...)
-	path += "?versionId=" + url.QueryEscape(r.header.Get("X-Amz-Version-Id"))
+	path += versionQuery(r)
 	d.expect(compatCall("GET "+path, "").wantContent(v))
 	return v, path
 }
@@ -112,7 +115,7 @@ func (d *releaseData) snapshot(line, mentions string, headers ...string) {
 		d.t.Fatalf("%s: got %v, error %v, want %q in it", line, released, err, mentions)
 	}
 	// These fields describe the running cluster and not what is stored. verifyFeatures checks usage and tolerance.
-	for prefix, fields := range map[string]string{"GET /v1/buckets/": "tolerance|usage", "GET /v1/devices/": "used|owner|url|sessions"} {
+	for prefix, fields := range map[string]string{"GET /v1/buckets/": "tolerance|usage|cache", "GET /v1/devices/": "used|owner|url|sessions"} {
 		if measured := regexp.MustCompile(`^\$\.(` + fields + `)\b`); strings.HasPrefix(line, prefix) {
 			maps.DeleteFunc(released, func(fact string, _ bool) bool { return measured.MatchString(fact) })
 		}

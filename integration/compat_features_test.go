@@ -8,12 +8,20 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"testing"
 
 	"github.com/ais/ais/api"
 )
 
-// featureLevel is the command level of the first release that has all the features below.
-const featureLevel = 5
+// The command levels of the releases tell which features they have.
+const (
+	levelOfRelease2 = 5  // 0.2.0
+	levelOfRelease3 = 11 // 0.3.0
+)
+
+func commandLevel(t testing.TB, source string) int {
+	return sourceConstant(t, source, "control/level.go", "Level")
+}
 
 // compatFeature is stored state that must also keep working. Its checks in releaseData only read it.
 type compatFeature interface {
@@ -25,11 +33,21 @@ type compatFeature interface {
 
 func (d *releaseData) storeFeatures(bin string) {
 	far := startFleetOf(d.t, bin, 1).nodes[0]
-	d.configure("POST /v1/remotes", fmt.Sprintf(`{"name": "far", "url": %q, "access_key": %q, "secret_key": %q}`, far.url(), rootKey, rootSecret))
+	d.configure("POST /v1/remotes", compatRemote("far", far))
 	d.storeQuotas()
 	d.storeExternalArchive()
 	d.features = []compatFeature{d.storeFeed(far), d.storeArchive(far), d.storeDevices()}
+	if d.level >= levelOfRelease3 {
+		d.storeRoles()
+		d.storeStriped()
+		d.features = append(d.features, d.storeSharedExtents(), d.storeCache(far), d.storeSessions(), d.storeSites(far))
+	}
 	d.snapshot("GET /v1/remotes", far.url())
+}
+
+// compatRemote defines a node as a remote.
+func compatRemote(name string, n *node) string {
+	return fmt.Sprintf(`{"name": %q, "url": %q, "access_key": %q, "secret_key": %q}`, name, n.url(), rootKey, rootSecret)
 }
 
 // useFeatures works with every feature through a node.

@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/minio/minio-go/v7/pkg/credentials"
+
 	"github.com/ais/ais/internal/program/flow"
 )
 
@@ -24,6 +26,7 @@ type compatRequest struct {
 	body      string
 	headers   []string // name, value, name, value
 	accessKey string   // "" for root
+	secret    string
 }
 
 func compatCall(line, body string, headers ...string) compatRequest {
@@ -32,7 +35,16 @@ func compatCall(line, body string, headers ...string) compatRequest {
 
 // as signs the request with a user's access key.
 func (q compatRequest) as(accessKey string) compatRequest {
-	q.accessKey = accessKey
+	return q.with(credentials.Value{AccessKeyID: accessKey, SecretAccessKey: compatSecret(accessKey)})
+}
+
+// with signs the request with credentials that the cluster has generated.
+func (q compatRequest) with(v credentials.Value) compatRequest {
+	q.accessKey = v.AccessKeyID
+	q.secret = v.SecretAccessKey
+	if v.SessionToken != "" {
+		q.headers = append([]string{"X-Amz-Security-Token", v.SessionToken}, q.headers...)
+	}
 	return q
 }
 
@@ -65,7 +77,7 @@ func (q compatRequest) send(ctx context.Context, clients ...*raw) (r reply, retr
 	for ; ; retries++ {
 		c := *clients[retries%len(clients)]
 		if q.accessKey != "" {
-			c.key, c.secret = q.accessKey, compatSecret(q.accessKey)
+			c.key, c.secret = q.accessKey, q.secret
 		}
 		if r, err = c.do(ctx, k); err == nil && r.status != http.StatusServiceUnavailable {
 			return r, retries, nil

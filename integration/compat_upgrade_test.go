@@ -54,6 +54,9 @@ func TestCompatOfflineUpgrade(t *testing.T) {
 	forEachRelease(t, func(t *testing.T, source string) {
 		d := storeReleaseData(t, source)
 		f := d.fleet
+		if d.level >= levelOfRelease3 {
+			d.putStriped("/striped/last") // the release does not flush its index for this, so recovery must read the shards
+		}
 		for _, n := range f.nodes {
 			n.kill()
 			n.bin = program
@@ -97,7 +100,7 @@ func (d *releaseData) finishOpenUploads() {
 // verify runs all checks through every node, then a deep audit.
 func (d *releaseData) verify(stage string) {
 	d.t.Helper()
-	f, checks := d.fleet, slices.Clone(d.checks)
+	f, checks := d.fleet, slices.Concat(d.checks, d.striped)
 	for _, u := range d.uploads {
 		checks = append(checks,
 			compatCall("GET "+u.path+u.query, "", u.headers...).wantStatus("200"),
@@ -114,7 +117,7 @@ func (d *releaseData) verify(stage string) {
 	f.audited(compatWait, f.nodes[0], true)
 }
 
-// verifyFeatures checks, through every node, what a release of featureLevel has added.
+// verifyFeatures checks, through every node, what the releases after 0.1.0 have added.
 func (d *releaseData) verifyFeatures() {
 	d.t.Helper()
 	if len(d.features) == 0 {
@@ -177,6 +180,7 @@ func (d *releaseData) verifyParity() {
 	for _, n := range f.nodes {
 		n.stop()
 		reconstructed := d.readPacked(f.others(n)[0], "ais_coded_reads_rebuilt_total")
+		d.runChecks(f.others(n)[0], d.striped)
 		n.start()
 		f.agree(compatWait)
 		f.awaitSettled(compatWait)

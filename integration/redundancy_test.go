@@ -100,7 +100,7 @@ func awaitValues(t testing.TB, n *node, bucket string, all []value) {
 // TestPolicyChangesKeepObjects takes versions, locks, encrypted objects and open uploads through every kind of change.
 func TestPolicyChangesKeepObjects(t *testing.T) {
 	t.Parallel()
-	d := storeDataset(t, program, false)
+	d := storeDataset(t, program, 0)
 	f, n := d.fleet, d.fleet.nodes[0]
 	var page api.BucketPage
 	if err := d.client.rest(t.Context(), http.MethodGet, "/v1/buckets", nil, &page); err != nil {

@@ -25,6 +25,9 @@ func (d *releaseData) verifyUsageAndTags() {
 			return err
 		}
 		for _, b := range buckets.Buckets {
+			if b.Backend != "" { // its listing is that of the backend
+				continue
+			}
 			listed, err := d.client.tryList(ctx, b.Name, true, 1000)
 			if err != nil {
 				return err
@@ -78,6 +81,9 @@ func (d *releaseData) verifyFeeds() {
 	var buckets api.BucketPage
 	importOK(d.t, json.Unmarshal(d.client.want(d.t, 200, "", "GET /v1/buckets").body, &buckets))
 	for _, b := range buckets.Buckets {
+		if b.Backend != "" { // it can have no feed
+			continue
+		}
 		f := followFeed(d.t, d.client, b.Name)
 		f.wantEqualToListing()
 	}
