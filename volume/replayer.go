@@ -1,0 +1,163 @@
+package volume
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/volume/format"
+)
+
+// replayer applies scanned records in batches.
+type replayer struct {
+	s     *Store
+	b     *batch
+	tails []tail
+	n     int
+}
+
+// systems applies system records: first limits, which say how much of a volume counts, then all that
+// lie within their own volume's limit.
+func (r *replayer) systems(l []found) error {
+	limits := make(map[ais.VolumeID]int64)
+	for i := range l {
+		y, err := format.DecodeSystem(l[i].payload)
+		if err != nil {
+			return err
+		}
+		if y.Kind == format.SystemLimit {
+			limits[y.Volume] = int64(y.Offset)
+		}
+	}
+	for i := range r.tails {
+		t := &r.tails[i]
+		if limit, ok := limits[t.f.id]; ok {
+			if limit > t.f.size {
+				s := r.s
+				s.event(Event{Kind: EventDamage, Volume: t.f.id, Offset: t.f.size, Bytes: limit - t.f.size,
+					Err: fmt.Errorf("the file ends at %d, but had records up to %d", t.f.size, limit)})
+			}
+			t.to = min(t.to, limit)
+			t.f.row.Limit = limit
+			t.f.cutAt(limit)
+		}
+	}
+	// Lists of places come last: what they name is judged by all that is known of floors, and of shards that were let go.
+	var lists []*found
+	for i := range l {
+		x := &l[i]
+		if x.file.row.Limit > 0 && x.at.To > x.file.row.Limit {
+			continue
+		}
+		if y, err := format.DecodeSystem(x.payload); err == nil && y.Kind == format.SystemPlaces {
+			lists = append(lists, x)
+			continue
+		}
+		if err := r.apply(x.file, x); err != nil {
+			return err
+		}
+	}
+	slices.SortStableFunc(lists, listOrder)
+	for _, x := range lists {
+		if err := r.apply(x.file, x); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// cutAt forgets what lies behind a limit.
+func (f *file) cutAt(limit int64) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	n := 0
+	for n < len(f.mu.outstanding) && f.mu.outstanding[n].To <= limit {
+		n++
+	}
+	f.mu.outstanding = f.mu.outstanding[:n]
+	f.row.End = min(f.row.End, max(limit, format.HeaderSize))
+}
+
+// run applies the records of the types that `of` accepts, in all tails.
+func (r *replayer) run(ctx context.Context, of func(format.Type) bool) error {
+	for i := range r.tails {
+		t := &r.tails[i]
+		_, err := t.f.scan(t.from, t.to, t.payloads, func(x *found) error {
+			if !of(x.rec.Type) || !r.s.rebuilding && t.f.covered(x.at) {
+				return nil
+			}
+			if err := ctx.Err(); err != nil {
+				return ais.Errorf(ais.Canceled, "recovery: %w", err)
+			}
+			return r.apply(t.f, x)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// covered reports whether a scanned record is indexed already.
+func (f *file) covered(at span) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for lo, hi := 0, len(f.mu.outstanding); ; {
+		if lo >= hi {
+			return true // before the first outstanding one
+		}
+		m := (lo + hi) / 2
+		switch t := &f.mu.outstanding[m]; {
+		case t.From == at.From:
+			return t.done
+		case t.From < at.From:
+			lo = m + 1
+		default:
+			hi = m
+		}
+	}
+}
+
+// apply applies one record, unless its slot was given up after it came.
+func (r *replayer) apply(f *file, x *found) error {
+	s, rec := r.s, &x.rec
+	if !s.rebuilding {
+		f.indexed(x.at)
+	}
+	r.b.touch(f)
+	if rec.Type == format.TypeFooter {
+		f.row.Footer = x.at.To - x.at.From
+	}
+	if rec.Type == format.TypeFooter || s.dead(rec) {
+		return nil
+	}
+	m, err := format.DecodeMeta(rec.Meta)
+	if err != nil {
+		return fmt.Errorf("volume %s: metadata of record at %d: %w", f.id, x.at.From, err)
+	}
+	var writes []writeOf
+	if rec.Type == format.TypeCommit {
+		parts, err := format.DecodeCommit(x.payload)
+		if err != nil {
+			return fmt.Errorf("volume %s: commit at %d: %w", f.id, x.at.From, err)
+		}
+		writes = writesOfParts(parts)
+	}
+	p := place{Volume: f.id, Off: x.at.From, Size: x.at.To - x.at.From, HeadLen: rec.HeadLen()}
+	if x.torn && rec.Flags&format.FlagUploadCompleted != 0 {
+		err = r.b.ignoreCompletion(rec, &m, s.copiesOf(rec))
+	} else {
+		err = r.b.apply(rec, &m, x.payload, p, s.copiesOf(rec), writes)
+	}
+	if err != nil {
+		return err
+	}
+	if r.n++; r.n%replayBatch == 0 {
+		if err := r.b.commit(); err != nil {
+			return s.indexError(err)
+		}
+		r.b.reset()
+	}
+	return nil
+}
