@@ -36,6 +36,11 @@ func (n *Node) shards() (all uint32) {
 
 func (n *Node) has(shard int) bool { return n.shards()>>shard&1 != 0 }
 
+// keeps reports whether a shard is on a disk that stays.
+func (n *Node) keeps(shard int) bool {
+	return slices.ContainsFunc(n.Disks, func(d Disk) bool { return !d.Leaving && d.has(shard) })
+}
+
 func (n *Node) full() bool {
 	return !n.Older && !slices.ContainsFunc(n.Disks, func(d Disk) bool { return !d.Leaving && d.Room != Full })
 }
@@ -98,6 +103,9 @@ func Place(m *cmap.Map, set ais.SetID, nodes []Node) Plan {
 				p.relieve(id, by)
 			}
 		}
+		for shard := range p.Holders {
+			p.evacuate(shard)
+		}
 	}
 	if p.Cramped {
 		p.keepIfSafer()
@@ -130,11 +138,38 @@ func (p *placer) relieve(id ais.NodeID, by measure) {
 	shard, before := p.surplus(from), ofHolders(p.m, p.set, p.Holders)
 	var found *offer
 	for i := range p.nodes {
-		if o := p.offer(&p.nodes[i], shard, by); o != nil && (found == nil || o.compare(found) < 0) {
+		if !p.hasSpare(&p.nodes[i], shard, by) {
+			continue
+		}
+		if o := p.offer(&p.nodes[i], shard); o != nil && (found == nil || o.compare(found) < 0) {
 			found = o
 		}
 	}
-	if found != nil && (!found.below(before) || by.room == Tight && !from.has(shard) && from.full()) {
+	if found != nil && (!found.below(before) || by.room == Tight && !from.keeps(shard) && from.full()) {
+		p.Holders[shard] = found.node
+	}
+}
+
+// evacuate finds another node for a shard that its holder cannot store, even if it has to share a disk there. The shard
+// would otherwise stay lost, or keep its disk from being drained.
+func (p *placer) evacuate(shard int) {
+	from := p.node(p.Holders[shard])
+	if from == nil || from.keeps(shard) || !from.full() {
+		return
+	}
+	var found *offer
+	for i := range p.nodes {
+		to := &p.nodes[i]
+		o := p.offer(to, shard)
+		if o != nil && to.keeps(shard) {
+			found = o
+			break
+		}
+		if o != nil && !to.full() && (found == nil || o.compare(found) < 0) {
+			found = o
+		}
+	}
+	if found != nil {
 		p.Holders[shard] = found.node
 	}
 }
@@ -147,7 +182,7 @@ func (p *placer) surplus(from *Node) (shard int) {
 			continue
 		}
 		rank := 0
-		if !from.has(i) {
+		if !from.keeps(i) {
 			rank = 2
 		}
 		if slices.ContainsFunc(p.nodes, func(n Node) bool { return n.ID != id && n.has(i) }) {
@@ -172,15 +207,23 @@ func (o *offer) compare(other *offer) int {
 	return cmp.Or(other.Tolerance.compare(o.Tolerance), cmp.Compare(o.lacks, other.lacks), cmp.Compare(o.held, other.held), cmp.Compare(o.draw, other.draw))
 }
 
-func (p *placer) offer(to *Node, shard int, by measure) *offer {
+// hasSpare reports whether a node could keep one more shard apart from its others.
+func (p *placer) hasSpare(to *Node, shard int, by measure) bool {
+	holders := slices.Clone(p.Holders)
+	holders[shard] = to.ID
+	return p.assigned(to.ID) < to.capacity(by, holders)
+}
+
+func (p *placer) offer(to *Node, shard int) *offer {
 	n, known := p.m.Node(to.ID)
 	if !known || !n.Member() || n.State != cmap.Alive && !to.has(shard) {
 		return nil
 	}
-	holders := slices.Clone(p.Holders)
-	if holders[shard] = to.ID; to.ID == p.Holders[shard] || p.assigned(to.ID) >= to.capacity(by, holders) {
+	if to.ID == p.Holders[shard] {
 		return nil
 	}
+	holders := slices.Clone(p.Holders)
+	holders[shard] = to.ID
 	high, low := bits.Mul64(uint64(p.set.Volume(shard))^0x9e3779b97f4a7c15, uint64(to.ID)*0xbf58476d1ce4e5b9|1)
 	o := &offer{Tolerance: ofHolders(p.m, p.set, holders), node: to.ID, held: p.assigned(to.ID), draw: high ^ low}
 	if !to.has(shard) {
@@ -224,7 +267,7 @@ func (p *placer) current() []Location {
 func (p *placer) outcome() []Location {
 	shards, holders := p.current(), slices.Clone(p.Holders)
 	for i, id := range holders {
-		if n := p.node(id); n != nil && n.full() && !n.has(i) {
+		if n := p.node(id); n != nil && n.full() && !n.keeps(i) {
 			holders[i] = shards[i].Node
 		}
 	}

@@ -186,3 +186,32 @@ func TestDisksFillInProportion(t *testing.T) {
 		}
 	}
 }
+
+func TestShardsLeaveANodeWithoutRoomAndReturn(t *testing.T) {
+	for seed := range uint64(40) {
+		rng := rand.New(rand.NewPCG(seed, 0))
+		parity := 1 + int(seed%2)
+		set := ais.MakeSetID(rng.Uint64(), 2*parity, parity)
+		m, nodes := cluster(t, 1, 2, 2, 2)
+		maintain := func() Tolerance {
+			for steps := 0; step(t, rng, m, set, nodes); steps++ {
+				if steps > 30 {
+					t.Fatalf("seed %d: shards keep moving:%s", seed, show(nodes))
+				}
+			}
+			return tolerance(m, set, nodes)
+		}
+		want := maintain()
+		disks := nodes[0].Disks
+		disks[0].Leaving = true
+		disks[1].Room = Full
+		maintain()
+		if disks[0].Shards != 0 {
+			t.Fatalf("seed %d: the first disk is not drained:%s", seed, show(nodes))
+		}
+		disks[0].Leaving = false
+		if got := maintain(); got != want {
+			t.Errorf("seed %d: with a new disk the tolerance is %+v, want %+v:%s", seed, got, want, show(nodes))
+		}
+	}
+}
