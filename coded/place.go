@@ -3,6 +3,7 @@ package coded
 import (
 	"cmp"
 	"context"
+	"math/bits"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -17,8 +18,9 @@ import (
 type whereabouts struct {
 	version ais.MapVersion
 	nodes   []ais.NodeID
-	asked   time.Time // zero: nobody was
-	absent  uint32    // shards that nobody had then, a bit for each
+	asked   time.Time    // zero: nobody was
+	absent  uint32       // shards that nobody had then, a bit for each
+	running []ais.NodeID // nodes that are down or out, and have answered all the same
 }
 
 // lacks reports whether nobody had a shard just now, so that nobody is asked again.
@@ -29,6 +31,8 @@ func (w *whereabouts) lacks(shard int) bool {
 const (
 	knownMost  = 1 << 16         // sets whose whereabouts are remembered; with one more, all are forgotten
 	askedAgain = 2 * time.Second // after it, everybody is asked again for a shard that nobody had
+
+	absentPatience = time.Second // for a node that is down or out
 )
 
 // whereOf is where the shards of a set are thought to lie; 0 where the map has no members.
@@ -104,9 +108,41 @@ func (s *Sets) find(ctx context.Context, set ais.SetID, w *whereabouts) {
 			found.nodes[i] = at[0]
 		}
 	}
+	_, parity, _ := set.Shape()
+	if bits.OnesCount32(found.absent) > parity {
+		s.findOnAbsent(ctx, m, set, found)
+	}
 	if ctx.Err() == nil {
 		s.remember(set, found)
 	}
+}
+
+// findOnAbsent adds the shards of targets that are down or out. One that cannot store is down, and can still be read.
+// Shards never change, so that needs no lease.
+func (s *Sets) findOnAbsent(ctx context.Context, m *cmap.Map, set ais.SetID, found *whereabouts) {
+	ctx, cancel := context.WithTimeout(ctx, absentPatience)
+	defer cancel()
+	absent := slices.DeleteFunc(m.Targets(), func(n *cmap.Node) bool { return n.State != cmap.Down && n.State != cmap.Out })
+	_, parity, _ := set.Shape()
+	var mu sync.Mutex
+	parallel.All(asksAtOnce, absent, func(_ int, n *cmap.Node) {
+		answer, err := s.have(ctx, n.ID, []ais.SetID{set})
+		if err != nil {
+			return
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		found.running = append(found.running, n.ID)
+		for i := range found.nodes {
+			if found.absent>>i&1 != 0 && answer[0].isWhole(i) {
+				found.nodes[i] = n.ID
+				found.absent &^= 1 << i
+			}
+		}
+		if bits.OnesCount32(found.absent) <= parity {
+			cancel() // the others may be dead
+		}
+	})
 }
 
 // survey is what the targets of a map have of some sets.

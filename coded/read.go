@@ -124,7 +124,10 @@ func (s *Sets) fetch(ctx context.Context, q span, rawInto room) ([]byte, error) 
 }
 
 func (s *Sets) fetchFrom(ctx context.Context, at ais.NodeID, q span, rawInto room) ([]byte, error) {
-	if n, ok := s.opt.Map().Node(at); at != s.opt.Self && (!ok || n.Still() && n.State != cmap.Decommission) {
+	set, _ := q.volume.Shard()
+	n, ok := s.opt.Map().Node(at)
+	away := !ok || n.Still() && n.State != cmap.Decommission
+	if away && at != s.opt.Self && !slices.Contains(s.whereOf(set).running, at) {
 		return nil, ais.NounErrorf(ais.Unavailable, ais.NounNode, "node %v, which holds shard %s, is unavailable", at, q.volume)
 	}
 	if rawInto != nil && at != s.opt.Self {
@@ -143,7 +146,7 @@ func (s *Sets) restore(ctx context.Context, set ais.SetID, lost uint32, off int6
 	thought, began := s.whereOf(set), time.Now()
 	pieces, err := s.gather(ctx, set, lost, off, size)
 	if err != nil && ctx.Err() == nil { // shards may have come back, or be elsewhere than on a node that is away
-		if now, e := s.locate(ctx, set, began); e == nil && (thought.absent&^now.absent != 0 || !slices.Equal(now.nodes, thought.nodes)) {
+		if now, e := s.locate(ctx, set, began); e == nil && (thought.absent&^now.absent != 0 || len(now.running) > 0 || !slices.Equal(now.nodes, thought.nodes)) {
 			pieces, err = s.gather(ctx, set, lost, off, size)
 		}
 	}

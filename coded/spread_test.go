@@ -380,3 +380,14 @@ func TestANearlyFullNodeLeavesItsRoomToClients(t *testing.T) {
 		t.Errorf("the nearly full node has got %d shards", n.nodes[2].Holdings()[0].Shards)
 	}
 }
+
+func TestShardsOfARunningNodeAreReadWhileItIsAway(t *testing.T) {
+	for _, state := range []cmap.State{cmap.Down, cmap.Out} {
+		n := sized(t, 1, 1, 1)
+		data := bodies(1, 2, shard.Align)
+		set := n.encode(1, 2, 1, data)
+		n.loseFirstDisk(3)
+		n.become(n.cluster.Load().SetStates([]cmap.StateChange{{ID: 2, State: state}}))
+		n.read(1, set, data)
+	}
+}
