@@ -253,11 +253,13 @@ func (t *Target) ReadPlanned(set ais.SetID, shard int, p []byte, off int64) erro
 	return x.ReadAt(shard, p, off)
 }
 
-// Refers says of each set whether anything here needs it. Where a mountpath does not serve, or is lost and may come back, nobody
-// knows, and the answer is yes.
+// Refers says of each set whether anything here needs it. Where a mountpath does not serve, or is lost with entries that
+// may exist nowhere else, the answer is yes. For the id 0 it is yes while any slot is missed: live records must not move to
+// other sets then, because the disk may return with their old locations.
 func (t *Target) Refers(sets []ais.SetID) []bool {
 	l := make([]bool, len(sets))
-	unknown := len(t.disks.Arrangement().Missed) > 0
+	missed := len(t.disks.Arrangement().Missed) > 0
+	unknown := missed && !t.lost.existElsewhere(t.vouchedNow())
 	for _, m := range t.disks.Disks() {
 		st, err := m.Serving()
 		if err != nil {
@@ -269,7 +271,7 @@ func (t *Target) Refers(sets []ais.SetID) []bool {
 		}
 	}
 	for i, set := range sets {
-		l[i] = l[i] || unknown || t.packs.Find(set) != nil
+		l[i] = l[i] || unknown || missed && set == 0 || t.packs.Find(set) != nil
 	}
 	return l
 }

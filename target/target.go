@@ -118,6 +118,7 @@ type Target struct {
 	flights   flights
 	fills     filling
 	relinker  relink.Relinker[*mount]
+	lost      lostEntries
 	packs     packing.Table
 	answers   answers
 	full      space.Replicas // the refusals for lack of space; node 0 stands for the further local copies
@@ -182,7 +183,7 @@ func (t *Target) Run(ctx context.Context) error {
 	t.begun.Store(true)
 	<-t.applying
 	t.news.tell()
-	flow.All(flow.Unlimited, []func(context.Context){t.runSeal, t.runAsking, t.runTakeover, t.runFill, t.runStables, t.runStuck, t.runPurge, t.runHeal, t.runLostShards, t.disks.Run}, func(_ int, f func(context.Context)) {
+	flow.All(flow.Unlimited, []func(context.Context){t.runSeal, t.runAsking, t.runTakeover, t.runFill, t.runStables, t.runStuck, t.runPurge, t.runHeal, t.runLostShards, t.runLostEntries, t.disks.Run}, func(_ int, f func(context.Context)) {
 		f(ctx)
 	})
 	return nil

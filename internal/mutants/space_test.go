@@ -16,6 +16,8 @@ func spaceTable() []mutation {
 			"target/fill.go", "t.opt.SetGone != nil && t.relinker", "false && t.relinker"),
 		rule("node out: keys that were lost with a freed set are backfilled", "target", returned,
 			"internal/redundancy/relink/relink.go", "volume.LoseKeys(st, set) == nil", "true"),
+		rule("a lost disk keeps all sets while it is the only witness", "target", "TestLostDiskKeepsSetsOnlyWithoutOtherWitnesses",
+			"target/lostentries.go", "!inquiry.Witnessed()", "false"),
 		rule("a reservation counts until it is written", account, "TestConcurrentWritersDoNotOverbook",
 			account+"/account.go", "CompareAndSwap(held, held+bytes)", "CompareAndSwap(held, held)"),
 		rule("a full disk is no corrupt index", "volume", "TestIndexWaitsForSpace",
