@@ -141,7 +141,7 @@ func (m *Machine) planMembers() {
 			seats[i].departs = true
 		}
 	}
-	if self, ok := m.Map().Node(m.cfg.Node); ok && self.State == cmap.Down && m.stands.Opening {
+	if self, ok := m.Map().Node(m.cfg.Node); ok && self.State == cmap.Down && (m.stands.Opening || m.stands.Withdrawn) {
 		if to := m.successor(); to != 0 && m.now-o.seen[m.seats[to]] < renewEvery {
 			m.raft.TransferLeader(uint64(to)) // some answers need the primary's own lease
 			return

@@ -118,6 +118,8 @@ type (
 		Weight        uint32
 		// Opening says that the target is still opening its stores, and can neither serve nor take writes.
 		Opening bool
+		// Withdrawn says that the target cannot store. It reports itself as failed, so that others stand in.
+		Withdrawn bool
 	}
 
 	// Probed is the end of the primary's own write probe of a node.

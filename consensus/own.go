@@ -22,7 +22,7 @@ func (m *Machine) renew() {
 		return
 	}
 	m.renewAt = m.now + min(renewEvery, ais.Instant(m.grantLife()/renewalsPerGrant))
-	if m.staysAway(primary, self) {
+	if m.staysAway(primary, self) || m.stands.Withdrawn && !self.Planned() {
 		if self.State == cmap.Alive && m.reads(primary, 2) {
 			m.send(Message{To: primary, Accuse: &Accuse{Node: m.cfg.Node}})
 		}

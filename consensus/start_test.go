@@ -123,3 +123,19 @@ func TestJoiningTargetIsOutWhileItOpensItsStores(t *testing.T) {
 	r.step(slow, Stands{})
 	r.until("the node is alive", func() bool { return state() == cmap.Alive })
 }
+
+func TestWithdrawnTargetIsDown(t *testing.T) {
+	r := newRig(t)
+	r.quietly = true
+	r.form(3)
+	r.run(10 * time.Second)
+	full := r.primary()
+	state := func() cmap.State { n, _ := full.machine.Map().Node(full.id); return n.State }
+	r.step(full, Stands{Withdrawn: true})
+	r.run(20 * time.Second)
+	if state() != cmap.Down || r.primary() == full {
+		t.Errorf("it is %s, and primary: %t; want it down, and another primary", state(), r.primary() == full)
+	}
+	r.step(full, Stands{})
+	r.until("the node is alive", func() bool { return state() == cmap.Alive })
+}

@@ -49,6 +49,8 @@ type Config struct {
 	// Deletes, if set, reports whether this node's S3 handler serves DeleteObject for any key of a bucket, unless
 	// the request has a version id or If-Match.
 	Deletes func(bucket string) bool
+	// Deputy, if set, returns a node that serves listings and other reads without a key, while this node cannot.
+	Deputy func() (Home, bool)
 	// Deprecated: Behind is never called. A newer map arrives by itself.
 	Behind func()
 
@@ -150,10 +152,27 @@ func (g *Gateway) serve(ctx *fasthttp.RequestCtx, d door) {
 	}
 	if !subject.named() || d == doorAPI && uploadsWithoutLength(ctx) {
 		g.local(ctx, d)
+		g.askDeputy(ctx, d)
 		return
 	}
 	p := passage{g: g, ctx: ctx, door: d, subject: subject, client: clientBody{body: front.RequestBody(ctx)}}
 	p.run()
+}
+
+// askDeputy forwards a read that this node has refused for want of a lease.
+func (g *Gateway) askDeputy(ctx *fasthttp.RequestCtx, d door) {
+	if g.config.Deputy == nil || !unserved(ctx) {
+		return
+	}
+	p := passage{g: g, ctx: ctx, door: d, client: clientBody{body: front.RequestBody(ctx)}}
+	deputy, ok := g.config.Deputy()
+	if !ok || !p.safe() || p.client.body.Size() != 0 {
+		return
+	}
+	front.Again(ctx)
+	if !p.passOn(deputy) {
+		g.refuse(ctx, d, fasthttp.StatusServiceUnavailable, messageNobody)
+	}
 }
 
 // uploadsWithoutLength reports a REST upload that any node refuses. An older home would store an empty object. Other

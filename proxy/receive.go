@@ -25,6 +25,7 @@ func (g *Gateway) Receive(ctx *fasthttp.RequestCtx) {
 		p.subject = subject{bucket: g.bucketAlone(ctx), name: m.form, form: true}
 	}
 	switch {
+	case g.config.Deputy != nil && !p.subject.named() && p.safe(): // this node is the deputy
 	case !p.mine():
 		g.metrics.stale.Inc()
 		notServed(ctx, notServedStale)

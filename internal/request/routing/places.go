@@ -1,6 +1,9 @@
 package routing
 
 import (
+	"math/rand/v2"
+	"slices"
+
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/cluster/nodestate"
@@ -63,6 +66,16 @@ func (p Places) Copies(bucket, key string) (copies []proxy.Home) {
 		}
 	}
 	return copies
+}
+
+// Other returns another target that is alive, at random.
+func (p Places) Other() (proxy.Home, bool) {
+	m := p.state.Map()
+	alive := slices.DeleteFunc(m.Members(), func(n *cmap.Node) bool { return n.State != cmap.Alive || n.ID == p.state.Self() })
+	if len(alive) == 0 {
+		return proxy.Home{}, false
+	}
+	return homeOf(m, alive[rand.IntN(len(alive))].ID)
 }
 
 // Changed implements proxy.Places.
