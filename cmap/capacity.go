@@ -1,6 +1,7 @@
 package cmap
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/ais/ais"
@@ -123,4 +124,24 @@ func (m *Map) WithoutCapacities() *Map {
 		}
 	}
 	return &plain
+}
+
+// Shrunk reports whether a member of the settled map has left, or has lost weight against another.
+func (m *Map) Shrunk() bool {
+	before := m.chain.points[0].members
+	now := m.chain.now().members
+	var ratios []uint64
+	for _, old := range before {
+		at, found := slices.BinarySearchFunc(now, old.ID, func(x member, id ais.NodeID) int { return cmp.Compare(x.ID, id) })
+		if !found {
+			return true
+		}
+		ratios = append(ratios, uint64(now[at].Weight)<<24/uint64(old.Weight))
+	}
+	if len(ratios) == 0 {
+		return false
+	}
+	// The unit of the weights may have changed (see weigh), so the median stands for a member that is as it was.
+	slices.Sort(ratios)
+	return 100*ratios[0] < 97*ratios[len(ratios)/2]
 }

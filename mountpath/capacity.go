@@ -60,3 +60,12 @@ func (s *Set) Size(ctx context.Context, reserve Reserve) (size Size) {
 	}
 	return size
 }
+
+// InService returns the bytes that clients can fill on the enabled mountpaths, as they were last measured.
+func (s *Set) InService(reserve Reserve) (usable int64) {
+	enabled := slices.DeleteFunc(slices.Clone(s.Paths()), func(p *Path) bool { return p.State() != Enabled })
+	for _, f := range filesystems(enabled) {
+		usable += reserve.usable(f.size)
+	}
+	return usable
+}

@@ -52,6 +52,7 @@ func (n *node) openGateway(g *group) (err error) {
 		},
 		Compress: func() bool { return n.dispatch.Filling().Compress }})
 	n.disks.Sets = n.shards.Sets
+	n.disks.Reports = n.shards.Reports
 	n.openBuckets(g)
 	n.openEvents()
 	n.members = member.NewTables(n.shares().ShardTables())
@@ -73,7 +74,7 @@ func (n *node) openGateway(g *group) (err error) {
 		Self: n.dir.Record.Node, Places: routing.NewPlaces(n.state), Do: others.Forward, DoShort: others.ForwardShort, Ready: n.local.Ready,
 		Doors: n.doors.Front(), Domains: n.doors.Domains, Sites: n.doors.Sites, Form: n.doors.Form, Verifier: n.doors.Verifier,
 		Deletes: routing.Versioned(n.state), Receives: n.shards.Receives, OpenLocated: n.shards.OpenLocated(g.ctx), TicketKey: n.state.TicketKey,
-		BindsTickets: n.state.BindsTickets, Limits: proxy.DefaultLimits(), Log: n.log,
+		BindsTickets: n.state.BindsTickets, Deputy: n.deputy, Limits: proxy.DefaultLimits(), Log: n.log,
 	})
 	if err != nil {
 		return err
@@ -98,6 +99,14 @@ func (n *node) serving() error {
 
 // auditsBase is the directory of the audit job's results, in the node's own directory.
 const auditsBase = "audits"
+
+// deputy implements proxy.Config.Deputy.
+func (n *node) deputy() (proxy.Home, bool) {
+	if !n.disks.Withdrawn() {
+		return proxy.Home{}, false
+	}
+	return routing.NewPlaces(n.state).Other()
+}
 
 // openReports builds the parts that tell how the cluster fares.
 func (n *node) openReports() {

@@ -166,7 +166,8 @@ func (n *node) openObjects(g *group) (err error) {
 		})
 		g.start("resilvers of the target", controlPhase, n.dispatch.TrackAsTarget)
 		g.start("losses of the target", leavePhase, func(ctx context.Context) error { return n.feeds.WatchLosses(ctx, t, n.cfg.Dir) })
-		g.start("weight of the target", controlPhase, n.disks.Weigher.Run)
+		g.start("weight of the target", leavePhase, func(ctx context.Context) error { return n.disks.KeepShare(ctx, t) })
+		g.start("space of the target", leavePhase, func(ctx context.Context) error { return n.disks.WatchSpace(ctx, t, n.replica.StandingChanged) })
 		g.start("removed buckets", leavePhase, n.dispatch.DropRemovedBuckets)
 	}
 	g.start("lease", leavePhase, n.leave)

@@ -65,8 +65,12 @@ func (f *Folder) Space() *space.Account { return f.opt.Space }
 func (f *Folder) RoomFor(p space.Priority) int64 { return max(0, f.opt.Space.Room(p)-f.headroom(p)) }
 
 // headroom is what a shard leaves to other work of its priority. Coding frees nothing until vacuum has removed the
-// copies, so it must not take the space that vacuum needs.
+// copies, so it must not take the space that vacuum needs. In a repair, slots come first: they have no other place,
+// and no space is freed before all have arrived.
 func (f *Folder) headroom(p space.Priority) int64 {
+	if p == space.Restore {
+		return f.opt.Space.Headroom()
+	}
 	if p != space.Reclaim {
 		return 0
 	}

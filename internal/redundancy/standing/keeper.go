@@ -25,12 +25,13 @@ import (
 
 // Keeper is the standing of one node, which need not be a target.
 type Keeper struct {
-	Dir      *nodedir.Dir
-	Replica  *consensus.Replica
-	State    *nodestate.State
-	Restores *restore.Checker
-	Weight   func() uint32 // see consensus.Stands
-	Log      *slog.Logger
+	Dir       *nodedir.Dir
+	Replica   *consensus.Replica
+	State     *nodestate.State
+	Restores  *restore.Checker
+	Weight    func() uint32 // see consensus.Stands
+	Withdrawn func() bool   // likewise
+	Log       *slog.Logger
 
 	opened    atomic.Pointer[target.Target]
 	sets      *coded.Sets              // set before opened
@@ -78,7 +79,7 @@ func (k *Keeper) Stands() consensus.Stands {
 		return consensus.Stands{Whole: v, Sealed: v}
 	}
 	life := k.Dir.Epoch() // what is said below may be of a later life, which is told then
-	s := consensus.Stands{Whole: settleable(t), Sealed: t.Sealed(), Life: life, Weight: k.Weight()}
+	s := consensus.Stands{Whole: settleable(t), Sealed: t.Sealed(), Life: life, Weight: k.Weight(), Withdrawn: k.Withdrawn()}
 	if me, ok := k.Replica.View().Map().Node(k.State.Self()); ok && me.State == cmap.Decommission && (!k.sets.Vacant() || t.Writing()) {
 		s.Sealed = 0 // it is needed until its shards of coded sets have moved, too, and its uploads have ended
 	}

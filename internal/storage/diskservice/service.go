@@ -7,10 +7,12 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/coded"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/nodestate"
@@ -34,17 +36,20 @@ type Config struct {
 	State   *nodestate.State
 	Network rpc.Caller
 	Disks   *mountpath.Set
-	Target  func() (*target.Target, error) // fails until the stores are open
-	Sets    *coded.Sets                    // may be set later, before the stores open
-	Changed func()                         // is called after each command
+	Target  func() (*target.Target, error)                                  // fails until the stores are open
+	Sets    *coded.Sets                                                     // may be set later, before the stores open
+	Reports func(context.Context, *cmap.Map) map[ais.NodeID]*api.NodeReport // is set with Sets
+	Changed func()                                                          // is called after each command
 	Log     *slog.Logger
 }
 
 // Service is the mountpaths of one node. On a node that is no target it only passes commands on.
 type Service struct {
 	Config
-	Weigher Weigher
-	probes  probes
+	Weigher   Weigher
+	probes    probes
+	share     share
+	withdrawn atomic.Bool // see Withdrawn
 }
 
 // Route returns what other nodes call.
@@ -96,9 +101,7 @@ func (s *Service) change(ctx context.Context, order *mountpathOrder) ([]api.Moun
 	}
 	s.Log.Info("mountpath changed by an operator", "do", order.Verb, "mountpath", order.Path, "force", order.Force)
 	s.Changed()
-	if order.Weigh {
-		s.Weigher.tell(ctx, s.Weigher.measure(ctx))
-	}
+	s.share.afterCommand(ctx, s, t, order.Weigh)
 	return s.Report(ctx, t), nil
 }
 

@@ -9,13 +9,12 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/cluster/nodestate"
-	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/volume"
 )
 
 // How the size of this node in the map follows its mountpaths. Each change moves slots between nodes, so a disk that is
-// replaced within the hour changes nothing.
+// replaced within the hour changes nothing, if its data fits on the other disks of the node.
 const (
 	weighEvery  = time.Minute
 	weighAfter  = time.Hour
@@ -110,47 +109,22 @@ func capacityDue(known uint32, size *mountpath.Size) bool {
 	return known == 0 || !size.Estimated && max(now, known)-min(now, known) > known/capacityDrift
 }
 
-// announce brings the map up to date, and reports whether it has to be called again.
-func (w *Weigher) announce(ctx context.Context) (again bool) {
+// announce brings the map up to date.
+func (w *Weigher) announce(ctx context.Context) {
 	v, size := w.State.View(), w.size.Load()
 	me, ok := v.Map().Node(w.State.Self())
 	if !ok || !me.IsTarget() || v.Level() < control.CapacityLevel {
-		return false
+		return
 	}
 	if size.Shared && v.Map().Exact() {
 		w.tellWeight(size.Weight) // see membership.Member.Start
 	}
 	if !capacityDue(me.Capacity, size) {
-		return false
+		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, announceMax)
 	defer cancel()
-	_, _, err := w.State.Propose(ctx, control.NodeCapacity{ID: me.ID, Capacity: capacityMiB(size)})
-	return err != nil
-}
-
-// Run announces the size of the start as soon as the cluster can record it, and later one that has been another for long.
-func (w *Weigher) Run(ctx context.Context) error {
-	tick := time.NewTicker(weighEvery)
-	defer tick.Stop()
-	for s := (scales{}); ; {
-		changed := w.State.Changed()
-		for w.announce(ctx) {
-			if flow.Sleep(ctx, time.Second) != nil {
-				return nil
-			}
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-			return nil
-		case now := <-tick.C:
-			s.told = capacityMiB(w.size.Load())
-			if size := w.measure(ctx); s.weigh(now, capacityMiB(size)) {
-				w.tell(ctx, size)
-			}
-		}
-	}
+	_, _, _ = w.State.Propose(ctx, control.NodeCapacity{ID: me.ID, Capacity: capacityMiB(size)}) // KeepShare repeats it
 }
 
 // scales decides when a weight has been another for long enough.

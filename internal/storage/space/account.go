@@ -23,6 +23,7 @@ const (
 const (
 	refreshBytes = 16 << 20 // written between two questions to the filesystem, at most 1/256 of it
 	waitPause    = time.Second
+	headroomPart = 32 // of a filesystem; see Headroom
 )
 
 // floor returns the bytes that a priority below System leaves free.
@@ -76,6 +77,8 @@ type Account struct {
 	// the lack of inodes does not show in its figures. Each Tend finds out again.
 	reported, unusable atomic.Int64
 
+	repairing atomic.Bool // see SetRepairing
+
 	ballast  ballast
 	debt     debt
 	refusals refusals
@@ -124,6 +127,24 @@ func (a *Account) Free() int64 { return max(0, a.base.Load()-a.shared.spent.Load
 // Reserved is the bytes that clients leave free.
 func (a *Account) Reserved() int64 { return a.reserve.Load() }
 
+// SetRepairing says whether the data of a lost or leaving disk or node is being moved. That can be more than fits, so
+// Restore then stops before Client does. At other times it may use a part of the reserve: a full cluster needs that to
+// bring a restarted node up to date, to repair damage, and to grow.
+func (a *Account) SetRepairing(on bool) { a.repairing.Store(on) }
+
+// Headroom is the bytes that Restore leaves to clients.
+func (a *Account) Headroom() int64 {
+	if !a.repairing.Load() {
+		return 0
+	}
+	return a.Total() / headroomPart
+}
+
+// Spent reports whether next to nothing but the ballast is left.
+func (a *Account) Spent() bool {
+	return a.Free()-a.ballastBytes() < min(a.Total()/256, a.Reserved()/8)
+}
+
 // Room is the most bytes that a priority could reserve, by the last Refresh and the reservations since.
 func (a *Account) Room(p Priority) int64 { return a.room(p, a.shared.held.Load()) }
 
@@ -132,6 +153,9 @@ func (a *Account) Room(p Priority) int64 { return a.room(p, a.shared.held.Load()
 func (a *Account) TakesLocations() bool { return a.Room(Reclaim) > a.Reserved()/4 }
 
 func (a *Account) room(p Priority, held int64) int64 {
+	if p == Restore && a.repairing.Load() {
+		return a.room(Client, held+a.Headroom())
+	}
 	if p != System {
 		held += floor(p, a.Reserved(), a.ballastWanted(), a.debtBytes())
 	}

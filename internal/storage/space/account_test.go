@@ -127,3 +127,13 @@ func TestSmallWriteAllocatesNothing(t *testing.T) {
 		t.Fatalf("%v allocations", n)
 	}
 }
+
+func TestRepairLeavesRoomToClients(t *testing.T) {
+	a := newAccount(t, new(Accounts), newDisk())
+	a.SetRepairing(true)
+	_, err := a.Reserve(Restore, a.Room(Restore), "a backfill")
+	must(t, err)
+	if got := a.Room(Client); got != 2*mib {
+		t.Errorf("after all that a repair may write, clients have %d bytes, want 2 MiB", got)
+	}
+}

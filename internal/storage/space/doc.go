@@ -6,6 +6,8 @@
 //	free ─────────────────────► R ─────────► 3/4 R ─────────► 1/4 of ballast ─────────► 0
 //	     Client                   Restore          Reclaim                     System
 //
+// While the cluster makes up for a disk or a node, Restore stops before Client instead (Account.SetRepairing).
+//
 // The filesystem is the truth. An account asks it after every few MiB that were written, and before each refusal.
 // In between it subtracts what was reserved, so it has nothing to recover. Accounts of one
 // filesystem (Accounts) share their reservations.

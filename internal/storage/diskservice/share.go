@@ -1,0 +1,188 @@
+package diskservice
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/target"
+)
+
+// KeepShare adjusts the node's share of the cluster's data to its disks, until ctx ends.
+func (s *Service) KeepShare(ctx context.Context, t *target.Target) error {
+	tick := time.NewTicker(time.Second)
+	defer tick.Stop()
+	for {
+		state := s.State.Changed()
+		disks := t.Changed()
+		s.share.step(ctx, s, t)
+		select {
+		case <-state:
+		case <-disks:
+		case <-tick.C:
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
+
+// share decides on the capacity that the map has for this node. It shrinks at once when a disk goes whose data does not
+// fit on the others, and returns when a disk comes. Other changes wait for an hour. Only the map survives a restart.
+type share struct {
+	mu        sync.Mutex // held during a whole step
+	inService int64      // usable bytes of the enabled disks that the capacity allows for; 0 before the first step
+	reduced   bool       // the capacity was lowered for a disk that has not been replaced
+	repairing bool       // see space.Account.SetRepairing
+	weighed   time.Time
+	scales    scales
+}
+
+func (h *share) step(ctx context.Context, s *Service, t *target.Target) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.follow(ctx, s, t)
+	if time.Since(h.weighed) >= weighEvery {
+		h.weigh(ctx, s, t)
+		if s.drainIsStuck() { // clients have taken the room, or the other nodes had less at first
+			h.shrink(ctx, s, t, h.inService)
+		}
+	}
+	s.Weigher.announce(ctx)
+}
+
+// afterCommand has the map show the effect of an operator's command before that returns.
+func (h *share) afterCommand(ctx context.Context, s *Service, t *target.Target, weigh bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	s.Weigher.measure(ctx) // a new disk has no size yet
+	h.follow(ctx, s, t)
+	if weigh && !h.reduced {
+		h.tell(ctx, s, s.Disks.InService(defaultReserve))
+	}
+}
+
+// begin takes up what an earlier process has left.
+func (h *share) begin(s *Service) {
+	size := *s.Weigher.size.Load()
+	m := s.State.Map()
+	degraded := slices.ContainsFunc(s.Disks.Paths(), func(p *mountpath.Path) bool { return p.State() != mountpath.Enabled })
+	h.weighed = time.Now()
+	h.inService = s.Disks.InService(defaultReserve)
+	h.repairing = degraded || len(m.Members()) < len(m.Targets())
+	me, ok := m.Node(s.State.Self())
+	if !ok || !degraded || me.Capacity == 0 {
+		return
+	}
+	known := int64(me.Capacity) << 20
+	h.reduced = clearlyBelow(known, size.Usable)
+	if h.reduced {
+		size.Usable = known
+		s.Weigher.size.Store(&size)
+	} else if displacing(s.Disks) {
+		h.inService = size.Usable
+	}
+}
+
+func clearlyBelow(a, b int64) bool { return a < b-b/capacityDrift }
+
+// displacing reports whether the data of a lost or leaving disk has yet to find its place.
+func displacing(disks *mountpath.Set) bool {
+	leaving := func(p *mountpath.Path) bool {
+		return p.State() == mountpath.Disabling || p.State() == mountpath.Detaching
+	}
+	return len(disks.Arrangement().Missed) > 0 || slices.ContainsFunc(disks.Paths(), leaving)
+}
+
+// drainIsStuck reports whether data waits for space here although the other nodes have all that they are to take.
+func (s *Service) drainIsStuck() bool {
+	m := s.State.Map()
+	waits := func(p *mountpath.Path) bool { return p.Err() == nil && waitingForSpace(p.Space) != "" }
+	return m.Settled() == m.Version() && displacing(s.Disks) && slices.ContainsFunc(s.Disks.Paths(), waits)
+}
+
+// follow reacts to disks that have gone or come.
+func (h *share) follow(ctx context.Context, s *Service, t *target.Target) {
+	if h.inService == 0 {
+		h.begin(s)
+	}
+	h.protectClients(s, s.State.Map())
+	now := s.Disks.InService(defaultReserve)
+	switch {
+	case clearlyBelow(now, h.inService):
+		h.shrink(ctx, s, t, now)
+	case !h.reduced || !clearlyBelow(h.inService, now):
+	case s.Disks.Arrangement().Astray().Count() > t.Resilver().SlotsWaiting:
+		return // until the resilver has given the new disk its slots, a backfill would write them to the old disks
+	default:
+		h.tell(ctx, s, now)
+	}
+	h.inService = now
+}
+
+// protectClients tells the accounts of a repair. It lasts from a loss of capacity until slots and shards are in place.
+func (h *share) protectClients(s *Service, m *cmap.Map) {
+	due, known := s.Sets.Due()
+	if displacing(s.Disks) || m.Shrunk() {
+		h.repairing = true
+	} else if known && due == 0 && m.Settled() == m.Version() {
+		h.repairing = false
+	}
+	for _, p := range s.Disks.Paths() {
+		if p.Err() == nil {
+			p.Space.SetRepairing(h.repairing)
+		}
+	}
+}
+
+// shrink gives other nodes what does not fit on the disks that are left.
+func (h *share) shrink(ctx context.Context, s *Service, t *target.Target, left int64) {
+	m := s.State.Map()
+	others := capacityOfOthers(m, s.State.Self())
+	if others == 0 || left == 0 {
+		return
+	}
+	o := s.outlook(ctx, t)
+	if len(s.Disks.Arrangement().Missed) > 0 { // a lost disk was about as full as the others
+		o.displaced = o.displaced.plus(o.staying.times(float64(h.inService-left) / float64(left)))
+	}
+	if o.displaced.movable+o.displaced.bound <= o.room {
+		return
+	}
+	o.elsewhere = roomOn(slices.Concat(s.peerDisks(ctx, m)...)...)
+	kept := o.kept()
+	told := s.Weigher.size.Load().Usable
+	capacity := max(scaled(told, others, kept), int64(leastKept*float64(left)))
+	if !clearlyBelow(capacity, told) {
+		return
+	}
+	s.Log.Warn("the other disks of this node have no room for the data of a mountpath: moving data to other nodes", "percent", int(100*(1-kept)))
+	h.tell(ctx, s, capacity)
+	h.reduced = true
+}
+
+// weigh announces a capacity that has been another for long. A reduced one grows only as far as there is room.
+func (h *share) weigh(ctx context.Context, s *Service, t *target.Target) {
+	h.weighed = time.Now()
+	told := s.Weigher.size.Load()
+	size := s.Weigher.measure(ctx)
+	size.Usable = s.Disks.InService(defaultReserve)
+	if h.reduced && displacing(s.Disks) {
+		size.Usable = told.Usable
+	} else if h.reduced {
+		size.Usable = int64(min(float64(size.Usable), float64(told.Usable)*s.outlook(ctx, t).growth()))
+	}
+	h.scales.told = capacityMiB(told)
+	if h.scales.weigh(h.weighed, capacityMiB(size)) {
+		h.tell(ctx, s, size.Usable)
+	}
+}
+
+func (h *share) tell(ctx context.Context, s *Service, usable int64) {
+	size := s.Weigher.measure(ctx)
+	h.reduced = clearlyBelow(usable, size.Usable)
+	size.Usable = usable
+	s.Weigher.tell(ctx, size)
+}

@@ -1,0 +1,104 @@
+package diskservice
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ais/ais/api"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/storage/space"
+	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/target"
+)
+
+const (
+	// withdrawAfter is how many checks in a row, one a second, must call for a withdrawal or for its end.
+	withdrawAfter = 3
+	// overheadPart of a disk may be missing because the filesystem keeps it for itself.
+	overheadPart = 10
+)
+
+// Withdrawn reports whether this node asks to be marked down, because it cannot store and other nodes can. It still
+// answers them as a witness, and serves its shards.
+func (s *Service) Withdrawn() bool { return s.withdrawn.Load() }
+
+// WatchSpace keeps Withdrawn up to date until ctx ends, and calls changed after each change.
+func (s *Service) WatchSpace(ctx context.Context, t *target.Target, changed func()) error {
+	for checks := 0; flow.Sleep(ctx, time.Second) == nil; {
+		blocked := s.blockedDisk(t)
+		wanted := blocked != nil && s.othersCanStore(ctx)
+		if wanted == s.Withdrawn() {
+			checks = 0
+			continue
+		}
+		checks++
+		if checks < withdrawAfter {
+			continue
+		}
+		checks = 0
+		s.withdrawn.Store(wanted)
+		changed()
+		if wanted {
+			s.Log.Error("a mountpath cannot store, so this node goes down and others stand in: free space or inodes, raise the quota, or disable the mountpath", "mountpath", blocked.Dir)
+		} else {
+			s.Log.Info("this node returns to service", "full", blocked != nil)
+		}
+	}
+	return nil
+}
+
+// blockedDisk returns an enabled mountpath that something other than ais has filled, or nil. One that clients have filled
+// stays in service, because their deletes must reach it.
+func (s *Service) blockedDisk(t *target.Target) *mountpath.Path {
+	for id, store := range t.Stores() {
+		p := s.Disks.Arrangement().Path(id)
+		account := store.Space()
+		if p == nil || p.State() != mountpath.Enabled || account.Room(space.Client) > account.Reserved()/2 {
+			continue
+		}
+		hopeless := account.Spent() || account.Free()+store.Stats().Dead < account.Reserved()/2
+		foreign := account.Total() - account.Free() - s.usedOn(t, p.Filesystem())
+		if foreign > account.Total()/overheadPart && (hopeless || s.Withdrawn()) {
+			return p
+		}
+	}
+	return nil
+}
+
+// usedOn returns the bytes that this node stores on a filesystem.
+func (s *Service) usedOn(t *target.Target, filesystem string) (used int64) {
+	stores := t.Stores()
+	for _, p := range s.Disks.Paths() {
+		if stores[p.ID] == nil || p.Filesystem() != filesystem {
+			continue
+		}
+		stats := stores[p.ID].Stats()
+		shards := s.shardLoad(p.ID)
+		used += stats.Live + stats.Dead + stats.Index + int64(shards.movable+shards.bound)
+	}
+	return used
+}
+
+// othersCanStore reports whether a withdrawal helps. Without an answer it changes nothing.
+func (s *Service) othersCanStore(ctx context.Context) bool {
+	m := s.State.Map()
+	peers := s.peerDisks(ctx, m)
+	if len(peers) > 0 {
+		return mostHaveRoom(peers)
+	}
+	return s.Withdrawn() && slices.ContainsFunc(m.Members(), func(n *cmap.Node) bool { return n.State == cmap.Alive && n.ID != s.State.Self() })
+}
+
+// mostHaveRoom reports whether at least half of the nodes have room on all their enabled disks.
+func mostHaveRoom(nodes [][]api.Mountpath) bool {
+	full := func(d api.Mountpath) bool { return d.State == api.StateEnabled && (d.Full || d.Free < 2*d.Reserved) }
+	roomy := 0
+	for _, disks := range nodes {
+		if len(disks) > 0 && !slices.ContainsFunc(disks, full) {
+			roomy++
+		}
+	}
+	return 2*roomy >= len(nodes)
+}
