@@ -40,7 +40,7 @@ func (t *Target) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items
 			return g, ais.Errorf(ais.Internal, "node %s returned %d of %d records of slot %d", from, len(reply.Records), len(q.Items), slot)
 		}
 		got, err := t.take(ctx, from, slot, q.Items, reply.Records, to, cold)
-		g.Objects, g.Bytes = g.Objects+got.Objects, g.Bytes+got.Bytes
+		g.Add(got)
 		if !goesOn(err, to) {
 			return g, err
 		}

@@ -143,7 +143,7 @@ func (f *filling) received(g diskset.Gain, took time.Duration) {
 	if r := f.runs[f.newest]; r != nil {
 		r.ObjRcv, r.SizeRcv = r.ObjRcv+g.Objects, r.SizeRcv+g.Bytes
 	}
-	f.spent += g.Bytes
+	f.spent += g.RecordBytes // extents were charged as they came
 }
 
 // sent counts an object that another target has fetched under a map version.

@@ -92,7 +92,7 @@ func (f *slotFill) scan(ctx context.Context, from ais.NodeID) error {
 		if refused = cmp.Or(refused, err); goesOn(err, f.mounts) {
 			var more diskset.Gain
 			more, err = f.t.pull(ctx, from, f.s.slot, lack[given:], f.mounts, true)
-			g.Objects, g.Bytes = g.Objects+more.Objects, g.Bytes+more.Bytes
+			g.Add(more)
 		}
 		f.t.fills.received(g, time.Since(began))
 		if refused = cmp.Or(refused, err); !goesOn(err, f.mounts) {

@@ -11,7 +11,17 @@ import (
 )
 
 // Gain counts copied entries and parts, and their bytes as clients sent them.
-type Gain struct{ Objects, Bytes int64 }
+type Gain struct {
+	Objects, Bytes int64
+	RecordBytes    int64 // what their records took, without extents and without the data in coded sets
+}
+
+// Add adds another gain.
+func (g *Gain) Add(more Gain) {
+	g.Objects += more.Objects
+	g.Bytes += more.Bytes
+	g.RecordBytes += more.RecordBytes
+}
 
 // Extents reads an extent from where records come from.
 type Extents func(w ais.WriteID, sequence uint32) ([]byte, error)
@@ -31,6 +41,9 @@ type Intake struct {
 func (in *Intake) Count(it *volume.Item, records [][]byte) {
 	if len(records) > 0 && (it.Kind == volume.ItemEntry || it.Kind == volume.ItemPart) {
 		in.Gained.Objects, in.Gained.Bytes = in.Gained.Objects+1, in.Gained.Bytes+it.Size
+	}
+	for _, r := range records {
+		in.Gained.RecordBytes += int64(len(r))
 	}
 }
 
