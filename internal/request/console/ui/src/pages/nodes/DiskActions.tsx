@@ -39,7 +39,7 @@ export const DetachDisk = ({ node, disk }: Props) => (
     <p>
       {disk.state === "lost"
         ? "The failed disk is removed from the node. What it still holds is no longer used."
-        : `A resilver first moves about ${bytes(disk.used)} to the node's other disks. Leave the disk in place until it disappears from this page.`}
+        : `A resilver first moves about ${bytes(disk.used)} to other disks. Leave the disk in place until it disappears from this page.`}
     </p>
   </Consequence>
 );

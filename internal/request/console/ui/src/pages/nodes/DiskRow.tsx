@@ -7,6 +7,8 @@ import { openDialog } from "../../ui/Dialog";
 import { Badge, fullness, Meter } from "../../ui/Status";
 import { DetachDisk, EnableDisk } from "./DiskActions";
 
+const slotsAndShards = (both: number, shards = 0) => `${plural(both - shards, "slot")} and ${plural(shards, "shard")}`;
+
 export function DiskRow({ node, disk }: { node: ClusterNode; disk: Disk }) {
   const share = disk.total ? 1 - disk.free / disk.total : 0;
   const damaged = disk.inspection?.objects?.map((object) => `${object.bucket}/${object.name}`).join(", ");
@@ -29,7 +31,8 @@ export function DiskRow({ node, disk }: { node: ClusterNode; disk: Disk }) {
       <Meter label="Space in use" share={share} tone={fullness(share)} />
       <p class="muted small">
         {bytes(disk.used)} stored · {bytes(disk.free)} free of {bytes(disk.total)}
-        {!!disk.leaving && ` · ${plural(disk.leaving, "slot")} to move`}
+        {!!disk.leaving && ` · ${slotsAndShards(disk.leaving, disk.leaving_shards)} to move`}
+        {!!disk.missed && ` · ${slotsAndShards(disk.missed, disk.missed_shards)} to restore`}
       </p>
       {disk.error && <p class="small bad toned">{sentence(disk.error)}</p>}
       {damaged && <p class="small bad toned name">No intact copy: {damaged}</p>}
