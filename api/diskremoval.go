@@ -40,13 +40,62 @@ func (d *namedDisk) removal() tolerance.Removal {
 	return tolerance.Removal{Disks: map[ais.NodeID][]ais.MountpathID{d.node: {d.id}}}
 }
 
+// disksLevel is the command level from which a target reports what each of its disks holds.
+const disksLevel = 12
+
+// offlineImpact returns the impact of giving up a disk that is out of service. For an older node it is not exact: it has
+// only the sets that are unreadable now, and leaves the slots to that node.
+func (h *Handler) offlineImpact(ctx context.Context, disk *namedDisk) (impact tolerance.Impact, exact bool) {
+	if n, ok := h.config.State.View().Map().Node(disk.node); !ok || n.Versions.Command >= disksLevel {
+		impact = h.confirmedImpact(ctx, disk.removal())
+		return impact, impact.Assessed
+	}
+	impact = h.impact(ctx, tolerance.Removal{})
+	impact.Lost = map[ais.BucketID]tolerance.Harm{}
+	for id, b := range impact.Buckets {
+		if b.Sets > 0 {
+			impact.Lost[id] = tolerance.Harm{Sets: b.Sets}
+		}
+	}
+	return impact, false
+}
+
+// checkOfflineDisk refuses to give up a disk that is out of service and may hold a last copy.
+func (h *Handler) checkOfflineDisk(ctx context.Context, node ais.NodeID, name string) error {
+	disk, err := h.diskNamed(ctx, node, name)
+	if err != nil || !disk.offline() {
+		return err
+	}
+	impact, _ := h.offlineImpact(ctx, disk)
+	return refuseLoss(h.config.State.View(), impact, "mountpath "+disk.Path)
+}
+
+// checkOfflineDisks is checkOfflineDisk for a node that is to leave, because a decommission moves nothing off such disks.
+func (h *Handler) checkOfflineDisks(ctx context.Context, node ais.NodeID) error {
+	asking, cancel := context.WithTimeout(ctx, askMax)
+	defer cancel()
+	report, err := h.config.Peers.Node(asking, node)
+	if err != nil {
+		return nil // a silent node stays in the map for as long as it may be needed
+	}
+	for _, m := range report.Mountpaths {
+		if !m.offline() {
+			continue
+		}
+		if err := h.checkOfflineDisk(ctx, node, m.ID); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // forgetDisk takes a disk that is out of service off its node's list. Giving up a last copy must be forced.
 func (h *Handler) forgetDisk(w http.ResponseWriter, r *http.Request, disk *namedDisk, in MountpathChange) ([]Mountpath, error) {
 	if !disk.offline() {
 		return nil, ais.Errorf(ais.Precondition, "mountpath %s is %s: detach it", disk.Path, disk.State)
 	}
 	view := h.config.State.View()
-	impact := h.confirmedImpact(r.Context(), disk.removal())
+	impact, exact := h.offlineImpact(r.Context(), disk)
 	if !in.Force {
 		if err := refuseLoss(view, impact, "mountpath "+disk.Path); err != nil {
 			return nil, err
@@ -55,8 +104,8 @@ func (h *Handler) forgetDisk(w http.ResponseWriter, r *http.Request, disk *named
 		return nil, err
 	}
 	warn(w, describeLosses(view, impact)...)
-	// The node knows only its own disks, so its check counts only while the cluster cannot be surveyed.
-	in.Force = in.Force || impact.Assessed
+	// The node knows only its own disks, so its check counts only where the survey cannot replace it.
+	in.Force = in.Force || exact
 	in.Path = disk.ID
 	return h.config.Operator.ChangeMountpath(r.Context(), disk.node, ForgetMountpath, in)
 }

@@ -103,12 +103,10 @@ func (h *Handler) previewMountpath(w http.ResponseWriter, r *http.Request, id ai
 	case slices.ContainsFunc(report.Mountpaths, enabled) && !slices.ContainsFunc(left, enabled):
 		return ais.Errorf(ais.Precondition, "mountpath %s is the last disk in service on node %s: attach another first", in.Path, id)
 	}
-	disk, err := h.diskNamed(r.Context(), id, in.Path)
-	if err == nil && disk.offline() && verb == DetachMountpath {
-		err = refuseLoss(h.config.State.View(), h.confirmedImpact(r.Context(), disk.removal()), "mountpath "+disk.Path)
-	}
-	if err != nil {
-		return err
+	if verb == DetachMountpath {
+		if err := h.checkOfflineDisk(r.Context(), id, in.Path); err != nil {
+			return err
+		}
 	}
 	warn(w, diskCost(h.config.State.View(), id, left)...)
 	return answer(w, http.StatusOK, Mountpaths{Mountpaths: report.Mountpaths})

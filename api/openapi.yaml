@@ -2785,6 +2785,7 @@ components:
         backfill_slots: {type: integer, format: int64, description: Replicas of slots that are not in sync.}
         resilver_slots: {type: integer, format: int64, description: Slots that have to move between the disks of a node.}
         missing_shards: {type: integer, format: int64}
+        blocked_shards: {type: integer, format: int64, description: The missing shards for which no disk has room.}
         moving_shards: {type: integer, format: int64}
         bytes: {type: integer, format: int64}
         bytes_per_second: {type: integer, format: int64, description: The rate at which the bytes have fallen in the last five minutes. Absent if they have not.}
@@ -2843,7 +2844,7 @@ components:
         waiting: {type: integer, format: int64, description: Leaving slots that must wait for a backfill from other nodes.}
         failed: {type: integer, format: int64, description: Leaving slots whose move failed and will be retried.}
         missed: {type: integer, format: int64, description: Slots and shards of a disk that is out of service that are not restored yet.}
-        missed_shards: {type: integer, format: int64, description: The shards among them. A missing shard counts for every disk that is out of service.}
+        missed_shards: {type: integer, format: int64, description: The shards among them. A missing shard counts for every disk that may have held it.}
         inspection: {$ref: "#/components/schemas/Inspection"}
         full: {type: boolean, description: Writes are refused for lack of space.}
         shortage: {type: string, description: "The work that waits for space on the disk, with the bytes that it needs."}

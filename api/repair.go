@@ -2,8 +2,10 @@ package api
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/tolerance"
 )
 
@@ -17,7 +19,7 @@ func (h *Handler) showRepair(impact tolerance.Impact) *Repair {
 	}
 	r := impact.Repair
 	out := &Repair{Done: r.Done(), BackfillSlots: int64(r.Backfill), ResilverSlots: int64(r.Resilver),
-		MissingShards: int64(r.Rebuild), MovingShards: int64(r.Move), Bytes: r.Bytes, Silent: nodeNames(r.Silent)}
+		MissingShards: int64(r.Rebuild), BlockedShards: int64(r.Blocked), MovingShards: int64(r.Move), Bytes: r.Bytes, Silent: nodeNames(r.Silent)}
 	if rate := h.config.Safety.RepairRate(); rate > 0 && r.Bytes > 0 {
 		out.BytesPerSecond = rate
 		out.RemainingSeconds = min(r.Bytes/rate+1, int64(estimateMax/time.Second))
@@ -36,11 +38,13 @@ func (m *Mountpath) offline() bool { return m.State == StateLost || m.State == s
 
 const stateDisabled = "disabled"
 
-// addMissedShards counts the cluster's missing shards for each disk that is out of service, because no record says
+// addMissedShards counts the cluster's missing shards for each disk that left service undrained, because no record says
 // which of them held a shard.
 func addMissedShards(disks []Mountpath, r tolerance.Repair) {
 	for i := range disks {
-		if m := &disks[i]; m.offline() {
+		m := &disks[i]
+		drained := slices.ContainsFunc(r.Drained, func(id ais.MountpathID) bool { return id.String() == m.ID })
+		if m.offline() && !drained {
 			m.MissedShards = int64(r.Rebuild + r.Unrecoverable)
 			m.Missed += m.MissedShards
 		}

@@ -45,6 +45,12 @@ func TestFailedDiskNeedsForceExactlyIfItMayHoldALastCopy(t *testing.T) {
 	}
 }
 
+func TestDecommissionDoesNotAbandonAFailedDiskWithALastCopy(t *testing.T) {
+	s := startSurveyed(t, "copies=1", tolerance.Bucket{}, losing(3))
+	s.fleet.disabled = true
+	s.wantReply(t, "POST", "/v1/cluster/nodes/"+nodeB.String()+"/decommission", "", http.StatusPreconditionFailed, "mountpath /data may hold the only copy")
+}
+
 func TestStatusShowsTheShardsThatAreNotRebuilt(t *testing.T) {
 	s := startSurveyed(t, "ec=2+1", tolerance.Bucket{})
 	s.redundancy.(*surveys).repair = tolerance.Repair{Rebuild: 3, Bytes: 950}

@@ -72,6 +72,9 @@ func (h *Handler) decommissionCost(r *http.Request, n *cmap.Node, force bool) (w
 		if err := control.CheckSpared(view, n.ID, h.loads(r.Context(), view)); err != nil {
 			return nil, err
 		}
+		if err := h.checkOfflineDisks(r.Context(), n.ID); err != nil {
+			return nil, err
+		}
 	}
 	if n.State == cmap.Down {
 		for _, loss := range describeLosses(view, h.confirmedImpact(r.Context(), nodeRemoval(n.ID))) {

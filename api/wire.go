@@ -221,7 +221,7 @@ type Mountpath struct {
 	Failed  int64 `json:"failed,omitempty"`
 	// Missed is of how many slots a lost disk held what no other disk of the node has whole, plus MissedShards.
 	Missed int64 `json:"missed,omitempty"`
-	// The shards among Leaving and Missed. A missing shard counts for every disk that is out of service.
+	// The shards among Leaving and Missed. A missing shard counts for every disk that may have held it.
 	LeavingShards int64 `json:"leaving_shards,omitempty"`
 	MissedShards  int64 `json:"missed_shards,omitempty"`
 	// Inspection is nil where the mountpath does not serve.

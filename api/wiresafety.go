@@ -28,6 +28,7 @@ type Repair struct {
 	BackfillSlots int64 `json:"backfill_slots"` // replicas that are not in sync
 	ResilverSlots int64 `json:"resilver_slots"` // to move between the disks of a node
 	MissingShards int64 `json:"missing_shards"`
+	BlockedShards int64 `json:"blocked_shards,omitempty"` // the missing ones for which no disk has room
 	MovingShards  int64 `json:"moving_shards"`
 	Bytes         int64 `json:"bytes"`
 

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"path"
 	"slices"
 	"strings"
 
@@ -52,12 +53,15 @@ func askToStop(ctx context.Context, s Surroundings, g *globals, r *remote, names
 	if err != nil {
 		return nil, err
 	}
+	listed := true // else the path may be mistyped, and its absence proves nothing
+	isAsked := func(m api.Mountpath) bool { return m.ID == query.Mountpath || m.Path == path.Clean(query.Mountpath) }
 	for _, name := range names {
 		n, err := findNode(cluster.Nodes, name)
 		if err != nil {
 			return nil, err
 		}
 		query.Nodes = append(query.Nodes, n.ID)
+		listed = listed && (query.Mountpath == "" || slices.ContainsFunc(n.Mountpaths, isAsked))
 	}
 	check, err = r.OKToStop(ctx, query)
 	if err != nil || check.OK || !wait {
@@ -66,7 +70,7 @@ func askToStop(ctx context.Context, s Surroundings, g *globals, r *remote, names
 	var notices waitNotices
 	err = poll(ctx, func() (bool, error) {
 		check, err = r.OKToStop(ctx, query)
-		if ais.IsKind(err, ais.NotFound) { // a decommission or a detach has ended
+		if listed && ais.IsKind(err, ais.NotFound) { // a decommission or a detach has ended
 			check, err = askAboutRest(ctx, r, query)
 		}
 		if err != nil || check.OK {

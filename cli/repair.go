@@ -26,6 +26,9 @@ func describeRepair(g *globals, r *api.Repair) []string {
 	if r.BytesPerSecond > 0 {
 		text += fmt.Sprintf(", %s/s, about %s", g.units.size(r.BytesPerSecond), time.Duration(r.RemainingSeconds)*time.Second)
 	}
+	if r.BlockedShards > 0 {
+		text += "; no disk has room for " + count(r.BlockedShards, "shard")
+	}
 	return []string{text}
 }
 
@@ -64,10 +67,10 @@ func (n *waitNotices) print(s Surroundings, text string) {
 	}
 }
 
-// shardsInPlace reports whether all live targets have answered, and no shard is left to rebuild or move. An earlier
-// release does not say.
+// shardsInPlace reports whether all live targets have answered, and no shard is left to move, or to rebuild where
+// there is room. An earlier release does not say.
 func shardsInPlace(r *api.Repair) bool {
-	return r == nil || len(r.Silent) == 0 && r.MissingShards+r.MovingShards == 0
+	return r == nil || len(r.Silent) == 0 && r.MovingShards == 0 && r.MissingShards == r.BlockedShards
 }
 
 // waitRebalance waits until the replicas are in sync and the shards in place.
@@ -83,7 +86,7 @@ func waitRebalance(ctx context.Context, s Surroundings, g *globals, r *remote) (
 			return false, err
 		}
 		repair := cluster.Repair
-		if repair == nil || shardsInPlace(repair) && repair.BackfillSlots == 0 {
+		if repair == nil || shardsInPlace(repair) && repair.BackfillSlots+repair.BlockedShards == 0 {
 			return true, nil
 		}
 		notices.print(s, strings.Join(describeRepair(g, repair), ""))

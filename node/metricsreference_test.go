@@ -35,7 +35,7 @@ var metricSections = [...][2]string{
 	{"Cluster", ""},
 	{"Client requests", "batch front gateway"},
 	{"Audit log and events", "audit events"},
-	{"Redundancy", "bucket inspect rebalance replication resilver takeover"},
+	{"Redundancy", "bucket inspect rebalance repair replication resilver takeover"},
 	{"Cached buckets", "cache"},
 	{"Memory", "memory"},
 	{"Disks", "mountpath"},

@@ -339,15 +339,10 @@ func (s *smallCluster) apply(e clusterEvent, number int) {
 
 // tolerance computes what the cluster would report.
 func (s *smallCluster) tolerance() tolerance.Failures {
-	var reports []*tolerance.Report
+	reports := s.survey().Reports
 	var slots ais.SlotSet
 	for _, slot := range s.few {
 		slots.Add(slot)
-	}
-	for _, c := range s.running() {
-		r := c.target.Holdings()
-		s.coder(c.id).Describe(r)
-		reports = append(reports, r)
 	}
 	coded := tolerance.Locate(reports).OfSets(s.Newest(), tolerance.SetsOf(reports, s.b.ID))
 	return tolerance.OfSlots(s.Newest(), reports, s.agreedCopies(s.b.ID), &slots).Min(coded.Failures)
@@ -376,6 +371,7 @@ func (s *smallCluster) failWithinTolerance(rng *rand.Rand) {
 		}
 	}
 	s.wantReadable(fmt.Sprintf("after failures within the tolerance %+v", f))
+	s.pullDiskIfSafe(rng)
 	s.fill(true)
 }
 

@@ -27,11 +27,13 @@ func (t *Target) Holdings() *tolerance.Report {
 	}
 	r := &tolerance.Report{Node: t.opt.Self, Map: m.Version(), Cut: m.Cut(), Replicas: listing.Replicas, Backlogs: listing.Backlogs,
 		Sets: map[ais.BucketID][]ais.SetID{}, Lost: map[ais.BucketID]int{}}
-	r.Disks = describeDisks(t.disks.Arrangement(), listing) // afterwards: a disk that has just failed is in one of the two
-	for _, st := range t.disks.Stores() {
-		if slices.ContainsFunc(st.Inspections(), func(v volume.Inspection) bool { return v.Lacking }) {
+	r.Disks = t.describeDisks(listing) // afterwards: a disk that has just failed is in one of the two
+	for _, d := range r.Disks {
+		if d.Damaged {
 			r.Damaged++
 		}
+	}
+	for _, st := range t.disks.Stores() {
 		for _, ref := range st.ShardRefs() {
 			set, _ := ref.Volume.Shard()
 			r.Sets[ref.Bucket] = append(r.Sets[ref.Bucket], set)
@@ -85,11 +87,16 @@ func (t *Target) surveySlots() (*cmap.Map, diskset.Listing) {
 	return m, y.listing
 }
 
-func describeDisks(a *mountpath.Arrangement, listing diskset.Listing) (disks []tolerance.Disk) {
-	for _, p := range a.Paths {
+func (t *Target) describeDisks(listing diskset.Listing) (disks []tolerance.Disk) {
+	a := t.disks.Arrangement()
+	for _, m := range t.disks.Disks() {
+		p := m.Path
 		state := p.State()
 		d := tolerance.Disk{ID: p.ID, Shares: listing.Shares[p.ID], Offline: !state.Readable() || p.Err() != nil}
-		d.Failed = d.Offline && state != mountpath.Disabled
+		d.Drained = d.Offline && m.Drained.Load()
+		if st := m.Store(); st != nil {
+			d.Damaged = slices.ContainsFunc(st.Inspections(), func(v volume.Inspection) bool { return v.Lacking })
+		}
 		d.Draining = state == mountpath.Disabling || state == mountpath.Detaching
 		if missed := a.MissedOf(p.ID); missed != nil {
 			d.Missed = missed.Slots.AppendTo(nil)

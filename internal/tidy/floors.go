@@ -65,7 +65,7 @@ var Floors = []Package{
 	{Path: "internal/block/iscsi", Floor: 2, Says: "Serves SCSI disks to iSCSI initiators."},
 	{Path: "internal/block/initiator", Floor: 2, Says: "A small iSCSI initiator for fault tests."},
 	{Path: "internal/request/watch", Floor: 2, Says: "Live object events for connected clients."},
-	{Path: "internal/redundancy/tolerance", Floor: 2, Says: "How many failures a bucket survives, by what the targets hold."},
+	{Path: "internal/redundancy/tolerance", Floor: 2, Says: "What the cluster can do without, by what the targets hold."},
 	{Path: "replica", Floor: 2, Says: "What the copies of a slot must know of each other for an answer to be final."},
 	{Path: "shard", Floor: 2, Says: "The files of shards of coded sets on one mountpath."},
 	{Path: "volume", Floor: 2, Says: "Objects on one disk: volumes, index, slot logs, recovery, vacuum."},
@@ -147,7 +147,7 @@ var Floors = []Package{
 	{Path: "internal/storage/diskservice", Floor: 5, Siblings: []string{"api", "coded", "consensus", "target", "internal/jobs/adapter", "internal/program/observe"}, Says: "Operates the mountpaths of a running target."},
 	{Path: "internal/redundancy/shardservice", Floor: 5, Siblings: []string{"api", "coded", "target", "internal/program/observe", "internal/redundancy/reclaim", "internal/redundancy/recode"}, Says: "Connects coded sets to a node's storage."},
 	{Path: "internal/redundancy/standing", Floor: 5, Siblings: []string{"coded", "consensus", "target", "internal/cluster/nodedir", "internal/cluster/statecopy"}, Says: "Keeps a target in step with the control state."},
-	{Path: "internal/redundancy/survey", Floor: 5, Siblings: []string{"api", "coded", "target"}, Says: "Asks the targets how many failures each bucket survives."},
+	{Path: "internal/redundancy/survey", Floor: 5, Siblings: []string{"api", "coded", "target"}, Says: "Asks the targets what they hold."},
 
 	{Path: "node", Floor: 6, Says: "Reads configuration, builds the parts, runs them; the only package that knows everybody."},
 

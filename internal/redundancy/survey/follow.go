@@ -43,6 +43,7 @@ func (s *Service) Release(ctx context.Context) error {
 	for ctx.Err() == nil {
 		changed := s.State.Changed()
 		view := s.State.View()
+		began := time.Now()
 		waiting := false
 		for _, t := range view.Map().Targets() {
 			if t.State == cmap.Decommission && t.Unleased && view.Primary().Node == s.State.Self() {
@@ -51,7 +52,7 @@ func (s *Service) Release(ctx context.Context) error {
 			}
 		}
 		if waiting {
-			flow.Pause(ctx, releaseAgain, changed)
+			flow.Pause(ctx, max(releaseAgain, restFactor*time.Since(began)), changed)
 		} else {
 			flow.Wait(ctx, changed)
 		}

@@ -17,11 +17,14 @@ type exposure struct {
 
 	shards  Shards // those on the removal
 	unseen  bool   // a part of the removal is out of service, and may hold any shard
-	failed  bool   // and it was not drained, so it may hold the intact copy of a damaged object
+	failed  bool   // and its slots count, so it may hold the intact copy of a damaged object
 	byCount map[int]exposedSlots
 }
 
-type exposedSlots struct{ unavailable, lost int }
+type exposedSlots struct {
+	unavailable, lost int
+	unreadable        int // without the removal, whether that holds anything of them or not
+}
 
 // comparison is a survey with and without a removal.
 type comparison struct {
@@ -34,15 +37,16 @@ func newExposure(a *Assessor, s Survey, x Removal) *exposure {
 	for _, t := range s.Map.Targets() {
 		if x.hasNode(t.ID) && s.report(t.ID) == nil {
 			e.unseen = true
-			e.failed = e.failed || s.Map.WasMember(t.ID)
+			e.failed = e.failed || !s.replaced(t)
 		}
 	}
 	for _, r := range s.Reports {
 		for _, d := range r.Disks {
 			if x.hasDisk(r.Node, d) {
 				e.shards.add(r.Node, d)
-				e.unseen = e.unseen || d.Offline || r.Older
-				e.failed = e.failed || d.Failed
+				failed := d.Offline && !d.Drained
+				e.unseen = e.unseen || failed || r.Older
+				e.failed = e.failed || failed
 			}
 		}
 	}
@@ -69,7 +73,12 @@ func (e *exposure) of(b Spec) (unavailable, lost Harm) {
 	}
 	unavailable.Slots = slots.unavailable
 	lost.Slots = slots.lost
-	for _, set := range SetsOf(e.running.before.Reports, b.ID) {
+	sets := SetsOf(e.running.before.Reports, b.ID)
+	coded := b.Policy.Data > 0 || len(sets) > 0
+	if coded && (e.unseen || len(e.shards) > 0) {
+		lost.Slots = max(lost.Slots, slots.unreadable) // their entries may point into sets that no report names
+	}
+	for _, set := range sets {
 		if e.running.breaks(set) || e.staying.breaks(set) {
 			unavailable.Sets++
 		}
@@ -102,6 +111,7 @@ func (e *exposure) slots(copies int) (exposed exposedSlots) {
 		}
 	}
 	exposed.unavailable = unavailable.Count()
+	exposed.unreadable = e.assessor.ofSlots(e.running.after, copies).Unreadable
 	for slot := range e.assessor.ofSlots(e.running.after.undamaged(), copies).slots.All() {
 		if mayHold(slot) {
 			exposed.lost++

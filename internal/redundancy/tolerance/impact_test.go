@@ -20,9 +20,8 @@ type cluster struct {
 
 func newCluster(t *testing.T, zones string) *cluster {
 	m := zonedMap(t, zones)
-	m, err := m.Settle(m.Version())
-	if err != nil {
-		t.Fatal(err)
+	if settled, err := m.Settle(m.Version()); err == nil { // that of a first target is settled already
+		m = settled
 	}
 	c := &cluster{Survey: Survey{Map: m}, t: t, set: ais.MakeSetID(1, 2, 1),
 		spec: Spec{ID: 1, Policy: ais.Policy{Copies: 2, Data: 2, Parity: 1}, Copies: 2, MinCopies: 1}}
@@ -59,7 +58,12 @@ func (c *cluster) fail(id ais.NodeID) {
 	old := c.report(id).Disks[0]
 	c.Survey = c.without(disks(old.ID))
 	r := c.report(id)
-	r.Disks = append(r.Disks, Disk{ID: old.ID, Offline: true, Failed: true, Filesystem: 9, Missed: old.Shares[0].Slots})
+	r.Disks = append(r.Disks, Disk{ID: old.ID, Offline: true, Filesystem: 9, Missed: old.Shares[0].Slots})
+}
+
+func (c *cluster) addOffline(id ais.NodeID, drained bool) {
+	r := c.report(id)
+	r.Disks = append(r.Disks, Disk{ID: ais.MountpathID(10*id + 2), Offline: true, Drained: drained, Filesystem: 8})
 }
 
 func (c *cluster) setState(id ais.NodeID, state cmap.State) {
@@ -92,27 +96,29 @@ func TestImpact(t *testing.T) {
 		slots         bool // some are lost
 		sets          int  // lost
 	}{
-		"one node":                   {nil, nodes(1), true, true, false, 0},
-		"two nodes":                  {nil, nodes(1, 2), false, false, true, 1},
-		"disks with other slots":     {nil, disks(10, 21), true, true, false, 0},
-		"disks with the same slots":  {nil, disks(11, 21), false, false, true, 0},
-		"a shard is not rebuilt":     {dropShard, disks(10), false, false, false, 1},
-		"but not on this disk":       {dropShard, disks(11), true, true, false, 0},
-		"a failed disk":              {func(c *cluster) { c.fail(1) }, disks(10), true, true, false, 0},
-		"its copies":                 {func(c *cluster) { c.fail(1) }, disks(20), false, false, true, 1},
-		"one of two failed disks":    {func(c *cluster) { c.fail(1); c.fail(2) }, disks(10), true, false, true, 1},
-		"a bystander of that loss":   {func(c *cluster) { c.fail(1); c.fail(2) }, disks(31), true, true, false, 0},
-		"a failed disk with a shard": {func(c *cluster) { c.fail(1); dropShard(c) }, disks(10), true, false, false, 1},
-		"a silent node itself":       {func(c *cluster) { c.silence(1) }, nodes(1), true, true, false, 0},
-		"a disk of a silent node":    {func(c *cluster) { c.silence(1) }, disks(10), false, false, false, 0},
-		"beside maintenance":         {func(c *cluster) { c.setState(2, cmap.Maintenance) }, nodes(1), false, true, false, 0},
-		"in maintenance":             {func(c *cluster) { c.setState(2, cmap.Maintenance) }, nodes(2), true, true, false, 0},
-		"the other copy is damaged":  {func(c *cluster) { c.report(2).Damaged = 1 }, nodes(1), false, false, true, 0},
-		"a disk of an older release": {func(c *cluster) { c.report(1).Older = true; dropShard(c) }, disks(11), false, false, false, 1},
-		"the only voter":             {func(c *cluster) { c.Voters = map[ais.NodeID]bool{1: true} }, nodes(1), false, false, false, 0},
-		"all its disks":              {func(c *cluster) { c.Voters = map[ais.NodeID]bool{1: true} }, disks(10, 11), false, false, false, 0},
-		"one of three voters":        {func(c *cluster) { c.Voters = map[ais.NodeID]bool{1: true, 2: true, 9: true} }, nodes(1), true, true, false, 0},
-		"beside a silent voter":      {func(c *cluster) { c.Voters = map[ais.NodeID]bool{1: true, 2: true, 9: false} }, nodes(1), false, false, false, 0},
+		"one node":                           {nil, nodes(1), true, true, false, 0},
+		"two nodes":                          {nil, nodes(1, 2), false, false, true, 1},
+		"disks with other slots":             {nil, disks(10, 21), true, true, false, 0},
+		"disks with the same slots":          {nil, disks(11, 21), false, false, true, 0},
+		"a shard is not rebuilt":             {dropShard, disks(10), false, false, false, 1},
+		"but not on this disk":               {dropShard, disks(11), true, true, false, 0},
+		"a failed disk":                      {func(c *cluster) { c.fail(1) }, disks(10), true, true, false, 0},
+		"its copies":                         {func(c *cluster) { c.fail(1) }, disks(20), false, false, true, 1},
+		"one of two failed disks":            {func(c *cluster) { c.fail(1); c.fail(2) }, disks(10), true, false, true, 1},
+		"a bystander of that loss":           {func(c *cluster) { c.fail(1); c.fail(2) }, disks(31), true, true, false, 0},
+		"a failed disk with a shard":         {func(c *cluster) { c.fail(1); dropShard(c) }, disks(10), true, false, false, 1},
+		"a drained disk":                     {func(c *cluster) { c.fail(1); c.fail(2); c.addOffline(3, true) }, disks(32), true, true, false, 0},
+		"a disk with shards of unknown sets": {func(c *cluster) { c.fail(1); c.fail(2); c.addOffline(3, false); c.spec.ID = 2 }, disks(32), true, false, true, 0},
+		"a silent node itself":               {func(c *cluster) { c.silence(1) }, nodes(1), true, true, false, 0},
+		"a disk of a silent node":            {func(c *cluster) { c.silence(1) }, disks(10), false, false, false, 0},
+		"beside maintenance":                 {func(c *cluster) { c.setState(2, cmap.Maintenance) }, nodes(1), false, true, false, 0},
+		"in maintenance":                     {func(c *cluster) { c.setState(2, cmap.Maintenance) }, nodes(2), true, true, false, 0},
+		"the other copy is damaged":          {func(c *cluster) { c.report(2).Damaged = 1 }, nodes(1), false, false, true, 0},
+		"a disk of an older release":         {func(c *cluster) { c.report(1).Older = true; dropShard(c) }, disks(11), false, false, false, 1},
+		"the only voter":                     {func(c *cluster) { c.Voters = map[ais.NodeID]bool{1: true} }, nodes(1), false, false, false, 0},
+		"all its disks":                      {func(c *cluster) { c.Voters = map[ais.NodeID]bool{1: true} }, disks(10, 11), false, false, false, 0},
+		"one of three voters":                {func(c *cluster) { c.Voters = map[ais.NodeID]bool{1: true, 2: true, 9: true} }, nodes(1), true, true, false, 0},
+		"beside a silent voter":              {func(c *cluster) { c.Voters = map[ais.NodeID]bool{1: true, 2: true, 9: false} }, nodes(1), false, false, false, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t, "aaa")
@@ -120,7 +126,7 @@ func TestImpact(t *testing.T) {
 				test.before(c)
 			}
 			got := c.impact(test.removal)
-			lost := got.Lost[1]
+			lost := got.Lost[c.spec.ID]
 			if got.SafeToStop() != test.stop || got.SafeToDestroy() != test.destroy || lost.Slots > 0 != test.slots || lost.Sets != test.sets {
 				t.Errorf("safe to stop %v, to destroy %v: %+v", got.SafeToStop(), got.SafeToDestroy(), got)
 			}
@@ -203,5 +209,29 @@ func TestShardIsMissingOnlyIfTwoSurveysNeedAndLackIt(t *testing.T) {
 		if got := first.Confirmed(later.Survey).LacksShards(); got != (name == "lost") {
 			t.Errorf("a shard that was %s counts as missing: %v", name, got)
 		}
+	}
+}
+
+func TestRepairWaitsForSilentNodesThatLeaveWithTheLastShards(t *testing.T) {
+	c := newCluster(t, "aaa")
+	for _, id := range []ais.NodeID{1, 2} {
+		c.setState(id, cmap.Decommission)
+		c.silence(id)
+	}
+	if r := c.Repair(); r.Done() || len(r.Silent) != 2 {
+		t.Errorf("got %+v, want to wait for both", r)
+	}
+}
+
+func TestDamagedDiskMayGoIfItsMirrorIsIntact(t *testing.T) {
+	c := newCluster(t, "a")
+	r := c.report(1)
+	r.Sets, r.Replicas[0].Disks = nil, []byte{2}
+	r.Damaged, r.Disks[0].Damaged = 1, true
+	for i := range r.Disks {
+		r.Disks[i].Shares[0].Slots = r.Replicas[0].Slots
+	}
+	if damaged, intact := c.impact(disks(10)), c.impact(disks(11)); !damaged.SafeToDestroy() || intact.SafeToDestroy() {
+		t.Errorf("without the damaged disk %+v is lost, and without the intact one %+v", damaged.Lost, intact.Lost)
 	}
 }

@@ -46,7 +46,8 @@ type Replicas struct {
 type Disk struct {
 	ID       ais.MountpathID `msg:"id"`
 	Offline  bool            `msg:"offline"`  // it is out of service, so nothing is known of its shards
-	Failed   bool            `msg:"failed"`   // it is offline, and not by an operator's command
+	Drained  bool            `msg:"drained"`  // it is offline, and this process has emptied it
+	Damaged  bool            `msg:"damaged"`  // it counts in Report.Damaged
 	Draining bool            `msg:"draining"` // it is being emptied
 	Shares   []Share         `msg:"shares"`
 	Missed   []byte          `msg:"missed"` // the slots of which it may have writes that the node's other disks lack

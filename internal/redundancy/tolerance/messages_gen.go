@@ -519,16 +519,19 @@ func (z *Backlog) Msgsize() (s int) {
 // MarshalMsg implements msgp.Marshaler
 func (z *Disk) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 10
+	// map header, size 11
 	// string "id"
-	o = append(o, 0x8a, 0xa2, 0x69, 0x64)
+	o = append(o, 0x8b, 0xa2, 0x69, 0x64)
 	o = msgp.AppendUint64(o, uint64(z.ID))
 	// string "offline"
 	o = append(o, 0xa7, 0x6f, 0x66, 0x66, 0x6c, 0x69, 0x6e, 0x65)
 	o = msgp.AppendBool(o, z.Offline)
-	// string "failed"
-	o = append(o, 0xa6, 0x66, 0x61, 0x69, 0x6c, 0x65, 0x64)
-	o = msgp.AppendBool(o, z.Failed)
+	// string "drained"
+	o = append(o, 0xa7, 0x64, 0x72, 0x61, 0x69, 0x6e, 0x65, 0x64)
+	o = msgp.AppendBool(o, z.Drained)
+	// string "damaged"
+	o = append(o, 0xa7, 0x64, 0x61, 0x6d, 0x61, 0x67, 0x65, 0x64)
+	o = msgp.AppendBool(o, z.Damaged)
 	// string "draining"
 	o = append(o, 0xa8, 0x64, 0x72, 0x61, 0x69, 0x6e, 0x69, 0x6e, 0x67)
 	o = msgp.AppendBool(o, z.Draining)
@@ -602,10 +605,16 @@ func (z *Disk) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				err = msgp.WrapError(err, "Offline")
 				return
 			}
-		case "failed":
-			z.Failed, bts, err = msgp.ReadBoolBytes(bts)
+		case "drained":
+			z.Drained, bts, err = msgp.ReadBoolBytes(bts)
 			if err != nil {
-				err = msgp.WrapError(err, "Failed")
+				err = msgp.WrapError(err, "Drained")
+				return
+			}
+		case "damaged":
+			z.Damaged, bts, err = msgp.ReadBoolBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Damaged")
 				return
 			}
 		case "draining":
@@ -729,7 +738,7 @@ func (z *Disk) UnmarshalMsg(bts []byte) (o []byte, err error) {
 
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z *Disk) Msgsize() (s int) {
-	s = 1 + 3 + msgp.Uint64Size + 8 + msgp.BoolSize + 7 + msgp.BoolSize + 9 + msgp.BoolSize + 7 + msgp.ArrayHeaderSize
+	s = 1 + 3 + msgp.Uint64Size + 8 + msgp.BoolSize + 8 + msgp.BoolSize + 8 + msgp.BoolSize + 9 + msgp.BoolSize + 7 + msgp.ArrayHeaderSize
 	for za0001 := range z.Shares {
 		s += 1 + 7 + msgp.IntSize + 6 + msgp.BytesPrefixSize + len(z.Shares[za0001].Parts) + 6 + msgp.BytesPrefixSize + len(z.Shares[za0001].Slots)
 	}

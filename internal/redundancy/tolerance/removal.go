@@ -61,6 +61,9 @@ func (r *Report) withoutDisks(removed []ais.MountpathID) *Report {
 	for _, d := range r.Disks {
 		if slices.Contains(removed, d.ID) {
 			gone = appendShares(gone, d)
+			if d.Damaged {
+				next.Damaged--
+			}
 			continue
 		}
 		left = appendShares(left, d)

@@ -1,6 +1,7 @@
 package tolerance
 
 import (
+	"math/bits"
 	"slices"
 
 	"github.com/ais/ais"
@@ -13,12 +14,14 @@ type Repair struct {
 	Backfill int // replicas of slots that are not in sync
 	Resilver int // slots that have to move between the disks of a node
 	Rebuild  int // shards that have to be computed from others
+	Blocked  int // of those, the shards for which no disk has room
 	Move     int // shards that have to move
 	Draining int // disks that are being emptied
 	Bytes    int64
 
-	Unrecoverable int          // missing shards of sets that have too few for a rebuild
-	Silent        []ais.NodeID // targets that are alive and did not answer, so that their work is unknown
+	Unrecoverable int               // missing shards of sets that have too few for a rebuild
+	Silent        []ais.NodeID      // targets that should have answered, and whose work is unknown
+	Drained       []ais.MountpathID // disks out of service that are known to be empty
 	// Due names, for each target, some sets with work left of which it holds a shard.
 	Due map[ais.NodeID][]ais.SetID
 }
@@ -35,19 +38,22 @@ func (r Repair) Done() bool { return !r.Pending() && len(r.Silent) == 0 }
 // Repair returns what remains to repair or move.
 func (s Survey) Repair() Repair {
 	repair := Repair{Due: map[ais.NodeID][]ais.SetID{}}
-	for _, id := range s.silent() {
-		if s.inState(id, cmap.Alive) {
-			repair.Silent = append(repair.Silent, id)
-		}
-	}
 	sizes := indexSizes(s.Sizes)
 	for _, r := range s.Reports {
 		repair.addSlots(r, sizes)
 	}
 	files := s.shardFiles()
+	nodes := s.emptyLayout()
 	for _, set := range s.sets() {
 		if !s.inPlace(set, files[set]) {
-			repair.addSet(s, set, files[set], sizes.shards[set])
+			s.layOut(nodes, files[set], sizes.shards[set])
+			repair.addSet(s, set, nodes, files[set], sizes.shards[set])
+		}
+	}
+	for _, id := range s.silent() {
+		awaited := s.inState(id, cmap.Decommission) && repair.Unrecoverable > 0 // it may have those shards
+		if awaited || s.inState(id, cmap.Alive) {
+			repair.Silent = append(repair.Silent, id)
 		}
 	}
 	return repair
@@ -57,6 +63,9 @@ func (r *Repair) addSlots(report *Report, sizes sizeIndex) {
 	for _, d := range report.Disks {
 		if d.Draining {
 			r.Draining++
+		}
+		if d.Drained {
+			r.Drained = append(r.Drained, d.ID)
 		}
 	}
 	var backfill, resilver ais.SlotSet
@@ -116,10 +125,10 @@ func (s Survey) inPlace(set ais.SetID, files []shardFile) bool {
 }
 
 // addSet counts the shards that are not where shard maintenance wants them. It uses the same plan.
-func (r *Repair) addSet(s Survey, set ais.SetID, files []shardFile, shardBytes int64) {
-	nodes := s.layout(files, shardBytes)
+func (r *Repair) addSet(s Survey, set ais.SetID, nodes []spread.Node, files []shardFile, shardBytes int64) {
 	plan := spread.Place(s.Map, set, nodes)
-	present, missing, misplaced := 0, 0, 0
+	present, misplaced := 0, 0
+	var missing uint32 // a bit for each shard
 	for shard, holder := range plan.Holders {
 		exists := slices.ContainsFunc(files, func(f shardFile) bool { return f.shard == shard })
 		stays := slices.ContainsFunc(files, func(f shardFile) bool { return f.shard == shard && !s.leaving(f) })
@@ -131,21 +140,23 @@ func (r *Repair) addSet(s Survey, set ais.SetID, files []shardFile, shardBytes i
 			misplaced++
 		case !s.inState(holder, cmap.Alive):
 		case !exists:
-			missing++
+			missing |= 1 << shard
 		case willMove(plan, nodes, shard, shardBytes):
 			misplaced++
 		}
 	}
 	if data, _, _ := set.Shape(); present < data {
-		r.Unrecoverable += missing
+		r.Unrecoverable += bits.OnesCount32(missing)
 		missing = 0
 	}
-	if missing+misplaced == 0 {
+	rebuild := bits.OnesCount32(missing)
+	if rebuild+misplaced == 0 {
 		return
 	}
-	r.Rebuild += missing
+	r.Rebuild += rebuild
+	r.Blocked += bits.OnesCount32(missing & plan.Full)
 	r.Move += misplaced
-	r.Bytes += int64(missing+misplaced) * shardBytes
+	r.Bytes += int64(rebuild+misplaced) * shardBytes
 	for _, f := range files {
 		if id := s.Reports[f.report].Node; len(r.Due[id]) < dueMax {
 			r.Due[id] = append(r.Due[id], set)
@@ -172,11 +183,17 @@ func willMove(plan spread.Plan, nodes []spread.Node, shard int, shardBytes int64
 	return plan.Ready != 0 && plan.Full&bit == 0 // it is ready, or follows one that is
 }
 
-// layout returns the disks of all targets as they are for one set.
-func (s Survey) layout(files []shardFile, shardBytes int64) []spread.Node {
+func (s Survey) emptyLayout() []spread.Node {
 	nodes := make([]spread.Node, len(s.Reports))
 	for i, r := range s.Reports {
 		nodes[i] = spread.Node{ID: r.Node, Older: r.Older, Disks: make([]spread.Disk, len(r.Disks))}
+	}
+	return nodes
+}
+
+// layOut fills in the disks of all targets as they are for one set.
+func (s Survey) layOut(nodes []spread.Node, files []shardFile, shardBytes int64) {
+	for i, r := range s.Reports {
 		for k, d := range r.Disks {
 			nodes[i].Disks[k] = spread.Disk{Filesystem: d.Filesystem, Leaving: d.Draining || d.Offline, Room: spread.RoomFor(shardBytes, d.Room, d.Ample)}
 		}
@@ -184,5 +201,4 @@ func (s Survey) layout(files []shardFile, shardBytes int64) []spread.Node {
 	for _, f := range files {
 		nodes[f.report].Disks[f.disk].Shards |= 1 << f.shard
 	}
-	return nodes
 }

@@ -32,12 +32,16 @@ func (s Survey) inState(id ais.NodeID, state cmap.State) bool {
 // silent returns the targets that did not answer, except those that a settled map has replaced.
 func (s Survey) silent() (ids []ais.NodeID) {
 	for _, t := range s.Map.Targets() {
-		replaced := t.State == cmap.Out && !s.Map.WasMember(t.ID)
-		if s.report(t.ID) == nil && !replaced {
+		if s.report(t.ID) == nil && !s.replaced(t) {
 			ids = append(ids, t.ID)
 		}
 	}
 	return ids
+}
+
+// replaced reports whether a target is out, and its slots are on other nodes.
+func (s Survey) replaced(t *cmap.Node) bool {
+	return t.State == cmap.Out && (t.Since <= s.Map.Settled() || !s.Map.WasMember(t.ID))
 }
 
 // edit returns the survey with each report replaced. A nil result leaves the report out.
@@ -118,8 +122,9 @@ func (s Survey) Confirmed(later Survey) Survey {
 		}
 		next.Disks = slices.Clone(r.Disks)
 		for i := range next.Disks {
-			arrived := slices.DeleteFunc(slices.Clone(again.Disks[i].Shards), seen.has)
-			next.Disks[i].Shards = append(arrived, r.Disks[i].Shards...)
+			both := slices.Concat(r.Disks[i].Shards, again.Disks[i].Shards)
+			slices.Sort(both)
+			next.Disks[i].Shards = slices.Compact(both)
 		}
 		return &next
 	})

@@ -191,11 +191,6 @@ func (s Shards) add(node ais.NodeID, d Disk) {
 	}
 }
 
-func (s Shards) has(v ais.VolumeID) bool {
-	_, ok := s[v]
-	return ok
-}
-
 func (s Shards) readable(set ais.SetID) bool {
 	data, _, _ := set.Shape()
 	return len(s.locations(set)) >= data

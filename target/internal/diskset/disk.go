@@ -14,6 +14,9 @@ import (
 
 // Disk is one mountpath with its store.
 type Disk struct {
+	// Drained: this process has taken it out of service with nothing left on it.
+	Drained atomic.Bool
+
 	Path *mountpath.Path
 
 	store    atomic.Pointer[volume.Store]

@@ -206,6 +206,7 @@ func (r *resilver) finish(ctx context.Context, sweep bool) (again, occupied bool
 			occupied = true
 			continue
 		}
+		d.Drained.Store(true)
 		d.Path.Disable(ais.Errorf(ais.Unavailable, "removed from service by an operator"))
 		d.stop()
 		if !flow.Wait(ctx, d.ended) { // and so have its readers

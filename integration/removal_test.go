@@ -1,0 +1,108 @@
+package integration
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/ais/ais/api"
+)
+
+// storeCoded fills a bucket with objects that are erasure-coded as they arrive.
+func (f *fleet) storeCoded(bucket string, count int) (values []value) {
+	n := f.nodes[0]
+	wantCLI(f.t, n, "", "bucket", "create", bucket, "--policy", "ec=2+1")
+	wantCLI(f.t, n, "", "wait", "rebalance")
+	for i := range count {
+		values = append(values, value{fmt.Sprint("k", i), 1, 4 << 20})
+		storeValue(f.t, n, bucket, values[i])
+	}
+	wantCLI(f.t, n, "completed", "start", "ec", bucket, "--progress") // an upload falls back to copies if a holder is slow
+	return values
+}
+
+func clusterOf(t testing.TB, n *node) (c api.Cluster) {
+	t.Helper()
+	if err := newRaw(n).rest(t.Context(), http.MethodGet, "/v1/cluster", nil, &c); err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func TestDiskIsDrainedWhenTheWaitReturns(t *testing.T) {
+	t.Parallel()
+	f := startFleet(t, 3, "--allow-shared-filesystem")
+	n := f.nodes[0]
+	values := f.storeCoded("coded", 4)
+	wantCLI(t, n, "", "config", "cluster", "rebalance.bandwidth=1MiB")
+	id, old := f.id(f.nodes[1]), f.nodes[1].mountpath()
+	wantCLI(t, n, "", "storage", "mountpath", "attach", id, t.TempDir())
+	wantCLI(t, n, "", "storage", "mountpath", "disable", id, old)
+	wantCLI(t, n, "", "wait", "resilver")
+	if left, err := filepath.Glob(filepath.Join(old, ".ais", "shards", "*.shard")); err != nil || len(left) > 0 {
+		t.Fatalf("the disk still has the shards %v (%v)", left, err)
+	}
+	wantCLI(t, n, "safe to destroy", "cluster", "ok-to-stop", id, "--mountpath", old, "--destroy", "--wait")
+	if err := os.RemoveAll(filepath.Join(old, ".ais")); err != nil {
+		t.Fatal(err)
+	}
+	wantCLI(t, n, "", "config", "cluster", "rebalance.bandwidth=0")
+	wantCLI(t, n, "is enabled", "storage", "mountpath", "replace", id, old)
+	f.awaitVoters(hangMax, n, 3)
+	wantRefusal(t, n, "no majority of the voters", "cluster", "ok-to-stop", id, f.id(f.nodes[2]))
+	wantCLI(t, n, "safe to stop", "cluster", "ok-to-stop", f.id(f.nodes[2]), "--wait")
+	f.nodes[2].stop()
+	awaitValues(t, n, "coded", values)
+	wantRefusal(t, n, "unknown whether it is safe", "cluster", "ok-to-stop", id)
+}
+
+// The slots of both nodes move at once, and their shards hardly at all.
+func TestStoppedNodesKeepTheirShardsDuringADecommission(t *testing.T) {
+	t.Parallel()
+	f, n := startTargets(t, 3)
+	values := f.storeCoded("coded", 4)
+	leaving := slices.Clone(f.nodes[1:])
+	for _, x := range leaving {
+		wantCLI(t, n, "", "config", "node", f.id(x), "rebalance.bandwidth=1KiB")
+	}
+	f.add("--roles", "target")
+	f.add("--roles", "target")
+	f.agree(hangMax)
+	for _, x := range leaving {
+		wantCLI(t, n, "", "cluster", "decommission", f.id(x))
+	}
+	eventually(t, hangMax, "the status counts the shards", func() error {
+		r := clusterOf(t, n).Repair
+		if r.BackfillSlots > 0 || len(r.Silent) > 0 || r.MovingShards == 0 || r.Bytes < r.MovingShards<<20 || !strings.Contains(n.metrics(), "ais_repair_remaining_bytes ") {
+			return fmt.Errorf("got %+v", r)
+		}
+		return nil
+	})
+	wantRefusal(t, n, "has not ended", "wait", "rebalance", "--timeout=1s")
+	for _, x := range leaving {
+		x.kill()
+	}
+	eventually(t, hangMax, "the map settles", func() error {
+		if m := clusterOf(t, n).Map; m.Settled != m.Version {
+			return fmt.Errorf("got %+v", m)
+		}
+		return nil
+	})
+	for _, x := range leaving {
+		wantRefusal(t, n, "coded set", "cluster", "forget", f.id(x))
+		wantCLI(t, n, "", "config", "node", f.id(x), "rebalance.bandwidth=0")
+	}
+	leaving[0].launch()
+	eventually(t, hangMax, "both have left the map", func() error {
+		if c := clusterOf(t, n); len(c.Nodes) != 3 {
+			return fmt.Errorf("%d nodes, repair %+v, notes %q", len(c.Nodes), c.Repair, c.Notes)
+		}
+		return nil
+	})
+	awaitValues(t, n, "coded", values)
+	awaitTolerance(t, n, "coded", 1)
+}

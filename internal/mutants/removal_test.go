@@ -1,0 +1,14 @@
+package mutants
+
+// removalTable has the rules by which a node or disk is called safe to remove.
+func removalTable() []mutation {
+	const pkg = "internal/redundancy/tolerance"
+	rule := func(name, test, file, old, changed string) mutation {
+		return mutation{"removal: " + name, pkg, test, pkg + "/" + file, edits{old: changed}}
+	}
+	return []mutation{
+		rule("silence is not safe", "TestSilenceIsNeverSafe", "impact.go", " && len(i.Silent) == 0", ""),
+		rule("a disk out of service may hold any shard", "TestImpact", "exposure.go", "mayHold := e.unseen ||", "mayHold :="),
+		rule("a part of a copy is no copy", "TestCopyInPartsNeedsEachDisk", "removal.go", "share.parts[set] == Whole", "share.parts[set] != 0"),
+	}
+}
