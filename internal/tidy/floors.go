@@ -147,7 +147,7 @@ var Floors = []Package{
 	{Path: "internal/storage/diskservice", Floor: 5, Siblings: []string{"api", "coded", "consensus", "target", "internal/jobs/adapter", "internal/program/observe"}, Says: "Operates the mountpaths of a running target."},
 	{Path: "internal/redundancy/shardservice", Floor: 5, Siblings: []string{"api", "coded", "target", "internal/program/observe", "internal/redundancy/reclaim", "internal/redundancy/recode"}, Says: "Connects coded sets to a node's storage."},
 	{Path: "internal/redundancy/standing", Floor: 5, Siblings: []string{"coded", "consensus", "target", "internal/cluster/nodedir", "internal/cluster/statecopy"}, Says: "Keeps a target in step with the control state."},
-	{Path: "internal/redundancy/survey", Floor: 5, Siblings: []string{"api", "coded", "target"}, Says: "Asks the targets what they hold."},
+	{Path: "internal/redundancy/survey", Floor: 5, Siblings: []string{"api", "coded", "internal/program/observe", "target"}, Says: "Asks the targets what they hold."},
 
 	{Path: "node", Floor: 6, Says: "Reads configuration, builds the parts, runs them; the only package that knows everybody."},
 

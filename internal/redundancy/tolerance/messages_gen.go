@@ -24,16 +24,11 @@ func (z *Answer) MarshalMsg(b []byte) (o []byte, err error) {
 	o = append(o, 0xa8, 0x72, 0x65, 0x70, 0x6c, 0x69, 0x63, 0x61, 0x73)
 	o = msgp.AppendArrayHeader(o, uint32(len(z.Replicas)))
 	for za0001 := range z.Replicas {
-		// map header, size 3
-		// string "copies"
-		o = append(o, 0x83, 0xa6, 0x63, 0x6f, 0x70, 0x69, 0x65, 0x73)
-		o = msgp.AppendInt(o, z.Replicas[za0001].Copies)
-		// string "disks"
-		o = append(o, 0xa5, 0x64, 0x69, 0x73, 0x6b, 0x73)
-		o = msgp.AppendBytes(o, z.Replicas[za0001].Disks)
-		// string "slots"
-		o = append(o, 0xa5, 0x73, 0x6c, 0x6f, 0x74, 0x73)
-		o = msgp.AppendBytes(o, z.Replicas[za0001].Slots)
+		o, err = z.Replicas[za0001].MarshalMsg(o)
+		if err != nil {
+			err = msgp.WrapError(err, "Replicas", za0001)
+			return
+		}
 	}
 	// string "sets"
 	o = append(o, 0xa4, 0x73, 0x65, 0x74, 0x73)
@@ -158,68 +153,33 @@ func (z *Answer) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				z.Replicas = make([]Replicas, zb0005)
 			}
 			for za0001 := range z.Replicas {
-				var zb0006 uint32
-				zb0006, bts, err = msgp.ReadMapHeaderBytes(bts)
+				bts, err = z.Replicas[za0001].UnmarshalMsg(bts)
 				if err != nil {
 					err = msgp.WrapError(err, "Replicas", za0001)
 					return
 				}
-				for zb0006 > 0 {
-					zb0006--
-					field, bts, err = msgp.ReadMapKeyZC(bts)
-					if err != nil {
-						err = msgp.WrapError(err, "Replicas", za0001)
-						return
-					}
-					switch msgp.UnsafeString(field) {
-					case "copies":
-						z.Replicas[za0001].Copies, bts, err = msgp.ReadIntBytes(bts)
-						if err != nil {
-							err = msgp.WrapError(err, "Replicas", za0001, "Copies")
-							return
-						}
-					case "disks":
-						z.Replicas[za0001].Disks, bts, err = msgp.ReadBytesBytes(bts, z.Replicas[za0001].Disks)
-						if err != nil {
-							err = msgp.WrapError(err, "Replicas", za0001, "Disks")
-							return
-						}
-					case "slots":
-						z.Replicas[za0001].Slots, bts, err = msgp.ReadBytesBytes(bts, z.Replicas[za0001].Slots)
-						if err != nil {
-							err = msgp.WrapError(err, "Replicas", za0001, "Slots")
-							return
-						}
-					default:
-						bts, err = msgp.Skip(bts)
-						if err != nil {
-							err = msgp.WrapError(err, "Replicas", za0001)
-							return
-						}
-					}
-				}
 			}
 		case "sets":
-			var zb0007 uint32
-			zb0007, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			var zb0006 uint32
+			zb0006, bts, err = msgp.ReadArrayHeaderBytes(bts)
 			if err != nil {
 				err = msgp.WrapError(err, "Sets")
 				return
 			}
-			if cap(z.Sets) >= int(zb0007) {
-				z.Sets = (z.Sets)[:zb0007]
+			if cap(z.Sets) >= int(zb0006) {
+				z.Sets = (z.Sets)[:zb0006]
 			} else {
-				z.Sets = make([]bucketSets, zb0007)
+				z.Sets = make([]bucketSets, zb0006)
 			}
 			for za0002 := range z.Sets {
-				var zb0008 uint32
-				zb0008, bts, err = msgp.ReadMapHeaderBytes(bts)
+				var zb0007 uint32
+				zb0007, bts, err = msgp.ReadMapHeaderBytes(bts)
 				if err != nil {
 					err = msgp.WrapError(err, "Sets", za0002)
 					return
 				}
-				for zb0008 > 0 {
-					zb0008--
+				for zb0007 > 0 {
+					zb0007--
 					field, bts, err = msgp.ReadMapKeyZC(bts)
 					if err != nil {
 						err = msgp.WrapError(err, "Sets", za0002)
@@ -228,35 +188,35 @@ func (z *Answer) UnmarshalMsg(bts []byte) (o []byte, err error) {
 					switch msgp.UnsafeString(field) {
 					case "bucket":
 						{
-							var zb0009 uint64
-							zb0009, bts, err = msgp.ReadUint64Bytes(bts)
+							var zb0008 uint64
+							zb0008, bts, err = msgp.ReadUint64Bytes(bts)
 							if err != nil {
 								err = msgp.WrapError(err, "Sets", za0002, "Bucket")
 								return
 							}
-							z.Sets[za0002].Bucket = ais.BucketID(zb0009)
+							z.Sets[za0002].Bucket = ais.BucketID(zb0008)
 						}
 					case "sets":
-						var zb0010 uint32
-						zb0010, bts, err = msgp.ReadArrayHeaderBytes(bts)
+						var zb0009 uint32
+						zb0009, bts, err = msgp.ReadArrayHeaderBytes(bts)
 						if err != nil {
 							err = msgp.WrapError(err, "Sets", za0002, "Sets")
 							return
 						}
-						if cap(z.Sets[za0002].Sets) >= int(zb0010) {
-							z.Sets[za0002].Sets = (z.Sets[za0002].Sets)[:zb0010]
+						if cap(z.Sets[za0002].Sets) >= int(zb0009) {
+							z.Sets[za0002].Sets = (z.Sets[za0002].Sets)[:zb0009]
 						} else {
-							z.Sets[za0002].Sets = make([]ais.SetID, zb0010)
+							z.Sets[za0002].Sets = make([]ais.SetID, zb0009)
 						}
 						for za0003 := range z.Sets[za0002].Sets {
 							{
-								var zb0011 uint64
-								zb0011, bts, err = msgp.ReadUint64Bytes(bts)
+								var zb0010 uint64
+								zb0010, bts, err = msgp.ReadUint64Bytes(bts)
 								if err != nil {
 									err = msgp.WrapError(err, "Sets", za0002, "Sets", za0003)
 									return
 								}
-								z.Sets[za0002].Sets[za0003] = ais.SetID(zb0011)
+								z.Sets[za0002].Sets[za0003] = ais.SetID(zb0010)
 							}
 						}
 					default:
@@ -269,62 +229,62 @@ func (z *Answer) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				}
 			}
 		case "shards":
-			var zb0012 uint32
-			zb0012, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			var zb0011 uint32
+			zb0011, bts, err = msgp.ReadArrayHeaderBytes(bts)
 			if err != nil {
 				err = msgp.WrapError(err, "Shards")
 				return
 			}
-			if cap(z.Shards) >= int(zb0012) {
-				z.Shards = (z.Shards)[:zb0012]
+			if cap(z.Shards) >= int(zb0011) {
+				z.Shards = (z.Shards)[:zb0011]
 			} else {
-				z.Shards = make([][]ais.VolumeID, zb0012)
+				z.Shards = make([][]ais.VolumeID, zb0011)
 			}
 			for za0004 := range z.Shards {
-				var zb0013 uint32
-				zb0013, bts, err = msgp.ReadArrayHeaderBytes(bts)
+				var zb0012 uint32
+				zb0012, bts, err = msgp.ReadArrayHeaderBytes(bts)
 				if err != nil {
 					err = msgp.WrapError(err, "Shards", za0004)
 					return
 				}
-				if cap(z.Shards[za0004]) >= int(zb0013) {
-					z.Shards[za0004] = (z.Shards[za0004])[:zb0013]
+				if cap(z.Shards[za0004]) >= int(zb0012) {
+					z.Shards[za0004] = (z.Shards[za0004])[:zb0012]
 				} else {
-					z.Shards[za0004] = make([]ais.VolumeID, zb0013)
+					z.Shards[za0004] = make([]ais.VolumeID, zb0012)
 				}
 				for za0005 := range z.Shards[za0004] {
 					{
-						var zb0014 uint64
-						zb0014, bts, err = msgp.ReadUint64Bytes(bts)
+						var zb0013 uint64
+						zb0013, bts, err = msgp.ReadUint64Bytes(bts)
 						if err != nil {
 							err = msgp.WrapError(err, "Shards", za0004, za0005)
 							return
 						}
-						z.Shards[za0004][za0005] = ais.VolumeID(zb0014)
+						z.Shards[za0004][za0005] = ais.VolumeID(zb0013)
 					}
 				}
 			}
 		case "lost":
-			var zb0015 uint32
-			zb0015, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			var zb0014 uint32
+			zb0014, bts, err = msgp.ReadArrayHeaderBytes(bts)
 			if err != nil {
 				err = msgp.WrapError(err, "Lost")
 				return
 			}
-			if cap(z.Lost) >= int(zb0015) {
-				z.Lost = (z.Lost)[:zb0015]
+			if cap(z.Lost) >= int(zb0014) {
+				z.Lost = (z.Lost)[:zb0014]
 			} else {
-				z.Lost = make([]bucketLoss, zb0015)
+				z.Lost = make([]bucketLoss, zb0014)
 			}
 			for za0006 := range z.Lost {
-				var zb0016 uint32
-				zb0016, bts, err = msgp.ReadMapHeaderBytes(bts)
+				var zb0015 uint32
+				zb0015, bts, err = msgp.ReadMapHeaderBytes(bts)
 				if err != nil {
 					err = msgp.WrapError(err, "Lost", za0006)
 					return
 				}
-				for zb0016 > 0 {
-					zb0016--
+				for zb0015 > 0 {
+					zb0015--
 					field, bts, err = msgp.ReadMapKeyZC(bts)
 					if err != nil {
 						err = msgp.WrapError(err, "Lost", za0006)
@@ -333,13 +293,13 @@ func (z *Answer) UnmarshalMsg(bts []byte) (o []byte, err error) {
 					switch msgp.UnsafeString(field) {
 					case "bucket":
 						{
-							var zb0017 uint64
-							zb0017, bts, err = msgp.ReadUint64Bytes(bts)
+							var zb0016 uint64
+							zb0016, bts, err = msgp.ReadUint64Bytes(bts)
 							if err != nil {
 								err = msgp.WrapError(err, "Lost", za0006, "Bucket")
 								return
 							}
-							z.Lost[za0006].Bucket = ais.BucketID(zb0017)
+							z.Lost[za0006].Bucket = ais.BucketID(zb0016)
 						}
 					case "objects":
 						z.Lost[za0006].Objects, bts, err = msgp.ReadIntBytes(bts)
@@ -363,16 +323,16 @@ func (z *Answer) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				return
 			}
 		case "disks":
-			var zb0018 uint32
-			zb0018, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			var zb0017 uint32
+			zb0017, bts, err = msgp.ReadArrayHeaderBytes(bts)
 			if err != nil {
 				err = msgp.WrapError(err, "Disks")
 				return
 			}
-			if cap(z.Disks) >= int(zb0018) {
-				z.Disks = (z.Disks)[:zb0018]
+			if cap(z.Disks) >= int(zb0017) {
+				z.Disks = (z.Disks)[:zb0017]
 			} else {
-				z.Disks = make([]Disk, zb0018)
+				z.Disks = make([]Disk, zb0017)
 			}
 			for za0007 := range z.Disks {
 				bts, err = z.Disks[za0007].UnmarshalMsg(bts)
@@ -382,16 +342,16 @@ func (z *Answer) UnmarshalMsg(bts []byte) (o []byte, err error) {
 				}
 			}
 		case "backlogs":
-			var zb0019 uint32
-			zb0019, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			var zb0018 uint32
+			zb0018, bts, err = msgp.ReadArrayHeaderBytes(bts)
 			if err != nil {
 				err = msgp.WrapError(err, "Backlogs")
 				return
 			}
-			if cap(z.Backlogs) >= int(zb0019) {
-				z.Backlogs = (z.Backlogs)[:zb0019]
+			if cap(z.Backlogs) >= int(zb0018) {
+				z.Backlogs = (z.Backlogs)[:zb0018]
 			} else {
-				z.Backlogs = make([]Backlog, zb0019)
+				z.Backlogs = make([]Backlog, zb0018)
 			}
 			for za0008 := range z.Backlogs {
 				bts, err = z.Backlogs[za0008].UnmarshalMsg(bts)
@@ -416,7 +376,7 @@ func (z *Answer) UnmarshalMsg(bts []byte) (o []byte, err error) {
 func (z *Answer) Msgsize() (s int) {
 	s = 1 + 5 + msgp.Uint64Size + 4 + msgp.Uint64Size + 4 + msgp.Uint64Size + 9 + msgp.ArrayHeaderSize
 	for za0001 := range z.Replicas {
-		s += 1 + 7 + msgp.IntSize + 6 + msgp.BytesPrefixSize + len(z.Replicas[za0001].Disks) + 6 + msgp.BytesPrefixSize + len(z.Replicas[za0001].Slots)
+		s += z.Replicas[za0001].Msgsize()
 	}
 	s += 5 + msgp.ArrayHeaderSize
 	for za0002 := range z.Sets {
@@ -434,315 +394,6 @@ func (z *Answer) Msgsize() (s int) {
 	for za0008 := range z.Backlogs {
 		s += z.Backlogs[za0008].Msgsize()
 	}
-	return
-}
-
-// MarshalMsg implements msgp.Marshaler
-func (z *Backlog) MarshalMsg(b []byte) (o []byte, err error) {
-	o = msgp.Require(b, z.Msgsize())
-	// map header, size 4
-	// string "copies"
-	o = append(o, 0x84, 0xa6, 0x63, 0x6f, 0x70, 0x69, 0x65, 0x73)
-	o = msgp.AppendInt(o, z.Copies)
-	// string "fetch"
-	o = append(o, 0xa5, 0x66, 0x65, 0x74, 0x63, 0x68)
-	o = msgp.AppendBytes(o, z.Fetch)
-	// string "mirror"
-	o = append(o, 0xa6, 0x6d, 0x69, 0x72, 0x72, 0x6f, 0x72)
-	o = msgp.AppendBytes(o, z.Mirror)
-	// string "move"
-	o = append(o, 0xa4, 0x6d, 0x6f, 0x76, 0x65)
-	o = msgp.AppendBytes(o, z.Move)
-	return
-}
-
-// UnmarshalMsg implements msgp.Unmarshaler
-func (z *Backlog) UnmarshalMsg(bts []byte) (o []byte, err error) {
-	var field []byte
-	_ = field
-	var zb0001 uint32
-	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
-	if err != nil {
-		err = msgp.WrapError(err)
-		return
-	}
-	for zb0001 > 0 {
-		zb0001--
-		field, bts, err = msgp.ReadMapKeyZC(bts)
-		if err != nil {
-			err = msgp.WrapError(err)
-			return
-		}
-		switch msgp.UnsafeString(field) {
-		case "copies":
-			z.Copies, bts, err = msgp.ReadIntBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Copies")
-				return
-			}
-		case "fetch":
-			z.Fetch, bts, err = msgp.ReadBytesBytes(bts, z.Fetch)
-			if err != nil {
-				err = msgp.WrapError(err, "Fetch")
-				return
-			}
-		case "mirror":
-			z.Mirror, bts, err = msgp.ReadBytesBytes(bts, z.Mirror)
-			if err != nil {
-				err = msgp.WrapError(err, "Mirror")
-				return
-			}
-		case "move":
-			z.Move, bts, err = msgp.ReadBytesBytes(bts, z.Move)
-			if err != nil {
-				err = msgp.WrapError(err, "Move")
-				return
-			}
-		default:
-			bts, err = msgp.Skip(bts)
-			if err != nil {
-				err = msgp.WrapError(err)
-				return
-			}
-		}
-	}
-	o = bts
-	return
-}
-
-// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
-func (z *Backlog) Msgsize() (s int) {
-	s = 1 + 7 + msgp.IntSize + 6 + msgp.BytesPrefixSize + len(z.Fetch) + 7 + msgp.BytesPrefixSize + len(z.Mirror) + 5 + msgp.BytesPrefixSize + len(z.Move)
-	return
-}
-
-// MarshalMsg implements msgp.Marshaler
-func (z *Disk) MarshalMsg(b []byte) (o []byte, err error) {
-	o = msgp.Require(b, z.Msgsize())
-	// map header, size 11
-	// string "id"
-	o = append(o, 0x8b, 0xa2, 0x69, 0x64)
-	o = msgp.AppendUint64(o, uint64(z.ID))
-	// string "offline"
-	o = append(o, 0xa7, 0x6f, 0x66, 0x66, 0x6c, 0x69, 0x6e, 0x65)
-	o = msgp.AppendBool(o, z.Offline)
-	// string "drained"
-	o = append(o, 0xa7, 0x64, 0x72, 0x61, 0x69, 0x6e, 0x65, 0x64)
-	o = msgp.AppendBool(o, z.Drained)
-	// string "damaged"
-	o = append(o, 0xa7, 0x64, 0x61, 0x6d, 0x61, 0x67, 0x65, 0x64)
-	o = msgp.AppendBool(o, z.Damaged)
-	// string "draining"
-	o = append(o, 0xa8, 0x64, 0x72, 0x61, 0x69, 0x6e, 0x69, 0x6e, 0x67)
-	o = msgp.AppendBool(o, z.Draining)
-	// string "shares"
-	o = append(o, 0xa6, 0x73, 0x68, 0x61, 0x72, 0x65, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Shares)))
-	for za0001 := range z.Shares {
-		// map header, size 3
-		// string "copies"
-		o = append(o, 0x83, 0xa6, 0x63, 0x6f, 0x70, 0x69, 0x65, 0x73)
-		o = msgp.AppendInt(o, z.Shares[za0001].Copies)
-		// string "parts"
-		o = append(o, 0xa5, 0x70, 0x61, 0x72, 0x74, 0x73)
-		o = msgp.AppendBytes(o, z.Shares[za0001].Parts)
-		// string "slots"
-		o = append(o, 0xa5, 0x73, 0x6c, 0x6f, 0x74, 0x73)
-		o = msgp.AppendBytes(o, z.Shares[za0001].Slots)
-	}
-	// string "missed"
-	o = append(o, 0xa6, 0x6d, 0x69, 0x73, 0x73, 0x65, 0x64)
-	o = msgp.AppendBytes(o, z.Missed)
-	// string "filesystem"
-	o = append(o, 0xaa, 0x66, 0x69, 0x6c, 0x65, 0x73, 0x79, 0x73, 0x74, 0x65, 0x6d)
-	o = msgp.AppendInt(o, z.Filesystem)
-	// string "shards"
-	o = append(o, 0xa6, 0x73, 0x68, 0x61, 0x72, 0x64, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Shards)))
-	for za0002 := range z.Shards {
-		o = msgp.AppendUint64(o, uint64(z.Shards[za0002]))
-	}
-	// string "room"
-	o = append(o, 0xa4, 0x72, 0x6f, 0x6f, 0x6d)
-	o = msgp.AppendInt64(o, z.Room)
-	// string "ample"
-	o = append(o, 0xa5, 0x61, 0x6d, 0x70, 0x6c, 0x65)
-	o = msgp.AppendInt64(o, z.Ample)
-	return
-}
-
-// UnmarshalMsg implements msgp.Unmarshaler
-func (z *Disk) UnmarshalMsg(bts []byte) (o []byte, err error) {
-	var field []byte
-	_ = field
-	var zb0001 uint32
-	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
-	if err != nil {
-		err = msgp.WrapError(err)
-		return
-	}
-	for zb0001 > 0 {
-		zb0001--
-		field, bts, err = msgp.ReadMapKeyZC(bts)
-		if err != nil {
-			err = msgp.WrapError(err)
-			return
-		}
-		switch msgp.UnsafeString(field) {
-		case "id":
-			{
-				var zb0002 uint64
-				zb0002, bts, err = msgp.ReadUint64Bytes(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "ID")
-					return
-				}
-				z.ID = ais.MountpathID(zb0002)
-			}
-		case "offline":
-			z.Offline, bts, err = msgp.ReadBoolBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Offline")
-				return
-			}
-		case "drained":
-			z.Drained, bts, err = msgp.ReadBoolBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Drained")
-				return
-			}
-		case "damaged":
-			z.Damaged, bts, err = msgp.ReadBoolBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Damaged")
-				return
-			}
-		case "draining":
-			z.Draining, bts, err = msgp.ReadBoolBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Draining")
-				return
-			}
-		case "shares":
-			var zb0003 uint32
-			zb0003, bts, err = msgp.ReadArrayHeaderBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Shares")
-				return
-			}
-			if cap(z.Shares) >= int(zb0003) {
-				z.Shares = (z.Shares)[:zb0003]
-			} else {
-				z.Shares = make([]Share, zb0003)
-			}
-			for za0001 := range z.Shares {
-				var zb0004 uint32
-				zb0004, bts, err = msgp.ReadMapHeaderBytes(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Shares", za0001)
-					return
-				}
-				for zb0004 > 0 {
-					zb0004--
-					field, bts, err = msgp.ReadMapKeyZC(bts)
-					if err != nil {
-						err = msgp.WrapError(err, "Shares", za0001)
-						return
-					}
-					switch msgp.UnsafeString(field) {
-					case "copies":
-						z.Shares[za0001].Copies, bts, err = msgp.ReadIntBytes(bts)
-						if err != nil {
-							err = msgp.WrapError(err, "Shares", za0001, "Copies")
-							return
-						}
-					case "parts":
-						z.Shares[za0001].Parts, bts, err = msgp.ReadBytesBytes(bts, z.Shares[za0001].Parts)
-						if err != nil {
-							err = msgp.WrapError(err, "Shares", za0001, "Parts")
-							return
-						}
-					case "slots":
-						z.Shares[za0001].Slots, bts, err = msgp.ReadBytesBytes(bts, z.Shares[za0001].Slots)
-						if err != nil {
-							err = msgp.WrapError(err, "Shares", za0001, "Slots")
-							return
-						}
-					default:
-						bts, err = msgp.Skip(bts)
-						if err != nil {
-							err = msgp.WrapError(err, "Shares", za0001)
-							return
-						}
-					}
-				}
-			}
-		case "missed":
-			z.Missed, bts, err = msgp.ReadBytesBytes(bts, z.Missed)
-			if err != nil {
-				err = msgp.WrapError(err, "Missed")
-				return
-			}
-		case "filesystem":
-			z.Filesystem, bts, err = msgp.ReadIntBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Filesystem")
-				return
-			}
-		case "shards":
-			var zb0005 uint32
-			zb0005, bts, err = msgp.ReadArrayHeaderBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Shards")
-				return
-			}
-			if cap(z.Shards) >= int(zb0005) {
-				z.Shards = (z.Shards)[:zb0005]
-			} else {
-				z.Shards = make([]ais.VolumeID, zb0005)
-			}
-			for za0002 := range z.Shards {
-				{
-					var zb0006 uint64
-					zb0006, bts, err = msgp.ReadUint64Bytes(bts)
-					if err != nil {
-						err = msgp.WrapError(err, "Shards", za0002)
-						return
-					}
-					z.Shards[za0002] = ais.VolumeID(zb0006)
-				}
-			}
-		case "room":
-			z.Room, bts, err = msgp.ReadInt64Bytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Room")
-				return
-			}
-		case "ample":
-			z.Ample, bts, err = msgp.ReadInt64Bytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Ample")
-				return
-			}
-		default:
-			bts, err = msgp.Skip(bts)
-			if err != nil {
-				err = msgp.WrapError(err)
-				return
-			}
-		}
-	}
-	o = bts
-	return
-}
-
-// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
-func (z *Disk) Msgsize() (s int) {
-	s = 1 + 3 + msgp.Uint64Size + 8 + msgp.BoolSize + 8 + msgp.BoolSize + 8 + msgp.BoolSize + 9 + msgp.BoolSize + 7 + msgp.ArrayHeaderSize
-	for za0001 := range z.Shares {
-		s += 1 + 7 + msgp.IntSize + 6 + msgp.BytesPrefixSize + len(z.Shares[za0001].Parts) + 6 + msgp.BytesPrefixSize + len(z.Shares[za0001].Slots)
-	}
-	s += 7 + msgp.BytesPrefixSize + len(z.Missed) + 11 + msgp.IntSize + 7 + msgp.ArrayHeaderSize + (len(z.Shards) * (msgp.Uint64Size)) + 5 + msgp.Int64Size + 6 + msgp.Int64Size
 	return
 }
 
@@ -808,451 +459,6 @@ func (z *Question) UnmarshalMsg(bts []byte) (o []byte, err error) {
 // Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
 func (z Question) Msgsize() (s int) {
 	s = 1 + 6 + msgp.Uint64Size + 6 + msgp.BoolSize
-	return
-}
-
-// MarshalMsg implements msgp.Marshaler
-func (z *Reminder) MarshalMsg(b []byte) (o []byte, err error) {
-	o = msgp.Require(b, z.Msgsize())
-	// map header, size 1
-	// string "sets"
-	o = append(o, 0x81, 0xa4, 0x73, 0x65, 0x74, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Sets)))
-	for za0001 := range z.Sets {
-		o = msgp.AppendUint64(o, uint64(z.Sets[za0001]))
-	}
-	return
-}
-
-// UnmarshalMsg implements msgp.Unmarshaler
-func (z *Reminder) UnmarshalMsg(bts []byte) (o []byte, err error) {
-	var field []byte
-	_ = field
-	var zb0001 uint32
-	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
-	if err != nil {
-		err = msgp.WrapError(err)
-		return
-	}
-	for zb0001 > 0 {
-		zb0001--
-		field, bts, err = msgp.ReadMapKeyZC(bts)
-		if err != nil {
-			err = msgp.WrapError(err)
-			return
-		}
-		switch msgp.UnsafeString(field) {
-		case "sets":
-			var zb0002 uint32
-			zb0002, bts, err = msgp.ReadArrayHeaderBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Sets")
-				return
-			}
-			if cap(z.Sets) >= int(zb0002) {
-				z.Sets = (z.Sets)[:zb0002]
-			} else {
-				z.Sets = make([]ais.SetID, zb0002)
-			}
-			for za0001 := range z.Sets {
-				{
-					var zb0003 uint64
-					zb0003, bts, err = msgp.ReadUint64Bytes(bts)
-					if err != nil {
-						err = msgp.WrapError(err, "Sets", za0001)
-						return
-					}
-					z.Sets[za0001] = ais.SetID(zb0003)
-				}
-			}
-		default:
-			bts, err = msgp.Skip(bts)
-			if err != nil {
-				err = msgp.WrapError(err)
-				return
-			}
-		}
-	}
-	o = bts
-	return
-}
-
-// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
-func (z *Reminder) Msgsize() (s int) {
-	s = 1 + 5 + msgp.ArrayHeaderSize + (len(z.Sets) * (msgp.Uint64Size))
-	return
-}
-
-// MarshalMsg implements msgp.Marshaler
-func (z *Replicas) MarshalMsg(b []byte) (o []byte, err error) {
-	o = msgp.Require(b, z.Msgsize())
-	// map header, size 3
-	// string "copies"
-	o = append(o, 0x83, 0xa6, 0x63, 0x6f, 0x70, 0x69, 0x65, 0x73)
-	o = msgp.AppendInt(o, z.Copies)
-	// string "disks"
-	o = append(o, 0xa5, 0x64, 0x69, 0x73, 0x6b, 0x73)
-	o = msgp.AppendBytes(o, z.Disks)
-	// string "slots"
-	o = append(o, 0xa5, 0x73, 0x6c, 0x6f, 0x74, 0x73)
-	o = msgp.AppendBytes(o, z.Slots)
-	return
-}
-
-// UnmarshalMsg implements msgp.Unmarshaler
-func (z *Replicas) UnmarshalMsg(bts []byte) (o []byte, err error) {
-	var field []byte
-	_ = field
-	var zb0001 uint32
-	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
-	if err != nil {
-		err = msgp.WrapError(err)
-		return
-	}
-	for zb0001 > 0 {
-		zb0001--
-		field, bts, err = msgp.ReadMapKeyZC(bts)
-		if err != nil {
-			err = msgp.WrapError(err)
-			return
-		}
-		switch msgp.UnsafeString(field) {
-		case "copies":
-			z.Copies, bts, err = msgp.ReadIntBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Copies")
-				return
-			}
-		case "disks":
-			z.Disks, bts, err = msgp.ReadBytesBytes(bts, z.Disks)
-			if err != nil {
-				err = msgp.WrapError(err, "Disks")
-				return
-			}
-		case "slots":
-			z.Slots, bts, err = msgp.ReadBytesBytes(bts, z.Slots)
-			if err != nil {
-				err = msgp.WrapError(err, "Slots")
-				return
-			}
-		default:
-			bts, err = msgp.Skip(bts)
-			if err != nil {
-				err = msgp.WrapError(err)
-				return
-			}
-		}
-	}
-	o = bts
-	return
-}
-
-// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
-func (z *Replicas) Msgsize() (s int) {
-	s = 1 + 7 + msgp.IntSize + 6 + msgp.BytesPrefixSize + len(z.Disks) + 6 + msgp.BytesPrefixSize + len(z.Slots)
-	return
-}
-
-// MarshalMsg implements msgp.Marshaler
-func (z ShardSize) MarshalMsg(b []byte) (o []byte, err error) {
-	o = msgp.Require(b, z.Msgsize())
-	// array header, size 2
-	o = append(o, 0x92)
-	o = msgp.AppendUint64(o, uint64(z.Set))
-	o = msgp.AppendInt64(o, z.Bytes)
-	return
-}
-
-// UnmarshalMsg implements msgp.Unmarshaler
-func (z *ShardSize) UnmarshalMsg(bts []byte) (o []byte, err error) {
-	var zb0001 uint32
-	zb0001, bts, err = msgp.ReadArrayHeaderBytes(bts)
-	if err != nil {
-		err = msgp.WrapError(err)
-		return
-	}
-	if zb0001 != 2 {
-		err = msgp.ArrayError{Wanted: 2, Got: zb0001}
-		return
-	}
-	{
-		var zb0002 uint64
-		zb0002, bts, err = msgp.ReadUint64Bytes(bts)
-		if err != nil {
-			err = msgp.WrapError(err, "Set")
-			return
-		}
-		z.Set = ais.SetID(zb0002)
-	}
-	z.Bytes, bts, err = msgp.ReadInt64Bytes(bts)
-	if err != nil {
-		err = msgp.WrapError(err, "Bytes")
-		return
-	}
-	o = bts
-	return
-}
-
-// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
-func (z ShardSize) Msgsize() (s int) {
-	s = 1 + msgp.Uint64Size + msgp.Int64Size
-	return
-}
-
-// MarshalMsg implements msgp.Marshaler
-func (z *Share) MarshalMsg(b []byte) (o []byte, err error) {
-	o = msgp.Require(b, z.Msgsize())
-	// map header, size 3
-	// string "copies"
-	o = append(o, 0x83, 0xa6, 0x63, 0x6f, 0x70, 0x69, 0x65, 0x73)
-	o = msgp.AppendInt(o, z.Copies)
-	// string "parts"
-	o = append(o, 0xa5, 0x70, 0x61, 0x72, 0x74, 0x73)
-	o = msgp.AppendBytes(o, z.Parts)
-	// string "slots"
-	o = append(o, 0xa5, 0x73, 0x6c, 0x6f, 0x74, 0x73)
-	o = msgp.AppendBytes(o, z.Slots)
-	return
-}
-
-// UnmarshalMsg implements msgp.Unmarshaler
-func (z *Share) UnmarshalMsg(bts []byte) (o []byte, err error) {
-	var field []byte
-	_ = field
-	var zb0001 uint32
-	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
-	if err != nil {
-		err = msgp.WrapError(err)
-		return
-	}
-	for zb0001 > 0 {
-		zb0001--
-		field, bts, err = msgp.ReadMapKeyZC(bts)
-		if err != nil {
-			err = msgp.WrapError(err)
-			return
-		}
-		switch msgp.UnsafeString(field) {
-		case "copies":
-			z.Copies, bts, err = msgp.ReadIntBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Copies")
-				return
-			}
-		case "parts":
-			z.Parts, bts, err = msgp.ReadBytesBytes(bts, z.Parts)
-			if err != nil {
-				err = msgp.WrapError(err, "Parts")
-				return
-			}
-		case "slots":
-			z.Slots, bts, err = msgp.ReadBytesBytes(bts, z.Slots)
-			if err != nil {
-				err = msgp.WrapError(err, "Slots")
-				return
-			}
-		default:
-			bts, err = msgp.Skip(bts)
-			if err != nil {
-				err = msgp.WrapError(err)
-				return
-			}
-		}
-	}
-	o = bts
-	return
-}
-
-// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
-func (z *Share) Msgsize() (s int) {
-	s = 1 + 7 + msgp.IntSize + 6 + msgp.BytesPrefixSize + len(z.Parts) + 6 + msgp.BytesPrefixSize + len(z.Slots)
-	return
-}
-
-// MarshalMsg implements msgp.Marshaler
-func (z *Sizes) MarshalMsg(b []byte) (o []byte, err error) {
-	o = msgp.Require(b, z.Msgsize())
-	// map header, size 2
-	// string "slots"
-	o = append(o, 0x82, 0xa5, 0x73, 0x6c, 0x6f, 0x74, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Slots)))
-	for za0001 := range z.Slots {
-		// array header, size 3
-		o = append(o, 0x93)
-		o = msgp.AppendInt(o, z.Slots[za0001].Copies)
-		o = msgp.AppendUint16(o, z.Slots[za0001].Slot)
-		o = msgp.AppendInt64(o, z.Slots[za0001].Bytes)
-	}
-	// string "shards"
-	o = append(o, 0xa6, 0x73, 0x68, 0x61, 0x72, 0x64, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Shards)))
-	for za0002 := range z.Shards {
-		// array header, size 2
-		o = append(o, 0x92)
-		o = msgp.AppendUint64(o, uint64(z.Shards[za0002].Set))
-		o = msgp.AppendInt64(o, z.Shards[za0002].Bytes)
-	}
-	return
-}
-
-// UnmarshalMsg implements msgp.Unmarshaler
-func (z *Sizes) UnmarshalMsg(bts []byte) (o []byte, err error) {
-	var field []byte
-	_ = field
-	var zb0001 uint32
-	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
-	if err != nil {
-		err = msgp.WrapError(err)
-		return
-	}
-	for zb0001 > 0 {
-		zb0001--
-		field, bts, err = msgp.ReadMapKeyZC(bts)
-		if err != nil {
-			err = msgp.WrapError(err)
-			return
-		}
-		switch msgp.UnsafeString(field) {
-		case "slots":
-			var zb0002 uint32
-			zb0002, bts, err = msgp.ReadArrayHeaderBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Slots")
-				return
-			}
-			if cap(z.Slots) >= int(zb0002) {
-				z.Slots = (z.Slots)[:zb0002]
-			} else {
-				z.Slots = make([]SlotSize, zb0002)
-			}
-			for za0001 := range z.Slots {
-				var zb0003 uint32
-				zb0003, bts, err = msgp.ReadArrayHeaderBytes(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Slots", za0001)
-					return
-				}
-				if zb0003 != 3 {
-					err = msgp.ArrayError{Wanted: 3, Got: zb0003}
-					return
-				}
-				z.Slots[za0001].Copies, bts, err = msgp.ReadIntBytes(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Slots", za0001, "Copies")
-					return
-				}
-				z.Slots[za0001].Slot, bts, err = msgp.ReadUint16Bytes(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Slots", za0001, "Slot")
-					return
-				}
-				z.Slots[za0001].Bytes, bts, err = msgp.ReadInt64Bytes(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Slots", za0001, "Bytes")
-					return
-				}
-			}
-		case "shards":
-			var zb0004 uint32
-			zb0004, bts, err = msgp.ReadArrayHeaderBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Shards")
-				return
-			}
-			if cap(z.Shards) >= int(zb0004) {
-				z.Shards = (z.Shards)[:zb0004]
-			} else {
-				z.Shards = make([]ShardSize, zb0004)
-			}
-			for za0002 := range z.Shards {
-				var zb0005 uint32
-				zb0005, bts, err = msgp.ReadArrayHeaderBytes(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Shards", za0002)
-					return
-				}
-				if zb0005 != 2 {
-					err = msgp.ArrayError{Wanted: 2, Got: zb0005}
-					return
-				}
-				{
-					var zb0006 uint64
-					zb0006, bts, err = msgp.ReadUint64Bytes(bts)
-					if err != nil {
-						err = msgp.WrapError(err, "Shards", za0002, "Set")
-						return
-					}
-					z.Shards[za0002].Set = ais.SetID(zb0006)
-				}
-				z.Shards[za0002].Bytes, bts, err = msgp.ReadInt64Bytes(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Shards", za0002, "Bytes")
-					return
-				}
-			}
-		default:
-			bts, err = msgp.Skip(bts)
-			if err != nil {
-				err = msgp.WrapError(err)
-				return
-			}
-		}
-	}
-	o = bts
-	return
-}
-
-// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
-func (z *Sizes) Msgsize() (s int) {
-	s = 1 + 6 + msgp.ArrayHeaderSize + (len(z.Slots) * (19 + msgp.IntSize + msgp.Uint16Size + msgp.Int64Size)) + 7 + msgp.ArrayHeaderSize + (len(z.Shards) * (11 + msgp.Uint64Size + msgp.Int64Size))
-	return
-}
-
-// MarshalMsg implements msgp.Marshaler
-func (z SlotSize) MarshalMsg(b []byte) (o []byte, err error) {
-	o = msgp.Require(b, z.Msgsize())
-	// array header, size 3
-	o = append(o, 0x93)
-	o = msgp.AppendInt(o, z.Copies)
-	o = msgp.AppendUint16(o, z.Slot)
-	o = msgp.AppendInt64(o, z.Bytes)
-	return
-}
-
-// UnmarshalMsg implements msgp.Unmarshaler
-func (z *SlotSize) UnmarshalMsg(bts []byte) (o []byte, err error) {
-	var zb0001 uint32
-	zb0001, bts, err = msgp.ReadArrayHeaderBytes(bts)
-	if err != nil {
-		err = msgp.WrapError(err)
-		return
-	}
-	if zb0001 != 3 {
-		err = msgp.ArrayError{Wanted: 3, Got: zb0001}
-		return
-	}
-	z.Copies, bts, err = msgp.ReadIntBytes(bts)
-	if err != nil {
-		err = msgp.WrapError(err, "Copies")
-		return
-	}
-	z.Slot, bts, err = msgp.ReadUint16Bytes(bts)
-	if err != nil {
-		err = msgp.WrapError(err, "Slot")
-		return
-	}
-	z.Bytes, bts, err = msgp.ReadInt64Bytes(bts)
-	if err != nil {
-		err = msgp.WrapError(err, "Bytes")
-		return
-	}
-	o = bts
-	return
-}
-
-// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
-func (z SlotSize) Msgsize() (s int) {
-	s = 1 + msgp.IntSize + msgp.Uint16Size + msgp.Int64Size
 	return
 }
 

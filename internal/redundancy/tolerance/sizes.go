@@ -2,6 +2,35 @@ package tolerance
 
 import "github.com/ais/ais"
 
+//go:generate ../../../.ci/tool msgp -io=false -tests=false
+//msgp:replace ais.SetID with:uint64
+
+// Sizes is how many bytes the slots and shards of one target take. Unlike a Report, it needs the disks.
+type Sizes struct {
+	Slots  []SlotSize  `msg:"slots"`
+	Shards []ShardSize `msg:"shards"`
+}
+
+//msgp:tuple SlotSize ShardSize
+
+// SlotSize is the replicated data of one slot, in the buckets with one copy count.
+type SlotSize struct {
+	Copies int
+	Slot   uint16
+	Bytes  int64
+}
+
+// ShardSize is the size of each shard of a set.
+type ShardSize struct {
+	Set   ais.SetID
+	Bytes int64
+}
+
+// Reminder names sets that need maintenance to a target that holds shards of them.
+type Reminder struct {
+	Sets []ais.SetID `msg:"sets"`
+}
+
 // sizeIndex is the Sizes of all targets. What none has reported has 0 bytes.
 type sizeIndex struct {
 	slots  map[slotCopy]int64
