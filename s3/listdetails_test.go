@@ -25,8 +25,8 @@ func TestListingHasMetadataWithinTheCallersRights(t *testing.T) {
 		{`"s3:Get*"`, `"s3:ExistingObjectTag/keep":"yes"`, 200, true, true},
 		{`"s3:Get*"`, `"s3:ExistingObjectTag/keep":"no"`, 200, false, false},
 		{`"s3:Get*"`, `"s3:prefix":"k"`, 200, false, false},
-		{`"s3:GetObject","s3:GetObjectVersion","s3:DeleteObject"`, ``, 403, false, false},
-		{`"s3:Get*Tagging","s3:DeleteObjectVersion"`, ``, 403, false, false},
+		{`"s3:GetObject","s3:GetObjectVersion","s3:DeleteObject"`, ``, 200, false, true},
+		{`"s3:Get*Tagging","s3:DeleteObjectVersion"`, ``, 200, true, false},
 	} {
 		w := newTown(t)
 		statement := `"Effect":"Allow","Resource":"*","Action":[` + c.allowed + `]`
@@ -44,9 +44,6 @@ func TestListingHasMetadataWithinTheCallersRights(t *testing.T) {
 			got := w.as("bob", "GET", "/shared?metadata=true&prefix=k&"+kind, "")
 			if got.status != c.status || strings.Contains(got.body, tags) != c.tags || strings.Contains(got.body, metadata) != c.metadata {
 				t.Errorf("%s: got %d %s, want %+v", kind, got.status, got.body, c)
-			}
-			if c.status == 403 && !strings.Contains(got.body, "needs s3:GetObject") {
-				t.Errorf("%s: got %s, want the missing permission", kind, got.body)
 			}
 		}
 	}

@@ -33,10 +33,7 @@ func (c *Caller) ListWithDetails(r *ais.ListRequest) (*ais.ListPage, []Details, 
 		e := &page.Entries[i]
 		var d Details
 		if o != nil {
-			d, err = c.detailsOf(listedResource(r, e), o)
-			if err != nil {
-				return nil, nil, err
-			}
+			d = c.detailsOf(listedResource(r, e), o)
 		} else if isObject(e) {
 			continue
 		}
@@ -48,41 +45,19 @@ func (c *Caller) ListWithDetails(r *ais.ListRequest) (*ais.ListPage, []Details, 
 
 func isObject(e *ais.ListEntry) bool { return !e.IsPrefix && !e.DeleteMarker }
 
-func (c *Caller) detailsOf(on Resource, o *ais.Object) (Details, error) {
+// detailsOf leaves out what the caller may not read. Refusing the page instead would stop `mc mirror -a`, which then
+// copies nothing and exits with 0.
+func (c *Caller) detailsOf(on Resource, o *ais.Object) Details {
 	a := &o.Attributes
 	d := Details{Archive: a.Archive}
 	if c.confirm(GetTagging, on, o) == nil {
 		d.Tags = a.Tags
-	} else if len(a.Tags) > 0 && c.mayDelete(on, o) {
-		return Details{}, cannotWithhold(GetTagging, on)
 	}
 	if c.confirm(GetObject, on, o) == nil {
 		d.Headers = &ais.Attributes{ContentType: a.ContentType, CacheControl: a.CacheControl, ContentDisposition: a.ContentDisposition,
 			ContentEncoding: a.ContentEncoding, ContentLanguage: a.ContentLanguage, Expires: a.Expires, User: a.User}
-	} else if len(a.User) > 0 && c.mayDelete(on, o) {
-		return Details{}, cannotWithhold(GetObject, on)
 	}
-	return d, nil
-}
-
-// mayDelete reports whether the caller may delete an object by its key or by its version.
-func (c *Caller) mayDelete(on Resource, o *ais.Object) bool {
-	for _, version := range [...]*ais.VersionID{nil, &o.Version} {
-		on.Version = version
-		if !ais.IsKind(c.confirm(DeleteObject, on, o), ais.Denied) {
-			return true
-		}
-	}
-	return false
-}
-
-// cannotWithhold refuses a listing. Clients cannot tell a withheld detail from an absent one, so a clean-up would delete
-// the objects that it is meant to keep.
-func cannotWithhold(action string, on Resource) error {
-	if on.Version != nil {
-		action = versionActions[action]
-	}
-	return ais.NounErrorf(ais.Denied, ais.NounPolicy, "A listing with metadata=true needs %s for the objects that you may delete.", action)
+	return d
 }
 
 // ListWithArchives is ListWithDetails for the archive states alone. It looks up only the objects that were released.
