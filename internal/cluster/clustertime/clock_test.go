@@ -143,10 +143,18 @@ func TestOnlyASoleNodeTrustsItself(t *testing.T) {
 	}
 }
 
-func TestOlderReleasesCount(t *testing.T) {
-	c := newCluster(t, jump, 0, 0)
+func TestOlderReleasesConfirmAClockAndNeverOverruleIt(t *testing.T) {
+	c := newCluster(t, 0, jump, jump)
 	c.machines[1].older = true
 	c.machines[2].older = true
+	upgraded := c.machines[0]
+	upgraded.Compare(t.Context())
+	if !upgraded.Now().Equal(c.now()) || upgraded.Confirmed() == nil {
+		t.Errorf("got %v, %v, want its own time, unconfirmed", upgraded.Now(), upgraded.Confirmed())
+	}
+	c.machines[1].off, c.machines[2].off = 0, 0
+	c.compare()
+	upgraded.off = jump
 	c.compare()
 	c.want("in an upgrade", 0, 0)
 }
