@@ -2,6 +2,7 @@ package rollout
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -14,8 +15,9 @@ import (
 )
 
 const (
-	stepEvery = 2 * time.Second
-	stepMax   = time.Minute
+	stepEvery  = 2 * time.Second
+	stepMax    = time.Minute
+	unaskedMax = 60 // steps
 )
 
 // Controller keeps the pods of one StatefulSet at its newest revision.
@@ -27,6 +29,7 @@ type Controller struct {
 	Log     *slog.Logger
 
 	complete atomic.Bool
+	unasked  int // steps in a row in which the cluster could not be asked
 }
 
 // Run works until ctx ends. On probes it answers 200 while all pods are updated and ready, and otherwise 503.
@@ -66,7 +69,7 @@ func (c *Controller) step(ctx context.Context) error {
 		return err
 	}
 	if p.running() {
-		if err := c.MayStop(ctx, p.Metadata.Name); err != nil {
+		if err := c.mayStop(ctx, p.Metadata.Name); err != nil {
 			return fmt.Errorf("%s may not stop yet: %w", p.Metadata.Name, err)
 		}
 	}
@@ -74,6 +77,22 @@ func (c *Controller) step(ctx context.Context) error {
 		return err
 	}
 	return fmt.Errorf("%s is being replaced", p.Metadata.Name)
+}
+
+// mayStop is called while all other pods are ready. That alone decides if the cluster cannot be asked for minutes: the
+// update may be a change of TLS, with which this process reaches only the new pods.
+func (c *Controller) mayStop(ctx context.Context, pod string) error {
+	err := c.MayStop(ctx, pod)
+	if errors.Is(err, errUnasked) {
+		c.unasked++
+		if c.unasked < unaskedMax {
+			return err
+		}
+		c.Log.Warn("replacing a pod because all others are ready", "pod", pod, "err", err)
+		err = nil
+	}
+	c.unasked = 0
+	return err
 }
 
 func (c *Controller) serveProbe(w http.ResponseWriter, _ *http.Request) {

@@ -16,11 +16,13 @@ type Cluster interface {
 	OKToStop(context.Context, client.StopQuery) (*client.StopCheck, error)
 }
 
+var errUnasked = errors.New("the cluster cannot be asked")
+
 // MayStop returns why the node in a pod must keep running, or nil.
 func MayStop(ctx context.Context, c Cluster, pod string) error {
 	status, err := c.Cluster(ctx)
 	if err != nil {
-		return err
+		return fmt.Errorf("%w: %w", errUnasked, err)
 	}
 	var query client.StopQuery
 	for _, n := range status.Nodes {
@@ -47,7 +49,13 @@ func MayStop(ctx context.Context, c Cluster, pod string) error {
 }
 
 func healthy(status *client.Cluster) error {
-	if status.State != "ok" {
+	// A cluster that is too small for a policy is always degraded.
+	spare := func(b client.BucketTolerance) bool { return b.Tolerance.Nodes >= min(b.Tolerance.PromisedNodes, 1) }
+	tolerant := len(status.Buckets) > 0 && status.Primary != ""
+	for _, b := range status.Buckets {
+		tolerant = tolerant && spare(b)
+	}
+	if status.State != "ok" && !tolerant {
 		return fmt.Errorf("the cluster is %s: %s", status.State, strings.Join(status.Notes, "; "))
 	}
 	if status.Map.Settled != status.Map.Version {

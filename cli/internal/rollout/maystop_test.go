@@ -2,6 +2,7 @@ package rollout
 
 import (
 	"context"
+	"log/slog"
 	"slices"
 	"testing"
 
@@ -58,5 +59,29 @@ func TestMayStop(t *testing.T) {
 	}
 	if err := MayStop(t.Context(), fakeCluster{degraded: true}, "ais-2"); err != nil {
 		t.Errorf("a pod that has not joined: %v", err)
+	}
+}
+
+func TestClusterThatIsTooSmallForItsPolicyRolls(t *testing.T) {
+	for nodes, want := range []bool{false, true} {
+		status := &client.Cluster{State: "degraded", Primary: "one", Buckets: []client.BucketTolerance{{Tolerance: client.Tolerance{Nodes: nodes, PromisedNodes: 2}}}}
+		if err := healthy(status); (err == nil) != want {
+			t.Errorf("with a tolerance of %d nodes: %v", nodes, err)
+		}
+	}
+}
+
+func TestReadinessDecidesOnlyIfTheClusterCannotBeAsked(t *testing.T) {
+	for answer, want := range map[error]int{errUnasked: 2, ais.Errorf(ais.Precondition, "not safe"): 0} {
+		c := Controller{MayStop: func(context.Context, string) error { return answer }, Log: slog.New(slog.DiscardHandler)}
+		stops := 0
+		for range 2 * unaskedMax {
+			if c.mayStop(t.Context(), "ais-1") == nil {
+				stops++
+			}
+		}
+		if stops != want {
+			t.Errorf("%v: %d stops, want %d", answer, stops, want)
+		}
 	}
 }
