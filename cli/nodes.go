@@ -15,15 +15,23 @@ import (
 // begins so, or one of its addresses.
 func findNode(nodes []api.Node, name string) (*api.Node, error) {
 	var found []*api.Node
+	var atAddress *api.Node
 	for i := range nodes {
 		n := &nodes[i]
 		switch name {
-		case n.ID, n.Addresses.Public, n.Addresses.Cluster, n.Addresses.Gossip:
+		case n.ID:
 			return n, nil
+		case n.Addresses.Public, n.Addresses.Cluster, n.Addresses.Gossip:
+			if atAddress == nil || n.State != "down" && n.State != "out" { // a replaced node keeps its addresses
+				atAddress = n
+			}
 		}
 		if name != "" && strings.HasPrefix(n.ID, strings.ToLower(name)) {
 			found = append(found, n)
 		}
+	}
+	if atAddress != nil {
+		return atAddress, nil
 	}
 	switch len(found) {
 	case 0:

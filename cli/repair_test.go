@@ -60,3 +60,13 @@ func TestOKToStopAnswersByExitStatus(t *testing.T) {
 		}
 	}
 }
+
+func TestAddressNamesTheNodeThatRunsThere(t *testing.T) {
+	at := api.Addresses{Public: "host:8080"}
+	old, replacement := api.Node{ID: "old", State: "out", Addresses: at}, api.Node{ID: "new", State: "alive", Addresses: at}
+	for _, nodes := range [][]api.Node{{old, replacement}, {replacement, old}} {
+		if n, err := findNode(nodes, at.Public); err != nil || n.ID != "new" {
+			t.Errorf("got %+v, %v", n, err)
+		}
+	}
+}
