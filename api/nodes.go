@@ -139,7 +139,8 @@ func (h *Handler) loads(ctx context.Context, view *control.View) (loads []contro
 			l.Used += p.Used
 			if p.State == StateEnabled {
 				// Mountpaths of one filesystem share its room.
-				l.Room += max(p.Free-p.Total/100*int64(100-full), 0) / int64(max(p.Sharing, 1))
+				kept := max(p.Total/100*int64(100-full), p.Reserved+p.Total/16) // a repair leaves that to clients
+				l.Room += max(p.Free-kept, 0) / int64(max(p.Sharing, 1))
 			}
 		}
 		loads = append(loads, l)

@@ -189,10 +189,18 @@ func (h *Handler) checkDiskSpared(r *http.Request, node ais.NodeID, path string)
 // diskCost warns when a node is left with fewer disks than it has copies or shards of a bucket to hold.
 func diskCost(view *control.View, node ais.NodeID, left []Mountpath) (warnings []string) {
 	disks, targets := 0, max(len(view.Map().Members()), 1)
+	var room, leaving int64
 	for i := range left {
 		if left[i].State == StateEnabled {
 			disks++
+			room += left[i].Free - left[i].Reserved
+		} else if left[i].LeavingShards > 0 {
+			leaving += left[i].Used
 		}
+	}
+	if leaving > max(room, 0) && targets > 1 {
+		warnings = append(warnings, fmt.Sprintf("the data does not fit on the other disks of node %s: if shards have to move to other nodes, "+
+			"their buckets may survive fewer node failures until the disk is replaced", node))
 	}
 	for _, b := range view.Buckets() {
 		policy := view.Policy(b)

@@ -98,7 +98,22 @@ func TestDiskIsDrainedToOtherNodes(t *testing.T) {
 	}
 	await("the disk is drained", func(d api.Mountpath) bool { return d.State == "disabled" })
 	change("detach")
+	wantCLI(t, n, "", "wait", "rebalance")
+	wantCLI(t, n, "", "config", "cluster", "rebalance.enabled=false")
 	change("attach")
+	// The other disk leaves when the node has its share back, and none of that data.
+	eventually(t, hangMax, "the share returns", func() error {
+		if m := clusterOf(t, n).Map; m.Settled == m.Version {
+			return fmt.Errorf("got %+v", m)
+		}
+		return nil
+	})
+	disk.Path = filepath.Join(disks[1], "m")
+	change("disable")
+	wantCLI(t, n, "", "config", "cluster", "rebalance.enabled=true")
+	await("the other disk is drained", func(d api.Mountpath) bool { return d.State == "disabled" })
+	wantCLI(t, n, "", "wait", "rebalance")
+	change("enable")
 	await("the disk has most of its 32 MiB again", func(d api.Mountpath) bool { return d.Used > 22<<20 })
 	awaitPhotos(t, n, photos)
 }

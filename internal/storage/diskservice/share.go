@@ -1,6 +1,7 @@
 package diskservice
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -34,6 +35,7 @@ func (s *Service) KeepShare(ctx context.Context, t *target.Target) error {
 type share struct {
 	mu        sync.Mutex // held during a whole step
 	inService int64      // usable bytes of the enabled disks that the capacity allows for; 0 before the first step
+	settled   int64      // the capacity under the last settled map, which the data on the disks reflects; 0 if unknown
 	reduced   bool       // the capacity was lowered for a disk that has not been replaced
 	repairing bool       // see space.Account.SetRepairing
 	weighed   time.Time
@@ -46,8 +48,8 @@ func (h *share) step(ctx context.Context, s *Service, t *target.Target) {
 	h.follow(ctx, s, t)
 	if time.Since(h.weighed) >= weighEvery {
 		h.weigh(ctx, s, t)
-		if s.drainIsStuck() { // clients have taken the room, or the other nodes had less at first
-			h.shrink(ctx, s, t, h.inService)
+		if s.drainIsStuck(ctx) { // clients have taken the room, or the other nodes had less at first
+			h.shrink(ctx, s, t, h.inService, 1)
 		}
 	}
 	s.Weigher.announce(ctx)
@@ -97,10 +99,20 @@ func displacing(disks *mountpath.Set) bool {
 }
 
 // drainIsStuck reports whether data waits for space here although the other nodes have all that they are to take.
-func (s *Service) drainIsStuck() bool {
+func (s *Service) drainIsStuck(ctx context.Context) bool {
 	m := s.State.Map()
 	waits := func(p *mountpath.Path) bool { return p.Err() == nil && waitingForSpace(p.Space) != "" }
-	return m.Settled() == m.Version() && displacing(s.Disks) && slices.ContainsFunc(s.Disks.Paths(), waits)
+	if !displacing(s.Disks) || !slices.ContainsFunc(s.Disks.Paths(), waits) {
+		return false
+	}
+	reports := s.Reports(ctx, m) // the map cannot settle while a backfill of this node waits
+	for _, n := range m.Members() {
+		caughtUp := reports[n.ID] != nil && reports[n.ID].CaughtUpWith(m.Version())
+		if n.ID != s.State.Self() && !caughtUp {
+			return false
+		}
+	}
+	return true
 }
 
 // follow reacts to disks that have gone or come.
@@ -108,11 +120,15 @@ func (h *share) follow(ctx context.Context, s *Service, t *target.Target) {
 	if h.inService == 0 {
 		h.begin(s)
 	}
-	h.protectClients(s, s.State.Map())
+	m := s.State.Map()
+	h.protectClients(s, m)
+	if me, ok := m.Node(s.State.Self()); ok && m.Settled() == m.Version() {
+		h.settled = int64(me.Capacity) << 20
+	}
 	now := s.Disks.InService(defaultReserve)
 	switch {
 	case clearlyBelow(now, h.inService):
-		h.shrink(ctx, s, t, now)
+		h.shrink(ctx, s, t, now, float64(h.inService-now)/float64(max(now, 1))) // a lost disk was about as full as the others
 	case !h.reduced || !clearlyBelow(h.inService, now):
 	case s.Disks.Arrangement().Astray().Count() > t.Resilver().SlotsWaiting:
 		return // until the resilver has given the new disk its slots, a backfill would write them to the old disks
@@ -137,28 +153,28 @@ func (h *share) protectClients(s *Service, m *cmap.Map) {
 	}
 }
 
-// shrink gives other nodes what does not fit on the disks that are left.
-func (h *share) shrink(ctx context.Context, s *Service, t *target.Target, left int64) {
+// shrink gives other nodes what does not fit on the disks that are left. Lost disks cannot be measured, and are taken
+// to have held lostPart times as much as those.
+func (h *share) shrink(ctx context.Context, s *Service, t *target.Target, left int64, lostPart float64) {
 	m := s.State.Map()
 	others := capacityOfOthers(m, s.State.Self())
 	if others == 0 || left == 0 {
 		return
 	}
 	o := s.outlook(ctx, t)
-	if len(s.Disks.Arrangement().Missed) > 0 { // a lost disk was about as full as the others
-		o.displaced = o.displaced.plus(o.staying.times(float64(h.inService-left) / float64(left)))
+	if len(s.Disks.Arrangement().Missed) > 0 {
+		o.displaced = o.displaced.plus(o.staying.times(lostPart))
 	}
-	if o.displaced.movable+o.displaced.bound <= o.room {
-		return
-	}
-	o.elsewhere = roomOn(slices.Concat(s.peerDisks(ctx, m)...)...)
-	kept := o.kept()
 	told := s.Weigher.size.Load().Usable
-	capacity := max(scaled(told, others, kept), int64(leastKept*float64(left)))
+	capacity := min(told, cmp.Or(h.settled, told)) // what a larger share has yet to bring is not in the outlook
+	if o.displaced.movable+o.displaced.bound > o.room {
+		o.elsewhere = roomOn(slices.Concat(s.peerDisks(ctx, m)...)...)
+		capacity = max(scaled(capacity, others, o.kept()), int64(leastKept*float64(left)))
+	}
 	if !clearlyBelow(capacity, told) {
 		return
 	}
-	s.Log.Warn("the other disks of this node have no room for the data of a mountpath: moving data to other nodes", "percent", int(100*(1-kept)))
+	s.Log.Warn("the other disks of this node have no room for the data of a mountpath: moving data to other nodes", "capacity_percent", 100*capacity/told)
 	h.tell(ctx, s, capacity)
 	h.reduced = true
 }
