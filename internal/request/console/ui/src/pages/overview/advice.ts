@@ -40,7 +40,13 @@ const rows: [phrases: string[], tone: Tone, cause: string, step: string, page?: 
     "Upload these objects again from a backup, or delete them.",
     "nodes",
   ],
-  [["check its time synchronization"], "warn", "A node's clock is wrong", "Correct the clock. The node needs no restart.", "nodes"],
+  [
+    ["check its time synchronization"],
+    "warn",
+    "A node's clock is wrong",
+    "Correct the clock. The node needs no restart.",
+    "nodes",
+  ],
   [["is lost"], "bad", "A disk has failed", "Enable the disk if it works again. Otherwise attach a replacement.", "nodes"],
   [
     ["it is full"],
