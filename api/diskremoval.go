@@ -44,7 +44,7 @@ func (d *namedDisk) removal() tolerance.Removal {
 const disksLevel = 12
 
 // offlineImpact returns the impact of giving up a disk that is out of service. For an older node it is not exact: it has
-// only the sets that are unreadable now, and leaves the slots to that node.
+// all that is unreadable now.
 func (h *Handler) offlineImpact(ctx context.Context, disk *namedDisk) (impact tolerance.Impact, exact bool) {
 	if n, ok := h.config.State.View().Map().Node(disk.node); !ok || n.Versions.Command >= disksLevel {
 		impact = h.confirmedImpact(ctx, disk.removal())
@@ -53,8 +53,8 @@ func (h *Handler) offlineImpact(ctx context.Context, disk *namedDisk) (impact to
 	impact = h.impact(ctx, tolerance.Removal{})
 	impact.Lost = map[ais.BucketID]tolerance.Harm{}
 	for id, b := range impact.Buckets {
-		if b.Sets > 0 {
-			impact.Lost[id] = tolerance.Harm{Sets: b.Sets}
+		if b.Slots+b.Sets > 0 {
+			impact.Lost[id] = tolerance.Harm{Slots: b.Slots, Sets: b.Sets}
 		}
 	}
 	return impact, false

@@ -150,6 +150,11 @@ func (r *Report) slotsOn(disks []ais.MountpathID, copies int) *ais.SlotSet {
 			continue
 		}
 		addSlots(slots, readSlots(d.Missed))
+		if d.Offline && !d.Drained {
+			for _, other := range r.Disks { // nothing was missed when it left, if its mirror failed only later
+				addSlots(slots, readSlots(other.Missed))
+			}
+		}
 		for _, share := range d.Shares {
 			if share.Copies == copies {
 				addSlots(slots, readSlots(share.Slots))

@@ -235,3 +235,15 @@ func TestDamagedDiskMayGoIfItsMirrorIsIntact(t *testing.T) {
 		t.Errorf("without the damaged disk %+v is lost, and without the intact one %+v", damaged.Lost, intact.Lost)
 	}
 }
+
+func TestDiskThatLeftBeforeItsMirrorFailedMayHoldTheLastCopy(t *testing.T) {
+	for _, drained := range []bool{false, true} {
+		c := newCluster(t, "a")
+		c.spec = Spec{ID: 2, Policy: ais.Policy{Copies: 2}, Copies: 2}
+		c.addOffline(1, drained)
+		c.fail(1)
+		if got := c.impact(disks(12)); got.SafeToDestroy() != drained {
+			t.Errorf("drained %v: %+v is lost", drained, got.Lost)
+		}
+	}
+}

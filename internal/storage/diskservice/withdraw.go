@@ -41,7 +41,7 @@ func (s *Service) WatchSpace(ctx context.Context, t *target.Target, changed func
 		s.withdrawn.Store(wanted)
 		changed()
 		if wanted {
-			s.Log.Error("a mountpath cannot store, so this node goes down and others stand in: free space or inodes, raise the quota, or disable the mountpath", "mountpath", blocked.Dir)
+			s.Log.Error("a mountpath cannot store, so this node goes down and others stand in: free space or inodes, raise the quota, or disable the mountpath with --force", "mountpath", blocked.Dir)
 		} else {
 			s.Log.Info("this node returns to service", "full", blocked != nil)
 		}
