@@ -210,7 +210,8 @@ func (s *Store) obey(ctx context.Context, o *vacuumOrder) error {
 	defer stop()
 	defer context.AfterFunc(o.ctx, stop)()
 	err := s.vacuum(ctx, f)
-	if err != nil && o.ctx.Err() != nil && !o.hurt { // the next inspection must be able to finish a repair
+	// The next inspection must be able to finish a repair, and a shard takes no backfill until its release has ended.
+	if err != nil && o.ctx.Err() != nil && !o.hurt && !f.leaving.Load() {
 		f.retryAt.Store(time.Now().Add(vacuumStopped).UnixNano())
 	}
 	return err

@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"context"
 	"math/rand/v2"
 	"strings"
 	"testing"
@@ -155,5 +156,27 @@ func TestMissingExtentsAreFound(t *testing.T) {
 	c.must(err)
 	if _, err := c.s.Verify(c.ctx, items[0]); !ais.IsKind(err, ais.Corrupt) {
 		t.Errorf("verify: got %v, want kind Corrupt", err)
+	}
+}
+
+func TestInterruptedReleaseOfAShardResumesAtOnce(t *testing.T) {
+	c := newScript(t)
+	shard := c.storeCoded()
+	ctx, interrupt := context.WithCancel(c.ctx)
+	defer interrupt()
+	f := c.s.file(shard)
+	c.must(c.s.commitFunc(func(*batch) error {
+		c.s.opt.watch.batch = func(*Store) {
+			if f.leaving.Load() {
+				interrupt()
+			}
+		}
+		return nil
+	}))
+	if err := c.s.obey(ctx, &vacuumOrder{ctx: ctx, volume: shard}); !ais.IsKind(err, ais.Canceled) {
+		t.Fatalf("got %v, want an interrupted vacuum", err)
+	}
+	if f.resting() {
+		t.Error("vacuum leaves the shard alone, which refuses every backfill of its objects meanwhile")
 	}
 }
