@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact/job"
@@ -33,6 +34,9 @@ func (n Needs) track(ctx context.Context, env *job.Env) {
 		now := time.Now().UnixMilli()
 		c := control.NextResilver(v, part, now)
 		if c == nil {
+			c = endAbandoned(v.Map(), v.Xactions(), now)
+		}
+		if c == nil {
 			select {
 			case <-moved:
 			case <-changed:
@@ -52,6 +56,20 @@ func (n Needs) track(ctx context.Context, env *job.Env) {
 			known = part.Run
 		}
 	}
+}
+
+// endAbandoned fails the job of a target that the others have replaced, so that nothing waits for it. An abort would
+// keep the target from resuming when it returns.
+func endAbandoned(m *cmap.Map, jobs []*control.Xaction, now int64) control.Command {
+	for _, x := range jobs {
+		if x.Kind != Name || x.State != control.XactionRunning {
+			continue
+		}
+		if n, ok := m.Node(x.Scope.Target); ok && n.State == cmap.Out && n.Since <= m.Settled() {
+			return control.XactionUpdate{ID: x.ID, Revision: x.Revision, State: control.XactionFailed, Error: "its target is out", Time: now}
+		}
+	}
+	return nil
 }
 
 // record adds the share of a target that is done to a job's progress, if that leaves room for the ids of all targets.
