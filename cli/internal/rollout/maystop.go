@@ -55,6 +55,9 @@ func healthy(status *client.Cluster) error {
 	for _, b := range status.Buckets {
 		tolerant = tolerant && spare(b)
 	}
+	for _, n := range status.Nodes {
+		tolerant = tolerant && (n.Started != nil && n.State == "alive" || n.State == "out" && !n.Vote)
+	}
 	if status.State != "ok" && !tolerant {
 		return fmt.Errorf("the cluster is %s: %s", status.State, strings.Join(status.Notes, "; "))
 	}

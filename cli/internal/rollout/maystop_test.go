@@ -68,6 +68,10 @@ func TestClusterThatIsTooSmallForItsPolicyRolls(t *testing.T) {
 		if err := healthy(status); (err == nil) != want {
 			t.Errorf("with a tolerance of %d nodes: %v", nodes, err)
 		}
+		status.Nodes = []client.Node{{State: "down", Vote: true}}
+		if healthy(status) == nil {
+			t.Error("a cluster with a voter down counts as healthy")
+		}
 	}
 }
 
