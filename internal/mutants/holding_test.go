@@ -59,7 +59,7 @@ func holdingTable() []mutation {
 		rule("redundancy counts only the disks that are a witness alone", "TestEverySingleFault",
 			"judge.go", "if alone {", "if alone || all[k] {"),
 		rule("redundancy counts only in-sync disks for a forgotten set", "TestGrowth",
-			"judge.go", "usable(nil), v.Roles[i].InSync,", "usable(nil), v.InSync,"),
+			"share.go", "usable(nil), v.Roles[disk].InSync,", "usable(nil), v.InSync,"),
 
 		// Backfills and checks.
 		rule("a backfill resumes only on a disk that was complete", "TestEverySingleFault",

@@ -19,7 +19,7 @@ func (r bypassing) AllowChange(*ais.Bucket, *ais.Object, *ais.Attributes) error 
 
 func TestPassingAHoldNeedsTheRightToLiftIt(t *testing.T) {
 	for _, change := range []error{nil, ais.Errorf(ais.Denied, "no s3:PutObjectLegalHold")} {
-		a := arrival{header: header{From: 1, Kind: siteorder.Tombstone}, who: bypassing{change: change}, bucket: &ais.Bucket{Versioning: ais.VersioningEnabled},
+		a := arrival{Receiver: &Receiver{}, header: header{From: 1, Kind: siteorder.Tombstone}, who: bypassing{change: change}, bucket: &ais.Bucket{Versioning: ais.VersioningEnabled},
 			object: &ais.Object{Attributes: siteorder.Arrived(ais.Attributes{LegalHold: ais.LegalHoldOn}, 1)}}
 		a.meta.Version = ais.VersionID{1}
 		if got := a.mayRemove(); (got == nil) != (change == nil) {
