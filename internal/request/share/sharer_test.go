@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/front"
 )
 
 // everybody has a user for each access key.
@@ -45,6 +46,7 @@ func newSharer(t testing.TB, name control.Name, value string) *Sharer {
 func request(t testing.TB, key, secret string) *fasthttp.RequestCtx {
 	ctx, r := new(fasthttp.RequestCtx), httptest.NewRequest("GET", "http://h/b/k", nil)
 	ctx.Init(new(fasthttp.Request), nil, nil)
+	front.SetBegan(ctx, time.Now())
 	if err := auth.NewSigner(auth.Credential{AccessKey: key, Secret: secret}, "us-east-1").SignHTTP(r, auth.UnsignedPayload, time.Now()); err != nil {
 		t.Fatal(err)
 	}
