@@ -7,10 +7,6 @@ import (
 	"strconv"
 )
 
-// Slots is the number of parts into which the key space is cut. It is fixed for ever: a slot is
-// the top 16 bits of a hash, and it is written into every record.
-const Slots = 1 << 16
-
 // Slot is one part of the key space: the unit of placement, ordering, handover and comparison.
 type Slot uint16
 

@@ -28,5 +28,5 @@ func SlotOf(seed uint64, bucket ais.BucketID, name string) ais.Slot {
 func slotOf(seed uint64, buf []byte, bucket ais.BucketID, name string) ais.Slot {
 	key := binary.LittleEndian.AppendUint64(buf[:0], uint64(bucket))
 	key = append(key, name...)
-	return ais.Slot(xxh3.HashSeed(key, seed) >> 48)
+	return ais.Slot(xxh3.HashSeed(key, seed) / (1 << 64 / ais.Slots))
 }

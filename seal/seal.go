@@ -9,13 +9,14 @@ import (
 	"io"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/kdf"
 )
 
 const (
 	// KeySize is the length of a master key, in bytes.
 	KeySize   = 32
 	saltSize  = 16
-	stretches = 1 << 18 // a tenth of a second for each guess at a secret
+	stretches = kdf.Rounds // a tenth of a second for each guess at a secret
 )
 
 // Key is a master key. It cannot be printed, and is safe for any number of goroutines.

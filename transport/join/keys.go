@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/kdf"
 )
 
 // SecretLeast is how many characters a secret has at least.
@@ -21,7 +22,7 @@ const SecretLeast = 16
 
 // stretches is how often PBKDF2 turns over the secret: about a tenth of a second per guess for whoever
 // tricks a joiner into a handshake and tries words afterwards.
-const stretches = 1 << 18
+const stretches = kdf.Rounds
 
 // Secret is the cluster's secret, stretched. It cannot be printed.
 type Secret struct{ key []byte }

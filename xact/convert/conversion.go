@@ -20,7 +20,7 @@ import (
 const (
 	idleAgain       = 200 * time.Millisecond // the pause after a round without progress
 	patience        = 30 * time.Second       // without progress for this long, the run fails and is retried
-	checkpointSlots = 8192                   // slots between two checkpoints
+	checkpointSlots = ais.Slots / 8          // slots between two checkpoints
 	// recodeEvery is how many bytes may be turned into plain copies before they are erasure-coded again.
 	recodeEvery = 4 << 30
 )

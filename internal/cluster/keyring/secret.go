@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/kdf"
 	"github.com/ais/ais/seal"
 )
 
@@ -47,7 +48,7 @@ func (s Secret) wrapping(level uint32) string {
 }
 
 // fingerprintRounds makes a guess at the secret as slow from its fingerprint as from a wrapped key.
-const fingerprintRounds = 1 << 18
+const fingerprintRounds = kdf.Rounds
 
 // fingerprint lets the nodes of a cluster compare their current secrets without sending them.
 func (s Secret) fingerprint(cluster ais.ClusterID) ([]byte, error) {

@@ -1,0 +1,2 @@
+// Package kdf says how much work it takes to derive a key from a secret.
+package kdf
