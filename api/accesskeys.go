@@ -43,7 +43,7 @@ func (h *Handler) listKeys(w http.ResponseWriter, r *http.Request) error {
 	}
 	user := query.Get("user")
 	if refusal := askedOf(r).caller.May(gate.ViewUsers); refusal != nil {
-		rights, err := keyRightsOf(h, r)
+		rights, err := h.keyRightsOf(r)
 		if err != nil {
 			return err
 		}
@@ -61,7 +61,7 @@ func (h *Handler) listKeys(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) createKey(w http.ResponseWriter, r *http.Request) error {
-	rights, err := keyRightsOf(h, r)
+	rights, err := h.keyRightsOf(r)
 	if err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func (h *Handler) createKey(w http.ResponseWriter, r *http.Request) error {
 	if _, err := h.userNamed(in.User); err != nil {
 		return err
 	}
-	key, err := makeKey(h, r, in.User, in.AccessKey, in.SecretKey)
+	key, err := h.makeKey(r, in.User, in.AccessKey, in.SecretKey)
 	if err != nil {
 		return err
 	}
@@ -92,7 +92,7 @@ func (h *Handler) createKey(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if in.Policy != nil {
-		if key.sealed.Policy, err = keyPolicy(h, w, rights, *in.Policy); err != nil {
+		if key.sealed.Policy, err = h.keyPolicy(w, rights, *in.Policy); err != nil {
 			return err
 		}
 	}
@@ -100,11 +100,11 @@ func (h *Handler) createKey(w http.ResponseWriter, r *http.Request) error {
 	if rights.owner != "" {
 		c = rights.swap(nil, key.sealed)
 	}
-	return issueKey(h, w, r, rights, key, c)
+	return h.issueKey(w, r, rights, key, c)
 }
 
 // makeKey is newKey for any user, also root.
-func makeKey(h *Handler, r *http.Request, user, accessKey, secret string) (madeKey, error) {
+func (h *Handler) makeKey(r *http.Request, user, accessKey, secret string) (madeKey, error) {
 	key, err := h.newKey(r, user, accessKey, secret)
 	if user == access.RootName {
 		key.sealed.User, key.sealed.Root = "", true
@@ -112,7 +112,7 @@ func makeKey(h *Handler, r *http.Request, user, accessKey, secret string) (madeK
 	return key, err
 }
 
-func keyPolicy(h *Handler, w http.ResponseWriter, rights keyRights, document []byte) (string, error) {
+func (h *Handler) keyPolicy(w http.ResponseWriter, rights keyRights, document []byte) (string, error) {
 	if err := h.checkDocument(w, document); err != nil {
 		return "", err
 	}
@@ -127,7 +127,7 @@ func keyPolicy(h *Handler, w http.ResponseWriter, rights keyRights, document []b
 }
 
 // issueKey proposes a command that adds a key, and answers with the key and its secret.
-func issueKey(h *Handler, w http.ResponseWriter, r *http.Request, rights keyRights, key madeKey, c control.Command) error {
+func (h *Handler) issueKey(w http.ResponseWriter, r *http.Request, rights keyRights, key madeKey, c control.Command) error {
 	if err := rights.allowIssue(&key.sealed); err != nil {
 		return err
 	}
@@ -140,8 +140,8 @@ func issueKey(h *Handler, w http.ResponseWriter, r *http.Request, rights keyRigh
 }
 
 // rotateKey replaces a key by a new one with the same limits.
-func rotateKey(h *Handler, w http.ResponseWriter, r *http.Request) error {
-	rights, err := keyRightsOf(h, r)
+func (h *Handler) rotateKey(w http.ResponseWriter, r *http.Request) error {
+	rights, err := h.keyRightsOf(r)
 	if err != nil {
 		return err
 	}
@@ -170,7 +170,7 @@ func rotateKey(h *Handler, w http.ResponseWriter, r *http.Request) error {
 	if err := rights.checkUnnamed(old); err != nil {
 		return err
 	}
-	key, err := makeKey(h, r, keyUser(old), "", "")
+	key, err := h.makeKey(r, keyUser(old), "", "")
 	if err != nil {
 		return err
 	}
@@ -185,11 +185,11 @@ func rotateKey(h *Handler, w http.ResponseWriter, r *http.Request) error {
 		}
 		replacements = append(replacements, kept)
 	}
-	return issueKey(h, w, r, rights, key, rights.swap(old, replacements...))
+	return h.issueKey(w, r, rights, key, rights.swap(old, replacements...))
 }
 
 func (h *Handler) changeKey(w http.ResponseWriter, r *http.Request) error {
-	rights, err := keyRightsOf(h, r)
+	rights, err := h.keyRightsOf(r)
 	if err != nil {
 		return err
 	}
@@ -229,7 +229,7 @@ func (h *Handler) changeKey(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h *Handler) deleteKey(w http.ResponseWriter, r *http.Request) error {
-	rights, err := keyRightsOf(h, r)
+	rights, err := h.keyRightsOf(r)
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/internal/program/typed"
-	"github.com/ais/ais/internal/request/gate"
 )
 
 // Caches answers what the control state does not hold about cached buckets.
@@ -101,11 +100,11 @@ func readBackend(view *control.View, text string) (string, error) {
 
 // checkBackend checks the settings of a cached bucket. One whose backend changes must hold nothing: objects would be taken
 // for copies, or copies for objects.
-func checkBackend(r *http.Request, h *Handler, old, b *ais.Bucket, force bool) error {
+func (h *Handler) checkBackend(r *http.Request, old, b *ais.Bucket, force bool) error {
 	if err := control.CheckBackend(h.config.State.View(), b); err != nil || b.Backend() == old.Backend() {
 		return err
 	}
-	switch empty, err := gate.HoldsNothing(askedOf(r).caller, old); {
+	switch empty, err := askedOf(r).caller.HoldsNothing(old); {
 	case err != nil:
 		return err
 	case !empty && old.Cached():

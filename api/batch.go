@@ -23,7 +23,7 @@ const (
 )
 
 // serveBatch answers with the entries of a BatchRequest as one tar stream.
-func serveBatch(h *Handler, who *asked, query []byte) error {
+func (h *Handler) serveBatch(who *asked, query []byte) error {
 	ctx := who.ctx
 	if !ctx.IsPost() {
 		return wrongMethod(string(ctx.Method()))

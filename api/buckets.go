@@ -203,7 +203,7 @@ func (h *Handler) changeBucket(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
-		if err := checkBackend(r, h, old, &b, in.Force); err != nil {
+		if err := h.checkBackend(r, old, &b, in.Force); err != nil {
 			return err
 		}
 		if err := h.probeArchive(r, old, &b, in.Force); err != nil {

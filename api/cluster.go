@@ -32,7 +32,7 @@ func (h *Handler) getCluster(w http.ResponseWriter, r *http.Request) error {
 	view := h.config.State.View()
 	var out *Cluster
 	var asking sync.WaitGroup
-	asking.Go(func() { out = steadySurvey(r.Context(), h, view.Map()).cluster(r.Context(), view) })
+	asking.Go(func() { out = h.steadySurvey(r.Context(), view.Map()).cluster(r.Context(), view) })
 	var keys []audit.Finding
 	asking.Go(func() {
 		ctx, cancel := context.WithTimeout(r.Context(), askMax)
@@ -113,7 +113,7 @@ func (h *Handler) survey(ctx context.Context, m *cmap.Map) *survey {
 
 // steadySurvey repeats a survey for up to a second if unready nodes are its only fault. Every new map makes the targets
 // take over their slots, which is no news unless it lasts.
-func steadySurvey(ctx context.Context, h *Handler, m *cmap.Map) *survey {
+func (h *Handler) steadySurvey(ctx context.Context, m *cmap.Map) *survey {
 	s := h.survey(ctx, m)
 	for _, pause := range []time.Duration{50 * time.Millisecond, 250 * time.Millisecond, 700 * time.Millisecond} {
 		silent := s.primary == nil || slices.ContainsFunc(s.nodes, func(n surveyed) bool { return n.err != nil })

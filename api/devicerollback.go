@@ -10,7 +10,7 @@ import (
 	"github.com/ais/ais/control"
 )
 
-func rollbackDevice(h *Handler, w http.ResponseWriter, r *http.Request) error {
+func (h *Handler) rollbackDevice(w http.ResponseWriter, r *http.Request) error {
 	force, err := readForce(r)
 	if err != nil {
 		return err

@@ -26,7 +26,7 @@ type zipSize struct {
 }
 
 // serveZip answers with the objects below a prefix as a zip file.
-func serveZip(h *Handler, who *asked, bucket string, query []byte) error {
+func (h *Handler) serveZip(who *asked, bucket string, query []byte) error {
 	ctx := who.ctx
 	front.SetOperation(ctx, "GET "+zipPattern)
 	args, err := parseQuery(string(query), "prefix", "dry_run")

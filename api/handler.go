@@ -166,16 +166,16 @@ func (h *Handler) route(ctx *fasthttp.RequestCtx, path, query []byte) error {
 		return h.archived(ctx, &who, rest, query)
 	}
 	if rest, ok := bytes.CutPrefix(path, []byte(replicasPrefix)); ok {
-		return serveReplica(h, ctx, &who, rest, query)
+		return h.serveReplica(ctx, &who, rest, query)
 	}
 	if string(path) == batchPath {
-		return serveBatch(h, &who, query)
+		return h.serveBatch(&who, query)
 	}
 	if bucket, ok := listedBucket(ctx, path); ok {
 		return h.list(ctx, &who, bucket, query)
 	}
 	if bucket, _, ok := matchPattern(zipPattern, string(path)); ok && ctx.IsGet() {
-		return serveZip(h, &who, bucket, query)
+		return h.serveZip(&who, bucket, query)
 	}
 	if id, ok := eventsOf(string(path)); ok && ctx.IsGet() {
 		return h.events(ctx, &who, id, query)

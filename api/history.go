@@ -36,7 +36,7 @@ type PerformanceSample struct {
 	P99Seconds    float64   `json:"p99_seconds,omitempty"`
 }
 
-func getHistory(h *Handler, w http.ResponseWriter, r *http.Request) error {
+func (h *Handler) getHistory(w http.ResponseWriter, r *http.Request) error {
 	query, err := readQuery(r, "seconds")
 	if err != nil {
 		return err

@@ -21,7 +21,7 @@ func showProvider(v *control.View, p *control.Provider, now time.Time) IdentityP
 		SignedIn: len(names), Created: time.UnixMilli(p.CreatedUnix).UTC()}
 }
 
-func listProviders(h *Handler, w http.ResponseWriter, r *http.Request) error {
+func (h *Handler) listProviders(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
@@ -32,7 +32,7 @@ func listProviders(h *Handler, w http.ResponseWriter, r *http.Request) error {
 	return answer(w, http.StatusOK, out)
 }
 
-func createProvider(h *Handler, w http.ResponseWriter, r *http.Request) error {
+func (h *Handler) createProvider(w http.ResponseWriter, r *http.Request) error {
 	var in IdentityProviderCreate
 	if err := readInto(r, &in); err != nil {
 		return err
@@ -71,7 +71,7 @@ func createProvider(h *Handler, w http.ResponseWriter, r *http.Request) error {
 	return answer(w, http.StatusCreated, showProvider(h.config.State.View(), &p, askedOf(r).at))
 }
 
-func deleteProvider(h *Handler, w http.ResponseWriter, r *http.Request) error {
+func (h *Handler) deleteProvider(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
@@ -83,7 +83,7 @@ func deleteProvider(h *Handler, w http.ResponseWriter, r *http.Request) error {
 }
 
 // revokeLogins ends the temporary credentials of one user of a provider, or of all.
-func revokeLogins(h *Handler, w http.ResponseWriter, r *http.Request) error {
+func (h *Handler) revokeLogins(w http.ResponseWriter, r *http.Request) error {
 	query, err := readQuery(r, "user")
 	if err != nil {
 		return err

@@ -26,7 +26,7 @@ type keyRights struct {
 	owner string
 }
 
-func keyRightsOf(h *Handler, r *http.Request) (keyRights, error) {
+func (h *Handler) keyRightsOf(r *http.Request) (keyRights, error) {
 	k := keyRights{controlAsked: askedOf(r), view: h.config.State.View()}
 	refusal := k.caller.Admin()
 	if refusal == nil {

@@ -17,7 +17,7 @@ const (
 
 func isLoginPath(path string) bool { return path == loginPath || path == loginBeginPath }
 
-func listLoginChoices(h *Handler, w http.ResponseWriter, r *http.Request) error {
+func (h *Handler) listLoginChoices(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
@@ -30,7 +30,7 @@ func listLoginChoices(h *Handler, w http.ResponseWriter, r *http.Request) error 
 	return answer(w, http.StatusOK, out)
 }
 
-func beginLogin(h *Handler, w http.ResponseWriter, r *http.Request) error {
+func (h *Handler) beginLogin(w http.ResponseWriter, r *http.Request) error {
 	var in LoginBegin
 	if err := readInto(r, &in); err != nil {
 		return err
@@ -45,7 +45,7 @@ func beginLogin(h *Handler, w http.ResponseWriter, r *http.Request) error {
 	return answer(w, http.StatusOK, LoginStart(start))
 }
 
-func completeLogin(h *Handler, w http.ResponseWriter, r *http.Request) error {
+func (h *Handler) completeLogin(w http.ResponseWriter, r *http.Request) error {
 	var in LoginProof
 	if err := readInto(r, &in); err != nil {
 		return err

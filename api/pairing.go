@@ -20,7 +20,7 @@ func noArrivals() error {
 }
 
 // servePairing reads the state of a bucket for another site, or pairs the bucket with that site's.
-func servePairing(h *Handler, w http.ResponseWriter, r *http.Request) error {
+func (h *Handler) servePairing(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
@@ -45,7 +45,7 @@ func servePairing(h *Handler, w http.ResponseWriter, r *http.Request) error {
 }
 
 // serveReplica answers a request under /v1/replicas/. rest is the path after that, as sent.
-func serveReplica(h *Handler, ctx *fasthttp.RequestCtx, who *asked, rest, query []byte) error {
+func (h *Handler) serveReplica(ctx *fasthttp.RequestCtx, who *asked, rest, query []byte) error {
 	if !ctx.IsPut() {
 		return wrongMethod(string(ctx.Method()))
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // whoAmI tells callers who they are and what they may administer.
-func whoAmI(h *Handler, w http.ResponseWriter, r *http.Request) error {
+func (h *Handler) whoAmI(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
@@ -32,7 +32,7 @@ func whoAmI(h *Handler, w http.ResponseWriter, r *http.Request) error {
 		u, _ = control.ExternalUser(view, out.ID)
 	}
 	if u != nil {
-		out.QuotaBytes, out.QuotaObjects, out.Usage = u.QuotaBytes, u.QuotaObjects, userUsage(r.Context(), h, u)
+		out.QuotaBytes, out.QuotaObjects, out.Usage = u.QuotaBytes, u.QuotaObjects, h.userUsage(r.Context(), u)
 	}
 	return answer(w, http.StatusOK, out)
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/ais/ais/internal/program/auditlog"
 )
 
-func getSiteSettings(h *Handler, w http.ResponseWriter, r *http.Request) error {
+func (h *Handler) getSiteSettings(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
@@ -32,7 +32,7 @@ func showSiteFindings(all sitesettings.Findings) []SiteFinding {
 	return shown
 }
 
-func startSiteSettings(h *Handler, w http.ResponseWriter, r *http.Request) error {
+func (h *Handler) startSiteSettings(w http.ResponseWriter, r *http.Request) error {
 	var in SiteSettingsRequest
 	if err := readInto(r, &in); err != nil {
 		return err
@@ -40,10 +40,10 @@ func startSiteSettings(h *Handler, w http.ResponseWriter, r *http.Request) error
 	if err := sitesettings.Switch(r.Context(), h.config.State, chi.URLParam(r, "remote"), true, sitesettings.Request(in)); err != nil {
 		return err
 	}
-	return getSiteSettings(h, w, r)
+	return h.getSiteSettings(w, r)
 }
 
-func stopSiteSettings(h *Handler, w http.ResponseWriter, r *http.Request) error {
+func (h *Handler) stopSiteSettings(w http.ResponseWriter, r *http.Request) error {
 	if _, err := readQuery(r); err != nil {
 		return err
 	}
@@ -54,7 +54,7 @@ func stopSiteSettings(h *Handler, w http.ResponseWriter, r *http.Request) error 
 	return nil
 }
 
-func settingsReceiver(h *Handler, r *http.Request) (sitesettings.Receiver, error) {
+func (h *Handler) settingsReceiver(r *http.Request) (sitesettings.Receiver, error) {
 	c, ok := h.config.Credentials.Secret(askedOf(r).identity.AccessKey)
 	if !ok {
 		return sitesettings.Receiver{}, ais.NounErrorf(ais.Denied, ais.NounKey, "site settings need a permanent root key")
@@ -62,7 +62,7 @@ func settingsReceiver(h *Handler, r *http.Request) (sitesettings.Receiver, error
 	return sitesettings.Receiver{State: h.config.State, SealSecret: h.config.Secrets.SealSecret, Keys: remote.Keys{Access: c.AccessKey, Secret: c.Secret}}, nil
 }
 
-func getSettingsInventory(h *Handler, w http.ResponseWriter, r *http.Request) error {
+func (h *Handler) getSettingsInventory(w http.ResponseWriter, r *http.Request) error {
 	query, err := readQuery(r, "from")
 	if err != nil {
 		return err
@@ -71,7 +71,7 @@ func getSettingsInventory(h *Handler, w http.ResponseWriter, r *http.Request) er
 	if from.UnmarshalText([]byte(query.Get("from"))) != nil {
 		return ais.Errorf(ais.Invalid, "the parameter from must be the id of the sending cluster")
 	}
-	receiver, err := settingsReceiver(h, r)
+	receiver, err := h.settingsReceiver(r)
 	if err != nil {
 		return err
 	}
@@ -82,12 +82,12 @@ func getSettingsInventory(h *Handler, w http.ResponseWriter, r *http.Request) er
 	return answer(w, http.StatusOK, out)
 }
 
-func receiveSetting(h *Handler, w http.ResponseWriter, r *http.Request) error {
+func (h *Handler) receiveSetting(w http.ResponseWriter, r *http.Request) error {
 	var in sitesettings.Envelope
 	if err := readInto(r, &in); err != nil {
 		return err
 	}
-	receiver, err := settingsReceiver(h, r)
+	receiver, err := h.settingsReceiver(r)
 	if err != nil {
 		return err
 	}

@@ -110,7 +110,7 @@ func (h *Handler) quotaNotes(ctx context.Context, view *control.View) (notes []s
 }
 
 // userUsage returns nil for a user without a quota, or if the usage cannot be had in time.
-func userUsage(ctx context.Context, h *Handler, u *control.User) *UserUsage {
+func (h *Handler) userUsage(ctx context.Context, u *control.User) *UserUsage {
 	if u.Quota() == (ais.Quota{}) {
 		return nil
 	}

@@ -93,7 +93,7 @@ func (h *Handler) getUser(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	out := h.showUser(u)
-	out.Usage = userUsage(r.Context(), h, u)
+	out.Usage = h.userUsage(r.Context(), u)
 	return answer(w, http.StatusOK, out)
 }
 

@@ -19,13 +19,13 @@ func (s *Sets) free(ctx context.Context, m *cmap.Map, sets []ais.SetID) (needed 
 		return sets, nil
 	}
 	// First without marks: nearly all sets are needed, and their stores are not to be disturbed.
-	idle := Referrers{s}.idle(ctx, m, sets)
+	idle := s.unneeded(ctx, m, sets)
 	if len(idle) == 0 {
 		return sets, nil
 	}
 	s.mark(idle, true)
 	defer s.mark(idle, false)
-	idle = Referrers{s}.idle(ctx, m, idle)
+	idle = s.unneeded(ctx, m, idle)
 	if !s.newest(m) {
 		return sets, nil
 	}

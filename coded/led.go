@@ -30,7 +30,7 @@ func (s *Sets) BodySize(set ais.SetID) (int64, error) { return s.sizeOf(set) }
 // the sets of which shards are still here.
 func (s *Sets) Free(ctx context.Context, sets []ais.SetID) (kept []ais.SetID) {
 	here := func() []ais.SetID {
-		return slices.DeleteFunc(slices.Clone(sets), func(set ais.SetID) bool { return !holdsAny(s, set) })
+		return slices.DeleteFunc(slices.Clone(sets), func(set ais.SetID) bool { return !s.holdsAny(set) })
 	}
 	if held := here(); len(held) > 0 {
 		if _, err := s.free(ctx, s.opt.Map(), held); err != nil {
@@ -40,7 +40,7 @@ func (s *Sets) Free(ctx context.Context, sets []ais.SetID) (kept []ais.SetID) {
 	return here()
 }
 
-func holdsAny(s *Sets, set ais.SetID) bool {
+func (s *Sets) holdsAny(set ais.SetID) bool {
 	k, m, _ := set.Shape()
 	for i := range k + m {
 		if _, ok := s.shelfOf(set.Volume(i)); ok {

@@ -22,13 +22,13 @@ func (s *Sets) ReadShard(ctx context.Context, v ais.VolumeID, p []byte, off int6
 
 func (s *Sets) readShard(ctx context.Context, v ais.VolumeID, p []byte, off int64, raw bool) error {
 	if stripe.Is(v) {
-		return readStripe(ctx, s, v, p, off, raw)
+		return s.readStripe(ctx, v, p, off, raw)
 	}
-	return readPieces(ctx, s, v, room{p}, off, raw)
+	return s.readPieces(ctx, v, room{p}, off, raw)
 }
 
 // readPieces reads a range of a shard that is no stripe.
-func readPieces(ctx context.Context, s *Sets, v ais.VolumeID, into room, off int64, raw bool) (err error) {
+func (s *Sets) readPieces(ctx context.Context, v ais.VolumeID, into room, off int64, raw bool) (err error) {
 	size := into.size()
 	s.counts.reads.Add(1)
 	s.counts.readBytes.Add(int64(size))
@@ -66,7 +66,7 @@ func (s *Sets) readThere(ctx context.Context, q span, into room, raw bool) error
 			began := time.Now()
 			b, err := s.fetch(ctx, q, rawInto)
 			if err == nil || ctx.Err() != nil { // given up for the other way: it took at least so long
-				patienceFor(s, q.size).note(time.Since(began))
+				s.patienceFor(q.size).note(time.Since(began))
 			}
 			return b, err
 		}
@@ -76,7 +76,7 @@ func (s *Sets) readThere(ctx context.Context, q span, into room, raw bool) error
 		}
 		return pieces[i], nil
 	}
-	a, errs := hedge.First(ctx, 2, patienceFor(s, q.size).get(), try, func([]byte) {})
+	a, errs := hedge.First(ctx, 2, s.patienceFor(q.size).get(), try, func([]byte) {})
 	if errs != nil {
 		if err := errs[1]; err != nil {
 			return err
@@ -219,7 +219,7 @@ func (s *Sets) gather(ctx context.Context, set ais.SetID, lost uint32, off int64
 	for asked < min(k, len(order)) {
 		ask()
 	}
-	timer := time.NewTimer(patienceFor(s, size).get())
+	timer := time.NewTimer(s.patienceFor(size).get())
 	defer timer.Stop()
 	pieces := make([][]byte, k+m)
 	reason := ais.Errorf(ais.Unavailable, "no node was asked") // the first
@@ -241,7 +241,7 @@ func (s *Sets) gather(ctx context.Context, set ais.SetID, lost uint32, off int64
 		case <-timer.C:
 			if asked < len(order) {
 				ask()
-				timer.Reset(patienceFor(s, size).get())
+				timer.Reset(s.patienceFor(size).get())
 			}
 		}
 	}

@@ -8,19 +8,16 @@ import (
 	"github.com/ais/ais/cmap"
 )
 
-// Referrers asks the targets which sets their stores need.
-type Referrers struct{ Sets *Sets }
-
-// ask returns the sets that a target has said it needs, and the targets whose answer is missing. It leaves out one
+// askReferrers returns the sets that a target has said it needs, and the targets whose answer is missing. It leaves out one
 // target, unless that is 0.
-func (r Referrers) ask(ctx context.Context, m *cmap.Map, sets []ais.SetID, except ais.NodeID) (needed []bool, silent []ais.NodeID) {
+func (s *Sets) askReferrers(ctx context.Context, m *cmap.Map, sets []ais.SetID, except ais.NodeID) (needed []bool, silent []ais.NodeID) {
 	var mu sync.Mutex
 	needed = make([]bool, len(sets))
 	silent = eachTarget(m, func(id ais.NodeID) error {
 		if id == except {
 			return nil
 		}
-		reply, err := ask(ctx, r.Sets, id, refersCall, sets)
+		reply, err := ask(ctx, s, id, refersCall, sets)
 		if err == nil && len(reply) != len(sets) {
 			err = ais.Errorf(ais.Unavailable, "node %v reported on %d coded sets, expected %d", id, len(reply), len(sets))
 		}
@@ -37,14 +34,14 @@ func (r Referrers) ask(ctx context.Context, m *cmap.Map, sets []ais.SetID, excep
 	return needed, append(silent, m.OutUnsettled()...)
 }
 
-// idle are those of some sets that no target needs.
-func (r Referrers) idle(ctx context.Context, m *cmap.Map, sets []ais.SetID) (idle []ais.SetID) {
+// unneeded returns those of some sets that no target needs.
+func (s *Sets) unneeded(ctx context.Context, m *cmap.Map, sets []ais.SetID) (idle []ais.SetID) {
 	if len(sets) == 0 {
 		return nil
 	}
-	needed, silent := r.ask(ctx, m, sets, 0)
+	needed, silent := s.askReferrers(ctx, m, sets, 0)
 	for i, set := range sets {
-		if !needed[i] && !r.Sets.awayMayNeed(ctx, m, silent, set) {
+		if !needed[i] && !s.awayMayNeed(ctx, m, silent, set) {
 			idle = append(idle, set)
 		}
 	}
@@ -52,7 +49,7 @@ func (r Referrers) idle(ctx context.Context, m *cmap.Map, sets []ais.SetID) (idl
 }
 
 // Abandoned reports whether no other target needs a set. All must say so, except those that were out when the map settled.
-func (r Referrers) Abandoned(ctx context.Context, set ais.SetID) bool {
-	needed, silent := r.ask(ctx, r.Sets.opt.Map(), []ais.SetID{set}, r.Sets.opt.Self)
+func (s *Sets) Abandoned(ctx context.Context, set ais.SetID) bool {
+	needed, silent := s.askReferrers(ctx, s.opt.Map(), []ais.SetID{set}, s.opt.Self)
 	return !needed[0] && len(silent) == 0
 }

@@ -240,7 +240,7 @@ const (
 // bulkFrom is the size above which the latency of a read is mostly its transfer.
 const bulkFrom = 256 << 10
 
-func patienceFor(s *Sets, size int) *patience {
+func (s *Sets) patienceFor(size int) *patience {
 	if size > bulkFrom {
 		return &s.bulk
 	}

@@ -44,7 +44,7 @@ type StripeWriter struct {
 
 // OpenStripe reserves a set for so many bytes on its holders. It refuses a set that Encode or an ec job would refuse.
 // This node refers to the set until Close.
-func OpenStripe(ctx context.Context, s *Sets, data, parity int, bytes int64) (*StripeWriter, error) {
+func (s *Sets) OpenStripe(ctx context.Context, data, parity int, bytes int64) (*StripeWriter, error) {
 	w := &StripeWriter{sets: s, set: s.NewSet(data, parity), width: stripe.Width(data), left: bytes, unsent: stripe.Width(data).Body(bytes)}
 	if _, ok := stripe.Of(w.set); !ok {
 		return nil, ais.Errorf(ais.Precondition, "a set of %d+%d cannot be striped", data, parity)

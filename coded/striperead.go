@@ -11,7 +11,7 @@ import (
 )
 
 // readStripe reads a range of a stripe, with one read of each shard that it needs.
-func readStripe(ctx context.Context, s *Sets, v ais.VolumeID, p []byte, off int64, raw bool) error {
+func (s *Sets) readStripe(ctx context.Context, v ais.VolumeID, p []byte, off int64, raw bool) error {
 	if off -= shard.HeaderSize; off < 0 {
 		return ais.Errorf(ais.Invalid, "stripe %s has no header", v)
 	}
@@ -28,17 +28,17 @@ func readStripe(ctx context.Context, s *Sets, v ais.VolumeID, p []byte, off int6
 			return err
 		})
 	}
-	sources := sources(s, set, raw && len(p) > bulkFrom)
+	sources := s.sources(set, raw && len(p) > bulkFrom)
 	if slices.Max(sources) >= data {
-		return computeStripe(ctx, s, set, sources, p, off, raw)
+		return s.computeStripe(ctx, set, sources, p, off, raw)
 	}
 	return atOnce(data, func(i int) error {
-		return readPieces(ctx, s, set.Volume(i), slices.Collect(width.Pieces(i, p, off)), shard.HeaderSize+width.Before(i, off), raw)
+		return s.readPieces(ctx, set.Volume(i), slices.Collect(width.Pieces(i, p, off)), shard.HeaderSize+width.Before(i, off), raw)
 	})
 }
 
 // computeStripe reads a range of a stripe from shards of which some are parity.
-func computeStripe(ctx context.Context, s *Sets, set ais.SetID, sources []int, p []byte, off int64, raw bool) error {
+func (s *Sets) computeStripe(ctx context.Context, set ais.SetID, sources []int, p []byte, off int64, raw bool) error {
 	data, parity, _ := set.Shape()
 	code, err := s.code(data, parity)
 	if err != nil {
@@ -63,7 +63,7 @@ func computeStripe(ctx context.Context, s *Sets, set ais.SetID, sources []int, p
 	}
 	err = atOnce(data, func(turn int) error {
 		i := sources[turn]
-		return readPieces(ctx, s, set.Volume(i), shards[i], shard.HeaderSize+from, raw)
+		return s.readPieces(ctx, set.Volume(i), shards[i], shard.HeaderSize+from, raw)
 	})
 	if err != nil {
 		return err
@@ -86,7 +86,7 @@ func computeStripe(ctx context.Context, s *Sets, set ais.SetID, sources []int, p
 
 // sources returns the data shards of a set. With near, parity shards on this node replace those on others: computing
 // a range costs less than fetching it.
-func sources(s *Sets, set ais.SetID, near bool) []int {
+func (s *Sets) sources(set ais.SetID, near bool) []int {
 	data, parity, _ := set.Shape()
 	here := uint32(0)
 	if near {

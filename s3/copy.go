@@ -66,7 +66,7 @@ func (r *request) openSource(withTags bool) (copySource, ais.ObjectReader, error
 		return src, nil, fail(codeAccessDenied)
 	}
 	on := gate.Resource{Bucket: bucket, Key: src.key, Version: src.version, Remote: true}
-	reader, err := openLatest(r, on)
+	reader, err := r.openLatest(on)
 	if err != nil {
 		return src, nil, sourceMissing(err, &src)
 	}
@@ -96,7 +96,7 @@ func (r *request) openSource(withTags bool) (copySource, ais.ObjectReader, error
 
 // openLatest opens the source of a copy. A backend must not get an outdated copy of it, which could replace the newer object.
 // A range of a source that turns out to be outdated fails, because the client may have chosen it by the outdated size.
-func openLatest(r *request, on gate.Resource) (_ ais.ObjectReader, err error) {
+func (r *request) openLatest(on gate.Resource) (_ ais.ObjectReader, err error) {
 	var known *ais.Object
 	latest := on.Bucket.Cached() && r.bucket.Cached()
 	if latest && r.hasHeader(headerCopyRange) {
@@ -173,7 +173,7 @@ func (r *request) copyObject() error {
 	encryption.declare(&attributes)
 	var reuse *ais.Reuse
 	if o.Bucket == r.bucket.ID && src.address == r.address {
-		reuse = reusePayload(r, reader, encryption, algorithm, &attributes)
+		reuse = r.reusePayload(reader, encryption, algorithm, &attributes)
 	}
 	made, err := r.caller.Put(&ais.PutRequest{
 		Bucket: r.bucket, Name: r.address.key, Size: o.Size, Body: encryption.body(&r.body),

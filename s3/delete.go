@@ -36,7 +36,7 @@ func (r *request) deleteObject() error {
 		c.IfModifiedTime = unix
 	}
 	request := &ais.DeleteRequest{Bucket: r.bucket, Name: r.address.key, Version: v, Bypass: r.bypasses(), Condition: c}
-	markRetry(r, request)
+	r.markRetry(request)
 	result, err := r.deletedAlready(request)
 	if result == nil && err == nil {
 		var done ais.DeleteOutcome
@@ -79,7 +79,7 @@ func isMissingVersion(err error) bool {
 func needsObject(c *ais.Condition) bool { return c.IfMatchAny || len(c.IfMatch) > 0 }
 
 // markRetry keeps the retry of an AWS SDK, which numbers its attempts, from adding a second delete marker.
-func markRetry(r *request, d *ais.DeleteRequest) {
+func (r *request) markRetry(d *ais.DeleteRequest) {
 	if r.bucket.Versioning != ais.VersioningEnabled {
 		return
 	}
@@ -241,7 +241,7 @@ func (r *request) readTarget(t *deleteTarget) (*ais.DeleteRequest, error) {
 		request.Condition.IfModifiedTime = unix
 	}
 	request.Condition.IfSize = t.Size
-	markRetry(r, request)
+	r.markRetry(request)
 	return request, nil
 }
 

@@ -17,7 +17,7 @@ const (
 )
 
 // assumeFederated answers both actions. RoleArn selects a provider if it ends in the name of one, and says nothing otherwise.
-func assumeFederated(r *request, action string, form url.Values) (err error) {
+func (r *request) assumeFederated(action string, form url.Values) (err error) {
 	service := r.h.config.Identity
 	if err := checkSessionForm(form); err != nil {
 		return err

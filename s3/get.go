@@ -7,7 +7,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/request/gate"
 	"github.com/ais/ais/notify"
 	"github.com/valyala/fasthttp"
 )
@@ -113,7 +112,7 @@ func (r *request) getObject() error {
 		return err
 	}
 	u.tell(r)
-	recordRead(r, notify.AccessedGet, reader.Object())
+	r.recordRead(notify.AccessedGet, reader.Object())
 	front.SendObject(r.ctx, reader, piece.offset, piece.size)
 	return nil
 }
@@ -125,7 +124,7 @@ func (r *request) headObject() error {
 		return err
 	}
 	on := r.on(v)
-	if err := gate.BeforeMove(r.caller, &on); err != nil {
+	if err := r.caller.BeforeMove(&on); err != nil {
 		return err
 	}
 	var o *ais.Object
@@ -151,7 +150,7 @@ func (r *request) headObject() error {
 		return err
 	}
 	u.tell(r)
-	recordRead(r, notify.AccessedHead, o)
+	r.recordRead(notify.AccessedHead, o)
 	r.ctx.Response.Header.SetContentLength(int(piece.size))
 	return nil
 }

@@ -21,15 +21,15 @@ const (
 // KeepAlive implements front.Config.KeepAlive.
 func (h *Handler) KeepAlive(ctx *fasthttp.RequestCtx) *front.KeepAlive {
 	if ctx.IsPut() || ctx.IsPost() {
-		if k := keepCopyAlive(h, ctx); k != nil {
+		if k := h.keepCopyAlive(ctx); k != nil {
 			return k
 		}
 	}
-	if !isCppSDK(ctx) || !waitsForFailover(h, ctx) {
+	if !isCppSDK(ctx) || !h.waitsForFailover(ctx) {
 		return nil
 	}
 	// A failure cuts the reply: an SDK that overlooked an error document would see an empty listing.
-	return &front.KeepAlive{After: keepAliveSDK, Header: earlyHeader(h, ctx), Prolog: xmlHeader, Trailers: true, NoContent: "<Result/>"}
+	return &front.KeepAlive{After: keepAliveSDK, Header: h.earlyHeader(ctx), Prolog: xmlHeader, Trailers: true, NoContent: "<Result/>"}
 }
 
 // isCppSDK reports whether the client is the AWS SDK for C++, whose timeout counts only the bytes of a body.
@@ -39,7 +39,7 @@ func isCppSDK(ctx *fasthttp.RequestCtx) bool {
 
 // waitsForFailover reports whether a silent node holds up the request for longer than the SDK for C++ retries.
 // Other clients wait long enough, and keep the real status.
-func waitsForFailover(h *Handler, ctx *fasthttp.RequestCtx) bool {
+func (h *Handler) waitsForFailover(ctx *fasthttp.RequestCtx) bool {
 	path, query := front.Target(ctx)
 	host := ctx.Request.Header.Host()
 	to, err := parseAddress(host, path, h.config.Domains)
@@ -53,14 +53,14 @@ func waitsForFailover(h *Handler, ctx *fasthttp.RequestCtx) bool {
 		"DeleteObjects", "DeleteBucket", "CreateMultipartUpload"}, op.name)
 }
 
-func earlyHeader(h *Handler, ctx *fasthttp.RequestCtx) []byte {
+func (h *Handler) earlyHeader(ctx *fasthttp.RequestCtx) []byte {
 	return fmt.Appendf(nil, "Server: %s\r\nContent-Type: %s\r\n%s: %s\r\n%s: %s\r\n",
 		serverName, contentTypeXML, headerRequestID, front.RequestID(ctx), headerID2, h.id2)
 }
 
 // keepCopyAlive answers for CopyObject, UploadPartCopy and CompleteMultipartUpload. A completion moves no data, but may
 // wait for a failover, or for a new replica to receive the parts.
-func keepCopyAlive(h *Handler, ctx *fasthttp.RequestCtx) *front.KeepAlive {
+func (h *Handler) keepCopyAlive(ctx *fasthttp.RequestCtx) *front.KeepAlive {
 	header := &ctx.Request.Header
 	path, query := front.Target(ctx)
 	describesSource := false
@@ -83,7 +83,7 @@ func keepCopyAlive(h *Handler, ctx *fasthttp.RequestCtx) *front.KeepAlive {
 		return nil
 	}
 	k := &front.KeepAlive{After: keepAliveOther, Prolog: xmlHeader, PadHeader: describesSource || h.describesObjects(to.bucket)}
-	k.Header = earlyHeader(h, ctx)
+	k.Header = h.earlyHeader(ctx)
 	for name := range header.All() {
 		k.PadHeader = k.PadHeader || string(name) == headerOrigin || bytes.HasPrefix(name, []byte("X-Amz-Server-Side-Encryption"))
 	}

@@ -19,7 +19,7 @@ import (
 const readEventWait = time.Second
 
 // recordRead stores MinIO's event for a read, if the bucket asks for it. Reads continue when nothing can be written.
-func recordRead(r *request, event string, o *ais.Object) {
+func (r *request) recordRead(event string, o *ais.Object) {
 	if !notify.WantsReads(r.bucket) || r.h.config.Accessed == nil {
 		return
 	}

@@ -10,7 +10,7 @@ import (
 
 // reusePayload lets the copy of a version onto its own key keep the stored bytes, and with them the ETag and the parts.
 // It returns nil if they must be written again. a are the attributes of the copy.
-func reusePayload(r *request, source ais.ObjectReader, e *encryption, algorithm ais.ChecksumAlgorithm, a *ais.Attributes) *ais.Reuse {
+func (r *request) reusePayload(source ais.ObjectReader, e *encryption, algorithm ais.ChecksumAlgorithm, a *ais.Attributes) *ais.Reuse {
 	o := source.Object()
 	newSum := algorithm != o.Attributes.Checksum.Algorithm
 	if source.Inline() != nil || !e.equals(o.Attributes.Encryption) || newSum && o.PartCount > 0 { // each part has its checksum

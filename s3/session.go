@@ -46,12 +46,12 @@ func (r *request) readForm() error {
 
 // formInQuery reports whether the query has the parameters of a request to STS. MinIO's Python client and
 // Rust's object_store put them there.
-func formInQuery(r *request) bool { return r.form != nil && r.args.Has("Action") }
+func (r *request) formInQuery() bool { return r.form != nil && r.args.Has("Action") }
 
 // parseForm returns the parameters of a request to STS. Some clients send each of them in both places.
-func parseForm(r *request) (url.Values, error) {
+func (r *request) parseForm() (url.Values, error) {
 	form, err := url.ParseQuery(string(r.form))
-	if err != nil || !formInQuery(r) {
+	if err != nil || !r.formInQuery() {
 		return form, err
 	}
 	query, err := url.ParseQuery(string(r.query))
@@ -65,7 +65,7 @@ func parseForm(r *request) (url.Values, error) {
 
 // tokenService answers POST /: AssumeRole, GetSessionToken, GetCallerIdentity, and the actions of federation.go.
 func (r *request) tokenService() error {
-	form, err := parseForm(r)
+	form, err := r.parseForm()
 	action := form.Get("Action")
 	federated := (action == assumeWithToken || action == assumeWithPassword) && r.h.config.Identity != nil
 	if r.identity.User == nil && !federated {
@@ -79,7 +79,7 @@ func (r *request) tokenService() error {
 	}
 	r.auditAction(action)
 	if federated {
-		return assumeFederated(r, action, form)
+		return r.assumeFederated(action, form)
 	}
 	switch action {
 	case "AssumeRole":

@@ -42,7 +42,7 @@ func (r *request) checkUnderstood() error {
 		if bytes.HasPrefix(name, []byte("replication-")) { // MinIO's metrics, check and resync
 			return failWith(codeNotImplemented, minioRefusal+"'ais show replication'.")
 		}
-		if !r.understands(name, value, writes) && !formInQuery(r) { // STS checks its own parameters
+		if !r.understands(name, value, writes) && !r.formInQuery() { // STS checks its own parameters
 			return notImplemented("query parameter", string(name))
 		}
 	}

@@ -13,7 +13,7 @@ import (
 func TestBodyOfAnEndedWriterIsFreed(t *testing.T) {
 	sweep := func(s *script) {
 		for at := range s.nodes[1].target.Stores() {
-			w, err := SweepOf(s.nodes[1].target, at)
+			w, err := s.nodes[1].target.Sweep(at)
 			if err == nil {
 				_, err = w.Garbage(s.ctx, func() {})
 			}

@@ -24,7 +24,7 @@ func (t *Target) Audit(ctx context.Context, deep bool) ([]audit.Store, error) {
 		st, err := m.Serving()
 		var claims int64
 		if err == nil {
-			claims, err = volume.ClaimBytes(st)
+			claims, err = st.ClaimBytes()
 		}
 		if err != nil {
 			s.Error = err.Error()

@@ -165,7 +165,7 @@ func (c *citizen) start() {
 		fail(target.Restored(ctx, known.Version()))
 	}
 	if len(c.rewound) > 0 {
-		fail(RestoreDisks(target).Outdate(ctx, known.Version(), c.rewound...))
+		fail(target.RestoreDisks().Outdate(ctx, known.Version(), c.rewound...))
 		c.rewound = nil
 	}
 	carrier.Serve(mux, target)

@@ -26,7 +26,7 @@ func blameFullDisk(st *volume.Store, err error) error {
 
 // repeatDelete repeats a delete that has ended with the error failed, and returns an error unless a repeat succeeds. It
 // spares what was written after the stamp before. Delete markers are left to the gateway, which repeats them.
-func repeatDelete(ctx context.Context, t *Target, r ais.DeleteRequest, before ais.Stamp, failed error) (ais.DeleteResult, error) {
+func (t *Target) repeatDelete(ctx context.Context, r ais.DeleteRequest, before ais.Stamp, failed error) (ais.DeleteResult, error) {
 	r.Ordered = true // the first tombstone may be missing on a replica
 	if r.Condition.IfNotAfter.IsZero() && (r.Version == nil || r.Version.IsNull()) {
 		r.Condition.IfNotAfter = before
@@ -37,7 +37,7 @@ func repeatDelete(ctx context.Context, t *Target, r ais.DeleteRequest, before ai
 		if home != t.opt.Self || r.Version == nil && t.newest(r.Bucket).Versioning != ais.VersioningOff {
 			break
 		}
-		done, err := tryDelete(ctx, t, &r)
+		done, err := t.tryDelete(ctx, &r)
 		if err == nil {
 			return done, nil
 		}

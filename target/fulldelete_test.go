@@ -56,7 +56,7 @@ func TestRepeatedDeleteSparesALaterWrite(t *testing.T) {
 		before, unknown := s.nodes[2].target.clock.Peek(), ais.Errorf(ais.Unavailable, "outcome unknown")
 		s.wantAcknowledged(s.startPut(2, "later"))
 		_, err := s.at(s.ctx, 2, func(ctx context.Context, t *Target) error {
-			_, err := repeatDelete(ctx, t, ais.DeleteRequest{Bucket: s.b, Name: s.key}, before, unknown)
+			_, err := t.repeatDelete(ctx, ais.DeleteRequest{Bucket: s.b, Name: s.key}, before, unknown)
 			return err
 		})
 		if !ais.IsKind(err, ais.Unavailable) {

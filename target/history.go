@@ -12,7 +12,7 @@ import (
 // History returns the versions, tombstones and open uploads of a key.
 func (t *Target) History(ctx context.Context, b *ais.Bucket, name string) (siteorder.History, error) {
 	return readMetadata(ctx, t, b, name, false, func(o *operation, found *finding) (siteorder.History, error) {
-		h, err := volume.History(o.lead, b.ID, name)
+		h, err := o.lead.History(b.ID, name)
 		found.addTo(&h)
 		return h, err
 	})

@@ -40,7 +40,7 @@ func (s *script) checkAgainst(id ais.NodeID, peers ...ais.NodeID) {
 	for _, id := range append(peers, id) {
 		checkers[id] = restore.NewChecker(restore.Config{FS: disk.NewMem(disk.Options{}), Dir: "/", Network: checkerNetwork{id, checkers}, Log: slog.New(slog.DiscardHandler),
 			Index: func() ais.ControlIndex { return 0 }, Reach: func(context.Context, ais.ControlIndex) error { return nil }, Lease: func() error { return nil }})
-		err := checkers[id].Check(ctx, RestoreDisks(s.nodes[id].target), false, func(context.Context, []ais.MountpathID) error { return restore.Error{} })
+		err := checkers[id].Check(ctx, s.nodes[id].target.RestoreDisks(), false, func(context.Context, []ais.MountpathID) error { return restore.Error{} })
 		if err != nil {
 			s.t.Fatal(err)
 		}

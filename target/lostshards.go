@@ -36,8 +36,8 @@ func (t *Target) runLostShards(ctx context.Context) {
 	}
 }
 
-// ReplicasOf returns the stores that a map assigns a slot to, or none if one is unusable or the target has another map.
-func ReplicasOf(t *Target, under ais.MapVersion, slot ais.Slot, copies int) (stores []*volume.Store, inSync bool) {
+// Replicas returns the stores that a map assigns a slot to, or none if one is unusable or the target has another map.
+func (t *Target) Replicas(under ais.MapVersion, slot ais.Slot, copies int) (stores []*volume.Store, inSync bool) {
 	v := t.disks.View(slot, copies)
 	for _, m := range t.disks.Replicas(slot, copies) {
 		stores = append(stores, m.Store())

@@ -13,7 +13,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/coded"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/storage/space"
@@ -78,8 +77,8 @@ func TestBackfillWithoutRoomBringsLocations(t *testing.T) {
 				c.must(volume.WalkReferences(townShards{c.coder(1)}, set.Volume(i), size, func(_ ais.BucketID, x volume.Packed) bool {
 					records++
 					for _, id := range m.Group(x.Slot, 2) {
-						stores, _ := ReplicasOf(c.nodes[id].target, m.Version(), x.Slot, 2)
-						if got, err := volume.PresenceOf(stores[0], x.Reference); got != volume.Present {
+						stores, _ := c.nodes[id].target.Replicas(m.Version(), x.Slot, 2)
+						if got, err := stores[0].Presence(x.Reference); got != volume.Present {
 							t.Errorf("node %d, slot %d: got presence %d, %v, want the record", id, x.Slot, got, err)
 						}
 					}
@@ -146,7 +145,7 @@ func TestReturnedNodeLeavesFreedSetsBeforeTheMapSettles(t *testing.T) {
 				}
 				c.verify("after the return")
 				for key := range c.stored {
-					if stores, _ := ReplicasOf(c.nodes[3].target, c.Newest().Version(), c.slot(key), 2); slices.Contains(c.Newest().Group(c.slot(key), 2), 3) {
+					if stores, _ := c.nodes[3].target.Replicas(c.Newest().Version(), c.slot(key), 2); slices.Contains(c.Newest().Group(c.slot(key), 2), 3) {
 						r, err := stores[0].Open(c.b.ID, key, nil)
 						c.must(err)
 						c.must(r.Close())
@@ -176,7 +175,7 @@ func restoreAfterFreeing(t *testing.T, rebuild, bare bool) {
 		c.equip = func(node *citizen, o *Options, mux *transport.Mux, end *transport.Endpoint) {
 			equip(node, o, mux, end)
 			o.SetFreed = func(ctx context.Context, set ais.SetID) bool {
-				return c.coder(3).Short(ctx, set) && (coded.Referrers{Sets: c.coder(3).Sets}).Abandoned(ctx, set)
+				return c.coder(3).Short(ctx, set) && c.coder(3).Abandoned(ctx, set)
 			}
 		}
 	})
@@ -186,7 +185,7 @@ func restoreAfterFreeing(t *testing.T, rebuild, bare bool) {
 	for _, v := range slices.Concat(c.coder(3).Intact()...) {
 		set, _ := v.Shard()
 		sets = append(sets, set)
-		if (coded.Referrers{Sets: c.coder(3).Sets}).Abandoned(c.ctx, set) {
+		if c.coder(3).Abandoned(c.ctx, set) {
 			t.Errorf("set %s counts as abandoned while other nodes need it", set)
 		}
 	}

@@ -385,14 +385,14 @@ func (t *Target) Ready(b *ais.Bucket, name string, write bool) error {
 // Delete deletes the current version or a named one, as the bucket's versioning says.
 func (t *Target) Delete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteResult, error) {
 	before := t.clock.Peek()
-	done, err := tryDelete(ctx, t, r)
+	done, err := t.tryDelete(ctx, r)
 	if disk.IsFull(err) || ais.NounOf(err) == ais.NounSpace {
-		return repeatDelete(ctx, t, *r, before, err)
+		return t.repeatDelete(ctx, *r, before, err)
 	}
 	return done, err
 }
 
-func tryDelete(ctx context.Context, t *Target, r *ais.DeleteRequest) (ais.DeleteResult, error) {
+func (t *Target) tryDelete(ctx context.Context, r *ais.DeleteRequest) (ais.DeleteResult, error) {
 	var none ais.DeleteResult
 	if err := ais.CheckName(r.Name); err != nil {
 		return none, err

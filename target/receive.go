@@ -423,7 +423,7 @@ func storeExtent(ctx context.Context, st *volume.Store, x *replica.Extent) (err 
 		st.DropWrite(x.Write)
 		return nil
 	case volume.IsLocations(x.Record):
-		err = volume.TakeLocations(ctx, st, x.Write, x.Record)
+		err = st.TakeLocations(ctx, x.Write, x.Record)
 	case volume.IsReference(x.Record):
 		err = st.Take(ctx, [][]byte{x.Record}, volume.TakeOptions{})
 	case len(x.Record) > 0:

@@ -12,7 +12,7 @@ import (
 )
 
 // RestoreDisks returns the view of a target with which its node detects a restore from a snapshot.
-func RestoreDisks(t *Target) *restore.Disks {
+func (t *Target) RestoreDisks() *restore.Disks {
 	return &restore.Disks{
 		Self: t.opt.Self, Slots: t.scope, Map: t.Map, Counts: t.classes, Epoch: t.clock.Epoch, Rewound: t.disks.Rewound, Outdate: t.disks.Restored,
 		Mountpaths: func() (all []restore.Mountpath) {
@@ -49,13 +49,13 @@ func RestoreDisks(t *Target) *restore.Disks {
 // Confirmed returns the last committed records that a peer is known to have stored.
 //
 // Deprecated: A node compares its disks with its peers by itself.
-func (t *Target) Confirmed(id ais.NodeID) []replica.SlotStamp { return RestoreDisks(t).Confirmed(id) }
+func (t *Target) Confirmed(id ais.NodeID) []replica.SlotStamp { return t.RestoreDisks().Confirmed(id) }
 
 // LostConfirmed reports whether a slot that is marked as in sync lacks one of the records that peers got from Confirmed.
 //
 // Deprecated: A node compares its disks with its peers by itself.
 func (t *Target) LostConfirmed(records []replica.SlotStamp) bool {
-	return RestoreDisks(t).LostConfirmed(records)
+	return t.RestoreDisks().LostConfirmed(records)
 }
 
 // Restored declares that the disks may lack writes made under maps up to a version. Every slot is then compared in

@@ -107,7 +107,7 @@ func (r *rewriting) item(ctx context.Context, it *volume.Item) error {
 		return err
 	}
 	if r.era.Copies > int(it.Copies) || r.coded {
-		if err := volume.MayGrow(o.lead, it.Size); err != nil {
+		if err := o.lead.MayGrow(it.Size); err != nil {
 			return err
 		}
 	}

@@ -151,7 +151,7 @@ func (c *spaceCycle) reclaim() {
 	}
 	for _, node := range c.running() {
 		for at := range node.target.Stores() {
-			sweep, err := SweepOf(node.target, at)
+			sweep, err := node.target.Sweep(at)
 			c.must(err)
 			due, err := sweep.Garbage(c.ctx, func() {})
 			for _, g := range due {

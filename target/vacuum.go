@@ -18,8 +18,8 @@ func (t *Target) Garbage() map[ais.MountpathID][]volume.Garbage {
 	return all
 }
 
-// SweepOf returns the sweep of a mountpath in service.
-func SweepOf(t *Target, at ais.MountpathID) (volume.Sweep, error) {
+// Sweep returns the sweep of a mountpath in service.
+func (t *Target) Sweep(at ais.MountpathID) (volume.Sweep, error) {
 	st, err := t.disks.Store(at)
 	return volume.NewSweep(st).With(writers{t}), err
 }

@@ -304,11 +304,11 @@ func (s *Store) DropWrite(write ais.WriteID) {
 // DropIdleWrites gives up adopted extents that no record refers to and to which nothing was added for some
 // milliseconds.
 func (s *Store) DropIdleWrites(olderThan int64) {
-	dropIdle(s, olderThan, func(ais.WriteID) bool { return true })
+	s.dropIdle(olderThan, func(ais.WriteID) bool { return true })
 }
 
 // dropIdle is DropIdleWrites for the writes that match. It reports whether it has left any of them.
-func dropIdle(s *Store, olderThan int64, match func(ais.WriteID) bool) (left bool) {
+func (s *Store) dropIdle(olderThan int64, match func(ais.WriteID) bool) (left bool) {
 	if s.enter() != nil {
 		return false
 	}

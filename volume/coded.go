@@ -278,13 +278,13 @@ func (s *Store) readPlaces(y *format.System, lsn ais.LSN, fn func(w *window, x *
 // unpack empties a data shard as far as it is held here: what is live is copied to volumes of the store's own, list by
 // list. Then the store does not refer to it any more. It does not begin unless all of that fits.
 func (s *Store) unpack(ctx context.Context, f *file) error {
-	if err := emptyShard(ctx, s, f); err != nil {
+	if err := s.emptyShard(ctx, f); err != nil {
 		return err
 	}
 	emptied := []*file{f}
 	for _, other := range s.codedList() { // a deleted object leaves a stripe for each part: they share the flush
 		row, _ := other.known()
-		if other != f && len(emptied) < releasedAtOnce && stripe.Is(other.id) && row.Count == 0 && other.vacuumable(&row) && emptyShard(ctx, s, other) == nil {
+		if other != f && len(emptied) < releasedAtOnce && stripe.Is(other.id) && row.Count == 0 && other.vacuumable(&row) && s.emptyShard(ctx, other) == nil {
 			emptied = append(emptied, other)
 		}
 	}
@@ -294,7 +294,7 @@ func (s *Store) unpack(ctx context.Context, f *file) error {
 // releasedAtOnce is how many shards are released with one flush of the index.
 const releasedAtOnce = 256
 
-func emptyShard(ctx context.Context, s *Store, f *file) error {
+func (s *Store) emptyShard(ctx context.Context, f *file) error {
 	if s.deferred.hasShard(f.id) {
 		return ais.Errorf(ais.Unavailable, "shard %s has not been readable since recovery", f.id)
 	}
@@ -364,7 +364,7 @@ func (a *storeSpace) reserveCopies(f *file, p space.Priority) (space.Reservation
 	}
 	// Leaving a shard that is mostly dead lowers use. One that was begun is finished, because it keeps all tombstones.
 	if row.VacuumTo == 0 && dead < row.Live {
-		if err := MayGrow(a.s, row.Live); err != nil {
+		if err := a.s.MayGrow(row.Live); err != nil {
 			return space.Reservation{}, err
 		}
 	}
@@ -373,7 +373,7 @@ func (a *storeSpace) reserveCopies(f *file, p space.Priority) (space.Reservation
 
 // MayGrow returns an error of kind Exhausted if a conversion that takes so many more bytes would leave clients less than
 // half a reserve to write to.
-func MayGrow(s *Store, bytes int64) error {
+func (s *Store) MayGrow(bytes int64) error {
 	need := bytes + s.space.Reserved()/2
 	if s.space.Room(space.Client) >= need {
 		return nil
@@ -512,7 +512,7 @@ func (s *Store) codedGarbage() (due []Garbage) {
 		case !f.vacuumable(&row) || s.deferred.hasShard(f.id):
 		case row.Count == 0:
 			due = append(due, Garbage{Volume: f.id, Dead: 100, Reason: "none of this mountpath's data in the shard is live"})
-		case s.comesBack(f.id) && MayGrow(s, row.Live) == nil:
+		case s.comesBack(f.id) && s.MayGrow(row.Live) == nil:
 			due = append(due, Garbage{Volume: f.id, Dead: 100, Live: row.Live, Reason: "its bucket is no longer erasure-coded"})
 		}
 	}

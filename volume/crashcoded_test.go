@@ -137,7 +137,7 @@ func (l *life) merge() error {
 	refs = slices.DeleteFunc(refs, func(r ShardRef) bool { return r.Bucket != bucket || l.rng.IntN(4) == 0 })
 	var records []ShardRecord
 	for _, r := range refs {
-		live, err := LiveIn(l.ctx, l.s, r.Volume, 0, 1<<40)
+		live, err := l.s.LiveIn(l.ctx, r.Volume, 0, 1<<40)
 		if err != nil {
 			return err
 		}

@@ -19,7 +19,7 @@ func (r *row) record() siteorder.Record {
 }
 
 // History returns the versions, tombstones and open uploads that a store has of a key.
-func History(s *Store, bucket ais.BucketID, name string) (h siteorder.History, err error) {
+func (s *Store) History(bucket ais.BucketID, name string) (h siteorder.History, err error) {
 	if err := s.enter(); err != nil {
 		return h, err
 	}

@@ -34,7 +34,7 @@ func TestTheHighestCreatedIsCurrent(t *testing.T) {
 			}
 			want.Set(r)
 			head, _ := tx.Head(r.Version)
-			all, _ := History(b.s, testBucket, name)
+			all, _ := b.s.History(testBucket, name)
 			current, _ := tx.Current()
 			if newest := want.Newest(); head.Newest() != newest || head.Of(r.Version) != r || len(all.Records) != len(want.Records) || (current != nil) != (newest.Kind == siteorder.Data) {
 				t.Errorf("key %s: got %+v with the current version %v, want %+v", name, all, current, want)

@@ -95,7 +95,7 @@ func (s *Store) runSmallLane(ctx context.Context, l *smallLane) {
 			}
 			s.writeGroup(l, l.group)
 		case <-l.wake:
-			l.current = s.sealer.unlessEnding(l.current)
+			l.current = s.unlessEnding(l.current)
 		case <-ctx.Done():
 			s.refuseQueued(l)
 			return

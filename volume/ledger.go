@@ -12,8 +12,8 @@ import (
 // store that has ended.
 type Ledger struct{ s *Store }
 
-// LedgerOf returns the ledger of a store.
-func LedgerOf(s *Store) Ledger { return Ledger{s} }
+// Ledger returns the ledger of a store.
+func (s *Store) Ledger() Ledger { return Ledger{s} }
 
 // LedgerEntry is what a store knows about one slot.
 type LedgerEntry struct {
@@ -66,7 +66,7 @@ func (l Ledger) counts(slot ais.Slot) (counts uint32) {
 }
 
 // ClaimBytes returns how much of Stats.Live the claims of a store take. It reads the index.
-func ClaimBytes(s *Store) (bytes int64, err error) {
+func (s *Store) ClaimBytes() (bytes int64, err error) {
 	if err := s.enter(); err != nil {
 		return 0, err
 	}

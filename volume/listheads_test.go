@@ -25,7 +25,7 @@ func (c *script) restartWithoutShards(rebuild bool) {
 func TestRecoveryReadsNoShards(t *testing.T) {
 	c := newScript(t)
 	old := c.storeCoded()
-	live, err := LiveIn(c.ctx, c.s, old, 0, 1<<40)
+	live, err := c.s.LiveIn(c.ctx, old, 0, 1<<40)
 	c.must(err)
 	m := NewMerge(c.shelf, ais.MakeSetID(2, 1, 1), live)
 	c.must(c.shelf.put(m))

@@ -205,7 +205,7 @@ func (p *Plan) gather(ctx context.Context, f *file, o *PlanOptions, all *[]plann
 // full reports whether the set should end before a further record. On a small disk it ends early, as soon as it is even.
 func (p *Plan) full(o *PlanOptions, next int64) bool {
 	bytes, bodies := p.fill.total(), int64(len(p.fill))
-	return bytes > 0 && (bytes+next > bodies*o.Body || bytes+next > bodies*ShardSize(p.s) && p.fill.even())
+	return bytes > 0 && (bytes+next > bodies*o.Body || bytes+next > bodies*p.s.ShardSize() && p.fill.even())
 }
 
 // Set is the set that is planned.

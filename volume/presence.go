@@ -15,8 +15,8 @@ const (
 	Superseded // by a newer record of its key
 )
 
-// PresenceOf looks up the record that a reference names.
-func PresenceOf(s *Store, reference []byte) (Presence, error) {
+// Presence looks up the record that a reference names.
+func (s *Store) Presence(reference []byte) (Presence, error) {
 	if err := s.enter(); err != nil {
 		return Unusable, err
 	}
@@ -29,7 +29,7 @@ func PresenceOf(s *Store, reference []byte) (Presence, error) {
 		return Unusable, err
 	}
 	if x.rec.Type == format.TypeExtent {
-		p, err := extentPresence(s, &x.rec)
+		p, err := s.extentPresence(&x.rec)
 		return p, s.readError(err)
 	}
 	switch old, at, _, _, err := s.find(s.db, nil, x.rec.Bucket, string(x.rec.Key), x.rec.VersionID(&x.meta)); {
@@ -45,7 +45,7 @@ func PresenceOf(s *Store, reference []byte) (Presence, error) {
 	return Present, nil
 }
 
-func extentPresence(s *Store, rec *format.Record) (Presence, error) {
+func (s *Store) extentPresence(rec *format.Record) (Presence, error) {
 	x, ok, err := s.extentAt(s.db, rec.Write, rec.Sequence)
 	if err != nil || !ok {
 		return Absent, err
@@ -61,7 +61,7 @@ func extentPresence(s *Store, rec *format.Record) (Presence, error) {
 
 // DoubtShard has LostItems list the records of a data shard, and lets other replicas replace them, until end is called.
 // Unlike ShardLost it leaves no trace, so it suits a shard that may become readable again.
-func DoubtShard(s *Store, v ais.VolumeID) (end func()) {
+func (s *Store) DoubtShard(v ais.VolumeID) (end func()) {
 	f := s.file(v)
 	if f == nil {
 		return func() {}
@@ -72,7 +72,7 @@ func DoubtShard(s *Store, v ais.VolumeID) (end func()) {
 
 // LoseKeys records durably that the store lacks the keys in a coded set. Their slots are unknown, so all slots must be
 // backfilled from the start.
-func LoseKeys(s *Store, set ais.SetID) error {
+func (s *Store) LoseKeys(set ais.SetID) error {
 	if err := s.enter(); err != nil {
 		return err
 	}

@@ -109,7 +109,7 @@ func TestReplayPrefersACopyToTheShardThatItLeft(t *testing.T) {
 	for _, rebuild := range []bool{false, true} {
 		c := newScript(t)
 		shard := c.storeCoded()
-		c.must(emptyShard(c.ctx, c.s, c.s.file(shard)))
+		c.must(c.s.emptyShard(c.ctx, c.s.file(shard)))
 		c.again(false, rebuild)
 		clear(c.shelf.bodies)
 		c.hasCoded()
@@ -120,7 +120,7 @@ func TestReplayPrefersTheNewestList(t *testing.T) {
 	c := newScript(t)
 	old := c.storeCoded()
 	c.again(true, false)
-	live, err := LiveIn(c.ctx, c.s, old, 0, 1<<40)
+	live, err := c.s.LiveIn(c.ctx, old, 0, 1<<40)
 	c.must(err)
 	m := NewMerge(c.shelf, ais.MakeSetID(2, 1, 1), live)
 	c.must(c.shelf.put(m))

@@ -251,7 +251,7 @@ func (s *Store) writeVolumeList() error {
 
 // madeBy gives the version of the name that was written with a stamp, or a blank if it is gone.
 func (t *Tx) madeBy(modified ais.Stamp) (*ais.Object, error) {
-	h, err := History(t.s, t.bucket, t.name)
+	h, err := t.s.History(t.bucket, t.name)
 	if err != nil {
 		return nil, err
 	}

@@ -32,16 +32,13 @@ func (s *Store) SealOpen(ctx context.Context, moved bool) error {
 	if len(open) == 0 || moved && !cold {
 		return nil
 	}
-	return s.sealer.sealAll(ctx, open)
+	return s.sealAll(ctx, open)
 }
 
-// sealer closes open volumes before they are full.
-type sealer struct{ s *Store }
-
 // filesOf returns those of the volumes that still exist.
-func (c sealer) filesOf(ids []ais.VolumeID) (files []*file) {
+func (s *Store) filesOf(ids []ais.VolumeID) (files []*file) {
 	for _, id := range ids {
-		if f := c.s.file(id); f != nil {
+		if f := s.file(id); f != nil {
 			files = append(files, f)
 		}
 	}
@@ -49,8 +46,7 @@ func (c sealer) filesOf(ids []ais.VolumeID) (files []*file) {
 }
 
 // endAll asks the lanes to close some volumes. A lane that is busy does so with its next write, or the next call.
-func (c sealer) endAll(files []*file) {
-	s := c.s
+func (s *Store) endAll(files []*file) {
 	if len(files) == 0 {
 		return
 	}
@@ -70,16 +66,16 @@ func (c sealer) endAll(files []*file) {
 }
 
 // sealAll closes some volumes, and waits until they are sealed.
-func (c sealer) sealAll(ctx context.Context, files []*file) error {
+func (s *Store) sealAll(ctx context.Context, files []*file) error {
 	tick := time.NewTicker(sealTick)
 	defer tick.Stop()
 	for _, f := range files {
 		for row, _ := f.known(); row.State == StateOpen; row, _ = f.known() {
-			c.endAll(files)
-			c.s.wakeKeeper()
+			s.endAll(files)
+			s.wakeKeeper()
 			select {
 			case <-tick.C:
-			case <-c.s.finished:
+			case <-s.finished:
 				return errStopped()
 			case <-ctx.Done():
 				return ais.Errorf(ais.Canceled, "sealing volumes: %w", context.Cause(ctx))
@@ -95,15 +91,15 @@ func (l *largeLane) end(s *Store) {
 		return
 	}
 	defer l.mu.Unlock()
-	l.current = s.sealer.unlessEnding(l.current)
+	l.current = s.unlessEnding(l.current)
 }
 
 // unlessEnding returns a lane's volume, or retires it and returns nil.
-func (c sealer) unlessEnding(f *file) *file {
+func (s *Store) unlessEnding(f *file) *file {
 	if f == nil || !f.ending.Load() {
 		return f
 	}
-	c.s.retireFile(f)
+	s.retireFile(f)
 	return nil
 }
 

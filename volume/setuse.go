@@ -20,8 +20,8 @@ type ShardUse struct {
 	Deferred   bool         // some lists are not applied yet, so Live is too low
 }
 
-// UseOf returns the data shards of a set that a store refers to.
-func UseOf(s *Store, set ais.SetID) (all []ShardUse) {
+// ShardUses returns the data shards of a set that a store refers to.
+func (s *Store) ShardUses(set ais.SetID) (all []ShardUse) {
 	for _, v := range stripe.Volumes(set) {
 		f := s.file(v)
 		if f == nil {
@@ -37,7 +37,7 @@ func UseOf(s *Store, set ais.SetID) (all []ShardUse) {
 }
 
 // LiveIn returns the records in a data shard that a store's index points to, and that begin in the range [from, to).
-func LiveIn(ctx context.Context, s *Store, shard ais.VolumeID, from, to int64) (live []ShardRecord, err error) {
+func (s *Store) LiveIn(ctx context.Context, shard ais.VolumeID, from, to int64) (live []ShardRecord, err error) {
 	if err := s.enter(); err != nil {
 		return nil, err
 	}
@@ -71,7 +71,7 @@ func LiveIn(ctx context.Context, s *Store, shard ais.VolumeID, from, to int64) (
 
 // ShardSize returns the body size that suits a filesystem. Compacting a set needs room for one more shard on each of its
 // disks, which the reserve of a full disk must cover.
-func ShardSize(s *Store) int64 {
+func (s *Store) ShardSize() int64 {
 	c := Config{VolumeSize: format.VolumeMax}
 	return c.volumeSize(s.space.Total())
 }

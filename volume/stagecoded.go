@@ -76,7 +76,7 @@ func (g *Staged) openRun(ctx context.Context) *codedRun {
 	}
 	// Sets of equal size, so that the last is not tiny. The tags of an encrypted body make no set of their own.
 	left := c.Size - g.size
-	full, most := max(1, left/ais.ExtentMax), max(1, min(c.SetSize, int64(c.Data)*min(ShardSize(g.s), stripeShardMax))/ais.ExtentMax)
+	full, most := max(1, left/ais.ExtentMax), max(1, min(c.SetSize, int64(c.Data)*min(g.s.ShardSize(), stripeShardMax))/ais.ExtentMax)
 	if sets := (full + most - 1) / most; sets > 1 {
 		left = full / sets * ais.ExtentMax
 	}
@@ -180,7 +180,7 @@ func (g *Staged) Index(ctx context.Context) error {
 		if g.first.lsn == 0 {
 			g.first = arrival{g.slot, g.bucket, g.s.opt.Clock.LSN()}
 		}
-		if err := TakeLocations(ctx, g.s, g.write, list); err != nil {
+		if err := g.s.TakeLocations(ctx, g.write, list); err != nil {
 			return err
 		}
 	}
@@ -204,7 +204,7 @@ func IsLocations(b []byte) bool { return bytes.HasPrefix(b, []byte(locationsMagi
 
 // TakeLocations durably stages the extents in a list from Staged.Locations. Their body is complete, so DropIdleWrites
 // gives them up unless a record follows soon.
-func TakeLocations(ctx context.Context, s *Store, write ais.WriteID, list []byte) error {
+func (s *Store) TakeLocations(ctx context.Context, write ais.WriteID, list []byte) error {
 	each := len(referenceTo(&format.Record{}, place{}))
 	references := slices.Collect(slices.Chunk(bytes.TrimPrefix(list, []byte(locationsMagic)), each))
 	s.writes.expect(write, s.opt.clusterNow())

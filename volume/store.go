@@ -73,7 +73,6 @@ type Store struct {
 	gate    *gate
 	pins    *pins
 	space   storeSpace
-	sealer  sealer
 
 	// stopping ends the index's waits for space.
 	stopping      context.Context
@@ -175,7 +174,7 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 	s.system, s.drops, s.damaged = newSystemState(opt.MapVersion), newDrops(), make(map[damage]bool)
 	s.tags.reset()
 	s.config.Store(&opt.Config)
-	s.sealer.s, s.space.s = s, s
+	s.space.s = s
 	if s.space.Account = opt.Space; opt.Space == nil {
 		s.space.Account = space.New(s.opt.FS, opt.Dir)
 	}

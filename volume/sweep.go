@@ -46,7 +46,7 @@ func (w Sweep) With(writers Writers) Sweep { return Sweep{w.s, writers} }
 // time. A backfill may be sending such a write; it has to begin again if it pauses for longer. DropAbandoned reports
 // whether it has left any that are not idle.
 func (w Sweep) DropAbandoned(idle time.Duration) (left bool) {
-	return w.writers != nil && dropIdle(w.s, idle.Milliseconds(), w.writers.Ended)
+	return w.writers != nil && w.s.dropIdle(idle.Milliseconds(), w.writers.Ended)
 }
 
 // Garbage finishes the removal of dropped slots and dead extents, closes the open volumes that hold garbage, and returns
@@ -76,7 +76,7 @@ func (w Sweep) Garbage(ctx context.Context, alive func()) ([]Garbage, error) {
 	rules.garbage, rules.oldest, rules.thorough = min(rules.garbage, sweepGarbage), forever, true
 	patience, stop := context.WithTimeout(ctx, sweepSealPatience)
 	defer stop()
-	if err := s.sealer.sealAll(patience, s.sealer.filesOf(rules.toClose(s.weigh(), worthSealing))); err != nil && patience.Err() == nil {
+	if err := s.sealAll(patience, s.filesOf(rules.toClose(s.weigh(), worthSealing))); err != nil && patience.Err() == nil {
 		return nil, err
 	}
 	if ctx.Err() != nil {

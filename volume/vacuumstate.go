@@ -40,7 +40,7 @@ type vacuumState struct {
 
 // tend is the upkeep between two volumes.
 func (c *vacuumState) tend(ctx context.Context, s *Store) error {
-	c.small = s.sealer.unlessEnding(c.small)
+	c.small = s.unlessEnding(c.small)
 	c.measure(s)
 	if time.Since(c.tidied) < tidyEvery {
 		return nil
@@ -50,7 +50,7 @@ func (c *vacuumState) tend(ctx context.Context, s *Store) error {
 		return err
 	}
 	rules := s.rules()
-	s.sealer.endAll(s.sealer.filesOf(rules.toClose(s.weigh(), worthSealing)))
+	s.endAll(s.filesOf(rules.toClose(s.weigh(), worthSealing)))
 	if vacuumed := s.counters.vacuumed.Load(); vacuumed != c.compacted && time.Since(c.written) >= tidyEvery {
 		if err := NewSweep(s).compactIndex(ctx); !ais.IsKind(err, ais.Exhausted) {
 			c.compacted = vacuumed
@@ -81,7 +81,7 @@ func (c *vacuumState) measure(s *Store) {
 	}
 	c.pace.debt = debtOf(dead, c.live, s.config.Load().VacuumGarbage)
 	c.throttle.setPrice(c.pace.debt.price())
-	s.sealer.endAll(s.sealer.filesOf(rules.toClose(all, rules.closeAt(c.live))))
+	s.endAll(s.filesOf(rules.toClose(all, rules.closeAt(c.live))))
 }
 
 // outrun reports whether clients are writing to a disk that is in debt.
@@ -99,6 +99,6 @@ func (c *vacuumState) stop(s *Store) {
 func (c *vacuumState) rest(ctx context.Context, s *Store) {
 	c.measure(s)
 	c.pace.stop(s)
-	c.small = s.sealer.unlessEnding(c.small)
+	c.small = s.unlessEnding(c.small)
 	c.pace.resume(ctx, s)
 }

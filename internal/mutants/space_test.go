@@ -15,7 +15,7 @@ func spaceTable() []mutation {
 		rule("node out: the map settles only after its repair", "target", returned,
 			"target/fill.go", "t.opt.SetGone != nil && t.relinker", "false && t.relinker"),
 		rule("node out: keys that were lost with a freed set are backfilled", "target", returned,
-			"internal/redundancy/relink/relink.go", "volume.LoseKeys(st, set) == nil", "true"),
+			"internal/redundancy/relink/relink.go", "st.LoseKeys(set) == nil", "true"),
 		rule("a lost disk keeps all sets while it is the only witness", "target", "TestLostDiskKeepsSetsOnlyWithoutOtherWitnesses",
 			"target/lostentries.go", "!inquiry.Witnessed()", "false"),
 		rule("a reservation counts until it is written", account, "TestConcurrentWritersDoNotOverbook",

@@ -40,8 +40,11 @@ func CheckDisks(t *Tree) (found []Problem) {
 }
 
 func changesClaims(e *ast.SelectorExpr, folder string) bool {
-	if call, ok := e.X.(*ast.CallExpr); ok && calledName(call) == "LedgerOf" {
+	if call, ok := e.X.(*ast.CallExpr); ok && opensLedger(calledName(call)) {
 		return e.Sel.Name == "Write"
 	}
-	return slices.Contains([]string{"GiveUp", "SetMarks", "SetSettled"}, e.Sel.Name) || e.Sel.Name == "LedgerOf" && !strings.HasPrefix(diskOwner, folder+"/claims")
+	return slices.Contains([]string{"GiveUp", "SetMarks", "SetSettled"}, e.Sel.Name) || opensLedger(e.Sel.Name) && !strings.HasPrefix(diskOwner, folder+"/claims")
 }
+
+// opensLedger reports whether a name is that of volume.Store.Ledger or of its deprecated wrapper.
+func opensLedger(name string) bool { return name == "Ledger" || name == "LedgerOf" }

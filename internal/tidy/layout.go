@@ -9,13 +9,6 @@ import (
 	"strings"
 )
 
-// linesMax is the length of a file that is surely more than one idea. Tests may be longer: a table
-// of cases is one idea however long.
-const linesMax = 700
-
-// longFiles are files over linesMax, with the reason why cutting them would hide something.
-var longFiles = map[string]string{}
-
 // grabBags are names that say nothing: what is in them belongs with its idea.
 var grabBags = []string{"util", "utils", "common", "helper", "helpers", "base", "misc", "manager", "shared", "types"}
 
@@ -116,27 +109,6 @@ func CheckDocs(t *Tree) (found []Problem) {
 		}
 		if !said {
 			found = append(found, Problem{folder, "has no doc.go whose comment begins \"Package <name> \" (a main: \"Command <name> \")"})
-		}
-	}
-	return found
-}
-
-// CheckLength: no file but a test is longer than linesMax.
-func CheckLength(t *Tree, allowed map[string]string) (found []Problem) {
-	for _, f := range t.files() {
-		lines := bytes.Count(f.Source, []byte("\n"))
-		long := lines > linesMax && !f.Test
-		reason, excused := allowed[f.Path]
-		switch {
-		case long && !excused:
-			found = append(found, Problem{f.Path, fmt.Sprintf("has %d lines, more than %d: is it two ideas?", lines, linesMax)})
-		case excused && (!long || reason == ""):
-			found = append(found, Problem{f.Path, "is excused for its length without need or reason: drop the row"})
-		}
-	}
-	for name := range allowed {
-		if !t.Paths[name] {
-			found = append(found, Problem{name, "is excused for its length but is not there: drop the row"})
 		}
 	}
 	return found

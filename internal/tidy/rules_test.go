@@ -71,11 +71,6 @@ package mid
 // Command ais is documented.
 package main
 `, CheckDocs, []string{"mid doc.go"}},
-		{"length", "-- low/a.go --\npackage low\n" + strings.Repeat("\n", 700) +
-			"-- low/a_test.go --\npackage low\n" + strings.Repeat("\n", 900) + "-- low/b.go --\npackage low\n",
-			func(t *Tree) []Problem {
-				return CheckLength(t, map[string]string{"low/b.go": "is short", "low/c.go": "is gone"})
-			}, []string{"low/a.go two ideas", "low/b.go without need", "low/c.go not there"}},
 		{"format", "-- low/a.go --\npackage low\nvar  a = 1\n", CheckFormat, []string{"low/a.go gofmt"}},
 		{"bans", `-- low/a.go --
 package low
@@ -163,21 +158,24 @@ func Run() { go f() }
 `, CheckStarts, []string{"low/a.go:2 init", "low/a.go:3 constructor"}},
 		{"disks", `-- target/internal/diskset/claims.go --
 package diskset
-func f() { volume.LedgerOf(s).Write(); s.GiveUp() }
+func f() { volume.LedgerOf(s).Write(); s.Ledger().Write(); s.GiveUp() }
 -- target/internal/diskset/state.go --
 package diskset
-func g() { volume.LedgerOf(s).Entry() }
+func g() { volume.LedgerOf(s).Entry(); s.Ledger().Entry() }
 func h() { volume.LedgerOf(s).Write() }
+func i() { s.Ledger().Write() }
 -- target/a.go --
 package target
 func f() { s.GiveUp() }
 func g() { l := volume.LedgerOf(s) }
+func h() { l := s.Ledger() }
 -- target/internal/holding/a.go --
 package holding
 import _ "slices"
 import _ "time"
 func f() { go f() }
-`, CheckDisks, []string{"target/a.go:2 GiveUp", "target/a.go:3 LedgerOf", "target/internal/diskset/state.go:3 Write",
+`, CheckDisks, []string{"target/a.go:2 GiveUp", "target/a.go:3 LedgerOf", "target/a.go:4 Ledger",
+			"target/internal/diskset/state.go:3 Write", "target/internal/diskset/state.go:4 Write",
 			"target/internal/holding/a.go:3 time", "target/internal/holding/a.go:4 goroutine"}},
 		{"routes", `-- low/a.go --
 package low

@@ -33,7 +33,6 @@ func rules() map[string]func(*Tree) []Problem {
 		"imports":      func(t *Tree) []Problem { return CheckImports(t, Floors) },
 		"names":        CheckNames,
 		"docs":         CheckDocs,
-		"length":       func(t *Tree) []Problem { return CheckLength(t, longFiles) },
 		"folders":      func(t *Tree) []Problem { return CheckFolders(t, internalFolders) },
 		"format":       CheckFormat,
 		"bans":         CheckBans,

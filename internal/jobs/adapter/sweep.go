@@ -6,7 +6,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/target"
 	"github.com/ais/ais/volume"
 	"github.com/ais/ais/xact/job"
 	"github.com/ais/ais/xact/vacuum"
@@ -33,7 +32,7 @@ func (s Target) sweeps(state job.State) (all []sweep) {
 		return nil
 	}
 	for _, disk := range t.Status() {
-		if w, err := target.SweepOf(t, disk.Path.ID); err == nil {
+		if w, err := t.Sweep(disk.Path.ID); err == nil {
 			all = append(all, sweep{w, disk.Path.ID, state})
 		}
 	}

@@ -212,7 +212,7 @@ func (b *batch) gather(ctx context.Context, id ais.SetID, sets []*set) (merge *v
 	most := b.c.View().ConfigOf(b.c.Self.String()).Get(control.ECSetSize).Size()
 	enough := most
 	for _, st := range b.stores() {
-		enough = min(enough, int64(b.goal.shape.data)*volume.ShardSize(st))
+		enough = min(enough, int64(b.goal.shape.data)*st.ShardSize())
 	}
 	bytes := int64(0)
 	for i, s := range sets {

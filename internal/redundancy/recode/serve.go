@@ -12,7 +12,6 @@ import (
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/shard"
-	"github.com/ais/ais/volume"
 )
 
 var (
@@ -45,7 +44,7 @@ func (r *Recoder) serveSurvey(_ context.Context, t Target, q setList) (usage, er
 		u := setUsage{Set: uint64(set), Busy: r.c.Plans.Find(set) != nil || t.ReadPlanned(set, 0, nil, shard.HeaderSize) == nil}
 		refers := u.Busy || r.c.Pinned != nil && r.c.Pinned(set)
 		for _, st := range stores {
-			for _, x := range volume.UseOf(st, set) {
+			for _, x := range st.ShardUses(set) {
 				u.Bucket, u.Live, u.Dead, u.Busy = cmp.Or(u.Bucket, uint64(x.Bucket)), u.Live+x.Live, u.Dead+x.Dead, u.Busy || x.Deferred
 				refers = true
 			}
@@ -60,7 +59,7 @@ func (r *Recoder) serveSurvey(_ context.Context, t Target, q setList) (usage, er
 func serveList(ctx context.Context, t Target, q shardRange) (recordList, error) {
 	live := map[int64]record{}
 	for _, st := range t.Stores() {
-		all, err := volume.LiveIn(ctx, st, ais.VolumeID(q.Shard), q.From, q.To)
+		all, err := st.LiveIn(ctx, ais.VolumeID(q.Shard), q.From, q.To)
 		if err != nil {
 			return recordList{}, err
 		}
@@ -87,7 +86,7 @@ func serveLeave(ctx context.Context, t Target, q departure) (rpc.None, error) {
 	stores := t.Stores()
 	return rpc.None{}, each(slices.Collect(maps.Keys(stores)), func(disk ais.MountpathID) error {
 		for _, set := range convertAll[ais.SetID](q.Sets) {
-			for _, x := range volume.UseOf(stores[disk], set) {
+			for _, x := range stores[disk].ShardUses(set) {
 				if x.Live > 0 && !q.Copy || ctx.Err() != nil {
 					continue
 				}

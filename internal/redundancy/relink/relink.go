@@ -89,7 +89,7 @@ func (h Host[Disk]) replay(ctx context.Context) (complete bool) {
 			}
 			// The keys may live on in another set, so the store must stop claiming to have all keys.
 			if !recorded {
-				if recorded = volume.LoseKeys(st, set) == nil; recorded {
+				if recorded = st.LoseKeys(set) == nil; recorded {
 					h.Log.Info("the other nodes have removed coded sets that this node refers to: it copies their keys from the other replicas", "set", set)
 				}
 			}
@@ -124,7 +124,7 @@ func (h Host[Disk]) repair(ctx context.Context) (final bool, failed error) {
 				st.ShardLost(ref.Volume)
 				hurt[st] = disk
 			case f.doubted:
-				defer volume.DoubtShard(st, ref.Volume)()
+				defer st.DoubtShard(ref.Volume)()
 				hurt[st], again = disk, true
 			}
 		}

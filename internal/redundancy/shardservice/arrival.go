@@ -6,7 +6,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/coded"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/redundancy/stripe"
 	"github.com/ais/ais/volume"
@@ -34,7 +33,7 @@ func (s *Service) Coding(bucket ais.BucketID, size int64) *volume.Coding {
 			return s.State.Lease() == nil && s.since() == since && arrivalPolicy(s.State.View(), bucket) == policy
 		},
 		Open: func(ctx context.Context, bytes int64) (volume.Stripe, error) {
-			w, err := coded.OpenStripe(ctx, s.Sets, policy.Data, policy.Parity, bytes)
+			w, err := s.Sets.OpenStripe(ctx, policy.Data, policy.Parity, bytes)
 			if err != nil {
 				s.Log.Debug("an upload is replicated, and erasure-coded later", "bucket", bucket, "err", err)
 				return nil, err

@@ -8,7 +8,6 @@ import (
 	"github.com/ais/ais/internal/cluster/nodenet"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/redundancy/reclaim"
-	"github.com/ais/ais/target"
 	"github.com/ais/ais/transport"
 	"github.com/ais/ais/volume"
 )
@@ -48,10 +47,10 @@ func (s *Service) answer(q question) (reply answers, err error) {
 		return reply, err
 	}
 	for _, x := range q.Records {
-		stores, inSync := target.ReplicasOf(t, ais.MapVersion(q.Map), ais.Slot(x.Slot), q.Copies)
+		stores, inSync := t.Replicas(ais.MapVersion(q.Map), ais.Slot(x.Slot), q.Copies)
 		found := make([]volume.Presence, len(stores))
 		for i, st := range stores {
-			if found[i], err = volume.PresenceOf(st, x.Reference); err != nil {
+			if found[i], err = st.Presence(x.Reference); err != nil {
 				return answers{}, err
 			}
 		}

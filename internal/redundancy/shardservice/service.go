@@ -70,7 +70,7 @@ func New(c Config) *Service {
 		o.Home, o.MayRefer = home{s.Rules, s}, s.mayRefer
 	}
 	s.Sets = coded.New(o)
-	s.Rules.Sets, s.Rules.Abandoned = s.Sets, coded.Referrers{Sets: s.Sets}.Abandoned
+	s.Rules.Sets, s.Rules.Abandoned = s.Sets, s.Sets.Abandoned
 	return s
 }
 

@@ -139,7 +139,7 @@ func (k *Keeper) FollowIncarnation(ctx context.Context) error {
 // were restored. It calls outdating before it does that.
 func (k *Keeper) CheckRestore(ctx context.Context, outdating func(context.Context) error) (err error) {
 	if t := k.opened.Load(); t != nil {
-		disks := target.RestoreDisks(t)
+		disks := t.RestoreDisks()
 		disks.Intact = func() bool {
 			a := k.Dir.Disks.Arrangement()
 			return len(a.Missed)+len(a.Forgotten) == 0 && !slices.ContainsFunc(a.Paths, func(p *mountpath.Path) bool { return p.State().Readable() && p.Err() != nil })

@@ -39,7 +39,7 @@ func (c *Caller) Present(on Resource) (present bool, err error) {
 }
 
 // listCopies leaves out the placeholders. Only the last page is empty.
-func listCopies(c *Caller, r ais.ListRequest) (*ais.ListPage, error) {
+func (c *Caller) listCopies(r ais.ListRequest) (*ais.ListPage, error) {
 	for {
 		page, err := c.gate.config.Objects.List(c.ctx, &r)
 		if err != nil {
@@ -54,7 +54,7 @@ func listCopies(c *Caller, r ais.ListRequest) (*ais.ListPage, error) {
 }
 
 // refresh prepares an authorized read with Resource.Latest.
-func refresh(c *Caller, on Resource) error {
+func (c *Caller) refresh(on Resource) error {
 	if !on.Latest || !on.Bucket.Cached() {
 		return nil
 	}
@@ -69,7 +69,7 @@ func refresh(c *Caller, on Resource) error {
 // is not given an outdated copy of it while the backend answers. Nor is one whose permission cannot be decided now.
 //
 // rclone never is. If the HEAD matches the source of a move, it deletes the source and sends no write that could be refused.
-func BeforeMove(c *Caller, on *Resource) error {
+func (c *Caller) BeforeMove(on *Resource) error {
 	if !on.Bucket.Cached() {
 		return nil
 	}
@@ -87,7 +87,7 @@ func BeforeMove(c *Caller, on *Resource) error {
 }
 
 // checkChain refuses the requests of a cache to a cached bucket. Backends could otherwise form a loop.
-func checkChain(c *Caller, b *ais.Bucket) error {
+func (c *Caller) checkChain(b *ais.Bucket) error {
 	if b != nil && b.Cached() && c.fact("aws:useragent") == ais.CacheAgent {
 		return ais.Errorf(ais.Invalid, "bucket %q is cached, so it cannot be the backend of a cached bucket", b.Name)
 	}
@@ -105,7 +105,7 @@ func backendChanges(old, b *ais.Bucket) bool {
 }
 
 // HoldsNothing tells an administrator whether the cluster stores no version and no upload of a bucket.
-func HoldsNothing(c *Caller, b *ais.Bucket) (bool, error) {
+func (c *Caller) HoldsNothing(b *ais.Bucket) (bool, error) {
 	if err := c.AllowAsRoot(b); err != nil {
 		return false, err
 	}

@@ -38,7 +38,7 @@ func TestOnlyADenialSkipsTheReviewBeforeAMove(t *testing.T) {
 		c.Reset(t.Context(), auth.Identity{}, Recorded{}, time.Now())
 		b := &ais.Bucket{ID: 1, Name: "b", Properties: map[string]string{ais.PropertyBackend: "remote/b",
 			access.PolicyProperty: `{"Statement":{"Effect":"Allow","Principal":"*","Resource":"arn:aws:s3:::b/*",` + statement + `}}`}}
-		if err := BeforeMove(c, &Resource{Bucket: b, Key: "key"}); err != nil || cache.reviews != want {
+		if err := c.BeforeMove(&Resource{Bucket: b, Key: "key"}); err != nil || cache.reviews != want {
 			t.Errorf("%s: got %d reviews, %v; want %d", statement, cache.reviews, err, want)
 		}
 	}

@@ -199,7 +199,7 @@ func (c *Caller) decide(action string, on Resource) error {
 		}
 	}
 	if err == nil {
-		err = cmp.Or(c.checkImport(action, on.Bucket), checkChain(c, on.Bucket))
+		err = cmp.Or(c.checkImport(action, on.Bucket), c.checkChain(on.Bucket))
 	}
 	if err == nil && !c.conditional && c.granted == "" {
 		c.granted, c.grantedOn = action, on

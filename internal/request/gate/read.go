@@ -12,7 +12,7 @@ func (c *Caller) Open(action string, on Resource) (r ais.ObjectReader, err error
 	if err := c.Allow(action, on); err != nil {
 		return nil, err
 	}
-	if err := refresh(c, on); err != nil {
+	if err := c.refresh(on); err != nil {
 		return nil, err
 	}
 	if on.Remote {
@@ -38,7 +38,7 @@ func (c *Caller) Stat(action string, on Resource) (*ais.Object, error) {
 		return nil, err
 	}
 	if on.Latest && on.Bucket.Cached() {
-		if err := refresh(c, on); err != nil {
+		if err := c.refresh(on); err != nil {
 			return nil, err
 		}
 		c.object = lookup{}
@@ -85,7 +85,7 @@ func (c *Caller) List(r *ais.ListRequest) (*ais.ListPage, error) {
 		return c.listTagged(r)
 	}
 	if r.Partial && !r.Versions {
-		return listCopies(c, *r)
+		return c.listCopies(*r)
 	}
 	return c.gate.config.Objects.List(c.ctx, r)
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/holding"
-	"github.com/ais/ais/volume"
 )
 
 // edit gathers the effects on many slots, so that one record serves all that are alike. Nothing else writes a claim or
@@ -103,7 +102,7 @@ func (e *edit) commit(ctx context.Context) error {
 func (e *edit) apply(ctx context.Context, c change, slots *ais.SlotSet) error {
 	store, m := e.state.stores[c.disk], e.state.m
 	if c.drop == 0 {
-		return volume.LedgerOf(store).Write(ctx, c.claim, slots)
+		return store.Ledger().Write(ctx, c.claim, slots)
 	}
 	var buckets []ais.BucketID // nil: all
 	if c.drop != holding.All {

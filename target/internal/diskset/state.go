@@ -154,7 +154,7 @@ func (st *state) read(i int, slot ais.Slot) stored {
 	if store == nil {
 		return x
 	}
-	x.LedgerEntry, x.returning = volume.LedgerOf(store).Entry(slot), slices.Contains(a.Returning, d.Path.ID)
+	x.LedgerEntry, x.returning = store.Ledger().Entry(slot), slices.Contains(a.Returning, d.Path.ID)
 	if x.Claim != "" && !x.returning {
 		return x
 	}
