@@ -22,6 +22,7 @@ import (
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/program/sockets"
 	"github.com/ais/ais/internal/request/identity"
 	"github.com/ais/ais/policy"
 )
@@ -97,7 +98,7 @@ func startWith(t *testing.T, redundancy api.Redundancy) *service {
 	s.fleet = newFleet(t, s.state)
 	h, err := api.New(api.Config{Objects: s.store, Uploads: s.store, Buckets: s.buckets, State: primary{s.state},
 		Peers: s.fleet, Jobs: s.fleet, Redundancy: s.redundancy, Safety: safetyOf(s.redundancy), Meter: fixedMeter{}, Operator: s.fleet, Joiner: s.fleet, Verifier: verifier, Credentials: keys{s.state},
-		Identity: identity.New(identity.Config{State: s.state, Now: time.Now, Log: log}),
+		Identity: identity.New(identity.Config{Network: sockets.OS(), State: s.state, Now: time.Now, Log: log}),
 		Judge:    access.NewJudge(access.BucketOwnerEnforced), Users: keys{s.state}, Secrets: keys{s.state}, Encryption: flipping{}, Observer: echoObserver{}, History: echoObserver{}, Feed: fixedFeed{}, Remotes: anyRemote{}, Devices: usedDevices{s.state}, Log: log})
 	if err != nil {
 		t.Fatalf("handler: %v", err)

@@ -8,6 +8,7 @@ import (
 	"syscall"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/sockets"
 	"golang.org/x/sys/unix"
 )
 
@@ -18,6 +19,11 @@ import (
 // An algorithm that the kernel does not have, or does not allow this process, is an error of kind
 // Invalid that names those it does.
 func Listen(ctx context.Context, address, congestion string) (ln net.Listener, used string, err error) {
+	return ListenOn(ctx, sockets.OS(), address, congestion)
+}
+
+// ListenOn is Listen on the network of a machine that may be simulated.
+func ListenOn(ctx context.Context, network sockets.Network, address, congestion string) (ln net.Listener, used string, err error) {
 	lc := net.ListenConfig{Control: func(_, _ string, raw syscall.RawConn) error {
 		var serr error
 		err := raw.Control(func(fd uintptr) {
@@ -36,7 +42,7 @@ func Listen(ctx context.Context, address, congestion string) (ln net.Listener, u
 		}
 		return serr
 	}}
-	if ln, err = lc.Listen(ctx, "tcp", address); err != nil {
+	if ln, err = network.Listen(ctx, lc, address); err != nil {
 		return nil, "", err
 	}
 	return ln, used, nil

@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"net"
@@ -11,6 +12,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/sockets"
 )
 
 // KeyBytes is the length of the cluster's gossip key: AES-256.
@@ -48,8 +50,13 @@ type Config struct {
 	// while this node is alone, and now and then after. It must not block. May be nil.
 	Seeds func() []string
 
+	// Sockets replaces the network of the operating system in a simulation.
+	Sockets sockets.Network
+
 	lookup func(ctx context.Context, network, host string) ([]netip.Addr, error) // nil: the system's resolver
 }
+
+func (c *Config) network() sockets.Network { return cmp.Or(c.Sockets, sockets.OS()) }
 
 func (c *Config) validate() error {
 	switch {
@@ -116,7 +123,7 @@ func (c *Config) resolve(ctx context.Context, address string) (all []netip.AddrP
 	defer cancel()
 	lookup := c.lookup
 	if lookup == nil {
-		lookup = net.DefaultResolver.LookupNetIP
+		lookup = c.network().Lookup
 	}
 	ips, err := lookup(ctx, "ip", host)
 	if err != nil {

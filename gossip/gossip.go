@@ -102,7 +102,7 @@ func (g *Gossip) Run(ctx context.Context) error {
 func (g *Gossip) runAt(parent context.Context, advertise netip.AddrPort) (err error) {
 	ctx, moved := context.WithCancel(parent)
 	defer moved()
-	g.port, err = openPort(ctx, g.config.Bind, advertise, g.config.Cluster.String(), &g.counts)
+	g.port, err = openPort(ctx, g.config.network(), g.config.Bind, advertise, g.config.Cluster.String(), &g.counts)
 	if err != nil {
 		return err
 	}

@@ -21,7 +21,7 @@ func (c *Config) outward(ctx context.Context, loopback netip.AddrPort) (netip.Ad
 		if err != nil || to[0].Addr().IsLoopback() {
 			continue
 		}
-		conn, err := net.DialUDP("udp", nil, net.UDPAddrFromAddrPort(to[0])) // selects a route and sends nothing
+		conn, err := c.network().Dial(ctx, net.Dialer{}, "udp", to[0].String()) // selects a route and sends nothing
 		if err != nil {
 			continue
 		}

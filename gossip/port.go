@@ -18,6 +18,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/program/sockets"
 )
 
 const (
@@ -42,8 +43,9 @@ type port struct {
 	label     []byte         // with its header, as every packet must begin
 	counts    *counts
 
-	tcp     *net.TCPListener
-	udp     *net.UDPConn
+	network sockets.Network
+	tcp     net.Listener
+	udp     net.PacketConn
 	packets chan *memberlist.Packet
 	accepts chan net.Conn
 
@@ -63,9 +65,9 @@ type port struct {
 var _ memberlist.NodeAwareTransport = (*port)(nil)
 
 // openPort binds both sockets; listen starts to read them.
-func openPort(ctx context.Context, bind string, advertise netip.AddrPort, label string, c *counts) (*port, error) {
+func openPort(ctx context.Context, network sockets.Network, bind string, advertise netip.AddrPort, label string, c *counts) (*port, error) {
 	p := &port{
-		advertise: advertise, counts: c,
+		network: network, advertise: advertise, counts: c,
 		packets: make(chan *memberlist.Packet), accepts: make(chan net.Conn),
 	}
 	head, err := memberlist.AddLabelHeaderToPacket(nil, label)
@@ -87,20 +89,21 @@ func openPort(ctx context.Context, bind string, advertise netip.AddrPort, label 
 }
 
 func (p *port) bind(ctx context.Context, bind string) error {
-	var listen net.ListenConfig
-	tcp, err := listen.Listen(ctx, "tcp", bind)
+	tcp, err := p.network.Listen(ctx, net.ListenConfig{}, bind)
 	if err != nil {
 		return err
 	}
 	host, _, _ := net.SplitHostPort(bind)
 	number := tcp.Addr().(*net.TCPAddr).Port
-	udp, err := listen.ListenPacket(ctx, "udp", net.JoinHostPort(host, strconv.Itoa(number)))
+	udp, err := p.network.ListenPacket(ctx, net.JoinHostPort(host, strconv.Itoa(number)))
 	if err != nil {
 		tcp.Close()
 		return err
 	}
-	p.tcp, p.udp = tcp.(*net.TCPListener), udp.(*net.UDPConn)
-	_ = p.udp.SetReadBuffer(receiveBytes) // the kernel may give less, and packets may get lost
+	p.tcp, p.udp = tcp, udp
+	if socket, ok := udp.(*net.UDPConn); ok {
+		_ = socket.SetReadBuffer(receiveBytes) // the kernel may give less, and packets may get lost
+	}
 	return nil
 }
 
@@ -116,7 +119,7 @@ func (p *port) number() int { return p.tcp.Addr().(*net.TCPAddr).Port }
 func (p *port) receive() {
 	buffer := make([]byte, packetBytesMax+1)
 	for {
-		n, from, err := p.udp.ReadFromUDP(buffer)
+		n, from, err := p.udp.ReadFrom(buffer)
 		now := time.Now()
 		if err != nil {
 			if p.ctx.Err() != nil || flow.Sleep(p.ctx, acceptRetryDelay) != nil {
@@ -139,7 +142,7 @@ func (p *port) receive() {
 
 func (p *port) accept() {
 	for {
-		conn, err := p.tcp.AcceptTCP()
+		conn, err := p.tcp.Accept()
 		if err != nil {
 			if p.ctx.Err() != nil || flow.Sleep(p.ctx, acceptRetryDelay) != nil {
 				return
@@ -162,7 +165,7 @@ func (p *port) accept() {
 }
 
 // take counts a stream that came in; false if there are too many.
-func (p *port) take(conn *net.TCPConn) (*stream, bool) {
+func (p *port) take(conn net.Conn) (*stream, bool) {
 	from := conn.RemoteAddr().(*net.TCPAddr).AddrPort().Addr().Unmap()
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -215,7 +218,7 @@ func (p *port) WriteTo(b []byte, to string) (time.Time, error) {
 	if err != nil {
 		return time.Time{}, fmt.Errorf("gossip: send to %q: %w", to, err)
 	}
-	_, err = p.udp.WriteToUDPAddrPort(b, address)
+	_, err = p.udp.WriteTo(b, net.UDPAddrFromAddrPort(address))
 	return time.Now(), err
 }
 
@@ -225,7 +228,7 @@ func (p *port) WriteToAddress(b []byte, to memberlist.Address) (time.Time, error
 
 func (p *port) DialTimeout(to string, timeout time.Duration) (net.Conn, error) {
 	dialer := net.Dialer{Timeout: timeout}
-	conn, err := dialer.DialContext(p.ctx, "tcp", to)
+	conn, err := p.network.Dial(p.ctx, dialer, "tcp", to)
 	if err != nil {
 		return nil, err
 	}

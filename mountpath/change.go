@@ -102,7 +102,7 @@ func (s *Set) Attach(ctx context.Context, dir string) (*Path, error) {
 			return err
 		}
 		members := s.Paths()
-		if nested, err := within(ctx, s.opt.Patience, nil, func() error { return checkNesting(f, members) }); err != nil || nested != nil {
+		if nested, err := within(ctx, s.opt.Patience, nil, func() error { return checkNesting(s.opt.FS, f, members) }); err != nil || nested != nil {
 			return cmp.Or(err, nested)
 		}
 		next := s.id.clone()

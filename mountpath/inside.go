@@ -1,21 +1,27 @@
 package mountpath
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 )
 
 // InDataFolder reports whether an existing directory is the folder that ais owns on some mountpath, or lies below one.
-func InDataFolder(dir string) bool {
+func InDataFolder(dir string) bool { return InDataFolderOn(disk.OS(), dir) }
+
+// InDataFolderOn is InDataFolder on any filesystem.
+func InDataFolderOn(fsys disk.FS, dir string) bool {
 	dir, err := filepath.Abs(dir)
 	if err == nil {
-		dir, err = filepath.EvalSymlinks(dir)
+		dir, err = disk.FollowLinks(fsys, dir)
 	}
 	for ; err == nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		if _, err := os.Stat(identityName(filepath.Dir(dir))); err == nil && filepath.Base(dir) == dataBase {
+		if filepath.Base(dir) != dataBase {
+			continue
+		}
+		if _, err := fsys.Stat(identityName(filepath.Dir(dir))); err == nil {
 			return true
 		}
 	}
@@ -23,11 +29,11 @@ func InDataFolder(dir string) bool {
 }
 
 // resolve follows the symbolic links in the part of a path that exists, and returns that part too.
-func resolve(dir string) (resolved, existing string) {
-	if found, err := filepath.EvalSymlinks(dir); err == nil || dir == filepath.Dir(dir) {
+func resolve(fsys disk.FS, dir string) (resolved, existing string) {
+	if found, err := disk.FollowLinks(fsys, dir); err == nil || dir == filepath.Dir(dir) {
 		return found, found
 	}
-	resolved, existing = resolve(filepath.Dir(dir))
+	resolved, existing = resolve(fsys, filepath.Dir(dir))
 	return filepath.Join(resolved, filepath.Base(dir)), existing
 }
 
@@ -47,12 +53,12 @@ func checkDataFolders(a, b string) error {
 
 // checkNesting refuses to attach a directory that could be deleted with another mountpath, or another with it. A
 // filesystem of its own may be mounted below a mountpath. It may hang with a disk.
-func checkNesting(f *finding, members []*Path) error {
-	dir, existing := resolve(f.dir)
+func checkNesting(fsys disk.FS, f *finding, members []*Path) error {
+	dir, existing := resolve(fsys, f.dir)
 	for _, p := range members {
 		other := p.Dir
 		if p.Err() == nil {
-			other, _ = resolve(other)
+			other, _ = resolve(fsys, other)
 		}
 		if err := checkDataFolders(dir, other); err != nil {
 			return err
@@ -61,7 +67,7 @@ func checkNesting(f *finding, members []*Path) error {
 			return ais.Errorf(ais.Invalid, "%s and mountpath %s are nested, so deleting the outer directory would destroy both: choose a directory beside it", f.dir, p.Dir)
 		}
 	}
-	if InDataFolder(existing) {
+	if InDataFolderOn(fsys, existing) {
 		return ais.Errorf(ais.Invalid, "%s is inside the %s folder of a mountpath, which is deleted when that is detached: choose another directory", f.dir, dataBase)
 	}
 	return nil

@@ -16,7 +16,7 @@ import (
 
 // unborn is a node as runOnce makes it, of which a test takes the steps of a start that it wants.
 func unborn(cfg Config) *node {
-	return &node{cfg: cfg, surroundings: Surroundings{Version: "test", Announce: io.Discard}, log: slog.New(slog.DiscardHandler), metrics: newRegistry("test")}
+	return &node{machine: realMachine(), cfg: cfg, surroundings: Surroundings{Version: "test", Announce: io.Discard}, log: slog.New(slog.DiscardHandler), metrics: newRegistry("test")}
 }
 
 // A first start that was killed at any point is made good by the next.
@@ -89,7 +89,7 @@ func TestAJoinListForbidsForming(t *testing.T) {
 	if err := Run(ctx, cfg, Surroundings{Log: slog.New(slog.DiscardHandler), Announce: io.Discard}); err != nil && ctx.Err() == nil {
 		t.Fatalf("the start ended with %v", err)
 	}
-	if r, err := nodedir.ReadRecord(cfg.Dir); err != nil || !r.Forming && r.Cluster != 0 {
+	if r, err := nodedir.ReadRecord(realMachine().FS, cfg.Dir); err != nil || !r.Forming && r.Cluster != 0 {
 		t.Errorf("a node that was told to join formed cluster %s (%v)", r.Cluster, err)
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/block"
 	"github.com/ais/ais/internal/block/chunk"
-	"github.com/ais/ais/internal/program/listen"
 	"github.com/ais/ais/internal/request/buckets"
 )
 
@@ -69,7 +68,7 @@ func (n *node) reserveISCSI(ctx context.Context) error {
 		if *p.address == "" {
 			continue
 		}
-		release, err := listen.Reserve(ctx, *p.address)
+		release, err := n.machine.Network.Reserve(ctx, *p.address)
 		if err != nil {
 			return ais.Errorf(ais.Unavailable, "%s port: %w", p.setting, err)
 		}
@@ -106,8 +105,7 @@ func (n *node) serveISCSI(g *group) error {
 			continue
 		}
 		n.release.iscsi[i]()
-		var lc net.ListenConfig
-		l, err := lc.Listen(g.ctx, "tcp", *p.address)
+		l, err := n.listen(g.ctx, *p.address)
 		if err != nil {
 			return ais.Errorf(ais.Unavailable, "%s port: %w", p.setting, err)
 		}

@@ -20,7 +20,7 @@ func TestOneWrongClock(t *testing.T) {
 	off.Store(int64(jump))
 	home := openKeyNode(t, (*node).openAndServe, func(n *node) {
 		n.cfg.Secret = "a secret of the test"
-		n.wall = func() time.Time { return time.Now().Add(time.Duration(off.Load())) }
+		n.machine.Wall = func() time.Time { return time.Now().Add(time.Duration(off.Load())) }
 	})
 	gateway := openKeyNode(t, (*node).openAndServe, func(n *node) {
 		n.cfg.Secret = home.cfg.Secret

@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	randv2 "math/rand/v2"
-	"net"
 	"sync"
 	"time"
 
@@ -36,7 +35,7 @@ func (n *node) startReplica(g *group) (err error) {
 		Config: consensus.Config{Node: self, Roles: n.cfg.Roles, Epoch: n.epoch(), Start: n.member.Start(), KeepSilent: true,
 			Bootstrap: n.dir.Record.Forming, Random: randv2.New(randv2.NewPCG(randv2.Uint64(), randv2.Uint64())), Logger: n.log},
 		Boot: n.dir.Boot, Log: n.dir.RaftLog, Sender: n.postman, Forwarder: consensus.NewForwarder(n.network, n.network.Find),
-		Clock: consensus.BootClock, NewID: newProposalID, Fence: n.primary.Fence, Serve: n.servePrimary, Probe: n.primary.Probe,
+		Clock: n.machine.Boot, NewID: newProposalID, Fence: n.primary.Fence, Serve: n.servePrimary, Probe: n.primary.Probe,
 		Applied: n.applied, Standing: n.standing.Stands, Stopping: g.ctx.Done(),
 	})
 	if err != nil {
@@ -44,12 +43,12 @@ func (n *node) startReplica(g *group) (err error) {
 	}
 	n.postman.ReportTo(n.replica.Deliver)
 	n.dir.RaftLog = nil // Run closes it
-	n.state = nodestate.New(self, n.replica, consensus.LeaseClock())
+	n.state = nodestate.New(self, n.replica, n.machine.Lease)
 	n.state.Time = n.newClock()
 	n.network.Map = n.state.Map
 	n.member.Replica, n.member.State = n.replica, n.state
 	weigher.State, weigher.Changed = n.state, n.replica.StandingChanged
-	n.disks.Config = diskservice.Config{State: n.state, Network: n.network.ByID(), Disks: n.dir.Disks, Target: n.holds, Changed: n.fitHeap, Log: n.log}
+	n.disks.Config = diskservice.Config{Machine: n.machine, State: n.state, Network: n.network.ByID(), Disks: n.dir.Disks, Target: n.holds, Changed: n.fitHeap, Log: n.log}
 	n.primary = primary.Calls{Self: self, Replica: n.replica, Network: n.network.ByID(), Disks: n.disks.Probe, Stop: g.fail, Log: n.log}
 	n.standing = standing.Keeper{Dir: n.dir, Replica: n.replica, State: n.state, Weight: weigher.Weight, Withdrawn: n.disks.Withdrawn, Log: n.log,
 		Restores: restore.NewChecker(restore.Config{FS: n.dir.FS, Dir: n.cfg.Dir, Network: n.network.ByID(), Reach: n.state.Reach, Lease: n.state.Lease, Log: n.log,
@@ -99,7 +98,7 @@ func (n *node) startEndpoint(g *group, id *authority.Identity) error {
 	if err := n.showIdentity(id); err != nil {
 		return err
 	}
-	endpoint, err := transport.New(*id, transport.Options{Config: n.transportConfig(), Mux: n.routes(), Logger: n.log})
+	endpoint, err := transport.New(*id, transport.Options{Config: n.transportConfig(), Mux: n.routes(), Sockets: n.machine.Network, Logger: n.log})
 	if err != nil {
 		return err
 	}
@@ -107,8 +106,7 @@ func (n *node) startEndpoint(g *group, id *authority.Identity) error {
 		return err
 	}
 	n.release.cluster()
-	var lc net.ListenConfig
-	port, err := lc.Listen(g.ctx, "tcp", n.cfg.Cluster)
+	port, err := n.listen(g.ctx, n.cfg.Cluster)
 	if err != nil {
 		return ais.Errorf(ais.Unavailable, "cluster port: %w", err)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/nodedir"
 	"github.com/ais/ais/internal/program/budget"
+	"github.com/ais/ais/internal/program/machine"
 )
 
 // Config is all that a node is told when it starts. What can be changed while it runs is in the
@@ -175,8 +176,8 @@ func (c *Config) gossipContacts() (hosts []string) {
 }
 
 // dir returns the settings that concern the node's directory.
-func (c *Config) dir(log *slog.Logger) nodedir.Config {
-	return nodedir.Config{Path: c.Dir, Roles: c.Roles, Join: c.Join, Bootstrap: c.Bootstrap, Secret: c.Secret,
+func (c *Config) dir(m *machine.Machine, log *slog.Logger) nodedir.Config {
+	return nodedir.Config{Machine: m, Path: c.Dir, Roles: c.Roles, Join: c.Join, Bootstrap: c.Bootstrap, Secret: c.Secret,
 		Mountpaths: c.Mountpaths, AllowSharedFilesystem: c.AllowSharedFilesystem, Log: log}
 }
 

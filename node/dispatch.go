@@ -8,7 +8,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/jobs/adapter"
 	"github.com/ais/ais/internal/jobs/dispatch"
@@ -36,7 +35,7 @@ func (n *node) openDispatch() {
 	access, disks := n.jobAccess(), adapter.Target{Open: n.holds, Sets: n.shards.Sets}
 	parts := xact.Parts{Target: disks, Sets: adapter.Sets{Sets: n.shards.Sets}, Local: n.local, Objects: n.everywhere, Gate: access, Feed: n.feeds, Remote: n.remotes.Client,
 		Removal: adapter.Removal{Access: access, Buckets: n.buckets}, Chunks: deviceChunks{n.block.Chunks, n.emptiness},
-		Audits: runner.CursorDir(filepath.Join(n.cfg.Dir, auditsBase)), NewID: api.NewXactionID, Copies: n.cache, Space: disks, Time: n.state.Time, Coded: disks.Coded,
+		Audits: n.cursorFiles(auditsBase), NewID: api.NewXactionID, Copies: n.cache, Space: disks, Time: n.state.Time, Coded: disks.Coded,
 		Usage: func(ctx context.Context, buckets []*ais.Bucket) ([]ais.BucketUsage, error) {
 			return n.meter.Usage(ctx, buckets) // which is built later
 		},
@@ -52,13 +51,17 @@ func (n *node) openDispatch() {
 			Target: func() (recode.Target, error) { return n.holds() }})
 		parts.Compactor, routes = j.recoder, j.recoder.Routes()
 	}
-	j.Service = dispatch.New(dispatch.Config{State: n.state, Roles: n.cfg.Roles, Epoch: n.epoch, Clock: consensus.BootClock,
+	j.Service = dispatch.New(dispatch.Config{State: n.state, Roles: n.cfg.Roles, Epoch: n.epoch, Clock: n.machine.Boot,
 		Primary: func() ais.NodeID { return n.replica.Status().Primary },
-		Network: n.network.ByID(), Guard: n.guard, Cursors: runner.CursorDir(filepath.Join(n.cfg.Dir, cursorsBase)),
+		Network: n.network.ByID(), Guard: n.guard, Cursors: n.cursorFiles(cursorsBase),
 		Kinds: xact.Bind(parts), Routes: routes, Objects: n.everywhere, Home: disks, Access: access, UpdateBucket: n.buckets.UpdateBucket,
 		Free: disks.Free, Memory: n.shares(), Log: n.log})
 	j.Fleet = adapter.Fleet{State: n.state, Env: j.Service.Env(), Target: disks, Memory: n.shares()}
 	n.dispatch = j
+}
+
+func (n *node) cursorFiles(base string) runner.CursorFiles {
+	return runner.CursorFiles{FS: n.machine.FS, Dir: filepath.Join(n.cfg.Dir, base)}
 }
 
 // Run does this node's jobs, and surveys its coded sets for them, until ctx ends.

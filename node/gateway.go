@@ -59,7 +59,7 @@ func (n *node) openGateway(g *group) (err error) {
 	n.batches = batch.NewService(n.state, local.Unrouted{Store: n.local}, n.network.ByID())
 	n.metrics.MustRegister(n.batches.Metrics())
 	n.providers = identity.New(identity.Config{State: n.catchup.State(), Key: n.keys.Key, Now: n.state.Time.Now, Earliest: n.state.Time.Earliest, Log: n.log,
-		Primary: func() bool { return n.state.View().Primary().Node == n.state.Self() }})
+		Network: n.machine.Network, Primary: func() bool { return n.state.View().Primary().Node == n.state.Self() }})
 	g.start("identity providers", storePhase, n.providers.Run)
 	n.metrics.MustRegister(sitesettings.Metrics(n.state.View))
 	n.feeds = &feedservice.Service{State: n.state, Network: n.network.ByID(), Target: n.holds, Update: n.buckets.UpdateBucket, Log: n.log}
@@ -111,7 +111,7 @@ func (n *node) deputy() (proxy.Home, bool) {
 // openReports builds the parts that tell how the cluster fares.
 func (n *node) openReports() {
 	n.reports = report.Reporter{State: n.state, Replica: n.replica, Network: n.network, Target: n.holds, Disks: &n.disks, Shards: n.shards,
-		Serving: n.serving, Jobs: n.dispatch, Started: n.observer.Started}
+		Boot: n.machine.Boot, Serving: n.serving, Jobs: n.dispatch, Started: n.observer.Started}
 	n.redundancy = survey.New(survey.Config{State: n.state, Network: n.network.ByID(), Disks: n.dir.Disks, Target: n.holds, Sets: n.shards.Sets,
 		Reach: n.catchup.Reach, Node: n.reports.Node, Voters: n.reports.Voters})
 	n.auditor = &auditor.Auditor{Self: n.dir.Record.Node, State: n.state, Network: n.network.ByID(), Jobs: n.dispatch, Remote: n.courier,
@@ -139,7 +139,7 @@ func (n *node) registerMetrics(ctx context.Context) {
 
 // openRemotes builds the clients of the remotes, and the cached buckets in front of them.
 func (n *node) openRemotes(g *group) {
-	n.remotes = remote.NewPool(n.state.View, n.keys.Key)
+	n.remotes = remote.NewPool(n.machine.Network, n.state.View, n.keys.Key)
 	g.start("remotes", controlPhase, n.remotes.Run)
 	n.cache = cache.New(g.ctx, cache.Config{State: n.state, Network: n.network.ByID(), Remote: n.remotes.Client, Envelopes: n.jobAccess(),
 		WindowBytes: min(n.shares().Total/16, 512<<20), Log: n.log})
@@ -172,6 +172,6 @@ func (n *node) openBuckets(g *group) {
 func (n *node) openEvents() {
 	n.journals = &watch.Targets{Self: n.dir.Record.Node, Map: n.state.Map, Network: n.network.ByID()}
 	n.events = events.NewEmitter(n.state, n.buckets, n.local, &n.journals.Own)
-	n.sender = events.NewSender(n.state, n.everywhere, n.log)
+	n.sender = events.NewSender(n.state, n.everywhere, n.machine.Network, n.log)
 	n.metrics.MustRegister(events.Metrics(n.sender))
 }

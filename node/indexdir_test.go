@@ -29,7 +29,7 @@ func TestIndexDirInsideAMountpathsFolderIsRefused(t *testing.T) {
 		if err := os.MkdirAll(at(dir), 0o700); err != nil {
 			t.Fatal(err)
 		}
-		if err := (&Config{IndexDir: at(dir)}).checkIndexDir(); (err != nil) != refused || refused && !ais.IsKind(err, ais.Invalid) {
+		if err := (&Config{IndexDir: at(dir)}).checkIndexDir(realMachine().FS); (err != nil) != refused || refused && !ais.IsKind(err, ais.Invalid) {
 			t.Errorf("%s: got %v, want a refusal: %v", dir, err, refused)
 		}
 	}

@@ -36,7 +36,7 @@ type keyNode struct {
 
 func openKeyNode(t *testing.T, open func(*node, *group) error, adjust ...func(*node)) *keyNode {
 	s := discarded()
-	n := &node{cfg: testConfig(t, t.TempDir()), surroundings: s, log: s.Log, metrics: newRegistry("test"), group: newGroup(context.Background())}
+	n := &node{machine: realMachine(), cfg: testConfig(t, t.TempDir()), surroundings: s, log: s.Log, metrics: newRegistry("test"), group: newGroup(context.Background())}
 	for _, f := range adjust {
 		f(n)
 	}
@@ -151,7 +151,7 @@ func (n *keyNode) runner() api.Runner {
 
 // congestion returns the congestion control that the public port would get at the next start.
 func (n *keyNode) congestion() string {
-	next := &node{cfg: Config{Listen: freePort(n.t)}, state: n.state, log: n.log, release: reservations{public: func() {}}}
+	next := &node{machine: realMachine(), cfg: Config{Listen: freePort(n.t)}, state: n.state, log: n.log, release: reservations{public: func() {}}}
 	port, used, err := next.listenPublic(n.t.Context())
 	mustSucceed(n.t, err)
 	mustSucceed(n.t, port.Close())

@@ -2,15 +2,16 @@ package node
 
 import (
 	"cmp"
+	"crypto/rand"
 	"crypto/x509"
 	"errors"
-	"os"
 	"path/filepath"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/auditlog"
 	"github.com/ais/ais/internal/program/observe"
 	"github.com/ais/ais/transport/authority"
@@ -21,11 +22,11 @@ const auditLogBase = "audit-log"
 
 // openObserver starts the audit logs, and makes them and the node's counters readable by other nodes.
 func (n *node) openObserver(g *group) error {
-	if err := checkWritable(n.cfg.AuditLogDir); err != nil {
+	if err := checkWritable(n.machine.FS, n.cfg.AuditLogDir); err != nil {
 		return ais.Errorf(ais.Invalid, "audit-log-dir: %w", err)
 	}
 	open := func(name string) *auditlog.Log {
-		log := auditlog.New(auditlog.Config{Dir: cmp.Or(n.cfg.AuditLogDir, filepath.Join(n.cfg.Dir, auditLogBase)), Name: name, Log: n.log,
+		log := auditlog.New(auditlog.Config{FS: n.machine.FS, Dir: cmp.Or(n.cfg.AuditLogDir, filepath.Join(n.cfg.Dir, auditLogBase)), Name: name, Log: n.log,
 			Size: func() int64 { return n.configured().Get(control.AuditLogSize).Size() }})
 		g.start(name+" log", lastPhase, log.Run)
 		return log
@@ -38,18 +39,16 @@ func (n *node) openObserver(g *group) error {
 }
 
 // checkWritable finds a mistake in a configured directory at the start, and not when the first line is lost.
-func checkWritable(dir string) error {
+func checkWritable(fsys disk.FS, dir string) error {
 	if dir == "" {
 		return nil
 	}
-	if err := os.MkdirAll(dir, 0o750); err != nil {
-		return err
-	}
-	f, err := os.CreateTemp(dir, ".probe")
+	probe := filepath.Join(dir, ".probe"+rand.Text())
+	f, err := disk.OpenLog(fsys, probe)
 	if err != nil {
 		return err
 	}
-	return errors.Join(f.Close(), os.Remove(f.Name()))
+	return errors.Join(f.Close(), fsys.Remove(probe))
 }
 
 // showIdentity exports when the certificates of the cluster port expire.

@@ -5,13 +5,11 @@ import (
 	"errors"
 	"path/filepath"
 	"sync"
-	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/cluster/nodedir"
 	"github.com/ais/ais/volume"
 )
@@ -21,10 +19,10 @@ import (
 // volumes. What the last life left behind is replayed, as at any start; nothing else is changed. A
 // mountpath that cannot be opened does not keep the others from their turn.
 func Offline(ctx context.Context, cfg Config, s Surroundings, rebuild bool, use func(ctx context.Context, mountpath string, st *volume.Store) error) (err error) {
-	n := &node{cfg: cfg, surroundings: s, log: s.Log}
+	n := &node{cfg: cfg, surroundings: s, machine: s.machine(), log: s.Log}
 	defer func() { err = errors.Join(err, n.close()) }()
 	state := filepath.Join(cfg.Dir, "control")
-	if _, err := disk.OS().Stat(state); err != nil {
+	if _, err := n.machine.FS.Stat(state); err != nil {
 		return ais.Errorf(ais.NotFound, "no node has run on %s: %w", cfg.Dir, err)
 	}
 	if s.AsOwner {
@@ -32,7 +30,7 @@ func Offline(ctx context.Context, cfg Config, s Surroundings, rebuild bool, use 
 			return err
 		}
 	}
-	if err := cfg.checkIndexDir(); err != nil {
+	if err := cfg.checkIndexDir(n.machine.FS); err != nil {
 		return err
 	}
 	if err := n.lock(); err != nil {
@@ -76,8 +74,8 @@ func (n *node) useStore(ctx context.Context, i int, view *control.View, clock *v
 		Copies:   func(b ais.BucketID) uint8 { return uint8(view.CopiesAt(b, view.Map().Version())) },
 		CopiesAt: func(b ais.BucketID, v ais.MapVersion) uint8 { return uint8(view.CopiesAt(b, v)) },
 		Config:   volumeConfig(view.ConfigOf(n.dir.Record.Node.String())), Logger: n.log, Rebuild: rebuild, DeferShards: true,
-		Memory: memory, Index: volume.IndexDevice{FS: disk.OS(), Dir: n.cfg.IndexDir, Stay: true},
-		Now: func() int64 { return time.Now().UnixMilli() },
+		Memory: memory, Index: volume.IndexDevice{FS: n.machine.FS, Dir: n.cfg.IndexDir, Stay: true},
+		Now: func() int64 { return n.machine.Wall().UnixMilli() },
 	})
 	if err != nil {
 		return err

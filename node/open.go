@@ -27,7 +27,7 @@ const firstLease = time.Second
 // doors. It returns when all that the last life had acknowledged can be served.
 func (n *node) open(g *group) error {
 	n.group = g
-	if err := n.cfg.checkIndexDir(); err != nil {
+	if err := n.cfg.checkIndexDir(n.machine.FS); err != nil {
 		return err
 	}
 	if err := n.reservePorts(g.ctx); err != nil {
@@ -47,7 +47,7 @@ func (n *node) open(g *group) error {
 		Local: func() error { return n.local.Ready("", "", true) }, Reachable: func() bool { return len(n.journals.Journals()) > 0 }})
 	g.start("progress of repairs", leavePhase, n.redundancy.Run)
 	g.start("end of decommissions", leavePhase, n.redundancy.Release)
-	n.scratch = aistore.NewScratch(n.cfg.Dir)
+	n.scratch = aistore.NewScratch(n.machine.FS, n.cfg.Dir)
 	g.start("unflushed appends", storePhase, n.scratch.Run)
 	return n.openDoors(n.configured())
 }
@@ -165,7 +165,7 @@ func (n *node) openObjects(g *group) (err error) {
 			return statecopy.Keep(ctx, n.replica, n.dir.Disks, t.Changed, n.dir.ClusterSecret().Current, n.log)
 		})
 		g.start("resilvers of the target", controlPhase, n.dispatch.TrackAsTarget)
-		g.start("losses of the target", leavePhase, func(ctx context.Context) error { return n.feeds.WatchLosses(ctx, t, n.cfg.Dir) })
+		g.start("losses of the target", leavePhase, func(ctx context.Context) error { return n.feeds.WatchLosses(ctx, t, n.machine.FS, n.cfg.Dir) })
 		g.start("weight of the target", leavePhase, func(ctx context.Context) error { return n.disks.KeepShare(ctx, t) })
 		g.start("space of the target", leavePhase, func(ctx context.Context) error { return n.disks.WatchSpace(ctx, t, n.replica.StandingChanged) })
 		g.start("removed buckets", leavePhase, n.dispatch.DropRemovedBuckets)

@@ -7,7 +7,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
-	"github.com/ais/ais/internal/program/listen"
 )
 
 // reservations release the ports that the node holds until the parts that serve them start.
@@ -23,15 +22,14 @@ func (n *node) reservePorts(ctx context.Context) error {
 		name, address string
 		release       *func()
 	}{{"public", n.cfg.Listen, &r.public}, {"cluster", n.cfg.Cluster, &r.cluster}, {"gossip", n.cfg.Gossip, &r.gossip}} {
-		release, err := listen.Reserve(ctx, port.address)
+		release, err := n.machine.Network.Reserve(ctx, port.address)
 		if err != nil {
 			return ais.Errorf(ais.Unavailable, "%s port: %w", port.name, err)
 		}
 		*port.release = release
 		n.closers = append(n.closers, func() error { release(); return nil })
 	}
-	var lc net.ListenConfig
-	udp, err := lc.ListenPacket(ctx, "udp", n.cfg.Gossip)
+	udp, err := n.machine.Network.ListenPacket(ctx, n.cfg.Gossip)
 	if err != nil {
 		return ais.Errorf(ais.Unavailable, "gossip port: %w", err)
 	}
@@ -40,13 +38,18 @@ func (n *node) reservePorts(ctx context.Context) error {
 	return n.reserveISCSI(ctx)
 }
 
+// listen opens a TCP port.
+func (n *node) listen(ctx context.Context, address string) (net.Listener, error) {
+	return n.machine.Network.Listen(ctx, net.ListenConfig{}, address)
+}
+
 // listenPublic opens the public port. It also returns the congestion control in use.
 func (n *node) listenPublic(ctx context.Context) (net.Listener, string, error) {
 	n.release.public()
-	ln, used, err := front.Listen(ctx, n.cfg.Listen, n.configured().Get(control.NetTCPCongestion).Text())
+	ln, used, err := front.ListenOn(ctx, n.machine.Network, n.cfg.Listen, n.configured().Get(control.NetTCPCongestion).Text())
 	if ais.IsKind(err, ais.Invalid) {
 		n.log.Warn("setting not usable on this machine; using the system default", "key", control.NetTCPCongestion, "error", err)
-		return front.Listen(ctx, n.cfg.Listen, "")
+		return front.ListenOn(ctx, n.machine.Network, n.cfg.Listen, "")
 	}
 	return ln, used, err
 }
@@ -62,8 +65,7 @@ func (n *node) listenEarly(ctx context.Context) (net.Listener, error) {
 		wrap = certificate.Listen
 	}
 	n.release.public()
-	var lc net.ListenConfig
-	ln, err := lc.Listen(ctx, "tcp", n.cfg.Listen)
+	ln, err := n.listen(ctx, n.cfg.Listen)
 	if err != nil {
 		return nil, ais.Errorf(ais.Unavailable, "%w", err)
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"log/slog"
-	"net"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -28,6 +27,7 @@ import (
 	"github.com/ais/ais/internal/cluster/report"
 	"github.com/ais/ais/internal/jobs/remote"
 	"github.com/ais/ais/internal/program/budget"
+	"github.com/ais/ais/internal/program/machine"
 	"github.com/ais/ais/internal/program/observe"
 	"github.com/ais/ais/internal/redundancy/auditor"
 	"github.com/ais/ais/internal/redundancy/feedservice"
@@ -63,6 +63,8 @@ type Surroundings struct {
 	Heap     Heap      // may be nil
 	// AsOwner lets ForceNew and Offline switch a process of root, for good, to the user who owns the node's files.
 	AsOwner bool
+	// Machine replaces the disks, network and clocks of this machine in a simulation. Programs leave it nil.
+	Machine *machine.Machine
 }
 
 // Heap is the memory of the process. What a node needs of it grows with the number of its mountpaths.
@@ -81,11 +83,11 @@ func Run(ctx context.Context, cfg Config, s Surroundings) error {
 		err, newer, restored := runOnce(ctx, cfg, s), membership.Outdated{}, restore.Error{}
 		switch {
 		case errors.As(err, &restored):
-			err = nodedir.RejoinRestored(cfg.dir(s.Log), restored)
+			err = nodedir.RejoinRestored(cfg.dir(s.machine(), s.Log), restored)
 		case errors.Is(err, primary.ErrForceNew):
 			err = ForceNew(ctx, cfg, s, "")
 		case errors.As(err, &newer):
-			err = nodedir.LeaveGeneration(cfg.dir(s.Log), newer.Newer)
+			err = nodedir.LeaveGeneration(cfg.dir(s.machine(), s.Log), newer.Newer)
 		default:
 			return err
 		}
@@ -102,19 +104,18 @@ func Run(ctx context.Context, cfg Config, s Surroundings) error {
 //
 // It waits a full lease first: until then a target that the lost majority had served may still serve.
 func ForceNew(ctx context.Context, cfg Config, s Surroundings, snapshot string) error {
-	return nodedir.ForceNew(ctx, cfg.dir(s.Log), snapshot, s.AsOwner)
+	return nodedir.ForceNew(ctx, cfg.dir(s.machine(), s.Log), snapshot, s.AsOwner)
 }
 
 // runOnce runs a node until it stops, for whatever reason.
 func runOnce(ctx context.Context, cfg Config, s Surroundings) (err error) {
-	n := &node{cfg: cfg, surroundings: s, metrics: newRegistry(s.Version), observer: observe.Service{Started: time.Now(), Messages: observe.NewRing()}}
+	n := &node{cfg: cfg, surroundings: s, machine: s.machine(), metrics: newRegistry(s.Version), observer: observe.Service{Started: time.Now(), Messages: observe.NewRing()}}
 	n.log = n.observer.Messages.Tee(s.Log)
 	defer func() { err = errors.Join(err, n.close()) }()
 	if err := n.lock(); err != nil {
 		return err
 	}
-	var lc net.ListenConfig
-	adminPort, err := lc.Listen(ctx, "tcp", cfg.Admin)
+	adminPort, err := n.listen(ctx, cfg.Admin)
 	if err != nil {
 		return ais.Errorf(ais.Unavailable, "admin port: %w", err)
 	}
@@ -171,7 +172,7 @@ func (n *node) openAndServe(g *group) error {
 type node struct {
 	cfg          Config
 	surroundings Surroundings
-	wall         func() time.Time // replaces the machine's clock in tests
+	machine      *machine.Machine
 	log          *slog.Logger
 	metrics      *prometheus.Registry
 	observer     observe.Service
@@ -249,7 +250,7 @@ func newRegistry(version string) *prometheus.Registry {
 
 // lock makes the node's directory and takes it for this process.
 func (n *node) lock() (err error) {
-	if n.dir, err = nodedir.Lock(n.cfg.dir(n.log)); err == nil {
+	if n.dir, err = nodedir.Lock(n.cfg.dir(n.machine, n.log)); err == nil {
 		n.closers = append(n.closers, n.dir.Close)
 	}
 	return err

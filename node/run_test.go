@@ -309,7 +309,7 @@ func TestTheDrawnRootKeyIsSaidOnce(t *testing.T) {
 
 func TestOnlyRootKeysPassTheAdminGate(t *testing.T) {
 	cfg := testConfig(t, t.TempDir())
-	n := &node{cfg: cfg, surroundings: Surroundings{Version: "test", Announce: io.Discard}, log: slog.New(slog.DiscardHandler), metrics: newRegistry("test")}
+	n := &node{machine: realMachine(), cfg: cfg, surroundings: Surroundings{Version: "test", Announce: io.Discard}, log: slog.New(slog.DiscardHandler), metrics: newRegistry("test")}
 	defer func() {
 		if err := n.close(); err != nil {
 			t.Error(err)

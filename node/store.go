@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/internal/storage/diskservice"
@@ -40,7 +39,7 @@ func (n *node) openTarget(ctx context.Context) (*target.Target, error) {
 		Peers:       n.courier,
 		Lease:       n.state.Lease,
 		LeaseMost:   n.state.LeaseMost,
-		Clock:       consensus.BootClock,
+		Clock:       n.machine.Boot,
 		Latest:      n.state.Time.Latest,
 		Earliest:    n.state.Time.Earliest,
 		Accuse:      n.replica.Accuse,

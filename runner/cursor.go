@@ -2,14 +2,8 @@ package runner
 
 import (
 	"encoding/json"
-	"errors"
-	"io/fs"
-	"os"
-	"path/filepath"
-	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
 	"github.com/ais/ais/xact"
 )
 
@@ -35,40 +29,6 @@ type Cursors interface {
 	Save(id string, cursor []byte) error
 	// Prune removes the cursors of all jobs that keep does not want.
 	Prune(keep func(id string) bool) error
-}
-
-// CursorDir keeps each cursor in a file of a directory.
-type CursorDir string
-
-// Load implements Cursors.
-func (d CursorDir) Load(id string) ([]byte, error) {
-	b, err := os.ReadFile(filepath.Join(string(d), id+cursorSuffix))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	return b, err
-}
-
-// Save implements Cursors.
-func (d CursorDir) Save(id string, cursor []byte) error {
-	if err := os.MkdirAll(string(d), 0o700); err != nil {
-		return err
-	}
-	return disk.OS().WriteFileSync(filepath.Join(string(d), id+cursorSuffix), cursor)
-}
-
-// Prune implements Cursors.
-func (d CursorDir) Prune(keep func(id string) bool) error {
-	files, err := os.ReadDir(string(d))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	for _, f := range files {
-		if id, _, ours := strings.Cut(f.Name(), cursorSuffix); ours && !keep(id) {
-			err = errors.Join(err, os.Remove(filepath.Join(string(d), f.Name())))
-		}
-	}
-	return err
 }
 
 // load restores the part from its cursor.

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/sockets"
 )
 
 // Options is what an endpoint is made of.
@@ -19,6 +20,8 @@ type Options struct {
 	// every node of the cluster.
 	Admit  func(Peer) error
 	Logger *slog.Logger // nil logs nothing
+	// Sockets replaces the network of the operating system in a simulation.
+	Sockets sockets.Network
 }
 
 // Endpoint is a node's end of the network: it serves a Mux and reaches other endpoints.

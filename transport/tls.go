@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/bulktls"
+	"github.com/ais/ais/internal/program/sockets"
 	"github.com/ais/ais/transport/authority"
 	"golang.org/x/sys/unix"
 )
@@ -34,7 +36,7 @@ func New(id authority.Identity, o Options) (*Endpoint, error) {
 
 		DynamicRecordSizingDisabled: true,
 	}
-	l := &tlsLinks{trust: trust, client: base.Clone(), server: &base}
+	l := &tlsLinks{sockets: cmp.Or(o.Sockets, sockets.OS()), trust: trust, client: base.Clone(), server: &base}
 	l.server.ClientAuth = tls.RequireAnyClientCert // any, as far as the library goes: welcome asks the authority
 	l.server.VerifyConnection = func(cs tls.ConnectionState) error {
 		_, err := l.verify(cs)
@@ -58,6 +60,7 @@ const (
 
 // tlsLinks is TLS over TCP.
 type tlsLinks struct {
+	sockets        sockets.Network
 	trust          *authority.Trust
 	client, server *tls.Config
 	replaced       replaced
@@ -86,7 +89,7 @@ func (l *tlsLinks) dial(ctx context.Context, to Address) (net.Conn, Peer, error)
 		KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: tcpProbeIdle, Interval: tcpProbeInterval, Count: tcpProbeCount},
 		Control:         limitSilence,
 	}
-	nc, err := d.DialContext(ctx, "tcp", to.Host)
+	nc, err := l.sockets.Dial(ctx, d, "tcp", to.Host)
 	if err != nil {
 		return nil, Peer{}, err
 	}
@@ -140,6 +143,9 @@ func (l *tlsLinks) quiet(nc net.Conn) bool {
 	tc, ok := nc.(*bulktls.Conn)
 	if !ok || tc.Buffered() {
 		return false
+	}
+	if simulated, ok := tc.NetConn().(interface{ Quiet() bool }); ok {
+		return simulated.Quiet()
 	}
 	tcp, ok := tc.NetConn().(*net.TCPConn)
 	if !ok {

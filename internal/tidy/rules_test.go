@@ -32,6 +32,31 @@ func TestRulesFire(t *testing.T) {
 			func(t *Tree) []Problem {
 				return CheckListed(t, []Package{{Path: "low", Says: "This and that."}, {Path: "low", Says: "Low."}, {Path: "old", Says: "Old."}})
 			}, []string{"low without", "low twice", "new not in the floor table", "old no such package"}},
+		{"machine", `-- node/a.go --
+package node
+import ("m/low"; "m/disk"; "net/http")
+var a = disk.OS()
+var b = http.Transport{}
+var c = http.Transport{DialContext: dial}
+-- low/a.go --
+package low
+import "os"
+var a, _ = os.ReadFile("x")
+var b, _ = config.Listen(ctx, "tcp", address)
+var c, _ = network.Listen(ctx, config, address)
+var d = dialer.DialContext
+-- disk/a.go --
+package disk
+import "os"
+var a = os.Open
+-- high/a.go --
+package high
+import "os"
+var a = os.Open
+`, func(t *Tree) []Problem {
+			return CheckMachine(t, map[string]string{"disk": "it is", "old.go": "it was"})
+		}, []string{
+			"low/a.go:3 ReadFile", "low/a.go:4 Listen", "low/a.go:6 DialContext", "node/a.go:3 OS", "node/a.go:4 DialContext", "old.go no longer"}},
 		{"imports", `-- a.go --
 package ais
 import _ "example.org/x"

@@ -36,6 +36,7 @@ func rules() map[string]func(*Tree) []Problem {
 		"folders":      func(t *Tree) []Problem { return CheckFolders(t, internalFolders) },
 		"format":       CheckFormat,
 		"bans":         CheckBans,
+		"machine":      func(t *Tree) []Problem { return CheckMachine(t, machineExceptions) },
 		"disks":        CheckDisks,
 		"routes":       func(t *Tree) []Problem { return CheckRoutes(t, rawRoutes, strings.Fields(olderEncodings)) },
 		"skips":        CheckSkips,

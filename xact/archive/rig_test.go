@@ -21,6 +21,7 @@ import (
 	"github.com/ais/ais/control"
 	steps "github.com/ais/ais/internal/jobs/archive"
 	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/program/sockets"
 	"github.com/ais/ais/internal/testing/jobtest"
 	"github.com/ais/ais/xact/job"
 )
@@ -57,7 +58,7 @@ func newRig(t *testing.T) *rig {
 	for _, name := range []string{"first", "second"} {
 		r.CreateBucket(name, map[string]string{ais.PropertyArchive: name + "/" + name + "/d",
 			ais.PropertyArchiveIntact: fmt.Sprint(uint64(r.Env.State.View().Map().Generation()))})
-		client, err := remote.NewClient(&control.Remote{Name: name, URL: server.URL}, remote.Keys{Access: "key", Secret: "secret"}, 1)
+		client, err := remote.NewClient(sockets.OS(), &control.Remote{Name: name, URL: server.URL}, remote.Keys{Access: "key", Secret: "secret"}, 1)
 		if err != nil {
 			t.Fatal(err)
 		}

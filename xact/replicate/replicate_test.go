@@ -18,6 +18,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/internal/jobs/remote"
+	"github.com/ais/ais/internal/program/sockets"
 	"github.com/ais/ais/internal/redundancy/feed"
 	"github.com/ais/ais/xact/job"
 )
@@ -90,7 +91,7 @@ func newSite(t *testing.T) *site {
 	s := &site{t: t, state: control.NewMemory(control.NewView()), openErr: ais.NounErrorf(ais.NotFound, ais.NounObject, "none")}
 	server := httptest.NewServer(s)
 	t.Cleanup(server.Close)
-	client, err := remote.NewClient(&control.Remote{Name: "second", URL: server.URL}, remote.Keys{Access: "key", Secret: "secret"}, 1)
+	client, err := remote.NewClient(sockets.OS(), &control.Remote{Name: "second", URL: server.URL}, remote.Keys{Access: "key", Secret: "secret"}, 1)
 	if err != nil {
 		t.Fatal(err)
 	}

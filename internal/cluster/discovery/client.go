@@ -14,6 +14,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/program/sockets"
 	"github.com/ais/ais/transport/join"
 )
 
@@ -46,10 +47,10 @@ type Client struct {
 
 // NewClient returns a client that tries HTTPS first if preferTLS is set, and HTTP first otherwise.
 // secret is called for every handshake.
-func NewClient(secret func() (join.Secret, error), preferTLS bool) *Client {
+func NewClient(network sockets.Network, secret func() (join.Secret, error), preferTLS bool) *Client {
 	// The handshake authenticates both sides and encrypts its payload, so the port's certificate does not matter.
 	c := &Client{secret: secret, schemes: [2]string{"http://", "https://"}, http: &http.Client{Timeout: messageTimeout,
-		Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}}
+		Transport: &http.Transport{DialContext: sockets.Dialer(network), DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}}
 	if preferTLS {
 		c.schemes = [2]string{"https://", "http://"}
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/sockets"
 	"github.com/ais/ais/transport/join"
 )
 
@@ -63,7 +64,7 @@ func TestAsk(t *testing.T) {
 				port.Start()
 			}
 			defer port.Close()
-			got := NewClient(func() (join.Secret, error) { return c.secret, nil }, c.preferTLS).Ask(t.Context(), port.Listener.Addr().String())
+			got := NewClient(sockets.OS(), func() (join.Secret, error) { return c.secret, nil }, c.preferTLS).Ask(t.Context(), port.Listener.Addr().String())
 			if !reflect.DeepEqual(got.Status, c.want) || (got.Err != nil) != c.denied || c.denied && !ais.IsKind(got.Err, ais.Denied) {
 				t.Errorf("got %+v, want %+v, denied: %t", got, c.want, c.denied)
 			}

@@ -7,14 +7,12 @@ import (
 	"encoding/json"
 	"net"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/internal/cluster/bootstrap"
 	"github.com/ais/ais/internal/cluster/discovery"
 	"github.com/ais/ais/internal/cluster/nodedir"
@@ -179,7 +177,7 @@ func (m *Member) admitted(reply []byte, key ed25519.PrivateKey) error {
 
 // certificate returns this node's identity if it is of its cluster, in its name and for its roles, and otherwise nil.
 func (m *Member) certificate() *authority.Identity {
-	id, err := authority.Load(m.Dir.IdentityDir())
+	id, err := authority.LoadFrom(m.Dir.Machine.FS, m.Dir.IdentityDir())
 	if err != nil {
 		if !ais.IsKind(err, ais.NotFound) {
 			m.Log.Warn("the node's certificate is unusable", "err", err)
@@ -214,10 +212,10 @@ func (m *Member) certify() (*authority.Identity, error) {
 }
 
 func (m *Member) saveIdentity(id *authority.Identity) error {
-	if err := os.MkdirAll(m.Dir.IdentityDir(), 0o700); err != nil {
+	if err := m.Dir.Machine.FS.MkdirAll(m.Dir.IdentityDir()); err != nil {
 		return ais.Errorf(ais.Unavailable, "the node's certificate: %w", err)
 	}
-	return authority.Save(m.Dir.IdentityDir(), id)
+	return authority.SaveOn(m.Dir.Machine.FS, m.Dir.IdentityDir(), id)
 }
 
 // newJoinServer makes what admits others, when the first of them comes.
@@ -268,5 +266,5 @@ func (m *Member) Join(ctx context.Context, _ time.Time, remote string, body []by
 		m.Log.Error("cannot accept joining nodes", "err", err)
 		return http.StatusServiceUnavailable, nil
 	}
-	return server.Handle(ctx, consensus.BootClock(), remote, body)
+	return server.Handle(ctx, m.Dir.Machine.Boot(), remote, body)
 }

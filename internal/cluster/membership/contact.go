@@ -77,7 +77,7 @@ func (m *Member) ClusterHosts() (hosts []string) {
 // NewGossip joins the talk of the nodes on a local address. contacts are the gossip addresses that follow from the
 // configuration. The caller runs the result and FollowHints.
 func (m *Member) NewGossip(bind string, contacts []string) (*gossip.Gossip, error) {
-	talk, err := gossip.New(gossip.Config{Node: m.Dir.Record.Node, Cluster: m.Dir.Record.Cluster, Bind: bind,
+	talk, err := gossip.New(gossip.Config{Node: m.Dir.Record.Node, Cluster: m.Dir.Record.Cluster, Bind: bind, Sockets: m.Dir.Machine.Network,
 		Advertise: m.Addresses.Gossip, Key: m.Replica.View().Secrets().GossipKey, Logger: m.Log,
 		Meta: m.gossipMeta, Seeds: func() []string { return append(m.gossipSeeds(), contacts...) }})
 	m.talk.Store(talk)

@@ -67,7 +67,7 @@ func New(c Config) *Member {
 	secret := c.Dir.ClusterSecret().Current
 	m.joinSecret = sync.OnceValues(func() (join.Secret, error) { return join.NewSecret(secret) })
 	m.joins = sync.OnceValues(m.newJoinServer)
-	m.discovery = discovery.NewClient(m.joinSecret, c.TLS)
+	m.discovery = discovery.NewClient(c.Dir.Machine.Network, m.joinSecret, c.TLS)
 	return m
 }
 
@@ -169,7 +169,7 @@ func (m *Member) begin(ctx context.Context) error {
 		}
 	}
 	key, err := control.Begin(ctx, m.Replica, control.FirstStart{AccessKey: m.RootAccessKey, Secret: m.RootSecretKey,
-		Cluster: m.Dir.Record.Cluster, NowUnix: time.Now().UnixMilli(), Random: rand.Reader, Secrets: newSecrets})
+		Cluster: m.Dir.Record.Cluster, NowUnix: m.Dir.Machine.Wall().UnixMilli(), Random: rand.Reader, Secrets: newSecrets})
 	if err != nil {
 		return err
 	}

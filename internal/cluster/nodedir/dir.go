@@ -7,7 +7,6 @@ import (
 	"errors"
 	"io"
 	"log/slog"
-	"os"
 	"path/filepath"
 	"slices"
 	"sync/atomic"
@@ -19,6 +18,7 @@ import (
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/cluster/statecopy"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/program/machine"
 	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/mountpath"
@@ -26,6 +26,7 @@ import (
 
 // Config is what a node is told about its directory. The fields are those of node.Config.
 type Config struct {
+	Machine               *machine.Machine
 	Path                  string
 	Roles                 ais.Roles
 	Join, Bootstrap       []string
@@ -58,15 +59,15 @@ type Dir struct {
 
 // Lock makes a node's directory and takes it for this process.
 func Lock(c Config) (*Dir, error) {
-	if err := os.MkdirAll(c.Path, 0o700); err != nil {
+	if err := c.Machine.FS.MkdirAll(c.Path); err != nil {
 		return nil, ais.Errorf(ais.Unavailable, "dir: %w", err)
 	}
 	name := filepath.Join(c.Path, "lock")
-	lock, err := mountpath.LockFile(name)
+	lock, err := c.Machine.Lock(name)
 	if err != nil {
 		return nil, lockError(c.Path, name, err)
 	}
-	return &Dir{Config: c, FS: disk.OS(), lock: lock}, nil
+	return &Dir{Config: c, FS: c.Machine.FS, lock: lock}, nil
 }
 
 // Close closes the mountpaths and the control log, and releases the lock.
@@ -83,12 +84,12 @@ func (d *Dir) Close() (err error) {
 // Guard keeps the directory writable when its filesystem fills up: writes to FS wait for space until ctx ends.
 // Offline commands do without it.
 func (d *Dir) Guard(ctx context.Context) error {
-	filesystem, err := disk.FilesystemOf(disk.OS(), d.Path)
+	filesystem, err := disk.FilesystemOf(d.Machine.FS, d.Path)
 	if err != nil {
 		return ais.Errorf(ais.Unavailable, "dir: %w", err)
 	}
-	d.account = d.accounts.Open(disk.OS(), d.Path, filesystem.ID)
-	d.FS = d.account.Guard(disk.OS(), "the control state", d.Log, ctx.Done())
+	d.account = d.accounts.Open(d.Machine.FS, d.Path, filesystem.ID)
+	d.FS = d.account.Guard(d.Machine.FS, "the control state", d.Log, ctx.Done())
 	if err := d.account.Salvage(ctx, filepath.Join(logDir(d.Path), "db"), 50); err != nil {
 		d.Log.Warn("cannot free the preallocated space of the control log", "err", err)
 	}
@@ -111,7 +112,7 @@ func (d *Dir) Tend(ctx context.Context) error {
 // Load reads the record and opens the control log. A damaged log is set aside if others can give this node the state
 // again: it costs the node its vote, and nobody any data. A node alone has nobody to ask, and stops.
 func (d *Dir) Load() (err error) {
-	if d.Record, err = ReadRecord(d.Path); err != nil {
+	if d.Record, err = ReadRecord(d.Machine.FS, d.Path); err != nil {
 		return err
 	}
 	d.Stored = d.Record
@@ -200,9 +201,9 @@ func (d *Dir) IdentifyByState(ctx context.Context) error {
 
 // mountpaths is how the mountpaths are opened.
 func (d *Dir) mountpaths() mountpath.Options {
-	return mountpath.Options{FS: disk.OS(), Paths: d.Mountpaths, Record: filepath.Join(d.Path, "target.json"),
+	return mountpath.Options{FS: d.Machine.FS, Paths: d.Mountpaths, Record: filepath.Join(d.Path, "target.json"),
 		Cluster: d.Record.Cluster, Target: d.Record.Node.Target(), Logger: d.Log,
-		AllowSharedFilesystem: d.AllowSharedFilesystem, Lock: mountpath.LockFile, Space: &d.accounts, Expendable: statecopy.Base}
+		AllowSharedFilesystem: d.AllowSharedFilesystem, Lock: d.Machine.Lock, Space: &d.accounts, Expendable: statecopy.Base}
 }
 
 // OpenDisks makes the mountpaths' directories, and opens them.
@@ -213,7 +214,7 @@ func (d *Dir) OpenDisks(ctx context.Context) (err error) {
 
 // BeginEpoch makes the number of this start durable, on the mountpaths of a target or in the record.
 func (d *Dir) BeginEpoch(ctx context.Context) error {
-	used, restored, err := restore.Saved(disk.OS(), d.Path)
+	used, restored, err := restore.Saved(d.Machine.FS, d.Path)
 	if err != nil {
 		return err
 	}

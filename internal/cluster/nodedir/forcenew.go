@@ -3,7 +3,6 @@ package nodedir
 import (
 	"context"
 	"errors"
-	"os"
 	"path/filepath"
 
 	"go.etcd.io/raft/v3/raftpb"
@@ -32,7 +31,7 @@ func ForceNew(ctx context.Context, c Config, snapshot string, asOwner bool) (err
 	}
 	var saved *raftlog.Snapshot
 	if snapshot != "" {
-		file, err := raftlog.ReadSnapshot(disk.OS(), snapshot)
+		file, err := raftlog.ReadSnapshot(c.Machine.FS, snapshot)
 		if err != nil {
 			return err
 		}
@@ -48,7 +47,7 @@ func ForceNew(ctx context.Context, c Config, snapshot string, asOwner bool) (err
 		return err
 	}
 	defer func() { err = errors.Join(err, d.Close()) }()
-	if d.Record, err = ReadRecord(d.Path); err != nil {
+	if d.Record, err = ReadRecord(c.Machine.FS, d.Path); err != nil {
 		return err
 	}
 	view, term, err := d.lastState(ctx, saved)
@@ -109,17 +108,17 @@ func (d *Dir) lastState(ctx context.Context, s *raftlog.Snapshot) (view *control
 // keepSealed saves a sealed copy for the next start, which has the cluster secret. That start also issues the node a
 // new certificate, since it may have to generate a new CA.
 func (d *Dir) keepSealed(s raftlog.Snapshot) error {
-	if err := os.RemoveAll(d.IdentityDir()); err != nil {
+	if err := disk.PebbleFS(d.Machine.FS).RemoveAll(d.IdentityDir()); err != nil {
 		return ais.Errorf(ais.Unavailable, "remove the node's certificate: %w", err)
 	}
-	return raftlog.WriteSnapshotFile(disk.OS(), filepath.Join(d.Path, restoringBase), s)
+	return raftlog.WriteSnapshotFile(d.Machine.FS, filepath.Join(d.Path, restoringBase), s)
 }
 
 // restoreSecrets puts the secrets of the copy that keepSealed saved back into the state. If the cluster secret is lost,
 // the start goes on and generates them as for a new cluster.
 func (d *Dir) restoreSecrets(secretLost bool) error {
 	name := filepath.Join(d.Path, restoringBase)
-	s, err := raftlog.ReadSnapshot(disk.OS(), name)
+	s, err := raftlog.ReadSnapshot(d.Machine.FS, name)
 	if ais.IsKind(err, ais.NotFound) {
 		return nil
 	} else if err != nil {
@@ -130,14 +129,14 @@ func (d *Dir) restoreSecrets(secretLost bool) error {
 		return err
 	}
 	if d.EmptyLog() || len(d.Boot.Entries) > 0 || view.Secrets() != nil {
-		return os.Remove(name) // they were restored before a crash, or force-new did not finish
+		return d.Machine.FS.Remove(name) // they were restored before a crash, or force-new did not finish
 	}
 	commands, err := statecopy.Unseal(d.ClusterSecret(), s.Sealed)
 	switch {
 	case err != nil && secretLost:
 		kept := filepath.Join(d.Path, unopenedBase)
 		d.Log.Warn("restored without the cluster secret: the root key and the CA are replaced, and notify.webhooks is unset", "copy", kept)
-		return os.Rename(name, kept)
+		return d.Machine.FS.Rename(name, kept)
 	case err != nil:
 		return ais.Errorf(ais.Denied, "the cluster secret does not open the restored control state: set AIS_CLUSTER_SECRET to the old secret, "+
 			"or move %s away to continue with a new root key and CA: %w", name, err)
@@ -145,7 +144,7 @@ func (d *Dir) restoreSecrets(secretLost bool) error {
 	if err := d.commitAlone(commands); err != nil {
 		return err
 	}
-	return os.Remove(name)
+	return d.Machine.FS.Remove(name)
 }
 
 // commitAlone commits commands in one batch to the log that force-new has made, before Raft starts. This node is the
@@ -168,15 +167,15 @@ func (d *Dir) commitAlone(commands [][]byte) error {
 // LeaveGeneration sets the control state of a stopped node aside, so that its next start joins a newer generation. It
 // records that generation first.
 func LeaveGeneration(c Config, newer ais.Generation) error {
-	r, err := ReadRecord(c.Path)
+	r, err := ReadRecord(c.Machine.FS, c.Path)
 	if err != nil {
 		return err
 	}
 	r.Generation = max(r.Generation, newer)
-	if err := r.write(disk.OS(), c.Path); err != nil {
+	if err := r.write(c.Machine.FS, c.Path); err != nil {
 		return err
 	}
-	aside, err := raftlog.SetAside(disk.OS(), logDir(c.Path))
+	aside, err := raftlog.SetAside(c.Machine.FS, logDir(c.Path))
 	if err != nil {
 		return err
 	}
@@ -186,10 +185,10 @@ func LeaveGeneration(c Config, newer ais.Generation) error {
 
 // RejoinRestored prepares the next start of a stopped node that was restored.
 func RejoinRestored(c Config, found restore.Error) error {
-	if err := found.Save(disk.OS(), c.Path); err != nil || found.DisksOnly {
+	if err := found.Save(c.Machine.FS, c.Path); err != nil || found.DisksOnly {
 		return err
 	}
-	aside, err := raftlog.SetAside(disk.OS(), logDir(c.Path))
+	aside, err := raftlog.SetAside(c.Machine.FS, logDir(c.Path))
 	if err == nil {
 		c.Log.Warn("this node was restored to an earlier state and joins again; if it was the only voter, run 'ais cluster force-new' on another node", "aside", aside)
 	}

@@ -38,9 +38,9 @@ type Peer struct {
 const recordFormat = 1
 
 // ReadRecord reads the record of a directory. It is zero if there is none.
-func ReadRecord(dir string) (Record, error) {
+func ReadRecord(fsys disk.FS, dir string) (Record, error) {
 	name := filepath.Join(dir, recordBase)
-	b, err := disk.OS().ReadFile(name)
+	b, err := fsys.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return Record{}, nil
 	}

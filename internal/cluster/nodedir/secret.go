@@ -5,14 +5,12 @@ import (
 	"encoding/hex"
 	"errors"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/cluster/keyring"
 )
 
@@ -24,7 +22,7 @@ const (
 // OpenSecret takes the cluster secret from the configuration, else from the node's directory. The first node of a
 // cluster generates one. With the secret known, it completes a restore from a sealed copy.
 func (d *Dir) OpenSecret() error {
-	stored, err := readSecretFile(d.Path, secretBase)
+	stored, err := d.readSecretFile(secretBase)
 	if err != nil {
 		return err
 	}
@@ -44,10 +42,10 @@ func (d *Dir) OpenSecret() error {
 		secret, generated = hex.EncodeToString(random[:]), true
 	}
 	if secret != stored && secret != strings.TrimSpace(stored) {
-		if err := keepFormer(d.Path, stored); err != nil {
+		if err := d.keepFormer(stored); err != nil {
 			return err
 		}
-		if err := writeSecretFile(d.Path, secretBase, secret); err != nil {
+		if err := d.writeSecretFile(secretBase, secret); err != nil {
 			return err
 		}
 	}
@@ -57,45 +55,45 @@ func (d *Dir) OpenSecret() error {
 
 // ClusterSecret returns the secret with those that it has replaced.
 func (d *Dir) ClusterSecret() keyring.Secret {
-	return keyring.Secret{Current: d.secret, Former: formerSecrets(d.Path)}
+	return keyring.Secret{Current: d.secret, Former: d.formerSecrets()}
 }
 
 // readSecretFile returns a file without its last newline, or "" if it does not exist.
-func readSecretFile(dir, base string) (string, error) {
-	b, err := os.ReadFile(filepath.Join(dir, base))
+func (d *Dir) readSecretFile(base string) (string, error) {
+	b, err := d.Machine.FS.ReadFile(filepath.Join(d.Path, base))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", ais.Errorf(ais.Unavailable, "read the cluster secret: %w", err)
 	}
 	return strings.TrimSuffix(string(b), "\n"), nil
 }
 
-func writeSecretFile(dir, base, text string) error {
-	if err := disk.OS().WriteFileSync(filepath.Join(dir, base), []byte(text+"\n")); err != nil {
+func (d *Dir) writeSecretFile(base, text string) error {
+	if err := d.Machine.FS.WriteFileSync(filepath.Join(d.Path, base), []byte(text+"\n")); err != nil {
 		return ais.Errorf(ais.Unavailable, "store the cluster secret: %w", err)
 	}
 	return nil
 }
 
 // keepFormer records a secret that is about to be replaced. One that contains a newline is quoted.
-func keepFormer(dir, secret string) error {
+func (d *Dir) keepFormer(secret string) error {
 	if secret == "" {
 		return nil
 	}
-	before, err := readSecretFile(dir, formerSecretBase)
+	before, err := d.readSecretFile(formerSecretBase)
 	if err != nil {
 		return err
 	}
 	if strings.Contains(secret, "\n") {
 		secret = strconv.Quote(secret)
 	}
-	return writeSecretFile(dir, formerSecretBase, strings.TrimPrefix(before+"\n"+secret, "\n"))
+	return d.writeSecretFile(formerSecretBase, strings.TrimPrefix(before+"\n"+secret, "\n"))
 }
 
 // formerSecrets returns every secret that the node has stored, as it was spelled, the newest first. An unreadable file
 // is skipped: a key that needs it then fails to open, which is reported.
-func formerSecrets(dir string) []string {
-	stored, _ := readSecretFile(dir, secretBase)
-	before, _ := readSecretFile(dir, formerSecretBase)
+func (d *Dir) formerSecrets() []string {
+	stored, _ := d.readSecretFile(secretBase)
+	before, _ := d.readSecretFile(formerSecretBase)
 	all := []string{stored}
 	for _, line := range slices.Backward(strings.Split(before, "\n")) {
 		if unquoted, err := strconv.Unquote(line); err == nil {

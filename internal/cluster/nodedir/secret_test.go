@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/machine"
 	"github.com/ais/ais/seal"
 )
 
@@ -32,7 +34,7 @@ func TestKeysOpenWithAnySpellingOfTheSecret(t *testing.T) {
 		mustSucceed(t, err)
 		wrapped, err := key.Wrap(rand.Reader, c.wrappedWith)
 		mustSucceed(t, err)
-		d := &Dir{Config: Config{Path: dir, Secret: c.given}}
+		d := &Dir{Config: Config{Machine: &machine.Machine{FS: disk.OS()}, Path: dir, Secret: c.given}}
 		mustSucceed(t, d.OpenSecret())
 		_, used, err := d.ClusterSecret().Unwrap(wrapped)
 		if err != nil || used != c.wrappedWith {

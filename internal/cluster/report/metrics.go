@@ -23,7 +23,7 @@ import (
 func (r *Reporter) Metrics(postman *consensus.Postman, member *membership.Member) []prometheus.Collector {
 	return append(r.counters(postman, member),
 		observe.Table[*standing]{Figures: standingFigures(), Rows: func(emit func(*standing, ...string)) {
-			emit(&standing{now: consensus.BootClock(), view: r.Replica.View(), status: r.Replica.Status()})
+			emit(&standing{now: r.Boot(), view: r.Replica.View(), status: r.Replica.Status()})
 		}},
 		observe.Table[*standing]{Figures: targetFigures(), Rows: func(emit func(*standing, ...string)) {
 			if t, err := r.Target(); err == nil {

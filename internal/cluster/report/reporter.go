@@ -26,6 +26,7 @@ var (
 
 // Reporter reads the parts of one node. It implements api.Peers.
 type Reporter struct {
+	Boot    func() ais.Instant // the clock of the replica
 	State   *nodestate.State
 	Replica *consensus.Replica
 	Network *nodenet.Network
@@ -122,7 +123,7 @@ func (r *Reporter) primaryReport() (*api.PrimaryReport, error) {
 		return nil, ais.Errorf(ais.StaleMap, "node %s is not the primary", r.Self())
 	}
 	out := &api.PrimaryReport{Node: s.Node, Term: s.Term, State: s.State.String(), Notes: append([]string{}, s.Holds...), Nodes: []api.Sighting{}}
-	now, wall := consensus.BootClock(), time.Now()
+	now, wall := r.Boot(), time.Now()
 	for _, seen := range s.Sightings {
 		out.Nodes = append(out.Nodes, api.Sighting{Node: seen.Node, Seen: wall.Add(-time.Duration(now - seen.At)).UTC(),
 			Lease: max(time.Duration(seen.LeaseUntil-now), 0), Why: seen.Why})

@@ -3,10 +3,6 @@ package dispatch
 import (
 	"context"
 	"log/slog"
-	"os"
-	"runtime"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -153,18 +149,4 @@ func (s *Service) describe(b *xact.Beat) {
 	b.Epoch, b.Load, b.Prefers = s.config.Epoch(), load(), c.PreferredTargets()
 	b.Limits = xact.Limits{Tasks: int(c.Get(control.JobsTasks).Int()), Memory: s.config.Memory.JobBytes(c.Get(control.JobsMemory).Size())}
 	b.Free = s.config.Free()
-}
-
-// load returns the load average per core, or 0 if the system does not report it.
-func load() float64 {
-	text, err := os.ReadFile("/proc/loadavg")
-	if err != nil {
-		return 0
-	}
-	first, _, _ := strings.Cut(string(text), " ")
-	running, err := strconv.ParseFloat(first, 64)
-	if err != nil {
-		return 0
-	}
-	return running / float64(runtime.NumCPU())
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/sockets"
 )
 
 const (
@@ -44,12 +45,12 @@ func (Keys) String() string { return "(keys)" }
 func (Keys) GoString() string { return "(keys)" }
 
 // NewClient returns a client that sends a request up to tries times. Jobs get theirs from a Pool.
-func NewClient(r *control.Remote, keys Keys, tries int) (*Client, error) {
+func NewClient(network sockets.Network, r *control.Remote, keys Keys, tries int) (*Client, error) {
 	address, err := parseURL(r.URL)
 	if err != nil {
 		return nil, err
 	}
-	transport := &http.Transport{DialContext: dial, TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS12}, TLSHandshakeTimeout: connectMax,
+	transport := &http.Transport{DialContext: dialer{network}.dial, TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS12}, TLSHandshakeTimeout: connectMax,
 		MaxIdleConnsPerHost: idleConnMax, IdleConnTimeout: silenceMax / 4,
 		WriteBufferSize:    32 << 10, // a small object leaves with its header, in one system call
 		DisableCompression: true}     // an object with Content-Encoding: gzip must arrive as it is stored
@@ -86,8 +87,10 @@ func (b Bucket) Remote() string { return b.client.Name }
 // does not list report/q1 while report exists. No request reveals such keys.
 func (b Bucket) HidesKeys() bool { return b.client.minio.Load() }
 
-func dial(ctx context.Context, network, address string) (net.Conn, error) {
-	conn, err := (&net.Dialer{Timeout: connectMax}).DialContext(ctx, network, address)
+type dialer struct{ network sockets.Network }
+
+func (d dialer) dial(ctx context.Context, protocol, address string) (net.Conn, error) {
+	conn, err := d.network.Dial(ctx, net.Dialer{Timeout: connectMax}, protocol, address)
 	if err != nil {
 		return nil, err
 	}

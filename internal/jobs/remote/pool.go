@@ -12,6 +12,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/sockets"
 	"github.com/ais/ais/seal"
 )
 
@@ -19,16 +20,17 @@ const checkMax = 15 * time.Second
 
 // Pool defines remotes and keeps one client for each. It is safe for concurrent use.
 type Pool struct {
-	view func() *control.View
-	key  func(context.Context) (*seal.Key, error)
+	network sockets.Network
+	view    func() *control.View
+	key     func(context.Context) (*seal.Key, error)
 
 	mu      sync.Mutex
 	clients map[string]*Client
 }
 
 // NewPool returns a pool. key returns the cluster's sealing key.
-func NewPool(view func() *control.View, key func(context.Context) (*seal.Key, error)) *Pool {
-	return &Pool{view: view, key: key, clients: map[string]*Client{}}
+func NewPool(network sockets.Network, view func() *control.View, key func(context.Context) (*seal.Key, error)) *Pool {
+	return &Pool{network: network, view: view, key: key, clients: map[string]*Client{}}
 }
 
 // Client returns the client of a remote as it is defined now. The call is cheap; repeat it for each batch of work, so
@@ -52,7 +54,7 @@ func (p *Pool) Client(ctx context.Context, name string) (*Client, error) {
 		return nil, ais.NounErrorf(ais.Denied, control.NounRemote, "open the keys of remote %q: %w", name, err)
 	}
 	access, secret, _ := strings.Cut(string(plain), "\n")
-	c, err := NewClient(r, Keys{access, secret}, tries)
+	c, err := NewClient(p.network, r, Keys{access, secret}, tries)
 	if err == nil {
 		p.clients[name] = c // the connections of the previous client close when they become idle
 	}
@@ -120,7 +122,7 @@ func (p *Pool) Define(ctx context.Context, r control.Remote, accessKey, secretKe
 	if err := control.Check(control.RemotePut{Remote: r}); err != nil {
 		return r, err
 	}
-	return r, try(ctx, &r, keys)
+	return r, p.try(ctx, &r, keys)
 }
 
 func validRegion(region string) bool {
@@ -146,8 +148,8 @@ func Certificates(text string) (string, error) {
 }
 
 // try lists the buckets of a remote. Keys that are valid but may not do that pass.
-func try(ctx context.Context, r *control.Remote, keys Keys) error {
-	c, err := NewClient(r, keys, 2)
+func (p *Pool) try(ctx context.Context, r *control.Remote, keys Keys) error {
+	c, err := NewClient(p.network, r, keys, 2)
 	if err != nil {
 		return err
 	}

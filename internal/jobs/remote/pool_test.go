@@ -15,6 +15,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/sockets"
 	"github.com/ais/ais/internal/testing/miniotest"
 	"github.com/ais/ais/internal/testport"
 	"github.com/ais/ais/seal"
@@ -34,7 +35,7 @@ func newPool(t *testing.T) (*Pool, func(control.Command) error) {
 	if err := apply(control.ClusterInit{Cluster: 1}); err != nil {
 		t.Fatal(err)
 	}
-	p := NewPool(func() *control.View { return view }, func(context.Context) (*seal.Key, error) { return key, nil })
+	p := NewPool(sockets.OS(), func() *control.View { return view }, func(context.Context) (*seal.Key, error) { return key, nil })
 	t.Cleanup(p.Close)
 	return p, apply
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/sockets"
 )
 
 // chunked answers with an object without stating its length.
@@ -154,12 +155,12 @@ func TestOnlyAmazonIsFollowedToAnotherRegion(t *testing.T) {
 	} {
 		mock := &amazon{}
 		server := httptest.NewServer(mock)
-		client, err := NewClient(&control.Remote{Name: "aws", URL: "http://" + c.host, Region: c.region}, Keys{"key", "secret"}, 1)
+		client, err := NewClient(sockets.OS(), &control.Remote{Name: "aws", URL: "http://" + c.host, Region: c.region}, Keys{"key", "secret"}, 1)
 		if err != nil {
 			t.Fatal(err)
 		}
 		client.transport.DialContext = func(ctx context.Context, network, _ string) (net.Conn, error) {
-			return dial(ctx, network, server.Listener.Addr().String())
+			return dialer{sockets.OS()}.dial(ctx, network, server.Listener.Addr().String())
 		}
 		for _, bucket := range c.buckets {
 			_, err := client.Bucket(bucket).Stat(t.Context(), "key", Read{})

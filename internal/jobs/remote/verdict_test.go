@@ -15,6 +15,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/sockets"
 )
 
 // serve returns the bucket of a remote that answers listings with one handler, and all else with another.
@@ -27,7 +28,7 @@ func serve(t *testing.T, bucket, object http.HandlerFunc) Bucket {
 		}
 	}))
 	t.Cleanup(server.Close)
-	c, err := NewClient(&control.Remote{Name: "far", URL: server.URL}, Keys{"key", "secret"}, 1)
+	c, err := NewClient(sockets.OS(), &control.Remote{Name: "far", URL: server.URL}, Keys{"key", "secret"}, 1)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,3 +1,5 @@
+//go:build linux
+
 package auditlog
 
 import (
@@ -5,12 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
+
+	"github.com/ais/ais/disk"
 )
 
 // filesPerLog is into how many files the size of a log is divided.
@@ -18,6 +21,7 @@ const filesPerLog = 8
 
 // files is the active file of a log with its rotated predecessors.
 type files struct {
+	fs        disk.FS
 	dir, name string
 	size      func() int64
 
@@ -32,15 +36,15 @@ func (f *files) rotated(number int64) string {
 
 // numbers returns the numbers of all files, oldest first. The last is that of the active file, which need not exist.
 func (f *files) numbers() ([]int64, error) {
-	entries, err := os.ReadDir(f.dir)
+	names, err := f.fs.List(f.dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	var numbers []int64
 	next := int64(1)
-	for _, e := range entries {
-		n, err := strconv.ParseInt(strings.TrimSuffix(strings.TrimPrefix(e.Name(), f.name+"-"), ".jsonl"), 10, 63)
-		if err == nil && n > 0 && filepath.Base(f.rotated(n)) == e.Name() {
+	for _, name := range names {
+		n, err := strconv.ParseInt(strings.TrimSuffix(strings.TrimPrefix(name, f.name+"-"), ".jsonl"), 10, 63)
+		if err == nil && n > 0 && filepath.Base(f.rotated(n)) == name {
 			numbers, next = append(numbers, n), max(next, n+1)
 		}
 	}
@@ -64,10 +68,7 @@ func (f *files) append(lines []byte) (stored int, err error) {
 
 // fill appends as many lines as fit the active file. An empty file takes at least one.
 func (f *files) fill(lines []byte) (stored int, err error) {
-	if err := os.MkdirAll(f.dir, 0o750); err != nil {
-		return 0, err
-	}
-	file, err := os.OpenFile(f.active(), os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o640)
+	file, err := disk.OpenLog(f.fs, f.active())
 	if err != nil {
 		return 0, err
 	}
@@ -81,7 +82,7 @@ func (f *files) fill(lines []byte) (stored int, err error) {
 	if size == 0 {
 		fits = max(fits, bytes.IndexByte(lines, '\n')+1)
 	}
-	if _, err := file.Write(lines[:fits]); err != nil {
+	if _, err := file.WriteAt(lines[:fits], size); err != nil {
 		_ = file.Truncate(size) // if this fails too, the next endLine isolates the fragment
 		return 0, err
 	}
@@ -89,17 +90,17 @@ func (f *files) fill(lines []byte) (stored int, err error) {
 }
 
 // endLine terminates a line that a crash cut short, so that it does not spoil the next. It returns the size of the file.
-func endLine(file *os.File) (int64, error) {
-	info, err := file.Stat()
-	if err != nil || info.Size() == 0 {
+func endLine(file disk.File) (int64, error) {
+	size, err := file.Size()
+	if err != nil || size == 0 {
 		return 0, err
 	}
 	var last [1]byte
-	if _, err := file.ReadAt(last[:], info.Size()-1); err != nil || last[0] == '\n' {
-		return info.Size(), err
+	if _, err := file.ReadAt(last[:], size-1); err != nil || last[0] == '\n' {
+		return size, err
 	}
-	_, err = file.WriteString("\n")
-	return info.Size() + 1, err
+	_, err = file.WriteAt([]byte("\n"), size)
+	return size + 1, err
 }
 
 // rotate retires the active file, and deletes the oldest ones until a full new file fits the size of the log.
@@ -113,19 +114,19 @@ func (f *files) rotate() error {
 	if err != nil {
 		return err
 	}
-	if err := os.Rename(f.active(), f.rotated(numbers[len(numbers)-1])); err != nil {
+	if err := f.fs.Rename(f.active(), f.rotated(numbers[len(numbers)-1])); err != nil {
 		return err
 	}
 	size := f.size()
 	room := size - size/filesPerLog
 	for _, n := range slices.Backward(numbers) {
-		if info, err := os.Stat(f.rotated(n)); err == nil {
-			room -= info.Size()
+		if used, err := f.fs.Stat(f.rotated(n)); err == nil {
+			room -= used
 		}
 		if room >= 0 {
 			continue
 		}
-		if err := os.Remove(f.rotated(n)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := f.fs.Remove(f.rotated(n)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}
@@ -134,17 +135,12 @@ func (f *files) rotate() error {
 
 // sync makes the active file and its name durable.
 func (f *files) sync() error {
-	for _, path := range []string{f.active(), f.dir} {
-		file, err := os.Open(path)
-		if errors.Is(err, fs.ErrNotExist) {
-			return nil
-		}
-		if err == nil {
-			err = errors.Join(file.Sync(), file.Close())
-		}
-		if err != nil {
-			return err
-		}
+	file, err := f.fs.OpenFile(f.active(), disk.ReadOnly)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
 	}
-	return nil
+	if err != nil {
+		return err
+	}
+	return errors.Join(file.Sync(), file.Close(), f.fs.SyncDir(f.dir))
 }

@@ -1,3 +1,5 @@
+//go:build linux
+
 package auditlog
 
 import (
@@ -7,6 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/ais/ais/disk"
 )
 
 const (
@@ -16,6 +20,7 @@ const (
 
 // Config says where a log is stored.
 type Config struct {
+	FS        disk.FS
 	Dir, Name string
 	Size      func() int64 // bytes that all files of the log may take; at least 8 MiB, so that every line fits a file
 	Log       *slog.Logger
@@ -51,7 +56,7 @@ type Stats struct {
 // New returns a log. It touches no file until Run has something to write.
 func New(c Config) *Log {
 	l := &Log{log: c.Log, wake: make(chan struct{}, 1)}
-	l.files.dir, l.files.name, l.files.size = c.Dir, c.Name, c.Size
+	l.files = files{fs: c.FS, dir: c.Dir, name: c.Name, size: c.Size}
 	l.mu.handled = make(chan struct{})
 	return l
 }

@@ -12,10 +12,11 @@ import (
 	"unicode"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 )
 
 func newLog(dir string, size int64) *Log {
-	return New(Config{Dir: dir, Name: "audit", Size: func() int64 { return size }, Log: slog.New(slog.DiscardHandler)})
+	return New(Config{FS: disk.OS(), Dir: dir, Name: "audit", Size: func() int64 { return size }, Log: slog.New(slog.DiscardHandler)})
 }
 
 // write stores records whose keys are the numbers from first to last.

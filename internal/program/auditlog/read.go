@@ -1,3 +1,5 @@
+//go:build linux
+
 package auditlog
 
 import (
@@ -8,13 +10,13 @@ import (
 	"io"
 	"io/fs"
 	"log/slog"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 )
 
 const (
@@ -160,21 +162,18 @@ func (r *reader) path(number int64) string {
 }
 
 func (r *reader) size(number int64) (int64, error) {
-	info, err := os.Stat(r.path(number))
+	size, err := r.files.fs.Stat(r.path(number))
 	if errors.Is(err, fs.ErrNotExist) {
 		return 0, nil
 	}
-	if err != nil {
-		return 0, err
-	}
-	return info.Size(), nil
+	return size, err
 }
 
 func (r *reader) read(number, start, end int64) ([]byte, error) {
 	if start == end {
 		return nil, nil
 	}
-	file, err := os.Open(r.path(number))
+	file, err := r.files.fs.OpenFile(r.path(number), disk.ReadOnly)
 	if err != nil {
 		return nil, err
 	}

@@ -2,7 +2,6 @@ package listen_test
 
 import (
 	"errors"
-	"fmt"
 	"log/slog"
 	"net"
 	"syscall"
@@ -10,7 +9,6 @@ import (
 	"testing/synctest"
 
 	"github.com/ais/ais/internal/program/listen"
-	"github.com/ais/ais/internal/testport"
 )
 
 type failing struct {
@@ -34,24 +32,4 @@ func TestRetrying(t *testing.T) {
 			}
 		}
 	})
-}
-
-func TestReserve(t *testing.T) {
-	address := fmt.Sprint("127.0.0.1:", testport.Take(t, 1))
-	release, err := listen.Reserve(t.Context(), address)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := net.Dial("tcp", address); !errors.Is(err, syscall.ECONNREFUSED) {
-		t.Errorf("dial: got %v, want it refused", err)
-	}
-	if _, err := net.Listen("tcp", address); !errors.Is(err, syscall.EADDRINUSE) {
-		t.Errorf("listen: got %v, want the address in use", err)
-	}
-	release()
-	ln, err := net.Listen("tcp", address)
-	if err != nil {
-		t.Fatalf("listen after release: %v", err)
-	}
-	_ = ln.Close()
 }

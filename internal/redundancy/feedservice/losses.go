@@ -3,7 +3,6 @@ package feedservice
 import (
 	"context"
 	"maps"
-	"os"
 	"path/filepath"
 	"strconv"
 	"time"
@@ -23,9 +22,9 @@ const handledFile = "feed-losses"
 
 // WatchLosses expires the cursors of the buckets that lose keys through damage on a target, until ctx ends. dir is the
 // node's directory.
-func (s *Service) WatchLosses(ctx context.Context, t *target.Target, dir string) error {
+func (s *Service) WatchLosses(ctx context.Context, t *target.Target, fsys disk.FS, dir string) error {
 	name := filepath.Join(dir, handledFile)
-	text, _ := os.ReadFile(name) // without it, old losses only expire the cursors once more
+	text, _ := fsys.ReadFile(name) // without it, old losses only expire the cursors once more
 	if lsn, err := strconv.ParseUint(string(text), 10, 64); err == nil {
 		s.handled.Store(lsn)
 	}
@@ -37,7 +36,7 @@ func (s *Service) WatchLosses(ctx context.Context, t *target.Target, dir string)
 			continue
 		}
 		s.handled.Store(uint64(last))
-		if err := disk.OS().WriteFileSync(name, strconv.AppendUint(nil, uint64(last), 10)); err != nil {
+		if err := fsys.WriteFileSync(name, strconv.AppendUint(nil, uint64(last), 10)); err != nil {
 			s.Log.Warn("cursors of change feeds may expire again at the next start", "err", err)
 		}
 	}

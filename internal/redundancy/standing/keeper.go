@@ -12,7 +12,6 @@ import (
 	"github.com/ais/ais/coded"
 	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/cluster/nodedir"
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/program/flow"
@@ -165,5 +164,5 @@ func (k *Keeper) CheckRestore(ctx context.Context, outdating func(context.Contex
 	if err != nil || !k.Dir.Restored {
 		return err
 	}
-	return restore.Forget(disk.OS(), k.Dir.Path)
+	return restore.Forget(k.Dir.Machine.FS, k.Dir.Path)
 }

@@ -21,9 +21,9 @@ func CheckLog(ctx context.Context, dir *nodedir.Dir, hosts []string) error {
 	}
 	return statecopy.CheckNewer(dir.Disks.Paths(), dir.Boot.Seat, logged(dir), func(g ais.Generation) ais.ControlIndex {
 		var endpoint *transport.Endpoint
-		id, err := authority.Load(dir.IdentityDir())
+		id, err := authority.LoadFrom(dir.Machine.FS, dir.IdentityDir())
 		if err == nil {
-			endpoint, err = transport.New(*id, transport.Options{Config: transport.Default()})
+			endpoint, err = transport.New(*id, transport.Options{Config: transport.Default(), Sockets: dir.Machine.Network})
 		}
 		if err != nil {
 			dir.Log.Warn("cannot ask the other nodes for their control state", "err", err)

@@ -8,7 +8,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
-	"os"
+	"path/filepath"
 	"sync"
 	"time"
 
@@ -30,6 +30,7 @@ const scratchStepBytes = 1 << 20
 // Scratch holds a node's temporary files. They have no names, so a crash leaves none behind, and they are encrypted with
 // keys that exist only in memory, because their buckets may be encrypted.
 type Scratch struct {
+	fs       disk.FS
 	dir      string
 	bytesMax int64
 
@@ -40,8 +41,8 @@ type Scratch struct {
 }
 
 // NewScratch returns a Scratch that keeps its files in dir.
-func NewScratch(dir string) *Scratch {
-	return &Scratch{dir: dir, bytesMax: scratchBytesMax, appends: map[string]*pending{}}
+func NewScratch(fsys disk.FS, dir string) *Scratch {
+	return &Scratch{fs: fsys, dir: dir, bytesMax: scratchBytesMax, appends: map[string]*pending{}}
 }
 
 // Run drops abandoned appends, and all appends when ctx ends.
@@ -64,23 +65,25 @@ func (s *Scratch) create() (*scratchFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := s.reserve(1, 0); err != nil {
-		return nil, err
-	}
-	f := &scratchFile{scratch: s, block: block}
-	if f.file, err = os.CreateTemp(s.dir, "scratch-"); err == nil {
-		err = os.Remove(f.file.Name())
-	}
+	name := filepath.Join(s.dir, "scratch-"+rand.Text())
+	file, err := s.fs.OpenFile(name, disk.Create)
 	if err != nil {
-		_ = f.Close() // it is empty
 		return nil, fmt.Errorf("create a temporary file: %w", err)
 	}
-	return f, nil
+	err = s.fs.Remove(name)
+	if err == nil {
+		err = s.reserve(1, 0)
+	}
+	if err != nil {
+		_ = file.Close() // it is empty
+		return nil, err
+	}
+	return &scratchFile{scratch: s, file: file, block: block}, nil
 }
 
 // reserve takes at most half of the free space, because the node's Raft log is on the same disk.
 func (s *Scratch) reserve(files int, bytes int64) error {
-	usage, err := disk.OS().Usage(s.dir)
+	usage, err := s.fs.Usage(s.dir)
 	if err != nil {
 		return err
 	}
@@ -97,7 +100,7 @@ func (s *Scratch) reserve(files int, bytes int64) error {
 // scratchFile is a temporary file for one goroutine at a time.
 type scratchFile struct {
 	scratch  *Scratch
-	file     *os.File
+	file     disk.File
 	block    cipher.Block
 	size     int64
 	reserved int64

@@ -10,12 +10,13 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/auth"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/request/gate"
 )
 
 func TestScratchKeepsWholePiecesWithinItsLimit(t *testing.T) {
 	t.Parallel()
-	s, on := NewScratch(t.TempDir()), gate.Resource{Bucket: &ais.Bucket{ID: 1}, Key: "k"}
+	s, on := NewScratch(disk.OS(), t.TempDir()), gate.Resource{Bucket: &ais.Bucket{ID: 1}, Key: "k"}
 	s.bytesMax = 2 * scratchStepBytes
 	p, _, err := s.take(on, "")
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/everywhere"
 	"github.com/ais/ais/internal/cluster/nodestate"
+	"github.com/ais/ais/internal/program/sockets"
 	"github.com/ais/ais/notify"
 )
 
@@ -31,9 +32,10 @@ func Webhooks(c *control.Config, log *slog.Logger) []notify.Webhook {
 }
 
 // NewSender returns the sender for the cluster's outbox. The primary runs it.
-func NewSender(state *nodestate.State, objects *everywhere.Store, log *slog.Logger) *notify.Sender {
+func NewSender(state *nodestate.State, objects *everywhere.Store, network sockets.Network, log *slog.Logger) *notify.Sender {
 	client := &http.Client{
-		Transport:     &http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: 8, IdleConnTimeout: time.Minute},
+		Transport: &http.Transport{DialContext: sockets.Dialer(network), ForceAttemptHTTP2: true,
+			Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: 8, IdleConnTimeout: time.Minute},
 		Timeout:       webhookTimeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}

@@ -34,7 +34,7 @@ func (s *Service) Define(ctx context.Context, p control.Provider, secret string)
 	}
 	bounded, cancel := context.WithTimeout(ctx, callMax)
 	defer cancel()
-	if err := try(newLink(&p, secret, s.config.Now), bounded); err != nil {
+	if err := try(newLink(&p, secret, &s.config), bounded); err != nil {
 		return p, invalid("identity provider %q: %w", p.Name, err) // the request is wrong, not this cluster
 	}
 	if secret == "" {

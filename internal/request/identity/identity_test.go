@@ -26,6 +26,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/sockets"
 	"github.com/ais/ais/internal/request/identity"
 	"github.com/ais/ais/internal/request/users"
 	"github.com/ais/ais/internal/testing/nodetest"
@@ -56,7 +57,7 @@ func newRig(t *testing.T) *rig {
 	r.rotate()
 	key := make([]byte, 32)
 	r.cluster.Apply(control.ClusterSecrets{Secrets: control.Secrets{CACert: key, CAKey: key, GossipKey: key, TicketKey: key}})
-	r.Service = identity.New(identity.Config{State: r.cluster.Nodes[0], Now: func() time.Time { return r.now }, Log: slog.New(slog.DiscardHandler),
+	r.Service = identity.New(identity.Config{Network: sockets.OS(), State: r.cluster.Nodes[0], Now: func() time.Time { return r.now }, Log: slog.New(slog.DiscardHandler),
 		Key: func(context.Context) (*seal.Key, error) { return seal.New(key) }})
 	r.people = users.New(r.cluster.Nodes[0], nil)
 	r.define(func(*control.Provider) {}, "")

@@ -81,7 +81,7 @@ func (l *link) withDirectory(ctx context.Context, use func(directory) error) err
 	if implicit {
 		port = ldap.DefaultLdapsPort
 	}
-	raw, err := (&net.Dialer{Timeout: callMax}).DialContext(ctx, "tcp", net.JoinHostPort(address.Hostname(), cmp.Or(address.Port(), port)))
+	raw, err := l.network.Dial(ctx, net.Dialer{Timeout: callMax}, "tcp", net.JoinHostPort(address.Hostname(), cmp.Or(address.Port(), port)))
 	if err != nil {
 		return unavailable("connect", err)
 	}

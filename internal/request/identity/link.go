@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/sockets"
 )
 
 // replyMax limits a reply of an OpenID Connect provider, in bytes.
@@ -19,24 +20,25 @@ const replyMax = 1 << 20
 // link is how a node reaches one revision of a provider. It keeps no connection open.
 type link struct {
 	*control.Provider
-	secret string
-	roots  *x509.CertPool // nil: those of the system
-	http   *http.Client
-	now    func() time.Time
+	secret  string
+	network sockets.Network
+	roots   *x509.CertPool // nil: those of the system
+	http    *http.Client
+	now     func() time.Time
 
 	calls      chan struct{} // one element for each call in progress
 	loggedUnix atomic.Int64  // the second of the last failure that was logged
 	metadata   atomic.Pointer[metadata]
 }
 
-func newLink(p *control.Provider, secret string, now func() time.Time) *link {
-	l := &link{Provider: p, secret: secret, now: now, calls: make(chan struct{}, callsMax)}
+func newLink(p *control.Provider, secret string, c *Config) *link {
+	l := &link{Provider: p, secret: secret, network: c.Network, now: c.Now, calls: make(chan struct{}, callsMax)}
 	if p.CA != "" {
 		l.roots = x509.NewCertPool()
 		l.roots.AppendCertsFromPEM([]byte(p.CA))
 	}
 	l.http = &http.Client{Timeout: callMax, Transport: guardedTransport{&http.Transport{Proxy: http.ProxyFromEnvironment,
-		DisableKeepAlives: true, TLSClientConfig: &tls.Config{RootCAs: l.roots}}}}
+		DialContext: sockets.Dialer(c.Network), DisableKeepAlives: true, TLSClientConfig: &tls.Config{RootCAs: l.roots}}}}
 	return l
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/ais/ais/access"
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/control"
+	"github.com/ais/ais/internal/program/sockets"
 	"github.com/ais/ais/seal"
 )
 
@@ -42,6 +43,7 @@ type Config struct {
 	State   control.Proposer
 	Key     func(context.Context) (*seal.Key, error) // the cluster's sealing key
 	Primary func() bool                              // reports whether this node is the primary
+	Network sockets.Network
 	Now     func() time.Time
 	Log     *slog.Logger
 	// Earliest returns a time that has certainly come. Logins that ended before it are removed. Nil: Now.
@@ -223,7 +225,7 @@ func (s *Service) link(ctx context.Context, p *control.Provider) (*link, error) 
 	defer s.mu.Unlock()
 	maps.DeleteFunc(s.links, func(name string, _ *link) bool { return !s.Has(name) })
 	if l := s.links[p.Name]; l == nil || l.Revision != p.Revision {
-		s.links[p.Name] = newLink(p, secret, s.config.Now)
+		s.links[p.Name] = newLink(p, secret, &s.config)
 	}
 	return s.links[p.Name], nil
 }

@@ -9,9 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/consensus"
 	"github.com/ais/ais/control"
-	"github.com/ais/ais/disk"
 	"github.com/ais/ais/health"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target"
@@ -59,7 +57,7 @@ func (s *Service) CheckHealth(ctx context.Context, t *target.Target, registry pr
 		}
 		defer registry.Unregister(m)
 	}
-	return health.New(health.Options{Disks: patients{s.Disks, t}, FS: disk.OS(), Clock: consensus.BootClock, Log: s.Log,
+	return health.New(health.Options{Disks: patients{s.Disks, t}, FS: s.Machine.FS, Clock: s.Machine.Boot, Log: s.Log,
 		Config: func() health.Config { return HealthConfig(s.State.Config()) },
 		Probed: func(id ais.MountpathID, took time.Duration) { probe.WithLabelValues(id.String()).Set(took.Seconds()) },
 		Events: func(v health.Verdict) { verdicts.WithLabelValues(v.Disk.String(), v.Action.String()).Inc() }}).Run(ctx)

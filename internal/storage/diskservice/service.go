@@ -18,6 +18,7 @@ import (
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/jobs/adapter"
+	"github.com/ais/ais/internal/program/machine"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target"
@@ -33,6 +34,7 @@ type mountpathOrder struct {
 
 // Config is what a Service needs of its node.
 type Config struct {
+	Machine *machine.Machine
 	State   *nodestate.State
 	Network rpc.Caller
 	Disks   *mountpath.Set

@@ -1,4 +1,6 @@
-package listen
+//go:build linux
+
+package sockets
 
 import (
 	"context"
@@ -6,9 +8,7 @@ import (
 	"syscall"
 )
 
-// Reserve binds a TCP address without serving it: no other socket can bind it, and clients are refused at once.
-// Call release just before listening on the address. It may be called more than once.
-func Reserve(ctx context.Context, address string) (release func(), err error) {
+func (system) Reserve(ctx context.Context, address string) (release func(), err error) {
 	var lc net.ListenConfig
 	lc.SetMultipathTCP(false)
 	ln, err := lc.Listen(ctx, "tcp", address)

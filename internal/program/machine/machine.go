@@ -1,0 +1,24 @@
+package machine
+
+import (
+	"io"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/sockets"
+)
+
+// Machine is what a node runs on. All fields are required.
+type Machine struct {
+	FS disk.FS
+	// Lock takes a file for this process, until it is closed or the process ends.
+	Lock    func(name string) (io.Closer, error)
+	Network sockets.Network
+	// Boot is the time since the machine started. It runs on during a suspension, and nobody can set it.
+	Boot func() ais.Instant
+	// Lease is cheaper to read than Boot, and never behind it.
+	Lease func() ais.Instant
+	// Wall is the time of day, which may be wrong.
+	Wall func() time.Time
+}

@@ -1,0 +1,30 @@
+package node
+
+import (
+	"time"
+
+	"github.com/ais/ais/consensus"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/machine"
+	"github.com/ais/ais/internal/program/sockets"
+	"github.com/ais/ais/mountpath"
+)
+
+// machine returns what the node runs on.
+func (s Surroundings) machine() *machine.Machine {
+	if s.Machine != nil {
+		return s.Machine
+	}
+	return realMachine()
+}
+
+func realMachine() *machine.Machine {
+	return &machine.Machine{
+		FS:      disk.OS(),
+		Lock:    mountpath.LockFile,
+		Network: sockets.OS(),
+		Boot:    consensus.BootClock,
+		Lease:   consensus.LeaseClock(),
+		Wall:    time.Now,
+	}
+}
