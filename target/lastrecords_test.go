@@ -50,6 +50,13 @@ func (s *script) checkAgainst(id ais.NodeID, peers ...ais.NodeID) {
 	}
 }
 
+// noticesAlone reports whether the checks of a start find a restore on the only target of a cluster.
+func (s *script) noticesAlone(t *Target) bool {
+	checker := restore.NewChecker(restore.Config{FS: disk.NewMem(disk.Options{}), Dir: "/", Log: slog.New(slog.DiscardHandler)})
+	err := checker.Check(s.ctx, t.RestoreDisks(), false, func(context.Context, []ais.MountpathID) error { return restore.Error{} })
+	return errors.Is(err, restore.Error{})
+}
+
 // Node 1 stands in for node 2. It has no commit watermark that could prove the loss on node 3.
 func TestLostLastRecordsComeBackFromAPeerThatIsNotInSync(t *testing.T) {
 	for _, value := range []string{"new", absent} {

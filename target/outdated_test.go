@@ -217,7 +217,7 @@ func TestResilverCopiesWhatIsWrittenJustBeforeTheSwitch(t *testing.T) {
 	})
 }
 
-// There is no peer to ask, but the disk's claim is older than the settled map.
+// There is no peer to ask and no tick, but the disk's claim is older than the settled map.
 func TestDiskFromBeforeTheSettledMapIsNoticed(t *testing.T) {
 	runScript(t, 1, 1, func(s *script) {
 		node := s.nodes[1]
@@ -225,7 +225,7 @@ func TestDiskFromBeforeTheSettledMapIsNoticed(t *testing.T) {
 		s.change((*cmap.Map).Touch)
 		s.change((*cmap.Map).Touch)
 		s.settleMap()
-		if len(node.target.disks.Rewound()) > 0 {
+		if s.noticesAlone(node.target) {
 			t.Error("an intact disk counts as restored")
 		}
 		node.crash(disk.LoseAll)
@@ -233,7 +233,7 @@ func TestDiskFromBeforeTheSettledMapIsNoticed(t *testing.T) {
 		s.stall(1)
 		s.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) {
 			early, err := Open(s.ctx, *o)
-			if err != nil || len(early.disks.Rewound()) == 0 {
+			if err != nil || !s.noticesAlone(early) {
 				t.Errorf("the restore is not detected: %v", err)
 			}
 			for _, st := range early.disks.Stores() {

@@ -2,47 +2,81 @@ package target
 
 import (
 	"context"
+	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/restore"
+	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/holding"
 )
 
 // RestoreDisks returns the view of a target with which its node detects a restore from a snapshot.
 func (t *Target) RestoreDisks() *restore.Disks {
-	return &restore.Disks{
-		Self: t.opt.Self, Slots: t.scope, Map: t.Map, Counts: t.classes, Epoch: t.clock.Epoch, Rewound: t.disks.Rewound, Outdate: t.disks.Restored,
-		Mountpaths: func() (all []restore.Mountpath) {
-			for d, st := range t.disks.Serving() {
-				all = append(all, restore.Mountpath{ID: d.Path.ID, FS: d.Path.FS, Dir: d.Path.Data(), Store: st})
-			}
-			return all
-		},
-		Doubt: func(ctx context.Context, doubts []restore.Doubt) error {
-			for changed := t.Changed(); !t.begun.Load(); changed = t.Changed() {
-				if !flow.Wait(ctx, changed) {
-					return ctx.Err()
-				}
-			}
-			return t.disks.Doubt(ctx, doubts)
-		},
-		Lead: func(_ *cmap.Map, slot ais.Slot, copies int) (restore.Store, error) { return t.disks.Lead(slot, copies) },
-		Word: func(slot ais.Slot, copies int) replica.Word {
-			w, view := t.word(slot, copies)
-			w.Groups, _ = view.Witness(t.standingOf(t.Map(), slot, copies), t.opt.Self) // what the lead store backs
-			return w
-		},
-		Flush: func() { t.tellStables(t.steady.count()) },
-		Kept: func(b ais.BucketID, stamped ais.MapVersion) bool {
-			h := t.opt.histories()[b]
-			return t.opt.BucketOpen(b) == nil && (h == nil || stamped >= h.Last().Since)
-		},
-		Rewritten: func(copies int, since ais.MapVersion) bool {
-			return diskHost{t}.Rewritten(since, ^ais.MapVersion(0))&^holding.Above(copies-1) != 0
-		},
+	v := restoreView{t}
+	return &restore.Disks{Self: t.opt.Self, Slots: t.scope, Placement: v, Storage: v, Claims: v}
+}
+
+// restoreView implements the interfaces of restore.Disks.
+type restoreView struct{ t *Target }
+
+func (v restoreView) Map() *cmap.Map { return v.t.Map() }
+func (v restoreView) Counts() []int  { return v.t.classes() }
+
+func (v restoreView) Kept(b ais.BucketID, stamped ais.MapVersion) bool {
+	history := v.t.opt.histories()[b]
+	converted := history != nil && stamped < history.Last().Since
+	return v.t.opt.BucketOpen(b) == nil && !converted
+}
+
+func (v restoreView) Rewritten(copies int, since ais.MapVersion) bool {
+	counts := diskHost(v).Rewritten(since, ^ais.MapVersion(0))
+	return counts&^holding.Above(copies-1) != 0
+}
+
+func (v restoreView) Epoch() ais.Epoch { return v.t.clock.Epoch() }
+func (v restoreView) Flush()           { v.t.tellStables(v.t.steady.count()) }
+
+func (v restoreView) Mountpaths() (all []restore.Mountpath) {
+	for d, st := range v.t.disks.Serving() {
+		all = append(all, restore.Mountpath{ID: d.Path.ID, FS: d.Path.FS, Dir: d.Path.Data(), Store: st})
+	}
+	return all
+}
+
+func (v restoreView) Lead(slot ais.Slot, copies int) (restore.Store, error) {
+	return v.t.disks.Lead(slot, copies)
+}
+
+func (v restoreView) Word(slot ais.Slot, copies int) replica.Word {
+	w, view := v.t.word(slot, copies)
+	w.Groups, _ = view.Witness(v.t.standingOf(v.t.Map(), slot, copies), v.t.opt.Self) // what the lead store backs
+	return w
+}
+
+func (v restoreView) Intact() bool {
+	a := v.t.opt.Disks.Arrangement()
+	failing := func(p *mountpath.Path) bool { return p.State().Readable() && p.Err() != nil }
+	return len(a.Missed) == 0 && len(a.Forgotten) == 0 && !slices.ContainsFunc(a.Paths, failing)
+}
+
+func (v restoreView) Rewound() []ais.MountpathID { return v.t.disks.Rewound() }
+
+func (v restoreView) Outdate(ctx context.Context, upTo ais.MapVersion, only ...ais.MountpathID) error {
+	return v.t.disks.Restored(ctx, upTo, only...)
+}
+
+func (v restoreView) Doubt(ctx context.Context, doubts []restore.Doubt) error {
+	for {
+		changed := v.t.Changed()
+		if v.t.begun.Load() {
+			return v.t.disks.Doubt(ctx, doubts)
+		}
+		if !flow.Wait(ctx, changed) {
+			return ctx.Err()
+		}
 	}
 }
 

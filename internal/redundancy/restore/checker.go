@@ -2,16 +2,10 @@ package restore
 
 import (
 	"context"
-	"errors"
-	"io/fs"
 	"log/slog"
-	"path/filepath"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/tinylib/msgp/msgp"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
@@ -21,17 +15,11 @@ import (
 )
 
 const (
-	ledgerBase    = "confirmed"
-	uncheckedBase = "unchecked"
-
 	patience  = 5 * time.Second       // for a peer that is reachable, but not ready to be compared
 	retrySoon = 20 * time.Millisecond // while the start waits
 	retryLate = time.Second
 
-	// The ledger is updated as often as 1/saveShare of one core allows, but well before a tombstone can be purged.
-	saveShare = 400
-	saveMin   = time.Second
-	saveMax   = 30 * time.Second
+	notServing = ^ais.MapVersion(0)
 )
 
 // Config connects a Checker to its node.
@@ -49,27 +37,183 @@ type Config struct {
 // Checker checks a target's disks against its peers, and answers their checks. Call Check once, and then Run.
 type Checker struct {
 	Config
-	disks   *Disks
-	ledger  atomic.Pointer[ledger] // nil while the target's records are no evidence
-	ticks   tickBook
-	ticker  *ticker
-	checked atomic.Bool
-	serving atomic.Bool
-	called  chan struct{} // an unchecked peer has shown that it is reachable
 
-	// Of this start, until the first lease shows that the map is current. Only Check and Run use them.
-	current start // without peers
-	known   []ais.NodeID
+	// Any goroutine may use these. No lock is held while another is taken.
+	ticks     tickBook
+	backlog   backlog
+	doubts    doubtQueue
+	responder atomic.Pointer[responder] // nil while the target's records are no evidence
+	checked   atomic.Bool
+	serving   atomic.Bool
+	called    chan struct{} // an unchecked peer has shown that it is reachable
 
-	servingSince ais.MapVersion // writes of this map and later ones may be under way
-
-	mu     sync.Mutex
-	starts []start
-	doubts []Doubt // not recorded yet; only comparisons add to it, so Run reads it between them without mu
+	// Check and Run set these, while no visit is under way.
+	disks        *Disks
+	ledger       *ledger
+	ticker       *ticker
+	servingSince ais.MapVersion
 }
 
 // NewChecker returns a Checker that tells its peers that the target is still opening.
-func NewChecker(cfg Config) *Checker { return &Checker{Config: cfg, called: make(chan struct{}, 1)} }
+func NewChecker(cfg Config) *Checker {
+	return &Checker{
+		Config:       cfg,
+		ticks:        tickBook{nodes: map[ais.NodeID][]tick{}},
+		called:       make(chan struct{}, 1),
+		servingSince: notServing,
+	}
+}
+
+// Check compares the disks of a target that does not run yet with all reachable peers. It calls record if they have
+// gone back in time, or if restored says so already. record gets the disks, or nil for all.
+func (c *Checker) Check(ctx context.Context, d *Disks, restored bool, record func(context.Context, []ais.MountpathID) error) error {
+	ticks := c.load(d)
+	answers := &responder{disks: d, ledger: c.ledger, index: c.Index}
+	found := finding{all: restored}
+	if !restored {
+		c.notePositions(ticks)
+		c.responder.Store(answers) // peers that start at the same time need each other's answers
+		found = found.and(checkTicks(ticks, c.ticks.own()))
+		found = found.and(finding{disks: d.Rewound()})
+		found = found.and(c.checkReachable(ctx))
+	}
+	c.checked.Store(true)
+	if found.empty() {
+		c.saveBacklog()
+		return nil
+	}
+
+	c.responder.Store(nil)
+	if err := record(ctx, found.disks); err != nil {
+		return err
+	}
+	// The finding is durable, so its evidence can go. The next start would otherwise repeat it.
+	c.backlog.forget(found)
+	c.responder.Store(answers)
+	c.saveBacklog()
+	c.ticker.tick()
+	return nil
+}
+
+// load reads what the node remembers, and returns the ticks that its disks have now.
+func (c *Checker) load(d *Disks) []tick {
+	c.disks = d
+
+	var confirmed ledgerFile
+	c.file(ledgerBase).load(&confirmed)
+	c.ledger = newLedger(d, confirmed)
+
+	var book ticksFile
+	c.file(ticksBase).load(&book)
+	c.ticks.load(d.Self, book)
+	own, remembered := readTicks(d.Mountpaths()...)
+	c.ticks.note(d.Self, remembered...) // the node's directory may have gone back with a disk
+	c.ticker = newTicker(&c.Config, d, &c.ticks, &c.backlog)
+	return own
+}
+
+// notePositions puts all other targets in the backlog, before any write moves a position.
+func (c *Checker) notePositions(ticks []tick) {
+	var earlier uncheckedFile
+	c.file(uncheckedBase).load(&earlier)
+	var current *start
+	if len(c.disks.Map().Targets()) > 1 {
+		current = &start{Positions: c.disks.positions(), Ticks: ticks, Incarnation: uint32(c.disks.Epoch())}
+	}
+	c.backlog.begin(c.disks.Self, earlier.Starts, current)
+	c.backlog.addTargets(c.disks.Map())
+}
+
+func (c *Checker) saveBacklog() { c.backlog.save(c.file(uncheckedBase)) }
+
+// checkReachable visits every peer once, and then waits for those that have yet to check against this target. It could
+// otherwise backfill from a restored peer, and drop the only copies of the writes that the peer has lost.
+func (c *Checker) checkReachable(ctx context.Context) (found finding) {
+	peers := c.backlog.peers()
+	if len(peers) == 0 {
+		return found
+	}
+	began := time.Now()
+	for time.Since(began) < patience {
+		visits, more := c.visitAll(ctx, peers)
+		found = found.and(more)
+		if found.all {
+			return found
+		}
+		peers = nil
+		for _, v := range visits {
+			if v.peerUnchecked {
+				peers = append(peers, v.peer)
+			}
+		}
+		if len(peers) == 0 || !flow.Pause(ctx, retrySoon, nil) {
+			break
+		}
+	}
+	took := time.Since(began).Round(time.Millisecond)
+	c.Log.Info("checked the disks against the other targets", "postponed", len(c.backlog.peers()), "took", took)
+	return found
+}
+
+// Run checks against the peers that Check could not reach, and has positions remembered, until ctx ends. It calls serve
+// once, when the target may answer requests. If a peer proves a loss, it returns an Error.
+func (c *Checker) Run(ctx context.Context, serve func()) error {
+	ctx, cancel := context.WithCancel(ctx)
+	var remembering sync.WaitGroup
+	defer remembering.Wait()
+	defer cancel()
+	remembering.Go(func() { c.ledger.run(ctx, c.file(ledgerBase)) })
+	remembering.Go(func() { c.ticker.run(ctx, c.file(ticksBase)) })
+
+	c.recordDoubts(ctx) // at once: the target runs, and a silent peer delays the next round
+	if err := c.checkBacklog(ctx, serve); err != nil {
+		return err
+	}
+	<-ctx.Done()
+	return nil
+}
+
+// checkBacklog visits the remaining peers in rounds, until no peer and no doubt is left or ctx ends.
+func (c *Checker) checkBacklog(ctx context.Context, serve func()) error {
+	var leased time.Time // set before a round, so that each peer gets a visit under the lease
+	for {
+		if leased.IsZero() && c.Lease() == nil {
+			leased = time.Now()
+			c.backlog.complete(c.disks.Map())
+		}
+		visits, found := c.visitAll(ctx, c.backlog.peers())
+		if !found.empty() {
+			c.responder.Store(nil)
+			return Error{DisksOnly: true}
+		}
+		c.recordDoubts(ctx)
+		c.saveBacklog()
+		if ctx.Err() != nil {
+			return nil
+		}
+
+		now := phaseSince(leased)
+		if !c.Serving() && mayServe(visits, c.disks.Map(), now) {
+			c.servingSince = c.disks.Map().Version()
+			serve()
+			c.serving.Store(true)
+		}
+
+		noPeerLeft := len(c.backlog.peers()) == 0
+		wait := retryLate
+		switch {
+		case !c.Serving():
+			wait = retrySoon
+		case noPeerLeft && now == unleased: // the lease may bring further peers
+			wait = retrySoon
+		case noPeerLeft && c.doubts.empty():
+			return nil
+		}
+		if !flow.Pause(ctx, wait, c.called) {
+			return nil
+		}
+	}
+}
 
 // Checked reports whether Check has finished its comparisons.
 func (c *Checker) Checked() bool { return c.checked.Load() }
@@ -79,292 +223,17 @@ func (c *Checker) Serving() bool { return c.serving.Load() }
 
 // BeforeMap must be called before the target applies a map. It reads no index.
 func (c *Checker) BeforeMap(next *cmap.Map) {
-	if l := c.ledger.Load(); l != nil {
-		l.beforeMap(next)
+	if r := c.responder.Load(); r != nil {
+		r.ledger.beforeMap(next)
 	}
 }
 
-// Check compares the disks of a target that does not run yet with all reachable peers. It calls record if they have
-// gone back in time, or if restored says so already. record gets the disks, or nil for all.
-func (c *Checker) Check(ctx context.Context, d *Disks, restored bool, record func(context.Context, []ais.MountpathID) error) error {
-	c.disks = d
-	l := newLedger(d)
-	var confirmed ledgerFile
-	var unchecked uncheckedFile
-	var ticks ticksFile
-	for base, value := range map[string]msgp.Unmarshaler{ledgerBase: &confirmed, uncheckedBase: &unchecked, ticksBase: &ticks} {
-		if err := readFile(c.FS, c.path(base), value); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			c.Log.Warn("a restore from a snapshot may go unnoticed", "err", err)
-		}
-	}
-	for _, n := range ticks.Nodes {
-		c.ticks.note(n.Node, n.Ticks...)
-	}
-	for _, p := range confirmed.Peers {
-		for _, x := range p.Slots {
-			l.note(p.Node, x)
-		}
-	}
-	l.unsaved = false
-	var some []ais.MountpathID
-	if !restored {
-		began := time.Now()
-		ticks, remembered := readTicks(d.Mountpaths())
-		c.ticks.note(d.Self, remembered...) // the node's directory may have gone back with a disk
-		c.begin(unchecked.Starts, ticks)
-		c.ledger.Store(l)
-		if restored, some = c.checkReachable(ctx, append(d.Rewound(), rewound(ticks, c.ticks.of(d.Self))...)); !restored && c.known != nil {
-			c.Log.Info("checked the disks against the other targets", "postponed", len(c.uncheckedPeers()), "took", time.Since(began).Round(time.Millisecond))
-		}
-	}
-	c.checked.Store(true)
-	if restored || len(some) > 0 {
-		c.ledger.Store(nil)
-		if err := record(ctx, some); err != nil {
-			return err
-		}
-		c.forget(some)
-		c.ledger.Store(l)
-	}
-	c.saveUnchecked()
-	if c.ticker = newTicker(c); restored || len(some) > 0 {
-		c.ticker.tick() // or the next start would repeat the finding
-	}
-	return nil
-}
-
-// forget ends the comparisons that could only repeat a finding about some disks, or about all if none is named.
-func (c *Checker) forget(some []ais.MountpathID) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if len(some) == 0 {
-		c.starts, c.current, c.known = nil, start{}, nil
-	}
-	without := func(ticks []tick) []tick {
-		return slices.DeleteFunc(slices.Clone(ticks), func(t tick) bool { return slices.Contains(some, t.Mountpath) })
-	}
-	c.current.Ticks = without(c.current.Ticks)
-	for i := range c.starts {
-		c.starts[i].Ticks = without(c.starts[i].Ticks)
-	}
-}
-
-func (c *Checker) path(base string) string { return filepath.Join(c.Dir, base) }
-
-// begin notes the target's positions. A peer that is unchecked since an earlier start keeps the positions of that
-// start, because the writes since then hide what was lost before.
-func (c *Checker) begin(earlier []start, ticks []tick) {
-	c.mu.Lock()
-	c.starts = earlier
-	c.mu.Unlock()
-	if len(c.disks.Map().Targets()) > 1 {
-		c.current, c.known = start{Positions: c.disks.positions(), Ticks: ticks, Incarnation: uint32(c.disks.Epoch())}, append(c.uncheckedPeers(), c.disks.Self)
-		c.addPeers()
-	}
-}
-
-// addPeers adds the targets that are new in the map. A restored node does not know those that joined after the snapshot.
-func (c *Checker) addPeers() {
-	now := c.current
-	for _, n := range c.disks.Map().Targets() {
-		if c.known != nil && !slices.Contains(c.known, n.ID) {
-			now.Peers, c.known = append(now.Peers, n.ID), append(c.known, n.ID)
-		}
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if len(now.Peers) > 0 {
-		c.starts = append(c.starts, now)
-	}
-}
-
-// checkReachable also waits for the peers that have yet to check against this target. It could otherwise backfill from
-// a restored peer, and drop the only copies of the writes that the peer has lost. It adds to the disks that have
-// gone back, or reports that any of them may have.
-func (c *Checker) checkReachable(ctx context.Context, some []ais.MountpathID) (lost bool, _ []ais.MountpathID) {
-	peers := c.uncheckedPeers()
-	for end := time.Now().Add(patience); len(peers) > 0 && time.Now().Before(end); {
-		results := c.ask(ctx, peers)
-		if slices.ContainsFunc(results, func(r result) bool { return r.lost }) {
-			return true, nil
-		}
-		peers = nil
-		for _, r := range results {
-			some = append(some, r.rewound...)
-			if r.behind {
-				peers = append(peers, r.peer)
-			}
-		}
-		if len(peers) > 0 && !flow.Pause(ctx, retrySoon, nil) {
-			break
-		}
-	}
-	slices.Sort(some)
-	return false, slices.Compact(some)
-}
-
-// Run checks against the peers that Check could not reach, and keeps the ledger, until ctx ends. It calls serve once,
-// when the target may answer requests. If a peer proves a loss, it returns an Error.
-func (c *Checker) Run(ctx context.Context, serve func()) error {
-	ctx, cancel := context.WithCancel(ctx)
-	var saving sync.WaitGroup
-	defer saving.Wait()
-	defer cancel()
-	saving.Go(func() { c.keepLedger(ctx) })
-	saving.Go(func() { c.ticker.run(ctx) })
-	c.recordDoubts(ctx) // at once: the target runs, and a silent peer delays the next round
-	var leased time.Time
-	for {
-		if leased.IsZero() && c.Lease() == nil {
-			leased = time.Now()
-			c.addPeers()
-			c.current, c.known = start{}, nil
-		}
-		peers := c.uncheckedPeers()
-		results := c.ask(ctx, peers)
-		if slices.ContainsFunc(results, func(r result) bool { return r.lost || len(r.rewound) > 0 }) {
-			c.ledger.Store(nil)
-			return Error{DisksOnly: true}
-		}
-		c.recordDoubts(ctx)
-		left := len(c.uncheckedPeers())
-		if left != len(peers) {
-			c.saveUnchecked()
-		}
-		if !c.Serving() && ctx.Err() == nil && !slices.ContainsFunc(results, func(r result) bool { return r.holdsStart(c.disks.Map(), leased) }) {
-			c.servingSince = c.disks.Map().Version()
-			serve()
-			c.serving.Store(true)
-		}
-		wait := retrySoon
-		if c.Serving() && (left > 0 || !leased.IsZero()) {
-			wait = retryLate
-		}
-		if left+len(c.doubts) == 0 && !leased.IsZero() {
-			<-ctx.Done()
-		}
-		if !flow.Pause(ctx, wait, c.called) {
-			return nil
-		}
-	}
-}
-
-// result is the outcome of one attempt to check against a peer.
-type result struct {
-	peer      ais.NodeID
-	reachable bool
-	done      bool
-	lost      bool
-	rewound   []ais.MountpathID
-	behind    bool // the peer has yet to check against this target
-}
-
-// holdsStart reports whether the target must not serve yet. leased is when it first had a lease, before this attempt.
-// Without a lease it serves no client anyway, and the peers may be starting too.
-func (r result) holdsStart(m *cmap.Map, leased time.Time) bool {
-	if n, ok := m.Node(r.peer); r.done || !ok || n.State != cmap.Alive && !r.reachable {
+// WentBack reports whether a mountpath that returns to the running target has an older tick than when it left.
+func (c *Checker) WentBack(p Mountpath) bool {
+	returned, _ := readTicks(p)
+	if checkTicks(returned, c.ticks.own()).empty() {
 		return false
 	}
-	return leased.IsZero() || r.reachable && time.Since(leased) < patience
-}
-
-func (c *Checker) ask(ctx context.Context, peers []ais.NodeID) []result {
-	results := make([]result, len(peers))
-	flow.All(flow.Unlimited, peers, func(i int, id ais.NodeID) {
-		if results[i] = c.askPeer(ctx, id); results[i].done {
-			c.finish(id)
-		}
-	})
-	return results
-}
-
-func (c *Checker) askPeer(ctx context.Context, id ais.NodeID) result {
-	if _, ok := c.disks.Map().Node(id); !ok {
-		return result{peer: id, done: true}
-	}
-	s, err := call(ctx, statusCall, c.Network, id, rpc.None{}, statusTimeout)
-	if err != nil {
-		return result{peer: id, done: ais.IsKind(err, ais.NotFound)} // an older release has no such route
-	}
-	r := result{peer: id, reachable: true, behind: s.Unchecked}
-	since, unchecked := c.startFor(id)
-	if r.done = !unchecked; r.done || s.Opening {
-		return r
-	}
-	earlier := slices.DeleteFunc(s.Ticks, func(t tick) bool { return uint32(t.Epoch) >= since.Incarnation })
-	r.rewound = rewound(since.Ticks, earlier)
-	if r.lost, err = (comparison{c, id, since.Positions}).run(ctx); err != nil {
-		c.Log.Debug("cannot check the disks against a peer yet", "peer", id, "err", err)
-	}
-	r.done = err == nil && !r.lost
-	return r
-}
-
-func (c *Checker) uncheckedPeers() (all []ais.NodeID) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, s := range c.starts {
-		all = append(all, s.Peers...)
-	}
-	return all
-}
-
-func (c *Checker) startFor(id ais.NodeID) (_ start, unchecked bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, s := range c.starts {
-		if slices.Contains(s.Peers, id) {
-			return s, true
-		}
-	}
-	return start{}, false
-}
-
-func (c *Checker) finish(id ais.NodeID) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	var left []start
-	for _, s := range c.starts {
-		if s.Peers = slices.DeleteFunc(slices.Clone(s.Peers), func(p ais.NodeID) bool { return p == id }); len(s.Peers) > 0 {
-			left = append(left, s)
-		}
-	}
-	c.starts = left
-}
-
-func (c *Checker) saveUnchecked() {
-	c.mu.Lock()
-	f := uncheckedFile{c.starts}
-	c.mu.Unlock()
-	var err error
-	if len(f.Starts) > 0 {
-		err = writeFile(c.FS, c.path(uncheckedBase), &f)
-	} else {
-		err = c.FS.Remove(c.path(uncheckedBase))
-	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		c.Log.Warn("cannot save the list of peers that were unreachable at the start", "err", err)
-	}
-}
-
-// keepLedger updates and saves the ledger, for the last time when ctx ends.
-func (c *Checker) keepLedger(ctx context.Context) {
-	l, failing := c.ledger.Load(), false
-	for wait, running := saveMin, true; running && l != nil; {
-		running = flow.Pause(ctx, wait, nil)
-		began := time.Now()
-		var f *ledgerFile
-		_ = l.with(context.WithoutCancel(ctx), true, func() { // fails only if its context ends
-			l.unsaved = l.unsaved || failing
-			f = l.changes()
-		})
-		if wait = min(max(saveShare*time.Since(began), saveMin), saveMax); f == nil {
-			continue
-		}
-		err := writeFile(c.FS, c.path(ledgerBase), f)
-		if err != nil && !failing {
-			c.Log.Warn("cannot save which writes the peers have confirmed", "err", err)
-		}
-		failing = err != nil
-	}
+	c.Log.Warn("the disks may lack acknowledged writes: a mountpath has returned in an earlier state", "mountpath", p.Dir)
+	return true
 }

@@ -32,7 +32,7 @@ func TestLostWriteIsNoticedAfterASettledMap(t *testing.T) {
 	runRig(t, func(r *rig) {
 		r.loseWrite()
 		r.newSettledMap()
-		r.a.start()
+		r.boot()
 		r.wantNoticed(r.a)
 	})
 }
@@ -298,7 +298,7 @@ func TestTargetDoesNotWaitForever(t *testing.T) {
 				if r.a.start(); peer == "opening" {
 					r.pass(patience + retryLate)
 				}
-				if _, unchecked := r.a.checker.startFor(r.b.id); !r.a.serving || unchecked == r.b.released {
+				if _, unchecked := r.a.checker.backlog.startFor(r.b.id); !r.a.serving || unchecked == r.b.released {
 					t.Errorf("serving: %v, will check later: %v", r.a.serving, unchecked)
 				}
 			})

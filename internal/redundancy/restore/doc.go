@@ -1,34 +1,48 @@
 // Package restore detects that a node or one of its disks has gone back in time.
 //
-// A disk that was restored from a snapshot, or that lost its last synced records, still has its in-sync marks. Only
-// other nodes can tell that it lacks acknowledged writes. There are four checks:
+// A disk that was restored from a snapshot, or that lost its last synced records, still claims to be in sync, and
+// nothing on it shows the loss. All checks follow from one idea:
 //
-//   - The control state (recall.go). Before a node sends any other message, it asks its peers for its incarnation.
-//   - The objects (checker.go). Before a target serves, it compares its disks with what each peer saw it confirm.
-//   - The last writes (tails.go). A peer that is not in sync cannot tell which of its records were acknowledged. If the
-//     target lacks one, it stops claiming that record's map in that slot, and so do the nodes that may have backfilled
-//     from it (doubts.go). This also happens after an ordinary crash. Until the map settles, the last records that a
-//     backfill has copied are compared with their originals in the same way (copies.go).
-//   - The ticks (ticks.go). While a disk is written, a number on it rises, which the node, its other disks and a few peers
-//     remember. A disk that starts with a lower one has gone back, also if no peer had its writes.
+//	Durable state has a position that only rises. Once a position is durable, it is remembered somewhere else.
+//	State that starts below a remembered position has gone back.
 //
-// The second check has two steps, so that an ordinary start reads few records:
+// A crash loses nothing durable, so it never looks like a restore. Positions are remembered in the background, so no
+// write waits for that. Three things can go back separately:
 //
-//	starting target                                 peer
-//	position in each slot  ◄── confirmations ────── ledger ◄── commit watermarks of its stores
-//	  │ behind, and the digests differ
-//	  ▼
-//	its records of the slot ◄── records ─────────── its stores
+//	state    position                remembered by                            rules              driver
+//	node     incarnation, log index  the peers' control state                 controlrules.go    recall.go
+//	disk     tick                    the node, its other disks, a few peers   tickrules.go       ticker.go, checker.go
+//	slot     newest version stamp    the peers' ledgers, once it is committed confirmedrules.go  confirmed.go
+//	                                 the peers' own records, until then       lastrules.go       last.go
 //
-// A confirmation only selects slots. The proof is always a record: one that the target claims to hold and lacks, or one
-// that it still holds after its tombstone was purged. The rules are the pure functions of rules.go.
+// A tick cannot replace the slots' positions: it trails the writes by up to tickEvery, and a disk can lose the end of
+// one volume and keep its tick. Those cannot replace the tick either, because they need a peer that had the writes.
+// docs/internals/redundancy.md lists each check with the loss that only it sees. That includes two whose rules are
+// in other packages, Claims.Rewound and statecopy.CheckNewer.
 //
-// The package does not repair anything. The node records a finding with Disks.Outdate or Disks.Doubt.
+// The package repairs nothing. A proven loss is a finding, and the node withdraws all claims of the disk with
+// Claims.Outdate. A missing record that may never have been acknowledged is a Doubt, which costs one slot its claim to
+// one map. The backfill does the rest.
+//
+// # A start
+//
+//	Check: note the positions ─► backlog ─► visit each peer ─► record a finding
+//	Run:                         backlog ─► visit the rest ──► record doubts, serve, or stop with an Error
+//
+//	one visit                           the peer
+//	ticks at the start       ◄─ status ── tickBook
+//	positions at the start   ◄─ summary ─ ledger ◄─ commit watermarks of its stores
+//	  behind: its records    ◄─ records ─ its stores
+//	its records              ◄─ last ──── its stores
+//
+// The files named *rules.go, claim.go and history.go are pure. peer.go has the calls, and responder.go answers them.
+// released.go has what only peers of earlier releases need.
 //
 // # Files
 //
 // The node's directory has four files. The first three are a CRC-32C (4 bytes, little-endian) and a MessagePack value,
-// and so is the file "tick" of each mountpath. If one of those is damaged, a restore may go unnoticed, but none is reported wrongly.
+// and so is the file "tick" of each mountpath. If one of those is damaged, a restore may go unnoticed, but none is
+// reported wrongly.
 //
 //	confirmed   for each peer, slot and copy count: the newest committed record that the peer has stored
 //	unchecked   the peers that were unreachable at a start, with this target's positions at that start

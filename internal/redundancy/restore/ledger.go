@@ -2,37 +2,37 @@ package restore
 
 import (
 	"context"
-	"encoding/binary"
-	"hash/crc32"
 	"maps"
 	"slices"
-
-	"github.com/tinylib/msgp/msgp"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/replica"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/volume"
 )
 
 const (
-	samplesMax  = 4  // samples that wait for the ledger; a further one is dropped
-	recalledMax = 64 // records that release dac1c66 gets: enough to cover all of its disks
+	samplesMax = 4 // samples that wait for the ledger; a further one is dropped
+
+	// The ledger is updated as often as 1/saveShare of one core allows, but well before a tombstone can be purged.
+	saveShare = 400
+	saveMin   = time.Second
+	saveMax   = 30 * time.Second
 )
 
-// ledger holds the newest confirmation of each peer for each slot. It is derived from the stores, and keeps three
-// things that they forget: the last watermarks before a crash, the stamps of purged tombstones, and which records were
-// committed before a peer left the replica set.
+// ledger remembers the position of each peer in each slot. It is derived from the stores, and keeps three things that
+// they forget: the last watermarks before a crash, the stamps of purged tombstones, and which records were committed
+// before a peer left the replica set.
 type ledger struct {
 	disks   *Disks
 	waiting chan sample
 
-	turn    chan struct{} // guards the fields below; its holder reads the disks
+	turn    chan struct{} // the lock of the fields below; its holder reads the disks, so a waiter must be able to give up
 	peers   map[ais.NodeID]map[slotKey]confirmation
 	seen    map[slotKey]ais.Stamp // the highest watermark that was added
-	settled ais.MapVersion
-	cut     ais.MapVersion
+	settled ais.MapVersion        // of the last sample's map
+	cut     ais.MapVersion        // likewise
 	unsaved bool
 }
 
@@ -42,12 +42,82 @@ type sample struct {
 	held  map[Store][]volume.HeldSlot
 }
 
-func newLedger(d *Disks) *ledger {
-	return &ledger{disks: d, waiting: make(chan sample, samplesMax), turn: make(chan struct{}, 1),
-		peers: map[ais.NodeID]map[slotKey]confirmation{}, seen: map[slotKey]ais.Stamp{}}
+func newLedger(d *Disks, saved ledgerFile) *ledger {
+	l := &ledger{
+		disks:   d,
+		waiting: make(chan sample, samplesMax),
+		turn:    make(chan struct{}, 1),
+		peers:   map[ais.NodeID]map[slotKey]confirmation{},
+		seen:    map[slotKey]ais.Stamp{},
+	}
+	for _, p := range saved.Peers {
+		for _, confirmed := range p.Slots {
+			l.note(p.Node, confirmed)
+		}
+	}
+	l.unsaved = false
+	return l
 }
 
-// sample reads only memory.
+func (l *ledger) lock(ctx context.Context) error {
+	select {
+	case l.turn <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return ais.Errorf(ais.Unavailable, "read confirmations: %w", ctx.Err())
+	}
+}
+
+func (l *ledger) unlock() { <-l.turn }
+
+// run updates and saves the ledger, for the last time when ctx ends.
+func (l *ledger) run(ctx context.Context, file *stateFile) {
+	wait := saveMin
+	for running := true; running; {
+		running = flow.Pause(ctx, wait, nil)
+		began := time.Now()
+		content := l.changes(file.failing)
+		wait = min(max(saveShare*time.Since(began), saveMin), saveMax)
+		if content != nil {
+			file.save(content)
+		}
+	}
+}
+
+// changes updates the ledger and returns its file. Unless always is set, it returns nil if nothing is new.
+func (l *ledger) changes(always bool) *ledgerFile {
+	l.turn <- struct{}{}
+	defer l.unlock()
+	l.update()
+	if !l.unsaved && !always {
+		return nil
+	}
+	l.unsaved = false
+	content := &ledgerFile{}
+	for id, slots := range l.peers {
+		all := slices.AppendSeq(make([]confirmation, 0, len(slots)), maps.Values(slots))
+		content.Peers = append(content.Peers, peerConfirmations{id, all})
+	}
+	return content
+}
+
+// beforeMap takes a sample if the next map removes a peer from its replica sets. It needs no lock.
+func (l *ledger) beforeMap(next *cmap.Map) {
+	leaves := func(n *cmap.Node) bool {
+		then, ok := next.Node(n.ID)
+		return ok && n.ID != l.disks.Self && n.State == cmap.Alive && then.State != cmap.Alive
+	}
+	m := l.disks.Map()
+	if m == next || !slices.ContainsFunc(m.Targets(), leaves) {
+		return
+	}
+	select {
+	case l.waiting <- l.sample():
+	default:
+	}
+}
+
+// sample reads only memory, and needs no lock.
 func (l *ledger) sample() sample {
 	l.disks.Flush()
 	s := sample{held: map[Store][]volume.HeldSlot{}}
@@ -58,37 +128,13 @@ func (l *ledger) sample() sample {
 	return s
 }
 
-// beforeMap takes a sample if the next map removes a target from its replica sets.
-func (l *ledger) beforeMap(next *cmap.Map) {
-	leaves := func(n *cmap.Node) bool {
-		then, ok := next.Node(n.ID)
-		return n.ID != l.disks.Self && n.State == cmap.Alive && ok && then.State != cmap.Alive
+// update adds the waiting samples and a new one. It and the methods below need the lock.
+func (l *ledger) update() {
+	now := l.sample()
+	for len(l.waiting) > 0 {
+		l.add(<-l.waiting)
 	}
-	if m := l.disks.Map(); m != next && slices.ContainsFunc(m.Targets(), leaves) {
-		select {
-		case l.waiting <- l.sample():
-		default:
-		}
-	}
-}
-
-// with calls f under the ledger's lock, after an update from the stores if fresh is set.
-func (l *ledger) with(ctx context.Context, fresh bool, f func()) error {
-	select {
-	case l.turn <- struct{}{}:
-		defer func() { <-l.turn }()
-	case <-ctx.Done():
-		return ais.Errorf(ais.Unavailable, "read confirmations: %w", ctx.Err())
-	}
-	if fresh {
-		now := l.sample()
-		for len(l.waiting) > 0 {
-			l.add(<-l.waiting)
-		}
-		l.add(now)
-	}
-	f()
-	return nil
+	l.add(now)
 }
 
 func (l *ledger) add(s sample) {
@@ -104,33 +150,40 @@ func (l *ledger) add(s sample) {
 		return
 	}
 	for st, held := range s.held {
-		for _, h := range held {
-			k := slotKey{h.Slot, h.Copies}
-			if h.Copies < 2 || !l.seen[k].Less(h.Digest.Stable) {
-				continue
-			}
-			newest, err := st.Newest(k.Slot, k.Copies)
-			if err != nil {
-				break // the store has stopped
-			}
-			l.seen[k] = h.Digest.Stable
-			c, nodes := historyOf(s.under, k).confirm(k, newest, h.Digest.Stable, s.under.Version())
-			for _, id := range nodes {
-				l.note(id, c)
-			}
+		l.addStore(s.under, st, held)
+	}
+}
+
+func (l *ledger) addStore(under *cmap.Map, st Store, held []volume.HeldSlot) {
+	for _, slot := range held {
+		k := slotKey{slot.Slot, slot.Copies}
+		watermark := slot.Digest.Stable
+		if k.Copies < 2 || !l.seen[k].Less(watermark) {
+			continue
+		}
+		newest, err := st.Newest(k.Slot, k.Copies)
+		if err != nil {
+			return // the store has stopped
+		}
+		l.seen[k] = watermark
+		c := confirm(k, newest, watermark, under.Version())
+		for _, id := range historyOf(under, k).confirmers(c) {
+			l.note(id, c)
 		}
 	}
 }
 
 // note keeps the newer confirmation, so that a tombstone counts after it is purged.
 func (l *ledger) note(id ais.NodeID, c confirmation) {
-	if id == l.disks.Self || !l.peers[id][c.Key].Stamp.Less(c.Stamp) {
+	newer := l.peers[id][c.Key].Stamp.Less(c.Stamp)
+	if id == l.disks.Self || !newer {
 		return
 	}
 	if l.peers[id] == nil {
 		l.peers[id] = map[slotKey]confirmation{}
 	}
-	l.peers[id][c.Key], l.unsaved = c, true
+	l.peers[id][c.Key] = c
+	l.unsaved = true
 }
 
 // prune removes the confirmations of the slots that a settled map has taken from this target or from the peer.
@@ -138,57 +191,11 @@ func (l *ledger) prune(m *cmap.Map) {
 	for id, slots := range l.peers {
 		maps.DeleteFunc(slots, func(k slotKey, c confirmation) bool {
 			set := m.SettledGroup(k.Slot, int(k.Copies))
-			return c.Map <= m.Settled() && (!slices.Contains(set, id) || !slices.Contains(set, l.disks.Self))
+			shared := slices.Contains(set, id) && slices.Contains(set, l.disks.Self)
+			return !shared && c.Map <= m.Settled()
 		})
 		if len(slots) == 0 {
 			delete(l.peers, id)
 		}
 	}
-}
-
-// newest returns a peer's latest confirmations that name a record.
-func (l *ledger) newest(id ais.NodeID) (all []replica.SlotStamp) {
-	for _, c := range l.peers[id] {
-		if c.Exact {
-			all = append(all, replica.SlotStamp{Slot: c.Key.Slot, Copies: c.Key.Copies, Stamp: c.Stamp})
-		}
-	}
-	slices.SortFunc(all, func(a, b replica.SlotStamp) int { return b.Stamp.Compare(a.Stamp) })
-	return all[:min(len(all), recalledMax)]
-}
-
-// changes returns the ledger's file, or nil if nothing was added since the last call.
-func (l *ledger) changes() *ledgerFile {
-	if !l.unsaved {
-		return nil
-	}
-	l.unsaved = false
-	f := &ledgerFile{}
-	for id, slots := range l.peers {
-		f.Peers = append(f.Peers, peerConfirmations{id, slices.AppendSeq(make([]confirmation, 0, len(slots)), maps.Values(slots))})
-	}
-	return f
-}
-
-func checksum(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)) }
-
-func writeFile(fs disk.FS, name string, value msgp.Marshaler) error {
-	b, err := value.MarshalMsg(make([]byte, 4))
-	if err != nil {
-		return err
-	}
-	binary.LittleEndian.PutUint32(b, checksum(b[4:]))
-	return fs.WriteFileSync(name, b)
-}
-
-func readFile(fs disk.FS, name string, value msgp.Unmarshaler) error {
-	b, err := fs.ReadFile(name)
-	if err != nil {
-		return err
-	}
-	if len(b) < 4 || binary.LittleEndian.Uint32(b) != checksum(b[4:]) {
-		return ais.Errorf(ais.Corrupt, "%s does not match its checksum", name)
-	}
-	_, err = value.UnmarshalMsg(b[4:])
-	return err
 }

@@ -12,7 +12,7 @@ import "github.com/ais/ais"
 // status is the reply to statusCall.
 type status struct {
 	Opening   bool   `msg:"opening"`   // the target cannot answer the other calls yet
-	Unchecked bool   `msg:"unchecked"` // it has yet to compare its own disks with the caller
+	Unchecked bool   `msg:"unchecked"` // it has yet to compare its own disks with the caller, or to record its doubts
 	Ticks     []tick `msg:"ticks"`     // the newest that the caller has sent
 }
 
@@ -22,7 +22,7 @@ type tickList struct {
 	Ticks []tick `msg:"ticks"`
 }
 
-// summaryRequest asks for the caller's confirmations in summarySlots slots.
+// summaryRequest asks for the caller's confirmations in requestSlots slots.
 type summaryRequest struct {
 	From ais.Slot `msg:"from"`
 }

@@ -27,6 +27,7 @@ type rig struct {
 	m       *cmap.Map
 	counter uint64
 	leased  bool
+	voters  []ais.SeatID
 	dropped bool // the bucket is deleted
 }
 
@@ -49,10 +50,12 @@ type machine struct {
 	stale       *cmap.Map // if set, the node has this map until it catches up
 	stuck       bool      // it cannot catch up
 	unmarked    bool      // it knows that it has lost records
+	backfilled  bool      // it also claims the replica sets that it was not in
 	incomplete  bool
 	unreachable bool
-	released    bool // it has no Checker routes
-	listed      int  // records read from its log
+	released    bool                     // it has no Checker routes
+	before      func(route string) error // if set, it precedes each answer
+	listed      int                      // records read from its log
 
 	checker *Checker
 	stop    func()
@@ -181,6 +184,11 @@ func (n *machine) Call(ctx context.Context, to ais.NodeID, route string, request
 	if checker == nil || cut {
 		return nil, ais.Errorf(ais.Unavailable, "connection refused")
 	}
+	if peer.before != nil {
+		if err := peer.before(route); err != nil {
+			return nil, err
+		}
+	}
 	for _, r := range checker.Routes() {
 		if r.Path == route && !released {
 			return r.Serve(ctx, rpc.Peer{Node: n.id}, request)
@@ -189,7 +197,7 @@ func (n *machine) Call(ctx context.Context, to ais.NodeID, route string, request
 	return nil, ais.Errorf(ais.NotFound, "no route")
 }
 
-func (n *machine) clusterMap() (m *cmap.Map) {
+func (n *machine) Map() (m *cmap.Map) {
 	n.r.locked(func() {
 		if m = n.r.m; n.stale != nil {
 			m = n.stale
@@ -199,33 +207,47 @@ func (n *machine) clusterMap() (m *cmap.Map) {
 }
 
 func (n *machine) disks() *Disks {
-	n.epoch++
-	epoch := n.epoch
-	return &Disks{Self: n.id, Slots: []ais.Slot{0}, Map: n.clusterMap, Flush: func() {},
-		Counts:     func() []int { return []int{2} },
-		Mountpaths: func() []Mountpath { return append([]Mountpath{{ID: 1, FS: n.data, Dir: "/", Store: n}}, n.further...) },
-		Epoch:      func() ais.Epoch { return epoch },
-		Lead:       func(*cmap.Map, ais.Slot, int) (Store, error) { return n, nil },
-		Doubt:      func(_ context.Context, doubts []Doubt) error { n.doubts = append(n.doubts, doubts...); return nil },
-		Rewound:    func() []ais.MountpathID { return nil },
-		Kept:       func(ais.BucketID, ais.MapVersion) bool { return !n.r.dropped },
-		Rewritten:  func(int, ais.MapVersion) bool { return false },
-		Intact:     func() bool { return !n.unmarked },
-		Word: func(slot ais.Slot, copies int) (w replica.Word) {
-			for _, set := range n.clusterMap().Groups(slot, copies) {
-				w.Groups = append(w.Groups, !n.unmarked && slices.Contains(set.Nodes, n.id))
-			}
-			w.Whole = !slices.Contains(w.Groups, false)
-			return w
-		}}
+	return &Disks{Self: n.id, Slots: []ais.Slot{0}, Placement: n, Storage: n, Claims: n}
+}
+
+func (n *machine) Counts() []int                          { return []int{2} }
+func (n *machine) Kept(ais.BucketID, ais.MapVersion) bool { return !n.r.dropped }
+func (n *machine) Rewritten(int, ais.MapVersion) bool     { return false }
+func (n *machine) Epoch() ais.Epoch                       { return n.epoch }
+func (n *machine) Lead(ais.Slot, int) (Store, error)      { return n, nil }
+func (n *machine) Flush()                                 {}
+func (n *machine) Intact() bool                           { return !n.unmarked }
+func (n *machine) Rewound() []ais.MountpathID             { return nil }
+
+func (n *machine) Mountpaths() []Mountpath {
+	return append([]Mountpath{{ID: 1, FS: n.data, Dir: "/", Store: n}}, n.further...)
+}
+
+func (n *machine) Word(slot ais.Slot, copies int) (w replica.Word) {
+	for _, set := range n.Map().Groups(slot, copies) {
+		w.Groups = append(w.Groups, !n.unmarked && (n.backfilled || slices.Contains(set.Nodes, n.id)))
+	}
+	w.Whole = !slices.Contains(w.Groups, false)
+	return w
+}
+
+func (n *machine) Outdate(_ context.Context, _ ais.MapVersion, only ...ais.MountpathID) error {
+	n.noticed = true
+	n.only = only
+	return nil
+}
+
+func (n *machine) Doubt(_ context.Context, doubts []Doubt) error {
+	n.doubts = append(n.doubts, doubts...)
+	return nil
 }
 
 // open starts the process, which has yet to open its stores.
 func (n *machine) open() {
 	c := NewChecker(Config{FS: n.files, Dir: "/", Network: n, Log: slog.New(slog.DiscardHandler),
-		Index: func() ais.ControlIndex { return ais.ControlIndex(n.clusterMap().Version()) },
+		Index: func() ais.ControlIndex { return ais.ControlIndex(n.Map().Version()) },
 		Reach: func(ctx context.Context, index ais.ControlIndex) error {
-			if ais.ControlIndex(n.clusterMap().Version()) >= index {
+			if ais.ControlIndex(n.Map().Version()) >= index {
 				return nil
 			}
 			if n.stuck {
@@ -252,9 +274,9 @@ func (n *machine) start() {
 		n.open()
 	}
 	ctx, cancel := context.WithCancel(n.r.t.Context())
-	if err := n.checker.Check(ctx, n.disks(), false, func(_ context.Context, only []ais.MountpathID) error {
-		n.noticed, n.only = true, only
-		return nil
+	n.epoch++
+	if err := n.checker.Check(ctx, n.disks(), false, func(ctx context.Context, only []ais.MountpathID) error {
+		return n.Outdate(ctx, 0, only...)
 	}); err != nil {
 		n.r.t.Fatal(err)
 	}

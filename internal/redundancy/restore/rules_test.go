@@ -44,12 +44,12 @@ func TestCovers(t *testing.T) {
 func TestMustHold(t *testing.T) {
 	at, confirmed := position{Watermark: stampAt(10, 2)}, confirmation{Stamp: stampAt(10, 4), Map: 10}
 	for counter, want := range []bool{false, false, false, true, true, false} {
-		if got := claimOf(true).mustHold(record{Stamp: stampAt(10, uint64(counter))}, at, confirmed); got != want {
+		if got := claimOf(true).mustHold(record{Stamp: stampAt(10, uint64(counter))}, gap{at, confirmed}); got != want {
 			t.Errorf("record %d: got %v, want %v", counter, got, want)
 		}
 	}
 	away := claimOf(false)
-	if away.trimmed = true; away.mustHold(record{Stamp: stampAt(10, 3)}, at, confirmed) {
+	if away.trimmed = true; away.mustHold(record{Stamp: stampAt(10, 3)}, gap{at, confirmed}) {
 		t.Error("a replica must hold a record that it does not claim")
 	}
 }
@@ -99,7 +99,7 @@ func TestMissedDelete(t *testing.T) {
 		"a tombstone":                  {func(f *facts) { f.mine.Deleted = true }, false},
 	} {
 		f := facts{claimOf(true), record{Stamp: stampAt(1, 2)}, position{Watermark: stampAt(1, 2), Frontier: stampAt(1, 2)}, confirmation{Stamp: stampAt(1, 3)}, stampAt(1, 3)}
-		if x.edit(&f); f.missedDelete(f.mine, f.at, f.confirmed, f.peer) != x.want {
+		if x.edit(&f); f.missedDelete(f.mine, gap{f.at, f.confirmed}, f.peer) != x.want {
 			t.Errorf("%s: got %v", name, !x.want)
 		}
 	}

@@ -102,7 +102,7 @@ func TestARestoredMachineIsNoticedByAPeerWithoutItsWrites(t *testing.T) {
 		r.next.crash()
 		r.next.start()
 		r.cutOff(true, r.b)
-		r.a.start()
+		r.boot()
 		r.wantNoticed(r.a)
 	})
 }
@@ -120,6 +120,37 @@ func TestAPeerThatReturnsLateStillKnowsTheOldTick(t *testing.T) {
 		r.cutOff(false, r.b)
 		r.pass(2 * retryLate)
 		r.wantNoticed(r.a)
+	})
+}
+
+// The rig does not save the Error, like a node that loses power while it stops.
+func TestALateFindingSurvivesACrash(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.loseUnsharedWrite(true)
+		r.cutOff(true, r.b, r.next)
+		r.a.start()
+		r.cutOff(false, r.b, r.next)
+		r.pass(2 * retryLate)
+		r.wantNoticed(r.a)
+		r.a.crash()
+		r.a.noticed = false
+		r.a.start()
+		r.wantNoticed(r.a)
+	})
+}
+
+// The incarnation is stored on the disks, and no peer says that it was used.
+func TestACrashAfterARepeatedIncarnationIsNoRestore(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.cutOff(true, r.b, r.next)
+		r.loseUnsharedWrite(false)
+		r.a.epoch--
+		r.a.start()
+		r.wantNoticed(r.a)
+		r.a.crash()
+		r.a.noticed = false
+		r.a.start()
+		r.wantNoticed()
 	})
 }
 

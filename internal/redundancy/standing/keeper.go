@@ -3,7 +3,6 @@ package standing
 import (
 	"context"
 	"log/slog"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -16,7 +15,6 @@ import (
 	"github.com/ais/ais/internal/cluster/nodestate"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/restore"
-	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target"
 	"github.com/ais/ais/transport"
@@ -35,7 +33,7 @@ type Keeper struct {
 	opened    atomic.Pointer[target.Target]
 	sets      *coded.Sets              // set before opened
 	tended    atomic.Pointer[cmap.Map] // of which sets has heard; one that has settled is another
-	confirmed []replica.SlotStamp      // what peers of release dac1c66 know this target to have stored
+	confirmed []replica.SlotStamp      // what peers of release 0.2.0 know this target to have stored
 }
 
 // Attach supplies the target once its stores are open.
@@ -113,7 +111,8 @@ func (k *Keeper) FollowBuckets(ctx context.Context) error {
 // AwaitServing waits for the first lease, and until the target serves its slots, for a while: a node without a lease
 // runs, and refuses what needs it.
 func (k *Keeper) AwaitServing(ctx context.Context, longest time.Duration) error {
-	t, end := k.opened.Load(), time.Now().Add(longest)
+	t := k.opened.Load()
+	end := time.Now().Add(longest)
 	for (k.State.Lease() != nil || t != nil && (!k.Restores.Serving() || !t.AllReady())) && time.Now().Before(end) {
 		if err := flow.Sleep(ctx, 2*time.Millisecond); err != nil {
 			return err
@@ -136,33 +135,36 @@ func (k *Keeper) FollowIncarnation(ctx context.Context) error {
 
 // CheckRestore compares the disks with the peers before the target runs, and marks their data as outdated if they
 // were restored. It calls outdating before it does that.
-func (k *Keeper) CheckRestore(ctx context.Context, outdating func(context.Context) error) (err error) {
+func (k *Keeper) CheckRestore(ctx context.Context, outdating func(context.Context) error) error {
 	if t := k.opened.Load(); t != nil {
 		disks := t.RestoreDisks()
-		disks.Intact = func() bool {
-			a := k.Dir.Disks.Arrangement()
-			return len(a.Missed)+len(a.Forgotten) == 0 && !slices.ContainsFunc(a.Paths, func(p *mountpath.Path) bool { return p.State().Readable() && p.Err() != nil })
+		restored := k.Dir.Restored || disks.LostConfirmed(k.confirmed)
+		record := func(ctx context.Context, only []ais.MountpathID) error { return k.outdate(ctx, disks, only, outdating) }
+		if err := k.Restores.Check(ctx, disks, restored, record); err != nil {
+			return err
 		}
-		err = k.Restores.Check(ctx, disks, k.Dir.Restored || disks.LostConfirmed(k.confirmed), func(ctx context.Context, only []ais.MountpathID) error {
-			k.Log.Warn("the disks may lack acknowledged writes: comparing all slots with their other replicas", "only", only)
-			k.Replica.StandingChanged()
-			var m *cmap.Map
-			err := k.State.Await(ctx, func(v *control.View) bool {
-				m = v.Map()
-				me, ok := m.Node(k.State.Self())
-				return ok && me.Epoch == k.Dir.Epoch()
-			})
-			if err == nil {
-				err = outdating(ctx)
-			}
-			if err != nil {
-				return err
-			}
-			return disks.Outdate(ctx, m.Version()-1, only...) // this incarnation began under a map of its own
-		})
 	}
-	if err != nil || !k.Dir.Restored {
-		return err
+	if !k.Dir.Restored {
+		return nil
 	}
 	return restore.Forget(k.Dir.Machine.FS, k.Dir.Path)
+}
+
+// outdate withdraws what some disks, or all, claim of the maps before this incarnation.
+func (k *Keeper) outdate(ctx context.Context, claims restore.Claims, only []ais.MountpathID, outdating func(context.Context) error) error {
+	k.Log.Warn("the disks may lack acknowledged writes: comparing all slots with their other replicas", "only", only)
+	k.Replica.StandingChanged()
+	var m *cmap.Map
+	err := k.State.Await(ctx, func(v *control.View) bool {
+		m = v.Map()
+		me, ok := m.Node(k.State.Self())
+		return ok && me.Epoch == k.Dir.Epoch()
+	})
+	if err != nil {
+		return err
+	}
+	if err := outdating(ctx); err != nil {
+		return err
+	}
+	return claims.Outdate(ctx, m.Version()-1, only...) // this incarnation began under a map of its own
 }

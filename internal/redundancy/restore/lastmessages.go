@@ -10,26 +10,32 @@ import (
 //msgp:replace ais.MapVersion with:uint64
 //msgp:replace ais.Slot with:uint16
 //msgp:replace replica.Moment with:uint64
-//msgp:tuple Doubt
+//msgp:tuple Doubt question
 
-// tailsRequest asks for the records after the caller's positions, in slots where the callee is not in sync.
-type tailsRequest struct {
+// lastRequest asks for the records that the caller may have lost of the replica sets that it claims.
+type lastRequest struct {
 	Map       ais.MapVersion `msg:"map"`
-	Positions []position     `msg:"positions"`
-	// Digests, one for each position, ask instead for the records of the replica sets that the caller was not in.
-	Digests [][2]uint64 `msg:"digests"`
+	Questions []question     `msg:"questions"`
 }
 
-type tailsReply struct {
+// question describes the caller's replica of a slot.
+type question struct {
+	At         position
+	Digest     [2]uint64 // of its records now; zero if unknown
+	Lagging    bool      // it has records above its watermark, and is not in sync
+	Backfilled bool      // it also claims a replica set that the callee was in without it
+}
+
+type lastReply struct {
 	Index    ais.ControlIndex `msg:"index"`
-	Answered int              `msg:"answered"` // the first positions, at least one
+	Answered int              `msg:"answered"` // the first questions, at least one
 	Tails    []tail           `msg:"tails"`
 }
 
 // tail has records of the replica sets that the callee is a witness of.
 type tail struct {
 	Key     slotKey  `msg:"key"`
-	InSync  bool     `msg:"in_sync"` // by a map that is older than the caller's
+	InSync  bool     `msg:"in_sync"` // by the callee's map, which may be older than the caller's
 	Records []record `msg:"records"`
 }
 

@@ -89,12 +89,10 @@ func TestDoubts(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			runRig(t, func(r *rig) {
+			runWithBothRoutes(t, func(r *rig) {
 				r.a.crash()
 				last := c.steps(r)
-				r.a.start()
-				r.locked(func() { r.b.unreachable = false })
-				r.pass(2 * retryLate)
+				r.boot()
 				var want []Doubt
 				if c.doubted {
 					want = []Doubt{{0, 2, momentOf(last.Modified)}}
@@ -142,4 +140,68 @@ func TestDoubtsDoNotWaitForASilentPeer(t *testing.T) {
 			}
 		})
 	}
+}
+
+// runWithBothRoutes runs a scenario with current peers, and with peers that have only the routes of release 0.3.0.
+func runWithBothRoutes(t *testing.T, steps func(*rig)) {
+	t.Run("last", func(t *testing.T) { runRig(t, steps) })
+	t.Run("tails", func(t *testing.T) {
+		runRig(t, func(r *rig) {
+			for _, n := range r.machines() {
+				n.before = func(route string) error {
+					if route == lastCall.Path {
+						return ais.Errorf(ais.NotFound, "no route")
+					}
+					return nil
+				}
+			}
+			steps(r)
+		})
+	})
+}
+
+func TestOnlyALostCopyOfABackfillIsDoubted(t *testing.T) {
+	for _, lost := range []bool{false, true} {
+		runWithBothRoutes(t, func(r *rig) {
+			r.newSettledMap() // the record is older than the history
+			r.b.crash()
+			r.setState(r.b, cmap.Down)
+			r.next.restore(content{items: r.a.now().items})
+			r.next.backfilled = true
+			r.store(r.stamp(volume.ItemEntry, "in flight"), r.a)
+			var want []Doubt
+			if lost {
+				r.next.restore(content{})
+				want = []Doubt{{0, 2, historyOf(r.m, slotKey{0, 2}).began(0)}}
+			}
+			r.next.start()
+			r.wantNoticed()
+			if !slices.Equal(r.next.doubts, want) {
+				r.t.Errorf("doubts %v, want %v", r.next.doubts, want)
+			}
+		})
+	}
+}
+
+func TestABackfillThatOnlyANewerMapShowsIsChecked(t *testing.T) {
+	runRig(t, func(r *rig) {
+		r.a.crash()
+		r.next.crash()
+		r.a.stale = r.m
+		r.setState(r.a, cmap.Down)
+		missed := r.stamp(volume.ItemEntry, "missed")
+		r.commit(missed, r.b, r.next)
+		r.setState(r.a, cmap.Alive)
+		r.a.backfilled = true
+		r.b.before = func(route string) error {
+			if route == lastCall.Path {
+				r.locked(func() { r.a.stale = nil })
+			}
+			return nil
+		}
+		r.a.start()
+		if want := []Doubt{{0, 2, momentOf(missed.Modified)}}; !slices.Equal(r.a.doubts, want) {
+			t.Errorf("doubts %v, want %v", r.a.doubts, want)
+		}
+	})
 }

@@ -165,6 +165,264 @@ func (z *doubtList) Msgsize() (s int) {
 }
 
 // MarshalMsg implements msgp.Marshaler
+func (z *lastReply) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// map header, size 3
+	// string "index"
+	o = append(o, 0x83, 0xa5, 0x69, 0x6e, 0x64, 0x65, 0x78)
+	o = msgp.AppendUint64(o, uint64(z.Index))
+	// string "answered"
+	o = append(o, 0xa8, 0x61, 0x6e, 0x73, 0x77, 0x65, 0x72, 0x65, 0x64)
+	o = msgp.AppendInt(o, z.Answered)
+	// string "tails"
+	o = append(o, 0xa5, 0x74, 0x61, 0x69, 0x6c, 0x73)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Tails)))
+	for za0001 := range z.Tails {
+		o, err = z.Tails[za0001].MarshalMsg(o)
+		if err != nil {
+			err = msgp.WrapError(err, "Tails", za0001)
+			return
+		}
+	}
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *lastReply) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var field []byte
+	_ = field
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	for zb0001 > 0 {
+		zb0001--
+		field, bts, err = msgp.ReadMapKeyZC(bts)
+		if err != nil {
+			err = msgp.WrapError(err)
+			return
+		}
+		switch msgp.UnsafeString(field) {
+		case "index":
+			{
+				var zb0002 uint64
+				zb0002, bts, err = msgp.ReadUint64Bytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Index")
+					return
+				}
+				z.Index = ais.ControlIndex(zb0002)
+			}
+		case "answered":
+			z.Answered, bts, err = msgp.ReadIntBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Answered")
+				return
+			}
+		case "tails":
+			var zb0003 uint32
+			zb0003, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Tails")
+				return
+			}
+			if cap(z.Tails) >= int(zb0003) {
+				z.Tails = (z.Tails)[:zb0003]
+			} else {
+				z.Tails = make([]tail, zb0003)
+			}
+			for za0001 := range z.Tails {
+				bts, err = z.Tails[za0001].UnmarshalMsg(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Tails", za0001)
+					return
+				}
+			}
+		default:
+			bts, err = msgp.Skip(bts)
+			if err != nil {
+				err = msgp.WrapError(err)
+				return
+			}
+		}
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z *lastReply) Msgsize() (s int) {
+	s = 1 + 6 + msgp.Uint64Size + 9 + msgp.IntSize + 6 + msgp.ArrayHeaderSize
+	for za0001 := range z.Tails {
+		s += z.Tails[za0001].Msgsize()
+	}
+	return
+}
+
+// MarshalMsg implements msgp.Marshaler
+func (z *lastRequest) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// map header, size 2
+	// string "map"
+	o = append(o, 0x82, 0xa3, 0x6d, 0x61, 0x70)
+	o = msgp.AppendUint64(o, uint64(z.Map))
+	// string "questions"
+	o = append(o, 0xa9, 0x71, 0x75, 0x65, 0x73, 0x74, 0x69, 0x6f, 0x6e, 0x73)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Questions)))
+	for za0001 := range z.Questions {
+		o, err = z.Questions[za0001].MarshalMsg(o)
+		if err != nil {
+			err = msgp.WrapError(err, "Questions", za0001)
+			return
+		}
+	}
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *lastRequest) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var field []byte
+	_ = field
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	for zb0001 > 0 {
+		zb0001--
+		field, bts, err = msgp.ReadMapKeyZC(bts)
+		if err != nil {
+			err = msgp.WrapError(err)
+			return
+		}
+		switch msgp.UnsafeString(field) {
+		case "map":
+			{
+				var zb0002 uint64
+				zb0002, bts, err = msgp.ReadUint64Bytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Map")
+					return
+				}
+				z.Map = ais.MapVersion(zb0002)
+			}
+		case "questions":
+			var zb0003 uint32
+			zb0003, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Questions")
+				return
+			}
+			if cap(z.Questions) >= int(zb0003) {
+				z.Questions = (z.Questions)[:zb0003]
+			} else {
+				z.Questions = make([]question, zb0003)
+			}
+			for za0001 := range z.Questions {
+				bts, err = z.Questions[za0001].UnmarshalMsg(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Questions", za0001)
+					return
+				}
+			}
+		default:
+			bts, err = msgp.Skip(bts)
+			if err != nil {
+				err = msgp.WrapError(err)
+				return
+			}
+		}
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z *lastRequest) Msgsize() (s int) {
+	s = 1 + 4 + msgp.Uint64Size + 10 + msgp.ArrayHeaderSize
+	for za0001 := range z.Questions {
+		s += z.Questions[za0001].Msgsize()
+	}
+	return
+}
+
+// MarshalMsg implements msgp.Marshaler
+func (z *question) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// array header, size 4
+	o = append(o, 0x94)
+	o, err = z.At.MarshalMsg(o)
+	if err != nil {
+		err = msgp.WrapError(err, "At")
+		return
+	}
+	o = msgp.AppendArrayHeader(o, uint32(2))
+	for za0001 := range z.Digest {
+		o = msgp.AppendUint64(o, z.Digest[za0001])
+	}
+	o = msgp.AppendBool(o, z.Lagging)
+	o = msgp.AppendBool(o, z.Backfilled)
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *question) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadArrayHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	if zb0001 != 4 {
+		err = msgp.ArrayError{Wanted: 4, Got: zb0001}
+		return
+	}
+	bts, err = z.At.UnmarshalMsg(bts)
+	if err != nil {
+		err = msgp.WrapError(err, "At")
+		return
+	}
+	var zb0002 uint32
+	zb0002, bts, err = msgp.ReadArrayHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err, "Digest")
+		return
+	}
+	if zb0002 != uint32(2) {
+		err = msgp.ArrayError{Wanted: uint32(2), Got: zb0002}
+		return
+	}
+	for za0001 := range z.Digest {
+		z.Digest[za0001], bts, err = msgp.ReadUint64Bytes(bts)
+		if err != nil {
+			err = msgp.WrapError(err, "Digest", za0001)
+			return
+		}
+	}
+	z.Lagging, bts, err = msgp.ReadBoolBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err, "Lagging")
+		return
+	}
+	z.Backfilled, bts, err = msgp.ReadBoolBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err, "Backfilled")
+		return
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z *question) Msgsize() (s int) {
+	s = 1 + z.At.Msgsize() + msgp.ArrayHeaderSize + (2 * (msgp.Uint64Size)) + msgp.BoolSize + msgp.BoolSize
+	return
+}
+
+// MarshalMsg implements msgp.Marshaler
 func (z *tail) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
 	// map header, size 3
@@ -258,231 +516,5 @@ func (z *tail) Msgsize() (s int) {
 	for za0001 := range z.Records {
 		s += z.Records[za0001].Msgsize()
 	}
-	return
-}
-
-// MarshalMsg implements msgp.Marshaler
-func (z *tailsReply) MarshalMsg(b []byte) (o []byte, err error) {
-	o = msgp.Require(b, z.Msgsize())
-	// map header, size 3
-	// string "index"
-	o = append(o, 0x83, 0xa5, 0x69, 0x6e, 0x64, 0x65, 0x78)
-	o = msgp.AppendUint64(o, uint64(z.Index))
-	// string "answered"
-	o = append(o, 0xa8, 0x61, 0x6e, 0x73, 0x77, 0x65, 0x72, 0x65, 0x64)
-	o = msgp.AppendInt(o, z.Answered)
-	// string "tails"
-	o = append(o, 0xa5, 0x74, 0x61, 0x69, 0x6c, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Tails)))
-	for za0001 := range z.Tails {
-		o, err = z.Tails[za0001].MarshalMsg(o)
-		if err != nil {
-			err = msgp.WrapError(err, "Tails", za0001)
-			return
-		}
-	}
-	return
-}
-
-// UnmarshalMsg implements msgp.Unmarshaler
-func (z *tailsReply) UnmarshalMsg(bts []byte) (o []byte, err error) {
-	var field []byte
-	_ = field
-	var zb0001 uint32
-	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
-	if err != nil {
-		err = msgp.WrapError(err)
-		return
-	}
-	for zb0001 > 0 {
-		zb0001--
-		field, bts, err = msgp.ReadMapKeyZC(bts)
-		if err != nil {
-			err = msgp.WrapError(err)
-			return
-		}
-		switch msgp.UnsafeString(field) {
-		case "index":
-			{
-				var zb0002 uint64
-				zb0002, bts, err = msgp.ReadUint64Bytes(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Index")
-					return
-				}
-				z.Index = ais.ControlIndex(zb0002)
-			}
-		case "answered":
-			z.Answered, bts, err = msgp.ReadIntBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Answered")
-				return
-			}
-		case "tails":
-			var zb0003 uint32
-			zb0003, bts, err = msgp.ReadArrayHeaderBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Tails")
-				return
-			}
-			if cap(z.Tails) >= int(zb0003) {
-				z.Tails = (z.Tails)[:zb0003]
-			} else {
-				z.Tails = make([]tail, zb0003)
-			}
-			for za0001 := range z.Tails {
-				bts, err = z.Tails[za0001].UnmarshalMsg(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Tails", za0001)
-					return
-				}
-			}
-		default:
-			bts, err = msgp.Skip(bts)
-			if err != nil {
-				err = msgp.WrapError(err)
-				return
-			}
-		}
-	}
-	o = bts
-	return
-}
-
-// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
-func (z *tailsReply) Msgsize() (s int) {
-	s = 1 + 6 + msgp.Uint64Size + 9 + msgp.IntSize + 6 + msgp.ArrayHeaderSize
-	for za0001 := range z.Tails {
-		s += z.Tails[za0001].Msgsize()
-	}
-	return
-}
-
-// MarshalMsg implements msgp.Marshaler
-func (z *tailsRequest) MarshalMsg(b []byte) (o []byte, err error) {
-	o = msgp.Require(b, z.Msgsize())
-	// map header, size 3
-	// string "map"
-	o = append(o, 0x83, 0xa3, 0x6d, 0x61, 0x70)
-	o = msgp.AppendUint64(o, uint64(z.Map))
-	// string "positions"
-	o = append(o, 0xa9, 0x70, 0x6f, 0x73, 0x69, 0x74, 0x69, 0x6f, 0x6e, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Positions)))
-	for za0001 := range z.Positions {
-		o, err = z.Positions[za0001].MarshalMsg(o)
-		if err != nil {
-			err = msgp.WrapError(err, "Positions", za0001)
-			return
-		}
-	}
-	// string "digests"
-	o = append(o, 0xa7, 0x64, 0x69, 0x67, 0x65, 0x73, 0x74, 0x73)
-	o = msgp.AppendArrayHeader(o, uint32(len(z.Digests)))
-	for za0002 := range z.Digests {
-		o = msgp.AppendArrayHeader(o, uint32(2))
-		for za0003 := range z.Digests[za0002] {
-			o = msgp.AppendUint64(o, z.Digests[za0002][za0003])
-		}
-	}
-	return
-}
-
-// UnmarshalMsg implements msgp.Unmarshaler
-func (z *tailsRequest) UnmarshalMsg(bts []byte) (o []byte, err error) {
-	var field []byte
-	_ = field
-	var zb0001 uint32
-	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
-	if err != nil {
-		err = msgp.WrapError(err)
-		return
-	}
-	for zb0001 > 0 {
-		zb0001--
-		field, bts, err = msgp.ReadMapKeyZC(bts)
-		if err != nil {
-			err = msgp.WrapError(err)
-			return
-		}
-		switch msgp.UnsafeString(field) {
-		case "map":
-			{
-				var zb0002 uint64
-				zb0002, bts, err = msgp.ReadUint64Bytes(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Map")
-					return
-				}
-				z.Map = ais.MapVersion(zb0002)
-			}
-		case "positions":
-			var zb0003 uint32
-			zb0003, bts, err = msgp.ReadArrayHeaderBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Positions")
-				return
-			}
-			if cap(z.Positions) >= int(zb0003) {
-				z.Positions = (z.Positions)[:zb0003]
-			} else {
-				z.Positions = make([]position, zb0003)
-			}
-			for za0001 := range z.Positions {
-				bts, err = z.Positions[za0001].UnmarshalMsg(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Positions", za0001)
-					return
-				}
-			}
-		case "digests":
-			var zb0004 uint32
-			zb0004, bts, err = msgp.ReadArrayHeaderBytes(bts)
-			if err != nil {
-				err = msgp.WrapError(err, "Digests")
-				return
-			}
-			if cap(z.Digests) >= int(zb0004) {
-				z.Digests = (z.Digests)[:zb0004]
-			} else {
-				z.Digests = make([][2]uint64, zb0004)
-			}
-			for za0002 := range z.Digests {
-				var zb0005 uint32
-				zb0005, bts, err = msgp.ReadArrayHeaderBytes(bts)
-				if err != nil {
-					err = msgp.WrapError(err, "Digests", za0002)
-					return
-				}
-				if zb0005 != uint32(2) {
-					err = msgp.ArrayError{Wanted: uint32(2), Got: zb0005}
-					return
-				}
-				for za0003 := range z.Digests[za0002] {
-					z.Digests[za0002][za0003], bts, err = msgp.ReadUint64Bytes(bts)
-					if err != nil {
-						err = msgp.WrapError(err, "Digests", za0002, za0003)
-						return
-					}
-				}
-			}
-		default:
-			bts, err = msgp.Skip(bts)
-			if err != nil {
-				err = msgp.WrapError(err)
-				return
-			}
-		}
-	}
-	o = bts
-	return
-}
-
-// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
-func (z *tailsRequest) Msgsize() (s int) {
-	s = 1 + 4 + msgp.Uint64Size + 10 + msgp.ArrayHeaderSize
-	for za0001 := range z.Positions {
-		s += z.Positions[za0001].Msgsize()
-	}
-	s += 8 + msgp.ArrayHeaderSize + (len(z.Digests) * (2 * (msgp.Uint64Size)))
 	return
 }

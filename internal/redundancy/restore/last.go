@@ -1,0 +1,116 @@
+package restore
+
+import (
+	"context"
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/replica"
+)
+
+// lastCheck looks for records that the target claims and lacks, and for which no peer has a confirmation. They may never
+// have been acknowledged, as after an ordinary crash, so the result is a Doubt and not a finding.
+type lastCheck struct {
+	disks        *Disks
+	peer         peer
+	start        start
+	servingSince ais.MapVersion
+	doubts       *doubtQueue
+}
+
+func (c lastCheck) run(ctx context.Context) error {
+	m := c.disks.Map()
+	if err := c.ask(ctx, c.questions(m)); err != nil {
+		return err
+	}
+	newer := c.disks.Map()
+	if newer == m {
+		return nil
+	}
+	// The node may have started with a map from before its last backfill.
+	return c.ask(ctx, onlyBackfilled(c.questions(newer)))
+}
+
+func onlyBackfilled(all []question) []question {
+	return slices.DeleteFunc(all, func(q question) bool { return !q.Backfilled })
+}
+
+// questions returns one for each slot in which the target shared a replica set with the peer, or has backfilled one.
+func (c lastCheck) questions(m *cmap.Map) (all []question) {
+	self := c.disks.Self
+	for k := range c.disks.keys {
+		h := historyOf(m, k)
+		if !h.everMember(self) || !h.everMember(c.peer.id) {
+			continue
+		}
+		backfilled := h.everAbsent(self) && c.disks.local(k).backfilledFrom(c.peer.id)
+		if !backfilled && !h.together(self, c.peer.id) {
+			continue
+		}
+		at := c.start.position(k)
+		lagging := at.Watermark != at.Frontier && !c.disks.Word(k.Slot, int(k.Copies)).Whole
+		digest, _ := c.disks.digest(k)
+		all = append(all, question{At: at, Digest: digest.Sum, Lagging: lagging, Backfilled: backfilled})
+	}
+	return all
+}
+
+func (c lastCheck) ask(ctx context.Context, questions []question) error {
+	err := c.askThrough(ctx, c.peer.last, questions)
+	if noRoute(err) {
+		return c.askReleased(ctx, questions)
+	}
+	return err
+}
+
+// askThrough sends the questions in as many requests as it takes, and compares the answers.
+func (c lastCheck) askThrough(ctx context.Context, send func(context.Context, lastRequest) (lastReply, error), left []question) error {
+	for len(left) > 0 {
+		request := lastRequest{Map: c.disks.Map().Version(), Questions: firstOf(left, requestSlots)}
+		reply, err := send(ctx, request)
+		if err != nil {
+			return err
+		}
+		if reply.Answered <= 0 || reply.Answered > len(request.Questions) {
+			return ais.Errorf(ais.Internal, "node %s answered for %d of %d slots", c.peer.id, reply.Answered, len(request.Questions))
+		}
+		if len(reply.Tails) > 0 {
+			if err := c.peer.catchUp(ctx, reply.Index); err != nil {
+				return err
+			}
+		}
+		for _, t := range reply.Tails {
+			if err := c.compare(t); err != nil {
+				return err
+			}
+		}
+		left = left[reply.Answered:]
+	}
+	return nil
+}
+
+// compare doubts each map of which the target lacks a record.
+func (c lastCheck) compare(theirs tail) error {
+	k := theirs.Key
+	if err := k.validate(); err != nil {
+		return err
+	}
+	mine := c.disks.local(k)
+	doubted := map[replica.Moment]bool{}
+	for _, r := range theirs.Records {
+		claimed, ok := mine.atStake(r.Stamp, c.peer.id, theirs.InSync, c.servingSince)
+		if !ok || doubted[claimed] {
+			continue
+		}
+		missing, err := mine.lacks(r)
+		if err != nil {
+			return err
+		}
+		if missing {
+			doubted[claimed] = true
+			c.doubts.add(Doubt{Slot: k.Slot, Copies: int(k.Copies), Map: claimed})
+		}
+	}
+	return nil
+}

@@ -1,0 +1,98 @@
+package restore
+
+import (
+	"slices"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/replica"
+)
+
+// A target claims a replica set because it was a member, or because it has backfilled the set. Either way it may have
+// lost the last records, and the set's members have them. These rules say whom it asks, what that peer lists, and which
+// claim a missing record costs.
+
+// together reports whether two nodes were in one replica set.
+func (h history) together(a, b ais.NodeID) bool {
+	for set := range h.sets {
+		if h.member(set, a) && h.member(set, b) {
+			return true
+		}
+	}
+	return false
+}
+
+// backfilledFrom reports whether the replica claims a set that a peer was in, and that it was not in itself.
+func (c claim) backfilledFrom(peer ais.NodeID) bool {
+	for set := range c.sets {
+		if c.claims(set) && c.member(set, peer) && !c.member(set, c.self) {
+			return true
+		}
+	}
+	return false
+}
+
+// writtenUpTo returns the stamp after which the caller may have lost writes that it got as a member. A replica that is
+// not in sync has no useful watermark, so only its newest record counts.
+func (q question) writtenUpTo() ais.Stamp {
+	if q.Lagging {
+		return q.At.Frontier
+	}
+	return q.At.Watermark
+}
+
+// offers reports whether the replica lists its records of a set for a caller, and after which stamp. Unless its map is
+// as current as the caller's, it cannot tell whether it is still in sync.
+func (c claim) offers(set int, caller ais.NodeID, q question, mapCurrent bool) (after ais.Stamp, ok bool) {
+	if !c.claims(set) {
+		return ais.Stamp{}, false
+	}
+	if c.member(set, caller) {
+		takeoverCopies := c.inSync && mapCurrent
+		return later(q.writtenUpTo(), c.floor(set)), !takeoverCopies
+	}
+	after = q.At.Watermark
+	if set > 0 { // a backfill of the first set has copied all earlier records too
+		after = later(after, c.floor(set))
+	}
+	return after, q.Backfilled
+}
+
+// atStake returns the map that the replica must stop claiming if it lacks a record that a peer has offered. Writes of
+// map servingSince and later ones may still be under way.
+//
+// No tombstone for the record can have been purged: the peer has those of the record's own replica set, and none is
+// purged while the history has a later one.
+func (c claim) atStake(theirs ais.Stamp, peer ais.NodeID, peerInSync bool, servingSince ais.MapVersion) (replica.Moment, bool) {
+	written := momentOf(theirs)
+	set := c.setAt(written)
+	switch {
+	case !c.claims(set), !c.member(set, peer):
+		return 0, false
+	case !c.member(set, c.self): // a backfill has copied the set as a whole
+		return c.began(set), true
+	case written < c.began(set): // older than the history, and so left to the confirmations
+		return 0, false
+	case mapOf(theirs) >= servingSince:
+		return 0, false
+	case peerInSync && !c.everAbsent(peer): // a takeover copies the record
+		return 0, false
+	}
+	return written, true
+}
+
+// heirs returns the nodes that became replicas after a map. They can claim that map only through a backfill.
+func (h history) heirs(doubted replica.Moment) (ids []ais.NodeID) {
+	var members []ais.NodeID // none if the map is older than the history
+	first := h.setAt(doubted)
+	if h.began(first) <= doubted {
+		members = h.sets[first].Nodes
+	}
+	for _, set := range h.sets[first:] {
+		for _, id := range set.Nodes {
+			if !slices.Contains(members, id) && !slices.Contains(ids, id) {
+				ids = append(ids, id)
+			}
+		}
+	}
+	return ids
+}

@@ -1,0 +1,106 @@
+package restore
+
+import (
+	"errors"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"slices"
+	"sync"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+)
+
+// tickBase is the file on each mountpath that has its tick, followed by those that it remembers.
+const tickBase = "tick"
+
+func (p Mountpath) writeTick(own tick, remembered []tick) error {
+	content := tickList{append([]tick{own}, remembered...)}
+	return writeFile(p.FS, filepath.Join(p.Dir, tickBase), &content)
+}
+
+// readTicks returns the tick of each mountpath, and those that they remember of each other.
+func readTicks(paths ...Mountpath) (own, remembered []tick) {
+	for _, p := range paths {
+		var content tickList
+		err := readFile(p.FS, filepath.Join(p.Dir, tickBase), &content)
+		switch {
+		case errors.Is(err, fs.ErrNotExist):
+			own = append(own, tick{Mountpath: p.ID}) // older than any that was written
+		case err != nil, len(content.Ticks) == 0, content.Ticks[0].Mountpath != p.ID:
+			// Damage is no evidence of a restore.
+		default:
+			own = append(own, content.Ticks[0])
+			remembered = append(remembered, content.Ticks[1:]...)
+		}
+	}
+	return own, remembered
+}
+
+// tickBook remembers the newest ticks of this target and of some peers. Each was durable on its disk before it got here.
+type tickBook struct {
+	mu      sync.Mutex
+	self    ais.NodeID            // 0 until load
+	nodes   map[ais.NodeID][]tick // the slices are never changed
+	unsaved bool
+}
+
+// load adds the saved ticks to those that peers have sent already.
+func (b *tickBook) load(self ais.NodeID, saved ticksFile) {
+	for _, n := range saved.Nodes {
+		b.note(n.Node, n.Ticks...)
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.self = self
+}
+
+func (b *tickBook) own() []tick {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.nodes[b.self]
+}
+
+func (b *tickBook) of(id ais.NodeID) []tick {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.nodes[id]
+}
+
+// note keeps the newer tick of each of a node's mountpaths.
+func (b *tickBook) note(id ais.NodeID, ticks ...tick) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	known := slices.Clone(b.nodes[id])
+	for _, t := range ticks {
+		i := slices.IndexFunc(known, func(u tick) bool { return u.Mountpath == t.Mountpath })
+		if i < 0 {
+			known = append(known, t)
+		} else if known[i].before(t) {
+			known[i] = t
+		}
+	}
+	if !slices.Equal(known, b.nodes[id]) {
+		b.nodes[id] = known
+		b.unsaved = true
+	}
+}
+
+// changes returns the book's file, without the nodes that have left a map. Unless always is set, it returns nil if
+// nothing is new.
+func (b *tickBook) changes(m *cmap.Map, always bool) *ticksFile {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if !b.unsaved && !always {
+		return nil
+	}
+	b.unsaved = false
+	content := &ticksFile{}
+	for _, id := range slices.Sorted(maps.Keys(b.nodes)) {
+		if _, ok := m.Node(id); ok {
+			content.Nodes = append(content.Nodes, nodeTicks{id, b.nodes[id]})
+		}
+	}
+	return content
+}

@@ -1,0 +1,122 @@
+package restore
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
+)
+
+const (
+	tickEvery   = 2 * time.Second
+	tickWaitMax = time.Second // for a disk that hangs
+)
+
+// ticker raises the ticks of a target's disks, and has them remembered. No write of a client waits for it.
+type ticker struct {
+	node    *Config
+	disks   *Disks
+	book    *tickBook
+	backlog *backlog
+
+	count  uint64                         // invariant: no tick of this target in the book has a higher one
+	writes map[ais.MountpathID]*tickWrite // the last on each disk
+	told   map[ais.NodeID][]tick
+}
+
+func newTicker(node *Config, d *Disks, book *tickBook, unchecked *backlog) *ticker {
+	t := &ticker{
+		node:    node,
+		disks:   d,
+		book:    book,
+		backlog: unchecked,
+		writes:  map[ais.MountpathID]*tickWrite{},
+		told:    map[ais.NodeID][]tick{},
+	}
+	for _, remembered := range book.own() { // restored disks may repeat an incarnation
+		t.count = max(t.count, remembered.Count)
+	}
+	return t
+}
+
+// run ticks until ctx ends, and then for the last time.
+func (t *ticker) run(ctx context.Context, file *stateFile) {
+	for running := true; running; {
+		running = flow.Pause(ctx, tickEvery, nil)
+		t.tick()
+		t.tell(context.WithoutCancel(ctx))
+		if content := t.book.changes(t.disks.Map(), file.failing); content != nil {
+			file.save(content)
+		}
+	}
+}
+
+// tick writes a new tick to each mountpath that has changed.
+func (t *ticker) tick() {
+	t.count++
+	var begun []*tickWrite
+	for _, p := range t.disks.Mountpaths() {
+		stats := p.Store.Stats()
+		appended := stats.Live + stats.Dead + stats.Reclaimed
+		if last := t.writes[p.ID]; last != nil && last.covers(appended) {
+			continue
+		}
+		w := &tickWrite{appended: appended, done: make(chan struct{})}
+		t.writes[p.ID] = w
+		begun = append(begun, w)
+		go t.write(w, p, tick{Mountpath: p.ID, Epoch: t.disks.Epoch(), Count: t.count})
+	}
+	late := time.After(tickWaitMax)
+	for _, w := range begun {
+		select {
+		case <-w.done:
+		case <-late:
+			return
+		}
+	}
+}
+
+func (t *ticker) write(w *tickWrite, p Mountpath, next tick) {
+	defer close(w.done)
+	w.durable = p.writeTick(next, t.book.own()) == nil
+	if w.durable { // or a crash would look like a restore
+		t.book.note(t.disks.Self, next)
+	}
+}
+
+// tell sends the ticks to the next targets in the map. A peer that is unchecked must keep the older ones as evidence.
+func (t *ticker) tell(ctx context.Context) {
+	ticks := t.book.own()
+	var due []ais.NodeID
+	for _, id := range successors(t.disks.Map(), t.disks.Self) {
+		_, unchecked := t.backlog.startFor(id)
+		if !unchecked && !slices.Equal(t.told[id], ticks) {
+			due = append(due, id)
+		}
+	}
+	errs := flow.Map(len(due), flow.Unlimited, func(i int) error { return t.node.peer(due[i]).remember(ctx, ticks) })
+	for i, id := range due {
+		if errs[i] == nil {
+			t.told[id] = ticks
+		}
+	}
+}
+
+// tickWrite is the write of one tick.
+type tickWrite struct {
+	appended int64 // bytes that the store had appended before
+	done     chan struct{}
+	durable  bool // valid once done is closed
+}
+
+// covers reports whether a mountpath needs no further write now. One that hangs gets no second one.
+func (w *tickWrite) covers(appended int64) bool {
+	select {
+	case <-w.done:
+		return w.durable && w.appended == appended
+	default:
+		return true
+	}
+}

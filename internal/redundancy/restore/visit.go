@@ -1,0 +1,125 @@
+package restore
+
+import (
+	"context"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/flow"
+)
+
+// progress says how far the check against a peer has got.
+type progress int
+
+const (
+	unreachable progress = iota
+	unfinished           // the peer answers, but stays in the backlog
+	finished
+)
+
+// visit is the outcome of one attempt to check against a peer.
+type visit struct {
+	peer          ais.NodeID
+	progress      progress
+	found         finding
+	peerUnchecked bool // the peer has yet to check against this target
+}
+
+// visitAll checks against some peers at once, and combines their findings.
+func (c *Checker) visitAll(ctx context.Context, peers []ais.NodeID) (visits []visit, found finding) {
+	visits = flow.Map(len(peers), flow.Unlimited, func(i int) visit {
+		v := c.visit(ctx, c.peer(peers[i]))
+		if v.progress == finished {
+			c.backlog.remove(v.peer) // now, because the peer may be waiting for it
+		}
+		return v
+	})
+	for _, v := range visits {
+		found = found.and(v.found)
+	}
+	return visits, found
+}
+
+func (c *Checker) visit(ctx context.Context, p peer) visit {
+	if _, member := c.disks.Map().Node(p.id); !member {
+		return visit{peer: p.id, progress: finished}
+	}
+	theirs, err := p.status(ctx)
+	if noRoute(err) {
+		return visit{peer: p.id, progress: finished}
+	}
+	if err != nil {
+		return visit{peer: p.id, progress: unreachable}
+	}
+	v := visit{peer: p.id, peerUnchecked: theirs.Unchecked}
+	since, unchecked := c.backlog.startFor(p.id)
+	switch {
+	case !unchecked:
+		v.progress = finished
+	case theirs.Opening:
+		v.progress = unfinished
+	default:
+		v.found, v.progress = c.compare(ctx, p, since, theirs.Ticks)
+	}
+	return v
+}
+
+// compare checks the positions of a start against a peer: its ticks, its confirmations, and its last records.
+func (c *Checker) compare(ctx context.Context, p peer, since start, remembered []tick) (finding, progress) {
+	found := checkTicks(since.Ticks, since.earlier(remembered))
+	if !found.empty() && c.Checked() {
+		// Only the next start records this. Until then the peer must keep its ticks, and must not backfill from here.
+		return found, unfinished
+	}
+	confirmed := confirmedCheck{disks: c.disks, peer: p, start: since, log: c.Log}
+	lost, err := confirmed.run(ctx)
+	if lost {
+		return finding{all: true}, unfinished
+	}
+	if err == nil {
+		last := lastCheck{disks: c.disks, peer: p, start: since, servingSince: c.servingSince, doubts: &c.doubts}
+		err = last.run(ctx)
+	}
+	if err != nil {
+		c.Log.Debug("cannot check the disks against a peer yet", "peer", p.id, "err", err)
+		return found, unfinished
+	}
+	return found, finished
+}
+
+// phase says for which peers a target waits before it serves.
+type phase int
+
+const (
+	unleased  phase = iota // for all that may be starting too: without a lease it serves no client anyway
+	patient                // for those that answer
+	impatient              // for none
+)
+
+// phaseSince returns the phase of a target that got its first lease at a time, or none if that is zero.
+func phaseSince(leased time.Time) phase {
+	switch {
+	case leased.IsZero():
+		return unleased
+	case time.Since(leased) < patience:
+		return patient
+	}
+	return impatient
+}
+
+// mayServe reports whether a round of visits leaves no peer to wait for.
+func mayServe(visits []visit, m *cmap.Map, now phase) bool {
+	for _, v := range visits {
+		if _, member := m.Node(v.peer); !member {
+			continue
+		}
+		if v.progress == unfinished && now != impatient {
+			return false
+		}
+		if v.progress == unreachable && now == unleased && alive(m, v.peer) {
+			return false
+		}
+	}
+	return true
+}
