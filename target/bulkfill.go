@@ -230,21 +230,21 @@ func (b *bulkFill) fetch(ctx context.Context, source ais.NodeID, slots []ais.Slo
 		b.throttle.SourceBusy(time.Now())
 	}
 	first = firstPages{source, make(map[replica.SlotCopies]*replica.Scanned, len(reply.Pages)), make(map[replica.SlotCopies][]*mount, len(reply.Pages))}
-	began, in := time.Now(), &diskset.Intake{Cold: true}
+	began, in := time.Now(), &diskset.Intake{}
 	for i := range reply.Pages {
 		page, of := &reply.Pages[i], q.Slots[i]
 		if page.Word.Map == b.m.Version() && page.Word.Cut == b.m.Cut() && len(page.Records) <= len(page.Items) {
 			mounts := t.disks.Replicas(of.Slot, int(of.Copies))
-			in.New = holdsNothing(mounts, of.Slot, int(of.Copies))
-			adopt(ctx, in, page.Items, page.Records, mounts, t.extentsOf(ctx, source, of.Slot))
-			if in.New && len(page.Records) == len(page.Items) && !slices.ContainsFunc(page.Records, func(r []replica.Record) bool { return len(r) == 0 }) {
+			mode := diskset.IntakeMode{Cold: true, New: holdsNothing(mounts, of.Slot, int(of.Copies))}
+			adopt(ctx, in, page.Items, page.Records, mounts, mode, t.extentsOf(ctx, source, of.Slot))
+			if mode.New && len(page.Records) == len(page.Items) && !slices.ContainsFunc(page.Records, func(r []replica.Record) bool { return len(r) == 0 }) {
 				first.stored[of] = mounts
 			}
 		}
 		page.Records, first.pages[of] = nil, page
 	}
 	if in.Wait(ctx) == nil {
-		t.fills.received(in.Gained, time.Since(began))
+		t.fills.received(in.Gained(), time.Since(began))
 		if reply.Release != nil { // not after an error: a disk that hangs may still be writing the records
 			reply.Release()
 		}

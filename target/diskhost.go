@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/holding"
@@ -14,18 +16,42 @@ import (
 	"github.com/ais/ais/volume"
 )
 
-// diskHost is what a target's disks need of it: diskset.Buckets and diskset.Slots.
+// diskHost is what a target's disks need of it: the interfaces of diskset.Options.
 type diskHost struct{ t *Target }
 
 func (h diskHost) open(ctx context.Context) (*diskset.Set, error) {
-	t, opt := h.t, &h.t.opt
-	return diskset.Open(ctx, diskset.Options{Self: opt.Self, Paths: opt.Disks, Map: opt.Map, Clock: t.clock, Scope: t.scope, Buckets: h, Slots: h,
-		Config: opt.Volume, Logger: opt.Logger, Now: opt.Now, StoreOptions: h.storeOptions, Placement: t.placement, Throttle: h.throttle,
-		Notify: t.news.tell, Changed: t.news.next, Bereft: opt.Bereft, Vacant: opt.Vacant, WentBack: opt.WentBack, Resilvering: opt.Resilvering,
-		Reborn: func(e ais.Epoch) { t.fills.setWhole(0); opt.Reborn(e) }})
+	opt := &h.t.opt
+	return diskset.Open(ctx, diskset.Options{
+		Self: opt.Self, Paths: opt.Disks, Map: opt.Map, Clock: h.t.clock, Scope: h.t.scope,
+		Config: opt.Volume, Logger: opt.Logger, Now: opt.Now,
+		Buckets: h, Slots: h, Resources: h, Signal: h, Node: h,
+	})
 }
 
-func (h diskHost) storeOptions(m *mount) volume.Options {
+func (h diskHost) Notify() { h.t.news.tell() }
+
+func (h diskHost) Changed() <-chan struct{} { return h.t.news.next() }
+
+func (h diskHost) NewIncarnation(e ais.Epoch) {
+	h.t.fills.setWhole(0)
+	h.t.opt.Reborn(e)
+}
+
+func (h diskHost) AllDisksFailed(err error) { h.t.opt.Bereft(err) }
+
+func (h diskHost) HoldsShards(id ais.MountpathID) bool {
+	return h.t.opt.Vacant != nil && !h.t.opt.Vacant(id)
+}
+
+func (h diskHost) WentBack(p *mountpath.Path) bool {
+	return h.t.opt.WentBack != nil && h.t.opt.WentBack(p)
+}
+
+func (h diskHost) MayResilver() bool { return h.t.opt.Resilvering == nil || h.t.opt.Resilvering() }
+
+func (h diskHost) Placement(m *cmap.Map) *cmap.Memo { return h.t.placement(m) }
+
+func (h diskHost) StoreOptions(m *mount) volume.Options {
 	t := h.t
 	// A store that is made now has lost whatever came to this target before; to a new target nothing did.
 	madeAt := ais.MapVersion(0)
@@ -54,7 +80,7 @@ func (h diskHost) storeOptions(m *mount) volume.Options {
 	}
 }
 
-func (h diskHost) throttle() (*pace.Throttle, int) {
+func (h diskHost) Throttle() (*pace.Throttle, int) {
 	multiplier := h.t.opt.Filling().Multiplier
 	return pace.New(multiplier, len(h.t.disks.Disks()), h.t.clientsServed), multiplier
 }

@@ -165,7 +165,7 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 		marks.add(slot, above)
 		marks.flush(ctx, marksEvery)
 	}
-	throttle, _ := diskHost{t}.throttle()
+	throttle, _ := diskHost{t}.Throttle()
 	rest = t.fillInBulk(ctx, m, throttle, rest, fillOne)
 	for batch := range slices.Chunk(rest, fillBatch) {
 		if ctx.Err() != nil {
@@ -339,7 +339,7 @@ func (t *Target) fillSlot(ctx context.Context, m *cmap.Map, slot ais.Slot, bulk 
 func (t *Target) Settleable() ais.MapVersion {
 	whole, m, v := t.WholeUnder(), t.cluster.Load(), t.disks.View(0, 1)
 	if len(v.Disks) > 1 && m.FewestAlive(m.Version()) < v.Most && slices.ContainsFunc(m.Members(), func(n *cmap.Node) bool { return n.State != cmap.Alive }) ||
-		t.opt.SetGone != nil && t.relinker.Due(m, t.opt.Self) { // the replicas that took its place must keep their entries
+		t.opt.SetGone != nil && t.relinker.Due(m) { // the replicas that took its place must keep their entries
 		return 0
 	}
 	return whole

@@ -6,7 +6,6 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/internal/redundancy/relink"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/volume"
 )
@@ -27,11 +26,14 @@ func (t *Target) incomplete(mounts []*mount, copies int) bool {
 
 // runLostShards repairs what points into coded sets that are unreadable or were freed.
 func (t *Target) runLostShards(ctx context.Context) {
-	restored := slices.ContainsFunc(t.opt.Disks.Arrangement().Forgotten, func(x mountpath.Missed) bool { return x.Restored })
-	host := relink.Host[*mount]{Self: t.opt.Self, Map: t.Map, InSync: t.WholeUnder, Stores: t.disks.Serving(), Shards: t.opt.Shards,
-		Gone: t.opt.SetGone, Freed: t.opt.SetFreed, Heal: t.healRead, Changed: t.disks.CountsChanged, Log: t.opt.Logger}
-	for ; t.opt.SetGone != nil && ctx.Err() == nil; restored = false {
-		t.relinker.Step(ctx, host, t.disks.Revived.Swap(false) || restored)
+	if slices.ContainsFunc(t.opt.Disks.Arrangement().Forgotten, func(x mountpath.Missed) bool { return x.Restored }) {
+		t.relinker.Schedule()
+	}
+	for t.opt.SetGone != nil && ctx.Err() == nil {
+		if t.disks.TakeRevived() {
+			t.relinker.Schedule()
+		}
+		t.relinker.Step(ctx)
 		_ = flow.Sleep(ctx, shardsAgain)
 	}
 }

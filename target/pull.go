@@ -56,18 +56,18 @@ func goesOn(err error, to []*mount) bool {
 
 // take adopts fetched records.
 func (t *Target) take(ctx context.Context, from ais.NodeID, slot ais.Slot, items []replica.Item, records [][]replica.Record, to []*mount, cold bool) (diskset.Gain, error) {
-	in := &diskset.Intake{Cold: cold}
-	adopt(ctx, in, items, records, to, t.extentsOf(ctx, from, slot))
-	return in.Gained, in.Wait(ctx)
+	in := &diskset.Intake{}
+	adopt(ctx, in, items, records, to, diskset.IntakeMode{Cold: cold}, t.extentsOf(ctx, from, slot))
+	return in.Gained(), in.Wait(ctx)
 }
 
 // adopt begins to store the records of the first items on all mounts.
-func adopt(ctx context.Context, in *diskset.Intake, items []replica.Item, records [][]replica.Record, to []*mount, read diskset.Extents) {
+func adopt(ctx context.Context, in *diskset.Intake, items []replica.Item, records [][]replica.Record, to []*mount, mode diskset.IntakeMode, read diskset.Extents) {
 	for i := range records {
 		it, rs := volumeItem(&items[i]), plain(records[i])
 		for _, m := range to {
 			st, err := m.Serving()
-			if in.Fail(err); err != nil || !in.Add(ctx, st, it.Copies, rs, read) {
+			if in.Fail(err); err != nil || !in.Add(ctx, st, it.Copies, rs, mode, read) {
 				return
 			}
 		}

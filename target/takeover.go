@@ -527,7 +527,8 @@ func logAfter(st *volume.Store, slot ais.Slot, class int, after ais.Stamp, into 
 // that, so it may use the space reserve.
 func copyAcross(ctx context.Context, from, to *volume.Store, records []replica.Record) error {
 	ctx = space.Raise(ctx, space.Reclaim)
-	in := diskset.Intake{Cold: true}
-	in.Add(ctx, to, 0, plain(records), func(w ais.WriteID, seq uint32) ([]byte, error) { return from.ReadExtent(ctx, w, seq, true) })
+	var in diskset.Intake
+	read := func(w ais.WriteID, seq uint32) ([]byte, error) { return from.ReadExtent(ctx, w, seq, true) }
+	in.Add(ctx, to, 0, plain(records), diskset.IntakeMode{Cold: true}, read)
 	return in.Wait(ctx)
 }

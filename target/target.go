@@ -117,7 +117,7 @@ type Target struct {
 	untaken   untaken
 	flights   flights
 	fills     filling
-	relinker  relink.Relinker[*mount]
+	relinker  *relink.Relinker
 	lost      lostEntries
 	packs     packing.Table
 	answers   answers
@@ -161,6 +161,7 @@ func Open(ctx context.Context, opt Options) (*Target, error) {
 	t.news.ch = make(chan struct{})
 	t.seal.init(opt.Clock(), opt.Map)
 	t.fills.init()
+	t.relinker = relink.New(opt.Self, relinkHost{t}, relinkHost{t}, opt.Logger)
 	t.steady.moves = map[slotClass]struct{}{}
 	t.survey.turn = make(chan struct{}, 1)
 	t.writes.open = make(map[ais.BucketID]int)

@@ -15,7 +15,7 @@ func spaceTable() []mutation {
 		rule("node out: the map settles only after its repair", "target", returned,
 			"target/fill.go", "t.opt.SetGone != nil && t.relinker", "false && t.relinker"),
 		rule("node out: keys that were lost with a freed set are backfilled", "target", returned,
-			"internal/redundancy/relink/relink.go", "st.LoseKeys(set) == nil", "true"),
+			"internal/redundancy/relink/replay.go", "store.LoseKeys(set)", "error(nil)"),
 		rule("a lost disk keeps all sets while it is the only witness", "target", "TestLostDiskKeepsSetsOnlyWithoutOtherWitnesses",
 			"target/lostentries.go", "!inquiry.Witnessed()", "false"),
 		rule("a reservation counts until it is written", account, "TestConcurrentWritersDoNotOverbook",
@@ -49,6 +49,6 @@ func spaceTable() []mutation {
 		rule("a refused write counts for more than the free bytes", account, "TestRefusalsWithFreeBytesCountAsFull",
 			account+"/account.go", "a.unusable.Store(a.reported.Load())", "a.unusable.Store(0)"),
 		rule("a store that ran out of space is opened again", "target", "TestDiskIsNotLostForLackOfSpace",
-			"target/internal/diskset/disk.go", "} else if disk.IsFull(err) {", "} else if false {"),
+			"target/internal/diskset/stores.go", "case disk.IsFull(cause):", "case false:"),
 	}
 }

@@ -1,7 +1,6 @@
 package relink
 
 import (
-	"cmp"
 	"context"
 	"iter"
 	"log/slog"
@@ -12,128 +11,110 @@ import (
 	"github.com/ais/ais/volume"
 )
 
-// Host is the target to repair.
-type Host[Disk any] struct {
-	Self   ais.NodeID
-	Map    func() *cmap.Map
-	InSync func() ais.MapVersion // the newest map under which it needs no backfill
-	Stores iter.Seq2[Disk, *volume.Store]
-	Shards volume.Shards
-	// Gone reports whether a set can never be read again.
-	Gone func(context.Context, ais.SetID) bool
-	// Freed reports whether the other targets have removed a set. It may be nil.
-	Freed func(context.Context, ais.SetID) bool
+// Target is the target to repair.
+type Target interface {
+	Map() *cmap.Map
+	// InSyncUnder returns the newest map under which it needs no backfill.
+	InSyncUnder() ais.MapVersion
+	// Disks yields those that are in service.
+	Disks() iter.Seq[Disk]
+	// Changed is called when a store may have become complete, or Relinker.Due false.
+	Changed()
+}
+
+// Disk is one disk of the target.
+type Disk interface {
+	// Store always returns the same store.
+	Store() *volume.Store
 	// Heal fetches the lost records of a slot from other replicas, and returns how many it got.
-	Heal func(context.Context, Disk, ais.Slot) (int, error)
-	// Changed is called when a store may have become complete, or Due false.
-	Changed func()
-	Log     *slog.Logger
+	Heal(context.Context, ais.Slot) (int, error)
 }
 
-// Relinker is the state of one target's repair. The zero value is ready.
-type Relinker[Disk any] struct {
-	repaired atomic.Uint64 // the map version under which the last repair after a return began
-	revived  bool          // old records have come back into use, and are not checked yet
-	warned   ais.MapVersion
+// Sets is what the cluster knows about coded sets.
+type Sets interface {
+	// Hold is volume.Shards.Hold. Its success confirms that a set exists.
+	Hold(context.Context, ais.SetID) error
+	// Gone reports whether a set can never be read again.
+	Gone(context.Context, ais.SetID) bool
+	// Freed reports whether the other targets have removed a set.
+	Freed(context.Context, ais.SetID) bool
 }
 
-// Due reports whether a target has been out, and may still point into freed sets. It may be called during Step.
-func (r *Relinker[Disk]) Due(m *cmap.Map, self ais.NodeID) bool {
-	n, ok := m.Node(self)
-	return ok && ais.MapVersion(r.repaired.Load()) < n.Since && m.Returned(self)
+// Relinker repairs one target. There are two occasions:
+//
+//   - The target has returned after it was out (Due). The map cannot settle before the repair, so it begins at once.
+//   - Old records have come back into use (Schedule). That repair waits until the map has settled.
+type Relinker struct {
+	self   ais.NodeID
+	target Target
+	sets   Sets
+	log    *slog.Logger
+
+	// repairedUnder is the map under which the last finished repair after a return began. Invariant: the target was in
+	// sync under it, so its peers had a map in which it is not out, and have freed no set without it since.
+	repairedUnder atomic.Uint64
+
+	// Only the goroutine that calls Schedule and Step uses these.
+	scheduled   bool
+	warnedUnder ais.MapVersion
 }
 
-// Step does what can be done now. One goroutine calls it repeatedly. revived says that the records of a restored or
-// returned disk have come back into use.
-func (r *Relinker[Disk]) Step(ctx context.Context, h Host[Disk], revived bool) {
-	m := h.Map()
-	// Once the target is in sync, its peers have a map in which it is not out, so no further set is freed without it.
-	inSync, due := h.InSync() == m.Version(), r.Due(m, h.Self)
-	complete := h.replay(ctx)
-	if r.revived = r.revived || revived; !due && (!r.revived || !inSync || m.Settled() != m.Version()) {
-		return
+// New returns the Relinker of a target.
+func New(self ais.NodeID, target Target, sets Sets, log *slog.Logger) *Relinker {
+	return &Relinker{self: self, target: target, sets: sets, log: log}
+}
+
+// Due reports whether the target has been out, and may still point into freed sets. It may be called during Step.
+func (r *Relinker) Due(m *cmap.Map) bool {
+	node, ok := m.Node(r.self)
+	if !ok {
+		return false
 	}
-	final, err := h.repair(ctx)
+	repaired := ais.MapVersion(r.repairedUnder.Load()) >= node.Since
+	return !repaired && m.Returned(r.self)
+}
+
+// Schedule says that the records of a restored or returned disk have come back into use.
+func (r *Relinker) Schedule() { r.scheduled = true }
+
+// Step does what can be done now. One goroutine calls it repeatedly.
+func (r *Relinker) Step(ctx context.Context) {
+	m := r.target.Map()
+	inSync := r.target.InSyncUnder() == m.Version()
+	settled := m.Settled() == m.Version()
+	returned := r.Due(m)
+	indexed := r.replayDeferred(ctx)
 	switch {
-	case !due:
-		r.revived = err != nil
-	case inSync && complete && final:
-		r.revived = r.revived || err != nil
-		r.repaired.Store(uint64(m.Version()))
-		h.Changed()
-	case inSync && err != nil && r.warned < m.Version():
-		r.warned = m.Version()
-		h.Log.Warn("the map cannot settle until this node has located its erasure-coded objects", "err", err)
+	case returned:
+		final, err := r.repair(ctx)
+		if !inSync {
+			return // further sets may still be freed without this target
+		}
+		if indexed && final {
+			r.finishReturn(m, err)
+		} else if err != nil {
+			r.warnOnce(m, err)
+		}
+	case r.scheduled && inSync && settled:
+		_, err := r.repair(ctx)
+		if err == nil {
+			r.scheduled = false
+		}
 	}
 }
 
-// replay completes recoveries that met unreadable shards. It reports whether there was none.
-func (h Host[Disk]) replay(ctx context.Context) (complete bool) {
-	complete = true
-	for _, st := range h.Stores {
-		if !st.Incomplete(func(ais.BucketID) bool { return true }) {
-			continue
-		}
-		complete = false
-		recorded := false
-		err := st.ReplayDeferred(ctx, func(ctx context.Context, set ais.SetID) bool {
-			m := h.Map()
-			freed := h.Freed != nil && h.Freed(ctx, set)
-			// A target's map can lag behind its lease, and does not show a return then.
-			if n, ok := m.Node(h.Self); !ok || n.State != cmap.Alive || !freed && !h.Gone(ctx, set) || h.Map() != m {
-				return false
-			}
-			if !freed && !m.Returned(h.Self) {
-				h.Log.Error("discarding the keys of a lost coded set", "set", set)
-				return true
-			}
-			// The keys may live on in another set, so the store must stop claiming to have all keys.
-			if !recorded {
-				if recorded = st.LoseKeys(set) == nil; recorded {
-					h.Log.Info("the other nodes have removed coded sets that this node refers to: it copies their keys from the other replicas", "set", set)
-				}
-			}
-			return recorded
-		})
-		if err != nil && ctx.Err() == nil {
-			h.Log.Warn("cannot index the keys in coded sets", "err", err)
-		}
-		h.Changed()
+// finishReturn lets the map settle. Records that the repair has failed to fetch are tried again after that.
+func (r *Relinker) finishReturn(m *cmap.Map, repairErr error) {
+	if repairErr != nil {
+		r.Schedule()
 	}
-	return complete
+	r.repairedUnder.Store(uint64(m.Version()))
+	r.target.Changed()
 }
 
-// repair replaces the records in sets that cannot be confirmed. It does not wait until a set is known to be gone: that
-// is never known while a node or a disk is away. final says that any records that are left are marked as damaged, and
-// that no replica has supplied them.
-func (h Host[Disk]) repair(ctx context.Context) (final bool, failed error) {
-	type finding struct{ gone, doubted bool }
-	found, hurt, again := map[ais.SetID]finding{}, map[*volume.Store]Disk{}, false
-	for disk, st := range h.Stores { // all marks come first, because reads repair marked records by themselves
-		if st.LossesAfter(0, &ais.SlotSet{}) != 0 { // a backfill brings no extents for the entries that are here
-			hurt[st] = disk
-		}
-		for _, ref := range st.ShardRefs() {
-			set, _ := ref.Volume.Shard()
-			f, known := found[set]
-			if !known && h.Shards.Hold(ctx, set) != nil {
-				f = finding{h.Gone(ctx, set), true}
-			}
-			switch found[set] = f; {
-			case f.gone:
-				st.ShardLost(ref.Volume)
-				hurt[st] = disk
-			case f.doubted:
-				defer st.DoubtShard(ref.Volume)()
-				hurt[st], again = disk, true
-			}
-		}
+func (r *Relinker) warnOnce(m *cmap.Map, err error) {
+	if r.warnedUnder < m.Version() {
+		r.warnedUnder = m.Version()
+		r.log.Warn("the map cannot settle until this node has located its erasure-coded objects", "err", err)
 	}
-	for st, disk := range hurt {
-		for _, held := range st.HeldSlots() {
-			healed, err := h.Heal(ctx, disk, held.Slot)
-			failed, again = cmp.Or(failed, err), again || healed > 0 || ais.IsKind(err, ais.Exhausted)
-		}
-	}
-	return !again && ctx.Err() == nil, failed
 }

@@ -3,12 +3,9 @@ package diskset
 import (
 	"cmp"
 	"context"
-	"slices"
-	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/holding"
 	"github.com/ais/ais/volume"
@@ -20,97 +17,138 @@ type Witness func(slot ais.Slot) (list func() ([]volume.Item, error), err error)
 
 // Check makes the outdated records of slots usable for one copy count. It removes those that a witness lacks: they were
 // deleted, and their tombstones purged. Without any witness they are the last copy, and all stay.
-func (s *Set) Check(ctx context.Context, m *cmap.Map, slots *ais.SlotSet, copies int, witness Witness) (failed error) {
-	checked := map[ais.Slot]token{}
+func (s *Set) Check(ctx context.Context, m *cmap.Map, slots *ais.SlotSet, copies int, witness Witness) error {
+	var passed []extension
+	var checkErr error
 	for slot := range slots.All() {
-		t := s.token(slot)
+		t := s.views.token(slot)
 		if t.view.Map != m {
 			return ais.Errorf(ais.StaleMap, "a newer cluster map exists")
 		}
-		if err := s.check(ctx, t.view, slot, copies, witness); err != nil {
-			failed = err
-		} else {
-			checked[slot] = t
+		c := slotCheck{opt: s.opt, view: t.view, slot: slot, copies: copies}
+		if err := c.run(ctx, witness); err != nil {
+			checkErr = err
+			continue
 		}
+		passed = append(passed, extension{slot: slot, token: t, work: checked{copies: copies}})
 	}
-	done, err := s.extend(ctx, checked, func(t token, disk int) holding.Claim {
-		return t.view.Disks[disk].Claim.Checked(t.view.Disks[disk].Held & (1 << copies))
-	})
-	for _, slot := range done {
+	usable, claimErr := s.claims.extend(ctx, passed)
+	for _, slot := range usable {
 		s.opt.Slots.Interrupt(slot)
 	}
-	if len(done) > 0 {
-		s.Revived.Store(true)
-		s.stale.Store(true) // a view may have counted records that were being dropped
-		s.changed()
+	if len(usable) > 0 {
+		s.revived.Store(true)
+		s.views.markStale() // a view may have counted records that were being dropped
+		s.views.announce()
 	}
-	return cmp.Or(err, failed)
+	return cmp.Or(claimErr, checkErr)
 }
 
-func (s *Set) check(ctx context.Context, v *View, slot ais.Slot, copies int, witness Witness) (err error) {
-	if slices.Contains(v.state.stores, nil) {
+// checked is the work of a slotCheck.
+type checked struct{ copies int }
+
+func (c checked) claim(v *View, disk int) holding.Claim {
+	d := &v.Disks[disk]
+	return d.Claim.Checked(d.Held.Intersect(holding.Only(c.copies)))
+}
+
+// slotCheck compares the outdated records of one slot and copy count with a witness.
+type slotCheck struct {
+	opt    *Options
+	view   *View
+	slot   ais.Slot
+	copies int
+}
+
+func (c slotCheck) run(ctx context.Context, witness Witness) error {
+	v := c.view
+	if !v.state.allServing() {
 		return ais.Errorf(ais.Unavailable, "a mountpath is out of service")
 	}
-	list := func() (all []volume.Item, err error) {
-		for i, st := range v.state.stores {
-			if v.Disks[i].Claim.Current.Has(copies) {
-				items, e := Items(st, slot, copies, ais.Stamp{})
-				all, err = append(all, items...), cmp.Or(err, e)
-			}
-		}
-		return all, err
+	horizon, local := v.Horizon(replica.Stand(v.Map, c.slot, c.copies), c.opt.Self)
+	if local {
+		return c.removeDeleted(ctx, horizon, c.currentItems)
 	}
-	horizon, local := v.Horizon(replica.Stand(v.Map, slot, copies), s.opt.Self)
-	if !local {
-		if list, err = witness(slot); list == nil && v.Awaited {
-			return ais.Errorf(ais.Unavailable, "slot %d waits for mountpath %s", slot, v.Lost.Path.Dir)
-		} else if list == nil {
-			return err
-		}
+	list, err := witness(c.slot)
+	switch {
+	case list == nil && v.Awaited:
+		return ais.Errorf(ais.Unavailable, "slot %d waits for mountpath %s", c.slot, v.Lost.Path.Dir)
+	case err != nil:
+		return err
+	case list == nil:
+		return nil // they are the last copy
+	default:
+		return c.removeDeleted(ctx, horizon, list)
 	}
-	own := map[*volume.Store][]volume.Item{} // read first: the witness then has no less
-	for i, st := range v.state.stores {
-		for c := 1; c <= ais.CopiesMax && (v.Disks[i].Held &^ v.Disks[i].Claim.Current).Has(copies); c++ {
-			if v.Disks[i].Held.Has(c) {
-				items, e := Items(st, slot, c, ais.Stamp{})
-				own[st], err = append(own[st], items...), cmp.Or(err, e)
-			}
-		}
-	}
-	items, e := list()
-	truth := newest(items)
-	err = cmp.Or(err, e)
-	for st, items := range own {
-		for i := 0; i < len(items) && err == nil; i++ {
-			it := &items[i]
-			gone := it.Kind == volume.ItemTombstone || it.Kind == volume.ItemClosed
-			if !gone && s.opt.Buckets.CountOf(it) == copies && momentOf(it.Modified) <= horizon && truth[keyOf(it)].Less(it.Modified) {
-				err = st.DropName(ctx, it.Bucket, it.Name, it.Modified, nil)
-			}
-		}
-	}
-	return err
 }
 
-// Doubt withdraws the claims of all disks to maps of which they may have lost a write. It follows Start.
-func (s *Set) Doubt(ctx context.Context, doubts []restore.Doubt) error {
-	s.writing.Lock()
-	defer s.writing.Unlock()
-	e, bySlot := s.edit(s.state()), map[ais.Slot][]restore.Doubt{}
-	for _, x := range doubts {
-		bySlot[x.Slot] = append(bySlot[x.Slot], x)
+// removeDeleted removes the outdated records up to a map for which a witness lists nothing as new.
+func (c slotCheck) removeDeleted(ctx context.Context, horizon replica.Moment, list func() ([]volume.Item, error)) error {
+	suspects, err := c.outdatedItems() // read first: the witness then has no less
+	if err != nil {
+		return err
 	}
-	s.doubted.Store(new(time.Now()))
-	defer s.changed()
-	for slot, doubts := range bySlot {
-		defer s.opt.Slots.Interrupt(slot)
-		v := e.state.view(slot)
-		for disk, d := range v.Disks {
-			for _, x := range doubts {
-				d.Claim = d.Claim.Doubted(1<<x.Copies, x.Map)
+	witnessed, err := list()
+	if err != nil {
+		return err
+	}
+	witness := newestOf(witnessed)
+	for disk, items := range suspects {
+		for i := range items {
+			it := &items[i]
+			if !c.mayBePurged(it, horizon) || !witness.lacks(it) {
+				continue
 			}
-			e.do(v, disk, holding.Effect{After: d.Claim}, slot)
+			if err := c.view.store(disk).DropName(ctx, it.Bucket, it.Name, it.Modified, nil); err != nil {
+				return err
+			}
 		}
 	}
-	return e.commit(ctx)
+	return nil
+}
+
+// mayBePurged reports whether an item could revive a key whose tombstone the witness has purged.
+func (c slotCheck) mayBePurged(it *volume.Item, horizon replica.Moment) bool {
+	if it.Kind == volume.ItemTombstone || it.Kind == volume.ItemClosed {
+		return false
+	}
+	return c.opt.Buckets.CountOf(it) == c.copies && momentOf(it.Modified) <= horizon
+}
+
+// outdatedItems lists, by disk, the disks that are outdated for the copy count. It includes their items of all counts,
+// because a bucket may have been converted since.
+func (c slotCheck) outdatedItems() ([][]volume.Item, error) {
+	byDisk := make([][]volume.Item, len(c.view.Disks))
+	for i, d := range c.view.Disks {
+		if !d.Outdated().Has(c.copies) {
+			continue
+		}
+		for copies := 1; copies <= ais.CopiesMax; copies++ {
+			if !d.Held.Has(copies) {
+				continue
+			}
+			items, err := Items(c.view.store(i), c.slot, copies, ais.Stamp{})
+			if err != nil {
+				return nil, err
+			}
+			byDisk[i] = append(byDisk[i], items...)
+		}
+	}
+	return byDisk, nil
+}
+
+// currentItems lists the disks whose records are usable.
+func (c slotCheck) currentItems() ([]volume.Item, error) {
+	var all []volume.Item
+	for i, d := range c.view.Disks {
+		if !d.Claim.Current.Has(c.copies) {
+			continue
+		}
+		items, err := Items(c.view.store(i), c.slot, c.copies, ais.Stamp{})
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, items...)
+	}
+	return all, nil
 }

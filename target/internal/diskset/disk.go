@@ -2,28 +2,25 @@ package diskset
 
 import (
 	"context"
-	"errors"
 	"sync/atomic"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/volume"
 )
 
-// Disk is one mountpath with its store.
+// Disk is one mountpath with its store. A mountpath that returns to service gets a new Disk.
 type Disk struct {
+	Path *mountpath.Path
 	// Drained: this process has taken it out of service with nothing left on it.
 	Drained atomic.Bool
 
-	Path *mountpath.Path
-
-	store    atomic.Pointer[volume.Store]
-	last     atomic.Pointer[volume.Store] // the last that was open: its claims still say which writes need this disk
-	stop     context.CancelFunc           // ends the store; nil before it runs
-	ended    chan struct{}                // closed when the store has ended
-	copiedTo atomic.Bool                  // since flushCopies
+	store atomic.Pointer[volume.Store] // invariant: nil, or equal to lastOpen
+	// lastOpen is nil only if no store ever opened. After a failure its claims still say which writes need this disk.
+	lastOpen  atomic.Pointer[volume.Store]
+	stop      context.CancelFunc // ends the store; nil before it runs
+	ended     chan struct{}      // closed when the store has ended
+	unflushed atomic.Bool        // records were copied to it since claimWriter.flushCopies
 }
 
 func newDisk(p *mountpath.Path) *Disk { return &Disk{Path: p, ended: make(chan struct{})} }
@@ -33,8 +30,8 @@ func (d *Disk) Store() *volume.Store { return d.store.Load() }
 
 // Serving returns the store, or why there is none.
 func (d *Disk) Serving() (*volume.Store, error) {
-	if st := d.Store(); st != nil {
-		return st, nil
+	if store := d.Store(); store != nil {
+		return store, nil
 	}
 	if err := d.Path.Err(); err != nil {
 		return nil, err
@@ -42,116 +39,31 @@ func (d *Disk) Serving() (*volume.Store, error) {
 	return nil, ais.Errorf(ais.Unavailable, "mountpath %s is being opened", d.Path.Dir)
 }
 
-// abandon ends all waits for a disk that is out of service. It reports whether there could be any.
-func (d *Disk) abandon() bool {
-	st := d.store.Swap(nil)
-	if st != nil {
-		st.Abandon(d.Path.Err())
-	}
-	return st != nil
+// inService reports whether the disk has neither failed nor been disabled.
+func (d *Disk) inService() bool { return d.Path.Err() == nil }
+
+// recordedLive reports whether the durable state of the mountpath lets it serve. That lags behind a failure.
+func (d *Disk) recordedLive() bool { return d.Path.State().Readable() }
+
+// draining reports whether the disk is to leave service once it is empty.
+func (d *Disk) draining() bool {
+	state := d.Path.State()
+	return d.inService() && (state == mountpath.Disabling || state == mountpath.Detaching)
 }
 
-func (s *Set) open(ctx context.Context, d *Disk, rebuild bool) (*volume.Store, error) {
-	o, config := s.opt.StoreOptions(d), s.Config()
-	events := o.Events
-	o.Config, o.Rebuild = *config, rebuild
-	o.Events = func(e volume.Event) {
-		switch e.Kind {
-		case volume.EventDamage, volume.EventCorruptRead, volume.EventMissing, volume.EventPoisoned:
-			s.stale.Store(true)
-			s.changed()
-		}
-		events(e)
-	}
-	st, err := volume.Open(ctx, o)
-	// What it has to replay may be in shards of nodes that are starting too.
-	for (disk.IsFull(err) || o.Shards != nil && ais.IsKind(err, ais.Unavailable)) && ctx.Err() == nil && d.Path.Err() == nil {
-		s.opt.Logger.Warn("mountpath is waiting for space or for shards of coded sets", "mountpath", d.Path.Dir, "err", err)
-		_ = flow.Sleep(ctx, retryAfter)
-		st, err = volume.Open(ctx, o)
-	}
-	if err != nil {
-		return nil, err
-	}
-	if err = d.Path.Verify(); err != nil { // the disk may have been taken away meanwhile
-		return nil, errors.Join(ais.Errorf(ais.Unavailable, "its identity: %w", err), st.Close())
-	}
-	d.last.Store(st)
-	d.store.Store(st)
-	if now := s.Config(); now != config { // SetConfig did not see this store
-		return st, st.SetConfig(*now)
-	}
-	return st, nil
-}
-
-// launch runs the store of a disk, if it has one. s.arranging is held.
-func (s *Set) launch(d *Disk) {
-	st := d.Store()
-	if st == nil {
-		close(d.ended)
-		return
-	}
-	var ctx context.Context
-	ctx, d.stop = context.WithCancel(s.stores)
-	go func() {
-		defer close(d.ended)
-		defer d.stop()
-		s.runStore(ctx, d, st)
-	}()
-}
-
-// runStore opens a store again with a rebuilt index if that breaks, and as it is if it ran out of space.
-// It disables the mountpath if the disk fails.
-func (s *Set) runStore(ctx context.Context, d *Disk, st *volume.Store) {
-	for {
-		err := st.Run(ctx)
-		d.store.Store(nil)
-		s.changed()
-		if ctx.Err() != nil || d.Path.Err() != nil {
-			if err != nil && d.Path.Err() == nil {
-				s.opt.Logger.Error("cannot close a mountpath", "mountpath", d.Path.Dir, "err", err)
-			}
-			return
-		}
-		back := "mountpath is back in service"
-		if volume.IsIndexError(err) {
-			back += " with a rebuilt index"
-			s.opt.Logger.Warn("the index is corrupt and will be rebuilt", "mountpath", d.Path.Dir, "err", err)
-			st, err = s.open(ctx, d, true)
-		} else if disk.IsFull(err) {
-			_ = flow.Sleep(ctx, retryAfter)
-			st, err = s.open(ctx, d, false)
-		}
-		if err != nil && ctx.Err() != nil {
-			return
-		}
-		if err != nil {
-			s.disable(d, err)
-			return
-		}
-		if d.Path.Err() != nil { // it was taken out of service meanwhile
-			d.abandon()
-			continue
-		}
-		s.interrupt(s.state(), d) // a write that was under way may be on some replicas only
-		s.opt.Logger.Info(back, "mountpath", d.Path.Dir)
-		s.untidy.Store(true)
-		s.changed()
+func (d *Disk) hasEnded() bool {
+	select {
+	case <-d.ended:
+		return true
+	default:
+		return false
 	}
 }
 
-func (s *Set) disable(d *Disk, reason error) {
-	d.Path.Disable(reason)
-	s.opt.Logger.Error("mountpath is out of service", "mountpath", d.Path.Dir, "err", reason)
-	s.changed()
-}
-
-// interrupt interrupts the slots whose writes go to a disk.
-func (s *Set) interrupt(st *state, d *Disk) {
-	for _, slot := range s.opt.Scope {
-		v := st.view(slot)
-		if i := v.index(d); i >= 0 && v.Roles[i].Write != 0 {
-			s.opt.Slots.Interrupt(slot)
-		}
+// abandon ends all waits for a disk that is out of service.
+func (d *Disk) abandon() {
+	store := d.store.Swap(nil)
+	if store != nil {
+		store.Abandon(d.Path.Err())
 	}
 }

@@ -10,6 +10,24 @@ import (
 	"github.com/ais/ais/volume"
 )
 
+type testResources struct {
+	Resources
+	fs    disk.FS
+	paths *mountpath.Set
+	log   *slog.Logger
+}
+
+func (r testResources) StoreOptions(d *Disk) volume.Options {
+	return volume.Options{FS: r.fs, Dir: d.Path.Data(), Cluster: 1, Target: r.paths.Target(), Mountpath: d.Path.ID, Logger: r.log,
+		Clock: volume.NewClock(r.paths.Target(), r.paths.Epoch(), 1, 1), Events: func(volume.Event) {},
+		Slot: func(ais.BucketID, string) ais.Slot { return 0 }, Copies: func(ais.BucketID) uint8 { return 1 }}
+}
+
+type noSignal struct{}
+
+func (noSignal) Changed() <-chan struct{} { return nil }
+func (noSignal) Notify()                  {}
+
 // A store that opened where its disk is missing would hold nothing, and say so.
 func TestNoStoreOpensWhereItsDiskIsAway(t *testing.T) {
 	mem, log := disk.NewMem(disk.Options{}), slog.New(slog.DiscardHandler)
@@ -22,19 +40,15 @@ func TestNoStoreOpensWhereItsDiskIsAway(t *testing.T) {
 	must(mem.MkdirAll("/mnt/a"))
 	paths, err := mountpath.Open(t.Context(), mountpath.Options{FS: mem, Paths: []string{"/mnt/a"}, Record: "/target.json", Cluster: 1, Logger: log})
 	must(err)
-	s := &Set{opt: Options{Logger: log, Notify: func() {}, StoreOptions: func(d *Disk) volume.Options {
-		return volume.Options{FS: mem, Dir: d.Path.Data(), Cluster: 1, Target: paths.Target(), Mountpath: d.Path.ID, Logger: log,
-			Clock: volume.NewClock(paths.Target(), paths.Epoch(), 1, 1), Events: func(volume.Event) {},
-			Slot: func(ais.BucketID, string) ais.Slot { return 0 }, Copies: func(ais.BucketID) uint8 { return 1 }}
-	}}}
-	s.config.Store(new(volume.DefaultConfig()))
-	st, err := s.open(t.Context(), newDisk(paths.Paths()[0]), false)
+	resources := testResources{fs: mem, paths: paths, log: log}
+	s := newSet(&Options{Logger: log, Config: volume.DefaultConfig(), Resources: resources, Signal: noSignal{}})
+	st, err := s.stores.open(t.Context(), newDisk(paths.Paths()[0]), keepIndex)
 	must(err)
 	must(st.Close())
 	must(mem.Rename("/mnt/a", "/mnt/aside"))
 	for _, rebuild := range []bool{true, false} {
 		d := newDisk(paths.Paths()[0])
-		if _, err := s.open(t.Context(), d, rebuild); err == nil || d.Store() != nil {
+		if _, err := s.stores.open(t.Context(), d, indexMode(rebuild)); err == nil || d.Store() != nil {
 			t.Errorf("a store was opened where no disk is, rebuild %t", rebuild)
 		}
 		if names, err := mem.List("/mnt/a"); rebuild && err == nil {

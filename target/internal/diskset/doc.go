@@ -5,10 +5,19 @@
 //	ledger of each store ────┼─► holding.Facts ─► View ─► the target reads and writes through it
 //	cluster map ─────────────┘                      └───► holding.Step ─► withdraw claims, drop, write claims
 //
-// Goroutines: Run starts one for each store, one that deals with losses and one for the resilver.
+// A Set has these parts. Each has its own state, and uses only those before it:
 //
-// Locks, in order: arranging for a change of the disks, which may take minutes; writing while claims or the order of a
-// slot change; reading, which readers of several stores hold against drops.
+//	views        the map and the layout in use, and the View of each slot
+//	claimWriter  writes claims and drops records, through an edit
+//	storeRunner  opens the stores, and opens them again after a fault
+//	standIns     fills the disks that stand in for an absent node
+//	losses       records that a disk is lost, and when it is no longer needed
+//	resilver     moves slots to their assigned disks, and retires drained ones
+//
+// Goroutines: Start starts one for each store. Run starts one for losses and one for the resilver, which has workers.
+//
+// Locks, in order: arranging for a change of the disks, which may take minutes; claimWriter.writing while claims or the
+// order of a slot change; claimWriter.reading, which readers of several stores hold against drops.
 //
 // After a crash every claim is true, and Run repeats what was left undone.
 package diskset

@@ -3,6 +3,7 @@ package diskset
 import (
 	"cmp"
 	"context"
+	"slices"
 	"sync"
 
 	"github.com/ais/ais"
@@ -26,123 +27,158 @@ func (g *Gain) Add(more Gain) {
 // Extents reads an extent from where records come from.
 type Extents func(w ais.WriteID, sequence uint32) ([]byte, error)
 
-// Intake stores the records of other disks or nodes, so that they share their syncs. Wait must follow Add.
-type Intake struct {
-	Cold, New bool // as in volume.AdoptOptions, for the next call of Add
-	Gained    Gain
+// IntakeMode says how records are stored. Its fields are those of volume.AdoptOptions.
+type IntakeMode struct {
+	Cold bool // they fill a replica, and go through the cold lane
+	New  bool // the store most likely has none of them, and need not look
+}
 
-	packed references
-	open   sync.WaitGroup
+// Intake stores the records of other disks or nodes, so that they share their syncs. Wait must follow Add. The zero value
+// is ready, for use by one goroutine.
+type Intake struct {
+	gained  Gain
+	coded   references     // stored by Wait
+	pending sync.WaitGroup // the records that stores are writing
+
 	mu     sync.Mutex
-	failed error // the first
+	failed error // the first. Invariant: never cleared
+}
+
+// Add begins to store the records of an item, after the extents that they refer to. It reports whether further items
+// are worth adding. After false, Wait returns an error.
+func (in *Intake) Add(ctx context.Context, to *volume.Store, copies uint8, records [][]byte, mode IntakeMode, read Extents) bool {
+	if len(records) == 0 {
+		return true
+	}
+	if volume.IsReference(records[0]) {
+		in.coded.add(to, copies, records)
+		return true
+	}
+	if err := BringPayload(ctx, to, records, mode.Cold, read); err != nil {
+		in.Fail(err)
+		// A store without room for data may still take the locations of erasure-coded items.
+		return ais.NounOf(err) == ais.NounSpace && to.Space().TakesLocations()
+	}
+	options := volume.AdoptOptions{Cold: mode.Cold, New: mode.New, Copies: copies, Priority: space.PriorityOf(ctx)}
+	in.pending.Add(1)
+	to.Adopt(records, options, func(err error) {
+		in.Fail(err)
+		in.pending.Done()
+	})
+	return true
 }
 
 // Count adds an item to Gained, unless it has no records because something newer has replaced it.
 func (in *Intake) Count(it *volume.Item, records [][]byte) {
-	if len(records) > 0 && (it.Kind == volume.ItemEntry || it.Kind == volume.ItemPart) {
-		in.Gained.Objects, in.Gained.Bytes = in.Gained.Objects+1, in.Gained.Bytes+it.Size
+	if len(records) == 0 {
+		return
 	}
-	for _, r := range records {
-		in.Gained.RecordBytes += int64(len(r))
+	if it.Kind == volume.ItemEntry || it.Kind == volume.ItemPart {
+		in.gained.Objects++
+		in.gained.Bytes += it.Size
+	}
+	for _, record := range records {
+		in.gained.RecordBytes += int64(len(record))
 	}
 }
 
-// Add begins to store the records of an item, after the extents that they refer to. After false, Wait returns an error.
-func (in *Intake) Add(ctx context.Context, to *volume.Store, copies uint8, records [][]byte, read Extents) bool {
-	switch {
-	case len(records) == 0:
-	case volume.IsReference(records[0]):
-		in.packed.add(to, copies, records)
-	default:
-		if err := BringPayload(ctx, to, records, in.Cold, read); err != nil {
-			in.Fail(err)
-			return ais.NounOf(err) == ais.NounSpace && to.Space().TakesLocations()
-		}
-		in.open.Add(1)
-		to.Adopt(records, volume.AdoptOptions{Cold: in.Cold, Copies: copies, New: in.New, Priority: space.PriorityOf(ctx)}, func(err error) {
-			in.Fail(err)
-			in.open.Done()
-		})
-	}
-	return true
-}
+// Gained returns the sum of the counted items.
+func (in *Intake) Gained() Gain { return in.gained }
 
 // Fail makes Wait return an error, unless it is nil.
 func (in *Intake) Fail(err error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.failed = cmp.Or(in.failed, err)
+	if in.failed == nil {
+		in.failed = err
+	}
 }
 
 // Wait returns when all records are durable, or have failed.
 func (in *Intake) Wait(ctx context.Context) error {
-	in.Fail(in.packed.take(ctx))
-	in.open.Wait()
+	in.Fail(in.coded.store(ctx))
+	in.pending.Wait()
 	return in.failed
 }
 
 // BringPayload stores the extents that records refer to and that a store lacks.
-func BringPayload(ctx context.Context, st *volume.Store, records [][]byte, cold bool, read Extents) error {
-	for _, r := range records {
-		if writes, err := volume.CommitWrites(r); err == nil && len(writes) == 0 {
-			continue // Missing verifies the records, which costs more
-		}
-		missing, err := st.Missing(records)
-		if err != nil {
-			return err
-		}
-		return BringWrites(ctx, st, missing, cold, read)
+func BringPayload(ctx context.Context, store *volume.Store, records [][]byte, cold bool, read Extents) error {
+	if !slices.ContainsFunc(records, mayHaveExtents) {
+		return nil // Missing verifies the records, which costs more
 	}
-	return nil
+	missing, err := store.Missing(records)
+	if err != nil {
+		return err
+	}
+	return BringWrites(ctx, store, missing, cold, read)
+}
+
+func mayHaveExtents(record []byte) bool {
+	writes, err := volume.CommitWrites(record)
+	return err != nil || len(writes) > 0
 }
 
 // BringWrites stores the extents of writes durably, or their locations if they are erasure-coded.
-func BringWrites(ctx context.Context, st *volume.Store, missing []volume.WriteRange, cold bool, read Extents) error {
+func BringWrites(ctx context.Context, store *volume.Store, missing []volume.WriteRange, cold bool, read Extents) error {
 	for _, w := range missing {
-		var packed references
-		for seq := range w.Extents {
-			here, err := st.HasExtent(w.Write, seq)
-			var x []byte
-			if err == nil && !here {
-				x, err = read(w.Write, seq)
-			}
-			switch {
-			case err != nil || here:
-			case volume.IsReference(x):
-				packed.add(st, 0, [][]byte{x})
-			default:
-				err = st.AdoptExtent(ctx, w.Write, x, cold)
-			}
-			if err != nil {
-				return cmp.Or(err, st.SyncWrite(ctx, w.Write)) // extents that are not synced keep their volume open
-			}
-		}
-		if err := cmp.Or(packed.take(ctx), st.SyncWrite(ctx, w.Write)); err != nil {
+		copyErr := bringExtents(ctx, store, w, cold, read)
+		// Also after an error: extents that are not synced keep their volume open.
+		syncErr := store.SyncWrite(ctx, w.Write)
+		if err := cmp.Or(copyErr, syncErr); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// references are erasure-coded records, of which a store gets only the locations.
-type references map[referrer][][]byte
+func bringExtents(ctx context.Context, store *volume.Store, w volume.WriteRange, cold bool, read Extents) error {
+	var coded references
+	for sequence := range w.Extents {
+		present, err := store.HasExtent(w.Write, sequence)
+		if err != nil {
+			return err
+		}
+		if present {
+			continue
+		}
+		extent, err := read(w.Write, sequence)
+		if err != nil {
+			return err
+		}
+		if volume.IsReference(extent) {
+			coded.add(store, 0, [][]byte{extent})
+			continue
+		}
+		if err := store.AdoptExtent(ctx, w.Write, extent, cold); err != nil {
+			return err
+		}
+	}
+	return coded.store(ctx)
+}
 
-type referrer struct {
-	to     *volume.Store
+// references collects erasure-coded records, of which a store gets only the locations. The zero value is empty.
+type references struct {
+	records map[destination][][]byte
+}
+
+type destination struct {
+	store  *volume.Store
 	copies uint8
 }
 
-func (r *references) add(to *volume.Store, copies uint8, records [][]byte) {
-	if *r == nil {
-		*r = references{}
+func (r *references) add(store *volume.Store, copies uint8, records [][]byte) {
+	if r.records == nil {
+		r.records = map[destination][][]byte{}
 	}
-	(*r)[referrer{to, copies}] = append((*r)[referrer{to, copies}], records...)
+	to := destination{store: store, copies: copies}
+	r.records[to] = append(r.records[to], records...)
 }
 
-func (r *references) take(ctx context.Context) error {
-	defer clear(*r)
-	for k, records := range *r {
-		if err := k.to.Take(ctx, records, volume.TakeOptions{Copies: k.copies}); err != nil {
+// store hands the records to their stores, and forgets them even if that fails.
+func (r *references) store(ctx context.Context) error {
+	defer clear(r.records)
+	for to, records := range r.records {
+		if err := to.store.Take(ctx, records, volume.TakeOptions{Copies: to.copies}); err != nil {
 			return err
 		}
 	}

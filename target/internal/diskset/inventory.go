@@ -16,54 +16,56 @@ type Inventory struct {
 	copies int
 	inUse  holding.Counts
 
-	replicas            slotLists // by tolerance.Replicas.Disks
-	shares              map[ais.MountpathID]slotLists
-	fetch, mirror, move ais.SlotSet
+	replicas slotGroups[string] // by tolerance.Replicas.Disks
+	shares   slotGroups[share]
+	fetch    ais.SlotSet // to be backfilled from another node
+	mirror   ais.SlotSet // to be backfilled from another disk. Invariant: disjoint from fetch
+	move     ais.SlotSet // to be moved by the resilver
 }
 
-type slotLists map[string]*ais.SlotSet
-
-func (l slotLists) of(key []byte) *ais.SlotSet {
-	if l[string(key)] == nil {
-		l[string(key)] = &ais.SlotSet{}
-	}
-	return l[string(key)]
+// share is what one disk holds of a slot.
+type share struct {
+	disk  ais.MountpathID
+	parts string // tolerance.Share.Parts
 }
 
 // NewInventory returns an empty inventory for a copy count.
 func (s *Set) NewInventory(copies int) *Inventory {
-	return &Inventory{self: s.opt.Self, copies: copies, inUse: s.opt.Buckets.InUse(), replicas: slotLists{}, shares: map[ais.MountpathID]slotLists{}}
+	return &Inventory{
+		self:     s.opt.Self,
+		copies:   copies,
+		inUse:    s.opt.Buckets.InUse(),
+		replicas: slotGroups[string]{},
+		shares:   slotGroups[share]{},
+	}
 }
 
 // Lists returns the lists to which the caller must add each slot with this view and history. Unless its stores are
 // complete, the node vouches for none of the slot.
-func (in *Inventory) Lists(v *View, st *replica.Standing, complete bool) (lists []*ais.SlotSet) {
-	if !slices.ContainsFunc(st.Chain, func(g cmap.Group) bool { return slices.Contains(g.Nodes, in.self) }) {
+func (in *Inventory) Lists(v *View, st *replica.Standing, complete bool) []*ais.SlotSet {
+	wasReplica := slices.ContainsFunc(st.Chain, func(set cmap.Group) bool { return slices.Contains(set.Nodes, in.self) })
+	if !wasReplica {
 		return nil
 	}
+	var lists []*ais.SlotSet
 	if complete {
 		disks := v.Redundancy(st, in.self)
 		if slices.Min(disks) == slices.Max(disks) {
-			disks = disks[:1]
+			disks = disks[:1] // one number stands for all replica sets
 		}
-		lists = append(lists, in.replicas.of(disks))
+		lists = append(lists, in.replicas.of(string(disks)))
 	}
 	for i, parts := range in.parts(v, st) {
-		if slices.Max(parts) == 0 {
-			continue
+		if slices.Max(parts) != 0 {
+			lists = append(lists, in.shares.of(share{disk: v.disk(i).Path.ID, parts: string(parts)}))
 		}
-		id := v.state.live[i].Path.ID
-		if in.shares[id] == nil {
-			in.shares[id] = slotLists{}
-		}
-		lists = append(lists, in.shares[id].of(parts))
 	}
-	switch {
-	case !v.Backfills(in.inUse, in.copies):
-	case v.InSync.Has(in.copies):
-		lists = append(lists, &in.mirror)
-	default:
-		lists = append(lists, &in.fetch)
+	if v.Backfills(in.inUse, in.copies) {
+		if v.InSync.Has(in.copies) {
+			lists = append(lists, &in.mirror)
+		} else {
+			lists = append(lists, &in.fetch)
+		}
 	}
 	if v.Moves(in.copies) {
 		lists = append(lists, &in.move)
@@ -74,19 +76,20 @@ func (in *Inventory) Lists(v *View, st *replica.Standing, complete bool) (lists 
 // parts returns tolerance.Share.Parts for each disk of a view.
 func (in *Inventory) parts(v *View, st *replica.Standing) [][]byte {
 	parts := make([][]byte, len(v.Disks))
-	whole := make([]bool, len(st.Chain))
+	onOneDisk := make([]bool, len(st.Chain))
 	for i := range parts {
 		parts[i] = make([]byte, len(st.Chain))
 		for set, alone := range v.Alone(i, st, in.self) {
 			if alone {
 				parts[i][set] = tolerance.Whole
-				whole[set] = true
+				onOneDisk[set] = true
 			}
 		}
 	}
+	// Where no disk has all writes of a replica set, each that may have some is needed.
 	for i := range parts {
-		for set := range whole {
-			if !whole[set] && v.MayHold(i, in.copies) {
+		for set := range st.Chain {
+			if !onOneDisk[set] && v.MayHold(i, in.copies) {
 				parts[i][set] = tolerance.Some
 			}
 		}
@@ -104,16 +107,20 @@ type Listing struct {
 // Add adds a finished inventory.
 func (l *Listing) Add(in *Inventory) {
 	for disks, slots := range in.replicas {
-		l.Replicas = append(l.Replicas, tolerance.Replicas{Copies: in.copies, Disks: []byte(disks), Slots: slots.AppendTo(nil)})
+		entry := tolerance.Replicas{Copies: in.copies, Disks: []byte(disks), Slots: slots.AppendTo(nil)}
+		l.Replicas = append(l.Replicas, entry)
 	}
 	if l.Shares == nil {
 		l.Shares = map[ais.MountpathID][]tolerance.Share{}
 	}
-	for id, lists := range in.shares {
-		for parts, slots := range lists {
-			l.Shares[id] = append(l.Shares[id], tolerance.Share{Copies: in.copies, Parts: []byte(parts), Slots: slots.AppendTo(nil)})
-		}
+	for key, slots := range in.shares {
+		entry := tolerance.Share{Copies: in.copies, Parts: []byte(key.parts), Slots: slots.AppendTo(nil)}
+		l.Shares[key.disk] = append(l.Shares[key.disk], entry)
 	}
-	l.Backlogs = append(l.Backlogs, tolerance.Backlog{Copies: in.copies,
-		Fetch: in.fetch.AppendTo(nil), Mirror: in.mirror.AppendTo(nil), Move: in.move.AppendTo(nil)})
+	l.Backlogs = append(l.Backlogs, tolerance.Backlog{
+		Copies: in.copies,
+		Fetch:  in.fetch.AppendTo(nil),
+		Mirror: in.mirror.AppendTo(nil),
+		Move:   in.move.AppendTo(nil),
+	})
 }

@@ -12,19 +12,18 @@ import (
 // layout is an arrangement with its disks. It never changes.
 type layout struct {
 	arrangement *mountpath.Arrangement
-	disks       []*Disk // all members
-	live        []*Disk // those that are neither lost nor disabled
+	disks       []*Disk            // all members, in the order of arrangement.Paths
+	live        []*Disk            // those that are neither lost nor disabled. Invariant: includes arrangement.Returning
+	lossRecords []mountpath.Missed // of members, of forgotten disks and of restores
 }
 
-// newLayout takes those disks that are members. One that is given later replaces an earlier one of its mountpath.
-func newLayout(a *mountpath.Arrangement, disks []*Disk, fresh *Disk) *layout {
-	l := &layout{arrangement: a}
+// newLayout takes, for each member of an arrangement, the first candidate with its id.
+func newLayout(a *mountpath.Arrangement, candidates []*Disk) *layout {
+	l := &layout{arrangement: a, lossRecords: slices.Concat(a.Missed, a.Forgotten)}
 	for _, p := range a.Paths {
-		d := fresh
-		if d == nil || d.Path.ID != p.ID {
-			d = find(disks, p.ID)
-		}
-		if l.disks = append(l.disks, d); p.State().Readable() {
+		d := find(candidates, p.ID)
+		l.disks = append(l.disks, d)
+		if p.State().Readable() {
 			l.live = append(l.live, d)
 		}
 	}
@@ -32,30 +31,75 @@ func newLayout(a *mountpath.Arrangement, disks []*Disk, fresh *Disk) *layout {
 }
 
 func find(disks []*Disk, id ais.MountpathID) *Disk {
-	if i := slices.IndexFunc(disks, func(d *Disk) bool { return d.Path.ID == id }); i >= 0 {
-		return disks[i]
+	for _, d := range disks {
+		if d.Path.ID == id {
+			return d
+		}
 	}
 	return nil
 }
+
+func (l *layout) member(id ais.MountpathID) (*Disk, error) {
+	d := find(l.disks, id)
+	if d == nil {
+		return nil, ais.Errorf(ais.NotFound, "there is no mountpath %s", id)
+	}
+	return d, nil
+}
+
+func (l *layout) anyInService() bool { return slices.ContainsFunc(l.live, (*Disk).inService) }
+
+func (l *layout) otherInService(than *Disk) bool {
+	return slices.ContainsFunc(l.live, func(d *Disk) bool { return d != than && d.inService() })
+}
+
+// lost returns the disks that were lost, and may come back by themselves.
+func (l *layout) lost() []*Disk {
+	var lost []*Disk
+	for _, d := range l.disks {
+		if d.Path.State() == mountpath.Lost {
+			lost = append(lost, d)
+		}
+	}
+	return lost
+}
+
+// returning reports whether a disk has missed writes, and its stored claims do not say so yet.
+func (l *layout) returning(d *Disk) bool { return slices.Contains(l.arrangement.Returning, d.Path.ID) }
+
+func (l *layout) anyReturning() bool { return len(l.arrangement.Returning) > 0 }
+
+func (l *layout) hasLossRecords() bool { return len(l.lossRecords) > 0 }
 
 // awaited returns a disk that was lost with records of a slot and has not returned, or nil.
 func (l *layout) awaited(slot ais.Slot) *Disk {
-	for _, x := range l.arrangement.Missed {
-		if x.Slots.Has(slot) && find(l.live, x.Mountpath) == nil {
-			return find(l.disks, x.Mountpath)
+	for _, loss := range l.arrangement.Missed {
+		if loss.Slots.Has(slot) && find(l.live, loss.Mountpath) == nil {
+			return find(l.disks, loss.Mountpath)
 		}
 	}
 	return nil
 }
 
-// losses returns the last map under which any disk was lost with records of a slot, and the last that a restore has undone on d.
-func (l *layout) losses(slot ais.Slot, d *Disk) (lost, restored replica.Moment) {
-	for _, x := range slices.Concat(l.arrangement.Missed, l.arrangement.Forgotten) {
-		if x.Restored && (x.Mountpath == 0 || x.Mountpath == d.Path.ID) {
-			restored = max(restored, replica.Moment(x.Since))
-		} else if !x.Restored && x.Slots.Has(slot) {
-			lost = max(lost, min(replica.Moment(x.Since), holding.Forever-1))
+// lastLoss returns the last map under which any disk was lost with records of a slot, or 0.
+func (l *layout) lastLoss(slot ais.Slot) replica.Moment {
+	var last replica.Moment
+	for _, loss := range l.lossRecords {
+		if !loss.Restored && loss.Slots.Has(slot) {
+			last = max(last, replica.Moment(loss.Since))
 		}
 	}
-	return lost, restored
+	return min(last, holding.Forever-1) // a span begins after it
+}
+
+// lastRestore returns the last map whose writes a restore has undone on a disk, or 0.
+func (l *layout) lastRestore(d *Disk) replica.Moment {
+	var last replica.Moment
+	for _, loss := range l.lossRecords {
+		allDisks := loss.Mountpath == 0
+		if loss.Restored && (allDisks || loss.Mountpath == d.Path.ID) {
+			last = max(last, replica.Moment(loss.Since))
+		}
+	}
+	return last
 }

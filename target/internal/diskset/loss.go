@@ -3,123 +3,155 @@ package diskset
 import (
 	"cmp"
 	"context"
-	"slices"
+	"sync/atomic"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
-	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/holding"
 )
 
-// runLosses gives the slots of failed disks to the others, and ends the record of a loss when it is made good.
-func (s *Set) runLosses(ctx context.Context) {
-	for seen := uint64(0); ctx.Err() == nil; {
-		changed, version := s.opt.Changed(), s.Version()
-		a := s.Arrangement()
-		if len(s.abandonFallen()) > 0 || s.untidy.Load() || version != seen && len(a.Missed)+len(a.Forgotten)+len(a.Returning) > 0 {
-			s.arranging.Lock()
-			err := s.lose(ctx)
-			if err != nil && !s.serves(nil) && ctx.Err() == nil {
-				s.opt.Bereft(err)
-			}
-			err = cmp.Or(err, s.tidyUp(ctx), s.clearLosses(ctx))
-			s.arranging.Unlock()
-			if err != nil {
-				s.complain(ctx, err)
+// losses gives the slots of failed disks to the others, and ends the record of a loss when it is made good. A disk has
+// failed when it stops serving, and is lost once that is recorded durably.
+type losses struct {
+	opt       *Options
+	arranging longLock
+	views     *views
+	claims    *claimWriter
+	standIns  *standIns
+
+	// incarnation is the one that the last loss began, or 0. Invariant: it is raised before the time of the loss is
+	// read, so no write is accepted under a later map until that map has the incarnation.
+	incarnation atomic.Uint32
+}
+
+// fences is Set.Unborn.
+func (l *losses) fences(m *cmap.Map) bool {
+	incarnation := ais.Epoch(l.incarnation.Load())
+	if incarnation == 0 {
+		return false
+	}
+	self, ok := m.Node(l.opt.Self)
+	return !ok || self.Epoch < incarnation
+}
+
+func (l *losses) run(ctx context.Context) {
+	var handled uint64 // the version of the views before the last successful round
+	for ctx.Err() == nil {
+		changed := l.opt.Signal.Changed()
+		version := l.views.currentVersion()
+		now := l.views.layout()
+		failed := l.abandonFailed()
+		mayRecover := version != handled && (now.hasLossRecords() || now.anyReturning())
+		if len(failed) > 0 || mayRecover || l.claims.stepDue.Load() {
+			if err := l.round(ctx); err != nil {
+				l.claims.logFailure(ctx, err)
 				_ = flow.Sleep(ctx, retryAfter)
 				continue
 			}
-			seen = version
+			handled = version
 		}
 		flow.Wait(ctx, changed)
 	}
 }
 
-// serves reports whether any disk but one is in service.
-func (s *Set) serves(but *Disk) bool {
-	return slices.ContainsFunc(s.now.Load().live, func(d *Disk) bool { return d != but && d.Path.Err() == nil })
+// round runs all three of its parts even if one fails: a loss may be waiting for the Step.
+func (l *losses) round(ctx context.Context) error {
+	l.arranging.Lock()
+	defer l.arranging.Unlock()
+	recordErr := l.record(ctx)
+	if recordErr != nil && !l.views.layout().anyInService() && ctx.Err() == nil {
+		l.opt.Node.AllDisksFailed(recordErr)
+	}
+	stepErr := l.claims.stepIfDue(ctx)
+	clearErr := l.clearRecovered(ctx)
+	return cmp.Or(recordErr, stepErr, clearErr)
 }
 
-// abandonFallen returns the disks that have failed and are not recorded as lost yet. It ends all waits for them, which
+// abandonFailed returns the disks that have failed and are not recorded as lost yet. It ends all waits for them, which
 // may be holding the locks.
-func (s *Set) abandonFallen() (fallen []*Disk) {
-	for _, d := range s.now.Load().live {
-		if d.Path.State().Readable() && d.Path.Err() != nil {
+func (l *losses) abandonFailed() []*Disk {
+	var failed []*Disk
+	for _, d := range l.views.layout().live {
+		if d.recordedLive() && !d.inService() {
 			d.abandon()
-			fallen = append(fallen, d)
+			failed = append(failed, d)
 		}
 	}
-	return fallen
+	return failed
 }
 
-// away returns the disks that were lost, and may come back by themselves.
-func (s *Set) away() []*Disk {
-	return slices.DeleteFunc(slices.Clone(s.Disks()), func(d *Disk) bool { return d.Path.State() != mountpath.Lost })
-}
-
-// lose takes failed disks out of every slot's order. One durable change records which slots need them, and begins a new
-// incarnation, because what the target has told others may no longer be true. s.arranging is held.
-func (s *Set) lose(ctx context.Context) error {
-	fallen := s.abandonFallen()
-	if len(fallen) == 0 {
+// record takes failed disks out of every slot's order. One durable change records which slots need them, and begins a new
+// incarnation, because what the target has told others may no longer be true.
+func (l *losses) record(ctx context.Context) error {
+	l.arranging.assertHeld("loss of a disk")
+	failed := l.abandonFailed()
+	if len(failed) == 0 {
 		return nil
 	}
-	if !s.serves(nil) {
+	if !l.views.layout().anyInService() {
 		return ais.Errorf(ais.Unavailable, "no mountpath is left in service")
 	}
-	s.writing.Lock()
-	defer s.writing.Unlock()
-	before := s.state()
-	// A disk that falls while it returns keeps the record of its first loss, where its claims end. After a restore there
-	// is no such record: the disk is needed, and its records are outdated.
-	since, recorded := ^ais.MapVersion(0), map[*Disk]bool{}
-	for _, d := range fallen {
-		if _, restored := before.losses(0, d); slices.Contains(before.arrangement.Returning, d.Path.ID) {
-			recorded[d], since = restored == 0, min(since, cmp.Or(ais.MapVersion(restored), since))
-		}
-	}
-	needed, err := s.needed(before, fallen, recorded)
+	l.claims.writing.Lock()
+	defer l.claims.writing.Unlock()
+	before := l.views.current()
+	needed, err := l.neededSlots(before, failed)
 	if err != nil {
 		return err
 	}
-	life := s.life.Swap(uint32(s.opt.Clock.Epoch() + 1))
-	lostAt := s.opt.Clock.Moment() // after the swap: no write is accepted under a later map
-	epoch, err := s.opt.Paths.Lose(ctx, needed, min(since, lostAt), true)
+
+	previous := l.incarnation.Swap(uint32(l.opt.Clock.Epoch() + 1))
+	lostAt := l.opt.Clock.Moment()
+	epoch, err := l.opt.Paths.Lose(ctx, needed, before.dateOfLoss(failed, lostAt), true)
 	if err != nil {
-		s.life.Store(life)
+		l.incarnation.Store(previous)
 		return err
 	}
-	s.opt.Clock.Renew(epoch)
-	s.abandonFallen() // one that hung while the loss was recorded
-	after := newLayout(s.opt.Paths.Arrangement(), before.disks, nil)
-	err = s.stepAll(ctx, s.draft(before.m, after), holding.Occasion{Next: replica.Moment(lostAt) + 1})
-	s.publish(nil, after)
-	for _, d := range fallen {
-		s.interrupt(before, d)
-		s.opt.Logger.Error("mountpath lost", "mountpath", d.Path.Dir, "id", d.Path.ID, "missed", needed[d.Path.ID].Count(), "life", epoch, "err", d.Path.Err())
+	l.opt.Clock.Renew(epoch)
+	l.abandonFailed() // one that hung while the loss was recorded
+
+	// The successors must be open before they get writes, so the layout is published after the step.
+	after := l.views.draftLayout()
+	err = l.claims.stepAll(ctx, l.views.draft(before.m, after), holding.Occasion{Next: replica.Moment(lostAt) + 1})
+	l.views.publishLayout(after)
+	for _, d := range failed {
+		l.views.interruptWrites(before, d)
+		l.opt.Logger.Error("mountpath lost", "mountpath", d.Path.Dir, "id", d.Path.ID,
+			"missed", needed[d.Path.ID].Count(), "life", epoch, "err", d.Path.Err())
 	}
-	s.standIns.Store(true)
-	s.opt.Notify()
-	s.opt.Reborn(epoch)
+	l.standIns.schedule()
+	l.opt.Signal.Notify()
+	l.opt.Node.NewIncarnation(epoch)
 	return err
 }
 
-// needed returns, for each failed disk, the slots of which it may hold writes that the other disks lack.
-func (s *Set) needed(st *state, fallen []*Disk, recorded map[*Disk]bool) (map[ais.MountpathID]*ais.SlotSet, error) {
-	needed, inUse := map[ais.MountpathID]*ais.SlotSet{}, s.opt.Buckets.InUse()
-	for _, d := range fallen {
+// neededSlots returns, for each failed disk, the slots of which it may hold writes that the other disks lack.
+func (l *losses) neededSlots(st *state, failed []*Disk) (map[ais.MountpathID]*ais.SlotSet, error) {
+	inUse := l.opt.Buckets.InUse()
+	needed := map[ais.MountpathID]*ais.SlotSet{}
+	var unrecorded []*Disk
+	for _, d := range failed {
 		needed[d.Path.ID] = &ais.SlotSet{}
+		// A disk that fails while it returns keeps the record of its first loss, where its claims end. After a restore
+		// there is no such record.
+		keepsRecord := st.returning(d) && st.lastRestore(d) == 0
+		if !keepsRecord {
+			unrecorded = append(unrecorded, d)
+		}
 	}
-	for _, slot := range s.opt.Scope {
+	for _, slot := range l.opt.Scope {
 		v := st.view(slot)
 		if v.unmigrated() {
-			s.untidy.Store(true)
+			l.claims.scheduleStep()
 			return nil, ais.Errorf(ais.Unavailable, "the claims of slot %d are not written yet", slot)
 		}
-		for _, d := range fallen {
-			role, unknown := v.Roles[v.index(d)], d.last.Load() == nil // it may have been a source without a position
-			if v.Missing&inUse != 0 && (role.Write|role.Read != 0 || unknown) && !recorded[d] {
+		if !v.Missing.Overlaps(inUse) {
+			continue
+		}
+		for _, d := range unrecorded {
+			neverOpened := d.lastOpen.Load() == nil // it may have been a source without a position
+			if neverOpened || v.hasRole(st.index(d)) {
 				needed[d.Path.ID].Add(slot)
 			}
 		}
@@ -127,39 +159,48 @@ func (s *Set) needed(st *state, fallen []*Disk, recorded map[*Disk]bool) (map[ai
 	return needed, nil
 }
 
-// clearLosses ends the record of a loss for the slots whose disks have its writes again, and for all slots once a map
-// that knows of it has settled. s.arranging is held.
-func (s *Set) clearLosses(ctx context.Context) error {
-	st, inUse, found := s.state(), s.opt.Buckets.InUse(), &ais.SlotSet{}
-	a := st.arrangement
-	if len(a.Missed)+len(a.Forgotten) == 0 || len(a.Returning) > 0 {
+// dateOfLoss returns the map for the loss record of failed disks. If one was restored and its claims do not say so yet,
+// that is the map of the restore, which makes its records outdated when it returns.
+func (st *state) dateOfLoss(failed []*Disk, now ais.MapVersion) ais.MapVersion {
+	date := now
+	for _, d := range failed {
+		restored := st.lastRestore(d)
+		if st.returning(d) && restored != 0 {
+			date = min(date, ais.MapVersion(restored))
+		}
+	}
+	return date
+}
+
+// clearRecovered ends the record of a loss for the slots whose disks have its writes again, and for all slots once a map
+// that knows of it has settled.
+func (l *losses) clearRecovered(ctx context.Context) error {
+	l.arranging.assertHeld("end of a loss record")
+	st := l.views.current()
+	if !st.hasLossRecords() || st.anyReturning() {
 		return nil
 	}
-	if me, ok := st.m.Node(s.opt.Self); ok && me.Epoch >= s.opt.Clock.Epoch() && st.m.Settled() == st.m.Version() {
-		defer s.rearrange(nil)
-		return s.opt.Paths.Settled(ctx)
+	self, ok := st.m.Node(l.opt.Self)
+	mapKnowsLoss := ok && self.Epoch >= l.opt.Clock.Epoch()
+	if mapKnowsLoss && st.m.Settled() == st.m.Version() {
+		err := l.opt.Paths.Settled(ctx)
+		l.views.rearrange()
+		return err
 	}
-	for _, missed := range a.Missed {
-		for slot := range missed.Slots.All() {
-			if s.View(slot, 1).Missing&inUse == 0 {
-				found.Add(slot)
+
+	inUse := l.opt.Buckets.InUse()
+	var recovered ais.SlotSet
+	for _, loss := range st.arrangement.Missed {
+		for slot := range loss.Slots.All() {
+			if !l.views.of(slot, 1).Missing.Overlaps(inUse) {
+				recovered.Add(slot)
 			}
 		}
 	}
-	if found.Count() == 0 {
+	if recovered.Count() == 0 {
 		return nil
 	}
-	defer s.rearrange(nil)
-	return s.opt.Paths.Recovered(ctx, a, found)
-}
-
-// takeBack enables lost mountpaths that are there again. s.arranging is held.
-func (s *Set) takeBack(ctx context.Context, lost []*Disk) {
-	for _, d := range lost {
-		if err := s.enable(ctx, d.Path.ID, ""); err != nil {
-			s.opt.Logger.Warn("cannot re-enable a lost mountpath", "mountpath", d.Path.Dir, "err", err)
-		} else {
-			s.opt.Logger.Info("lost mountpath is back in service", "mountpath", d.Path.Dir)
-		}
-	}
+	err := l.opt.Paths.Recovered(ctx, st.arrangement, &recovered)
+	l.views.rearrange()
+	return err
 }

@@ -2,19 +2,12 @@ package diskset
 
 import (
 	"context"
-	"slices"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/mountpath"
-	"github.com/ais/ais/replica"
-	"github.com/ais/ais/volume"
 )
 
-// rearrange makes the views use the newest arrangement, with a fresh disk if that is not nil. s.arranging is held.
-func (s *Set) rearrange(fresh *Disk) *state {
-	defer s.opt.Notify()
-	return s.publish(nil, newLayout(s.opt.Paths.Arrangement(), s.Disks(), fresh))
-}
+// The unexported methods in this file are called with the arranging lock held.
 
 // Attach takes a new directory into use.
 func (s *Set) Attach(ctx context.Context, dir string) (ais.MountpathID, error) {
@@ -30,49 +23,70 @@ func (s *Set) Attach(ctx context.Context, dir string) (ais.MountpathID, error) {
 // admit opens the store of a mountpath that is new or has returned. One that cannot be opened is lost again.
 func (s *Set) admit(ctx context.Context, p *mountpath.Path) error {
 	d := newDisk(p)
-	_, err := s.open(ctx, d, false)
+	_, err := s.stores.open(ctx, d, keepIndex)
 	if err != nil {
 		p.Disable(err)
 	}
-	s.launch(d)
-	if s.rearrange(d); err != nil {
+	s.stores.launch(d)
+	s.views.rearrange(d)
+	if err != nil {
 		return err
 	}
-	s.Revived.Store(true)
-	s.untidy.Store(true)
-	return s.tidyUp(ctx)
+	s.revived.Store(true)
+	s.claims.scheduleStep()
+	return s.claims.stepIfDue(ctx)
 }
 
 // Retire drains a mountpath, and then disables or detaches it. With force it goes at once, as if its disk had died.
 func (s *Set) Retire(ctx context.Context, id ais.MountpathID, detach, force bool) error {
 	s.arranging.Lock()
 	defer s.arranging.Unlock()
-	st := s.state()
-	d := find(st.disks, id)
-	switch {
-	case d == nil:
-		return ais.Errorf(ais.NotFound, "there is no mountpath %s", id)
-	case !d.Path.State().Readable() && detach:
-		if missed := st.arrangement.MissedOf(id); missed != nil && !force {
-			return ais.Errorf(ais.Precondition, "mountpath %s is %s and may hold this node's only copy of data in %d slots: enable it, or forget it", d.Path.Dir, d.Path.State(), missed.Slots.Count())
-		}
-		return s.forget(ctx, id)
-	case !d.Path.State().Readable(): // a lost one must not come back by itself
-		return s.opt.Paths.Decline(ctx, id)
-	case force && !s.serves(d):
-		return ais.Errorf(ais.Precondition, "%s is the last mountpath in service", d.Path.Dir)
-	case force:
-		d.Path.Disable(ais.Errorf(ais.Unavailable, "forcibly removed from service by an operator"))
-		if err := s.lose(ctx); err != nil {
-			return err
-		}
-		if err := s.opt.Paths.Decline(ctx, id); err != nil || !detach || s.state().arrangement.MissedOf(id) != nil {
-			return err // it stays on the list until other disks have what it alone held
-		}
-		return s.forget(ctx, id)
+	d, err := s.views.layout().member(id)
+	if err != nil {
+		return err
 	}
-	defer s.rearrange(nil)
-	return s.opt.Paths.Retire(ctx, id, detach)
+	switch {
+	case !d.recordedLive() && detach:
+		return s.detachOffline(ctx, d, force)
+	case !d.recordedLive():
+		return s.opt.Paths.Decline(ctx, id) // a lost one must not come back by itself
+	case force:
+		return s.retireAtOnce(ctx, d, detach)
+	default:
+		err := s.opt.Paths.Retire(ctx, id, detach) // the resilver does the rest
+		s.views.rearrange()
+		return err
+	}
+}
+
+// detachOffline detaches a disk that is lost or disabled.
+func (s *Set) detachOffline(ctx context.Context, d *Disk, force bool) error {
+	loss := s.Arrangement().MissedOf(d.Path.ID)
+	if loss != nil && !force {
+		return ais.Errorf(ais.Precondition, "mountpath %s is %s and may hold this node's only copy of data in %d slots: enable it, or forget it",
+			d.Path.Dir, d.Path.State(), loss.Slots.Count())
+	}
+	return s.forget(ctx, d.Path.ID)
+}
+
+// retireAtOnce takes a disk out of service without draining it.
+func (s *Set) retireAtOnce(ctx context.Context, d *Disk, detach bool) error {
+	if !s.views.layout().otherInService(d) {
+		return ais.Errorf(ais.Precondition, "%s is the last mountpath in service", d.Path.Dir)
+	}
+	d.Path.Disable(ais.Errorf(ais.Unavailable, "forcibly removed from service by an operator"))
+	if err := s.losses.record(ctx); err != nil {
+		return err
+	}
+	if err := s.opt.Paths.Decline(ctx, d.Path.ID); err != nil {
+		return err
+	}
+	// It stays a member until other disks have what it alone held.
+	needed := s.Arrangement().MissedOf(d.Path.ID) != nil
+	if !detach || needed {
+		return nil
+	}
+	return s.forget(ctx, d.Path.ID)
 }
 
 // Enable takes a mountpath into service again: at dir, if that is not empty.
@@ -83,31 +97,38 @@ func (s *Set) Enable(ctx context.Context, id ais.MountpathID, dir string) error 
 }
 
 func (s *Set) enable(ctx context.Context, id ais.MountpathID, dir string) error {
-	old := find(s.Disks(), id)
-	if old == nil {
-		return ais.Errorf(ais.NotFound, "there is no mountpath %s", id)
+	old, err := s.views.layout().member(id)
+	if err != nil {
+		return err
 	}
-	if !old.Path.State().Readable() {
-		select {
-		case <-old.ended:
-		default:
-			return ais.Errorf(ais.Unavailable, "mountpath %s still has unfinished operations: its disk is not responding", old.Path.Dir)
-		}
+	if !old.recordedLive() && !old.hasEnded() {
+		return ais.Errorf(ais.Unavailable, "mountpath %s still has unfinished operations: its disk is not responding", old.Path.Dir)
 	}
 	p, err := s.opt.Paths.Enable(ctx, id, dir)
 	if err != nil {
 		return err
 	}
-	if p == old.Path {
-		s.rearrange(nil)
+	if p == old.Path { // it has not left service, and keeps its store
+		s.views.rearrange()
 		return nil
 	}
-	if s.opt.WentBack != nil && s.opt.WentBack(p) {
+	if s.opt.Node.WentBack(p) {
 		if err := s.opt.Paths.Outdate(s.opt.Clock.Moment(), id); err != nil {
 			p.Disable(err)
 		}
 	}
 	return s.admit(ctx, p)
+}
+
+// reenable enables those lost mountpaths that are there again.
+func (s *Set) reenable(ctx context.Context, lost []*Disk) {
+	for _, d := range lost {
+		if err := s.enable(ctx, d.Path.ID, ""); err != nil {
+			s.opt.Logger.Warn("cannot re-enable a lost mountpath", "mountpath", d.Path.Dir, "err", err)
+			continue
+		}
+		s.opt.Logger.Info("lost mountpath is back in service", "mountpath", d.Path.Dir)
+	}
 }
 
 // Forget accepts that what only a lost mountpath held is gone.
@@ -118,67 +139,19 @@ func (s *Set) Forget(ctx context.Context, id ais.MountpathID) error {
 }
 
 func (s *Set) forget(ctx context.Context, id ais.MountpathID) error {
-	defer s.rearrange(nil)
-	return s.opt.Paths.Forget(ctx, id)
+	err := s.opt.Paths.Forget(ctx, id)
+	s.views.rearrange()
+	return err
 }
 
-// Fail takes a mountpath out of service at once, and ends all waits for it, also if its disk never answers.
+// Fail takes a mountpath out of service at once, and ends all waits for it, also if its disk never answers. It takes no
+// lock, because the holder may be waiting for that disk.
 func (s *Set) Fail(id ais.MountpathID, reason error) {
-	if d := find(s.Disks(), id); d != nil && d.Path.Err() == nil {
-		d.Path.Disable(reason)
-		d.abandon()
-		s.disable(d, reason)
+	d := find(s.Disks(), id)
+	if d == nil || !d.inService() {
+		return
 	}
-}
-
-// Restored declares that some disks, or all, may lack writes made under maps up to a version. Their records become outdated.
-func (s *Set) Restored(_ context.Context, upTo ais.MapVersion, only ...ais.MountpathID) error {
-	s.arranging.Lock()
-	defer s.arranging.Unlock()
-	defer s.rearrange(nil)
-	return s.opt.Paths.Outdate(ais.MapVersion(replica.MomentOf(s.state().m.Generation(), upTo)), only...)
-}
-
-// Rewound returns the disks that have gone back to before the target last reported that it is in sync.
-func (s *Set) Rewound() (ids []ais.MountpathID) {
-	inUse := s.opt.Buckets.InUse()
-	for i, d := range s.state().live {
-		if slices.ContainsFunc(s.opt.Scope, func(slot ais.Slot) bool { return s.View(slot, 1).Rewound(i, inUse) }) {
-			ids = append(ids, d.Path.ID)
-		}
-	}
-	return ids
-}
-
-// DiskStatus has the fields of target.MountStatus.
-type DiskStatus struct {
-	Path                             *mountpath.Path
-	Stats                            volume.Stats
-	Err                              error
-	Leaving, Waiting, Failed, Missed int
-}
-
-// Status returns the state of all mountpaths.
-func (s *Set) Status() []DiskStatus {
-	st, waiting, failing := s.state(), s.resilver.waiting.Load(), ais.SlotSet{}
-	s.resilver.locked(func() { failing = s.resilver.failing })
-	all, of := make([]DiskStatus, len(st.disks)), map[*Disk]*DiskStatus{}
-	for i, d := range st.disks {
-		store, err := d.Serving()
-		if all[i], of[d] = (DiskStatus{Path: d.Path, Err: err}), &all[i]; err == nil {
-			all[i].Stats = store.Stats()
-		}
-		if missed := st.arrangement.MissedOf(d.Path.ID); missed != nil {
-			all[i].Missed = missed.Slots.Count()
-		}
-	}
-	for slot := range st.arrangement.Astray().All() {
-		v := s.View(slot, 1)
-		for i, d := range v.state.live {
-			if x := of[d]; x != nil && v.Leaves(i) {
-				x.Leaving, x.Waiting, x.Failed = x.Leaving+1, x.Waiting+int(bit(waiting != nil && waiting.Has(slot))), x.Failed+int(bit(failing.Has(slot)))
-			}
-		}
-	}
-	return all
+	d.Path.Disable(reason) // first, because the waits end with this error
+	d.abandon()
+	s.stores.disable(d, reason)
 }

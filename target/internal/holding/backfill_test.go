@@ -41,7 +41,7 @@ func (r *run) answer(n, copies int) (x records) {
 func (r *run) outdated(n, copies int) bool {
 	v := r.look(n)
 	for k, role := range v.Roles {
-		if !v.InSync.Has(copies) && role.Write.Has(copies) && r.layers(v.Disks[k].outdated()&role.Write).only(r.buckets(copies)).keys() != 0 {
+		if !v.InSync.Has(copies) && role.Write.Has(copies) && r.layers(v.Disks[k].Outdated()&role.Write).only(r.buckets(copies)).keys() != 0 {
 			return true
 		}
 	}
@@ -167,7 +167,7 @@ func (r *run) checkOutdated(n int) {
 			continue
 		}
 		for k, i := range v.disks {
-			if !(v.Disks[k].outdated() & (r.inUse() | v.Roles[k].Write)).Has(copies) {
+			if !(v.Disks[k].Outdated() & (r.inUse() | v.Roles[k].Write)).Has(copies) {
 				continue
 			}
 			// The set of a converted bucket's present count knows about its records with the former one.

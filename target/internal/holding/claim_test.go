@@ -85,7 +85,8 @@ func TestClaimIsCanonical(t *testing.T) {
 		}
 		for m := replica.Moment(1); m <= last+1; m++ {
 			for _, member := range []Counts{0, All} {
-				if got, want := covers(atOnce.Spans, m, m, false, member), covers(spans, m, m, false, member); got != want {
+				in := interval{from: m, to: m, member: member}
+				if got, want := in.coveredBy(atOnce.Spans), in.coveredBy(spans); got != want {
 					t.Fatalf("%+v covers map %d for %b, want %b", atOnce, m, got, want)
 				}
 			}

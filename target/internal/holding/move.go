@@ -19,91 +19,149 @@ type Transfer struct {
 // a backfill or a settled map. A disk that has returned with needed records takes its position without a copy; the
 // backfill then brings it what the other disks have.
 func (v *Verdict) Plan(inUse Counts) (transfers []Transfer, ok bool) {
-	unchanged, returned, held := true, false, Counts(0)
-	for i := range v.Disks {
-		d := &v.Disks[i]
-		replicas, writes := v.assigned(d.Aim)
-		replicasNow, writesNow := v.assigned(d.Position)
-		if !d.Readable || d.Unsettled {
-			return nil, false
-		}
-		unchanged = unchanged && replicas == replicasNow && writes == writesNow
-		returned = returned || d.Aim == 0 && d.Claim.spanned()&^d.Claim.Open()&inUse != 0
-		held |= d.Held
-	}
-	if unchanged {
+	notReady := func(d Disk) bool { return !d.Readable || d.Unsettled }
+	reassigned := func(d Disk) bool { return v.assigned(d.Aim) != v.assigned(d.Position) }
+	switch {
+	case slices.ContainsFunc(v.Disks, notReady):
+		return nil, false
+	case !slices.ContainsFunc(v.Disks, reassigned):
 		return nil, true
+	case !v.InSync.HasAll(v.toPreserve(inUse)):
+		return nil, v.firstDiskReturned(inUse)
+	default:
+		return v.transfers(inUse)
 	}
+}
+
+// toPreserve returns the counts in use for which the node may have acknowledged writes.
+func (v *Verdict) toPreserve(inUse Counts) Counts {
+	counts := v.held()
 	for _, p := range v.Position.Periods {
-		held |= Above(p.Place)
+		counts = counts.Union(Above(p.Place))
 	}
-	if held&inUse&^v.surplus()&^v.InSync != 0 {
-		return nil, returned
-	}
+	return counts.Intersect(inUse).Without(v.surplus())
+}
+
+// firstDiskReturned reports whether the first disk of the aim claims earlier writes, and gets no new ones.
+func (v *Verdict) firstDiskReturned(inUse Counts) bool {
+	return slices.ContainsFunc(v.Disks, func(d Disk) bool {
+		closed := d.Claim.spanned().Without(d.Claim.Open())
+		return d.Aim == 0 && closed.Overlaps(inUse)
+	})
+}
+
+// transfers is Plan for a slot that is in sync.
+func (v *Verdict) transfers(inUse Counts) (transfers []Transfer, ok bool) {
 	for to := range v.Disks {
+		claim := v.Disks[to].Claim
 		for copies := 1; copies <= ais.CopiesMax; copies++ {
-			from, claim := v.source(to, copies), v.Disks[to].Claim
-			if from < 0 {
+			from := v.source(to, copies)
+			if from == noDisk {
 				continue
 			}
 			exact := !claim.Open().Has(copies)
-			if exact && (claim.Current & inUse).Has(copies) {
+			if exact && claim.Current.Has(copies) && inUse.Has(copies) {
 				return nil, false // Step withdraws that claim first
 			}
-			i := slices.IndexFunc(transfers, func(t Transfer) bool { return t.From == from && t.To == to && t.Exact == exact })
-			if i < 0 {
-				i, transfers = len(transfers), append(transfers, Transfer{From: from, To: to, Exact: exact})
-			}
-			transfers[i].Counts |= 1 << copies
+			transfers = addTransfer(transfers, Transfer{From: from, To: to, Counts: Only(copies), Exact: exact})
 		}
 	}
 	return transfers, true
 }
 
-// source returns the disk from which another gets a copy count for its position in the aim, or -1.
-func (v *Verdict) source(to, copies int) int {
-	aim := v.Disks[to].Aim
-	switch replicas, writes := v.assigned(aim); {
-	case !(v.InSync & writes &^ v.Roles[to].InSync).Has(copies):
-	case replicas.Has(copies):
-		return v.Lead(copies)
-	case !v.Roles[to].Write.Has(copies): // it is to stand in for an absent node, in place of the disk that does now
-		from := slices.IndexFunc(v.Disks, func(d Disk) bool { return d.Position == aim && (d.Claim.Open() & d.Claim.Current).Has(copies) })
-		if from >= 0 && !v.lags(from, copies) {
-			return from
+// addTransfer joins transfers that differ only in their counts.
+func addTransfer(transfers []Transfer, next Transfer) []Transfer {
+	for i, t := range transfers {
+		if t.From == next.From && t.To == next.To && t.Exact == next.Exact {
+			transfers[i].Counts = t.Counts.Union(next.Counts)
+			return transfers
 		}
 	}
-	return -1
+	return append(transfers, next)
+}
+
+// source returns the disk from which another gets a copy count for its position in the aim, or noDisk.
+func (v *Verdict) source(to, copies int) int {
+	aim := v.Disks[to].Aim
+	aimed := v.assigned(aim)
+	wanted := aimed.writes.Without(v.Roles[to].InSync)
+	if !wanted.Has(copies) || !v.InSync.Has(copies) {
+		return noDisk
+	}
+	if aimed.replicas.Has(copies) {
+		return v.Lead(copies)
+	}
+
+	// It is to stand in for an absent node. Unless it does so already, it takes over from the disk in that position.
+	if v.Roles[to].Write.Has(copies) {
+		return noDisk
+	}
+	from := slices.IndexFunc(v.Disks, func(d Disk) bool {
+		return d.Position == aim && d.Claim.Open().Has(copies) && d.Claim.Current.Has(copies)
+	})
+	if from < 0 || v.lags(from, copies) {
+		return noDisk
+	}
+	return from
 }
 
 // Replaced returns the counts that are in sync, and of which a disk has outdated records. The move drops those, so their
 // replacement must be verified first: one of them may be the last intact copy.
-func (v *Verdict) Replaced() (counts Counts) {
+func (v *Verdict) Replaced() Counts {
+	outdated := None
 	for i := range v.Disks {
-		counts |= v.Disks[i].outdated()
+		outdated = outdated.Union(v.Disks[i].Outdated())
 	}
-	return counts & v.InSync
-}
-
-// Leaves reports whether a disk holds a replica now, and none in the aim.
-func (v *Verdict) Leaves(disk int) bool {
-	replicas, _ := v.assigned(v.Disks[disk].Aim)
-	return (v.Roles[disk].Replica &^ replicas).Has(v.Most)
+	return outdated.Intersect(v.InSync)
 }
 
 // Clean returns the effect that makes a disk ready for its exact transfers.
 func (v *Verdict) Clean(disk int, transfers []Transfer) Effect {
-	d, counts := v.Disks[disk], Counts(0)
+	counts := None
 	for _, t := range transfers {
 		if t.To == disk && t.Exact {
-			counts |= t.Counts
+			counts = counts.Union(t.Counts)
 		}
 	}
-	if v.Roles[disk].Write == 0 && d.Held&d.Claim.Current&^counts == 0 && counts != 0 {
+	d := v.Disks[disk]
+	usable := d.Held.Intersect(d.Claim.Current)
+	keepsNothing := v.Roles[disk].Write == None && counts.HasAll(usable)
+	if counts != None && keepsNothing {
 		counts = All
 	}
-	e := Effect{}
+	var e Effect
 	e.drop(&d, counts)
 	e.After = d.Claim
 	return e
+}
+
+// Transferred returns the claim of a disk once all transfers are complete.
+func (v *Verdict) Transferred(disk int, transfers []Transfer) Claim {
+	claim := v.Disks[disk].Claim
+	for _, t := range transfers {
+		if t.To == disk {
+			claim = claim.Copied(v.Disks[t.From].Claim, t.Counts)
+		}
+	}
+	return claim
+}
+
+// Leaves reports whether a disk holds a replica now, and none in the aim.
+func (v *Verdict) Leaves(disk int) bool {
+	aimed := v.assigned(v.Disks[disk].Aim)
+	return v.Roles[disk].Replica.Has(v.Most) && !aimed.replicas.Has(v.Most)
+}
+
+// Moves reports whether the resilver has yet to bring a replica to another disk.
+func (v *Verdict) Moves(copies int) bool {
+	if !v.Member.Has(copies) {
+		return false
+	}
+	for i, role := range v.Roles {
+		aimed := v.assigned(v.Disks[i].Aim)
+		if aimed.replicas.Has(copies) && !role.Replica.Has(copies) {
+			return true
+		}
+	}
+	return false
 }

@@ -1,0 +1,90 @@
+package diskset
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/target/internal/pace"
+	"github.com/ais/ais/volume"
+)
+
+// Options makes a Set. All fields are required.
+type Options struct {
+	Self   ais.NodeID
+	Paths  *mountpath.Set
+	Map    *cmap.Map
+	Clock  *volume.Clock
+	Scope  []ais.Slot // all slots; fewer in tests
+	Config volume.Config
+	Logger *slog.Logger
+	Now    func() time.Time
+
+	Buckets   Buckets
+	Slots     Slots
+	Resources Resources
+	Signal    Signal
+	Node      Node
+}
+
+// Buckets tells which copy counts the buckets have.
+type Buckets interface {
+	InUse() holding.Counts
+	// Within returns the buckets that use no other counts between two maps.
+	Within(counts holding.Counts, from, to ais.MapVersion) []ais.BucketID
+	// Rewritten returns the counts to which buckets were converted after one settled map and up to another.
+	Rewritten(after, upTo ais.MapVersion) holding.Counts
+	// Converted returns the counts of the buckets that have ever been converted from or to one of some counts.
+	Converted(counts holding.Counts) holding.Counts
+	// CountOf returns the copy count whose replica set knows a record: its own, unless its bucket no longer uses that.
+	CountOf(*volume.Item) int
+	// Incomplete reports whether a store may lack keys of a count, or of any if it is 0, because shards are unreadable.
+	Incomplete(st *volume.Store, copies int) bool
+}
+
+// Slots is the replication protocol, as far as a change of disks concerns it.
+type Slots interface {
+	// Freeze blocks the writes of those slots that become idle soon, until thaw is called.
+	Freeze(ctx context.Context, slots []ais.Slot) (frozen []ais.Slot, thaw func())
+	// Interrupt makes the home reconcile a slot before it serves it again.
+	Interrupt(slot ais.Slot)
+	// Heal replaces the records of a slot that a disk has found damaged, if any other disk or node has them.
+	Heal(ctx context.Context, d *Disk, slot ais.Slot) error
+	// Watermark returns the commit watermark of a slot if this target is its home.
+	Watermark(lead *volume.Store, slot ais.Slot, copies int) ais.Stamp
+}
+
+// Resources is what the disks share with the rest of the target.
+type Resources interface {
+	// StoreOptions returns the options of a disk's store, except for Config and Rebuild.
+	StoreOptions(*Disk) volume.Options
+	// Placement returns the target's cache of a map's placement.
+	Placement(*cmap.Map) *cmap.Memo
+	// Throttle returns a throttle for one pass of the resilver, and the setting rebalance.multiplier.
+	Throttle() (throttle *pace.Throttle, multiplier int)
+}
+
+// Signal wakes the background work of the target, including that of the Set.
+type Signal interface {
+	// Changed returns a channel that the next Notify closes.
+	Changed() <-chan struct{}
+	Notify()
+}
+
+// Node is the node that the target runs in.
+type Node interface {
+	// NewIncarnation is called when the loss of a disk has begun one. The cluster map must learn of it.
+	NewIncarnation(ais.Epoch)
+	// AllDisksFailed is called, maybe repeatedly, when no disk is left in service.
+	AllDisksFailed(error)
+	// HoldsShards reports whether shards keep a drained mountpath in service.
+	HoldsShards(ais.MountpathID) bool
+	// WentBack reports whether a returning mountpath is in an earlier state than it was last seen in.
+	WentBack(*mountpath.Path) bool
+	// MayResilver reports whether slots may move between disks now.
+	MayResilver() bool
+}

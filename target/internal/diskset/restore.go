@@ -1,0 +1,81 @@
+package diskset
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/restore"
+	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/holding"
+)
+
+// Restored declares that some disks, or all, may lack writes made under maps up to a version. Their records become outdated.
+func (s *Set) Restored(_ context.Context, upTo ais.MapVersion, only ...ais.MountpathID) error {
+	s.arranging.Lock()
+	defer s.arranging.Unlock()
+	moment := replica.MomentOf(s.views.current().m.Generation(), upTo)
+	err := s.opt.Paths.Outdate(ais.MapVersion(moment), only...)
+	s.views.rearrange()
+	return err
+}
+
+// Rewound returns the disks that have gone back to before the target last reported that it is in sync. It precedes
+// Start, so the layout does not change meanwhile.
+func (s *Set) Rewound() []ais.MountpathID {
+	inUse := s.opt.Buckets.InUse()
+	var ids []ais.MountpathID
+	for i, d := range s.views.current().live {
+		rewound := func(slot ais.Slot) bool { return s.View(slot, 1).Rewound(i, inUse) }
+		if slices.ContainsFunc(s.opt.Scope, rewound) {
+			ids = append(ids, d.Path.ID)
+		}
+	}
+	return ids
+}
+
+// Doubt withdraws the claims of all disks to maps of which they may have lost a write. It follows Start.
+func (s *Set) Doubt(ctx context.Context, doubts []restore.Doubt) error {
+	bySlot := map[ais.Slot][]restore.Doubt{}
+	for _, doubt := range doubts {
+		bySlot[doubt.Slot] = append(bySlot[doubt.Slot], doubt)
+	}
+	s.claims.writing.Lock()
+	defer s.claims.writing.Unlock()
+	st := s.views.current()
+	s.lastDoubt.Store(new(time.Now()))
+	e := s.claims.newEdit(st)
+	for slot, ofSlot := range bySlot {
+		v := st.view(slot)
+		for disk := range v.Disks {
+			claim := v.Disks[disk].Claim
+			for _, doubt := range ofSlot {
+				claim = claim.Doubted(holding.Only(int(doubt.Copies)), doubt.Map)
+			}
+			e.setClaim(v, disk, claim, slot)
+		}
+	}
+	err := e.commit(ctx)
+	for slot := range bySlot {
+		s.opt.Slots.Interrupt(slot)
+	}
+	s.views.announce()
+	return err
+}
+
+// pauseAfterDoubt returns once the last call of Doubt is restore.DoubtPause ago.
+func (s *Set) pauseAfterDoubt(ctx context.Context) {
+	for ctx.Err() == nil {
+		last := s.lastDoubt.Load()
+		if last == nil {
+			return
+		}
+		remaining := restore.DoubtPause - time.Since(*last)
+		if remaining <= 0 {
+			return
+		}
+		_ = flow.Sleep(ctx, remaining)
+	}
+}

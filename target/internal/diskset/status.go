@@ -1,0 +1,157 @@
+package diskset
+
+import (
+	"sync"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/mountpath"
+	"github.com/ais/ais/volume"
+)
+
+// DiskStatus has the fields of target.MountStatus.
+type DiskStatus struct {
+	Path                             *mountpath.Path
+	Stats                            volume.Stats
+	Err                              error
+	Leaving, Waiting, Failed, Missed int
+}
+
+// Status returns the state of all mountpaths.
+func (s *Set) Status() []DiskStatus {
+	st := s.views.current()
+	waiting, failing := s.resilver.progress.stuck()
+	all := make([]DiskStatus, len(st.disks))
+	byDisk := map[*Disk]*DiskStatus{}
+	for i, d := range st.disks {
+		store, err := d.Serving()
+		all[i] = DiskStatus{Path: d.Path, Err: err}
+		if err == nil {
+			all[i].Stats = store.Stats()
+		}
+		if loss := st.arrangement.MissedOf(d.Path.ID); loss != nil {
+			all[i].Missed = loss.Slots.Count()
+		}
+		byDisk[d] = &all[i]
+	}
+	for slot := range st.arrangement.Astray().All() {
+		v := s.View(slot, 1) // it may be of a later layout
+		for i, d := range v.state.live {
+			status := byDisk[d]
+			if status == nil || !v.Leaves(i) {
+				continue
+			}
+			status.Leaving++
+			if waiting.Has(slot) {
+				status.Waiting++
+			}
+			if failing.Has(slot) {
+				status.Failed++
+			}
+		}
+	}
+	return all
+}
+
+// ResilverStatus has the fields of target.ResilverStatus.
+type ResilverStatus struct {
+	Epoch                     ais.Epoch
+	Run                       uint64
+	Start, End                time.Time
+	SlotsTotal, SlotsDone     int
+	Objects, Bytes            int64
+	SlotsWaiting, SlotsFailed int
+	Err                       string
+}
+
+func (s ResilverStatus) running() bool { return !s.Start.IsZero() && s.End.IsZero() }
+
+// Resilver returns the status of the newest run.
+func (s *Set) Resilver() ResilverStatus { return s.resilver.progress.snapshot() }
+
+// Resilvering reports whether slots are moving.
+func (s *Set) Resilvering() bool {
+	status := s.Resilver()
+	return status.running() && status.SlotsDone < status.SlotsTotal
+}
+
+// progress is what the resilver reports about its newest run. The resilver bases no move on it.
+type progress struct {
+	mu      sync.Mutex
+	status  ResilverStatus // without the sizes of the two sets
+	waiting ais.SlotSet    // for a backfill or a settled map, when the last pass began
+	failing ais.SlotSet    // their last attempt has failed
+}
+
+func (p *progress) snapshot() ResilverStatus {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	status := p.status
+	status.SlotsWaiting = p.waiting.Count()
+	status.SlotsFailed = p.failing.Count()
+	return status
+}
+
+func (p *progress) stuck() (waiting, failing ais.SlotSet) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.waiting, p.failing
+}
+
+// setBusy records how many slots remain. It begins a run if there is none of this incarnation.
+func (p *progress) setBusy(now time.Time, epoch ais.Epoch, remaining int) (wasIdle bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	wasIdle = !p.status.running()
+	if wasIdle || p.status.Epoch != epoch {
+		p.status = ResilverStatus{Epoch: epoch, Run: p.status.Run + 1, Start: now}
+	}
+	p.status.SlotsTotal = p.status.SlotsDone + remaining
+	return wasIdle
+}
+
+// setIdle ends the run, if there is one.
+func (p *progress) setIdle(now time.Time) (wasBusy bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.status.running() {
+		return false
+	}
+	p.status.End = now
+	p.status.Err = ""
+	p.waiting = ais.SlotSet{}
+	p.failing = ais.SlotSet{}
+	return true
+}
+
+func (p *progress) setWaiting(slots *ais.SlotSet) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.waiting = *slots
+}
+
+func (p *progress) addCopied(g Gain) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.status.Objects += g.Objects
+	p.status.Bytes += g.Bytes
+}
+
+func (p *progress) addFailure(slot ais.Slot, err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.failing.Add(slot)
+	p.status.Err = err.Error()
+}
+
+func (p *progress) addMoved(slots []ais.Slot) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.status.SlotsDone += len(slots)
+	for _, slot := range slots {
+		p.failing.Remove(slot)
+	}
+	if p.failing.Count() == 0 {
+		p.status.Err = ""
+	}
+}

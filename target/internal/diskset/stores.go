@@ -1,0 +1,192 @@
+package diskset
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/volume"
+)
+
+// storeRunner opens and runs the store of each disk.
+type storeRunner struct {
+	opt    *Options
+	views  *views
+	claims *claimWriter
+
+	config atomic.Pointer[volume.Config]
+
+	// Guarded by the arranging lock, and nil before start.
+	lifetime context.Context // of all stores
+	cancel   context.CancelFunc
+}
+
+// indexMode says how a store is opened.
+type indexMode bool
+
+const (
+	keepIndex    indexMode = false
+	rebuildIndex indexMode = true
+)
+
+// open opens the store of a disk, and makes the disk serve it.
+func (r *storeRunner) open(ctx context.Context, d *Disk, mode indexMode) (*volume.Store, error) {
+	o := r.opt.Resources.StoreOptions(d)
+	config := r.config.Load()
+	o.Config = *config
+	o.Rebuild = mode == rebuildIndex
+	o.Events = r.watchDamage(o.Events)
+	store, err := r.openPatiently(ctx, d, o)
+	if err != nil {
+		return nil, err
+	}
+	if err := d.Path.Verify(); err != nil { // the disk may have been taken away meanwhile
+		return nil, errors.Join(ais.Errorf(ais.Unavailable, "its identity: %w", err), store.Close())
+	}
+	d.lastOpen.Store(store)
+	d.store.Store(store)
+	if newest := r.config.Load(); newest != config { // setConfig did not see this store
+		return store, store.SetConfig(*newest)
+	}
+	return store, nil
+}
+
+// watchDamage returns an event handler that outdates all views when a store finds damage, and then calls next.
+func (r *storeRunner) watchDamage(next func(volume.Event)) func(volume.Event) {
+	return func(e volume.Event) {
+		switch e.Kind {
+		case volume.EventDamage, volume.EventCorruptRead, volume.EventMissing, volume.EventPoisoned:
+			r.views.markStale()
+			r.views.announce()
+		}
+		next(e)
+	}
+}
+
+// openPatiently waits for space, and for shards: what a store has to replay may be on nodes that are starting too.
+func (r *storeRunner) openPatiently(ctx context.Context, d *Disk, o volume.Options) (*volume.Store, error) {
+	for {
+		store, err := volume.Open(ctx, o)
+		lacksShards := o.Shards != nil && ais.IsKind(err, ais.Unavailable)
+		temporary := disk.IsFull(err) || lacksShards
+		if !temporary || ctx.Err() != nil || !d.inService() {
+			return store, err
+		}
+		r.opt.Logger.Warn("mountpath is waiting for space or for shards of coded sets", "mountpath", d.Path.Dir, "err", err)
+		_ = flow.Sleep(ctx, retryAfter)
+	}
+}
+
+// start runs the stores that are open, until stop. The arranging lock is held.
+func (r *storeRunner) start(ctx context.Context) {
+	r.lifetime, r.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	for _, d := range r.views.layout().disks {
+		r.launch(d)
+	}
+}
+
+// stop ends all stores. The arranging lock is held.
+func (r *storeRunner) stop() {
+	r.cancel()
+	for _, d := range r.views.layout().disks {
+		if d.inService() { // a disk that hangs may do so for ever
+			<-d.ended
+		}
+	}
+}
+
+// launch runs the store of a disk, if it has one. The arranging lock is held.
+func (r *storeRunner) launch(d *Disk) {
+	store := d.Store()
+	if store == nil {
+		close(d.ended)
+		return
+	}
+	ctx, cancel := context.WithCancel(r.lifetime)
+	d.stop = cancel
+	go func() {
+		defer close(d.ended)
+		defer cancel()
+		r.run(ctx, d, store)
+	}()
+}
+
+// run runs the stores of one disk, one after the other. It disables the mountpath if the disk fails.
+func (r *storeRunner) run(ctx context.Context, d *Disk, store *volume.Store) {
+	for {
+		cause := store.Run(ctx)
+		d.store.Store(nil)
+		r.views.announce()
+		if !d.inService() {
+			return
+		}
+		if ctx.Err() != nil {
+			if cause != nil {
+				r.opt.Logger.Error("cannot close a mountpath", "mountpath", d.Path.Dir, "err", cause)
+			}
+			return
+		}
+
+		var err error
+		store, err = r.reopen(ctx, d, store, cause)
+		if err != nil {
+			if ctx.Err() == nil {
+				r.disable(d, err)
+			}
+			return
+		}
+		if d.inService() {
+			r.resume(d, cause)
+		} else {
+			d.abandon() // it was taken out of service meanwhile; the next Run only closes the store
+		}
+	}
+}
+
+// reopen opens a store again with a rebuilt index if that broke, and as it is if it ran out of space.
+func (r *storeRunner) reopen(ctx context.Context, d *Disk, ended *volume.Store, cause error) (*volume.Store, error) {
+	switch {
+	case volume.IsIndexError(cause):
+		r.opt.Logger.Warn("the index is corrupt and will be rebuilt", "mountpath", d.Path.Dir, "err", cause)
+		return r.open(ctx, d, rebuildIndex)
+	case disk.IsFull(cause):
+		_ = flow.Sleep(ctx, retryAfter)
+		return r.open(ctx, d, keepIndex)
+	default:
+		return ended, cause
+	}
+}
+
+// resume follows a successful reopen.
+func (r *storeRunner) resume(d *Disk, cause error) {
+	r.views.interruptWrites(r.views.current(), d)
+	message := "mountpath is back in service"
+	if volume.IsIndexError(cause) {
+		message += " with a rebuilt index"
+	}
+	r.opt.Logger.Info(message, "mountpath", d.Path.Dir)
+	r.claims.scheduleStep()
+	r.views.announce()
+}
+
+func (r *storeRunner) disable(d *Disk, reason error) {
+	d.Path.Disable(reason)
+	r.opt.Logger.Error("mountpath is out of service", "mountpath", d.Path.Dir, "err", reason)
+	r.views.announce()
+}
+
+func (r *storeRunner) setConfig(c volume.Config) error {
+	r.config.Store(&c)
+	for _, store := range r.views.serving() {
+		if err := store.SetConfig(c); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// reserve returns the bytes that a store keeps free on a filesystem.
+func (r *storeRunner) reserve(sizeBytes int64) int64 { return r.config.Load().Reserve(sizeBytes, 0) }

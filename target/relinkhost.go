@@ -1,0 +1,53 @@
+package target
+
+import (
+	"context"
+	"iter"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/redundancy/relink"
+	"github.com/ais/ais/volume"
+)
+
+// relinkHost is a target as relink.Target and relink.Sets.
+type relinkHost struct{ t *Target }
+
+func (h relinkHost) Map() *cmap.Map { return h.t.Map() }
+
+func (h relinkHost) InSyncUnder() ais.MapVersion { return h.t.WholeUnder() }
+
+func (h relinkHost) Changed() { h.t.disks.CountsChanged() }
+
+func (h relinkHost) Disks() iter.Seq[relink.Disk] {
+	return func(yield func(relink.Disk) bool) {
+		for m, store := range h.t.disks.Serving() {
+			if !yield(relinkDisk{t: h.t, mount: m, store: store}) {
+				return
+			}
+		}
+	}
+}
+
+func (h relinkHost) Hold(ctx context.Context, set ais.SetID) error {
+	return h.t.opt.Shards.Hold(ctx, set)
+}
+
+func (h relinkHost) Gone(ctx context.Context, set ais.SetID) bool { return h.t.opt.SetGone(ctx, set) }
+
+func (h relinkHost) Freed(ctx context.Context, set ais.SetID) bool {
+	return h.t.opt.SetFreed != nil && h.t.opt.SetFreed(ctx, set)
+}
+
+// relinkDisk is a mountpath with the store that it had when it was listed.
+type relinkDisk struct {
+	t     *Target
+	mount *mount
+	store *volume.Store
+}
+
+func (d relinkDisk) Store() *volume.Store { return d.store }
+
+func (d relinkDisk) Heal(ctx context.Context, slot ais.Slot) (int, error) {
+	return d.t.healRead(ctx, d.mount, slot)
+}
