@@ -56,6 +56,7 @@ type search struct {
 	tables *tables
 	seed   maphash.Seed
 	seen   map[uint64]struct{}
+	run    run // reused by expand
 	next   []reached
 	last   bool // no event follows
 }
@@ -126,7 +127,8 @@ func (r *run) begin(x shape) {
 }
 
 func (s *search) expand(from *reached, e *event) {
-	r := &run{world: from.world, tables: s.tables, crashing: from.crashes < s.crashes}
+	r := &s.run
+	*r = run{world: from.world, crashed: r.crashed[:0], tables: s.tables, crashing: from.crashes < s.crashes}
 	if e.kind != recovery && int(s.faults) < s.events {
 		if r.faults++; r.faults > s.faults {
 			return

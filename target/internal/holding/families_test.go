@@ -1,10 +1,21 @@
 package holding
 
-import "testing"
+import (
+	"os"
+	"testing"
+)
 
 // Each test enumerates one family of traces. All events on all shapes give too many states at six events, so a
 // family limits the kinds of faults, their number or the shapes. Recovery events are never limited. Every state is also
 // followed by the end of all faults. docs/internals/simulation.md says what the model leaves out.
+
+// pick returns the size of a family in this run. The short one is enough to kill its mutants.
+func pick[T any](short, full T) T {
+	if os.Getenv("AIS_FULL") != "" || os.Getenv("AIS_LONG") != "" {
+		return full
+	}
+	return short
+}
 
 func TestEveryPairOfEvents(t *testing.T) {
 	enumerate(t, family{shapes: shapes("123", "123", "123"), kinds: everything, events: 2, faults: 2})
@@ -15,43 +26,43 @@ func TestEverySingleFault(t *testing.T) {
 }
 
 func TestDisksOfOneNode(t *testing.T) {
-	enumerate(t, family{shapes: shapes("1", "23", "123"), kinds: diskFails | diskForgotten | diskRots, events: 6, faults: 3})
+	enumerate(t, family{shapes: shapes("1", "23", "123"), kinds: diskFails | diskForgotten | diskRots, events: pick(5, 6), faults: 3})
 }
 
 func TestNodesThatComeAndGo(t *testing.T) {
-	enumerate(t, family{shapes: shapes("3", "1", "12"), kinds: nodeStops | nodeLeaves | diskRots, events: 6, faults: 3, faulty: 1})
+	enumerate(t, family{shapes: shapes("3", "1", "12"), kinds: nodeStops | nodeLeaves | diskRots, events: pick(4, 6), faults: 3, faulty: 1})
 }
 
 func TestDisksWhileANodeIsAway(t *testing.T) {
-	enumerate(t, family{shapes: shapes("2", "2", "12"), kinds: nodeStops | nodeLeaves | diskFails, events: 6, faults: 3, faulty: 1})
+	enumerate(t, family{shapes: shapes("2", "2", "12"), kinds: nodeStops | nodeLeaves | diskFails, events: pick(4, 6), faults: 3, faulty: 1})
 }
 
 func TestGrowth(t *testing.T) {
-	enumerate(t, family{shapes: shapes("2", "23", "23"), kinds: nodeStops | nodeJoins | nodeForgotten | diskAttached | diskFails, events: 6, faults: 2})
+	enumerate(t, family{shapes: shapes("2", "23", "23"), kinds: nodeStops | nodeJoins | nodeForgotten | diskAttached | diskFails, events: pick(4, 6), faults: 2})
 }
 
 func TestRestores(t *testing.T) {
-	enumerate(t, family{shapes: shapes("2", "2", "2"), kinds: nodeStops | diskFails | diskRots | nodeRestored | snapshotTaken, events: 6, faults: 3})
+	enumerate(t, family{shapes: shapes("2", "2", "2"), kinds: nodeStops | diskFails | diskRots | nodeRestored | snapshotTaken, events: pick(4, 6), faults: 3})
 }
 
 func TestDoubtedWrites(t *testing.T) {
-	enumerate(t, family{shapes: shapes("23", "2", "23"), kinds: nodeStops | nodeDoubts | diskFails, events: 6, faults: 2})
+	enumerate(t, family{shapes: shapes("23", "2", "23"), kinds: nodeStops | nodeDoubts | diskFails, events: pick(4, 6), faults: 2})
 }
 
 func TestPolicies(t *testing.T) {
-	enumerate(t, family{shapes: shapes("12", "2", "123"), kinds: diskFails | nodeRestored | bucketCreated | policyChanged, events: 6, faults: 3, faulty: 1})
+	enumerate(t, family{shapes: shapes("12", "2", pick("12", "123")), kinds: diskFails | nodeRestored | bucketCreated | policyChanged, events: pick(5, 6), faults: 3, faulty: 1})
 }
 
 func TestPoliciesWhileANodeIsAway(t *testing.T) {
-	enumerate(t, family{shapes: shapes("23", "2", "123"), kinds: nodeStops | nodeLeaves | diskFails | bucketCreated | policyChanged, events: 6, faults: 2})
+	enumerate(t, family{shapes: shapes("23", "2", "123"), kinds: nodeStops | nodeLeaves | diskFails | bucketCreated | policyChanged, events: pick(4, 6), faults: 2})
 }
 
 func TestCrashesOfOneNode(t *testing.T) {
-	enumerate(t, family{shapes: shapes("1", "2", "12"), kinds: diskFails | diskAttached | diskRots | policyChanged, events: 6, faults: 2, crashes: 1})
+	enumerate(t, family{shapes: shapes("1", "2", "12"), kinds: diskFails | diskAttached | diskRots | policyChanged, events: pick(4, 6), faults: 2, crashes: 1})
 }
 
 func TestCrashesOfTwoNodes(t *testing.T) {
-	enumerate(t, family{shapes: shapes("2", "2", "12"), kinds: nodeStops | nodeLeaves | diskFails, events: 6, faults: 2, crashes: 1, faulty: 1})
+	enumerate(t, family{shapes: shapes("2", "2", pick("1", "12")), kinds: nodeStops | nodeLeaves | diskFails, events: pick(5, 6), faults: 2, crashes: 1, faulty: 1})
 }
 
 func TestCrashesInEverySingleFault(t *testing.T) {
@@ -59,9 +70,9 @@ func TestCrashesInEverySingleFault(t *testing.T) {
 }
 
 func TestCrashesOfThreeDisks(t *testing.T) {
-	enumerate(t, family{shapes: shapes("1", "3", "2"), kinds: diskFails, events: 6, faults: 2, crashes: 1})
+	enumerate(t, family{shapes: shapes("1", "3", "2"), kinds: diskFails, events: pick(5, 6), faults: 2, crashes: 1})
 }
 
 func TestPolicyChangeAfterAStandIn(t *testing.T) {
-	enumerate(t, family{shapes: shapes("2", "2", "1"), kinds: nodeStops | diskFails | policyChanged, events: 6, faults: 3, faulty: 1})
+	enumerate(t, family{shapes: shapes("2", "2", "1"), kinds: nodeStops | diskFails | policyChanged, events: pick(5, 6), faults: 3, faulty: 1})
 }

@@ -20,6 +20,7 @@ type tables struct {
 	claims   map[string]*Claim
 	writes   map[write]*write
 	views    map[viewKey]*view
+	recent   [sizeMax]*view // of each node; most lookups repeat the last
 }
 
 // viewsMax bounds the memory of a deep run.
@@ -157,7 +158,7 @@ type view struct {
 	key        viewKey
 	disks      []int // the index in the node of each disk of the Facts
 	words      [sizeMax + 1]*words
-	steps      map[Occasion][]storedEffect
+	steps      []storedStep
 	backfilled [sizeMax]*Claim
 }
 
@@ -166,12 +167,26 @@ type words struct {
 	redundancy []byte
 }
 
+type storedStep struct {
+	occasion Occasion
+	effects  []storedEffect
+}
+
 type storedEffect struct {
 	before, after *Claim
 	drop          Counts
 }
 
 func (t *tables) view(k viewKey) *view {
+	v := t.recent[k.node]
+	if v == nil || v.key != k {
+		v = t.findView(k)
+		t.recent[k.node] = v
+	}
+	return v
+}
+
+func (t *tables) findView(k viewKey) *view {
 	if v := t.views[k]; v != nil {
 		return v
 	}
@@ -206,17 +221,22 @@ func (v *view) say(copies int) *words {
 func (v *view) waives(copies int) bool { return len(v.say(copies).all) > len(v.standing(copies).Chain) }
 
 func (t *tables) effects(v *view, o Occasion) []storedEffect {
-	if v.steps == nil {
-		v.steps = map[Occasion][]storedEffect{}
-	}
-	if v.steps[o] == nil {
-		for _, e := range Step(v.Facts, o) {
-			v.steps[o] = append(v.steps[o], t.stored(e))
+	for _, step := range v.steps {
+		if step.occasion == o {
+			return step.effects
 		}
 	}
-	return v.steps[o]
+	effects := make([]storedEffect, len(v.Disks))
+	for i, e := range Step(v.Facts, o) {
+		effects[i] = t.stored(e)
+	}
+	v.steps = append(v.steps, storedStep{o, effects})
+	return effects
 }
 
 func (t *tables) stored(e Effect) storedEffect {
+	if e.Drop == None {
+		return storedEffect{after: t.claim(e.After)}
+	}
 	return storedEffect{t.claim(e.Before), t.claim(e.After), e.Drop}
 }
