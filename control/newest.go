@@ -30,14 +30,8 @@ func NewNewest(v *View) *Newest {
 func (n *Newest) View() *View { return n.current.Load().view }
 
 // Changed gives a channel that is closed when a view newer than the present one is there.
-func (n *Newest) Changed() <-chan struct{} {
-	if next := n.current.Load().next; next != nil {
-		return next
-	}
-	ended := make(chan struct{})
-	close(ended)
-	return ended
-}
+// After Close it gives one that is never ready, so that no loop around it spins while the node stops.
+func (n *Newest) Changed() <-chan struct{} { return n.current.Load().next }
 
 // Publish makes v the newest view.
 func (n *Newest) Publish(v *View) {

@@ -85,3 +85,13 @@ func TestMemory(t *testing.T) {
 		}
 	}
 }
+
+func TestNothingChangesAfterClose(t *testing.T) {
+	n := NewNewest(NewView())
+	n.Close()
+	select {
+	case <-n.Changed():
+		t.Error("a closed state reports a change, so its watchers spin")
+	default:
+	}
+}
