@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/ais/ais"
@@ -59,7 +60,7 @@ type Dir struct {
 
 // Lock makes a node's directory and takes it for this process.
 func Lock(c Config) (*Dir, error) {
-	if err := c.Machine.FS.MkdirAll(c.Path); err != nil {
+	if err := create(c.Machine.FS, c.Path); err != nil {
 		return nil, ais.Errorf(ais.Unavailable, "dir: %w", err)
 	}
 	name := filepath.Join(c.Path, "lock")
@@ -68,6 +69,23 @@ func Lock(c Config) (*Dir, error) {
 		return nil, lockError(c.Path, name, err)
 	}
 	return &Dir{Config: c, FS: c.Machine.FS, lock: lock}, nil
+}
+
+// create makes a node's directory and those above it, so that they survive a power cut.
+func create(fsys disk.FS, dir string) error {
+	if _, err := fsys.Stat(filepath.Join(dir, recordBase)); err == nil {
+		return nil
+	}
+	if err := fsys.MkdirAll(dir); err != nil {
+		return err
+	}
+	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		// Other errors come from directories that ais cannot have changed, such as those of a read-only image.
+		if err := fsys.SyncDir(filepath.Dir(dir)); errors.Is(err, syscall.EIO) {
+			return err
+		}
+	}
+	return nil
 }
 
 // Close closes the mountpaths and the control log, and releases the lock.
