@@ -121,7 +121,7 @@ func (n *node) openFront(g *group) *front.Server {
 	config.KeepAlive = n.doors.KeepAlive
 	config.Now = n.state.Time.Now
 	config.Share = n.sharer.Enter
-	g.start("fair share", storePhase, func(ctx context.Context) error { return n.sharer.Run(ctx, config.Requests) })
+	g.start("fair share", storePhase, func(ctx context.Context) error { return n.sharer.Run(ctx, config.Requests, n.machine.Pipe) })
 	server := front.New(config, h, n.log)
 	n.observer.Front.Store(server)
 	n.metrics.MustRegister(server.Metrics())

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"os"
 	"time"
 
 	"github.com/ais/ais/consensus"
@@ -23,6 +24,7 @@ func realMachine() *machine.Machine {
 		FS:      disk.OS(),
 		Lock:    mountpath.LockFile,
 		Network: sockets.OS(),
+		Pipe:    func() (_, _ machine.PipeEnd, _ error) { return os.Pipe() },
 		Boot:    consensus.BootClock,
 		Lease:   consensus.LeaseClock(),
 		Wall:    time.Now,

@@ -26,17 +26,19 @@ const (
 // client sends requests to the nodes, in S3 and in REST, and sends none of them twice. It is shared by all
 // workers.
 type client struct {
-	signer  *auth.Signer
-	address func(node int) string // host:port of the public port
-	http    *http.Client
-	dead    [nodesMax]atomic.Int64 // when a node last failed, in nanoseconds since the run began
+	signer   *auth.Signer
+	address  func(node int) string // host:port of the public port
+	http     *http.Client
+	patience time.Duration          // for one attempt
+	dead     [nodesMax]atomic.Int64 // when a node last failed, in nanoseconds since the run began
 }
 
 func newClient(access, secret string, address func(int) string) *client {
 	dialer := &net.Dialer{Timeout: dialMax}
 	return &client{
-		signer:  auth.NewSigner(auth.Credential{AccessKey: access, Secret: secret}, "us-east-1"),
-		address: address,
+		signer:   auth.NewSigner(auth.Credential{AccessKey: access, Secret: secret}, "us-east-1"),
+		address:  address,
+		patience: attemptMax,
 		http: &http.Client{
 			Transport: &http.Transport{MaxIdleConnsPerHost: 64, IdleConnTimeout: 20 * time.Second, DisableCompression: true,
 				ExpectContinueTimeout: time.Second, DialContext: dialer.DialContext},
@@ -80,7 +82,7 @@ func (e notSent) Unwrap() error { return e.err }
 
 // do sends a call to a node. A redirect is followed, once: until then nothing has been done.
 func (c *client) do(ctx context.Context, node int, k *call) (*reply, error) {
-	ctx, cancel := context.WithTimeout(ctx, attemptMax)
+	ctx, cancel := context.WithTimeout(ctx, c.patience)
 	defer cancel()
 	u := &url.URL{Scheme: "http", Host: c.address(node), Path: k.path, RawQuery: k.query}
 	req, err := c.request(ctx, u, k)

@@ -8,11 +8,11 @@ import (
 	"io"
 	"io/fs"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact"
 )
@@ -64,7 +64,7 @@ func (s *scheduler) damage(c chance) func(load, whole context.Context) {
 		s.ledger.event("volumes of %s are damaged: %s", m.name(), what)
 		for range wounds {
 			// Vacuum may have removed the file.
-			if err := hurt(files[random.IntN(len(files))], random); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			if err := hurt(disk.OS(), files[random.IntN(len(files))], random); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				s.ledger.event("damage of %s: %v", m.name(), err)
 			}
 			if c.flavour >= 20 && c.flavour < 40 {
@@ -109,23 +109,23 @@ func (s *scheduler) inspect(ctx context.Context, m *member) error {
 }
 
 // openVolume opens a file in which something is to be damaged, and gives its size, which is above 0.
-func openVolume(name string) (*os.File, int64, error) {
-	f, err := os.OpenFile(name, os.O_RDWR, 0)
+func openVolume(fsys disk.FS, name string) (disk.File, int64, error) {
+	f, err := fsys.OpenFile(name, disk.ReadWrite)
 	if err != nil {
 		return nil, 0, err
 	}
-	info, err := f.Stat()
-	if err == nil && info.Size() == 0 {
+	size, err := f.Size()
+	if err == nil && size == 0 {
 		err = fs.ErrNotExist
 	}
 	if err != nil {
 		return nil, 0, errors.Join(err, f.Close())
 	}
-	return f, info.Size(), nil
+	return f, size, nil
 }
 
-func flipBit(name string, random *rand.Rand) error {
-	f, size, err := openVolume(name)
+func flipBit(fsys disk.FS, name string, random *rand.Rand) error {
+	f, size, err := openVolume(fsys, name)
 	if err != nil {
 		return err
 	}
@@ -137,8 +137,8 @@ func flipBit(name string, random *rand.Rand) error {
 	return errors.Join(err, f.Close())
 }
 
-func zeroStretch(name string, random *rand.Rand) error {
-	f, size, err := openVolume(name)
+func zeroStretch(fsys disk.FS, name string, random *rand.Rand) error {
+	f, size, err := openVolume(fsys, name)
 	if err != nil {
 		return err
 	}
@@ -147,8 +147,8 @@ func zeroStretch(name string, random *rand.Rand) error {
 	return errors.Join(err, f.Close())
 }
 
-func cutOff(name string, random *rand.Rand) error {
-	f, size, err := openVolume(name)
+func cutOff(fsys disk.FS, name string, random *rand.Rand) error {
+	f, size, err := openVolume(fsys, name)
 	if err != nil {
 		return err
 	}

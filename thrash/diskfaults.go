@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/xact"
 )
@@ -105,15 +106,15 @@ func (f *diskFault) rotOtherDisks() error {
 		return err
 	}
 	total := 0
-	for _, disk := range disks {
-		if disk = filepath.Dir(disk); disk == f.dir+".aside" {
+	for _, dir := range disks {
+		if dir = filepath.Dir(dir); dir == f.dir+".aside" {
 			continue
 		}
-		records, err := newestRecords(disk, f.began, newestCount)
+		records, err := newestRecords(dir, f.began, newestCount)
 		if err != nil {
 			return err
 		}
-		damaged, err := rotRecords(records, f.random)
+		damaged, err := rotRecords(disk.OS(), records, f.random)
 		if err != nil {
 			return err
 		}
@@ -154,7 +155,7 @@ func (f *diskFault) truncate(load, whole context.Context) error {
 	}
 	if err == nil {
 		f.event("loses its last %d records", len(records))
-		err = dropRecords(records, f.random.IntN(2) == 0)
+		err = dropRecords(disk.OS(), records, f.random.IntN(2) == 0)
 	}
 	if err := f.finish(whole, errors.Join(err, f.restart(whole, f.node))); err != nil {
 		return err

@@ -252,7 +252,7 @@ func against(t *testing.T, lie string) (*Report, *liar) {
 	clock := func() int64 { return int64(time.Since(began)) }
 	r.clock = clock
 	r.ledger = newLedger(&o, r.number, clock)
-	r.names = newNames(r.number, clock)
+	r.names = newNames(r.number, clock, warmKeys)
 	r.fleet = newFleet("", "")
 	r.fleet.add()
 	r.client = newClient("key", "secret", func(int) string { return server.Listener.Addr().String() })

@@ -24,7 +24,7 @@ type names struct {
 
 	mu struct {
 		sync.Mutex
-		places [hotKeys + warmKeys]*History
+		places []*History // hotKeys, then the warm ones
 		serial int
 		all    [prefixesMax]map[string]*History
 		cold   []*History // replaced
@@ -32,8 +32,9 @@ type names struct {
 	}
 }
 
-func newNames(run uint32, clock func() int64) *names {
+func newNames(run uint32, clock func() int64, warm int) *names {
 	n := &names{run: run, clock: clock}
+	n.mu.places = make([]*History, hotKeys+warm)
 	for i := range n.mu.all {
 		n.mu.all[i] = map[string]*History{}
 	}
@@ -70,7 +71,7 @@ func (n *names) pick(random *rand.Rand, change bool) *History {
 		n.mu.cold = n.mu.cold[:len(n.mu.cold)-1]
 		n.mu.worn = append(n.mu.worn, h)
 	}
-	place := hotKeys + int(y)%warmKeys
+	place := hotKeys + int(y)%(len(n.mu.places)-hotKeys)
 	if x >= 55 {
 		place = int(y) % hotKeys
 	}

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/ais/ais/disk"
 )
 
 // The head of a record, from docs/internals/disk-format.md.
@@ -33,24 +35,31 @@ type record struct {
 }
 
 // newestRecords returns up to count records, newest first, from those volumes of a disk that have changed since a time.
-func newestRecords(disk string, since time.Time, count int) ([]record, error) {
-	files, err := filepath.Glob(filepath.Join(disk, ".ais", "volumes", "*.vol"))
+func newestRecords(dir string, since time.Time, count int) ([]record, error) {
+	files, err := filepath.Glob(filepath.Join(dir, ".ais", "volumes", "*.vol"))
 	if err != nil {
 		return nil, err
 	}
+	files = slices.DeleteFunc(files, func(file string) bool {
+		info, err := os.Stat(file)
+		return err == nil && info.ModTime().Before(since)
+	})
+	all, err := recordsIn(disk.OS(), files)
+	return all[:min(count, len(all))], err
+}
+
+// recordsIn returns the records of some volumes of one disk, newest first.
+func recordsIn(fsys disk.FS, files []string) ([]record, error) {
 	var all []record
 	for _, file := range files {
-		if info, err := os.Stat(file); err == nil && info.ModTime().Before(since) {
-			continue
-		}
-		content, err := os.ReadFile(file)
+		content, err := fsys.ReadFile(file)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) { // vacuum may have removed it
 			return nil, err
 		}
 		all = append(all, scanRecords(file, content)...)
 	}
 	slices.SortFunc(all, func(a, b record) int { return cmp.Compare(b.lsn, a.lsn) })
-	return all[:min(count, len(all))], nil
+	return all, nil
 }
 
 // scanRecords finds records by their magic. It trusts no length to skip ahead, because earlier faults leave damaged heads.
@@ -70,13 +79,13 @@ func scanRecords(file string, content []byte) (all []record) {
 
 // rotRecords flips a bit in every second record, so that intact records follow damaged ones. Half of the flips are aimed
 // at the head. It returns the number of damaged records.
-func rotRecords(records []record, random *rand.Rand) (damaged int, err error) {
+func rotRecords(fsys disk.FS, records []record, random *rand.Rand) (damaged int, err error) {
 	for i := random.IntN(2); i < len(records); i += 2 {
 		r := records[i]
 		if random.IntN(2) == 0 {
 			r.size = headBytes
 		}
-		f, _, err := openVolume(r.file)
+		f, _, err := openVolume(fsys, r.file)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		} else if err != nil {
@@ -97,7 +106,7 @@ func rotRecords(records []record, random *rand.Rand) (damaged int, err error) {
 
 // dropRecords ends each volume before the first of the given records in it, so that no torn record betrays the loss.
 // With keepSize, zeros take the place of the lost bytes.
-func dropRecords(records []record, keepSize bool) error {
+func dropRecords(fsys disk.FS, records []record, keepSize bool) error {
 	ends := map[string]int64{}
 	for _, r := range records {
 		if end, ok := ends[r.file]; !ok || r.offset < end {
@@ -105,7 +114,7 @@ func dropRecords(records []record, keepSize bool) error {
 		}
 	}
 	for file, end := range ends {
-		f, size, err := openVolume(file)
+		f, size, err := openVolume(fsys, file)
 		if err != nil {
 			return err
 		}

@@ -8,15 +8,17 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"github.com/ais/ais/disk"
 )
 
 const testRecordBytes = 256
 
 // diskWith makes a disk with one volume for each list of origin LSNs.
-func diskWith(t *testing.T, volumes ...[]uint64) (disk string, files []string) {
+func diskWith(t *testing.T, volumes ...[]uint64) (mount string, files []string) {
 	t.Helper()
-	disk = t.TempDir()
-	dir := filepath.Join(disk, ".ais", "volumes")
+	mount = t.TempDir()
+	dir := filepath.Join(mount, ".ais", "volumes")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -35,7 +37,7 @@ func diskWith(t *testing.T, volumes ...[]uint64) (disk string, files []string) {
 			t.Fatal(err)
 		}
 	}
-	return disk, files
+	return mount, files
 }
 
 func mustRead(t *testing.T, file string) []byte {
@@ -49,15 +51,15 @@ func mustRead(t *testing.T, file string) []byte {
 
 func TestDropRecordsRemovesTheNewestOfAllVolumes(t *testing.T) {
 	for _, keepSize := range []bool{false, true} {
-		disk, files := diskWith(t, []uint64{1, 4, 6}, []uint64{2, 3, 5})
-		newest, err := newestRecords(disk, time.Time{}, 3)
+		mount, files := diskWith(t, []uint64{1, 4, 6}, []uint64{2, 3, 5})
+		newest, err := newestRecords(mount, time.Time{}, 3)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := dropRecords(newest, keepSize); err != nil {
+		if err := dropRecords(disk.OS(), newest, keepSize); err != nil {
 			t.Fatal(err)
 		}
-		left, err := newestRecords(disk, time.Time{}, 10)
+		left, err := newestRecords(mount, time.Time{}, 10)
 		if err != nil || len(left) != 3 || left[0].lsn != 3 {
 			t.Errorf("keepSize %t: got %+v, %v, want records 3, 2 and 1", keepSize, left, err)
 		}
@@ -68,13 +70,13 @@ func TestDropRecordsRemovesTheNewestOfAllVolumes(t *testing.T) {
 }
 
 func TestRotRecordsSparesOlderRecords(t *testing.T) {
-	disk, files := diskWith(t, []uint64{1, 2, 3, 4, 5, 6})
+	mount, files := diskWith(t, []uint64{1, 2, 3, 4, 5, 6})
 	before := mustRead(t, files[0])
-	newest, err := newestRecords(disk, time.Time{}, 4)
+	newest, err := newestRecords(mount, time.Time{}, 4)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if damaged, err := rotRecords(newest, rand.New(rand.NewPCG(1, 2))); err != nil || damaged != 2 {
+	if damaged, err := rotRecords(disk.OS(), newest, rand.New(rand.NewPCG(1, 2))); err != nil || damaged != 2 {
 		t.Fatalf("got %d damaged records, %v, want 2", damaged, err)
 	}
 	var changed []int

@@ -116,6 +116,7 @@ type run struct {
 	number  uint32
 	clock   func() int64 // nanoseconds since the run began
 	bucket  string
+	sizeMax int64 // of a value; 0 is SizeMax
 	fleet   *fleet
 	client  *client
 	names   *names
@@ -162,7 +163,7 @@ func Run(ctx context.Context, o Options) (report *Report, err error) {
 	r.fleet = newFleet(o.Program, o.Dir)
 	r.fleet.disks = o.Disks
 	r.fleet.iscsi = o.Devices > 0
-	r.names = newNames(r.number, r.now)
+	r.names = newNames(r.number, r.now, warmKeys)
 	r.client = newClient(r.fleet.access, r.fleet.secret, r.fleet.address)
 	r.bucket = fmt.Sprintf("thrash-%08x", r.number)
 	defer r.client.close()

@@ -2,6 +2,7 @@ package thrash
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/xml"
 	"errors"
@@ -27,6 +28,7 @@ const (
 // worker is one client.
 type worker struct {
 	*run
+	client   *client
 	id       int
 	random   *rand.Rand
 	sequence uint32
@@ -34,7 +36,7 @@ type worker struct {
 }
 
 func newWorker(r *run, id int) *worker {
-	return &worker{run: r, id: id, random: rand.New(rand.NewPCG(r.Seed, uint64(id)))}
+	return &worker{run: r, client: r.client, id: id, random: rand.New(rand.NewPCG(r.Seed, uint64(id)))}
 }
 
 // work sends one request after the other until ctx ends; the last one is answered, or given up, then.
@@ -216,8 +218,10 @@ func (w *worker) size() int64 {
 	case x < 18:
 		most = 192 << 10
 	}
-	return SizeMin + w.random.Int64N(most-SizeMin+1)
+	return SizeMin + w.random.Int64N(w.capped(most)-SizeMin+1)
 }
+
+func (r *run) capped(size int64) int64 { return min(size, cmp.Or(r.sizeMax, SizeMax)) }
 
 // newValue makes a value for a key and notes that it may be seen there.
 func (w *worker) newValue(h *History, size int64) *Value {
@@ -322,7 +326,11 @@ func (w *worker) change(ctx context.Context, h *History, kind string, make func(
 
 // attempt sends one change and notes what the answer says.
 func (w *worker) attempt(ctx context.Context, h *History, k *call, o *Op) (Outcome, *reply) {
-	o.Node, o.Worker, o.Call = w.pickNode(), w.id, w.now()
+	return w.attemptAt(ctx, w.pickNode(), h, k, o)
+}
+
+func (w *worker) attemptAt(ctx context.Context, node int, h *History, k *call, o *Op) (Outcome, *reply) {
+	o.Node, o.Worker, o.Call = node, w.id, w.now()
 	h.begin(o)
 	r, err := w.client.do(context.WithoutCancel(ctx), o.Node, k)
 	outcome := w.outcome(o, r, err)
@@ -398,7 +406,7 @@ func (w *worker) multipart(ctx context.Context, h *History) {
 	if h.crowded() {
 		return
 	}
-	v := w.newValue(h, part+SizeMin+w.random.Int64N(2<<20))
+	v := w.newValue(h, w.capped(part+SizeMin+w.random.Int64N(2<<20)))
 	r, ok := w.insist(ctx, &call{method: http.MethodPost, path: w.path(h.name), query: "uploads=",
 		header: map[string]string{"X-Amz-Meta-" + metaName: v.ID.String()}})
 	if !ok {

@@ -28,7 +28,7 @@ var bans = []ban{
 	{What: "log", Instead: "an injected *slog.Logger"},
 	{What: "math/rand", Instead: "math/rand/v2 with a seed that is printed"},
 	{What: "github.com/prometheus/client_golang/prometheus/promauto", Instead: "a registry that is passed in"},
-	{What: "unsafe", Instead: "encoding/binary, strings.Builder, slices.Clone", But: []string{"disk", "volume", "front", "bench", "internal/program/rawtcp"}},
+	{What: "unsafe", Instead: "encoding/binary, strings.Builder, slices.Clone", But: []string{"disk", "volume", "front", "bench", "internal/program/rawtcp", "internal/testing/simulated"}},
 	{What: "net/http/pprof", Instead: "handlers mounted by hand: its import changes http.DefaultServeMux", But: []string{"admin"}},
 
 	{What: "context.Background", Instead: "the caller's ctx", But: []string{"cmd/ais"}, Tests: true},

@@ -169,6 +169,7 @@ var Floors = []Package{
 	{Path: "cli/internal/manifest", Floor: 6, Says: "Brings the settings of a cluster to what a YAML file says."},
 	{Path: "cli/internal/rollout", Floor: 6, Says: "Replaces the outdated pods of a StatefulSet, one at a time."},
 	{Path: "cli/internal/minioiam", Floor: 2, Says: "Translates MinIO's IAM export without granting more than MinIO did."},
+	{Path: "internal/testing/simulated", Floor: 3, Says: "Machines in memory, on which real nodes run."},
 	{Path: "internal/testing/miniotest", Floor: 2, Says: "A real MinIO server for tests."},
 	{Path: "internal/testing/storetest", Floor: 3, Says: "The real S3 stores of other projects, for tests."},
 	{Path: "internal/testing/prereq", Floor: 1, Says: "What happens to a test whose prerequisite is missing."},

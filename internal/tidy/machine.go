@@ -11,7 +11,7 @@ import (
 // realMachine matches the names that reach the files, sockets or boot clock of the real machine. Those of this module
 // begin with a slash.
 var realMachine = regexp.MustCompile(`^(` + strings.Join([]string{
-	`os\.(Open|Create|Read|Write|Stat|Lstat|Mkdir|Remove|Rename|Link|Symlink|Truncate|Ch|Lchown|DirFS|CopyFS|TempDir)\w*`,
+	`os\.(Open|Create|Read|Write|Stat|Lstat|Mkdir|Remove|Rename|Link|Symlink|Truncate|Ch|Lchown|DirFS|CopyFS|TempDir|Pipe|NewFile)\w*`,
 	`os/exec\.\w+`,
 	`path/filepath\.(EvalSymlinks|Glob|Walk|WalkDir)`,
 	`net\.(Dial|Listen)(TCP|UDP|IP|Unix|Packet|Timeout)?`,

@@ -15,10 +15,18 @@ type Machine struct {
 	// Lock takes a file for this process, until it is closed or the process ends.
 	Lock    func(name string) (io.Closer, error)
 	Network sockets.Network
+	// Pipe returns a pipe whose reader is woken in turn with those of the sockets.
+	Pipe func() (reader, writer PipeEnd, err error)
 	// Boot is the time since the machine started. It runs on during a suspension, and nobody can set it.
 	Boot func() ais.Instant
 	// Lease is cheaper to read than Boot, and never behind it.
 	Lease func() ais.Instant
 	// Wall is the time of day, which may be wrong.
 	Wall func() time.Time
+}
+
+// PipeEnd is one end of a pipe.
+type PipeEnd interface {
+	io.ReadWriteCloser
+	SetReadDeadline(time.Time) error
 }

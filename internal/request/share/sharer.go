@@ -3,6 +3,7 @@ package share
 import (
 	"context"
 	"errors"
+	"io"
 	"maps"
 	"os"
 	"runtime"
@@ -17,6 +18,7 @@ import (
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/program/machine"
 )
 
 const (
@@ -33,7 +35,7 @@ type Sharer struct {
 	shared   atomic.Bool   // two users have sent requests within sharedFor
 	claim    atomic.Uint32 // of the last request that was verified
 	woken    atomic.Bool   // Run has yet to read a byte from alarm
-	alarm    atomic.Pointer[os.File]
+	alarm    atomic.Pointer[machine.PipeEnd]
 
 	mu struct {
 		sync.Mutex
@@ -150,8 +152,8 @@ func (s *Sharer) user(name string) *user {
 }
 
 // Run serves the queue, in which at most room requests wait, until ctx ends. The port must have stopped by then.
-func (s *Sharer) Run(ctx context.Context, room int) error {
-	bell, alarm, err := os.Pipe()
+func (s *Sharer) Run(ctx context.Context, room int, pipe func() (_, _ machine.PipeEnd, _ error)) error {
+	bell, alarm, err := pipe()
 	if err != nil {
 		return ais.Errorf(ais.Internal, "share: %w", err)
 	}
@@ -161,7 +163,7 @@ func (s *Sharer) Run(ctx context.Context, room int) error {
 	s.mu.Lock()
 	s.mu.queue = queue{room: room, window: window{least: least, size: least}}
 	s.mu.Unlock()
-	s.alarm.Store(alarm)
+	s.alarm.Store(&alarm)
 	defer s.alarm.Store(nil)
 	for buf := make([]byte, 8); ; {
 		s.woken.Store(false)
@@ -198,7 +200,7 @@ func (s *Sharer) forgetIdle(now time.Time) {
 
 func (s *Sharer) wake() {
 	if alarm := s.alarm.Load(); alarm != nil && s.woken.CompareAndSwap(false, true) {
-		_, _ = alarm.WriteString("!") // fails only after Run has ended
+		_, _ = io.WriteString(*alarm, "!") // fails only after Run has ended
 	}
 }
 

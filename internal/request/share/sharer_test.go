@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"net/http/httptest"
+	"os"
 	"runtime"
 	"sync"
 	"testing"
@@ -16,6 +17,7 @@ import (
 	"github.com/ais/ais/auth"
 	"github.com/ais/ais/control"
 	"github.com/ais/ais/front"
+	"github.com/ais/ais/internal/program/machine"
 )
 
 // everybody has a user for each access key.
@@ -123,7 +125,8 @@ func TestOnlySeveralUsersAreQueued(t *testing.T) {
 		s := newSharer(t, control.LimitsFairShare, fair)
 		ctx, stop := context.WithCancel(t.Context())
 		ended := make(chan error, 1)
-		go func() { ended <- s.Run(ctx, 1000) }()
+		pipe := func() (_, _ machine.PipeEnd, _ error) { return os.Pipe() }
+		go func() { ended <- s.Run(ctx, 1000, pipe) }()
 		for s.alarm.Load() == nil && len(ended) == 0 {
 			runtime.Gosched()
 		}

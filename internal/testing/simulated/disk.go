@@ -1,0 +1,65 @@
+package simulated
+
+import (
+	"math/rand/v2"
+	"sync/atomic"
+	"time"
+
+	"github.com/ais/ais/disk"
+)
+
+// syncTime is the longest time that a healthy disk takes for a sync. Its other operations take none.
+const syncTime = 2 * time.Millisecond
+
+// Disk is a device with one filesystem, whose names include the mount point.
+type Disk struct {
+	dir     string
+	content atomic.Pointer[disk.Mem]
+	delay   atomic.Int64 // added to each read, write and sync
+}
+
+// NewDisk returns an empty disk for a mount point.
+func NewDisk(dir string, capacityBytes int64) *Disk {
+	content := disk.NewMem(disk.Options{Capacity: capacityBytes, Seed: rand.Uint64()})
+	makeMountPoint(content, dir)
+	d := &Disk{dir: dir}
+	d.content.Store(content)
+	return d
+}
+
+// makeMountPoint durably creates a directory below the root.
+func makeMountPoint(content *disk.Mem, dir string) {
+	if content.MkdirAll(dir) != nil || content.SyncDir("/") != nil {
+		panic("simulated: cannot create the mount point " + dir)
+	}
+}
+
+// Dir returns the mount point.
+func (d *Disk) Dir() string { return d.dir }
+
+// Content gives access to the files without delays or faults, until the disk is unplugged or a process ends.
+func (d *Disk) Content() *disk.Mem { return d.content.Load() }
+
+// Snapshot returns what a power cut would leave now.
+func (d *Disk) Snapshot() *disk.Mem { return d.Content().Clone().Crash(nil, disk.Random) }
+
+// Restore replaces the content. No process may have the disk mounted.
+func (d *Disk) Restore(snapshot *disk.Mem) { d.content.Store(snapshot.Clone()) }
+
+// SetDelay makes the disk slow, or with 0 healthy again.
+func (d *Disk) SetDelay(delay time.Duration) { d.delay.Store(int64(delay)) }
+
+// timeFor returns how long an operation takes.
+func (d *Disk) timeFor(kind disk.OpKind) time.Duration {
+	delay := time.Duration(d.delay.Load())
+	switch kind {
+	case disk.OpSync, disk.OpSyncDir:
+		return delay + rand.N(syncTime)
+	case disk.OpRead, disk.OpWrite:
+		return delay
+	}
+	return 0
+}
+
+// crash invalidates all open files and locks.
+func (d *Disk) crash(mode disk.CrashMode) { d.content.Store(d.Content().Crash(nil, mode)) }

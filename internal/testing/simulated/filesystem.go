@@ -1,0 +1,70 @@
+package simulated
+
+import (
+	"io"
+	"path"
+	"strings"
+	"syscall"
+
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/flow"
+)
+
+// filesystem is the disks of a host as one process sees them. Names are absolute.
+type filesystem struct{ process *Process }
+
+func (f filesystem) diskOf(name string) *Disk {
+	top, _, _ := strings.Cut(strings.TrimPrefix(path.Clean(name), "/"), "/")
+	return f.process.host.diskAt("/" + top)
+}
+
+// at returns the disk of a name, with its delays and faults.
+func (f filesystem) at(name string) *disk.Faulty {
+	d := f.diskOf(name)
+	if d == nil {
+		return disk.NewFaulty(f.process.host.root.Content(), func(disk.Op) error { return syscall.EIO })
+	}
+	content := d.Content()
+	return disk.NewFaulty(content, func(op disk.Op) error { return f.before(op, d, content) })
+}
+
+// before lets an operation take its time, and fails it if the process has ended or the disk was unplugged meanwhile.
+func (f filesystem) before(op disk.Op, d *Disk, opened *disk.Mem) error {
+	if op.Kind == disk.OpSync {
+		f.process.countSync()
+	}
+	if duration := d.timeFor(op.Kind); duration > 0 {
+		_ = flow.Sleep(f.process.ctx, duration) // proceed notices the end
+	}
+	switch {
+	case !f.process.proceed():
+		return disk.ErrCrashed
+	case d.Content() != opened:
+		return syscall.EIO
+	}
+	return nil
+}
+
+func (f filesystem) OpenFile(name string, flags disk.Flag) (disk.File, error) {
+	return f.at(name).OpenFile(name, flags)
+}
+
+func (f filesystem) Rename(from, to string) error {
+	if f.diskOf(from) != f.diskOf(to) {
+		return syscall.EXDEV
+	}
+	return f.at(from).Rename(from, to)
+}
+
+func (f filesystem) WriteFileSync(name string, data []byte) error {
+	return f.at(name).WriteFileSync(name, data)
+}
+
+func (f filesystem) Remove(name string) error             { return f.at(name).Remove(name) }
+func (f filesystem) List(dir string) ([]string, error)    { return f.at(dir).List(dir) }
+func (f filesystem) MkdirAll(dir string) error            { return f.at(dir).MkdirAll(dir) }
+func (f filesystem) SyncDir(dir string) error             { return f.at(dir).SyncDir(dir) }
+func (f filesystem) Stat(name string) (int64, error)      { return f.at(name).Stat(name) }
+func (f filesystem) Usage(dir string) (disk.Usage, error) { return f.at(dir).Usage(dir) }
+func (f filesystem) ReadFile(name string) ([]byte, error) { return f.at(name).ReadFile(name) }
+func (f filesystem) Lock(name string) (io.Closer, error)  { return f.at(name).Lock(name) }

@@ -1,0 +1,153 @@
+//go:build simulation
+
+package thrash
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/ais/ais/api"
+	"github.com/ais/ais/xact"
+)
+
+// drain has a disk emptied and taken out of service.
+func (f *fault) drain() bool {
+	if f.bay.away || f.bay.drained || f.bay.replaces != "" || f.server.disksPresent() < 2 || len(f.exposure.damaged) > 0 {
+		return false
+	}
+	f.exposure.changes++
+	if f.admin.changeDisk(f.server, oneOf(f.random, api.DisableMountpath, api.DisableMountpath, api.DetachMountpath), f.bay.Dir()) != nil {
+		return false
+	}
+	f.bay.drained = true
+	f.undo = func() {
+		f.bay.drained = false
+		f.admin.putInService(f.server, f.bay)
+	}
+	return true
+}
+
+func (f *fault) attach() bool {
+	if len(f.server.bays) > f.shape.disks {
+		return false
+	}
+	f.exposure.changes++
+	f.server.addBay()
+	f.admin.putInService(f.server, f.server.bays[f.shape.disks])
+	return true
+}
+
+// join adds a server. At the end another is decommissioned, and destroyed as soon as the cluster has let it go.
+func (f *fault) join() bool {
+	if f.shape.nodes == 1 || len(f.targets()) != f.shape.nodes || slices.ContainsFunc(f.servers, func(s *server) bool { return s.leaving }) || !f.take(setting("members")) {
+		return false
+	}
+	f.exposure.changes++
+	f.addServer(f.shape.disks).start()
+	f.undo = func() {
+		f.exposure.changes++
+		f.server.leaving = true
+		f.admin.plan(f.server.name()+" leaves", f.decommission)
+	}
+	return true
+}
+
+func (f *fault) decommission() error {
+	if f.server.gone {
+		return nil
+	}
+	c, err := f.admin.status()
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(c.Nodes, func(n api.Node) bool { return n.ID == f.server.nodeID() })
+	switch {
+	case i >= 0 && c.Nodes[i].State == "decommission":
+		f.server.dismissed = true
+		return errors.New("it is being drained")
+	case i >= 0 || !f.server.dismissed:
+		err := f.admin.changeNode(f.server.nodeID(), api.Decommission)
+		f.server.dismissed = f.server.dismissed || i >= 0
+		return errors.Join(errors.New("it has not begun"), err)
+	}
+	f.say("%s has left", f.server.name())
+	f.removeServer(f.server)
+	return nil
+}
+
+// maintain stops a node as the manual describes.
+func (f *fault) maintain() bool {
+	if f.shape.nodes == 1 || f.server.leaving || !f.takeAway(processOf{f.server}) || f.admin.changeNode(f.server.nodeID(), api.Maintain) != nil {
+		return false
+	}
+	f.server.shutDown()
+	f.undo = func() {
+		f.server.start()
+		f.admin.activate(f.server)
+	}
+	return true
+}
+
+func (a *administrator) activate(s *server) {
+	a.plan(s.name()+" is activated", func() error {
+		if s.gone || s.leaving {
+			return nil
+		}
+		return a.changeNode(s.nodeID(), api.Activate)
+	})
+}
+
+func (f *fault) movePrimary() bool {
+	return f.shape.nodes > 1 && f.admin.changeNode(f.server.nodeID(), api.MakePrimary) == nil
+}
+
+func (f *fault) anyBucket() string {
+	if f.versions != nil && f.oneIn(3) {
+		return versionsBucket
+	}
+	return f.bucket
+}
+
+func (f *fault) changePolicy() bool {
+	f.exposure.changes++
+	bucket := f.anyBucket()
+	policy := oneOf(f.random, f.shape.policies()...)
+	f.say("%s gets the policy %s", bucket, policy)
+	// The answers about the present outages were for the old policy.
+	f.exposure.exceeded = f.exposure.exceeded || len(f.outages()) > 0
+	return f.admin.do(func(ctx context.Context, c *api.Client) error {
+		_, err := c.ChangeBucket(ctx, bucket, api.BucketChange{Policy: &policy})
+		return err
+	}) == nil
+}
+
+func (f *fault) startJob() bool {
+	encode := api.XactionStart{Kind: xact.EC, Bucket: f.anyBucket()}
+	_, err := f.admin.startJob(oneOf(f.random, encode, encode, api.XactionStart{Kind: xact.Vacuum}))
+	return err == nil
+}
+
+// throttle slows or holds repairs, which on real disks take much longer than the faults around them.
+func (f *fault) throttle() bool {
+	type change struct{ key, slow, normal, job string }
+	c := oneOf(f.random,
+		change{"rebalance.bandwidth", "64KiB", "0", ""},
+		change{"rebalance.enabled", "false", "true", xact.Rebalance},
+		change{"resilver.enabled", "false", "true", xact.Resilver})
+	if !f.take(setting(c.key)) {
+		return false
+	}
+	f.say("%s=%s", c.key, c.slow)
+	f.admin.plan(c.key, func() error { return f.admin.configure(c.key, c.slow) })
+	f.undo = func() {
+		f.admin.plan(c.key, func() error {
+			err := f.admin.configure(c.key, c.normal)
+			if err == nil && c.job != "" {
+				_, err = f.admin.startJob(api.XactionStart{Kind: c.job})
+			}
+			return err
+		})
+	}
+	return true
+}

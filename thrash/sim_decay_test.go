@@ -1,0 +1,138 @@
+//go:build simulation
+
+package thrash
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"io/fs"
+	"path"
+	"strings"
+)
+
+func volumesOn(b *bay) (files []string) {
+	dir := path.Join(b.Dir(), ".ais", "volumes")
+	names, _ := b.Content().List(dir) // a new disk has none
+	for _, name := range names {
+		if strings.HasSuffix(name, ".vol") {
+			files = append(files, path.Join(dir, name))
+		}
+	}
+	return files
+}
+
+func newestOn(b *bay, count int) []record {
+	all, err := recordsIn(b.Content(), volumesOn(b))
+	must(err)
+	return all[:min(count, len(all))]
+}
+
+// mayDecay prepares damage that ais does not notice at once. Its end is an inspection, for which all other faults end too.
+func (f *fault) mayDecay() bool {
+	if f.bay.away || !f.formatted() || len(f.outages()) > 0 && f.shape.outAfter < hour || !f.exposure.mayDestroy(f.server, f.bay, wipePatience) {
+		return false
+	}
+	f.exposure.beginOutage(f, f.bay)
+	f.exposure.hidden(f.server)
+	f.undo = f.recoverAll
+	return true
+}
+
+// rot flips bits in the newest records of a disk.
+func (f *fault) rot() bool {
+	defer f.pauseClients()()
+	if !f.mayDecay() {
+		return false
+	}
+	_, err := rotRecords(f.bay.Content(), newestOn(f.bay, newestCount), f.random)
+	must(err)
+	return true
+}
+
+// damage flips bits or zeroes ranges anywhere in the volumes of a disk, or shortens one.
+func (f *fault) damage() bool {
+	defer f.pauseClients()()
+	if !f.mayDecay() {
+		return false
+	}
+	hurt := oneOf(f.random, flipBit, zeroStretch, cutOff)
+	for _, file := range volumesOn(f.bay) {
+		if err := hurt(f.bay.Content(), file, f.random); !errors.Is(err, fs.ErrNotExist) { // vacuum may have removed it
+			must(err)
+		}
+	}
+	return true
+}
+
+// payloads returns the records of a disk that hold data, by a digest of its end. Every value has other bytes there.
+func payloads(b *bay) map[[32]byte][]record {
+	const tailBytes = 256
+	found := map[[32]byte][]record{}
+	for _, file := range volumesOn(b) {
+		content, _ := b.Content().ReadFile(file) // vacuum may have removed it
+		for _, r := range scanRecords(file, content) {
+			if whole := content[r.offset:][:r.size]; r.size > SizeMin && bytes.Contains(whole, binary.LittleEndian.AppendUint32(nil, magic)) {
+				digest := sha256.Sum256(whole[r.size-tailBytes:])
+				found[digest] = append(found[digest], r)
+			}
+		}
+	}
+	return found
+}
+
+// unplugAndRot makes a disk that is away the last one with intact copies of some records. ais could do without another
+// disk when this one left. Before it returns, their common records rot on that disk and wherever they were copied since.
+func (f *fault) unplugAndRot() bool {
+	defer f.pauseClients()()
+	peer := oneOf(f.random, f.targets()...)
+	victim := oneOf(f.random, peer.bays...)
+	if victim == f.bay || f.shape.filled > 0 || f.server.disksPresent() < 2 || len(f.outages()) > 0 || f.repairDone() != nil || !f.exposure.mayDestroy(peer, victim, 0) {
+		return false
+	}
+	before := map[*bay]map[[32]byte][]record{}
+	for _, s := range f.servers {
+		for _, b := range s.bays {
+			before[b] = payloads(b)
+		}
+	}
+	if !f.unplug() {
+		return false
+	}
+	changes := f.exposure.changes
+	f.undo = func() {
+		if f.exposure.changes != changes || len(f.outages()) > 0 {
+			f.plugIn()
+			return
+		}
+		f.rotCopies(func(b *bay, digest [32]byte) bool {
+			common := before[f.bay][digest] != nil && before[victim][digest] != nil
+			return common && (b == victim || before[b][digest] == nil)
+		})
+		f.plugIn()
+		f.recoverAll()
+	}
+	return true
+}
+
+// rotCopies damages the chosen records on all disks that are present, perhaps while the server is off.
+func (f *fault) rotCopies(chosen func(*bay, [32]byte) bool) {
+	if f.oneIn(2) {
+		f.server.cutPower()
+		defer f.server.start()
+	}
+	for _, s := range f.targets() {
+		for _, b := range s.bays {
+			for digest, records := range payloads(b) {
+				if !b.away && digest[0] < 64 && chosen(b, digest) {
+					for _, r := range records {
+						_ = b.Content().Corrupt(r.file, r.offset+r.size-1, 1) // vacuum may have removed the file
+					}
+				}
+			}
+		}
+		f.exposure.hidden(s)
+	}
+	f.say("the other copies of records of %s%s have rotted", f.server.name(), f.bay.Dir())
+}

@@ -1,0 +1,111 @@
+//go:build simulation
+
+package thrash
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/ais/ais/api"
+	apiclient "github.com/ais/ais/api/client"
+)
+
+// exposure keeps the faults within what ais has promised to survive, by asking ais.
+//
+// A fault that destroys nothing may always come, and must lose nothing. If ok-to-stop has not allowed it, requests may
+// fail until the cluster has recovered. Data is destroyed only after ok-to-stop --destroy has allowed that. Its answer
+// cannot cover damage that ais has not seen yet, so such damage excludes further destruction until an inspection.
+type exposure struct {
+	world    *world
+	exceeded bool      // requests may fail
+	damaged  []*server // have damage that ais may not know of
+	thinned  bool      // data was destroyed since the cluster last had full redundancy
+	changes  int       // counts the steps that destroy or rearrange data
+}
+
+// ask has no objection if ok-to-stop has none.
+func (e *exposure) ask(q apiclient.StopQuery) error {
+	return e.world.admin.do(func(ctx context.Context, c *api.Client) error {
+		answer, err := c.OKToStop(ctx, q)
+		if err == nil && !answer.OK {
+			err = fmt.Errorf("%s: %q", answer.Verdict, answer.Reasons)
+		}
+		return err
+	})
+}
+
+// queryFor names a disk, or the whole server if b is nil.
+func queryFor(s *server, b *bay) apiclient.StopQuery {
+	q := apiclient.StopQuery{Nodes: []string{s.nodeID()}}
+	if b != nil {
+		q.Mountpath = b.Dir()
+	}
+	return q
+}
+
+// beginOutage notes that a disk, or the whole server if b is nil, is about to fail for a while.
+func (e *exposure) beginOutage(f *fault, b *bay) {
+	f.outage = true
+	q := queryFor(f.server, b)
+	for _, other := range e.world.lasting {
+		if other.outage && !other.server.gone { // ais may not have noticed it yet
+			q.Nodes = append(q.Nodes, other.server.nodeID())
+			q.Mountpath = ""
+		}
+	}
+	if !e.exceeded && (len(e.damaged) > 0 || e.ask(q) != nil) {
+		e.exceeded = true
+		e.world.say("this may exceed the tolerance")
+	}
+}
+
+// mayDestroy waits a while for ais to call the loss of a disk, or of the whole server if b is nil, safe. Clients must be
+// paused, because the answer does not cover later writes.
+func (e *exposure) mayDestroy(s *server, b *bay, patience time.Duration) bool {
+	if len(e.damaged) > 0 {
+		return false
+	}
+	if !e.world.allReachable() && e.world.shape.outAfter >= hour {
+		patience = 0 // the answer will not change
+	}
+	q := queryFor(s, b)
+	q.Destroy = true
+	err := e.world.poll(patience, func() error { return e.ask(q) })
+	e.world.say("objection to its loss: %v", err)
+	return err == nil && !s.gone
+}
+
+// mayRetire reports whether a server may be away for long. Once it is out its copies are dropped, and they may be the
+// only ones without hidden damage.
+func (e *exposure) mayRetire(s *server) bool {
+	return len(e.damaged) == 0 || slices.Equal(e.damaged, []*server{s}) || e.world.shape.outAfter >= hour
+}
+
+// destroyed notes that a fault has removed data.
+func (e *exposure) destroyed() {
+	e.thinned = true
+	e.changes++
+}
+
+// hidden notes damage that ais may not see until an inspection.
+func (e *exposure) hidden(s *server) {
+	e.destroyed()
+	e.damaged = append(e.damaged, s)
+}
+
+// inspectDamage brings forward the inspections that would find the hidden damage within two weeks. They would miss a disk
+// that is out of service.
+func (e *exposure) inspectDamage() {
+	for _, s := range slices.Clone(e.damaged) {
+		e.world.admin.inspect(s, func() {
+			e.damaged = slices.DeleteFunc(e.damaged, func(other *server) bool { return other == s })
+		})
+	}
+}
+
+// outages returns the lasting faults that keep a node or disk from serving.
+func (w *world) outages() []*fault {
+	return slices.DeleteFunc(slices.Clone(w.lasting), func(f *fault) bool { return !f.outage })
+}

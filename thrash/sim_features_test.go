@@ -1,0 +1,67 @@
+//go:build simulation
+
+package thrash
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+
+	"github.com/ais/ais/api"
+)
+
+// addExpiry lets objects expire at an age that only a wrong clock can claim.
+func (w *world) addExpiry() {
+	const rule = "<LifecycleConfiguration><Rule><ID>old</ID><Status>Enabled</Status><Filter></Filter>" +
+		"<Expiration><Days>200</Days></Expiration></Rule></LifecycleConfiguration>"
+	w.await("the bucket gets a lifecycle rule", formMax, func() error {
+		_, err := w.send(&call{method: http.MethodPut, path: "/" + w.bucket, query: "lifecycle=", body: []byte(rule)})
+		return err
+	})
+}
+
+func (w *world) followFeed() {
+	w.await("the change feed is turned on", formMax, func() error {
+		return w.admin.do(func(ctx context.Context, c *api.Client) error {
+			_, err := c.ChangeBucket(ctx, w.bucket, api.BucketChange{Feed: new(true)})
+			return err
+		})
+	})
+	w.feed = &follower{run: w.run, random: rand.New(rand.NewPCG(w.Seed, 0xfeed)), mirror: map[string]Entry{}}
+}
+
+// checkFeed requires that the mirror from the change feed equals the bucket.
+func (w *world) checkFeed() {
+	if w.feed == nil {
+		return
+	}
+	w.await("the bucket can be listed", serveMax, func() error {
+		listed, err := w.listKeys()
+		if err == nil {
+			w.feed.compare(w.ctx, listed)
+		}
+		return err
+	})
+}
+
+const (
+	bulkBucket = "bulk"
+	bulkBytes  = 512 << 10
+)
+
+func (w *world) bulkObjects() int {
+	return w.shape.nodes * w.shape.disks * diskBytes / 100 * w.shape.filled / (2 * bulkBytes)
+}
+
+// fillCluster stores zeros, which cost a simulated disk no memory.
+func (w *world) fillCluster() {
+	w.createBucket(bulkBucket, "copies=2")
+	zeros := make([]byte, bulkBytes)
+	for i := range w.bulkObjects() {
+		w.await("the cluster takes its data", formMax, func() error {
+			_, err := w.send(&call{method: http.MethodPut, path: fmt.Sprint("/", bulkBucket, "/", i), body: zeros})
+			return err
+		})
+	}
+}

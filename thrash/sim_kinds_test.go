@@ -1,0 +1,70 @@
+//go:build simulation
+
+package thrash
+
+// stepClass says how a kind of step is counted.
+type stepClass int
+
+const (
+	classCheck stepClass = iota // requests and waits, which are no faults
+	classNode                   // a fault of a node or the network, or a command
+	classDisk                   // a fault of a disk
+)
+
+// stepKind is a kind of step. Those that ais thrash has too bear its names.
+type stepKind struct {
+	name   string
+	class  stepClass
+	weight int
+	lasts  bool // until its "end"
+	// begin reports false if the step does not apply now, and has changed nothing then.
+	begin func(*fault) bool
+}
+
+func stepKinds() []stepKind {
+	return []stepKind{
+		{"write", classCheck, 6, false, (*fault).write},
+		{"read", classCheck, 2, false, (*fault).read},
+		{"recover", classCheck, 1, false, (*fault).recover},
+
+		{nemesisKill, classNode, 3, true, (*fault).kill},
+		{"power", classNode, 5, true, (*fault).cutPower},
+		{"reboot", classNode, 4, false, (*fault).reboot},
+		{"blackout", classNode, 2, false, (*fault).blackout},
+		{"days", classNode, 1, false, (*fault).passDays},
+		{nemesisStop, classNode, 2, true, (*fault).freeze},
+		{nemesisPartition, classNode, 3, true, (*fault).partition},
+		{nemesisLossy, classNode, 2, true, (*fault).disturb},
+		{"clock", classNode, 1, true, (*fault).misadjustClock},
+
+		{nemesisUnplug, classDisk, 8, true, (*fault).unplug},
+		{nemesisUnplugRot, classDisk, 5, true, (*fault).unplugAndRot},
+		{"slow-disk", classDisk, 3, true, (*fault).slowDown},
+		{nemesisFull, classDisk, 2, true, (*fault).fillUp},
+		{"rot", classDisk, 5, true, (*fault).rot},
+		{nemesisDamage, classDisk, 2, true, (*fault).damage},
+		{nemesisTruncate, classDisk, 5, true, (*fault).truncate},
+		{nemesisRevert, classDisk, 4, true, (*fault).revert},
+		{nemesisRollback, classDisk, 3, true, (*fault).rollback},
+		{nemesisReplace, classDisk, 5, true, (*fault).wipeDisk},
+		{nemesisLose, classDisk, 2, true, (*fault).wipeNode},
+
+		{"drain", classNode, 3, true, (*fault).drain},
+		{"attach", classNode, 1, false, (*fault).attach},
+		{nemesisJoin, classNode, 2, true, (*fault).join},
+		{nemesisMaintenance, classNode, 2, true, (*fault).maintain},
+		{nemesisPrimary, classNode, 1, false, (*fault).movePrimary},
+		{nemesisPolicy, classNode, 3, false, (*fault).changePolicy},
+		{nemesisPack, classNode, 3, false, (*fault).startJob},
+		{"throttle", classNode, 4, true, (*fault).throttle},
+	}
+}
+
+func kindNamed(name string) *stepKind {
+	for _, k := range stepKinds() {
+		if k.name == name {
+			return &k
+		}
+	}
+	return nil
+}

@@ -1,0 +1,176 @@
+//go:build simulation
+
+package thrash
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ais/ais/internal/program/flow"
+)
+
+const (
+	hastyMax = 500 * time.Millisecond
+	// serveMax is how long requests may fail within the tolerance. It covers a failover and a node's delayed return.
+	serveMax = 3 * time.Minute
+)
+
+// sendSteadily is a client with the mix of requests of ais thrash.
+func (w *world) sendSteadily(ctx context.Context, id int) {
+	client := newWorker(w.run, id)
+	client.client = w.hasty[0].client
+	for flow.Sleep(ctx, rand.N(time.Second)) == nil {
+		w.idle.RLock()
+		retries, cancel := context.WithTimeout(ctx, hastyMax)
+		client.once(retries)
+		cancel()
+		w.idle.RUnlock()
+	}
+}
+
+// pauseClients waits for the requests of the steady clients, and keeps them from sending more until resume.
+func (w *world) pauseClients() (resume func()) {
+	if w.paused {
+		return func() {}
+	}
+	w.idle.Lock()
+	w.paused = true
+	return func() {
+		w.paused = false
+		w.idle.Unlock()
+	}
+}
+
+// burst shares the calls of request for 0 to count-1 among some clients, and starts none after their patience has ended.
+func (w *world) burst(clients []*worker, count int, request func(ctx context.Context, prober *worker, i int)) {
+	ctx, cancel := context.WithTimeout(w.ctx, min(clients[0].client.patience, 2*time.Second))
+	defer cancel()
+	var all sync.WaitGroup
+	for first, prober := range clients {
+		all.Go(func() {
+			for i := first; i < count && ctx.Err() == nil; i += len(clients) {
+				request(ctx, prober, i)
+			}
+		})
+	}
+	all.Wait()
+}
+
+// changeKeys overwrites or deletes a run of the keys that the steady clients seldom change.
+func (w *world) changeKeys(first, count int) {
+	w.burst(w.hasty, count, func(ctx context.Context, prober *worker, i int) {
+		h := w.names.holdPlace(hotKeys + (first+i)%simulatedKeys)
+		defer h.release()
+		if i%4 == 3 {
+			prober.removeKey(ctx, h, Always)
+		} else {
+			prober.put(ctx, h, Always)
+		}
+	})
+	if w.versions != nil {
+		w.burst(w.hasty, count/3, w.versions.change)
+	}
+}
+
+func (f *fault) write() bool {
+	f.changeKeys(f.random.IntN(simulatedKeys), 16)
+	if f.feed != nil {
+		ctx, cancel := context.WithTimeout(f.ctx, hastyMax)
+		defer cancel()
+		f.feed.read(ctx)
+	}
+	return true
+}
+
+// read checks every key, before a repair or an overwrite can hide a wrong value.
+func (f *fault) read() bool {
+	if f.exposure.exceeded {
+		_ = f.readKeys(f.hasty, f.names.every()) // what is answered must still be right
+	} else {
+		f.checkContent()
+	}
+	return true
+}
+
+// checkContent requires that every key can be read and listed, and that writes succeed.
+func (w *world) checkContent() {
+	unread := w.names.every()
+	w.await("every key can be read", serveMax, func() error { return w.readKeys(w.probers, unread) })
+	w.await("the bucket can be listed", serveMax, func() error {
+		_, err := w.listKeys()
+		return err
+	})
+	w.await("writes succeed", serveMax, w.tryWrites)
+	if w.versions != nil {
+		w.await("every version can be read", serveMax, w.versions.check)
+	}
+}
+
+// entrance returns a function that draws a node which no fault keeps from answering, if there is one.
+func (w *world) entrance() func() int {
+	servers := slices.DeleteFunc(slices.Clone(w.servers), func(s *server) bool { return !w.reachable(s) })
+	if len(servers) == 0 {
+		servers = w.servers
+	}
+	return func() int { return servers[rand.N(len(servers))].index }
+}
+
+// readKeys reads keys, judges their histories, and removes those from unread that got an answer.
+func (w *world) readKeys(clients []*worker, unread map[string]*History) error {
+	names := sortedKeys(unread)
+	answered := make([]bool, len(names))
+	why := make([]string, len(names))
+	node := w.entrance()
+	w.burst(clients, len(names), func(ctx context.Context, prober *worker, i int) {
+		_, answered[i] = prober.look(ctx, unread[names[i]], &call{method: http.MethodGet, path: prober.path(names[i])}, &asked{how: "GET"}, node)
+		why[i] = prober.why
+	})
+	var err error
+	for i, name := range names {
+		w.checkKey(unread[name])
+		if answered[i] {
+			delete(unread, name)
+		} else if err == nil {
+			err = fmt.Errorf("%s: %s", name, why[i])
+		}
+	}
+	return err
+}
+
+// listKeys lists the bucket, and judges the pages.
+func (w *world) listKeys() (entries []Entry, err error) {
+	prober := w.probers[0]
+	complete := prober.walk(w.ctx, "", 1000, w.entrance(), func(p *Page) {
+		entries = append(entries, p.Entries...)
+		for _, v := range checkPage(p, w.names.every()) {
+			w.ledger.violation(&v)
+		}
+	})
+	if !complete {
+		return nil, errors.New(prober.why)
+	}
+	return entries, nil
+}
+
+// tryWrites writes some hot keys once.
+func (w *world) tryWrites() error {
+	failures := make([]error, len(w.probers))
+	node := w.entrance()
+	w.burst(w.probers, len(failures), func(ctx context.Context, prober *worker, i int) {
+		h := w.names.holdPlace(i)
+		defer h.release()
+		v := prober.newValue(h, SizeMin)
+		put := &call{method: http.MethodPut, path: prober.path(h.name), body: v.Bytes(), header: map[string]string{"X-Amz-Meta-" + metaName: v.ID.String()}}
+		if outcome, _ := prober.attemptAt(ctx, node(), h, put, &Op{Kind: Write, Value: v.ID, How: "PUT"}); outcome != Done {
+			failures[i] = errors.New(prober.why)
+		}
+	})
+	return cmp.Or(failures...)
+}

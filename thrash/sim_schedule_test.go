@@ -1,0 +1,105 @@
+//go:build simulation
+
+package thrash
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+)
+
+// schedule is one scenario. Any of its steps can be left out, because one that does not apply is skipped.
+type schedule struct {
+	shape shape
+	steps []action
+}
+
+// shape is the cluster with which a scenario begins.
+type shape struct {
+	seed     uint64 // of the clients
+	nodes    int    // that store objects; proxies are added until three can vote, unless it is 1
+	disks    int    // of each
+	policy   string
+	versions string // the policy of a second bucket with versions, or "none"
+	outAfter int    // seconds
+	filled   int    // percent of the disks
+	feed     bool   // a client follows the change feed
+}
+
+// action is one step. Most start a fault, which lasts until the step "end" with the same label.
+type action struct {
+	label      int
+	kind       string
+	node, disk int           // modulo those that there are
+	variant    int           // 0 to 999; selects and seeds the details
+	pause      time.Duration // afterwards
+}
+
+const (
+	shapeFormat  = "cluster seed=%d nodes=%d disks=%d policy=%s versions=%s out_after=%ds filled=%d feed=%t"
+	actionFormat = "%d %s node=%d disk=%d variant=%d then %s"
+	endFormat    = "%d end then %s"
+	kindEnd      = "end"
+)
+
+func (a action) String() string {
+	if a.kind == kindEnd {
+		return fmt.Sprintf(endFormat, a.label, a.pause)
+	}
+	return fmt.Sprintf(actionFormat, a.label, a.kind, a.node, a.disk, a.variant, a.pause)
+}
+
+func (s schedule) String() string {
+	c := s.shape
+	text := fmt.Sprintf(shapeFormat+"\n", c.seed, c.nodes, c.disks, c.policy, c.versions, c.outAfter, c.filled, c.feed)
+	for _, a := range s.steps {
+		text += a.String() + "\n"
+	}
+	return text
+}
+
+// parseSchedule reads what String writes. It ignores indentation, and comments from # on.
+func parseSchedule(text string) (s schedule, err error) {
+	for line := range strings.Lines(strings.TrimPrefix(text, "\ufeff")) {
+		line, _, _ = strings.Cut(line, "#")
+		line = strings.TrimSpace(line)
+		switch {
+		case line == "":
+		case s.shape.nodes == 0:
+			s.shape, err = parseShape(line)
+		default:
+			var a action
+			a, err = parseAction(line)
+			s.steps = append(s.steps, a)
+		}
+		if err != nil {
+			return s, fmt.Errorf("%q: %w", line, err)
+		}
+	}
+	if s.shape.nodes == 0 {
+		return s, errors.New("the schedule is empty")
+	}
+	return s, nil
+}
+
+func parseShape(line string) (c shape, err error) {
+	_, err = fmt.Sscanf(line, shapeFormat, &c.seed, &c.nodes, &c.disks, &c.policy, &c.versions, &c.outAfter, &c.filled, &c.feed)
+	if err == nil && (c.nodes < 1 || c.nodes > nodesMax-2 || c.disks < 1) {
+		err = fmt.Errorf("want 1 to %d nodes with at least one disk", nodesMax-2)
+	}
+	return c, err
+}
+
+func parseAction(line string) (a action, err error) {
+	var pause string
+	if _, err = fmt.Sscanf(line, endFormat, &a.label, &pause); err == nil {
+		a.kind = kindEnd
+	} else if _, err = fmt.Sscanf(line, actionFormat, &a.label, &a.kind, &a.node, &a.disk, &a.variant, &pause); err != nil {
+		return a, err
+	} else if kindNamed(a.kind) == nil || min(a.node, a.disk, a.variant) < 0 {
+		return a, errors.New("unknown kind of step, or a negative number")
+	}
+	a.pause, err = time.ParseDuration(pause)
+	return a, err
+}
