@@ -16,7 +16,6 @@ func (f *fault) drain() bool {
 	if f.bay.away || f.bay.drained || f.bay.replaces != "" || f.server.disksPresent() < 2 || len(f.exposure.damaged) > 0 {
 		return false
 	}
-	f.exposure.changes++
 	if f.admin.changeDisk(f.server, oneOf(f.random, api.DisableMountpath, api.DisableMountpath, api.DetachMountpath), f.bay.Dir()) != nil {
 		return false
 	}
@@ -32,7 +31,6 @@ func (f *fault) attach() bool {
 	if len(f.server.bays) > f.shape.disks {
 		return false
 	}
-	f.exposure.changes++
 	f.server.addBay()
 	f.admin.putInService(f.server, f.server.bays[f.shape.disks])
 	return true
@@ -116,6 +114,7 @@ func (f *fault) changePolicy() bool {
 	f.say("%s gets the policy %s", bucket, policy)
 	// The answers about the present outages were for the old policy.
 	f.exposure.exceeded = f.exposure.exceeded || len(f.outages()) > 0
+	defer f.maybeCrash()
 	return f.admin.do(func(ctx context.Context, c *api.Client) error {
 		_, err := c.ChangeBucket(ctx, bucket, api.BucketChange{Policy: &policy})
 		return err
@@ -125,7 +124,15 @@ func (f *fault) changePolicy() bool {
 func (f *fault) startJob() bool {
 	encode := api.XactionStart{Kind: xact.EC, Bucket: f.anyBucket()}
 	_, err := f.admin.startJob(oneOf(f.random, encode, encode, api.XactionStart{Kind: xact.Vacuum}))
+	f.maybeCrash()
 	return err == nil
+}
+
+// maybeCrash interrupts the work that a command has started, which with so little data would end before the next step.
+func (f *fault) maybeCrash() {
+	if f.oneIn(2) {
+		f.reboot()
+	}
 }
 
 // throttle slows or holds repairs, which on real disks take much longer than the faults around them.

@@ -91,6 +91,9 @@ func (f *fault) unplugAndRot() bool {
 	if victim == f.bay || f.shape.filled > 0 || f.server.disksPresent() < 2 || len(f.outages()) > 0 || f.repairDone() != nil || !f.exposure.mayDestroy(peer, victim, 0) {
 		return false
 	}
+	if f.oneIn(3) {
+		f.writeLarge()
+	}
 	before := map[*bay]map[[32]byte][]record{}
 	for _, s := range f.servers {
 		for _, b := range s.bays {
@@ -125,7 +128,7 @@ func (f *fault) rotCopies(chosen func(*bay, [32]byte) bool) {
 	for _, s := range f.targets() {
 		for _, b := range s.bays {
 			for digest, records := range payloads(b) {
-				if !b.away && digest[0] < 64 && chosen(b, digest) {
+				if !b.away && (digest[0] < 64 || records[0].size > simulatedSize) && chosen(b, digest) {
 					for _, r := range records {
 						_ = b.Content().Corrupt(r.file, r.offset+r.size-1, 1) // vacuum may have removed the file
 					}

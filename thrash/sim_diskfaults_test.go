@@ -8,9 +8,7 @@ import (
 	"path"
 	"time"
 
-	"github.com/ais/ais/api"
 	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/testing/simulated"
 )
 
 // takeDisk prepares a fault that may take a disk out of service.
@@ -88,57 +86,19 @@ func removeFiller(b *bay) {
 	}
 }
 
-// wipeDisk destroys a disk at the moment that ais calls that safe. The end of the fault brings a new one.
-func (f *fault) wipeDisk() bool {
-	if f.bay.away || f.bay.replaces != "" || !f.take(f.bay) || f.server.disksPresent() < 2 && !f.bay.drained {
+// loseIndex restarts a node without the index of a disk, so that the volumes alone must give the same state.
+func (f *fault) loseIndex() bool {
+	if !f.take(processOf{f.server}) {
 		return false
 	}
-	defer f.pauseClients()()
-	old, err := f.admin.mountpath(f.server, f.bay)
-	if err != nil || old.ID == "" || !f.exposure.mayDestroy(f.server, f.bay, wipePatience) {
-		return false
-	}
-	f.exposure.beginOutage(f, f.bay)
-	f.server.machine.Unplug(f.bay.Disk)
-	f.exposure.destroyed()
-	*f.bay = bay{Disk: simulated.NewDisk(f.bay.Dir(), diskBytes), away: true, replaces: old.ID}
-	f.awaitNotice()
-	f.undo = f.plugIn
+	f.interrupt(f.server.cutPower)
+	removeIndex(f.bay)
+	f.server.start()
 	return true
 }
 
-const wipePatience = 2 * time.Second
-
-// awaitNotice waits until the node has noticed the loss of a disk, so that the next question counts it.
-func (f *fault) awaitNotice() {
-	_ = f.poll(15*time.Second, func() error { // a node that does not answer counts with none of its disks
-		m, err := f.admin.mountpath(f.server, f.bay)
-		if err == nil && m.ID != "" && m.State != api.StateLost && m.State != "disabled" {
-			return errors.New("it is in service")
-		}
-		return err
-	})
-}
-
-// wipeNode destroys a server at the moment that ais calls that safe. The end of the fault brings a new one.
-func (f *fault) wipeNode() bool {
-	if f.shape.nodes == 1 || f.server.leaving || len(f.targets()) == 1 {
-		return false
-	}
-	defer f.pauseClients()()
-	if !f.exposure.mayDestroy(f.server, nil, wipePatience) {
-		return false
-	}
-	f.exposure.beginOutage(f, nil)
-	old := f.server.nodeID()
-	f.removeServer(f.server)
-	f.exposure.destroyed()
-	if f.oneIn(2) {
-		f.admin.forget(old)
-	}
-	f.undo = func() {
-		f.addServer(f.shape.disks).start()
-		f.admin.forget(old)
-	}
-	return true
+func removeIndex(b *bay) {
+	data := path.Join(b.Dir(), ".ais")
+	must(disk.PebbleFS(b.Content()).RemoveAll(path.Join(data, "index")))
+	_ = b.Content().SyncDir(data) // a new disk has none
 }

@@ -47,6 +47,8 @@ func stepKinds() []stepKind {
 		{nemesisRevert, classDisk, 4, true, (*fault).revert},
 		{nemesisRollback, classDisk, 3, true, (*fault).rollback},
 		{nemesisReplace, classDisk, 5, true, (*fault).wipeDisk},
+		{nemesisForget, classDisk, 3, false, (*fault).forgetDisk},
+		{"index", classDisk, 3, false, (*fault).loseIndex},
 		{nemesisLose, classDisk, 2, true, (*fault).wipeNode},
 
 		{"drain", classNode, 3, true, (*fault).drain},

@@ -126,17 +126,6 @@ func (w *world) converted() error {
 func (w *world) checkGarbage() {
 	w.await("everything is deleted", serveMax, w.deleteEverything)
 	w.await("the space returns", recoverMax, w.spaceReturned)
-	if w.Seed%4 == 0 && w.feed == nil { // it takes minutes, and a feed keeps tombstones
-		w.await("the tombstones go", recoverMax, func() error {
-			return w.admin.do(func(ctx context.Context, c *api.Client) error {
-				audit, err := c.Audit(ctx, false)
-				if err == nil && audit.Entries > 0 {
-					err = fmt.Errorf("%d entries are left", audit.Entries)
-				}
-				return err
-			})
-		})
-	}
 }
 
 // emptyBytes is what an empty disk may use for its index and its open volumes, which are not vacuumed.

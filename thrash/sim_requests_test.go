@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
 )
 
@@ -87,6 +88,15 @@ func (f *fault) write() bool {
 		f.feed.read(ctx)
 	}
 	return true
+}
+
+// writeLarge stores an object of two extents.
+func (f *fault) writeLarge() {
+	f.burst(f.hasty, 1, func(ctx context.Context, prober *worker, _ int) {
+		h := f.names.holdPlace(hotKeys)
+		defer h.release()
+		prober.putSized(ctx, h, Always, ais.ExtentMax+2*simulatedSize)
+	})
 }
 
 // read checks every key, before a repair or an overwrite can hide a wrong value.

@@ -16,6 +16,9 @@ func (f *fault) truncate() bool {
 	defer f.pauseClients()()
 	lose := func() {
 		must(dropRecords(f.bay.Content(), newestOn(f.bay, 1+f.random.IntN(newestCount)), f.oneIn(2)))
+		if f.oneIn(2) {
+			removeIndex(f.bay) // which would know of them
+		}
 	}
 	switch {
 	case f.shape.nodes == 1: // only other nodes can notice it

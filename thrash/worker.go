@@ -272,7 +272,10 @@ func (w *worker) condition(h *History, c Condition, k *call, o *Op) {
 }
 
 func (w *worker) put(ctx context.Context, h *History, c Condition) {
-	size := w.size()
+	w.putSized(ctx, h, c, w.size())
+}
+
+func (w *worker) putSized(ctx context.Context, h *History, c Condition, size int64) {
 	w.change(ctx, h, "write", func() (*call, *Op) {
 		v := w.newValue(h, size)
 		k := &call{method: http.MethodPut, path: w.path(h.name), body: v.Bytes(), header: map[string]string{"X-Amz-Meta-" + metaName: v.ID.String()}}

@@ -61,5 +61,5 @@ func (d *Disk) timeFor(kind disk.OpKind) time.Duration {
 	return 0
 }
 
-// crash invalidates all open files and locks.
-func (d *Disk) crash(mode disk.CrashMode) { d.content.Store(d.Content().Crash(nil, mode)) }
+// crash continues with a copy, which files that are open no longer reach.
+func (d *Disk) crash(mode disk.CrashMode) { d.content.Store(d.Content().Clone().Crash(nil, mode)) }

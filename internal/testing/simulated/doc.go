@@ -5,8 +5,8 @@
 //
 // A Host outlives its processes, and a Disk its hosts. The package knows nothing of ais above machine.Machine.
 //
-// Goroutines cannot be killed or stopped. A process that has ended therefore runs on until it notices, but every call to
-// its disks and sockets fails, so it has no more effect. A paused process blocks in its next call to the machine.
+// Goroutines cannot be killed or stopped. A process that has ended therefore runs on until it notices, but has no more
+// effect: its sockets fail, and its disks are discarded copies. A paused process blocks in its next call to the machine.
 //
 // Network.mu guards all sockets and Host.mu all mounts. Neither is held while time passes.
 package simulated

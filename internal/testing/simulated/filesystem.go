@@ -13,33 +13,29 @@ import (
 // filesystem is the disks of a host as one process sees them. Names are absolute.
 type filesystem struct{ process *Process }
 
-func (f filesystem) diskOf(name string) *Disk {
+func (f filesystem) mountOf(name string) mount {
 	top, _, _ := strings.Cut(strings.TrimPrefix(path.Clean(name), "/"), "/")
-	return f.process.host.diskAt("/" + top)
+	return f.process.host.mountAt(f.process, "/"+top)
 }
 
 // at returns the disk of a name, with its delays and faults.
 func (f filesystem) at(name string) *disk.Faulty {
-	d := f.diskOf(name)
-	if d == nil {
+	m := f.mountOf(name)
+	if m.disk == nil {
 		return disk.NewFaulty(f.process.host.root.Content(), func(disk.Op) error { return syscall.EIO })
 	}
-	content := d.Content()
-	return disk.NewFaulty(content, func(op disk.Op) error { return f.before(op, d, content) })
+	return disk.NewFaulty(m.content, func(op disk.Op) error { return f.before(op, m) })
 }
 
-// before lets an operation take its time, and fails it if the process has ended or the disk was unplugged meanwhile.
-func (f filesystem) before(op disk.Op, d *Disk, opened *disk.Mem) error {
+// before lets an operation take its time, and fails it if the disk was unplugged meanwhile.
+func (f filesystem) before(op disk.Op, m mount) error {
 	if op.Kind == disk.OpSync {
 		f.process.countSync()
 	}
-	if duration := d.timeFor(op.Kind); duration > 0 {
+	if duration := m.disk.timeFor(op.Kind); duration > 0 {
 		_ = flow.Sleep(f.process.ctx, duration) // proceed notices the end
 	}
-	switch {
-	case !f.process.proceed():
-		return disk.ErrCrashed
-	case d.Content() != opened:
+	if f.process.proceed() && m.disk.Content() != m.content {
 		return syscall.EIO
 	}
 	return nil
@@ -50,7 +46,7 @@ func (f filesystem) OpenFile(name string, flags disk.Flag) (disk.File, error) {
 }
 
 func (f filesystem) Rename(from, to string) error {
-	if f.diskOf(from) != f.diskOf(to) {
+	if f.mountOf(from) != f.mountOf(to) {
 		return syscall.EXDEV
 	}
 	return f.at(from).Rename(from, to)

@@ -60,14 +60,30 @@ func (h *Host) Unplug(d *Disk) {
 	d.crash(disk.Random)
 }
 
-// diskAt returns the disk that holds a top-level directory, or nil if it is unplugged.
-func (h *Host) diskAt(dir string) *Disk {
+// mount is a disk with the content that a process has opened.
+type mount struct {
+	disk    *Disk // nil if it is unplugged
+	content *disk.Mem
+}
+
+func mountOf(d *Disk) mount {
+	if d == nil {
+		return mount{}
+	}
+	return mount{d, d.Content()}
+}
+
+// mountAt returns what a process finds in a top-level directory.
+func (h *Host) mountAt(p *Process, dir string) mount {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if d, mounted := h.disks[dir]; mounted {
-		return d
+	if _, mounted := h.disks[dir]; !mounted {
+		dir = "/"
 	}
-	return h.root
+	if p != h.process {
+		return p.lastMounts[dir]
+	}
+	return mountOf(h.disks[dir])
 }
 
 // Start boots the host if it is off, and returns a new process. The previous one must have ended.
@@ -114,6 +130,9 @@ func (h *Host) CutPower() {
 func (h *Host) stop(mode disk.CrashMode) {
 	if h.process != nil {
 		h.process.end()
+		for dir, d := range h.disks {
+			h.process.lastMounts[dir] = mountOf(d)
+		}
 		h.process = nil
 	}
 	for _, d := range h.disks {

@@ -19,6 +19,8 @@ type Process struct {
 	resumed atomic.Pointer[chan struct{}] // not nil while it is paused
 	trap    atomic.Pointer[trap]
 	sockets map[socket]bool // guarded by Network.mu
+	// lastMounts are the discarded contents to which it writes after its end. Host.mu guards them.
+	lastMounts map[string]mount
 }
 
 // trap pauses a process before one of its syncs.
@@ -28,7 +30,7 @@ type trap struct {
 }
 
 func newProcess(ctx context.Context, h *Host, uptime func() ais.Instant) *Process {
-	p := &Process{host: h, uptime: uptime, sockets: map[socket]bool{}}
+	p := &Process{host: h, uptime: uptime, sockets: map[socket]bool{}, lastMounts: map[string]mount{}}
 	p.ctx, p.cancel = context.WithCancel(ctx)
 	return p
 }

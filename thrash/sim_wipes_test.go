@@ -1,0 +1,100 @@
+//go:build simulation
+
+package thrash
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/ais/ais/api"
+	"github.com/ais/ais/internal/testing/simulated"
+)
+
+// wipeDisk destroys a disk at the moment that ais calls that safe. The end of the fault brings a new one.
+func (f *fault) wipeDisk() bool {
+	if f.bay.away || f.bay.replaces != "" || !f.take(f.bay) || f.server.disksPresent() < 2 && !f.bay.drained {
+		return false
+	}
+	defer f.pauseClients()()
+	old, err := f.admin.mountpath(f.server, f.bay)
+	if err != nil || old.ID == "" || !f.exposure.mayDestroy(f.server, f.bay, wipePatience) {
+		return false
+	}
+	f.destroyDisk(old.ID)
+	f.undo = f.plugIn
+	return true
+}
+
+func (f *fault) destroyDisk(id string) {
+	f.exposure.beginOutage(f, f.bay)
+	f.exposure.destroyed()
+	f.server.machine.Unplug(f.bay.Disk)
+	*f.bay = bay{Disk: simulated.NewDisk(f.bay.Dir(), diskBytes), away: true, replaces: id}
+	f.awaitNotice()
+}
+
+// forgetDisk destroys a disk that ais can do without, and forgets it by force. Before that, another disk of the node
+// drops out. Nothing is written until that one has returned, so nothing may be lost.
+func (f *fault) forgetDisk() bool {
+	defer f.pauseClients()()
+	other := *f
+	other.bay = oneOf(f.random, f.server.bays...)
+	if other.bay == f.bay || f.server.disksPresent() < 3 || len(f.outages()) > 0 || f.converted() != nil || f.repairDone() != nil {
+		return false
+	}
+	old, err := f.admin.mountpath(f.server, f.bay)
+	if err != nil || old.ID == "" || !f.exposure.mayDestroy(f.server, f.bay, 0) || !other.unplug() {
+		return false
+	}
+	other.awaitNotice()
+	f.wait(f.upTo(time.Second))
+	f.destroyDisk(old.ID)
+	f.say("%s is away, and %s is forgotten: %v", other.bay.Dir(), f.bay.Dir(), f.admin.do(func(ctx context.Context, c *api.Client) error {
+		_, err := c.ForgetMountpath(ctx, f.server.nodeID(), old.ID, true)
+		return err
+	}))
+	f.feed = nil // a declared loss expires its cursor
+	f.wait(f.upTo(2 * time.Second))
+	other.undo()
+	f.plugIn()
+	f.recoverAll()
+	f.checkContent()
+	return true
+}
+
+const wipePatience = 2 * time.Second
+
+// awaitNotice waits until the node has noticed the loss of a disk, so that the next question counts it.
+func (f *fault) awaitNotice() {
+	_ = f.poll(15*time.Second, func() error { // a node that does not answer counts with none of its disks
+		m, err := f.admin.mountpath(f.server, f.bay)
+		if err == nil && m.ID != "" && m.State != api.StateLost && m.State != "disabled" {
+			return errors.New("it is in service")
+		}
+		return err
+	})
+}
+
+// wipeNode destroys a server at the moment that ais calls that safe. The end of the fault brings a new one.
+func (f *fault) wipeNode() bool {
+	if f.shape.nodes == 1 || f.server.leaving || len(f.targets()) == 1 {
+		return false
+	}
+	defer f.pauseClients()()
+	if !f.exposure.mayDestroy(f.server, nil, wipePatience) {
+		return false
+	}
+	f.exposure.beginOutage(f, nil)
+	old := f.server.nodeID()
+	f.removeServer(f.server)
+	f.exposure.destroyed()
+	if f.oneIn(2) {
+		f.admin.forget(old)
+	}
+	f.undo = func() {
+		f.addServer(f.shape.disks).start()
+		f.admin.forget(old)
+	}
+	return true
+}
