@@ -27,9 +27,10 @@ var pureCalls = []string{
 // repository assigns to, in whole or in part, or takes the address of as a whole.
 func CheckState(t *Tree, allowed map[string]string) (found []Problem) {
 	used := map[string]bool{}
+	foreign := importedWrites(t)
 	for folder, files := range t.Packages {
 		vars := packageVars(files)
-		writes := writesTo(t, folder, files, vars)
+		writes := writesTo(t, folder, files, vars, foreign)
 		for name, v := range vars {
 			why := v.why
 			if why == "" && v.needsRead {
@@ -183,7 +184,7 @@ func stateful(imports map[string]string, e ast.Expr) bool {
 }
 
 // writesTo finds, in the whole repository, the first place that changes each variable of a package.
-func writesTo(t *Tree, folder string, files []*File, vars map[string]packageVar) map[string]token.Pos {
+func writesTo(t *Tree, folder string, files []*File, vars map[string]packageVar, foreign map[string]token.Pos) map[string]token.Pos {
 	writes := map[string]token.Pos{}
 	note := func(name string, pos token.Pos) {
 		if _, ok := vars[name]; ok && writes[name] == token.NoPos {
@@ -199,12 +200,23 @@ func writesTo(t *Tree, folder string, files []*File, vars map[string]packageVar)
 		})
 	}
 	path := strings.TrimSuffix(t.Module+"/"+folder, "/.")
+	for name := range vars {
+		if pos, ok := foreign[path+"."+name]; ok {
+			note(name, pos)
+		}
+	}
+	return writes
+}
+
+// importedWrites finds the first place that changes each variable of an imported package, by "import/path.Name".
+func importedWrites(t *Tree) map[string]token.Pos {
+	writes := map[string]token.Pos{}
 	for _, f := range t.files() {
 		imports := f.imports()
 		eachWrite(f.Syntax, func(target ast.Expr) {
 			for e := target; e != nil; e = inner(e) {
-				if name, ok := strings.CutPrefix(imported(imports, e), path+"."); ok && !strings.Contains(name, ".") {
-					note(name, e.Pos())
+				if name := imported(imports, e); name != "" && writes[name] == token.NoPos {
+					writes[name] = e.Pos()
 				}
 			}
 		})
