@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -12,30 +13,46 @@ import (
 const root = "../.."
 
 // TestMutants checks that the table matches the source. If AIS_MUTANTS is "all" or part of a rule's name,
-// it also runs the baseline and then those mutants.
+// it also runs the baseline and then those mutants. If AIS_MUTANTS_SINCE names a commit, it leaves out the
+// mutants that no later change touches.
 func TestMutants(t *testing.T) {
 	if _, err := writeOverlay(root, t.TempDir(), table()); err != nil {
 		t.Fatal(err)
 	}
-	if which := os.Getenv("AIS_MUTANTS"); which != "" {
-		killAll(t, slices.DeleteFunc(table(), func(m mutation) bool { return which != "all" && !strings.Contains(m.rule, which) }))
+	which := os.Getenv("AIS_MUTANTS")
+	if which == "" {
+		return
 	}
+	chosen := slices.DeleteFunc(table(), func(m mutation) bool { return which != "all" && !strings.Contains(m.rule, which) })
+	if len(chosen) == 0 {
+		t.Fatal("AIS_MUTANTS matches no rule")
+	}
+	if commit := os.Getenv("AIS_MUTANTS_SINCE"); commit != "" {
+		changed := changesSince(t, root, commit)
+		chosen = slices.DeleteFunc(chosen, func(m mutation) bool { return !changed.touch(m) })
+	}
+	t.Logf("running %d of %d mutants", len(chosen), len(table()))
+	killAll(t, chosen)
 }
 
 func killAll(t *testing.T, all []mutation) {
-	if len(all) == 0 {
-		t.Fatal("AIS_MUTANTS matches no rule")
-	}
 	r, err := build(t.Context(), root, t.TempDir(), all)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := r.baseline(t.Context(), all); err != nil {
-		t.Fatal(err)
-	}
 	message := regexp.MustCompile(`\w+_test\.go:\d+: .*`)
+	baselines := map[string]func() error{} // one run for all mutants of a test
 	for _, m := range all {
+		name := m.pkg + "." + m.test
+		if baselines[name] == nil {
+			baselines[name] = sync.OnceValue(func() error { return r.baseline(t.Context(), m) })
+		}
+		baseline := baselines[name]
 		t.Run(m.rule, func(t *testing.T) {
+			t.Parallel()
+			if err := baseline(); err != nil {
+				t.Fatal(err)
+			}
 			out, err := r.kill(t.Context(), m)
 			if err != nil {
 				t.Fatalf("%s: %v\n%s", m.test, err, out)

@@ -32,6 +32,7 @@ type edits map[string]string
 type source struct {
 	text    string
 	syntax  *ast.File
+	active  string         // the name of an added variable that holds the active rule, so that hot code need not read the environment
 	inserts map[int]string // by byte offset
 }
 
@@ -46,6 +47,8 @@ func readSource(path string) (*source, error) {
 	}
 	s := &source{text: string(text), syntax: syntax}
 	s.inserts = map[int]string{s.offset(syntax.Name.End()): `; import mutantos "os"`}
+	s.active = fmt.Sprintf("mutant%x", filepath.Base(path))
+	s.inserts[len(text)] = fmt.Sprintf("\nvar %s = mutantos.Getenv(%q)\n", s.active, activeVariable)
 	return s, nil
 }
 
@@ -90,8 +93,8 @@ func (s *source) add(m mutation) error {
 		at := s.offset(f.Body.Lbrace) + 1
 		line := 1 + strings.Count(s.text[:at], "\n")
 		// The line directives make a compile error name its mutant, and preserve the other line numbers.
-		s.inserts[at] += fmt.Sprintf("/*line mutant (%s):%d*/ if mutantos.Getenv(%q) == %q { %s }; /*line %s:%d*/",
-			m.rule, line, activeVariable, m.rule, call, filepath.Base(m.file), line)
+		s.inserts[at] += fmt.Sprintf("/*line mutant (%s):%d*/ if %s == %q { %s }; /*line %s:%d*/",
+			m.rule, line, s.active, m.rule, call, filepath.Base(m.file), line)
 	}
 	return nil
 }

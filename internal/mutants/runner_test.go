@@ -34,14 +34,14 @@ func build(ctx context.Context, root, dir string, all []mutation) (*runner, erro
 	if err != nil {
 		return nil, err
 	}
-	r := &runner{root: root, timeout: 2 * time.Minute, binaries: map[string]string{}}
+	r := &runner{root: root, timeout: 5 * time.Minute, binaries: map[string]string{}}
 	for _, m := range all {
 		if r.binaries[m.pkg] != "" {
 			continue
 		}
 		binary := filepath.Join(dir, fmt.Sprintf("%d.test", len(r.binaries)))
 		c := exec.CommandContext(ctx, "go", "test", "-c", "-o", binary, "-overlay", overlay,
-			"-vet=off", "-ldflags=-s -w", "-gcflags=-N -l", "./"+m.pkg)
+			"-vet=off", "-ldflags=-s -w", "-tags=miniature", "./"+m.pkg)
 		c.Dir = root
 		if out, err := c.CombinedOutput(); err != nil {
 			return nil, fmt.Errorf("%w: %w\n%s", errCompile, err, out)
@@ -51,24 +51,16 @@ func build(ctx context.Context, root, dir string, all []mutation) (*runner, erro
 	return r, nil
 }
 
-// baseline checks that the test of every mutation passes while no mutant is active.
-func (r *runner) baseline(ctx context.Context, all []mutation) error {
-	var errs []error
-	seen := map[string]bool{}
-	for _, m := range all {
-		name := m.pkg + "." + m.test
-		if seen[name] {
-			continue
-		}
-		seen[name] = true
-		switch passed, out, err := r.run(ctx, m, ""); {
-		case err != nil:
-			errs = append(errs, fmt.Errorf("%w: %s: %w\n%s", errBaseline, name, err, out))
-		case !passed:
-			errs = append(errs, fmt.Errorf("%w: %s\n%s", errBaseline, name, out))
-		}
+// baseline checks that the test of a mutation passes while no mutant is active.
+func (r *runner) baseline(ctx context.Context, m mutation) error {
+	passed, out, err := r.run(ctx, m, "")
+	if err != nil {
+		return fmt.Errorf("%w: %s: %w\n%s", errBaseline, m.test, err, out)
 	}
-	return errors.Join(errs...)
+	if !passed {
+		return fmt.Errorf("%w: %s\n%s", errBaseline, m.test, out)
+	}
+	return nil
 }
 
 // kill runs a mutant's test and returns its output. The error is nil only if that test reported a failure.
@@ -82,9 +74,9 @@ func (r *runner) kill(ctx context.Context, m mutation) (string, error) {
 
 // run runs the test of a mutation with the named mutant active. An error means that the test gave no verdict.
 func (r *runner) run(ctx context.Context, m mutation, active string) (passed bool, out string, err error) {
-	c := exec.CommandContext(ctx, r.binaries[m.pkg], "-test.v", "-test.run=^"+m.test+"$", "-test.timeout="+r.timeout.String())
+	c := exec.CommandContext(ctx, r.binaries[m.pkg], "-test.v", "-test.failfast", "-test.run=^"+m.test+"$", "-test.timeout="+r.timeout.String())
 	c.Dir = filepath.Join(r.root, m.pkg)
-	c.Env = append(os.Environ(), activeVariable+"="+active)
+	c.Env = append(os.Environ(), activeVariable+"="+active, "AIS_FULL=", "AIS_LONG=")
 	raw, err := c.CombinedOutput()
 	out = string(raw)
 	hasLine := func(prefix string) bool { return strings.Contains("\n"+out, "\n"+prefix) }

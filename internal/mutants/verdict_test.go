@@ -88,7 +88,7 @@ func TestVerdicts(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.rule, func(t *testing.T) {
 			r := *built
-			if err := r.baseline(t.Context(), []mutation{c.mutation}); !errors.Is(err, c.baseline) {
+			if err := r.baseline(t.Context(), c.mutation); !errors.Is(err, c.baseline) {
 				t.Errorf("baseline: got %v, want %v", err, c.baseline)
 			}
 			if errors.Is(c.kill, errTimeout) {
