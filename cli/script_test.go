@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+	"github.com/ais/ais"
 	"github.com/ais/ais/internal/testport"
 )
 
@@ -42,6 +43,7 @@ func TestScripts(t *testing.T) {
 			e.Setenv("PORT", strconv.Itoa(port))
 			e.Setenv("PORT1", strconv.Itoa(port+devPortsPerNode)) // of node 1
 			e.Setenv("PORT2", strconv.Itoa(port+2*devPortsPerNode))
+			e.Setenv("SLOTS", strconv.Itoa(ais.Slots))
 			e.Setenv("TZ", "UTC")
 			return nil
 		},

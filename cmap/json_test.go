@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/testing/testsize"
 )
 
 func encode(t testing.TB, m *Map) []byte {
@@ -143,7 +144,7 @@ func FuzzMap(f *testing.F) {
 func TestAnyHistory(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		m := New(1)
-		for range rapid.IntRange(1, 40).Draw(rt, "changes") {
+		for range rapid.IntRange(1, testsize.Pick(15, 40)).Draw(rt, "changes") {
 			next, err := drawChange(rt, m)
 			if err != nil {
 				if ais.KindOf(err) == ais.Internal {

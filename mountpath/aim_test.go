@@ -42,7 +42,7 @@ func TestEverySlotLiesByOneLayout(t *testing.T) {
 			id.Mountpaths = append(id.Mountpaths, memberRecord{ID: m + 1, Weight: 1, State: []State{Enabled, Disabled}[rng.IntN(2)]})
 		}
 		id.Mountpaths[0].State = Enabled
-		slots := []ais.Slot{0, 1, 63, 64, 4711, ais.Slots - 1}
+		slots := []ais.Slot{0, 1, 63, 64, 4711 % ais.Slots, ais.Slots - 1}
 		for range 40 {
 			was := lyingOf(t, &id, slots)
 			r := &id.Mountpaths[rng.IntN(len(id.Mountpaths))]

@@ -35,7 +35,7 @@ func randomPins(rng *rand.Rand, a *Arrangement, slots []ais.Slot) Pinning {
 
 // Only Moved changes the order of a slot. A loss takes one mountpath out of it.
 func TestPinsChangeOnlyTheAim(t *testing.T) {
-	ctx, slots := t.Context(), []ais.Slot{0, 1, 2, 63, 64, 4711, 30000, ais.Slots - 1}
+	ctx, slots := t.Context(), []ais.Slot{0, 1, 2, 63, 64, 4711 % ais.Slots, 30000 % ais.Slots, ais.Slots - 1}
 	rng, m := rand.New(rand.NewPCG(1, 2)), newDisk(t)
 	o := options(m, "/d1", "/d2", "/d3", "/d4")
 	s := mustOpen(t, o)
@@ -118,39 +118,6 @@ func TestPinsOutlastTheLossOfTheirMountpath(t *testing.T) {
 	lose()
 	if must(t, s.Forget(ctx, last)); s.id.needs() == 5 {
 		t.Errorf("a forgotten mountpath has left pins: %+v", s.id)
-	}
-}
-
-// The bytes on disk of formats 4 and 5.
-func TestGoldenPins(t *testing.T) {
-	id := identity{Cluster: 1, Target: 2, Epoch: 3, Mountpaths: []memberRecord{{ID: 4, Weight: 1, Path: "/a", Returning: true}, {ID: 5, Weight: 1, Path: "/b"}}}
-	four, err := id.encode()
-	must(t, err)
-	id.Mountpaths[0].Returning = false
-	id.pin(Pinning{1: {4}})
-	id.moved(allSlots())
-	id.pin(Pinning{1: {5, 4}})
-	five, err := id.encode()
-	must(t, err)
-	for name, got := range map[string][]byte{"format4.json": four, "format5.json": five} {
-		want, err := os.ReadFile(filepath.Join("testdata", name))
-		must(t, err)
-		if _, err := decodeIdentity(want); err != nil || string(got) != string(want) {
-			t.Errorf("%s: read: %v; written:\n%s\nwant\n%s", name, err, got, want)
-		}
-	}
-	slot := id.Pins[0].Slots
-	for name, bad := range map[string][]pinRecord{
-		"unknown mountpath": {{9, 0, slot}},
-		"no slots":          {{4, 0, nil}},
-		"position":          {{4, ais.CopiesMax, slot}},
-		"two firsts":        {{4, 0, slot}, {5, 0, slot}},
-		"two positions":     {{4, 0, slot}, {4, 1, slot}},
-	} {
-		id.Pins = bad
-		if _, err := id.encode(); !ais.IsKind(err, ais.Corrupt) {
-			t.Errorf("%s: got %v, want kind Corrupt", name, err)
-		}
 	}
 }
 

@@ -13,18 +13,17 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 	"go.uber.org/goleak"
+
+	"github.com/ais/ais/internal/testing/testsize"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
-
-// seedsDefault is how many seeds a plain test run tries.
-const seedsDefault = 150
 
 // seedsWanted reads AIS_SIM_SEEDS: a number of seeds, from 1 on, or a range "from-to".
 func seedsWanted(t *testing.T) (from, to uint64) {
 	text := os.Getenv("AIS_SIM_SEEDS")
 	if text == "" {
-		return 1, seedsDefault
+		return 1, testsize.Pick[uint64](30, 150)
 	}
 	first, last, isRange := strings.Cut(text, "-")
 	if !isRange {
@@ -83,7 +82,7 @@ func TestSeeds(t *testing.T) {
 
 // TestSeedReplays: a seed gives the same run, event for event, whether its trace is read or not.
 func TestSeedReplays(t *testing.T) {
-	for seed := uint64(1); seed <= 8; seed++ {
+	for seed := uint64(1); seed <= testsize.Pick[uint64](2, 8); seed++ {
 		var trace bytes.Buffer
 		a, b := runSeed(t.Context(), seed, nil), runSeed(t.Context(), seed, &trace)
 		if a.hash != b.hash || a.events != b.events {

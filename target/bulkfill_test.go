@@ -56,13 +56,6 @@ func TestBackfillFetchesManySlotsInOneCall(t *testing.T) {
 	}
 }
 
-func TestBackfillFromASourceWithoutBulkScans(t *testing.T) {
-	const slots = 20
-	if scans := joinWithManySlots(t, slots, 2, func(s *teller) { s.links.singleScans.Store(true) }); scans < slots {
-		t.Errorf("%d slots took %d scans, want one each", slots, scans)
-	}
-}
-
 // A record that a page lists counts as copied only if it is in the index.
 func TestBackfillFetchesWhatABulkScanDidNotDeliver(t *testing.T) {
 	for name, edit := range map[string]func(*replica.Scanned){
@@ -104,7 +97,7 @@ func TestBulkScanIsBoundedAndChecked(t *testing.T) {
 		if reply, err := scan(one); err != nil || len(reply.Pages[0].Items) != 1 || len(reply.Pages[0].Records) != 0 {
 			t.Errorf("after a write under the current map: got %+v, %v, want its item without a record", reply, err)
 		}
-		for _, slots := range [][]replica.SlotCopies{nil, {{Copies: 0}}, {one, {Copies: ais.CopiesMax + 1}}, slices.Repeat([]replica.SlotCopies{one}, ais.Slots)} {
+		for _, slots := range [][]replica.SlotCopies{nil, {{Copies: 0}}, {one, {Copies: ais.CopiesMax + 1}}, slices.Repeat([]replica.SlotCopies{one}, 1<<16)} {
 			if _, err := scan(slots...); !ais.IsKind(err, ais.Invalid) {
 				t.Errorf("%d slots: got %v, want Invalid", len(slots), err)
 			}

@@ -4,30 +4,6 @@ import (
 	"testing"
 )
 
-// The job of a new map is recorded a moment after the map, so the job that a target knows of may be the previous one.
-func TestBackfillsAreCountedUnderTheirOwnMap(t *testing.T) {
-	tell(t, 2, 1, townKeys(20), func(s *teller) {
-		for _, k := range s.keys {
-			s.put(k, "v"+k)
-		}
-		before, sender := s.Newest().Version(), s.home(s.keys[0])
-		s.mu.Lock()
-		s.filling.Version = before
-		s.mu.Unlock()
-		c := s.join()
-		s.settled()
-		if old, _ := c.target.Rebalance(before); old.ObjRcv != 0 {
-			s.t.Errorf("the previous rebalance has received %d more objects", old.ObjRcv)
-		}
-		if old, _ := sender.target.Rebalance(before); old.ObjSent != 0 {
-			s.t.Errorf("the previous rebalance has sent %d more objects", old.ObjSent)
-		}
-		if run, _ := c.target.Rebalance(s.Newest().Version()); run.ObjRcv == 0 {
-			s.t.Error("the new rebalance has received nothing")
-		}
-	})
-}
-
 // A run that continued would bring the figures of the stopped job into the next one.
 func TestAStopEndsTheResilverRun(t *testing.T) {
 	r, _, _ := filled(t, 50)

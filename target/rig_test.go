@@ -28,7 +28,8 @@ type rig struct {
 	t      testing.TB
 	mem    *disk.Mem
 	config volume.Config
-	closed sync.Map // ais.BucketID: takes no writes
+	lastID atomic.Uint64 // ids are counted, so that every run deals the slots alike
+	closed sync.Map      // ais.BucketID: takes no writes
 	events chan mountEvent
 	said   chan string // what was logged
 	reborn chan ais.Epoch
@@ -78,7 +79,8 @@ func runningRig(t testing.TB) *rig {
 func (r *rig) start() {
 	r.t.Helper()
 	paths, err := mountpath.Open(context.Background(), mountpath.Options{FS: r.mem, Paths: []string{"/mnt/a", "/mnt/b", "/mnt/c"},
-		Record: "/node/target.json", Cluster: 1, Logger: slog.New(slog.DiscardHandler), AllowSharedFilesystem: true})
+		Record: "/node/target.json", Cluster: 1, Logger: slog.New(slog.DiscardHandler), AllowSharedFilesystem: true,
+		NewID: func() (uint64, error) { return r.lastID.Add(1), nil }})
 	if err != nil {
 		r.t.Fatalf("open the mountpaths: %v", err)
 	}

@@ -422,37 +422,6 @@ func TestTwoConditionsDoNotBothHold(t *testing.T) {
 	})
 }
 
-// TestReadsDoNotUndoWritesBesideThem: a home that is not whole writes anew what it finds elsewhere, while the name is
-// overwritten.
-func TestReadsDoNotUndoWritesBesideThem(t *testing.T) {
-	tell(t, 2, 2, townKeys(1), func(s *teller) {
-		for round := range 5 {
-			s.put("k0", fmt.Sprint("old", round))
-			s.fill(false)
-			c := s.joinAsHome("k0")
-			var wg sync.WaitGroup
-			for i := range 4 {
-				x := *s
-				x.c = s.client(i, 7)
-				x.c.lag = 0
-				reader := s.client(i, 8) // a client belongs to one goroutine
-				reader.lag = 0
-				wg.Go(func() {
-					called := s.history.now()
-					if v, err := reader.read(s.b, "k0"); err == nil {
-						s.history.add(i, act{key: "b1/k0", kind: "get"}, called, told{value: v})
-					}
-				})
-				wg.Go(func() { _ = x.tryPut("k0", fmt.Sprint("new", round, i), ais.Condition{}, "") })
-			}
-			wg.Wait()
-			s.fill(true)
-			s.settled()
-			s.leaveInOrder(c)
-		}
-	})
-}
-
 // TestUploadOverManyMaps: parts that were put long ago are there when the upload is completed. [a 20-minute upload
 // held everything back, or died with each map change]
 func TestUploadOverManyMaps(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/testing/testsize"
 )
 
 // The decisive test. A store works through a random life; at the syncs, directory syncs and flushes of
@@ -39,7 +40,7 @@ func numberFrom(t *testing.T, variable string, or int) int {
 }
 
 func TestDecisive(t *testing.T) {
-	want := 520
+	want := testsize.Pick(100, 520)
 	if os.Getenv(longVariable) != "" {
 		want = 12_000
 	}

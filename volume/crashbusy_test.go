@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/testing/testsize"
 )
 
 // counted is a name of which every write has a number: what is seen of it says which writes it had.
@@ -35,7 +36,7 @@ func countedBody(name int, n int64) []byte {
 // TestCrashOfABusyStore: many clients, and all the goroutines of a running store with vacuum, while the
 // disk crashes at arbitrary moments. Unlike in the decisive test nothing is in step, nor repeats.
 func TestCrashOfABusyStore(t *testing.T) {
-	crashes := 25
+	crashes := testsize.Pick(8, 25)
 	if os.Getenv(longVariable) != "" {
 		crashes = 1500
 	}

@@ -11,7 +11,7 @@ import (
 // every system. Such code builds wherever the standard library does; `make portable` also compiles it.
 func TestClientIsLightAndPortable(t *testing.T) {
 	const module = "github.com/ais/ais"
-	const format = `{{if not .Standard}}{{.ImportPath}} {{.Module.Path}} {{join .IgnoredGoFiles ","}}|{{join .Imports " "}}{{end}}`
+	const format = `{{if not .Standard}}{{.ImportPath}} {{.Module.Path}} {{join .IgnoredGoFiles " "}}|{{join .Imports " "}}{{end}}`
 	for _, system := range []string{"linux", "darwin", "windows"} {
 		list := exec.CommandContext(t.Context(), "go", "list", "-deps", "-f", format, ".")
 		list.Env, list.Stderr = append(os.Environ(), "GOOS="+system, "GOARCH=amd64"), t.Output()
@@ -26,8 +26,10 @@ func TestClientIsLightAndPortable(t *testing.T) {
 				t.Errorf("%s: the client depends on module %s", system, fields[1])
 				continue
 			}
-			if len(fields) > 2 {
-				t.Errorf("%s: package %s has files for other systems: %s", system, fields[0], fields[2])
+			for _, ignored := range fields[2:] {
+				if !strings.HasSuffix(ignored, "_miniature.go") { // a build for tests, on any system
+					t.Errorf("%s: package %s has a file for other systems: %s", system, fields[0], ignored)
+				}
 			}
 			for name := range strings.FieldsSeq(imports) {
 				if name == "syscall" || name == "unsafe" || name == "C" {

@@ -54,7 +54,7 @@ var bans = []ban{
 	{What: "net/http.ListenAndServe", Instead: "package front"},
 	{What: "net/http.NewRequest", Instead: "http.NewRequestWithContext", Tests: true},
 	{What: "os.Exit", Instead: "an error: only main exits", But: []string{"cmd/ais", "cli/internal/compare/bare"}, Tests: true},
-	{What: "os.Getenv", Instead: "a Config field", But: []string{"cmd/ais", "cli", "node", "internal/testing/prereq"}, Tests: true},
+	{What: "os.Getenv", Instead: "a Config field", But: []string{"cmd/ais", "cli", "node", "internal/testing/prereq", "internal/testing/testsize"}, Tests: true},
 	{What: "os.LookupEnv", Instead: "a Config field", But: []string{"cmd/ais", "cli", "node"}, Tests: true},
 	{What: "github.com/prometheus/client_golang/prometheus.DefaultGatherer", Instead: "a registry that is passed in"},
 	{What: "github.com/prometheus/client_golang/prometheus.DefaultRegisterer", Instead: "a registry that is passed in"},

@@ -172,6 +172,7 @@ var Floors = []Package{
 	{Path: "internal/testing/simulated", Floor: 3, Says: "Machines in memory, on which real nodes run."},
 	{Path: "internal/testing/miniotest", Floor: 2, Says: "A real MinIO server for tests."},
 	{Path: "internal/testing/storetest", Floor: 3, Says: "The real S3 stores of other projects, for tests."},
+	{Path: "internal/testing/testsize", Floor: 1, Says: "How much data a test uses."},
 	{Path: "internal/testing/prereq", Floor: 1, Says: "What happens to a test whose prerequisite is missing."},
 	{Path: "internal/testport", Floor: 1, Says: "Ports for the nodes that tests start."},
 	{Path: "internal/testing/loopfs", Floor: 1, Siblings: []string{"internal/testing/prereq"}, Says: "Real filesystems on loop devices for tests."},
