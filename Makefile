@@ -12,15 +12,15 @@ export RAPID_SEED ?= 1
 # Version control stamps the binary where it works; a source archive builds as well.
 vcs := $(shell git rev-parse HEAD >/dev/null 2>&1 && echo auto || echo false)
 binary := bin/ais
-# Packages whose tests need no other process.
-packages = $(shell go list ./... | grep -v /integration$$)
+# The targets that `make help` lists first.
+everyday := build dev quick test lint generate
 
 # FUZZTIME is how long each fuzz target runs under `make fuzz`.
 FUZZTIME ?= 10m
 # SEEDS is how many simulated clusters `make sim` runs, or a range such as 5001-9000.
 SEEDS ?= 2000
-# TOWNS are the seeds that `make towns` runs.
-TOWNS ?= 1-500
+# SINCE is a commit. `make quick` and `make mutants` then cover what has changed after it.
+SINCE ?=
 # SEED, DURATION, NODES, CLIENTS, NEMESES are those of `make thrash`.
 SEED ?= 1
 DURATION ?= 2h
@@ -36,8 +36,9 @@ PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 .PHONY: help
 help: ## list the targets
-	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | LC_ALL=C sort -t: -k1,1 | while IFS= read -r line; do \
-		printf '  %-14s %s\n' "$${line%%:*}" "$${line##*## }"; done
+	@show() { for name; do printf '  %-14s %s\n' "$$name" "$$(sed -n "s/^$$name:.*## //p" Makefile)"; done; }; \
+		echo 'Everyday targets:'; show $(everyday); \
+		echo; echo 'Other targets:'; show $(filter-out $(everyday),$(sort $(shell sed -n 's/^\.PHONY: //p' Makefile)))
 
 .PHONY: build
 build: ## build bin/ais, static
@@ -56,9 +57,23 @@ dev: build ## run ais on this machine and show how to use it; Ctrl-C stops it
 tools: ## install the S3 clients and other programs that the tests run (by apt, as root)
 	@.ci/tools
 
+.PHONY: quick
+quick: ## run the unit tests of the packages that you changed, and of those that import them; SINCE
+	@folders=$$(.ci/affected $(SINCE)); .ci/test $$folders
+
 .PHONY: test
 test: tools ## run all tests; for an ordinary user, list those that need root or a missing program
-	@.ci/tool gotestsum --format pkgname-and-test-fails -- -timeout 60m -count=1 -vet=off ./integration $(packages)
+	@GOFLAGS="$$GOFLAGS -count=1" .ci/test
+
+.PHONY: release-check
+release-check: ## run all that a release must pass: full sizes on the real build, all mutants, long simulations; takes hours
+	$(MAKE) tools lint console-check
+	.ci/apidiff
+	CI=true AIS_FULL=1 $(MAKE) test race-short
+	.ci/fuzz 1000x
+	$(MAKE) mutants SINCE=
+	$(MAKE) sim drills thrash-ci
+	$(MAKE) scenarios FAULTS=20000
 
 .PHONY: race
 race: ## run the unit tests, then a cluster under faults, with the race detector
@@ -70,13 +85,13 @@ race-short: ## run the unit tests of the data path with the race detector, as CI
 
 .PHONY: timings
 timings: tools ## check the limits on failover time, latency and memory; needs a quiet machine
-	go test -p 1 -timeout 3h -run '^$$' -bench '^BenchmarkTiming' -benchtime 1x \
+	AIS_FULL=1 go test -p 1 -timeout 3h -run '^$$' -bench '^BenchmarkTiming' -benchtime 1x \
 		$$(grep -rl --include='*_test.go' '^func BenchmarkTiming' . | xargs dirname | sort -u)
 
 .PHONY: compat
 compat: ## check the Go API, the interfaces and an upgrade against every release
 	.ci/apidiff
-	go test -timeout 30m -count=1 -v -run '^TestCompat' ./integration
+	AIS_FULL=1 go test -timeout 30m -count=1 -v -run '^TestCompat' ./integration
 
 .PHONY: generate
 generate: ## regenerate the message encoders and the reference pages
@@ -91,12 +106,12 @@ console-check: ## type-check and lint the web console, and check that its commit
 	.ci/console check
 
 .PHONY: lint
-lint: ## run golangci-lint on the files added after release 0.1.0
+lint: ## run vet on all files, and golangci-lint on those added after release 0.1.0
 	.ci/lint
 
 .PHONY: check
 check: ## run vet, gofmt and the repository checks, and type-check the command for macOS and Windows
-	go vet ./...
+	go vet -tags simulation ./...
 	@out=$$(gofmt -l . | sed '/node_modules/d'); [ -z "$$out" ] || { echo "not formatted:"; echo "$$out"; exit 1; }
 	go test -count=1 ./internal/tidy
 
@@ -120,25 +135,21 @@ sim: ## simulate SEEDS (2,000) clusters under faults; a failing seed is replayed
 drills: ## simulate jobs under faults, 1,000 seeds per scenario; replay one with 'ais sim --scenario NAME --seed N'
 	AIS_DRILL_SEEDS=1000 go test -timeout 1h -count=1 -run TestScenarios ./drill
 
-.PHONY: towns
-towns: ## simulate replication with crashing disks and other faults, for the seeds in TOWNS (1-500)
-	AIS_TOWN_SEEDS=$(TOWNS) go test -count=1 -timeout 4h -run '^TestTown(OfPolicies|OfDisks|InSlowMotion)?$$' ./target
-
-.PHONY: small-clusters
-small-clusters: ## simulate every sequence of up to three faults on 1 to 4 nodes; SAMPLE (k/n) runs every n-th from the k-th
-	AIS_SAMPLE=$(or $(SAMPLE),0/1) go test -count=1 -timeout 6h -run '^TestSmallClusters$$' ./target
+.PHONY: scenarios
+scenarios: ## run whole nodes in memory under random faults, until FAULTS (500) have fired; SEED
+	AIS_SEED=$(SEED) AIS_FAULTS=$(or $(FAULTS),500) go test -tags miniature,simulation -ldflags=-checklinkname=0 -vet=off -count=1 -timeout 12h -v -run '^TestSimulat' ./thrash
 
 .PHONY: enumerate
-enumerate: ## check the rules for disk failures exhaustively, with FAULTS (1) more faults in each trace than make test
-	AIS_FAULTS=$(or $(FAULTS),1) go test -count=1 -timeout 6h -v ./target/internal/holding
+enumerate: ## check the rules for disk failures exhaustively, with FAULTS (1) more faults in each trace than at the full size
+	AIS_FULL=1 AIS_FAULTS=$(or $(FAULTS),1) go test -count=1 -timeout 6h -v ./target/internal/holding
 
 .PHONY: mutants
-mutants: ## mutation test: disable each replication safeguard in turn and check that a test fails
-	AIS_MUTANTS=all go test -count=1 -timeout 2h -v ./internal/mutants
+mutants: ## mutation test: disable each replication safeguard in turn and check that a test fails; SINCE
+	GOGC=400 AIS_MUTANTS=all AIS_MUTANTS_SINCE=$(SINCE) go test -vet=off -run '^TestMutants$$' -count=1 -timeout 2h -v ./internal/mutants
 
 .PHONY: cluster
 cluster: build ## test real clusters with kills, partitions, forged joins and rolling restarts
-	go test -timeout 30m -count=1 -v -run '^TestCluster' ./integration
+	AIS_FULL=1 go test -timeout 30m -count=1 -v -run '^TestCluster' ./integration
 
 .PHONY: cluster-long
 cluster-long: build ## run the cluster tests with 100 kills of the primary, 50 nodes and a one-minute pause
@@ -148,11 +159,11 @@ cluster-long: build ## run the cluster tests with 100 kills of the primary, 50 n
 kubernetes: tools ## install, upgrade and drain the Helm chart under Kubernetes' own controllers; needs root, downloads 150 MB
 	command -v kube-apiserver || [ -x bin/_tools/kubernetes/bin/kube-apiserver ] || \
 		micromamba create -q -y -p "$(CURDIR)/bin/_tools/kubernetes" -c conda-forge kubernetes-server=1.34.3 kubernetes-client=1.34.3 etcd=3.4.16
-	PATH="$$PATH:$(CURDIR)/bin/_tools/kubernetes/bin" go test -tags kubernetes -timeout 30m -count=1 -v -run '^TestKubernetes' ./integration
+	AIS_FULL=1 PATH="$$PATH:$(CURDIR)/bin/_tools/kubernetes/bin" go test -tags kubernetes -timeout 30m -count=1 -v -run '^TestKubernetes' ./integration
 
 .PHONY: kill9
 kill9: ## kill a real node under load repeatedly, also while slots move between its disks
-	go test -timeout 15m -count=1 -v -run '^TestKill' ./integration
+	AIS_FULL=1 go test -timeout 15m -count=1 -v -run '^TestKill' ./integration
 
 .PHONY: kill9-long
 kill9-long: ## run the kill9 tests with 100 kills of each kind
@@ -160,7 +171,7 @@ kill9-long: ## run the kill9 tests with 100 kills of each kind
 
 .PHONY: clients
 clients: tools ## upload and download 1,000 files and one of 1 GiB with each real S3 client
-	go test -timeout 30m -count=1 -v -run '^TestClient' ./integration
+	AIS_FULL=1 go test -timeout 30m -count=1 -v -run '^TestClient' ./integration
 
 .PHONY: clients-long
 clients-long: tools ## run the client tests with 10,000 files and one of 5 GiB

@@ -1,4 +1,4 @@
-# Publishes the packages, the image and the chart of a tag such as v1.2.3 or v1.2.3-rc.1.
+# Checks and publishes the packages, the image and the chart of a tag such as v1.2.3 or v1.2.3-rc.1.
 # actionlint checks this file. It has not run yet: no release has been published.
 name: release
 
@@ -10,6 +10,27 @@ permissions:
   contents: read
 
 jobs:
+  check:
+    runs-on: ubuntu-24.04
+    container:
+      image: buildpack-deps:bookworm
+      options: --init --privileged --volume /dev:/dev # the tests use loop devices, mounts and network namespaces
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # the compatibility checks build every release
+          persist-credentials: false
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: go.mod
+          cache: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: make release-check
+
   packages:
     runs-on: ubuntu-24.04
     steps:
@@ -35,7 +56,7 @@ jobs:
           if-no-files-found: error
 
   image:
-    needs: packages
+    needs: [check, packages]
     runs-on: ubuntu-24.04
     permissions:
       contents: read
