@@ -70,9 +70,6 @@ type report struct {
 func newCitizen(w *town, id ais.NodeID) *citizen {
 	c := &citizen{w: w, id: id, host: fmt.Sprintf("node%d:1", id), mounts: []string{"/mnt/a", "/mnt/b"}[:1+int(id)%2], dead: true,
 		mem: disk.NewMem(disk.Options{Seed: uint64(id), Capacity: w.capacity}), rng: rand.New(rand.NewPCG(w.rng.Uint64(), 2)), mayReturn: time.Now()}
-	if w.disks {
-		c.mounts = []string{"/mnt/a", "/mnt/b", "/mnt/c"}
-	}
 	if w.mounts != nil {
 		c.mounts = w.mounts
 	}
@@ -365,4 +362,14 @@ func (w *town) accuse(id ais.NodeID) {
 		c.accusedFrom = now
 	}
 	c.accused = now
+}
+
+// now returns the target of a citizen, or nil while it is dead or paused.
+func (c *citizen) now() *Target {
+	c.w.mu.Lock()
+	defer c.w.mu.Unlock()
+	if c.dead || c.paused {
+		return nil
+	}
+	return c.target
 }

@@ -156,41 +156,49 @@ func TestPinMovesOneCopyAndKeepsTwo(t *testing.T) {
 	}, 1)
 }
 
-// unequalDisks shows each mountpath as a filesystem of its own, with a size that a number decides.
+// unequalDisks shows each mountpath as a filesystem of its own. One is five times as large as the others.
 type unequalDisks struct {
 	*disk.Mem
-	sizes *atomic.Int64
+	large *atomic.Pointer[string]
 }
 
 func (u unequalDisks) Usage(dir string) (disk.Usage, error) {
-	usage, err := u.Mem.Usage(dir)
-	if name, ok := strings.CutPrefix(dir, "/mnt/"); ok {
-		size := (1 + (u.sizes.Load()+int64(name[0]))%3*2) * 256 << 20
-		usage = disk.Usage{Total: size, Free: size, DeviceID: uint64(name[0])}
+	name, ok := strings.CutPrefix(dir, "/mnt/")
+	if !ok {
+		return u.Mem.Usage(dir)
 	}
-	return usage, err
+	size := int64(256 << 20)
+	if strings.HasPrefix(dir, *u.large.Load()) {
+		size *= 5
+	}
+	return disk.Usage{Total: size, Free: size, DeviceID: uint64(name[0])}, nil
 }
 
-// TestTownOfUnequalDisks is TestTownOfDisks with filesystems whose sizes keep changing, so that slots are pinned again and again.
-func TestTownOfUnequalDisks(t *testing.T) {
-	from, to := seeds(t, 2)
-	for seed := from; seed <= to; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			runTown(t, seed, true, func(w *town, rng *rand.Rand) func() {
-				var sizes atomic.Int64
-				w.filesystem = func(m *disk.Mem) disk.FS { return unequalDisks{m, &sizes} }
-				return func() {
-					for range 6 {
-						w.sleep(time.Duration(rng.Int64N(int64(10 * time.Second))))
-						sizes.Add(1)
-						for _, c := range w.living() {
-							if node := c.now(); node != nil {
-								node.opt.Disks.Usage(w.ctx, node.opt.Disks.Paths())
-							}
-						}
+func TestObjectsMoveWhenFilesystemsChangeSize(t *testing.T) {
+	tell(t, 0, 1, townKeys(24), func(s *teller) {
+		var large atomic.Pointer[string]
+		large.Store(new("/mnt/a"))
+		s.filesystem = func(m *disk.Mem) disk.FS { return unequalDisks{m, &large} }
+		c := s.join()
+		s.settled()
+		for _, key := range s.keys {
+			s.put(key, key)
+		}
+		for _, dir := range []string{"/mnt/b", "/mnt/a"} {
+			large.Store(&dir)
+			c.paths.Usage(s.ctx, c.paths.Paths())
+			s.await("most objects are on "+dir, 5*time.Minute, func() bool {
+				there := 0
+				for _, key := range s.keys {
+					if c.target.disks.View(s.slot(key), 1).LeadDisk(1).Path.Dir == dir {
+						there++
 					}
 				}
+				return there > len(s.keys)/2 && !c.target.Astray()
 			})
-		})
-	}
+			for _, key := range s.keys {
+				s.want(key, key)
+			}
+		}
+	})
 }

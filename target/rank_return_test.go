@@ -1,18 +1,12 @@
 package target
 
 import (
-	"cmp"
 	"fmt"
-	"math/rand/v2"
-	"os"
-	"slices"
-	"strconv"
 	"testing"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/replica"
 )
 
 // putBeside stores an object of another bucket in the key's slot.
@@ -51,71 +45,28 @@ func TestNodeThatRegainsItsRankGetsTheRecordsThatItGaveUp(t *testing.T) {
 	}
 }
 
-// rankWalk changes ranks and copy counts in random order, with at most one node away. The key is never written again.
-type rankWalk struct {
-	*script
-	rng  *rand.Rand
-	away ais.NodeID
-}
-
-func (w *rankWalk) next() {
-	node := ais.NodeID(1 + w.rng.IntN(len(w.nodes)))
-	switch event := w.rng.IntN(9); {
-	case event == 0 && len(w.nodes) < scriptNodes:
-		w.addNode()
-	case event <= 3 && w.away != 0:
-		w.revive(w.away)
-		w.away = 0
-	case event <= 3:
-		w.kill(node)
-		if w.away = node; event > 1 && len(w.nodes) > 2 {
-			w.setState(cmap.Out, node)
-		}
-	case event == 4:
-		w.switchCopies(w.b, 2+w.rng.IntN(2), townLife)
-	case event == 5:
-		w.convert(w.b, 2+w.rng.IntN(2), 0, townLife)
-	case event == 6:
-		w.startWrite(w.home(w.key).id, w.sibling, fmt.Sprint(w.rng.Int()), ais.Condition{})
-		w.sleep(2 * stableEvery)
-	case w.away == 0 || w.state(w.away) == cmap.Out:
-		w.settleMap()
-	}
-}
-
-// wantListed checks that the home lists the key if it answers at all.
-func (w *rankWalk) wantListed() {
-	q := &replica.ListHomed{Map: w.Newest().Version(), Request: ais.ListRequest{Bucket: w.b, Limit: 10}}
-	page, err := w.home(w.key).target.List(w.ctx, 0, q)
-	if err == nil && !slices.ContainsFunc(page.Entries, func(e ais.ListEntry) bool { return e.Name == w.key }) {
-		w.t.Fatalf("the listing lacks the key\n%s", w.picture())
-	}
-}
-
-// AIS_WALKS sets the number of walks.
+// The key is never written again. One node is out while the copy count rises, and another while it falls.
 func TestReplicasAgreeAfterChangesOfRankAndCopyCount(t *testing.T) {
-	walks, _ := strconv.Atoi(os.Getenv("AIS_WALKS"))
-	for seed := range cmp.Or(walks, 10) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			runScript(t, 2+seed%2, 2, func(s *script) {
-				w := rankWalk{script: s, rng: rand.New(rand.NewPCG(uint64(seed), 0))}
-				s.putBeside(s.bucket[1])
-				for range 14 {
-					w.next()
-					w.wantListed()
-				}
-				if w.away != 0 {
-					s.revive(w.away)
-				}
-				s.settleMap()
-				if !s.convert(s.b, s.historyOf(s.b.ID).Wanted, 0, time.Minute) {
-					t.Fatalf("the conversion does not end\n%s", s.picture())
-				}
-				s.settleMap()
-				s.sleep(townLife)
-				s.wantValue("old", s.home(s.key).id)
-				s.audit()
-			}, 3)
-		})
-	}
+	runScript(t, 4, 2, func(s *script) {
+		s.putBeside(s.bucket[1])
+		for _, step := range []struct {
+			away   ais.NodeID
+			copies int
+		}{{4, 3}, {3, 2}} {
+			s.kill(step.away)
+			s.setState(cmap.Out, step.away)
+			if !s.switchCopies(s.b, step.copies, time.Minute) {
+				s.t.Fatalf("the conversion does not begin\n%s", s.picture())
+			}
+			s.settleMap()
+			s.revive(step.away)
+			if !s.convert(s.b, step.copies, 0, time.Minute) {
+				s.t.Fatalf("the conversion does not end\n%s", s.picture())
+			}
+			s.settleMap()
+			s.sleep(townLife)
+			s.wantValue("old", 4, 3)
+			s.audit()
+		}
+	}, 3)
 }

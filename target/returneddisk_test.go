@@ -204,3 +204,18 @@ func TestDiskThatFailsWhileItReturnsClaimsNoLaterWrite(t *testing.T) {
 		s.wantReadRefused(3)
 	})
 }
+
+// Node 3 has taken a write alone. The disk with that write is away when node 2 takes over, and then returns.
+func TestWitnessRegained(t *testing.T) {
+	runScript(t, 2, 1, func(s *script) {
+		s.fill(false)
+		s.addNode()
+		s.wantAcknowledged(s.startPut(3, "new"))
+		lost := s.loseFirstDisk(3)
+		s.setState(cmap.Decommission, 3)
+		s.wantReadRefused(2)
+		s.enable(3, lost)
+		s.settleMap()
+		s.wantConverged("new", 2)
+	})
+}

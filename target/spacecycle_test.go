@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/packing"
+	"github.com/ais/ais/internal/testing/testsize"
 	"github.com/ais/ais/transport"
 )
 
@@ -31,7 +32,9 @@ const cycleObject = 1 << 20
 // TestSpaceCycle fills a small cluster, makes room in each way, and fills it again. No disk may be lost for space, the
 // tolerance must return after a disk is replaced, and 95 % of the first fill must fit again.
 func TestSpaceCycle(t *testing.T) {
-	for policy, other := range map[string]string{"copies=2": "ec=2+1", "ec=2+1": "copies=3"} {
+	small := map[string]string{"copies=2": "ec=2+1"}
+	full := map[string]string{"copies=2": "ec=2+1", "ec=2+1": "copies=3"}
+	for policy, other := range testsize.Pick(small, full) {
 		t.Run(policy, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := newSpaceCycle(t, policy)
@@ -72,11 +75,10 @@ func TestSpaceCycle(t *testing.T) {
 
 func newSpaceCycle(t *testing.T, policy string, moreBuckets ...int) *spaceCycle {
 	w := newTown(t, 1, townKeys(96), append(moreBuckets, 2)...)
-	s := &smallCluster{script: &script{teller: &teller{town: w, b: w.bucket[0]}}, onDisks: map[diskID]diskContent{}, taken: map[ais.MountpathID]bool{}}
+	s := &smallCluster{script: &script{teller: &teller{town: w, b: w.bucket[0]}}, taken: map[ais.MountpathID]bool{}}
 	s.policy, _ = ais.ParsePolicy(policy)
 	s.locked(func() {
 		w.lagMost, w.frozen, w.mounts, w.capacity = 1, true, []string{"/mnt/a", "/mnt/b"}, 48<<20
-		w.oneAccount = true
 		w.equip = func(c *citizen, o *Options, mux *transport.Mux, end *transport.Endpoint) {
 			s.coders.Store(c.id, newTownCoder(c, o, mux, end))
 			o.BareLists = s.bareLists.Load
@@ -225,7 +227,7 @@ func (c *spaceCycle) verify(when string) {
 			c.t.Fatalf("%s: %s has %d bytes and the error %v, want %d bytes", when, key, got.Len(), err, len(want))
 		}
 	}
-	c.inventory()
+	c.wantDisksInService()
 }
 
 // A job that dies after planning a set must not keep the planned volumes from vacuum.

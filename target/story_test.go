@@ -64,7 +64,9 @@ func (s *teller) tryPut(name, value string, cond ais.Condition, text string) err
 	sent, err := s.c.write(s.b, name, func(ctx context.Context, t *Target) error {
 		q := putRequest(s.b, name, data)
 		q.Condition = cond
-		q.Seal = func() (ais.Attributes, error) { return ais.Attributes{ETag: tagOf([]byte(value))}, nil }
+		q.Seal = func() (ais.Attributes, error) {
+			return ais.Attributes{ETag: tagOf([]byte(value)), Tags: townTags(value)}, nil
+		}
 		_, err := t.Put(ctx, q)
 		return err
 	})

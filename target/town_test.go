@@ -18,8 +18,8 @@ import (
 )
 
 // A town is real targets on crashable disks, joined by real couriers over a network in memory, in one bubble of
-// testing/synctest. An oracle plays the primary: it tells the truth, late, and to each at another time. A seed
-// fixes the random numbers, not the order in which goroutines run, so a run does not replay exactly.
+// testing/synctest. An oracle plays the primary: it tells the truth, late, and to each at another time. The test
+// chooses the faults. A seed fixes the delays, not the order in which goroutines run.
 type town struct {
 	t      testing.TB
 	net    *transport.Memory
@@ -42,23 +42,17 @@ type town struct {
 	seats    ais.SeatID
 	filling  Filling
 	parted   map[[2]ais.NodeID]bool
-	slow     map[[2]ais.NodeID]time.Duration
 	lagMost  time.Duration // from an agreement to its application
 	frozen   bool          // nobody is judged
 	waits    bool          // a map is not settled, nor cut
-	keeps    bool          // decommissioned nodes are not removed
-	disks    bool          // targets have three mountpaths each
 	asked    func()        // called when a target asks how to fill, if it is set
 	history  history
-	acked    acknowledged
 
 	// Set before the first node joins:
-	oneAccount bool                                                          // shards reserve space from the account of their mountpath
 	capacity   int64                                                         // of each filesystem; 0 is unlimited
 	filesystem func(*disk.Mem) disk.FS                                       // what targets see of their disk, if not nil
 	mounts     []string                                                      // of every target, if not nil
 	equip      func(*citizen, *Options, *transport.Mux, *transport.Endpoint) // adds to a target that starts
-	hot        int                                                           // if set, so many leading keys get most requests
 }
 
 // Times of a town.
@@ -72,7 +66,7 @@ const (
 func newTown(t testing.TB, seed uint64, keys []string, copies ...int) *town {
 	t.Helper()
 	w := &town{t: t, net: transport.NewMemory(), keys: keys, rng: rand.New(rand.NewPCG(seed, 1)), nodes: map[ais.NodeID]*citizen{},
-		filling: Filling{Enabled: true, Multiplier: 1}, parted: map[[2]ais.NodeID]bool{}, slow: map[[2]ais.NodeID]time.Duration{}, lagMost: townHaste,
+		filling: Filling{Enabled: true, Multiplier: 1}, parted: map[[2]ais.NodeID]bool{}, lagMost: townHaste,
 		logger: slog.New(slog.DiscardHandler)}
 	if os.Getenv("AIS_TOWN_LOG") != "" {
 		w.logger = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelDebug}))
@@ -193,9 +187,7 @@ func (w *town) govern() {
 		if !w.waits {
 			w.settle()
 		}
-		if !w.keeps {
-			w.drain()
-		}
+		w.drain()
 		w.mu.Unlock()
 	}
 }
@@ -299,7 +291,7 @@ func (w *town) rewire() {
 				continue
 			}
 			pair := [2]ais.NodeID{a.id, b.id}
-			w.net.SetFault(a.host, b.host, transport.Fault{Cut: a.dead || b.dead, Drop: a.paused || b.paused || w.parted[pair], Delay: w.slow[pair]})
+			w.net.SetFault(a.host, b.host, transport.Fault{Cut: a.dead || b.dead, Drop: a.paused || b.paused || w.parted[pair]})
 		}
 	}
 }
@@ -309,14 +301,6 @@ func (w *town) part(a, b ais.NodeID, apart bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.parted[[2]ais.NodeID{a, b}], w.parted[[2]ais.NodeID{b, a}] = apart, apart
-	w.rewire()
-}
-
-// delay slows the way from a to b.
-func (w *town) delay(a, b ais.NodeID, d time.Duration) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.slow[[2]ais.NodeID{a, b}] = d
 	w.rewire()
 }
 
@@ -386,4 +370,16 @@ func withKnownRanks(m *cmap.Map) *cmap.Map {
 	}
 	known, _ := knownRanks.LoadOrStore(key, m)
 	return m.Reuse(known.(*cmap.Map))
+}
+
+// disksPicture is how the slots lie on the mountpaths, for a failure.
+func (t *Target) disksPicture() (text string) {
+	for _, slot := range t.scope {
+		v, s := t.disks.View(slot, 1), t.slots.at(slot)
+		text += fmt.Sprintf("\n  slot %d: in sync %b, outdated %b, awaited %t, ready %t, %+v", slot, v.InSync&0xe, v.Outdated, v.Awaited, s.ready, v.Position.Periods)
+		for _, d := range v.Disks {
+			text += fmt.Sprintf("\n    %+v", d)
+		}
+	}
+	return text + fmt.Sprintf("\n  %+v", t.Resilver())
 }

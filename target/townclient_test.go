@@ -10,7 +10,6 @@ import (
 	"slices"
 	"sort"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/anishathalye/porcupine"
@@ -167,19 +166,15 @@ func firstBad(model porcupine.Model, part []porcupine.Operation) []porcupine.Ope
 
 // client does one thing after the other through a gateway with an old idea of the map.
 type client struct {
-	w    *town
-	id   int
-	rng  *rand.Rand
-	made int
-	seen map[string]string // by key: a value it saw
-	lag  int               // states by which its gateway is late at most
+	w   *town
+	id  int
+	rng *rand.Rand
+	lag int // states by which its gateway is late at most
 
-	followers map[ais.BucketID]*follower
 }
 
 func (w *town) client(id int, seed uint64) *client {
-	return &client{w: w, id: id, rng: rand.New(rand.NewPCG(seed, 100+uint64(id))), seen: map[string]string{}, lag: 3,
-		followers: map[ais.BucketID]*follower{}}
+	return &client{w: w, id: id, rng: rand.New(rand.NewPCG(seed, 100+uint64(id))), lag: 3}
 }
 
 // content is the bytes of a value.
@@ -383,171 +378,6 @@ func (c *client) outcome(a act, called int64, sent bool, err error) {
 	w.note("client %d: %+v sent %v: %v", c.id, a, sent, err)
 }
 
-// key is a bucket and a name.
-func (c *client) key() (*ais.Bucket, string, string) {
-	b := c.w.bucket[c.rng.IntN(len(c.w.bucket))]
-	name := c.w.keys[c.rng.IntN(len(c.w.keys))]
-	if c.w.hot > 0 && c.rng.IntN(4) > 0 {
-		name = c.w.keys[c.rng.IntN(c.w.hot)]
-	}
-	return b, name, b.Name + "/" + name
-}
-
-func (c *client) value() (string, []byte) {
-	c.made++
-	value := fmt.Sprintf("c%d-%d", c.id, c.made)
-	c.w.history.mint(value)
-	size := 20 + c.rng.IntN(2000)
-	switch c.rng.IntN(20) {
-	case 0:
-		size = ais.InlineMax + 1 + c.rng.IntN(1000)
-	case 1:
-		if c.rng.IntN(3) == 0 {
-			size = adoptMost + 1 + c.rng.IntN(ais.ExtentMax)
-		}
-	}
-	return value, content(value, size)
-}
-
-func (c *client) condition(key string) (cond ais.Condition, text string) {
-	switch c.rng.IntN(5) {
-	case 0:
-		return ais.Condition{IfNoneMatchAny: true}, "none"
-	case 1:
-		if v := c.seen[key]; v != "" {
-			return ais.Condition{IfMatch: []ais.ETag{tagOf([]byte(v))}}, v
-		}
-	}
-	return cond, ""
-}
-
-func (c *client) put() {
-	b, name, key := c.key()
-	value, data := c.value()
-	cond, text := c.condition(key)
-	q := putRequest(b, name, data)
-	q.Condition = cond
-	q.Seal = func() (ais.Attributes, error) {
-		return ais.Attributes{ETag: tagOf([]byte(value)), Tags: townTags(value)}, nil
-	}
-	called := c.w.history.now()
-	var stamp atomic.Pointer[ais.Stamp]
-	sent, err := c.write(b, name, func(ctx context.Context, t *Target) error {
-		p := *q
-		p.Body = bytes.NewReader(data)
-		o, err := t.Put(ctx, &p)
-		if err == nil {
-			stamp.Store(&o.Modified)
-		}
-		return err
-	})
-	c.outcome(act{key: key, kind: "put", value: value, cond: text}, called, sent, err)
-	if err == nil {
-		c.w.noteAcknowledged(b, name, *stamp.Load())
-		c.seen[key] = value
-	}
-}
-
-func (c *client) remove() {
-	b, name, key := c.key()
-	called := c.w.history.now()
-	sent, err := c.write(b, name, func(ctx context.Context, t *Target) error {
-		_, err := t.Delete(ctx, &ais.DeleteRequest{Bucket: b, Name: name})
-		return err
-	})
-	c.outcome(act{key: key, kind: "delete"}, called, sent, err)
-}
-
-func (c *client) get() {
-	b, name, key := c.key()
-	called := c.w.history.now()
-	value, err := c.read(b, name)
-	switch {
-	case err == nil:
-		c.seen[key] = value
-		c.w.history.add(c.id, act{key: key, kind: "get"}, called, told{value: value})
-	case ais.IsKind(err, ais.Unavailable) || ais.IsKind(err, ais.StaleMap):
-		c.w.history.add(c.id, act{key: key, kind: "get"}, called, told{unknown: true})
-	default:
-		c.w.t.Errorf("get %s: %v (%v)", key, err, ais.KindOf(err))
-	}
-	c.w.note("client %d: get %s: %q %v", c.id, key, value, err)
-}
-
-// upload puts a value in parts.
-func (c *client) upload() {
-	b, name, key := c.key()
-	value, data := c.value()
-	var u *ais.Upload
-	sent, err := c.write(b, name, func(ctx context.Context, t *Target) (err error) {
-		u, err = t.CreateUpload(ctx, b, name, ais.Attributes{})
-		return err
-	})
-	if !sent || err != nil {
-		return
-	}
-	var part ais.PartInfo
-	sent, err = c.write(b, name, func(ctx context.Context, t *Target) (err error) {
-		part, err = t.PutPart(ctx, &ais.PartRequest{Bucket: b, Name: name, Upload: u.ID, Number: 1, Size: int64(len(data)), Body: bytes.NewReader(data),
-			Seal: func() (ais.ETag, ais.Checksum, error) { return tagOf([]byte(value)), ais.Checksum{}, nil }})
-		return err
-	})
-	c.w.note("client %d: part of %s: sent %v %v", c.id, value, sent, err)
-	if ais.IsKind(err, ais.NotFound) {
-		c.w.t.Errorf("part of an upload of %s that was opened: %v", key, err)
-	}
-	if !sent || err != nil {
-		return
-	}
-	called := c.w.history.now()
-	sent, err = c.write(b, name, func(ctx context.Context, t *Target) error {
-		_, err := t.Complete(ctx, &ais.CompleteRequest{Bucket: b, Name: name, Upload: u.ID, Parts: []ais.CompletedPart{{Number: 1, ETag: part.ETag}},
-			Seal: func(a ais.Attributes, _ []ais.PartInfo) (ais.Attributes, error) {
-				a.ETag = tagOf([]byte(value))
-				return a, nil
-			}})
-		return err
-	})
-	c.outcome(act{key: key, kind: "put", value: value}, called, sent, err)
-}
-
-// list reads all names of a bucket, and holds them to the histories of the keys: each is there with its newest
-// value, or is not there.
-func (c *client) list() {
-	b := c.w.bucket[c.rng.IntN(len(c.w.bucket))]
-	limit := 1 + c.rng.IntN(5)
-	if c.rng.IntN(2) == 0 {
-		limit = 1000
-	}
-	after := ""
-	for {
-		called := c.w.history.now()
-		page, err := c.page(b, after, limit)
-		c.w.note("client %d: list %s after %q: %v %v", c.id, b.Name, after, page, err)
-		if err != nil {
-			return
-		}
-		for _, name := range c.w.keys {
-			if name <= after || page.Truncated && name > page.Next {
-				continue
-			}
-			value := ""
-			if i := slices.IndexFunc(page.Entries, func(e ais.ListEntry) bool { return e.Name == name }); i >= 0 {
-				value = c.w.valueOfTag(page.Entries[i].ETag)
-			}
-			c.w.history.add(1000+c.id, act{key: b.Name + "/" + name, kind: "get"}, called, told{value: value})
-		}
-		if !page.Truncated {
-			return
-		}
-		if page.Next <= after {
-			c.w.t.Errorf("list of %s after %q, limit %d, is cut and goes on after %q: it does not end", b.Name, after, limit, page.Next)
-			return
-		}
-		after = page.Next
-	}
-}
-
 // page is one page of all targets under one map.
 func (c *client) page(b *ais.Bucket, after string, limit int) (*ais.ListPage, error) {
 	ctx, cancel := context.WithTimeout(c.w.ctx, gatewayHolds)
@@ -604,32 +434,4 @@ func (w *town) valueOfTag(tag ais.ETag) string {
 		return v
 	}
 	return "what nobody wrote: " + tag.String()
-}
-
-// run does one thing after the other until done is closed, with rests between.
-func (c *client) run(rests time.Duration, done <-chan struct{}) {
-	for {
-		switch x := c.rng.IntN(100); {
-		case x < 45:
-			c.get()
-		case x < 75:
-			c.put()
-		case x < 85:
-			c.remove()
-		case x < 93:
-			c.list()
-		default:
-			c.upload()
-		}
-		if c.id%2 == 0 && c.rng.IntN(4) == 0 {
-			_ = c.follow(c.w.bucket[c.rng.IntN(len(c.w.bucket))]) // a failed page leaves the cursor where it was
-		}
-		timer := time.NewTimer(10*time.Millisecond + time.Duration(c.rng.Int64N(int64(rests))))
-		select {
-		case <-timer.C:
-		case <-done:
-			timer.Stop()
-			return
-		}
-	}
 }

@@ -35,30 +35,25 @@ func newTownCoder(c *citizen, o *Options, mux *transport.Mux, end *transport.End
 	return x
 }
 
-func (x *townCoder) arrange() (byDisk map[ais.MountpathID][]ais.VolumeID) {
+func (x *townCoder) arrange() {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	var shelves []coded.Shelf
-	byDisk = map[ais.MountpathID][]ais.VolumeID{}
 	for _, p := range x.disks.Paths() {
 		if !p.State().Readable() || p.Err() != nil {
 			continue
 		}
 		if x.folders[p] == nil {
-			o := shard.Options{FS: p.FS, Dir: p.Data(), Cluster: 1, Reserve: func(int64) int64 { return 0 }}
-			if x.c.w.oneAccount {
-				o.Space = p.Space
-			}
+			o := shard.Options{FS: p.FS, Dir: p.Data(), Cluster: 1, Space: p.Space, Reserve: func(int64) int64 { return 0 }}
 			f, err := shard.Open(o)
 			if err != nil {
 				panic(err)
 			}
 			x.folders[p] = f
 		}
-		shelves, byDisk[p.ID] = append(shelves, coded.Shelf{Mountpath: p.ID, Folder: x.folders[p]}), x.folders[p].List()
+		shelves = append(shelves, coded.Shelf{Mountpath: p.ID, Folder: x.folders[p]})
 	}
 	x.Arrange(shelves)
-	return byDisk
 }
 
 func (x *townCoder) ReadPlanned(set ais.SetID, i int, p []byte, off int64) error {

@@ -16,18 +16,17 @@ const (
 
 // follower mirrors the ETags of a bucket from its change feed alone.
 type follower struct {
-	w       *town
-	b       *ais.Bucket
-	cursor  string
-	mirror  map[string]ais.ETag
-	current time.Time // when it last reached the end, or began
+	w      *town
+	b      *ais.Bucket
+	cursor string
+	mirror map[string]ais.ETag
 }
 
 // newFollower returns a reader of a bucket's feed. Targets need not know that it is on, except to retain tombstones.
 func (w *town) newFollower(of *ais.Bucket) *follower {
 	b := *of
 	feed.Restart(&b, time.Now())
-	return &follower{w: w, b: &b, mirror: map[string]ais.ETag{}, current: time.Now()}
+	return &follower{w: w, b: &b, mirror: map[string]ais.ETag{}}
 }
 
 // read makes one attempt at a page and applies it to the mirror.
@@ -74,32 +73,4 @@ func (f *follower) Clock(ctx context.Context, home ais.NodeID, q feed.Query) (fe
 
 func (f *follower) Part(ctx context.Context, home ais.NodeID, q feed.Query) (feed.Part, error) {
 	return feedCall(ctx, f.w, link{partMessages, 0, home}, func(ctx context.Context, at Feed) (feed.Part, error) { return at.Part(ctx, f.b, q) })
-}
-
-// follow reads the feed of a bucket to its end. By then the mirror is a read of every key, and enters the history as one.
-func (c *client) follow(b *ais.Bucket) error {
-	f := c.followers[b.ID]
-	if f == nil || time.Since(f.current) > purgeEvery { // a town retains no tombstones for cursors
-		f = c.w.newFollower(b)
-		c.followers[b.ID] = f
-	}
-	for {
-		called := c.w.history.now()
-		page, err := f.read(c.view(), 1+c.rng.IntN(8))
-		if err != nil {
-			return err
-		}
-		if page.More {
-			continue
-		}
-		f.current = time.Now()
-		for _, name := range c.w.keys {
-			value := ""
-			if tag, ok := f.mirror[name]; ok {
-				value = c.w.valueOfTag(tag)
-			}
-			c.w.history.add(2000+c.id, act{key: b.Name + "/" + name, kind: "get"}, called, told{value: value})
-		}
-		return nil
-	}
 }

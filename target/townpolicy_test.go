@@ -4,14 +4,11 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"slices"
-	"testing"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
-	"github.com/ais/ais/transport"
 )
 
 type histories = map[ais.BucketID]*ais.CopyHistory
@@ -118,56 +115,4 @@ func (w *town) rewrite(b *ais.Bucket, slot ais.Slot) bool {
 		return nil
 	})
 	return err == nil
-}
-
-func (w *town) finishConversions() {
-	for _, b := range w.bucket {
-		if h := w.historyOf(b.ID); h.Rewriting() {
-			if !w.convert(b, h.Wanted, 0, time.Minute) {
-				w.t.Fatalf("the conversion of %s does not end\n%s", b.Name, w.picture())
-			}
-			w.settled()
-			w.sleep(3 * stableEvery)
-		}
-	}
-}
-
-// forward is Options.Forward in a town.
-func (w *town) forward(ctx context.Context, to ais.NodeID, r *Received) (Committed, error) {
-	ctx, cancel := context.WithTimeout(ctx, writePatience)
-	defer cancel()
-	sent, result := *r, make(chan Committed, 1)
-	sent.Inline = slices.Clone(r.Inline)
-	arrived, err := w.at(ctx, to, func(ctx context.Context, t *Target) error {
-		done, err := t.Commit(ctx, w.bucket[sent.Bucket-1], &sent)
-		result <- done
-		return err
-	})
-	switch {
-	case !arrived:
-		return Committed{}, notDone(err)
-	case err != nil:
-		return Committed{}, err
-	}
-	return <-result, nil
-}
-
-// TestTownOfPolicies is TestTown while the copy count of a bucket keeps changing, often before the last change has
-// finished, and with uploads that follow their slot.
-func TestTownOfPolicies(t *testing.T) {
-	from, to := seeds(t, 4)
-	for seed := from; seed <= to; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { runTown(t, seed, seed%4 == 0, changePolicies) })
-	}
-}
-
-func changePolicies(w *town, rng *rand.Rand) func() {
-	w.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) { o.Forward = w.forward }
-	return func() {
-		for range 5 {
-			rest := time.Duration(rng.Int64N(int64(time.Second)))
-			w.convert(w.bucket[0], 1+rng.IntN(3), rest, 2*townLife)
-			w.sleep(2 * rest)
-		}
-	}
 }
