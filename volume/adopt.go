@@ -44,8 +44,8 @@ func (o AdoptOptions) priority() space.Priority {
 // Adopt writes records that another copy has stamped, in wire form, put-if-newer, all or none of them: at
 // most AdoptRecordsMax, of AdoptBytesMax together. done is called once, when they are durable and applied,
 // or will not be, by a goroutine that everybody waits for: it must be quick, and must not call the store.
-// Until then the records must not be changed. Adopt itself waits for no disk, only, where 1,024 writes are
-// waiting already, for one of them to be taken.
+// Until then the records must not be changed, and after an error never: a disk that hangs may still write them.
+// Adopt itself waits for no disk, only, where 1,024 writes are waiting already, for one of them to be taken.
 //
 // What a COMMIT or PART refers to must be here: extents adopted before and synced, or parts of an upload;
 // else nothing was written, and the error is of kind Precondition, noun payload. A record that does not

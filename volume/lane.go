@@ -24,6 +24,7 @@ type op struct {
 	meta    format.Meta
 	head    []byte
 	payload []byte
+	copied  []byte // if set, it is written in place of payload
 	table   []byte
 	copies  uint8
 	writes  []writeOf // of a COMMIT
@@ -130,6 +131,13 @@ func (s *Store) enqueue(l *smallLane, o *op) {
 		s.refuseQueued(l) // the lane may have ended before this came
 	default:
 	}
+}
+
+func (o *op) toWrite() []byte {
+	if o.copied != nil {
+		return o.copied
+	}
+	return o.payload
 }
 
 // chainSize is the bytes of a record and its companions.
@@ -311,7 +319,7 @@ func (f *file) appendOps(ops []*op, iov *[][]byte, size int64) error {
 			v = append(v, x.head)
 			used := int64(len(x.head))
 			if len(x.payload) > 0 {
-				v = append(v, x.payload)
+				v = append(v, x.toWrite())
 				used += int64(len(x.payload))
 			}
 			if len(x.table) > 0 {

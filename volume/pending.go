@@ -2,6 +2,7 @@ package volume
 
 import (
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
@@ -69,12 +70,29 @@ func (p *Pending) Modified() ais.Stamp {
 // IsUnwritten says otherwise, and the Pending is done with.
 func (p *Pending) Write() error {
 	p.o.hold, p.ended = true, true
-	if err := p.s.submit(p.o); err != nil {
+	if err := p.submit(); err != nil {
 		return err
 	}
 	if p.staged != nil {
 		p.staged.Taken()
 	}
+	return nil
+}
+
+// submit has the lane write a copy of the payload. Callers reuse their buffers, and after Store.Abandon this returns
+// while the disk may still be writing.
+func (p *Pending) submit() error {
+	o := p.o
+	if len(o.payload) == 0 {
+		return p.s.submit(o)
+	}
+	o.copied = bufpool.Get(len(o.payload))
+	copy(o.copied, o.payload)
+	if err := p.s.submit(o); err != nil {
+		return err
+	}
+	bufpool.Put(o.copied)
+	o.copied = nil
 	return nil
 }
 
@@ -109,7 +127,7 @@ func (p *Pending) Abandon() {
 // put writes records and shows them at once: for copies that are alone.
 func (p *Pending) put() error {
 	p.ended = true
-	if err := p.s.submit(p.o); err != nil {
+	if err := p.submit(); err != nil {
 		return err
 	}
 	if p.staged != nil {

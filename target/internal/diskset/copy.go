@@ -67,7 +67,6 @@ func (c copier) addStep(ctx context.Context, in *Intake, items []volume.Item, mo
 // out those that it cannot read.
 func (c copier) copyBatch(ctx context.Context, items []volume.Item) (Gain, error) {
 	buffer := bufpool.Get(pace.BytesRoom)
-	defer bufpool.Put(buffer)
 	records, _ := c.from.ReadItems(ctx, items, buffer)
 	var in Intake
 	for i := range records {
@@ -76,6 +75,9 @@ func (c copier) copyBatch(ctx context.Context, items []volume.Item) (Gain, error
 		}
 	}
 	err := in.Wait(ctx)
+	if err == nil { // a disk that hangs may still be writing the records
+		bufpool.Put(buffer)
+	}
 	return in.Gained(), err
 }
 

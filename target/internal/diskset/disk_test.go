@@ -31,21 +31,15 @@ func (noSignal) Notify()                  {}
 // A store that opened where its disk is missing would hold nothing, and say so.
 func TestNoStoreOpensWhereItsDiskIsAway(t *testing.T) {
 	mem, log := disk.NewMem(disk.Options{}), slog.New(slog.DiscardHandler)
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	must(mem.MkdirAll("/mnt/a"))
+	must(t, mem.MkdirAll("/mnt/a"))
 	paths, err := mountpath.Open(t.Context(), mountpath.Options{FS: mem, Paths: []string{"/mnt/a"}, Record: "/target.json", Cluster: 1, Logger: log})
-	must(err)
+	must(t, err)
 	resources := testResources{fs: mem, paths: paths, log: log}
 	s := newSet(&Options{Logger: log, Config: volume.DefaultConfig(), Resources: resources, Signal: noSignal{}})
 	st, err := s.stores.open(t.Context(), newDisk(paths.Paths()[0]), keepIndex)
-	must(err)
-	must(st.Close())
-	must(mem.Rename("/mnt/a", "/mnt/aside"))
+	must(t, err)
+	must(t, st.Close())
+	must(t, mem.Rename("/mnt/a", "/mnt/aside"))
 	for _, rebuild := range []bool{true, false} {
 		d := newDisk(paths.Paths()[0])
 		if _, err := s.stores.open(t.Context(), d, indexMode(rebuild)); err == nil || d.Store() != nil {

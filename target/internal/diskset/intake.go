@@ -94,7 +94,7 @@ func (in *Intake) Fail(err error) {
 	}
 }
 
-// Wait returns when all records are durable, or have failed.
+// Wait returns when all records are durable, or have failed. After an error their buffers must not be reused.
 func (in *Intake) Wait(ctx context.Context) error {
 	in.Fail(in.coded.store(ctx))
 	in.pending.Wait()

@@ -1,0 +1,103 @@
+package diskset
+
+import (
+	"bytes"
+	"errors"
+	"log/slog"
+	"path"
+	"runtime"
+	"sync"
+	"testing"
+	"testing/synctest"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/target/internal/pace"
+	"github.com/ais/ais/volume"
+	"github.com/ais/ais/volume/format"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func runStore(t *testing.T, mem *disk.Mem) *volume.Store {
+	st, err := volume.Open(t.Context(), volume.Options{FS: mem, Dir: "/", Cluster: 1, Target: 1, Mountpath: 1,
+		Config: volume.DefaultConfig(), Logger: slog.New(slog.DiscardHandler), Clock: volume.NewClock(1, 1, 1, 1),
+		Slot: func(ais.BucketID, string) ais.Slot { return 0 }, Copies: func(ais.BucketID) uint8 { return 1 },
+		Now: func() int64 { return 1 }, Events: func(volume.Event) {}})
+	must(t, err)
+	var running sync.WaitGroup
+	running.Go(func() { _ = st.Run(t.Context()) }) // it fails once it is abandoned
+	t.Cleanup(running.Wait)
+	return st
+}
+
+func put(t *testing.T, st *volume.Store, payload []byte) error {
+	tx, err := st.Begin(t.Context(), 1, "key")
+	must(t, err)
+	defer tx.End()
+	_, err = tx.Put(volume.Entry{Payload: payload})
+	return err
+}
+
+// A hung disk may still complete a write after its store was abandoned. It must not store another request's bytes.
+func TestALateWriteDoesNotReadAReusedBuffer(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // a pool then returns the buffer that it got last
+	payload := bytes.Repeat([]byte("payload"), 100)
+	for name, writeAndReuse := range map[string]func(*testing.T, *volume.Store) error{
+		"put": func(t *testing.T, to *volume.Store) error {
+			body := bytes.Clone(payload)
+			err := put(t, to, body)
+			clear(body)
+			clear(bufpool.Get(len(body)))
+			return err
+		},
+		"copy": func(t *testing.T, to *volume.Store) error {
+			from := runStore(t, disk.NewMem(disk.Options{}))
+			must(t, put(t, from, payload))
+			items, err := Items(from, 0, 1, ais.Stamp{})
+			must(t, err)
+			_, err = copier{from: from, to: to}.copyBatch(t.Context(), items)
+			clear(bufpool.Get(pace.BytesRoom))
+			return err
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				if !bytes.Contains(writtenLate(t, int64(len(payload)), writeAndReuse), payload) {
+					t.Error("the disk has stored other bytes than the payload")
+				}
+			})
+		})
+	}
+}
+
+// writtenLate lets an append of more than minBytes hang until write has failed, and returns the volume afterwards.
+func writtenLate(t *testing.T, minBytes int64, write func(*testing.T, *volume.Store) error) []byte {
+	mem := disk.NewMem(disk.Options{})
+	st := runStore(t, mem)
+	resume := make(chan struct{})
+	hung := make(chan string, 1)
+	mem.SetHook(func(op disk.Op) error {
+		if op.Kind == disk.OpWrite && path.Ext(op.Name) == ".vol" && op.Off >= format.HeaderSize && op.Len > minBytes {
+			mem.SetHook(nil)
+			hung <- op.Name
+			st.Abandon(errors.New("the disk hangs"))
+			<-resume
+		}
+		return nil
+	})
+	if write(t, st) == nil {
+		t.Fatal("a write to a hung disk has succeeded")
+	}
+	close(resume)
+	synctest.Wait()
+	content, err := mem.ReadFile(<-hung)
+	must(t, err)
+	return content
+}
