@@ -46,13 +46,28 @@ func (v restoreView) Mountpaths() (all []restore.Mountpath) {
 	return all
 }
 
-func (v restoreView) Lead(slot ais.Slot, copies int) (restore.Store, error) {
-	return v.t.disks.Lead(slot, copies)
+func (v restoreView) Stores(slot ais.Slot, copies int) ([]restore.Store, error) {
+	view := v.t.disks.View(slot, copies)
+	lead, err := view.LeadDisk(copies).Serving()
+	if err != nil {
+		return nil, err
+	}
+	stores := []restore.Store{lead}
+	if view.InSync.Has(copies) {
+		return stores, nil
+	}
+	for _, st := range view.Readers(copies) {
+		if st != lead {
+			stores = append(stores, st)
+		}
+	}
+	return stores, nil
 }
 
 func (v restoreView) Word(slot ais.Slot, copies int) replica.Word {
 	w, view := v.t.word(slot, copies)
-	w.Groups, _ = view.Witness(v.t.standingOf(v.t.Map(), slot, copies), v.t.opt.Self) // what the lead store backs
+	standing := v.t.standingOf(v.t.Map(), slot, copies)
+	w.Groups = ownWords(view, standing, v.t.opt.Self)[:len(standing.Chain)] // without a waiver
 	return w
 }
 

@@ -73,7 +73,7 @@ func restoreTable() []mutation {
 		{"restore: a deleted bucket is no evidence", "internal/redundancy/restore", "TestOrdinaryStartIsNoRestore",
 			"internal/redundancy/restore/local.go", edits{"!l.disks.kept(theirs)": "false"}},
 		{"restore: a store that lacks a coded set claims nothing", "internal/redundancy/restore", "TestOrdinaryStartIsNoRestore",
-			"internal/redundancy/restore/local.go", edits{"|| lead.Incomplete(anyBucket)": ""}},
+			"internal/redundancy/restore/local.go", edits{"|| stores.incomplete()": ""}},
 		{"restore: a peer with another settled map is no evidence", "internal/redundancy/restore", "TestPeerWithAnOlderSettledMapIsNoEvidence",
 			"internal/redundancy/restore/confirmed.go", edits{"reply.Settled != c.disks.Map().Settled()": "false"}},
 		{"restore: watermarks are sampled before a peer leaves", "internal/redundancy/restore", "TestLostWriteIsNoticedAfterTheNodeWasDown",

@@ -8,6 +8,7 @@ type claim struct {
 	self    ais.NodeID
 	witness []bool // for each replica set: it holds all that the set acknowledged
 	inSync  bool
+	split   bool // see storeSet.split
 	trimmed bool // it has kept its records since the settled map, but the history was trimmed while it was away
 }
 

@@ -127,7 +127,7 @@ func (c confirmedCheck) fetch(ctx context.Context, ranges []logRange) ([]page, e
 func (c confirmedCheck) proveLoss(g gap, theirs page) (bool, error) {
 	k := g.at.Key
 	mine := c.disks.local(k)
-	if mine.lead == nil || !theirs.Usable {
+	if mine.stores == nil || !theirs.Usable {
 		return false, nil
 	}
 	lost, err := mine.lostRecord(g, theirs)
@@ -137,10 +137,8 @@ func (c confirmedCheck) proveLoss(g gap, theirs page) (bool, error) {
 	if !lost || err != nil {
 		return false, err
 	}
-	// A running target may have withdrawn the claim meanwhile, and then dropped the records.
-	now := c.disks.local(k)
-	if now.lead != mine.lead || !slices.Equal(now.witness, mine.witness) {
-		return false, ais.Errorf(ais.Unavailable, "slot %d changed during the comparison", k.Slot)
+	if err := mine.checkUnchanged(); err != nil {
+		return false, err
 	}
 	c.log.Warn("a slot lacks a write that this target has acknowledged", "slot", k.Slot, "peer", c.peer.id)
 	return true, nil

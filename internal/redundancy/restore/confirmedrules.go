@@ -57,7 +57,7 @@ func (c claim) suspect(g gap) bool {
 	if generationOf(g.confirmed.Stamp) != c.generation {
 		return false
 	}
-	if g.behind() {
+	if g.behind() || c.split {
 		return c.sawPurges() || c.covers(g.confirmed.Stamp, g.confirmed.Map)
 	}
 	// Records arrive out of order, so one below the newest can be lost. Any other replica backfills those anyway.

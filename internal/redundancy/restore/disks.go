@@ -36,8 +36,9 @@ type Storage interface {
 	// Epoch returns the incarnation under which the mountpaths are written.
 	Epoch() ais.Epoch
 	Mountpaths() []Mountpath
-	// Lead returns the store that serves a slot.
-	Lead(slot ais.Slot, copies int) (Store, error)
+	// Stores returns the stores that together back the claim to a slot. The first one serves it, and is the only one
+	// if it is in sync.
+	Stores(slot ais.Slot, copies int) ([]Store, error)
 	// Flush brings the commit watermarks in the stores up to date with the writes that the target has acknowledged.
 	Flush()
 }

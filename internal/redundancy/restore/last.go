@@ -49,7 +49,7 @@ func (c lastCheck) questions(m *cmap.Map) (all []question) {
 			continue
 		}
 		at := c.start.position(k)
-		lagging := at.Watermark != at.Frontier && !c.disks.Word(k.Slot, int(k.Copies)).Whole
+		lagging := at.Watermark != at.Frontier && c.disks.local(k).lags()
 		digest, _ := c.disks.digest(k)
 		all = append(all, question{At: at, Digest: digest.Sum, Lagging: lagging, Backfilled: backfilled})
 	}

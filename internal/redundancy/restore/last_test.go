@@ -66,6 +66,15 @@ func TestDoubts(t *testing.T) {
 			r.locked(func() { r.next.unreachable = false })
 			return it
 		}},
+		"on a returned disk of a peer": {true, func(r *rig) volume.Item { return only(r, r.b.split()) }},
+		"before a record on another disk of the target": {true, func(r *rig) volume.Item {
+			r.setState(r.b, cmap.Down)
+			r.a.split()
+			r.a.crash()
+			it := only(r, r.next)
+			r.store(r.stamp(volume.ItemEntry, "other"), r.a, r.next)
+			return it
+		}},
 		"on a peer in sync": {false, func(r *rig) volume.Item { return only(r, r.b) }},
 		"on a peer in sync with an older map": {false, func(r *rig) volume.Item {
 			r.locked(func() { r.b.stale = r.m })

@@ -22,7 +22,7 @@ type lastRequest struct {
 type question struct {
 	At         position
 	Digest     [2]uint64 // of its records now; zero if unknown
-	Lagging    bool      // it has records above its watermark, and is not in sync
+	Lagging    bool      // it has records above its watermark, all on one disk, and is not in sync
 	Backfilled bool      // it also claims a replica set that the callee was in without it
 }
 

@@ -31,6 +31,9 @@ func (c claim) backfilledFrom(peer ais.NodeID) bool {
 	return false
 }
 
+// lags reports whether the replica's newest record must stand in for its watermark.
+func (c claim) lags() bool { return !c.inSync && !c.split }
+
 // writtenUpTo returns the stamp after which the caller may have lost writes that it got as a member. A replica that is
 // not in sync has no useful watermark, so only its newest record counts.
 func (q question) writtenUpTo() ais.Stamp {

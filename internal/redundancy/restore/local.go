@@ -11,9 +11,9 @@ import (
 // local is this target's replica of a slot: its claim at one moment, and the records that should back the claim.
 type local struct {
 	claim
-	key   slotKey
-	lead  Store // if it is nil, nothing is claimed
-	disks *Disks
+	key    slotKey
+	stores storeSet // if it is nil, nothing is claimed
+	disks  *Disks
 }
 
 // local returns the replica of a slot. Its history, its claim and its store belong to the same map.
@@ -30,15 +30,16 @@ func (d *Disks) local(k slotKey) local {
 func (d *Disks) localUnder(m *cmap.Map, k slotKey) local {
 	l := local{claim: claim{history: historyOf(m, k), self: d.Self}, key: k, disks: d}
 	word := d.Word(k.Slot, int(k.Copies))
-	lead, err := d.Lead(k.Slot, int(k.Copies))
-	if err != nil || lead.Incomplete(anyBucket) {
-		// The store is closed, or lacks keys because a coded set is unreadable. Neither is a restore.
+	stores, err := d.storesOf(k)
+	if err != nil || stores.incomplete() {
+		// A store is closed, or lacks keys because a coded set is unreadable. Neither is a restore.
 		l.witness = make([]bool, len(l.sets))
 		return l
 	}
-	l.lead = lead
+	l.stores = stores
 	l.witness = word.Groups
 	l.inSync = word.Whole
+	l.split = stores.split()
 	if !l.member(0, d.Self) && m.Settled() != 0 {
 		settled := m.SettledGroup(k.Slot, int(k.Copies))
 		l.trimmed = slices.Contains(settled, d.Self) && d.Intact()
@@ -46,12 +47,21 @@ func (d *Disks) localUnder(m *cmap.Map, k slotKey) local {
 	return l
 }
 
-func anyBucket(ais.BucketID) bool { return true }
+func (d *Disks) storesOf(k slotKey) (storeSet, error) { return d.Stores(k.Slot, int(k.Copies)) }
+
+// checkUnchanged fails if what was read of the replica is no evidence. A running target may have moved the records to
+// another disk meanwhile, or withdrawn its claim and dropped them.
+func (l local) checkUnchanged() error {
+	now := l.disks.local(l.key)
+	if !slices.Equal(now.stores, l.stores) || !slices.Equal(now.witness, l.witness) || now.trimmed != l.trimmed {
+		return ais.Errorf(ais.Unavailable, "slot %d changed during the comparison", l.key.Slot)
+	}
+	return nil
+}
 
 // log lists up to limit records after a stamp, oldest first.
 func (l local) log(after ais.Stamp, limit int) (_ []record, more bool, _ error) {
-	items, more, err := l.lead.Log(l.key.Slot, l.key.Copies, after, limit)
-	return recordsOf(items), more, err
+	return l.stores.log(l.key, after, limit)
 }
 
 // lacks reports whether the replica has neither a peer's record nor a reason to be without it.
@@ -59,7 +69,7 @@ func (l local) lacks(theirs record) (bool, error) {
 	if !l.disks.kept(theirs) {
 		return false, nil
 	}
-	stores := []Store{l.lead}
+	stores := l.stores
 	if !l.inSync { // a witness may have the writes of different replica sets on different disks
 		stores = l.disks.stores()
 	}

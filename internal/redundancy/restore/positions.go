@@ -34,25 +34,25 @@ func (d *Disks) keys(yield func(slotKey) bool) {
 
 // digest returns the digest of a slot, or zero and false if no store serves it. It reads only memory.
 func (d *Disks) digest(k slotKey) (volume.Digest, bool) {
-	lead, err := d.Lead(k.Slot, int(k.Copies))
+	stores, err := d.storesOf(k)
 	if err != nil {
 		return volume.Digest{}, false
 	}
-	return lead.SlotDigest(k.Slot, k.Copies), true
+	return stores.digest(k), true
 }
 
-// position returns how far a slot has got. It costs one index lookup if the slot has records.
+// position returns how far a slot has got. It costs one index lookup in each store if the slot has records.
 func (d *Disks) position(k slotKey) (position, error) {
-	lead, err := d.Lead(k.Slot, int(k.Copies))
+	stores, err := d.storesOf(k)
 	if err != nil {
 		return position{}, err
 	}
-	digest := lead.SlotDigest(k.Slot, k.Copies)
+	digest := stores.digest(k)
 	at := position{Key: k, Watermark: digest.Stable, Frontier: digest.Stable}
 	if digest.Count == 0 {
 		return at, nil
 	}
-	newest, err := lead.Newest(k.Slot, k.Copies)
+	newest, err := stores.newest(k)
 	at.Frontier = later(at.Frontier, newest)
 	return at, err
 }

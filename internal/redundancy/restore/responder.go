@@ -64,14 +64,13 @@ func (r *responder) page(wanted logRange, limit int) (page, error) {
 	if !mine.sawPurges() {
 		return page{Usable: false}, nil
 	}
-	watermark := mine.lead.SlotDigest(k.Slot, k.Copies).Stable // first, so that the list has all records up to it
+	watermark := mine.stores.digest(k).Stable // first, so that the list has all records up to it
 	records, more, err := mine.log(wanted.After, limit)
 	if err != nil {
 		return page{}, err
 	}
-	now := r.disks.local(k)
-	if !now.sawPurges() || now.lead != mine.lead {
-		return page{}, ais.Errorf(ais.Unavailable, "slot %d changed its disk during the request", k.Slot)
+	if err := mine.checkUnchanged(); err != nil {
+		return page{}, err
 	}
 	return page{Usable: true, Watermark: watermark, Records: records, More: more}, nil
 }
@@ -117,6 +116,9 @@ func (r *responder) tail(caller ais.NodeID, q question, mapCurrent bool) (tail, 
 		}
 		records, err := mine.lastRecords(after, q.At.Frontier)
 		if err != nil {
+			return tail{}, err
+		}
+		if err := mine.checkUnchanged(); err != nil {
 			return tail{}, err
 		}
 		for _, record := range records {

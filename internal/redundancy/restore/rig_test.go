@@ -39,7 +39,8 @@ type content struct {
 
 // machine is a node with one disk.
 type machine struct {
-	further []Mountpath // beside the one on data
+	further  []Mountpath // beside the one on data
+	returned []Store     // those that have a part of the slot
 
 	r     *rig
 	id    ais.NodeID
@@ -214,10 +215,27 @@ func (n *machine) Counts() []int                          { return []int{2} }
 func (n *machine) Kept(ais.BucketID, ais.MapVersion) bool { return !n.r.dropped }
 func (n *machine) Rewritten(int, ais.MapVersion) bool     { return false }
 func (n *machine) Epoch() ais.Epoch                       { return n.epoch }
-func (n *machine) Lead(ais.Slot, int) (Store, error)      { return n, nil }
 func (n *machine) Flush()                                 {}
 func (n *machine) Intact() bool                           { return !n.unmarked }
 func (n *machine) Rewound() []ais.MountpathID             { return nil }
+
+func (n *machine) Stores(ais.Slot, int) (all []Store, _ error) {
+	n.r.locked(func() { all = append([]Store{n}, n.returned...) })
+	return all, nil
+}
+
+// split leaves the records so far on a disk that was lost and has returned. Later ones go to an empty disk.
+func (n *machine) split() (returned *machine) {
+	n.crash()
+	returned = &machine{r: n.r, content: n.now()}
+	n.r.locked(func() {
+		n.content = content{}
+		n.returned = []Store{returned}
+		n.further = []Mountpath{{ID: 2, FS: disk.NewMem(disk.Options{}), Dir: "/", Store: returned}}
+	})
+	n.start()
+	return returned
+}
 
 func (n *machine) Mountpaths() []Mountpath {
 	return append([]Mountpath{{ID: 1, FS: n.data, Dir: "/", Store: n}}, n.further...)
@@ -227,7 +245,7 @@ func (n *machine) Word(slot ais.Slot, copies int) (w replica.Word) {
 	for _, set := range n.Map().Groups(slot, copies) {
 		w.Groups = append(w.Groups, !n.unmarked && (n.backfilled || slices.Contains(set.Nodes, n.id)))
 	}
-	w.Whole = !slices.Contains(w.Groups, false)
+	w.Whole = !slices.Contains(w.Groups, false) && n.returned == nil
 	return w
 }
 
