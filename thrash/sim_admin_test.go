@@ -150,7 +150,7 @@ func (a *administrator) mountpath(s *server, b *bay) (found api.Mountpath, err e
 
 // putInService plans the commands after which a disk serves.
 func (a *administrator) putInService(s *server, b *bay) {
-	a.plan(s.name()+b.Dir()+" serves", func() error {
+	a.plan(serviceChore(s, b), func() error {
 		if s.gone || b.away || b.drained {
 			return nil
 		}
@@ -171,6 +171,8 @@ func (a *administrator) putInService(s *server, b *bay) {
 		return errors.Join(fmt.Errorf("it was %q", m.State), err)
 	})
 }
+
+func serviceChore(s *server, b *bay) string { return s.name() + b.Dir() + " serves" }
 
 // forget plans the removal of a node that has been destroyed.
 func (a *administrator) forget(id string) {

@@ -39,7 +39,21 @@ func (f *fault) writesAreOnTwoNodes() bool {
 	if f.shape.nodes < 3 || f.shape.policy == "copies=1" || f.shape.outAfter < hour || e.exceeded || e.thinned {
 		return false
 	}
-	return f.reachable(f.server) && !f.bay.away && f.converted() == nil
+	return f.reachable(f.server) && !f.peerLacksDisk() && !f.bay.away && f.converted() == nil
+}
+
+// peerLacksDisk reports whether a disk of another server may be out of service. That server cannot vouch for the disk's
+// slots, so it reveals no lost write in them, and ok-to-stop must decide.
+func (f *fault) peerLacksDisk() bool {
+	for _, s := range f.targets() {
+		for _, b := range s.bays {
+			enabling := slices.ContainsFunc(f.admin.chores, func(c chore) bool { return c.name == serviceChore(s, b) })
+			if s != f.server && (b.away || enabling) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // goBackUnseen restarts the server from an earlier state while peers are away. It may serve old values until they are
