@@ -30,8 +30,17 @@ func NewNewest(v *View) *Newest {
 func (n *Newest) View() *View { return n.current.Load().view }
 
 // Changed gives a channel that is closed when a view newer than the present one is there.
-// After Close it gives one that is never ready, so that no loop around it spins while the node stops.
-func (n *Newest) Changed() <-chan struct{} { return n.current.Load().next }
+func (n *Newest) Changed() <-chan struct{} {
+	if next := n.current.Load().next; next != nil {
+		return next
+	}
+	ended := make(chan struct{})
+	close(ended)
+	return ended
+}
+
+// Newer is Changed, but after Close it gives a channel that is never ready, so that a loop around it does not spin.
+func (n *Newest) Newer() <-chan struct{} { return n.current.Load().next }
 
 // Publish makes v the newest view.
 func (n *Newest) Publish(v *View) {

@@ -90,7 +90,7 @@ func TestNothingChangesAfterClose(t *testing.T) {
 	n := NewNewest(NewView())
 	n.Close()
 	select {
-	case <-n.Changed():
+	case <-n.Newer():
 		t.Error("a closed state reports a change, so its watchers spin")
 	default:
 	}

@@ -43,7 +43,7 @@ func (n *node) startReplica(g *group) (err error) {
 	}
 	n.postman.ReportTo(n.replica.Deliver)
 	n.dir.RaftLog = nil // Run closes it
-	n.state = nodestate.New(self, n.replica, n.machine.Lease)
+	n.state = nodestate.New(self, watchedReplica{n.replica}, n.machine.Lease)
 	n.state.Time = n.newClock()
 	n.network.Map = n.state.Map
 	n.member.Replica, n.member.State = n.replica, n.state
@@ -62,6 +62,11 @@ func (n *node) startReplica(g *group) (err error) {
 	})
 	return nil
 }
+
+// watchedReplica lets the parts that watch the control state wait for their own end if the replica fails before them.
+type watchedReplica struct{ *consensus.Replica }
+
+func (r watchedReplica) Changed() <-chan struct{} { return r.Newer() }
 
 // newProposalID draws the name of a command.
 func newProposalID() (id control.ProposalID) {

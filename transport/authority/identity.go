@@ -7,10 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/disk"
 )
 
 // Identity is what a node needs to be believed by its peers and to believe them: its key, its
@@ -51,10 +51,7 @@ const (
 
 // Save writes an identity into a directory: one file, readable by its owner alone, that is there as a whole or
 // not at all, and durable when Save returns.
-func Save(dir string, id *Identity) error { return SaveOn(disk.OS(), dir, id) }
-
-// SaveOn is Save on any filesystem.
-func SaveOn(fsys disk.FS, dir string, id *Identity) error {
+func Save(dir string, id *Identity) error {
 	if _, err := id.Peer(); err != nil {
 		return err
 	}
@@ -66,29 +63,49 @@ func SaveOn(fsys disk.FS, dir string, id *Identity) error {
 	for _, block := range []pem.Block{{Type: pemCA, Bytes: id.CA}, {Type: pemCertificate, Bytes: id.Certificate}, {Type: pemKey, Bytes: key}} {
 		b = append(b, pem.EncodeToMemory(&block)...)
 	}
-	if err := fsys.WriteFileSync(filepath.Join(dir, fileName), b); err != nil {
+	if err := replaceFile(dir, fileName, b); err != nil {
 		return fmt.Errorf("identity: %w", err)
 	}
 	return nil
 }
 
-// Load reads what Save wrote: NotFound if there is nothing, Denied if others may read it, Corrupt if it is not whole.
-func Load(dir string) (*Identity, error) { return LoadFrom(disk.OS(), dir) }
+func replaceFile(dir, name string, b []byte) error {
+	f, err := os.CreateTemp(dir, name+".*.new") // mode 0600
+	if err != nil {
+		return err
+	}
+	defer os.Remove(f.Name()) // nothing is left of it after the rename
+	_, err = f.Write(b)
+	if err == nil {
+		err = f.Sync()
+	}
+	if err = errors.Join(err, f.Close()); err != nil {
+		return err
+	}
+	if err := os.Rename(f.Name(), filepath.Join(dir, name)); err != nil {
+		return err
+	}
+	d, err := os.Open(dir)
+	if err != nil {
+		return err
+	}
+	return errors.Join(d.Sync(), d.Close())
+}
 
-// LoadFrom is Load on any filesystem.
-func LoadFrom(fsys disk.FS, dir string) (*Identity, error) {
+// Load reads what Save wrote: NotFound if there is nothing, Denied if others may read it, Corrupt if it is not whole.
+func Load(dir string) (*Identity, error) {
 	path := filepath.Join(dir, fileName)
-	mode, err := disk.Permissions(fsys, path)
+	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, ais.Errorf(ais.NotFound, "identity: %w", err)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("identity: %w", err)
 	}
-	if mode&0o077 != 0 {
-		return nil, ais.Errorf(ais.Denied, "identity: %s has mode %v: others may read it; want 0600", path, mode)
+	if info.Mode().Perm()&0o077 != 0 {
+		return nil, ais.Errorf(ais.Denied, "identity: %s has mode %v: others may read it; want 0600", path, info.Mode().Perm())
 	}
-	b, err := fsys.ReadFile(path)
+	b, err := os.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("identity: %w", err)
 	}
