@@ -56,10 +56,29 @@ func openSystemLog(name string) (File, error) {
 	for {
 		fd, err := unix.Open(name, unix.O_RDWR|unix.O_CREAT|unix.O_APPEND|unix.O_CLOEXEC, 0o640)
 		if err == nil {
-			return &osFile{fd: fd, name: name}, nil
+			return systemLog{&osFile{fd: fd, name: name}}, nil
 		}
 		if err != unix.EINTR {
 			return nil, &fs.PathError{Op: "open", Path: name, Err: err}
 		}
 	}
+}
+
+// systemLog writes without an offset, so that it may also be a pipe.
+type systemLog struct{ *osFile }
+
+func (f systemLog) WriteAt(p []byte, _ int64) (done int, err error) {
+	if err := f.enter("write"); err != nil {
+		return 0, err
+	}
+	defer f.leave()
+	for done < len(p) {
+		n, err := unix.Write(f.fd, p[done:])
+		if err == nil {
+			done += n
+		} else if err != unix.EINTR {
+			return done, f.wrap("write", err)
+		}
+	}
+	return done, nil
 }
