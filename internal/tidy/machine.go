@@ -47,7 +47,7 @@ var machineExceptions = map[string]string{
 	"mountpath/inside.go":               releasedDefault,
 	"runner/cursorfiles.go":             releasedDefault,
 	"transport/tls.go":                  releasedDefault,
-	"transport/authority/identity.go":   releasedDefault,
+	"transport/authority/files.go":      releasedDefault,
 	"front/certificate.go":              operatorsFile,
 	"internal/program/typed":            operatorsFile,
 	"internal/jobs/dispatch/load.go":    kernelFigure,

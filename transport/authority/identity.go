@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 
 	"github.com/ais/ais"
@@ -51,7 +50,10 @@ const (
 
 // Save writes an identity into a directory: one file, readable by its owner alone, that is there as a whole or
 // not at all, and durable when Save returns.
-func Save(dir string, id *Identity) error {
+func Save(dir string, id *Identity) error { return SaveOn(systemFiles{}, dir, id) }
+
+// SaveOn is Save on any filesystem.
+func SaveOn(files Files, dir string, id *Identity) error {
 	if _, err := id.Peer(); err != nil {
 		return err
 	}
@@ -63,49 +65,29 @@ func Save(dir string, id *Identity) error {
 	for _, block := range []pem.Block{{Type: pemCA, Bytes: id.CA}, {Type: pemCertificate, Bytes: id.Certificate}, {Type: pemKey, Bytes: key}} {
 		b = append(b, pem.EncodeToMemory(&block)...)
 	}
-	if err := replaceFile(dir, fileName, b); err != nil {
+	if err := files.WriteFileSync(filepath.Join(dir, fileName), b); err != nil {
 		return fmt.Errorf("identity: %w", err)
 	}
 	return nil
 }
 
-func replaceFile(dir, name string, b []byte) error {
-	f, err := os.CreateTemp(dir, name+".*.new") // mode 0600
-	if err != nil {
-		return err
-	}
-	defer os.Remove(f.Name()) // nothing is left of it after the rename
-	_, err = f.Write(b)
-	if err == nil {
-		err = f.Sync()
-	}
-	if err = errors.Join(err, f.Close()); err != nil {
-		return err
-	}
-	if err := os.Rename(f.Name(), filepath.Join(dir, name)); err != nil {
-		return err
-	}
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
-}
-
 // Load reads what Save wrote: NotFound if there is nothing, Denied if others may read it, Corrupt if it is not whole.
-func Load(dir string) (*Identity, error) {
+func Load(dir string) (*Identity, error) { return LoadFrom(systemFiles{}, dir) }
+
+// LoadFrom is Load on any filesystem.
+func LoadFrom(files Files, dir string) (*Identity, error) {
 	path := filepath.Join(dir, fileName)
-	info, err := os.Stat(path)
+	mode, err := files.Permissions(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, ais.Errorf(ais.NotFound, "identity: %w", err)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("identity: %w", err)
 	}
-	if info.Mode().Perm()&0o077 != 0 {
-		return nil, ais.Errorf(ais.Denied, "identity: %s has mode %v: others may read it; want 0600", path, info.Mode().Perm())
+	if mode&0o077 != 0 {
+		return nil, ais.Errorf(ais.Denied, "identity: %s has mode %v: others may read it; want 0600", path, mode)
 	}
-	b, err := os.ReadFile(path)
+	b, err := files.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("identity: %w", err)
 	}

@@ -168,7 +168,7 @@ func (m *Member) admitted(reply []byte, key ed25519.PrivateKey) error {
 	if m.Dir.Record.Cluster != 0 && m.Dir.Record.Cluster != a.Cluster {
 		return ais.Errorf(ais.Invalid, "this node belongs to cluster %s: it cannot join cluster %s", m.Dir.Record.Cluster, a.Cluster)
 	}
-	if err := m.saveIdentity(&authority.Identity{CA: a.CA, Certificate: a.Certificate, Key: key}); err != nil {
+	if err := m.Dir.SaveIdentity(&authority.Identity{CA: a.CA, Certificate: a.Certificate, Key: key}); err != nil {
 		return err
 	}
 	m.Dir.Record.Cluster, m.Dir.Record.Peers = a.Cluster, a.Peers
@@ -177,7 +177,7 @@ func (m *Member) admitted(reply []byte, key ed25519.PrivateKey) error {
 
 // certificate returns this node's identity if it is of its cluster, in its name and for its roles, and otherwise nil.
 func (m *Member) certificate() *authority.Identity {
-	id, err := authority.LoadFrom(m.Dir.Machine.FS, m.Dir.IdentityDir())
+	id, err := m.Dir.LoadIdentity()
 	if err != nil {
 		if !ais.IsKind(err, ais.NotFound) {
 			m.Log.Warn("the node's certificate is unusable", "err", err)
@@ -208,14 +208,7 @@ func (m *Member) certify() (*authority.Identity, error) {
 	if err != nil {
 		return nil, err
 	}
-	return id, m.saveIdentity(id)
-}
-
-func (m *Member) saveIdentity(id *authority.Identity) error {
-	if err := m.Dir.Machine.FS.MkdirAll(m.Dir.IdentityDir()); err != nil {
-		return ais.Errorf(ais.Unavailable, "the node's certificate: %w", err)
-	}
-	return authority.SaveOn(m.Dir.Machine.FS, m.Dir.IdentityDir(), id)
+	return id, m.Dir.SaveIdentity(id)
 }
 
 // newJoinServer makes what admits others, when the first of them comes.

@@ -10,7 +10,6 @@ import (
 	"github.com/ais/ais/internal/cluster/statecopy"
 	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/transport"
-	"github.com/ais/ais/transport/authority"
 )
 
 // CheckLog refuses a control log that is older than the node's disks and than its peers' state. It must run before
@@ -21,7 +20,7 @@ func CheckLog(ctx context.Context, dir *nodedir.Dir, hosts []string) error {
 	}
 	return statecopy.CheckNewer(dir.Disks.Paths(), dir.Boot.Seat, logged(dir), func(g ais.Generation) ais.ControlIndex {
 		var endpoint *transport.Endpoint
-		id, err := authority.LoadFrom(dir.Machine.FS, dir.IdentityDir())
+		id, err := dir.LoadIdentity()
 		if err == nil {
 			endpoint, err = transport.New(*id, transport.Options{Config: transport.Default(), Sockets: dir.Machine.Network})
 		}
