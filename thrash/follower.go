@@ -24,6 +24,8 @@ type follower struct {
 	cursor string
 	mirror map[string]Entry
 	failed bool
+
+	mayExpire bool // a node may have lost keys, after which the feed starts over
 }
 
 // newFollower turns the feed on. It returns nil if the program under test has none.
@@ -65,6 +67,11 @@ func (f *follower) read(ctx context.Context) *api.ChangePage {
 		if ctx.Err() == nil {
 			f.ledger.failure("changes " + class(r, err))
 		}
+		return nil
+	}
+	if r.status == http.StatusGone && f.mayExpire {
+		f.cursor = ""
+		clear(f.mirror)
 		return nil
 	}
 	page := &api.ChangePage{}

@@ -7,10 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/api"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/xact"
 )
 
@@ -160,6 +162,9 @@ func (a *administrator) putInService(s *server, b *bay) {
 			return err
 		case m.ID == "":
 			err = a.changeDisk(s, api.AttachMountpath, b.Dir())
+			if data := b.Dir() + "/.ais"; err != nil && strings.Contains(err.Error(), "remove "+data) {
+				must(disk.PebbleFS(b.Content()).RemoveAll(data))
+			}
 		case m.ID == b.replaces:
 			err = a.changeDisk(s, api.ForgetMountpath, m.ID)
 		case m.State != api.StateEnabled || m.Error != "":

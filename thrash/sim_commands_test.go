@@ -112,8 +112,9 @@ func (f *fault) changePolicy() bool {
 	bucket := f.anyBucket()
 	policy := oneOf(f.random, f.shape.policies()...)
 	f.say("%s gets the policy %s", bucket, policy)
-	// The answers about the present outages were for the old policy.
-	f.exposure.exceeded = f.exposure.exceeded || len(f.outages()) > 0
+	if len(f.outages()) > 0 { // they were allowed under the old policy
+		f.exposure.exceed()
+	}
 	defer f.maybeCrash()
 	return f.admin.do(func(ctx context.Context, c *api.Client) error {
 		_, err := c.ChangeBucket(ctx, bucket, api.BucketChange{Policy: &policy})

@@ -46,8 +46,11 @@ func (f *fault) rot() bool {
 	if !f.mayDecay() {
 		return false
 	}
-	_, err := rotRecords(f.bay.Content(), newestOn(f.bay, newestCount), f.random)
+	damaged, err := rotRecords(f.bay.Content(), newestOn(f.bay, newestCount), f.random)
 	must(err)
+	if damaged == 0 {
+		f.count(-1)
+	}
 	return true
 }
 
@@ -105,6 +108,7 @@ func (f *fault) unplugAndRot() bool {
 	}
 	changes := f.exposure.changes
 	f.undo = func() {
+		f.awaitNotice()
 		if f.exposure.changes != changes || len(f.outages()) > 0 {
 			f.plugIn()
 			return

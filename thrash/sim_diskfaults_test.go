@@ -30,7 +30,10 @@ func (f *fault) unplug() bool {
 	}
 	f.server.machine.Unplug(f.bay.Disk)
 	f.bay.away = true
-	f.undo = f.plugIn
+	f.undo = func() {
+		f.awaitNotice() // it cannot be mounted again while the node has files open
+		f.plugIn()
+	}
 	return true
 }
 
@@ -49,7 +52,9 @@ func (f *fault) slowDown() bool {
 		return false
 	}
 	delay := oneOf(f.random, 8*time.Millisecond, 8*time.Millisecond, 100*time.Millisecond, 3*time.Second)
-	f.exposure.exceeded = f.exposure.exceeded || delay > time.Second // a node's last disk is never given up for being slow
+	if delay > time.Second { // a node's last disk is never given up for being slow
+		f.exposure.exceed()
+	}
 	f.bay.SetDelay(delay)
 	f.undo = func() {
 		f.bay.SetDelay(0)

@@ -4,8 +4,10 @@ package thrash
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais/api"
@@ -19,10 +21,11 @@ import (
 // cannot cover damage that ais has not seen yet, so such damage excludes further destruction until an inspection.
 type exposure struct {
 	world    *world
-	exceeded bool      // requests may fail
-	damaged  []*server // have damage that ais may not know of
-	thinned  bool      // data was destroyed since the cluster last had full redundancy
-	changes  int       // counts the steps that destroy or rearrange data
+	exceeded bool        // requests may fail
+	damaged  []*server   // have damage that ais may not know of
+	thinned  bool        // writes may lack a copy, until the cluster has recovered
+	harmed   atomic.Bool // data was destroyed at some time
+	changes  int         // counts the steps that destroy or rearrange data
 }
 
 // ask has no objection if ok-to-stop has none.
@@ -45,9 +48,31 @@ func queryFor(s *server, b *bay) apiclient.StopQuery {
 	return q
 }
 
+// reconsider requires answers again once all outages are over, and ais says that everything is readable.
+func (e *exposure) reconsider() {
+	w := e.world
+	if !e.exceeded || len(w.outages()) > 0 || len(e.damaged) > 0 {
+		return
+	}
+	err := w.admin.do(func(ctx context.Context, client *api.Client) error {
+		c, err := client.Cluster(ctx)
+		if err != nil {
+			return err
+		}
+		for _, b := range c.Buckets {
+			if t := b.Tolerance; t.UnreadableSlots+t.UnreadableSets+t.UnreadableObjects > 0 {
+				return errors.New("data is unreadable")
+			}
+		}
+		return allAlive(c, len(c.Nodes))
+	})
+	e.exceeded = err != nil
+}
+
 // beginOutage notes that a disk, or the whole server if b is nil, is about to fail for a while.
 func (e *exposure) beginOutage(f *fault, b *bay) {
 	f.outage = true
+	e.reconsider()
 	q := queryFor(f.server, b)
 	for _, other := range e.world.lasting {
 		if other.outage && !other.server.gone { // ais may not have noticed it yet
@@ -56,9 +81,14 @@ func (e *exposure) beginOutage(f *fault, b *bay) {
 		}
 	}
 	if !e.exceeded && (len(e.damaged) > 0 || e.ask(q) != nil) {
-		e.exceeded = true
-		e.world.say("this may exceed the tolerance")
+		e.exceed()
 	}
+}
+
+func (e *exposure) exceed() {
+	e.exceeded = true
+	e.thinned = true
+	e.world.say("this may exceed the tolerance")
 }
 
 // mayDestroy waits a while for ais to call the loss of a disk, or of the whole server if b is nil, safe. Clients must be
@@ -87,6 +117,10 @@ func (e *exposure) mayRetire(s *server) bool {
 func (e *exposure) destroyed() {
 	e.thinned = true
 	e.changes++
+	e.harmed.Store(true)
+	if feed := e.world.feed; feed != nil {
+		feed.mayExpire = true
+	}
 }
 
 // hidden notes damage that ais may not see until an inspection.

@@ -65,3 +65,13 @@ func (w *world) fillCluster() {
 		})
 	}
 }
+
+// checkBulk requires that those objects still exist. The deep audit reads them.
+func (w *world) checkBulk() {
+	for i := range w.bulkObjects() {
+		w.await("the bulk data is found", formMax, func() error {
+			_, err := w.send(&call{method: http.MethodHead, path: fmt.Sprint("/", bulkBucket, "/", i)})
+			return err
+		})
+	}
+}

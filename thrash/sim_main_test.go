@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strconv"
 	"strings"
@@ -79,7 +80,7 @@ func reportFailure(t *testing.T, s schedule, failed result) {
 		return
 	}
 	t.Errorf("seed %d: %s\n%s", s.shape.seed, failed.Failure, failed.log[max(0, len(failed.log)-8000):])
-	kind, _, _ := strings.Cut(failed.Failure, ":")
+	kind := regexp.MustCompile(`^[^:]*(: waited [^:]*)?`).FindString(failed.Failure)
 	short, confirmed := shorten(s, func(s schedule) bool {
 		r := playApart(t.Context(), s)
 		same := strings.HasPrefix(r.Failure, kind)

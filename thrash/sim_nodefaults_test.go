@@ -121,7 +121,7 @@ func (f *fault) changeLinks(to simulated.Link) bool {
 	}
 	if f.oneIn(4) {
 		others = []*server{oneOf(f.random, others...)}
-		f.exposure.exceeded = true // either of the two may be marked down
+		f.exposure.exceed() // either of the two may be marked down
 	}
 	spared := oneOf(f.random, "neither", "neither", "sending", "receiving")
 	set := func(l simulated.Link) {

@@ -126,6 +126,27 @@ func (w *world) converted() error {
 func (w *world) checkGarbage() {
 	w.await("everything is deleted", serveMax, w.deleteEverything)
 	w.await("the space returns", recoverMax, w.spaceReturned)
+	for _, s := range w.targets() { // so little data does not fill the open volumes, but a restart seals them
+		s.kill()
+		s.start()
+	}
+	w.await("the deleted values leave the disks", recoverMax, w.valuesGone)
+}
+
+// valuesGone allows for the few that lie in volumes with too little garbage for a vacuum.
+func (w *world) valuesGone() error {
+	for _, s := range w.servers {
+		for _, b := range s.bays {
+			var left int64
+			for _, records := range payloads(b) {
+				left += records[0].size
+			}
+			if left > 128<<10 {
+				return fmt.Errorf("%s%s still has %d bytes of them", s.name(), b.Dir(), left)
+			}
+		}
+	}
+	return nil
 }
 
 // emptyBytes is what an empty disk may use for its index and its open volumes, which are not vacuumed.

@@ -101,6 +101,7 @@ func (f *fault) writeLarge() {
 
 // read checks every key, before a repair or an overwrite can hide a wrong value.
 func (f *fault) read() bool {
+	f.exposure.reconsider()
 	if f.exposure.exceeded {
 		_ = f.readKeys(f.hasty, f.names.every()) // what is answered must still be right
 	} else {

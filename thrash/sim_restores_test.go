@@ -36,7 +36,7 @@ func (f *fault) truncate() bool {
 // writesAreOnTwoNodes reports whether another node has each write of the server, although it may be away or not in sync.
 func (f *fault) writesAreOnTwoNodes() bool {
 	e := &f.exposure
-	if f.shape.nodes < 3 || f.shape.policy == "copies=1" || f.shape.outAfter < hour || e.exceeded || e.thinned {
+	if f.shape.nodes < 3 || f.shape.policy == "copies=1" || f.shape.outAfter < hour || e.thinned {
 		return false
 	}
 	return f.reachable(f.server) && !f.peerLacksDisk() && !f.bay.away && f.converted() == nil

@@ -8,6 +8,8 @@ import (
 	"io"
 	"net/netip"
 	"slices"
+	"strings"
+	"syscall"
 	"time"
 
 	"github.com/ais/ais"
@@ -118,22 +120,29 @@ func (s *server) cutPower() {
 	s.process = nil
 }
 
-// shutDown stops the node cleanly, and kills it if that takes too long.
+// shutDown stops the node cleanly.
 func (s *server) shutDown() {
-	ctx, cancel := context.WithTimeout(s.world.ctx, time.Minute)
+	ctx, cancel := context.WithTimeout(s.world.ctx, 10*time.Minute)
 	defer cancel()
 	s.stop()
-	flow.Wait(ctx, s.exited)
+	if !flow.Wait(ctx, s.exited) {
+		s.world.ledger.violation(&Violation{Kind: Unhealed, Message: s.name() + " does not stop"})
+	}
 	s.kill()
 }
 
-// supervise restarts a node that has exited, as one does when it loses its last disk.
+// supervise restarts a node that has exited. It may do so only without disks, or after its removal from the cluster.
 func (s *server) supervise() {
-	if s.process != nil && len(s.exited) > 0 {
-		s.world.say("%s has exited: %v", s.name(), <-s.exited)
-		s.kill()
-		s.start()
+	if s.process == nil || len(s.exited) == 0 {
+		return
 	}
+	why := fmt.Sprintf("%s has exited: %v", s.name(), <-s.exited)
+	s.world.say("%s", why)
+	if !s.leaving && !strings.Contains(why, "no mountpath") && !strings.Contains(why, syscall.EIO.Error()) {
+		s.world.ledger.violation(&Violation{Kind: Unhealed, Message: why})
+	}
+	s.kill()
+	s.start()
 }
 
 // nodeID returns "" until the node has chosen one.

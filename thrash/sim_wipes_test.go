@@ -54,7 +54,6 @@ func (f *fault) forgetDisk() bool {
 		_, err := c.ForgetMountpath(ctx, f.server.nodeID(), old.ID, true)
 		return err
 	}))
-	f.feed = nil // a declared loss expires its cursor
 	f.wait(f.upTo(2 * time.Second))
 	other.undo()
 	f.plugIn()
@@ -67,12 +66,15 @@ const wipePatience = 2 * time.Second
 
 // awaitNotice waits until the node has noticed the loss of a disk, so that the next question counts it.
 func (f *fault) awaitNotice() {
-	_ = f.poll(15*time.Second, func() error { // a node that does not answer counts with none of its disks
-		m, err := f.admin.mountpath(f.server, f.bay)
-		if err == nil && m.ID != "" && m.State != api.StateLost && m.State != "disabled" {
-			return errors.New("it is in service")
+	f.await("the node notices that a disk is gone", time.Minute, func() error {
+		if !f.reachable(f.server) || f.server.disksPresent() == 0 {
+			return nil
 		}
-		return err
+		m, err := f.admin.mountpath(f.server, f.bay)
+		if err != nil || m.ID == "" || m.State == api.StateLost || m.State == "disabled" {
+			return nil
+		}
+		return errors.New("it is in service")
 	})
 }
 

@@ -3,6 +3,7 @@
 package thrash
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -98,7 +99,7 @@ func (w *world) play(steps []action) {
 	w.endFaults()
 	endLoad()
 	clients.Wait()
-	for _, check := range []func(){w.awaitHealth, w.checkContent, w.checkFeed, w.checkRedundancy, w.checkGarbage} {
+	for _, check := range []func(){w.awaitHealth, w.checkContent, w.checkBulk, w.checkFeed, w.checkRedundancy, w.checkGarbage} {
 		if !w.failed() {
 			check()
 		}
@@ -131,6 +132,7 @@ func (w *world) found() {
 	if w.shape.filled > 0 {
 		w.fillCluster()
 	}
+	w.await("writes succeed", formMax, w.tryWrites)
 	w.changeKeys(0, simulatedKeys)
 }
 
@@ -147,6 +149,7 @@ func (w *world) createBucket(name, policy string) {
 func (w *world) wait(d time.Duration) {
 	w.progress.Add(1)
 	for end := time.Now().Add(d); time.Now().Before(end); {
+		w.progress.Add(1)
 		must(flow.Sleep(w.ctx, min(time.Until(end), tendEvery)))
 		if time.Since(w.tended) < tendEvery {
 			continue
@@ -203,8 +206,12 @@ type nodeLog struct {
 }
 
 func (l nodeLog) Write(line []byte) (int, error) {
-	if l.alive.Err() == nil {
-		_, _ = fmt.Fprintf(l.world.Progress, "%s %s %s", stamp(l.world.now()), l.name, line)
+	if l.alive.Err() != nil {
+		return len(line), nil
+	}
+	_, _ = fmt.Fprintf(l.world.Progress, "%s %s %s", stamp(l.world.now()), l.name, line)
+	if bytes.Contains(line, []byte("may lack acknowledged writes")) && !l.world.exposure.harmed.Load() {
+		l.world.ledger.violation(&Violation{Kind: Disagree, Message: l.name + " reports a restore, but there was none"})
 	}
 	return len(line), nil
 }
