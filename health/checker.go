@@ -18,7 +18,7 @@ type Disk struct {
 	State State
 	// Verify says why what lies at Dir is not this disk; nil if it is. It may hang with the disk.
 	Verify func() error
-	// Traffic counts what is done on the disk.
+	// Traffic counts what is done on the disk. Another value than before says that the disk was opened anew.
 	Traffic *disk.Traffic
 }
 
@@ -53,6 +53,7 @@ type Checker struct {
 	probing map[ais.MountpathID]bool // a goroutine is in a probe of it, and may hang
 	raising map[ais.MountpathID]bool // a goroutine enables it
 	raised  chan ais.MountpathID
+	listed  []Disk // at the last step
 }
 
 type ended struct {
@@ -116,6 +117,17 @@ func (c *Checker) awaitProbes() {
 	}
 }
 
+// noteReturns tells the judge of disks that failed and returned between two steps. It would hold the old fault against them.
+func (c *Checker) noteReturns(now ais.Instant, disks []Disk) {
+	for _, old := range c.listed {
+		reopened := slices.ContainsFunc(disks, func(d Disk) bool { return d.ID == old.ID && d.Traffic != old.Traffic })
+		if reopened && old.State == Serving {
+			c.judge.find(old.ID).enter(now, Faulty)
+		}
+	}
+	c.listed = slices.Clone(disks)
+}
+
 func (c *Checker) step(ctx context.Context, raising *sync.WaitGroup, over <-chan struct{}) {
 	now, disks := c.opt.Clock(), c.opt.Disks.List()
 	c.judge.Configure(c.opt.Config())
@@ -123,6 +135,7 @@ func (c *Checker) step(ctx context.Context, raising *sync.WaitGroup, over <-chan
 	for _, d := range disks {
 		states[d.ID] = d.State
 	}
+	c.noteReturns(now, disks)
 	c.judge.Follow(now, states)
 	for _, d := range disks {
 		if d.Traffic != nil {

@@ -104,6 +104,30 @@ func TestHealthyDisksAreLetBe(t *testing.T) {
 	})
 }
 
+func TestDiskThatReturnsBetweenTwoStepsIsJudgedAnew(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newShelf(t)
+		got := s.during(t, func() {
+			s.on(2, func(disk.Op) error {
+				pass(time.Millisecond) // the other probes end first
+				return syscall.EIO
+			})
+			for s.List()[1].State == Serving {
+				pass(10 * time.Millisecond)
+			}
+			s.fs.SetHook(nil)
+			s.mu.Lock()
+			s.disks[1].State = Serving
+			s.disks[1].Traffic = &disk.Traffic{}
+			s.mu.Unlock()
+			pass(time.Minute)
+		})
+		if strings.Count(got, "-2") != 1 {
+			t.Errorf("got\n%s\nwant the disk disabled once", got)
+		}
+	})
+}
+
 // A disk that hangs holds one goroutine, until it lets go of it.
 func TestHangingDisk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
