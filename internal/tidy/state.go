@@ -11,7 +11,8 @@ import (
 // sharedState are package-level variables that do change, each with the reason why it may. Fifty
 // nodes run in one process, so what is here is shared by all of them.
 var sharedState = map[string]string{
-	"internal/program/bufpool.pools": "it holds only free buffers, whose bytes mean nothing",
+	"internal/testing/simulated.letsTimePass": "it belongs to the runtime, and is set in a process that runs one scenario",
+	"internal/program/bufpool.pools":          "it holds only free buffers, whose bytes mean nothing",
 }
 
 // pureCalls make values that never change.
