@@ -70,7 +70,10 @@ func signedHead(name, want string, half bool, k call, body string, extra ...stri
 
 // TestBadInput sends what must be refused. Every refusal has its status and code, and the bucket is
 // afterwards what it was before.
-func TestBadInput(t *testing.T) { badInput(t, startPatientFleet(t).nodes[0]) }
+func TestBadInput(t *testing.T) {
+	t.Parallel()
+	badInput(t, startPatientFleet(t).nodes[0])
+}
 
 // startPatientFleet starts one node that times no client out: a connection closed after a timeout must not count as a
 // refusal.
@@ -425,7 +428,10 @@ func wireCases() []badCase {
 
 // TestChunkedUploads shows that the damaged uploads of TestBadInput are refused for their damage:
 // undamaged ones are stored.
-func TestChunkedUploads(t *testing.T) { chunkedUploads(t, startNode(t)) }
+func TestChunkedUploads(t *testing.T) {
+	t.Parallel()
+	chunkedUploads(t, startNode(t))
+}
 
 func chunkedUploads(t *testing.T, n *node) {
 	c := newRaw(n)

@@ -15,6 +15,7 @@ import (
 
 // TestUnequalDisksFillEvenly fills real filesystems until the first 507. AIS_BALANCE_ALL=1 adds further clusters.
 func TestUnequalDisksFillEvenly(t *testing.T) {
+	aloneIfFull(t)
 	if os.Getuid() != 0 {
 		inNamespace(t)
 		return
@@ -22,7 +23,7 @@ func TestUnequalDisksFillEvenly(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		copies int
-		nodes  [][]int64 // MiB of each disk
+		nodes  [][]int64 // MiB of each disk; on smaller ones, chance would decide which is full first
 		long   bool
 	}{
 		{"three nodes", 2, [][]int64{{150, 200}, {160, 190}, {200, 500}}, false},
@@ -50,7 +51,7 @@ func fillUnequalDisks(t *testing.T, copies int, nodes [][]int64) {
 		}
 		flags = append(flags, args)
 	}
-	f := startFleet(t, 1, flags[0]...)
+	f := startRealFleet(t, 1, flags[0]...)
 	for _, args := range flags[1:] {
 		f.add(args...)
 	}

@@ -144,13 +144,14 @@ func (r *cacheRig) evictsWithoutANode(bucket string) {
 }
 
 func TestCacheOfMinIO(t *testing.T) {
+	aloneIfFull(t)
 	if os.Getuid() != 0 {
 		inNamespace(t)
 		return
 	}
 	disk := func() []string {
 		dir := t.TempDir()
-		mountTmpfs(t, dir, 256<<20)
+		mountTmpfs(t, dir, sized[int64](128, 256)<<20)
 		return []string{"--mountpath", filepath.Join(dir, "m")}
 	}
 	f := startFleet(t, 1, disk()...)
@@ -262,7 +263,7 @@ func TestCacheOfMinIO(t *testing.T) {
 
 	t.Log("the data is larger than the disks")
 	content, before := r.seed("full", 8<<20), r.sum("ais_cache_evicted_bytes_total")
-	for i := range 56 {
+	for i := range sized(28, 56) {
 		key := fmt.Sprint("full-", i)
 		_, err := r.source.Client.CopyObject(t.Context(), minio.CopyDestOptions{Bucket: "source", Object: "data/" + key}, minio.CopySrcOptions{Bucket: "source", Object: "data/full"})
 		importOK(t, err)

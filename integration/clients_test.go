@@ -58,12 +58,16 @@ func folderClients(t *testing.T, n *node) map[string]folderClient {
 // TestClients carries a tree of source files and one big file in and out through every client, and
 // wants every byte back.
 func TestClients(t *testing.T) {
-	count, size := 1000, int64(1<<30)
+	aloneIfFull(t)
+	count, size := sized(60, 1000), sized[int64](17<<20, 1<<30)
 	if long() {
 		count, size = 10000, 5<<30
 	}
-	carryFiles(t, startNode(t), count, size)
+	carryFiles(t, startRealFleet(t, 1).nodes[0], count, size)
 }
+
+// partMiB is the part size of the clients. The big file of TestClients has several parts.
+func partMiB() int64 { return sized[int64](8, 64) }
 
 func carryFiles(t *testing.T, n *node, count int, size int64, without ...string) {
 	tree := sourceTree(t, count)
@@ -146,7 +150,7 @@ func config(t testing.TB, text string) string {
 
 func s3cmd(t *testing.T, n *node) folderClient {
 	file := config(t, fmt.Sprintf("[default]\naccess_key = %s\nsecret_key = %s\nhost_base = %s\nhost_bucket = %s\nuse_https = False\n"+
-		"bucket_location = us-east-1\nprogress_meter = False\nmultipart_chunk_size_mb = 64\n", rootKey, rootSecret, n.address(), n.address()))
+		"bucket_location = us-east-1\nprogress_meter = False\nmultipart_chunk_size_mb = %d\n", rootKey, rootSecret, n.address(), n.address(), partMiB()))
 	run := func(ctx context.Context, args ...string) error {
 		return tool(ctx, nil, "s3cmd", append([]string{"--config=" + file, "--quiet"}, args...)...)
 	}
@@ -169,7 +173,7 @@ func s3cmd(t *testing.T, n *node) folderClient {
 }
 
 func awscli(t *testing.T, n *node) folderClient {
-	file := config(t, "[default]\nregion = us-east-1\ns3 =\n  addressing_style = path\n  max_concurrent_requests = 10\n  multipart_chunksize = 64MB\n")
+	file := config(t, fmt.Sprintf("[default]\nregion = us-east-1\ns3 =\n  addressing_style = path\n  max_concurrent_requests = 10\n  multipart_chunksize = %dMB\n", partMiB()))
 	env := []string{"AWS_CONFIG_FILE=" + file, "AWS_ACCESS_KEY_ID=" + rootKey, "AWS_SECRET_ACCESS_KEY=" + rootSecret}
 	run := func(ctx context.Context, args ...string) error {
 		return tool(ctx, env, "aws", append([]string{"--endpoint-url", n.url(), "s3"}, args...)...)
@@ -194,9 +198,10 @@ func awscli(t *testing.T, n *node) folderClient {
 
 func rclone(t *testing.T, n *node) folderClient {
 	file := config(t, fmt.Sprintf("[r]\ntype = s3\nprovider = Other\naccess_key_id = %s\nsecret_access_key = %s\nendpoint = %s\nregion = us-east-1\n"+
-		"force_path_style = true\nlist_url_encode = true\nchunk_size = 64Mi\nupload_concurrency = 2\n", rootKey, rootSecret, n.url()))
+		"force_path_style = true\nlist_url_encode = true\nchunk_size = %dMi\nupload_cutoff = %[4]dMi\nupload_concurrency = 2\n", rootKey, rootSecret, n.url(), partMiB()))
 	run := func(ctx context.Context, args ...string) error {
-		return tool(ctx, nil, "rclone", append([]string{"--config", file, "--transfers", "8", "--checkers", "8", "--retries", "1", "--no-unicode-normalization"}, args...)...)
+		return tool(ctx, nil, "rclone", append([]string{"--config", file, "--transfers", "8", "--checkers", "8", "--retries", "1",
+			"--multi-thread-cutoff", sized("8Mi", "250Mi"), "--no-unicode-normalization"}, args...)...)
 	}
 	return folderClient{
 		program: "rclone",
@@ -258,7 +263,7 @@ func minioFolders(m *minio.Client) folderClient {
 			})
 		},
 		putFile: func(ctx context.Context, file, bucket, name string) error {
-			_, err := m.FPutObject(ctx, bucket, name, file, minio.PutObjectOptions{PartSize: 64 << 20, NumThreads: 2})
+			_, err := m.FPutObject(ctx, bucket, name, file, minio.PutObjectOptions{PartSize: uint64(partMiB()) << 20, NumThreads: 2})
 			return err
 		},
 		getFile: func(ctx context.Context, bucket, name, file string) error {
@@ -293,8 +298,8 @@ func newTLSClient(t *testing.T, n *node) *s3.Client {
 }
 
 func sdkFolders(s *s3.Client) folderClient {
-	up := manager.NewUploader(s, func(u *manager.Uploader) { u.PartSize, u.Concurrency = 64<<20, 2 })
-	down := manager.NewDownloader(s, func(d *manager.Downloader) { d.PartSize, d.Concurrency = 64<<20, 2 })
+	up := manager.NewUploader(s, func(u *manager.Uploader) { u.PartSize, u.Concurrency = partMiB()<<20, 2 })
+	down := manager.NewDownloader(s, func(d *manager.Downloader) { d.PartSize, d.Concurrency = partMiB()<<20, 2 })
 	put := func(ctx context.Context, file, bucket, name string) error {
 		f, err := os.Open(file)
 		if err != nil {
@@ -363,7 +368,7 @@ func putEach(ctx context.Context, dir string, put func(ctx context.Context, path
 
 // runAIS runs our own program as a client and gives its standard output.
 func runAIS(ctx context.Context, n *node, stdin io.Reader, args ...string) ([]byte, error) {
-	cmd := exec.CommandContext(ctx, program, args...)
+	cmd := exec.CommandContext(ctx, n.cli(), args...)
 	cmd.Env = append(environment(), "AIS_ENDPOINT="+n.url(), "AIS_ACCESS_KEY="+rootKey, "AIS_SECRET_KEY="+rootSecret)
 	var out, say bytes.Buffer
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = stdin, &out, &say
@@ -403,7 +408,7 @@ func TestClientRestic(t *testing.T) {
 	newRaw(n).makeBucket(t, "restic")
 	env := []string{"AWS_ACCESS_KEY_ID=" + rootKey, "AWS_SECRET_ACCESS_KEY=" + rootSecret, "RESTIC_PASSWORD=secret",
 		"RESTIC_REPOSITORY=s3:" + n.url() + "/restic/repository", "RESTIC_CACHE_DIR=" + t.TempDir()}
-	tree, back := sourceTree(t, 300), t.TempDir()
+	tree, back := sourceTree(t, sized(40, 300)), t.TempDir()
 	for _, args := range [][]string{{"init"}, {"backup", tree}, {"check", "--read-data"}, {"restore", "latest", "--target", back},
 		{"forget", "latest", "--prune", "--keep-last", "1"}, {"check"}} {
 		if err := tool(t.Context(), env, "restic", args...); err != nil {
@@ -416,9 +421,10 @@ func TestClientRestic(t *testing.T) {
 }
 
 // TestClientS3FS mounts a bucket and uses it as files.
-func TestClientS3FS(t *testing.T) {
+func TestClientS3FS(t *testing.T) { withFUSE(t, useS3FS) }
+
+func useS3FS(t *testing.T) {
 	requireProgram(t, "s3fs")
-	requireFUSE(t)
 	n := startNode(t)
 	c := newRaw(n)
 	c.makeBucket(t, "s3fs-bucket")
@@ -460,7 +466,10 @@ func TestClientS3FS(t *testing.T) {
 
 // TestClientHeaders holds the SDK's view of one object to what was stored: metadata, standard
 // headers, ranges and checksums, over plain HTTP and over TLS.
-func TestClientHeaders(t *testing.T) { clientHeaders(t, startNode(t)) }
+func TestClientHeaders(t *testing.T) {
+	t.Parallel()
+	clientHeaders(t, startNode(t))
+}
 
 func clientHeaders(t *testing.T, n *node) {
 	newRaw(n).makeBucket(t, "headers")

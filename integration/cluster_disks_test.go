@@ -22,7 +22,9 @@ import (
 func TestClusterSyncsTreeWhileDisksFail(t *testing.T) {
 	t.Parallel()
 	requireProgram(t, "aws")
-	const bucket, files, batch = "tree", 800, 100
+	const bucket = "tree"
+	batch := sized(30, 100)
+	files := 8 * batch
 	f := startTwoDiskFleet(t, 3)
 	first := f.nodes[0]
 	wantCLI(t, first, "", "bucket", "create", bucket, "--policy", "copies=2")

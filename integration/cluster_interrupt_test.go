@@ -12,7 +12,7 @@ import (
 // before the fault, round returns false and runs again on a bucket twice as large. A failed check is never repeated.
 func (f *fleet) untilInterrupted(t testing.TB, prefix string, round func(bucket string, count int) bool) {
 	t.Helper()
-	count := 2000 // two pages of a listing, so that there is progress to see before the end
+	count := sized(1200, 2000) // two pages of a listing, so that there is progress to see before the end
 	if long() {
 		count = 20_000
 	}

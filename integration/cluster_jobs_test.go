@@ -107,7 +107,7 @@ func TestClusterJobs(t *testing.T) {
 func disturbJobs(t testing.TB, lease string) {
 	f := startFleet(t, 3)
 	f.set(map[string]string{"cluster.lease": lease})
-	f.fillBucket("photos", 400)
+	f.fillBucket("photos", sized(50, 400))
 	f.awaitSettled(agreeMax)
 
 	f.step(t, "damage is inspected", f.inspectDamage)

@@ -44,7 +44,7 @@ func (k *keeper) wantRunning(t testing.TB) {
 
 func (k *keeper) run(ctx context.Context) error {
 	random := rand.New(rand.NewPCG(uint64(k.number), 2))
-	for i := uint64(0); ctx.Err() == nil; i++ {
+	for i := uint64(0); pace(ctx); i++ {
 		v := value{fmt.Sprintf("%s-%d/%d", k.bucket, k.number, i), i, int64(random.IntN(20_000))}
 		began := time.Now()
 		r, err := k.nodes[0].do(ctx, call{method: "PUT", path: "/" + k.bucket + "/" + v.key, body: v.bytes()})

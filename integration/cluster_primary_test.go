@@ -25,7 +25,7 @@ func TestClusterKillPrimary(t *testing.T) {
 }
 
 func killPrimary(t testing.TB) {
-	kills := 12
+	kills := sized(3, 12)
 	if long() {
 		kills = 100
 	}
@@ -90,7 +90,7 @@ func startSetter(t testing.TB, nodes []*node) *setter {
 				s.acked = i
 				s.mu.Unlock()
 			}
-			if flow.Sleep(ctx, 50*time.Millisecond) != nil {
+			if flow.Sleep(ctx, sized[time.Duration](250, 50)*time.Millisecond) != nil {
 				return
 			}
 		}
@@ -150,7 +150,7 @@ func watchVersions(t testing.TB, nodes []*node) *versions {
 				if err == nil {
 					last = m
 				}
-				if flow.Sleep(ctx, 50*time.Millisecond) != nil {
+				if flow.Sleep(ctx, sized[time.Duration](250, 50)*time.Millisecond) != nil {
 					return
 				}
 			}

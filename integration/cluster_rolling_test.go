@@ -2,13 +2,12 @@ package integration
 
 import (
 	"context"
+	"debug/buildinfo"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -33,8 +32,9 @@ type loader struct {
 	strict   bool   // a 503 after holdTime counts as a try, too
 }
 
-// holdTime is how long a node works on a request or holds it before it gives up with 503. Whether that is enough
-// depends on the speed of the machine, so only the benchmarks count such an answer as one of the two tries.
+// holdTime is how long a node works on a request or holds it before it gives up with 503. Whether a failover is
+// shorter depends on the speed of the machine, so after a kill only the benchmarks count such an answer as a try.
+// In a planned restart it always counts.
 const holdTime = 10 * time.Second
 
 // load is workers that work on a cluster.
@@ -88,7 +88,7 @@ func (f *fleet) startLoad(t testing.TB, bucket string, workers int) *load {
 	errs := make(chan error, workers)
 	all := make([]*loader, workers)
 	for i := range all {
-		w := &loader{bucket: bucket, number: i, strict: measured(t)}
+		w := &loader{bucket: bucket, number: i, strict: true}
 		for j := range f.nodes {
 			w.nodes = append(w.nodes, newRaw(f.nodes[(i+j)%len(f.nodes)]))
 		}
@@ -118,7 +118,7 @@ func (f *fleet) startLoad(t testing.TB, bucket string, workers int) *load {
 func (w *loader) run(ctx context.Context) error {
 	random := rand.New(rand.NewPCG(uint64(w.number), 1))
 	var last []value
-	for i := uint64(0); ctx.Err() == nil; i++ {
+	for i := uint64(0); pace(ctx); i++ {
 		v := value{fmt.Sprintf("w%d/%d", w.number, i%40), i, int64(random.IntN(200_000))}
 		if err := w.twice(ctx, func(c *raw) (int, error) {
 			r, err := c.do(ctx, call{method: "PUT", path: "/" + w.bucket + "/" + v.key, body: v.bytes()})
@@ -198,6 +198,7 @@ func (w *loader) twice(ctx context.Context, send func(*raw) (int, error)) error 
 // TestClusterRollingRestart restarts one node after the other under load: no request fails that is sent a
 // second time.
 func TestClusterRollingRestart(t *testing.T) {
+	aloneIfFull(t)
 	restartRolling(t)
 }
 
@@ -228,6 +229,7 @@ func restartRolling(t testing.TB) {
 // TestClusterUpgrade takes a cluster from one version to the next, node by node and under load: what only
 // the newer one knows is not used until all nodes know it.
 func TestClusterUpgrade(t *testing.T) {
+	aloneIfFull(t)
 	upgradeToNext(t)
 }
 
@@ -288,13 +290,17 @@ func upgradeToNext(t testing.TB) {
 // buildNext builds the program as the next version: it knows one kind of command more.
 func buildNext(t testing.TB) string {
 	t.Helper()
-	name := filepath.Join(t.TempDir(), "ais-next")
-	build := exec.CommandContext(t.Context(), "go", "build", "-tags", "ais_next", "-buildvcs=false", "-trimpath", "-o", name, "../cmd/ais")
-	build.Env = append(build.Environ(), "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build the next version: %v\n%s", err, out)
+	info, err := buildinfo.ReadFile(program)
+	importOK(t, err)
+	tags := "ais_next"
+	for _, setting := range info.Settings {
+		if setting.Key == "-tags" { // both versions need the same slot count
+			tags += "," + setting.Value
+		}
 	}
-	return name
+	bin, err := buildWorkingTree(tags, "-tags="+tags)
+	importOK(t, err)
+	return bin
 }
 
 // levelOf is the level of commands that a node's control state has.

@@ -16,6 +16,7 @@ import (
 // TestClusterRoom copies a bucket of which a second copy has no room. The job rests and says why, the bucket it reads stays
 // as it was, and once an operator has made room it is done without being told.
 func TestClusterRoom(t *testing.T) {
+	aloneIfFull(t)
 	if os.Getuid() != 0 {
 		inNamespace(t)
 		return
@@ -24,7 +25,9 @@ func TestClusterRoom(t *testing.T) {
 }
 
 func copyWithoutRoom(t testing.TB) {
-	const small, large = 256 << 20, 512 << 20
+	photoBytes := sized[int64](2, 4) << 20
+	small := 64 * photoBytes
+	large := 2 * small
 	var disks []string
 	for range 3 {
 		disks = append(disks, t.TempDir())
@@ -39,8 +42,8 @@ func copyWithoutRoom(t testing.TB) {
 	c.makeBucket(t, "photos")
 	c.makeBucket(t, "copies")
 	var photos []value
-	for i := range 50 { // 135 MiB on each disk, as each object lies on two
-		photos = append(photos, value{fmt.Sprintf("p/%03d", i), uint64(i), 4 << 20})
+	for i := range 50 { // over half of each disk, as each object lies on two
+		photos = append(photos, value{fmt.Sprintf("p/%03d", i), uint64(i), photoBytes})
 		c.putValue(t, "photos", photos[i])
 	}
 
@@ -53,7 +56,7 @@ func copyWithoutRoom(t testing.TB) {
 	t.Logf("%v after its start, with %d objects done, it is %s: %s", time.Since(began).Round(time.Millisecond), x.Objects, x.State, x.Why)
 	checkAll(t, c, "photos", photos)
 	for i := range 12 { // a client hears at once that some copy has no room
-		v := value{fmt.Sprintf("more/%d", i), uint64(i), 4 << 20}
+		v := value{fmt.Sprintf("more/%d", i), uint64(i), photoBytes}
 		sent := time.Now()
 		r, err := quick(f.nodes[i%3], hangMax).do(t.Context(), call{method: "PUT", path: "/photos/" + v.key, stream: v.reader(), size: v.size})
 		recordSince(t, "put-s", sent)

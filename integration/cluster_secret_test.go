@@ -80,6 +80,7 @@ func (n *node) crashInto(secret string) {
 // join adds a node that has nothing but the secret.
 func (v *vault) join(secret string) *node {
 	n := v.layOut()
+	n.bin = v.nodes[0].bin
 	n.useSecret(secret)
 	n.start()
 	v.know()
@@ -174,7 +175,7 @@ func TestClusterIsRestoredFromAnExportAndTheCurrentSecret(t *testing.T) {
 // A release before 0.3.0 leaves each root key under the secret of its time, and a node that joins later cannot open them.
 func TestCompatSecretChangedByARelease(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, func(t *testing.T, source string) {
+	forOneRelease(t, 1, func(t *testing.T, source string) {
 		v := newVault(startFleetOf(t, buildSource(t, source), 1))
 		old := v.nodes[0]
 		for _, secret := range []string{secondSecret, thirdSecret} {
@@ -189,14 +190,14 @@ func TestCompatSecretChangedByARelease(t *testing.T) {
 		v.awaitSettled(hangMax)
 
 		joined.stop()
-		joined.bin = program
+		joined.bin = realProgram
 		joined.start()
 		if commandLevel(t, source) < levelOfRelease3 {
 			v.awaitKeys(joined, api.StateDegraded, "node "+v.id(joined)+" cannot open encryption root key 1, encryption root key 2")
 		}
 
 		old.stop()
-		old.bin = program
+		old.bin = realProgram
 		old.start()
 		v.awaitKeys(joined, api.StateOK, "")
 		old.kill()

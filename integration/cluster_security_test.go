@@ -37,6 +37,7 @@ import (
 // TestClusterSecurity attacks a cluster from outside: whoever does not know its secret gets nothing, costs
 // little, and leaves it at work.
 func TestClusterSecurity(t *testing.T) {
+	aloneIfFull(t)
 	f := startFleet(t, 3)
 	f.awaitVoters(agreeMax, f.nodes[0], 3)
 	newRaw(f.nodes[0]).makeBucket(t, "guarded")
@@ -275,7 +276,7 @@ func attackGossip(t testing.TB, f *fleet, n *node) {
 	defer udp.Close()
 	random := mathrand.NewChaCha8([32]byte{3})
 	b := make([]byte, 60_000)
-	for i := range 20_000 {
+	for i := range sized(2000, 20_000) {
 		_, _ = random.Read(b[:1+i*7%1400])
 		size := 1 + i*7%1400
 		if i%100 == 0 {
@@ -375,7 +376,7 @@ func forgeJoins(t testing.TB, f *fleet, n *node) {
 		t.Errorf("a request that was heard before is answered with 200 %q", reply)
 	}
 
-	bombs := 2000
+	bombs := sized(400, 2000)
 	random := mathrand.NewChaCha8([32]byte{4})
 	noise := make([]byte, 100<<10)
 	_, _ = random.Read(noise)

@@ -12,11 +12,12 @@ import (
 
 // TestClusterPublication: every node of many holds a new version of the map after it was agreed upon.
 func TestClusterPublication(t *testing.T) {
+	aloneIfFull(t)
 	publishMaps(t)
 }
 
 func publishMaps(t testing.TB) {
-	nodes, changes := 20, 10
+	nodes, changes := sized(8, 20), sized(4, 10)
 	if long() {
 		nodes, changes = 50, 50
 	}

@@ -37,12 +37,21 @@ type fleet struct {
 	whole testing.TB // the test that the nodes live as long as
 	nodes []*node
 	ids   map[*node]string
+
+	realBuild bool // see startRealFleet
 }
 
 // startFleet makes a cluster of count nodes and waits until they agree on the map.
 func startFleet(t testing.TB, count int, args ...string) *fleet {
 	t.Helper()
 	f := &fleet{t: t, whole: t, ids: map[*node]string{}}
+	f.form(count, args...)
+	return f
+}
+
+// form starts the first nodes of a fleet.
+func (f *fleet) form(count int, args ...string) {
+	f.t.Helper()
 	for i := range count {
 		n := f.layOut(args...)
 		if i == 0 {
@@ -52,15 +61,17 @@ func startFleet(t testing.TB, count int, args ...string) *fleet {
 	f.begin(f.nodes[1:]...)
 	f.know()
 	f.agree(agreeMax)
-	return f
 }
 
 // layOut makes a node that is to join the others, and does not start it.
 func (f *fleet) layOut(args ...string) *node {
 	f.t.Helper()
 	dir := f.whole.TempDir()
-	n := &node{t: f.t, dir: dir, port: testport.Take(f.t, 4), log: filepath.Join(dir, "log"), env: []string{"AIS_CLUSTER_SECRET=" + clusterSecret}}
+	n := &node{t: f.t, dir: dir, port: testport.Take(f.whole, 4), log: filepath.Join(dir, "log"), env: []string{"AIS_CLUSTER_SECRET=" + clusterSecret}}
 	n.args = append(joinArgs(f.nodes), args...)
+	if f.realBuild {
+		n.useRealBuild(f.whole)
+	}
 	if f.nodes = append(f.nodes, n); len(f.nodes) == 1 {
 		f.whole.Cleanup(func() { repeatFailure(f.whole) })
 	}
@@ -506,7 +517,7 @@ func (w *writer) run(ctx context.Context) {
 			began := time.Now()
 			err := makeBucket(ctx, quick(w.nodes[try%len(w.nodes)], tryMax), name)
 			w.note(name, began, err)
-			if err == nil || flow.Sleep(ctx, 10*time.Millisecond) != nil {
+			if err == nil || flow.Sleep(ctx, sized[time.Duration](50, 10)*time.Millisecond) != nil {
 				break
 			}
 		}
@@ -552,7 +563,7 @@ func startWriters(t testing.TB, prefix string, count int, nodes []*node) *writer
 	ws := &writers{}
 	var working sync.WaitGroup
 	for i := range count {
-		w := &writer{nodes: slices.Concat(nodes[i%len(nodes):], nodes[:i%len(nodes)]), prefix: fmt.Sprintf("%s-%d", prefix, i), rest: 40 * time.Millisecond}
+		w := &writer{nodes: slices.Concat(nodes[i%len(nodes):], nodes[:i%len(nodes)]), prefix: fmt.Sprintf("%s-%d", prefix, i), rest: sized[time.Duration](400, 40) * time.Millisecond}
 		ws.all = append(ws.all, w)
 		working.Go(func() { w.run(ctx) })
 	}

@@ -13,6 +13,7 @@ import (
 
 // TestBenchCompare is `make compare` with ais alone.
 func TestBenchCompare(t *testing.T) {
+	aloneIfFull(t)
 	dir := t.TempDir()
 	cmd := exec.CommandContext(t.Context(), program, "bench", "compare", "--systems", "ais1,aisec3", "--rows", "get-4KiB,list,put-1MiB",
 		"--rounds", "1", "--duration", "100ms", "--chart", "chart.svg", "--port", strconv.Itoa(testport.Take(t, 30)))

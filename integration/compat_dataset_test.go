@@ -23,6 +23,7 @@ type releaseData struct {
 	fleet  *fleet
 	client *raw
 	writes uint64 // makes the content of each write unique
+	stages int    // calls of verify
 
 	checks      []compatCheck
 	packed      []compatCheck // reads of the erasure-coded objects

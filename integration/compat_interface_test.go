@@ -3,6 +3,7 @@ package integration
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -24,12 +25,9 @@ type publicInterface struct {
 // TestCompatInterface checks that every name of every release still exists.
 func TestCompatInterface(t *testing.T) {
 	t.Parallel()
-	var current *publicInterface
+	current := readInterface(t, workingTree, "")
 	forEachRelease(t, func(t *testing.T, source string) {
-		released := readInterface(t, source)
-		if current == nil {
-			current = readInterface(t, workingTree)
-		}
+		released := readInterface(t, source, "")
 		for category, facts := range released.facts {
 			t.Logf("%s: %d facts", category, len(facts))
 			if err := compat.Check(facts, current.facts[category]); err != nil {
@@ -67,11 +65,11 @@ func TestCompatDetectsRemovals(t *testing.T) {
 		{"metrics", "ais_nodes label state", "node/clustermetrics.go", `[]string{"state"}`, `[]string{"status"}`, false},
 	}
 	source := extractRelease(t, releasedCommits(t)[0])
-	released := readInterface(t, source)
+	released := readInterface(t, source, "")
 	for _, e := range edits {
 		writeFile(t, filepath.Join(source, e.file), editedSource(t, filepath.Join(source, e.file), e.from, e.to))
 	}
-	edited := readInterface(t, source)
+	edited := readInterface(t, source, fmt.Sprint(edits))
 	for _, e := range edits {
 		if !released.facts[e.category][e.fact] {
 			t.Errorf("%s: the inventory of the release lacks %q", e.category, e.fact)
@@ -94,7 +92,7 @@ func editedSource(t *testing.T, path, from, to string) *strings.Reader {
 }
 
 // buildInstrumented builds ais with the files of testdata/compat, without changing the source directory.
-func buildInstrumented(t *testing.T, source string) string {
+func buildInstrumented(t *testing.T, source, edits string) string {
 	t.Helper()
 	probes, err := filepath.Abs("testdata/compat")
 	if err != nil {
@@ -112,13 +110,20 @@ func buildInstrumented(t *testing.T, source string) string {
 		t.Fatal(err)
 	}
 	writeFile(t, overlay, strings.NewReader(string(text)))
-	return buildSource(t, source, "-overlay", overlay)
+	if source == workingTree {
+		bin, err := buildWorkingTree("ais-instrumented", "-overlay", overlay)
+		importOK(t, err)
+		return bin
+	}
+	changes := edits + sourceText(t, probes, "cli.go") + sourceText(t, probes, "node.go") + sourceText(t, patched)
+	return buildOnce(t, source, changes, "-overlay", overlay)
 }
 
 // readInterface builds a source directory and queries the binary and a node that runs it.
-func readInterface(t *testing.T, source string) *publicInterface {
+// edits describes how the directory of a release was changed.
+func readInterface(t *testing.T, source, edits string) *publicInterface {
 	t.Helper()
-	bin, p := buildInstrumented(t, source), &publicInterface{}
+	bin, p := buildInstrumented(t, source, edits), &publicInterface{}
 	err := json.Unmarshal(outputIn(t, source, bin, "compat-inventory"), &p.facts)
 	if err != nil {
 		t.Fatal(err)

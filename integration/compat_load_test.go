@@ -32,7 +32,7 @@ func (d *releaseData) startUpgradeLoad(bucket string) *upgradeLoad {
 	l, ctx := &upgradeLoad{data: d, ending: make(chan struct{})}, d.t.Context()
 	for i := range d.fleet.nodes {
 		// The intervals limit the amount of data, all of which is read again at every later stage.
-		for size, interval := range map[int64]time.Duration{3000: 250 * time.Millisecond, int64(2*i+2) << 20: 10 * time.Second} {
+		for size, interval := range map[int64]time.Duration{3000: sized(time.Second, time.Second/4), int64(2*i+2) << sized(19, 20): 10 * time.Second} {
 			w := &upgradeWorker{size: size, wake: make(chan struct{}, 1)}
 			for _, n := range slices.Concat(d.fleet.nodes[i:], d.fleet.nodes[:i]) {
 				w.clients = append(w.clients, newRaw(n))

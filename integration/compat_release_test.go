@@ -2,13 +2,15 @@ package integration
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
+	"runtime"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/ais/ais/internal/testing/prereq"
@@ -33,12 +35,25 @@ func releasedCommits(t testing.TB) (commits []string) {
 
 // forEachRelease runs a subtest with the source directory of each release.
 func forEachRelease(t *testing.T, test func(t *testing.T, source string)) {
-	for _, commit := range releasedCommits(t) {
-		t.Run(commit[:7], func(t *testing.T) { test(t, extractRelease(t, commit)) })
+	forReleases(t, releasedCommits(t), test)
+}
+
+// forOneRelease is forEachRelease at the full size. By default it takes the release with this index, where 0 is 0.1.0.
+func forOneRelease(t *testing.T, index int, test func(t *testing.T, source string)) {
+	all := releasedCommits(t)
+	forReleases(t, sized(all[index:index+1], all), test)
+}
+
+func forReleases(t *testing.T, commits []string, test func(t *testing.T, source string)) {
+	for _, commit := range commits {
+		t.Run(commit[:7], func(t *testing.T) {
+			aloneIfFull(t)
+			test(t, extractRelease(t, commit))
+		})
 	}
 }
 
-// extractRelease writes the source of a commit to a temporary directory.
+// extractRelease writes the source of a commit to a temporary directory that is named by its hash.
 func extractRelease(t testing.TB, commit string) string {
 	t.Helper()
 	for _, name := range []string{"git", "tar"} {
@@ -49,18 +64,38 @@ func extractRelease(t testing.TB, commit string) string {
 	if out, err := exec.CommandContext(t.Context(), "git", "cat-file", "-e", commit+"^{commit}").CombinedOutput(); err != nil {
 		prereq.Missing(t, "a git clone that contains release "+commit[:7]+" ("+strings.TrimSpace(string(out))+")")
 	}
-	source, archive := t.TempDir(), filepath.Join(t.TempDir(), "release.tar")
+	id := bytes.TrimSpace(outputIn(t, workingTree, "git", "rev-parse", commit+"^{commit}"))
+	source := filepath.Join(t.TempDir(), string(id))
+	importOK(t, os.Mkdir(source, 0o700))
+	archive := source + ".tar"
 	outputIn(t, workingTree, "git", "archive", "-o", archive, commit)
 	outputIn(t, source, "tar", "-xf", archive)
 	return source
 }
 
-// buildSource builds ais from a source directory. With -trimpath, unchanged packages come from the build cache.
-func buildSource(t testing.TB, source string, flags ...string) string {
+// buildSource returns the binary of a release, given the directory from extractRelease.
+func buildSource(t testing.TB, source string) string {
 	t.Helper()
-	bin := filepath.Join(t.TempDir(), "ais")
-	args := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", bin}
-	outputIn(t, source, "go", slices.Concat(args, flags, []string{"./cmd/ais"})...)
+	return buildOnce(t, source, "")
+}
+
+// compiling keeps two tests from compiling the same packages at once.
+var compiling sync.Mutex
+
+// buildOnce builds a release unless bin/_tools has its binary. changes must contain all that makes this build differ from the commit.
+func buildOnce(t testing.TB, source, changes string, flags ...string) string {
+	t.Helper()
+	name := fmt.Sprintf("%s-%.12s", filepath.Base(source), hash([]byte(runtime.Version()+runtime.GOARCH+changes)))
+	bin, err := filepath.Abs(filepath.Join(workingTree, "bin", "_tools", "releases", name))
+	importOK(t, err)
+	compiling.Lock()
+	defer compiling.Unlock()
+	if _, err := os.Stat(bin); err == nil {
+		return bin
+	}
+	partial := fmt.Sprint(bin, ".", os.Getpid())
+	importOK(t, build(source, partial, flags...))
+	importOK(t, os.Rename(partial, bin))
 	return bin
 }
 
@@ -112,8 +147,9 @@ func startFleetOf(t *testing.T, bin string, count int, prepare ...func(*node)) *
 		for _, change := range prepare {
 			change(n)
 		}
-		n.start()
 	}
+	f.nodes[0].start()
+	f.begin(f.nodes[1:]...)
 	f.know()
 	f.agree(compatWait)
 	f.awaitVoters(compatWait, f.nodes[0], count)

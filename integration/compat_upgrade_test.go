@@ -13,7 +13,8 @@ import (
 
 // TestCompatRollingUpgrade upgrades a released cluster node by node under load and verifies it after each node.
 func TestCompatRollingUpgrade(t *testing.T) {
-	forEachRelease(t, func(t *testing.T, source string) {
+	aloneIfFull(t)
+	forOneRelease(t, len(releasedCommits(t))-1, func(t *testing.T, source string) {
 		d := storeReleaseData(t, source)
 		f := d.fleet
 		d.verify("before the upgrade")
@@ -22,7 +23,7 @@ func TestCompatRollingUpgrade(t *testing.T) {
 			l.advance(1)
 			n.stop()
 			l.advance(2) // the second round starts with the node down
-			n.bin = program
+			n.bin = realProgram
 			n.start()
 			f.agree(compatWait)
 			f.awaitSettled(compatWait)
@@ -33,13 +34,7 @@ func TestCompatRollingUpgrade(t *testing.T) {
 				d.finishOpenUploads()
 			}
 			d.verify(fmt.Sprintf("%d of %d nodes upgraded", i+1, len(f.nodes)))
-			eventually(t, compatWait, "the control state on the mountpath is sealed", func() error {
-				b, err := os.ReadFile(filepath.Join(n.mountpath(), ".ais", "control"))
-				if bytes.Contains(b, []byte(`"ca_key"`)) || bytes.Contains(b, []byte(`"root":true`)) {
-					return errors.New("it holds plain secrets")
-				}
-				return err
-			})
+			awaitSealedControlState(t, n)
 		}
 		d.verifyIndexesConverted()
 		d.verifyUsageAndTags()
@@ -59,10 +54,13 @@ func TestCompatOfflineUpgrade(t *testing.T) {
 		}
 		for _, n := range f.nodes {
 			n.kill()
-			n.bin = program
+			n.bin = realProgram
 		}
 		f.begin(f.nodes...)
 		d.verify("after crash recovery")
+		for _, n := range f.nodes {
+			awaitSealedControlState(t, n)
+		}
 		d.verifyIndexesConverted()
 		d.verifyUsageAndTags()
 		d.verifyFeeds()
@@ -90,6 +88,17 @@ func TestCompatOfflineUpgrade(t *testing.T) {
 	})
 }
 
+func awaitSealedControlState(t *testing.T, n *node) {
+	t.Helper()
+	eventually(t, compatWait, "the control state on the mountpath is sealed", func() error {
+		b, err := os.ReadFile(filepath.Join(n.mountpath(), ".ais", "control"))
+		if bytes.Contains(b, []byte(`"ca_key"`)) || bytes.Contains(b, []byte(`"root":true`)) {
+			return errors.New("it holds plain secrets")
+		}
+		return err
+	})
+}
+
 func (d *releaseData) finishOpenUploads() {
 	for _, u := range d.uploads {
 		d.finishUpload(u)
@@ -97,7 +106,8 @@ func (d *releaseData) finishOpenUploads() {
 	d.uploads = nil
 }
 
-// verify runs all checks through every node, then a deep audit.
+// verify runs all checks, then a deep audit. By default the nodes share the checks, differently at each stage.
+// At the full size, every node gets all.
 func (d *releaseData) verify(stage string) {
 	d.t.Helper()
 	f, checks := d.fleet, slices.Concat(d.checks, d.striped)
@@ -106,11 +116,13 @@ func (d *releaseData) verify(stage string) {
 			compatCall("GET "+u.path+u.query, "", u.headers...).wantStatus("200"),
 			compatCall("GET "+u.path, "", u.headers...).wantStatus("404 NoSuchKey"))
 	}
-	d.t.Logf("%s: %d checks through each node", stage, len(checks)+len(d.packed))
+	d.t.Logf("%s: %d checks", stage, len(checks)+len(d.packed))
 	f.agree(compatWait)
 	f.awaitSettled(compatWait)
-	for _, n := range f.nodes {
-		d.runChecks(n, checks)
+	d.stages++
+	for i, n := range f.nodes {
+		first := sized((i+d.stages)%len(f.nodes), 0)
+		d.runChecks(n, thinned(checks[first:], len(f.nodes)))
 		eventually(d.t, compatWait, "erasure-coded objects are read from shards", func() error { return d.readFromShards(n) })
 	}
 	d.verifyFeatures()

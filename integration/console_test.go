@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -13,9 +14,8 @@ import (
 
 // TestConsole runs the browser tests in internal/request/console/ui/test against a three-node cluster.
 func TestConsole(t *testing.T) {
-	t.Parallel()
 	const sources = "../internal/request/console/ui"
-	chromium := requireProgram(t, "chromium")
+	chromium := requireProgram(t, "chromium-headless-shell")
 	requireProgram(t, "curl")
 	nodejs, err := filepath.Abs("../bin/_tools/node/bin/node") // .ci/console installs it if the machine's is too old
 	if err != nil {
@@ -39,10 +39,15 @@ func TestConsole(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), nodejs, "--test-reporter=spec", "test/console.test.js")
 	cmd.Dir = sources
 	cmd.Env = append(environment(), "HOME="+t.TempDir(), "PATH=/usr/bin:/bin:"+os.Getenv("PATH"),
-		"AIS_SLAPD="+string(ldap), "CHROMIUM="+chromium, "AIS_BIN="+program, "AIS_DEV_DIR="+startDevCluster(t, "--iscsi"))
+		"AIS_SLAPD="+string(ldap), "CHROMIUM="+chromium, "AIS_BIN="+program, "AIS_DEV_DIR="+startDevCluster(t, program, "--iscsi"))
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	output, err := cmd.CombinedOutput()
-	t.Logf("%s", output)
+	var output strings.Builder
+	cmd.Stdout = &output
+	cmd.Stderr = &output
+	importOK(t, cmd.Start())
+	aloneIfFull(t) // only now, so that the longest test does not wait for its turn
+	err = cmd.Wait()
+	t.Log(&output)
 	if err != nil {
 		t.Error(err)
 	}

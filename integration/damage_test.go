@@ -166,6 +166,7 @@ func checkTold(t *testing.T, n *node) {
 // TestDamageFlippedBit flips one bit of a small and of a large object, under a running node and under
 // a stopped one: those two are not served, every other one is, and an overwrite heals.
 func TestDamageFlippedBit(t *testing.T) {
+	t.Parallel()
 	n := startNode(t)
 	c := newRaw(n)
 	c.makeBucket(t, "damage")
@@ -194,6 +195,7 @@ func TestDamageFlippedBit(t *testing.T) {
 
 // TestDamageTruncatedVolume cuts a volume in half behind the node's back.
 func TestDamageTruncatedVolume(t *testing.T) {
+	t.Parallel()
 	n, c, first, second := damagedNode(t)
 	lost := first[59] // the last small object of the first life
 	path, at := findVolume(t, n, lost, 1000)
@@ -206,6 +208,7 @@ func TestDamageTruncatedVolume(t *testing.T) {
 
 // TestDamageMissingVolume removes a volume behind the node's back.
 func TestDamageMissingVolume(t *testing.T) {
+	t.Parallel()
 	n, c, first, second := damagedNode(t)
 	lost := first[30]
 	path, _ := findVolume(t, n, lost, 1000)
@@ -235,6 +238,7 @@ func checkVolumeGone(t *testing.T, n *node, c *raw, lost value, first, second []
 // TestDamageIndex flips bits in the files of the index, then takes the index away: the process
 // lives, and the index is made anew from the volumes.
 func TestDamageIndex(t *testing.T) {
+	t.Parallel()
 	n, c, first, second := damagedNode(t)
 	index := filepath.Join(n.mountpath(), ".ais", "index")
 	flipped := 0

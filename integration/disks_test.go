@@ -23,7 +23,6 @@ type shelf struct {
 
 func startShelf(t *testing.T, count int) *shelf {
 	t.Helper()
-	requireFUSE(t)
 	s := &shelf{}
 	var args []string
 	for range count {
@@ -82,7 +81,9 @@ func (s *shelf) wantServing(i int) {
 }
 
 // TestDisksFail has disks of a node break, hang and crawl: each is taken out of service, and they alone.
-func TestDisksFail(t *testing.T) {
+func TestDisksFail(t *testing.T) { withFUSE(t, failDisks) }
+
+func failDisks(t *testing.T) {
 	s := startShelf(t, 5)
 	n := s.nodes[0]
 	c := newRaw(n)
@@ -109,7 +110,9 @@ func TestDisksFail(t *testing.T) {
 
 // TestDisksLie has one disk of a node flip bits, and then have its files end early: no wrong byte is served, whatever has
 // another copy is, and the process lives. One without space is no sick disk: what it refuses is 507, and it serves on.
-func TestDisksLie(t *testing.T) {
+func TestDisksLie(t *testing.T) { withFUSE(t, corruptReads) }
+
+func corruptReads(t *testing.T) {
 	s := startShelf(t, 3)
 	n := s.nodes[0]
 	c := newRaw(n)

@@ -16,6 +16,13 @@
 // Tests assert outcomes and wait on conditions; their deadline, hangMax, only detects hangs. Limits on time and
 // memory are in the benchmarks of timing_test.go, which run the same scenarios (`make timings`).
 //
-// AIS_BIN names a binary to test in place of a fresh build. AIS_LONG=1 chooses the long forms.
+// Every test runs at each of three sizes (size_test.go):
+//
+//	default     Little data and few rounds. Most nodes run the miniature build on one thread, with their files in
+//	            /dev/shm if that has room and TMPDIR is not set. Those of startRealFleet run as in production.
+//	AIS_FULL=1  More data and rounds, and every release in every upgrade test. All nodes run as in production.
+//	AIS_LONG=1  The full size, with still more data and rounds.
+//
+// AIS_BIN names a binary to test in place of both builds, and AIS_MINIATURE_BIN one in place of the miniature build.
 // A node is started by a test, belongs to it, and is ended with it; nothing else is ever killed.
 package integration

@@ -96,8 +96,8 @@ func TestApplicationsOutliveANode(t *testing.T) {
 		}
 		for _, o := range all {
 			t.Run(app.name+"/"+o.name, func(t *testing.T) {
-				if long() && app.name != "pyarrow" {
-					t.Parallel() // after pyarrow, which needs the machine to itself
+				if !full() || long() && app.name != "pyarrow" {
+					t.Parallel() // in the long form after pyarrow, which then needs the machine to itself
 				}
 				requireProgram(t, app.program)
 				err := app.outlive(t, o, dir)

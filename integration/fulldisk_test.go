@@ -13,6 +13,7 @@ import (
 
 // TestStartWithNoByteFree has another program fill the filesystem that holds both the Raft log and the mountpath.
 func TestStartWithNoByteFree(t *testing.T) {
+	aloneIfFull(t)
 	if os.Getuid() != 0 {
 		inNamespace(t)
 		return

@@ -26,8 +26,8 @@ func TestThroughGateway(t *testing.T) {
 	t.Run("chunked uploads", func(t *testing.T) { chunkedUploads(t, n) })
 	t.Run("headers", func(t *testing.T) { clientHeaders(t, n) })
 	t.Run("features", func(t *testing.T) { features(t, n, n) })
-	t.Run("names", func(t *testing.T) { carryNames(t, n, "ais") })               // the command line is redirected
-	t.Run("clients", func(t *testing.T) { carryFiles(t, n, 30, 17<<20, "aws") }) // slow to start; "features" runs its library
+	t.Run("names", func(t *testing.T) { carryNames(t, n, "ais") })                                // the command line is redirected
+	t.Run("clients", func(t *testing.T) { carryFiles(t, n, 30, sized[int64](5, 17)<<20, "aws") }) // slow to start; "features" runs its library
 	t.Run("deleted bucket", func(t *testing.T) { uploadIntoDeletedBucket(t, n) })
 }
 

@@ -22,6 +22,7 @@ import (
 // empty directory and a new three-node `ais dev` cluster, because a reader may start with any page.
 // Package cli checks the commands in ```console blocks, which cannot run here.
 func TestGuides(t *testing.T) {
+	t.Parallel()
 	pages, err := filepath.Glob("../docs/guides/*.md")
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("no guides found: %v", err)
@@ -33,12 +34,16 @@ func TestGuides(t *testing.T) {
 		}
 		t.Run(strings.TrimSuffix(filepath.Base(page), ".md"), func(t *testing.T) {
 			t.Parallel()
-			shell := newGuideShell(t, script)
+			bin := program
+			if filepath.Base(page) == "README.md" {
+				bin = realProgram
+			}
+			shell := newGuideShell(t, bin, script)
 			var flags []string
 			if strings.Contains(script, "ais block ") {
 				flags = []string{"--iscsi"}
 			}
-			cluster := startDevCluster(t, flags...)
+			cluster := startDevCluster(t, bin, flags...)
 			if filepath.Base(page) == "README.md" { // its reader is in a checkout where `make dev` runs
 				symlink(t, cluster, filepath.Join(shell.dir, "dev"))
 				symlink(t, shell.bin, filepath.Join(shell.dir, "bin"))
@@ -103,6 +108,7 @@ func TestGuideQuotesRealNotes(t *testing.T) {
 }
 
 func TestGuideShellReportsTheFailingLine(t *testing.T) {
+	t.Parallel()
 	const start = "Text\n```console\n$ false\n```\n1. Step\n   ```sh\n   cat >file <<EOF\n   word\n   EOF\n   ```\n```sh\ngrep -qx word file\n"
 	for last, want := range map[string]string{
 		"true":           "<nil>",
@@ -111,7 +117,7 @@ func TestGuideShellReportsTheFailingLine(t *testing.T) {
 		"x=$(false)":     "line 13",
 		"echo $MISTYPED": "MISTYPED: unbound variable",
 	} {
-		shell := newGuideShell(t, guideScript(start+last+"\ntrue\n```\n"))
+		shell := newGuideShell(t, program, guideScript(start+last+"\ntrue\n```\n"))
 		if got := fmt.Sprint(shell.run(t.Context(), os.DevNull)); !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q in it", last, got, want)
 		}
@@ -146,10 +152,10 @@ type guideShell struct {
 // guidePrograms finds the programs that a guide may use besides ais and the base system.
 var guidePrograms = regexp.MustCompile(`(?m)(?:^|[\s(|])(aws|curl|e2fsck|iscsi-ls|jq|mke2fs|openssl|python3|qemu-img|qemu-io|rclone|restic|s3cmd)\s`)
 
-func newGuideShell(t *testing.T, script string) *guideShell {
+func newGuideShell(t *testing.T, bin, script string) *guideShell {
 	t.Helper()
 	s := &guideShell{script: config(t, script), log: filepath.Join(t.TempDir(), "log"), dir: t.TempDir(), bin: t.TempDir(), home: t.TempDir()}
-	symlink(t, program, filepath.Join(s.bin, "ais"))
+	symlink(t, bin, filepath.Join(s.bin, "ais"))
 	seen := map[string]bool{}
 	for _, match := range guidePrograms.FindAllStringSubmatch(script, -1) {
 		if name := match[1]; !seen[name] {
@@ -188,12 +194,12 @@ func (s *guideShell) run(ctx context.Context, envFile string) error {
 
 // startDevCluster runs `ais dev` until the test ends. It returns the cluster's directory once all three nodes vote
 // and the map is settled, which happens before a reader has typed a command.
-func startDevCluster(t *testing.T, flags ...string) string {
+func startDevCluster(t *testing.T, bin string, flags ...string) string {
 	t.Helper()
 	dir, port := t.TempDir(), testport.Take(t, 30)
 	first := &node{t: t, port: port, log: filepath.Join(dir, "node0.log")}
 	var output strings.Builder
-	cmd := exec.Command(program, append([]string{"dev", "--dir", dir, "--port", strconv.Itoa(port)}, flags...)...)
+	cmd := exec.Command(bin, append([]string{"dev", "--dir", dir, "--port", strconv.Itoa(port)}, flags...)...)
 	cmd.Env = append(environment(), "AIS_ROOT_ACCESS_KEY="+rootKey, "AIS_ROOT_SECRET_KEY="+rootSecret)
 	cmd.Stdout, cmd.Stderr = &output, &output
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}

@@ -39,9 +39,28 @@ func importClient(t testing.TB, address, key, secret string) *minio.Client {
 	t.Helper()
 	transport := &http.Transport{DisableCompression: true, MaxIdleConnsPerHost: 32}
 	t.Cleanup(transport.CloseIdleConnections)
-	c, err := minio.New(address, &minio.Options{Creds: credentials.NewStaticV4(key, secret, ""), Region: region, Transport: transport, MaxRetries: 60})
+	c, err := minio.New(address, &minio.Options{Creds: credentials.NewStaticV4(key, secret, ""), Region: region, Transport: onlyUnavailable{t, transport}, MaxRetries: 60})
 	importOK(t, err)
 	return c
+}
+
+// onlyUnavailable fails the test at any status but 503 that minio-go would hide by a retry. The number of 503s in a
+// failover depends on the speed of the machine.
+type onlyUnavailable struct {
+	t    testing.TB
+	next http.RoundTripper
+}
+
+func (o onlyUnavailable) RoundTrip(r *http.Request) (*http.Response, error) {
+	reply, err := o.next.RoundTrip(r)
+	if err != nil {
+		return nil, err
+	}
+	switch reply.StatusCode {
+	case http.StatusRequestTimeout, http.StatusTooManyRequests, http.StatusInternalServerError, http.StatusBadGateway, http.StatusGatewayTimeout:
+		o.t.Errorf("%s %s: got %s", r.Method, r.URL, reply.Status)
+	}
+	return reply, nil
 }
 
 func importOK(t testing.TB, err error) {

@@ -17,6 +17,7 @@ import (
 // TestKillResilver kills the node again and again while slots move among its disks, under load. After each start it goes on
 // with them by itself, and every object is as it was; once they lie where they are to lie, an audit that reads all finds nothing.
 func TestKillResilver(t *testing.T) {
+	aloneIfFull(t)
 	kills, count, keys := 2, 300, 5
 	if long() {
 		kills, count, keys = 100, 400, 30
@@ -32,7 +33,7 @@ func TestKillResilver(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	f := startFleet(t, 1, "--allow-shared-filesystem", "--mountpath", paths[0], "--mountpath", paths[1])
+	f := startRealFleet(t, 1, "--allow-shared-filesystem", "--mountpath", paths[0], "--mountpath", paths[1])
 	n := f.nodes[0]
 	c := newRaw(n)
 	c.makeBucket(t, "kill")

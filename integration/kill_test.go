@@ -18,11 +18,12 @@ import (
 //
 // AIS_SEED repeats the choices of a run; the moments of the kills are the machine's own.
 func TestKill(t *testing.T) {
+	aloneIfFull(t)
 	killUnderLoad(t)
 }
 
 func killUnderLoad(t testing.TB) {
-	kills, keys := 40, 30
+	kills, keys := sized(5, 40), 30
 	if long() {
 		kills, keys = 100, 400
 	}
@@ -49,7 +50,7 @@ func killUnderLoad(t testing.TB) {
 			recordSince(t, "20th-life-s", began)
 		}
 		life := time.Duration(50+random.IntN(600)) * time.Millisecond
-		gentle := random.IntN(10) == 0 // SIGTERM at times: what it drains must be there as well
+		gentle := killed%10 == 1 // SIGTERM at times: what it drains must be there as well
 		killed++
 		inTime += stormUntil(t, n, workers, life, 10*int64(killed), gentle)
 		n.start()

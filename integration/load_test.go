@@ -18,7 +18,8 @@ import (
 // TestConcurrentUploads has 64 clients upload 1 GiB each at once. The short form cuts them off: the node keeps
 // nothing of them, and goes on.
 func TestConcurrentUploads(t *testing.T) {
-	uploadConcurrently(t, 12<<20) // together six times limits.uploads_memory
+	aloneIfFull(t)
+	uploadConcurrently(t, sized[int64](4, 12)<<20) // together two or six times limits.uploads_memory
 }
 
 // uploadConcurrently cuts each upload off after sent bytes, except in the long form.
@@ -88,7 +89,7 @@ func (b *cutBody) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// TestConnections holds 10,000 idle connections open, sends heads and bodies byte by byte on some
+// TestConnections holds thousands of idle connections open, sends heads and bodies byte by byte on some
 // more, and is served meanwhile as if they were not there. Slow heads are ended by the node.
 func TestConnections(t *testing.T) {
 	t.Parallel() // it mostly waits
@@ -96,7 +97,8 @@ func TestConnections(t *testing.T) {
 }
 
 func holdConnections(t testing.TB) {
-	const idle, slow = 10_000, 100
+	const slow = 100
+	idle := sized(2000, 10_000)
 	var limit syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
 		t.Fatal(err)

@@ -130,6 +130,7 @@ func (endless) Read(p []byte) (int, error) { return len(p), nil }
 
 // TestIndexDirAndMemorySettings follows a node through a switch of index-dir, with the offline commands.
 func TestIndexDirAndMemorySettings(t *testing.T) {
+	t.Parallel()
 	n := startNode(t)
 	p := benchPlan(n)
 	p.Keys, p.Prepare, p.Verify, p.Warmup, p.Duration = 50, true, true, 0, 0

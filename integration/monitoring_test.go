@@ -83,7 +83,7 @@ func startPrometheus(t *testing.T, targets []string, remote, token string) prome
 	if err != nil {
 		t.Fatal(err)
 	}
-	text := shipped(t, "monitoring/prometheus.yml", map[string]string{"15s": "2s", "- alerts.yml": "- " + rules, "/etc/prometheus/ais-token": config(t, token+"\n")})
+	text := shipped(t, "monitoring/prometheus.yml", map[string]string{"15s": "5s", "- alerts.yml": "- " + rules, "/etc/prometheus/ais-token": config(t, token+"\n")})
 	_, job, _ := strings.Cut(text, "scrape_configs:\n")
 	for i, target := range targets {
 		text = strings.Replace(text, fmt.Sprintf("10.0.0.%d:8083", i+1), target, 1)
@@ -105,7 +105,7 @@ func TestMonitoring(t *testing.T) {
 	var dev struct {
 		Nodes []struct{ Ports struct{ Public, Admin int } }
 	}
-	if err := json.Unmarshal([]byte(sourceText(t, startDevCluster(t), "cluster.json")), &dev); err != nil {
+	if err := json.Unmarshal([]byte(sourceText(t, startDevCluster(t, program), "cluster.json")), &dev); err != nil {
 		t.Fatal(err)
 	}
 	var targets []string

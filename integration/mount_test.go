@@ -28,9 +28,9 @@ func mountS3FS(t *testing.T, n *node, bucket, dir string, options []string) erro
 }
 
 // TestMountsAreCloseToOpenConsistent mounts a bucket through two nodes with the options of the guide, and once with the defaults.
-// It is not parallel, because a process that another test forks would close this test's open files a second time.
-func TestMountsAreCloseToOpenConsistent(t *testing.T) {
-	requireFUSE(t)
+func TestMountsAreCloseToOpenConsistent(t *testing.T) { withFUSE(t, compareMounts) }
+
+func compareMounts(t *testing.T) {
 	f := startFleet(t, 2)
 	f.awaitSettled(hangMax)
 	guide := sourceText(t, "../docs/guides/mount.md")

@@ -125,6 +125,9 @@ func carryNames(t *testing.T, n *node, without ...string) {
 			if len(sent) < 200 {
 				t.Fatalf("%s sends %d names, want at least 200", client, len(sent))
 			}
+			if client == "ais" { // two processes for each name
+				sent = thinned(sent, 4)
+			}
 			roundTrip(t, c, via, bucket, sent)
 		})
 	}

@@ -31,35 +31,6 @@ const (
 	drainMax = hangMax // from SIGTERM to the end
 )
 
-// program is the program under test; TestMain sets it once before any test runs.
-var program string
-
-func TestMain(m *testing.M) { os.Exit(run(m)) }
-
-func run(m *testing.M) int {
-	os.Unsetenv("AWS_CA_BUNDLE") // a bundle of the machine's own confuses clients that speak plain HTTP
-	program = os.Getenv("AIS_BIN")
-	if program == "" {
-		dir, err := os.MkdirTemp("", "ais-bin")
-		if err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			return 1
-		}
-		defer os.RemoveAll(dir)
-		program = filepath.Join(dir, "ais")
-		build := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-o", program, "../cmd/ais")
-		build.Env = append(os.Environ(), "CGO_ENABLED=0")
-		if out, err := build.CombinedOutput(); err != nil {
-			fmt.Fprintf(os.Stderr, "build ais: %v\n%s", err, out)
-			return 1
-		}
-	}
-	return m.Run()
-}
-
-// long reports whether the long forms were asked for.
-func long() bool { return os.Getenv("AIS_LONG") != "" }
-
 // node is one ais process, which may be ended and started again on the same data and ports.
 type node struct {
 	t    testing.TB
@@ -260,7 +231,9 @@ func (n *node) logTail(lines int) string {
 
 // environment is what a child process gets of ours: nothing that would lead a client elsewhere.
 func environment() []string {
-	return []string{"PATH=/usr/bin:/bin:/usr/sbin:/sbin", "HOME=" + os.TempDir(), "LANG=C.UTF-8", "LC_ALL=C.UTF-8",
+	// Dozens of processes share the cores. With one thread each, they spend less time looking for work.
+	threads := "GOMAXPROCS=" + sized("1", "")
+	return []string{threads, "TMPDIR=" + os.TempDir(), "PATH=/usr/bin:/bin:/usr/sbin:/sbin", "HOME=" + os.TempDir(), "LANG=C.UTF-8", "LC_ALL=C.UTF-8",
 		"AWS_EC2_METADATA_DISABLED=true"}
 }
 
@@ -272,15 +245,17 @@ func eventually(t testing.TB, limit time.Duration, what string, try func() error
 	t.Helper()
 	deadline := time.NewTimer(limit)
 	defer deadline.Stop()
-	poll := time.NewTicker(20 * time.Millisecond)
-	defer poll.Stop()
+	// Polls cost more CPU than an idle cluster, so a long wait polls less often.
+	const pauseMin = 20 * time.Millisecond
+	pauseMax := sized(400*time.Millisecond, pauseMin)
+	began := time.Now()
 	for {
 		err := try()
 		if err == nil {
 			return
 		}
 		select {
-		case <-poll.C:
+		case <-time.After(min(pauseMin+time.Since(began)/8, pauseMax)):
 		case <-deadline.C:
 			failure := fmt.Sprintf("waited %v for this and it did not come: %s: %v", limit, what, err)
 			noteFailure(t, failure)

@@ -24,7 +24,7 @@ func findProgram(name string) (string, error) {
 }
 
 func hasBoto3(python string) bool {
-	cmd := exec.Command(python, "-c", "import boto3")
+	cmd := exec.Command(python, "-c", "import importlib.util; assert importlib.util.find_spec('boto3')")
 	cmd.Env = programEnvironment(python)
 	return cmd.Run() == nil
 }

@@ -22,7 +22,7 @@ func tryCLI(t testing.TB, n *node, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(t.Context(), hangMax)
 	defer cancel()
 	c := newRaw(n)
-	cmd := exec.CommandContext(ctx, program, append([]string{"--endpoint", n.url()}, args...)...)
+	cmd := exec.CommandContext(ctx, n.cli(), append([]string{"--endpoint", n.url()}, args...)...)
 	cmd.Env = append(environment(), "AIS_ACCESS_KEY="+c.key, "AIS_SECRET_KEY="+c.secret)
 	out, err := cmd.CombinedOutput()
 	return string(out), err
@@ -142,7 +142,7 @@ func TestPolicyChangesKeepObjects(t *testing.T) {
 // TestCompatConvertedBucket upgrades a bucket that a release changed to erasure coding without adding entry replicas.
 func TestCompatConvertedBucket(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, func(t *testing.T, source string) {
+	forOneRelease(t, 0, func(t *testing.T, source string) {
 		f := startFleetOf(t, buildSource(t, source), 3)
 		n := f.nodes[0]
 		values := f.smallBucket("converted", "copies=2")
@@ -150,7 +150,7 @@ func TestCompatConvertedBucket(t *testing.T) {
 		wantCLI(t, n, "completed", "start", "ec", "converted", "--progress")
 		for _, n := range f.nodes {
 			n.kill()
-			n.bin = program
+			n.bin = realProgram
 		}
 		f.begin(f.nodes...)
 		if b := awaitTolerance(t, n, "converted", 2); b.Policy != "ec=1+2" {

@@ -3,6 +3,7 @@ package integration
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"os"
 	"os/exec"
@@ -229,7 +230,7 @@ func TestCrashIsNoRestore(t *testing.T) {
 	for w := range 8 {
 		client := newRaw(r.nodes[w%len(r.nodes)])
 		writers.Go(func() {
-			for i := 0; ; i++ {
+			for i := 0; pace(t.Context()); i++ {
 				select {
 				case <-done:
 					return
@@ -274,7 +275,7 @@ func TestCompatRestoreInAMixedCluster(t *testing.T) {
 			r.values = f.smallBucket("plain", "copies=2")
 			for _, i := range upgraded {
 				f.nodes[i].kill()
-				f.nodes[i].bin = program
+				f.nodes[i].bin = realProgram
 				f.nodes[i].start()
 			}
 			r.wantCurrent(r.victim)
@@ -284,7 +285,12 @@ func TestCompatRestoreInAMixedCluster(t *testing.T) {
 		_, err := os.Stat(filepath.Join(source, "node", "restore.go"))
 		_, moved := os.Stat(filepath.Join(source, "internal", "redundancy", "restore"))
 		detects := err == nil || moved == nil
-		for name, upgraded := range map[string][]int{"the node is upgraded": {2}, "its peers are upgraded": {0, 1}} {
+		mixes := map[string][]int{"the node is upgraded": {2}, "its peers are upgraded": {0, 1}}
+		if !full() { // the releases take turns
+			turn := slices.Index(releasedCommits(t), filepath.Base(source)) % len(mixes)
+			delete(mixes, slices.Sorted(maps.Keys(mixes))[turn])
+		}
+		for name, upgraded := range mixes {
 			t.Run(name, func(t *testing.T) {
 				r := start(t, upgraded...)
 				if !detects {

@@ -56,7 +56,7 @@ func blockIndex(t *testing.T, n *node) (restore func()) {
 	if err != nil || len(names) == 0 {
 		t.Fatalf("the index has the manifests %q: %v", names, err)
 	}
-	aside := t.TempDir()
+	aside := n.dir // on the same file system
 	for _, name := range names {
 		importOK(t, os.Rename(name, filepath.Join(aside, filepath.Base(name))))
 		importOK(t, syscall.Mkfifo(name, 0o600))
@@ -71,7 +71,7 @@ func blockIndex(t *testing.T, n *node) (restore func()) {
 // Of two nodes only the first votes, so it stays primary while it opens its index.
 func TestWritesGoOnWhileThePrimaryOpensItsStores(t *testing.T) {
 	t.Parallel() // it mostly waits
-	f := startFleet(t, 2)
+	f := startRealFleet(t, 2)
 	slow, n := f.nodes[0], f.nodes[1]
 	values := f.smallBucket("plain", "copies=2")
 	f.awaitSettled(hangMax)

@@ -12,7 +12,7 @@ import (
 
 // startSmallDisks starts three nodes with two disks of 64 MiB each, and stores objects of 128 KiB in the bucket photos.
 // It returns the mount points of the first node.
-func startSmallDisks(t *testing.T, objects int) (f *fleet, disks []string, photos []value) {
+func startSmallDisks(t *testing.T, start func(testing.TB, int, ...string) *fleet, objects int) (f *fleet, disks []string, photos []value) {
 	t.Helper()
 	mountpaths := func() (args []string) {
 		for range 2 {
@@ -23,7 +23,7 @@ func startSmallDisks(t *testing.T, objects int) (f *fleet, disks []string, photo
 		}
 		return args
 	}
-	f = startFleet(t, 1, mountpaths()...)
+	f = start(t, 1, mountpaths()...)
 	f.add(mountpaths()...)
 	f.add(mountpaths()...)
 	f.agree(agreeMax)
@@ -70,11 +70,12 @@ func awaitPhotos(t *testing.T, n *node, photos []value) {
 }
 
 func TestDiskIsDrainedToOtherNodes(t *testing.T) {
+	aloneIfFull(t)
 	if os.Getuid() != 0 {
 		inNamespace(t)
 		return
 	}
-	f, disks, photos := startSmallDisks(t, 760)
+	f, disks, photos := startSmallDisks(t, startRealFleet, 760) // few slots would fill the disks unevenly
 	n := f.nodes[0]
 	c := newRaw(n)
 	route := "/v1/nodes/" + f.id(n) + "/mountpaths"
@@ -119,11 +120,12 @@ func TestDiskIsDrainedToOtherNodes(t *testing.T) {
 }
 
 func TestOthersStandInForANodeThatCannotStore(t *testing.T) {
+	aloneIfFull(t)
 	if os.Getuid() != 0 {
 		inNamespace(t)
 		return
 	}
-	f, disks, photos := startSmallDisks(t, 30)
+	f, disks, photos := startSmallDisks(t, startFleet, 30)
 	full := f.nodes[0]
 	fillFilesystem(t, disks[0])
 	f.awaitState(hangMax, f.nodes[1], f.id(full), "down")

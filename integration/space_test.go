@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -18,11 +17,12 @@ import (
 // TestFullDisk fills a small file system: writes end with 507 and nothing that was acknowledged is
 // lost; deletes work, space comes back, and the node goes on.
 func TestFullDisk(t *testing.T) {
+	aloneIfFull(t)
 	if os.Getuid() != 0 {
 		inNamespace(t)
 		return
 	}
-	const size = 512 << 20
+	size := sized[int64](128, 512) << 20
 	small := t.TempDir()
 	mountTmpfs(t, small, size)
 	n := startNode(t, "--mountpath", filepath.Join(small, "m"))
@@ -153,8 +153,7 @@ func mountTmpfs(t testing.TB, dir string, size int64) {
 // inNamespace runs the test again as root of a user namespace, where it may mount.
 func inNamespace(t *testing.T) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "/proc/self/exe", "-test.run=^"+t.Name()+"$", "-test.v")
-	cmd.Env = append(os.Environ(), "AIS_BIN="+program)
+	cmd := childTest(t)
 	cmd.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags:  syscall.CLONE_NEWUSER | syscall.CLONE_NEWNS,
 		UidMappings: []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getuid(), Size: 1}},

@@ -77,7 +77,6 @@ func BenchmarkTimingCoded(b *testing.B) {
 	measure(b, func(t testing.TB) { damageCodedSets(t, timingLease) }, atMost("refused-reads", 0))
 }
 
-// Here, as in the benchmarks of objects and of the upgrade, a request may not time out twice: see holdTime.
 func BenchmarkTimingRollingRestart(b *testing.B) {
 	measure(b, restartRolling, atMost("100-requests-s", 30))
 }

@@ -30,7 +30,7 @@ func uploadAcross(t *testing.T, n *node, prefix string, change func()) {
 	c, resume := newRaw(n), make(chan struct{})
 	var reached, done sync.WaitGroup
 	var finish []func()
-	for i := range 24 {
+	for i := range sized(12, 24) {
 		v := value{fmt.Sprint(prefix, i), 1, []int64{5 << 20, 1 << 20, 50_000}[i%3]}
 		path, upload := "/moving/"+v.key, ""
 		k := call{method: http.MethodPut, path: path, body: v.bytes()}
@@ -77,6 +77,7 @@ func uploadAcross(t *testing.T, n *node, prefix string, change func()) {
 }
 
 func TestPlannedChangesFailNoUpload(t *testing.T) {
+	aloneIfFull(t)
 	f, n := startTargets(t, 2)
 	f.smallBucket("moving", "copies=2")
 	uploadAcross(t, n, "join", func() {
@@ -118,11 +119,12 @@ func TestPlannedChangesFailNoUpload(t *testing.T) {
 
 // TestDownloadSurvivesItsSource kills each replica in turn while a node without data relays the object.
 func TestDownloadSurvivesItsSource(t *testing.T) {
+	aloneIfFull(t)
 	f := startFleet(t, 1, "--roles", "proxy")
 	gateway := f.nodes[0]
 	replicas := []*node{f.add("--roles", "target"), f.add("--roles", "target")}
 	f.smallBucket("large", "copies=2")
-	c, content := newRaw(gateway), value{"object", 1, 96 << 20}.bytes() // more than the socket buffers hold
+	c, content := newRaw(gateway), value{"object", 1, sized[int64](48, 96) << 20}.bytes() // more than the socket buffers hold
 	compatCall("PUT /large/object", string(content), "X-Amz-Server-Side-Encryption", "AES256").must(t, c)
 	const from = 12_345
 	for _, victim := range replicas {
@@ -150,6 +152,7 @@ func TestDownloadSurvivesItsSource(t *testing.T) {
 
 // TestDeleteSurvivesItsHome kills the home of some keys of a versioned bucket. No request is retried.
 func TestDeleteSurvivesItsHome(t *testing.T) {
+	aloneIfFull(t)
 	const keys = 24
 	f := startFleet(t, 1, "--roles", "proxy")
 	victim := f.add("--roles", "target")

@@ -1,7 +1,6 @@
 package integration
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/binary"
 	"fmt"
@@ -60,11 +59,10 @@ func (v value) check(r io.Reader) error {
 
 // sameBytes compares two streams to their ends; at is how far they agree at least.
 func sameBytes(got, want io.Reader) (at int64, err error) {
-	a, b := make([]byte, 128<<10), make([]byte, 128<<10)
-	g, w := bufio.NewReaderSize(got, len(a)), bufio.NewReaderSize(want, len(b))
+	a, b := make([]byte, 32<<10), make([]byte, 32<<10)
 	for {
-		i, errA := io.ReadFull(g, a)
-		j, errB := io.ReadFull(w, b)
+		i, errA := io.ReadFull(got, a)
+		j, errB := io.ReadFull(want, b)
 		if !bytes.Equal(a[:i], b[:j]) {
 			return at, fmt.Errorf("%w (%d bytes here, %d wanted)", errUnlike, i, j)
 		}

@@ -15,6 +15,7 @@ import (
 
 // TestWebhookAfterCrash: what was acknowledged is told, though the node is killed right after, and the webhook was not there.
 func TestWebhookAfterCrash(t *testing.T) {
+	t.Parallel()
 	notifyAfterCrash(t)
 }
 
