@@ -56,11 +56,14 @@ func (r *storeRunner) open(ctx context.Context, d *Disk, mode indexMode) (*volum
 
 // watchDamage returns an event handler that outdates all views when a store finds damage, and then calls next.
 func (r *storeRunner) watchDamage(next func(volume.Event)) func(volume.Event) {
+	var known knownDamage
 	return func(e volume.Event) {
 		switch e.Kind {
 		case volume.EventDamage, volume.EventCorruptRead, volume.EventMissing, volume.EventPoisoned:
 			r.views.markStale()
-			r.views.announce()
+			if known.add(e) { // a loop that retries a damaged record must not wake itself
+				r.views.announce()
+			}
 		}
 		next(e)
 	}
