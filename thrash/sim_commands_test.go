@@ -28,11 +28,11 @@ func (f *fault) drain() bool {
 }
 
 func (f *fault) attach() bool {
-	if len(f.server.bays) > f.shape.disks {
+	if len(f.server.bays) > f.shape.disks+1 {
 		return false
 	}
 	f.server.addBay()
-	f.admin.putInService(f.server, f.server.bays[f.shape.disks])
+	f.admin.putInService(f.server, f.server.bays[len(f.server.bays)-1])
 	return true
 }
 

@@ -89,9 +89,13 @@ func payloads(b *bay) map[[32]byte][]record {
 // disk when this one left. Before it returns, their common records rot on that disk and wherever they were copied since.
 func (f *fault) unplugAndRot() bool {
 	defer f.pauseClients()()
+	if f.shape.filled > 0 || len(f.server.bays) < 2 {
+		return false
+	}
+	f.recoverAll()
 	peer := oneOf(f.random, f.targets()...)
-	victim := oneOf(f.random, peer.bays...)
-	if victim == f.bay || f.shape.filled > 0 || f.server.disksPresent() < 2 || len(f.outages()) > 0 || f.repairDone() != nil || !f.exposure.mayDestroy(peer, victim, 0) {
+	victim := oneOf(f.random, except(peer.bays, f.bay)...)
+	if f.server.gone || f.converted() != nil || !f.exposure.mayDestroy(peer, victim, 0) {
 		return false
 	}
 	if f.oneIn(3) {
@@ -105,6 +109,9 @@ func (f *fault) unplugAndRot() bool {
 	}
 	if !f.unplug() {
 		return false
+	}
+	if f.oneIn(2) {
+		f.attach() // the disk then gets only some of its slots back
 	}
 	changes := f.exposure.changes
 	f.undo = func() {

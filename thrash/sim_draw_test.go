@@ -15,6 +15,10 @@ const (
 
 func oneOf[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
 
+func except[T comparable](all []T, one T) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(x T) bool { return x == one })
+}
+
 // drawSchedule returns the scenario of a seed. Each uses only some kinds of faults, and most of its faults hit the same
 // node, because a uniform choice would rarely combine the few that a bug needs.
 func drawSchedule(seed uint64) schedule {
@@ -57,7 +61,7 @@ func drawShape(random *rand.Rand, seed uint64) shape {
 		c.disks++
 	}
 	c.policy = oneOf(random, append(c.policies(), "copies=1")...)
-	if c.nodes == 3 && c.disks == 2 && random.IntN(8) == 0 {
+	if c.nodes == 3 && c.disks == 2 && random.IntN(5) == 0 {
 		c.filled = 50
 	}
 	if random.IntN(3) == 0 {

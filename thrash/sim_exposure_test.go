@@ -20,12 +20,13 @@ import (
 // fail until the cluster has recovered. Data is destroyed only after ok-to-stop --destroy has allowed that. Its answer
 // cannot cover damage that ais has not seen yet, so such damage excludes further destruction until an inspection.
 type exposure struct {
-	world    *world
-	exceeded bool        // requests may fail
-	damaged  []*server   // have damage that ais may not know of
-	thinned  bool        // writes may lack a copy, until the cluster has recovered
-	harmed   atomic.Bool // data was destroyed at some time
-	changes  int         // counts the steps that destroy or rearrange data
+	world            *world
+	exceeded         bool        // requests may fail
+	damaged          []*server   // have damage that ais may not know of
+	thinned          bool        // writes may lack a copy, until the cluster has recovered
+	harmed           atomic.Bool // data was destroyed at some time
+	restoresReported atomic.Int64
+	changes          int // counts the steps that destroy or rearrange data
 }
 
 // ask has no objection if ok-to-stop has none.
@@ -123,6 +124,14 @@ func (e *exposure) destroyed() {
 	}
 }
 
+// noteRestoreReport is called by a node's log.
+func (e *exposure) noteRestoreReport(node string) {
+	e.restoresReported.Add(1)
+	if !e.harmed.Load() {
+		e.world.ledger.violation(&Violation{Kind: Disagree, Message: node + " reports a restore, but there was none"})
+	}
+}
+
 // hidden notes damage that ais may not see until an inspection.
 func (e *exposure) hidden(s *server) {
 	e.destroyed()
@@ -134,7 +143,7 @@ func (e *exposure) hidden(s *server) {
 func (e *exposure) inspectDamage() {
 	for _, s := range slices.Clone(e.damaged) {
 		e.world.admin.inspect(s, func() {
-			e.damaged = slices.DeleteFunc(e.damaged, func(other *server) bool { return other == s })
+			e.damaged = except(e.damaged, s)
 		})
 	}
 }

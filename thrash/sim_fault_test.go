@@ -55,9 +55,25 @@ func (w *world) endFault(label int) {
 		return
 	}
 	f := w.lasting[i]
+	if f.outage && !w.exposure.exceeded && !w.blind && (f.oneIn(3) || w.shape.filled > 0) {
+		f.checkService()
+	}
 	w.lasting = slices.Delete(w.lasting, i, i+1)
 	w.say("step %d, %s, ends", label, f.action.kind)
 	f.undo()
+}
+
+// checkService requires answers during an outage that ais has allowed. A full cluster first gets the time to run out of space.
+func (f *fault) checkService() {
+	if f.shape.filled > 0 {
+		f.wait(3 * time.Second)
+	}
+	f.checkContent()
+}
+
+// beside returns a part of the same step that hits another server.
+func (f *fault) beside(s *server) *fault {
+	return &fault{world: f.world, action: f.action, server: s, random: f.random}
 }
 
 func (w *world) endFaults() {

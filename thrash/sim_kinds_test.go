@@ -38,7 +38,7 @@ func stepKinds() []stepKind {
 		{"clock", classNode, 1, true, (*fault).misadjustClock},
 
 		{nemesisUnplug, classDisk, 8, true, (*fault).unplug},
-		{nemesisUnplugRot, classDisk, 5, true, (*fault).unplugAndRot},
+		{nemesisUnplugRot, classDisk, 3, true, (*fault).unplugAndRot},
 		{"slow-disk", classDisk, 3, true, (*fault).slowDown},
 		{nemesisFull, classDisk, 2, true, (*fault).fillUp},
 		{"rot", classDisk, 5, true, (*fault).rot},

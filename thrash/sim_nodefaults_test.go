@@ -115,7 +115,7 @@ func (f *fault) disturb() bool {
 
 // changeLinks changes what the server sends, what it receives, or both; with all other servers or with one.
 func (f *fault) changeLinks(to simulated.Link) bool {
-	others := slices.DeleteFunc(slices.Clone(f.servers), func(s *server) bool { return s == f.server })
+	others := except(f.servers, f.server)
 	if len(others) == 0 || !f.exposure.mayRetire(nil) || !f.takeAway(linksOf{f.server}) {
 		return false
 	}

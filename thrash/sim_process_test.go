@@ -30,7 +30,7 @@ const (
 	childVariable = "AIS_PLAY" // holds the schedule
 	resultPrefix  = "RESULT "
 	hangsAfter    = 10 * time.Minute // of real time
-	spinsAfter    = time.Minute      // of CPU time
+	spinsAfter    = 30 * time.Second // of CPU time
 )
 
 // result is what came of a scenario.

@@ -170,9 +170,9 @@ func (w *world) listKeys() (entries []Entry, err error) {
 	return entries, nil
 }
 
-// tryWrites writes some hot keys once.
+// tryWrites writes the hot keys once.
 func (w *world) tryWrites() error {
-	failures := make([]error, len(w.probers))
+	failures := make([]error, hotKeys)
 	node := w.entrance()
 	w.burst(w.probers, len(failures), func(ctx context.Context, prober *worker, i int) {
 		h := w.names.holdPlace(i)

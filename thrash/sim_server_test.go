@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/netip"
-	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -60,7 +59,7 @@ func (w *world) addServer(disks int) *server {
 func (w *world) removeServer(s *server) {
 	s.cutPower()
 	w.fleet.remove(s.member)
-	w.servers = slices.DeleteFunc(w.servers, func(other *server) bool { return other == s })
+	w.servers = except(w.servers, s)
 }
 
 func (s *server) addBay() {

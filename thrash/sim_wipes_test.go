@@ -38,11 +38,11 @@ func (f *fault) destroyDisk(id string) {
 // drops out. Nothing is written until that one has returned, so nothing may be lost.
 func (f *fault) forgetDisk() bool {
 	defer f.pauseClients()()
-	other := *f
-	other.bay = oneOf(f.random, f.server.bays...)
-	if other.bay == f.bay || f.server.disksPresent() < 3 || len(f.outages()) > 0 || f.converted() != nil || f.repairDone() != nil {
+	if f.server.disksPresent() < 3 || len(f.outages()) > 0 || f.converted() != nil || f.repairDone() != nil {
 		return false
 	}
+	other := f.beside(f.server)
+	other.bay = oneOf(f.random, except(f.server.bays, f.bay)...)
 	old, err := f.admin.mountpath(f.server, f.bay)
 	if err != nil || old.ID == "" || !f.exposure.mayDestroy(f.server, f.bay, 0) || !other.unplug() {
 		return false

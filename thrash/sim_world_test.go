@@ -42,6 +42,7 @@ type world struct {
 	probers   []*worker // wait for their answers
 	hasty     []*worker // give up soon, so that the scenario goes on
 	paused    bool      // the steady clients are
+	blind     bool      // a node may serve old values, so nothing must be read
 	tended    time.Time
 	progress  *atomic.Int64 // counts the waits
 }
@@ -210,8 +211,8 @@ func (l nodeLog) Write(line []byte) (int, error) {
 		return len(line), nil
 	}
 	_, _ = fmt.Fprintf(l.world.Progress, "%s %s %s", stamp(l.world.now()), l.name, line)
-	if bytes.Contains(line, []byte("may lack acknowledged writes")) && !l.world.exposure.harmed.Load() {
-		l.world.ledger.violation(&Violation{Kind: Disagree, Message: l.name + " reports a restore, but there was none"})
+	if bytes.Contains(line, []byte("may lack acknowledged writes")) {
+		l.world.exposure.noteRestoreReport(l.name)
 	}
 	return len(line), nil
 }

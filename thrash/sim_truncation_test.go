@@ -4,33 +4,46 @@ package thrash
 
 import (
 	"slices"
-	"testing/synctest"
 	"time"
-
-	"github.com/ais/ais/disk"
-	"github.com/ais/ais/internal/testing/simulated"
 )
 
 // truncate cuts the power, and a disk loses its last synced records, as with a write cache that ignores flushes.
 func (f *fault) truncate() bool {
 	defer f.pauseClients()()
-	lose := func() {
-		must(dropRecords(f.bay.Content(), newestOn(f.bay, 1+f.random.IntN(newestCount)), f.oneIn(2)))
-		if f.oneIn(2) {
-			removeIndex(f.bay) // which would know of them
-		}
+	if f.shape.nodes >= 3 && f.oneIn(2) {
+		f.recoverAll()
+		f.takePeerAway()
 	}
 	switch {
-	case f.shape.nodes == 1: // only other nodes can notice it
+	case f.shape.nodes == 1 || f.server.gone: // only other nodes can notice it
 		return false
 	case f.writesAreOnTwoNodes() && (!f.allReachable() || f.oneIn(2)):
-		f.goBackUnseen(lose)
+		f.goBackUnseen(f.loseLastRecords)
 	case f.allReachable() && f.mayDecay():
-		f.goBack(lose)
+		f.goBack(f.loseLastRecords)
 	default:
 		return false
 	}
 	return true
+}
+
+// takePeerAway makes another node stand in, until this step ends.
+func (f *fault) takePeerAway() {
+	peer := f.beside(oneOf(f.random, except(f.targets(), f.server)...))
+	if f.shape.outAfter >= hour && peer.kill() {
+		f.lasting = append(f.lasting, peer)
+	}
+}
+
+func (f *fault) loseLastRecords() {
+	lost := newestOn(f.bay, 1+f.random.IntN(newestCount))
+	if f.oneIn(2) { // the disk may then keep its claims
+		lost = slices.DeleteFunc(lost, func(r record) bool { return r.size < SizeMin })
+	}
+	must(dropRecords(f.bay.Content(), lost, f.oneIn(2)))
+	if f.oneIn(2) {
+		removeIndex(f.bay) // which would know of them
+	}
 }
 
 // writesAreOnTwoNodes reports whether another node has each write of the server, although it may be away or not in sync.
@@ -64,8 +77,9 @@ func (f *fault) goBackUnseen(change func()) {
 	}
 	f.write()
 	f.exposure.hidden(f.server)
-	witness := oneOf(f.random, f.targets()...)
-	absent := witness != f.server && f.reachable(witness) && f.oneIn(2)
+	f.blind = true
+	witness := oneOf(f.random, except(f.targets(), f.server)...)
+	absent := f.reachable(witness) && !f.oneIn(3)
 	if absent {
 		f.say("%s is off meanwhile", witness.name())
 		witness.cutPower()
@@ -77,71 +91,8 @@ func (f *fault) goBackUnseen(change func()) {
 		witness.start()
 	}
 	f.awaitHealth()
+	f.blind = false
 	f.checkContent()
-}
-
-// revert takes a snapshot of a disk, and restores it when the fault ends.
-func (f *fault) revert() bool { return f.snapshot(f.bay, f.bay.Disk) }
-
-// rollback does the same with the whole server.
-func (f *fault) rollback() bool {
-	disks := []*simulated.Disk{f.server.machine.Root()}
-	for _, b := range f.server.bays {
-		disks = append(disks, b.Disk)
-	}
-	return f.snapshot(nil, disks...)
-}
-
-// snapshot plans the restore of some disks. They hold no data beyond that of one bay, unless that is nil.
-func (f *fault) snapshot(only *bay, disks ...*simulated.Disk) bool {
-	if !f.formatted() {
-		return false
-	}
-	installed := f.server.installed()
-	saved := map[*simulated.Disk]*disk.Mem{}
-	synctest.Wait() // all disks at the same moment
-	for _, d := range disks {
-		saved[d] = d.Snapshot()
-	}
-	f.write()
-	if f.shape.nodes == 1 || f.oneIn(3) {
-		f.wait(5 * time.Second) // without peers, only a tick reveals the restore
-	}
-	f.undo = func() {
-		defer f.pauseClients()()
-		if !slices.Equal(installed, f.server.installed()) || !f.allReachable() || !f.exposure.mayDestroy(f.server, only, wipePatience) {
-			f.count(-1)
-			return
-		}
-		f.exposure.beginOutage(f, only)
-		f.exposure.destroyed()
-		restore := func() {
-			for d, snapshot := range saved {
-				d.Restore(snapshot)
-			}
-			for _, b := range f.server.bays {
-				removeFiller(b)
-			}
-		}
-		if only != nil && !only.away && f.server.disksPresent() > 1 && f.oneIn(2) {
-			f.say("%s%s returns in an earlier state", f.server.name(), only.Dir())
-			f.server.machine.Unplug(only.Disk)
-			only.away = true
-			f.awaitNotice()
-			restore()
-			f.plugIn()
-			return
-		}
-		f.goBack(restore)
-	}
-	return true
-}
-
-func (s *server) installed() (disks []*simulated.Disk) {
-	for _, b := range s.bays {
-		disks = append(disks, b.Disk)
-	}
-	return disks
 }
 
 func (w *world) allReachable() bool {
