@@ -2,12 +2,9 @@ package integration
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -73,27 +70,34 @@ func TestISCSIDiscoveryNamesTheAdvertisedPortal(t *testing.T) {
 	discover("balancer.test:3260")
 }
 
-func ext4ImageSize() int64 { return sized[int64](48, 96) << 20 }
+const ext4ImageSize = 96 << 20
 
 // makeExt4Image returns a file system image that is about half full of random files.
 func makeExt4Image(t *testing.T) string {
 	files, image := t.TempDir(), filepath.Join(t.TempDir(), "image")
 	random := rand.NewChaCha8([32]byte{})
-	for i := range sized(100, 200) {
+	for i := range 200 {
 		content := make([]byte, random.Uint64()%(480<<10))
 		_, _ = random.Read(content) // it never fails
 		if err := os.WriteFile(filepath.Join(files, fmt.Sprint("file", i)), content, 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
-	runISCSIProgram(t, "mke2fs", "-q", "-t", "ext4", "-d", files, image, fmt.Sprint(ext4ImageSize()>>10, "k"))
+	runISCSIProgram(t, "mke2fs", "-q", "-t", "ext4", "-d", files, image, fmt.Sprint(ext4ImageSize>>10, "k"))
 	return image
 }
 
 func (c *iscsiCluster) checkImageSurvivesKill(t *testing.T) {
 	image, copied := makeExt4Image(t), filepath.Join(t.TempDir(), "copied")
-	d := c.create(api.DeviceCreate{Name: "vm", Size: ext4ImageSize()})
-	c.copyAndKillOwner(t, image, d)
+	// On a busy machine the copy may end before the kill. That proves nothing, so it is repeated.
+	var d api.Device
+	for attempt, interrupted := 0, false; !interrupted; attempt++ {
+		if attempt == 5 {
+			t.Fatal("no copy was interrupted")
+		}
+		d = c.create(api.DeviceCreate{Name: fmt.Sprint("vm", attempt), Size: ext4ImageSize})
+		interrupted = c.copyAndKillOwner(t, image, d)
+	}
 	runISCSIProgram(t, "qemu-img", "convert", "-f", "raw", "-O", "raw", d.URL, copied)
 	if sourceText(t, copied) != sourceText(t, image) {
 		t.Error("the image came back changed")
@@ -101,29 +105,13 @@ func (c *iscsiCluster) checkImageSurvivesKill(t *testing.T) {
 	runISCSIProgram(t, "e2fsck", "-f", "-n", copied)
 }
 
-// serveImage returns a source for QEMU that holds back all but the first third of an image until release is called.
-func serveImage(t *testing.T, image string) (source string, release func()) {
-	held, release := context.WithCancel(t.Context())
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var offset int64
-		_, _ = fmt.Sscanf(r.Header.Get("Range"), "bytes=%d-", &offset) // a HEAD has no range
-		if offset >= ext4ImageSize()/3 {
-			<-held.Done()
-		}
-		http.ServeFile(w, r, image)
-	}))
-	t.Cleanup(server.Close)
-	return fmt.Sprintf(`json:{"file.driver": "http", "file.url": %q, "file.timeout": %.0f}`, server.URL+"/image", hangMax.Seconds()), release
-}
-
-// copyAndKillOwner kills the owner in the middle of a copy. Another node must take the rest.
-func (c *iscsiCluster) copyAndKillOwner(t *testing.T, image string, d api.Device) {
-	source, release := serveImage(t, image)
+// copyAndKillOwner reports whether another node took over part of the copy. If so, the owner stays dead.
+func (c *iscsiCluster) copyAndKillOwner(t *testing.T, image string, d api.Device) bool {
 	written := func(nodes ...*node) float64 {
 		return sumSeries(nodes, "ais_block_bytes_total", `class="write"`, `device="`+d.Name+`"`)
 	}
 	var out bytes.Buffer
-	convert := iscsiProgram(t, "qemu-img", "convert", "-n", "-W", "-f", "raw", "-O", "raw", source, d.URL)
+	convert := iscsiProgram(t, "qemu-img", "convert", "-n", "-W", "-f", "raw", "-O", "raw", image, d.URL)
 	convert.Stdout, convert.Stderr = &out, &out
 	if err := convert.Start(); err != nil {
 		t.Fatal(err)
@@ -132,17 +120,20 @@ func (c *iscsiCluster) copyAndKillOwner(t *testing.T, image string, d api.Device
 	go func() { ended <- convert.Wait() }()
 	owner := c.byID(d.Owner)
 	eventually(t, hangMax, "the owner has acknowledged part of the image", func() error {
-		if len(ended) == 0 && written(owner) < float64(ext4ImageSize()/12) {
+		if len(ended) == 0 && written(owner) < 8<<20 {
 			return errors.New("it has not")
 		}
 		return nil
 	})
 	owner.kill()
-	release()
 	if err := <-ended; err != nil {
 		t.Fatalf("qemu-img convert: %v\n%s", err, &out)
 	}
-	if written(c.up()...) == 0 {
-		t.Fatal("no other node has written a part of the image")
+	if written(c.up()...) > 0 {
+		return true
 	}
+	owner.start()
+	c.agree(agreeMax)
+	c.awaitSettled(agreeMax)
+	return false
 }
