@@ -46,10 +46,7 @@ func forOneRelease(t *testing.T, index int, test func(t *testing.T, source strin
 
 func forReleases(t *testing.T, commits []string, test func(t *testing.T, source string)) {
 	for _, commit := range commits {
-		t.Run(commit[:7], func(t *testing.T) {
-			aloneIfFull(t)
-			test(t, extractRelease(t, commit))
-		})
+		t.Run(commit[:7], func(t *testing.T) { test(t, extractRelease(t, commit)) }) // in turn: each cluster needs a core
 	}
 }
 

@@ -66,7 +66,7 @@ func raiseParallelism() error {
 	if given {
 		return nil
 	}
-	const testsPerCore, testsMax = 3, 16
+	const testsPerCore, testsMax = 2, 16
 	return flag.Set(name, strconv.Itoa(min(testsPerCore*runtime.GOMAXPROCS(0), testsMax)))
 }
 
