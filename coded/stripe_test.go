@@ -13,7 +13,7 @@ import (
 
 // stripe has node 1 write a stripe. between runs before the first byte.
 func (n *town) stripe(k, m int, data []byte, between func(*StripeWriter)) (*StripeWriter, error) {
-	w, err := n.nodes[1].Sets.OpenStripe(n.t.Context(), k, m, int64(len(data)))
+	w, err := n.nodes[1].OpenStripe(n.t.Context(), k, m, int64(len(data)))
 	if err != nil {
 		return nil, err
 	}

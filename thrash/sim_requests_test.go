@@ -178,7 +178,7 @@ func (w *world) tryWrites() error {
 		h := w.names.holdPlace(i)
 		defer h.release()
 		v := prober.newValue(h, SizeMin)
-		put := &call{method: http.MethodPut, path: prober.path(h.name), body: v.Bytes(), header: map[string]string{"X-Amz-Meta-" + metaName: v.ID.String()}}
+		put := &call{method: http.MethodPut, path: prober.path(h.name), body: v.Bytes(), header: map[string]string{"X-Amz-Meta-" + metaName: v.String()}}
 		if outcome, _ := prober.attemptAt(ctx, node(), h, put, &Op{Kind: Write, Value: v.ID, How: "PUT"}); outcome != Done {
 			failures[i] = errors.New(prober.why)
 		}
