@@ -98,7 +98,8 @@ func (w *world) held(what any) bool {
 
 // reachable reports whether no fault keeps a server from answering.
 func (w *world) reachable(s *server) bool {
-	return s.process != nil && !w.held(processOf{s}) && !w.held(linksOf{s})
+	starts := s.gateway || slices.ContainsFunc(s.bays, func(b *bay) bool { return !b.away })
+	return s.process != nil && starts && !w.held(processOf{s}) && !w.held(linksOf{s})
 }
 
 // oneIn decides on a detail of the fault.

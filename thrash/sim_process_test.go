@@ -11,7 +11,6 @@ import (
 	"os/exec"
 	"regexp"
 	"runtime/debug"
-	"runtime/pprof"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -66,11 +65,6 @@ func playHere(t *testing.T, text string) {
 	must(err)
 	must(simulated.WaitForMutexesDurably())
 	new(fasthttp.ResponseHeader).Header() // starts a goroutine that ticks for ever, which must be outside the bubble
-	if name := os.Getenv("AIS_PROFILE"); name != "" {
-		file, err := os.Create(name)
-		must(err)
-		must(pprof.StartCPUProfile(file))
-	}
 	done := make(chan result)
 	var progress atomic.Int64
 	go reportAndExit(done, &progress)
@@ -93,7 +87,6 @@ func reportAndExit(done <-chan result, progress *atomic.Int64) {
 		case r := <-done:
 			encoded, err := json.Marshal(r)
 			must(err)
-			pprof.StopCPUProfile()
 			_, _ = fmt.Fprintf(os.Stdout, "\n%s%s\n", resultPrefix, encoded)
 			os.Exit(0)
 		case <-time.After(time.Second):

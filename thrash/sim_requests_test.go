@@ -124,13 +124,25 @@ func (w *world) checkContent() {
 	}
 }
 
-// entrance returns a function that draws a node which no fault keeps from answering, if there is one.
-func (w *world) entrance() func() int {
+// entrances returns the servers that no fault keeps from answering, or else all.
+func (w *world) entrances() []*server {
 	servers := slices.DeleteFunc(slices.Clone(w.servers), func(s *server) bool { return !w.reachable(s) })
 	if len(servers) == 0 {
-		servers = w.servers
+		return w.servers
 	}
-	return func() int { return servers[rand.N(len(servers))].index }
+	return servers
+}
+
+// anyNode draws one of them.
+func (w *world) anyNode() int {
+	servers := w.entrances()
+	return servers[rand.N(len(servers))].index
+}
+
+// currentNode stays the same during one try of a poll. Some node must serve, but one may still wait for its lease.
+func (w *world) currentNode() int {
+	servers := w.entrances()
+	return servers[w.tries%len(servers)].index
 }
 
 // readKeys reads keys, judges their histories, and removes those from unread that got an answer.
@@ -138,9 +150,8 @@ func (w *world) readKeys(clients []*worker, unread map[string]*History) error {
 	names := sortedKeys(unread)
 	answered := make([]bool, len(names))
 	why := make([]string, len(names))
-	node := w.entrance()
 	w.burst(clients, len(names), func(ctx context.Context, prober *worker, i int) {
-		_, answered[i] = prober.look(ctx, unread[names[i]], &call{method: http.MethodGet, path: prober.path(names[i])}, &asked{how: "GET"}, node)
+		_, answered[i] = prober.look(ctx, unread[names[i]], &call{method: http.MethodGet, path: prober.path(names[i])}, &asked{how: "GET"}, w.anyNode)
 		why[i] = prober.why
 	})
 	var err error
@@ -158,7 +169,7 @@ func (w *world) readKeys(clients []*worker, unread map[string]*History) error {
 // listKeys lists the bucket, and judges the pages.
 func (w *world) listKeys() (entries []Entry, err error) {
 	prober := w.probers[0]
-	complete := prober.walk(w.ctx, "", 1000, w.entrance(), func(p *Page) {
+	complete := prober.walk(w.ctx, "", 1000, w.anyNode, func(p *Page) {
 		entries = append(entries, p.Entries...)
 		for _, v := range checkPage(p, w.names.every()) {
 			w.ledger.violation(&v)
@@ -173,13 +184,12 @@ func (w *world) listKeys() (entries []Entry, err error) {
 // tryWrites writes the hot keys once.
 func (w *world) tryWrites() error {
 	failures := make([]error, hotKeys)
-	node := w.entrance()
 	w.burst(w.probers, len(failures), func(ctx context.Context, prober *worker, i int) {
 		h := w.names.holdPlace(i)
 		defer h.release()
 		v := prober.newValue(h, SizeMin)
 		put := &call{method: http.MethodPut, path: prober.path(h.name), body: v.Bytes(), header: map[string]string{"X-Amz-Meta-" + metaName: v.String()}}
-		if outcome, _ := prober.attemptAt(ctx, node(), h, put, &Op{Kind: Write, Value: v.ID, How: "PUT"}); outcome != Done {
+		if outcome, _ := prober.attemptAt(ctx, w.currentNode(), h, put, &Op{Kind: Write, Value: v.ID, How: "PUT"}); outcome != Done {
 			failures[i] = errors.New(prober.why)
 		}
 	})

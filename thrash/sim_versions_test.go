@@ -126,7 +126,7 @@ func (b *versionLog) check() error {
 
 // send makes one request, and takes any status but success for an error.
 func (w *world) send(k *call) (*reply, error) {
-	r, err := w.client.do(w.ctx, w.entrance()(), k)
+	r, err := w.client.do(w.ctx, w.currentNode(), k)
 	if err != nil || r.status >= http.StatusMultipleChoices {
 		return nil, fmt.Errorf("%s %s: %s%s", k.method, k.path, class(r, err), reason(r, err))
 	}

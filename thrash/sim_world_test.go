@@ -43,6 +43,7 @@ type world struct {
 	hasty     []*worker // give up soon, so that the scenario goes on
 	paused    bool      // the steady clients are
 	blind     bool      // a node may serve old values, so nothing must be read
+	tries     int       // of all polls
 	tended    time.Time
 	progress  *atomic.Int64 // counts the waits
 }
@@ -166,6 +167,7 @@ func (w *world) wait(d time.Duration) {
 // poll asks, less and less often, until a condition has no objection. After the time limit it returns the last one.
 func (w *world) poll(limit time.Duration, condition func() error) error {
 	for began := time.Now(); ; w.wait(100*time.Millisecond + time.Since(began)/4) {
+		w.tries++
 		if err := condition(); err == nil || time.Since(began) >= limit || w.failed() {
 			return err
 		}
