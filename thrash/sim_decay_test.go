@@ -8,7 +8,9 @@ import (
 	"encoding/binary"
 	"errors"
 	"io/fs"
+	"maps"
 	"path"
+	"slices"
 	"strings"
 )
 
@@ -69,15 +71,18 @@ func (f *fault) damage() bool {
 	return true
 }
 
-// payloads returns the records of a disk that hold data, by a digest of its end. Every value has other bytes there.
+// payloads returns the records of a disk that hold data, by a digest of their stamp and their last bytes.
 func payloads(b *bay) map[[32]byte][]record {
-	const tailBytes = 256
+	const (
+		headBucket = 24 // followed by the stamp and the write id
+		tailBytes  = 256
+	)
 	found := map[[32]byte][]record{}
 	for _, file := range volumesOn(b) {
 		content, _ := b.Content().ReadFile(file) // vacuum may have removed it
 		for _, r := range scanRecords(file, content) {
 			if whole := content[r.offset:][:r.size]; r.size > SizeMin && bytes.Contains(whole, binary.LittleEndian.AppendUint32(nil, magic)) {
-				digest := sha256.Sum256(whole[r.size-tailBytes:])
+				digest := sha256.Sum256(slices.Concat(whole[headBucket:headOriginLSN], whole[r.size-tailBytes:]))
 				found[digest] = append(found[digest], r)
 			}
 		}
@@ -87,26 +92,21 @@ func payloads(b *bay) map[[32]byte][]record {
 
 // unplugAndRot makes a disk that is away the last one with intact copies of some records. ais could do without another
 // disk when this one left. Before it returns, their common records rot on that disk and wherever they were copied since.
+// With several nodes, ais does not promise this: the slot may leave the node, whose records of it are then dropped.
 func (f *fault) unplugAndRot() bool {
 	defer f.pauseClients()()
-	if f.shape.filled > 0 || len(f.server.bays) < 2 {
+	if f.shape.nodes > 1 || len(f.server.bays) < 2 {
 		return false
 	}
 	f.recoverAll()
-	peer := oneOf(f.random, f.targets()...)
-	victim := oneOf(f.random, except(peer.bays, f.bay)...)
-	if f.server.gone || f.converted() != nil || !f.exposure.mayDestroy(peer, victim, 0) {
+	victim := oneOf(f.random, except(f.server.bays, f.bay)...)
+	if f.converted() != nil || !f.exposure.mayDestroy(f.server, victim, 0) {
 		return false
 	}
 	if f.oneIn(3) {
 		f.writeLarge()
 	}
-	before := map[*bay]map[[32]byte][]record{}
-	for _, s := range f.servers {
-		for _, b := range s.bays {
-			before[b] = payloads(b)
-		}
-	}
+	last := sharedOnlyBy(f.server, f.bay, victim)
 	if !f.unplug() {
 		return false
 	}
@@ -120,33 +120,44 @@ func (f *fault) unplugAndRot() bool {
 			f.plugIn()
 			return
 		}
-		f.rotCopies(func(b *bay, digest [32]byte) bool {
-			common := before[f.bay][digest] != nil && before[victim][digest] != nil
-			return common && (b == victim || before[b][digest] == nil)
-		})
+		f.rotCopies(last)
 		f.plugIn()
 		f.recoverAll()
 	}
 	return true
 }
 
-// rotCopies damages the chosen records on all disks that are present, perhaps while the server is off.
-func (f *fault) rotCopies(chosen func(*bay, [32]byte) bool) {
+// sharedOnlyBy returns the records that two disks have, and no third. A third might be the live copy beside a dead one.
+func sharedOnlyBy(s *server, one, other *bay) map[[32]byte][]record {
+	shared := payloads(one)
+	for _, b := range except(s.bays, one) {
+		held := payloads(b)
+		maps.DeleteFunc(shared, func(digest [32]byte, _ []record) bool {
+			if b == other {
+				return held[digest] == nil
+			}
+			return held[digest] != nil
+		})
+	}
+	return shared
+}
+
+// rotCopies damages records on the server's other disks, perhaps while it is off.
+func (f *fault) rotCopies(chosen map[[32]byte][]record) {
 	if f.oneIn(2) {
 		f.server.cutPower()
 		defer f.server.start()
 	}
-	for _, s := range f.targets() {
-		for _, b := range s.bays {
-			for digest, records := range payloads(b) {
-				if !b.away && (digest[0] < 64 || records[0].size > simulatedSize) && chosen(b, digest) {
-					for _, r := range records {
-						_ = b.Content().Corrupt(r.file, r.offset+r.size-1, 1) // vacuum may have removed the file
-					}
+	for _, b := range except(f.server.bays, f.bay) {
+		held := payloads(b)
+		for digest := range chosen {
+			for _, r := range held[digest] {
+				if digest[0] < 64 || r.size > simulatedSize {
+					_ = b.Content().Corrupt(r.file, r.offset+r.size-1, 1) // vacuum may have removed the file
 				}
 			}
 		}
-		f.exposure.hidden(s)
 	}
-	f.say("the other copies of records of %s%s have rotted", f.server.name(), f.bay.Dir())
+	f.exposure.hidden(f.server)
+	f.say("the other copies of records of %s have rotted", f.bay.Dir())
 }

@@ -4,6 +4,7 @@ package thrash
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -79,9 +80,15 @@ func reportFailure(t *testing.T, s schedule, failed result) {
 	if failed.Failure == "" {
 		return
 	}
-	t.Errorf("seed %d: %s\n%s", s.shape.seed, failed.Failure, failed.log[max(0, len(failed.log)-8000):])
+	dir, err := os.MkdirTemp("", "ais-scenario-")
+	must(err)
+	must(os.WriteFile(filepath.Join(dir, "first-log"), []byte(failed.log), 0o600))
+	events := regexp.MustCompile(`(?m)^.* == .*\n`).FindAllString(failed.log, 1000)
+	t.Errorf("seed %d: %s\nlogs are in %s\n%s", s.shape.seed, failed.Failure, dir, strings.Join(events, ""))
+	search, cancel := context.WithTimeout(t.Context(), shortenMax)
+	defer cancel()
 	kind := regexp.MustCompile(`^[^:]*(: waited [^:]*)?`).FindString(failed.Failure)
-	short, confirmed := shorten(s, func(s schedule) bool {
+	short, confirmed := shorten(search, s, func(s schedule) bool {
 		r := playApart(t.Context(), s)
 		same := strings.HasPrefix(r.Failure, kind)
 		if same {
@@ -89,8 +96,6 @@ func reportFailure(t *testing.T, s schedule, failed result) {
 		}
 		return same
 	})
-	dir, err := os.MkdirTemp("", "ais-scenario-")
-	must(err)
 	must(os.WriteFile(filepath.Join(dir, "schedule"), []byte(short.String()), 0o600))
 	must(os.WriteFile(filepath.Join(dir, "log"), []byte(failed.log), 0o600))
 	t.Logf("%s\nschedule and log are in %s; failed again within %d tries: %t\n%v", failed.Failure, dir, replayTries, confirmed, short)

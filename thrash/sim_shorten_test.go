@@ -3,18 +3,20 @@
 package thrash
 
 import (
+	"context"
 	"slices"
 	"testing"
+	"time"
 )
 
 const (
-	replayTries  = 20  // within which a printed schedule has failed again
-	shortenPlays = 150 // bounds the search
+	replayTries = 20 // within which a printed schedule has failed again
+	shortenMax  = 10 * time.Minute
 )
 
-// shorten removes ever smaller runs of steps for as long as the schedule still fails. Since a scenario does not replay
+// shorten removes ever smaller runs of steps while the schedule still fails, until search ends. Since a scenario does not replay
 // exactly, it returns the shortest one that then fails once more within replayTries, or else reports false.
-func shorten(s schedule, fails func(schedule) bool) (_ schedule, confirmed bool) {
+func shorten(search context.Context, s schedule, fails func(schedule) bool) (_ schedule, confirmed bool) {
 	plays := 0
 	failsWithin := func(s schedule, tries int) bool {
 		for range tries {
@@ -31,7 +33,7 @@ func shorten(s schedule, fails func(schedule) bool) (_ schedule, confirmed bool)
 	tries := min(plays+1, 5) // a rare failure needs more
 	found := []schedule{s}
 	for size := len(s.steps) / 2; size > 0; size /= 2 {
-		for end := len(s.steps); end > 0 && plays < shortenPlays; end -= size {
+		for end := len(s.steps); end > 0 && search.Err() == nil; end -= size {
 			shorter := schedule{s.shape, slices.Concat(s.steps[:max(end-size, 0)], s.steps[end:])}
 			if failsWithin(shorter, tries) {
 				s = shorter
@@ -51,7 +53,7 @@ func TestSimulationShortensAFailure(t *testing.T) {
 	long := drawSchedule(1)
 	needed := []action{long.steps[7], long.steps[40]}
 	plays := 0
-	short, confirmed := shorten(long, func(s schedule) bool {
+	short, confirmed := shorten(t.Context(), long, func(s schedule) bool {
 		plays++
 		return plays%2 == 0 && slices.Contains(s.steps, needed[0]) && slices.Contains(s.steps, needed[1])
 	})
