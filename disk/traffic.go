@@ -3,6 +3,8 @@ package disk
 import (
 	"sync/atomic"
 	"time"
+
+	"github.com/ais/ais/internal/storage/disktime"
 )
 
 // Traffic counts what is done on a disk, for whoever judges its health. The zero value is ready. Counting
@@ -13,6 +15,8 @@ type Traffic struct {
 	timed, spent  atomic.Int64
 	minor         atomic.Int64
 	major         atomic.Pointer[majorFault]
+
+	scheduler disktime.Scheduler
 }
 
 type majorFault struct {

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+
+	"github.com/ais/ais/internal/storage/disktime"
 )
 
 // watched is an FS whose operations are counted.
@@ -12,7 +14,7 @@ type watched struct {
 	traffic *Traffic
 }
 
-// Watch gives fsys with its operations counted in traffic. What goes out by sendfile is not seen, nor what
+// Watch gives fsys with its operations counted in traffic, and scheduled (see As). What goes out by sendfile is not seen, nor what
 // Pebble does on OS(): PebbleFS leaves it Pebble's own way there, and a Fuse tells of its faults.
 func Watch(fsys FS, traffic *Traffic) FS { return &watched{fsys, traffic} }
 
@@ -23,7 +25,7 @@ func (w *watched) OpenFile(name string, flags Flag) (File, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &watchedFile{f, w.traffic}, nil
+	return &watchedFile{File: f, traffic: w.traffic}, nil
 }
 
 // call counts an operation on the namespace.
@@ -78,9 +80,14 @@ func (w *watched) isDir(name string) (bool, error)              { return isDir(w
 type watchedFile struct {
 	File
 	traffic *Traffic
+	class   disktime.Class
 }
 
 func (f *watchedFile) ReadAt(p []byte, off int64) (int, error) {
+	if f.readCached(p, off) {
+		return len(p), nil
+	}
+	defer f.endTurn(f.turn())
 	start := f.traffic.begin()
 	n, err := f.File.ReadAt(p, off)
 	f.traffic.read.Add(int64(n))
@@ -89,6 +96,7 @@ func (f *watchedFile) ReadAt(p []byte, off int64) (int, error) {
 }
 
 func (f *watchedFile) WriteAt(p []byte, off int64) (int, error) {
+	defer f.endTurn(f.turn())
 	start := f.traffic.begin()
 	n, err := f.File.WriteAt(p, off)
 	f.traffic.written.Add(int64(n))
@@ -97,6 +105,7 @@ func (f *watchedFile) WriteAt(p []byte, off int64) (int, error) {
 }
 
 func (f *watchedFile) WriteVec(bufs [][]byte, off int64) (int, error) {
+	defer f.endTurn(f.turn())
 	start := f.traffic.begin()
 	n, err := f.File.WriteVec(bufs, off)
 	f.traffic.written.Add(int64(n))
@@ -105,6 +114,7 @@ func (f *watchedFile) WriteVec(bufs [][]byte, off int64) (int, error) {
 }
 
 func (f *watchedFile) Sync() error {
+	defer f.endTurn(f.turn())
 	start := f.traffic.begin()
 	err := f.File.Sync()
 	f.traffic.end(start, err)

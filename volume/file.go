@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
@@ -139,12 +140,14 @@ func (f *file) retire() {
 
 // readFull reads exactly len(p) bytes; a file that ends before is damage, for the index says that
 // there is more.
-func (f *file) readFull(p []byte, off int64) error {
+func (f *file) readFull(p []byte, off int64) error { return f.readFullAs(disktime.Client, p, off) }
+
+func (f *file) readFullAs(class disktime.Class, p []byte, off int64) error {
 	r, err := f.reader()
 	if err != nil {
 		return err
 	}
-	n, err := r.ReadAt(p, off)
+	n, err := disk.As(r.File, class).ReadAt(p, off)
 	r.release()
 	if n == len(p) {
 		return nil
@@ -153,6 +156,23 @@ func (f *file) readFull(p []byte, off int64) error {
 		return ais.Errorf(ais.Corrupt, "volume %s ends at %d, before a record at %d", f.id, off+int64(n), off)
 	}
 	return ais.Errorf(ais.Unavailable, "volume %s: read %d bytes at %d: %w", f.id, len(p), off, err)
+}
+
+// load brings ranges into the page cache in one pass of the disk. The reads that follow report any error.
+func (f *file) load(class disktime.Class, ranges ...disk.Range) {
+	r, err := f.reader()
+	if err != nil {
+		return
+	}
+	defer r.release()
+	disk.Load(disk.As(r.File, class), ranges...)
+}
+
+// writeAs sets the class of the appends and syncs from now on.
+func (f *file) writeAs(class disktime.Class) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.mu.writing = disk.As(f.mu.writing, class)
 }
 
 // track notes an appended record; the caller holds mu.

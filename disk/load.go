@@ -1,0 +1,43 @@
+package disk
+
+import "golang.org/x/sys/unix"
+
+// Range is some bytes of a file.
+type Range struct{ Off, Size int64 }
+
+// adviceMax is how much one call of Prefetch surely reads. Linux cuts the advice to the device's largest request.
+const adviceMax = 128 << 10
+
+// Load brings ranges of a file into the page cache, as one scheduled operation. They reach the device together, so that
+// it can serve them in one pass. Load is only advice: the reads that follow report any error.
+func Load(f File, ranges ...Range) {
+	if _, ok := f.Fd(); !ok || f.Direct() {
+		return
+	}
+	if w, ok := f.(*watchedFile); ok {
+		defer w.endTurn(w.turn())
+		defer w.traffic.end(w.traffic.begin(), nil)
+		f = w.File
+	}
+	for _, r := range ranges {
+		for done := int64(0); done < r.Size; done += adviceMax {
+			Prefetch(f, r.Off+done, min(adviceMax, r.Size-done))
+		}
+	}
+	var last [1]byte
+	for _, r := range ranges {
+		if r.Size > 0 {
+			_, _ = f.ReadAt(last[:], r.Off+r.Size-1)
+		}
+	}
+}
+
+// readCached reports whether it has filled p without waiting for the device.
+func (f *osFile) readCached(p []byte, off int64) bool {
+	if f.direct || f.enter("read") != nil {
+		return false
+	}
+	defer f.leave()
+	n, _ := unix.Preadv2(f.fd, [][]byte{p}, off, unix.RWF_NOWAIT) // any error is a miss
+	return n == len(p)
+}

@@ -1,0 +1,94 @@
+package disktime
+
+import (
+	"math"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+const ms = time.Millisecond
+
+// load is some callers that each do one operation after another.
+type load struct {
+	class       Class
+	callers     int
+	cost, think time.Duration
+	want        float64 // of the disk's time
+}
+
+// serve runs loads on a disk that serves in order of arrival, and returns the share of the time that each got.
+func serve(loads []load) []float64 {
+	const span = time.Minute
+	var s Scheduler
+	var all sync.WaitGroup
+	head := make(chan struct{}, 1)
+	got := make([]float64, len(loads))
+	began := time.Now()
+	for i, l := range loads {
+		for range l.callers {
+			all.Go(func() {
+				for time.Since(began) < span {
+					op := s.Begin(l.class)
+					head <- struct{}{}
+					<-time.After(l.cost)
+					got[i] += float64(l.cost) / float64(span)
+					<-head
+					s.End(op)
+					<-time.After(l.think)
+				}
+			})
+		}
+	}
+	all.Wait()
+	return got
+}
+
+func TestSharesOfDiskTime(t *testing.T) {
+	for name, loads := range map[string][]load{
+		"repair alone":           {{Repair, 1, 50 * ms, 0, 1}},
+		"light clients":          {{Repair, 2, 50 * ms, 0, 0.97}, {Client, 1, 8 * ms, 200 * ms, 0.03}},
+		"many clients":           {{Repair, 1, 50 * ms, ms, 0.5}, {Client, 64, 8 * ms, ms, 0.5}},
+		"one client":             {{Repair, 8, 50 * ms, ms, 0.5}, {Client, 1, 8 * ms, ms / 2, 0.5}},
+		"upkeep":                 {{Upkeep, 1, 50 * ms, ms, 0.25}, {Client, 8, 8 * ms, ms, 0.75}},
+		"upkeep during a repair": {{Upkeep, 1, 50 * ms, ms, 0.25}, {Rescue, 4, 50 * ms, ms, 0.75}},
+		"least redundancy first": {{Rescue, 1, 50 * ms, ms, 0.46}, {Move, 1, 50 * ms, ms, 0.04}, {Client, 8, 8 * ms, ms, 0.5}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			for i, got := range serve(loads) {
+				if got == 0 || math.Abs(got-loads[i].want) > 0.05 {
+					t.Errorf("%s: class %d got %.2f of the time, want %.2f", name, loads[i].class, got, loads[i].want)
+				}
+			}
+		})
+	}
+}
+
+func TestHungOperationHoldsUpNoClient(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var s Scheduler
+		s.Begin(Rescue)
+		began := time.Now()
+		for range 100 {
+			op := s.Begin(Client)
+			<-time.After(10 * ms)
+			s.End(op)
+		}
+		if got := time.Since(began); got != time.Second {
+			t.Errorf("a second of operations took %v", got)
+		}
+	})
+}
+
+func TestClientsAloneAreNotMeasured(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var s Scheduler
+		s.End(s.Begin(Upkeep))
+		<-time.After(2 * sharedFor)
+		s.End(s.Begin(Client))
+		if s.Shared() {
+			t.Error("the disk still counts as shared")
+		}
+	})
+}
