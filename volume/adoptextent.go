@@ -6,9 +6,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
@@ -228,7 +227,7 @@ func (s *Store) HasExtent(w ais.WriteID, sequence uint32) (bool, error) {
 }
 
 // isKey reports whether a key is in the index.
-func (s *Store) isKey(r pebble.Reader, key []byte) (bool, error) {
+func (s *Store) isKey(r kv.Reader, key []byte) (bool, error) {
 	_, ok, done, err := get(r, key)
 	if err == nil && ok {
 		err = done()

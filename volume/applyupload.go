@@ -3,10 +3,10 @@ package volume
 import (
 	"encoding/binary"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/zeebo/xxh3"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -16,7 +16,7 @@ import (
 // overwritten and vacuumed before those records are, completion writes a TOMBSTONE of its own behind
 // the COMMIT, in the same sync; recovery adds it where a crash came between the two.
 
-func (s *Store) uploadAt(r pebble.Reader, id ais.WriteID) (uploadRow, bool, error) {
+func (s *Store) uploadAt(r kv.Reader, id ais.WriteID) (uploadRow, bool, error) {
 	v, ok, done, err := get(r, writeKey(nil, spaceUploadID, id))
 	if err != nil || !ok {
 		return uploadRow{}, false, s.indexError(err)
@@ -28,7 +28,7 @@ func (s *Store) uploadAt(r pebble.Reader, id ais.WriteID) (uploadRow, bool, erro
 	return u, err == nil, err
 }
 
-func (s *Store) partAt(r pebble.Reader, id ais.WriteID, number uint32) (partRow, bool, error) {
+func (s *Store) partAt(r kv.Reader, id ais.WriteID, number uint32) (partRow, bool, error) {
 	v, ok, done, err := get(r, partKey(nil, id, number))
 	if err != nil || !ok {
 		return partRow{}, false, s.indexError(err)
@@ -41,10 +41,10 @@ func (s *Store) partAt(r pebble.Reader, id ais.WriteID, number uint32) (partRow,
 }
 
 // forParts calls fn for the parts of an upload from number `from` on, in order, until it says false.
-func (s *Store) forParts(r pebble.Reader, id ais.WriteID, from uint32, fn func(number uint32, p *partRow) bool) error {
+func (s *Store) forParts(r kv.Reader, id ais.WriteID, from uint32, fn func(number uint32, p *partRow) bool) error {
 	lower := partKey(nil, id, from)
 	upper := successor(writeKey(nil, spacePart, id))
-	it, err := r.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
+	it, err := r.NewIter(lower, upper)
 	if err != nil {
 		return s.indexError(err)
 	}

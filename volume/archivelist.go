@@ -5,9 +5,8 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/kv"
 )
 
 // listArchived is List for an ais.ArchiveFilter. It reads only the rows of the versions in that state. The versions of a key
@@ -19,7 +18,7 @@ func (s *Store) listArchived(r *ais.ListRequest, keep func(ais.Slot) bool) (page
 	lower = lower[:len(lower)-2] // without the end mark
 	snap := s.db.NewSnapshot()
 	defer func() { err = s.readError(errors.Join(err, s.indexError(snap.Close()))) }()
-	it, err := snap.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: successor(bytes.Clone(lower))})
+	it, err := snap.NewIter(lower, successor(bytes.Clone(lower)))
 	if err != nil {
 		return nil, s.indexError(err)
 	}
@@ -67,7 +66,7 @@ func (s *Store) listArchived(r *ais.ListRequest, keep func(ais.Slot) bool) (page
 }
 
 // taggedVersions reads the tag rows of the key at the iterator, and leaves it at the next key.
-func taggedVersions(it *pebble.Iterator, prefixLen int) (name string, versions []ais.VersionID, err error) {
+func taggedVersions(it kv.Iterator, prefixLen int) (name string, versions []ais.VersionID, err error) {
 	for ; it.Valid(); it.Next() {
 		key, version, ok := cutEscaped(it.Key()[prefixLen:])
 		if !ok || len(version) != len(ais.VersionID{}) {

@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/internal/storage/vacancy"
 	"github.com/ais/ais/volume/format"
 )
@@ -20,8 +21,8 @@ import (
 // their latches see to. An indexed one (replay, vacuum, reaping) does.
 type batch struct {
 	s       *Store
-	b       *pebble.Batch
-	r       pebble.Reader
+	b       kv.Batch
+	r       kv.Reader
 	replay  bool
 	adopted bool                     // the record at hand was stamped elsewhere: it comes in any order, perhaps twice
 	taken   []taken                  // what the list of places at hand names
@@ -146,7 +147,7 @@ func (b *batch) touch(f *file) {
 }
 
 // get reads a key; ok is false where there is none. The value is valid until done is called.
-func get(r pebble.Reader, key []byte) (v []byte, ok bool, done func() error, err error) {
+func get(r kv.Reader, key []byte) (v []byte, ok bool, done func() error, err error) {
 	v, c, err := r.Get(key)
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil, false, nil, nil
@@ -158,7 +159,7 @@ func get(r pebble.Reader, key []byte) (v []byte, ok bool, done func() error, err
 }
 
 // rowAt reads and decodes the row at key.
-func (s *Store) rowAt(r pebble.Reader, key []byte) (row, bool, error) {
+func (s *Store) rowAt(r kv.Reader, key []byte) (row, bool, error) {
 	var room cachedRow
 	v, err := s.readRow(r, key, &room)
 	if err != nil || len(v) == 0 {
@@ -179,7 +180,7 @@ const (
 )
 
 // find looks an entry up by its whole key. cur is the current row of the name, if there is one.
-func (s *Store) find(r pebble.Reader, scratch []byte, bucket ais.BucketID, name string, v ais.VersionID) (x row, at where, cur row, hasCur bool, err error) {
+func (s *Store) find(r kv.Reader, scratch []byte, bucket ais.BucketID, name string, v ais.VersionID) (x row, at where, cur row, hasCur bool, err error) {
 	cur, hasCur, err = s.rowAt(r, currentKey(scratch[:0], bucket, name))
 	if err != nil {
 		return
@@ -216,12 +217,12 @@ func (s *Store) find(r pebble.Reader, scratch []byte, bucket ais.BucketID, name 
 
 // newestVersion gives the newest row of the noncurrent versions and delete markers of a name, leaving
 // out the one created at except (zero: none).
-func (s *Store) newestVersion(r pebble.Reader, bucket ais.BucketID, name string, except ais.Stamp) (x row, ok bool, err error) {
+func (s *Store) newestVersion(r kv.Reader, bucket ais.BucketID, name string, except ais.Stamp) (x row, ok bool, err error) {
 	if !s.isVersioned(bucket) {
 		return row{}, false, nil
 	}
 	lower := versionPrefix(nil, bucket, name)
-	it, err := r.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: successor(bytes.Clone(lower))})
+	it, err := r.NewIter(lower, successor(bytes.Clone(lower)))
 	if err != nil {
 		return row{}, false, s.indexError(err)
 	}

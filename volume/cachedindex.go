@@ -9,6 +9,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/minio/highwayhash"
+
+	"github.com/ais/ais/internal/storage/kv"
 )
 
 // cachedIndex is the part of a rowCache that belongs to one open index. Each has a random secret, so indexes share no
@@ -36,9 +38,9 @@ func (x *cachedIndex) idOf(key []byte) rowID {
 }
 
 // readRow returns the value at key, in room if it fits. It is empty if there is no such row.
-func (s *Store) readRow(r pebble.Reader, key []byte, room *cachedRow) ([]byte, error) {
+func (s *Store) readRow(r kv.Reader, key []byte, room *cachedRow) ([]byte, error) {
 	own, inBatch := r.(*ownWrites)
-	if !isCached(key) || !inBatch && r != pebble.Reader(s.db) { // a snapshot is older than the cache
+	if !isCached(key) || !inBatch && r != kv.Reader(s.db) { // a snapshot is older than the cache
 		return s.copyRow(r, key, room)
 	}
 	id := s.rows.idOf(key)
@@ -59,7 +61,7 @@ func (s *Store) readRow(r pebble.Reader, key []byte, room *cachedRow) ([]byte, e
 	return value, err
 }
 
-func (s *Store) copyRow(r pebble.Reader, key []byte, room *cachedRow) ([]byte, error) {
+func (s *Store) copyRow(r kv.Reader, key []byte, room *cachedRow) ([]byte, error) {
 	v, closer, err := r.Get(bytes.Clone(key)) // so that a hit leaves the key on the stack
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil, nil
@@ -73,7 +75,7 @@ func (s *Store) copyRow(r pebble.Reader, key []byte, room *cachedRow) ([]byte, e
 
 // ownWrites reads the index with the changes of a batch that is not committed yet.
 type ownWrites struct {
-	*pebble.Batch
+	kv.Batch
 	changes *rowChanges
 }
 

@@ -7,10 +7,9 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/feed"
+	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -61,8 +60,8 @@ func (s *Store) Changes(bucket ais.BucketID, after feed.Position, limit int, kee
 	defer s.leave()
 	dropping := s.drops.left.Load() > 0 // before the snapshot, as in newSieve
 	snap := s.db.NewSnapshot()
-	it, err := snap.NewIter(&pebble.IterOptions{LowerBound: append(changeKey(nil, bucket, after), 0),
-		UpperBound: successor(appendBucket(nil, spaceChange, bucket))})
+	it, err := snap.NewIter(append(changeKey(nil, bucket, after), 0),
+		successor(appendBucket(nil, spaceChange, bucket)))
 	if err != nil {
 		return feed.Run{}, s.readError(s.indexError(errors.Join(err, snap.Close())))
 	}
@@ -91,7 +90,7 @@ func (s *Store) Changes(bucket ais.BucketID, after feed.Position, limit int, kee
 }
 
 // describe completes an entry from the rows of its key, and returns the row of its version.
-func (s *Store) describe(r pebble.Reader, bucket ais.BucketID, e *feed.Entry) (row, error) {
+func (s *Store) describe(r kv.Reader, bucket ais.BucketID, e *feed.Entry) (row, error) {
 	x, at, cur, hasCur, err := s.find(r, nil, bucket, e.Name, e.Version)
 	if err == nil && (at == nowhere || x.Modified != e.Position.Stamp()) {
 		err = s.indexError(fmt.Errorf("the change row of %q at %s has no entry", e.Name, e.Position.Stamp()))

@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/redundancy/feed"
+	"github.com/ais/ais/internal/storage/kv"
 )
 
 func anySlot(ais.Slot) bool { return true }
@@ -141,7 +142,7 @@ func BenchmarkChanges100(b *testing.B) {
 			if err := s.flushIndex(); err != nil {
 				b.Fatal(err)
 			}
-			for s.db.Metrics().Compact.NumInProgress > 0 { // its CPU time is not the reader's
+			for kv.Unwrap(s.db).Metrics().Compact.NumInProgress > 0 { // its CPU time is not the reader's
 				if err := s.db.Compact(b.Context(), []byte{spaceMeta}, []byte{spaceMeta + 1}, false); err != nil {
 					b.Fatal(err)
 				}

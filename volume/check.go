@@ -5,9 +5,8 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -78,7 +77,7 @@ func (s *Store) CheckWithProgress(ctx context.Context, progress func(records, by
 type checker struct {
 	s        *Store
 	ctx      context.Context
-	snap     *pebble.Snapshot
+	snap     kv.Reader
 	deferred map[ais.BucketID]bool // some of their extents are not indexed yet
 	report   *CheckReport
 	progress func(records, bytes int64)
@@ -94,7 +93,7 @@ func (c *checker) add(p place, object string, err error) {
 
 // space checks what the rows of one key space point at.
 func (c *checker) space(space byte) error {
-	it, err := c.snap.NewIter(&pebble.IterOptions{LowerBound: []byte{space}, UpperBound: []byte{space + 1}})
+	it, err := c.snap.NewIter([]byte{space}, []byte{space + 1})
 	if err != nil {
 		return c.s.readError(c.s.indexError(err))
 	}

@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/redundancy/stripe"
@@ -533,7 +531,7 @@ func (s *Store) comesBack(v ais.VolumeID) bool {
 
 // forLists calls fn with each list of places whose key has a prefix.
 func (s *Store) forLists(prefix []byte, fn func(*format.System, ais.LSN) error) error {
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: successor(slices.Clone(prefix))})
+	it, err := s.db.NewIter(prefix, successor(slices.Clone(prefix)))
 	if err != nil {
 		return s.indexError(err)
 	}

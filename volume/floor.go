@@ -8,9 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -347,7 +346,7 @@ func (s *Store) loadDrops() error {
 // be others.
 func (b *batch) dropSlot(slot ais.Slot, most int) (n int, more bool, err error) {
 	lower := []byte{spaceLog, byte(slot >> 8), byte(slot)}
-	it, err := b.r.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: successor(slices.Clone(lower))})
+	it, err := b.r.NewIter(lower, successor(slices.Clone(lower)))
 	if err != nil {
 		return 0, false, b.s.indexError(err)
 	}
@@ -429,7 +428,7 @@ func (l *logged) place() place {
 }
 
 // loggedAt finds the row of a slot log entry; ok is false if it is not there any more.
-func (s *Store) loggedAt(r pebble.Reader, v []byte) (l logged, ok bool, err error) {
+func (s *Store) loggedAt(r kv.Reader, v []byte) (l logged, ok bool, err error) {
 	switch {
 	case len(v) >= 25 && v[0] == logEntry:
 		var version ais.VersionID

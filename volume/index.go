@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/kv"
 )
 
 // indexVersion is the version of the key spaces and rows. An index of migratedVersion is converted in
@@ -28,7 +29,7 @@ func (quiet) Errorf(string, ...any) {}
 func (quiet) Fatalf(string, ...any) {}
 
 // openIndex opens the index at dir, which is made if it is not there.
-func (s *Store) openIndex(dir string) (*pebble.DB, *disk.Fuse, error) {
+func (s *Store) openIndex(dir string) (kv.DB, kv.Fuse, error) {
 	files := s.place.fs
 	if !s.place.separate { // from a full device the index moves to the mountpath
 		files = s.space.Guard(files, "the index", s.opt.Logger, s.stopping.Done())
@@ -43,7 +44,7 @@ func (s *Store) openIndex(dir string) (*pebble.DB, *disk.Fuse, error) {
 	defer open.Unref()
 	o := &pebble.Options{
 		FileCache:                   open,
-		Cache:                       cache,
+		Cache:                       cache.(*pebble.Cache),
 		DisableWAL:                  true, // the volumes are the log
 		MemTableSize:                uint64(memtable),
 		MemTableStopWritesThreshold: 4,
@@ -74,7 +75,7 @@ func (s *Store) openIndex(dir string) (*pebble.DB, *disk.Fuse, error) {
 	if err != nil {
 		return nil, fuse, s.indexError(fmt.Errorf("index %s: open: %w", dir, err))
 	}
-	return db, fuse, nil
+	return kv.Wrap(db), fuse, nil
 }
 
 func (s *Store) indexDir() string { return s.place.index() }
@@ -146,7 +147,7 @@ func (s *Store) flushIndex() error {
 		return s.brokenIndex(s.indexError(err))
 	}
 	s.space.flushed.Add(n)
-	s.space.indexBytes.Store(int64(s.db.Metrics().DiskSpaceUsage()))
+	s.space.indexBytes.Store(int64(kv.Unwrap(s.db).Metrics().DiskSpaceUsage()))
 	if seen := s.opt.watch.flushed; seen != nil {
 		seen(s)
 	}

@@ -1,6 +1,10 @@
 package volume
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/ais/ais/internal/storage/kv"
+)
 
 // compactIndex moves all index rows into tables, where every read of a block is counted.
 func compactIndex(t testing.TB, s *Store) {
@@ -13,8 +17,8 @@ func compactIndex(t testing.TB, s *Store) {
 // blocksRead returns how many index blocks were read while f ran: a cost that does not depend on the machine's speed.
 // Background work can add to it, so wait with settled for an upper bound to hold.
 func blocksRead(s *Store, f func()) int64 {
-	before := s.db.Metrics().BlockCache
+	before := kv.Unwrap(s.db).Metrics().BlockCache
 	f()
-	after := s.db.Metrics().BlockCache
+	after := kv.Unwrap(s.db).Metrics().BlockCache
 	return after.Hits + after.Misses - before.Hits - before.Misses
 }

@@ -9,10 +9,9 @@ import (
 	"io/fs"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -115,8 +114,8 @@ func (s *Store) Inspect(ctx context.Context, id ais.VolumeID, pace func(context.
 type inspector struct {
 	s     *Store
 	f     *file
-	row   volRow           // as of snap
-	snap  *pebble.Snapshot // a moment's index: what is deleted or moved meanwhile is held to it all the same
+	row   volRow    // as of snap
+	snap  kv.Reader // a moment's index: what is deleted or moved meanwhile is held to it all the same
 	pace  func(context.Context, int64) error
 	found *Inspected
 

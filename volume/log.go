@@ -4,9 +4,8 @@ import (
 	"bytes"
 	"cmp"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/kv"
 )
 
 // ItemKind is what an Item is. The numbers are those that copies use among each other.
@@ -55,10 +54,10 @@ func (s *Store) Log(slot ais.Slot, copies uint8, after ais.Stamp, limit int) (it
 	return items, more, s.readError(err)
 }
 
-func (s *Store) log(r pebble.Reader, slot ais.Slot, copies uint8, after ais.Stamp, limit int) (items []Item, more bool, err error) {
+func (s *Store) log(r kv.Reader, slot ais.Slot, copies uint8, after ais.Stamp, limit int) (items []Item, more bool, err error) {
 	prefix := logKey(nil, slot, copies, ais.Stamp{})[:4]
-	it, err := r.NewIter(&pebble.IterOptions{LowerBound: append(logKey(nil, slot, copies, after), 0),
-		UpperBound: successor(bytes.Clone(prefix))})
+	it, err := r.NewIter(append(logKey(nil, slot, copies, after), 0),
+		successor(bytes.Clone(prefix)))
 	if err != nil {
 		return nil, false, s.indexError(err)
 	}
@@ -146,7 +145,7 @@ func (s *Store) NameItems(bucket ais.BucketID, name string) ([]Item, error) {
 }
 
 // rowsOf gives all rows of a name, in the order of NameItems.
-func (s *Store) rowsOf(r pebble.Reader, bucket ais.BucketID, name string) (l []logged, err error) {
+func (s *Store) rowsOf(r kv.Reader, bucket ais.BucketID, name string) (l []logged, err error) {
 	cur, ok, err := s.rowAt(r, currentKey(nil, bucket, name))
 	if err != nil {
 		return nil, err
@@ -186,7 +185,7 @@ func (s *Store) rowsOf(r pebble.Reader, bucket ais.BucketID, name string) (l []l
 }
 
 // uploadRows appends the row of an upload, and of an open one those of its parts.
-func (s *Store) uploadRows(r pebble.Reader, kind byte, id ais.WriteID, l *[]logged) error {
+func (s *Store) uploadRows(r kv.Reader, kind byte, id ais.WriteID, l *[]logged) error {
 	u, ok, err := s.uploadAt(r, id)
 	if err != nil || !ok {
 		return err
@@ -206,8 +205,8 @@ func (s *Store) uploadRows(r pebble.Reader, kind byte, id ais.WriteID, l *[]logg
 }
 
 // forPrefix calls fn for every key that begins with prefix.
-func (s *Store) forPrefix(r pebble.Reader, prefix []byte, fn func(k, v []byte) error) error {
-	it, err := r.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: successor(bytes.Clone(prefix))})
+func (s *Store) forPrefix(r kv.Reader, prefix []byte, fn func(k, v []byte) error) error {
+	it, err := r.NewIter(prefix, successor(bytes.Clone(prefix)))
 	if err != nil {
 		return s.indexError(err)
 	}

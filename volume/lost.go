@@ -4,9 +4,8 @@ import (
 	"bytes"
 	"context"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -43,7 +42,7 @@ func (s *Store) LostItems(slot ais.Slot) (items []Item, err error) {
 // count closed uploads.
 func (s *Store) loggedAmong(slots *ais.SlotSet) (*ais.SlotSet, error) {
 	logged := &ais.SlotSet{}
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceLog}, UpperBound: []byte{spaceLog + 1}})
+	it, err := s.db.NewIter([]byte{spaceLog}, []byte{spaceLog + 1})
 	if err != nil {
 		return nil, s.indexError(err)
 	}
@@ -58,7 +57,7 @@ func (s *Store) loggedAmong(slots *ais.SlotSet) (*ais.SlotSet, error) {
 }
 
 // isLost reports whether a row's record, or an extent that it names, cannot be read.
-func (s *Store) isLost(r pebble.Reader, l *logged) (bool, error) {
+func (s *Store) isLost(r kv.Reader, l *logged) (bool, error) {
 	var writes []writeOf
 	switch l.kind {
 	case logUpload, logClosed:
@@ -94,7 +93,7 @@ func (s *Store) isLost(r pebble.Reader, l *logged) (bool, error) {
 }
 
 // missingExtents counts the extents that a COMMIT or PART names and the index lacks. Other records name none.
-func (s *Store) missingExtents(r pebble.Reader, rec *format.Record, payload []byte) (missing int, err error) {
+func (s *Store) missingExtents(r kv.Reader, rec *format.Record, payload []byte) (missing int, err error) {
 	var writes []writeOf
 	switch rec.Type {
 	case format.TypePart:

@@ -6,6 +6,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/kv"
 )
 
 // Memory is what the stores of a node share: one index cache, in which a busy disk can use what an idle one does not,
@@ -16,7 +17,7 @@ type Memory struct {
 	partLists               *partListCache
 
 	mu    sync.Mutex
-	cache *pebble.Cache // nil before the first store opens, and after Close
+	cache kv.Cache // nil before the first store opens, and after Close
 }
 
 // NewMemory returns the memory for any number of stores. indexBytes is for index blocks, rows and memtables.
@@ -26,7 +27,7 @@ func NewMemory(indexBytes, uploadBytes int64) *Memory {
 }
 
 // indexCache returns a reference, which the caller releases. Pebble subtracts each memtable from the cache.
-func (m *Memory) indexCache() *pebble.Cache {
+func (m *Memory) indexCache() kv.Cache {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.cache == nil {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/kv"
 )
 
 func TestStoresShareOneIndexCache(t *testing.T) {
@@ -27,7 +28,7 @@ func TestStoresShareOneIndexCache(t *testing.T) {
 			}
 		}
 		b.want("key", data)
-		if got := b.s.db.Metrics().MemTable.Size; got > indexBytes/stores/4 {
+		if got := kv.Unwrap(b.s.db).Metrics().MemTable.Size; got > indexBytes/stores/4 {
 			t.Errorf("store %d: memtables of %d bytes, want at most a quarter of its share", i, got)
 		}
 		if got := cap(b.s.buffers.permits); got != 8 {

@@ -1,8 +1,6 @@
 package volume
 
 import (
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
 )
 
@@ -20,7 +18,7 @@ func (s *Store) Newest(slot ais.Slot, copies uint8) (newest ais.Stamp, err error
 	for i := len(lower); i < len(upper); i++ {
 		upper[i] = 0xff
 	}
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: append(upper, 0)})
+	it, err := s.db.NewIter(lower, append(upper, 0))
 	if err != nil {
 		return newest, s.readError(s.indexError(err))
 	}

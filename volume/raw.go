@@ -3,9 +3,8 @@ package volume
 import (
 	"bytes"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/kv"
 )
 
 // RawListRequest asks for all that a store holds of a bucket in name order, tombstones too.
@@ -58,7 +57,7 @@ func (s *Store) ListRaw(r RawListRequest) (entries []RawEntry, next string, more
 type rawWalk struct {
 	s       *Store
 	r       *RawListRequest
-	snap    *pebble.Snapshot
+	snap    kv.Reader
 	v       *sieve
 	entries []RawEntry
 	names   int    // shown
@@ -71,7 +70,7 @@ type rawWalk struct {
 type rawSource struct {
 	space byte
 	base  []byte
-	it    *pebble.Iterator
+	it    kv.Iterator
 	name  []byte // of the key where it stands; nil: at its end
 	rest  []byte
 }
@@ -90,7 +89,7 @@ func (w *rawWalk) walk() (err error) {
 	}()
 	for _, space := range spaces {
 		base := appendBucket(nil, space, w.r.Bucket)
-		it, err := w.snap.NewIter(&pebble.IterOptions{LowerBound: base, UpperBound: successor(bytes.Clone(base))})
+		it, err := w.snap.NewIter(base, successor(bytes.Clone(base)))
 		if err != nil {
 			return w.s.indexError(err)
 		}

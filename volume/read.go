@@ -3,10 +3,9 @@ package volume
 import (
 	"errors"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -319,7 +318,7 @@ func (s *Store) pinExtent(w ais.WriteID, seq uint32) (extentRow, error) {
 	return extentRow{}, ais.Errorf(ais.Unavailable, "extent %s/%d keeps moving", w, seq)
 }
 
-func (s *Store) extentAt(r pebble.Reader, w ais.WriteID, seq uint32) (extentRow, bool, error) {
+func (s *Store) extentAt(r kv.Reader, w ais.WriteID, seq uint32) (extentRow, bool, error) {
 	var scratch [32]byte
 	v, ok, done, err := get(r, extentKey(scratch[:0], w, seq))
 	if err != nil || !ok {

@@ -331,7 +331,7 @@ func coveredTo(r *volRow) int64 {
 
 // forRange calls fn for every key of a range of the index.
 func (s *Store) forRange(lower, upper []byte, fn func(k, v []byte) error) error {
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
+	it, err := s.db.NewIter(lower, upper)
 	if err != nil {
 		return s.indexError(err)
 	}
@@ -346,7 +346,7 @@ func (s *Store) forRange(lower, upper []byte, fn func(k, v []byte) error) error 
 
 // forBuckets calls fn for every bucket that has rows in a key space.
 func (s *Store) forBuckets(space byte, fn func(ais.BucketID)) error {
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{space}, UpperBound: []byte{space + 1}})
+	it, err := s.db.NewIter([]byte{space}, []byte{space + 1})
 	if err != nil {
 		return s.indexError(err)
 	}

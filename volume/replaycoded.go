@@ -5,8 +5,6 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
 )
 
@@ -35,7 +33,7 @@ func (b *batch) replaces(lsn ais.LSN, old place) bool {
 // oldestList returns the LSN of the oldest location list of a shard in the index, or 0 if there is none.
 func (b *batch) oldestList(shard ais.VolumeID) (lsn ais.LSN, err error) {
 	prefix := placesKey(nil, shard)
-	it, err := b.r.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: successor(slices.Clone(prefix))})
+	it, err := b.r.NewIter(prefix, successor(slices.Clone(prefix)))
 	if err != nil {
 		return 0, b.s.indexError(err)
 	}

@@ -4,9 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
@@ -33,7 +32,7 @@ func (s *Store) stamp(o *op) {
 
 // partCopies returns the copy count under which a part is logged. It differs from that of the upload if the
 // bucket's policy changed while the upload was open.
-func (s *Store) partCopies(r pebble.Reader, u *uploadRow, modified ais.Stamp) (uint8, error) {
+func (s *Store) partCopies(r kv.Reader, u *uploadRow, modified ais.Stamp) (uint8, error) {
 	for copies := uint8(1); copies <= ais.CopiesMax; copies++ {
 		if copies == u.Copies || s.HeldCounts()&(1<<copies) == 0 {
 			continue

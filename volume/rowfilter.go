@@ -5,8 +5,6 @@ import (
 	"errors"
 	"math/bits"
 	"sync/atomic"
-
-	"github.com/cockroachdb/pebble/v2"
 )
 
 const (
@@ -70,7 +68,7 @@ func (s *Store) loadRowFilter(ctx context.Context) {
 
 // addToFilter adds some rows of a key space, and returns the key of the next one, or nil.
 func (s *Store) addToFilter(from []byte) (next []byte, err error) {
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: []byte{from[0] + 1}})
+	it, err := s.db.NewIter(from, []byte{from[0] + 1})
 	if err != nil {
 		return nil, err
 	}

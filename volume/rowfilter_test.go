@@ -5,10 +5,11 @@ import (
 	"testing"
 
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/kv"
 )
 
 func (b *bench) indexLookups() int64 {
-	m := b.s.db.Metrics().Filter
+	m := kv.Unwrap(b.s.db).Metrics().Filter
 	return m.Hits + m.Misses
 }
 

@@ -4,6 +4,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/ais/ais/internal/program/budget"
+	"github.com/ais/ais/internal/storage/kv"
 )
 
 // The stores of a process get equal shares of its descriptors and memory.
@@ -31,7 +32,7 @@ func (o *Options) stageBuffers() int {
 }
 
 // indexMemory returns a reference to the index cache, and the size of a memtable.
-func (o *Options) indexMemory() (*pebble.Cache, int64) {
+func (o *Options) indexMemory() (kv.Cache, int64) {
 	if o.Memory == nil { // Pebble takes the memory of its memtables out of the cache
 		return pebble.NewCache(o.Config.IndexCache + 2*o.Config.IndexMemtable), o.Config.IndexMemtable
 	}

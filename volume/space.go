@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/internal/storage/space"
 )
 
@@ -52,7 +53,7 @@ func (a *storeSpace) owe(bytes int) {
 // look measures the filesystem and the index.
 func (a *storeSpace) look() error {
 	if db := a.s.db; db != nil {
-		a.indexBytes.Store(int64(db.Metrics().DiskSpaceUsage()))
+		a.indexBytes.Store(int64(kv.Unwrap(db).Metrics().DiskSpaceUsage()))
 	}
 	return a.s.diskError(a.Refresh())
 }

@@ -10,10 +10,9 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/internal/storage/vacancy"
 	"github.com/ais/ais/volume/format"
@@ -30,8 +29,8 @@ type Store struct {
 
 	place     indexPlace
 	linkToken string // of a separate index
-	db        *pebble.DB
-	fuse      *disk.Fuse
+	db        kv.DB
+	fuse      kv.Fuse
 	rows      cachedIndex    // of db
 	gaps      *vacancy.Table // of the listed key spaces of db
 	partLists *partListCache

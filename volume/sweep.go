@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/internal/storage/space"
 )
 
@@ -149,7 +150,7 @@ func (w Sweep) Finish(ctx context.Context) error {
 // compactIndex rewrites an index that is large and has many deleted rows. Pebble would do so only after further writes.
 func (w Sweep) compactIndex(ctx context.Context) error {
 	s := w.s
-	levels, err := s.db.SSTables(pebble.WithProperties())
+	levels, err := kv.Unwrap(s.db).SSTables(pebble.WithProperties())
 	if err != nil {
 		return s.readError(s.indexError(err))
 	}

@@ -4,8 +4,6 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
 	"github.com/ais/ais/volume/format"
 )
@@ -176,7 +174,7 @@ func (b *batch) dropSystem(key []byte) error {
 // what was listed of it before must not.
 func (b *batch) dropGone(before ais.LSN) error {
 	prefix := []byte{spaceSystem, byte(format.SystemVolumeGone)}
-	it, err := b.r.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: successor(slices.Clone(prefix))})
+	it, err := b.r.NewIter(prefix, successor(slices.Clone(prefix)))
 	if err != nil {
 		return b.s.indexError(err)
 	}

@@ -7,8 +7,6 @@ import (
 	"maps"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
 )
 
@@ -140,7 +138,7 @@ func (p *backlogPass) step(from []byte) (next []byte, err error) {
 // versions returns the object versions of the marked buckets among backlogStep slot log rows.
 func (p *backlogPass) versions(from []byte) (versions []logged, next []byte, err error) {
 	s := p.s
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: []byte{spaceLog + 1}})
+	it, err := s.db.NewIter(from, []byte{spaceLog + 1})
 	if err != nil {
 		return nil, nil, s.indexError(err)
 	}

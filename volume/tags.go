@@ -6,9 +6,8 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/kv"
 )
 
 // The tag index has one row in spaceTag for each tag of each object version, and one row in spaceTagsOf that lists the tags of
@@ -92,7 +91,7 @@ func decodeTags(v []byte) (tags []ais.Pair, err error) {
 }
 
 // tagsOf returns the indexed tags of a version.
-func (s *Store) tagsOf(r pebble.Reader, bucket ais.BucketID, name string, version ais.VersionID) ([]ais.Pair, error) {
+func (s *Store) tagsOf(r kv.Reader, bucket ais.BucketID, name string, version ais.VersionID) ([]ais.Pair, error) {
 	v, ok, done, err := get(r, tagsOfKey(nil, bucket, name, version))
 	if err != nil || !ok {
 		return nil, s.indexError(err)

@@ -6,16 +6,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/kv"
 )
 
 // listTagged is List for a request with tags: the current versions that match.
 func (s *Store) listTagged(r *ais.ListRequest, keep func(ais.Slot) bool) (*ais.ListPage, error) {
 	page, bucket := &ais.ListPage{}, r.Bucket.ID
 	q := &tagSearch{sieve: s.newSieve(bucket, keep), filter: *r.Tags, prefix: r.Prefix, after: r.After, limit: r.Limit}
-	err := q.run(func(snap pebble.Reader, name string) (bool, error) {
+	err := q.run(func(snap kv.Reader, name string) (bool, error) {
 		x, ok, err := s.rowAt(snap, currentKey(nil, bucket, name))
 		if err != nil || !ok || q.drops && s.givenUp(s.opt.Slot(bucket, name), bucket, x.LSN) {
 			return false, err
@@ -38,7 +37,7 @@ func (s *Store) listTagged(r *ais.ListRequest, keep func(ais.Slot) bool) (*ais.L
 // listTaggedRaw is ListRaw for a request with tags. It returns the names of which a version may match, and nothing else about them.
 func (s *Store) listTaggedRaw(r *RawListRequest) (entries []RawEntry, next string, more bool, err error) {
 	q := &tagSearch{sieve: s.newSieve(r.Bucket, r.Keep), filter: *r.Tags, prefix: r.Prefix, after: r.After, limit: r.Limit}
-	err = q.run(func(_ pebble.Reader, name string) (bool, error) {
+	err = q.run(func(_ kv.Reader, name string) (bool, error) {
 		entries = append(entries, RawEntry{Item: Item{Kind: ItemEntry, Copies: s.opt.Copies(r.Bucket), Bucket: r.Bucket, Name: name}})
 		return true, nil
 	})
@@ -60,7 +59,7 @@ type tagSearch struct {
 
 // tagList is the names with one tag, in order.
 type tagList struct {
-	it   *pebble.Iterator
+	it   kv.Iterator
 	base []byte
 	name string
 }
@@ -80,7 +79,7 @@ func (l *tagList) seek(from string) (bool, error) {
 }
 
 // run calls visit for each name in all lists, until visit has accepted limit names.
-func (q *tagSearch) run(visit func(snap pebble.Reader, name string) (accepted bool, err error)) (err error) {
+func (q *tagSearch) run(visit func(snap kv.Reader, name string) (accepted bool, err error)) (err error) {
 	s := q.s
 	if len(q.filter) == 0 {
 		return ais.Errorf(ais.Invalid, "a tag search needs a tag")
@@ -99,7 +98,7 @@ func (q *tagSearch) run(visit func(snap pebble.Reader, name string) (accepted bo
 		base := tagPrefix(nil, q.bucket, tag)
 		lower := appendEscaped(bytes.Clone(base), q.prefix)
 		lower = lower[:len(lower)-2]
-		it, err := snap.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: successor(bytes.Clone(lower))})
+		it, err := snap.NewIter(lower, successor(bytes.Clone(lower)))
 		if err != nil {
 			return s.indexError(err)
 		}

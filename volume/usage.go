@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/kv"
 )
 
 // The index has one usage row for each bucket and slot that holds anything. A batch changes it together with the rows that it
@@ -42,14 +43,14 @@ func (s *Store) RunningUsage(bucket ais.BucketID, slots *ais.SlotSet) (ais.Usage
 	return sum, s.readError(err)
 }
 
-func (s *Store) usageRows(bucket ais.BucketID) (*pebble.Iterator, error) {
+func (s *Store) usageRows(bucket ais.BucketID) (kv.Iterator, error) {
 	prefix := appendBucket(nil, spaceUsage, bucket)
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: successor(bytes.Clone(prefix))})
+	it, err := s.db.NewIter(prefix, successor(bytes.Clone(prefix)))
 	return it, s.indexError(err)
 }
 
 // sumUsage adds up the rows of some slots, and closes the iterator.
-func (s *Store) sumUsage(it *pebble.Iterator, slots *ais.SlotSet) (sum ais.Usage, err error) {
+func (s *Store) sumUsage(it kv.Iterator, slots *ais.SlotSet) (sum ais.Usage, err error) {
 	for valid := it.First(); valid && err == nil; valid = it.Next() {
 		if slots.Has(usageAt(it.Key()).slot) {
 			var u ais.Usage
@@ -117,7 +118,7 @@ func (r *runningSums) known(bucket ais.BucketID, slots *ais.SlotSet) (ais.Usage,
 }
 
 // commit commits a batch and adds its changes to the sums, in one step.
-func (r *runningSums) commit(b *pebble.Batch, changes map[bucketSlot]ais.Usage) error {
+func (r *runningSums) commit(b kv.Batch, changes map[bucketSlot]ais.Usage) error {
 	if len(changes) == 0 {
 		return b.Commit(pebble.NoSync)
 	}

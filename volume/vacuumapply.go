@@ -1,14 +1,13 @@
 package volume
 
 import (
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/volume/format"
 )
 
 // pointsAt reports whether the index points at the record of a move where it lies.
-func (s *Store) pointsAt(r pebble.Reader, m *move) (bool, error) {
+func (s *Store) pointsAt(r kv.Reader, m *move) (bool, error) {
 	rec := &m.rec
 	switch rec.Type {
 	case format.TypeExtent:
@@ -83,7 +82,7 @@ func (b *batch) applyMove(m *move, src *file) error {
 // mayLeave reports whether a live tombstone may leave the volumes: its purge is agreed, no older
 // record of its key lies in any volume, and none lies uncounted in a part-vacuumed one. It is asked
 // before a record is copied: a copy that the index forgot would be a record that no shadow counts.
-func (s *Store) mayLeave(r pebble.Reader, m *move, src *file) bool {
+func (s *Store) mayLeave(r kv.Reader, m *move, src *file) bool {
 	if m.rec.Type != format.TypeTombstone || !s.purgeable(m.rec.Slot, m.rec.Modified) || s.retains(m) {
 		return false
 	}

@@ -3,6 +3,7 @@ package raftlog
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"log/slog"
 	"os"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/kv"
 )
 
 // store is the rows and the promise. Its methods are for one goroutine at a time. Pebble lies behind a
@@ -23,9 +25,9 @@ type store struct {
 	fs      disk.FS
 	dir     string
 	logger  *slog.Logger
-	db      *pebble.DB
-	fuse    *disk.Fuse
-	lock    *pebble.Lock
+	db      kv.DB
+	fuse    kv.Fuse
+	lock    io.Closer
 	promise *promiseFile // nil until boot has written it
 }
 
@@ -79,7 +81,8 @@ func makeDir(fsys disk.FS, dir string) error {
 
 // openStore opens the database in dir, or makes it.
 func openStore(fsys disk.FS, dir string, logger *slog.Logger) (*store, error) {
-	s := &store{fs: fsys, dir: dir, logger: logger, fuse: disk.NewFuse(privateFS{disk.PebbleFS(fsys), fsys}, nil)}
+	fuse := disk.NewFuse(privateFS{disk.PebbleFS(fsys), fsys}, nil)
+	s := &store{fs: fsys, dir: dir, logger: logger, fuse: fuse}
 	cache := pebble.NewCache(cacheSize)
 	defer cache.Unref()
 	o := &pebble.Options{
@@ -88,7 +91,7 @@ func openStore(fsys disk.FS, dir string, logger *slog.Logger) (*store, error) {
 		FormatMajorVersion: databaseFormat,
 		Logger:             databaseLogger{logger},
 	}
-	s.fuse.Protect(o)
+	fuse.Protect(o)
 	name := path.Join(dir, databaseBase)
 	if err := makeDir(fsys, name); err != nil {
 		return nil, ais.Errorf(ais.Unavailable, "control log in %s: %w", dir, err)
@@ -107,7 +110,7 @@ func openStore(fsys disk.FS, dir string, logger *slog.Logger) (*store, error) {
 		_ = lock.Close()
 		return nil, ais.Errorf(kindOfOpening(err), "control log in %s: open: %w", dir, err)
 	}
-	s.db = db
+	s.db = kv.Wrap(db)
 	return s, nil
 }
 
@@ -167,7 +170,7 @@ type row struct {
 
 // read reads all rows.
 func (s *store) read() (*rows, error) {
-	it, err := s.db.NewIter(nil)
+	it, err := s.db.NewIter(nil, nil)
 	if err != nil {
 		return nil, s.error("read", err)
 	}

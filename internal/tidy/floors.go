@@ -24,7 +24,9 @@ var Floors = []Package{
 	{Path: "internal/program/bufpool", Floor: 0, Says: "Recycles byte buffers."},
 	{Path: "internal/program/bulktls", Floor: 0, Siblings: []string{"internal/program/bufpool", "internal/program/rawtcp"}, Says: "TLS connections that move many records in one system call."},
 	{Path: "internal/program/lru", Floor: 0, Says: "Keeps recently used values within a bound in bytes."},
-	{Path: "internal/storage/vacancy", Floor: 0, Says: "Lets scans of an index jump over deleted keys."},
+	{Path: "internal/storage/kv", Floor: 0, Says: "The part of Pebble that an index uses."},
+	{Path: "internal/storage/disktime", Floor: 0, Says: "Shares the time of one disk between its users."},
+	{Path: "internal/storage/vacancy", Floor: 0, Siblings: []string{"internal/storage/kv"}, Says: "Lets scans of an index jump over deleted keys."},
 	{Path: "internal/program/rawtcp", Floor: 0, Says: "Socket calls that do not wake the scheduler."},
 
 	{Path: "disk", Floor: 1, Says: "Files as the engine needs them: a real disk, one in memory that can crash."},

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/ais/ais/internal/storage/kv"
 )
 
 // seekSteps is the cost of a seek, in steps. A move that costs as much as two seeks has found a gap.
@@ -13,7 +15,7 @@ const seekSteps = 8
 // Cursor is a forward iterator that skips gaps. It is for one goroutine.
 type Cursor struct {
 	table        *Table
-	it           *pebble.Iterator
+	it           kv.Iterator
 	lower, upper []byte
 	known        gaps // that were empty when the iterator was made, and still lie ahead
 	found        gaps
@@ -25,13 +27,13 @@ type Cursor struct {
 
 // Open returns a cursor over the keys from lower up to but not including upper. The caller closes it, and does not change
 // the bounds before that.
-func (t *Table) Open(db *pebble.DB, lower, upper []byte) (*Cursor, error) {
+func (t *Table) Open(db kv.DB, lower, upper []byte) (*Cursor, error) {
 	if bytes.Compare(lower, upper) > 0 {
 		lower = upper
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	it, err := db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
+	it, err := db.NewIter(lower, upper)
 	if err != nil {
 		return nil, err
 	}

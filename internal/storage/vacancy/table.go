@@ -8,7 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/cockroachdb/pebble/v2"
+	"github.com/ais/ais/internal/storage/kv"
 )
 
 // scanAfter is the number of deletes after which Run scans their ranges.
@@ -127,7 +127,7 @@ func (t *Table) learn(c *Cursor) {
 }
 
 // Run finds the gaps that deletes leave, until ctx ends or the index cannot be read.
-func (t *Table) Run(ctx context.Context, db *pebble.DB) error {
+func (t *Table) Run(ctx context.Context, db kv.DB) error {
 	for {
 		select {
 		case <-ctx.Done():
@@ -141,7 +141,7 @@ func (t *Table) Run(ctx context.Context, db *pebble.DB) error {
 }
 
 // scanDeletes reads at most one live key for each delete.
-func (t *Table) scanDeletes(db *pebble.DB) error {
+func (t *Table) scanDeletes(db kv.DB) error {
 	t.mu.Lock()
 	all := t.unscanned
 	t.unscanned, t.deletes = map[string]*deletes{}, 0

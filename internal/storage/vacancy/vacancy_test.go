@@ -8,18 +8,20 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/ais/ais/internal/storage/kv"
 )
 
 type index struct {
 	*Table
 	t      *testing.T
-	db     *pebble.DB
+	db     kv.DB
 	during func() // called before and after the write of each commit
 }
 
 func newIndex(t *testing.T) *index {
 	db, err := pebble.Open("", &pebble.Options{FS: vfs.NewMem(), DisableWAL: true, MemTableSize: 32 << 20})
-	x := &index{Table: NewTable(1), t: t, db: db, during: func() {}}
+	x := &index{Table: NewTable(1), t: t, db: kv.Wrap(db), during: func() {}}
 	x.must(err)
 	t.Cleanup(func() { x.must(db.Close()) })
 	return x
@@ -77,7 +79,7 @@ func TestCursorEqualsIterator(t *testing.T) {
 			lower, upper := key(from), key(from+random.IntN(keys))
 			c, err := x.Open(x.db, lower, upper)
 			x.must(err)
-			it, err := x.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
+			it, err := x.db.NewIter(lower, upper)
 			x.must(err)
 			open = append(open, func() {
 				for got, want := c.First(), it.First(); got || want; {

@@ -1,0 +1,39 @@
+package kv
+
+import "github.com/cockroachdb/pebble/v2"
+
+// Wrap returns an open database as a DB.
+func Wrap(db *pebble.DB) DB { return database{db} }
+
+// Unwrap is the reverse of Wrap, for statistics.
+func Unwrap(db DB) *pebble.DB { return db.(database).DB }
+
+type database struct{ *pebble.DB }
+
+func (d database) NewBatch() Batch        { return batch{d.DB.NewBatch()} }
+func (d database) NewIndexedBatch() Batch { return batch{d.DB.NewIndexedBatch()} }
+func (d database) NewSnapshot() Reader    { return snapshot{d.DB.NewSnapshot()} }
+
+func (d database) NewIter(lower, upper []byte) (Iterator, error) {
+	return iterator(d.DB.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper}))
+}
+
+type batch struct{ *pebble.Batch }
+
+func (b batch) NewIter(lower, upper []byte) (Iterator, error) {
+	return iterator(b.Batch.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper}))
+}
+
+type snapshot struct{ *pebble.Snapshot }
+
+func (s snapshot) NewIter(lower, upper []byte) (Iterator, error) {
+	return iterator(s.Snapshot.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper}))
+}
+
+// iterator keeps a nil pointer out of the interface.
+func iterator(it *pebble.Iterator, err error) (Iterator, error) {
+	if err != nil {
+		return nil, err
+	}
+	return it, nil
+}
