@@ -12,6 +12,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 )
 
 func volumesOn(b *bay) (files []string) {
@@ -61,6 +62,9 @@ func (f *fault) damage() bool {
 	defer f.pauseClients()()
 	if !f.mayDecay() {
 		return false
+	}
+	if f.shape.nodes == 1 { // it has only its tick to notice a lost end while another disk is away
+		<-time.After(3 * time.Second)
 	}
 	hurt := oneOf(f.random, flipBit, zeroStretch, cutOff)
 	for _, file := range volumesOn(f.bay) {

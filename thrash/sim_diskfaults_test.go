@@ -25,11 +25,6 @@ func (f *fault) takeDisk(wholeNode bool) bool {
 
 // unplug takes a disk away, and brings it back with its data.
 func (f *fault) unplug() bool {
-	// This would be a second failure of two copies. A sole node drops the intact ones when the disk returns, if the
-	// damaged disk has lost its last records together with its index.
-	if f.shape.nodes == 1 && len(f.exposure.damaged) > 0 {
-		return false
-	}
 	if f.server.disksPresent() == 1 && len(f.server.bays) > 1 || !f.formatted() || !f.takeDisk(false) {
 		return false
 	}

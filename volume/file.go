@@ -87,6 +87,7 @@ type file struct {
 	tombsSince int64 // of a cold volume: counters.unshadowed when it was made, else -1
 	grouped    bool  // records are appended under mu, and not past the page cache
 	size       int64 // of the file when it was opened, for volumes of a past life
+	tornAt     int64 // where recovery has found the first torn write, or 0
 	unreadable bool  // its header is damaged: no record of it can be verified
 	ahead      bool  // a past life was still appending to it, with space reserved ahead
 
@@ -172,7 +173,9 @@ func (f *file) load(class disktime.Class, ranges ...disk.Range) {
 func (f *file) writeAs(class disktime.Class) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.mu.writing = disk.As(f.mu.writing, class)
+	if !f.mu.retired { // the keeper seals without the lock
+		f.mu.writing = disk.As(f.mu.writing, class)
+	}
 }
 
 // track notes an appended record; the caller holds mu.

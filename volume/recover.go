@@ -508,6 +508,8 @@ func (s *Store) judgeGaps(f *file, gaps []gap) {
 			e.Kind = EventDamage
 			e.Err = errors.New("previously synced data is no longer a valid record")
 			f.row.State = StateQuarantined
+		} else if f.tornAt == 0 {
+			f.tornAt = g.from
 		}
 		s.event(e)
 	}

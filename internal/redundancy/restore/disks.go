@@ -63,12 +63,14 @@ type Mountpath struct {
 	ID    ais.MountpathID
 	FS    disk.FS
 	Dir   string // where ais keeps its files
-	Store Store
+	Store Store  // nil for WentBack, which precedes its opening
 }
 
 // Store is the part of volume.Store that a check reads.
 type Store interface {
 	Stats() volume.Stats
+	Ends() volume.Ends
+	FallsShort(before volume.Ends) bool
 	HeldSlots() []volume.HeldSlot
 	SlotDigest(slot ais.Slot, copies uint8) volume.Digest
 	Newest(slot ais.Slot, copies uint8) (ais.Stamp, error)

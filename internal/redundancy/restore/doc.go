@@ -15,8 +15,9 @@
 //	slot     newest version stamp    the peers' ledgers, once it is committed confirmedrules.go  confirmed.go
 //	                                 the peers' own records, until then       lastrules.go       last.go
 //
-// A tick cannot replace the slots' positions: it trails the writes by up to tickEvery, and a disk can lose the end of
-// one volume and keep its tick. Those cannot replace the tick either, because they need a peer that had the writes.
+// A tick cannot replace the slots' positions: it trails the writes by up to tickEvery. Those cannot replace the tick
+// either, because they need a peer that had the writes. A tick is stored with the ends of the disk's volumes, and counts
+// only while the volumes reach those.
 // docs/internals/redundancy.md lists each check with the loss that only it sees. That includes two whose rules are
 // in other packages, Claims.Rewound and statecopy.CheckNewer.
 //

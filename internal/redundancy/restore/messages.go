@@ -16,8 +16,7 @@ type status struct {
 	Ticks     []tick `msg:"ticks"`     // the newest that the caller has sent
 }
 
-// tickList is the request of ticksCall: the newest durable tick of each of the caller's mountpaths. In the file "tick"
-// of a mountpath, its own new tick precedes those.
+// tickList is the request of ticksCall: the newest durable tick of each of the caller's mountpaths.
 type tickList struct {
 	Ticks []tick `msg:"ticks"`
 }

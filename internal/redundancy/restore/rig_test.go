@@ -372,3 +372,7 @@ func (n *machine) NameItems(_ ais.BucketID, name string) ([]volume.Item, error) 
 }
 
 func (n *machine) Incomplete(func(ais.BucketID) bool) bool { return n.incomplete }
+
+func (n *machine) Ends() volume.Ends { return volume.Ends{} }
+
+func (n *machine) FallsShort(volume.Ends) bool { return false }

@@ -10,26 +10,48 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/volume"
 )
 
 // tickBase is the file on each mountpath that has its tick, followed by those that it remembers.
 const tickBase = "tick"
 
-func (p Mountpath) writeTick(own tick, remembered []tick) error {
-	content := tickList{append([]tick{own}, remembered...)}
+func (p Mountpath) writeTick(own tick, remembered []tick, ends volume.Ends) error {
+	content := tickFile{Ticks: append([]tick{own}, remembered...), SealedTo: ends.SealedTo}
+	for id, end := range ends.Unsealed {
+		content.Unsealed = append(content.Unsealed, volumeEnd{Volume: id, Bytes: end.Bytes, Open: end.Open})
+	}
 	return writeFile(p.FS, filepath.Join(p.Dir, tickBase), &content)
+}
+
+func (t *tickFile) ends() volume.Ends {
+	ends := volume.Ends{SealedTo: t.SealedTo, Unsealed: map[ais.VolumeID]volume.End{}}
+	for _, end := range t.Unsealed {
+		ends.Unsealed[end.Volume] = volume.End{Bytes: end.Bytes, Open: end.Open}
+	}
+	return ends
+}
+
+// LostEnds reports whether a store that was just opened lacks records that it had at its last tick.
+func (p Mountpath) LostEnds() bool {
+	var content tickFile
+	err := readFile(p.FS, filepath.Join(p.Dir, tickBase), &content)
+	return err == nil && p.Store.FallsShort(content.ends())
 }
 
 // readTicks returns the tick of each mountpath, and those that they remember of each other.
 func readTicks(paths ...Mountpath) (own, remembered []tick) {
 	for _, p := range paths {
-		var content tickList
+		var content tickFile
 		err := readFile(p.FS, filepath.Join(p.Dir, tickBase), &content)
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
 			own = append(own, tick{Mountpath: p.ID}) // older than any that was written
 		case err != nil, len(content.Ticks) == 0, content.Ticks[0].Mountpath != p.ID:
 			// Damage is no evidence of a restore.
+		case p.Store != nil && p.Store.FallsShort(content.ends()): // the tick stands for records that are gone
+			own = append(own, tick{Mountpath: p.ID})
+			remembered = append(remembered, content.Ticks...)
 		default:
 			own = append(own, content.Ticks[0])
 			remembered = append(remembered, content.Ticks[1:]...)

@@ -2,11 +2,13 @@ package restore
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/volume"
 )
 
 const (
@@ -60,10 +62,11 @@ func (t *ticker) tick() {
 	for _, p := range t.disks.Mountpaths() {
 		stats := p.Store.Stats()
 		appended := stats.Live + stats.Dead + stats.Reclaimed
-		if last := t.writes[p.ID]; last != nil && last.covers(appended) {
+		ends := p.Store.Ends()
+		if last := t.writes[p.ID]; last != nil && last.covers(appended, ends) {
 			continue
 		}
-		w := &tickWrite{appended: appended, done: make(chan struct{})}
+		w := &tickWrite{appended: appended, ends: ends, done: make(chan struct{})}
 		t.writes[p.ID] = w
 		begun = append(begun, w)
 		go t.write(w, p, tick{Mountpath: p.ID, Epoch: t.disks.Epoch(), Count: t.count})
@@ -80,7 +83,7 @@ func (t *ticker) tick() {
 
 func (t *ticker) write(w *tickWrite, p Mountpath, next tick) {
 	defer close(w.done)
-	w.durable = p.writeTick(next, t.book.own()) == nil
+	w.durable = p.writeTick(next, t.book.own(), w.ends) == nil
 	if w.durable { // or a crash would look like a restore
 		t.book.note(t.disks.Self, next)
 	}
@@ -107,15 +110,16 @@ func (t *ticker) tell(ctx context.Context) {
 // tickWrite is the write of one tick.
 type tickWrite struct {
 	appended int64 // bytes that the store had appended before
+	ends     volume.Ends
 	done     chan struct{}
 	durable  bool // valid once done is closed
 }
 
 // covers reports whether a mountpath needs no further write now. One that hangs gets no second one.
-func (w *tickWrite) covers(appended int64) bool {
+func (w *tickWrite) covers(appended int64, ends volume.Ends) bool {
 	select {
 	case <-w.done:
-		return w.durable && w.appended == appended
+		return w.durable && w.appended == appended && maps.Equal(w.ends.Unsealed, ends.Unsealed)
 	default:
 		return true
 	}

@@ -6,13 +6,28 @@ import "github.com/ais/ais"
 //msgp:replace ais.Epoch with:uint32
 //msgp:replace ais.MountpathID with:uint64
 //msgp:replace ais.NodeID with:uint64
-//msgp:tuple tick
+//msgp:replace ais.VolumeID with:uint64
+//msgp:tuple tick volumeEnd
 
 // tick is a number on a mountpath that rises while its store is written.
 type tick struct {
 	Mountpath ais.MountpathID
 	Epoch     ais.Epoch
 	Count     uint64
+}
+
+// tickFile is the content of the file "tick" of a mountpath. Releases up to 0.3.0 wrote only Ticks.
+type tickFile struct {
+	Ticks []tick `msg:"ticks"` // its own, followed by those that it remembers
+	// The volume.Ends of its store.
+	SealedTo ais.VolumeID `msg:"sealed_to"`
+	Unsealed []volumeEnd  `msg:"unsealed"`
+}
+
+type volumeEnd struct {
+	Volume ais.VolumeID
+	Bytes  int64
+	Open   bool
 }
 
 // ticksFile is the content of the file "ticks".

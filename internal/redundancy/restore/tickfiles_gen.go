@@ -177,6 +177,172 @@ func (z tick) Msgsize() (s int) {
 }
 
 // MarshalMsg implements msgp.Marshaler
+func (z *tickFile) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// map header, size 3
+	// string "ticks"
+	o = append(o, 0x83, 0xa5, 0x74, 0x69, 0x63, 0x6b, 0x73)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Ticks)))
+	for za0001 := range z.Ticks {
+		// array header, size 3
+		o = append(o, 0x93)
+		o = msgp.AppendUint64(o, uint64(z.Ticks[za0001].Mountpath))
+		o = msgp.AppendUint32(o, uint32(z.Ticks[za0001].Epoch))
+		o = msgp.AppendUint64(o, z.Ticks[za0001].Count)
+	}
+	// string "sealed_to"
+	o = append(o, 0xa9, 0x73, 0x65, 0x61, 0x6c, 0x65, 0x64, 0x5f, 0x74, 0x6f)
+	o = msgp.AppendUint64(o, uint64(z.SealedTo))
+	// string "unsealed"
+	o = append(o, 0xa8, 0x75, 0x6e, 0x73, 0x65, 0x61, 0x6c, 0x65, 0x64)
+	o = msgp.AppendArrayHeader(o, uint32(len(z.Unsealed)))
+	for za0002 := range z.Unsealed {
+		// array header, size 3
+		o = append(o, 0x93)
+		o = msgp.AppendUint64(o, uint64(z.Unsealed[za0002].Volume))
+		o = msgp.AppendInt64(o, z.Unsealed[za0002].Bytes)
+		o = msgp.AppendBool(o, z.Unsealed[za0002].Open)
+	}
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *tickFile) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var field []byte
+	_ = field
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadMapHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	for zb0001 > 0 {
+		zb0001--
+		field, bts, err = msgp.ReadMapKeyZC(bts)
+		if err != nil {
+			err = msgp.WrapError(err)
+			return
+		}
+		switch msgp.UnsafeString(field) {
+		case "ticks":
+			var zb0002 uint32
+			zb0002, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Ticks")
+				return
+			}
+			if cap(z.Ticks) >= int(zb0002) {
+				z.Ticks = (z.Ticks)[:zb0002]
+			} else {
+				z.Ticks = make([]tick, zb0002)
+			}
+			for za0001 := range z.Ticks {
+				var zb0003 uint32
+				zb0003, bts, err = msgp.ReadArrayHeaderBytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Ticks", za0001)
+					return
+				}
+				if zb0003 != 3 {
+					err = msgp.ArrayError{Wanted: 3, Got: zb0003}
+					return
+				}
+				{
+					var zb0004 uint64
+					zb0004, bts, err = msgp.ReadUint64Bytes(bts)
+					if err != nil {
+						err = msgp.WrapError(err, "Ticks", za0001, "Mountpath")
+						return
+					}
+					z.Ticks[za0001].Mountpath = ais.MountpathID(zb0004)
+				}
+				{
+					var zb0005 uint32
+					zb0005, bts, err = msgp.ReadUint32Bytes(bts)
+					if err != nil {
+						err = msgp.WrapError(err, "Ticks", za0001, "Epoch")
+						return
+					}
+					z.Ticks[za0001].Epoch = ais.Epoch(zb0005)
+				}
+				z.Ticks[za0001].Count, bts, err = msgp.ReadUint64Bytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Ticks", za0001, "Count")
+					return
+				}
+			}
+		case "sealed_to":
+			{
+				var zb0006 uint64
+				zb0006, bts, err = msgp.ReadUint64Bytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "SealedTo")
+					return
+				}
+				z.SealedTo = ais.VolumeID(zb0006)
+			}
+		case "unsealed":
+			var zb0007 uint32
+			zb0007, bts, err = msgp.ReadArrayHeaderBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Unsealed")
+				return
+			}
+			if cap(z.Unsealed) >= int(zb0007) {
+				z.Unsealed = (z.Unsealed)[:zb0007]
+			} else {
+				z.Unsealed = make([]volumeEnd, zb0007)
+			}
+			for za0002 := range z.Unsealed {
+				var zb0008 uint32
+				zb0008, bts, err = msgp.ReadArrayHeaderBytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Unsealed", za0002)
+					return
+				}
+				if zb0008 != 3 {
+					err = msgp.ArrayError{Wanted: 3, Got: zb0008}
+					return
+				}
+				{
+					var zb0009 uint64
+					zb0009, bts, err = msgp.ReadUint64Bytes(bts)
+					if err != nil {
+						err = msgp.WrapError(err, "Unsealed", za0002, "Volume")
+						return
+					}
+					z.Unsealed[za0002].Volume = ais.VolumeID(zb0009)
+				}
+				z.Unsealed[za0002].Bytes, bts, err = msgp.ReadInt64Bytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Unsealed", za0002, "Bytes")
+					return
+				}
+				z.Unsealed[za0002].Open, bts, err = msgp.ReadBoolBytes(bts)
+				if err != nil {
+					err = msgp.WrapError(err, "Unsealed", za0002, "Open")
+					return
+				}
+			}
+		default:
+			bts, err = msgp.Skip(bts)
+			if err != nil {
+				err = msgp.WrapError(err)
+				return
+			}
+		}
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z *tickFile) Msgsize() (s int) {
+	s = 1 + 6 + msgp.ArrayHeaderSize + (len(z.Ticks) * (23 + msgp.Uint64Size + msgp.Uint32Size + msgp.Uint64Size)) + 10 + msgp.Uint64Size + 9 + msgp.ArrayHeaderSize + (len(z.Unsealed) * (19 + msgp.Uint64Size + msgp.Int64Size + msgp.BoolSize))
+	return
+}
+
+// MarshalMsg implements msgp.Marshaler
 func (z *ticksFile) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
 	// map header, size 1
@@ -331,5 +497,57 @@ func (z *ticksFile) Msgsize() (s int) {
 	for za0001 := range z.Nodes {
 		s += 1 + 5 + msgp.Uint64Size + 6 + msgp.ArrayHeaderSize + (len(z.Nodes[za0001].Ticks) * (23 + msgp.Uint64Size + msgp.Uint32Size + msgp.Uint64Size))
 	}
+	return
+}
+
+// MarshalMsg implements msgp.Marshaler
+func (z volumeEnd) MarshalMsg(b []byte) (o []byte, err error) {
+	o = msgp.Require(b, z.Msgsize())
+	// array header, size 3
+	o = append(o, 0x93)
+	o = msgp.AppendUint64(o, uint64(z.Volume))
+	o = msgp.AppendInt64(o, z.Bytes)
+	o = msgp.AppendBool(o, z.Open)
+	return
+}
+
+// UnmarshalMsg implements msgp.Unmarshaler
+func (z *volumeEnd) UnmarshalMsg(bts []byte) (o []byte, err error) {
+	var zb0001 uint32
+	zb0001, bts, err = msgp.ReadArrayHeaderBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err)
+		return
+	}
+	if zb0001 != 3 {
+		err = msgp.ArrayError{Wanted: 3, Got: zb0001}
+		return
+	}
+	{
+		var zb0002 uint64
+		zb0002, bts, err = msgp.ReadUint64Bytes(bts)
+		if err != nil {
+			err = msgp.WrapError(err, "Volume")
+			return
+		}
+		z.Volume = ais.VolumeID(zb0002)
+	}
+	z.Bytes, bts, err = msgp.ReadInt64Bytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err, "Bytes")
+		return
+	}
+	z.Open, bts, err = msgp.ReadBoolBytes(bts)
+	if err != nil {
+		err = msgp.WrapError(err, "Open")
+		return
+	}
+	o = bts
+	return
+}
+
+// Msgsize returns an upper bound estimate of the number of bytes occupied by the serialized message
+func (z volumeEnd) Msgsize() (s int) {
+	s = 1 + msgp.Uint64Size + msgp.Int64Size + msgp.BoolSize
 	return
 }

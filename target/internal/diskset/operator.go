@@ -23,7 +23,11 @@ func (s *Set) Attach(ctx context.Context, dir string) (ais.MountpathID, error) {
 // admit opens the store of a mountpath that is new or has returned. One that cannot be opened is lost again.
 func (s *Set) admit(ctx context.Context, p *mountpath.Path) error {
 	d := newDisk(p)
-	_, err := s.stores.open(ctx, d, keepIndex)
+	store, err := s.stores.open(ctx, d, keepIndex)
+	if err == nil && d.lostEnds(store) {
+		s.opt.Logger.Warn("the disks may lack acknowledged writes: a mountpath has returned with shorter volumes", "mountpath", p.Dir)
+		err = s.opt.Paths.Outdate(s.opt.Clock.Moment(), p.ID)
+	}
 	if err != nil {
 		p.Disable(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais/internal/redundancy/restore"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/holding"
+	"github.com/ais/ais/volume"
 )
 
 // Restored declares that some disks, or all, may lack writes made under maps up to a version. Their records become outdated.
@@ -78,4 +79,9 @@ func (s *Set) pauseAfterDoubt(ctx context.Context) {
 		}
 		_ = flow.Sleep(ctx, remaining)
 	}
+}
+
+// lostEnds reports whether a store that was just opened is shorter than its disk remembers it.
+func (d *Disk) lostEnds(store *volume.Store) bool {
+	return restore.Mountpath{ID: d.Path.ID, FS: d.Path.FS, Dir: d.Path.Data(), Store: store}.LostEnds()
 }

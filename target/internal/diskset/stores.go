@@ -46,6 +46,9 @@ func (r *storeRunner) open(ctx context.Context, d *Disk, mode indexMode) (*volum
 	if err := d.Path.Verify(); err != nil { // the disk may have been taken away meanwhile
 		return nil, errors.Join(ais.Errorf(ais.Unavailable, "its identity: %w", err), store.Close())
 	}
+	if mode == rebuildIndex && d.lostEnds(store) { // it returns like any lost disk, and is compared then
+		return nil, errors.Join(ais.Errorf(ais.Corrupt, "its volumes have lost their last records"), store.Close())
+	}
 	d.lastOpen.Store(store)
 	d.store.Store(store)
 	if newest := r.config.Load(); newest != config { // setConfig did not see this store

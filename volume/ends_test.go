@@ -1,0 +1,46 @@
+package volume
+
+import "testing"
+
+func TestLostEndIsToldFromATornWrite(t *testing.T) {
+	for name, x := range map[string]struct {
+		sealed bool
+		hurt   func(c *script, path string, known, later place) error
+		want   bool
+	}{
+		"intact":            {false, func(*script, string, place, place) error { return nil }, false},
+		"intact and sealed": {true, func(*script, string, place, place) error { return nil }, false},
+		"later write torn":  {false, func(c *script, path string, _, later place) error { return c.mem.Truncate(path, later.Off+100) }, false},
+		"cut":               {false, func(c *script, path string, known, _ place) error { return c.mem.Truncate(path, known.Off) }, true},
+		"cut and sealed":    {true, func(c *script, path string, known, _ place) error { return c.mem.Truncate(path, known.Off) }, true},
+		"end overwritten": {false, func(c *script, path string, known, later place) error {
+			c.must(c.mem.Corrupt(path, known.Off+40, 1))
+			return c.mem.Corrupt(path, later.Off+40, 1)
+		}, true},
+	} {
+		c := newScript(t)
+		c.put("first", noise(1, 500))
+		c.put("known", noise(2, 500))
+		if x.sealed {
+			c.newVolume()
+			c.keep()
+		}
+		ends := c.s.Ends()
+		c.put("later", noise(3, 500))
+		known := c.placeOf("known")
+		later := c.placeOf("later")
+		path := c.s.file(known.Volume).path
+		c.must(c.stop(false))
+		c.must(x.hurt(c, path, known, later))
+		c.reopen(true)
+		if got := c.s.FallsShort(ends); got != x.want {
+			t.Errorf("%s: FallsShort is %v, want %v", name, got, x.want)
+		}
+		ends = c.s.Ends()
+		c.must(c.stop(false))
+		c.reopen(true)
+		if c.s.FallsShort(ends) {
+			t.Errorf("%s: the next start falls short again", name)
+		}
+	}
+}
