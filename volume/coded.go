@@ -443,7 +443,7 @@ func (s *Store) unpackList(ctx context.Context, f *file, key []byte) error {
 		return b.dropSystem(key)
 	})
 	if err == nil {
-		s.cold.pace.rest(ctx, s)
+		s.cold.review(s)
 	}
 	return err
 }

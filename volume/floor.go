@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/volume/format"
 )
@@ -176,12 +178,11 @@ const (
 func (s *Store) runDropper(ctx context.Context) {
 	tick := time.NewTicker(dropTick)
 	defer tick.Stop()
-	var p pace
 	for {
 		for s.drops.left.Load() > 0 && ctx.Err() == nil && s.broken() == nil {
-			p.resume(ctx, s)
-			err := s.commitFunc((*batch).dropSome)
-			if p.stop(s); err != nil {
+			var err error
+			disk.Schedule(s.opt.FS, disktime.Upkeep, func() { err = s.commitFunc((*batch).dropSome) })
+			if err != nil {
 				if ctx.Err() == nil && s.broken() == nil {
 					s.opt.Logger.Error("cannot drop slots", "mountpath", s.opt.Mountpath, "err", err)
 				}

@@ -7,7 +7,6 @@ import "sync"
 type gate struct {
 	mu    sync.Mutex
 	users int
-	total uint64 // users so far
 	shut  bool
 	empty chan struct{} // closed when shut and the last has left
 }
@@ -22,14 +21,7 @@ func (g *gate) enter() bool {
 		return false
 	}
 	g.users++
-	g.total++
 	return true
-}
-
-func (g *gate) admitted() uint64 {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return g.total
 }
 
 func (g *gate) leave() {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/volume/format"
 )
@@ -228,7 +229,7 @@ func readPast(h disk.File, p []byte, off int64) error {
 		end := (off + int64(len(p)) + disk.Alignment - 1) &^ (disk.Alignment - 1)
 		b = disk.AlignedBuffer(int(end - from))
 	}
-	n, err := h.ReadAt(b, from)
+	n, err := disk.As(h, disktime.Upkeep).ReadAt(b, from)
 	if have := int64(n) - (off - from); have < int64(len(p)) {
 		if err == nil || err == io.EOF {
 			err = ais.Errorf(ais.Unavailable, "the file shrank while it was being read")

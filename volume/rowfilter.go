@@ -5,6 +5,9 @@ import (
 	"errors"
 	"math/bits"
 	"sync/atomic"
+
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/disktime"
 )
 
 const (
@@ -52,15 +55,13 @@ func (s *Store) loadRowFilter(ctx context.Context) {
 	if s.slots.entries() > uint64(len(filter.words))*rowsPerFilterWord {
 		return
 	}
-	var p pace
 	for _, space := range cachedSpaces {
 		for from := []byte{space}; from != nil; {
-			p.resume(ctx, s)
 			var err error
-			if from, err = s.addToFilter(from); err != nil || ctx.Err() != nil {
+			disk.Schedule(s.opt.FS, disktime.Upkeep, func() { from, err = s.addToFilter(from) })
+			if err != nil || ctx.Err() != nil {
 				return // whoever reads the damaged rows reports them
 			}
-			p.stop(s)
 		}
 	}
 	filter.complete.Store(true)

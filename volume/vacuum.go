@@ -160,7 +160,7 @@ type move struct {
 
 // vacuum empties one volume.
 func (s *Store) vacuum(ctx context.Context, f *file) error {
-	s.cold.pace.resume(ctx, s)
+	s.cold.review(s)
 	defer s.cold.stop(s)
 	if f.id.Coded() {
 		return s.unpack(ctx, f)
@@ -206,7 +206,8 @@ func (v *vacuumRun) walk(ctx context.Context) error {
 			to = min(to, size)
 		}
 	}
-	gaps, err := f.scan(from, to, true, func(x *found) error {
+	w := &window{f: f, to: to, size: vacuumBytes, read: v.read}
+	gaps, err := w.scan(from, true, func(x *found) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
@@ -221,7 +222,7 @@ func (v *vacuumRun) walk(ctx context.Context) error {
 		if err := v.step(x.at.To); err != nil {
 			return err
 		}
-		s.cold.rest(ctx, s)
+		s.cold.review(s)
 		return nil
 	})
 	if err == nil {
@@ -338,6 +339,12 @@ type vacuumRun struct {
 	dead       float64 // part of the volume, when the run began
 }
 
+// read reads a stretch of the volume in one pass of the disk.
+func (v *vacuumRun) read(p []byte, off int64) error {
+	v.f.load(v.s.cold.class, disk.Range{Off: off, Size: int64(len(p))})
+	return v.f.readFullAs(v.s.cold.class, p, off)
+}
+
 // examine decides whether a record is to be copied.
 func (v *vacuumRun) examine(x *found, keepTombs bool) (move, error) {
 	rec := x.rec
@@ -409,6 +416,7 @@ func (v *vacuumRun) writeHeld() error {
 		}
 		c.small = f
 	}
+	c.small.writeAs(c.class)
 	if err := c.small.appendOps(v.ops, &c.iov, s.volumeSize()); err != nil {
 		if errors.Is(err, errNoRoom) {
 			return s.diskError(err)
@@ -445,6 +453,7 @@ func (v *vacuumRun) copyExtent(x *found) error {
 	if err != nil {
 		return err
 	}
+	f.writeAs(s.cold.class)
 	mv.file, mv.at = f, at
 	mv.to = place{Volume: f.id, Off: at.From, Size: at.To - at.From, HeadLen: mv.from.HeadLen}
 	v.bytes += n

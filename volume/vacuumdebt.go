@@ -11,7 +11,7 @@ const (
 	// against. Without them little live data would be vacuumed without pause.
 	debtSlack = 16 << 20
 	debtBase  = 256 << 20
-	// debtStep is the debt at which vacuum stops pausing. At twice as much writers get only what vacuum frees, so with the
+	// debtStep is the debt at which vacuum becomes urgent. At twice as much writers get only what vacuum frees, so with the
 	// default threshold the garbage levels off near 3/7 + 1/10 of the live bytes.
 	debtStep = 0.1
 )
@@ -30,8 +30,8 @@ func debtOf(dead, live int64, garbage float64) debt {
 	return debt(max(0, float64(dead)-allowed) / float64(max(live, debtBase)))
 }
 
-// rest returns how many times as long as it has worked vacuum pauses for clients.
-func (d debt) rest() float64 { return restFactor * max(0, 1-float64(d)/debtStep) }
+// urgent reports whether vacuum needs more than upkeep's share of the disk.
+func (d debt) urgent() bool { return d >= debtStep }
 
 // price returns how many dead bytes vacuum must pass for each byte that clients write.
 func (d debt) price() float64 { return min(max(0, float64(d)/debtStep-1), 2) }

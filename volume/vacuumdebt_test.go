@@ -13,7 +13,10 @@ func TestGarbageLevelsOffAtAnyWriteRate(t *testing.T) {
 		dead, most, rate := 0.0, 0.0, 0.0
 		for range 20_000 {
 			d := debtOf(int64(dead), live, 0.30)
-			freed := min(dead, vacuumRate/(1+d.rest()))
+			freed := min(dead, vacuumRate/4)
+			if d.urgent() {
+				freed = min(dead, vacuumRate)
+			}
 			if rate = wanted; d.price() > 0 {
 				rate = min(wanted, freed/d.price())
 			}
@@ -29,20 +32,21 @@ func TestGarbageLevelsOffAtAnyWriteRate(t *testing.T) {
 func TestDebtFollowsTheThreshold(t *testing.T) {
 	const live = 1 << 40
 	for _, c := range []struct {
-		dead, live  int64
-		garbage     float64
-		rest, price float64
+		dead, live int64
+		garbage    float64
+		urgent     bool
+		price      float64
 	}{
-		{debtSlack, 0, 0.30, restFactor, 0},
-		{live * 3 / 10, live, 0.30, restFactor, 0},
-		{live * 3 / 10, live, 0.01, restFactor, 0},
-		{live, live, 0.30, 0, 2},
-		{live * 3, live, 0.80, restFactor, 0},
-		{live * 5, live, 0.80, 0, 2},
-		{live * 100, live, 1, restFactor, 0},
+		{debtSlack, 0, 0.30, false, 0},
+		{live * 3 / 10, live, 0.30, false, 0},
+		{live * 3 / 10, live, 0.01, false, 0},
+		{live, live, 0.30, true, 2},
+		{live * 3, live, 0.80, false, 0},
+		{live * 5, live, 0.80, true, 2},
+		{live * 100, live, 1, false, 0},
 	} {
-		if d := debtOf(c.dead, c.live, c.garbage); d.rest() != c.rest || d.price() != c.price {
-			t.Errorf("%+v: got rest %v and price %v", c, d.rest(), d.price())
+		if d := debtOf(c.dead, c.live, c.garbage); d.urgent() != c.urgent || d.price() != c.price {
+			t.Errorf("%+v: got urgent %v and price %v", c, d.urgent(), d.price())
 		}
 	}
 }

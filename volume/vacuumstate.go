@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/disktime"
 )
 
 const (
@@ -25,7 +26,8 @@ type vacuumState struct {
 	iov   [][]byte
 
 	wake     chan struct{}
-	pace     pace
+	debt     debt
+	class    disktime.Class // of its reads and writes
 	throttle throttle
 	tombs    atomic.Pointer[tombCensus]
 
@@ -60,7 +62,7 @@ func (c *vacuumState) tend(ctx context.Context, s *Store) error {
 	return nil
 }
 
-// measure sets the pace of vacuum and of writers by the debt, and closes the open volumes with much garbage.
+// measure sets the pace of writers by the debt, and closes the open volumes with much garbage.
 func (c *vacuumState) measure(s *Store) {
 	if time.Since(c.measured) < measureEvery {
 		return
@@ -79,26 +81,27 @@ func (c *vacuumState) measure(s *Store) {
 		row, _ := f.known()
 		c.live += row.Live
 	}
-	c.pace.debt = debtOf(dead, c.live, s.config.Load().VacuumGarbage)
-	c.throttle.setPrice(c.pace.debt.price())
+	c.debt = debtOf(dead, c.live, s.config.Load().VacuumGarbage)
+	c.throttle.setPrice(c.debt.price())
 	s.endAll(s.filesOf(rules.toClose(all, rules.closeAt(c.live))))
 }
 
 // outrun reports whether clients are writing to a disk that is in debt.
-func (c *vacuumState) outrun() bool { return c.pace.debt > 0 && time.Since(c.written) < writersRecent }
+func (c *vacuumState) outrun() bool { return c.debt > 0 && time.Since(c.written) < writersRecent }
 
 // stop ends the work on a volume.
 func (c *vacuumState) stop(s *Store) {
 	c.throttle.lift()
 	c.emptied = 0
 	c.measure(s)
-	c.pace.stop(s)
 }
 
-// rest is the pause between two steps.
-func (c *vacuumState) rest(ctx context.Context, s *Store) {
+// review prepares the next step. Vacuum is upkeep, unless clients are about to wait for the space.
+func (c *vacuumState) review(s *Store) {
 	c.measure(s)
-	c.pace.stop(s)
 	c.small = s.unlessEnding(c.small)
-	c.pace.resume(ctx, s)
+	c.class = disktime.Upkeep
+	if c.debt.urgent() || s.space.Free() < 3*s.space.Reserved() {
+		c.class = disktime.Client
+	}
 }

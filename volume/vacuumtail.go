@@ -49,7 +49,7 @@ func (v *vacuumRun) shorten(ctx context.Context) error {
 		return s.readError(err)
 	}
 	scratch := max(scratchMin, s.cold.live/scratchShare)
-	for ; ; s.cold.rest(ctx, s) {
+	for ; ; s.cold.review(s) {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
@@ -83,7 +83,7 @@ func (v *vacuumRun) lastRecords(row *volRow) ([]found, error) {
 	begin := max(row.VacuumTo, headerEnd)
 	for size := int64(vacuumBytes); ; size *= 2 { // a footer can be larger than a step
 		from := max(begin, (row.End-size)&^(format.Align-1))
-		w := &window{f: v.f, to: row.End, size: int(row.End - from), strict: true} // it is read once, so the records stay valid
+		w := &window{f: v.f, to: row.End, size: int(row.End - from), strict: true, read: v.read} // it is read once, so the records stay valid
 		var last []found
 		if _, err := w.scan(from, true, func(x *found) error {
 			if x.torn {
