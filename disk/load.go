@@ -14,6 +14,10 @@ func Load(f File, ranges ...Range) {
 	if _, ok := f.Fd(); !ok || f.Direct() {
 		return
 	}
+	if r, ok := f.(*retryFile); ok {
+		Load(r.File, ranges...)
+		return
+	}
 	if w, ok := f.(*watchedFile); ok {
 		defer w.endTurn(w.turn())
 		defer w.traffic.end(w.traffic.begin(), nil)
