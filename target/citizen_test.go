@@ -90,7 +90,6 @@ func townConfig() volume.Config {
 	c.IndexMemtable = 1 << 20
 	c.IndexCache = 1 << 20
 	c.StageBuffers = 4
-	c.LargeLanes = 1
 	return c
 }
 

@@ -51,6 +51,7 @@ type InspectionStatus struct {
 	Volumes         int   // to which nothing is written any more
 	Fresh           int   // of them inspected, or written, since the time that was asked for
 	Hurt            int   // of them with damage that is known
+	Unchecked       int   // of them whose header and size have not been read since the start
 	HurtSince       int64 // when the one of those was inspected that has waited longest, Unix milliseconds; 0: not since its damage
 	Bytes, Read     int64
 	Oldest          int64 // since when nobody has looked at the volume that has waited longest, Unix milliseconds; 0: there is none
@@ -90,6 +91,9 @@ func (t *Target) Inspections(fresh int64) (all []InspectionStatus) {
 		for _, v := range st.Inspections() {
 			if s.Oldest == 0 { // a volume without a record has no age
 				s.Oldest = v.Since
+			}
+			if v.Unchecked {
+				s.Unchecked++
 			}
 			if v.Pending {
 				v.Checked = 0 // that inspection did not see this damage

@@ -57,7 +57,6 @@ func newRig(t testing.TB, capacity int64) *rig {
 	c.IndexMemtable = 1 << 20
 	c.IndexCache = 1 << 20
 	c.StageBuffers = 4
-	c.LargeLanes = 2
 	r := &rig{t: t, config: c, mem: disk.NewMem(disk.Options{Capacity: capacity}),
 		events: make(chan mountEvent, 4096), said: make(chan string, 4096), reborn: make(chan ais.Epoch, 64), bereft: make(chan error, 64)}
 	if err := r.mem.MkdirAll("/node"); err != nil {

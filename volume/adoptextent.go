@@ -17,12 +17,13 @@ type adoptedWrite struct {
 	id ais.WriteID
 	// gone, busy, due, touched and first are guarded by writeTable.mu.
 	gone    bool // out of the table: whoever waited for mu begins anew
-	busy    bool // somebody holds mu, or ops is not empty
+	busy    bool // somebody holds mu, or run or ops is not empty
 	due     bool // its body is complete, and its record should follow at once
 	touched int64
 	first   arrival
 
 	mu    sync.Mutex // held while one is appended, synced or given up; before writeTable.mu and the lanes
+	run   extentRun  // not yet appended
 	ops   []*op      // appended, not yet applied
 	count uint32     // highest sequence that came in this life, and 1
 }
@@ -50,7 +51,7 @@ func (s *Store) lockAdopted(w ais.WriteID) *adoptedWrite {
 }
 
 func (s *Store) unlockAdopted(a *adoptedWrite) {
-	s.writes.end(a, len(a.ops) > 0)
+	s.writes.end(a, len(a.ops)+len(a.run.held) > 0)
 	a.mu.Unlock()
 }
 
@@ -78,6 +79,9 @@ func (s *Store) AdoptExtent(ctx context.Context, write ais.WriteID, record []byt
 		if err := s.beginAgain(a); err != nil {
 			return err
 		}
+	}
+	if a.run.holds(rec.Sequence) {
+		return nil
 	}
 	for _, o := range a.ops {
 		if o.rec.Sequence == rec.Sequence {
@@ -108,6 +112,7 @@ func (s *Store) AdoptExtent(ctx context.Context, write ais.WriteID, record []byt
 // beginAgain gives up what came of a write before its slot was given up: a crash would take it, and with it
 // the bytes of whatever names it.
 func (s *Store) beginAgain(a *adoptedWrite) error {
+	a.run.drop(s)
 	ops, n := a.ops, a.count
 	a.ops, a.count = nil, 0
 	err := s.giveUpWrite(writeOf{a.id, n}, ops, false)
@@ -121,29 +126,28 @@ func (s *Store) appendAdopted(ctx context.Context, a *adoptedWrite, rec *format.
 	if err != nil {
 		return err
 	}
-	defer s.buffers.give(buf)
 	r := *rec
 	r.LSN = s.opt.Clock.LSN()
 	end := len(format.AppendHead(buf[:0], &r))
 	end += copy(buf[end:], payload)
 	clear(buf[end:footprint(format.TypeExtent, format.ClassLarge, r.Size())])
-	var lane *largeLane
-	if cold {
-		lane = &s.fillLarge
-		lane.mu.Lock()
-	} else {
-		lane = s.large.take()
-	}
-	f, at, err := s.appendExtent(lane, buf, &r)
-	lane.mu.Unlock()
-	if err != nil {
-		return err
-	}
 	if s.writes.firstOf(a.id).lsn == 0 {
 		s.writes.setFirst(a, arrival{r.Slot, r.Bucket, r.LSN})
 	}
 	a.count = max(a.count, r.Sequence+1)
-	r.Key, r.Meta = nil, nil
+	r.Key, r.Meta = bytes.Clone(r.Key), bytes.Clone(r.Meta)
+	if !cold {
+		appended, err := a.run.add(s, bufferedExtent{&op{rec: r, adopted: true}, buf})
+		a.ops = append(a.ops, appended...)
+		return err
+	}
+	defer s.buffers.give(buf)
+	s.fillLarge.mu.Lock()
+	f, at, err := s.appendExtent(&s.fillLarge, buf, &r)
+	s.fillLarge.mu.Unlock()
+	if err != nil {
+		return err
+	}
 	a.ops = append(a.ops, &op{rec: r, file: f, at: at, adopted: true})
 	return nil
 }
@@ -166,8 +170,10 @@ func (s *Store) SyncWrite(ctx context.Context, write ais.WriteID) error {
 // settleAdopted makes durable what was appended, and indexes it. What cannot be made durable is forgotten,
 // so that it may come again.
 func (s *Store) settleAdopted(a *adoptedWrite) error {
-	if len(a.ops) == 0 {
-		return nil
+	appended, err := a.run.flush(s)
+	a.ops = append(a.ops, appended...)
+	if err != nil || len(a.ops) == 0 {
+		return err
 	}
 	for _, o := range a.ops {
 		if err := o.file.syncTo(o.at.To); err != nil {
@@ -293,6 +299,7 @@ func (s *Store) DropWrite(write ais.WriteID) {
 	defer s.leave()
 	a := s.lockAdopted(write)
 	defer a.mu.Unlock()
+	a.run.drop(s)
 	ops := a.ops
 	a.ops = nil
 	// An error means that the store has stopped.

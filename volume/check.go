@@ -44,6 +44,10 @@ func (s *Store) CheckWithProgress(ctx context.Context, progress func(records, by
 		return nil, err
 	}
 	defer s.leave()
+	s.checkVolumes(ctx, true)
+	if err := s.quarantineChecked(); err != nil {
+		return nil, err
+	}
 	r := &CheckReport{}
 	deferred := s.deferred.buckets() // before the snapshot, which has all lists that are not deferred now
 	snap := s.db.NewSnapshot()

@@ -206,7 +206,7 @@ func countRecords(s *Store) (map[subject]int, error) {
 	counts := map[subject]int{}
 	for _, f := range s.fileList() {
 		row, _ := f.known()
-		if f.missing.Load() || f.unreadable {
+		if f.missing.Load() || f.unreadable.Load() {
 			continue
 		}
 		to := coveredTo(&f.row)

@@ -66,7 +66,6 @@ type heldWrite struct {
 func (l *life) options(rebuild bool) Options {
 	c := testConfig()
 	c.VolumeSize = 1 << 20
-	c.LargeLanes = 2
 	c.StageBuffers = 1
 	return Options{FS: l.mem, Dir: "/mp/.ais", Cluster: 1, Target: 2, Mountpath: 3, Clock: NewClock(2, l.epoch, 1, 1),
 		MapVersion: l.mapped,

@@ -180,7 +180,7 @@ func TestFailedSyncOfExtents(t *testing.T) {
 	c.put("good", big)
 	fail := true
 	c.mem.SetHook(func(op disk.Op) error {
-		if f := c.s.large.lanes[0].current; f != nil && op.Kind == disk.OpSync && op.Name == f.path && fail {
+		if f := c.s.large.current; f != nil && op.Kind == disk.OpSync && op.Name == f.path && fail {
 			return syscall.EIO
 		}
 		return nil
@@ -389,7 +389,7 @@ func TestGivenUpTailIsLost(t *testing.T) {
 	c.put("good", big)
 	c.put("dead", big)
 	c.delete("dead")
-	for range 2 { // one for each lane
+	for range 2 {
 		g := c.s.Stage(plainBucket, "never")
 		if _, err := g.extent(c.ctx, bytes.NewReader(big)); err != nil {
 			t.Fatal(err)

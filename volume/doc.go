@@ -4,12 +4,12 @@
 //
 // It is not the place for placement, conditions or dialects, and knows nothing of other disks.
 //
-//	home ─────┬─ Stage: extents ──────► large lanes ─┐ sync
+//	home ─────┬─ Stage: extents ──────► upload lane ─┐ sync
 //	          └─ Tx.Prepare, Write ──┐               ├─────┬───────────► committer ─► one index batch ─► done
 //	                                 ├► small lane ──┘     │                 ▲   ▲
 //	          ┌─ Adopt: records ─────┘  one write,         ▼                 │   │
 //	other ────┤                         one sync for all   pending ─ Release ┘   │ compare-and-set repoints
-//	copy      ├─ AdoptExtent ─────────► large lanes                              │
+//	copy      ├─ AdoptExtent ─────────► upload lane                              │
 //	          └─ either, to fill ─────► fill lanes                            vacuum ─► cold lane, sync
 //
 // # Records of the home, and of others
@@ -53,7 +53,7 @@
 // Open starts none but Pebble's. Run owns: the small lane and the fill lanes (appends, syncs), the committer
 // (alone changes the index and the rows of volumes), the keeper (seals, flushes, lists volumes), the reaper
 // (takes the extents of dead entries out of the index), the dropper (takes the rows of slots out that were
-// given up), the vacuum, and one that refreshes the space account and its ballast. They end in the order in which
+// given up), the vacuum, the late checks (latecheck.go), and one that refreshes the space account and its ballast. They end in the order in which
 // they need each other. Adopt has none of its own: its records join the lanes' groups, and the committer
 // tells when they are done. Lock order stands above Store.
 //

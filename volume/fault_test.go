@@ -38,7 +38,6 @@ func settled(t testing.TB, what string, ok func() bool) {
 func TestFullDisk(t *testing.T) {
 	b := newBench(t, disk.NewMem(disk.Options{Capacity: 160 << 20}))
 	b.config.VolumeSize = 4 << 20
-	b.config.LargeLanes = 2
 	opt := b.options()
 	b.epoch = 1
 	opt.Clock = NewClock(2, b.epoch, 1, 1)

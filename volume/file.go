@@ -50,6 +50,8 @@ type file struct {
 	mended atomic.Bool
 	idle   chan struct{} // closed when gone and the last reader has left
 
+	late *lateCheck // nil unless Open took the volume from the index alone; placeID is then set by check
+
 	reading atomic.Pointer[handle]
 
 	mu struct {
@@ -78,18 +80,18 @@ type file struct {
 
 	bad    atomic.Pointer[[]span] // ranges in which damage is known, in order: hurt.go
 	toldTo int64                  // up to here the index told of all that lay here when the store was opened, and nothing lay behind; else 0
-	cut    bool                   // the file was shorter than that
+	cut    atomic.Bool            // the file was shorter than that
 
 	ending     atomic.Bool  // its lane is to close it
 	shortTo    atomic.Int64 // if not 0, the file may be truncated here: vacuumtail.go
 	retryAt    atomic.Int64 // Unix nanoseconds before which it is not vacuumed again, after a failure
 	retained   retainedTombs
-	tombsSince int64 // of a cold volume: counters.unshadowed when it was made, else -1
-	grouped    bool  // records are appended under mu, and not past the page cache
-	size       int64 // of the file when it was opened, for volumes of a past life
-	tornAt     int64 // where recovery has found the first torn write, or 0
-	unreadable bool  // its header is damaged: no record of it can be verified
-	ahead      bool  // a past life was still appending to it, with space reserved ahead
+	tombsSince int64       // of a cold volume: counters.unshadowed when it was made, else -1
+	grouped    bool        // records are appended under mu, and not past the page cache
+	size       int64       // of the file when it was opened, for volumes of a past life
+	tornAt     int64       // where recovery has found the first torn write, or 0
+	unreadable atomic.Bool // its header is damaged: no record of it can be verified
+	ahead      bool        // a past life was still appending to it, with space reserved ahead
 
 	// row is changed by the committer alone; others read the copy that Store.Volumes gives.
 	row volRow

@@ -203,7 +203,7 @@ func (s *Store) obey(ctx context.Context, o *vacuumOrder) error {
 	if o.hurt && (row.State == StateOpen || !f.allIndexed()) {
 		return errOpen
 	}
-	if !f.vacuumable(&row) && !(o.hurt && (f.missing.Load() || f.unreadable) && f.allIndexed()) {
+	if !f.vacuumable(&row) && !(o.hurt && (f.missing.Load() || f.unreadable.Load()) && f.allIndexed()) {
 		return ais.Errorf(ais.Precondition, "volume %s is %s: it cannot be vacuumed now", f.id, row.State)
 	}
 	ctx, stop := context.WithCancel(space.Raise(ctx, space.PriorityOf(o.ctx)))

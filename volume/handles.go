@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/disktime"
 )
 
 // handle is a volume opened for reading. It is closed when the volume and all readers have released it.
@@ -57,6 +58,9 @@ type handleCache struct {
 func (f *file) reader() (*handle, error) {
 	if h := f.reading.Load(); h != nil && h.acquire() {
 		return h, nil
+	}
+	if err := f.check(disktime.Client); err != nil {
+		return nil, err
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -76,7 +76,7 @@ func (f *file) knows(d damage) bool {
 	switch {
 	case f.missing.Load():
 		return f.toldTo > 0
-	case f.unreadable:
+	case f.unreadable.Load():
 		return f.toldTo > 0 && f.toldTo >= f.size
 	}
 	return d.from < f.toldTo
@@ -87,7 +87,7 @@ func (f *file) knows(d damage) bool {
 func (s *Store) limitCut() error {
 	for _, f := range s.fileList() {
 		row, _ := f.known()
-		if !f.cut || row.Limit > 0 || row.State == StateUnlinking {
+		if !f.cut.Load() || row.Limit > 0 || row.State == StateUnlinking {
 			continue
 		}
 		if err := s.writeSystem(&format.System{Kind: format.SystemLimit, Volume: f.id, Offset: uint64(max(f.toldTo, row.End))}); err != nil {
@@ -100,13 +100,13 @@ func (s *Store) limitCut() error {
 // lost reports whether the record at a place cannot be read any more, so that an equal one elsewhere is better.
 func (s *Store) lost(p place) bool {
 	f := s.file(p.Volume)
-	return f == nil || f.missing.Load() || f.doubted.Load() || f.unreadable || f.isBad(p)
+	return f == nil || f.missing.Load() || f.doubted.Load() || f.unreadable.Load() || f.isBad(p)
 }
 
 // shade is the shadow that a record casts once another takes its place. One of a missing volume does: the file may come back
 // one day.
 func (s *Store) shade(p place) uint64 {
-	if f := s.file(p.Volume); f != nil && !f.missing.Load() && (f.unreadable || f.isBad(p)) {
+	if f := s.file(p.Volume); f != nil && !f.missing.Load() && (f.unreadable.Load() || f.isBad(p)) {
 		return 0
 	}
 	return 1

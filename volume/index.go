@@ -34,7 +34,7 @@ func (s *Store) openIndex(dir string) (kv.DB, kv.Fuse, error) {
 	if !s.place.separate { // from a full device the index moves to the mountpath
 		files = s.space.Guard(files, "the index", s.opt.Logger, s.stopping.Done())
 	}
-	fuse := disk.NewFuse(disk.PebbleFS(files), func(err error) { s.indexBlew(err) })
+	fuse := disk.NewFuse(tableTailFS{disk.PebbleFS(files)}, func(err error) { s.indexBlew(err) })
 	cache, memtable := s.opt.indexMemory()
 	defer cache.Unref()
 	s.rows = newCachedIndex(s.opt.rowCache(), s.opt.rowFilterBytes())

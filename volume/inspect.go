@@ -38,20 +38,23 @@ type Inspection struct {
 	// Pending: no inspection has ended since the damage was found. Lacking: and the volume is missing or in quarantine,
 	// with records that are in use.
 	Pending, Lacking bool
+	// Unchecked: its header and size have not been read since the store was opened.
+	Unchecked bool
 }
 
 // Inspections gives all volumes, that first which was not inspected for longest.
 func (s *Store) Inspections() []Inspection {
 	var all []Inspection
 	for _, f := range s.fileList() {
+		unchecked := f.unchecked() // first, so that a check that ends meanwhile shows its damage
 		row, _ := f.known()
 		if f.gone.Load() || row.State == StateUnlinking {
 			continue
 		}
-		out := row.State == StateQuarantined || row.State == StateMissing
+		out := row.State == StateQuarantined || row.State == StateMissing || f.unreadable.Load()
 		hurt, mended := out || f.bad.Load() != nil, f.mended.Load()
 		all = append(all, Inspection{Volume: f.id, Checked: row.Checked, Since: max(row.Checked, row.LastUnix), Bytes: row.End, Records: row.Count, Open: row.State == StateOpen,
-			Hurt: hurt, Pending: hurt && !mended, Lacking: out && !mended && row.Count > 0})
+			Hurt: hurt, Pending: hurt && !mended, Lacking: out && !mended && row.Count > 0, Unchecked: unchecked})
 	}
 	slices.SortStableFunc(all, func(a, b Inspection) int { return cmp.Compare(a.Since, b.Since) })
 	return all
@@ -82,6 +85,12 @@ func (s *Store) Inspect(ctx context.Context, id ais.VolumeID, pace func(context.
 	f := s.file(id)
 	if f == nil {
 		return found, nil
+	}
+	if err := f.check(disktime.Upkeep); err != nil && !errors.Is(err, fs.ErrNotExist) { // read deals with a missing file
+		return found, err
+	}
+	if err := s.quarantineChecked(); err != nil {
+		return found, err
 	}
 	v := &inspector{s: s, f: f, pace: pace, found: &found, slots: &ais.SlotSet{}}
 	err := s.commitFunc(func(b *batch) error { // between two batches: what the row says is what the index has
@@ -133,7 +142,7 @@ const forgottenMax = 16
 // read goes through the volume.
 func (v *inspector) read(ctx context.Context) error {
 	f := v.f
-	if f.missing.Load() || f.unreadable {
+	if f.missing.Load() || f.unreadable.Load() {
 		return nil
 	}
 	to := coveredTo(&v.row)
@@ -158,6 +167,9 @@ func (v *inspector) read(ctx context.Context) error {
 		return fmt.Errorf("volume %s: open: %w", f.id, err)
 	default:
 		defer h.Close()
+		if err := f.check(disktime.Upkeep); err != nil { // the file may have been away a moment ago
+			return err
+		}
 		size, err := h.Size()
 		if err != nil {
 			return fmt.Errorf("volume %s: %w", f.id, err)
@@ -290,7 +302,7 @@ func (v *inspector) judge() error {
 		return err
 	}
 	found.Lost = max(0, v.row.Count-found.Records)
-	whole := f.missing.Load() || f.unreadable
+	whole := f.missing.Load() || f.unreadable.Load()
 	if found.Lost > 0 && len(v.bad) == 0 && !whole {
 		return s.brokenIndex(fmt.Errorf("it points at %d records of volume %s, which has %d", v.row.Count, f.id, found.Records))
 	}

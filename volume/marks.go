@@ -234,7 +234,7 @@ func (s *Store) lossOf(d damage) *loss {
 // tableOf gives the table of a volume's records: from its footer, or from memory while it is being filled.
 func (s *Store) tableOf(id ais.VolumeID) ([]format.FooterEntry, bool) {
 	f := s.file(id)
-	if f == nil || f.unreadable || f.missing.Load() {
+	if f == nil || f.unreadable.Load() || f.missing.Load() {
 		return nil, false
 	}
 	f.mu.Lock()

@@ -22,7 +22,7 @@ type Config struct {
 	IndexMemtable  int64         // bytes of a memtable; it is flushed when full
 	FlushInterval  time.Duration // the index is flushed at least so often, if it has changed
 	FlushBytes     int64         // and when so many bytes of volumes are indexed and not flushed
-	LargeLanes     int           // volumes into which extents are written at once
+	LargeLanes     int           // Deprecated: it has no effect, because all uploads share one volume.
 	StageBuffers   int           // buffers of 2 MiB for bodies on their way in; further bodies are spooled
 	ReserveDivisor int64         // the space reserve is at most 1/ReserveDivisor of the filesystem
 }

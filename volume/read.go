@@ -29,6 +29,7 @@ type Reader struct {
 	extents []extentRow // of a small enough single write, with their volumes pinned
 	pinned  bool        // the first write is pinned
 	closed  bool
+	streak  readStreak
 }
 
 // movesMax is how often a read follows an entry that vacuum or other writers move under it.

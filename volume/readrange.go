@@ -11,7 +11,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -27,6 +29,8 @@ func (rd *Reader) WriteRange(ctx context.Context, w io.Writer, offset, size int6
 		_, err := w.Write(rd.inline[offset : offset+size])
 		return err
 	}
+	ahead := rd.readAhead(disktime.Of(ctx), offset, size)
+	defer ahead.close()
 	parts, offset := rd.from(offset)
 	for i := range parts {
 		p := &parts[i]
@@ -41,7 +45,7 @@ func (rd *Reader) WriteRange(ctx context.Context, w io.Writer, offset, size int6
 			seq := uint32(offset / int64(p.ExtentSize))
 			in := offset % int64(p.ExtentSize)
 			k := min(left, int64(p.ExtentSize)-in)
-			if err := rd.writeExtent(w, p, seq, in, k); err != nil {
+			if err := rd.writeExtent(w, &ahead, p, seq, in, k); err != nil {
 				return err
 			}
 			offset += k
@@ -59,7 +63,7 @@ func (rd *Reader) WriteRange(ctx context.Context, w io.Writer, offset, size int6
 }
 
 // writeExtent sends n bytes from offset `in` of one extent.
-func (rd *Reader) writeExtent(w io.Writer, p *format.CommitPart, seq uint32, in, n int64) error {
+func (rd *Reader) writeExtent(w io.Writer, ahead *readAhead, p *format.CommitPart, seq uint32, in, n int64) error {
 	var x extentRow
 	if int(seq) < len(rd.extents) {
 		x = rd.extents[seq]
@@ -77,6 +81,7 @@ func (rd *Reader) writeExtent(w io.Writer, p *format.CommitPart, seq uint32, in,
 		return rd.corrupt(&x, ais.Errorf(ais.Corrupt, "extent %s/%d has %d bytes, want %d", p.Write, seq, x.Stored, in+n))
 	}
 	f := rd.s.file(x.Place.Volume)
+	ahead.reach(f, disk.Range{Off: x.Place.Off + int64(x.Place.HeadLen) + in, Size: n})
 	if sock, ok := w.(ais.SocketWriter); ok && !rd.s.config.Load().VerifyGet {
 		conn, err := sock.Socket() // for each extent: the previous one may have gone through Write
 		if err != nil {

@@ -18,6 +18,9 @@ import (
 // rebuild makes the index from the volumes alone, beside the old one, and swaps by rename: a crash
 // anywhere leaves the old index, or none, and the next start begins again.
 func (s *Store) rebuild(ctx context.Context) error {
+	if err := s.loadAllFiles(); err != nil {
+		return err
+	}
 	fresh := s.place.rebuilt()
 	if err := removeDir(s.place.fs, fresh); err != nil {
 		return s.place.blame(err)
@@ -74,9 +77,10 @@ func (s *Store) rebuild(ctx context.Context) error {
 // forget takes what an index said of a volume back.
 func (f *file) forget() {
 	f.row = volRow{State: StateClosed, Class: f.class, End: headerEnd, IndexedTo: headerEnd}
-	f.toldTo, f.cut = 0, false
+	f.toldTo = 0
+	f.cut.Store(false)
 	f.bad.Store(nil)
-	if f.unreadable {
+	if f.unreadable.Load() {
 		f.row.State = StateQuarantined
 	}
 	f.mu.Lock()
@@ -149,7 +153,7 @@ func (s *Store) noteMissing() error {
 // written, so that heads are enough to index it.
 func (s *Store) findSealed() error {
 	for _, f := range s.fileList() {
-		if f.unreadable || f.size <= headerEnd {
+		if f.unreadable.Load() || f.size <= headerEnd {
 			continue
 		}
 		sealed, err := f.hasFooter()

@@ -60,7 +60,7 @@ func (s *Store) abandonIndex() {
 	s.tags.reset()
 }
 
-// loadFiles finds the volumes and reads their headers.
+// loadFiles finds the volumes and reads the headers of the newest.
 func (s *Store) loadFiles() error {
 	names, err := s.opt.FS.List(s.volumesDir())
 	if err != nil {
@@ -69,12 +69,18 @@ func (s *Store) loadFiles() error {
 	for _, name := range names {
 		hex, ok := strings.CutSuffix(name, ".vol")
 		n, err := strconv.ParseUint(hex, 16, 64)
-		if !ok || err != nil || len(hex) != 16 {
+		if !ok || err != nil || name != volumeFileName(ais.VolumeID(n)) {
 			continue
 		}
-		if err := s.loadFile(ais.VolumeID(n), path.Join(s.volumesDir(), name)); err != nil {
+		s.unloaded = append(s.unloaded, ais.VolumeID(n))
+	}
+	slices.Sort(s.unloaded)
+	for len(s.unloaded) > 0 && len(s.files) < checkedAtOpen {
+		newest := len(s.unloaded) - 1
+		if err := s.loadFile(s.unloaded[newest]); err != nil {
 			return err
 		}
+		s.unloaded = s.unloaded[:newest]
 	}
 	// After a kill a volume may be seen whose making, or be gone whose removal, a power loss would still
 	// undo. The index is about to rely on what is seen.
@@ -84,7 +90,53 @@ func (s *Store) loadFiles() error {
 	return nil
 }
 
-func (s *Store) loadFile(id ais.VolumeID, name string) error {
+// loadOlderFiles takes the volumes that loadFiles has left from the index where it can: see lateCheck.
+func (s *Store) loadOlderFiles() error {
+	trusted := make(map[ais.VolumeID]volRow)
+	err := s.forVolumes(func(id ais.VolumeID, row volRow) error {
+		if row.trustworthy() {
+			trusted[id] = row
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return s.loadUnloaded(trusted)
+}
+
+// loadAllFiles reads every volume that is not loaded, or was taken from an index.
+func (s *Store) loadAllFiles() error {
+	for _, f := range s.fileList() {
+		if f.late == nil {
+			continue
+		}
+		s.dropFile(f.id)
+		s.unloaded = append(s.unloaded, f.id)
+		if err := f.close(); err != nil {
+			return err
+		}
+	}
+	return s.loadUnloaded(nil)
+}
+
+func (s *Store) loadUnloaded(trusted map[ais.VolumeID]volRow) error {
+	for _, id := range s.unloaded {
+		row, ok := trusted[id]
+		if ok {
+			f := newFile(&s.handles, path.Join(s.volumesDir(), volumeFileName(id)), id, 0, row.Class)
+			f.late = &lateCheck{s: s}
+			s.adopt(f, coveredTo(&row))
+		} else if err := s.loadFile(id); err != nil {
+			return err
+		}
+	}
+	s.unloaded = nil
+	return nil
+}
+
+func (s *Store) loadFile(id ais.VolumeID) error {
+	name := path.Join(s.volumesDir(), volumeFileName(id))
 	size, err := s.opt.FS.Stat(name)
 	if err != nil {
 		return fmt.Errorf("volume %s: %w", id, err)
@@ -101,7 +153,7 @@ func (s *Store) loadFile(id ais.VolumeID, name string) error {
 			return errors.Join(fmt.Errorf("volume %s: %w", id, err), f.close())
 		}
 		// Its making was cut off. Nothing was ever appended, for that waits for the synced header.
-		return errors.Join(f.close(), s.opt.FS.Remove(name))
+		return errors.Join(f.close(), s.opt.FS.Remove(name), s.opt.FS.SyncDir(s.volumesDir()))
 	}
 	f := newFile(&s.handles, name, id, 0, 0)
 	h, err := readHeader(f)
@@ -109,16 +161,25 @@ func (s *Store) loadFile(id ais.VolumeID, name string) error {
 	case ais.IsKind(err, ais.Invalid):
 		return fmt.Errorf("volume %s: %w", id, err)
 	case err != nil:
-		s.event(Event{Kind: EventDamage, Volume: id, Err: fmt.Errorf("header: %w", err)})
+		s.event(badHeader(id, err))
 		f.row.State = StateQuarantined
-		f.unreadable = true
-	case h.Cluster != s.opt.Cluster || h.Target != s.opt.Target || h.Mountpath != s.opt.Mountpath || h.Volume != id:
-		return ais.Errorf(ais.Invalid, "volume %s belongs to cluster %s, target %s, mountpath %s, volume %s: it does not belong in this directory",
-			id, h.Cluster, h.Target, h.Mountpath, h.Volume)
+		f.unreadable.Store(true)
 	default:
+		if err := s.checkOwner(id, &h); err != nil {
+			return errors.Join(err, f.close())
+		}
 		f.placeID, f.class = h.PlaceID(), h.Class
 	}
 	s.adopt(f, size)
+	return nil
+}
+
+// checkOwner refuses the header of another volume.
+func (s *Store) checkOwner(id ais.VolumeID, h *format.VolumeHeader) error {
+	if h.Cluster != s.opt.Cluster || h.Target != s.opt.Target || h.Mountpath != s.opt.Mountpath || h.Volume != id {
+		return ais.Errorf(ais.Invalid, "volume %s belongs to cluster %s, target %s, mountpath %s, volume %s: it does not belong in this directory",
+			id, h.Cluster, h.Target, h.Mountpath, h.Volume)
+	}
 	return nil
 }
 
@@ -160,6 +221,9 @@ func (s *Store) recoverIndexed(ctx context.Context) error {
 	}
 	outdated, err := s.checkIndexVersion(len(s.files) > 0)
 	if err != nil {
+		return err
+	}
+	if err := s.loadOlderFiles(); err != nil {
 		return err
 	}
 	if err := s.loadIndex(); err != nil {
@@ -236,13 +300,7 @@ func (s *Store) checkIndexVersion(hasVolumes bool) (outdated bool, err error) {
 // loadIndex reads into memory what the store keeps there: volumes, system records, digests, and which
 // buckets have versions.
 func (s *Store) loadIndex() error {
-	err := s.forRange([]byte{spaceVolume}, []byte{spaceVolume + 1}, func(k, v []byte) error {
-		row, err := decodeVolRow(v)
-		if err != nil || len(k) != 9 {
-			return errors.Join(err, fmt.Errorf("volume row %x", k))
-		}
-		return s.loadVolume(ais.VolumeID(binary.BigEndian.Uint64(k[1:])), row)
-	})
+	err := s.forVolumes(s.loadVolume)
 	if err != nil {
 		return err
 	}
@@ -265,6 +323,16 @@ func (s *Store) loadIndex() error {
 	}
 	return errors.Join(s.forBuckets(spaceVersion, s.setVersioned), s.forBuckets(spaceTomb, s.setBuried), s.tags.load(s),
 		s.forBuckets(spaceClosed, func(ais.BucketID) { s.slots.closedBefore = true }))
+}
+
+func (s *Store) forVolumes(fn func(ais.VolumeID, volRow) error) error {
+	return s.forRange([]byte{spaceVolume}, []byte{spaceVolume + 1}, func(k, v []byte) error {
+		row, err := decodeVolRow(v)
+		if err != nil || len(k) != 9 {
+			return errors.Join(err, fmt.Errorf("volume row %x", k))
+		}
+		return fn(ais.VolumeID(binary.BigEndian.Uint64(k[1:])), row)
+	})
 }
 
 // loadVolume joins a volume's row with its file.
@@ -295,7 +363,7 @@ func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 	if row.State == StateOpen || row.State == StateMissing {
 		row.State = StateClosed
 	}
-	if f.unreadable {
+	if f.unreadable.Load() {
 		row.State = StateQuarantined
 	}
 	row.Class = f.class
@@ -304,9 +372,9 @@ func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 	// The row's end may count what was given up before it was synced, and is gone.
 	f.row.End = coveredTo(&row)
 	if end := f.row.End; f.size < end {
-		f.row.State, f.cut = StateQuarantined, true
-		s.event(Event{Kind: EventDamage, Volume: id, Offset: f.size, Bytes: end - f.size,
-			Err: fmt.Errorf("the file ends at %d, but is indexed up to %d", f.size, end)})
+		f.row.State = StateQuarantined
+		f.cut.Store(true)
+		s.event(cutShort(id, f.size, end))
 	}
 	return nil
 }
@@ -314,7 +382,7 @@ func (s *Store) loadVolume(id ais.VolumeID, row volRow) error {
 // cover takes over what the row of a volume that was closed says of it.
 func (f *file) cover(row *volRow) {
 	// Nothing is appended to a volume with known damage. For one without a header, knows compares with the file's size.
-	if row.State != StateOpen || len(row.Bad) > 0 || f.unreadable {
+	if row.State != StateOpen || len(row.Bad) > 0 || f.unreadable.Load() {
 		f.toldTo = row.IndexedTo
 	}
 	f.setBad(slices.Clone(row.Bad))
@@ -373,7 +441,7 @@ type tail struct {
 func (s *Store) tails() ([]tail, error) {
 	var l []tail
 	for _, f := range s.fileList() {
-		if f.missing.Load() || f.unreadable {
+		if f.missing.Load() || f.unreadable.Load() {
 			continue
 		}
 		t := tail{f: f, from: f.row.IndexedTo, to: f.size, payloads: f.row.State != StateSealed}

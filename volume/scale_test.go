@@ -352,7 +352,8 @@ func sparseObject(t testing.TB, s *Store, name string, size int64) int64 {
 		for g.size < size {
 			r.Write, r.Sequence, r.LSN = g.write, g.sequence, s.opt.Clock.LSN()
 			format.AppendHead(buf[:0], &r)
-			lane := s.large.take()
+			lane := &s.large.largeLane
+			lane.mu.Lock()
 			f, at, err := s.appendExtent(lane, buf, &r)
 			lane.mu.Unlock()
 			if err != nil {

@@ -76,6 +76,9 @@ func (s *Store) keep(last *time.Time) error {
 		}
 	}
 	s.trimIdle(trimAfter)
+	if err := s.quarantineChecked(); err != nil {
+		return err
+	}
 	if err := s.writeLosses(); err != nil {
 		return err
 	}

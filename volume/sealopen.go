@@ -53,9 +53,7 @@ func (s *Store) endAll(files []*file) {
 	for _, f := range files {
 		f.ending.Store(true)
 	}
-	for i := range s.large.lanes {
-		s.large.lanes[i].end(s)
-	}
+	s.large.end(s)
 	s.fillLarge.end(s)
 	s.cold.large.end(s)
 	for i := range s.fills {

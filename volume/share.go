@@ -20,8 +20,8 @@ func (o *Options) stores() int {
 // shards get a quarter each.
 func (o *Options) volumeFiles() int { return max(2, budget.VolumeFiles()/2/o.stores()) }
 
-// indexFiles returns how many tables the index keeps open. The upper bound is Pebble's default.
-func (o *Options) indexFiles() int { return min(max(4, budget.IndexFiles()/o.stores()), 1000) }
+// indexFiles returns how many tables the index keeps open. Opening one costs a seek or two; the upper bound covers 100 GB.
+func (o *Options) indexFiles() int { return min(max(4, budget.IndexFiles()/o.stores()), 8192) }
 
 // stageBuffers returns Config.StageBuffers, limited to the store's share of the memory.
 func (o *Options) stageBuffers() int {

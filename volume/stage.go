@@ -29,7 +29,8 @@ type Staged struct {
 	slot     ais.Slot
 	size     int64
 	sequence uint32
-	ops      []*op // appended, not yet applied
+	run      extentRun // not yet appended
+	ops      []*op     // appended, not yet applied
 	done     bool
 	err      error // the store takes no more writes
 	first    arrival
@@ -48,8 +49,8 @@ func (s *Store) Stage(bucket ais.BucketID, name string) *Staged {
 	return g
 }
 
-// StageTee is Stage for a body that other copies get too: tee is given each extent in wire form when it has
-// been appended here. The record is valid until tee returns; an error of it ends the body.
+// StageTee is Stage for a body that other copies get too: tee is given each extent in wire form before it is
+// appended here. The record is valid until tee returns; an error of it ends the body.
 func (s *Store) StageTee(bucket ais.BucketID, name string, tee func(write ais.WriteID, sequence uint32, record []byte) error) *Staged {
 	g := s.Stage(bucket, name)
 	g.tee = tee
@@ -116,7 +117,6 @@ func (g *Staged) extent(ctx context.Context, body io.Reader) (more bool, err err
 	if e != nil {
 		return false, e
 	}
-	defer s.buffers.give(buf)
 	r := format.Record{Type: format.TypeExtent, Slot: g.slot, Bucket: g.bucket, Write: g.write, Sequence: g.sequence}
 	head := r.HeadLen()
 	var hasher payloadHasher
@@ -129,6 +129,7 @@ func (g *Staged) extent(ctx context.Context, body io.Reader) (more bool, err err
 		hasher.advance(buf[head : head+n])
 	}
 	if err != nil && err != io.EOF {
+		s.buffers.give(buf)
 		return false, err
 	}
 	r.Stored, r.Logical, r.LSN = uint64(n), uint64(n), s.opt.Clock.LSN()
@@ -139,6 +140,7 @@ func (g *Staged) extent(ctx context.Context, body io.Reader) (more bool, err err
 	clear(buf[end:footprint(format.TypeExtent, format.ClassLarge, r.Size())])
 	if run := g.openRun(ctx); run != nil {
 		e = run.add(ctx, &r, buf)
+		s.buffers.give(buf)
 	} else {
 		e = g.replicate(&r, buf, end)
 	}
@@ -150,28 +152,26 @@ func (g *Staged) extent(ctx context.Context, body io.Reader) (more bool, err err
 	return err == nil, nil
 }
 
-// replicate appends the extent in buf[:end], which is padded, and gives it to the tee.
+// replicate gives the extent in buf[:end], which is padded, to the tee and to the run. It takes over the buffer.
 func (g *Staged) replicate(r *format.Record, buf []byte, end int) error {
 	room, err := g.s.space.admit(space.Client, int64(r.Stored))
-	if err != nil {
-		return err
+	defer room.Release()
+	if err == nil && g.tee != nil {
+		format.Place(buf[:r.HeadLen()], 0, 0, 0)
+		err = g.tee(g.write, g.sequence, buf[:end])
 	}
-	lane := g.s.large.take()
-	f, at, err := g.s.appendExtent(lane, buf, r)
-	lane.mu.Unlock()
-	if room.Release(); err != nil {
+	if err != nil {
+		g.s.buffers.give(buf)
 		return err
 	}
 	if g.first.lsn == 0 {
 		g.first = arrival{r.Slot, r.Bucket, r.LSN}
 	}
 	// Only adopted extents are noted as staged when the first of their write is not here.
-	g.ops = append(g.ops, &op{rec: *r, file: f, at: at, received: true, adopted: g.Coded() > 0})
-	if g.tee == nil {
-		return nil
-	}
-	format.Place(buf[:r.HeadLen()], 0, 0, 0)
-	return g.tee(g.write, g.sequence, buf[:end])
+	o := &op{rec: *r, received: true, adopted: g.Coded() > 0}
+	appended, err := g.run.add(g.s, bufferedExtent{o, buf})
+	g.ops = append(g.ops, appended...)
+	return err
 }
 
 // fillPiece reads until piece is full or body returns an error.
@@ -186,8 +186,10 @@ func fillPiece(body io.Reader, piece []byte) (n int, err error) {
 
 // settle makes what was appended durable and indexes it.
 func (g *Staged) settle() error {
-	if len(g.ops) == 0 {
-		return nil
+	appended, err := g.run.flush(g.s)
+	g.ops = append(g.ops, appended...)
+	if err != nil || len(g.ops) == 0 {
+		return err
 	}
 	for _, o := range g.ops {
 		if err := o.file.syncTo(o.at.To); err != nil {
@@ -249,6 +251,7 @@ func (g *Staged) Abort() {
 	}
 	g.done = true
 	defer g.s.leave()
+	g.run.drop(g.s)
 	g.coded.close()
 	g.s.writes.unuse(g.uses(), false)
 	if g.first.lsn == 0 && (g.sequence == 0 || g.coded.Coding != nil) { // nothing of it is in this store

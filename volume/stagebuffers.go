@@ -64,6 +64,28 @@ func (b *stageBuffers) give(buf []byte) {
 	<-b.permits
 }
 
+// hold reports whether a full buffer may wait for the client's next extent. It leaves a quarter of receiving to new
+// extents, which would otherwise be spooled. giveHeld must follow.
+func (b *stageBuffers) hold() bool {
+	if len(b.receiving) >= cap(b.receiving)*3/4 {
+		return false
+	}
+	select {
+	case b.receiving <- struct{}{}:
+		return true
+	default:
+		return false
+	}
+}
+
+func (b *stageBuffers) giveHeld(buf []byte) {
+	b.give(buf)
+	<-b.receiving
+}
+
+// bytes is the size of all buffers together.
+func (b *stageBuffers) bytes() int64 { return int64(cap(b.permits)) * stageBuffer }
+
 // trim lets go the buffers that nobody has needed since it was called last.
 func (b *stageBuffers) trim() {
 	b.mu.Lock()

@@ -41,6 +41,10 @@ type Store struct {
 	coded   map[ais.VolumeID]*file // data shards into which the index points
 	holding map[ais.SetID]int      // sets that are about to be needed
 
+	unloaded    []ais.VolumeID // while the store opens: in the directory, and not yet in files
+	coldReaders atomic.Int64   // calls of WriteRange that have missed the page cache
+	gauge       seekGauge
+
 	// placing is held for reading while places of a data shard are listed, for writing to end that.
 	placing sync.RWMutex
 	taking  atomic.Int64 // calls of Take: no tombstone may leave unless it could be seen by them
@@ -83,7 +87,7 @@ type Store struct {
 	// syncs.
 	fills [fillLanes]smallLane
 	cold  vacuumState
-	large largeLanes
+	large uploadLane
 	// fillLarge takes extents that fill a copy.
 	fillLarge largeLane
 	commits   chan *unit
@@ -188,10 +192,8 @@ func openStore(ctx context.Context, opt Options) (*Store, error) {
 		s.fills[i].class, s.fills[i].queue = format.ClassCold, make(chan *op, laneQueue)
 		s.fills[i].wake = make(chan struct{}, 1)
 	}
-	s.large.lanes = make([]largeLane, opt.Config.LargeLanes)
-	for i := range s.large.lanes {
-		s.large.lanes[i].class = format.ClassLarge
-	}
+	s.large.class = format.ClassLarge
+	s.large.turn = make(chan struct{}, 1)
 	s.cold.large.class, s.fillLarge.class = format.ClassCold, format.ClassCold
 	if err := s.makeVolumesDir(); err != nil {
 		return nil, fmt.Errorf("store %s: %w", opt.Dir, err)
@@ -238,6 +240,7 @@ func (s *Store) Run(ctx context.Context) error {
 	jobs.Go(func() { s.runReaper(ctx) })
 	jobs.Go(func() { s.space.run(ctx) })
 	jobs.Go(func() { s.runVacuum(ctx) })
+	jobs.Go(func() { s.runLateChecks(ctx) })
 	jobs.Go(func() { s.runDropper(ctx) })
 	jobs.Go(func() { s.runTagBacklog(ctx) })
 	jobs.Go(func() { s.loadRowFilter(ctx) })

@@ -12,9 +12,7 @@ func (s *Store) trimIdle(idle time.Duration) {
 			s.trim(f, idle)
 		}
 	}
-	for i := range s.large.lanes {
-		s.large.lanes[i].trim(s, idle)
-	}
+	s.large.trim(s, idle)
 	s.fillLarge.trim(s, idle)
 	s.cold.large.trim(s, idle)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
@@ -84,7 +85,7 @@ func (s *Store) runVacuum(ctx context.Context) {
 
 // closed reports whether a volume is readable, nothing is appended to it any more, and all of it is indexed.
 func (f *file) closed(row *volRow) bool {
-	if f.gone.Load() || f.missing.Load() || f.unreadable || row.State != StateSealed && row.State != StateClosed {
+	if f.gone.Load() || f.missing.Load() || f.unreadable.Load() || row.State != StateSealed && row.State != StateClosed {
 		return false
 	}
 	return f.allIndexed()
@@ -165,9 +166,15 @@ func (s *Store) vacuum(ctx context.Context, f *file) error {
 	if f.id.Coded() {
 		return s.unpack(ctx, f)
 	}
+	if err := f.check(disktime.Upkeep); err != nil {
+		return err
+	}
+	if f.late != nil && f.late.damaged.Load() {
+		return s.quarantineChecked()
+	}
 	row, dead := f.known()
 	v := &vacuumRun{s: s, f: f, dead: float64(dead) / float64(max(dead+row.Live, 1))}
-	if f.missing.Load() || f.unreadable || f.class == format.ClassLarge && row.Live == 0 { // extents cast no shadows: nothing to account for
+	if f.missing.Load() || f.unreadable.Load() || f.class == format.ClassLarge && row.Live == 0 { // extents cast no shadows: nothing to account for
 		s.cold.throttle.grant(dead)
 		return s.retireVolume(f)
 	}

@@ -104,7 +104,7 @@ func (s *Store) mayLeave(r kv.Reader, m *move, src *file) bool {
 func (s *Store) holdsTombs(src *file) bool {
 	for _, f := range s.fileList() {
 		row, _ := f.known()
-		if row.State == StateQuarantined || f.missing.Load() || f.unreadable || f.bad.Load() != nil {
+		if row.State == StateQuarantined || f.missing.Load() || f.unreadable.Load() || f.bad.Load() != nil {
 			return true // it may be read again one day, and nobody has counted what it then has
 		}
 		if f != src && row.VacuumTo > 0 {

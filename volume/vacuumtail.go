@@ -81,7 +81,7 @@ func (v *vacuumRun) shorten(ctx context.Context) error {
 // lastRecords returns records that follow each other without a gap up to the end of the volume.
 func (v *vacuumRun) lastRecords(row *volRow) ([]found, error) {
 	begin := max(row.VacuumTo, headerEnd)
-	for size := int64(vacuumBytes); ; size *= 2 { // a footer can be larger than a step
+	for size := int64(runExtents * stageBuffer); ; size *= 2 { // a footer can be larger than a step
 		from := max(begin, (row.End-size)&^(format.Align-1))
 		w := &window{f: v.f, to: row.End, size: int(row.End - from), strict: true, read: v.read} // it is read once, so the records stay valid
 		var last []found
@@ -96,11 +96,23 @@ func (v *vacuumRun) lastRecords(row *volRow) ([]found, error) {
 		}
 		switch n := len(last); {
 		case n > 0 && (last[n-1].at.To == row.End || last[n-1].rec.Type == format.TypeFooter):
-			return last, nil
+			return fromRunStart(last), nil
 		case n > 0 || from == begin || size > footerMax:
 			return nil, errGap
 		}
 	}
+}
+
+// fromRunStart leaves the first extents to the next step if their run may begin before them. Steps go backwards, so a run
+// that two of them share would be stored in two places.
+func fromRunStart(records []found) []found {
+	for i := range records {
+		r := &records[i].rec
+		if r.Type != format.TypeExtent || r.Sequence%runExtents == 0 || r.Write != records[0].rec.Write {
+			return records[i:]
+		}
+	}
+	return records
 }
 
 // room returns the bytes that a step may copy. Vacuum is the only way out of a full disk, so one step may borrow from the

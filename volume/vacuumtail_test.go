@@ -32,7 +32,7 @@ func TestVacuumOfAVolumeThatIsLargerThanTheFreeSpace(t *testing.T) {
 	const bytes, free = 16 << 20, 4 << 20
 	for _, size := range []int{50_000, 400_000} {
 		b := newBench(t, disk.NewMem(disk.Options{Capacity: 64 << 30}))
-		b.config.VolumeSize, b.config.VacuumAsked, b.config.LargeLanes = DefaultConfig().VolumeSize, true, 1
+		b.config.VolumeSize, b.config.VacuumAsked = DefaultConfig().VolumeSize, true
 		b.start()
 		for i := range bytes / size {
 			b.put(fmt.Sprint(i), periodic(uint64(i), size))

@@ -14,11 +14,16 @@ type holdings interface {
 }
 
 // settleable returns the map version that the primary may settle, or 0. A former replica may have the only intact copy
-// of a damaged record, so the map waits until an inspection has asked all of them.
+// of a damaged record, so the map waits until an inspection has asked all of them, and until the volumes have been checked
+// after a start.
 func settleable(t holdings) ais.MapVersion {
 	v := t.Settleable()
-	if v != 0 && slices.ContainsFunc(t.Inspections(0), func(disk target.InspectionStatus) bool { return disk.Hurt > 0 && disk.HurtSince == 0 }) {
+	if v != 0 && slices.ContainsFunc(t.Inspections(0), mayNeedRepair) {
 		return 0
 	}
 	return v
+}
+
+func mayNeedRepair(disk target.InspectionStatus) bool {
+	return disk.Unchecked > 0 || disk.Hurt > 0 && disk.HurtSince == 0
 }

@@ -19,6 +19,7 @@ func TestMapDoesNotSettleBeforeKnownDamageIsRepaired(t *testing.T) {
 	}{
 		"no damage":             {inSyncWith{{}, {}}, 7},
 		"damage awaits repair":  {inSyncWith{{}, {Hurt: 1}}, 0},
+		"volumes are unchecked": {inSyncWith{{}, {Unchecked: 1}}, 0},
 		"no replica could help": {inSyncWith{{}, {Hurt: 1, HurtSince: 1000}}, 7},
 	} {
 		if got := settleable(c.disks); got != c.want {
