@@ -18,15 +18,15 @@ func Load(f File, ranges ...Range) {
 		Load(r.File, ranges...)
 		return
 	}
+	request := requestRange
 	if w, ok := f.(*watchedFile); ok {
 		defer w.endTurn(w.turn())
 		defer w.traffic.end(w.traffic.begin(), nil)
 		f = w.File
+		request = w.traffic.requestInOrder
 	}
 	for _, r := range ranges {
-		for done := int64(0); done < r.Size; done += adviceMax {
-			Prefetch(f, r.Off+done, min(adviceMax, r.Size-done))
-		}
+		request(f, r)
 	}
 	var last [1]byte
 	for _, r := range ranges {
@@ -34,6 +34,25 @@ func Load(f File, ranges ...Range) {
 			_, _ = f.ReadAt(last[:], r.Off+r.Size-1)
 		}
 	}
+}
+
+func requestRange(f File, r Range) {
+	for done := int64(0); done < r.Size; done += adviceMax {
+		Prefetch(f, r.Off+done, min(adviceMax, r.Size-done))
+	}
+}
+
+// longRange is the size from which a range takes a large part of a disk's queue.
+const longRange = 2 << 20
+
+// requestInOrder requests one long range at a time. A disk sorts only some dozen requests, and would seek between ranges
+// whose requests are mixed. It does not wait for the data, so the queue stays full.
+func (t *Traffic) requestInOrder(f File, r Range) {
+	if r.Size >= longRange {
+		t.requesting.Lock()
+		defer t.requesting.Unlock()
+	}
+	requestRange(f, r)
 }
 
 // readCached reports whether it has filled p without waiting for the device.

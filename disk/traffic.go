@@ -1,6 +1,7 @@
 package disk
 
 import (
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -16,7 +17,8 @@ type Traffic struct {
 	minor         atomic.Int64
 	major         atomic.Pointer[majorFault]
 
-	scheduler disktime.Scheduler
+	scheduler  disktime.Scheduler
+	requesting sync.Mutex // see requestInOrder
 }
 
 type majorFault struct {
