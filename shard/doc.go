@@ -7,12 +7,15 @@
 //	Create ─ Write … Write ─ Finish ─▶ <volume id>.shard ─▶ ReadAt, Verify ─▶ Remove
 //	   └───────── <volume id>.tmp ──────────┘
 //
-// What survives a crash: a shard of which Finish has returned nil, whole. One that was being written is a temporary file,
-// and the next start removes it. A file of which Finish failed is removed at once, or at the next start.
+// What survives a crash: a shard of which Finish has returned nil, whole, under either name. The next start renames the
+// temporary files that are complete, and removes the others. A file of which Finish failed is removed at once.
 //
 // Every byte that leaves was held to the hash of its block. A shard in which something was found to be damaged stays, for its
 // other blocks may be needed; it is told apart (Damaged), and one of the same id may be written over it.
 //
-// Goroutines: none. Locks: Folder.mu guards which files there are; no I/O is done under it but opening, removing and renaming
+// Goroutines: a Writer writes one run in the background, and shards that finish together share a commit. Both end before
+// Finish or Abort returns.
+//
+// Locks: Folder.mu guards which files there are; no I/O is done under it but opening, removing and renaming
 // files. Descriptors of files that were read last stay open, at most filesOpen of them.
 package shard

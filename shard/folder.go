@@ -14,6 +14,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/space"
 )
 
@@ -53,6 +54,11 @@ type Folder struct {
 	uses    atomic.Uint64
 
 	inspected inspected
+	dirSynced atomic.Bool // the name of dir is durable
+
+	// These are by class, so that no client waits for background work.
+	committers [disktime.Upkeep + 1]committer
+	collected  [disktime.Upkeep + 1]atomic.Int64 // bytes that writers hold for their next runs
 
 	mu     sync.Mutex // guards what follows
 	closed bool
@@ -68,10 +74,18 @@ type file struct {
 	readers atomic.Int32 // reads in progress: closing the file would make them start over
 	damaged atomic.Bool
 	size    atomic.Int64 // of the file; 0 until Size has asked. It is changed under Folder.mu
+	body    atomic.Int64 // the size in its header; 0 until that was written or read
+	written atomic.Int64 // see Written; 0 until it is known
+	ahead   readAhead
 
 	mu     sync.Mutex // guards what follows
-	header Header     // once it was open
-	handle disk.File  // nil: not open
+	handle *handle    // nil: not open
+}
+
+// handle is an open shard.
+type handle struct {
+	disk.File
+	checked atomic.Bool // its header was read, and is that of the shard
 }
 
 // Open finds the shards of a mountpath, and removes what a crash has left half written.
@@ -84,6 +98,10 @@ func Open(o Options) (*Folder, error) {
 	}
 	f := &Folder{opt: o, dir: path.Join(o.Dir, folderBase), files: map[ais.VolumeID]*file{}, busy: map[ais.VolumeID]struct{}{}, open: map[*file]struct{}{}}
 	f.scratch.New = func() any { b := make([]byte, BlockSize); return &b }
+	for i := range f.committers {
+		f.committers[i].turn = make(chan struct{}, 1)
+		f.committers[i].arrived = make(chan struct{}, 1)
+	}
 	names, err := o.FS.List(f.dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return f, nil
@@ -93,8 +111,8 @@ func Open(o Options) (*Folder, error) {
 	}
 	for _, name := range names {
 		if strings.HasSuffix(name, writingSuffix) {
-			if err := o.FS.Remove(path.Join(f.dir, name)); err != nil {
-				return nil, diskError(name, err)
+			if err := f.recoverTemporary(name); err != nil {
+				return nil, err
 			}
 			continue
 		}
@@ -178,8 +196,26 @@ func (f *Folder) List() []ais.VolumeID {
 
 // Header gives what a shard says of itself.
 func (f *Folder) Header(v ais.VolumeID) (Header, error) {
-	_, _, h, err := f.look(v)
-	return h, err
+	return f.HeaderAs(disktime.Client, v)
+}
+
+// HeaderAs is Header for a class of work. It asks the disk once for each shard.
+func (f *Folder) HeaderAs(class disktime.Class, v ais.VolumeID) (Header, error) {
+	one, err := f.find(v)
+	if err == nil && one.body.Load() == 0 {
+		err = f.ReadAs(class, v, nil, HeaderSize, true)
+	}
+	if err == nil {
+		one, err = f.find(v) // it may have been written again
+	}
+	if err != nil {
+		return Header{}, err
+	}
+	return f.headerOf(v, one), nil
+}
+
+func (f *Folder) headerOf(v ais.VolumeID, one *file) Header {
+	return Header{Cluster: f.opt.Cluster, Volume: v, Size: one.body.Load()}
 }
 
 // Remove removes a shard. Who reads it just now gets NotFound. A crash may bring it back.
@@ -245,36 +281,43 @@ func (f *Folder) shut(one *file) {
 	}
 }
 
-// look gives a shard with its open file.
-func (f *Folder) look(v ais.VolumeID) (*file, disk.File, Header, error) {
+func (f *Folder) find(v ais.VolumeID) (*file, error) {
 	f.mu.Lock()
 	one, closed := f.files[v], f.closed
 	f.mu.Unlock()
 	switch {
 	case closed:
-		return nil, nil, Header{}, ais.Errorf(ais.Unavailable, "%s is closed", f.dir)
+		return nil, ais.Errorf(ais.Unavailable, "%s is closed", f.dir)
 	case one == nil:
-		return nil, nil, Header{}, ais.Errorf(ais.NotFound, "shard %s is not in %s", v, f.dir)
+		return nil, ais.Errorf(ais.NotFound, "shard %s is not in %s", v, f.dir)
+	}
+	return one, nil
+}
+
+// look gives a shard with its open file.
+func (f *Folder) look(v ais.VolumeID) (*file, *handle, error) {
+	one, err := f.find(v)
+	if err != nil {
+		return nil, nil, err
 	}
 	one.used.Store(f.uses.Add(1))
 	one.mu.Lock()
 	fresh := one.handle == nil
-	var err error
 	if fresh {
 		err = f.openFile(v, one)
 	}
-	h, header := one.handle, one.header
+	h := one.handle
 	one.mu.Unlock()
 	if err != nil {
-		return nil, nil, Header{}, err
+		return nil, nil, err
 	}
 	if fresh {
 		f.shutOldest(one)
 	}
-	return one, h, header, nil
+	return one, h, nil
 }
 
-// openFile opens a file and reads its header. one.mu is held.
+// openFile opens a file. one.mu is held.
 func (f *Folder) openFile(v ais.VolumeID, one *file) error {
 	h, err := f.opt.FS.OpenFile(f.name(v), disk.ReadOnly)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -284,20 +327,20 @@ func (f *Folder) openFile(v ais.VolumeID, one *file) error {
 	if err != nil {
 		return diskError(f.name(v), err)
 	}
-	header, err := readHeader(h)
-	if err == nil && (header.Volume != v || header.Cluster != f.opt.Cluster) {
-		err = ais.Errorf(ais.Corrupt, "its header identifies it as %s of cluster %s", header.Volume, header.Cluster)
-	}
-	if err != nil {
-		one.damaged.Store(true)
-		_ = h.Close() // it was only read
-		return ais.Errorf(ais.KindOf(err), "%s: %w", f.name(v), err)
-	}
-	one.header, one.handle = header, h
+	one.handle = &handle{File: h}
 	f.mu.Lock()
 	f.open[one] = struct{}{}
 	f.mu.Unlock()
 	return nil
+}
+
+// ownHeader reads the header of a file, which has to be a certain shard of this cluster.
+func (f *Folder) ownHeader(h disk.File, v ais.VolumeID) (Header, error) {
+	header, err := readHeader(h)
+	if err == nil && (header.Volume != v || header.Cluster != f.opt.Cluster) {
+		err = ais.Errorf(ais.Corrupt, "its header identifies it as %s of cluster %s", header.Volume, header.Cluster)
+	}
+	return header, err
 }
 
 func readHeader(h disk.File) (Header, error) {
@@ -340,8 +383,11 @@ func (f *Folder) shutOldest(but *file) {
 	}
 }
 
-// diskError gives an error of the disk a kind.
+// diskError gives an error of the disk a kind. Nil stays nil.
 func diskError(name string, err error) error {
+	if err == nil {
+		return nil
+	}
 	kind := ais.Unavailable
 	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
 		kind = ais.Exhausted

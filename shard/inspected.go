@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais"
@@ -20,7 +21,8 @@ const (
 
 // inspected records when the shards were verified. It keeps a time for each range of ids, so its size is fixed.
 type inspected struct {
-	saving sync.Mutex // one write of the file at a time
+	resetting atomic.Bool // by one of the first shards, which may be finished together
+	saving    sync.Mutex  // one write of the file at a time
 	// times is guarded by Folder.mu. Every shard of a range was verified or written at or after its time, in Unix milliseconds.
 	times [parts]int64
 }

@@ -4,49 +4,83 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"io"
 	"io/fs"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/volume/format"
 )
 
 // ReadAt reads len(p) bytes of a shard from an offset, which counts from the start of the file and lies in the body. All that
 // it gives was verified. Errors: NotFound where the shard is not here, Corrupt where the disk does not give what was written.
 func (f *Folder) ReadAt(v ais.VolumeID, p []byte, off int64) error {
-	return f.readAt(v, p, off, true)
+	return f.ReadAs(disktime.Client, v, [][]byte{p}, off, true)
 }
 
 // ReadRawAt is ReadAt without verification, for a caller that has checksums of its own.
 func (f *Folder) ReadRawAt(v ais.VolumeID, p []byte, off int64) error {
-	return f.readAt(v, p, off, false)
+	return f.ReadAs(disktime.Client, v, [][]byte{p}, off, false)
 }
 
-func (f *Folder) readAt(v ais.VolumeID, p []byte, off int64, verified bool) error {
+// ReadAs is ReadAt or ReadRawAt for a class of work. It reads one range into several buffers.
+func (f *Folder) ReadAs(class disktime.Class, v ais.VolumeID, into [][]byte, off int64, verified bool) error {
 	for {
-		one, h, header, err := f.look(v)
-		if err != nil {
+		err := f.tryRead(class, v, into, off, verified)
+		if !errors.Is(err, fs.ErrClosed) { // else others were read since, or it was removed, or written anew
 			return err
 		}
-		if off < HeaderSize || off > header.end()-int64(len(p)) {
-			return ais.Errorf(ais.Invalid, "shard %s: %d bytes at %d are not in its body, which ends at %d", v, len(p), off, header.end())
+	}
+}
+
+func (f *Folder) tryRead(class disktime.Class, v ais.VolumeID, into [][]byte, off int64, verified bool) error {
+	one, open, err := f.look(v)
+	if err != nil {
+		return err
+	}
+	one.readers.Add(1)
+	defer one.readers.Add(-1)
+	failure := func(kind ais.Kind, err error) error {
+		if !errors.Is(err, fs.ErrClosed) {
+			one.damaged.Store(true)
 		}
-		one.readers.Add(1)
+		return ais.Errorf(kind, "shard %s in %s: %w", v, f.dir, err)
+	}
+	var size int64
+	for _, p := range into {
+		size += int64(len(p))
+	}
+	h := disk.As(open.File, class)
+	if off >= HeaderSize && off <= SizeMax {
+		one.ahead.load(h, class, disk.Range{Off: off, Size: size})
+	}
+	// The header may cost a seek. The checksums of a raw reader identify the bytes, so it needs only the size.
+	if one.body.Load() == 0 || verified && !open.checked.Load() {
+		header, err := f.ownHeader(h, v)
+		if err != nil {
+			return failure(ais.KindOf(err), err)
+		}
+		one.body.Store(header.Size)
+		open.checked.Store(true)
+	}
+	header := f.headerOf(v, one)
+	if off < HeaderSize || off > header.end()-size {
+		return ais.Errorf(ais.Invalid, "shard %s: %d bytes at %d are not in its body, which ends at %d", v, size, off, header.end())
+	}
+	for _, p := range into {
 		if verified {
 			err = f.read(h, &header, p, off-HeaderSize)
 		} else {
 			_, err = h.ReadAt(p, off)
 		}
-		one.readers.Add(-1)
-		if errors.Is(err, fs.ErrClosed) {
-			continue // others were read since, or it was removed, or written anew
-		}
 		if err != nil {
-			one.damaged.Store(true)
-			return ais.Errorf(ais.Corrupt, "shard %s in %s: %w", v, f.dir, err)
+			return failure(ais.Corrupt, err)
 		}
-		return nil
+		off += int64(len(p))
 	}
+	return nil
 }
 
 // hashesAtOnce is how many hashes are read at once, on the stack: those of 2 MiB, and one.
@@ -103,11 +137,15 @@ func checkBlocks(b, want []byte, first int64) error {
 // Verify reads a whole shard off the disk and holds it to its table, and that to its own hash. read, if not nil, hears how many
 // bytes were read since it was called last. Errors are those of ReadAt.
 func (f *Folder) Verify(ctx context.Context, v ais.VolumeID, read func(bytes int64)) error {
-	one, _, header, err := f.look(v)
+	header, err := f.HeaderAs(disktime.Of(ctx), v)
 	if err != nil {
 		return err
 	}
-	h, err := f.opt.FS.OpenFile(f.name(v), disk.ReadOnly) // of its own: that of readers may be closed
+	one, err := f.find(v)
+	if err != nil {
+		return err
+	}
+	h, err := f.opt.FS.OpenFile(f.name(v), disk.ReadOnly|disk.Direct) // of its own: that of readers may be closed
 	if err != nil {
 		if errors.Is(err, fs.ErrNotExist) {
 			one.damaged.Store(true)
@@ -116,7 +154,12 @@ func (f *Folder) Verify(ctx context.Context, v ais.VolumeID, read func(bytes int
 		return diskError(f.name(v), err)
 	}
 	defer h.Close() // it was only read
-	err = verify(ctx, h, &header, read)
+	err = verify(disk.As(h, disktime.Of(ctx)), &header, func(bytes int64) error {
+		if read != nil {
+			read(bytes)
+		}
+		return ctx.Err()
+	})
 	if err != nil && ctx.Err() == nil {
 		one.damaged.Store(true)
 		return ais.Errorf(ais.Corrupt, "shard %s in %s: %w", v, f.dir, err)
@@ -124,35 +167,51 @@ func (f *Folder) Verify(ctx context.Context, v ais.VolumeID, read func(bytes int
 	return err
 }
 
-// verifyAtOnce is how many bytes Verify reads at once.
-const verifyAtOnce = 16 * BlockSize
+// verifyAtOnce is how many bytes of the body verify reads at once.
+const verifyAtOnce = 4 << 20
 
-func verify(ctx context.Context, h disk.File, header *Header, read func(int64)) error {
-	_ = h.DropCache(0, header.FileSize()) // advice: what is still to be written stays
-	table := make([]byte, header.blocks()*hashSize+tailSize)
-	if _, err := h.ReadAt(table, header.end()); err != nil {
-		return err
+// verify reads a file off the disk in one pass: the header with the first part of the body, and the table with the
+// last. It reports the bytes of each part to read, and ends if that fails.
+func verify(h disk.File, header *Header, read func(bytes int64) error) error {
+	_ = h.DropCache(0, header.FileSize())                             // advice: what is still to be written stays
+	tableRoom := (header.FileSize()-header.end())/Align*Align + Align // more than it has, so a longer file shows
+	buf := alignedBuffer(int(HeaderSize + min(verifyAtOnce, header.Size) + tableRoom))
+	defer bufpool.Put(buf)
+	var hashes, table []byte
+	for at := int64(0); at < header.Size; at += verifyAtOnce {
+		size := min(verifyAtOnce, header.Size-at)
+		from := int64(HeaderSize) // in buf, which has the part of the body there
+		to := from + size
+		if at == 0 {
+			from = 0
+		}
+		if at+size == header.Size {
+			to += tableRoom
+		}
+		n, err := h.ReadAt(buf[from:to], at+from)
+		if err != nil && !errors.Is(err, io.EOF) {
+			return err
+		}
+		if at+from+int64(n) != min(at+to, header.FileSize()) {
+			return ais.Errorf(ais.Corrupt, "its size is not %d bytes", header.FileSize())
+		}
+		hashes = appendHashes(hashes, buf[HeaderSize:HeaderSize+size])
+		table = buf[HeaderSize+size : from+int64(n)]
+		if err := read(size); err != nil {
+			return err
+		}
+	}
+	_ = h.DropCache(0, header.FileSize()) // advice: nobody is to read it soon
+	if stored, err := DecodeHeader(buf[:HeaderSize]); err != nil || stored != *header {
+		return ais.Errorf(ais.Corrupt, "its header has changed")
 	}
 	if err := header.checkTail(table); err != nil {
 		return err
 	}
-	b := make([]byte, verifyAtOnce)
-	for at := int64(0); at < header.Size; {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		b = b[:min(verifyAtOnce, header.Size-at)]
-		if _, err := h.ReadAt(b, HeaderSize+at); err != nil {
-			return err
-		}
-		if err := checkBlocks(b, table[at/BlockSize*hashSize:], at/BlockSize); err != nil {
-			return err
-		}
-		at += int64(len(b))
-		if read != nil {
-			read(int64(len(b)))
+	for i := range hashes {
+		if hashes[i] != table[i] {
+			return ais.Errorf(ais.Corrupt, "block %d does not match its hash", i/hashSize)
 		}
 	}
-	_ = h.DropCache(0, header.FileSize()) // advice: nobody is to read it soon
 	return nil
 }

@@ -2,6 +2,7 @@ package shard
 
 import (
 	"github.com/ais/ais"
+	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/storage/space"
 )
 
@@ -39,6 +40,21 @@ func (f *Folder) Size(v ais.VolumeID) int64 {
 		}
 	}
 	return one.size.Load()
+}
+
+// Written returns when a shard was written, in Unix nanoseconds, or 0 if that is not known. It reads none of the file.
+func (f *Folder) Written(v ais.VolumeID) int64 {
+	one, err := f.find(v)
+	if err != nil {
+		return 0
+	}
+	if one.written.Load() == 0 {
+		if h, err := f.opt.FS.OpenFile(f.name(v), disk.ReadOnly); err == nil {
+			one.written.Store(disk.Modified(h))
+			_ = h.Close() // it was only read
+		}
+	}
+	return one.written.Load()
 }
 
 // Measure makes Bytes complete.

@@ -6,11 +6,24 @@ import (
 	"errors"
 	"io/fs"
 	"path"
+	"slices"
+	"sync"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
+)
+
+// A Writer collects a run of the body in memory before it writes, so that a seek is small beside the transfer.
+const (
+	clientRun     = 4 << 20
+	backgroundRun = 8 << 20
+	collectedMax  = 32 << 20 // by all writers of one class in a folder; beyond it, runs have crowdedRun
+	crowdedRun    = 1 << 20
 )
 
 // Writer writes one shard, in order. It is for one goroutine, and ends with Finish or Abort.
@@ -19,12 +32,27 @@ type Writer struct {
 	header Header
 	name   string // while it is written
 	handle disk.File
-	at     int64  // bytes of the body that are written
-	hashes []byte // of the blocks written
+	at     int64  // bytes of the body that it was given
+	hashes []byte // of their blocks
 	ended  bool
 
-	direct disk.File // for the body; may be nil
-	unread bool      // Finish does not read the body back
+	direct   disk.File // the same file, for all but the table
+	class    disktime.Class
+	unread   bool              // Finish does not read the body back
+	reserved space.Reservation // until the file is allocated
+	placed   int64             // when the file was allocated, in Unix nanoseconds; 0 before
+	run      run               // collected, and not being written yet
+	arrive   func()            // tells the committer not to expect the shard any longer
+
+	// One run is written while the caller provides the next. That write owns failed until it has ended.
+	writing sync.WaitGroup
+	failed  error
+}
+
+// run is adjacent pieces of a body, in aligned buffers.
+type run struct {
+	at, size int64
+	pieces   [][]byte
 }
 
 // Create is CreateFor with the priority of a client.
@@ -35,7 +63,7 @@ func (f *Folder) Create(v ais.VolumeID, size int64) (*Writer, error) {
 // CreateFor begins a shard for the work that who names. Its cluster is that of the folder. It is Exists where the shard is
 // here already and not damaged, or is being written; Exhausted where the account of the disk refuses it.
 func (f *Folder) CreateFor(p space.Priority, who string, v ais.VolumeID, size int64) (*Writer, error) {
-	w := &Writer{folder: f, header: Header{Cluster: f.opt.Cluster, Volume: v, Size: size}, name: path.Join(f.dir, v.String()+writingSuffix)}
+	w := &Writer{folder: f, arrive: func() {}, header: Header{Cluster: f.opt.Cluster, Volume: v, Size: size}, name: path.Join(f.dir, v.String()+writingSuffix)}
 	if err := w.header.check(); err != nil {
 		return nil, err
 	}
@@ -66,21 +94,22 @@ func (f *Folder) begin(v ais.VolumeID) error {
 	return nil
 }
 
-// begin makes the file, with all the space that it needs.
-func (w *Writer) begin(p space.Priority, who string) error {
+// begin makes the file, and reserves the space that it needs.
+func (w *Writer) begin(p space.Priority, who string) (err error) {
 	fsys, size := w.folder.opt.FS, w.header.FileSize()
-	reserved, err := w.folder.opt.Space.Reserve(p, size+w.folder.headroom(p), who)
+	headroom := w.folder.headroom(p)
+	w.reserved, err = w.folder.opt.Space.Reserve(p, size+headroom, who)
 	if err != nil {
 		return err
 	}
-	defer reserved.Release() // the file is preallocated by then
-	if _, err := fsys.Stat(w.folder.dir); errors.Is(err, fs.ErrNotExist) {
-		if err := fsys.MkdirAll(w.folder.dir); err != nil {
+	w.reserved.Return(headroom)
+	if w.folder.Has(w.header.Volume) { // on the disk, the damaged shard may still have the temporary name
+		if err := fsys.SyncDir(w.folder.dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return diskError(w.folder.dir, err)
 		}
-		if err := fsys.SyncDir(w.folder.opt.Dir); err != nil {
-			return diskError(w.folder.dir, err)
-		}
+	}
+	if err := w.folder.makeDir(); err != nil {
+		return diskError(w.folder.dir, err)
 	}
 	if err := fsys.Remove(w.name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return diskError(w.name, err) // what was given up, and could not be removed then
@@ -88,64 +117,160 @@ func (w *Writer) begin(p space.Priority, who string) error {
 	if w.handle, err = fsys.OpenFile(w.name, disk.Create); err != nil {
 		return diskError(w.name, err)
 	}
-	if err := w.handle.Preallocate(0, size); err != nil {
-		return diskError(w.name, err)
-	}
-	if _, err := w.handle.WriteAt(w.header.Encode(), 0); err != nil {
-		return diskError(w.name, err)
-	}
-	return nil
+	w.direct, err = fsys.OpenFile(w.name, disk.ReadWrite|disk.Direct)
+	return diskError(w.name, err)
 }
 
-// LikeReplica has the body written as the extents of a replica are, for a client that waits: past the page cache, and
-// without being read back.
-func (w *Writer) LikeReplica() {
-	w.unread = true
-	if h, err := w.folder.opt.FS.OpenFile(w.name, disk.ReadWrite|disk.Direct); err == nil { // the other handle serves too
-		w.direct = h
-		_ = w.handle.Truncate(w.header.FileSize()) // saves each write the change of the size
+// makeDir returns when the directory exists durably. Finding it is not enough: another writer may just have made it.
+func (f *Folder) makeDir() error {
+	if _, err := f.opt.FS.Stat(f.dir); errors.Is(err, fs.ErrNotExist) {
+		f.dirSynced.Store(false)
+		if err := f.opt.FS.MkdirAll(f.dir); err != nil {
+			return err
+		}
 	}
-}
-
-// writeBody writes the next bytes.
-func (w *Writer) writeBody(p []byte) error {
-	h := w.handle
-	if w.direct != nil && disk.AddressAligned(p) {
-		h = w.direct
+	if f.dirSynced.Load() {
+		return nil
 	}
-	_, err := h.WriteAt(p, HeaderSize+w.at)
-	if err == nil && !h.Direct() {
-		_ = h.Writeback(HeaderSize+w.at, int64(len(p))) // advice, so that less is left for the sync
-	}
+	err := f.opt.FS.SyncDir(f.opt.Dir)
+	f.dirSynced.Store(err == nil)
 	return err
 }
 
-func (w *Writer) closeDirect() {
-	if w.direct != nil {
-		_ = w.direct.Close() // the sync of the other handle reports what has failed
-		w.direct = nil
-	}
+// LikeReplica has the body written as the extents of a replica are, for a client that waits: without being read back.
+func (w *Writer) LikeReplica() { w.unread = true }
+
+// As sets the class of the writer's disk operations, which is Client otherwise. It must precede Write and Take.
+func (w *Writer) As(class disktime.Class) {
+	w.class = class
+	w.handle = disk.As(w.handle, class)
+	w.direct = disk.As(w.direct, class)
 }
 
 // Write appends to the body. All pieces but the last are a multiple of BlockSize long. It does not keep p.
-func (w *Writer) Write(p []byte) error {
-	if left := w.header.Size - w.at; int64(len(p)) > left || w.at%BlockSize != 0 || len(p)%BlockSize != 0 && int64(len(p)) != left {
+// An error of the disk may be reported by a later call.
+func (w *Writer) Write(p []byte) error { return w.Take(alignedCopy(p)) }
+
+// Take is Write without the copy. The caller must never use p again.
+func (w *Writer) Take(p []byte) error {
+	size := int64(len(p))
+	if left := w.header.Size - w.at; size > left || w.at%BlockSize != 0 || size%BlockSize != 0 && size != left {
 		return ais.Errorf(ais.Invalid, "shard %s: %d bytes of %d at %d", w.header.Volume, len(p), w.header.Size, w.at)
 	}
-	for b := p; len(b) > 0; {
-		n := min(BlockSize, len(b))
-		w.hashes = appendHash(w.hashes, b[:n])
-		b = b[n:]
+	if size == 0 {
+		return nil
 	}
-	if err := w.writeBody(p); err != nil {
-		return diskError(w.name, err)
+	if !disk.AddressAligned(p) {
+		p = alignedCopy(p)
 	}
-	w.at += int64(len(p))
+	if w.at == 0 {
+		w.arrive = w.folder.committers[w.class].expect()
+	}
+	w.hashes = appendHashes(w.hashes, p)
+	w.at += size
+	w.run.pieces = append(w.run.pieces, p)
+	w.run.size += size
+	w.folder.collected[w.class].Add(size)
+	if !w.runIsDue() {
+		return nil
+	}
+	w.writing.Wait()
+	if w.failed == nil {
+		w.failed = w.allocate()
+	}
+	if w.failed != nil {
+		return w.failed
+	}
+	due := w.takeRun()
+	w.writing.Go(func() { w.failed = w.writeRun(due) })
 	return nil
 }
 
-func appendHash(hashes, block []byte) []byte {
-	return binary.LittleEndian.AppendUint64(hashes, format.HashBlock(block))
+// runIsDue reports whether to write what is collected. The end of the body is left to the commit.
+func (w *Writer) runIsDue() bool {
+	wanted := int64(backgroundRun)
+	if w.class == disktime.Client {
+		wanted = clientRun
+	}
+	if w.folder.collected[w.class].Load() > collectedMax {
+		wanted = crowdedRun
+	}
+	return w.header.Size-w.at > restMax && w.run.size >= wanted
+}
+
+func (w *Writer) takeRun() run {
+	taken := w.run
+	w.run = run{at: w.at}
+	w.folder.collected[w.class].Add(-taken.size)
+	return taken
+}
+
+// allocate gives the file its space. That happens just before the first write, so that files which are written
+// together are neighbours.
+func (w *Writer) allocate() error {
+	if w.placed != 0 {
+		return nil
+	}
+	w.placed = time.Now().UnixNano()
+	defer w.reserved.Release()
+	if err := w.handle.Preallocate(0, w.header.FileSize()); err != nil {
+		return diskError(w.name, err)
+	}
+	return diskError(w.name, w.handle.Truncate(w.header.FileSize())) // saves each write the change of the size
+}
+
+// writeRun writes a run, the first one with the header, and recycles its buffers.
+func (w *Writer) writeRun(r run) error {
+	off := HeaderSize + r.at
+	if r.at == 0 {
+		off = 0
+		r.pieces = slices.Insert(r.pieces, 0, alignedCopy(w.header.Encode()))
+	}
+	n, err := w.direct.WriteVec(r.pieces, off)
+	if err == nil && !w.direct.Direct() {
+		_ = w.direct.Writeback(off, int64(n)) // advice, so that less is left for the sync
+	}
+	for _, p := range r.pieces {
+		bufpool.Put(p)
+	}
+	return diskError(w.name, err)
+}
+
+// writeRest gives the device the last run and the table.
+func (w *Writer) writeRest() error {
+	if err := w.writeRun(w.takeRun()); err != nil {
+		return err
+	}
+	if _, err := w.handle.WriteAt(appendTail(w.hashes, w.header.Volume), w.header.end()); err != nil {
+		return diskError(w.name, err)
+	}
+	return diskError(w.name, disk.AwaitWriteback(w.handle, 0, w.header.FileSize()))
+}
+
+func (w *Writer) readBack(ctx context.Context) error {
+	if err := verify(w.direct, &w.header, func(int64) error { return ctx.Err() }); err != nil {
+		return ais.Errorf(ais.KindOf(err), "%s: read back: %w", w.name, err)
+	}
+	return nil
+}
+
+// alignedBuffer returns a buffer for direct I/O, which may go to bufpool afterwards.
+func alignedBuffer(size int) []byte {
+	b := bufpool.Get(size)
+	if disk.AddressAligned(b) {
+		return b
+	}
+	bufpool.Put(b)
+	return disk.AlignedBuffer(size)
+}
+
+func alignedCopy(p []byte) []byte { return append(alignedBuffer(len(p))[:0], p...) }
+
+func appendHashes(hashes, blocks []byte) []byte {
+	for block := range slices.Chunk(blocks, BlockSize) {
+		hashes = binary.LittleEndian.AppendUint64(hashes, format.HashBlock(block))
+	}
+	return hashes
 }
 
 // Finish makes the shard durable, reads it back from the disk, verifies it, and gives it its name. From then on it is here. After
@@ -163,44 +288,42 @@ func (w *Writer) finish(ctx context.Context) error {
 	if w.at != w.header.Size {
 		return ais.Errorf(ais.Invalid, "shard %s: %d bytes were written of %d", v, w.at, w.header.Size)
 	}
-	if _, err := w.handle.WriteAt(appendTail(w.hashes, v), w.header.end()); err != nil {
+	w.writing.Wait()
+	if w.failed != nil {
+		return w.failed
+	}
+	if err := f.committers[w.class].submit(ctx, w); err != nil {
+		return err
+	}
+	if err := w.close(); err != nil {
 		return diskError(w.name, err)
 	}
-	w.closeDirect()
-	if err := w.handle.Sync(); err != nil {
-		return diskError(w.name, err)
-	}
-	if h, err := readHeader(w.handle); err != nil || h != w.header {
-		return ais.Errorf(ais.Corrupt, "%s: read back: header %+v, want %+v: %w", w.name, h, w.header, err)
-	}
-	if !w.unread {
-		if err := verify(ctx, w.handle, &w.header, nil); err != nil {
-			return ais.Errorf(ais.KindOf(err), "%s: read back: %w", w.name, err)
-		}
-	}
-	if err := w.handle.Close(); err != nil {
-		return diskError(w.name, err)
-	}
-	w.handle = nil
 	return f.adopt(w)
 }
 
-// adopt gives a shard that is durable its name.
+func (w *Writer) close() (err error) {
+	for _, h := range []disk.File{w.direct, w.handle} {
+		if h != nil {
+			err = errors.Join(err, h.Close())
+		}
+	}
+	return err
+}
+
+// adopt gives a shard that is durable its name. If a crash undoes that, the next start repeats it.
 func (f *Folder) adopt(w *Writer) error {
 	v := w.header.Volume
 	if err := f.opt.FS.Rename(w.name, f.name(v)); err != nil {
 		return diskError(w.name, err)
 	}
-	if err := f.opt.FS.SyncDir(f.dir); err != nil {
-		// Whether it is here nobody knows. It counts as not; a start that finds it finds a whole one.
-		f.replace(v, nil)
-		return errors.Join(diskError(f.dir, err), f.opt.FS.Remove(f.name(v)))
-	}
-	if f.Len() == 0 {
-		f.resetInspected()
-	}
 	one := &file{}
 	one.size.Store(w.header.FileSize())
+	one.body.Store(w.header.Size)
+	one.written.Store(w.placed)
+	if f.Len() == 0 && f.inspected.resetting.CompareAndSwap(false, true) {
+		defer f.inspected.resetting.Store(false)
+		f.resetInspected()
+	}
 	if !f.replace(v, one) {
 		return ais.Errorf(ais.Unavailable, "%s was closed: shard %s may not be durable", f.dir, v)
 	}
@@ -215,10 +338,11 @@ func (w *Writer) Abort() {
 		return
 	}
 	w.ended = true
-	w.closeDirect()
-	if w.handle != nil {
-		_ = w.handle.Close() // what was written is not wanted
-	}
+	w.writing.Wait()
+	w.arrive()
+	w.takeRun()
+	w.reserved.Return(w.header.FileSize())
+	_ = w.close()                      // what was written is not wanted
 	_ = w.folder.opt.FS.Remove(w.name) // if it stays, who writes the shard again removes it, or the next start
 	w.folder.release(w.header.Volume)
 }

@@ -234,5 +234,14 @@ func (r *Reservation) Written(bytes int64) {
 	}
 }
 
+// Return gives back so many of the bytes, which will not be written.
+func (r *Reservation) Return(bytes int64) {
+	bytes = min(bytes, r.bytes)
+	if bytes > 0 {
+		r.bytes -= bytes
+		r.of.held.Add(-bytes)
+	}
+}
+
 // Release ends the reservation, whether its bytes were written or not: the next Refresh finds out. It may be repeated.
 func (r *Reservation) Release() { r.Written(r.bytes) }
