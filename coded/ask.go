@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/redundancy/compress"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/transport"
 )
 
@@ -72,7 +73,7 @@ func (s *Sets) have(ctx context.Context, to ais.NodeID, sets []ais.SetID) ([]had
 // Bounds of what is served at once; one more is refused as Unavailable.
 const (
 	readsMost    = 1024
-	writesMost   = 64
+	writesMost   = 256
 	arrivalsMost = 256
 )
 
@@ -92,11 +93,11 @@ func (s *Sets) Serve(m *transport.Mux, admit func(transport.Peer) error) {
 
 func (s *Sets) serveRead(_ context.Context, _ ais.NodeID, q shardRead) ([]byte, error) {
 	p := bufpool.Get(q.size)
-	return p, s.readHere(q.volume, p, q.off, q.raw)
+	return p, s.readHere(q.class, q.volume, room{p}, q.off, q.raw)
 }
 
 // readHere reads a shard that lies here, wherever.
-func (s *Sets) readHere(v ais.VolumeID, p []byte, off int64, raw bool) error {
+func (s *Sets) readHere(class disktime.Class, v ais.VolumeID, into room, off int64, raw bool) error {
 	shelf, ok := s.shelfOf(v)
 	if err := s.opened(); !ok && err != nil {
 		return err
@@ -104,12 +105,11 @@ func (s *Sets) readHere(v ais.VolumeID, p []byte, off int64, raw bool) error {
 	if !ok {
 		return ais.Errorf(ais.NotFound, "shard %s is not on this node", v)
 	}
-	known := shelf.Folder.Damaged(v)
-	read := shelf.Folder.ReadAt
-	if raw && !known {
-		read = shelf.Folder.ReadRawAt
+	if raw && s.opt.Slow != nil && s.opt.Slow(shelf.Mountpath) {
+		return ais.Errorf(ais.Unavailable, "shard %s is on a slow disk", v)
 	}
-	err := read(v, p, off)
+	known := shelf.Folder.Damaged(v)
+	err := shelf.Folder.ReadAs(class, v, into, off, !raw || known)
 	if err != nil && shelf.Folder.Damaged(v) {
 		if !known {
 			s.log.Warn("a shard is damaged", "shard", v, "mountpath", shelf.Mountpath, "err", err)
@@ -204,11 +204,12 @@ func (s *Sets) serveWrite(ctx context.Context, st transport.Stream) error {
 		return err
 	}
 	compressed := compress.Unflag(b)
+	class := takeClass(b)
 	o, err := readOrder(b)
 	if err != nil {
 		return err
 	}
-	w, err := s.create(o)
+	w, err := s.create(class, o)
 	if err != nil {
 		return err
 	}
@@ -233,7 +234,6 @@ func (s *Sets) serveWrite(ctx context.Context, st transport.Stream) error {
 			return err
 		}
 		left -= int64(len(p))
-		bufpool.Put(p)
 	}
 	if err := w.Finish(ctx); err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/storage/disktime"
 )
 
 // awayMayNeed reports whether one of the targets that cannot be asked may have entries that point into a set.
@@ -15,7 +16,7 @@ func (s *Sets) awayMayNeed(ctx context.Context, m *cmap.Map, away []ais.NodeID, 
 		return false
 	}
 	_, parity, _ := set.Shape()
-	size, err := s.sizeOf(set)
+	size, err := s.sizeOf(disktime.Upkeep, set)
 	if s.opt.MayRefer == nil || err != nil || len(away) > parity {
 		return true
 	}

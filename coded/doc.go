@@ -14,7 +14,7 @@
 //	ReadShard ─ here? ─ the holder ─ whoever has it ─┬─▶ verified bytes
 //	                         └ late, lost, damaged ─ k others, computed
 //
-// What survives a crash: nothing but the files. What is being written is removed by the next start of its holder; sets that are left
+// What survives a crash: nothing but the files. What is half written is removed by the next start of its holder; sets that are left
 // unfinished are freed, for nobody refers to them.
 //
 // Goroutines: each call ends all that it has started. Locks: none is held over I/O; Sets.mu comes before that of a shard.Folder.

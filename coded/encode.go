@@ -6,7 +6,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/redundancy/spread"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/shard"
 )
 
@@ -31,6 +33,7 @@ func (s *Sets) Encode(ctx context.Context, p Plan, progress func(bytes int64)) e
 	if err != nil {
 		return err
 	}
+	ctx = disktime.With(ctx, disktime.Upkeep)
 	why := forEncoding
 	if p.Grows {
 		why = forRecoding
@@ -40,11 +43,11 @@ func (s *Sets) Encode(ctx context.Context, p Plan, progress func(bytes int64)) e
 	if err != nil {
 		return err
 	}
-	f := flow{size: p.Size, width: k + m, sinks: sinks,
+	f := flow{size: p.Size, width: k + m, sinks: sinks, memory: newFlowMemory(),
 		read: func(ctx context.Context, w *window) error { return s.readPlan(ctx, &p, k, w) },
 		make: func(w *window) error {
 			for i := k; i < k+m; i++ {
-				w.shards[i] = w.piece(i)
+				w.shards[i] = bufpool.Get(w.size)
 			}
 			return code.Encode(w.shards)
 		},
@@ -68,7 +71,7 @@ func (s *Sets) readPlan(ctx context.Context, p *Plan, k int, w *window) error {
 	return atOnce(k, func(i int) (err error) {
 		off := shard.HeaderSize + w.off
 		if p.Home == s.opt.Self && s.opt.Home != nil {
-			w.shards[i] = w.piece(i)
+			w.shards[i] = bufpool.Get(w.size)
 			return s.opt.Home.ReadPlanned(p.Set, i, w.shards[i], off)
 		}
 		w.shards[i], err = askSpan(ctx, s, p.Home, plannedCall, span{p.Set.Volume(i), off, w.size}, w.size)

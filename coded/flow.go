@@ -5,11 +5,12 @@ import (
 	"errors"
 	"io"
 	"sync"
-	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/bufpool"
 	parallel "github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/compress"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/shard"
 	"github.com/ais/ais/transport"
 )
@@ -26,34 +27,39 @@ type flow struct {
 	sinks []sink
 	// wrote, if there is one, hears how many bytes of each body were written since it was called last.
 	wrote func(ctx context.Context, bytes int64) error
+	// memory bounds the windows of all flows that share it.
+	memory *quota
 }
 
-// window is the same range of some shards. own are buffers of its own, of which shards may be made; read may as well give others.
+// window is the same range of some shards. The sinks take its buffers over.
 type window struct {
-	off    int64 // in the bodies
-	size   int
-	shards [][]byte
-	own    [][]byte
-	come   chan struct{} // closed when it is read, or that has failed
-}
-
-// piece is the window's own buffer for a shard.
-func (w *window) piece(i int) []byte {
-	if cap(w.own[i]) < w.size {
-		w.own[i] = make([]byte, w.size)
-	}
-	return w.own[i][:w.size]
+	off     int64 // in the bodies
+	size    int
+	shards  [][]byte
+	release func()        // gives back its part of flow.memory
+	come    chan struct{} // closed when it is read, or that has failed
 }
 
 const (
 	windowMost    = 1 << 20  // bytes of a shard in one window
-	flowMost      = 48 << 20 // bytes of all windows of a flow
+	flowMost      = 48 << 20 // bytes of all windows of the flows that share their memory
 	windowsAtOnce = 3
 )
+
+// memoryUnit is the unit of flow.memory, in bytes.
+const memoryUnit = 256 << 10
+
+func newFlowMemory() *quota { return newQuota(flowMost / memoryUnit) }
 
 // windowSize is how many bytes of each shard a window of so many has: whole blocks.
 func windowSize(width int) int64 {
 	return max(min(windowMost, flowMost/windowsAtOnce/int64(width)/shard.BlockSize*shard.BlockSize), shard.BlockSize)
+}
+
+// step divides the bodies into windows of about equal size. A tiny last one would be read with a seek of its own.
+func (f *flow) step() int64 {
+	windows := (f.size-1)/windowSize(f.width) + 1
+	return ((f.size-1)/(windows*shard.BlockSize) + 1) * shard.BlockSize
 }
 
 // run ends when all sinks have their shards for good, or something has failed: then none is finished, or some are.
@@ -62,17 +68,24 @@ func (f *flow) run(ctx context.Context) error {
 	defer cancel(nil)
 	free, full, made := make(chan *window, windowsAtOnce), make(chan *window, windowsAtOnce), make(chan *window, windowsAtOnce)
 	for range windowsAtOnce {
-		free <- &window{shards: make([][]byte, f.width), own: make([][]byte, f.width)}
+		w := &window{shards: make([][]byte, f.width), release: func() {}}
+		defer func() { w.release() }()
+		free <- w
 	}
 	var running sync.WaitGroup
 	running.Go(func() {
 		defer close(full)
-		step := windowSize(f.width)
+		step := f.step()
 		for off := int64(0); off < f.size; off += step {
 			select {
 			case w := <-free:
 				w.off, w.size, w.come = off, int(min(step, f.size-off)), make(chan struct{})
 				clear(w.shards)
+				release, err := f.memory.take(ctx, (w.size*f.width+memoryUnit-1)/memoryUnit)
+				if err != nil {
+					return
+				}
+				w.release = release
 				running.Go(func() { // beside the windows before it
 					defer close(w.come)
 					if err := f.read(ctx, w); err != nil {
@@ -102,6 +115,7 @@ func (f *flow) run(ctx context.Context) error {
 	})
 	for w := range made {
 		err := f.each(func(i int, to sink) error { return to.Write(ctx, w.shards[i]) })
+		w.release()
 		if err == nil && f.wrote != nil {
 			err = f.wrote(ctx, int64(w.size))
 		}
@@ -143,7 +157,7 @@ func atOnce(n int, do func(i int) error) error {
 }
 
 // sink takes the body of a shard, in order, on its way to where it is to lie. Finish gives nil when it is there for good; Abort gives up
-// what is not, and does nothing afterwards.
+// what is not, and does nothing afterwards. Write takes p over, and may give it to bufpool.
 type sink interface {
 	Write(ctx context.Context, p []byte) error
 	Finish(ctx context.Context) error
@@ -153,13 +167,16 @@ type sink interface {
 // open begins to write a shard to a node.
 func (s *Sets) open(ctx context.Context, to ais.NodeID, o order) (sink, error) {
 	if to == s.opt.Self {
-		w, err := s.create(o)
+		w, err := s.create(disktime.Of(ctx), o)
 		if err != nil {
 			return nil, ais.Errorf(ais.KindOf(err), "node %v: shard %s: %w", to, o.volume, err)
 		}
 		return w, nil
 	}
 	there, err := s.openThere(ctx, to, o, compress.Requested(ctx))
+	if ais.IsKind(err, ais.Invalid) && disktime.Of(ctx) != disktime.Client { // a release without classes
+		return s.open(disktime.With(ctx, disktime.Client), to, o)
+	}
 	if ais.IsKind(err, ais.Invalid) && o.purpose != forArrival { // an older release
 		o.purpose = unstated
 		there, err = s.openThere(ctx, to, o, compress.Requested(ctx))
@@ -185,6 +202,7 @@ func (s *Sets) openThere(ctx context.Context, to ais.NodeID, o order, compressed
 		return nil, t.wrap(err)
 	}
 	header := o.append(nil)
+	putClass(header, disktime.Of(ctx))
 	if compressed {
 		header = compress.Flag(header)
 	}
@@ -214,6 +232,7 @@ type thereSink struct {
 }
 
 func (t *thereSink) Write(ctx context.Context, p []byte) error {
+	defer bufpool.Put(p)
 	if !t.compressed {
 		return t.wrap(t.stream.Send(ctx, nil, p))
 	}
@@ -240,32 +259,3 @@ func (t *thereSink) Finish(ctx context.Context) error {
 }
 
 func (t *thereSink) Abort() { _ = t.stream.Close() } // what the other end has not finished it gives up
-
-// pace bounds how many bytes a second pass.
-type pace struct {
-	mu   sync.Mutex
-	next time.Time // when the next bytes may pass
-}
-
-// wait lets so many bytes pass, at so many a second; 0 is no bound.
-func (p *pace) wait(ctx context.Context, bytes, perSecond int64) error {
-	if perSecond <= 0 {
-		return nil
-	}
-	p.mu.Lock()
-	now := time.Now()
-	if p.next.Before(now) {
-		p.next = now
-	}
-	p.next = p.next.Add(time.Duration(float64(bytes) / float64(perSecond) * float64(time.Second)))
-	until := p.next
-	p.mu.Unlock()
-	timer := time.NewTimer(until.Sub(now))
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return endedBy(ctx)
-	}
-}

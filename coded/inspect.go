@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/shard"
 )
 
@@ -54,18 +55,18 @@ func (s *Sets) Folder(at ais.MountpathID) *shard.Folder {
 
 // paced returns a function that reports bytes to progress, which may be nil, and waits as long as they may take.
 func paced(ctx context.Context, bandwidth func() int64, progress func(bytes int64)) func(bytes int64) {
-	var p pace
+	p := newPace(bandwidth)
 	return func(bytes int64) {
 		if progress != nil {
 			progress(bytes)
 		}
-		_ = p.wait(ctx, bytes, bandwidth()) // ctx has ended
+		_ = p.wait(ctx, bytes) // ctx has ended
 	}
 }
 
 func (s *Sets) verify(ctx context.Context, shelf Shelf, shards []ais.VolumeID, progress func(int64)) (damaged int, err error) {
 	for _, v := range shards {
-		err := shelf.Folder.Verify(ctx, v, progress)
+		err := shelf.Folder.Verify(disktime.With(ctx, disktime.Upkeep), v, progress)
 		if ctx.Err() != nil {
 			return damaged, endedBy(ctx)
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/disktime"
 )
 
 // Led returns the sets whose first shard is on this node. Of a set whose rebuild waits for room, that is the first
@@ -24,7 +25,7 @@ func (s *Sets) Led() (sets []ais.SetID) {
 }
 
 // BodySize returns the size of the bodies of a set that has a shard on this node.
-func (s *Sets) BodySize(set ais.SetID) (int64, error) { return s.sizeOf(set) }
+func (s *Sets) BodySize(set ais.SetID) (int64, error) { return s.sizeOf(disktime.Upkeep, set) }
 
 // Free removes this node's shards of those sets that no store needs, without waiting for shard maintenance. It returns
 // the sets of which shards are still here.

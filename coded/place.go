@@ -204,6 +204,15 @@ func (y *survey) at(set, shard int, is func(*had, int) bool) (nodes []ais.NodeID
 	return nodes
 }
 
+// unavailable returns how many of the shards of a set no node has reported as intact.
+func (y *survey) unavailable(set, shards int) int {
+	var intact uint32
+	for _, had := range y.had {
+		intact |= had[set].whole
+	}
+	return shards - bits.OnesCount32(intact)
+}
+
 // NewSet draws the id of a set whose shards all belong to nodes that are alive, if there is one.
 func (s *Sets) NewSet(data, parity int) ais.SetID {
 	m := s.opt.Map()

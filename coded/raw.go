@@ -6,10 +6,12 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/redundancy/compress"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/transport"
 )
 
-// rawFlag, in the version byte of a span, asks for bytes that the holder has not verified.
+// rawFlag, in the version byte of a span, asks for bytes that the holder has not verified. The holder refuses such
+// a read if its disk is slow. A reader that cannot do without the shard then asks for verified bytes.
 const rawFlag = 0x40
 
 // ReadShardRaw is ReadShard for a caller that verifies the bytes by checksums of its own, as records have. The holder then
@@ -32,7 +34,7 @@ func (s *Sets) rawSpan(ctx context.Context, to ais.NodeID, q span, into room) ([
 	if err != nil {
 		return nil, err
 	}
-	request := shardRead{q, true}.append(nil)
+	request := shardRead{span: q, raw: true, class: disktime.Of(ctx)}.append(nil)
 	var reply []byte
 	switch network, ok := s.opt.Network.(intoCaller); {
 	case !ok:
@@ -57,24 +59,27 @@ func (s *Sets) rawSpan(ctx context.Context, to ais.NodeID, q span, into room) ([
 	return reply, err
 }
 
-// shardRead is a span with its rawFlag.
+// shardRead is a span with its rawFlag and its class.
 type shardRead struct {
 	span
-	raw bool
+	raw   bool
+	class disktime.Class
 }
 
 func (q shardRead) append(b []byte) []byte {
 	if b = q.span.append(b); q.raw {
 		b[len(b)-spanLen] |= rawFlag
 	}
+	putClass(b[len(b)-spanLen:], q.class)
 	return b
 }
 
-// readShardRead clears the flag in b.
+// readShardRead clears the flag and the class in b.
 func readShardRead(b []byte) (q shardRead, err error) {
 	if q.raw = first(b)&rawFlag != 0; q.raw {
 		b[0] &^= rawFlag
 	}
+	q.class = takeClass(b)
 	q.span, err = readSpan(b)
 	return q, err
 }

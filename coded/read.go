@@ -9,7 +9,9 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/hedge"
 	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/redundancy/compress"
 	"github.com/ais/ais/internal/redundancy/stripe"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/shard"
 )
 
@@ -32,9 +34,8 @@ func (s *Sets) readPieces(ctx context.Context, v ais.VolumeID, into room, off in
 	size := into.size()
 	s.counts.reads.Add(1)
 	s.counts.readBytes.Add(int64(size))
-	for i, at := 0, off; i < len(into) && err == nil; i++ {
-		err = s.readHere(v, into[i], at, raw)
-		at += int64(len(into[i]))
+	if len(into) > 0 {
+		err = s.readHere(disktime.Of(ctx), v, into, off, raw)
 	}
 	if err == nil {
 		s.counts.readsHere.Add(1)
@@ -65,18 +66,22 @@ func (s *Sets) readThere(ctx context.Context, q span, into room, raw bool) error
 		if way == 0 {
 			began := time.Now()
 			b, err := s.fetch(ctx, q, rawInto)
-			if err == nil || ctx.Err() != nil { // given up for the other way: it took at least so long
+			if disktime.Of(ctx) == disktime.Client && (err == nil || ctx.Err() != nil) { // given up for the other way: it took at least so long
 				s.patienceFor(q.size).note(time.Since(began))
 			}
 			return b, err
 		}
-		pieces, err := s.restore(ctx, set, 1<<i, q.off, q.size)
+		restore := s.restore
+		if raw {
+			restore = s.restoreRaw
+		}
+		pieces, err := restore(ctx, set, 1<<i, q.off, q.size)
 		if err != nil {
 			return nil, err
 		}
 		return pieces[i], nil
 	}
-	a, errs := hedge.First(ctx, 2, s.patienceFor(q.size).get(), try, func([]byte) {})
+	a, errs := hedge.First(ctx, 2, s.lateAfter(ctx, q.size), try, func([]byte) {})
 	if errs != nil {
 		if err := errs[1]; err != nil {
 			return err
@@ -94,9 +99,7 @@ func (s *Sets) readThere(ctx context.Context, q span, into room, raw bool) error
 		return nil
 	}
 	into.fill(a.Value)
-	if a.From == 0 {
-		bufpool.Put(a.Value)
-	}
+	bufpool.Put(a.Value)
 	return nil
 }
 
@@ -130,24 +133,43 @@ func (s *Sets) fetchFrom(ctx context.Context, at ais.NodeID, q span, rawInto roo
 	if away && at != s.opt.Self && !slices.Contains(s.whereOf(set).running, at) {
 		return nil, ais.NounErrorf(ais.Unavailable, ais.NounNode, "node %v, which holds shard %s, is unavailable", at, q.volume)
 	}
-	if rawInto != nil && at != s.opt.Self {
+	if rawInto != nil && at == s.opt.Self {
+		return nil, s.readHere(disktime.Of(ctx), q.volume, rawInto, q.off, true)
+	}
+	if rawInto != nil {
 		return s.rawSpan(ctx, at, q, rawInto)
 	}
-	return askSpan(ctx, s, at, readCall, shardRead{span: q}, q.size)
+	b, err := askSpan(ctx, s, at, readCall, shardRead{span: q, class: disktime.Of(ctx)}, q.size)
+	if disktime.Of(ctx) != disktime.Client && compress.Unsupported(err) {
+		return askSpan(ctx, s, at, readCall, shardRead{span: q}, q.size)
+	}
+	return b, err
+}
+
+// restoreRaw is restore for a caller that verifies the bytes. It saves the holders the seeks to their tables, and
+// avoids slow disks if it can.
+func (s *Sets) restoreRaw(ctx context.Context, set ais.SetID, lost uint32, off int64, size int) ([][]byte, error) {
+	pieces, err := s.gather(ctx, set, lost, off, size, true)
+	if err != nil && ctx.Err() == nil {
+		return s.restore(ctx, set, lost, off, size)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return s.reconstruct(set, lost, pieces, size)
 }
 
 // restore makes a range of some shards of a set, a bit for each in lost, out of k others. Of the pieces that it gives only those of lost
 // are sure to be there. Where too few others have the whole range undamaged, it is put together block by block.
 func (s *Sets) restore(ctx context.Context, set ais.SetID, lost uint32, off int64, size int) ([][]byte, error) {
-	k, m, err := shapeOf(set)
-	if err != nil {
+	if _, _, err := shapeOf(set); err != nil {
 		return nil, err
 	}
 	thought, began := s.whereOf(set), time.Now()
-	pieces, err := s.gather(ctx, set, lost, off, size)
+	pieces, err := s.gather(ctx, set, lost, off, size, false)
 	if err != nil && ctx.Err() == nil { // shards may have come back, or be elsewhere than on a node that is away
 		if now, e := s.locate(ctx, set, began); e == nil && (thought.absent&^now.absent != 0 || len(now.running) > 0 || !slices.Equal(now.nodes, thought.nodes)) {
-			pieces, err = s.gather(ctx, set, lost, off, size)
+			pieces, err = s.gather(ctx, set, lost, off, size, false)
 		}
 	}
 	if err != nil {
@@ -157,6 +179,12 @@ func (s *Sets) restore(ctx context.Context, set ais.SetID, lost uint32, off int6
 		}
 		return s.restoreApart(ctx, set, lost, off, size, int(first))
 	}
+	return s.reconstruct(set, lost, pieces, size)
+}
+
+// reconstruct computes the pieces that have a bit in lost, and recycles the others.
+func (s *Sets) reconstruct(set ais.SetID, lost uint32, pieces [][]byte, size int) ([][]byte, error) {
+	k, m, _ := set.Shape()
 	code, err := s.code(k, m)
 	if err != nil {
 		return nil, err
@@ -164,9 +192,18 @@ func (s *Sets) restore(ctx context.Context, set ais.SetID, lost uint32, off int6
 	required := make([]bool, k+m)
 	for i := range required {
 		required[i] = lost>>i&1 != 0 && pieces[i] == nil
+		if required[i] {
+			pieces[i] = bufpool.Get(size)[:0]
+		}
 	}
 	if err := code.ReconstructSome(pieces, required); err != nil {
 		return nil, ais.Errorf(ais.Internal, "coded set %s: reconstruct shards %b: %w", set, lost, err)
+	}
+	for i := range pieces {
+		if lost>>i&1 == 0 {
+			bufpool.Put(pieces[i])
+			pieces[i] = nil
+		}
 	}
 	return pieces, nil
 }
@@ -191,9 +228,9 @@ func (s *Sets) restoreApart(ctx context.Context, set ais.SetID, lost uint32, off
 
 // gather reads the same range of k shards: first of those that are here, then at nodes that are alive; of those with a bit in lost only if
 // nothing else is left. One that fails is replaced by the next, and so is one that is slow, while there are others.
-func (s *Sets) gather(ctx context.Context, set ais.SetID, lost uint32, off int64, size int) ([][]byte, error) {
+func (s *Sets) gather(ctx context.Context, set ais.SetID, lost uint32, off int64, size int, raw bool) ([][]byte, error) {
 	k, m, _ := set.Shape()
-	order := s.order(set, lost)
+	order := s.order(set, lost, disktime.Of(ctx))
 	type outcome struct {
 		shard int
 		b     []byte
@@ -206,7 +243,7 @@ func (s *Sets) gather(ctx context.Context, set ais.SetID, lost uint32, off int64
 		i := order[asked]
 		asked++
 		go func() {
-			b, err := s.fetch(ctx, span{set.Volume(i), off, size}, nil)
+			b, err := s.fetchPiece(ctx, span{set.Volume(i), off, size}, raw)
 			outcomes <- outcome{i, b, err}
 		}()
 	}
@@ -219,7 +256,7 @@ func (s *Sets) gather(ctx context.Context, set ais.SetID, lost uint32, off int64
 	for asked < min(k, len(order)) {
 		ask()
 	}
-	timer := time.NewTimer(s.patienceFor(size).get())
+	timer := time.NewTimer(s.lateAfter(ctx, size))
 	defer timer.Stop()
 	pieces := make([][]byte, k+m)
 	reason := ais.Errorf(ais.Unavailable, "no node was asked") // the first
@@ -241,7 +278,7 @@ func (s *Sets) gather(ctx context.Context, set ais.SetID, lost uint32, off int64
 		case <-timer.C:
 			if asked < len(order) {
 				ask()
-				timer.Reset(s.patienceFor(size).get())
+				timer.Reset(s.lateAfter(ctx, size))
 			}
 		}
 	}
@@ -251,9 +288,28 @@ func (s *Sets) gather(ctx context.Context, set ais.SetID, lost uint32, off int64
 	return pieces, nil
 }
 
-// order is the shards of a set as they are best asked for.
-func (s *Sets) order(set ais.SetID, lost uint32) []int {
+// fetchPiece is fetch into a buffer of its own.
+func (s *Sets) fetchPiece(ctx context.Context, q span, raw bool) ([]byte, error) {
+	if !raw {
+		return s.fetch(ctx, q, nil)
+	}
+	own := bufpool.Get(q.size)
+	b, err := s.fetch(ctx, q, room{own})
+	if err == nil && b == nil {
+		return own, nil
+	}
+	return b, err
+}
+
+// order is the shards of a set as they are best asked for. A rebuild spares the nodes that it writes to.
+func (s *Sets) order(set ais.SetID, lost uint32, class disktime.Class) []int {
 	w, m := s.whereOf(set), s.opt.Map()
+	var receivers []ais.NodeID
+	for i, id := range w.nodes {
+		if lost>>i&1 != 0 && class != disktime.Client {
+			receivers = append(receivers, id)
+		}
+	}
 	ranks := make([]int, len(w.nodes))
 	order := make([]int, len(w.nodes))
 	for i, id := range w.nodes {
@@ -262,12 +318,14 @@ func (s *Sets) order(set ais.SetID, lost uint32) []int {
 		n, ok := m.Node(id)
 		switch {
 		case lost>>i&1 != 0:
-			ranks[i] = 3
+			ranks[i] = 4
+		case slices.Contains(receivers, id):
+			ranks[i] = 2
 		case here:
 		case ok && n.State == cmap.Alive:
 			ranks[i] = 1
 		default:
-			ranks[i] = 2
+			ranks[i] = 3
 		}
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return ranks[a] - ranks[b] })

@@ -1,10 +1,13 @@
 package coded
 
 import (
+	"cmp"
 	"context"
 	"math/bits"
+	"sync"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/shard"
 )
 
@@ -16,11 +19,16 @@ func (s *Sets) Lacking() (sets, spare int) {
 	return len(s.lacking), spare
 }
 
-// worst is the set that has lost most, of those that wait for Rebuild and were not tried yet. s.mu is held.
-func (s *Sets) worst(tried map[ais.SetID]bool) (worst ais.SetID, spare int) {
+// worst is the sets that have lost most, of those that wait for Rebuild and were not tried yet. s.mu is held.
+func (s *Sets) worst(tried map[ais.SetID]bool) (worst []ais.SetID, spare int) {
 	for set, left := range s.lacking {
-		if !tried[set] && (worst == 0 || left < spare || left == spare && set < worst) {
-			worst, spare = set, left
+		switch {
+		case tried[set]:
+		case len(worst) == 0 || left < spare:
+			worst = append(worst[:0], set)
+			spare = left
+		case left == spare:
+			worst = append(worst, set)
 		}
 	}
 	return worst, spare
@@ -33,30 +41,44 @@ func (s *Sets) Rebuild(ctx context.Context, progress func(sets, bytes int64)) er
 	if progress == nil {
 		progress = func(int64, int64) {}
 	}
-	var failed error
-	defer s.Changed() // whether all is well now is looked at
-	for tried := map[ais.SetID]bool{}; ; {
-		s.mu.Lock()
-		set, _ := s.worst(tried)
-		s.mu.Unlock()
-		if set == 0 {
-			return failed
+	var reporting sync.Mutex // progress is called by one goroutine at a time
+	restore := func(set ais.SetID) error {
+		err := s.rebuild(ctx, set, func(bytes int64) {
+			reporting.Lock()
+			defer reporting.Unlock()
+			progress(0, bytes)
+		})
+		if err != nil || ctx.Err() != nil {
+			return err
 		}
-		tried[set] = true
-		err := s.rebuild(ctx, set, func(bytes int64) { progress(0, bytes) })
-		if ctx.Err() != nil {
-			return endedBy(ctx)
-		}
-		if err != nil {
-			if failed == nil {
-				failed = ais.Errorf(ais.KindOf(err), "coded set %s: %w", set, err)
-			}
-			continue
-		}
+		reporting.Lock()
+		defer reporting.Unlock()
 		s.mu.Lock()
 		delete(s.lacking, set)
 		s.mu.Unlock()
 		progress(1, 0)
+		return nil
+	}
+	var failed error
+	defer s.Changed() // whether all is well now is looked at
+	for tried := map[ais.SetID]bool{}; ; {
+		s.mu.Lock()
+		sets, spare := s.worst(tried)
+		s.weakest.Store(int64(spare))
+		s.mu.Unlock()
+		if len(sets) == 0 {
+			return failed
+		}
+		s.sortByAge(sets)
+		overtaken := func() bool { return s.weakest.Load() < int64(spare) }
+		begun, err := s.transfer(ctx, sets, overtaken, restore)
+		if ctx.Err() != nil {
+			return endedBy(ctx)
+		}
+		failed = cmp.Or(failed, err)
+		for _, set := range sets[:begun] {
+			tried[set] = true
+		}
 	}
 }
 
@@ -66,6 +88,8 @@ func (s *Sets) rebuild(ctx context.Context, set ais.SetID, progress func(int64))
 	if t.lost == 0 || t.tell != 0 || !t.enough(set) {
 		return nil // it is there again, another is to do it, or nobody can
 	}
+	_, parity, _ := set.Shape()
+	ctx = disktime.With(ctx, disktime.ForRepair(parity-found.unavailable(0, len(plan.Holders))))
 	var waiting error
 	if t.lost&plan.Full != 0 {
 		waiting = found.explain(ais.Errorf(ais.Exhausted, "a lost shard waits for room"), s.bytesOf(set))
@@ -73,7 +97,7 @@ func (s *Sets) rebuild(ctx context.Context, set ais.SetID, progress func(int64))
 	if t.lost &^= plan.Full; t.lost == 0 {
 		return waiting
 	}
-	size, err := s.sizeOf(set)
+	size, err := s.sizeOf(disktime.Of(ctx), set)
 	if err != nil {
 		return err
 	}
@@ -86,7 +110,7 @@ func (s *Sets) rebuild(ctx context.Context, set ais.SetID, progress func(int64))
 	if err != nil {
 		return err
 	}
-	f := flow{size: size, width: len(plan.Holders), sinks: sinks, wrote: s.paced(progress, bits.OnesCount32(t.lost)),
+	f := flow{size: size, width: len(plan.Holders), sinks: sinks, memory: s.rebuilds, wrote: s.paced(progress, bits.OnesCount32(t.lost)),
 		read: func(ctx context.Context, w *window) error {
 			pieces, err := s.restore(ctx, set, t.lost, shard.HeaderSize+w.off, w.size)
 			copy(w.shards, pieces)

@@ -13,6 +13,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/redundancy/compress"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/shard"
 	"github.com/ais/ais/transport"
 )
@@ -45,7 +46,9 @@ type Options struct {
 	Bandwidth func() int64
 	// Compress reports whether shards are compressed when they are moved or rebuilt. Nil is never.
 	Compress func() bool
-	Logger   *slog.Logger // nil logs nothing
+	// Slow reports whether a disk is so slow that clients had better compute its shards from others. Nil is never.
+	Slow   func(ais.MountpathID) bool
+	Logger *slog.Logger // nil logs nothing
 }
 
 // Sets is a node's part in the coded sets. All methods may be used by many goroutines at once.
@@ -62,7 +65,10 @@ type Sets struct {
 	bulk     patience // for ranges above bulkFrom
 	Pins     *Pins
 	writers  atomic.Int32 // unfinished StripeWriters
-	pace     pace
+	pace     *pace
+	moves    *quota        // the memory of moves
+	rebuilds *quota        // the memory of rebuilds
+	weakest  atomic.Int64  // the least spare in lacking since Rebuild last chose sets; it is changed under mu
 	tending  chan struct{} // holds one token: one Tend at a time
 	work     chan struct{} // holds a token while Run has something new to do
 	changed  atomic.Bool   // and whether that is about everything
@@ -103,6 +109,9 @@ func New(o Options) *Sets {
 	s.Pins = &Pins{released: s.Released, sets: map[ais.SetID]*pin{}}
 	s.shelves.Store(&[]Shelf{})
 	s.due.Store(-1)
+	s.pace = newPace(o.Bandwidth)
+	s.moves = newFlowMemory()
+	s.rebuilds = newFlowMemory()
 	s.routes = compress.Serve(readCall.Handle(s.serveRead), plannedCall.Handle(s.servePlanned), haveCall.Handle(s.serveHave),
 		refersCall.Handle(s.serveRefers), hurtCall.Handle(s.serveHurt))
 	return s
@@ -239,6 +248,18 @@ const (
 
 // bulkFrom is the size above which the latency of a read is mostly its transfer.
 const bulkFrom = 256 << 10
+
+// backgroundPatience is the patience of reads that no client waits for. They wait their turn at a busy disk, and a
+// second read would only add to the load.
+const backgroundPatience = 3 * time.Second
+
+// lateAfter returns how long a read of so many bytes may take before other shards are asked too.
+func (s *Sets) lateAfter(ctx context.Context, size int) time.Duration {
+	if disktime.Of(ctx) != disktime.Client {
+		return backgroundPatience
+	}
+	return s.patienceFor(size).get()
+}
 
 func (s *Sets) patienceFor(size int) *patience {
 	if size > bulkFrom {

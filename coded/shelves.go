@@ -9,6 +9,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/redundancy/spread"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/shard"
 )
@@ -117,12 +118,12 @@ func (s *Sets) disks(shelves []Shelf, set ais.SetID, bytes int64, why purpose) [
 }
 
 // create begins a shard that comes to this node.
-func (s *Sets) create(o order) (sink, error) {
+func (s *Sets) create(class disktime.Class, o order) (sink, error) {
 	set, i := o.volume.Shard()
 	if _, _, err := shapeOf(set); err != nil {
 		return nil, err
 	}
-	return s.begin(o, func(disks []spread.Disk, bytes int64) (int, error) {
+	return s.begin(class, o, func(disks []spread.Disk, bytes int64) (int, error) {
 		at := spread.Pick(disks, i, bytes, o.purpose != forRepair)
 		switch {
 		case at < 0:
@@ -137,7 +138,7 @@ func (s *Sets) create(o order) (sink, error) {
 }
 
 // begin begins a shard on the shelf that choose names. choose runs under s.mu.
-func (s *Sets) begin(o order, choose func(disks []spread.Disk, bytes int64) (int, error)) (sink, error) {
+func (s *Sets) begin(class disktime.Class, o order, choose func(disks []spread.Disk, bytes int64) (int, error)) (sink, error) {
 	set, _ := o.volume.Shard()
 	shelves, bytes := *s.shelves.Load(), (&shard.Header{Size: o.size}).FileSize()
 	refresh(shelves)
@@ -167,6 +168,10 @@ func (s *Sets) begin(o order, choose func(disks []spread.Disk, bytes int64) (int
 		w.done()
 		return nil, err
 	}
+	if o.purpose == forEncoding && shelves[at].Folder.RoomFor(space.Client) == 0 { // clients wait for what it frees
+		class = disktime.Client
+	}
+	w.file.As(class)
 	if o.purpose == forArrival {
 		w.file.LikeReplica()
 	}
@@ -179,7 +184,7 @@ type hereSink struct {
 	done func()
 }
 
-func (h *hereSink) Write(_ context.Context, p []byte) error { return h.file.Write(p) }
+func (h *hereSink) Write(_ context.Context, p []byte) error { return h.file.Take(p) }
 
 func (h *hereSink) Finish(ctx context.Context) error {
 	defer h.done()
@@ -244,9 +249,13 @@ func (s *Sets) shift(ctx context.Context, v ais.VolumeID, keep keeper, why purpo
 	}
 	if disks[at].Shards>>i&1 == 0 {
 		err := s.bring(ctx, v, func(_ context.Context, size int64) (sink, error) {
-			return s.begin(order{v, size, why}, func(now []spread.Disk, bytes int64) (int, error) {
-				if !slices.Equal(*s.shelves.Load(), shelves) || len(now) != len(shelves) || keep(now, i, bytes) != at {
+			return s.begin(disktime.Of(ctx), order{v, size, why}, func(now []spread.Disk, bytes int64) (int, error) {
+				if !slices.Equal(*s.shelves.Load(), shelves) || len(now) != len(shelves) {
 					return 0, ais.Errorf(ais.Unavailable, "the mountpaths changed while shard %s was to move", v)
+				}
+				at = keep(now, i, bytes) // other moves may have begun since
+				if at < 0 || now[at].Shards>>i&1 != 0 {
+					return 0, ais.Errorf(ais.Unavailable, "shard %s has no better mountpath any more", v)
 				}
 				return at, nil
 			})
@@ -278,22 +287,38 @@ func (s *Sets) level(ctx context.Context, until time.Time) bool {
 		shelf.Folder.Measure()
 	}
 	refresh(shelves)
+	ctx = disktime.With(ctx, disktime.Move)
+	interrupted := func() bool { return len(s.work) > 0 || time.Now().After(until) || ctx.Err() != nil }
 	for _, shelf := range shelves {
-		for _, v := range shelf.Folder.List() {
-			if len(s.work) > 0 || time.Now().After(until) {
-				return false
-			}
+		for some := range slices.Chunk(shelf.Folder.List(), min(1+shelf.Folder.Len()/levelShare, setsAtOnce)) {
 			select {
 			case s.tending <- struct{}{}:
 			case <-ctx.Done():
 				return false
 			}
-			set, _ := v.Shard()
-			err := s.settleHere(ctx, set, spread.Level, forLevelling)
-			if <-s.tending; err != nil && ctx.Err() == nil {
-				s.log.Debug("a shard stays on its disk", "set", set, "err", err)
+			s.levelSome(ctx, some, interrupted)
+			if <-s.tending; interrupted() {
+				return false
 			}
 		}
 	}
 	return true
 }
+
+func (s *Sets) levelSome(ctx context.Context, shards []ais.VolumeID, interrupted func() bool) {
+	var sets []ais.SetID
+	for _, v := range shards {
+		if set, _ := v.Shard(); len(s.misplaced(set, spread.Level, forLevelling)) > 0 {
+			sets = append(sets, set)
+		}
+	}
+	s.sortByAge(sets)
+	move := func(set ais.SetID) error { return s.settleHere(ctx, set, spread.Level, forLevelling) }
+	if _, err := s.transfer(ctx, slices.Compact(sets), interrupted, move); err != nil && ctx.Err() == nil {
+		s.log.Debug("a shard stays on its disk", "err", err)
+	}
+}
+
+// levelShare bounds the part of a disk's shards that level moves at once. They count for that disk until they have
+// left, and the error has to stay below the unevenness that spread.Level accepts.
+const levelShare = 16

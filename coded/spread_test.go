@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/shard"
 )
 
@@ -148,7 +149,7 @@ func TestHolderKeepsShardsApart(t *testing.T) {
 		var refused atomic.Int32
 		sinks := make([]sink, 4)
 		_ = atOnce(len(sinks), func(i int) (err error) {
-			if sinks[i], err = one.create(order{set.Volume(i), testSize, why}); ais.IsKind(err, ais.Exhausted) {
+			if sinks[i], err = one.create(disktime.Upkeep, order{set.Volume(i), testSize, why}); ais.IsKind(err, ais.Exhausted) {
 				refused.Add(1)
 			}
 			return nil
@@ -158,12 +159,12 @@ func TestHolderKeepsShardsApart(t *testing.T) {
 		}
 	}
 	one, set := sized(t, 1).nodes[1], ais.MakeSetID(1, 4, 2)
-	first, err := one.create(order{set.Volume(0), testSize, forEncoding})
+	first, err := one.create(disktime.Upkeep, order{set.Volume(0), testSize, forEncoding})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer first.Abort()
-	if _, err := one.create(order{set.Volume(1), testSize, forEncoding}); !ais.IsKind(err, ais.Unavailable) {
+	if _, err := one.create(disktime.Upkeep, order{set.Volume(1), testSize, forEncoding}); !ais.IsKind(err, ais.Unavailable) {
 		t.Errorf("a second shard of a new set on the only disk: got %v, want Unavailable", err)
 	}
 }

@@ -124,9 +124,6 @@ func (w *StripeWriter) send(ctx context.Context, p []byte, size int) error {
 	}
 	w.sending.Go(func() {
 		w.broken = w.each(ctx, func(ctx context.Context, i int, to sink) error { return to.Write(ctx, shards[i]) })
-		for _, b := range shards {
-			bufpool.Put(b)
-		}
 	})
 	return nil
 }
@@ -156,7 +153,11 @@ func (w *StripeWriter) each(ctx context.Context, do func(ctx context.Context, sh
 		}
 	}
 	if done < int(w.width) {
-		return ais.Errorf(ais.Unavailable, "coded set %s: %d of its %d shards can be written, %d are needed: %w", w.set, done, len(w.sinks), w.width, w.failed)
+		kind := ais.Unavailable
+		if ais.IsKind(w.failed, ais.Exhausted) { // the filesystem has refused what the account had granted
+			kind = ais.Exhausted
+		}
+		return ais.Errorf(kind, "coded set %s: %d of its %d shards can be written, %d are needed: %w", w.set, done, len(w.sinks), w.width, w.failed)
 	}
 	return nil
 }

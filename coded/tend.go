@@ -10,7 +10,9 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/redundancy/spread"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/shard"
 )
 
@@ -113,19 +115,20 @@ func (s *Sets) tendSets(ctx context.Context, everything bool) error {
 	} else {
 		maps.Copy(s.lacking, f.lacking)
 	}
+	for _, spare := range f.lacking {
+		s.weakest.Store(min(s.weakest.Load(), int64(spare)))
+	}
 	s.mu.Unlock()
 	if err := s.tellHurt(ctx, f.tell); err != nil {
 		fail(err)
 	}
-	for _, set := range f.move {
-		if err := s.tend(ctx, set); err != nil {
-			fail(ais.Errorf(ais.KindOf(err), "coded set %s: %w", set, err))
-		}
-		if ctx.Err() != nil {
-			return endedBy(ctx)
-		}
+	ctx = disktime.With(ctx, disktime.Move)
+	s.sortByAge(f.move)
+	_, unmoved := s.transfer(ctx, f.move, never, func(set ais.SetID) error { return s.tend(ctx, set) })
+	if ctx.Err() != nil {
+		return endedBy(ctx)
 	}
-	return cmp.Or(failed, f.waiting)
+	return cmp.Or(failed, unmoved, f.waiting)
 }
 
 // mine are the sets that were found to be hurt, and with everything those of which something lies here, by id.
@@ -197,7 +200,7 @@ func (s *Sets) review(ctx context.Context, sets []ais.SetID, f *findings) error 
 		case t.tell != 0:
 			f.tell[t.tell] = append(f.tell[t.tell], set)
 		default:
-			f.lacking[set] = parity - bits.OnesCount32(t.lost)
+			f.lacking[set] = parity - found.unavailable(at, len(plan.Holders))
 		}
 	}
 	return err
@@ -304,11 +307,11 @@ func (s *Sets) todo(ctx context.Context, set ais.SetID) (spread.Plan, todo, *sto
 }
 
 // sizeOf is the size of the bodies of a set, by a shard that is here.
-func (s *Sets) sizeOf(set ais.SetID) (int64, error) {
+func (s *Sets) sizeOf(class disktime.Class, set ais.SetID) (int64, error) {
 	k, m, _ := set.Shape()
 	for i := range k + m {
 		if shelf, ok := s.shelfOf(set.Volume(i)); ok {
-			if h, err := shelf.Folder.Header(set.Volume(i)); err == nil {
+			if h, err := shelf.Folder.HeaderAs(class, set.Volume(i)); err == nil {
 				return h.Size, nil
 			}
 		}
@@ -324,10 +327,7 @@ func (s *Sets) paced(progress func(int64), shards int) func(context.Context, int
 		if progress != nil {
 			progress(bytes)
 		}
-		if s.opt.Bandwidth == nil {
-			return nil
-		}
-		return s.pace.wait(ctx, bytes, s.opt.Bandwidth())
+		return s.pace.wait(ctx, bytes)
 	}
 }
 
@@ -337,7 +337,7 @@ func (s *Sets) bring(ctx context.Context, v ais.VolumeID, open func(ctx context.
 	if !ok {
 		return ais.Errorf(ais.NotFound, "shard %s is no longer on this node", v)
 	}
-	h, err := shelf.Folder.Header(v)
+	h, err := shelf.Folder.HeaderAs(disktime.Of(ctx), v)
 	if err != nil {
 		return err
 	}
@@ -346,10 +346,10 @@ func (s *Sets) bring(ctx context.Context, v ais.VolumeID, open func(ctx context.
 		return err
 	}
 	defer out.Abort()
-	f := flow{size: h.Size, width: 1, sinks: []sink{out}, wrote: s.paced(nil, 1),
+	f := flow{size: h.Size, width: 1, sinks: []sink{out}, memory: s.moves, wrote: s.paced(nil, 1),
 		read: func(_ context.Context, w *window) error {
-			w.shards[0] = w.piece(0)
-			return shelf.Folder.ReadAt(v, w.shards[0], shard.HeaderSize+w.off)
+			w.shards[0] = bufpool.Get(w.size)
+			return shelf.Folder.ReadAs(disktime.Of(ctx), v, w.shards, shard.HeaderSize+w.off, true)
 		}}
 	if err := f.run(ctx); err != nil {
 		return err

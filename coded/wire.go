@@ -6,6 +6,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/cluster/rpc"
+	"github.com/ais/ais/internal/storage/disktime"
 )
 
 // The routes, and the bytes of what is said on them. All begin with wireVersion; numbers are little-endian. docs/internals/coding.md has them in
@@ -32,6 +33,23 @@ const routeArrive = "/coded/arrive"
 const coders = ais.RoleTarget | ais.RoleWorker
 
 const wireVersion = 1
+
+// The version byte of a read or an order has its disktime.Class in these bits. Releases up to 0.3.0 refuse all but Client.
+const (
+	classShift = 2
+	classMask  = 7 << classShift
+)
+
+func putClass(message []byte, class disktime.Class) { message[0] |= byte(class) << classShift }
+
+// takeClass clears the class in a message, and returns it.
+func takeClass(message []byte) disktime.Class {
+	class := disktime.Class(first(message) & classMask >> classShift)
+	if class != disktime.Client {
+		message[0] &^= classMask
+	}
+	return min(class, disktime.Upkeep)
+}
 
 // span is a range of a shard.
 type span struct {

@@ -10,6 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/redundancy/stripe"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
@@ -52,6 +53,14 @@ func (f shardFile) ReadAt(p []byte, off int64) (int, error) {
 		return 0, err
 	}
 	return len(p), nil
+}
+
+// As implements disk.As, for Shards that can pass a class to the holders.
+func (f shardFile) As(class disktime.Class) disk.File {
+	if classed, ok := f.shards.(interface{ As(disktime.Class) Shards }); ok && class != disktime.Client {
+		f.shards = classed.As(class)
+	}
+	return f
 }
 
 func (shardFile) DropCache(_, _ int64) error { return nil }

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/disktime"
+	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -272,6 +274,14 @@ func (p *Plan) ReadAt(shard int, b []byte, off int64) error {
 	return nil
 }
 
+// class is that of the plan's reads. Coding is upkeep until clients wait for the space that it frees.
+func (p *Plan) class() disktime.Class {
+	if p.s.Space().Room(space.Client) <= 0 {
+		return disktime.Client
+	}
+	return disktime.Upkeep
+}
+
 // load reads a record, and gives it the place that it will have.
 func (p *Plan) load(shard int, x *planned, into *recent) error {
 	f := p.files[x.file]
@@ -280,7 +290,7 @@ func (p *Plan) load(shard int, x *planned, into *recent) error {
 	}
 	into.to = 0
 	b := into.buf[:x.size]
-	if err := f.readFull(b, x.from); err != nil {
+	if err := f.readFullAs(p.class(), b, x.from); err != nil {
 		return err
 	}
 	rec, n, err := format.DecodeHead(b, f.placeID, x.from)
@@ -312,7 +322,7 @@ func (p *Plan) References(ctx context.Context, fn func([]Packed) error) error {
 			x := &body[i]
 			f := p.files[x.file]
 			head := make([]byte, x.head)
-			if err := f.readFull(head, x.from); err != nil {
+			if err := f.readFullAs(p.class(), head, x.from); err != nil {
 				return err
 			}
 			rec, _, err := format.DecodeHead(head, f.placeID, x.from)

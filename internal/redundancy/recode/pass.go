@@ -16,6 +16,7 @@ import (
 	"github.com/ais/ais/internal/jobs/pack"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/stripe"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/shard"
 	"github.com/ais/ais/volume"
 )
@@ -211,6 +212,9 @@ func (b *batch) finish(ctx context.Context, records, bytes int64) error {
 func (b *batch) gather(ctx context.Context, id ais.SetID, sets []*set) (merge *volume.Merge, err error) {
 	most := b.c.View().ConfigOf(b.c.Self.String()).Get(control.ECSetSize).Size()
 	enough := most
+	if !b.rules.short { // else clients wait for the space
+		ctx = disktime.With(ctx, disktime.Upkeep)
+	}
 	for _, st := range b.stores() {
 		enough = min(enough, int64(b.goal.shape.data)*st.ShardSize())
 	}

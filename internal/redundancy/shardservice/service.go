@@ -21,6 +21,7 @@ import (
 	"github.com/ais/ais/internal/program/observe"
 	"github.com/ais/ais/internal/redundancy/reclaim"
 	"github.com/ais/ais/internal/redundancy/recode"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/shard"
 	"github.com/ais/ais/target"
@@ -115,6 +116,12 @@ func (p packed) Bulk() (release func()) {
 	default:
 		return nil
 	}
+}
+
+// As returns the reader for a class of disk time.
+func (p packed) As(class disktime.Class) volume.Shards {
+	p.ctx = disktime.With(p.ctx, class)
+	return p
 }
 
 // Pin implements volume.BulkShards.
