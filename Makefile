@@ -31,6 +31,10 @@ NEMESES ?= all
 BENCH ?=
 # COMPARE is what `make compare` hands to `ais bench compare`.
 COMPARE ?=
+# ROWS selects benchmarks of `make bench-hdd`, such as 'download repair/ec'. ROUNDS repeats each, and HDD has further flags.
+ROWS ?= .
+ROUNDS ?= 3
+HDD ?=
 # PLATFORMS are those that `make dist` builds for. Its VERSION, such as v1.2.3, comes from cli/VERSION by default.
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
@@ -233,6 +237,12 @@ bench-batch: tools ## measure batches and members of shards against single GETs 
 .PHONY: bench-vacuum
 bench-vacuum: tools ## measure disk use under sustained overwrites of a device and of objects
 	go test -v -timeout 1h -run '^$$' -bench '^BenchmarkSustainedOverwrites' -benchtime 1x ./integration
+
+.PHONY: bench-hdd
+bench-hdd: $(if $(AIS_BIN),,build) ## measure repairs and requests on simulated hard disks, beside MinIO; needs root; ROWS, ROUNDS, AIS_BIN
+	@AIS_BIN='$(abspath $(or $(AIS_BIN),$(binary)))' go test -vet=off -timeout 0 -run '^$$' -benchtime 1x \
+		-bench '$(subst $() ,|,$(addprefix HDD/,$(ROWS)))' ./integration/internal/harddisk -rounds $(ROUNDS) $(HDD) | \
+		sed -uE '/^(goos|goarch|pkg|cpu): | ns\/op$$/d'
 
 .PHONY: clean
 clean: ## remove build and benchmark output; keep the data of `make dev`

@@ -1,0 +1,101 @@
+package hdd
+
+import (
+	"errors"
+	"net/rpc"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"sync"
+	"syscall"
+	"testing"
+)
+
+// rackCommand is the first argument of a rack's process. The second is its directory.
+const rackCommand = "hdd-rack"
+
+// Main runs the tests or, in the process of a rack, its drives.
+func Main(m *testing.M) error {
+	if len(os.Args) == 3 && os.Args[1] == rackCommand {
+		return serveRack(os.Args[2])
+	}
+	m.Run()
+	return nil
+}
+
+// serveRack answers calls until the test process closes the socket or ends. Then it cleans up.
+func serveRack(dir string) error {
+	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE)
+	s := &rackServer{drives: map[string]*drive{}}
+	calls := rpc.NewServer()
+	if err := calls.RegisterName("Rack", s); err != nil {
+		return err
+	}
+	calls.ServeConn(os.Stdin)
+	for _, d := range s.drives {
+		d.setSlowness(Instant)
+	}
+	if err := removeMounts(dir); err != nil {
+		return err
+	}
+	s.running.Wait() // until the kernel has released every image
+	return os.RemoveAll(dir)
+}
+
+// removeMounts unmounts a rack's filesystems. Removing a mount point also ends its copies in other mount namespaces.
+func removeMounts(dir string) error {
+	points, err := filepath.Glob(filepath.Join(dir, mountsFolder, "*"))
+	for _, point := range points {
+		// The last unmount writes to the drive, so another process must wait for it. Remove fails if a mount is left.
+		_ = exec.Command("umount", "--lazy", "--no-canonicalize", point).Run()
+		err = errors.Join(err, os.Remove(point))
+	}
+	return err
+}
+
+// rackServer has the calls of a rack's process.
+type rackServer struct {
+	running sync.WaitGroup
+
+	mu     sync.Mutex
+	drives map[string]*drive // by the mount point of the image
+}
+
+type slownessCall = struct {
+	Drive    string
+	Slowness Slowness
+}
+
+func (s *rackServer) Add(dir string, _ *struct{}) error {
+	d := newDrive()
+	server, err := mountImage(dir, d)
+	if err != nil {
+		return err
+	}
+	s.running.Go(d.run)
+	s.running.Go(func() {
+		server.Wait()
+		d.stop()
+	})
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.drives[dir] = d
+	return nil
+}
+
+func (s *rackServer) SetSlowness(call slownessCall, _ *struct{}) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.drives[call.Drive].setSlowness(call.Slowness)
+	return nil
+}
+
+func (s *rackServer) Counts(drives []string, sum *Counts) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, name := range drives {
+		*sum = sum.Plus(s.drives[name].counts())
+	}
+	return nil
+}
