@@ -192,7 +192,7 @@ func TestAnAnswerThatTurnsOutNotToBeTheirs(t *testing.T) {
 			home.instead(nil)
 		}
 		refuse(home, 1, ais.StaleMap)
-		if a := at.do("PUT", "/bbb/n", strings.Repeat("y", 900<<10)); a.status != 503 {
+		if a := at.do("PUT", "/bbb/n", strings.Repeat("y", 1<<20+1)); a.status != 503 {
 			t.Errorf("a long body by node %s: got %d, want 503: it is not kept", at.id, a.status)
 		}
 		home.instead(nil)
@@ -204,14 +204,14 @@ func TestKeptBodiesAreBounded(t *testing.T) {
 	gateway, home, _ := pair(t, func(c *Config) { c.Limits.Kept = 1 })
 	free := home.stuck()
 	one := later(gateway, "PUT", "/bbb/1", "hello")
-	eventually(t, "one is kept", func() bool { return len(gateway.gateway.keep) == 0 && home.served("") == 1 })
+	eventually(t, "one is kept", func() bool { return gateway.sharesUsed() == 1 && home.served("") == 1 })
 	two := later(gateway, "PUT", "/bbb/2", "hello")
 	eventually(t, "both are there", func() bool { return home.served("") == 2 })
 	free()
 	from(t, "kept", await(t, one), home)
 	from(t, "not kept", await(t, two), home)
-	if n := len(gateway.gateway.keep); n != 1 {
-		t.Errorf("%d buffers were given back", n)
+	if n := gateway.sharesUsed(); n != 0 {
+		t.Errorf("%d buffers were not given back", n)
 	}
 }
 

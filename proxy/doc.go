@@ -34,8 +34,8 @@
 //	Ais-Not-Served: stale-map | not-ready
 //
 // and never passes it on: two nodes with two maps cannot send a request round in a circle. An ask is the
-// same request without its body, answered 204 if it would be served. It goes first where the body is long or the
-// home is in doubt, since a body that has been read off the client cannot be sent twice.
+// same request without its body, answered 204 if it would be served. It goes first where the body is too long
+// to be kept, and so cannot be sent twice, or where the home is in doubt.
 //
 // # Holding
 //
@@ -54,6 +54,6 @@
 //
 // Goroutines: a request is served by that of its connection; a read that several nodes may answer has one for
 // each that is asked, which have ended when the answer is given; a slow write has one that probes its home.
-// Locks: doubts.mu guards the nodes in doubt and is held
+// Locks: doubts.mu guards the nodes in doubt, and keepBudget.mu a count; they are held
 // for nothing else. Nothing here survives a crash, and nothing needs to.
 package proxy

@@ -82,22 +82,22 @@ type Limits struct {
 	Retry     time.Duration // the first pause between two attempts; it doubles up to Longer
 	Longer    time.Duration
 	Answer    time.Duration // without a byte of the body or a reply of the home; longer: 503
-	// AskBytes is the length of body from which on the home is asked before the body is sent: what is longer than
-	// KeepBytes could not be sent again.
+	// AskBytes is the length of body above which the home is asked before the body is sent. A shorter body is kept
+	// whole if there is room, so that it can be sent again.
 	AskBytes int64
 	// Patience is how long a home may be silent before a copy is asked too, and a copy before the next one.
 	Patience time.Duration
 	// Doubt is how long a silent home is asked last, but for one request that finds out.
 	Doubt time.Duration
 	// KeepBytes is how much of a body is kept to be sent again, and Kept of how many requests at once; of
-	// one more nothing is kept.
+	// one more nothing is kept. A longer body that is kept whole counts as several requests.
 	KeepBytes, Kept int
 }
 
 // DefaultLimits are what a node runs with.
 func DefaultLimits() Limits {
 	return Limits{Hold: 10 * time.Second, Held: 1024, Strangers: 64, Retry: 20 * time.Millisecond, Longer: 200 * time.Millisecond,
-		Answer: 2 * time.Minute, AskBytes: 128 << 10, Patience: 250 * time.Millisecond, Doubt: time.Second,
+		Answer: 2 * time.Minute, AskBytes: 1 << 20, Patience: 250 * time.Millisecond, Doubt: time.Second,
 		KeepBytes: 128 << 10, Kept: 256}
 }
 
@@ -108,7 +108,7 @@ type Gateway struct {
 	slots   chan struct{} // one per request of a known client that waits
 	others  chan struct{} // the same for all who are not known
 
-	keep   chan []byte // buffers for the beginnings of bodies
+	keep   keepBudget
 	doubts doubts
 }
 
@@ -124,10 +124,7 @@ func New(c Config) (*Gateway, error) {
 		return nil, ais.Errorf(ais.Invalid, "proxy: invalid limits %+v", l)
 	}
 	g := &Gateway{config: c, metrics: newMetrics(), slots: make(chan struct{}, l.Held),
-		others: make(chan struct{}, l.Strangers), keep: make(chan []byte, l.Kept)}
-	for range l.Kept {
-		g.keep <- nil // made when it is used
-	}
+		others: make(chan struct{}, l.Strangers)}
 	return g, nil
 }
 

@@ -23,7 +23,8 @@ type passage struct {
 	began time.Time     // of holding; zero if it was not held
 	slot  chan struct{} // where it has its place while it is held
 	pause time.Duration
-	keeps bool // the beginning of the body is kept
+
+	shares int // of Gateway.keep, for the body
 
 	locateFailed bool // the bytes must come from the serving node
 }
@@ -116,19 +117,6 @@ func unserved(ctx *fasthttp.RequestCtx) bool {
 	return kind == ais.StaleMap || kind == ais.Unavailable && (ctx.IsGet() || ctx.IsHead())
 }
 
-// keepBody has the beginning of the body kept, if there is a buffer for it.
-func (p *passage) keepBody() {
-	if p.client.body.Size() == 0 || p.g.config.Limits.KeepBytes == 0 || p.subject.form {
-		return
-	}
-	select {
-	case buf := <-p.g.keep:
-		p.keeps = true
-		p.client.body.Keep(buf, p.g.config.Limits.KeepBytes)
-	default:
-	}
-}
-
 // hold waits before the next attempt; a message says why there is none.
 func (p *passage) hold(changed <-chan struct{}) string {
 	limits := &p.g.config.Limits
@@ -165,9 +153,7 @@ func (p *passage) hold(changed <-chan struct{}) string {
 
 // release ends holding, and gives back what was taken.
 func (p *passage) release() {
-	if p.keeps {
-		p.g.keep <- p.client.body.Forget() // there is room: it was taken from there
-	}
+	p.forgetBody()
 	if !p.began.IsZero() {
 		<-p.slot
 		p.g.metrics.holding.Dec()

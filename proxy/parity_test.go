@@ -41,6 +41,9 @@ func refusalNeedsNoBody(t *testing.T) {
 		"Expect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n",
 		"Content-Length: 5\r\n\r\n",
 		"Content-Length: 5\r\n\r\nhe",
+		"Expect: 100-continue\r\nContent-Length: 500000\r\n\r\n",
+		"Content-Length: 500000\r\n\r\n",
+		"Content-Length: 500000\r\n\r\nhe",
 	} {
 		if got := raw(t, gateway.public, putLine+rest).StatusCode; got != 403 {
 			t.Errorf("%q: first reply %d, want 403", rest, got)

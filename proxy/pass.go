@@ -58,7 +58,7 @@ func (p *passage) passOn(home Home) (answered bool) {
 		req.SetBodyStream(&p.client, int(p.client.body.Size()))
 		// The home decides whether the client is asked for the body. It may also have begun to stop since it was asked,
 		// so a body that cannot be sent twice waits until the home reads it.
-		if !p.client.body.Arrived() || !p.keeps || p.client.body.Size() > int64(p.g.config.Limits.KeepBytes) {
+		if !p.keepsAll() || !p.bodyBegins() {
 			req.Header.Set("Expect", "100-continue")
 		}
 	}
@@ -114,7 +114,9 @@ func (p *passage) asksFirst(home Home) bool {
 	if size == 0 && p.safe() {
 		return false
 	}
-	return size < 0 || size > p.g.config.Limits.AskBytes || home.Doubtful || p.g.doubted(home.Node)
+	limits := &p.g.config.Limits
+	long := size < 0 || size > limits.AskBytes || size > int64(limits.KeepBytes) && !p.keepsAll()
+	return long || p.receives() || home.Doubtful || p.g.doubted(home.Node)
 }
 
 // ask asks a home whether it would serve the request.

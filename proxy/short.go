@@ -53,25 +53,40 @@ func (p *passage) takeCompletion() {
 
 // readSmall is smallBody for any method.
 func (p *passage) readSmall() []byte {
-	body := p.client.body
-	size := body.Size()
-	if !p.keeps || size <= 0 || size > int64(min(transport.ShortBytesMax, p.g.config.Limits.KeepBytes)) {
+	size := p.client.body.Size()
+	if !p.keepsAll() || size > transport.ShortBytesMax {
 		return nil
 	}
-	if !body.Arrived() && len(p.ctx.Request.Header.Peek("Expect")) > 0 {
+	buf := bufpool.Get(int(size))
+	if !p.readPromptly(buf) {
+		bufpool.Put(buf)
+		p.client.body.Replay()
 		return nil
+	}
+	return buf
+}
+
+// bodyBegins reports whether the client is sending a kept body. Many clients write it a moment after the header.
+func (p *passage) bodyBegins() bool {
+	body := p.client.body
+	if !body.Arrived() && body.Size() > transport.ShortBytesMax { // readSmall has waited for a shorter one
+		p.readPromptly(make([]byte, 1))
+		body.Replay()
+	}
+	return body.Arrived()
+}
+
+// readPromptly fills buf from the body, unless that takes longer than smallBodyWait or needs a 100 Continue.
+func (p *passage) readPromptly(buf []byte) bool {
+	body := p.client.body
+	if !body.Arrived() && len(p.ctx.Request.Header.Peek("Expect")) > 0 {
+		return false
 	}
 	resume := make(chan func(), 1)
 	timer := time.AfterFunc(smallBodyWait, func() { resume <- body.Interrupt() })
-	buf := bufpool.Get(int(size))
 	_, err := io.ReadFull(body, buf)
 	if !timer.Stop() {
 		(<-resume)()
 	}
-	if err != nil {
-		bufpool.Put(buf)
-		body.Replay()
-		return nil
-	}
-	return buf
+	return err == nil
 }

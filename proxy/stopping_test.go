@@ -49,7 +49,7 @@ func TestHomeStopsBetweenAskAndUpload(t *testing.T) {
 		}
 	})
 	b.set("", start(t, 2, b).home())
-	if got := statusAtOnce(t, gateway, "PUT /photos/cat", strings.Repeat("x", 200<<10)); got != http.StatusOK {
+	if got := statusAtOnce(t, gateway, "PUT /photos/cat", strings.Repeat("x", 1<<20+1)); got != http.StatusOK {
 		t.Errorf("got status %d, want 200", got)
 	}
 }

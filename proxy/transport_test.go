@@ -32,6 +32,7 @@ func TestOverTransport(t *testing.T) {
 		"redirect":                       TestRedirectCarriesTicket,
 		"restarts under load":            TestRestartsUnderLoad,
 		"no length":                      TestUndeclaredLengthIsRefused,
+		"kept body":                      keptBodyGoesToTheNextHome,
 		"early refusal":                  refusalNeedsNoBody,
 		"slow upload":                    slowUploadIsRelayed,
 		"interrupted upload":             interruptedUploadIsSentAgain,

@@ -26,6 +26,7 @@ func stepKinds() []stepKind {
 		{"write", classCheck, 6, false, (*fault).write},
 		{"read", classCheck, 2, false, (*fault).read},
 		{"recover", classCheck, 1, false, (*fault).recover},
+		{"round-trips", classCheck, 0, false, (*fault).countRoundTrips},
 
 		{nemesisKill, classNode, 3, true, (*fault).kill},
 		{"power", classNode, 5, true, (*fault).cutPower},
