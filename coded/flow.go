@@ -234,7 +234,7 @@ type thereSink struct {
 func (t *thereSink) Write(ctx context.Context, p []byte) error {
 	defer bufpool.Put(p)
 	if !t.compressed {
-		return t.wrap(t.stream.Send(ctx, nil, p))
+		return t.wrap(transport.SendBulk(ctx, t.stream, p))
 	}
 	method, block := compress.Encode(p)
 	return t.wrap(t.stream.Send(ctx, []byte{method}, block))

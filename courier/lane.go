@@ -339,7 +339,7 @@ func (l *lane) send(ctx context.Context, s transport.Stream) error {
 func (l *lane) sendLoad(ctx context.Context, s transport.Stream, x *load) error {
 	for b := x.bytes; len(b) > 0; {
 		n := min(len(b), transport.FrameBytesMax)
-		if err := s.Send(ctx, nil, b[:n]); err != nil {
+		if err := transport.SendBulk(ctx, s, b[:n]); err != nil {
 			return err
 		}
 		b = b[n:]

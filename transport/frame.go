@@ -42,7 +42,10 @@ const (
 func window(header, payload int) uint64 { return uint64(header + payload + frameOverhead) }
 
 // appendFrame appends the bytes of f. The sizes are the caller's to bound.
-func appendFrame(b []byte, f *frame) []byte {
+func appendFrame(b []byte, f *frame) []byte { return append(appendPart(b, f), f.payload...) }
+
+// appendPart appends all of a frame but its payload.
+func appendPart(b []byte, f *frame) []byte {
 	start := len(b)
 	b = append(b, 0, 0, 0, 0)
 	b = msgp.AppendArrayHeader(b, frameFields)
@@ -53,7 +56,7 @@ func appendFrame(b []byte, f *frame) []byte {
 	b = msgp.AppendBytes(b, f.header)
 	b = msgp.AppendUint32(b, uint32(len(f.payload)))
 	binary.BigEndian.PutUint32(b[start:], uint32(len(b)-start-4))
-	return append(b, f.payload...)
+	return b
 }
 
 // parsePart reads the msgp part of a frame; header is a part of b. payload is the size of what follows.

@@ -29,6 +29,7 @@ type stream struct {
 	mu sync.Mutex // guards all below; nothing is locked under it
 
 	out        []byte // bytes to send, at most outMost, a frame, and some small ones
+	lent       *loan  // a payload that belongs into out; may be nil
 	spare      []byte // takes the place of out while that is written
 	sent       uint64 // data frames put into out
 	sentBytes  uint64
@@ -92,20 +93,29 @@ func (s *stream) wait() { s.running.Wait() }
 func (s *stream) Peer() Peer { return s.peer }
 
 func (s *stream) Send(ctx context.Context, header, payload []byte) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err := s.admit(ctx, header, payload); err != nil {
+		return err
+	}
+	s.put(&frame{kind: frameData, header: header, payload: payload})
+	return nil
+}
+
+// admit waits until there is room for a data frame, and counts it as sent. s.mu is held.
+func (s *stream) admit(ctx context.Context, header, payload []byte) error {
 	if len(payload) > FrameBytesMax || len(header) > HeaderBytesMax {
 		return ais.Errorf(ais.Exhausted, "stream: frame of %d+%d bytes: at most %d+%d",
 			len(header), len(payload), HeaderBytesMax, FrameBytesMax)
 	}
 	cost := window(len(header), len(payload))
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	for {
 		switch {
 		case s.err != nil:
 			return s.err
 		case s.ended:
 			return ais.Errorf(ais.Precondition, "stream: a frame after the end")
-		case len(s.out) >= outMost: // the network is slower than the sender
+		case len(s.out) >= outMost || s.lent != nil: // the network is slower than the sender
 			if err := s.await(ctx, &s.freed); err != nil {
 				return err
 			}
@@ -113,7 +123,6 @@ func (s *stream) Send(ctx context.Context, header, payload []byte) error {
 		case s.sentBytes-s.ackedBytes+cost <= s.room:
 			s.sent++
 			s.sentBytes += cost
-			s.put(&frame{kind: frameData, sequence: s.sent, header: header, payload: payload})
 			return nil
 		}
 		s.ask()
@@ -134,10 +143,15 @@ func (s *stream) ask() {
 
 // put appends a frame to what is sent, with what is taken on it. s.mu is held.
 func (s *stream) put(f *frame) {
-	f.sequence, f.taken, f.takenBytes = s.sent, s.taken, s.takenBytes
-	s.told = s.takenBytes
+	s.number(f)
 	s.out = appendFrame(s.out, f)
 	s.work.fire()
+}
+
+// number gives the next frame its sequence and acknowledgement. s.mu is held.
+func (s *stream) number(f *frame) {
+	f.sequence, f.taken, f.takenBytes = s.sent, s.taken, s.takenBytes
+	s.told = s.takenBytes
 }
 
 // await waits for a signal without s.mu, and takes it again.
@@ -401,11 +415,11 @@ func (s *stream) sendFrames() {
 	timer := time.NewTimer(s.keepAlive)
 	defer timer.Stop()
 	for {
-		b, ok := s.nextBytes(timer)
+		b, lent, ok := s.nextBytes(timer)
 		if !ok {
 			return
 		}
-		if err := s.write(b); err != nil {
+		if err := s.writeAround(b, lent); err != nil {
 			s.fail(s.broken(err))
 			return
 		}
@@ -419,7 +433,7 @@ func (s *stream) sendFrames() {
 const outMost = 512 << 10
 
 // nextBytes waits for something to send; it is false when the stream has failed.
-func (s *stream) nextBytes(timer *time.Timer) ([]byte, bool) {
+func (s *stream) nextBytes(timer *time.Timer) ([]byte, *loan, bool) {
 	timer.Reset(s.keepAlive)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -440,7 +454,7 @@ func (s *stream) nextBytes(timer *time.Timer) ([]byte, bool) {
 		}
 	}
 	if s.err != nil {
-		return nil, false
+		return nil, nil, false
 	}
 	// At most one of each, however often they were wanted: a peer that asks without reading gains nothing.
 	if s.askDue {
@@ -451,8 +465,10 @@ func (s *stream) nextBytes(timer *time.Timer) ([]byte, bool) {
 	}
 	b := s.out
 	s.out, s.spare, s.askDue, s.takeDue = s.spare, nil, false, false
+	lent := s.lent
+	s.lent = nil
 	s.freed.fire()
-	return b, true
+	return b, lent, true
 }
 
 // writeChunk is how much the network must take in one deadline.
