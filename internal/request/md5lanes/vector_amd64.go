@@ -5,9 +5,19 @@ import "golang.org/x/sys/cpu"
 func hasVectors() bool { return cpu.X86.HasAVX2 }
 
 // hashChunks advances each lane by one chunk.
-//
+func hashChunks(s *state, chunks *[lanes]*[chunkBytes]byte) {
+	if cpu.X86.HasAVX512VL {
+		hashAVX512(s, chunks)
+	} else {
+		hashAVX2(s, chunks)
+	}
+}
+
 //go:noescape
-func hashChunks(s *state, chunks *[lanes]*[chunkBytes]byte)
+func hashAVX2(s *state, chunks *[lanes]*[chunkBytes]byte)
+
+//go:noescape
+func hashAVX512(s *state, chunks *[lanes]*[chunkBytes]byte)
 
 // sines is the table T of RFC 1321, section 3.4: the integer part of 2³² × |sin(i + 1)|.
 var sines = [64]uint32{ //nolint:unused // read by hashChunks
