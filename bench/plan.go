@@ -43,6 +43,7 @@ type Plan struct {
 	Conns    int    // connections, each with one operation in flight
 	Page     int    // keys of a list page
 	Prepare  bool   // put every key once before
+	Preload  bool   // get every key once before the warm-up, so that the server has it in its cache
 	Verify   bool   // compare the body of every get with what put writes; costs client CPU
 	Warmup   time.Duration
 	Duration time.Duration

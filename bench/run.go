@@ -30,7 +30,12 @@ func Run(ctx context.Context, p Plan) (*Report, error) {
 		return nil, err
 	}
 	if p.Prepare {
-		if err := l.prepare(ctx, workers); err != nil {
+		if err := l.everyKey(ctx, workers, Put); err != nil {
+			return nil, err
+		}
+	}
+	if p.Preload {
+		if err := l.everyKey(ctx, workers, Get); err != nil {
 			return nil, err
 		}
 	}
@@ -78,15 +83,15 @@ func together(ctx context.Context, workers []*worker, f func(*worker) bool) {
 	})
 }
 
-// prepare puts every key once.
-func (l *load) prepare(ctx context.Context, workers []*worker) error {
+// everyKey does an operation once for every key.
+func (l *load) everyKey(ctx context.Context, workers []*worker, op Operation) error {
 	var next atomic.Int64
 	together(ctx, workers, func(w *worker) bool {
 		k := next.Add(1) - 1
 		if k >= l.plan.Keys {
 			return false
 		}
-		if _, err := w.put(ctx, time.Now(), k); err != nil {
+		if _, err := w.do(ctx, time.Now(), op, k); err != nil {
 			return l.fail(err)
 		}
 		return true

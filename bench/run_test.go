@@ -108,6 +108,20 @@ func testPlan(endpoint string, op Operation) Plan {
 	return p
 }
 
+func TestPreloadReadsEveryKeyUncounted(t *testing.T) {
+	s, url := newMemoryStore(t)
+	p := testPlan(url, Get)
+	p.Prepare = true
+	p.Preload = true
+	r, err := Run(t.Context(), p)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := int64(s.requests["GET"]) - r.Operations; got != p.Keys {
+		t.Errorf("got %d GETs beside the counted ones, want %d", got, p.Keys)
+	}
+}
+
 func TestRunCountsEveryOperation(t *testing.T) {
 	for _, op := range []Operation{Put, Get, Head, Delete, List, Mixed} {
 		t.Run(string(op), func(t *testing.T) {

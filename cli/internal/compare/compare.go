@@ -229,9 +229,7 @@ func (o *Options) measure(ctx context.Context, s system, loads []row, result *Re
 		}
 		syscall.Sync() // the unsynced writes of one row must not slow the next
 		p.Warmup, p.Duration = min(o.Duration/4, 500*time.Millisecond), r.duration(o.Duration)
-		if r.op == bench.Get && r.size >= 64<<20 { // until the objects are in the page cache
-			p.Warmup = o.Duration
-		}
+		p.Preload = r.op == bench.Get // a warm-up of fixed length would leave a slower system with a colder cache
 		report, err := bench.Run(ctx, p)
 		if err != nil {
 			return fmt.Errorf("%s: %w", r.name, err)
