@@ -21,19 +21,19 @@ func (f *fault) countRoundTrips() bool {
 	defer f.pauseClients()()
 	f.setAllLinks(simulated.Link{Delay: roundTrip / 2})
 	defer f.setAllLinks(simulated.Link{})
+	h := f.names.holdPlace(hotKeys)
+	defer h.release()
 	for _, s := range f.servers {
 		// The first requests also open connections.
 		f.await(fmt.Sprintf("a PUT through %s takes at most %d round trips", s.name(), roundTripsMax), 10*time.Second, func() error {
-			return f.checkRoundTrips(s)
+			return f.checkRoundTrips(s, h)
 		})
 	}
 	return true
 }
 
-func (w *world) checkRoundTrips(through *server) error {
+func (w *world) checkRoundTrips(through *server, h *History) error {
 	prober := w.probers[0]
-	h := w.names.holdPlace(hotKeys)
-	defer h.release()
 	v := prober.newValue(h, 256<<10)
 	put := &call{method: http.MethodPut, path: prober.path(h.name), body: v.Bytes(), header: map[string]string{"X-Amz-Meta-" + metaName: v.String()}}
 	began := time.Now()
