@@ -196,6 +196,7 @@ func (a *administrator) forget(id string) {
 // inspect plans an inspection that begins after now, and calls done when one has repaired everything.
 func (a *administrator) inspect(s *server, done func()) {
 	var job *api.Xaction
+	began := time.Now()
 	a.plan(s.name()+" is inspected", func() (err error) {
 		if s.gone {
 			done()
@@ -214,6 +215,9 @@ func (a *administrator) inspect(s *server, done func()) {
 				return err
 			}
 			job = now
+			if strings.Contains(job.Error, "no intact copy") && time.Since(began) > time.Minute { // all disks have served that long
+				a.world.ledger.violation(&Violation{Kind: Lost, Message: job.Error})
+			}
 			if job.State != "completed" || job.DuplicateOf != "" {
 				return fmt.Errorf("the job is %s: %s", job.State, job.Error)
 			}

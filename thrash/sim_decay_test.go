@@ -32,6 +32,10 @@ func newestOn(b *bay, count int) []record {
 	return all[:min(count, len(all))]
 }
 
+// howMany draws the number of records that a fault hits. It is often small: much damage trips several safeguards at once,
+// and any of them hides that another is broken.
+func (f *fault) howMany() int { return oneOf(f.random, 1, 1, 2, 5, newestCount) }
+
 // mayDecay prepares damage that ais does not notice at once. Its end is an inspection, for which all other faults end too.
 func (f *fault) mayDecay() bool {
 	if f.bay.away || !f.formatted() || len(f.outages()) > 0 && f.shape.outAfter < hour || !f.exposure.mayDestroy(f.server, f.bay, wipePatience) {
@@ -49,7 +53,7 @@ func (f *fault) rot() bool {
 	if !f.mayDecay() {
 		return false
 	}
-	damaged, err := rotRecords(f.bay.Content(), newestOn(f.bay, newestCount), f.random)
+	damaged, err := rotRecords(f.bay.Content(), newestOn(f.bay, f.howMany()), f.random)
 	must(err)
 	if damaged == 0 {
 		f.count(-1)
@@ -124,8 +128,11 @@ func (f *fault) unplugAndRot() bool {
 			f.plugIn()
 			return
 		}
-		f.rotCopies(last)
+		defer f.pauseClients()()                                 // a read would find the damage early
+		f.wait(oneOf(f.random, 0, 2*time.Second, 2*time.Second)) // the rebuild may end first
+		f.rotCopies(f.someOf(last))
 		f.plugIn()
+		f.wait(f.upTo(4 * time.Second)) // and the resilver may end before the inspection
 		f.recoverAll()
 	}
 	return true
@@ -146,9 +153,19 @@ func sharedOnlyBy(s *server, one, other *bay) map[[32]byte][]record {
 	return shared
 }
 
+// someOf keeps a few records, and all extents of large objects.
+func (f *fault) someOf(records map[[32]byte][]record) map[[32]byte][]record {
+	left := f.howMany()
+	maps.DeleteFunc(records, func(_ [32]byte, copies []record) bool {
+		left--
+		return left < 0 && copies[0].size <= simulatedSize
+	})
+	return records
+}
+
 // rotCopies damages records on the server's other disks, perhaps while it is off.
 func (f *fault) rotCopies(chosen map[[32]byte][]record) {
-	if f.oneIn(2) {
+	if f.oneIn(4) {
 		f.server.cutPower()
 		defer f.server.start()
 	}
@@ -156,9 +173,7 @@ func (f *fault) rotCopies(chosen map[[32]byte][]record) {
 		held := payloads(b)
 		for digest := range chosen {
 			for _, r := range held[digest] {
-				if digest[0] < 64 || r.size > simulatedSize {
-					_ = b.Content().Corrupt(r.file, r.offset+r.size-1, 1) // vacuum may have removed the file
-				}
+				_ = b.Content().Corrupt(r.file, r.offset+r.size-1, 1) // vacuum may have removed the file
 			}
 		}
 	}

@@ -65,7 +65,7 @@ func (f *fault) slowDown() bool {
 
 // fillUp lets another program take all free space of a disk.
 func (f *fault) fillUp() bool {
-	if !f.takeDisk(true) {
+	if !f.formatted() || !f.takeDisk(true) { // a new node rightly refuses a disk that is full
 		return false
 	}
 	content := f.bay.Content()

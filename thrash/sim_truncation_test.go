@@ -36,7 +36,7 @@ func (f *fault) takePeerAway() {
 }
 
 func (f *fault) loseLastRecords() {
-	lost := newestOn(f.bay, 1+f.random.IntN(newestCount))
+	lost := newestOn(f.bay, f.howMany())
 	if f.oneIn(2) { // the disk may then keep its claims
 		lost = slices.DeleteFunc(lost, func(r record) bool { return r.size < SizeMin })
 	}
