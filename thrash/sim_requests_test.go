@@ -90,6 +90,18 @@ func (f *fault) write() bool {
 	return true
 }
 
+// writeNewKeys stores objects under names that were never used.
+func (f *fault) writeNewKeys() {
+	f.burst(f.hasty, 8, func(ctx context.Context, prober *worker, i int) {
+		f.names.mu.Lock()
+		f.names.replace(hotKeys + i)
+		f.names.mu.Unlock()
+		h := f.names.holdPlace(hotKeys + i)
+		defer h.release()
+		prober.put(ctx, h, Always)
+	})
+}
+
 // writeLarge stores an object of two extents.
 func (f *fault) writeLarge() {
 	f.burst(f.hasty, 1, func(ctx context.Context, prober *worker, _ int) {

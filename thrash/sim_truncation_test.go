@@ -75,18 +75,23 @@ func (f *fault) goBackUnseen(change func()) {
 	if !f.allReachable() {
 		f.checkContent() // waits until another node stands in
 	}
-	f.write()
-	f.exposure.hidden(f.server)
-	f.blind = true
 	witness := oneOf(f.random, except(f.targets(), f.server)...)
-	absent := f.reachable(witness) && !f.oneIn(3)
-	if absent {
+	if f.reachable(witness) && !f.oneIn(3) {
+		// All copies of the last writes fail at once. Until a tick covers an overwrite, a home may then make the older
+		// value final. A new key has none.
+		f.wait(2 * tickMax)
+		f.writeNewKeys()
 		f.say("%s is off meanwhile", witness.name())
 		witness.cutPower()
+	} else {
+		f.write()
+		witness = nil
 	}
+	f.exposure.hidden(f.server)
+	f.blind = true
 	f.restartChanged(change)
 	f.endFaults()
-	if absent {
+	if witness != nil {
 		f.wait(f.upTo(10 * time.Second))
 		witness.start()
 	}
