@@ -32,6 +32,10 @@ func (c lastCheck) run(ctx context.Context) error {
 	return c.ask(ctx, onlyBackfilled(c.questions(newer)))
 }
 
+// late reports whether the target has begun to serve without the peer. Such a peer may still be in sync, but may be marked
+// down at any moment, before a takeover has copied its records.
+func (c lastCheck) late() bool { return c.servingSince != notServing }
+
 func onlyBackfilled(all []question) []question {
 	return slices.DeleteFunc(all, func(q question) bool { return !q.Backfilled })
 }
@@ -68,6 +72,9 @@ func (c lastCheck) ask(ctx context.Context, questions []question) error {
 func (c lastCheck) askThrough(ctx context.Context, send func(context.Context, lastRequest) (lastReply, error), left []question) error {
 	for len(left) > 0 {
 		request := lastRequest{Map: c.disks.Map().Version(), Questions: firstOf(left, requestSlots)}
+		if c.late() {
+			request.Map = ^ais.MapVersion(0) // newer than any, so that the peer leaves nothing to a takeover
+		}
 		reply, err := send(ctx, request)
 		if err != nil {
 			return err
@@ -99,7 +106,7 @@ func (c lastCheck) compare(theirs tail) error {
 	mine := c.disks.local(k)
 	doubted := map[replica.Moment]bool{}
 	for _, r := range theirs.Records {
-		claimed, ok := mine.atStake(r.Stamp, c.peer.id, theirs.InSync, c.servingSince)
+		claimed, ok := mine.atStake(r.Stamp, c.peer.id, theirs.InSync && !c.late(), c.servingSince)
 		if !ok || doubted[claimed] {
 			continue
 		}

@@ -128,6 +128,20 @@ func (n silentPeer) Call(ctx context.Context, to ais.NodeID, route string, reque
 	return n.machine.Call(ctx, to, route, request)
 }
 
+func TestALatePeerIsNotLeftToTheTakeover(t *testing.T) {
+	runWithBothRoutes(t, func(r *rig) {
+		r.a.crash()
+		r.store(r.stamp(volume.ItemEntry, "last"), r.b)
+		r.b.crash() // and is not marked down yet
+		r.setState(r.next, cmap.Down)
+		r.a.start()
+		r.b.start()
+		if len(r.a.doubts) != 1 {
+			t.Errorf("doubts %v, want one", r.a.doubts)
+		}
+	})
+}
+
 // Until a doubt is recorded, the peer can backfill from the target and drop the only copy.
 func TestDoubtsDoNotWaitForASilentPeer(t *testing.T) {
 	for _, late := range []bool{false, true} {
