@@ -18,12 +18,13 @@ func (m *Machine) propose(p Propose) {
 	case !m.serving():
 		refuse(ais.Errorf(ais.Unavailable, "the new primary is %s: not yet serving", m.duties.State()))
 		return
-	case len(m.tickets) >= proposalsMax:
+	case len(m.tickets)+len(m.published.decisions) >= proposalsMax:
 		refuse(ais.Errorf(ais.Unavailable, "too many control commands in progress (%d)", proposalsMax))
 		return
 	}
-	if _, ok := m.tickets[p.ID]; ok {
-		refuse(ais.Errorf(ais.Unavailable, "the same command is already in progress"))
+	if earlier, ok := m.replaceTicket(p); ok {
+		err := ais.Errorf(ais.Unavailable, "the same command is already in progress")
+		m.effects.Outcomes = append(m.effects.Outcomes, Outcome{Ticket: earlier, Err: err})
 		return
 	}
 	err := control.CheckLevel(m.view, p.Command)
@@ -44,6 +45,23 @@ func (m *Machine) propose(p Propose) {
 		return
 	}
 	m.tickets[p.ID] = p.Ticket
+}
+
+// replaceTicket directs the outcome of a command in progress to its newest attempt, and returns the ticket of the one
+// before. On slow disks a command outlasts an attempt.
+func (m *Machine) replaceTicket(p Propose) (earlier uint64, ok bool) {
+	earlier, ok = m.tickets[p.ID]
+	if ok {
+		m.tickets[p.ID] = p.Ticket
+		return earlier, true
+	}
+	for i, d := range m.published.decisions {
+		if d.id == p.ID {
+			m.published.decisions[i].outcome.Ticket = p.Ticket
+			return d.outcome.Ticket, true
+		}
+	}
+	return 0, false
 }
 
 // checkJoin refuses a node that comes with the id of another that lives, from another seat: a copy of its

@@ -31,10 +31,11 @@
 //
 // # Order
 //
-// Nothing is sent, applied or answered that is not durable on this node. Persist comes alone, and the
-// messages of the same step come with the Effects after Durable. While a disk is slow the whole machine
-// stands still: a primary whose log stalls sends no heartbeats, and another is elected; a voter whose log
-// stalls is silent, and another gets its vote.
+// The machine never waits for a disk. It keeps the log in memory, and applies an entry there once a quorum
+// has it. Heartbeats, grants and verdicts go by that state. Votes, acknowledgements and snapshots leave only
+// when the log is durable (logqueue.go). The rest of the node sees a state only when it is durable here, and
+// the node's own lease and the outcomes of commands wait until it is in use (publication.go). A node whose
+// disk hangs gives up its leadership and its lease (hang.go).
 //
 // # Bytes
 //
@@ -45,7 +46,8 @@
 //
 // Replica.Run is the goroutine of the machine; everything else reaches it through two queues: events,
 // which may be dropped as the network may drop them, and requests, which wait. It starts one goroutine for
-// each duty of a term. Postman.Run starts one for each peer. Postman.mu is held for a look into a table.
+// each duty of a term, each write of the log and each call of Options.Applied. Postman.Run starts one for
+// each peer. Postman.mu is held for a look into a table.
 //
 // # Crashes
 //

@@ -31,6 +31,7 @@ const (
 func (m *Machine) tick() {
 	gap := m.now - m.lastTick
 	m.lastTick = m.now
+	m.tickDisks()
 	if m.role == raft.StateLeader {
 		m.raft.Tick()
 	} else {
@@ -51,10 +52,10 @@ func (m *Machine) maybeCampaign() {
 	if m.now < m.absentUntil && m.quiet >= absentTicks {
 		m.hastenElection()
 	}
-	if m.quiet < m.campaignAt && !m.soleVoter() {
+	if m.quiet < m.campaignAt+m.voteWait && !m.soleVoter() {
 		return
 	}
-	if !m.voter() || !m.duties.MayCampaign() || m.leaving {
+	if !m.voter() || !m.duties.MayCampaign() || m.leaving || m.awaitsLog() {
 		if m.leader != 0 {
 			_ = m.raft.ForgetLeader() // whoever cannot campaign must not take it for alive for ever; no error: it is a follower
 		}
@@ -64,6 +65,30 @@ func (m *Machine) maybeCampaign() {
 	if err := m.raft.Campaign(); err != nil {
 		m.refuse("campaign refused by raft")
 	}
+}
+
+// awaitsLog reports whether a campaign must wait for a write. The write may be the vote of an election in progress, and
+// a voter whose disk is ready is the better candidate.
+func (m *Machine) awaitsLog() bool {
+	unopposed := m.soleVoter() && m.role == raft.StateFollower
+	return m.unwritten.last() != nil && !unopposed
+}
+
+// An election waits longer for the voters' disks after each that has failed.
+const (
+	voteWaitStep = time.Second
+	voteGuessMax = 7 * time.Second // of the part that follows from this node's own disk, which may have paused only once
+	voteWaitMax  = 2 * logWriteMax
+)
+
+// awaitVotes begins the wait for the result of an election, once this node's term and vote are durable. The other voters
+// must write theirs too, perhaps after a write in progress. took is how long this node needed.
+func (m *Machine) awaitVotes(took time.Duration) {
+	guess := min(3*took, voteGuessMax)
+	backoff := time.Duration(m.ballots*m.ballots) * voteWaitStep
+	m.ballots++
+	m.quiet = 0
+	m.voteWait = int(min(guess+backoff, voteWaitMax) / m.cfg.Tick)
 }
 
 // unreachable notes that a node's port took no connection.
@@ -97,5 +122,6 @@ func (m *Machine) soleVoter() bool {
 // heardPrimary begins a new wait for a primary.
 func (m *Machine) heardPrimary() {
 	m.quiet = 0
+	m.voteWait = 0
 	m.campaignAt = campaignTicks + m.cfg.Random.IntN(campaignSpread)
 }

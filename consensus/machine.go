@@ -45,8 +45,8 @@ type Config struct {
 
 // The rhythm of elections. A heartbeat every 100 ms; a follower that has heard nothing for 0.8 to 1.4 s
 // campaigns, and a primary that has heard from no quorum for 0.7 s steps down, so writes are back within a
-// second and a half of the end of a primary as a rule, and a disk that stalls for half a second costs no
-// election. That the least campaign timeout lies above electionTicks is what makes the first candidate's
+// second and a half of the end of a primary as a rule.
+// That the least campaign timeout lies above electionTicks is what makes the first candidate's
 // pre-vote succeed: by then no other voter takes the old primary for alive.
 const (
 	TickDefault    = 50 * time.Millisecond
@@ -77,19 +77,24 @@ type Machine struct {
 	now  ais.Instant
 
 	raft    *raft.RawNode
-	storage *storage          // what is durable, as Raft reads it
+	storage *storage          // the log as Raft reads it, with what is not durable yet
 	conf    *raftpb.ConfState // of the newest entry applied
-	view    *control.View     // after the newest entry applied
-	ready   *raft.Ready       // being written; nil while nothing is
+	view    *control.View     // after the newest entry applied: committed, but perhaps not durable here
 	applied uint64            // index of the newest entry applied; v.Index() may lag: not every entry is a command
+
+	unwritten logQueue
+	published publication
 
 	// Of Raft's newest SoftState and HardState.
 	role   raft.StateType
 	leader ais.SeatID // 0: nobody known
 	term   ais.Term
+	vote   ais.SeatID
 
 	quiet       int            // ticks since the primary, or a candidate that got the vote, was heard
 	campaignAt  int            // value of quiet at which this voter campaigns
+	voteWait    int            // further ticks that an election in progress gets
+	ballots     int            // terms and votes written since a primary was last known
 	absentUntil ais.Instant    // until then the primary's port counts as closed
 	newer       ais.Generation // one above the own that others speak of; 0: none
 	newerFrom   ais.NodeID     // who does
@@ -119,7 +124,6 @@ type Machine struct {
 	refused   map[string]uint64 // messages refused, by reason
 	effects   Effects           // gathered since the last call of Effects
 	local     []Message         // to this node itself
-	lastView  *control.View     // the last one given out
 	failed    error
 	compacted uint64 // index of the snapshot
 
@@ -158,7 +162,7 @@ func New(cfg Config, boot *raftlog.Boot) (*Machine, error) {
 	var err error
 	m.raft, err = raft.NewRawNode(&raft.Config{
 		ID: uint64(m.seat), ElectionTick: electionTicks, HeartbeatTick: heartbeatTicks,
-		Storage: m.storage, Applied: m.applied,
+		Storage: m.storage, Applied: m.applied, AsyncStorageWrites: true,
 		MaxSizePerMsg: messageMax, MaxInflightMsgs: inflightMax, MaxUncommittedEntriesSize: uncommittedMax,
 		CheckQuorum: true, PreVote: true, ReadOnlyOption: raft.ReadOnlySafe,
 		DisableProposalForwarding: true, Logger: raftLogger{cfg.Logger},
@@ -172,6 +176,8 @@ func New(cfg Config, boot *raftlog.Boot) (*Machine, error) {
 		}
 	}
 	m.term = ais.Term(boot.Hard.GetTerm())
+	m.vote = ais.SeatID(boot.Hard.GetVote())
+	m.published = publication{durable: m.view, used: m.view}
 	m.holder = lease.NewHolder(cfg.Node, cfg.Epoch, m.generation(), m.term)
 	m.heardPrimary()
 	return m, nil
@@ -205,7 +211,7 @@ func (m *Machine) restore(boot *raftlog.Boot) error {
 	return nil
 }
 
-// storage is the durable log in memory. A log without a snapshot may have members all the same: one that a
+// storage is the log in memory. A log without a snapshot may have members all the same: one that a
 // node wrote before it could be part of a cluster.
 type storage struct {
 	*raft.MemoryStorage
@@ -241,6 +247,8 @@ func (m *Machine) Step(now ais.Instant, e Event) {
 		m.tick()
 	case Durable:
 		m.durable()
+	case inUse:
+		m.use(e.view)
 	case Received:
 		m.receive(&e.Message)
 	case Propose:
@@ -298,43 +306,33 @@ func (m *Machine) Effects() Effects {
 	m.takeReady()
 	e := m.effects
 	m.effects = Effects{}
-	if m.view != m.lastView {
-		e.View, m.lastView = m.view, m.view
-	}
+	e.View = m.published.offer()
+	e.Persist = m.unwritten.begin()
 	e.Failed = m.failed
 	if e.Persist != nil {
-		// What was gathered to be sent goes after the write, with what Raft sends then.
+		// Effects promises that messages never come with a write.
 		m.effects.Send, e.Send = e.Send, nil
 	}
 	return e
 }
 
-// takeReady takes the next work from Raft, unless the last is still being written.
+// takeReady takes all work from Raft.
 func (m *Machine) takeReady() {
-	for m.ready == nil && m.effects.Persist == nil && m.failed == nil && m.raft.HasReady() {
-		rd := m.raft.Ready()
-		m.ready = &rd
-		batch := raftlog.Batch{Entries: rd.Entries, Hard: rd.HardState}
-		if rd.Snapshot != nil && rd.Snapshot.GetMetadata().GetIndex() > 0 {
-			s := rd.Snapshot
-			batch.Snapshot = &raftlog.Snapshot{Index: s.GetMetadata().GetIndex(), Term: s.GetMetadata().GetTerm(),
-				Conf: s.GetMetadata().GetConfState(), Data: s.GetData()}
-		}
-		if len(batch.Entries) == 0 && batch.Hard == nil && batch.Snapshot == nil {
-			m.durable() // nothing to write
-			m.followOffice()
-			m.deliverLocal()
-			continue
-		}
-		m.effects.Persist = &batch
+	for m.failed == nil && m.raft.HasReady() {
+		m.follow(m.raft.Ready())
+		m.followOffice()
+		m.deliverLocal()
 	}
 }
 
-// View is the newest state.
+// View is the newest committed state. While a write of the log is outstanding it may be ahead of Used.
 func (m *Machine) View() *control.View { return m.view }
 
-// Map is the newest cluster map.
+// Map is the cluster map of View.
 func (m *Machine) Map() *cmap.Map { return m.view.Map() }
+
+// Used is the state that the node goes by, and under which its lease counts. It is durable on this node.
+func (m *Machine) Used() *control.View { return m.published.used }
 
 // LeaseDeadline is when the node's lease ends on its own clock; 0 if it has none. Whoever answers a
 // request compares it with the clock when the answer is ready.

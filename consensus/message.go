@@ -69,7 +69,7 @@ type (
 	// Received is a message of another node, whose identity the transport has verified.
 	Received struct{ Message Message }
 
-	// Durable answers Effects.Persist: it is on disk. No other event may come between.
+	// Durable answers Effects.Persist: it is on disk. Other events may come between.
 	Durable struct{}
 
 	// Propose hands in a command. Its Outcome names the ticket. Whoever proposes again after an outcome
@@ -149,14 +149,14 @@ func (Leave) event()      {}
 
 func (Unreachable) event() {}
 
-// Effects is what is to be done after a Step, in this order: write Persist and step Durable; send the
-// messages of the Effects that come then. Until Durable nothing else is handed in, and Send is empty
-// where Persist is set.
+// Effects is what is to be done after a Step. Persist is to be written, and answered by Durable; no other comes
+// before that. The driver should keep stepping the machine meanwhile. Send is empty where Persist is set: the
+// messages come with the next Effects, and need not wait for the write.
 type Effects struct {
 	Persist  *raftlog.Batch // nil: nothing to write
 	Send     []Message
 	Outcomes []Outcome
-	View     *control.View // a newer state; nil: as before
+	View     *control.View // a newer state, which is durable; nil: as before
 	Duties   []Duty
 	Probes   []ais.NodeID // whom the primary is to probe; Probed answers
 	// Failed ends the machine: the log holds what this program cannot read. nil: it goes on.

@@ -26,8 +26,8 @@ type office struct {
 	grantor *lease.Grantor // from the barrier on: before it the state may lack what they go by
 	judge   *judge.Judge
 
-	barrier bool // an entry of this term is applied: the state is the newest there is
-	fenced  bool // the duty Fence is done
+	barrier ais.ControlIndex // the first entry of this term, once it is applied: the state is the newest there is
+	fenced  bool             // the duty Fence is done
 
 	// proposed is the primary's own command under way, zero if there is none: one at a time, so that each
 	// is made from a state that holds the one before.
@@ -96,6 +96,10 @@ func (m *Machine) followRole(s *raft.SoftState) {
 	if lead := ais.SeatID(s.Lead); lead != m.leader {
 		m.leader, m.absentUntil = lead, 0
 		m.renewAt = m.now // a new primary waits to see who is there
+	}
+	if m.leader != 0 {
+		m.ballots = 0
+		m.voteWait = 0
 	}
 	m.role = s.RaftState
 	switch {
@@ -169,11 +173,12 @@ func (m *Machine) followOffice() {
 	if o == nil || m.failed != nil {
 		return
 	}
-	if o.barrier && o.grantor == nil {
+	if o.barrier != 0 && o.grantor == nil {
 		o.grantor = lease.NewGrantor(o.elected, m.Map().Generation(), m.term, m.leaseLongest())
 		o.judge = judge.New(m.now, m.judgeConfig(), m.Map())
 	}
-	if o.barrier && (m.duties.State() == term.Elected || m.duties.State() == term.Barrier) {
+	passed := o.barrier != 0 && m.Used().Index() >= o.barrier // the duties read the state in use
+	if passed && (m.duties.State() == term.Elected || m.duties.State() == term.Barrier) {
 		m.duty(term.BarrierPassed{Term: o.term})
 	}
 	if m.duties.State() == term.Fencing {
@@ -194,7 +199,7 @@ func (m *Machine) finishFencing() {
 		m.proposeOwn(control.PrimaryBegin{Primary: control.Primary{Node: m.cfg.Node, Seat: m.seat, Term: o.term}})
 		return
 	}
-	if o.fenced {
+	if o.fenced && m.Used().Primary().Term == o.term {
 		m.duty(term.Fenced{Term: o.term})
 		m.effects.Duties = append(m.effects.Duties, Duty{Kind: DutyServe, Term: o.term})
 		m.log.Info("primary is serving", "term", o.term)
@@ -258,6 +263,9 @@ func (m *Machine) tickOffice(gap ais.Instant) {
 		m.log.Warn("the primary was stopped", "for", time.Duration(gap))
 		o.grantor.Stopped(m.now, time.Duration(gap))
 		o.judge.PrimaryStopped(m.now, time.Duration(gap))
+	}
+	if m.hung() && m.presiding() {
+		m.resign()
 	}
 	for seat, since := range o.snapshots {
 		if m.now-since >= snapshotAfter+m.transit {

@@ -13,7 +13,7 @@ import (
 // renew asks the primary for the next lease, or says goodbye.
 func (m *Machine) renew() {
 	primary := m.primaryNode()
-	self, member := m.Map().Node(m.cfg.Node)
+	self, member := m.Used().Map().Node(m.cfg.Node)
 	if m.now < m.renewAt || primary == 0 || !member {
 		return
 	}
@@ -22,13 +22,14 @@ func (m *Machine) renew() {
 		return
 	}
 	m.renewAt = m.now + min(renewEvery, ais.Instant(m.grantLife()/renewalsPerGrant))
-	if m.staysAway(primary, self) || m.stands.Withdrawn && !self.Planned() {
+	hung := m.hung() && primary != m.cfg.Node // a primary resigns first
+	if hung || m.staysAway(primary, self) || m.stands.Withdrawn && !self.Planned() {
 		if self.State == cmap.Alive && m.reads(primary, 2) {
 			m.send(Message{To: primary, Accuse: &Accuse{Node: m.cfg.Node}})
 		}
 		return
 	}
-	r := &Renewal{Lease: m.holder.Renew(m.now, m.Map().Version(), m.view.Index())}
+	r := &Renewal{Lease: m.holder.Renew(m.now, m.Used().Map().Version(), m.Used().Index())}
 	if m.reads(primary, 2) {
 		r.Lease.Whole, r.Lease.Sealed = m.standing()
 	}
@@ -74,7 +75,7 @@ func (m *Machine) standing() (whole, sealed ais.MapVersion) {
 	if m.cfg.Stands {
 		return m.stands.Whole, m.stands.Sealed
 	}
-	return m.Map().Version(), m.Map().Version()
+	return m.Used().Map().Version(), m.Used().Map().Version()
 }
 
 // stand notes how this target stands with its slots, and tells the primary at once what is new.
@@ -112,11 +113,11 @@ func (m *Machine) report(id ais.NodeID) {
 
 // followOwnNode looks what a newer state means for this node's lease.
 func (m *Machine) followOwnNode() {
-	if now := m.Map().Version(); now != m.mapVersion {
+	if now := m.Used().Map().Version(); now != m.mapVersion {
 		m.mapVersion = now
 		m.renewAt = m.now // the primary waits for this node to have it
 	}
-	m.holder.Applied(m.now, m.Map().Version(), m.view.Index())
+	m.holder.Applied(m.now, m.mapVersion, m.Used().Index())
 	m.renew()
 }
 

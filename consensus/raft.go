@@ -1,10 +1,12 @@
 package consensus
 
 import (
+	"cmp"
 	"fmt"
 	"log/slog"
 	"time"
 
+	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
@@ -13,33 +15,15 @@ import (
 	"github.com/ais/ais/control/raftlog"
 )
 
-// durable goes on with what has been written: Raft may read it now, its messages may leave, and what is
-// agreed on is applied.
-func (m *Machine) durable() {
-	rd := m.ready
-	if rd == nil {
-		return // the answer to a compaction
-	}
-	m.ready = nil
-	if s := rd.Snapshot; s.GetMetadata().GetIndex() > 0 {
-		m.install(s)
-	}
-	if err := m.storage.Append(rd.Entries); err != nil {
-		m.fail(ais.Errorf(ais.Internal, "raft: append: %w", err))
+// follow does in memory what Raft asks for, and queues the writes.
+func (m *Machine) follow(rd raft.Ready) {
+	applied := m.applied
+	m.store(&rd)
+	if m.failed != nil {
 		return
-	}
-	if rd.HardState != nil {
-		if err := m.storage.SetHardState(rd.HardState); err != nil {
-			m.fail(ais.Errorf(ais.Internal, "raft: hard state: %w", err))
-			return
-		}
-		m.followTerm(rd.HardState)
 	}
 	if rd.SoftState != nil {
 		m.followRole(rd.SoftState)
-	}
-	for _, msg := range rd.Messages {
-		m.sendRaft(msg)
 	}
 	for _, e := range rd.CommittedEntries {
 		if m.apply(e); m.failed != nil {
@@ -49,9 +33,115 @@ func (m *Machine) durable() {
 	for _, r := range rd.ReadStates {
 		m.roundDone(r)
 	}
-	m.raft.Advance(*rd)
-	m.afterApply(len(rd.CommittedEntries) > 0)
-	m.compact()
+	if m.applied > applied {
+		m.afterApply()
+	}
+	for _, msg := range rd.Messages {
+		m.route(msg)
+	}
+}
+
+// store changes the log in memory, and queues the same changes for the disk.
+func (m *Machine) store(rd *raft.Ready) {
+	if !raft.IsEmptySnap(rd.Snapshot) {
+		m.install(rd.Snapshot)
+		if m.failed != nil {
+			return
+		}
+		m.unwritten.open().install(rd.Snapshot)
+	}
+	if len(rd.Entries) > 0 {
+		if err := m.storage.Append(rd.Entries); err != nil {
+			m.fail(ais.Errorf(ais.Internal, "raft: append: %w", err))
+			return
+		}
+		m.unwritten.open().append(rd.Entries)
+	}
+	if rd.HardState != nil {
+		m.unwritten.open().batch.Hard = rd.HardState
+		m.followTerm(rd.HardState)
+	}
+}
+
+// route passes on a message of Raft.
+//
+// The library counts an entry or a vote, this node's own too, only by a MsgAppResp or MsgVoteResp. Those wait for the disk.
+// MsgStorageAppendResp does not: it only lets the library read the entries from storage, and hand out the committed ones.
+func (m *Machine) route(msg *raftpb.Message) {
+	switch msg.GetType() {
+	case raftpb.MsgStorageAppend, raftpb.MsgStorageApply: // done by follow
+		for _, response := range msg.GetResponses() {
+			m.route(response)
+		}
+	case raftpb.MsgStorageAppendResp, raftpb.MsgStorageApplyResp:
+		m.stepOwn(msg)
+	case raftpb.MsgApp, raftpb.MsgHeartbeat, raftpb.MsgHeartbeatResp, raftpb.MsgTimeoutNow:
+		m.sendRaft(msg, m.send) // they say nothing about this node's disk
+	default:
+		// This includes MsgVote, which the library would send at once. A candidate could then win by the votes of the
+		// others, lose its term in a crash, and win the same term again with another log.
+		m.sendRaft(msg, m.sendWhenDurable)
+	}
+}
+
+// stepOwn hands Raft a message that it has addressed to itself.
+func (m *Machine) stepOwn(msg *raftpb.Message) {
+	if err := m.raft.Step(msg); err != nil {
+		m.refuse("refused by raft") // this node is no member any more
+	}
+}
+
+// sendWhenDurable sends a message of Raft once the log is durable as it is now.
+func (m *Machine) sendWhenDurable(msg Message) {
+	w := m.unwritten.last()
+	switch {
+	case w == nil:
+		m.release(msg)
+	case m.hung() && msg.To != m.cfg.Node:
+		m.refuse("disk hangs")
+	default:
+		w.messages = append(w.messages, msg)
+	}
+}
+
+func (m *Machine) release(msg Message) {
+	if ais.SeatID(msg.Raft.GetTo()) == m.seat {
+		m.stepOwn(msg.Raft)
+		return
+	}
+	m.send(msg)
+}
+
+// durable goes on with what has waited for a write.
+func (m *Machine) durable() {
+	w := m.unwritten.end()
+	if w == nil {
+		return
+	}
+	if w.votes && m.leader == 0 {
+		m.awaitVotes(w.took)
+	}
+	for _, msg := range w.messages {
+		m.release(msg)
+	}
+	if w.state != nil {
+		m.publish(w.state)
+	}
+}
+
+// publish passes on a state that has become durable.
+func (m *Machine) publish(state *checkpoint) {
+	m.published.durable = state.view
+	if !m.published.confirms {
+		m.use(state.view)
+	}
+	m.compact(state)
+}
+
+// use notes that the node goes by a state.
+func (m *Machine) use(v *control.View) {
+	m.effects.Outcomes = append(m.effects.Outcomes, m.published.use(v)...)
+	m.followOwnNode()
 }
 
 // install takes over a snapshot that the primary, or a peer that was asked, has sent.
@@ -70,8 +160,6 @@ func (m *Machine) install(s *raftpb.Snapshot) {
 	m.logBytes, m.snapshotBytes = 0, len(s.GetData())
 	m.began = m.now // which lives of leases were set on the way there is not known, as after a start
 	m.lives.Set(m.now, m.grantLife())
-	m.learnSeats()
-	m.afterApply(true)
 }
 
 // apply applies one entry that is agreed on.
@@ -89,7 +177,7 @@ func (m *Machine) apply(e *raftpb.Entry) {
 		m.applyEntry(e)
 	}
 	if m.office != nil && ais.Term(e.GetTerm()) == m.office.term {
-		m.office.barrier = true
+		m.office.barrier = cmp.Or(m.office.barrier, m.view.Index())
 		if e.GetType() == raftpb.EntryNormal {
 			m.office.pendingBytes -= len(e.GetData())
 		}
@@ -122,7 +210,7 @@ func (m *Machine) applyConf(e *raftpb.Entry) {
 	}
 }
 
-// applyEntry applies a command, or an entry without one, and tells whoever waits for it here.
+// applyEntry applies a command, or an entry without one, and keeps the outcome if it was proposed here.
 func (m *Machine) applyEntry(e *raftpb.Entry) {
 	view, result, err := m.view.ApplyEntry(ais.ControlIndex(e.GetIndex()), e.GetData())
 	if view == nil {
@@ -134,7 +222,8 @@ func (m *Machine) applyEntry(e *raftpb.Entry) {
 	id := control.EntryID(e.GetData())
 	if ticket, ok := m.tickets[id]; ok {
 		delete(m.tickets, id)
-		m.effects.Outcomes = append(m.effects.Outcomes, Outcome{Ticket: ticket, Index: result.Index, Result: result, Err: err})
+		outcome := Outcome{Ticket: ticket, Index: result.Index, Result: result, Err: err}
+		m.published.decisions = append(m.published.decisions, decision{id: id, entry: view.Index(), outcome: outcome})
 	}
 	if m.office != nil && m.office.proposed == id && len(e.GetData()) > 0 {
 		m.office.proposed = control.ProposalID{}
@@ -145,50 +234,51 @@ func (m *Machine) applyEntry(e *raftpb.Entry) {
 }
 
 // afterApply does what a newer state calls for.
-func (m *Machine) afterApply(changed bool) {
-	if !changed {
-		return
-	}
+func (m *Machine) afterApply() {
 	m.learnSeats()
 	m.holder.Advance(m.generation(), m.term)
 	if m.ahead.index > m.view.Index() {
 		m.ahead.since = m.now
 	}
-	m.followOwnNode()
-}
-
-// compact writes the state whole after enough entries or bytes, and drops the log before it.
-func (m *Machine) compact() {
-	due := m.applied-m.compacted >= m.cfg.SnapshotEvery || m.logBytes >= max(logBytesMax, m.snapshotBytes)
-	if !due || m.failed != nil || m.effects.Persist != nil {
+	state := &checkpoint{index: m.applied, view: m.view, conf: m.conf}
+	if w := m.unwritten.last(); w != nil {
+		w.state = state
 		return
 	}
-	entryTerm, err := m.storage.Term(m.applied)
-	if err != nil {
-		return // not durable yet; it will be by the next time
+	m.publish(state)
+}
+
+// compact writes a durable state whole after enough entries or bytes, and drops the log before it.
+func (m *Machine) compact(state *checkpoint) {
+	if state.index <= m.compacted {
+		return // a received snapshot covers it
 	}
-	data, err := control.EncodeSnapshot(m.view)
+	if state.index-m.compacted < m.cfg.SnapshotEvery && m.logBytes < max(logBytesMax, m.snapshotBytes) {
+		return
+	}
+	data, err := control.EncodeSnapshot(state.view)
 	if err != nil {
 		m.fail(err)
 		return
 	}
-	if _, err := m.storage.CreateSnapshot(m.applied, m.conf, data); err != nil {
+	snapshot, err := m.storage.CreateSnapshot(state.index, state.conf, data)
+	if err != nil {
 		m.fail(ais.Errorf(ais.Internal, "raft: snapshot: %w", err))
 		return
 	}
-	if tail := m.beforeTail(); tail > 0 {
+	if tail := m.beforeTail(state.index); tail > 0 {
 		// An error says that it is compacted as far already.
 		_ = m.storage.Compact(tail)
 	}
-	m.compacted, m.logBytes, m.snapshotBytes = m.applied, 0, len(data)
-	m.effects.Persist = &raftlog.Batch{Compact: &raftlog.Snapshot{Index: m.applied, Term: entryTerm,
-		Conf: proto.Clone(m.conf).(*raftpb.ConfState), Data: data}}
+	m.compacted, m.logBytes, m.snapshotBytes = state.index, 0, len(data)
+	m.unwritten.open().batch.Compact = &raftlog.Snapshot{Index: state.index, Term: snapshot.GetMetadata().GetTerm(),
+		Conf: proto.Clone(state.conf).(*raftpb.ConfState), Data: data}
 }
 
-// beforeTail returns the index of the newest entry that a compaction drops from memory.
-func (m *Machine) beforeTail() uint64 {
-	index, bytes := m.applied, 0
-	for ; index > 0 && m.applied-index < logTail; index-- {
+// beforeTail returns the index of the newest entry that a compaction up to last drops from memory.
+func (m *Machine) beforeTail(last uint64) uint64 {
+	index, bytes := last, 0
+	for ; index > 0 && last-index < logTail; index-- {
 		entries, err := m.storage.Entries(index, index+1, messageMax)
 		if err != nil {
 			break // already dropped
@@ -224,7 +314,7 @@ func (m *Machine) fail(err error) {
 }
 
 // sendRaft sends a message of Raft to whoever has the seat.
-func (m *Machine) sendRaft(msg *raftpb.Message) {
+func (m *Machine) sendRaft(msg *raftpb.Message, send func(Message)) {
 	to := ais.SeatID(msg.GetTo())
 	node, ok := m.seats[to]
 	if !ok {
@@ -240,11 +330,15 @@ func (m *Machine) sendRaft(msg *raftpb.Message) {
 		}
 		m.office.snapshots[to] = m.now
 	}
-	m.send(Message{To: node, Raft: msg})
+	send(Message{To: node, Raft: msg})
 }
 
-// followTerm notes a new term or vote, durable by now.
+// followTerm notes a new term or vote.
 func (m *Machine) followTerm(h *raftpb.HardState) {
+	if ais.Term(h.GetTerm()) != m.term || ais.SeatID(h.GetVote()) != m.vote {
+		m.vote = ais.SeatID(h.GetVote())
+		m.unwritten.open().votes = true
+	}
 	if t := ais.Term(h.GetTerm()); t > m.term {
 		m.term = t
 		m.holder.Advance(m.generation(), t)

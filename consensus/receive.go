@@ -65,6 +65,9 @@ func (m *Machine) receiveRaft(from ais.NodeID, msg *raftpb.Message) {
 		kind == raftpb.MsgReadIndex || kind == raftpb.MsgReadIndexResp || kind == raftpb.MsgForgetLeader:
 		m.refuse("must not travel")
 		return
+	case m.hung() && (kind == raftpb.MsgApp || kind == raftpb.MsgSnap || kind == raftpb.MsgTimeoutNow):
+		m.refuse("disk hangs")
+		return
 	case kind == raftpb.MsgSnap && m.ahead.pulled != 0 && from == m.ahead.pulledFrom:
 		// A peer passes on what the primary would send.
 	case !m.learnSeat(sender, from):
@@ -179,7 +182,7 @@ func (m *Machine) pull() {
 	switch {
 	case a.index <= m.view.Index():
 		a.pulled = 0
-	case m.now-a.since >= pullAfter && m.now-a.pulled >= pullAfter:
+	case !m.hung() && m.now-a.since >= pullAfter && m.now-a.pulled >= pullAfter:
 		a.pulled, a.pulledFrom = m.now, a.from
 		m.send(Message{To: a.from, Pull: &Pull{Seat: m.seat, After: m.view.Index()}})
 	}
@@ -206,7 +209,7 @@ func (m *Machine) receivePull(from ais.NodeID, p *Pull) {
 		return
 	}
 	kind, to, lead, now := raftpb.MsgSnap, uint64(p.Seat), uint64(m.leader), uint64(m.term)
-	m.send(Message{To: from, Raft: &raftpb.Message{Type: &kind, To: &to, From: &lead, Term: &now, Snapshot: snapshot}})
+	m.sendWhenDurable(Message{To: from, Raft: &raftpb.Message{Type: &kind, To: &to, From: &lead, Term: &now, Snapshot: snapshot}})
 }
 
 // LogRolledBackError stops a member whose log lacks entries that it has acknowledged. It must join again without it.
@@ -216,7 +219,7 @@ func (LogRolledBackError) Error() string {
 	return "the control log lacks entries that this node has acknowledged"
 }
 
-// logged returns the index of the last durable entry.
+// logged returns the index of the last entry.
 func (m *Machine) logged() uint64 {
 	last, _ := m.storage.LastIndex() // a log in memory does not fail
 	return last

@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"context"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -39,8 +40,8 @@ type Options struct {
 	// Stopping is closed when the node is about to end: commands that wait for a primary wait no longer, so
 	// that the requests that they belong to do not hold up the end. nil is never.
 	Stopping <-chan struct{}
-	// Applied gets each newer state before it is shown, and before a lease under it counts. It must not
-	// block; nil is nothing.
+	// Applied gets each newer state before it is shown, and before a lease under it counts. It may wait for a
+	// disk: the machine runs on, and states that are superseded meanwhile are skipped. nil is nothing.
 	Applied func(*control.View)
 	// Standing is how this target stands with its slots now (see lease.Renewal). It must not block; it is
 	// asked at each tick, and after StandingChanged. nil is a node that is whole and sealed under whatever
@@ -59,6 +60,10 @@ type Replica struct {
 	machine *Machine // of Run's goroutine alone
 	tickets map[uint64]chan Outcome
 	ticket  uint64
+
+	working sync.WaitGroup     // a write of the log and a call of Options.Applied, one of each at most
+	written chan error         // the end of the former
+	applied chan *control.View // of the latter
 
 	events   chan Event    // from the network; full: dropped
 	requests chan func()   // from this process, to run in Run's goroutine
@@ -87,6 +92,9 @@ func NewReplica(o Options) (*Replica, error) {
 	}
 	r := &Replica{opt: o, machine: m, tickets: map[uint64]chan Outcome{}, events: make(chan Event, eventsMax),
 		requests: make(chan func(), requestsMax), standing: make(chan struct{}, 1), done: make(chan struct{})}
+	r.written = make(chan error, 1)
+	r.applied = make(chan *control.View, 1)
+	m.published.confirms = true
 	r.duties = &dutyRunner{opt: o, tell: r.step}
 	r.Newest = control.NewNewest(m.View())
 	s := m.Status()
@@ -103,6 +111,7 @@ func (r *Replica) Run(ctx context.Context) (err error) {
 		r.Newest.Close()
 		close(r.done) // whoever waits for this goroutine goes on
 		r.duties.stop()
+		r.working.Wait()
 		if closeErr := r.opt.Log.Close(); err == nil {
 			err = closeErr
 		}
@@ -128,6 +137,16 @@ func (r *Replica) Run(ctx context.Context) (err error) {
 		case e := <-r.events:
 			r.machine.Step(r.opt.Clock(), e)
 			r.drain()
+		case err := <-r.written:
+			if err != nil {
+				return err
+			}
+			r.machine.Step(r.opt.Clock(), Durable{})
+		case v := <-r.applied:
+			// A lease counts under the state that it names: the state is seen before it.
+			r.Publish(v)
+			r.stand() // a report under this state must not date from before it was visible
+			r.machine.Step(r.opt.Clock(), inUse{v})
 		case f := <-r.requests:
 			f()
 		}
@@ -147,15 +166,15 @@ func (r *Replica) stand() {
 	r.machine.Step(r.opt.Clock(), s)
 }
 
-// longMost is what one thing may take that the machine waits for. Leases last for a few of them.
+// longMost is what one thing may take that the control state waits for. Leases last for a few of them.
 const longMost = time.Second
 
-// timed does something that the machine waits for, and says so if that took long: then this node may have lost its lease.
+// timed does something that the control state waits for, and says so if that took long.
 func (r *Replica) timed(what string, f func()) {
 	began := time.Now()
 	f()
 	if took := time.Since(began); took > longMost {
-		r.machine.cfg.Logger.Warn("the control state was blocked", "to", what, "took", took.Round(time.Millisecond))
+		r.opt.Config.Logger.Warn("the control state was blocked", "to", what, "took", took.Round(time.Millisecond))
 	}
 }
 
@@ -190,12 +209,8 @@ func (r *Replica) perform() error {
 		if e.Failed != nil {
 			return e.Failed
 		}
-		// A lease counts under the state that it names: the state is seen before it.
 		if e.View != nil {
-			if r.opt.Applied != nil {
-				r.timed("apply a newer state", func() { r.opt.Applied(e.View) })
-			}
-			r.Publish(e.View)
+			r.working.Go(func() { r.apply(e.View) })
 		}
 		r.lease.Store(int64(r.machine.LeaseDeadline()))
 		r.sole.Store(r.machine.serving() && r.machine.soleVoter())
@@ -217,12 +232,21 @@ func (r *Replica) perform() error {
 			r.status.Store(&s)
 			return nil
 		}
-		var err error
-		if r.timed("write the control log", func() { err = r.opt.Log.Write(*e.Persist) }); err != nil {
-			return err
-		}
-		r.machine.Step(r.opt.Clock(), Durable{})
+		r.working.Go(func() { r.write(e.Persist) })
 	}
+}
+
+// write runs beside the machine.
+func (r *Replica) write(b *raftlog.Batch) {
+	r.timed("write the control log", func() { r.written <- r.opt.Log.Write(*b) })
+}
+
+// apply runs beside the machine.
+func (r *Replica) apply(v *control.View) {
+	if r.opt.Applied != nil {
+		r.timed("apply a newer state", func() { r.opt.Applied(v) })
+	}
+	r.applied <- v
 }
 
 // Deliver hands in an event from outside: a message, news from gossip. It never waits.

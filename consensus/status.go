@@ -44,7 +44,7 @@ type Sighting struct {
 // Status gives it.
 func (m *Machine) Status() Status {
 	s := Status{Node: m.cfg.Node, Seat: m.seat, Generation: m.generation(), Newer: m.newer, NewerFrom: m.newerFrom, Term: m.term,
-		State: m.duties.State(), Primary: m.primaryNode(), Map: m.Map().Version(), Index: m.view.Index(),
+		State: m.duties.State(), Primary: m.primaryNode(), Map: m.Used().Map().Version(), Index: m.Used().Index(),
 		Voter: m.voter(), Left: m.left, LeaseUntil: m.holder.Deadline(), Refused: maps.Clone(m.refused)}
 	for _, id := range m.countedVoters() {
 		s.VoterSeats = append(s.VoterSeats, ais.SeatID(id))

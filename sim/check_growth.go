@@ -32,8 +32,8 @@ func (g *growth) see(_ *world, what any) error {
 		return g.seeView(what)
 	case stepped:
 		old := g.of[what.n.id]
-		if what.after > what.now && old != nil && what.n.machine.Map().Version() < old.highest {
-			return fmt.Errorf("%s has a lease with map %d, it had map %d before", what.n.name, what.n.machine.Map().Version(), old.highest)
+		if what.after > what.now && old != nil && what.n.machine.Used().Map().Version() < old.highest {
+			return fmt.Errorf("%s has a lease with map %d, it had map %d before", what.n.name, what.n.machine.Used().Map().Version(), old.highest)
 		}
 	}
 	return nil

@@ -56,6 +56,10 @@ func (l *leases) see(w *world, what any) error {
 		if what.after > what.before {
 			return l.seeLease(w, what)
 		}
+	case duty:
+		if what.duty.Kind == consensus.DutyEnd && what.n.state != off {
+			l.noteOwn(what.n, what.duty.Term)
+		}
 	case renewed:
 		clear(l.terms) // terms of the old generation mean nothing in the new
 	case ended:
@@ -102,9 +106,22 @@ func (l *leases) note(w *world, n *node, m *consensus.Message) {
 	}
 }
 
+// noteOwn remembers the last grant that a primary can have given itself, without a message, in a term that ends now. It
+// may still wait for the node's disk.
+func (l *leases) noteOwn(n *node, t ais.Term) {
+	v := n.machine.View()
+	life := v.LeaseMost() - lease.Grace(v.LeaseMost(), v.Level())
+	if n.machine.Used().Index() < v.GrantIndex() {
+		l.grants[n] = append(l.grants[n], given{lease.Grant{Node: n.id, Epoch: n.epoch, Sent: n.now(), Term: t, Life: life}, n.id})
+	}
+}
+
 // seeLease is called when a lease has become longer.
 func (l *leases) seeLease(w *world, s stepped) error {
 	n := s.n
+	if err := l.seeMap(w, n.machine.Used().Map()); err != nil { // the same step may have made it durable
+		return err
+	}
 	g, err := l.grantFor(s)
 	if err != nil {
 		return err

@@ -104,7 +104,7 @@ func (p *primary) seeRaft(n *node, m *raftpb.Message) error {
 	return nil
 }
 
-// seeEntries looks at what is written: the primary writes an entry before anybody else has it.
+// seeEntries looks at what is written.
 func (p *primary) seeEntries(n *node, entries []*raftpb.Entry) error {
 	for _, e := range entries {
 		if age(e.GetIndex()) < p.age {

@@ -3,11 +3,13 @@ package sim
 import (
 	"fmt"
 
+	"go.etcd.io/raft/v3/raftpb"
+
 	"github.com/ais/ais"
 )
 
 // promise: a voter gives one vote in a term, its term never falls, and a log gives back what was written
-// to it.
+// to it. Votes, acknowledgements and states in use are on the disk.
 type promise struct {
 	votes map[ballot]uint64
 	terms map[ais.SeatID]uint64
@@ -46,6 +48,14 @@ func (p *promise) see(_ *world, what any) error {
 				return fmt.Errorf("the log of %s returns a different entry at index %d than was written", what.n.name, e.GetIndex())
 			}
 		}
+	case sent:
+		if m := what.msg.Raft; m != nil && !backed(m, what.n.mirror) {
+			return fmt.Errorf("%s sends %s of term %d and index %d before it is durable", what.n.name, m.GetType(), m.GetTerm(), m.GetIndex())
+		}
+	case viewed:
+		if index := uint64(what.view.Index()); index > what.n.mirror.commit {
+			return fmt.Errorf("%s uses the state of index %d before it is durable", what.n.name, index)
+		}
 	case persisted:
 		j := what.n.mirror
 		if j.term < p.terms[j.seat] {
@@ -62,4 +72,20 @@ func (p *promise) see(_ *world, what any) error {
 		p.votes[b] = j.vote
 	}
 	return nil
+}
+
+// backed reports whether a log holds what a message says of it. In a later term it may have been overwritten.
+func backed(m *raftpb.Message, j *journal) bool {
+	if m.GetReject() || j.term > m.GetTerm() {
+		return true
+	}
+	switch m.GetType() {
+	case raftpb.MsgVote:
+		return j.term == m.GetTerm() && j.vote == m.GetFrom() && j.last() >= m.GetIndex()
+	case raftpb.MsgVoteResp:
+		return j.term == m.GetTerm() && j.vote == m.GetTo()
+	case raftpb.MsgAppResp:
+		return j.term == m.GetTerm() && j.last() >= m.GetIndex()
+	}
+	return true
 }

@@ -36,6 +36,8 @@ func faultTable() []fault {
 		{"flapping link", 4, (*faults).flap},
 		{"weather", 8, (*faults).storm},
 		{"slow disk", 4, (*faults).slowDisk},
+		{"busy disks", 4, (*faults).busyDisks},
+		{"crash during a write", 6, (*faults).crashWriter},
 		{"stalled disk", 4, (*faults).stallDisk},
 		{"damaged log", 3, (*faults).damage},
 		{"graceful restart", 4, (*faults).leave},
@@ -267,6 +269,35 @@ func (f *faults) slowDisk() {
 		f.w.say(n, "has a slow disk: up to %v a write", n.speed.write)
 		f.undo(2*f.span(), func() { n.speed.write = fastDisk().write })
 	}
+}
+
+// busyDisks makes the writes of most nodes take seconds.
+func (f *faults) busyDisks() {
+	d := f.span()
+	for _, n := range f.w.nodes {
+		if f.w.rng.IntN(4) > 0 {
+			n.speed.write = 3 * time.Second
+			f.w.say(n, "has a busy disk for %v", d)
+			f.undo(d, func() { n.speed.write = fastDisk().write })
+		}
+	}
+}
+
+// crashWriter lets a node run ahead of its log, cuts its power, and restarts it while its messages may still travel.
+func (f *faults) crashWriter() {
+	n := f.pick()
+	if n == nil {
+		return
+	}
+	d := time.Duration(f.w.rng.Int64N(int64(3 * time.Second)))
+	f.w.say(n, "has a disk that hangs for %v", d)
+	n.speed.stalled = f.w.now + d
+	n.live(d, func() {
+		if !f.ended && n.wanted && n.writing != nil {
+			f.w.say(n, "loses its power during a write")
+			f.stopFor(n, true, 10*time.Millisecond)
+		}
+	})
 }
 
 func (f *faults) stallDisk() {

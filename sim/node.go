@@ -62,13 +62,14 @@ type node struct {
 	endDelay   time.Duration // how long the duties take to end
 }
 
-// inboxMax is how many events wait for a process that is stopped, or whose disk is slow; one more is
+// inboxMax is how many events wait for a process that is stopped; one more is
 // lost, as in the node.
 const inboxMax = 4096
 
 // diskSpeed is how long writes of the log take.
 type diskSpeed struct {
-	write   time.Duration // at most; each draws its own
+	least   time.Duration
+	write   time.Duration // at most so much more; each draws its own
 	stalled time.Duration // until then, in true time, none ends
 }
 
@@ -224,10 +225,10 @@ func (n *node) deliver(e consensus.Event) {
 	n.pump()
 }
 
-// pump lets the process work until it waits for its disk, or for nothing more. As in the node, all
+// pump lets the process work until no event waits. As in the node, all
 // messages that wait are handed in before what they lead to is done.
 func (n *node) pump() {
-	for n.state == running && n.writing == nil && len(n.inbox) > 0 && n.w.failed == nil {
+	for n.state == running && len(n.inbox) > 0 && n.w.failed == nil {
 		for n.take() {
 		}
 		n.drain()
@@ -258,7 +259,7 @@ func (n *node) step(e consensus.Event) {
 	w.see(stepped{n: n, event: e, now: now, before: before, after: n.machine.LeaseDeadline()})
 }
 
-// drain does what the machine asks for, until it waits for the disk.
+// drain does what the machine asks for.
 func (n *node) drain() {
 	w := n.w
 	e := n.machine.Effects()
@@ -295,6 +296,8 @@ func (n *node) drain() {
 	}
 	if e.Persist != nil {
 		n.write(e.Persist)
+		n.drain()
+		return
 	}
 	w.see(drained{n})
 }
@@ -303,7 +306,7 @@ func (n *node) drain() {
 func (n *node) write(b *raftlog.Batch) {
 	w := n.w
 	n.writing = b
-	takes := 20*time.Microsecond + time.Duration(w.rng.Int64N(int64(n.speed.write)))
+	takes := 20*time.Microsecond + n.speed.least + time.Duration(w.rng.Int64N(int64(n.speed.write)))
 	if n.speed.stalled > w.now {
 		takes += n.speed.stalled - w.now
 	}

@@ -43,7 +43,7 @@ type (
 		now           ais.Instant // on the node's clock
 		before, after ais.Instant
 	}
-	// drained: a machine waits for its next event, or for its disk.
+	// drained: a machine waits for its next event.
 	drained struct{ n *node }
 	// viewed: a node uses a newer state.
 	viewed struct {

@@ -164,7 +164,7 @@ func (r *registers) ask(n *node) {
 				continue
 			}
 			w.after(w.clientDelay(), func() {
-				if other.state != running || other.view == nil || other.writing != nil {
+				if other.state != running || other.view == nil {
 					return
 				}
 				uses := other.view.Map().Version()

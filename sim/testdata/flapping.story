@@ -12,8 +12,8 @@ nodes 3
 
 run 8s
 ----
-   0.3s  map 4: n3 joins
-   0.3s  n3 has a lease
+   0.4s  map 4: n3 joins
+   0.5s  n3 has a lease
 
 flap n1 n3 60s 1s
 ----
@@ -35,22 +35,22 @@ flap n1 n3 60s 4s
 
 run 70s
 ----
-  69.9s  n3 has no lease any more
+  70.0s  n3 has no lease any more
   72.4s  n3 has a lease
-  78.3s  n3 has no lease any more
+  78.1s  n3 has no lease any more
   80.4s  n3 has a lease
-  86.3s  n3 has no lease any more
-  88.5s  n3 has a lease
-  93.7s  n3 has no lease any more
+  86.1s  n3 has no lease any more
+  88.3s  n3 has a lease
+  94.1s  n3 has no lease any more
   96.4s  n3 has a lease
- 101.7s  n3 has no lease any more
+ 102.1s  n3 has no lease any more
  104.4s  n3 has a lease
- 110.3s  n3 has no lease any more
- 112.3s  n3 has a lease
- 118.2s  n3 has no lease any more
- 120.3s  n3 has a lease
- 126.2s  n3 has no lease any more
- 128.3s  n3 has a lease
+ 110.1s  n3 has no lease any more
+ 112.4s  n3 has a lease
+ 118.1s  n3 has no lease any more
+ 120.4s  n3 has a lease
+ 126.1s  n3 has no lease any more
+ 128.4s  n3 has a lease
 
 show
 ----

@@ -57,12 +57,12 @@ create n3 videos
 
 nodes 2 target
 ----
-   8.7s  map 5: n4 joins
-   8.8s  n4 has a lease
 
 run 3s
 ----
+   8.9s  map 5: n4 joins
    8.9s  map 6: n5 joins
+   9.0s  n4 has a lease
    9.0s  n5 has a lease
 
 show

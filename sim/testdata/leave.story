@@ -11,8 +11,8 @@ nodes 3
 
 run 5s
 ----
-   0.3s  map 4: n3 joins
-   0.3s  n3 has a lease
+   0.4s  map 4: n3 joins
+   0.5s  n3 has a lease
 
 leave n3
 ----
@@ -85,8 +85,8 @@ start n1
 
 run 3s
 ----
-  11.6s  map 8: n1 is alive
-  11.7s  n1 has a lease
+  11.5s  map 8: n1 is alive
+  11.6s  n1 has a lease
 
 state n1 decommission
 ----
@@ -117,8 +117,8 @@ nodes 1
 
 run 8s
 ----
-  16.5s  map 11: n4 joins
-  16.5s  n4 has a lease
+  16.6s  map 11: n4 joins
+  16.6s  n4 has a lease
 
 kill n4
 ----
@@ -128,7 +128,7 @@ state n4 decommission
 
 run 10s
 ----
-  24.5s  map 12: n4 is decommission
+  24.7s  map 12: n4 is decommission
   30.3s  map 14: n4 is removed
 
 remove n4

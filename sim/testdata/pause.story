@@ -11,8 +11,8 @@ nodes 3
 
 run 8s
 ----
-   0.3s  map 4: n3 joins
-   0.3s  n3 has a lease
+   0.4s  map 4: n3 joins
+   0.5s  n3 has a lease
 
 pause n1
 ----
@@ -21,7 +21,7 @@ run 20s
 ----
    9.2s  n2 is elected primary
    9.2s  n2 serves as primary
-  21.3s  map 5: n1 is down
+  21.4s  map 5: n1 is down
 
 show
 ----
@@ -36,10 +36,10 @@ run 40s
 resume n1
 ----
   68.3s  n1 has no lease any more
+  68.3s  n1 is no longer primary
 
 run 2s
 ----
-  68.3s  n1 is no longer primary
   68.3s  map 6: n1 is alive
   68.4s  n1 has a lease
 

@@ -12,8 +12,8 @@ nodes 3
 
 run 8s
 ----
-   0.3s  map 4: n3 joins
-   0.3s  n3 has a lease
+   0.4s  map 4: n3 joins
+   0.5s  n3 has a lease
 
 show
 ----
@@ -49,7 +49,7 @@ start n1
 run 5s
 ----
   28.9s  map 6: n1 is alive
-  28.9s  n1 has a lease
+  29.0s  n1 has a lease
 
 show
 ----

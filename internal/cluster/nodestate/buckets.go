@@ -55,11 +55,12 @@ func (s *State) CopiesOf(id ais.BucketID) int {
 }
 
 // Applying records the view whose map the target is about to get, which may be before View returns it. An older view
-// than the last is ignored.
-func (s *State) Applying(v *control.View) {
+// than the last is ignored. It returns the newest that it has recorded.
+func (s *State) Applying(v *control.View) *control.View {
 	for old := s.applying.Load(); old == nil || old.Index() < v.Index(); old = s.applying.Load() {
 		s.applying.CompareAndSwap(old, v)
 	}
+	return s.applying.Load()
 }
 
 // Applied returns the newest view, which is never older than the map of this node's target.
