@@ -12,13 +12,13 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/replica"
+	"github.com/ais/ais/target/internal/liveness"
 	"github.com/ais/ais/volume"
 )
 
 // Patience of a write that is on its way to the group.
 const (
-	accuseAfter   = time.Second             // a node that has answered no write for so long is reported, and again after each
-	accuseAnyway  = 30 * time.Second        // one that leaves this one alone unanswered; by then it has dealt with a sick disk itself
+	roomPatience  = time.Second             // for the answer whether a replica has room
 	writePatience = 15 * time.Second        // then the client is told that the outcome is open
 	resendFirst   = 20 * time.Millisecond   // a copy that could not be reached is tried again
 	resendLongest = 500 * time.Millisecond  // and again, less and less often
@@ -58,7 +58,7 @@ type delivery struct {
 	to     member
 	held   bool          // it has the write durably, in this tenure
 	sent   bool          // it has not answered yet
-	silent bool          // its last answer was none; an error is an answer
+	silent time.Time     // since when it owes an answer, over all attempts; zero if it does not. An error is an answer
 	short  bool          // it has answered that it is full; it may have stored the write all the same
 	wait   time.Duration // after a failure
 	again  time.Time     // when that wait ends
@@ -249,7 +249,7 @@ func (w *write) checkRoom(ctx context.Context) (err error) {
 	if w.t.full.Trusted() {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(space.Raise(ctx, w.pending.Priority()), accuseAfter)
+	ctx, cancel := context.WithTimeout(space.Raise(ctx, w.pending.Priority()), roomPatience)
 	defer cancel()
 	w.s.mu.Lock()
 	all := w.members()
@@ -332,6 +332,9 @@ func (w *write) send() (all []member) {
 			continue
 		}
 		d.sent = true
+		if d.silent.IsZero() {
+			d.silent = now
+		}
 		round := w.round.Load()
 		done := func(err error) {
 			if w.round.Load() == round { // else nobody may take it
@@ -350,9 +353,8 @@ func (w *write) send() (all []member) {
 // drive goes on until the write is on the whole group (done, nil), is out of this target's hands (done, an
 // error), or ctx ends (not done, an error).
 func (w *write) drive(ctx context.Context) (done bool, err error) {
-	accuse := time.NewTicker(accuseAfter)
-	defer accuse.Stop()
-	began := time.Now()
+	check := time.NewTicker(liveness.Interval)
+	defer check.Stop()
 	for {
 		changed := w.t.news.next()
 		home := w.follow()
@@ -374,17 +376,28 @@ func (w *write) drive(ctx context.Context) (done bool, err error) {
 			}
 		case <-changed:
 		case <-retry:
-		case <-accuse.C:
-			now := time.Now()
-			for _, to := range all {
-				if d := w.at(to); to.node != 0 && (d.sent || d.silent) && (now.Sub(began) >= accuseAnyway || w.t.answers.silentFor(to.node, now) >= accuseAfter) {
-					w.t.opt.Accuse(to.node)
-				}
-			}
+		case <-check.C:
+			w.noteSilent(all)
 		case <-ctx.Done():
+			w.noteSilent(all) // the turns of runStuck end before the first tick
 			return false, ais.Errorf(ais.Unavailable, "a replica of slot %d did not respond; write outcome unknown", w.s.slot)
 		}
 	}
+}
+
+// noteSilent has the nodes checked that owe an answer.
+func (w *write) noteSilent(all []member) {
+	for _, to := range all {
+		if since := w.at(to).silent; to.node != 0 && !since.IsZero() {
+			w.t.liveness.Waiting(to.node, since)
+		}
+	}
+}
+
+// ping asks a question that a target of any release answers from memory.
+func (t *Target) ping(ctx context.Context, id ais.NodeID) error {
+	_, err := t.opt.Peers.Seal(ctx, id, &replica.Seal{Map: 1})
+	return err
 }
 
 // follow moves the write into the newest tenure of its slot. It reports whether this target still is the home.
@@ -409,7 +422,7 @@ func (w *write) follow() bool {
 		// What a copy had under an older map, or in an earlier life, it may have lost, or dropped, since.
 		w.round.Add(1)
 		for i, d := range w.deliveries {
-			w.deliveries[i] = delivery{to: d.to, silent: d.silent, short: d.short}
+			w.deliveries[i] = delivery{to: d.to, short: d.short}
 		}
 	}
 	return home == w.t.opt.Self && w.s.ready
@@ -460,8 +473,10 @@ func (w *write) answered(ctx context.Context, a *ack) error {
 		return nil
 	}
 	d := w.at(a.from)
-	if d.sent, d.silent = false, ais.NounOf(a.err) == ais.NounNode; !d.silent {
-		w.t.answers.note(a.from.node, time.Now())
+	d.sent = false
+	if ais.NounOf(a.err) != ais.NounNode {
+		d.silent = time.Time{}
+		w.t.liveness.Answered(a.from.node)
 	}
 	if a.err == nil {
 		d.held = true

@@ -15,6 +15,7 @@ import (
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target/internal/diskset"
+	"github.com/ais/ais/target/internal/liveness"
 	"github.com/ais/ais/volume"
 )
 
@@ -120,7 +121,7 @@ type Target struct {
 	relinker  *relink.Relinker
 	lost      lostEntries
 	packs     packing.Table
-	answers   answers
+	liveness  *liveness.Watch
 	full      space.Replicas // the refusals for lack of space; node 0 stands for the further local copies
 	stuck     chan *write    // writes whose clients do not wait any more
 	resends   resendCount
@@ -162,6 +163,7 @@ func Open(ctx context.Context, opt Options) (*Target, error) {
 	t.seal.init(opt.Clock(), opt.Map)
 	t.fills.init()
 	t.relinker = relink.New(opt.Self, relinkHost{t}, relinkHost{t}, opt.Logger)
+	t.liveness = liveness.New(t.ping, opt.Accuse)
 	t.steady.moves = map[slotClass]struct{}{}
 	t.survey.turn = make(chan struct{}, 1)
 	t.writes.open = make(map[ais.BucketID]int)
@@ -184,7 +186,7 @@ func (t *Target) Run(ctx context.Context) error {
 	t.begun.Store(true)
 	<-t.applying
 	t.news.tell()
-	flow.All(flow.Unlimited, []func(context.Context){t.runSeal, t.runAsking, t.runTakeover, t.runFill, t.runStables, t.runStuck, t.runPurge, t.runHeal, t.runLostShards, t.runLostEntries, t.disks.Run}, func(_ int, f func(context.Context)) {
+	flow.All(flow.Unlimited, []func(context.Context){t.runSeal, t.runAsking, t.runTakeover, t.runFill, t.runStables, t.runStuck, t.liveness.Run, t.runPurge, t.runHeal, t.runLostShards, t.runLostEntries, t.disks.Run}, func(_ int, f func(context.Context)) {
 		f(ctx)
 	})
 	return nil

@@ -84,6 +84,7 @@ var Floors = []Package{
 	{Path: "target/internal/pace", Floor: 3, Says: "Makes the movement of data yield to clients."},
 	{Path: "mountpath", Floor: 3, Says: "The disks of a target: identity, health, capacity, which disk a slot lies on."},
 
+	{Path: "target/internal/liveness", Floor: 4, Says: "Tells a failed replica from a busy one."},
 	{Path: "target/internal/diskset", Floor: 4, Says: "Owns the stores of a target."},
 	{Path: "auth", Floor: 4, Only: []int{1, 2}, Says: "Who asks: signatures, tokens, tickets."},
 	{Path: "internal/request/gate", Floor: 4, Siblings: []string{"auth", "front"}, Says: "The store as one identity may use it."},

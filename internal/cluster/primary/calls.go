@@ -27,7 +27,7 @@ type Calls struct {
 	Self    ais.NodeID
 	Replica *consensus.Replica
 	Network rpc.Caller
-	Disks   func(context.Context) error // returns once a disk has answered a write, if the node has any
+	Disks   func(context.Context) error // fails if all disks of the node hang
 	Stop    func(error)                 // stops the node
 	Log     *slog.Logger
 }
@@ -62,7 +62,7 @@ func (c *Calls) Fence(ctx context.Context, t ais.Term) error {
 	return nil
 }
 
-// serveFence waits until this node knows of the term: Raft brings it, durably.
+// serveFence waits until this node knows of the term: Raft brings it.
 func (c *Calls) serveFence(ctx context.Context, from ais.NodeID, notice fenceNotice) (none rpc.None, _ error) {
 	if notice.Node != from {
 		return none, ais.Errorf(ais.Invalid, "malformed notice from node %s: it names node %s", from, notice.Node)

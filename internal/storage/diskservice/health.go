@@ -2,8 +2,6 @@ package diskservice
 
 import (
 	"context"
-	"path/filepath"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -74,66 +72,5 @@ func HealthConfig(c *control.Config) health.Config {
 func (s *Service) Note(id ais.MountpathID, e volume.Event) {
 	if p := s.Disks.Arrangement().Path(id); p != nil && e.Err != nil && !e.IndexDevice {
 		p.Traffic.Note(e.Err)
-	}
-}
-
-// probeBase is the file that a probe writes.
-const probeBase = "probe"
-
-// probes are the writes by which it is found out that the disks answer. One hangs with its disk: it is not begun again, and
-// nobody waits for it if another disk answers.
-type probes struct {
-	mu    sync.Mutex
-	under map[*mountpath.Path]bool
-	ended chan struct{} // closed when any has ended, and replaced
-}
-
-// begin writes to all mountpaths that serve, but where that is under way, and gives a channel that is closed once one has
-// taken it; nil if none serves.
-func (b *probes) begin(paths []*mountpath.Path) <-chan struct{} {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.under == nil {
-		b.under, b.ended = map[*mountpath.Path]bool{}, make(chan struct{})
-	}
-	serving := false
-	for _, p := range paths {
-		if p.Err() != nil {
-			continue
-		}
-		if serving = true; b.under[p] {
-			continue
-		}
-		b.under[p] = true
-		go func() {
-			_ = p.FS.WriteFileSync(filepath.Join(p.Data(), probeBase), []byte("probe\n")) // an error is an answer, too
-			b.mu.Lock()
-			defer b.mu.Unlock()
-			delete(b.under, p)
-			close(b.ended)
-			b.ended = make(chan struct{})
-		}()
-	}
-	if !serving {
-		return nil
-	}
-	return b.ended
-}
-
-// Probe answers once one mountpath has answered to a write. A full disk, or one that is out of service, is
-// an answer, too: the node lives.
-func (s *Service) Probe(ctx context.Context) error {
-	if t, _ := s.Target(); t == nil {
-		return nil
-	}
-	ended := s.probes.begin(s.Disks.Paths())
-	if ended == nil {
-		return nil
-	}
-	select {
-	case <-ended:
-		return nil
-	case <-ctx.Done():
-		return ais.Errorf(ais.Unavailable, "no disk of node %s responds: %w", s.State.Self(), context.Cause(ctx))
 	}
 }
