@@ -3,6 +3,7 @@ package target
 import (
 	"errors"
 	"testing"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
@@ -20,5 +21,6 @@ func TestClosedStoreDoesNotVouchForAListing(t *testing.T) {
 		if list, err := node.ListRaw(s.ctx, 2, q); err == nil && list.Whole.Has(slot) {
 			t.Errorf("with the store closed, the node vouches for a listing of %d keys", len(list.Entries))
 		}
+		s.sleep(time.Minute) // an abandoned store closes in the background, and virtual time stops with the test
 	})
 }
