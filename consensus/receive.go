@@ -114,6 +114,9 @@ func (m *Machine) receiveRenewal(from ais.NodeID, r *Renewal) {
 	if a.Refused() {
 		m.refuse("renewal: " + a.String())
 	}
+	if a == lease.Behind {
+		o.judge.Suspected(m.now, from) // its answers to probes give a slow disk one more lease
+	}
 	if a.ShowsLife() {
 		o.seen[from] = m.now
 		o.noteStanding(&r.Lease)
