@@ -35,8 +35,8 @@ func TestFirstReport(t *testing.T) {
 			w := New(c.ping, func(ais.NodeID) { reported = true })
 			go w.Run(t.Context())
 			began := time.Now()
-			for tick := time.Tick(Interval); !reported && time.Since(began) < never; {
-				<-tick
+			for !reported && time.Since(began) < never {
+				<-time.After(Interval)
 				if time.Since(began)%c.writes == 0 {
 					w.Answered(1)
 				}
