@@ -12,15 +12,16 @@ import (
 type watched struct {
 	FS
 	traffic *Traffic
+	ignored Flag
 }
 
 // Watch gives fsys with its operations counted in traffic, and scheduled (see As). What goes out by sendfile is not seen, nor what
 // Pebble does on OS(): PebbleFS leaves it Pebble's own way there, and a Fuse tells of its faults.
-func Watch(fsys FS, traffic *Traffic) FS { return &watched{fsys, traffic} }
+func Watch(fsys FS, traffic *Traffic) FS { return &watched{FS: fsys, traffic: traffic} }
 
 func (w *watched) OpenFile(name string, flags Flag) (File, error) {
 	start := w.traffic.begin()
-	f, err := w.FS.OpenFile(name, flags)
+	f, err := w.FS.OpenFile(name, flags&^w.ignored)
 	w.traffic.end(start, err)
 	if err != nil {
 		return nil, err

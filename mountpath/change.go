@@ -30,7 +30,7 @@ func (s *Set) change(fresh *Path, f func(*identity) error) error {
 	paths := slices.Clone(s.Arrangement().Paths)
 	var must, others []place
 	if fresh != nil {
-		must = []place{{fresh.ID, identityName(fresh.Dir)}}
+		must = []place{{id: fresh.ID, name: identityName(fresh.Dir)}}
 		if i := slices.IndexFunc(paths, func(p *Path) bool { return p.ID == fresh.ID }); i >= 0 {
 			paths[i] = fresh
 		} else {
@@ -40,7 +40,7 @@ func (s *Set) change(fresh *Path, f func(*identity) error) error {
 	paths = slices.DeleteFunc(paths, func(p *Path) bool { return next.member(p.ID) == nil })
 	for _, p := range paths {
 		if p != fresh && next.member(p.ID).State.Readable() && p.Err() == nil {
-			others = append(others, place{p.ID, identityName(p.Dir)})
+			others = append(others, s.placeOf(p))
 		}
 	}
 	if len(must)+len(others) == 0 {
@@ -52,7 +52,7 @@ func (s *Set) change(fresh *Path, f func(*identity) error) error {
 		return err
 	}
 	for _, p := range paths {
-		if e := failed[p.ID]; e != nil {
+		if e := failed[p.ID]; e != nil && p.Err() == nil {
 			p.Disable(e)
 			s.opt.Logger.Error("mountpath disabled", "mountpath", p.Dir, "id", p.ID, "err", e)
 		}
@@ -115,6 +115,7 @@ func (s *Set) Attach(ctx context.Context, dir string) (*Path, error) {
 		p = s.newPath(&next.Mountpaths[len(next.Mountpaths)-1])
 		p.device.Store(f.device)
 		p.filesystem = f.filesystem
+		s.tryDirect(ctx, p)
 		s.openAccount(p)
 		return s.change(p, func(id *identity) error {
 			before := id.enabled()
@@ -213,8 +214,11 @@ func (s *Set) Enable(ctx context.Context, id ais.MountpathID, dir string) (*Path
 		case f.identity.newer(&s.id):
 			return ais.Errorf(ais.Precondition, "mountpath %s was used elsewhere after this target started: restart the target", dir)
 		}
-		p = &Path{ID: id, Dir: dir, Weight: r.Weight, FS: s.opt.FS, filesystem: f.filesystem}
+		p = s.newPath(&memberRecord{ID: id, Path: dir, Weight: r.Weight})
 		p.device.Store(f.device)
+		p.filesystem = f.filesystem
+		p.size.Store(s.Arrangement().Path(id).size.Load())
+		s.tryDirect(ctx, p)
 		s.openAccount(p)
 		return s.change(p, enable)
 	})

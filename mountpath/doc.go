@@ -67,7 +67,7 @@
 // # Goroutines and locks
 //
 // Set.changing is held during a change; readers take no lock. Whatever may hang on a dead disk runs in
-// goroutines of its own, and nobody waits longer than Options.Patience for them; one that really hangs ends
-// when the kernel lets go of it, which nothing can hasten. Until then nothing else is written to that file.
+// goroutines of its own, and nobody waits longer than Options.Patience for them (but see Set.Supervise); one that
+// really hangs ends when the kernel lets go of it, which nothing can hasten. Until then nothing else is written to that file.
 // Only what Retired removes from a detached mountpath is waited for as long as it takes, and no lock is held.
 package mountpath

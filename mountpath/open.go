@@ -121,7 +121,7 @@ func Open(ctx context.Context, o Options) (_ *Set, err error) {
 			for _, note := range d.notes {
 				o.Logger.Error("mountpath problem at startup", "err", note)
 			}
-			return newSet(op, files, d), nil
+			return newSet(ctx, op, files, d), nil
 		case useless == nil || !d.served:
 			return nil, err
 		}
@@ -172,7 +172,7 @@ func (op *opening) begin(ctx context.Context, files *writer, d *decision) (usele
 		if m.err != nil {
 			continue
 		}
-		p := place{d.id.Mountpaths[i].ID, identityName(m.at.dir)}
+		p := place{id: d.id.Mountpaths[i].ID, name: identityName(m.at.dir)}
 		if !m.newborn {
 			op.salvage(ctx, m.at.dir)
 			others = append(others, p)

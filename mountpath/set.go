@@ -20,6 +20,8 @@ type Set struct {
 	target  ais.TargetID
 	now     atomic.Pointer[Arrangement]
 
+	supervised atomic.Bool // see Supervise
+
 	changing sync.Mutex           // one change at a time; guards what follows
 	id       identity             // as it is on disk
 	files    *writer              // of the identities
@@ -40,17 +42,20 @@ type Path struct {
 	Traffic disk.Traffic
 
 	filesystem disk.Filesystem // set before the path is published
+	buffered   bool            // likewise
 
 	size   atomic.Int64 // of the filesystem in bytes, at the last Set.Usage; 0 before
 	device atomic.Uint64
 	state  atomic.Uint32
 	fault  atomic.Pointer[fault]
+	failed chan struct{} // closed once fault is set
+	slow   atomic.Bool
 }
 
 type fault struct{ err error }
 
 // newSet is the set that was decided on. It takes over the locks of those that serve.
-func newSet(op *opening, files *writer, d *decision) *Set {
+func newSet(ctx context.Context, op *opening, files *writer, d *decision) *Set {
 	s := &Set{opt: *op.Options, cluster: d.id.Cluster, target: d.id.Target, id: d.id, files: files, locks: map[string]io.Closer{}}
 	var paths []*Path
 	for i, m := range d.members {
@@ -58,6 +63,9 @@ func newSet(op *opening, files *writer, d *decision) *Set {
 		if m.at != nil {
 			p.device.Store(m.at.device)
 			p.filesystem = m.at.filesystem
+		}
+		if m.err == nil {
+			s.tryDirect(ctx, p)
 		}
 		s.openAccount(p)
 		if m.err != nil {
@@ -76,7 +84,7 @@ func newSet(op *opening, files *writer, d *decision) *Set {
 }
 
 func (s *Set) newPath(r *memberRecord) *Path {
-	p := &Path{ID: r.ID, Dir: r.Path, Weight: r.Weight}
+	p := &Path{ID: r.ID, Dir: r.Path, Weight: r.Weight, failed: make(chan struct{})}
 	p.FS = disk.Watch(s.opt.FS, &p.Traffic)
 	return p
 }
@@ -185,7 +193,10 @@ func (p *Path) Err() error {
 
 // Disable takes the mountpath out of service. The first reason stays.
 func (p *Path) Disable(reason error) {
-	p.fault.CompareAndSwap(nil, &fault{err: ais.Errorf(ais.Unavailable, "mountpath %s is out of service: %w", p.Dir, reason)})
+	first := p.fault.CompareAndSwap(nil, &fault{err: ais.Errorf(ais.Unavailable, "mountpath %s is out of service: %w", p.Dir, reason)})
+	if first && p.failed != nil {
+		close(p.failed)
+	}
 }
 
 // PathUsage is the space of the filesystem under a mountpath.

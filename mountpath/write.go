@@ -15,6 +15,9 @@ import (
 type place struct {
 	id   ais.MountpathID
 	name string
+
+	failed     <-chan struct{} // Path.Failed, or nil
+	supervised bool            // see Set.Supervise
 }
 
 // writer replaces identities, and waits no longer than the patience for any. One goroutine at a time uses it.
@@ -109,11 +112,10 @@ func (w *writer) writeOnce(id identity, to []place, payBack bool) (map[ais.Mount
 		go func() { done <- w.replace(p.name, files[i], payBack) }()
 		waits[i] = done
 	}
-	over := make(chan struct{})
-	defer time.AfterFunc(w.patience, func() { close(over) }).Stop()
+	began := time.Now()
 	failed := map[ais.MountpathID]error{}
 	for i, p := range to {
-		if err := w.wait(p.name, waits[i], over); err != nil {
+		if err := w.wait(p, waits[i], began); err != nil {
 			failed[p.id] = p.failure(err)
 		}
 	}
@@ -145,21 +147,26 @@ func (w *writer) hangs(name string) bool {
 	}
 }
 
-// wait waits for a write until time is over; done is nil if none could begin.
-func (w *writer) wait(name string, done <-chan error, over <-chan struct{}) error {
+// wait waits for a write until the patience is over or its mountpath is disabled; done is nil if none could begin.
+func (w *writer) wait(p place, done <-chan error, began time.Time) error {
 	if done == nil {
 		return errSlow
+	}
+	patience := w.patience
+	if p.supervised {
+		patience = supervisedPatience
 	}
 	select {
 	case err := <-done:
 		return err
-	case <-over:
+	case <-p.failed:
+	case <-time.After(patience - time.Since(began)):
 	}
 	select {
 	case err := <-done: // both were there
 		return err
 	default:
-		w.hanging[name] = done
+		w.hanging[p.name] = done
 		return errSlow
 	}
 }

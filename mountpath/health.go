@@ -1,0 +1,31 @@
+package mountpath
+
+import (
+	"time"
+
+	"github.com/ais/ais/disk"
+)
+
+// supervisedPatience bounds the wait for a supervised mountpath. The supervisor disables none if all of them hang.
+const supervisedPatience = 5 * time.Minute
+
+// Supervise says whether the caller disables each mountpath that hangs. A change of the set then waits for a busy
+// mountpath, which it would otherwise disable after Options.Patience.
+func (s *Set) Supervise(on bool) { s.supervised.Store(on) }
+
+// placeOf returns where the identity of a mountpath in service is written.
+func (s *Set) placeOf(p *Path) place {
+	return place{id: p.ID, name: identityName(p.Dir), failed: p.failed, supervised: s.supervised.Load()}
+}
+
+// Failed returns a channel that is closed when Err is no longer nil.
+func (p *Path) Failed() <-chan struct{} { return p.failed }
+
+// Activity returns the kernel's counters for the disk of a mountpath.
+func (s *Set) Activity(p *Path) disk.Activity { return disk.ActivityOf(s.opt.FS, p.device.Load()) }
+
+// Slow reports whether the disk is so slow that reads should use another copy.
+func (p *Path) Slow() bool { return p.slow.Load() && p.Err() == nil }
+
+// SetSlow sets what Slow reports while the mountpath is in service.
+func (p *Path) SetSlow(slow bool) { p.slow.Store(slow) }
