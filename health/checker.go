@@ -20,6 +20,10 @@ type Disk struct {
 	Verify func() error
 	// Traffic counts what is done on the disk. Another value than before says that the disk was opened anew.
 	Traffic *disk.Traffic
+	// Activity is zero if the kernel does not count it.
+	Activity disk.Activity
+	// Buffered: direct I/O does not work.
+	Buffered bool
 }
 
 // Disks are those that the checker looks after.
@@ -43,6 +47,10 @@ type Options struct {
 	Probed func(id ais.MountpathID, took time.Duration)
 	// Events gets each verdict, after it was carried out or, if it is to enable a disk, begun. May be nil.
 	Events func(Verdict)
+	// Pause is Disks.Disable for a disk that is then listed as Paused. It may be nil if Config.OutAfter is 0.
+	Pause func(id ais.MountpathID, reason error)
+	// Frozen gets Judge.Frozen at each step. May be nil.
+	Frozen func(bool)
 }
 
 // Checker probes disks, and does what its judge says.
@@ -50,8 +58,8 @@ type Checker struct {
 	opt     Options
 	judge   *Judge
 	ended   chan ended
-	probing map[ais.MountpathID]bool // a goroutine is in a probe of it, and may hang
-	raising map[ais.MountpathID]bool // a goroutine enables it
+	probing map[ais.MountpathID]*probeRun // a goroutine is in a probe of it, and may hang
+	raising map[ais.MountpathID]bool      // a goroutine enables it
 	raised  chan ais.MountpathID
 	listed  []Disk // at the last step
 }
@@ -67,7 +75,7 @@ const stepEvery = 250 * time.Millisecond
 // New makes a Checker; Run starts it.
 func New(o Options) *Checker {
 	return &Checker{opt: o, judge: NewJudge(o.Config()), ended: make(chan ended), raised: make(chan ais.MountpathID),
-		probing: map[ais.MountpathID]bool{}, raising: map[ais.MountpathID]bool{}}
+		probing: map[ais.MountpathID]*probeRun{}, raising: map[ais.MountpathID]bool{}}
 }
 
 // Run looks after the disks until ctx ends. Of its goroutines only probes that hang then are left behind: they end
@@ -141,18 +149,26 @@ func (c *Checker) step(ctx context.Context, raising *sync.WaitGroup, over <-chan
 		if d.Traffic != nil {
 			c.judge.Worked(now, d.ID, d.Traffic.Work())
 		}
+		c.judge.Counted(now, d.ID, d.Activity)
+		if run := c.probing[d.ID]; run != nil && run.advanced() {
+			c.judge.Advanced(now, d.ID)
+		}
 	}
 	for _, v := range c.judge.Step(now) {
 		c.carryOut(ctx, raising, v)
 	}
+	if c.opt.Frozen != nil {
+		c.opt.Frozen(c.judge.Frozen(now))
+	}
 	for _, id := range c.judge.Probes(now) {
-		if c.probing[id] {
+		if c.probing[id] != nil {
 			continue // of a disk that was forgotten while it hung: it hangs still
 		}
-		c.probing[id] = true
-		d := disks[slices.IndexFunc(disks, func(d Disk) bool { return d.ID == id })]
+		run := &probeRun{}
+		c.probing[id] = run
+		d := c.listedAs(id)
 		go func() {
-			e := ended{id, probe(c.opt.FS, d)}
+			e := ended{id, run.run(c.opt.FS, d)}
 			select {
 			case c.ended <- e:
 			case <-over:
@@ -161,12 +177,23 @@ func (c *Checker) step(ctx context.Context, raising *sync.WaitGroup, over <-chan
 	}
 }
 
+func (c *Checker) listedAs(id ais.MountpathID) Disk {
+	return c.listed[slices.IndexFunc(c.listed, func(d Disk) bool { return d.ID == id })]
+}
+
 func (c *Checker) carryOut(ctx context.Context, raising *sync.WaitGroup, v Verdict) {
-	log := c.opt.Log.With("id", v.Disk, "reason", v.Reason)
+	log := c.opt.Log.With("id", v.Disk, "dir", c.listedAs(v.Disk).Dir, "reason", v.Reason)
 	switch v.Action {
 	case Disable:
 		log.Error("mountpath disabled")
 		c.opt.Disks.Disable(v.Disk, v.Reason)
+	case Pause:
+		log.Error("mountpath paused: other disks stand in until it responds")
+		c.opt.Pause(v.Disk, v.Reason)
+	case Slow:
+		log.Warn("mountpath is slow: reads use other copies")
+	case Normal:
+		log.Info("mountpath is no longer slow")
 	case Recovered:
 		log.Warn("a disabled mountpath passes its probes again: enable it if you trust the disk")
 	case Enable:

@@ -22,6 +22,7 @@ type shelf struct {
 	fs    *disk.Faulty
 	began time.Time
 	auto  bool
+	out   time.Duration
 	mu    sync.Mutex
 	disks []Disk
 	diary []string
@@ -66,8 +67,11 @@ func (s *shelf) during(t *testing.T, do func()) string {
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error)
 	c := New(Options{Disks: s, FS: s.fs, Log: slog.New(slog.DiscardHandler),
-		Clock:  func() ais.Instant { return ais.Instant(time.Since(s.began)) },
-		Config: func() Config { return Config{Probe: 5 * time.Second, ErrorLimit: 10, Slow: 10, AutoEnable: s.auto} }})
+		Clock: func() ais.Instant { return ais.Instant(time.Since(s.began)) },
+		Config: func() Config {
+			return Config{Probe: 5 * time.Second, ErrorLimit: 10, Slow: 10, AutoEnable: s.auto, OutAfter: s.out}
+		},
+		Pause: func(id ais.MountpathID, _ error) { s.set(id, Paused, "%d pauses", id) }})
 	go func() { ended <- c.Run(ctx) }()
 	do()
 	stop()
@@ -140,11 +144,42 @@ func TestHangingDisk(t *testing.T) {
 			close(release)
 			pass(10 * time.Minute)
 		})
-		if want := "25.25s: -2 the disk hangs: a probe has not finished for 10s, while other disks respond"; got != want {
+		if want := "25.25s: -2 the disk hangs: it has not responded for 10s, while other disks do"; got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
 		if held != 1 {
 			t.Errorf("%d operations hang after ten minutes, want 1", held)
+		}
+	})
+}
+
+func TestPausedDiskReturnsByItself(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newShelf(t)
+		s.out = 10 * time.Minute
+		got := s.during(t, func() {
+			pass(12 * time.Second)
+			responds := time.Now().Add(20100 * time.Millisecond)
+			s.on(2, func(disk.Op) error { pass(time.Until(responds)); return nil })
+			pass(time.Minute)
+		})
+		if want := "25.25s: 2 pauses\n35.25s: +2"; got != want {
+			t.Errorf("got\n%s\nwant\n%s", got, want)
+		}
+	})
+}
+
+func TestDiskThatCompletesOperationsStaysInService(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newShelf(t)
+		got := s.during(t, func() {
+			s.on(2, func(disk.Op) error { pass(4 * time.Second); return nil })
+			pass(10 * time.Minute)
+			s.fs.SetHook(nil)
+			pass(time.Minute)
+		})
+		if got != "" {
+			t.Errorf("got\n%s", got)
 		}
 	})
 }

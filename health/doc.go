@@ -4,7 +4,8 @@
 // interface Disks.
 //
 //	disk.Traffic: faults, bytes, time ──┐
-//	small files written and read back ──┼──▶ Judge ──▶ verdicts ──▶ Disks.Disable, Disks.Enable
+//	disk.Activity: the kernel's counts ─┤
+//	small files written and read back ──┼──▶ Judge ──▶ verdicts ──▶ disable, pause, enable, slow
 //	how each disk stands ───────────────┘      │
 //	          ▲                                └──▶ which disks to probe now
 //	          └────────── Checker: clock, goroutines, I/O
@@ -14,16 +15,18 @@
 //   - A disk that gives EIO and the like, in a probe or in the traffic; that is read-only; that gives back other
 //     bytes than were written; whose directory is gone, or holds another identity: at once.
 //   - One with too many minor errors, once a probe fails; without them after three probes that fail in a row.
-//   - One that hangs: a probe does not end, while another disk answers to one that began later.
-//   - One that is slow: for 12 s each of its probes takes ten times what those of its peers take, and half a second
-//     at least.
+//   - One that stays paused for Config.OutAfter, or pauses too often.
 //
-// The last two are comparisons, because a loaded machine makes healthy disks hang and crawl as well. So they never
-// hit all disks, nor the last one. A disk is compared with the slowest of the last probes of its peers; a single quick
-// one clears it; what has much more to do than its peers is not compared. While one is in doubt all are probed once a
-// second, under the same conditions. If the whole process stood still nobody is blamed for the time.
+// Neither load nor slowness disables a disk, and a full disk is not sick.
 //
-// A full disk is not sick.
+// # Hung and slow disks
+//
+// A disk hangs if it completes nothing while a probe waits for it. It is paused only if another disk answers meanwhile,
+// so the last one never is. It returns when it answers three probes. If the whole process stood still, that time does
+// not count.
+//
+// A disk is slow if it needs much more time for each request than its peers, however many requests wait. It stays in
+// service.
 //
 // # The way back
 //

@@ -13,8 +13,9 @@ import (
 type Config struct {
 	Probe      time.Duration // between two probes of a disk
 	ErrorLimit int           // minor faults within a minute after which one failed probe is enough
-	Slow       int           // a disk so many times slower than its peers is disabled; 0: none is for that
+	Slow       int           // a disk so many times slower than its peers is Slow; 0: none is
 	AutoEnable bool          // a disk that does well again comes back by itself
+	OutAfter   time.Duration // how long a disk that hangs is Paused; 0: it is disabled at once
 }
 
 // State is how a disk stands.
@@ -24,6 +25,7 @@ const (
 	Serving State = iota // it is in use
 	Faulty               // out of service for a fault, whoever found it
 	Off                  // out of service by the operator's word, or on its way in or out: not judged
+	Paused               // out of service because it hangs, and expected back
 )
 
 // Action is what is to be done with a disk.
@@ -31,8 +33,11 @@ type Action uint8
 
 const (
 	Disable   Action = iota + 1
-	Enable           // it does well again, and the operator allows it
+	Enable           // it does well again, and it was Paused or the operator allows it
 	Recovered        // it does well again: the operator should know
+	Pause            // it hangs
+	Slow             // it stays in service, but reads should avoid it
+	Normal           // it is no longer Slow
 )
 
 func (a Action) String() string {
@@ -41,6 +46,12 @@ func (a Action) String() string {
 		return "disabled"
 	case Enable:
 		return "enabled"
+	case Pause:
+		return "paused"
+	case Slow:
+		return "slow"
+	case Normal:
+		return "normal"
 	}
 	return "well"
 }
@@ -56,21 +67,11 @@ type Verdict struct {
 const (
 	quickPace = time.Second // between two probes where there is a doubt
 
-	// A probe that has not ended after so long hangs. The slowest syncs of healthy disks under load take a
-	// few seconds.
-	hungAfter = 10 * time.Second
-
-	// A disk is slow if slowProbes in a row were, over slowSpan. No probe under slowLeast is slow, whatever the
-	// peers do: it is some six operations, and a hard disk among flash takes up to 100 ms for each when it is busy.
-	slowSpan   = 12 * time.Second
-	slowProbes = 3
-	slowLeast  = 500 * time.Millisecond
-
 	failuresMax  = 3 // failed probes in a row, without another sign
 	minorSpan    = time.Minute
-	stalledAfter = 2 * time.Second // in which no operation ends though some are under way
+	stalledAfter = time.Second // in which no operation ends though some are under way
 
-	goodProbes = 3 // in a row, each twice as long after the one before: the disk does well again
+	goodProbes = 3 // in a row: the disk does well again. After a fault, each waits twice as long
 	waitLeast  = 10 * time.Second
 	waitMost   = time.Hour
 	fallsSpan  = time.Hour // a disk that falls so soon after its return waits twice as long for the next
@@ -99,16 +100,17 @@ type patient struct {
 	probed   bool        // one has ended, at ended
 	began    ais.Instant // the last probe
 	ended    ais.Instant
-	answered ais.Instant      // when the last probe began to which the disk gave an answer
-	failures int              // probes that failed in a row
-	reason   error            // of the last
-	took     [3]time.Duration // by the last good probes; 0: there were not so many
+	answered ais.Instant // when the last probe began to which the disk gave an answer
+	failures int         // probes that failed in a row
+	reason   error       // of the last
 
-	slow     int           // slow probes in a row
-	slowFrom ais.Instant   // when the first of them began
-	slowBest time.Duration // what the quickest of them took
+	advanced   ais.Instant   // when the last probe began, or completed an operation
+	progressed ais.Instant   // when the disk last completed something that had to wait for it
+	pauses     []ais.Instant // when the recent ones began. Invariant: not empty while it is Paused
 
-	work traffic
+	work   traffic
+	device device
+	speed  speed
 
 	good     int           // good probes in a row while it is out of service
 	wait     time.Duration // before the first of them
@@ -130,6 +132,9 @@ func (j *Judge) Follow(now ais.Instant, states map[ais.MountpathID]State) {
 		p := j.find(id)
 		if p == nil {
 			p = &patient{id: id, state: state, wait: waitLeast}
+			if state == Paused {
+				p.pauses = []ais.Instant{now}
+			}
 			j.patients = append(j.patients, p)
 		}
 		if p.state != state {
@@ -153,7 +158,10 @@ func (p *patient) enter(now ais.Instant, s State) {
 	if s == Serving {
 		p.returned, p.back = now, true
 	}
-	if p.state == Serving && s == Faulty {
+	if s == Paused {
+		p.pauses = append(p.recentPauses(now), now)
+	}
+	if p.watched() && s == Faulty {
 		if p.back && now-p.returned < ais.Instant(fallsSpan) {
 			p.wait = min(2*p.wait, waitMost)
 		} else {
@@ -161,9 +169,13 @@ func (p *patient) enter(now ais.Instant, s State) {
 		}
 	}
 	p.state, p.ruled, p.broken, p.earlier = s, false, nil, p.probing
-	p.failures, p.reason, p.took, p.slow, p.good, p.told = 0, nil, [3]time.Duration{}, 0, 0, false
+	p.failures, p.reason, p.good, p.told = 0, nil, 0, false
+	p.speed = speed{}
 	p.work.forgive()
 }
+
+// watched reports whether a fault would be news.
+func (p *patient) watched() bool { return p.state == Serving || p.state == Paused }
 
 // Step gives the verdicts that are due. It is to be called at least once a second.
 func (j *Judge) Step(now ais.Instant) (verdicts []Verdict) {
@@ -185,8 +197,19 @@ func (j *Judge) Step(now ais.Instant) (verdicts []Verdict) {
 	}
 	// By comparison, one after another: whoever is ruled out is no peer of the next.
 	for _, p := range j.patients {
-		if reason := j.tooSlow(now, p); reason != nil {
-			give(p, Disable, reason)
+		switch {
+		case p.ruled:
+		case p.state == Paused:
+			if action, reason := j.ruleOnPause(now, p); action != 0 {
+				give(p, action, reason)
+			}
+		case p.state == Serving:
+			if action, reason := j.ruleOnSpeed(now, p); action != 0 {
+				verdicts = append(verdicts, Verdict{p.id, action, reason})
+			}
+			if action, reason := j.ruleOnHang(now, p); action != 0 {
+				give(p, action, reason)
+			}
 		}
 	}
 	for _, p := range j.patients {
@@ -210,7 +233,8 @@ func (j *Judge) Step(now ais.Instant) (verdicts []Verdict) {
 func (j *Judge) stoodStill(gap ais.Instant) {
 	for _, p := range j.patients {
 		p.began += gap
-		p.slowFrom += gap
+		p.advanced += gap
+		p.progressed += gap
 		p.work.moved += gap
 	}
 }
@@ -218,7 +242,7 @@ func (j *Judge) stoodStill(gap ais.Instant) {
 // fault says what is wrong with a disk for itself alone; nil: nothing.
 func (j *Judge) fault(p *patient) error {
 	switch {
-	case p.state != Serving || p.ruled:
+	case !p.watched() || p.ruled:
 		return nil
 	case p.broken != nil:
 		return p.broken

@@ -19,12 +19,32 @@ const probeBase = "health"
 // probeSize is its size: enough to be read past the page cache.
 const probeSize = disk.Alignment
 
+// probeRun is a probe in progress. Its operations have a Traffic of their own, so they wait in no scheduler.
+type probeRun struct {
+	traffic disk.Traffic
+	seen    int64 // operations that had ended at the last call of advanced
+}
+
+func (r *probeRun) run(fsys disk.FS, d Disk) Result {
+	if d.Buffered {
+		return probe(disk.WatchBuffered(fsys, &r.traffic), d)
+	}
+	return probe(disk.Watch(fsys, &r.traffic), d)
+}
+
+// advanced reports whether an operation has ended since its last call.
+func (r *probeRun) advanced() bool {
+	before := r.seen
+	r.seen = r.traffic.Work().Ended
+	return r.seen > before
+}
+
 // probe finds out whether a disk is the one that it was, takes a file durably, and gives it back. It may hang.
 func probe(fsys disk.FS, d Disk) (r Result) {
-	start := time.Now()
 	if err := d.Verify(); err != nil {
 		return Result{Fault: strangerFault(err), Err: ais.Errorf(ais.Unavailable, "its identity: %w", err)}
 	}
+	start := time.Now() // after Verify, which may wait in the disk's scheduler
 	err := writeAndRead(fsys, path.Join(d.Dir, probeBase), uint64(start.UnixNano()))
 	r = Result{Took: time.Since(start), Fault: disk.FaultOf(err), Err: err}
 	if errors.Is(err, errOther) || errors.Is(err, fs.ErrNotExist) {

@@ -24,16 +24,18 @@ func (j *Judge) Probes(now ais.Instant) (ids []ais.MountpathID) {
 			continue
 		}
 		p.probing, p.earlier, p.began = true, false, now
+		p.advanced = now
+		p.work.atProbe = p.work.now
 		ids = append(ids, p.id)
 	}
 	return ids
 }
 
-// doubt reports whether a disk that serves seems slow: then all are probed often, to compare them under the
+// doubt reports whether a disk that serves seems slow or hung: then all are probed often, to compare them under the
 // same conditions.
 func (j *Judge) doubt(now ais.Instant) bool {
 	for _, p := range j.patients {
-		if p.state == Serving && (p.slow > 0 || p.probing && now-p.began >= ais.Instant(slowLeast)) {
+		if p.state == Serving && (p.speed.suspect() || p.silence(now) >= stalledAfter || p.hang(now) > 0) {
 			return true
 		}
 	}
@@ -45,7 +47,7 @@ func (j *Judge) pace(now ais.Instant, p *patient, doubt bool) time.Duration {
 	switch {
 	case p.state == Faulty:
 		return min(p.wait<<p.good, waitMost)
-	case doubt, p.failures > 0, p.work.minor > int64(j.cfg.ErrorLimit), p.work.stalled(now), j.strained(p):
+	case doubt, p.state == Paused, p.failures > 0, p.work.minor > int64(j.cfg.ErrorLimit), p.work.stalled(now), p.device.stalled():
 		return min(quickPace, j.cfg.Probe)
 	}
 	return j.cfg.Probe
@@ -62,12 +64,17 @@ func (j *Judge) Probed(now ais.Instant, id ais.MountpathID, r Result) bool {
 		return false
 	}
 	if p.state == Faulty {
-		if r.Err == nil && !j.slowFor(p, r.Took) {
+		if r.Err == nil {
 			p.good++
 		} else {
 			p.good, p.told = 0, false
 		}
 		return false
+	}
+	if p.state == Paused && r.Fault == disk.NoFault {
+		p.good++
+	} else {
+		p.good = 0
 	}
 	switch {
 	case r.Fault == disk.MajorFault:
@@ -81,16 +88,7 @@ func (j *Judge) Probed(now ais.Instant, id ais.MountpathID, r Result) bool {
 		if p.work.minor > int64(j.cfg.ErrorLimit) {
 			p.work.forgive()
 		}
-		switch {
-		case !j.slowFor(p, r.Took):
-			p.slow = 0
-		case p.slow == 0:
-			p.slow, p.slowFrom, p.slowBest = 1, p.began, r.Took
-		default:
-			p.slow, p.slowBest = p.slow+1, min(p.slowBest, r.Took)
-		}
-		copy(p.took[1:], p.took[:])
-		p.took[0] = r.Took
+		j.sampleProbe(now, p, r.Took)
 	}
 	return p.state == Serving
 }

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"fmt"
 	"strings"
 	"syscall"
 	"testing"
@@ -11,8 +12,8 @@ import (
 	"github.com/ais/ais"
 )
 
-// However slow a machine is, as long as it is so for all disks, none is disabled; one that breaks, hangs or becomes
-// slow then is, within 30 s (and two of its answers, where they take long), and it alone.
+// However slow a machine is, as long as it is so for all disks, none is disabled; one that breaks or hangs
+// then is, within 30 s, and it alone. One that becomes slow is named after three of its answers, and stays in service.
 func TestOnlyTheSickOne(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		s := &story{t: t, cfg: Config{Probe: 5 * time.Second, ErrorLimit: 10, Slow: 10}}
@@ -34,6 +35,7 @@ func TestOnlyTheSickOne(t *testing.T) {
 		}
 		sick := s.disks[rapid.IntRange(0, len(s.disks)-1).Draw(rt, "sick")]
 		limit := 30 * time.Second
+		verdict := Disable
 		switch rapid.SampledFrom([]string{"EIO", "read-only", "hangs", "slow"}).Draw(rt, "how") {
 		case "EIO":
 			sick.work.Major, sick.work.Err = 1, syscall.EIO
@@ -44,10 +46,11 @@ func TestOnlyTheSickOne(t *testing.T) {
 		case "slow":
 			takes := max(12*9*least, time.Second)
 			sick.draw = func() time.Duration { return takes }
-			limit += 2 * takes
+			limit += 3 * takes
+			verdict = Slow
 		}
 		run(limit)
-		if sick.state != Faulty || strings.Count(s.out.String(), "disabled") != 1 {
+		if got := s.out.String(); !strings.Contains(got, fmt.Sprintf("disk %d %s", sick.id, verdict)) || strings.Count(got, "\n") != 1 {
 			rt.Fatalf("disk %d is sick; got:\n%s", sick.id, s.out.String())
 		}
 	})

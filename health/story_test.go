@@ -30,8 +30,12 @@ type fake struct {
 	id    ais.MountpathID
 	state State
 
-	takes         time.Duration // a probe; an operation of the traffic a sixth
+	takes         time.Duration // a probe without a queue, which is sampleRequests requests
 	hangs         bool
+	queue         int64 // requests of others before each of a probe; they keep the disk busy
+	counted       bool  // by the kernel
+	cached        bool  // quick operations go on while it hangs
+	activity      disk.Activity
 	fault         error
 	read, written int64 // bytes a second of the traffic
 	errors        int64 // minor faults a second of the traffic
@@ -47,9 +51,10 @@ const tick = ais.Instant(250 * time.Millisecond)
 
 // TestStories runs testdata/stories: each file is a story. The commands are
 //
-//	disks count=N [slow=N] [probe=D] [limit=N] [auto] the disks 1 to N, all well: a probe takes 10 ms
+//	disks count=N [slow=N] [probe=D] [limit=N] [out=D] [auto] [counted]
+//	                                        the disks 1 to N, all well: a probe takes 10 ms
 //	run for=D                               lets time go by, and tells what happens
-//	disk id=… [takes=D] [hangs|answers] [gives=ERROR] [reads=SIZE] [writes=SIZE] [errors=N]
+//	disk id=… [takes=D] [hangs|answers] [gives=ERROR] [reads=SIZE] [writes=SIZE] [errors=N] [queue=N] [cached]
 //	                                        all that follows; gives=nothing: it is well again
 //	broken id=… by=ERROR                    one operation of the traffic fails so
 //	operator id=… to=serving|off            an operator's word
@@ -98,8 +103,11 @@ func (s *story) command(d *datadriven.TestData) {
 		s.lost = d.HasArg("on")
 	case "state":
 		for _, f := range s.disks {
-			fmt.Fprintf(&s.out, "disk %d: %s, %d probes\n", f.id, [...]string{"serving", "faulty", "off"}[f.state], f.probes)
+			fmt.Fprintf(&s.out, "disk %d: %s, %d probes\n", f.id, [...]string{"serving", "faulty", "off", "paused"}[f.state], f.probes)
 			f.probes = 0
+		}
+		if s.judge.Frozen(s.now) {
+			s.out.WriteString("all hang\n")
 		}
 	default:
 		d.Fatalf(s.t, "unknown command")
@@ -112,12 +120,15 @@ func (s *story) begin(d *datadriven.TestData) {
 	d.ScanArgs(s.t, "count", &count)
 	d.MaybeScanArgs(s.t, "slow", &s.cfg.Slow)
 	d.MaybeScanArgs(s.t, "limit", &s.cfg.ErrorLimit)
+	if d.HasArg("out") {
+		s.cfg.OutAfter = span(d, "out")
+	}
 	if d.HasArg("probe") {
 		s.cfg.Probe = span(d, "probe")
 	}
 	s.now, s.disks, s.judge = 0, nil, NewJudge(s.cfg)
 	for i := range count {
-		s.disks = append(s.disks, &fake{id: ais.MountpathID(i + 1), takes: 10 * time.Millisecond})
+		s.disks = append(s.disks, &fake{id: ais.MountpathID(i + 1), takes: 10 * time.Millisecond, counted: d.HasArg("counted")})
 	}
 }
 
@@ -126,16 +137,17 @@ func (f *fake) change(d *datadriven.TestData) {
 		f.takes = span(d, "takes")
 	}
 	f.hangs = (f.hangs || d.HasArg("hangs")) && !d.HasArg("answers")
+	f.cached = f.cached || d.HasArg("cached")
 	if d.HasArg("gives") {
 		f.fault = errorNamed(d, text(d, "gives"))
 	}
-	for key, to := range map[string]*int64{"reads": &f.read, "writes": &f.written, "errors": &f.errors} {
+	for key, to := range map[string]*int64{"reads": &f.read, "writes": &f.written, "errors": &f.errors, "queue": &f.queue} {
 		if d.HasArg(key) {
 			n, err := strconv.ParseInt(strings.TrimSuffix(text(d, key), "MiB"), 10, 64)
 			if err != nil {
 				panic(err)
 			}
-			if key != "errors" {
+			if key == "reads" || key == "writes" {
 				n <<= 20
 			}
 			*to = n
@@ -153,8 +165,16 @@ func (s *story) tick() {
 	for _, f := range s.disks {
 		f.live()
 		s.judge.Worked(s.now, f.id, f.work)
-		if f.probing && !f.hangs && s.now >= f.began+ais.Instant(f.takes) {
+		if f.counted {
+			s.judge.Counted(s.now, f.id, f.activity)
+		}
+		if f.probing && !f.hangs && f.queue == 0 {
+			s.judge.Advanced(s.now, f.id)
+		}
+		if f.probing && !f.hangs && s.now >= f.began+ais.Instant(f.result().Took) {
 			f.probing = false
+			f.activity.Requests += sampleRequests
+			f.activity.Busy += f.takes
 			s.judge.Probed(s.now, f.id, f.result())
 		}
 	}
@@ -165,6 +185,8 @@ func (s *story) tick() {
 		case s.lost:
 		case v.Action == Disable:
 			f.state = Faulty
+		case v.Action == Pause:
+			f.state = Paused
 		case v.Action == Enable:
 			f.state = Serving
 		}
@@ -183,7 +205,7 @@ func (s *story) tick() {
 }
 
 func (f *fake) result() Result {
-	r := Result{Took: f.takes, Err: f.fault}
+	r := Result{Took: f.takes * time.Duration(1+f.queue), Err: f.fault}
 	if f.fault != nil {
 		r.Fault = disk.FaultOf(f.fault)
 	}
@@ -196,17 +218,38 @@ func (f *fake) live() {
 		return
 	}
 	const ticks = int64(ais.Instant(time.Second) / tick)
+	if f.cached {
+		f.work.Ended += 1600
+		f.work.Timed += 100
+		f.work.Spent += time.Millisecond
+	}
+	if f.queue > 0 {
+		f.serveQueue()
+	}
 	if f.hangs {
 		f.work.Begun = f.work.Ended + 10
+		f.activity.Pending = 10
 		return
 	}
-	f.work.Ended += 16
 	f.work.Begun = f.work.Ended
-	f.work.Timed++
-	f.work.Spent += f.takes / 6
+	f.activity.Pending = f.queue
 	f.work.Read += f.read / ticks
 	f.work.Written += f.written / ticks
 	f.work.Minor += f.errors / ticks
+}
+
+// serveQueue keeps the disk busy for a tick. If the kernel counts the requests, they come from another program.
+func (f *fake) serveQueue() {
+	each := f.takes / sampleRequests
+	requests := int64(time.Duration(tick) / each)
+	if f.counted {
+		f.activity.Requests += requests
+		f.activity.Busy += time.Duration(requests) * each
+		return
+	}
+	f.work.Ended += requests
+	f.work.Timed++
+	f.work.Spent += time.Duration(f.queue) * each
 }
 
 func (s *story) chosen(d *datadriven.TestData) (all []*fake) {

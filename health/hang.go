@@ -1,0 +1,93 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/ais/ais"
+)
+
+const (
+	// hungAfter is how long a disk may complete nothing while a probe waits for it.
+	hungAfter = 10 * time.Second
+	// stuckAfter is how long one operation of a probe may take while others complete. No queue is that long, but a
+	// frozen filesystem goes on reading.
+	stuckAfter = 2 * time.Minute
+
+	// A disk that pauses more than pausesMax times within pausesSpan has failed.
+	pausesMax  = 5
+	pausesSpan = 24 * time.Hour
+)
+
+// Advanced notes that the probe of a disk has completed one of its operations.
+func (j *Judge) Advanced(now ais.Instant, id ais.MountpathID) {
+	if p := j.find(id); p != nil {
+		p.advanced = now
+	}
+}
+
+// Frozen reports whether all disks in service hang. They stay in service, so the node itself must give way.
+func (j *Judge) Frozen(now ais.Instant) bool {
+	serves := func(p *patient) bool { return p.state == Serving }
+	works := func(p *patient) bool { return serves(p) && p.hang(now) == 0 }
+	return slices.ContainsFunc(j.patients, serves) && !slices.ContainsFunc(j.patients, works)
+}
+
+// silence returns for how long a probe has waited while the disk has completed nothing.
+func (p *patient) silence(now ais.Instant) time.Duration {
+	if !p.probing {
+		return 0
+	}
+	return time.Duration(now - max(p.advanced, p.progressed))
+}
+
+// hang returns for how long a disk has hung, or 0 if it does not.
+func (p *patient) hang(now ais.Instant) time.Duration {
+	if silence := p.silence(now); silence >= hungAfter {
+		return silence
+	}
+	if stuck := time.Duration(now - p.advanced); p.probing && stuck >= stuckAfter {
+		return stuck
+	}
+	return 0
+}
+
+// ruleOnHang takes a disk out of service that hangs while a peer shows that the machine works.
+func (j *Judge) ruleOnHang(now ais.Instant, p *patient) (Action, error) {
+	hang := p.hang(now)
+	witness := func(q *patient) bool { return q.peerOf(p) && q.answered > now-ais.Instant(hang) }
+	if hang == 0 || !slices.ContainsFunc(j.patients, witness) {
+		return 0, nil
+	}
+	reason := fmt.Errorf("the disk hangs: it has not responded for %v, while other disks do", hang.Round(time.Second))
+	switch {
+	case j.cfg.OutAfter == 0:
+		return Disable, reason
+	case len(p.recentPauses(now)) >= pausesMax:
+		return Disable, fmt.Errorf("%w; it has paused %d times within a day", reason, pausesMax)
+	}
+	return Pause, reason
+}
+
+// ruleOnPause ends the pause of a disk that responds again, or has taken too long.
+func (j *Judge) ruleOnPause(now ais.Instant, p *patient) (Action, error) {
+	began := p.pauses[len(p.pauses)-1]
+	switch {
+	case now-began >= ais.Instant(j.cfg.OutAfter):
+		return Disable, fmt.Errorf("the disk has not returned within %v", j.cfg.OutAfter)
+	case p.good >= goodProbes:
+		return Enable, fmt.Errorf("it responds again after %v", time.Duration(now-began).Round(time.Second))
+	}
+	return 0, nil
+}
+
+func (p *patient) recentPauses(now ais.Instant) []ais.Instant {
+	recent := p.pauses
+	for len(recent) > 0 && now-recent[0] >= ais.Instant(pausesSpan) {
+		recent = recent[1:]
+	}
+	return recent
+}
+
+func (p *patient) peerOf(q *patient) bool { return p != q && p.state == Serving && !p.ruled }
