@@ -14,6 +14,7 @@ type disksQuestion struct {
 type disksAnswer struct {
 	Disks   []diskState `msg:"disks"`
 	Damaged []uint32    `msg:"damaged"` // for each set, the shards that the node has, but not intact
+	Paused  bool        `msg:"paused"`  // a further disk is expected back
 }
 
 // diskState is one mountpath in service.

@@ -148,9 +148,9 @@ func (z *diskState) Msgsize() (s int) {
 // MarshalMsg implements msgp.Marshaler
 func (z *disksAnswer) MarshalMsg(b []byte) (o []byte, err error) {
 	o = msgp.Require(b, z.Msgsize())
-	// map header, size 2
+	// map header, size 3
 	// string "disks"
-	o = append(o, 0x82, 0xa5, 0x64, 0x69, 0x73, 0x6b, 0x73)
+	o = append(o, 0x83, 0xa5, 0x64, 0x69, 0x73, 0x6b, 0x73)
 	o = msgp.AppendArrayHeader(o, uint32(len(z.Disks)))
 	for za0001 := range z.Disks {
 		o, err = z.Disks[za0001].MarshalMsg(o)
@@ -165,6 +165,9 @@ func (z *disksAnswer) MarshalMsg(b []byte) (o []byte, err error) {
 	for za0002 := range z.Damaged {
 		o = msgp.AppendUint32(o, z.Damaged[za0002])
 	}
+	// string "paused"
+	o = append(o, 0xa6, 0x70, 0x61, 0x75, 0x73, 0x65, 0x64)
+	o = msgp.AppendBool(o, z.Paused)
 	return
 }
 
@@ -224,6 +227,12 @@ func (z *disksAnswer) UnmarshalMsg(bts []byte) (o []byte, err error) {
 					return
 				}
 			}
+		case "paused":
+			z.Paused, bts, err = msgp.ReadBoolBytes(bts)
+			if err != nil {
+				err = msgp.WrapError(err, "Paused")
+				return
+			}
 		default:
 			bts, err = msgp.Skip(bts)
 			if err != nil {
@@ -242,7 +251,7 @@ func (z *disksAnswer) Msgsize() (s int) {
 	for za0001 := range z.Disks {
 		s += z.Disks[za0001].Msgsize()
 	}
-	s += 8 + msgp.ArrayHeaderSize + (len(z.Damaged) * (msgp.Uint32Size))
+	s += 8 + msgp.ArrayHeaderSize + (len(z.Damaged) * (msgp.Uint32Size)) + 7 + msgp.BoolSize
 	return
 }
 

@@ -60,6 +60,7 @@ type Sets struct {
 	routes   []rpc.Route // that this node also calls on itself
 	shelves  atomic.Pointer[[]Shelf]
 	arranged atomic.Bool // shelves are known
+	paused   atomic.Bool // see SetPaused
 	counts   counters
 	patient  patience
 	bulk     patience // for ranges above bulkFrom

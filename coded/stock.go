@@ -36,13 +36,14 @@ func (c caller) Call(ctx context.Context, to ais.NodeID, route string, request [
 // stock is a survey that also has the disks of each node, unless it runs an older release.
 type stock struct {
 	*survey
-	disks map[ais.NodeID][]diskState
+	disks  map[ais.NodeID][]diskState
+	paused []ais.NodeID // those that expect a disk back
 }
 
 // takeStock asks the targets what they have of some sets, and where they have room. With only, it asks only those.
 func (s *Sets) takeStock(ctx context.Context, m *cmap.Map, sets []ais.SetID, why purpose, only func(ais.NodeID) bool) *stock {
 	var mu sync.Mutex
-	held, found := map[ais.NodeID][]had{}, &stock{&survey{}, map[ais.NodeID][]diskState{}}
+	held, found := map[ais.NodeID][]had{}, &stock{survey: &survey{}, disks: map[ais.NodeID][]diskState{}}
 	found.missing = eachTarget(m, func(id ais.NodeID) error {
 		if only != nil && !only(id) {
 			return nil
@@ -61,6 +62,9 @@ func (s *Sets) takeStock(ctx context.Context, m *cmap.Map, sets []ais.SetID, why
 		defer mu.Unlock()
 		if held[id] = all; !older {
 			found.disks[id] = a.Disks
+		}
+		if a.Paused {
+			found.paused = append(found.paused, id)
 		}
 		return nil
 	})
@@ -84,6 +88,7 @@ func (s *Sets) serveDisks(_ context.Context, _ ais.NodeID, q disksQuestion) (a d
 	if err := s.opened(); err != nil {
 		return a, err
 	}
+	a.Paused = s.paused.Load()
 	shelves := *s.shelves.Load()
 	refresh(shelves)
 	a.Disks = describe(shelves, purpose(q.Purpose))
@@ -96,6 +101,7 @@ func (s *Sets) serveDisks(_ context.Context, _ ais.NodeID, q disksQuestion) (a d
 			}
 		}
 	}
+	a.Paused = a.Paused || s.paused.Load() // a disk may have paused meanwhile
 	return a, nil
 }
 

@@ -193,6 +193,7 @@ func (s *Sets) review(ctx context.Context, sets []ais.SetID, f *findings) error 
 			f.move = append(f.move, set)
 		}
 		_, parity, _ := set.Shape()
+		t.awaitDisks(found.paused, m.Holders(set), plan.Holders)
 		switch t.await(m, plan.Holders); {
 		case t.lost == 0:
 		case !t.enough(set): // it may be what is left of a freed set; the tolerance report shows a real loss
@@ -303,6 +304,7 @@ func (s *Sets) todo(ctx context.Context, set ais.SetID) (spread.Plan, todo, *sto
 	plan := spread.Place(m, set, found.of(0, s.bytesOf(set)))
 	t := decide(s.opt.Self, plan.Holders, found.survey, 0)
 	t.await(m, plan.Holders)
+	t.awaitDisks(found.paused, m.Holders(set), plan.Holders)
 	return plan, t, found
 }
 

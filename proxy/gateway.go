@@ -43,6 +43,8 @@ type Config struct {
 	// of its copies. Without a name: if it would serve any of those it is the home of. What it would do has
 	// changed when Places.Changed says so, or soon.
 	Ready func(bucket, name string, write bool) error
+	// Slow, if set, reports whether this node would read a key from a slow disk, so that another replica should.
+	Slow func(bucket, name string) bool
 	// Receives, if set, reports whether this node can take a body of that size in place of the home, and send it to
 	// the replicas or shards itself.
 	Receives func(bucket, name string, size int64) bool

@@ -250,6 +250,7 @@ func (p *passage) fill(req *fasthttp.Request, ask bool) {
 		m.form = p.subject.name
 	}
 	to.Del("Expect")
+	to.Del(headerUnlessSlow)
 	to.Set(headerPassed, m.String())
 	p.offerLocate(to)
 	to.Set(headerChannel, channels[front.ChannelOf(p.ctx)])

@@ -10,11 +10,20 @@ import (
 	"github.com/ais/ais/hedge"
 )
 
+// A gateway that has further replicas to ask sends headerUnlessSlow. A node whose disk is slow then answers notServedSlow.
+const (
+	headerUnlessSlow = "Ais-Unless-Slow"
+	notServedSlow    = "slow-disk"
+)
+
+var errSlowDisk = errors.New("the replica is on a slow disk")
+
 // read has a read answered: by its home, or by a copy where the home does not answer promptly. A copy that is
-// this node answers at once, but does not keep a client of the REST API from the home.
+// this node answers at once, but does not keep a client of the REST API from the home. A replica on a slow disk
+// answers only if no other does.
 func (p *passage) read(home Home) bool {
 	self := p.g.config.Self
-	if home.Node == self && p.ready() && p.here() {
+	if home.Node == self && !p.slow() && p.ready() && p.here() {
 		return true
 	}
 	if home.Node != self && p.redirect(home) {
@@ -29,10 +38,19 @@ func (p *passage) read(home Home) bool {
 		switch {
 		case c.Node != self:
 			others = append(others, c)
-		case p.ready() && p.here():
+		case !p.slow() && p.ready() && p.here():
 			return true
 		}
 	}
+	replica := len(others) == len(copies)
+	return p.readElsewhere(others) || replica && p.slow() && p.ready() && p.here()
+}
+
+func (p *passage) slow() bool {
+	return p.g.config.Slow != nil && p.g.config.Slow(p.subject.bucket, p.subject.name)
+}
+
+func (p *passage) readElsewhere(others []Home) bool {
 	switch len(others) {
 	case 0:
 		return false
@@ -51,7 +69,12 @@ func (p *passage) passToAny(nodes []Home) bool {
 	whole := fasthttp.AcquireRequest() // the copies are made of this one: the client's can be read by one goroutine only
 	defer fasthttp.ReleaseRequest(whole)
 	p.fill(whole, false)
+	whole.Header.Set(headerUnlessSlow, "1")
 	answer, errs := p.race(front.Context(p.ctx), nodes, whole)
+	if errors.Is(errors.Join(errs...), errSlowDisk) {
+		whole.Header.Del(headerUnlessSlow)
+		answer, errs = p.race(front.Context(p.ctx), nodes, whole)
+	}
 	for _, i := range answer.Late {
 		p.g.late(nodes[i].Node)
 	}
@@ -98,6 +121,10 @@ func (p *passage) passOne(ctx context.Context, to Home, whole *fasthttp.Request)
 		return nil, err
 	}
 	r := &reply{resp: resp, cancel: func() {}, metrics: p.g.metrics}
+	if string(resp.Header.Peek(headerNotServed)) == notServedSlow { // no doubt about the node, which has other disks
+		r.drop()
+		return nil, errSlowDisk
+	}
 	if err := p.check(to, resp); err != nil {
 		r.drop()
 		return nil, err

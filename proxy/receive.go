@@ -19,6 +19,7 @@ func (g *Gateway) Receive(ctx *fasthttp.RequestCtx) {
 		ctx.Response.SetStatusCode(fasthttp.StatusBadRequest)
 		return
 	}
+	unlessSlow := len(header.Peek(headerUnlessSlow)) > 0
 	id := restoreRequest(ctx, m)
 	p := passage{g: g, ctx: ctx, door: m.door, subject: g.subjectOf(ctx, m.door), client: clientBody{body: front.RequestBody(ctx)}}
 	if m.form != "" {
@@ -29,6 +30,9 @@ func (g *Gateway) Receive(ctx *fasthttp.RequestCtx) {
 	case !p.mine():
 		g.metrics.stale.Inc()
 		notServed(ctx, notServedStale)
+		return
+	case unlessSlow && p.slow():
+		notServed(ctx, notServedSlow)
 		return
 	case !p.ready():
 		g.metrics.unready.Inc()
@@ -66,7 +70,7 @@ func restoreRequest(ctx *fasthttp.RequestCtx, m mark) (id [16]byte) {
 	if len(header.Peek(headerLocate)) > 0 {
 		front.AllowLocated(ctx)
 	}
-	for _, name := range [...]string{headerLocate, headerPassed, headerChannel, headerClient, headerRequest, "Expect"} {
+	for _, name := range [...]string{headerLocate, headerUnlessSlow, headerPassed, headerChannel, headerClient, headerRequest, "Expect"} {
 		header.Del(name)
 	}
 	for _, h := range renamedHeaders {

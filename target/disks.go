@@ -37,6 +37,22 @@ func (t *Target) Forget(ctx context.Context, id ais.MountpathID) error {
 // Fail takes a mountpath out of service at once, and ends all waits for it, also if its disk never answers.
 func (t *Target) Fail(id ais.MountpathID, reason error) { t.disks.Fail(id, reason) }
 
+// Pause is Fail for a disk that hangs. Other disks stand in, but its contents are not rebuilt, and after Enable it gets
+// only what it has missed. Fail gives it up.
+func (t *Target) Pause(id ais.MountpathID, reason error) { t.disks.Pause(id, reason) }
+
+// Paused returns the mountpaths that Pause has taken out of service, and that are still expected back.
+func (t *Target) Paused() []ais.MountpathID { return t.disks.Paused() }
+
+// Hanging reports whether operations still wait for a disk that is out of service, and whether the target is held up
+// meanwhile: it has not followed the newest map, or other nodes cannot read from it. It does not wait for any disk.
+func (t *Target) Hanging() (diskHangs, heldUp bool) {
+	if !t.disks.Hanging() {
+		return false, false
+	}
+	return true, t.Sealed() < t.Map().Version() || !t.AllReady() || !t.disks.CanPin()
+}
+
 // MountStatus is the state of one mountpath.
 type MountStatus struct {
 	Path  *mountpath.Path

@@ -46,6 +46,7 @@ func (t *Target) runFill(ctx context.Context) {
 			t.fills.caughtUp.Store(0)
 		}
 		checked := len(outdated) > 0 && t.checkOutdated(ctx, m, outdated)
+		postponed := t.disks.Postpone(due)
 		how := t.opt.Filling()
 		switch {
 		case lacking < 0 || checked:
@@ -60,6 +61,8 @@ func (t *Target) runFill(ctx context.Context) {
 			} else if t.fills.setWhole(m.Version()) {
 				t.news.tell()
 			}
+		case due.Count() == 0 && postponed:
+			wait = fillLater
 		case due.Count() == 0 && len(outdated) > 0:
 		case due.Count() == 0:
 			t.fills.complete(m.Version(), t.opt.Now()) // the rest waits for who is down

@@ -29,6 +29,8 @@ type operation struct {
 	newest bool       // it is about the current version alone
 	brief  bool       // it needs metadata only
 
+	mirrored bool // lead is another local replica; see avoidSlowDisk
+
 	begin func(ais.WriteID) // ais.PartRequest.Begin
 }
 
@@ -218,6 +220,7 @@ func (t *Target) Open(ctx context.Context, b *ais.Bucket, name string, v *ais.Ve
 		return nil, err
 	}
 	o.newest = v == nil
+	o.avoidSlowDisk(t)
 	for tried := false; ; {
 		found, err := t.answer(ctx, o)
 		if err != nil {
@@ -265,6 +268,7 @@ func readMetadata[T any](ctx context.Context, t *Target, b *ais.Bucket, name str
 		return none, err
 	}
 	o.newest, o.brief = newest, true
+	o.avoidSlowDisk(t)
 	for tried := false; ; {
 		found, err := t.answer(ctx, o)
 		if err != nil {
@@ -289,6 +293,11 @@ func (t *Target) answer(ctx context.Context, o *operation) (*finding, error) {
 	if err := t.stand(o); err != nil {
 		return nil, err
 	}
+	if o.role == asFiller && o.mirrored {
+		if err := o.useLead(t); err != nil {
+			return nil, err
+		}
+	}
 	if o.role == asFiller {
 		return t.look(ctx, o)
 	}
@@ -301,6 +310,9 @@ func (t *Target) answer(ctx context.Context, o *operation) (*finding, error) {
 func (t *Target) still(o *operation) (moved bool, err error) {
 	if moved, err = t.moved(o); moved || err != nil {
 		return moved, err
+	}
+	if o.mirrored && t.unwritten(o) != nil {
+		return true, o.useLead(t)
 	}
 	role, since := o.role, o.since
 	if err := t.stand(o); err != nil {

@@ -253,13 +253,14 @@ func (t *Target) ReadPlanned(set ais.SetID, shard int, p []byte, off int64) erro
 	return x.ReadAt(shard, p, off)
 }
 
-// Refers says of each set whether anything here needs it. Where a mountpath does not serve, or is lost with entries that
+// Refers says of each set whether anything here needs it. Where a mountpath does not serve, has paused, or is lost with entries that
 // may exist nowhere else, the answer is yes. For the id 0 it is yes while any slot is missed: live records must not move to
 // other sets then, because the disk may return with their old locations.
 func (t *Target) Refers(sets []ais.SetID) []bool {
 	l := make([]bool, len(sets))
 	missed := len(t.disks.Arrangement().Missed) > 0
 	unknown := missed && !t.lost.existElsewhere(t.vouchedNow())
+	unknown = unknown || len(t.Paused()) > 0
 	for _, m := range t.disks.Disks() {
 		st, err := m.Serving()
 		if err != nil {
@@ -270,6 +271,7 @@ func (t *Target) Refers(sets []ais.SetID) []bool {
 			l[i] = l[i] || yes
 		}
 	}
+	unknown = unknown || len(t.Paused()) > 0 // one may have paused meanwhile
 	for i, set := range sets {
 		l[i] = l[i] || unknown || missed && set == 0 || t.packs.Find(set) != nil
 	}

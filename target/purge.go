@@ -67,6 +67,9 @@ func (t *Target) purgeable(ctx context.Context, m *cmap.Map) *ais.SlotSet {
 	if m.Cut() != m.Settled() || len(t.mixedClasses()) > 0 {
 		return allowed
 	}
+	if len(t.Paused()) > 0 {
+		return allowed // the disk would differ from its mirror when it returns, and be copied again
+	}
 	settled, classes := m.Settled() == m.Version() && t.WholeUnder() == m.Version(), t.classes()
 	var unchanged []*candidate
 	for _, slot := range t.scope {

@@ -33,6 +33,7 @@ type Target interface {
 	courier.SlotScanner
 	Ready(b *ais.Bucket, key string, write bool) error
 	AllReady() bool
+	ReadsSlowly(bucket ais.BucketID, key string) bool
 	History(ctx context.Context, b *ais.Bucket, key string) (siteorder.History, error)
 	Commit(ctx context.Context, b *ais.Bucket, r *target.Received) (target.Committed, error)
 	Quiesce(ctx context.Context, b *ais.Bucket) error
@@ -125,6 +126,13 @@ func (s *Store) Ready(bucket, key string, write bool) error {
 		return ais.Errorf(ais.Unavailable, "slots are being taken over")
 	}
 	return nil
+}
+
+// ReadsSlowly implements proxy.Config.Slow.
+func (s *Store) ReadsSlowly(bucket, key string) bool {
+	b, ok := s.state.View().Bucket(bucket)
+	t := s.opened.Load()
+	return ok && t != nil && t.ReadsSlowly(b.ID, key)
 }
 
 // Put stores an object and its event.

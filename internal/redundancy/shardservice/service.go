@@ -160,7 +160,9 @@ func (s *Service) OpenLocated(ctx context.Context) func([]byte) (io.ReadCloser, 
 func (s *Service) Follow(ctx context.Context, t *target.Target) error {
 	for {
 		changed := t.Changed()
+		paused := len(t.Paused()) > 0
 		s.Arrange()
+		s.Sets.SetPaused(paused || len(t.Paused()) > 0)
 		if !flow.Wait(ctx, changed) {
 			return nil
 		}
@@ -190,6 +192,9 @@ func (s *Service) Arrange() {
 	}
 	if s.folders != nil && slices.Equal(all, s.told) {
 		return
+	}
+	if t, err := s.Target(); err == nil && len(t.Paused()) > 0 {
+		s.Sets.SetPaused(true)
 	}
 	s.Sets.Arrange(all)
 	for p, f := range s.folders {

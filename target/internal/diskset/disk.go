@@ -21,6 +21,8 @@ type Disk struct {
 	stop      context.CancelFunc // ends the store; nil before it runs
 	ended     chan struct{}      // closed when the store has ended
 	unflushed atomic.Bool        // records were copied to it since claimWriter.flushCopies
+	// kept are the slots that it had before a pause, until the resilver begins to copy them. See move.catchesUp.
+	kept sharedSlots
 }
 
 func newDisk(p *mountpath.Path) *Disk { return &Disk{Path: p, ended: make(chan struct{})} }

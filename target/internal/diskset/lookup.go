@@ -16,6 +16,15 @@ func (s *Set) Version() uint64 { return s.views.currentVersion() }
 // Pin keeps the records of every disk that a later View names from being dropped, until Unpin. Pins must not nest.
 func (s *Set) Pin() { s.claims.reading.RLock() }
 
+// CanPin reports whether Pin would return at once. It waits while a drop waits for earlier pins.
+func (s *Set) CanPin() bool {
+	free := s.claims.reading.TryRLock()
+	if free {
+		s.Unpin()
+	}
+	return free
+}
+
 // Unpin ends a Pin.
 func (s *Set) Unpin() { s.claims.reading.RUnlock() }
 

@@ -20,6 +20,7 @@ type losses struct {
 	views     *views
 	claims    *claimWriter
 	standIns  *standIns
+	pauses    *pauses
 
 	// incarnation is the one that the last loss began, or 0. Invariant: it is raised before the time of the loss is
 	// read, so no write is accepted under a later map until that map has the incarnation.
@@ -110,6 +111,10 @@ func (l *losses) record(ctx context.Context) error {
 	}
 	l.opt.Clock.Renew(epoch)
 	l.abandonFailed() // one that hung while the loss was recorded
+
+	for _, d := range failed {
+		l.pauses.record(before, d, l.opt.Scope)
+	}
 
 	// The successors must be open before they get writes, so the layout is published after the step.
 	after := l.views.draftLayout()

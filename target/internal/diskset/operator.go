@@ -2,6 +2,7 @@ package diskset
 
 import (
 	"context"
+	"errors"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/mountpath"
@@ -22,23 +23,25 @@ func (s *Set) Attach(ctx context.Context, dir string) (ais.MountpathID, error) {
 
 // admit opens the store of a mountpath that is new or has returned. One that cannot be opened is lost again.
 func (s *Set) admit(ctx context.Context, p *mountpath.Path) error {
-	d := newDisk(p)
-	store, err := s.stores.open(ctx, d, keepIndex)
-	if err == nil && d.lostEnds(store) {
+	d, err := s.stores.openAndLaunch(ctx, p, func() error {
 		s.opt.Logger.Warn("the disks may lack acknowledged writes: a mountpath has returned with shorter volumes", "mountpath", p.Dir)
-		err = s.opt.Paths.Outdate(s.opt.Clock.Moment(), p.ID)
-	}
-	if err != nil {
-		p.Disable(err)
-	}
-	s.stores.launch(d)
+		s.giveUp(p.ID)
+		return s.opt.Paths.Outdate(s.opt.Clock.Moment(), p.ID)
+	})
+	s.restoreWatermarks(d)
 	s.views.rearrange(d)
 	if err != nil {
 		return err
 	}
 	s.revived.Store(true)
 	s.claims.scheduleStep()
-	return s.claims.stepIfDue(ctx)
+	err = s.claims.stepIfDue(ctx)
+	state := s.pauses.end(d, s.opt.Now())
+	if state != mountpath.Enabled { // it has paused while it was being drained
+		err = errors.Join(err, s.opt.Paths.Retire(ctx, p.ID, state == mountpath.Detaching))
+	}
+	s.views.rearrange()
+	return err
 }
 
 // Retire drains a mountpath, and then disables or detaches it. With force it goes at once, as if its disk had died.
@@ -48,6 +51,9 @@ func (s *Set) Retire(ctx context.Context, id ais.MountpathID, detach, force bool
 	d, err := s.views.layout().member(id)
 	if err != nil {
 		return err
+	}
+	if !detach || force { // a detach may be refused
+		s.giveUp(id)
 	}
 	switch {
 	case !d.recordedLive() && detach:
@@ -116,12 +122,25 @@ func (s *Set) enable(ctx context.Context, id ais.MountpathID, dir string) error 
 		s.views.rearrange()
 		return nil
 	}
-	if s.opt.Node.WentBack(p) {
+	if s.wentBack(p) {
+		s.giveUp(id)
 		if err := s.opt.Paths.Outdate(s.opt.Clock.Moment(), id); err != nil {
 			p.Disable(err)
 		}
 	}
 	return s.admit(ctx, p)
+}
+
+// wentBack is Node.WentBack, but does not wait for a disk that is taken out of service. admit refuses that one.
+func (s *Set) wentBack(p *mountpath.Path) bool {
+	answer := make(chan bool, 1)
+	go func() { answer <- s.opt.Node.WentBack(p) }()
+	select {
+	case wentBack := <-answer:
+		return wentBack
+	case <-p.Failed():
+		return false
+	}
 }
 
 // reenable enables those lost mountpaths that are there again.
@@ -144,6 +163,9 @@ func (s *Set) Forget(ctx context.Context, id ais.MountpathID) error {
 
 func (s *Set) forget(ctx context.Context, id ais.MountpathID) error {
 	err := s.opt.Paths.Forget(ctx, id)
+	if err == nil {
+		s.giveUp(id)
+	}
 	s.views.rearrange()
 	return err
 }
@@ -151,11 +173,18 @@ func (s *Set) forget(ctx context.Context, id ais.MountpathID) error {
 // Fail takes a mountpath out of service at once, and ends all waits for it, also if its disk never answers. It takes no
 // lock, because the holder may be waiting for that disk.
 func (s *Set) Fail(id ais.MountpathID, reason error) {
-	d := find(s.Disks(), id)
-	if d == nil || !d.inService() {
-		return
+	s.giveUp(id)
+	p := s.opt.Paths.Arrangement().Path(id)
+	if p != nil && p.Err() == nil {
+		s.takeOut(p, reason)
 	}
-	d.Path.Disable(reason) // first, because the waits end with this error
-	d.abandon()
-	s.stores.disable(d, reason)
+}
+
+// takeOut needs no lock. The store of the mountpath may still be opening, and then it has no Disk in the layout.
+func (s *Set) takeOut(p *mountpath.Path, reason error) {
+	p.Disable(reason) // first, because the waits end with this error
+	if d := find(s.Disks(), p.ID); d != nil && d.Path == p {
+		d.abandon()
+		s.stores.disable(d, reason)
+	}
 }

@@ -85,7 +85,7 @@ func (p *pass) copyStep(ctx context.Context, step workerStep) []ais.Slot {
 func (p *pass) prepare(ctx context.Context, moves []*move) error {
 	var dropping []*move
 	for _, m := range moves {
-		if m.dropsRecords() && !p.prepared.has(m.slot) {
+		if m.dropsRecords() && !p.prepared.has(m.slot) && !m.catchesUp() {
 			dropping = append(dropping, m)
 		} else {
 			p.prepared.add(m.slot)

@@ -95,7 +95,7 @@ func (r *resilver) round(ctx context.Context, st *state) outcome {
 	if anyDue {
 		r.sweepDue = true
 	}
-	if r.losses.fences(st.m) {
+	if r.losses.fences(st.m) || r.losses.pauses.returning(st.layout) {
 		return idle
 	}
 	standInErr := r.standIns.fillIfDue(ctx, st)

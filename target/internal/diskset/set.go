@@ -27,6 +27,7 @@ type Set struct {
 	claims   *claimWriter
 	stores   *storeRunner
 	standIns *standIns
+	pauses   *pauses
 	losses   *losses
 	resilver *resilver
 
@@ -41,7 +42,8 @@ func newSet(opt *Options) *Set {
 	s.stores = &storeRunner{opt: opt, views: s.views, claims: s.claims}
 	s.stores.config.Store(&opt.Config)
 	s.standIns = &standIns{opt: opt, views: s.views, claims: s.claims}
-	s.losses = &losses{opt: opt, arranging: s.arranging, views: s.views, claims: s.claims, standIns: s.standIns}
+	s.pauses = &pauses{byDisk: map[ais.MountpathID]pause{}}
+	s.losses = &losses{opt: opt, arranging: s.arranging, views: s.views, claims: s.claims, standIns: s.standIns, pauses: s.pauses}
 	s.resilver = &resilver{
 		opt:       opt,
 		arranging: s.arranging,

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/volume"
 )
 
@@ -55,6 +56,44 @@ func (r *storeRunner) open(ctx context.Context, d *Disk, mode indexMode) (*volum
 		return store, store.SetConfig(*newest)
 	}
 	return store, nil
+}
+
+// openAndLaunch opens and runs the store of a mountpath, or disables it. The arranging lock is held, so it stops waiting
+// when the mountpath is taken out of service. It calls outdate first if the volumes have lost their ends.
+func (r *storeRunner) openAndLaunch(ctx context.Context, p *mountpath.Path, outdate func() error) (*Disk, error) {
+	d := newDisk(p)
+	opened := make(chan error, 1)
+	var shorter bool // set before opened
+	go func() {
+		err := p.Err()
+		if err == nil {
+			_, err = r.open(ctx, d, keepIndex)
+		}
+		shorter = err == nil && d.lostEnds(d.Store())
+		opened <- err
+	}()
+	select {
+	case err := <-opened:
+		if shorter {
+			err = outdate()
+		}
+		if err != nil {
+			p.Disable(err)
+		}
+		r.launch(d)
+		return d, err
+	case <-p.Failed():
+	}
+
+	unopened := newDisk(p) // d may yet get a store, which must not serve
+	go func() {
+		defer close(unopened.ended)
+		<-opened
+		if store := d.Store(); store != nil {
+			_ = store.Close() // the mountpath has failed already
+		}
+	}()
+	return unopened, p.Err()
 }
 
 // watchDamage returns an event handler that outdates all views when a store finds damage, and then calls next.

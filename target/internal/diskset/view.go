@@ -71,6 +71,19 @@ func (v *View) newRoute(order []int, copies int) route {
 // LeadDisk returns the disk that orders and serves the slot for a copy count.
 func (v *View) LeadDisk(copies int) *Disk { return v.routes[copies].lead }
 
+// FasterMirror returns the store of another replica that is in sync, if the lead disk is slow and that one is not.
+func (v *View) FasterMirror(copies int) *volume.Store {
+	if !v.LeadDisk(copies).Path.Slow() {
+		return nil
+	}
+	for i, store := range v.state.stores {
+		if store != nil && v.disk(i).inService() && !v.disk(i).Path.Slow() && v.Serves(store, copies) {
+			return store
+		}
+	}
+	return nil
+}
+
 // Readers returns the stores whose records together are those of the node, or none if some are outdated.
 func (v *View) Readers(copies int) []*volume.Store { return v.routes[copies].readers }
 
