@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io/fs"
 	"path"
+	"sync"
 	"time"
 
 	"github.com/ais/ais/disk"
@@ -52,13 +53,38 @@ func (f *fault) slowDown() bool {
 		return false
 	}
 	delay := oneOf(f.random, 8*time.Millisecond, 8*time.Millisecond, 100*time.Millisecond, 3*time.Second)
-	if delay > time.Second { // a node's last disk is never given up for being slow
+	if delay > time.Second { // it stays in service, and writes wait for it
 		f.exposure.exceed()
 	}
 	f.bay.SetDelay(delay)
 	f.undo = func() {
 		f.bay.SetDelay(0)
 		f.admin.putInService(f.server, f.bay)
+	}
+	return true
+}
+
+const (
+	pauseNoticed = 14 * time.Second // a node has taken a hung disk out of service by then
+	// pauseMax is twice the time after which Linux resets a disk. Work that has reached the disk waits for that.
+	pauseMax = time.Minute
+)
+
+// pauseDisk makes a disk hang: with an odd variant for longer than its node waits, and else maybe only for a moment.
+func (f *fault) pauseDisk() bool {
+	if !f.formatted() || !f.takeDisk(true) {
+		return false
+	}
+	resume := sync.OnceFunc(f.bay.Pause())
+	time.AfterFunc(pauseMax, resume)
+	if f.action.variant%2 == 1 {
+		f.wait(pauseNoticed)
+	}
+	f.undo = func() {
+		resume()
+		if f.oneIn(2) {
+			f.wait(4 * time.Second) // it returns by itself
+		}
 	}
 	return true
 }

@@ -41,6 +41,7 @@ func stepKinds() []stepKind {
 		{nemesisUnplug, classDisk, 8, true, (*fault).unplug},
 		{nemesisUnplugRot, classDisk, 3, true, (*fault).unplugAndRot},
 		{"slow-disk", classDisk, 3, true, (*fault).slowDown},
+		{"pause-disk", classDisk, 3, true, (*fault).pauseDisk},
 		{nemesisFull, classDisk, 2, true, (*fault).fillUp},
 		{"rot", classDisk, 5, true, (*fault).rot},
 		{nemesisDamage, classDisk, 2, true, (*fault).damage},

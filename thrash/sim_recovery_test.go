@@ -59,7 +59,7 @@ func (w *world) allInService() error {
 	return nil
 }
 
-// inService also undoes what came late: a command whose answer was lost, or the verdict on a disk that was slow.
+// inService also undoes what came late: a command whose answer was lost, or the verdict on a disk that hung.
 func (w *world) inService(s *server, n api.Node) (err error) {
 	if n.State == "maintenance" {
 		w.admin.activate(s)

@@ -1,11 +1,13 @@
 package simulated
 
 import (
+	"context"
 	"math/rand/v2"
 	"sync/atomic"
 	"time"
 
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/program/flow"
 )
 
 // syncTime is the longest time that a healthy disk takes for a sync. Its other operations take none.
@@ -15,7 +17,8 @@ const syncTime = 2 * time.Millisecond
 type Disk struct {
 	dir     string
 	content atomic.Pointer[disk.Mem]
-	delay   atomic.Int64 // added to each read, write and sync
+	delay   atomic.Int64                  // added to each read, write and sync
+	resumed atomic.Pointer[chan struct{}] // closed at the end of the last pause; nil before the first
 }
 
 // NewDisk returns an empty disk for a mount point.
@@ -48,6 +51,21 @@ func (d *Disk) Restore(snapshot *disk.Mem) { d.content.Store(snapshot.Clone()) }
 
 // SetDelay makes the disk slow, or with 0 healthy again.
 func (d *Disk) SetDelay(delay time.Duration) { d.delay.Store(int64(delay)) }
+
+// Pause makes reads, writes and syncs hang until resume is called.
+func (d *Disk) Pause() (resume func()) {
+	resumed := make(chan struct{})
+	d.resumed.Store(&resumed)
+	return func() { close(resumed) }
+}
+
+// awaitResume holds up an operation that needs the device, while that pauses.
+func (d *Disk) awaitResume(ctx context.Context, kind disk.OpKind) {
+	needsDevice := kind == disk.OpRead || kind == disk.OpWrite || kind == disk.OpSync || kind == disk.OpSyncDir
+	if resumed := d.resumed.Load(); resumed != nil && needsDevice {
+		flow.Wait(ctx, *resumed)
+	}
+}
 
 // timeFor returns how long an operation takes.
 func (d *Disk) timeFor(kind disk.OpKind) time.Duration {

@@ -32,6 +32,7 @@ func (f filesystem) before(op disk.Op, m mount) error {
 	if op.Kind == disk.OpSync {
 		f.process.countSync()
 	}
+	m.disk.awaitResume(f.process.ctx, op.Kind)
 	if duration := m.disk.timeFor(op.Kind); duration > 0 {
 		_ = flow.Sleep(f.process.ctx, duration) // proceed notices the end
 	}
