@@ -118,6 +118,12 @@ func (m *Mountpath) note() string {
 	if m.State == StateLost && m.Error != "" {
 		says = append(says, m.Error)
 	}
+	if m.Paused {
+		says = append(says, "it returns by itself if it responds within cluster.out_after, and is rebuilt otherwise")
+	}
+	if m.Slow {
+		says = append(says, "it is slow, so reads use other copies; check the disk, and replace it if this lasts")
+	}
 	if m.Full {
 		says = append(says, "it is full, and writes are refused for lack of space")
 	}

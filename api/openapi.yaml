@@ -2847,6 +2847,8 @@ components:
         missed_shards: {type: integer, format: int64, description: The shards among them. A missing shard counts for every disk that may have held it.}
         inspection: {$ref: "#/components/schemas/Inspection"}
         full: {type: boolean, description: Writes are refused for lack of space.}
+        slow: {type: boolean, description: "The disk serves, but reads use other copies where they can."}
+        paused: {type: boolean, description: "The disk is lost because it hangs. It returns by itself, and is not rebuilt before cluster.out_after."}
         shortage: {type: string, description: "The work that waits for space on the disk, with the bytes that it needs."}
     Inspection:
       type: object

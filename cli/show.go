@@ -245,10 +245,21 @@ func printStorage(s Surroundings, g *globals, nodes []api.Node) error {
 	for _, n := range nodes {
 		for _, m := range n.Mountpaths {
 			t.add(n.ID, orDash(m.Path), m.State, g.units.size(m.Used), g.units.size(m.Reserved), g.units.size(m.Free), g.units.size(m.Total),
-				describeLeaving(&m), strconv.FormatInt(m.Missed, 10), orDash(m.Error))
+				describeLeaving(&m), strconv.FormatInt(m.Missed, 10), describeTrouble(&m))
 		}
 	}
 	return t.print(s.Stdout, !g.noHeaders)
+}
+
+// describeTrouble is what is wrong with a disk.
+func describeTrouble(m *api.Mountpath) string {
+	switch {
+	case m.Paused:
+		return "paused: the disk hangs, and is expected back"
+	case m.Slow && m.Error == "":
+		return "slow: reads use other copies"
+	}
+	return orDash(m.Error)
 }
 
 // describeLeaving is how many slots are still to leave a disk, and how many of them cannot yet.

@@ -53,17 +53,34 @@ func (s *shelf) makeBucket(c *raw, name string, copies int) {
 	}
 }
 
-// serves says whether a disk is in service, by what the node says.
-func (s *shelf) serves(i int) (bool, error) {
+// mountpath returns what the node says of a disk.
+func (s *shelf) mountpath(i int) (api.Mountpath, error) {
 	var all api.Mountpaths
 	if err := newRaw(s.nodes[0]).rest(s.t.Context(), "GET", "/v1/nodes/"+s.id(s.nodes[0])+"/mountpaths", nil, &all); err != nil {
-		return false, err
+		return api.Mountpath{}, err
 	}
 	at := slices.IndexFunc(all.Mountpaths, func(m api.Mountpath) bool { return m.Path == s.paths[i] })
 	if at < 0 {
-		return false, fmt.Errorf("%s is not among %v", s.paths[i], all.Mountpaths)
+		return api.Mountpath{}, fmt.Errorf("%s is not among %v", s.paths[i], all.Mountpaths)
 	}
-	return all.Mountpaths[at].State == api.StateEnabled, nil
+	return all.Mountpaths[at], nil
+}
+
+// serves says whether a disk is in service, by what the node says.
+func (s *shelf) serves(i int) (bool, error) {
+	m, err := s.mountpath(i)
+	return m.State == api.StateEnabled, err
+}
+
+func (s *shelf) awaitDisk(i int, what string, is func(api.Mountpath) bool) {
+	s.t.Helper()
+	eventually(s.t, hangMax, s.paths[i]+" is "+what, func() error {
+		m, err := s.mountpath(i)
+		if err == nil && !is(m) {
+			err = fmt.Errorf("got %+v", m)
+		}
+		return err
+	})
 }
 
 // wantServing fails the test if a disk is out of service. A node that has just lost another one has no lease for a moment, and
@@ -80,7 +97,8 @@ func (s *shelf) wantServing(i int) {
 	}
 }
 
-// TestDisksFail has disks of a node break, hang and crawl: each is taken out of service, and they alone.
+// TestDisksFail has disks of a node break, hang and crawl: the first is lost, the second returns by itself, and the
+// third is only named.
 func TestDisksFail(t *testing.T) { withFUSE(t, failDisks) }
 
 func failDisks(t *testing.T) {
@@ -90,20 +108,16 @@ func failDisks(t *testing.T) {
 	s.makeBucket(c, "many", 4)
 	storeValues(t, c, "many", "kept")
 	s.awaitSettled(agreeMax)
-	began := time.Now()
 	s.disks[0].Set(faultfs.Fault{Ops: faultfs.All, Error: syscall.EIO})
 	s.disks[1].Set(faultfs.Fault{Ops: faultfs.All, Hang: true})
 	s.disks[2].Set(faultfs.Fault{Ops: faultfs.All, Delay: 400 * time.Millisecond})
-	for i := range 3 {
-		eventually(t, hangMax, s.paths[i]+" is out of service", func() error {
-			serves, err := s.serves(i)
-			if err == nil && serves {
-				err = fmt.Errorf("it serves")
-			}
-			return err
-		})
-		t.Logf("disk %d was out of service after %v", i, time.Since(began).Round(100*time.Millisecond))
-	}
+	s.awaitDisk(0, "lost", func(m api.Mountpath) bool { return m.State == api.StateLost && !m.Paused })
+	s.awaitDisk(1, "paused", func(m api.Mountpath) bool { return m.State == api.StateLost && m.Paused })
+	s.awaitDisk(2, "slow", func(m api.Mountpath) bool { return m.State == api.StateEnabled && m.Slow })
+	s.disks[1].Set()
+	s.disks[2].Set()
+	s.awaitDisk(1, "back", func(m api.Mountpath) bool { return m.State == api.StateEnabled && m.Error == "" })
+	s.wantServing(2)
 	s.wantServing(3)
 	s.wantServing(4)
 }

@@ -156,7 +156,9 @@ func (n *node) openObjects(g *group) (err error) {
 	if t != nil {
 		// From here on it is Run that closes the stores. The parts of leavePhase end before it does.
 		g.start("target", storePhase, t.Run)
-		g.start("disk health", leavePhase, func(ctx context.Context) error { return n.disks.CheckHealth(ctx, t, n.metrics) })
+		g.start("disk health", leavePhase, func(ctx context.Context) error {
+			return n.disks.CheckHealth(ctx, t, n.metrics, n.replica.StandingChanged)
+		})
 		g.start("mountpaths of coded sets", leavePhase, func(ctx context.Context) error { return n.shards.Follow(ctx, t) })
 		g.start("coded sets", leavePhase, n.shards.Sets.Run)
 		g.start("target status", controlPhase, n.standing.FollowTarget)

@@ -228,6 +228,10 @@ type Mountpath struct {
 	MissedShards  int64 `json:"missed_shards,omitempty"`
 	// Inspection is nil where the mountpath does not serve.
 	Inspection *Inspection `json:"inspection,omitempty"`
+	// Slow: the disk serves, but reads use other copies where they can.
+	Slow bool `json:"slow,omitempty"`
+	// Paused: the disk is lost because it hangs. It returns by itself, and is not rebuilt before cluster.out_after.
+	Paused bool `json:"paused,omitempty"`
 }
 
 // MountpathChange says about which disk something is done, and how.

@@ -175,6 +175,14 @@ groups:
           summary: Disk {{ $labels.mountpath }} of {{ $labels.instance }} is out of service
           description: Run `ais show storage`, and follow "Replacing a failed disk" in docs/guides/disks.md.
 
+      - alert: AisDiskSlow
+        expr: ais_mountpath_slow == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Disk {{ $labels.mountpath }} of {{ $labels.instance }} is much slower than it should be
+          description: Check the kernel log and the SMART data. See "A slow disk" in docs/guides/disks.md.
+
       - alert: AisDiskAlmostFull
         expr: (ais_store_free_bytes - ais_store_reserve_bytes) / ais_store_total_bytes < 0.1
         for: 15m

@@ -213,6 +213,7 @@ tests:
     input_series:
       - {series: 'up{job="ais", instance="a"}', values: 1x60}
       - {series: 'ais_mountpath_serving{job="ais", instance="a"}', values: 0x60}
+      - {series: 'ais_mountpath_slow{job="ais", instance="a"}', values: 1x60}
       - {series: 'ais_mountpath_minor_faults_total{job="ais", instance="a"}', values: 0x60}
       - {series: 'ais_mountpath_major_faults_total{job="ais", instance="a"}', values: 0x5 1x55}
       - {series: 'ais_inspect_found_total{job="ais", instance="a"}', values: 0x5 1x55}
@@ -224,6 +225,7 @@ tests:
         eval_time: 7m
         exp_samples:
           - {labels: '{alertname="AisDiskOutOfService"}', value: 1}
+          - {labels: '{alertname="AisDiskSlow"}', value: 1}
           - {labels: '{alertname="AisDiskErrors"}', value: 1}
           - {labels: '{alertname="AisDamageFound"}', value: 1}
 

@@ -2,6 +2,7 @@ package diskservice
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -23,10 +24,13 @@ type patients struct {
 // List implements health.Disks.
 func (n patients) List() (all []health.Disk) {
 	for _, p := range n.disks.Paths() {
-		d := health.Disk{ID: p.ID, Dir: p.Data(), State: health.Off, Verify: p.Verify, Traffic: &p.Traffic}
+		d := health.Disk{ID: p.ID, Dir: p.Data(), State: health.Off, Verify: p.Verify, Traffic: &p.Traffic,
+			Activity: n.disks.Activity(p), Buffered: p.Buffered()}
 		switch state := p.State(); {
 		case state.Readable() && p.Err() == nil:
 			d.State = health.Serving
+		case slices.Contains(n.target.Paused(), p.ID):
+			d.State = health.Paused
 		case state.Readable(), state == mountpath.Lost:
 			d.State = health.Faulty
 		}
@@ -43,28 +47,44 @@ func (n patients) Enable(ctx context.Context, id ais.MountpathID) error {
 	return n.target.Enable(ctx, id, "")
 }
 
-// CheckHealth looks after the disks while the target serves. The registry has their metrics for that time.
-func (s *Service) CheckHealth(ctx context.Context, t *target.Target, registry prometheus.Registerer) error {
+// CheckHealth looks after the disks while the target serves. The registry has their metrics for that time. It calls
+// changed after each change of Withdrawn.
+func (s *Service) CheckHealth(ctx context.Context, t *target.Target, registry prometheus.Registerer, changed func()) error {
 	probe := prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "ais_mountpath_probe_seconds",
 		Help: "Duration of the last probe, which writes, syncs, reads and removes a small file."}, []string{"mountpath"})
 	verdicts := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "ais_mountpath_verdicts_total",
-		Help: "Times that the disk was disabled for a fault, enabled again, or found healthy while out of service."}, []string{"mountpath", "verdict"})
+		Help: "Times that the disk was disabled for a fault, paused, enabled again, found healthy while out of service (well), slow, or normal again."}, []string{"mountpath", "verdict"})
 	for _, m := range []prometheus.Collector{probe, verdicts, trafficMetrics(s.Disks)} {
 		if err := registry.Register(m); err != nil {
 			return ais.Errorf(ais.Internal, "metrics of the disks: %w", err)
 		}
 		defer registry.Unregister(m)
 	}
+	s.Disks.Supervise(true)
+	defer s.Disks.Supervise(false)
 	return health.New(health.Options{Disks: patients{s.Disks, t}, FS: s.Machine.FS, Clock: s.Machine.Boot, Log: s.Log,
 		Config: func() health.Config { return HealthConfig(s.State.Config()) },
 		Probed: func(id ais.MountpathID, took time.Duration) { probe.WithLabelValues(id.String()).Set(took.Seconds()) },
-		Events: func(v health.Verdict) { verdicts.WithLabelValues(v.Disk.String(), v.Action.String()).Inc() }}).Run(ctx)
+		Pause:  t.Pause,
+		Frozen: s.watchHangs(t, changed),
+		Events: func(v health.Verdict) {
+			verdicts.WithLabelValues(v.Disk.String(), v.Action.String()).Inc()
+			s.noteSpeed(v)
+		}}).Run(ctx)
+}
+
+func (s *Service) noteSpeed(v health.Verdict) {
+	p := s.Disks.Arrangement().Path(v.Disk)
+	if p != nil && (v.Action == health.Slow || v.Action == health.Normal) {
+		p.SetSlow(v.Action == health.Slow)
+	}
 }
 
 // HealthConfig takes the settings of the disk checker from the configuration.
 func HealthConfig(c *control.Config) health.Config {
 	return health.Config{Probe: c.Get(control.MountpathProbe).Duration(), ErrorLimit: int(c.Get(control.MountpathIOErrLimit).Int()),
-		Slow: int(c.Get(control.MountpathSlow).Int()), AutoEnable: c.Get(control.MountpathAutoEnable).Bool()}
+		Slow: int(c.Get(control.MountpathSlow).Int()), AutoEnable: c.Get(control.MountpathAutoEnable).Bool(),
+		OutAfter: c.Get(control.ClusterOutAfter).Duration()}
 }
 
 // Note counts the error of a store's event against its disk, unless the index lies on another. Pebble writes the index

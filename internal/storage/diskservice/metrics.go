@@ -83,6 +83,7 @@ func storeFigures() []observe.Figure[*volume.Stats] {
 func mountFigures() []observe.Figure[*target.MountStatus] {
 	return []observe.Figure[*target.MountStatus]{
 		{Name: "serving", Help: "1 if the disk is in service, 0 if not.", Value: func(s *target.MountStatus) float64 { return observe.Truth(s.Err == nil) }},
+		{Name: "slow", Help: "1 if the disk is much slower than it should be, so that reads use other copies.", Value: func(s *target.MountStatus) float64 { return observe.Truth(s.Path.Slow()) }},
 		{Name: "slots_leaving", Help: "Slots on this disk that have yet to move to another.", Value: func(s *target.MountStatus) float64 { return float64(s.Leaving) }},
 		{Name: "slots_failed", Help: "Slots that could not be moved off this disk.", Value: func(s *target.MountStatus) float64 { return float64(s.Failed) }},
 		{Name: "slots_missed", Help: "Slots of a lost disk of which no other disk of this node has a complete copy.", Value: func(s *target.MountStatus) float64 { return float64(s.Missed) }},

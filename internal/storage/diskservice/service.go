@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -52,6 +53,7 @@ type Service struct {
 	probes    probes
 	share     share
 	withdrawn atomic.Bool // see Withdrawn
+	frozen    atomic.Bool // likewise
 }
 
 // Route returns what other nodes call.
@@ -139,6 +141,8 @@ func (s *Service) Report(ctx context.Context, t *target.Target) []api.Mountpath 
 			}
 		}
 		m.Full = st.Err == nil && m.Total > 0 && (st.Stats.Free < m.Reserved || st.Stats.Refusing && st.Stats.Free < 2*m.Reserved+ais.ExtentMax)
+		m.Slow = p.Slow()
+		m.Paused = st.Err != nil && slices.Contains(t.Paused(), p.ID)
 		m.Shortage = waitingForSpace(p.Space)
 		if st.Err != nil {
 			if m.Error = st.Err.Error(); p.State().Readable() && p.Err() != nil { // not while its store is reopened

@@ -22,14 +22,18 @@ const (
 
 // Withdrawn reports whether this node asks to be marked down, because it cannot store and other nodes can. It still
 // answers them as a witness, and serves its shards.
-func (s *Service) Withdrawn() bool { return s.withdrawn.Load() }
+func (s *Service) Withdrawn() bool { return s.withdrawn.Load() || s.frozen.Load() }
+
+func (s *Service) otherIsAlive(m *cmap.Map) bool {
+	return slices.ContainsFunc(m.Members(), func(n *cmap.Node) bool { return n.State == cmap.Alive && n.ID != s.State.Self() })
+}
 
 // WatchSpace keeps Withdrawn up to date until ctx ends, and calls changed after each change.
 func (s *Service) WatchSpace(ctx context.Context, t *target.Target, changed func()) error {
 	for checks := 0; flow.Sleep(ctx, time.Second) == nil; {
 		blocked := s.blockedDisk(t)
 		wanted := blocked != nil && s.othersCanStore(ctx)
-		if wanted == s.Withdrawn() {
+		if wanted == s.withdrawn.Load() {
 			checks = 0
 			continue
 		}
@@ -60,7 +64,7 @@ func (s *Service) blockedDisk(t *target.Target) *mountpath.Path {
 		}
 		hopeless := account.Spent() || account.Free()+store.Stats().Dead < account.Reserved()/2
 		foreign := account.Total() - account.Free() - s.usedOn(t, p.Filesystem())
-		if foreign > account.Total()/overheadPart && (hopeless || s.Withdrawn()) {
+		if foreign > account.Total()/overheadPart && (hopeless || s.withdrawn.Load()) {
 			return p
 		}
 	}
@@ -88,7 +92,7 @@ func (s *Service) othersCanStore(ctx context.Context) bool {
 	if len(peers) > 0 {
 		return mostHaveRoom(peers)
 	}
-	return s.Withdrawn() && slices.ContainsFunc(m.Members(), func(n *cmap.Node) bool { return n.State == cmap.Alive && n.ID != s.State.Self() })
+	return s.withdrawn.Load() && s.otherIsAlive(m)
 }
 
 // mostHaveRoom reports whether at least half of the nodes have room on all their enabled disks.

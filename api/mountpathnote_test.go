@@ -1,0 +1,17 @@
+package api
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestStatusNamesSlowAndPausedDisks(t *testing.T) {
+	for want, m := range map[string]Mountpath{
+		"it is slow":           {State: StateEnabled, Slow: true},
+		"it returns by itself": {State: StateLost, Paused: true},
+	} {
+		if got := m.note(); !strings.Contains(got, want) {
+			t.Errorf("%+v: got %q, want %q in it", m, got, want)
+		}
+	}
+}
