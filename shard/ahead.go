@@ -53,7 +53,8 @@ func (a *readAhead) plan(class disktime.Class, read disk.Range) (wanted disk.Ran
 	to := end
 	if class == disktime.Client {
 		to += min(aheadFactor*a.follow(read), aheadMax)
-	} else if read.Size > bulkRead { // it goes through the whole shard, but not strictly in order
+	} else if read.Size > bulkRead || read.Size == 0 && class == disktime.Move {
+		// It goes through the whole shard, but not strictly in order. A move begins by asking for the header.
 		from -= (from - HeaderSize) % backgroundRun
 		to = max(end, from+backgroundRun)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/ais/ais/internal/program/flow"
 )
 
-// Where a sync is expensive, a small group waits a little for shards that are still arriving.
+// Where a sync is expensive, a small group waits a little for shards that are still arriving, and is written in order.
 const (
 	expensiveSync = 10 * time.Millisecond
 	groupWanted   = 8
@@ -27,6 +27,11 @@ type committer struct {
 
 	mu      sync.Mutex
 	waiting []*commit
+}
+
+// newCommitter takes syncs for expensive until it has seen one.
+func newCommitter() *committer {
+	return &committer{turn: make(chan struct{}, 1), arrived: make(chan struct{}, 1), syncs: [2]time.Duration{expensiveSync, expensiveSync}}
 }
 
 // expect announces a shard. The result ends that, and may be called more than once.
@@ -51,7 +56,7 @@ func (c *committer) submit(ctx context.Context, w *Writer) error {
 	own := &commit{Writer: w, ctx: ctx, done: make(chan struct{})}
 	if !w.unread && w.header.Size > backgroundRun { // a group would wait long for it to be read back
 		w.arrive()
-		commitGroup([]*commit{own})
+		commitGroup([]*commit{own}, 1)
 		return own.err
 	}
 	c.mu.Lock()
@@ -74,21 +79,24 @@ func (c *committer) lead(own *commit) {
 		return
 	default:
 	}
-	c.linger(own.ctx)
+	writesAtOnce := flow.Unlimited
+	if cost := slices.Min(c.syncs[:]); cost >= expensiveSync {
+		c.linger(own.ctx, cost)
+		writesAtOnce = 1
+	}
 	c.mu.Lock()
 	group := c.waiting
 	c.waiting = nil
 	c.mu.Unlock()
 	copy(c.syncs[1:], c.syncs[:])
-	c.syncs[0] = commitGroup(group)
+	c.syncs[0] = commitGroup(group, writesAtOnce)
 }
 
 // linger waits for further shards, for each as long as three syncs take: it would share this one, and those of its
 // locations and its record.
-func (c *committer) linger(ctx context.Context) {
-	cost := slices.Min(c.syncs[:])
+func (c *committer) linger(ctx context.Context, cost time.Duration) {
 	end := time.Now().Add(lingerMax)
-	for cost >= expensiveSync && c.arriving.Load() > 0 && c.size() < groupWanted {
+	for c.arriving.Load() > 0 && c.size() < groupWanted {
 		select {
 		case <-c.arrived:
 		case <-time.After(min(3*cost, time.Until(end))):
@@ -107,7 +115,7 @@ func (c *committer) size() int {
 
 // commitGroup takes shards of one folder through each step together. They become neighbours on the disk, which writes
 // them in one pass, commits its journal once, and reads them back in one pass. It returns how long the sync took.
-func commitGroup(group []*commit) (synced time.Duration) {
+func commitGroup(group []*commit, writesAtOnce int) (synced time.Duration) {
 	step := func(atOnce int, do func(*commit) error) {
 		flow.All(atOnce, group, func(_ int, c *commit) {
 			if c.err == nil {
@@ -134,6 +142,3 @@ func commitGroup(group []*commit) (synced time.Duration) {
 	}
 	return synced
 }
-
-// writesAtOnce keeps flash busy, and the writes of a group nearly in order.
-const writesAtOnce = 4

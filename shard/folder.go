@@ -57,7 +57,7 @@ type Folder struct {
 	dirSynced atomic.Bool // the name of dir is durable
 
 	// These are by class, so that no client waits for background work.
-	committers [disktime.Upkeep + 1]committer
+	committers [disktime.Upkeep + 1]*committer
 	collected  [disktime.Upkeep + 1]atomic.Int64 // bytes that writers hold for their next runs
 
 	mu     sync.Mutex // guards what follows
@@ -99,8 +99,7 @@ func Open(o Options) (*Folder, error) {
 	f := &Folder{opt: o, dir: path.Join(o.Dir, folderBase), files: map[ais.VolumeID]*file{}, busy: map[ais.VolumeID]struct{}{}, open: map[*file]struct{}{}}
 	f.scratch.New = func() any { b := make([]byte, BlockSize); return &b }
 	for i := range f.committers {
-		f.committers[i].turn = make(chan struct{}, 1)
-		f.committers[i].arrived = make(chan struct{}, 1)
+		f.committers[i] = newCommitter()
 	}
 	names, err := o.FS.List(f.dir)
 	if errors.Is(err, fs.ErrNotExist) {
