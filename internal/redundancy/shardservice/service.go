@@ -69,10 +69,17 @@ func New(c Config) *Service {
 		}}
 	if c.Disks != nil {
 		o.Home, o.MayRefer = home{s.Rules, s}, s.mayRefer
+		o.Slow = s.slow
 	}
 	s.Sets = coded.New(o)
 	s.Rules.Sets, s.Rules.Abandoned = s.Sets, s.Sets.Abandoned
 	return s
+}
+
+// slow implements coded.Options.Slow.
+func (s *Service) slow(id ais.MountpathID) bool {
+	p := s.Disks.Arrangement().Path(id)
+	return p != nil && p.Slow()
 }
 
 // home is what the stores of this node know of coded sets. It implements coded.Home.
