@@ -37,3 +37,29 @@ func (s *Store) Abandon(err error) {
 		done(err)
 	}
 }
+
+// unlessAbandoned runs work that uses the disk, and stops waiting for it when the store is abandoned or ends.
+func unlessAbandoned[T any](s *Store, work func() (T, error)) (T, error) {
+	var none, result T
+	select {
+	case <-s.finished:
+		return none, errStopped()
+	default:
+	}
+	if err := s.enter(); err != nil {
+		return none, err
+	}
+	done := make(chan error, 1)
+	go func() {
+		defer s.leave()
+		var err error
+		result, err = work()
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return result, err
+	case <-s.finished:
+		return none, errStopped()
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
@@ -32,6 +33,8 @@ type AdoptOptions struct {
 	Copies uint8
 	// New says that most likely nothing of it is here: it is not looked up before it is written.
 	New bool
+	// Class is the disk class of the sync, if Cold is set.
+	Class disktime.Class
 }
 
 func (o AdoptOptions) priority() space.Priority {
@@ -77,6 +80,7 @@ func (s *Store) Adopt(records [][]byte, o AdoptOptions, done func(error)) {
 	lane := &s.small
 	if o.Cold {
 		lane = &s.fills[first.rec.Slot%fillLanes]
+		first.class = o.Class
 	}
 	s.enqueue(lane, first)
 }

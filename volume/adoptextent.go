@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/kv"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
@@ -143,6 +144,9 @@ func (s *Store) appendAdopted(ctx context.Context, a *adoptedWrite, rec *format.
 	}
 	defer s.buffers.give(buf)
 	s.fillLarge.mu.Lock()
+	if s.fillLarge.current != nil {
+		s.fillLarge.current.writeAs(disktime.Of(ctx))
+	}
 	f, at, err := s.appendExtent(&s.fillLarge, buf, &r)
 	s.fillLarge.mu.Unlock()
 	if err != nil {

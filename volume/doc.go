@@ -24,6 +24,8 @@
 // holds it (writeTable), so that nobody takes its extents out in between; what nobody names goes by
 // DropWrite, DropIdleWrites, or the next opening.
 //
+// A bulk copy reads one store with a Walker, in volume order, and writes another with a Filler, which syncs rarely.
+//
 // Stable (slots.go) is per slot and count of copies. The home's moves when what it stamped has landed, that
 // of another copy by SetStable alone: what lies above it may be on some copies only.
 //

@@ -53,6 +53,7 @@ type file struct {
 	late *lateCheck // nil unless Open took the volume from the index alone; placeID is then set by check
 
 	reading atomic.Pointer[handle]
+	table   atomic.Pointer[[]format.FooterEntry] // in order of offset, while a walk reads the volume
 
 	mu struct {
 		sync.Mutex
@@ -267,7 +268,10 @@ func (f *file) allIndexed() bool {
 
 // syncTo makes all up to off durable. Callers that come while a sync runs share the next one. After
 // a failure the volume is poisoned: every later call fails, and the descriptor is not synced again.
-func (f *file) syncTo(off int64) error {
+func (f *file) syncTo(off int64) error { return f.syncAs(disktime.Client, off) }
+
+// syncAs is syncTo in a class. With Client, that of writeAs applies.
+func (f *file) syncAs(class disktime.Class, off int64) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for {
@@ -285,6 +289,9 @@ func (f *file) syncTo(off int64) error {
 		f.mu.syncing = true
 		w, to := f.mu.writing, f.mu.written
 		f.mu.Unlock()
+		if class != disktime.Client {
+			w = disk.As(w, class)
+		}
 		err := w.Sync()
 		f.mu.Lock()
 		f.mu.syncing = false

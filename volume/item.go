@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -28,7 +29,7 @@ func (s *Store) ReadItem(ctx context.Context, it Item, references bool) (records
 		if err != nil || !ok {
 			return nil, s.readError(err)
 		}
-		b, rec, err := s.wire(p, references)
+		b, rec, err := s.wire(ctx, p, references)
 		if errors.Is(err, errMoved) && tries < movesMax {
 			continue
 		}
@@ -100,7 +101,7 @@ func (s *Store) ReadExtent(ctx context.Context, write ais.WriteID, sequence uint
 		if !ok {
 			return nil, ais.NounErrorf(ais.NotFound, ais.NounPayload, "no extent %s/%d", write, sequence)
 		}
-		b, rec, err := s.wire(x.Place, references)
+		b, rec, err := s.wire(ctx, x.Place, references)
 		if errors.Is(err, errMoved) && tries < movesMax {
 			continue
 		}
@@ -112,9 +113,12 @@ func (s *Store) ReadExtent(ctx context.Context, write ais.WriteID, sequence uint
 }
 
 // wire is readWire, or a reference.
-func (s *Store) wire(p place, references bool) ([]byte, format.Record, error) {
+func (s *Store) wire(ctx context.Context, p place, references bool) ([]byte, format.Record, error) {
 	if references && p.Volume.Coded() {
 		return s.reference(p)
+	}
+	if class := disktime.Of(ctx); class != disktime.Client {
+		s.loadPlaces(class, []place{p})
 	}
 	return s.readWire(p)
 }
@@ -142,12 +146,18 @@ func (s *Store) readWireInto(b []byte, p place) ([]byte, format.Record, error) {
 	if err != nil {
 		return nil, rec, s.corruptAt(p, "%w", err)
 	}
+	b = toWire(b, &rec)
+	return b, rec, nil
+}
+
+// toWire turns the stored bytes of a record into its wire form, in place.
+func toWire(b []byte, rec *format.Record) []byte {
 	rec.LSN = 0
-	head := format.AppendHead(make([]byte, 0, n), &rec)
+	head := format.AppendHead(make([]byte, 0, rec.HeadLen()), rec)
 	format.Place(head, 0, 0, 0)
 	copy(b, head)
-	end := n + int(rec.Stored) + rec.TableLen()
-	return b[:end:end], rec, nil
+	end := len(head) + int(rec.Stored) + rec.TableLen()
+	return b[:end:end]
 }
 
 // corruptAt reports a record that is not what it should be.

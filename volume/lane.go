@@ -13,6 +13,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/volume/format"
 )
@@ -37,6 +38,8 @@ type op struct {
 	held    bool      // it repoints what is here, and brings nothing
 	adds    bool      // its priority is below space.Reclaim
 	limited bool      // its priority is below space.System
+
+	class disktime.Class // of its sync
 
 	room space.Reservation // until it is appended
 	file *file
@@ -233,8 +236,10 @@ func (s *Store) appendGroup(l *smallLane, group []*op) error {
 		return err
 	}
 	var need int64
+	class := disktime.Upkeep
 	for _, o := range group {
 		need += o.chainSize()
+		class = min(class, o.class)
 	}
 	if l.class != format.ClassCold {
 		s.cold.throttle.charge(need)
@@ -260,7 +265,7 @@ func (s *Store) appendGroup(l *smallLane, group []*op) error {
 		}
 		return s.laneFailed(l, err)
 	}
-	if err := f.syncTo(f.endOfAppends()); err != nil {
+	if err := f.syncAs(class, f.endOfAppends()); err != nil {
 		return s.laneFailed(l, err)
 	}
 	return nil

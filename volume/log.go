@@ -39,6 +39,20 @@ type Item struct {
 // and whether there are more. A page is of one moment; what is written meanwhile comes with a later page if
 // its stamp is later.
 func (s *Store) Log(slot ais.Slot, copies uint8, after ais.Stamp, limit int) (items []Item, more bool, err error) {
+	return s.LogWithout(nil, slot, copies, after, limit)
+}
+
+// LogWithout is Log without the items that another store has too. Those cost no lookup of their keys.
+func (s *Store) LogWithout(other *Store, slot ais.Slot, copies uint8, after ais.Stamp, limit int) (items []Item, more bool, err error) {
+	if other != nil {
+		if err := other.enter(); err != nil {
+			return nil, false, err
+		}
+		defer other.leave()
+		if err := other.clear(slot); err != nil {
+			return nil, false, err
+		}
+	}
 	if err := s.enter(); err != nil {
 		return nil, false, err
 	}
@@ -47,14 +61,14 @@ func (s *Store) Log(slot ais.Slot, copies uint8, after ais.Stamp, limit int) (it
 		return nil, false, err
 	}
 	snap := s.db.NewSnapshot()
-	items, more, err = s.log(snap, slot, copies, after, limit)
+	items, more, err = s.log(snap, other, slot, copies, after, limit)
 	if e := snap.Close(); err == nil {
 		err = s.indexError(e)
 	}
 	return items, more, s.readError(err)
 }
 
-func (s *Store) log(r kv.Reader, slot ais.Slot, copies uint8, after ais.Stamp, limit int) (items []Item, more bool, err error) {
+func (s *Store) log(r kv.Reader, other *Store, slot ais.Slot, copies uint8, after ais.Stamp, limit int) (items []Item, more bool, err error) {
 	prefix := logKey(nil, slot, copies, ais.Stamp{})[:4]
 	it, err := r.NewIter(append(logKey(nil, slot, copies, after), 0),
 		successor(bytes.Clone(prefix)))
@@ -62,6 +76,12 @@ func (s *Store) log(r kv.Reader, slot ais.Slot, copies uint8, after ais.Stamp, l
 		return nil, false, s.indexError(err)
 	}
 	for valid := it.First(); valid; valid = it.Next() {
+		if other != nil {
+			theirs, _ := other.valueAt(it.Key()) // after an error the item is listed
+			if bytes.Equal(theirs, it.Value()) {
+				continue
+			}
+		}
 		if len(items) == limit {
 			more = true
 			break
@@ -84,6 +104,16 @@ func (s *Store) log(r kv.Reader, slot ais.Slot, copies uint8, after ais.Stamp, l
 		err = s.indexError(e)
 	}
 	return items, more, err
+}
+
+// valueAt returns a copy of the value of a key in the index, or nil.
+func (s *Store) valueAt(key []byte) ([]byte, error) {
+	value, ok, done, err := get(s.db, key)
+	if err != nil || !ok {
+		return nil, s.indexError(err)
+	}
+	value = bytes.Clone(value)
+	return value, s.indexError(done())
 }
 
 // item is a row as other copies are told of it.

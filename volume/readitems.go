@@ -1,17 +1,12 @@
 package volume
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
-	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/volume/format"
 )
-
-// cacheProbeEvery: ReadItems announces its reads to the kernel if one in so many is not cached. An announcement costs as
-// much as a cached read.
-const cacheProbeEvery = 8
 
 // ReadItems returns the records of each item, as ReadItem does with references, and reads them in disk order. An item
 // that was replaced or cannot be read has no records; ReadItem tells which of the two it is. The records use the
@@ -35,16 +30,12 @@ func (s *Store) ReadItems(ctx context.Context, items []Item, buffer []byte) (rec
 			order = append(order, located{i, p})
 		}
 	}
-	slices.SortFunc(order, func(a, b located) int {
-		return cmp.Or(cmp.Compare(a.at.Volume, b.at.Volume), cmp.Compare(a.at.Off, b.at.Off))
-	})
-	cached := true
-	for i := 0; cached && i < len(order); i += cacheProbeEvery {
-		s.withFile(order[i].at, func(f disk.File) { cached = disk.Cached(f, order[i].at.Off) })
+	slices.SortFunc(order, func(a, b located) int { return byPlace(a.at, b.at) })
+	places := make([]place, len(order))
+	for i := range order {
+		places[i] = order[i].at
 	}
-	for i := 0; !cached && i < len(order); i++ {
-		s.withFile(order[i].at, func(f disk.File) { disk.Prefetch(f, order[i].at.Off, order[i].at.Size) })
-	}
+	s.loadPlaces(disktime.Of(ctx), places)
 	for _, x := range order {
 		if ctx.Err() != nil {
 			break
@@ -54,7 +45,7 @@ func (s *Store) ReadItems(ctx context.Context, items []Item, buffer []byte) (rec
 		var rec format.Record
 		var err error
 		if n := x.at.Size; x.at.Volume.Coded() || n > int64(cap(buffer)) {
-			b, rec, err = s.wire(x.at, true)
+			b, rec, err = s.wire(ctx, x.at, true)
 		} else {
 			b, rec, err = s.readWireInto(buffer[:n:n], x.at)
 			buffer = buffer[n:n]
@@ -75,17 +66,4 @@ func (s *Store) ReadItems(ctx context.Context, items []Item, buffer []byte) (rec
 		records[x.item] = list
 	}
 	return records, buffer
-}
-
-// withFile calls use with the volume of a record, unless that is in a coded set or cannot be opened.
-func (s *Store) withFile(p place, use func(disk.File)) {
-	f := s.file(p.Volume)
-	if p.Volume.Coded() || f == nil || !f.acquireAt(p.Off) {
-		return
-	}
-	defer f.release()
-	if h, err := f.reader(); err == nil {
-		use(h.File)
-		h.release()
-	}
 }

@@ -55,6 +55,7 @@ func (s *Store) endAll(files []*file) {
 	}
 	s.large.end(s)
 	s.fillLarge.end(s)
+	s.fillBulk.end(s)
 	s.cold.large.end(s)
 	for i := range s.fills {
 		wake(s.fills[i].wake)

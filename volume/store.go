@@ -90,6 +90,7 @@ type Store struct {
 	large uploadLane
 	// fillLarge takes extents that fill a copy.
 	fillLarge largeLane
+	fillBulk  largeLane // takes the other records of every Filler
 	commits   chan *unit
 	// namesInBatch is the committer's: hashes of the names in the batch that it is about to make.
 	namesInBatch map[uint64]struct{}

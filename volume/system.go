@@ -11,27 +11,28 @@ import (
 // systemState is what the system records of a mountpath say, kept in memory and in the index. The
 // committer writes it; systemMu guards it for readers.
 type systemState struct {
-	floors  facts         // of all buckets
-	narrow  []narrowFloor // of some buckets
-	names   map[latchKey][]nameFloor
-	marks   facts
-	ledger  facts
-	purges  facts
-	losses  map[ais.VolumeID]*loss
-	pending []*loss // found, and in no system record yet
-	listed  map[ais.VolumeID]bool
-	letGo   map[ais.VolumeID]ais.LSN      // data shards: what was listed before that is void
-	packed  map[ais.VolumeID]ais.BucketID // of data shards
-	settled ais.MapVersion
-	made    ais.MapVersion // when the store was made
-	hasMade bool           // a record says so
+	floors     facts         // of all buckets
+	narrow     []narrowFloor // of some buckets
+	names      map[latchKey][]nameFloor
+	marks      facts
+	ledger     facts
+	purges     facts
+	losses     map[ais.VolumeID]*loss
+	pending    []*loss // found, and in no system record yet
+	listed     map[ais.VolumeID]bool
+	letGo      map[ais.VolumeID]ais.LSN      // data shards: what was listed before that is void
+	packed     map[ais.VolumeID]ais.BucketID // of data shards
+	everPacked map[ais.BucketID]bool         // all that packed has had
+	settled    ais.MapVersion
+	made       ais.MapVersion // when the store was made
+	hasMade    bool           // a record says so
 
 	lossAtOpen ais.LSN // of the last loss that was known when the store had opened
 }
 
 func newSystemState(made ais.MapVersion) systemState {
 	return systemState{names: make(map[latchKey][]nameFloor), losses: make(map[ais.VolumeID]*loss),
-		letGo: make(map[ais.VolumeID]ais.LSN), packed: make(map[ais.VolumeID]ais.BucketID), made: made}
+		letGo: make(map[ais.VolumeID]ais.LSN), packed: make(map[ais.VolumeID]ais.BucketID), everPacked: make(map[ais.BucketID]bool), made: made}
 }
 
 // narrowFloor says that records of some buckets in some slots, below an LSN, were given up.
@@ -239,6 +240,7 @@ func (s *Store) learn(y *format.System, record ais.LSN) (gone [][]byte, keep boo
 	case format.SystemPlaces:
 		if keep = record > t.letGo[y.Volume]; keep {
 			t.packed[y.Volume] = y.Bucket
+			t.everPacked[y.Bucket] = true
 		}
 	}
 	return gone, keep

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/volume/format"
 )
 
@@ -61,20 +62,24 @@ func (s *Store) Take(ctx context.Context, references [][]byte, o TakeOptions) er
 		return cmp.Or(cmp.Compare(a.at.Volume, b.at.Volume), cmp.Compare(a.at.Off, b.at.Off))
 	})
 	all = slices.CompactFunc(all, func(a, b taken) bool { return a.at == b.at })
-	var first error
+	var sets [][]taken
 	for len(all) > 0 {
 		set, _ := all[0].at.Volume.Shard()
 		n := 1
 		for n < len(all) && sameSet(all[n].at.Volume, set) {
 			n++
 		}
-		if err := s.takeOfSet(ctx, set, all[:n], o.Held); err != nil && first == nil {
-			first = err
-		}
+		sets = append(sets, all[:n])
 		all = all[n:]
 	}
-	return first
+	return cmp.Or(flow.Map(len(sets), setsAtOnce, func(i int) error {
+		set, _ := sets[i][0].at.Volume.Shard()
+		return s.takeOfSet(ctx, set, sets[i], o.Held)
+	})...)
 }
+
+// setsAtOnce is how many sets Take lists concurrently, so that they share syncs. Each large object has a set of its own.
+const setsAtOnce = 64
 
 // forgetDead lets a write begin again whose extents came before its slot was given up. No record could name it.
 func (s *Store) forgetDead(w ais.WriteID) error {

@@ -1,0 +1,317 @@
+package volume
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/internal/storage/disktime"
+	"github.com/ais/ais/volume/format"
+)
+
+// Walker reads the live records of a store in the order in which they are stored, for a bulk copy. It omits records
+// that are unreadable, or that are written or moved behind its position, so the copy must be verified afterwards.
+// Its reads have the disk class of their context. It is safe for concurrent use.
+type Walker struct{ s *Store }
+
+// NewWalker returns the walker of a store.
+func NewWalker(s *Store) Walker { return Walker{s} }
+
+// Position is a point of a walk. It stays valid across restarts and vacuums. The zero value is the start.
+type Position struct {
+	Volume ais.VolumeID
+	Offset int64
+}
+
+// Compare orders positions as a walk passes them.
+func (p Position) Compare(other Position) int {
+	return cmp.Or(cmp.Compare(p.Volume, other.Volume), cmp.Compare(p.Offset, other.Offset))
+}
+
+// Walk selects records.
+type Walk struct {
+	From, Until Position // a zero Until is the end
+	// Wants returns the wanted copy counts of a slot, as a set with bit c for count c.
+	Wants func(ais.Slot) uint32
+	// Before, unless it is zero, omits the records with this stamp or a later one.
+	Before ais.Stamp
+}
+
+// Stretch is the result of one step of a walk. It may have no items.
+type Stretch struct {
+	Items []WalkedItem
+	Next  Position
+	Ahead int // the volumes that are not finished; 0 at the end
+}
+
+// WalkedItem is the records of one item, as ReadItem returns them with references.
+type WalkedItem struct {
+	Slot    ais.Slot
+	Copies  uint8
+	Object  bool  // it is an object version or a part
+	Size    int64 // as in Item
+	Records [][]byte
+}
+
+// Estimate returns the seeks that a walk needs to find its records, and the mean bytes of an item with its extents.
+func (w Walker) Estimate() (seeks, itemBytes int64) {
+	var live int64
+	for _, f := range w.s.fileList() {
+		row, _ := f.known()
+		live += row.Live
+		if !f.walkable() {
+			continue
+		}
+		seeks++
+		if row.State == StateClosed && row.Live/row.Count < 2*ais.InlineMax { // it has no table, and no extents
+			seeks += row.End / seekBytes
+		}
+	}
+	return seeks, live / int64(max(1, w.s.slots.entries()))
+}
+
+// Step reads about as many bytes as buffer has, in one pass of the disk. The records may alias buffer, which must not
+// be reused after an error.
+func (w Walker) Step(ctx context.Context, walk Walk, buffer []byte) (Stretch, error) {
+	return unlessAbandoned(w.s, func() (Stretch, error) {
+		step := walkStep{s: w.s, walk: walk, class: disktime.Of(ctx), buffer: buffer, roomBytes: len(buffer)}
+		return step.run()
+	})
+}
+
+// walkStep is one call of Step.
+type walkStep struct {
+	s         *Store
+	walk      Walk
+	class     disktime.Class
+	buffer    []byte // the unused part
+	roomBytes int
+	items     []WalkedItem
+}
+
+func (w *walkStep) run() (Stretch, error) {
+	next := w.walk.From
+	f, ahead := w.firstVolume(next.Volume)
+	if f == nil {
+		return Stretch{Next: next}, nil
+	}
+	if f.id != next.Volume {
+		next = Position{Volume: f.id}
+	}
+	row, _ := f.known()
+	offset, err := w.readVolume(f, span{max(next.Offset, row.VacuumTo, headerEnd), row.End})
+	if err != nil {
+		return Stretch{}, w.s.readError(err)
+	}
+	next.Offset = offset
+	if offset >= row.End {
+		f.table.Store(nil)
+		f, ahead = w.firstVolume(f.id + 1)
+		if f != nil {
+			next = Position{Volume: f.id}
+		}
+	}
+	if w.beyond(next) {
+		next = w.walk.Until
+		ahead++
+	}
+	return Stretch{Items: w.items, Next: next, Ahead: ahead}, nil
+}
+
+func (w *walkStep) beyond(p Position) bool {
+	return w.walk.Until != Position{} && p.Compare(w.walk.Until) >= 0
+}
+
+// firstVolume returns the first walkable volume from an id on, and how many there are.
+func (w *walkStep) firstVolume(from ais.VolumeID) (first *file, count int) {
+	w.s.filesMu.RLock()
+	defer w.s.filesMu.RUnlock()
+	for id, f := range w.s.files {
+		if id < from || !f.walkable() {
+			continue
+		}
+		count++
+		if first == nil || id < first.id {
+			first = f
+		}
+	}
+	return first, count
+}
+
+// readVolume reads the first wanted records in a part of a volume, and returns the offset at which to continue.
+func (w *walkStep) readVolume(f *file, part span) (next int64, err error) {
+	if part.From >= part.To || !f.acquireAt(part.From) {
+		return max(part.From, part.To), nil
+	}
+	defer f.release()
+	entries, next := f.entriesIn(w.class, part)
+	anyLists := w.s.everPacked(nil)
+	var pass diskPass
+	for _, e := range entries {
+		at := placeOfEntry(f, e)
+		if pass.full(at, w.roomBytes) || w.beyond(Position{f.id, at.Off}) {
+			next = at.Off
+			break
+		}
+		wanted := e.Type != format.TypeExtent && w.walk.Wants(e.Slot) != 0
+		if e.Type == format.TypeSystem {
+			wanted = anyLists
+		}
+		if wanted && !f.isBad(at) {
+			pass.add(at)
+		}
+	}
+	w.s.loadPlaces(w.class, pass.places)
+	for i, at := range pass.places {
+		if i > 0 && w.roomBytes <= 0 { // location lists expand
+			return at.Off, nil
+		}
+		if err := w.readRecord(f, at); err != nil {
+			return 0, err
+		}
+	}
+	return next, nil
+}
+
+// readRecord adds a record if it is live. It reports no damage, because the record may be dead or torn. Errors are
+// those of the index.
+func (w *walkStep) readRecord(f *file, at place) error {
+	b := cutBuffer(&w.buffer, at.Size)
+	if f.readFull(b, at.Off) != nil {
+		return nil
+	}
+	rec, headLen, err := format.DecodeHead(b, f.placeID, at.Off)
+	if err != nil || format.VerifyPayload(&rec, b[headLen:]) != nil {
+		return nil
+	}
+	at.HeadLen = headLen
+	m := move{rec: rec, from: at}
+	if rec.Type == format.TypeSystem {
+		m.system = b[headLen : headLen+int(rec.Stored)]
+		return w.readList(&m)
+	}
+	m.meta, err = format.DecodeMeta(rec.Meta)
+	if err != nil {
+		return nil
+	}
+	copies, err := w.liveCopies(&m)
+	if err != nil || copies == 0 {
+		return err
+	}
+	var closing []byte
+	if rec.Type == format.TypeCommit {
+		closing, err = w.s.closing(&rec)
+	}
+	switch {
+	case err != nil:
+	case closing != nil:
+		w.add(&m, copies, toWire(b, &rec), closing)
+	default:
+		w.add(&m, copies, toWire(b, &rec))
+	}
+	return nil
+}
+
+// readList adds references to the live objects of a location list. It reads no shard.
+func (w *walkStep) readList(list *move) error {
+	y, err := format.DecodeSystem(list.system)
+	if err != nil || y.Kind != format.SystemPlaces || !y.HasHeads {
+		return nil
+	}
+	live, err := w.s.pointsAt(w.s.db, list)
+	if err != nil || !live {
+		return err
+	}
+	listed, err := w.s.readHeads(list.from)
+	if err != nil {
+		return nil
+	}
+	for i := range listed {
+		m := move{rec: listed[i].rec, meta: listed[i].meta, from: listed[i].at}
+		if m.rec.Type != format.TypePut || w.s.lost(m.from) {
+			continue
+		}
+		copies, err := w.liveCopies(&m)
+		if err != nil {
+			return err
+		}
+		if copies != 0 {
+			w.add(&m, copies, referenceTo(&m.rec, m.from))
+		}
+	}
+	return nil
+}
+
+// liveCopies returns the copy count of a record that is live and wanted, or 0. It asks the slot's log, and not the row
+// of the key: a walk meets stamps roughly in order, so it needs only one cached block of the index for each slot.
+func (w *walkStep) liveCopies(m *move) (uint8, error) {
+	rec := &m.rec
+	wanted := w.walk.Wants(rec.Slot)
+	tooNew := !w.walk.Before.IsZero() && !rec.Modified.Less(w.walk.Before)
+	if wanted == 0 || tooNew || w.s.dead(rec) {
+		return 0, nil
+	}
+	if w.s.clear(rec.Slot) != nil {
+		return 0, nil
+	}
+	entry := appendLogEntry(nil, rec.Bucket, rec.VersionID(&m.meta), string(rec.Key))
+	for copies := uint8(1); copies <= ais.CopiesMax; copies++ {
+		if wanted&(1<<copies) == 0 {
+			continue
+		}
+		logged, err := w.s.valueAt(logKey(nil, rec.Slot, copies, rec.Modified))
+		if err != nil {
+			return 0, err
+		}
+		if logged == nil {
+			continue
+		}
+		if bytes.Equal(logged, entry) && !w.mayBeRecoded(m) {
+			return copies, nil
+		}
+		live, err := w.s.pointsAt(w.s.db, m)
+		if err != nil || live {
+			return copies, err
+		}
+	}
+	return 0, nil
+}
+
+// mayBeRecoded reports whether a live object may have left this place for a coded set, or come back from one.
+func (w *walkStep) mayBeRecoded(m *move) bool {
+	if m.rec.Type != format.TypePut || !w.s.everPacked(&m.rec.Bucket) {
+		return false
+	}
+	f := w.s.file(m.from.Volume)
+	if f == nil {
+		return true
+	}
+	_, dead := f.known()
+	return dead > 0
+}
+
+func (w *walkStep) add(m *move, copies uint8, records ...[]byte) {
+	item := WalkedItem{Slot: m.rec.Slot, Copies: copies, Records: records}
+	switch m.rec.Type {
+	case format.TypePart:
+		item.Object = true
+		item.Size = int64(m.rec.Logical)
+	case format.TypePut, format.TypeCommit:
+		entry := rowItem(m.rec.Bucket, "", new(newRow(&m.rec, &m.meta, m.from, copies)))
+		item.Object = entry.Kind == ItemEntry
+		item.Size = entry.Size
+	}
+	w.items = append(w.items, item)
+	w.roomBytes -= len(records[0])
+}
+
+// everPacked reports whether the store has had a location list since it opened: of a bucket, or with nil of any.
+func (s *Store) everPacked(bucket *ais.BucketID) bool {
+	s.systemMu.RLock()
+	defer s.systemMu.RUnlock()
+	if bucket == nil {
+		return len(s.system.everPacked) > 0
+	}
+	return s.system.everPacked[*bucket]
+}
