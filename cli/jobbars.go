@@ -17,6 +17,7 @@ type jobBars struct {
 	container *mpb.Progress
 	bars      map[string]*mpb.Bar                     // by node, or by job
 	latest    map[string]*atomic.Pointer[api.Xaction] // by job, for the goroutine that draws
+	received  map[string]*atomic.Int64                // bytes by node, likewise
 }
 
 // show brings the bars up to date.
@@ -28,6 +29,7 @@ func (b *jobBars) show(s Surroundings, g *globals, x *api.Xaction) {
 		b.container = mpb.New(mpb.WithOutput(s.Stderr), mpb.WithWidth(40), mpb.WithAutoRefresh())
 		b.bars = map[string]*mpb.Bar{}
 		b.latest = map[string]*atomic.Pointer[api.Xaction]{}
+		b.received = map[string]*atomic.Int64{}
 	}
 	if x.Node != "" { // one runner does it
 		b.showRunner(g, *x)
@@ -38,10 +40,14 @@ func (b *jobBars) show(s Surroundings, g *globals, x *api.Xaction) {
 		}
 		bar := b.bars[p.Node]
 		if bar == nil {
+			received := new(atomic.Int64) // slots are finished only after all their bytes
+			describe := func(decor.Statistics) string { return ", " + g.units.size(received.Load()) }
+			b.received[p.Node] = received
 			bar = b.container.AddBar(0, mpb.PrependDecorators(decor.Name(p.Node+" ")),
-				mpb.AppendDecorators(decor.Percentage(decor.WC{W: 5}), decor.CountersNoUnit("  %d of %d slots")))
+				mpb.AppendDecorators(decor.Percentage(decor.WC{W: 5}), decor.CountersNoUnit("  %d of %d slots"), decor.Any(describe)))
 			b.bars[p.Node] = bar
 		}
+		b.received[p.Node].Store(p.BytesReceived)
 		bar.SetTotal(p.SlotsTotal, false)
 		bar.SetCurrent(p.Slots)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais/internal/cluster/rpc"
 	"github.com/ais/ais/internal/program/bufpool"
 	"github.com/ais/ais/internal/redundancy/compress"
+	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/transport"
 )
@@ -106,7 +107,9 @@ func (c caller) Call(ctx context.Context, to ais.NodeID, route string, request [
 		return nil, err
 	}
 	reply, err := compress.Call(ctx, request, replyBytesMax, func(request []byte) ([]byte, error) {
-		return c.network.Call(ctx, address, route, request)
+		return sendWithClass(ctx, route, request, func(request []byte) ([]byte, error) {
+			return c.network.Call(ctx, address, route, request)
+		})
 	})
 	if err != nil {
 		return nil, fmt.Errorf("node %v: %s: %w", to, route, err)
@@ -177,6 +180,12 @@ func questions(r Receiver) []rpc.Route {
 		wordsCall.Handle(r.Words), listRawCall.Handle(r.ListRaw), listCall.Handle(r.List), listUploadsCall.Handle(r.ListUploads)}
 	if s, ok := r.(SlotScanner); ok {
 		routes = append(routes, scanSlotsCall.Handle(s.ScanSlots))
+	}
+	if s, ok := r.(precopy.Source); ok {
+		routes = append(routes, serveVersioned(locateLogsCall.Handle(s.LocateLogs)), serveVersioned(readPageCall.Handle(s.ReadPage)))
+	}
+	for i := range routes {
+		routes[i] = serveWithClass(routes[i])
 	}
 	return compress.Serve(routes...)
 }

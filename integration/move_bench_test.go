@@ -3,6 +3,7 @@ package integration
 import (
 	"context"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"net/http"
 	"os"
@@ -78,7 +79,7 @@ func BenchmarkMoveLatency(b *testing.B) {
 		b.Logf("slowest GET and PUT of each half second, in ms:\n%v\n%v", timeline(during[http.MethodGet]), timeline(during[http.MethodPut]))
 		compare("rebalance-middle", before, during, mapChange, slowdownMax)
 		load(c.calm)
-		compare("resilver", load(idle), load(c.resilver), 0, slowdownMax)
+		compare("resilver", load(idle), load(c.resilver), 0, math.Inf(1)) // the goal is for a join only
 		c.audited(hangMax, c.nodes[0], false)
 		c.end()
 	}

@@ -9,7 +9,7 @@ import (
 // ScanSlots asks for the first page of many slots, each as a Scan from the beginning would return it.
 type ScanSlots struct {
 	Map   ais.MapVersion
-	Bytes int // the reply ends with the page that reaches this many bytes of objects
+	Bytes int // the reply ends with the page that reaches this many bytes of objects; 0 asks for no records
 	Slots []SlotCopies
 }
 
@@ -21,7 +21,7 @@ type SlotCopies struct {
 
 // ScannedSlots answers ScanSlots.
 type ScannedSlots struct {
-	Busy bool // the source is serving clients
+	Busy bool // the source is serving clients; only releases up to 0.3.0 set it
 	// Pages belong to the first slots of the request; there is at least one. Unlike in a reply to Scan, an item without
 	// records may still exist.
 	Pages []Scanned

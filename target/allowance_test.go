@@ -11,7 +11,7 @@ func TestBackfillIsChargedOnlyForWhatArrives(t *testing.T) {
 	var in diskset.Intake
 	in.Count(&volume.Item{Kind: volume.ItemEntry, Size: 1 << 30}, [][]byte{make([]byte, 200)})
 	var f filling
-	f.received(in.Gained(), 0)
+	f.received(in.Gained())
 	if f.spent != 200 {
 		t.Errorf("a record of 200 bytes took %d of the allowance", f.spent)
 	}

@@ -1,12 +1,14 @@
 package target
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/replica"
 )
 
@@ -56,24 +58,17 @@ func TestBackfillFetchesManySlotsInOneCall(t *testing.T) {
 	}
 }
 
-// A record that a page lists counts as copied only if it is in the index.
-func TestBackfillFetchesWhatABulkScanDidNotDeliver(t *testing.T) {
-	for name, edit := range map[string]func(*replica.Scanned){
-		"omitted": func(p *replica.Scanned) { clear(p.Records) },
-		"damaged": func(p *replica.Scanned) {
-			for _, records := range p.Records {
-				records[0][len(records[0])-1] ^= 1
+func TestBackfillFetchesWhatAPrecopyDidNotDeliver(t *testing.T) {
+	for name, edit := range map[string]func(context.Context, *precopy.Page){
+		"omitted": func(_ context.Context, p *precopy.Page) { p.Items = p.Items[:len(p.Items)/2] },
+		"damaged": func(_ context.Context, p *precopy.Page) {
+			for _, it := range p.Items {
+				it.Records[0][len(it.Records[0])-1] ^= 1
 			}
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			joinWithManySlots(t, 20, 2, func(s *teller) {
-				s.links.editBulk.Store(new(func(reply *replica.ScannedSlots) {
-					for i := range reply.Pages {
-						edit(&reply.Pages[i])
-					}
-				}))
-			})
+			joinWithManySlots(t, 20, 2, func(s *teller) { s.links.editPage.Store(&edit) })
 		})
 	}
 }
@@ -90,8 +85,8 @@ func TestBulkScanIsBoundedAndChecked(t *testing.T) {
 			t.Errorf("with room for one byte: got %+v, %v, want one page with its record from an idle source", reply, err)
 		}
 		s.wantValue("old", 1)
-		if reply, err := scan(one); err != nil || !reply.Busy {
-			t.Errorf("after a client's read: got %+v, %v, want a busy source", reply, err)
+		if reply, err := scan(one); err != nil || reply.Busy {
+			t.Errorf("after a client's read: got %+v, %v, want no reason for an older release to slow down", reply, err)
 		}
 		s.wantAcknowledged(s.startPut(2, "new"))
 		if reply, err := scan(one); err != nil || len(reply.Pages[0].Items) != 1 || len(reply.Pages[0].Records) != 0 {

@@ -12,7 +12,6 @@ import (
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
 	"github.com/ais/ais/target/internal/holding"
-	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
 
@@ -80,10 +79,7 @@ func (h diskHost) StoreOptions(m *mount) volume.Options {
 	}
 }
 
-func (h diskHost) Throttle() (*pace.Throttle, int) {
-	multiplier := h.t.opt.Filling().Multiplier
-	return pace.New(multiplier, len(h.t.disks.Disks()), h.t.clientsServed), multiplier
-}
+func (h diskHost) Multiplier() int { return max(1, h.t.opt.Filling().Multiplier) }
 
 func (h diskHost) InUse() holding.Counts { return countSet(h.t.classes()) }
 

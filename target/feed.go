@@ -129,7 +129,7 @@ func (f Feed) inSync(h *homed, lacks *ais.SlotSet, q feed.Query) (runs []feed.Ru
 
 // retains implements volume.Options.Retains.
 func (t *Target) retains(id ais.BucketID, tombstone ais.Stamp, slot ais.Slot) bool {
-	return feed.Retains(t.newest(&ais.Bucket{ID: id}), feed.PositionOf(tombstone, slot))
+	return t.beingCopied() || feed.Retains(t.newest(&ais.Bucket{ID: id}), feed.PositionOf(tombstone, slot))
 }
 
 func (t *Target) hasFeed(id ais.BucketID) bool { return t.newest(&ais.Bucket{ID: id}).HasFeed() }

@@ -3,7 +3,6 @@ package target
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -36,6 +35,7 @@ func (t *Target) runFill(ctx context.Context) {
 		changed := t.news.next()
 		wait := time.Duration(0)
 		m = t.cluster.Load()
+		t.disks.ExpireProgress()
 		lacking, due, outdated := t.lackingSlots(ctx, m)
 		if lacking > 0 {
 			t.fills.setWhole(0)
@@ -152,39 +152,8 @@ func (t *Target) fillAll(ctx context.Context, m *cmap.Map, lacking *ais.SlotSet)
 	defer t.fills.reads.backfilling.Store(false)
 	marks := &marking{t: t, filled: map[ais.Slot]int{}, m: m, pass: t.disks.Backfill(ctx, m, lacking), restart: cancel}
 	defer marks.flush(ctx, 1)
-	rest := t.compare(ctx, m, lacking, marks)
-	fillOne := func(ctx context.Context, slot ais.Slot, bulk firstPages) {
-		if f := t.opt.Filling(); !f.Enabled && !trivial(m) {
-			cancel()
-			return
-		}
-		above, err := t.fillSlot(ctx, m, slot, bulk)
-		if err != nil {
-			if ctx.Err() == nil {
-				t.fills.failed(ctx, t.opt.Logger, fmt.Errorf("slot %d: %w", slot, err), t.opt.Now())
-			}
-			return // the others go on
-		}
-		marks.add(slot, above)
-		marks.flush(ctx, marksEvery)
-	}
-	throttle, _ := diskHost{t}.Throttle()
-	rest = t.fillInBulk(ctx, m, throttle, rest, fillOne)
-	for batch := range slices.Chunk(rest, fillBatch) {
-		if ctx.Err() != nil {
-			return
-		}
-		if len(rest) > fillBatch {
-			// The first comparison leaves every slot over if a peer was slow or the takeover was not done.
-			batch = t.compare(ctx, m, setOf(batch), marks)
-		}
-		_ = flow.Each(ctx, fillWorkers*max(1, t.opt.Filling().Multiplier), batch, func(ctx context.Context, slot ais.Slot) error {
-			ctx, s := throttle.Worker(ctx)
-			defer s.Rest(ctx)
-			fillOne(ctx, slot, firstPages{})
-			return nil
-		})
-	}
+	pass := &fillPass{t: t, m: m, marks: marks, cancel: cancel}
+	pass.run(ctx, lacking)
 }
 
 // compare finds the slots for which there is nothing to fetch: nobody else held them, or a whole copy holds the

@@ -94,5 +94,8 @@ func (h *homeFill) finish(ctx context.Context, f *slotFill, l *looking) (err err
 			return err
 		}
 	}
+	if h.inSync != 0 { // as in adoptWatermarks
+		setStable(f.mounts, f.s.slot, uint8(f.class), f.first.Stable)
+	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/replica"
 )
 
@@ -31,8 +32,8 @@ type links struct {
 	scans      atomic.Int64 // scan requests, blocked or not
 	fetchDelay atomic.Int64 // the time.Duration that each fetch takes
 
-	singleScans atomic.Bool // sources do not know ScanSlots, as in the first release
-	editBulk    atomic.Pointer[func(*replica.ScannedSlots)]
+	singleScans atomic.Bool // sources do not know ScanSlots and LocateLogs, as in the first release
+	editPage    atomic.Pointer[func(context.Context, *precopy.Page)]
 
 	mu      sync.Mutex
 	blocked map[link]*blockage
@@ -155,11 +156,29 @@ func (p linkedPeers) ScanSlots(ctx context.Context, to ais.NodeID, q *replica.Sc
 	if err := p.admit(ctx, scanMessages, to, q); err != nil {
 		return nil, err
 	}
-	reply, err := p.Peers.(slotScanner).ScanSlots(ctx, to, q)
-	if edit := p.town.links.editBulk.Load(); edit != nil && err == nil {
-		(*edit)(reply)
+	return p.Peers.(slotScanner).ScanSlots(ctx, to, q)
+}
+
+func (p linkedPeers) LocateLogs(ctx context.Context, to ais.NodeID, q precopy.Locate) (precopy.Located, error) {
+	if p.town.links.singleScans.Load() {
+		return precopy.Located{}, ais.Errorf(ais.NotFound, "no such route")
 	}
-	return reply, err
+	if err := p.admit(ctx, scanMessages, to, q); err != nil {
+		return precopy.Located{}, err
+	}
+	return p.Peers.(precopy.Source).LocateLogs(ctx, to, q)
+}
+
+func (p linkedPeers) ReadPage(ctx context.Context, to ais.NodeID, q precopy.Read) (precopy.Page, error) {
+	p.town.links.scans.Add(1)
+	if err := p.admit(ctx, scanMessages, to, q); err != nil {
+		return precopy.Page{}, err
+	}
+	page, err := p.Peers.(precopy.Source).ReadPage(ctx, to, q)
+	if edit := p.town.links.editPage.Load(); edit != nil && err == nil {
+		(*edit)(ctx, &page)
+	}
+	return page, err
 }
 
 func (p linkedPeers) Words(ctx context.Context, to ais.NodeID, q *replica.Words) (*replica.Worded, error) {

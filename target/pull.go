@@ -8,7 +8,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
-	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
 
@@ -29,9 +28,6 @@ func (t *Target) pull(ctx context.Context, from ais.NodeID, slot ais.Slot, items
 			return g, err
 		}
 		q := &replica.Fetch{Slot: slot, Items: items[:min(len(items), fetchItems)], Bytes: fetchBytes, References: true}
-		if pace.Of(ctx).Yielding() {
-			q.Items, q.Bytes = q.Items[:min(len(q.Items), firstPageItems)], pace.BytesBusy
-		}
 		reply, err := askSource(ctx, t.opt.Peers.Fetch, from, q)
 		if err != nil {
 			return g, err

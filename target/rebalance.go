@@ -10,7 +10,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/target/internal/diskset"
-	"github.com/ais/ais/target/internal/pace"
+	"github.com/ais/ais/volume"
 )
 
 // Filling says how copies are filled, and whether now.
@@ -45,13 +45,13 @@ type filling struct {
 
 	wholeAt  atomic.Uint64
 	caughtUp atomic.Uint64 // the map version under which no backfill is due, or 0
+	walkedAt atomic.Uint64 // the last map version under which this target was the source of a pre-copy
 
 	reads firstReads
 
 	foreground atomic.Int64 // when a client's operation was served last: Unix nanoseconds
 	spent      int64        // bytes taken out of the allowance
 	spentFrom  time.Time
-	lastBatch  atomic.Int64 // nanoseconds
 }
 
 // runsMax bounds filling.runs.
@@ -136,14 +136,24 @@ func (f *filling) setWhole(v ais.MapVersion) bool { return f.wholeAt.Swap(uint64
 
 func (f *filling) whole() ais.MapVersion { return ais.MapVersion(f.wholeAt.Load()) }
 
-func (f *filling) received(g diskset.Gain, took time.Duration) {
-	f.lastBatch.Store(int64(took))
+func (f *filling) received(g diskset.Gain) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if r := f.runs[f.newest]; r != nil {
 		r.ObjRcv, r.SizeRcv = r.ObjRcv+g.Objects, r.SizeRcv+g.Bytes
 	}
 	f.spent += g.RecordBytes // extents were charged as they came
+}
+
+// precopied counts objects that a pre-copy has stored. That is progress, although it finishes no slot.
+func (f *filling) precopied(gained volume.Filled) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if r := f.runs[f.newest]; r != nil {
+		r.ObjRcv += gained.Objects
+		r.SizeRcv += gained.Bytes
+		r.Err = ""
+	}
 }
 
 // sent counts an object that another target has fetched under a map version.
@@ -179,16 +189,8 @@ func (t *Target) Rebalance(v ais.MapVersion) (RebalanceStatus, bool) {
 	return *r, true
 }
 
-// Yielding to clients.
-const (
-	restMost = 100 * time.Millisecond
-	window   = time.Second // in which the allowance is counted
-)
-
-// clientsServed reports whether a client's operation was under way here a moment ago.
-func (t *Target) clientsServed() bool {
-	return time.Now().UnixNano()-t.fills.foreground.Load() < int64(pace.BusyFor)
-}
+// window is the time in which the allowance is counted.
+const window = time.Second
 
 type backgroundKey struct{}
 
@@ -197,18 +199,12 @@ func inBackground(ctx context.Context) context.Context {
 	return context.WithValue(ctx, backgroundKey{}, true)
 }
 
-// pace makes background work wait for the allowance of bytes, and yield to clients: a backfill as its throttle says, and
-// other work for as long as the last step of a backfill took.
+// pace makes background work wait for the allowance of bytes.
 func (t *Target) pace(ctx context.Context) error {
 	if ctx.Value(backgroundKey{}) == nil {
 		return nil
 	}
-	s := pace.Of(ctx)
-	s.Rest(ctx)
 	now := time.Now()
-	if s == nil && t.clientsServed() {
-		_ = flow.Sleep(ctx, min(time.Duration(t.fills.lastBatch.Load()), restMost))
-	}
 	if limit := t.opt.Filling().Bandwidth; limit > 0 {
 		t.fills.mu.Lock()
 		if now.Sub(t.fills.spentFrom) > window {
@@ -224,5 +220,5 @@ func (t *Target) pace(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return ais.Errorf(ais.Canceled, "backfill: %w", err)
 	}
-	return s.Next(ctx)
+	return nil
 }

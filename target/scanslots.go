@@ -1,23 +1,28 @@
 package target
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/bufpool"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/replica"
-	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
 
-// firstPageItems bounds a page of ScanSlots.
-const firstPageItems = 256
+// Bounds of ScanSlots.
+const (
+	firstPageItems = 256
+	bulkScansMax   = 256 * ais.CopiesMax
+	itemBytes      = 512 // what an item counts beside its payload
+)
 
 // ScanSlots returns the first page of many slots. It reads their records in disk order, and leaves out those written
-// under the map of the request, which the caller has received as a replica.
+// under the map of the request, which the caller has received as a replica. Only releases up to 0.3.0 ask for records.
 func (t *Target) ScanSlots(ctx context.Context, _ ais.NodeID, q *replica.ScanSlots) (*replica.ScannedSlots, error) {
-	if len(q.Slots) == 0 || len(q.Slots) > bulkSlotsMax*ais.CopiesMax {
-		return nil, ais.Errorf(ais.Invalid, "request to scan %d slots: want 1 to %d", len(q.Slots), bulkSlotsMax*ais.CopiesMax)
+	if len(q.Slots) == 0 || len(q.Slots) > bulkScansMax {
+		return nil, ais.Errorf(ais.Invalid, "request to scan %d slots: want 1 to %d", len(q.Slots), bulkScansMax)
 	}
 	for _, of := range q.Slots {
 		if of.Copies == 0 || of.Copies > ais.CopiesMax {
@@ -29,9 +34,9 @@ func (t *Target) ScanSlots(ctx context.Context, _ ais.NodeID, q *replica.ScanSlo
 	}
 	t.disks.Pin()
 	defer t.disks.Unpin()
-	out := &replica.ScannedSlots{Busy: t.clientsServed()}
+	out := &replica.ScannedSlots{}
 	reads := map[*volume.Store]*bulkRead{}
-	most, total := int64(max(1, min(q.Bytes, scanBytes))), int64(0)
+	most, total := int64(max(1, min(cmp.Or(q.Bytes, scanBytes), scanBytes))), int64(0)
 	for _, of := range q.Slots {
 		page, err := t.scanPage(&replica.Scan{Slot: of.Slot, Copies: of.Copies, Limit: firstPageItems})
 		if err != nil && len(out.Pages) == 0 {
@@ -40,8 +45,8 @@ func (t *Target) ScanSlots(ctx context.Context, _ ais.NodeID, q *replica.ScanSlo
 			break
 		}
 		n, size := 0, int64(0)
-		for ; n < len(page.Items) && size < most && ais.MapVersion(page.Items[n].Modified.MapVersion()) < q.Map; n++ {
-			size += pace.ItemBytes + page.Items[n].Size
+		for ; q.Bytes != 0 && n < len(page.Items) && size < most && ais.MapVersion(page.Items[n].Modified.MapVersion()) < q.Map; n++ {
+			size += itemBytes + page.Items[n].Size
 		}
 		if st := t.disks.View(of.Slot, int(of.Copies)).LeadDisk(int(of.Copies)).Store(); st != nil {
 			if reads[st] == nil {
@@ -51,17 +56,17 @@ func (t *Target) ScanSlots(ctx context.Context, _ ais.NodeID, q *replica.ScanSlo
 			reads[st].add(page.Items[:n], page.Records)
 		}
 		out.Pages = append(out.Pages, *page)
-		if total += size + int64(len(page.Items)-n)*pace.ItemBytes; total >= most {
+		if total += size + int64(len(page.Items)-n)*itemBytes; total >= most {
 			break
 		}
 	}
 	version, now := t.cluster.Load().Version(), t.opt.Now()
-	buffer := bufpool.Get(pace.BytesRoom)
+	buffer := bufpool.Get(scanBytes + scanBytes/4)
 	out.Release = func() { bufpool.Put(buffer) }
 	room := buffer
 	for st, r := range reads {
 		var all [][][]byte
-		all, room = st.ReadItems(ctx, r.items, room)
+		all, room = st.ReadItems(disktime.With(ctx, disktime.Repair), r.items, room)
 		for i, records := range all {
 			for _, record := range records {
 				*r.into[i] = append(*r.into[i], record)

@@ -5,13 +5,11 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target/internal/diskset"
-	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
 
@@ -40,10 +38,6 @@ func (f *slotFill) begin() error {
 		if stable := view.Resume(m, f.s.slot, f.class); i == 0 || stable.Less(f.after) {
 			f.after = stable
 		}
-	}
-	if items, ok := f.bulk.held(f.s.slot, f.class, f.mounts); ok && f.after.IsZero() {
-		f.have = newestOf(items)
-		return nil
 	}
 	for _, m := range f.mounts {
 		st, err := m.Serving()
@@ -86,7 +80,6 @@ func (f *slotFill) scan(ctx context.Context, from ais.NodeID) error {
 				lack = append(lack, *it)
 			}
 		}
-		began := time.Now()
 		given := min(len(reply.Records), len(lack))
 		g, err := f.t.take(ctx, from, f.s.slot, lack[:given], reply.Records[:given], f.mounts, true)
 		if refused = cmp.Or(refused, err); goesOn(err, f.mounts) {
@@ -94,7 +87,7 @@ func (f *slotFill) scan(ctx context.Context, from ais.NodeID) error {
 			more, err = f.t.pull(ctx, from, f.s.slot, lack[given:], f.mounts, true)
 			g.Add(more)
 		}
-		f.t.fills.received(g, time.Since(began))
+		f.t.fills.received(g)
 		if refused = cmp.Or(refused, err); !goesOn(err, f.mounts) {
 			if len(lack) > 1 && !ais.IsKind(err, ais.Exhausted) && !errors.Is(err, errSilent) {
 				f.pullReadable(ctx, from, lack)
@@ -114,19 +107,13 @@ func (f *slotFill) scan(ctx context.Context, from ais.NodeID) error {
 // page returns the items after a stamp. Records come with them only if all are lacking here.
 func (f *slotFill) page(ctx context.Context, from ais.NodeID, after ais.Stamp, first bool) (*replica.Scanned, error) {
 	if first && after.IsZero() {
-		if reply := f.bulk.take(from, f.s.slot, f.class); reply != nil {
+		if reply := f.bulk.take(from, f.class); reply != nil {
 			return reply, nil
 		}
 	}
 	q := &replica.Scan{Map: f.m.Version(), Slot: f.s.slot, Copies: uint8(f.class), After: after, Limit: replica.ScanMax}
-	s := pace.Of(ctx)
-	if s.Yielding() {
-		q.Limit = firstPageItems
-	}
 	if len(f.have) == 0 {
-		q.Bytes = s.StepBytes()
-	}
-	if q.Bytes > 0 || s.Yielding() {
+		q.Bytes = scanBytes
 		if err := f.t.pace(ctx); err != nil {
 			return nil, err
 		}

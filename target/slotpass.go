@@ -39,3 +39,8 @@ func (t *Target) yieldToTakeover(ctx context.Context) {
 		_ = flow.Sleep(ctx, 300*time.Millisecond)
 	}
 }
+
+// clientsServed reports whether a client's operation was under way here a moment ago.
+func (t *Target) clientsServed() bool {
+	return time.Now().UnixNano()-t.fills.foreground.Load() < int64(250*time.Millisecond)
+}

@@ -27,13 +27,14 @@ func (t *Target) withSources(ctx context.Context) context.Context {
 }
 
 // askSource calls a method of Peers. Outside a backfill it adds nothing to the call.
-func askSource[Q, A any](ctx context.Context, call func(context.Context, ais.NodeID, Q) (*A, error), from ais.NodeID, q Q) (*A, error) {
+func askSource[Q, A any](ctx context.Context, call func(context.Context, ais.NodeID, Q) (A, error), from ais.NodeID, q Q) (A, error) {
 	s, ok := ctx.Value(sourcesKey{}).(*sources)
 	if !ok {
 		return call(ctx, from, q)
 	}
+	var none A
 	if _, silent := s.silent.Load(from); silent {
-		return nil, silence(from)
+		return none, silence(from)
 	}
 	how := s.t.opt.Filling()
 	if how.Compress {
@@ -51,7 +52,7 @@ func askSource[Q, A any](ctx context.Context, call func(context.Context, ais.Nod
 	if _, known := s.silent.LoadOrStore(from, true); !known {
 		s.t.opt.Logger.Warn("backfill source does not answer", "node", from, "waited", how.SourceTimeout)
 	}
-	return nil, silence(from)
+	return none, silence(from)
 }
 
 func silence(from ais.NodeID) error {

@@ -150,11 +150,12 @@ func (t *Target) stableHere(s *slotState, class int) {
 }
 
 // adoptWatermarks takes the commit watermarks of a slot from its home, which has the same records. The home sends them
-// once under each map, and this replica has ignored them if it was not in sync then.
+// once under each map, and this replica has ignored them if it was not in sync then. A home takes those of an in-sync
+// replica, or its reconciliation would send every record that it has just copied.
 func (t *Target) adoptWatermarks(m *cmap.Map, slot ais.Slot, from ais.NodeID, states []replica.SlotState) {
 	for _, state := range states {
 		class := int(state.Copies)
-		if group := m.Group(slot, class); len(group) > 0 && group[0] == from && slices.Contains(group, t.opt.Self) && slices.Contains(t.classes(), class) {
+		if group := m.Group(slot, class); slices.Contains(group, from) && (group[0] == from || group[0] == t.opt.Self) && slices.Contains(group, t.opt.Self) && slices.Contains(t.classes(), class) {
 			setStable(t.disks.Replicas(slot, class), slot, state.Copies, state.Stable)
 		}
 	}

@@ -332,9 +332,11 @@ func TestAbortAtNinetyPercent(t *testing.T) {
 		v := s.Newest().Version()
 		done := func() int { r, _ := c.target.Rebalance(v); return int(r.ObjRcv) }
 		s.mu.Lock()
-		s.filling = Filling{Enabled: true, Multiplier: 1, Version: v, Bandwidth: 32 << 10} // one slot in each call
+		s.filling = Filling{Enabled: true, Multiplier: 1, Version: v, Bandwidth: 32 << 10} // one or two records in each call
 		s.asked = func() {
-			if done() >= moves*9/10 {
+			from1, _ := s.nodes[1].target.Rebalance(v) // the receiver counts only what it has synced
+			from2, _ := s.nodes[2].target.Rebalance(v)
+			if int(from1.ObjSent+from2.ObjSent) >= moves*9/10 {
 				s.filling.Enabled, s.filling.Aborted = false, true
 			}
 		}

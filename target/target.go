@@ -11,6 +11,7 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/redundancy/packing"
+	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/internal/redundancy/relink"
 	"github.com/ais/ais/internal/storage/space"
 	"github.com/ais/ais/mountpath"
@@ -113,7 +114,8 @@ type Target struct {
 	inUse    atomic.Uint32 // the counts of copies when this target looked last
 	news     news          // a newer map, or whatever somebody may wait for
 
-	scanner   slotScanner // nil if the peers have none
+	scanner   slotScanner    // nil if the peers have none
+	walker    precopy.Source // likewise
 	seal      sealing
 	untaken   untaken
 	flights   flights
@@ -171,6 +173,7 @@ func Open(ctx context.Context, opt Options) (*Target, error) {
 	t.inUse.Store(uint32(countSet(t.classes())))
 	t.opt.Peers = withSelf{opt.Peers, t}
 	t.scanner, _ = opt.Peers.(slotScanner)
+	t.walker, _ = opt.Peers.(precopy.Source)
 	var err error
 	if t.disks, err = (diskHost{t}).open(ctx); err != nil {
 		return nil, err

@@ -81,7 +81,7 @@ var Floors = []Package{
 	{Path: "internal/redundancy/restore", Floor: 3, Says: "Detects that a node or one of its disks has gone back in time."},
 
 	{Path: "target/internal/holding", Floor: 3, Says: "Decides what a disk may claim of a slot."},
-	{Path: "target/internal/pace", Floor: 3, Says: "Makes the movement of data yield to clients."},
+	{Path: "internal/redundancy/precopy", Floor: 3, Says: "Copies the records of many slots in disk order."},
 	{Path: "mountpath", Floor: 3, Says: "The disks of a target: identity, health, capacity, which disk a slot lies on."},
 
 	{Path: "target/internal/liveness", Floor: 4, Says: "Tells a failed replica from a busy one."},

@@ -48,7 +48,7 @@ func (s Shares) ShardTables() int64 { return min(s.Total/16, 1<<30) }
 // JobBytes limits the setting jobs.memory. The zero Shares limit nothing.
 func (s Shares) JobBytes(setting int64) int64 { return min(setting, cmp.Or(s.Jobs, setting)) }
 
-// multiplierBytes is what one unit of rebalance.multiplier holds: four replies of 3 MiB, and their decoded records.
+// multiplierBytes is what one unit of rebalance.multiplier holds: six pages of a pre-copy.
 const multiplierBytes = 24 << 20
 
 // Multiplier limits the setting rebalance.multiplier. The zero Shares limit nothing.

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/replica"
 	"github.com/ais/ais/target"
 )
@@ -98,6 +99,16 @@ func (r Receiver) Scan(ctx context.Context, from ais.NodeID, q *replica.Scan) (*
 // ScanSlots implements courier.SlotScanner.
 func (r Receiver) ScanSlots(ctx context.Context, from ais.NodeID, q *replica.ScanSlots) (*replica.ScannedSlots, error) {
 	return answer(ctx, r, from, q, Target.ScanSlots)
+}
+
+// LocateLogs implements precopy.Source.
+func (r Receiver) LocateLogs(ctx context.Context, from ais.NodeID, q precopy.Locate) (precopy.Located, error) {
+	return answer(ctx, r, from, q, Target.LocateLogs)
+}
+
+// ReadPage implements precopy.Source.
+func (r Receiver) ReadPage(ctx context.Context, from ais.NodeID, q precopy.Read) (precopy.Page, error) {
+	return answer(ctx, r, from, q, Target.ReadPage)
 }
 
 // Fetch implements courier.Receiver.

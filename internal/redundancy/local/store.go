@@ -8,6 +8,7 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/courier"
 	"github.com/ais/ais/internal/cluster/nodestate"
+	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/internal/redundancy/siteorder"
 	"github.com/ais/ais/target"
 )
@@ -31,6 +32,7 @@ type Target interface {
 	Objects
 	courier.Receiver
 	courier.SlotScanner
+	precopy.Source
 	Ready(b *ais.Bucket, key string, write bool) error
 	AllReady() bool
 	ReadsSlowly(bucket ais.BucketID, key string) bool

@@ -66,6 +66,9 @@ func (c slotCheck) run(ctx context.Context, witness Witness) error {
 		return ais.Errorf(ais.Unavailable, "a mountpath is out of service")
 	}
 	horizon, local := v.Horizon(replica.Stand(v.Map, c.slot, c.copies), c.opt.Self)
+	if local && c.onlyCopies() {
+		return nil
+	}
 	if local {
 		return c.removeDeleted(ctx, horizon, c.currentItems)
 	}
@@ -80,6 +83,31 @@ func (c slotCheck) run(ctx context.Context, witness Witness) error {
 	default:
 		return c.removeDeleted(ctx, horizon, list)
 	}
+}
+
+// onlyCopies reports whether the lead has something as new for every outdated record, as it has for the copies of an
+// unfinished resilver. Unlike removeDeleted, it looks up only the keys in which the disks differ.
+func (c slotCheck) onlyCopies() bool {
+	v := c.view
+	lead := v.Lead(c.copies)
+	for i, d := range v.Disks {
+		if !d.Outdated().Has(c.copies) {
+			continue
+		}
+		if !v.disk(i).resilvered.Has(c.slot) || !v.Disks[lead].Claim.Current.HasAll(d.Held) {
+			return false
+		}
+		for copies := 1; copies <= ais.CopiesMax; copies++ {
+			if !d.Held.Has(copies) {
+				continue
+			}
+			missing, err := v.copier(i, lead).missing(c.slot, copies, ais.Stamp{})
+			if err != nil || len(missing) > 0 {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // removeDeleted removes the outdated records up to a map for which a witness lists nothing as new.

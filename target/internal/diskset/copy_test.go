@@ -13,7 +13,6 @@ import (
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
 	"github.com/ais/ais/internal/program/bufpool"
-	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 	"github.com/ais/ais/volume/format"
 )
@@ -60,10 +59,8 @@ func TestALateWriteDoesNotReadAReusedBuffer(t *testing.T) {
 		"copy": func(t *testing.T, to *volume.Store) error {
 			from := runStore(t, disk.NewMem(disk.Options{}))
 			must(t, put(t, from, payload))
-			items, err := Items(from, 0, 1, ais.Stamp{})
-			must(t, err)
-			_, err = copier{from: from, to: to}.copyBatch(t.Context(), items)
-			clear(bufpool.Get(pace.BytesRoom))
+			_, err := copier{from: from, to: to}.copySlot(t.Context(), 0, 1, ais.Stamp{})
+			clear(bufpool.Get(len(payload)))
 			return err
 		},
 	} {

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/volume"
 )
@@ -23,9 +24,16 @@ type Disk struct {
 	unflushed atomic.Bool        // records were copied to it since claimWriter.flushCopies
 	// kept are the slots that it had before a pause, until the resilver begins to copy them. See move.catchesUp.
 	kept sharedSlots
+
+	backfilled *precopy.Progress // tagged with the settled map
+	// resilvered is tagged with the incarnation. Invariant: the disk had no outdated records of its slots when their copy began.
+	resilvered *precopy.Progress
 }
 
-func newDisk(p *mountpath.Path) *Disk { return &Disk{Path: p, ended: make(chan struct{})} }
+func newDisk(p *mountpath.Path) *Disk {
+	return &Disk{Path: p, ended: make(chan struct{}),
+		backfilled: precopy.NewProgress("backfill"), resilvered: precopy.NewProgress("resilver")}
+}
 
 // Store returns nil while the store is being opened again, and if the disk is out of service.
 func (d *Disk) Store() *volume.Store { return d.store.Load() }

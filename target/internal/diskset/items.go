@@ -11,28 +11,19 @@ const pageItems = 256
 
 // Items returns the items of a slot after a stamp, oldest first.
 func Items(store *volume.Store, slot ais.Slot, copies int, after ais.Stamp) ([]volume.Item, error) {
-	var all []volume.Item
-	err := eachPage(store, slot, copies, after, func(page []volume.Item) error {
-		all = append(all, page...)
-		return nil
-	})
-	return all, err
+	return itemsWithout(store, nil, slot, copies, after)
 }
 
-// eachPage is Items in pages, which visit may change.
-func eachPage(store *volume.Store, slot ais.Slot, copies int, after ais.Stamp, visit func([]volume.Item) error) error {
+// itemsWithout is Items without those that another store has too.
+func itemsWithout(store, other *volume.Store, slot ais.Slot, copies int, after ais.Stamp) ([]volume.Item, error) {
+	var all []volume.Item
 	for {
-		page, more, err := store.Log(slot, uint8(copies), after, pageItems)
-		if err != nil || len(page) == 0 {
-			return err
+		page, more, err := store.LogWithout(other, slot, uint8(copies), after, pageItems)
+		all = append(all, page...)
+		if err != nil || !more || len(page) == 0 {
+			return all, err
 		}
 		after = page[len(page)-1].Modified
-		if err := visit(page); err != nil {
-			return err
-		}
-		if !more {
-			return nil
-		}
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 // move is a slot on its way to the disks of the aim. Each of its parts is durable before the next:
 //
 //  1. If a disk has outdated records, their replacement is verified. The new disks then drop theirs (pass.prepare).
-//  2. The slot is copied while it is in use (pass.copyStep).
+//  2. The slot is copied while it is in use (pass.precopy, pass.copyMove).
 //  3. Its writes are blocked, and the newest records are copied (pass.copyLast).
 //  4. The new disks take the claims of their sources (pass.commitSwitch).
 //  5. The identity of the mountpaths records the new order (pass.commitSwitch).
@@ -81,6 +81,19 @@ func holdsCount(store *volume.Store, copies int) bool {
 func (m *move) dropsRecords() bool {
 	occupied := func(t holding.Transfer) bool { return t.Exact && m.view.Disks[t.To].Held.Overlaps(t.Counts) }
 	return m.view.Replaced() != holding.None || slices.ContainsFunc(m.transfers, occupied)
+}
+
+// resumes reports whether all records that the move would replace are its own earlier copies.
+func (m *move) resumes() bool {
+	for i := range m.view.Disks {
+		d := &m.view.Disks[i]
+		occupied := func(t holding.Transfer) bool { return t.To == i && t.Exact && d.Held.Overlaps(t.Counts) }
+		replaced := d.Outdated() != holding.None || slices.ContainsFunc(m.transfers, occupied)
+		if replaced && !m.view.disk(i).resilvered.Has(m.slot) {
+			return false
+		}
+	}
+	return true
 }
 
 // empty reports whether neither side of any transfer has records, and nothing is to be verified.

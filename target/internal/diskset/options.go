@@ -9,7 +9,6 @@ import (
 	"github.com/ais/ais/cmap"
 	"github.com/ais/ais/mountpath"
 	"github.com/ais/ais/target/internal/holding"
-	"github.com/ais/ais/target/internal/pace"
 	"github.com/ais/ais/volume"
 )
 
@@ -64,8 +63,8 @@ type Resources interface {
 	StoreOptions(*Disk) volume.Options
 	// Placement returns the target's cache of a map's placement.
 	Placement(*cmap.Map) *cmap.Memo
-	// Throttle returns a throttle for one pass of the resilver, and the setting rebalance.multiplier.
-	Throttle() (throttle *pace.Throttle, multiplier int)
+	// Multiplier returns the setting rebalance.multiplier, which is at least 1.
+	Multiplier() int
 }
 
 // Signal wakes the background work of the target, including that of the Set.

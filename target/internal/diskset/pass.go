@@ -2,19 +2,18 @@ package diskset
 
 import (
 	"context"
-	"sync"
-	"sync/atomic"
+	"slices"
 	"time"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/target/internal/pace"
+	"github.com/ais/ais/internal/storage/disktime"
 )
 
 // The batches are shares of all slots, so that a build with few slots still takes several.
 const (
 	stepSlots        = max(ais.Slots/256, 4) // bounds the slots that one step copies: 256
 	switchSlots      = 2 * stepSlots         // slots that switch their disks together, while their writers wait
-	emptySwitchSlots = 8 * switchSlots       // the same for slots without records, unless the throttle yields to clients
+	emptySwitchSlots = 8 * switchSlots       // the same for slots without records
 )
 
 const (
@@ -28,8 +27,6 @@ type pass struct {
 	began *state // invariant: a slot switches only under the map and the aim of this state
 
 	cancel context.CancelFunc
-	queue  []ais.Slot   // the slots that need a worker; fixed before the first starts
-	taken  atomic.Int64 // the index in queue of the next
 }
 
 // moveAll moves slots until it has tried all, or the map or the aim changes. It returns how many have moved.
@@ -40,6 +37,7 @@ func (p *pass) moveAll(ctx context.Context, due *ais.SlotSet) int {
 	outOfScope := *due
 	var waiting ais.SlotSet
 	var empty []ais.Slot
+	var moves []*move
 	plans := planner{}
 	for _, slot := range p.opt.Scope {
 		if !due.Has(slot) {
@@ -53,7 +51,7 @@ func (p *pass) moveAll(ctx context.Context, due *ais.SlotSet) int {
 		case m.empty():
 			empty = append(empty, slot)
 		default:
-			p.queue = append(p.queue, slot)
+			moves = append(moves, m)
 		}
 	}
 	if outOfScope.Count() > 0 {
@@ -61,9 +59,7 @@ func (p *pass) moveAll(ctx context.Context, due *ais.SlotSet) int {
 	}
 	p.progress.setWaiting(&waiting)
 
-	throttle, multiplier := p.opt.Resources.Throttle()
-	moved := p.moveEmpty(ctx, throttle, empty)
-	moved += p.moveQueued(ctx, throttle, moveWorkers*max(1, multiplier))
+	moved := p.copyAndSwitch(ctx, moves, empty)
 	p.claims.flushCopies(ctx)
 	return moved
 }
@@ -80,34 +76,20 @@ func (p *pass) moveOutOfScope(ctx context.Context, slots *ais.SlotSet) int {
 	return slots.Count()
 }
 
-// moveEmpty switches slots that need no copy beforehand.
-func (p *pass) moveEmpty(ctx context.Context, throttle *pace.Throttle, slots []ais.Slot) int {
-	_, worker := throttle.Worker(ctx) // not in ctx: nothing may rest while writers wait
-	defer worker.Rest(ctx)
-	moved := 0
-	for len(slots) > 0 && worker.Next(ctx) == nil {
-		size := min(len(slots), emptySwitchSlots)
-		if worker.Yielding() {
-			size = min(size, switchSlots)
-		}
-		moved += p.switchOver(ctx, slots[:size])
-		slots = slots[size:]
-	}
-	return moved
-}
-
-// moveQueued copies and switches the slots of the queue.
-func (p *pass) moveQueued(ctx context.Context, throttle *pace.Throttle, workersMax int) int {
+// copyAndSwitch switches the empty slots while it copies the others. A switch runs in the class of the clients, because they wait for it.
+func (p *pass) copyAndSwitch(ctx context.Context, moves []*move, empty []ais.Slot) int {
 	copied := make(chan ais.Slot, switchSlots) // the workers wait while it is full
-	var workers sync.WaitGroup
-	for range min(len(p.queue), workersMax) {
-		workers.Go(func() { p.runWorker(ctx, throttle, copied) })
-	}
 	go func() {
-		workers.Wait()
-		close(copied)
+		defer close(copied)
+		ctx := disktime.With(ctx, disktime.Move)
+		for step := range slices.Chunk(p.precopy(ctx, moves), stepSlots) {
+			p.copyStep(ctx, step, copied)
+		}
 	}()
 	moved := 0
+	for batch := range slices.Chunk(empty, emptySwitchSlots) {
+		moved += p.switchOver(ctx, batch)
+	}
 	for first := range copied {
 		moved += p.switchOver(ctx, gatherBatch(first, copied))
 	}
@@ -132,32 +114,12 @@ func gatherBatch(first ais.Slot, copied <-chan ais.Slot) []ais.Slot {
 	return batch
 }
 
-func (p *pass) runWorker(ctx context.Context, throttle *pace.Throttle, copied chan<- ais.Slot) {
-	ctx, worker := throttle.Worker(ctx)
-	defer worker.Rest(ctx)
-	for worker.Next(ctx) == nil {
-		step, more := p.takeStep(ctx, int64(worker.StepBytes()))
-		slots := p.copyStep(ctx, step)
-		worker.Rest(ctx)
-		for _, slot := range slots {
-			copied <- slot
-		}
-		if !more {
-			return
-		}
-	}
-}
-
-// takeSlot returns the next slot of the queue. It cancels the pass if that is obsolete.
-func (p *pass) takeSlot(ctx context.Context) (slot ais.Slot, ok bool) {
-	i := int(p.taken.Add(1)) - 1
+// goesOn reports whether the pass may copy more. It cancels one that is obsolete.
+func (p *pass) goesOn(ctx context.Context) bool {
 	if p.obsolete() {
 		p.cancel()
 	}
-	if i >= len(p.queue) || ctx.Err() != nil {
-		return 0, false
-	}
-	return p.queue[i], true
+	return ctx.Err() == nil
 }
 
 func (p *pass) obsolete() bool {

@@ -4,88 +4,123 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
+	"sync/atomic"
 
 	"github.com/ais/ais"
-	"github.com/ais/ais/target/internal/pace"
+	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/redundancy/precopy"
 	"github.com/ais/ais/volume"
 )
 
-// workerStep is what a worker copies between two rests.
-type workerStep struct {
-	moves []*move
-	small map[copier][]volume.Item // all items of the small slots whose destinations are empty
+// precopy copies, in disk order, the slots that replace no records. It returns the slots to continue with.
+func (p *pass) precopy(ctx context.Context, moves []*move) []ais.Slot {
+	var slots []ais.Slot
+	var tasks []precopy.Task
+	for _, m := range moves {
+		slots = append(slots, m.slot)
+		if !m.dropsRecords() || m.resumes() {
+			p.prepared.add(m.slot)
+		}
+		if !p.prepared.has(m.slot) {
+			continue
+		}
+		for t, copies := range m.logs() {
+			if t.From != m.view.Lead(copies) {
+				continue
+			}
+			to := precopy.Destination{Store: m.view.store(t.To), Progress: m.view.disk(t.To).resilvered}
+			tasks = append(tasks, precopy.Task{Log: precopy.Log{Slot: m.slot, Copies: uint8(copies)},
+				From: []ais.NodeID{p.opt.Self}, InSyncOnly: true, To: []precopy.Destination{to}})
+		}
+	}
+	var copied atomic.Bool
+	unfinished := precopy.Run(ctx, precopy.Options{
+		Source: passSource{source{p.views}, p},
+		Pages:  precopy.PagesPerUnit * p.opt.Resources.Multiplier(),
+		Takes:  func(*volume.Store, precopy.Log) bool { return true }, // any change ends the pass
+		Stored: func(f volume.Filled) {
+			if f.Objects > 0 {
+				copied.Store(true)
+				p.progress.addCopied(Gain{Objects: f.Objects, Bytes: f.Bytes})
+			}
+		},
+	}, tasks)
+	if copied.Load() { // the next pass may pre-copy more
+		return slices.DeleteFunc(slots, unfinished.Has)
+	}
+	return slots
 }
 
-// takeStep takes slots from the queue until they have so many bytes. It reports whether the queue may have more.
-func (p *pass) takeStep(ctx context.Context, limitBytes int64) (step workerStep, more bool) {
-	step.small = map[copier][]volume.Item{}
+// passSource is a source that ends with its pass.
+type passSource struct {
+	source
+	pass *pass
+}
+
+func (s passSource) ReadPage(ctx context.Context, from ais.NodeID, q precopy.Read) (precopy.Page, error) {
+	page, err := s.source.ReadPage(ctx, from, q)
+	if !s.pass.goesOn(ctx) {
+		return precopy.Page{}, ctx.Err()
+	}
+	return page, err
+}
+
+// copyStep copies what some slots still lack, and sends those that may switch.
+func (p *pass) copyStep(ctx context.Context, slots []ais.Slot, copied chan<- ais.Slot) {
+	var moves []*move
 	plans := planner{}
-	var takenBytes int64
-	for takenBytes < limitBytes && len(step.moves) < stepSlots {
-		slot, ok := p.takeSlot(ctx)
-		if !ok {
-			return step, false
-		}
-		m := plans.move(p.views.current(), slot)
-		if m != nil {
-			takenBytes += step.add(m, limitBytes)
+	for _, slot := range slots {
+		if m := plans.move(p.views.current(), slot); m != nil {
+			moves = append(moves, m)
 		}
 	}
-	return step, true
-}
-
-// add adds a move, and returns the bytes in the first pages of its logs.
-func (s *workerStep) add(m *move, limitBytes int64) (addedBytes int64) {
-	s.moves = append(s.moves, m)
-	for t, copies := range m.logs() {
-		c := m.copier(t)
-		items, more, err := c.from.Log(m.slot, uint8(copies), ais.Stamp{}, pageItems)
-		var sizeBytes int64
-		for i := range items {
-			sizeBytes += pace.ItemBytes + items[i].Size
+	moves = p.each(ctx, moves, func(m *move) error {
+		if !p.mustDrop(m) || m.catchesUp() {
+			p.prepared.add(m.slot)
+			return nil
 		}
-		addedBytes += sizeBytes
-
-		small := err == nil && !more && sizeBytes <= limitBytes
-		emptyDestination := t.Exact && !m.view.Disks[t.To].Held.Has(copies)
-		if small && emptyDestination {
-			s.small[c] = append(s.small[c], items...)
-		}
+		return p.repairSources(ctx, m)
+	})
+	if err := p.prepare(ctx, moves); err != nil {
+		p.reportFailure(moves[0].slot, err)
+		return
 	}
-	return addedBytes
-}
-
-// copyStep returns the slots that are copied, and may switch.
-func (p *pass) copyStep(ctx context.Context, step workerStep) []ais.Slot {
-	if err := p.prepare(ctx, step.moves); err != nil {
-		p.reportFailure(step.moves[0].slot, err)
-		return nil
-	}
-	// This only saves seeks and syncs: copyMove copies what is left, and meets any error again.
-	for c, items := range step.small {
-		gained, err := c.copyBatch(ctx, items)
-		if err == nil {
-			p.progress.addCopied(gained)
-		}
-	}
-	var copied []ais.Slot
-	for _, m := range step.moves {
+	p.each(ctx, moves, func(m *move) error {
 		err := p.copyMove(ctx, m)
 		if err == nil {
-			copied = append(copied, m.slot)
-		} else if ctx.Err() == nil {
-			p.reportFailure(m.slot, err)
+			copied <- m.slot
 		}
-	}
-	return copied
+		return err
+	})
 }
+
+// each has the workers do something for moves, and returns those for which it has succeeded.
+func (p *pass) each(ctx context.Context, moves []*move, do func(*move) error) []*move {
+	done := flow.Map(len(moves), moveWorkers*p.opt.Resources.Multiplier(), func(i int) *move {
+		if !p.goesOn(ctx) {
+			return nil
+		}
+		err := do(moves[i])
+		if err == nil {
+			return moves[i]
+		}
+		if ctx.Err() == nil {
+			p.reportFailure(moves[i].slot, err)
+		}
+		return nil
+	})
+	return slices.DeleteFunc(done, func(m *move) bool { return m == nil })
+}
+
+func (p *pass) mustDrop(m *move) bool { return m.dropsRecords() && !p.prepared.has(m.slot) }
 
 // prepare drops the outdated records of slots from the disks that are to get them, now that the copy begins. Equal
 // digests would not do: those records may be damaged, or point into coded sets that were freed.
 func (p *pass) prepare(ctx context.Context, moves []*move) error {
 	var dropping []*move
 	for _, m := range moves {
-		if m.dropsRecords() && !p.prepared.has(m.slot) && !m.catchesUp() {
+		if p.mustDrop(m) {
 			dropping = append(dropping, m)
 		} else {
 			p.prepared.add(m.slot)
@@ -93,11 +128,6 @@ func (p *pass) prepare(ctx context.Context, moves []*move) error {
 	}
 	if len(dropping) == 0 {
 		return nil
-	}
-	for _, m := range dropping {
-		if err := p.repairSources(ctx, m); err != nil {
-			return err
-		}
 	}
 
 	p.claims.writing.Lock()
@@ -112,6 +142,7 @@ func (p *pass) prepare(ctx context.Context, moves []*move) error {
 		}
 		for disk := range m.view.Disks {
 			e.add(m.view, disk, m.view.Clean(disk, m.transfers), m.slot)
+			m.view.disk(disk).resilvered.Forget(m.slot)
 		}
 		p.prepared.add(m.slot)
 	}
@@ -148,7 +179,7 @@ func findDamage(ctx context.Context, store *volume.Store, slot ais.Slot, copies 
 		if err != nil && !damaged && !shardsAway {
 			return err
 		}
-		if err := pace.Of(ctx).Next(ctx); err != nil {
+		if err := ctx.Err(); err != nil {
 			return err
 		}
 	}

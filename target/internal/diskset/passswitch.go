@@ -78,6 +78,7 @@ func (p *pass) copyLast(ctx context.Context, m *move) error {
 		}
 		if t.Exact && !sameDigest(c.from, c.to, m.slot, copies) {
 			p.prepared.remove(m.slot) // the next pass starts from an empty destination
+			m.view.disk(t.To).resilvered.Forget(m.slot)
 			return ais.Errorf(ais.Unavailable, "slot %d differs between mountpaths %s and %s",
 				m.slot, m.view.disk(t.To).Path.Dir, m.view.disk(t.From).Path.Dir)
 		}

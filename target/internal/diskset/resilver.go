@@ -7,6 +7,7 @@ import (
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/internal/program/flow"
+	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/mountpath"
 )
 
@@ -28,7 +29,7 @@ type resilver struct {
 	losses    *losses
 
 	progress progress
-	// prepared are the slots whose new disks hold only what this process has copied for preparedFor.
+	// prepared are the slots whose new disks hold only what was copied for preparedFor.
 	prepared sharedSlots
 
 	// Only the goroutine of run uses these.
@@ -98,7 +99,8 @@ func (r *resilver) round(ctx context.Context, st *state) outcome {
 	if r.losses.fences(st.m) || r.losses.pauses.returning(st.layout) {
 		return idle
 	}
-	standInErr := r.standIns.fillIfDue(ctx, st)
+	r.saveProgress(st, due)
+	standInErr := r.standIns.fillIfDue(disktime.With(ctx, disktime.Rescue), st)
 
 	var result outcome
 	switch {
@@ -113,6 +115,15 @@ func (r *resilver) round(ctx context.Context, st *state) outcome {
 		return blocked
 	}
 	return result
+}
+
+// saveProgress carries the copies of the slots that are still to move into this incarnation, and forgets the others.
+func (r *resilver) saveProgress(st *state, due *ais.SlotSet) {
+	for d, store := range r.views.serving() {
+		d.resilvered.Keep(due)
+		d.resilvered.SetTag(uint64(st.arrangement.Epoch))
+		d.resilvered.Save(store)
+	}
 }
 
 func (r *resilver) moveSlots(ctx context.Context, st *state, due *ais.SlotSet) outcome {

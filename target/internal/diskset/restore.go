@@ -19,6 +19,10 @@ func (s *Set) Restored(_ context.Context, upTo ais.MapVersion, only ...ais.Mount
 	defer s.arranging.Unlock()
 	moment := replica.MomentOf(s.views.current().m.Generation(), upTo)
 	err := s.opt.Paths.Outdate(ais.MapVersion(moment), only...)
+	for _, d := range s.Disks() {
+		d.backfilled.Keep(nil)
+		d.resilvered.Keep(nil)
+	}
 	s.views.rearrange()
 	return err
 }

@@ -68,6 +68,9 @@ func Open(ctx context.Context, opt Options) (*Set, error) {
 		if p.Err() == nil {
 			_, errs[i] = s.stores.open(ctx, disks[i], keepIndex)
 		}
+		if store := disks[i].Store(); store != nil {
+			disks[i].loadProgress(store, opt.Paths.Epoch())
+		}
 	})
 	failure := ais.Errorf(ais.Unavailable, "no mountpath is in service")
 	for i, d := range disks {

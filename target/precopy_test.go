@@ -1,0 +1,168 @@
+package target
+
+import (
+	"context"
+	"path"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/ais/ais"
+	"github.com/ais/ais/cmap"
+	"github.com/ais/ais/disk"
+	"github.com/ais/ais/internal/redundancy/precopy"
+	"github.com/ais/ais/internal/storage/disktime"
+	"github.com/ais/ais/transport"
+)
+
+// watchClasses returns a function that lists the classes of the pages since this call, without repetitions.
+func (s *teller) watchClasses() func() []disktime.Class {
+	var mu sync.Mutex
+	var classes []disktime.Class
+	s.links.editPage.Store(new(func(ctx context.Context, _ *precopy.Page) {
+		mu.Lock()
+		defer mu.Unlock()
+		classes = slices.Compact(append(classes, disktime.Of(ctx)))
+	}))
+	return func() []disktime.Class {
+		mu.Lock()
+		defer mu.Unlock()
+		return classes
+	}
+}
+
+func TestTheClassOfARebuildFollowsTheRedundancyThatIsLeft(t *testing.T) {
+	for copies, want := range map[int]disktime.Class{2: disktime.Rescue, 3: disktime.Repair} {
+		runScript(t, 3, copies, func(s *script) {
+			classes := s.watchClasses()
+			s.loseFirstDisk(3)
+			s.awaitBackfill(3)
+			if got := classes(); !slices.Equal(got, []disktime.Class{want}) {
+				t.Errorf("%d copies: got the classes %v, want %d", copies, got, want)
+			}
+		})
+	}
+}
+
+func TestTheLeastRedundantSlotsAreCopiedFirst(t *testing.T) {
+	tell(t, 3, 2, townKeys(40), func(s *teller) {
+		for _, key := range s.keys {
+			s.put(key, "v"+key)
+		}
+		s.fill(false)
+		joined := s.join()
+		s.follows()
+		s.nodes[1].crash(disk.LoseAll)
+		s.await("node 1 is down", time.Minute, func() bool { return s.state(1) == cmap.Down })
+		s.sleep(townLife)
+		classes := s.watchClasses()
+		s.fill(true)
+		s.sleep(townLife)
+		if got := classes(); !slices.Equal(got, []disktime.Class{disktime.Rescue, disktime.Move}) {
+			t.Errorf("node %d has copied in the classes %v, want Rescue and then Move", joined.id, got)
+		}
+	})
+}
+
+func TestABackfillContinuesAfterARestart(t *testing.T) {
+	tell(t, 1, 2, townKeys(40), func(s *teller) {
+		for _, key := range s.keys {
+			s.put(key, "v"+key)
+		}
+		var sent atomic.Int64
+		s.links.editPage.Store(new(func(_ context.Context, p *precopy.Page) {
+			if sent.Add(int64(len(p.Items))) == 10 && len(p.Items) > 0 {
+				s.fill(false)
+			}
+		}))
+		s.mu.Lock()
+		s.filling.Bandwidth = 4 << 10 // one record in each page
+		s.mu.Unlock()
+		joined := s.join()
+		s.await("the backfill is stopped", time.Minute, func() bool { return sent.Load() >= 10 })
+		s.sleep(townLife)
+		joined.crash(disk.LoseAll)
+		s.back(joined)
+		s.sleep(townLife)
+		s.fill(true)
+		s.settled()
+		if got := sent.Load(); got != int64(len(s.keys)) {
+			t.Errorf("the pages had %d records, want %d", got, len(s.keys))
+		}
+	})
+}
+
+// stopResilverAfterPrecopy begins to move the key's slot on node 1, and stops when the new disk has its record.
+func (s *script) stopResilverAfterPrecopy() (to ais.MountpathID, resume func()) {
+	var stopped atomic.Bool
+	c := s.nodes[1]
+	s.equip = func(_ *citizen, o *Options, _ *transport.Mux, _ *transport.Endpoint) {
+		o.Resilvering = func() bool { return !stopped.Load() }
+	}
+	c.crash(disk.LoseAll)
+	s.revive(1)
+	s.settleMap()
+	c.mem.SetHook(func(op disk.Op) error {
+		if path.Base(op.Name) == "resilver.tmp" || path.Base(op.Name) == "resilver" {
+			stopped.Store(true)
+		}
+		return nil
+	})
+	_, to = s.pinToSecondDisk(1)
+	s.await("the pre-copy has ended", time.Minute, stopped.Load)
+	s.step()
+	c.mem.SetHook(nil)
+	return to, func() { stopped.Store(false) }
+}
+
+func TestAResilverKeepsItsCopiesOverRestarts(t *testing.T) {
+	runScript(t, 1, 1, func(s *script) {
+		to, resume := s.stopResilverAfterPrecopy()
+		for range 2 {
+			s.nodes[1].crash(disk.LoseAll)
+			s.revive(1)
+			s.settleMap()
+		}
+		resume()
+		s.wantFirstOn(1, to)
+		s.wantValue("old", 1)
+		if got := s.nodes[1].target.Resilver(); got.Objects != 0 || got.SlotsDone == 0 {
+			t.Errorf("got %+v, want a slot that has moved without another copy", got)
+		}
+	})
+}
+
+func TestADeleteReachesAPrecopiedSlot(t *testing.T) {
+	runScript(t, 1, 1, func(s *script) {
+		to, resume := s.stopResilverAfterPrecopy()
+		if kept := s.deleteAndVacuum(1); !kept {
+			t.Error("vacuum has removed a tombstone that the new disk lacks")
+		}
+		resume()
+		s.wantFirstOn(1, to)
+		s.wantValue(absent, 1)
+		if s.nodes[1].target.beingCopied() {
+			t.Error("tombstones are still kept after the resilver")
+		}
+	})
+}
+
+// Node 4 is the new home, and node 3 a new replica.
+func TestANewHomeDoesNotSendBackWhatItHasCopied(t *testing.T) {
+	for _, single := range []bool{false, true} {
+		runScript(t, 2, 3, func(s *script) {
+			s.links.singleScans.Store(single)
+			s.fill(false)
+			s.addNode()
+			s.addNode()
+			s.sleep(townLife)
+			writes := s.links.drop(writeMessages, 4, 2)
+			s.awaitBackfill(4)
+			if writes.latest() != nil {
+				t.Error("the home has sent a committed record to its source")
+			}
+		})
+	}
+}
