@@ -60,7 +60,7 @@ func TestTheLeastRedundantSlotsAreCopiedFirst(t *testing.T) {
 		classes := s.watchClasses()
 		s.fill(true)
 		s.sleep(townLife)
-		if got := classes(); !slices.Equal(got, []disktime.Class{disktime.Rescue, disktime.Move}) {
+		if got := classes(); len(got) < 2 || got[0] != disktime.Rescue || got[1] != disktime.Move { // further passes may follow
 			t.Errorf("node %d has copied in the classes %v, want Rescue and then Move", joined.id, got)
 		}
 	})

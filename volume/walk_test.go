@@ -76,6 +76,7 @@ func TestAWalkCopiesLocationsWithoutReadingShards(t *testing.T) {
 	from := &arrivals{}
 	large := noise(1, 3*ais.ExtentMax)
 	staged := from.stage(t, large)
+	from.must(staged.Index(t.Context()))
 	from.must(from.commit(staged))
 	small := noise(2, ais.InlineMax)
 	names := []string{"b", "c", "d", "e"}
