@@ -115,6 +115,12 @@ func TestOnlyDisksThatSeekLoadRuns(t *testing.T) {
 		if loads, _ := misses(200 * time.Microsecond); loads != 0 {
 			t.Errorf("flash: %d loads, want none", loads)
 		}
+		for i := range 100 {
+			if gauge.seeks(func() { <-time.After(time.Duration(i%4) * seekMin) }) {
+				t.Fatal("busy flash, with one quick read in four, loads a run")
+			}
+		}
+		gauge = seekGauge{}
 		if loads, timed := misses(8 * time.Millisecond); loads != 1000 || timed > 10 {
 			t.Errorf("hard disk: %d loads and %d extra reads, want 1000 and at most 10", loads, timed)
 		}

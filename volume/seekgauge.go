@@ -10,13 +10,16 @@ const (
 	seekMin = 2 * time.Millisecond
 	// seekTrustMax bounds the loads between two measurements, each of which costs a hard disk one seek.
 	seekTrustMax = 255
+	// Busy flash is often slow, but a hard disk is seldom quick. So a quick read excuses some slow ones.
+	excusesPerQuick = 4
+	excusesMax      = 16
 )
 
 // seekGauge tells by timing reads whether loading runs pays. Where it does not, the kernel's own read-ahead is better:
 // it caches larger pages, which are a quarter cheaper to read again. The zero value assumes that the disk seeks.
 type seekGauge struct {
 	mu        sync.Mutex
-	quick     bool // the last measurement
+	excuses   int // the disk counts as quick until slow measurements have used them up
 	measuring bool
 	trust     int // loads that the next slow measurement allows; it grows with each
 	left      int // loads until the next measurement
@@ -30,7 +33,7 @@ func (g *seekGauge) seeks(read func()) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.measuring {
-		return !g.quick
+		return g.excuses == 0
 	}
 	g.measuring = true
 	g.mu.Unlock()
@@ -39,9 +42,13 @@ func (g *seekGauge) seeks(read func()) bool {
 	took := time.Since(began)
 	g.mu.Lock()
 	g.measuring = false
-	g.quick = took < seekMin
-	if g.quick {
+	if took < seekMin {
+		g.excuses = min(g.excuses+excusesPerQuick, excusesMax)
 		g.trust /= 16
+		return false
+	}
+	if g.excuses > 0 {
+		g.excuses--
 		return false
 	}
 	g.left = g.trust
