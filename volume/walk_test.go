@@ -20,6 +20,9 @@ func walkInto(from, to *bench) (items []WalkedItem) {
 		var extents [][]byte
 		for _, it := range stretch.Items {
 			items = append(items, it.Clone())
+			if !it.HasExtents() {
+				continue
+			}
 			lacking, err := filler.Lacks(&it)
 			to.must(err)
 			for len(lacking) > 0 {
