@@ -6,6 +6,7 @@ import (
 	"context"
 
 	"github.com/ais/ais"
+	"github.com/ais/ais/internal/program/flow"
 	"github.com/ais/ais/internal/storage/disktime"
 	"github.com/ais/ais/volume/format"
 )
@@ -32,7 +33,7 @@ func (p Position) Compare(other Position) int {
 // Walk selects records.
 type Walk struct {
 	From, Until Position // a zero Until is the end
-	// Wants returns the wanted copy counts of a slot, as a set with bit c for count c.
+	// Wants returns the wanted copy counts of a slot, as a set with bit c for count c. It is called concurrently.
 	Wants func(ais.Slot) uint32
 	// Before, unless it is zero, omits the records with this stamp or a later one.
 	Before ais.Stamp
@@ -163,54 +164,84 @@ func (w *walkStep) readVolume(f *file, part span) (next int64, err error) {
 		}
 	}
 	w.s.loadPlaces(w.class, pass.places)
-	for i, at := range pass.places {
-		if i > 0 && w.roomBytes <= 0 { // location lists expand
-			return at.Off, nil
-		}
-		if err := w.readRecord(f, at); err != nil {
-			return 0, err
+	records := w.readRecords(f, pass.places)
+	if err := w.lookUp(records); err != nil {
+		return 0, err
+	}
+	for i := range records {
+		r := &records[i]
+		switch {
+		case i > 0 && w.roomBytes <= 0: // location lists expand
+			return r.from.Off, nil
+		case r.rec.Type == format.TypeSystem:
+			if err := w.readList(&r.move); err != nil {
+				return 0, err
+			}
+		case r.copies != 0:
+			w.addRecord(r)
 		}
 	}
 	return next, nil
 }
 
-// readRecord adds a record if it is live. It reports no damage, because the record may be dead or torn. Errors are
-// those of the index.
-func (w *walkStep) readRecord(f *file, at place) error {
-	b := cutBuffer(&w.buffer, at.Size)
-	if f.readFull(b, at.Off) != nil {
-		return nil
+// storedRecord is a verified record of a volume.
+type storedRecord struct {
+	move
+	bytes  []byte
+	copies uint8 // 0 unless it is live and wanted
+}
+
+// readRecords omits what it cannot read. It reports no damage, because such a record may be dead or torn.
+func (w *walkStep) readRecords(f *file, places []place) []storedRecord {
+	records := make([]storedRecord, 0, len(places))
+	for _, at := range places {
+		b := cutBuffer(&w.buffer, at.Size)
+		if f.readFull(b, at.Off) != nil {
+			continue
+		}
+		rec, headLen, err := format.DecodeHead(b, f.placeID, at.Off)
+		if err != nil || format.VerifyPayload(&rec, b[headLen:]) != nil {
+			continue
+		}
+		meta, err := format.DecodeMeta(rec.Meta)
+		if err != nil {
+			continue
+		}
+		at.HeadLen = headLen
+		m := move{rec: rec, meta: meta, from: at}
+		if rec.Type == format.TypeSystem {
+			m.system = b[headLen : headLen+int(rec.Stored)]
+		}
+		records = append(records, storedRecord{move: m, bytes: b})
 	}
-	rec, headLen, err := format.DecodeHead(b, f.placeID, at.Off)
-	if err != nil || format.VerifyPayload(&rec, b[headLen:]) != nil {
-		return nil
-	}
-	at.HeadLen = headLen
-	m := move{rec: rec, from: at}
-	if rec.Type == format.TypeSystem {
-		m.system = b[headLen : headLen+int(rec.Stored)]
-		return w.readList(&m)
-	}
-	m.meta, err = format.DecodeMeta(rec.Meta)
-	if err != nil {
-		return nil
-	}
-	copies, err := w.liveCopies(&m)
-	if err != nil || copies == 0 {
+	return records
+}
+
+// lookupsAtOnce bounds the concurrent lookups of a step. One that is not cached waits behind all clients of the disk.
+const lookupsAtOnce = 64
+
+// lookUp sets the copy counts of records.
+func (w *walkStep) lookUp(records []storedRecord) error {
+	return cmp.Or(flow.Map(len(records), lookupsAtOnce, func(i int) (err error) {
+		if r := &records[i]; r.rec.Type != format.TypeSystem {
+			r.copies, err = w.liveCopies(&r.move)
+		}
 		return err
+	})...)
+}
+
+func (w *walkStep) addRecord(r *storedRecord) {
+	records := [][]byte{toWire(r.bytes, &r.rec)}
+	if r.rec.Type == format.TypeCommit {
+		closing, err := w.s.closing(&r.rec)
+		if err != nil {
+			return
+		}
+		if closing != nil {
+			records = append(records, closing)
+		}
 	}
-	var closing []byte
-	if rec.Type == format.TypeCommit {
-		closing, err = w.s.closing(&rec)
-	}
-	switch {
-	case err != nil:
-	case closing != nil:
-		w.add(&m, copies, toWire(b, &rec), closing)
-	default:
-		w.add(&m, copies, toWire(b, &rec))
-	}
-	return nil
+	w.add(&r.move, r.copies, records...)
 }
 
 // readList adds references to the live objects of a location list. It reads no shard.
