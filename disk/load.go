@@ -61,6 +61,19 @@ func (f *osFile) readCached(p []byte, off int64) bool {
 		return false
 	}
 	defer f.leave()
+	if uncached(f.fd, off, len(p)) {
+		return false
+	}
 	n, _ := unix.Preadv2(f.fd, [][]byte{p}, off, unix.RWF_NOWAIT) // any error is a miss
 	return n == len(p)
+}
+
+// uncached reports whether a range is known to lack a page in the cache. It precedes a read with RWF_NOWAIT, which in recent
+// kernels starts the disk on a miss, past the scheduler. Kernels before 6.5 cannot tell.
+func uncached(fd int, off int64, size int) bool {
+	var stat unix.Cachestat_t
+	err := unix.Cachestat(uint(fd), &unix.CachestatRange{Off: uint64(off), Len: uint64(size)}, &stat, 0)
+	page := int64(unix.Getpagesize())
+	pages := (off+int64(size)-1)/page - off/page + 1
+	return err == nil && int64(stat.Cache) < pages
 }

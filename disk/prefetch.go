@@ -13,7 +13,7 @@ func Prefetch(f File, off, size int64) {
 // Cached reports whether the byte at an offset is in the page cache. It is false if that cannot be told.
 func Cached(f File, off int64) bool {
 	fd, ok := f.Fd()
-	if !ok {
+	if !ok || uncached(fd, off, 1) {
 		return false
 	}
 	var b [1]byte

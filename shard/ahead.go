@@ -44,7 +44,7 @@ func (a *readAhead) load(h disk.File, class disktime.Class, read disk.Range) {
 }
 
 // plan returns what to load unless a read is cached, and its first byte that is likely not to be. Asking for that byte
-// starts the disk, so it has to be at the beginning of what is missing.
+// may start the disk, so it has to be at the beginning of what is missing.
 func (a *readAhead) plan(class disktime.Class, read disk.Range) (wanted disk.Range, probe int64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -113,7 +113,7 @@ func (f *Filler) Add(ctx context.Context, extents [][]byte, items []WalkedItem) 
 				inline = append(inline, it)
 			}
 		}
-		return f.sizeBytes >= fillBytes, f.appendItems(inline)
+		return f.sizeBytes >= fillBytes, f.appendItems(disktime.Of(ctx), inline)
 	})
 }
 
@@ -138,14 +138,14 @@ func (f *Filler) addExtent(ctx context.Context, extent []byte) error {
 
 // appendItems writes those items that the store lacks. No write is large enough to start a writeback, which the
 // scheduler would not see.
-func (f *Filler) appendItems(items []WalkedItem) error {
+func (f *Filler) appendItems(class disktime.Class, items []WalkedItem) error {
 	var group []appendedItem
 	var groupBytes int64
 	for i := range items {
 		it := &items[i]
 		first, err := f.s.adoptable(it.Records, AdoptOptions{Cold: true, Copies: it.Copies})
 		if err != nil && !skippable(err) {
-			return cmp.Or(f.appendGroup(group), err)
+			return cmp.Or(f.appendGroup(class, group), err)
 		}
 		if first == nil {
 			continue
@@ -153,17 +153,17 @@ func (f *Filler) appendItems(items []WalkedItem) error {
 		group = append(group, appendedItem{first: first, gain: it.gain()})
 		groupBytes += first.chainSize()
 		if groupBytes >= overlapBytes/2 {
-			if err := f.appendGroup(group); err != nil {
+			if err := f.appendGroup(class, group); err != nil {
 				return err
 			}
 			group = nil
 			groupBytes = 0
 		}
 	}
-	return f.appendGroup(group)
+	return f.appendGroup(class, group)
 }
 
-func (f *Filler) appendGroup(group []appendedItem) error {
+func (f *Filler) appendGroup(class disktime.Class, group []appendedItem) error {
 	if len(group) == 0 {
 		return nil
 	}
@@ -171,7 +171,7 @@ func (f *Filler) appendGroup(group []appendedItem) error {
 	for i := range group {
 		ops[i] = group[i].first
 	}
-	if err := f.write(ops); err != nil {
+	if err := f.write(class, ops); err != nil {
 		for _, o := range ops {
 			f.s.abandon(o)
 		}
@@ -197,7 +197,7 @@ func (o *op) detach() {
 	o.table = nil
 }
 
-func (f *Filler) write(ops []*op) error {
+func (f *Filler) write(class disktime.Class, ops []*op) error {
 	s := f.s
 	lane := &s.fillBulk
 	lane.mu.Lock()
@@ -217,6 +217,7 @@ func (f *Filler) write(ops []*op) error {
 		}
 		lane.current = created
 	}
+	lane.current.writeAs(class)
 	err := lane.current.appendOps(ops, new([][]byte), s.volumeSize())
 	if err == nil || errors.Is(err, errNoRoom) {
 		return s.diskError(err)
@@ -232,7 +233,7 @@ func (f *Filler) Commit(ctx context.Context) (Filled, error) {
 			extentErr = cmp.Or(extentErr, f.s.SyncWrite(ctx, write))
 		}
 		gained, takeErr := f.takeReferences(ctx)
-		appendErr := f.appendItems(f.naming)
+		appendErr := f.appendItems(disktime.Of(ctx), f.naming)
 		indexed, indexErr := f.index(disktime.Of(ctx))
 		gained.add(indexed)
 

@@ -29,6 +29,7 @@ type Scheduler struct {
 	running []Operation // the oldest first
 	last    uint64      // the newest operation's number
 	classes [classes]classState
+	queue   clientQueue
 }
 
 type classState struct {
@@ -58,14 +59,28 @@ func (s *Scheduler) Begin(class Class) Operation {
 	arrived := s.advance()
 	s.classes[class].present++
 	now := arrived
-	for !s.shares.allows(class, s.demand(now)) && now.Sub(arrived) < waitMax {
+	for !s.admits(class, now) && now.Sub(arrived) < waitMax {
 		s.wait(class, now)
 		now = s.advance()
+	}
+	if class == Client {
+		s.queue.length++
 	}
 	s.last++
 	op := Operation{number: s.last, class: class, began: now}
 	s.running = append(s.running, op)
 	return op
+}
+
+// admits reports whether an operation may start now. During a repair, clients wait here instead of in the disk's queue.
+// Each step of the repair would wait behind all of that queue, also those that are not scheduled, such as index lookups.
+func (s *Scheduler) admits(class Class, now time.Time) bool {
+	recent := s.demand(now.Add(-waitMax))
+	repairing := slices.Contains(recent[Rescue:Upkeep], true)
+	if class == Client && repairing && s.queue.full() {
+		return false
+	}
+	return s.shares.allows(class, s.demand(now))
 }
 
 // wait releases mu until something may have changed for a class.
@@ -97,6 +112,9 @@ func (s *Scheduler) End(op Operation) {
 	defer s.mu.Unlock()
 	now := s.advance()
 	s.running = slices.DeleteFunc(s.running, func(o Operation) bool { return o.number == op.number })
+	if op.class == Client {
+		s.queue.finishOne()
+	}
 	own := &s.classes[op.class]
 	own.present--
 	graced := now.Add(min(now.Sub(op.began)/2, graceMax))
@@ -110,10 +128,9 @@ func (s *Scheduler) End(op Operation) {
 
 // wake ends the waits of the classes that may start. If a grace has begun, all wake, and then wait for its end.
 func (s *Scheduler) wake(now time.Time, graceBegun bool) {
-	wanted := s.demand(now)
 	for class := range Class(classes) {
 		c := &s.classes[class]
-		if c.due != nil && (graceBegun || s.shares.allows(class, wanted)) {
+		if c.due != nil && (graceBegun || s.admits(class, now)) {
 			close(c.due)
 			c.due = nil
 		}
@@ -125,6 +142,9 @@ func (s *Scheduler) advance() time.Time {
 	now := time.Now()
 	if len(s.running) > 0 {
 		s.shares.charge(s.running[0].class, now.Sub(s.charged), s.demand(now))
+		if s.running[0].class == Client {
+			s.queue.served += now.Sub(s.charged)
+		}
 	}
 	s.charged = now
 	return now

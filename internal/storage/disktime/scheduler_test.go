@@ -50,6 +50,7 @@ func TestSharesOfDiskTime(t *testing.T) {
 		"repair alone":           {{Repair, 1, 50 * ms, 0, 1}},
 		"light clients":          {{Repair, 2, 50 * ms, 0, 0.97}, {Client, 1, 8 * ms, 200 * ms, 0.03}},
 		"many clients":           {{Repair, 1, 50 * ms, ms, 0.5}, {Client, 64, 8 * ms, ms, 0.5}},
+		"repair with gaps":       {{Repair, 1, 50 * ms, 20 * ms, 0.5}, {Client, 48, 8 * ms, ms, 0.5}},
 		"one client":             {{Repair, 8, 50 * ms, ms, 0.5}, {Client, 1, 8 * ms, ms / 2, 0.5}},
 		"upkeep":                 {{Upkeep, 1, 50 * ms, ms, 0.25}, {Client, 8, 8 * ms, ms, 0.75}},
 		"upkeep during a repair": {{Upkeep, 1, 50 * ms, ms, 0.25}, {Rescue, 4, 50 * ms, ms, 0.75}},
