@@ -2,7 +2,9 @@ package target
 
 import (
 	"bytes"
+	"errors"
 	"testing"
+	"time"
 
 	"github.com/ais/ais"
 	"github.com/ais/ais/disk"
@@ -64,6 +66,27 @@ func TestMissingVolumeIsDueForRepairAndLowersTolerance(t *testing.T) {
 		if inspect(); disks() != 1 {
 			t.Errorf("after the repair the node tolerates %d disk failures, want 1", disks())
 		}
+	})
+}
+
+func TestDiskCountsAsDamagedUntilItsVolumesAreChecked(t *testing.T) {
+	runScript(t, 1, 1, func(s *script) {
+		node := s.nodes[1]
+		body := make([]byte, 12*ais.ExtentMax) // each extent takes a volume, and a start reads only eight
+		if _, err := node.target.Put(s.ctx, putRequest(s.b, s.key, body)); err != nil {
+			t.Fatal(err)
+		}
+		for _, st := range node.target.disks.Stores() {
+			if err := errors.Join(st.SealOpen(s.ctx, false), st.Flush()); err != nil {
+				t.Fatal(err)
+			}
+		}
+		node.crash(disk.KeepAll)
+		s.revive(1)
+		if got := node.target.Holdings().Damaged; got != 1 {
+			t.Errorf("before the check %d disks count as damaged, want 1", got)
+		}
+		s.await("no disk counts as damaged", time.Minute, func() bool { return node.target.Holdings().Damaged == 0 })
 	})
 }
 

@@ -95,7 +95,7 @@ func (t *Target) describeDisks(listing diskset.Listing) (disks []tolerance.Disk)
 		d := tolerance.Disk{ID: p.ID, Shares: listing.Shares[p.ID], Offline: !state.Readable() || p.Err() != nil}
 		d.Drained = d.Offline && m.Drained.Load()
 		if st := m.Store(); st != nil {
-			d.Damaged = slices.ContainsFunc(st.Inspections(), func(v volume.Inspection) bool { return v.Lacking })
+			d.Damaged = slices.ContainsFunc(st.Inspections(), mayLackRecords)
 		}
 		d.Draining = state == mountpath.Disabling || state == mountpath.Detaching
 		if missed := a.MissedOf(p.ID); missed != nil {
@@ -105,3 +105,6 @@ func (t *Target) describeDisks(listing diskset.Listing) (disks []tolerance.Disk)
 	}
 	return disks
 }
+
+// mayLackRecords reports whether a volume lacks records that are in use, or could do so unnoticed since the start.
+func mayLackRecords(v volume.Inspection) bool { return v.Lacking || v.Unchecked && v.Records > 0 }

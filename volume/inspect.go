@@ -51,7 +51,7 @@ func (s *Store) Inspections() []Inspection {
 		if f.gone.Load() || row.State == StateUnlinking {
 			continue
 		}
-		out := row.State == StateQuarantined || row.State == StateMissing || f.unreadable.Load()
+		out := row.State == StateQuarantined || row.State == StateMissing || f.unreadable.Load() || f.cut.Load()
 		hurt, mended := out || f.bad.Load() != nil, f.mended.Load()
 		all = append(all, Inspection{Volume: f.id, Checked: row.Checked, Since: max(row.Checked, row.LastUnix), Bytes: row.End, Records: row.Count, Open: row.State == StateOpen,
 			Hurt: hurt, Pending: hurt && !mended, Lacking: out && !mended && row.Count > 0, Unchecked: unchecked})

@@ -88,6 +88,16 @@ func TestLateCheckFindsDamage(t *testing.T) {
 	}
 }
 
+func TestTruncationIsReportedBeforeItsQuarantine(t *testing.T) {
+	c, files, _ := withSealed(t, checkedAtOpen+2)
+	c.must(c.mem.Truncate(files[0].path, headerEnd+64))
+	c.reopen(false)
+	c.s.checkVolumes(c.ctx, false)
+	if !slices.ContainsFunc(c.s.Inspections(), func(v Inspection) bool { return v.Lacking }) {
+		t.Errorf("the volume is not reported: %+v", c.s.Inspections())
+	}
+}
+
 func TestRebuildRemembersTruncationFoundLate(t *testing.T) {
 	c, files, _ := withSealed(t, checkedAtOpen+2)
 	c.must(c.mem.Truncate(files[0].path, headerEnd+64))
