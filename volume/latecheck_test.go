@@ -98,6 +98,18 @@ func TestTruncationIsReportedBeforeItsQuarantine(t *testing.T) {
 	}
 }
 
+func TestRecordOfATruncatedVolumeIsNotPresent(t *testing.T) {
+	c, files, copies := withSealed(t, checkedAtOpen+2)
+	rec, _, err := decodeWire(copies["0"].records[0])
+	c.must(err)
+	reference := referenceTo(&rec, place{Volume: files[0].id, Off: headerEnd, Size: rec.Size()})
+	c.must(c.mem.Truncate(files[0].path, headerEnd+64))
+	c.reopen(false)
+	if got, err := c.s.Presence(reference); got != Unusable || err != nil {
+		t.Errorf("got presence %d and %v, want Unusable", got, err)
+	}
+}
+
 func TestRebuildRemembersTruncationFoundLate(t *testing.T) {
 	c, files, _ := withSealed(t, checkedAtOpen+2)
 	c.must(c.mem.Truncate(files[0].path, headerEnd+64))

@@ -39,7 +39,7 @@ func (s *Store) Presence(reference []byte) (Presence, error) {
 		return Absent, nil
 	case old.Modified != x.rec.Modified:
 		return Superseded, nil
-	case s.lost(old.Place):
+	case s.mayBeLost(old.Place):
 		return Unusable, nil
 	}
 	return Present, nil
@@ -50,7 +50,7 @@ func (s *Store) extentPresence(rec *format.Record) (Presence, error) {
 	if err != nil || !ok {
 		return Absent, err
 	}
-	if staged, err := s.isKey(s.db, writeKey(nil, spaceStaged, rec.Write)); err != nil || staged || s.lost(x.Place) {
+	if staged, err := s.isKey(s.db, writeKey(nil, spaceStaged, rec.Write)); err != nil || staged || s.mayBeLost(x.Place) {
 		return Unusable, err
 	}
 	if dead, err := s.isKey(s.db, writeKey(nil, spaceTrash, rec.Write)); err != nil || dead {
