@@ -185,6 +185,9 @@ func (h *Holder) Applied(now ais.Instant, m ais.MapVersion, control ais.ControlI
 	})
 }
 
+// Waiting returns the grants that do not count yet, because the node has not applied what they name.
+func (h *Holder) Waiting() []Grant { return slices.Clone(h.pending) }
+
 // Deadline is when the lease ends; 0 if there never was one, or it was given back. The node may answer
 // what it has got ready before that instant, and nothing from then on.
 func (h *Holder) Deadline() ais.Instant { return h.deadline }

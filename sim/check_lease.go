@@ -106,13 +106,13 @@ func (l *leases) note(w *world, n *node, m *consensus.Message) {
 	}
 }
 
-// noteOwn remembers the last grant that a primary can have given itself, without a message, in a term that ends now. It
-// may still wait for the node's disk.
+// noteOwn remembers the grants that a primary has given itself, without a message, and that still wait for its disk when
+// its term ends. They are then checked like those of any other node.
 func (l *leases) noteOwn(n *node, t ais.Term) {
-	v := n.machine.View()
-	life := v.LeaseMost() - lease.Grace(v.LeaseMost(), v.Level())
-	if n.machine.Used().Index() < v.GrantIndex() {
-		l.grants[n] = append(l.grants[n], given{lease.Grant{Node: n.id, Epoch: n.epoch, Sent: n.now(), Term: t, Life: life}, n.id})
+	for _, g := range n.machine.Lease().Waiting() {
+		if g.Term == t {
+			l.grants[n] = append(l.grants[n], given{g, n.id})
+		}
 	}
 }
 
