@@ -56,6 +56,8 @@ func (l *leases) see(w *world, what any) error {
 		if what.after > what.before {
 			return l.seeLease(w, what)
 		}
+	case extended:
+		return l.seeLease(w, stepped(what))
 	case duty:
 		if what.duty.Kind == consensus.DutyEnd && what.n.state != off {
 			l.noteOwn(what.n, what.duty.Term)

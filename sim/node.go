@@ -262,6 +262,7 @@ func (n *node) step(e consensus.Event) {
 // drain does what the machine asks for.
 func (n *node) drain() {
 	w := n.w
+	before := n.machine.LeaseDeadline()
 	e := n.machine.Effects()
 	n.lease = n.machine.LeaseDeadline()
 	w.bend.lease(n)
@@ -275,6 +276,9 @@ func (n *node) drain() {
 			n.drained = d.State == cmap.Decommission
 		}
 		w.see(viewed{n, e.View})
+	}
+	if after := n.machine.LeaseDeadline(); after > before {
+		w.see(extended{n: n, now: n.now(), before: before, after: after})
 	}
 	for _, o := range e.Outcomes {
 		if done := n.tickets[o.Ticket]; done != nil {

@@ -43,6 +43,8 @@ type (
 		now           ais.Instant // on the node's clock
 		before, after ais.Instant
 	}
+	// extended: a lease has grown in Machine.Effects, as that of a primary does. There is no event.
+	extended stepped
 	// drained: a machine waits for its next event.
 	drained struct{ n *node }
 	// viewed: a node uses a newer state.
