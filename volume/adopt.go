@@ -249,7 +249,7 @@ func (s *Store) ranks(o *op) (int, error) {
 	rec := &o.rec
 	judge := func(modified ais.Stamp, p place) int {
 		c := rec.Modified.Compare(modified)
-		if c == 0 && s.lost(p) {
+		if c == 0 && s.mayBeLost(p) {
 			return 1
 		}
 		return c

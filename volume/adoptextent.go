@@ -218,7 +218,7 @@ func (s *Store) extentHere(w ais.WriteID, sequence uint32) (bool, error) {
 	if err != nil {
 		return false, s.readError(err)
 	}
-	return ok && !s.lost(x.Place), nil
+	return ok && !s.mayBeLost(x.Place), nil
 }
 
 // HasExtent reports whether an extent is here, and its write is not being taken out.

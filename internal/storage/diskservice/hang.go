@@ -9,14 +9,17 @@ import (
 // heldUpMax is how long a target may be held up beside a hung disk. It is far longer than a takeover.
 const heldUpMax = 15 * time.Second
 
+// findingLife is how long a target stays away before it tries again. A slow peer may have been the cause.
+const findingLife = 5 * time.Minute
+
 // holdUp finds out whether a hung disk holds up its target although it is out of service. Nothing interrupts a system
 // call, and other slots may wait for the goroutine that made it.
 type holdUp struct {
 	since time.Time // zero while the target is not held up
-	found bool
+	until time.Time // the end of the finding
 }
 
-// step keeps a finding until the disk responds, because a node that is down has nothing left to be held up in.
+// step keeps a finding while the disk hangs, because a node that is down has nothing left to be held up in.
 func (h *holdUp) step(now time.Time, diskHangs, heldUp bool) bool {
 	switch {
 	case !diskHangs:
@@ -26,9 +29,9 @@ func (h *holdUp) step(now time.Time, diskHangs, heldUp bool) bool {
 	case h.since.IsZero():
 		h.since = now
 	case now.Sub(h.since) >= heldUpMax:
-		h.found = true
+		h.until = now.Add(findingLife)
 	}
-	return h.found
+	return now.Before(h.until)
 }
 
 // watchHangs returns health.Options.Frozen. It withdraws the node while hung disks keep it from serving.

@@ -19,6 +19,9 @@ func TestHeldUpNodeWithdrawsUntilItsDiskResponds(t *testing.T) {
 		{55, true, true, true},
 		{60, true, false, true}, // the node is down
 		{70, false, false, false},
+		{80, true, true, false},
+		{95, true, true, true},
+		{400, true, false, false}, // it tries again
 	} {
 		if got := h.step(time.Unix(step.second, 0), step.diskHangs, step.heldUp); got != step.want {
 			t.Errorf("%+v: got %t", step, got)

@@ -126,7 +126,9 @@ func (ps *pauses) begin(id ais.MountpathID, state mountpath.State) {
 func (ps *pauses) record(st *state, d *Disk, scope []ais.Slot) {
 	slots := &ais.SlotSet{}
 	for _, slot := range scope {
-		if st.view(slot).hasRole(st.index(d)) {
+		v := st.view(slot)
+		disk := st.index(d)
+		if v.hasRole(disk) && v.Disks[disk].Outdated() == holding.None { // outdated records may point into freed sets
 			slots.Add(slot)
 		}
 	}
