@@ -251,8 +251,12 @@ func (f *Filler) takeReferences(ctx context.Context) (gained Filled, err error) 
 		var records [][]byte
 		var gain Filled
 		for i := range f.references {
-			if it := &f.references[i]; it.Copies == copies {
-				records = append(records, it.Records...)
+			it := &f.references[i]
+			if it.Copies != copies {
+				continue
+			}
+			records = append(records, it.Records...)
+			if it.Object && f.lacksPlace(it.Records[0]) {
 				gain.add(it.gain())
 			}
 		}
@@ -265,6 +269,16 @@ func (f *Filler) takeReferences(ctx context.Context) (gained Filled, err error) 
 		}
 	}
 	return gained, nil
+}
+
+// lacksPlace reports whether taking a reference would change the store. Take reports any error.
+func (f *Filler) lacksPlace(reference []byte) bool {
+	x, err := f.s.referred(reference)
+	if err != nil {
+		return false
+	}
+	wanted, err := f.s.wantsPlace(&x, false)
+	return err == nil && wanted
 }
 
 // index syncs the appended items, and applies all that have become durable.

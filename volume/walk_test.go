@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/ais/ais"
@@ -106,7 +107,11 @@ func TestAWalkCopiesLocationsWithoutReadingShards(t *testing.T) {
 	from.shelf.mu.Lock()
 	clear(from.shelf.bodies)
 	from.shelf.mu.Unlock()
-	for _, it := range walkInto(from.bench, to.bench) {
+	twice := &arrivals{bench: newBench(t, disk.NewMem(disk.Options{})), shelf: to.shelf.clone()}
+	twice.open(false)
+	defer twice.end()
+	items := walkInto(from.bench, to.bench)
+	for _, it := range items {
 		if !it.HasExtents() && !IsReference(it.Records[0]) {
 			t.Error("the walk has sent the payload of an erasure-coded object")
 		}
@@ -114,5 +119,18 @@ func TestAWalkCopiesLocationsWithoutReadingShards(t *testing.T) {
 	to.want("a", large)
 	for _, name := range names {
 		to.want(name, small)
+	}
+
+	// A page that is sent again is no progress.
+	references := slices.DeleteFunc(items, func(it WalkedItem) bool { return it.HasExtents() })
+	for _, want := range []int{len(names), 0} {
+		filler := NewFiller(twice.s)
+		_, err := filler.Add(t.Context(), nil, references)
+		twice.must(err)
+		gained, err := filler.Commit(t.Context())
+		twice.must(err)
+		if gained.Objects != int64(want) {
+			t.Errorf("got %d new objects, want %d", gained.Objects, want)
+		}
 	}
 }
