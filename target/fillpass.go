@@ -20,6 +20,9 @@ import (
 // precopyAgain is for how long slots whose pre-copy has failed are filled one by one, before it gets another attempt.
 const precopyAgain = 5 * time.Second
 
+// urgentAgain bounds a pre-copy that follows more urgent slots. Some of those may have failed, and need a new pass.
+const urgentAgain = 2 * time.Minute
+
 // fillPass is one attempt at all slots that are due, under one map.
 type fillPass struct {
 	t      *Target
@@ -44,10 +47,13 @@ func (p *fillPass) run(ctx context.Context, due *ais.SlotSet) {
 	for class := disktime.Rescue; class <= disktime.Move; class++ {
 		p.fillSlots(disktime.With(ctx, class), groups[class].behind, func() bool { return false })
 	}
+	afterUrgent := false
 	for class := disktime.Rescue; class <= disktime.Move && ctx.Err() == nil; class++ {
-		if again := p.copyGroup(disktime.With(ctx, class), &groups[class]); again {
+		g := &groups[class]
+		if again := p.copyGroup(disktime.With(ctx, class), g, afterUrgent); again {
 			return
 		}
+		afterUrgent = afterUrgent || len(g.behind)+len(g.unstarted) > 0
 	}
 }
 
@@ -115,10 +121,15 @@ func urgency(v *diskset.View, st *replica.Standing, self ais.NodeID) disktime.Cl
 }
 
 // copyGroup pre-copies the unstarted slots of a group, and then verifies each. It reports whether a new pass should begin.
-func (p *fillPass) copyGroup(ctx context.Context, g *fillGroup) (again bool) {
+func (p *fillPass) copyGroup(ctx context.Context, g *fillGroup, afterUrgent bool) (again bool) {
 	t := p.t
+	copying, interrupt := context.WithCancel(ctx)
+	defer interrupt()
+	if afterUrgent {
+		defer time.AfterFunc(urgentAgain, interrupt).Stop()
+	}
 	var copied atomic.Bool
-	unfinished := precopy.Run(ctx, precopy.Options{
+	unfinished := precopy.Run(copying, precopy.Options{
 		Source: backfillSource{t, p.m},
 		Pages:  precopy.PagesPerUnit * diskHost{t}.Multiplier(),
 		Takes: func(store *volume.Store, log precopy.Log) bool {
@@ -131,7 +142,10 @@ func (p *fillPass) copyGroup(ctx context.Context, g *fillGroup) (again bool) {
 			}
 		},
 	}, g.tasks)
-	if copied.Load() && ctx.Err() == nil {
+	if copying.Err() != nil {
+		return true
+	}
+	if copied.Load() {
 		p.compareAgain(ctx, g.unstarted)
 	}
 	p.fillSlots(ctx, slices.DeleteFunc(slices.Clone(g.unstarted), unfinished.Has), func() bool { return false })
