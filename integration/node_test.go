@@ -76,6 +76,11 @@ func (n *node) start() {
 	eventually(n.t, readyMax, "the node is ready", func() error {
 		select {
 		case <-n.ended:
+			// Release 0.1.0 crashes if it becomes the primary before it has built its event sender.
+			if n.bin != "" && strings.Contains(n.logTail(20), "notify.(*Sender).Run(0x0") {
+				n.launch()
+				break
+			}
 			n.t.Fatalf("the node ended before it was ready (%v):\n%s", n.cmd.ProcessState, n.logTail(40))
 		default:
 		}

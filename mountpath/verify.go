@@ -1,6 +1,9 @@
 package mountpath
 
 import (
+	"errors"
+	"io/fs"
+
 	"github.com/ais/ais"
 )
 
@@ -15,6 +18,9 @@ func (p *Path) Verify() error {
 		return ais.Errorf(ais.Unavailable, "%s is now on a different filesystem: was its disk unmounted?", p.Dir)
 	}
 	b, err := p.FS.ReadFile(identityName(p.Dir))
+	if errors.Is(err, fs.ErrNotExist) { // on FUSE, an open can miss a file that a rename is replacing
+		b, err = p.FS.ReadFile(identityName(p.Dir))
+	}
 	if err != nil {
 		return err
 	}
