@@ -12,8 +12,8 @@ nodes 3
 
 run 8s
 ----
-   0.4s  map 4: n3 joins
-   0.5s  n3 has a lease
+   0.3s  map 4: n3 joins
+   0.3s  n3 has a lease
 
 flap n1 n3 60s 1s
 ----
@@ -35,9 +35,9 @@ flap n1 n3 60s 4s
 
 run 70s
 ----
-  70.0s  n3 has no lease any more
+  69.7s  n3 has no lease any more
   72.4s  n3 has a lease
-  78.1s  n3 has no lease any more
+  78.2s  n3 has no lease any more
   80.4s  n3 has a lease
   86.1s  n3 has no lease any more
   88.3s  n3 has a lease
@@ -46,7 +46,7 @@ run 70s
  102.1s  n3 has no lease any more
  104.4s  n3 has a lease
  110.1s  n3 has no lease any more
- 112.4s  n3 has a lease
+ 112.5s  n3 has a lease
  118.1s  n3 has no lease any more
  120.4s  n3 has a lease
  126.1s  n3 has no lease any more

@@ -12,8 +12,8 @@ nodes 3
 
 run 8s
 ----
-   0.4s  map 4: n3 joins
-   0.5s  n3 has a lease
+   0.3s  map 4: n3 joins
+   0.3s  n3 has a lease
 
 create n1 photos
 ----
@@ -27,7 +27,7 @@ kill n2
 
 create n3 videos
 ----
-  10.0s  n3 has no lease any more
+   9.9s  n3 has no lease any more
   18.4s  bucket videos: no answer within 10 s
 
 show

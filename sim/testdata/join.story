@@ -51,7 +51,7 @@ n3: alive, lease
 
 create n3 videos
 ----
-   8.6s  bucket videos is created
+   8.7s  bucket videos is created, after 0.2 s
 
 # A target that is no proxy learns for ever.
 
@@ -60,10 +60,10 @@ nodes 2 target
 
 run 3s
 ----
-   8.9s  map 5: n4 joins
-   8.9s  map 6: n5 joins
-   9.0s  n4 has a lease
+   8.9s  map 5: n5 joins
+   8.9s  map 6: n4 joins
    9.0s  n5 has a lease
+   9.0s  n4 has a lease
 
 show
 ----

@@ -11,8 +11,8 @@ nodes 3
 
 run 5s
 ----
-   0.4s  map 4: n3 joins
-   0.5s  n3 has a lease
+   0.3s  map 4: n3 joins
+   0.3s  n3 has a lease
 
 leave n3
 ----
@@ -41,7 +41,7 @@ start n3
 run 3s
 ----
    7.5s  map 6: n3 is alive
-   7.6s  n3 has a lease
+   7.5s  n3 has a lease
 
 show
 ----
@@ -60,19 +60,19 @@ run 1s
 ----
   10.3s  map 7: n1 is down
   10.3s  n1 is no longer primary
-  10.4s  n2 is elected primary
-  10.4s  n2 serves as primary
+  10.4s  n3 is elected primary
+  10.4s  n3 serves as primary
 
 kill n1
 ----
 
 create n2 photos
 ----
-  11.4s  bucket photos is created
+  11.5s  bucket photos is created
 
 show
 ----
-primary: n2, voters: n1 n2 n3
+primary: n3, voters: n1 n2 n3
 holds: no node is marked down yet: leases from an earlier primary may still be valid
 n1: down, off
 n2: alive, lease
@@ -85,17 +85,17 @@ start n1
 
 run 3s
 ----
-  11.5s  map 8: n1 is alive
-  11.6s  n1 has a lease
+  11.7s  map 8: n1 is alive
+  11.8s  n1 has a lease
 
 state n1 decommission
 ----
 
 run 2s
 ----
-  14.4s  map 9: n1 is decommission
-  14.5s  map 10: n1 is removed
-  16.3s  n1 has no lease any more
+  14.6s  map 9: n1 is decommission
+  14.7s  map 10: n1 is removed
+  16.4s  n1 has no lease any more
 
 leave n1
 ----
@@ -105,7 +105,7 @@ kill n1
 
 show
 ----
-primary: n2, voters: n2
+primary: n3, voters: n3
 n1: not in the map, off
 n2: alive, lease
 n3: alive, lease
@@ -117,8 +117,8 @@ nodes 1
 
 run 8s
 ----
-  16.6s  map 11: n4 joins
-  16.6s  n4 has a lease
+  16.8s  map 11: n4 joins
+  16.8s  n4 has a lease
 
 kill n4
 ----
@@ -128,19 +128,19 @@ state n4 decommission
 
 run 10s
 ----
-  24.7s  map 12: n4 is decommission
-  30.3s  map 14: n4 is removed
+  24.6s  map 12: n4 is decommission
+  30.4s  map 14: n4 is removed
 
 remove n4
 ----
 
 run 1s
 ----
-  34.5s  node.remove is refused: node 0000000000000004 is not in the map
+  34.6s  node.remove is refused: node 0000000000000004 is not in the map
 
 show
 ----
-primary: n2, voters: n2
+primary: n3, voters: n3
 n1: not in the map, off
 n2: alive, lease
 n3: alive, lease

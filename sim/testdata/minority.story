@@ -9,26 +9,26 @@ nodes 5
    0.1s  n1 has a lease
    0.2s  map 3: n2 joins
    0.2s  n2 has a lease
-   0.4s  map 4: n4 joins
-   0.4s  map 5: n3 joins
-   0.4s  n4 has a lease
-   0.5s  n3 has a lease
+   0.3s  map 4: n3 joins
+   0.3s  n3 has a lease
 
 run 10s
 ----
-   0.7s  map 6: n5 joins
-   0.8s  n5 has a lease
+   0.5s  map 5: n4 joins
+   0.6s  n4 has a lease
+   0.6s  map 6: n5 joins
+   0.7s  n5 has a lease
 
 cut n1 n2 | n3 n4 n5
 ----
 
 create n1 lost
 ----
-  11.2s  n4 is elected primary
-  11.2s  n4 serves as primary
   11.4s  n1 is no longer primary
-  12.1s  n2 has no lease any more
-  12.1s  n1 has no lease any more
+  11.5s  n4 is elected primary
+  11.5s  n4 serves as primary
+  12.0s  n1 has no lease any more
+  12.0s  n2 has no lease any more
   20.5s  bucket lost: no answer within 10 s
 
 create n4 kept
@@ -37,7 +37,7 @@ create n4 kept
 
 run 5s
 ----
-  23.3s  map 7: n1 is down, n2 is down
+  23.8s  map 7: n1 is down, n2 is down
 
 show
 ----
@@ -54,8 +54,8 @@ heal
 run 5s
 ----
   25.7s  map 8: n1 is alive, n2 is alive
-  25.8s  n2 has a lease
   25.8s  n1 has a lease
+  25.8s  n2 has a lease
 
 show
 ----

@@ -11,21 +11,21 @@ nodes 3
 
 run 8s
 ----
-   0.4s  map 4: n3 joins
-   0.5s  n3 has a lease
+   0.3s  map 4: n3 joins
+   0.3s  n3 has a lease
 
 pause n1
 ----
 
 run 20s
 ----
-   9.2s  n2 is elected primary
-   9.2s  n2 serves as primary
+   9.4s  n3 is elected primary
+   9.4s  n3 serves as primary
   21.4s  map 5: n1 is down
 
 show
 ----
-primary: n2, voters: n1 n2 n3
+primary: n3, voters: n1 n2 n3
 n1: down, no lease, stopped
 n2: alive, lease
 n3: alive, lease
@@ -45,7 +45,7 @@ run 2s
 
 show
 ----
-primary: n2, voters: n1 n2 n3
+primary: n3, voters: n1 n2 n3
 n1: alive, lease
 n2: alive, lease
 n3: alive, lease

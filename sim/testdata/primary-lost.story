@@ -12,8 +12,8 @@ nodes 3
 
 run 8s
 ----
-   0.4s  map 4: n3 joins
-   0.5s  n3 has a lease
+   0.3s  map 4: n3 joins
+   0.3s  n3 has a lease
 
 show
 ----
@@ -33,7 +33,7 @@ create n2 photos
 
 run 20s
 ----
-  10.6s  map 5: n1 is down
+  10.5s  map 5: n1 is down
 
 show
 ----
