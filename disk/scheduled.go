@@ -39,6 +39,8 @@ func Schedule(fsys FS, class disktime.Class, work func()) {
 // turn waits until the scheduler lets an operation start.
 func (f *watchedFile) turn() disktime.Operation { return f.traffic.scheduler.Begin(f.class) }
 
+func (f *watchedFile) writeTurn() disktime.Operation { return f.traffic.scheduler.BeginWrite(f.class) }
+
 func (f *watchedFile) endTurn(op disktime.Operation) { f.traffic.scheduler.End(op) }
 
 // readCached fills p from the page cache if it can, so that the read does not wait for a disk that it does not need.

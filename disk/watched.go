@@ -97,7 +97,7 @@ func (f *watchedFile) ReadAt(p []byte, off int64) (int, error) {
 }
 
 func (f *watchedFile) WriteAt(p []byte, off int64) (int, error) {
-	defer f.endTurn(f.turn())
+	defer f.endTurn(f.writeTurn())
 	start := f.traffic.begin()
 	n, err := f.File.WriteAt(p, off)
 	f.traffic.written.Add(int64(n))
@@ -106,7 +106,7 @@ func (f *watchedFile) WriteAt(p []byte, off int64) (int, error) {
 }
 
 func (f *watchedFile) WriteVec(bufs [][]byte, off int64) (int, error) {
-	defer f.endTurn(f.turn())
+	defer f.endTurn(f.writeTurn())
 	start := f.traffic.begin()
 	n, err := f.File.WriteVec(bufs, off)
 	f.traffic.written.Add(int64(n))
@@ -115,7 +115,7 @@ func (f *watchedFile) WriteVec(bufs [][]byte, off int64) (int, error) {
 }
 
 func (f *watchedFile) Sync() error {
-	defer f.endTurn(f.turn())
+	defer f.endTurn(f.writeTurn())
 	start := f.traffic.begin()
 	err := f.File.Sync()
 	f.traffic.end(start, err)

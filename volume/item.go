@@ -120,23 +120,23 @@ func (s *Store) wire(ctx context.Context, p place, references bool) ([]byte, for
 	if class := disktime.Of(ctx); class != disktime.Client {
 		s.loadPlaces(class, []place{p})
 	}
-	return s.readWire(p)
+	return s.readWireInto(disktime.Of(ctx), make([]byte, p.Size), p)
 }
 
 // readWire reads and verifies a record and gives it as it travels: at offset 0 of volume 0, without the LSN of
 // its coming here. errMoved: the index knows a newer place.
 func (s *Store) readWire(p place) ([]byte, format.Record, error) {
-	return s.readWireInto(make([]byte, p.Size), p)
+	return s.readWireInto(disktime.Client, make([]byte, p.Size), p)
 }
 
 // readWireInto is readWire with a buffer of the record's size.
-func (s *Store) readWireInto(b []byte, p place) ([]byte, format.Record, error) {
+func (s *Store) readWireInto(class disktime.Class, b []byte, p place) ([]byte, format.Record, error) {
 	f := s.file(p.Volume)
 	if f == nil || !f.acquireAt(p.Off) {
 		return nil, format.Record{}, s.moved(p)
 	}
 	defer f.release()
-	if err := f.readFull(b, p.Off); err != nil {
+	if err := f.readFullAs(class, b, p.Off); err != nil {
 		return nil, format.Record{}, err
 	}
 	rec, n, err := format.DecodeHead(b, f.placeID, p.Off)

@@ -47,7 +47,7 @@ func (s *Store) ReadItems(ctx context.Context, items []Item, buffer []byte) (rec
 		if n := x.at.Size; x.at.Volume.Coded() || n > int64(cap(buffer)) {
 			b, rec, err = s.wire(ctx, x.at, true)
 		} else {
-			b, rec, err = s.readWireInto(buffer[:n:n], x.at)
+			b, rec, err = s.readWireInto(disktime.Of(ctx), buffer[:n:n], x.at)
 			buffer = buffer[n:n]
 		}
 		if err != nil || rec.Modified != it.Modified || string(rec.Key) != it.Name {

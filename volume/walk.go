@@ -196,7 +196,7 @@ func (w *walkStep) readRecords(f *file, places []place) []storedRecord {
 	records := make([]storedRecord, 0, len(places))
 	for _, at := range places {
 		b := cutBuffer(&w.buffer, at.Size)
-		if f.readFull(b, at.Off) != nil {
+		if f.readFullAs(w.class, b, at.Off) != nil {
 			continue
 		}
 		rec, headLen, err := format.DecodeHead(b, f.placeID, at.Off)

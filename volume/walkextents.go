@@ -35,7 +35,7 @@ func (w Walker) Extents(ctx context.Context, ids []ExtentID, buffer []byte) ([][
 			case at.Volume.Coded():
 				b, rec, err = heads.reference(at)
 			default:
-				b, rec, err = w.s.readWireInto(cutBuffer(&buffer, at.Size), at)
+				b, rec, err = w.s.readWireInto(disktime.Of(ctx), cutBuffer(&buffer, at.Size), at)
 			}
 			if err == nil && rec.Type == format.TypeExtent && ids[i] == (ExtentID{rec.Write, rec.Sequence}) {
 				records[i] = b

@@ -83,6 +83,7 @@ func (f *file) scanEntries(class disktime.Class, part span) (entries []format.Fo
 	enough := errors.New("enough entries")
 	next = part.To
 	w := &window{f: f, to: part.To, size: format.HeaderSize}
+	w.read = func(p []byte, off int64) error { return f.readFullAs(class, p, off) }
 	_, _ = w.scan(part.From, false, func(x *found) error {
 		onlyExtents := x.rec.Type == format.TypeExtent && f.class == format.ClassCold
 		if onlyExtents || x.rec.Type == format.TypeFooter {

@@ -49,7 +49,12 @@ type Operation struct {
 func (s *Scheduler) Shared() bool { return s.shared.Load() }
 
 // Begin waits until an operation may start. The caller passes the result to End.
-func (s *Scheduler) Begin(class Class) Operation {
+func (s *Scheduler) Begin(class Class) Operation { return s.begin(class, s.admits) }
+
+// BeginWrite is Begin for a write or a sync. Those are shared by many requests, so they need no place in the clients' queue.
+func (s *Scheduler) BeginWrite(class Class) Operation { return s.begin(class, s.hasShare) }
+
+func (s *Scheduler) begin(class Class, admits func(Class, time.Time) bool) Operation {
 	if class == Client && !s.Shared() {
 		return Operation{}
 	}
@@ -59,7 +64,7 @@ func (s *Scheduler) Begin(class Class) Operation {
 	arrived := s.advance()
 	s.classes[class].present++
 	now := arrived
-	for !s.admits(class, now) && now.Sub(arrived) < waitMax {
+	for !admits(class, now) && now.Sub(arrived) < waitMax {
 		s.wait(class, now)
 		now = s.advance()
 	}
@@ -80,6 +85,10 @@ func (s *Scheduler) admits(class Class, now time.Time) bool {
 	if class == Client && repairing && s.queue.full() {
 		return false
 	}
+	return s.hasShare(class, now)
+}
+
+func (s *Scheduler) hasShare(class Class, now time.Time) bool {
 	return s.shares.allows(class, s.demand(now))
 }
 
