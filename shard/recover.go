@@ -36,7 +36,7 @@ func (f *Folder) checkTemporary(name string, v ais.VolumeID) error {
 	if err != nil {
 		return err
 	}
-	defer h.Close() // Sync reports what has failed
+	defer func() { _ = h.Close() }() // Sync reports what has failed
 	header, err := f.ownHeader(h, v)
 	if err != nil {
 		return err

@@ -1,6 +1,7 @@
 package disktime
 
 import (
+	"container/list"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -25,9 +26,8 @@ type Scheduler struct {
 
 	mu      sync.Mutex
 	shares  shares
-	charged time.Time   // up to this moment
-	running []Operation // the oldest first
-	last    uint64      // the newest operation's number
+	charged time.Time // up to this moment
+	running list.List // the Class of each operation, the oldest first; a slice would make disk.Traffic incomparable
 	classes [classes]classState
 	queue   clientQueue
 }
@@ -40,9 +40,9 @@ type classState struct {
 
 // Operation is a use of the disk. The zero value is one that is not measured.
 type Operation struct {
-	number uint64
-	class  Class
-	began  time.Time
+	entry *list.Element
+	class Class
+	began time.Time
 }
 
 // Shared reports whether an operation of a client may have to wait.
@@ -71,10 +71,7 @@ func (s *Scheduler) begin(class Class, admits func(Class, time.Time) bool) Opera
 	if class == Client {
 		s.queue.length++
 	}
-	s.last++
-	op := Operation{number: s.last, class: class, began: now}
-	s.running = append(s.running, op)
-	return op
+	return Operation{entry: s.running.PushBack(class), class: class, began: now}
 }
 
 // admits reports whether an operation may start now. During a repair, clients wait here instead of in the disk's queue.
@@ -114,13 +111,13 @@ func (s *Scheduler) wait(class Class, now time.Time) {
 
 // End reports that an operation has returned.
 func (s *Scheduler) End(op Operation) {
-	if op.number == 0 {
+	if op.entry == nil {
 		return
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := s.advance()
-	s.running = slices.DeleteFunc(s.running, func(o Operation) bool { return o.number == op.number })
+	s.running.Remove(op.entry)
 	if op.class == Client {
 		s.queue.finishOne()
 	}
@@ -149,9 +146,10 @@ func (s *Scheduler) wake(now time.Time, graceBegun bool) {
 // advance charges the time since its last call, and returns the present.
 func (s *Scheduler) advance() time.Time {
 	now := time.Now()
-	if len(s.running) > 0 {
-		s.shares.charge(s.running[0].class, now.Sub(s.charged), s.demand(now))
-		if s.running[0].class == Client {
+	if oldest := s.running.Front(); oldest != nil {
+		class := oldest.Value.(Class)
+		s.shares.charge(class, now.Sub(s.charged), s.demand(now))
+		if class == Client {
 			s.queue.served += now.Sub(s.charged)
 		}
 	}
