@@ -9,11 +9,11 @@ type bound struct{ seeks, flushes float64 }
 
 // bounds are the most seeks and flushes that three nodes with three disks each may need, summed over the disks.
 var bounds = map[string]bound{
-	"rebuild, each MiB": {seeks: 40, flushes: 30},
+	"rebuild, each MiB": {seeks: 19, flushes: 19},
 	"PUT 4 KiB":         {seeks: 5, flushes: 4},
-	"PUT 16 MiB":        {seeks: 36, flushes: 24},
-	"coded part, 8 MiB": {seeks: 52, flushes: 42},
-	"cold GET 16 MiB":   {seeks: 36, flushes: 0},
+	"PUT 16 MiB":        {seeks: 14, flushes: 12},
+	"coded part, 8 MiB": {seeks: 40, flushes: 36},
+	"cold GET 16 MiB":   {seeks: 12, flushes: 0},
 	"cold GET 100 KiB":  {seeks: 2, flushes: 0},
 }
 
