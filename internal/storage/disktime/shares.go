@@ -41,7 +41,7 @@ const (
 type demand [classes]bool
 
 // shares is the time that each account has been charged. Only the differences count.
-// Invariant: none is above leadMax.
+// Invariant: no two differ by more than leadMax.
 type shares [accounts]time.Duration
 
 // charge gives some time to a class. An account that did not want the disk meanwhile falls no further behind.
